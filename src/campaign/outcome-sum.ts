@@ -22,7 +22,7 @@ export type OutcomeSummary = { readonly [count in Count]: number } & {
   /** Trials in which acknowledged records were lost. */
   readonly trialsWithLoss: number;
   readonly trialsWithDuplicates: number;
-  /** Trials in which a consumer or group read nothing, although records waited. */
+  /** Trials in which a consumer or group read nothing although records waited, or a member could not join. */
   readonly trialsWithSilentReader: number;
   /** Mean share of time with working writes and reads, or null if there were no such clients. */
   readonly available: Outcome["available"];
@@ -56,7 +56,7 @@ export class OutcomeSum {
     this.#trials++;
     if (lost > 0) this.#trialsWithLoss++;
     if (outcome.duplicated > 0) this.#trialsWithDuplicates++;
-    if (outcome.silent !== undefined) this.#trialsWithSilentReader++;
+    if ((outcome.silent ?? outcome.lockedOut) !== undefined) this.#trialsWithSilentReader++;
     this.#longestOutage = Math.max(this.#longestOutage, longestOutage);
     this.#failovers = {
       count: this.#failovers.count + failover.count,

@@ -18,7 +18,7 @@ const assigned = (consumer: string) => {
 };
 const range = (from, to, at) => ({ ...PLACE, from, to, records: to - from + 1, at });
 const repeated = (member, from, to) => ({
-  repeats: [{ ...range(from, to, 7), before: "c1", member }],
+  repeats: [{ ...range(from, to, 7), before: "c1", firstAt: 1, member }],
 });
 const expired = { kind: "RebalanceBegan", ...GROUP, reason: "session expired", client: "c1" };
 const served = (client: string, offset: number) => {

@@ -82,6 +82,8 @@ export interface Repeat extends Records {
   readonly isCopy: boolean;
   /** `before` finished its work on them after `member`. */
   readonly isConcurrent: boolean;
+  /** When `before` polled them. */
+  readonly firstAt: Micros;
 }
 
 export interface Skip extends Records {
@@ -180,13 +182,16 @@ class Account {
 }
 
 function repeatReason(
-  { before, member, isCopy, isConcurrent, from, at }: Repeat,
+  { before, member, isCopy, isConcurrent, from, at, firstAt }: Repeat,
   starts: readonly Start[],
 ): string {
-  if (isCopy) return `${before} had processed them at another offset: the log has them twice`;
+  if (isCopy)
+    return `${before} had processed them at another offset: the log has them more than once`;
   const first = `${before} ${isConcurrent ? "was still processing" : "had processed"} them`;
   const start = starts.findLast((one) => one.member === member && one.at <= at);
-  return `${first}; ${start !== undefined && start.offset <= from ? start.description : `${member} polled them again`}`;
+  if (start === undefined || start.offset > from) return `${first}; ${member} polled them again`;
+  if (start.at >= firstAt || member === before) return `${first}; ${start.description}`;
+  return `${first}; ${member} polled them too, because both believed that they owned the partition`;
 }
 
 function skipReason({ polledBy, incarnation, from, at }: Skip, starts: readonly Start[]): string {

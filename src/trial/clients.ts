@@ -38,6 +38,7 @@ import type { HistoryRecorder } from "../workloads/history-recorder.ts";
 import { recordOffsetCommits } from "../workloads/offset-commits.ts";
 import { Processing } from "../workloads/processing.ts";
 import { OpenSends, produceWorkload, type Schedule } from "../workloads/produce.ts";
+import { consumerDelay, producerDelay } from "./client-delays.ts";
 import type { Members } from "./group-liveness.ts";
 import { addStreams } from "./streams.ts";
 import { addTransfers } from "./transfers.ts";
@@ -223,7 +224,8 @@ export function addProducers(parts: ClientParts): ClientGroup {
     for (const name of producerNames(scenario, i)) {
       const open = new OpenSends(recorder);
       const first = FIRST_PRODUCER_PROCESS + nodes.length * PROCESSES_PER_PRODUCER;
-      recorder.clients.push({ name, first, count: PROCESSES_PER_PRODUCER });
+      const delay = producerDelay(group.config as Partial<ProducerConfig>);
+      recorder.clients.push({ name, first, count: PROCESSES_PER_PRODUCER, ...delay });
       const node = cluster.world.addNode({
         name,
         group: "client",
@@ -274,7 +276,16 @@ export function addConsumers(parts: ClientParts): ClientGroup {
       }
       const reassign = group.reassignEvery;
       const first = 1 + nodes.length * PROCESSES_PER_CONSUMER;
-      recorder.clients.push({ name, first, count: PROCESSES_PER_CONSUMER });
+      const config = {
+        ...TIMEOUTS[scenario.timeouts].consumer,
+        ...(group.config as Partial<ConsumerConfig>),
+      };
+      recorder.clients.push({
+        name,
+        first,
+        count: PROCESSES_PER_CONSUMER,
+        ...consumerDelay(config),
+      });
       nodes.push(
         cluster.world.addNode({
           name,
@@ -287,10 +298,7 @@ export function addConsumers(parts: ClientParts): ClientGroup {
             reassignEveryMs:
               reassign === undefined ? 0 : (parseDuration(reassign) as number) / 1000,
             final: false,
-            config: {
-              ...TIMEOUTS[scenario.timeouts].consumer,
-              ...(group.config as Partial<ConsumerConfig>),
-            },
+            config,
             ...isolationOf(scenario, group.config),
             addresses: cluster.addresses,
             replaced,
@@ -323,6 +331,12 @@ function addMember(parts: ClientParts, name: string, index: number, member: Memb
   const all = scenario.topics.map((topic) => topic.name);
   const topics = member.topics ?? all.filter((name) => isMeant(scenario, undefined, name));
   const first = 1 + index * PROCESSES_PER_CONSUMER;
+  const config = {
+    ...TIMEOUTS[scenario.timeouts].consumer,
+    ...(assignor === undefined ? {} : { "partition.assignment.strategy": assignor }),
+    ...(member.static ? { "group.instance.id": name } : {}),
+    ...(member.config as Partial<ConsumerConfig>),
+  };
   recorder.clients.push({
     name,
     first,
@@ -330,6 +344,7 @@ function addMember(parts: ClientParts, name: string, index: number, member: Memb
     group: member.group,
     reads: topics,
     recordsProcessing: true,
+    ...consumerDelay(config),
     ...(member.config["isolation.level"] === "read_committed" ? { readCommitted: true } : {}),
   });
   const work = new Processing(recorder);
@@ -344,12 +359,7 @@ function addMember(parts: ClientParts, name: string, index: number, member: Memb
       commit: member.commit,
       processing: parseDuration(member.processing) as number,
       pollTimeoutMs: (parseDuration(member.pollTimeout) as number) / 1000,
-      config: {
-        ...TIMEOUTS[scenario.timeouts].consumer,
-        ...(assignor === undefined ? {} : { "partition.assignment.strategy": assignor }),
-        ...(member.static ? { "group.instance.id": name } : {}),
-        ...(member.config as Partial<ConsumerConfig>),
-      },
+      config,
       ...isolationOf(scenario, member.config),
       addresses: cluster.addresses,
       replaced,

@@ -97,7 +97,9 @@ class GroupLiveness {
       this.#groups.set(group, {
         topics: new Set([...(known?.topics ?? []), ...topics]),
         members:
-          isLimited || config["group.instance.id"] !== undefined
+          isLimited ||
+          config["group.instance.id"] !== undefined ||
+          !shareAnAssignor(scenario, group)
             ? []
             : [...(known?.members ?? []), ...names],
         maxPollIntervalMs: Math.max(interval, known?.maxPollIntervalMs ?? 0),
@@ -192,6 +194,19 @@ class GroupLiveness {
     }
     return null;
   }
+}
+
+/** A classic group admits only members that have an assignor in common with the others [GRP-74]. */
+function shareAnAssignor({ consumers }: Scenario, group: string): boolean {
+  const key = "partition.assignment.strategy";
+  const lists = consumers
+    .filter(
+      (one) => one.group === group && one.count > 0 && one.config["group.protocol"] !== "consumer",
+    )
+    .map(({ assignor, config }) =>
+      String(config[key] ?? assignor ?? CONSUMER_DEFAULTS[key]).split(/\s*,\s*/),
+    );
+  return lists[0]?.some((name) => lists.every((list) => list.includes(name))) ?? true;
 }
 
 function keyOf({ group, topic, partition }: OffsetsServed | OffsetsWithheld): string {

@@ -76,8 +76,19 @@ function isDamaged(outcome: Outcome | null): boolean {
     skipped,
     reprocessed = 0,
     silent = [],
+    lockedOut = [],
   } = outcome;
-  return lost + unreadable + duplicated + outOfOrder + skipped + reprocessed + silent.length > 0;
+  return (
+    lost +
+      unreadable +
+      duplicated +
+      outOfOrder +
+      skipped +
+      reprocessed +
+      silent.length +
+      lockedOut.length >
+    0
+  );
 }
 
 /** Returns the distinct known bugs behind a trial's waived findings. */

@@ -25,6 +25,8 @@ export interface ClientProcesses {
    * observable. It is the same for all instances of one application.
    */
   readonly application?: string;
+  /** Names a setting that makes the client wait for a second or longer on a healthy cluster. */
+  readonly delay?: string;
   /** Set if the client records `process` ops. Otherwise, a record is processed when it is polled. */
   readonly recordsProcessing?: true;
   /** How long a stream application collects records before it commits their transaction. */

@@ -3,7 +3,7 @@ import { OFFSETS_TOPIC } from "../../model/protocol/internal-topics.ts";
 import { brokerName } from "../../observe/state/roles.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { HistoryRecorder } from "../../workloads/history-recorder.ts";
-import type { Refusals } from "./cluster-watch.ts";
+import { CAUSED_BY_SETTINGS, type ClientErrors } from "./client-errors.ts";
 import type { Claim } from "./group-readers.ts";
 import {
   boundsOfGroup,
@@ -20,8 +20,7 @@ import { controlFault, formatChain, inForce, type WaitChain, wait, waitChain } f
 
 export interface Circumstances extends Recorded {
   readonly recorder: HistoryRecorder;
-  /** Errors that a consumer's polls returned. */
-  readonly pollErrors: (client: string) => readonly Refusals[];
+  readonly errors: ClientErrors;
 }
 
 interface Explanation extends Required<Omit<Cause, "from" | "to">> {
@@ -129,8 +128,9 @@ function membersOf(name: string, { recorder }: Circumstances): string[] {
 }
 
 function refusals({ of, partition, client }: Stall, circumstances: Circumstances) {
-  const { watch, pollErrors } = circumstances;
-  return of === "writes" ? watch.refusalsOf(partition) : pollErrors(client);
+  const { watch, errors } = circumstances;
+  if (of === "reads") return errors.ofPolls(client);
+  return [...errors.ofSends(client, partition), ...watch.refusalsOf(partition)];
 }
 
 /** Faults that ended after `since` may still explain the wait. */
@@ -145,6 +145,7 @@ function explain(
   const state = new PastState(circumstances, at, since);
   const partition = state.partition(stall.partition);
   if (partition === undefined) return stated("the partition had no leader yet", null, true);
+  if (watch.isDeleted(stall.partition, at)) return stated("the topic had been deleted", null, true);
   const place = {
     group: name,
     partition: stall.partition,
@@ -173,7 +174,7 @@ function explain(
   const minIsr = Math.max(partition.minIsr, Math.min(proven, partition.replicas.length));
   const chain = waitChain(state, { ...partition, minIsr }, { node, wants, awaited });
   if (error !== null && !isShort && rankOf(chain?.root ?? null) > 0) {
-    return stated(ERRORS[error] ?? "", error, true);
+    return stated(CAUSED_BY_SETTINGS[error] ?? "", error, true);
   }
   // For reads a slow follower is not conclusive, since there may have been nothing to read.
   const isBlocked = of === "writes" || chain?.waits.every(({ on }) => on !== "isr") === true;
@@ -191,6 +192,8 @@ function explain(
   const coordinator = claim && coordinatorChain({ group: name, members: [node] }, state, watch);
   if (coordinator != null) return chained(subject, coordinator, false);
   if (chain !== null) return chained(subject, chain, false);
+  const delay = recorder.clients.find((one) => one.name === node)?.delay;
+  if (delay !== undefined) return stated(delay, null, false);
   const leader = brokerName(partition.leader);
   return stated(
     `cause unknown: no fault was found on the way to the leader ${leader}`,
@@ -253,10 +256,6 @@ function behindTransaction(
   const reason = `${open.transactionalId} had an open transaction there`;
   return stated(reason, null, false);
 }
-
-const ERRORS: { readonly [error: string]: string } = {
-  NO_OFFSET_FOR_PARTITION: "there is no position, and auto.offset.reset=none",
-};
 
 /** Describes what blocks writes with acks=all to a partition right now, or returns null if nothing does. */
 export function blockedWrites(partition: string, recorded: Recorded, now: Micros): string | null {

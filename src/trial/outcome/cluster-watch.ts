@@ -9,6 +9,7 @@ import type { ClusterView, PartitionView } from "../../observe/state/cluster-vie
 import { brokerName, controllerName } from "../../observe/state/roles.ts";
 import { ErrorCode, errorName } from "../../protocol/errors.ts";
 import { type Micros, type ObservationKind, SECOND, type World } from "../../sim/index.ts";
+import { topicOfKey } from "../topic-incarnations.ts";
 import { GroupReaders } from "./group-readers.ts";
 import { listOf } from "./lists.ts";
 import { OpenTransactions } from "./open-transactions.ts";
@@ -72,6 +73,8 @@ export class ClusterWatch {
   readonly #producerIds = new Map<string, Micros[]>();
   /** Overdue responses, by client. */
   readonly #waits = new Map<string, { node: string; from: Micros; to: Micros }[]>();
+  /** When deletions started, by topic. */
+  readonly #deletions = new Map<string, Micros[]>();
   readonly stalls: ReplicationStalls;
   /** The operator's actions, in order. */
   readonly operations: { readonly at: Micros; readonly description: string }[] = [];
@@ -106,6 +109,10 @@ export class ClusterWatch {
         listOf(this.#machines, world.node(node).name).push({ at, state });
       });
     }
+    observers.on(
+      "TopicDeletionStarted",
+      ({ topic }, _node, at) => void listOf(this.#deletions, topic).push(at),
+    );
     observers.on("ProduceAnswered", (answered, _node, at) => {
       if (answered.errorCode !== ErrorCode.NONE) this.#refused(answered, at);
     });
@@ -165,13 +172,22 @@ export class ClusterWatch {
     return states.flatMap(({ at, leader, replicas }, i) => {
       const [start, end] = [Math.max(at, from), Math.min(states[i + 1]?.at ?? to, to)];
       // A deleted partition has no replicas.
-      if (start >= end || replicas.length === 0) return [];
+      if (start >= end || replicas.length === 0 || this.isDeleted(partition, start)) return [];
       const times = [start, ...this.machineChanges(brokerName(leader), start, end), end];
       return times
         .slice(1)
         .map((time, j) => ({ from: times[j] as Micros, to: time }))
         .filter((span) => this.machineAt(brokerName(leader), span.from) !== "running");
     });
+  }
+
+  /** True from the start of a topic's deletion until the partition has a leader again. */
+  isDeleted(partition: string, at: Micros): boolean {
+    const deletedAt = this.#deletions.get(topicOfKey(partition))?.findLast((time) => time <= at);
+    if (deletedAt === undefined) return false;
+    return !this.statesOf(partition).some(
+      (one) => one.at > deletedAt && one.at <= at && one.leader >= 0,
+    );
   }
 
   refusalsOf(partition: string): readonly Refusals[] {
@@ -268,6 +284,7 @@ export class ClusterWatch {
       ...changes.map(({ at }) => at),
       ...clients.flatMap((name) => this.#producerIds.get(name) ?? []),
       ...this.controllers,
+      ...[...this.#deletions.values()].flat(),
     ];
   }
 

@@ -33,6 +33,8 @@ export interface Outcome {
   readonly backlogs?: readonly Backlog[];
   /** The readers that read nothing at all, although records waited. Absent if there are none. */
   readonly silent?: readonly SilentReader[];
+  /** The members that their group did not admit because of a setting. Absent if there are none. */
+  readonly lockedOut?: readonly LockedOut[];
   /**
    * Records that were due but never sent, because their producer had `maxOpen` sends in flight.
    * Absent in journals from earlier releases.
@@ -101,6 +103,15 @@ export interface SilentReader {
   readonly client: string;
   /** The acknowledged records that waited for it. */
   readonly records: number;
+}
+
+export interface LockedOut {
+  readonly client: string;
+  readonly group: string;
+  /** Kafka's name for the error. */
+  readonly error: string;
+  /** Names the setting. */
+  readonly reason: string;
 }
 
 /** A span in which a client tried to write or read a partition and made no progress. */

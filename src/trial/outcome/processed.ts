@@ -131,7 +131,13 @@ export class Processed implements GroupProcessing {
     const [first, second] = other < poll ? [other, poll] : [poll, other];
     const isCopy = (this.#firstCopy.get(value) ?? offset) !== offset;
     const [before, member] = [this.#nameOf(first), this.#nameOf(second)];
-    const facts = { before, member, isCopy, isConcurrent: other > poll };
+    const facts = {
+      before,
+      member,
+      isCopy,
+      isConcurrent: other > poll,
+      firstAt: time[first] as number,
+    };
     const last = this.#lastRepeat.get(partition);
     const isAlike = last?.before === before && last.member === member && last.isCopy === isCopy;
     if (isAlike && last.to < offset) {

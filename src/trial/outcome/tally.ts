@@ -9,13 +9,12 @@ import { FunctionCode, type HistoryTable, Type } from "../../observe/history/tab
 import type { Micros } from "../../sim/index.ts";
 import type { FinalReads } from "../final-reads.ts";
 import type { TrialPhase } from "../result.ts";
-import { partitionOfKey, topicOfKey } from "../topic-incarnations.ts";
+import { partitionNameOf, partitionOfKey, topicOfKey } from "../topic-incarnations.ts";
 import { type Circumstances, causesOf } from "./causes.ts";
-import type { Refusals } from "./cluster-watch.ts";
+import { ClientErrors } from "./client-errors.ts";
 import type { Deletions } from "./deletions.ts";
 import { type KeyOrder, keyOrderOf } from "./key-order.ts";
 import { Latencies } from "./latencies.ts";
-import { listOf } from "./lists.ts";
 import { type Cause, OUTAGE_FROM, type Outage, type Outcome } from "./outcome.ts";
 import { Processed } from "./processed.ts";
 import { ReadStalls } from "./read-stalls.ts";
@@ -44,8 +43,6 @@ const UNKNOWN_CLIENT = -1;
 const ABANDONED: readonly string[] = ["CLIENT_CRASHED", "TRANSACTION_ABORTED", "ABORTED"];
 /** Sends with these errors did not fail: a transaction was aborted, or a retry left a second copy. */
 const NOT_FAILURES: readonly string[] = ["ABORTED", "STORED_IN_ANOTHER_LIFE"];
-/** Failed polls less than this far apart belong to the same run. */
-const POLLED_WITHIN: Micros = 5_000_000;
 
 export class Tally {
   readonly records: RecordOutcomes;
@@ -58,7 +55,7 @@ export class Tally {
   readonly #latencies = new Latencies();
   /** Indexed by the history's process ID. */
   readonly #openedAt: Float64Array;
-  readonly #pollErrors = new Map<string, Refusals[]>();
+  readonly #errors = new ClientErrors();
   readonly #gone = new Set<number>();
   readonly #counts = { acknowledged: 0, refused: 0, indeterminate: 0 };
   #outcome: Outcome | null = null;
@@ -97,6 +94,7 @@ export class Tally {
   #summarize(): Outcome {
     const { ops, watch, facts, phases, end, recorder } = this.#parts;
     const { records } = this;
+    const { lockedOut } = this.#errors;
     const load = this.#load();
     watch.stalls.flush(end);
     const groupsEnd = phases.find(({ name }) => name === "final reads")?.from ?? end;
@@ -131,6 +129,7 @@ export class Tally {
       lag: reads.lags.largest,
       backlogs: reads.lags.backlogs(),
       ...(silent.length === 0 ? {} : { silent }),
+      ...(lockedOut.length === 0 ? {} : { lockedOut }),
       unsent: recorder.unsent,
       refused: this.#counts.refused,
       indeterminate: this.#counts.indeterminate,
@@ -162,6 +161,8 @@ export class Tally {
     if (f === FunctionCode.DeleteTopic) {
       for (const key of ops.extrasAt(position)?.keys ?? []) this.#gone.add(ops.keyId(key));
     }
+    if (f === FunctionCode.Subscribe)
+      this.#errors.joined(this.#readers.client(process)?.name ?? "");
     if (f > FunctionCode.Txn) return;
     if (type === Type.Invoke) this.#openedAt[process] = at;
     else if (type === Type.Ok && f === FunctionCode.Send) {
@@ -207,6 +208,8 @@ export class Tally {
     const error = ops.extrasAt(position)?.error ?? "";
     if (isAlone && !NOT_FAILURES.includes(error))
       this.#counts[type === Type.Fail ? "refused" : "indeterminate"]++;
+    const name = this.#readers.client(process)?.name ?? "";
+    this.#errors.sendFailed(name, partitionNameOf(ops.keys[partition] as string), error, at);
     if (ABANDONED.includes(error)) writes?.abandoned(client, partition, at);
     else writes?.failed(client, partition, at);
   }
@@ -214,11 +217,7 @@ export class Tally {
   #pollFailed(position: number, process: number, at: Micros): void {
     const client = this.#readers.client(process);
     const error = this.#ops.extrasAt(position)?.error;
-    if (client === undefined || error === undefined) return;
-    const runs = listOf(this.#pollErrors, client.group ?? client.name);
-    const last = runs.at(-1);
-    if (last?.error === error && at - last.to <= POLLED_WITHIN) last.to = at;
-    else runs.push({ error, from: at, to: at });
+    if (client !== undefined && error !== undefined) this.#errors.pollFailed(client, error, at);
   }
 
   #followProcessing(): void {
@@ -240,8 +239,7 @@ export class Tally {
   #explained(stalls: Stall[]): Outage[] {
     const longestFirst = stalls.sort((a, b) => b.to - b.from - (a.to - a.from));
     const reported = longestFirst.slice(0, OUTAGES_LISTED).sort((a, b) => a.from - b.from);
-    const pollErrors = (client: string) => this.#pollErrors.get(client) ?? [];
-    const circumstances = { ...this.#parts, pollErrors };
+    const circumstances = { ...this.#parts, errors: this.#errors };
     return reported.map((stall) => {
       const { lastGood: _, ...outage } = stall;
       let causes: readonly Cause[] | undefined;

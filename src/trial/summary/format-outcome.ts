@@ -41,14 +41,21 @@ const DAMAGE = {
 } as const;
 
 /** Returns a phrase such as `3 records duplicated` for each kind of damage other than loss. */
-export function damagePhrases(counts: Pick<Outcome, keyof typeof DAMAGE | "silent">): string[] {
+export function damagePhrases(
+  counts: Pick<Outcome, keyof typeof DAMAGE | "silent" | "lockedOut">,
+): string[] {
   const silent = (counts.silent ?? []).map(
     ({ client, records }) => `${client} read none of its ${plural(records, "record")}`,
   );
   const damaged = (Object.keys(DAMAGE) as (keyof typeof DAMAGE)[])
     .filter((kind) => counts[kind] > 0)
     .map((kind) => `${plural(counts[kind], "record")} ${DAMAGE[kind]}`);
-  return [...silent, ...damaged];
+  const lockedOut = (counts.lockedOut ?? []).slice(0, 1).map(({ group, reason }) => {
+    const members =
+      counts.lockedOut?.filter((one) => one.group === group).map(({ client }) => client) ?? [];
+    return `${listed(members, "members")} could not join ${group}, because ${reason}`;
+  });
+  return [...lockedOut, ...silent, ...damaged];
 }
 
 /** Describes a member that left its group because it exceeded max.poll.interval.ms. */

@@ -1,6 +1,7 @@
 /** The first line of a result: the status, and the worst thing that happened. */
 import { catalogueEntry } from "../../checks/catalogue.ts";
 import type { Finding } from "../../checks/finding.ts";
+import { ORDER } from "../../checks/waivers/groups-of-checks.ts";
 import { clusterFacts } from "../../scenario/facts.ts";
 import { formatTime } from "../../sim/index.ts";
 import { grouped, plural } from "../../util/numbers.ts";
@@ -27,7 +28,12 @@ export function mainWaivedFinding(result: FindingsInput): OutsideFinding | undef
   const { outside, outcome } = result;
   const bugs = outside.filter(({ bug }) => bug !== undefined);
   const hasMissing = outcome.lost + outcome.skipped + outcome.unreadable > 0;
-  const candidates = bugs.length > 0 ? bugs : outside.filter((one) => hasMissing || !isGap(one));
+  // The acknowledged copy of a duplicate can be out of order, although its first copy is not.
+  const hasOnlyDuplicates = outcome.duplicated > 0 && outcome.outOfOrder === 0;
+  const isFelt = (one: OutsideFinding): boolean =>
+    (hasMissing || !isGap(one)) &&
+    !(hasOnlyDuplicates && ORDER.some((check) => check === one.check));
+  const candidates = bugs.length > 0 ? bugs : outside.filter(isFelt);
   const loss = outcome.lost > 0 ? candidates.find(isLoss) : undefined;
   return loss ?? candidates.find(isMisconfigured) ?? candidates.find(isStall) ?? candidates[0];
 }
@@ -130,6 +136,10 @@ function durabilitySettings({ scenario, outcome }: SummaryInput): string {
   const wasChanged = scenario.admin.some((action) =>
     JSON.stringify(action).includes("min.insync.replicas"),
   );
+  const isOnlyCopy = names.every(
+    (name) => topics.find((topic) => topic.name === name)?.replicationFactor === 1,
+  );
+  if (isOnlyCopy && scenario.admin.length === 0) return `acks=${level}, replication factor 1`;
   const isRelevant = level === "all" && minIsr.size === 1 && required !== undefined && !wasChanged;
   return `acks=${level}${isRelevant ? `, min.insync.replicas=${required}` : ""}`;
 }

@@ -4,6 +4,8 @@
  */
 import type { Episode } from "../../checks/group-accounts.ts";
 import type { KnownBug } from "../../checks/waivers/known-bugs.ts";
+import { WAIVERS } from "../../checks/waivers/table.ts";
+import { clusterFacts } from "../../scenario/facts.ts";
 import { formatTime } from "../../sim/index.ts";
 import { grouped, plural } from "../../util/numbers.ts";
 import { changeCoverageOf } from "../change-coverage.ts";
@@ -160,11 +162,23 @@ function lostLines({ outcome }: SummaryInput, limits: Limits): string[] {
 
 function formatLoss({ partition, lost, lostOffsets, lostSpan }: PartitionOutcome): string {
   const [first, last] = lostOffsets ?? [];
-  const range = first === last ? `offset ${first}` : `offsets ${first} to ${last}`;
   const [from, to] = lostSpan ?? [0, 0];
   const when = from === to ? `at ${formatTime(from)}` : `${formatTime(from)} to ${formatTime(to)}`;
-  const where = first === undefined ? partition : `${partition} (${range})`;
+  const where =
+    first === undefined ? partition : `${partition} (${formatOffsets(first, last ?? first)})`;
   return `${grouped(lost)} in ${where}, acknowledged ${when}`;
+}
+
+function formatOffsets(first: number, last: number): string {
+  return first === last ? `offset ${first}` : `offsets ${first} to ${last}`;
+}
+
+/** Without idempotence the settings allow duplicates, so no finding explains them. */
+function duplicateLines({ outcome, scenario, findings }: SummaryInput): string[] {
+  if (outcome.duplicated === 0 || findings["duplicate"] !== undefined) return [];
+  const { reason, clause } = WAIVERS["sent-again"];
+  const mayRetry = clusterFacts(scenario).producers.some(({ idempotent }) => !idempotent);
+  return mayRetry ? [`sent-again\u00a0(${clause}): ${reason}`] : [];
 }
 
 function effectRows(result: SummaryInput, limits: Limits): SummaryRow[] {
@@ -176,13 +190,21 @@ function effectRows(result: SummaryInput, limits: Limits): SummaryRow[] {
     [...episodes]
       .sort((a, b) => b.to - b.from - (a.to - a.from))
       .slice(0, 1)
-      .map(({ topic, partition, description }) => `${topic}-${partition}: ${description}`);
+      .map(({ topic, partition, from, to, description }) => {
+        return `${topic}-${partition} (${formatOffsets(from, to)}): ${description}`;
+      });
+  const members = groups.flatMap(({ late = [], twins = [] }) => [
+    ...twins.map(formatTwins),
+    ...late.map(formatLateMember),
+  ]);
+  const moreMembers = members.length - limits.outages;
   return [
     { label: "Streams", lines: streams === undefined ? [] : [formatStreamAccount(streams)] },
     {
       label: "Transfers",
       lines: transfers === undefined ? [] : [formatTransferAccount(transfers)],
     },
+    { label: "Duplicated", lines: duplicateLines(result) },
     { label: "Reprocessed", lines: largest(groups.flatMap(({ repeats }) => repeats)) },
     {
       label: "Skipped",
@@ -190,12 +212,10 @@ function effectRows(result: SummaryInput, limits: Limits): SummaryRow[] {
     },
     {
       label: "Group",
-      lines: groups
-        .flatMap(({ late = [], twins = [] }) => [
-          ...twins.map(formatTwins),
-          ...late.map(formatLateMember),
-        ])
-        .slice(0, limits.outages),
+      lines: [
+        ...members.slice(0, limits.outages),
+        ...(moreMembers > 0 ? [`and ${plural(moreMembers, "other member")}`] : []),
+      ],
     },
     { label: "Lag", lines: backlogs.slice(0, limits.outages).map(formatBacklog) },
     { label: "Failed sends", lines: [formatFailedSends(outcome)] },

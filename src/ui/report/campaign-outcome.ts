@@ -97,7 +97,7 @@ function damagePhrase({ outcomes, status, losses, isTour }: CampaignSummary): st
   if (status === "violated" || status === "inconclusive") return "";
   if (sum.acknowledged === 0) return "no records were written";
   const { trialsWithSilentReader: silent } = sum;
-  const unread = silent === 0 ? [] : [`a consumer read nothing in ${plural(silent, "trial")}`];
+  const unread = silent === 0 ? [] : [`a consumer could not read in ${plural(silent, "trial")}`];
   return [...unread, ...damagePhrases(sum)].join(", ") || "no records were lost";
 }
 
@@ -142,6 +142,7 @@ function rowsOf(summary: CampaignSummary): SummaryRow[] {
 function outagePhrase({ outcomes }: CampaignSummary): string {
   const { longestOutage, largestLag } = outcomes.summary();
   if (longestOutage === 0) return "no outage";
-  const lag = largestLag === 0 ? "" : `, largest lag ${plural(largestLag, "record")}`;
+  const lag =
+    largestLag === 0 ? "" : `, largest lag ${plural(largestLag, "record")} in one partition`;
   return `longest outage ${briefly(longestOutage)}${lag}`;
 }

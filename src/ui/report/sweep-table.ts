@@ -91,7 +91,12 @@ const MEASURES: readonly Measure[] = [
     words: share,
   },
   { name: "longest outage", amount: ({ longestOutage }) => longestOutage, words: duration },
-  { name: "largest lag", amount: ({ largestLag }) => largestLag, words: grouped, rare: true },
+  {
+    name: "largest lag in a partition",
+    amount: ({ largestLag }) => largestLag,
+    words: grouped,
+    rare: true,
+  },
   { name: "longest failover", amount: ({ failover }) => failover.longest, words: duration },
   { name: "latency p50", amount: ({ latency }) => latency.p50, words: duration },
   { name: "latency p99", amount: ({ latency }) => latency.p99, words: duration },

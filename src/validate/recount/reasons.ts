@@ -33,6 +33,19 @@ function was(about: Waiting, holds: (state: Leadership) => boolean): boolean {
   return about.trace.states(isOfGroup ? OFFSETS : about.partition, about).some(holds);
 }
 
+/** True if the partition's topic was deleted before the span, and no leader has followed. */
+function isDeleted({ trace, partition, from, to }: Waiting): boolean {
+  const deletion = trace
+    .all("TopicDeletionStarted")
+    .findLast(({ topic, at }) => partition.startsWith(`${topic}-`) && at <= from);
+  return (
+    deletion !== undefined &&
+    !trace
+      .all("BecameLeader")
+      .some((one) => nameOf(one) === partition && one.at > deletion.at && one.at <= to + 1_000_000)
+  );
+}
+
 function assignments({ trace, client }: Subject) {
   return trace.all("AssignmentChanged").filter(({ group }) => group === client);
 }
@@ -58,6 +71,18 @@ function isRebalancing(about: Waiting): boolean {
 const OF_OUTAGES: readonly Rule<Waiting>[] = [
   [/^cause unknown: no fault/, () => true],
   [
+    /^the topic had been deleted/,
+    ({ trace, partition, to }) =>
+      trace
+        .all("TopicDeletionStarted")
+        .some(({ topic, at }) => partition.startsWith(topic) && at <= to),
+  ],
+  [/linger\.ms=|fetch\.max\.wait\.ms=|^the records exceed/, () => true],
+  [
+    /position is not in the log|truncated below the position/,
+    ({ trace, client }) => trace.all("ConsumerReset").every(({ consumer }) => consumer !== client),
+  ],
+  [
     /^([\w, ]+?) (?:was|were) (?:down|paused)/,
     ({ trace, from, to }, nodes) =>
       nodes
@@ -75,7 +100,9 @@ const OF_OUTAGES: readonly Rule<Waiting>[] = [
   ],
   [
     /waited for a (?:leader|coordinator), which had to be/,
-    (about) => was(about, ({ leader }) => leader < 0),
+    (about) =>
+      was(about, ({ leader }) => leader < 0) &&
+      (/coordinator|group/.test(about.reason) || !isDeleted(about)),
   ],
   [
     /former (?:leader|coordinator) b(\d+)/,
@@ -228,11 +255,33 @@ const explains = ({ isSkip, episode }: OfRecords, offset: string): boolean =>
 
 const OF_RECORDS: readonly Rule<OfRecords>[] = [
   [
+    /^(\w+) [^;]*; (\w+) (?:started at|was reset to)/,
+    // A start explains a repeat only if the member looked up its offset after the other had the records.
+    (about, before, member) => {
+      const { trace, partition, episode, isSkip } = about;
+      const isOwn = (one: { topic: string; partition: number }): boolean =>
+        nameOf(one) === partition;
+      const polled = trace
+        .all("RecordsPolled")
+        .find((one) => one.consumer === before && isOwn(one) && one.lastOffset >= episode.from);
+      const starts = [
+        ...trace.all("OffsetsServed").filter(({ client }) => client === member),
+        ...trace.all("ConsumerReset").filter(({ consumer }) => consumer === member),
+      ];
+      return (
+        isSkip ||
+        before === member ||
+        starts.some((one) => isOwn(one) && one.at >= (polled?.at ?? 0))
+      );
+    },
+  ],
+  [/(\w+) polled them too/, (about, member) => covers(about, "RecordsPolled", member)],
+  [
     /^(\w+) (?:had processed|was still processing) them;/,
     (about, member) => covers(about, "RecordsProcessed", member),
   ],
   [
-    /the log has them twice/,
+    /the log has them more than once/,
     ({ trace, partition }) => {
       const values = trace
         .all("LogAppended")

@@ -134,3 +134,39 @@ faults: [{ clog: p1, at: 2s, for: 4s }, { kill: p1, at: 5s, for: 2s }]`);
     expect(outcome.downtime?.writes).toBeCloseTo(3e6, -6);
   });
 });
+
+describe("settings", () => {
+  const ORDERS = "duration: 5s\ntopics: [{ name: orders, partitions: 2 }]\n";
+
+  test.each([
+    [
+      "partition.assignment.strategy",
+      "consumers: [{ group: g, assignor: range }, { group: g, assignor: sticky }]",
+    ],
+    [
+      "group.max.size",
+      "cluster: { config: { group.max.size: 2 } }\nconsumers: [{ group: g, count: 3 }]",
+    ],
+  ])("a member that %s keeps out of its group is expected", (setting, fields) => {
+    const result = recounted(`${ORDERS}producers: [{ rate: 5 }]\n${fields}`);
+    expect(result.status).toBe("expected");
+    expect(headlineOf(result)).toMatch(new RegExp(`^c\\d could not join g, because .*${setting}`));
+  });
+
+  test.each([
+    ["linger.ms=2500", "producers: [{ rate: 5, config: { linger.ms: 2500 } }]"],
+    ["max.request.size", "producers: [{ rate: 5, config: { max.request.size: 10 } }]"],
+    [
+      "fetch.max.wait.ms=2000",
+      "producers: [{ rate: 5 }]\nconsumers: [{ config: { fetch.min.bytes: 99999, fetch.max.wait.ms: 2000 } }]",
+    ],
+    [
+      "the topic had been deleted",
+      "cluster: { config: { auto.create.topics.enable: false } }\nproducers: [{ rate: 1 }]\nadmin: [{ at: 2s, delete-topic: orders }]",
+    ],
+  ])("an outage without a fault names its cause: %s", (cause, fields) => {
+    const reasons = recounted(ORDERS + fields).outcome.outages.flatMap(({ causes }) => causes);
+    expect(reasons).not.toEqual([]);
+    for (const { reason } of reasons) expect(reason).toContain(cause);
+  });
+});

@@ -1,0 +1,68 @@
+/** Collects the errors that clients got from their sends and polls, which explain some of their waits. */
+import type { Micros } from "../../sim/index.ts";
+import type { ClientProcesses } from "../../workloads/history-recorder.ts";
+import type { Refusals } from "./cluster-watch.ts";
+import { listOf } from "./lists.ts";
+import type { LockedOut } from "./outcome.ts";
+
+/** The errors that a setting causes, each with a sentence that names it. */
+export const CAUSED_BY_SETTINGS: { readonly [error: string]: string } = {
+  NO_OFFSET_FOR_PARTITION: "there is no position, and auto.offset.reset=none",
+  OFFSET_OUT_OF_RANGE: "the position is not in the log, and auto.offset.reset=none",
+  LOG_TRUNCATION: "the log was truncated below the position, and auto.offset.reset=none",
+  RECORD_TOO_LARGE: "the records exceed max.request.size",
+  MESSAGE_TOO_LARGE: "the records exceed max.message.bytes",
+  INCONSISTENT_GROUP_PROTOCOL: "the members have no partition.assignment.strategy in common",
+  GROUP_MAX_SIZE_REACHED: "the group has reached group.max.size or group.consumer.max.size",
+};
+
+/** The errors with which a coordinator turns a member away. */
+const NOT_ADMITTED: readonly string[] = ["INCONSISTENT_GROUP_PROTOCOL", "GROUP_MAX_SIZE_REACHED"];
+/** Errors less than this far apart belong to the same run. */
+const REPEATED_WITHIN: Micros = 5_000_000;
+
+export class ClientErrors {
+  /** By reader for polls, and by producer and partition for sends. */
+  readonly #runs = new Map<string, Refusals[]>();
+  readonly #lockedOut = new Map<string, LockedOut>();
+
+  pollFailed({ name, group }: ClientProcesses, error: string, at: Micros): void {
+    if (group === undefined || !NOT_ADMITTED.includes(error)) this.#add(group ?? name, error, at);
+    else
+      this.#lockedOut.set(name, {
+        client: name,
+        group,
+        error,
+        reason: CAUSED_BY_SETTINGS[error] as string,
+      });
+  }
+
+  /** Other errors are timeouts, or the brokers' own records explain them better. */
+  sendFailed(client: string, partition: string, error: string, at: Micros): void {
+    if (error === "RECORD_TOO_LARGE") this.#add(`${client} ${partition}`, error, at);
+  }
+
+  joined(member: string): void {
+    this.#lockedOut.delete(member);
+  }
+
+  #add(name: string, error: string, at: Micros): void {
+    const runs = listOf(this.#runs, name);
+    const last = runs.at(-1);
+    if (last?.error === error && at - last.to <= REPEATED_WITHIN) last.to = at;
+    else runs.push({ error, from: at, to: at });
+  }
+
+  ofPolls(reader: string): readonly Refusals[] {
+    return this.#runs.get(reader) ?? [];
+  }
+
+  ofSends(client: string, partition: string): readonly Refusals[] {
+    return this.#runs.get(`${client} ${partition}`) ?? [];
+  }
+
+  /** The members that their group was still turning away at the end. */
+  get lockedOut(): LockedOut[] {
+    return [...this.#lockedOut.values()];
+  }
+}
