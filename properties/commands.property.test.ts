@@ -1,15 +1,30 @@
 /** A model-based test: under any sequence of commands, the partition contains every acknowledged value. */
 import fc from "fast-check";
-import { clusters, SimulatedCluster } from "kafka-trial/fast-check";
+import {
+  clusterProperty,
+  clusters,
+  type KafkaSettings,
+  type SimulatedCluster,
+} from "kafka-trial/fast-check";
 import { expect, test } from "vitest";
-import { RUNS } from "./support/runs.ts";
+import { inTemporaryFolder, RUNS } from "./support/runs.js";
 
-/** The model is the list of acknowledged values. */
-const command = (name, run) => ({ check: () => true, run, toString: () => name });
+interface Model {
+  sent: number;
+  readonly acknowledged: (string | null)[];
+}
+
+type Command = fc.Command<Model, SimulatedCluster>;
+
+const command = (name: string, run: Command["run"]): Command => ({
+  check: () => true,
+  run,
+  toString: () => name,
+});
 const broker = fc.constantFrom("b1", "b2", "b3");
 
-function containsAcknowledged(model, cluster) {
-  const values = cluster.consume().map(({ value }) => value);
+function containsAcknowledged(model: Model, cluster: SimulatedCluster) {
+  const values = (cluster.consume() ?? []).map(({ value }) => value);
   expect(values.filter((value) => model.acknowledged.includes(value))).toEqual(model.acknowledged);
 }
 
@@ -35,14 +50,15 @@ const commands = fc.commands(
   { maxCommands: 12, size: "max" },
 );
 
-function property(settings) {
-  return fc.property(clusters({ partitions: 1, brokers: 3 }), commands, (shape, sequence) => {
-    const cluster = new SimulatedCluster({ ...shape, settings });
-    const model = { sent: 0, acknowledged: [] };
-    fc.modelRun(() => ({ model, real: cluster }), sequence);
-    cluster.finish();
-    containsAcknowledged(model, cluster);
-  });
+function property(settings: KafkaSettings, cwd = ".") {
+  const cluster = clusters({ partitions: 1, brokers: 3 }).map((shape) => ({ ...shape, settings }));
+  const run = (real: SimulatedCluster, sequence: Iterable<Command>) => {
+    const model: Model = { sent: 0, acknowledged: [] };
+    fc.modelRun(() => ({ model, real }), sequence);
+    real.heal();
+    containsAcknowledged(model, real);
+  };
+  return clusterProperty({ cluster, commands }, run, { cwd });
 }
 
 test("acks=all keeps every acknowledged value", () => {
@@ -50,8 +66,10 @@ test("acks=all keeps every acknowledged value", () => {
 });
 
 test("acks=1 loses a value in a few commands", () => {
-  const { counterexample } = fc.check(property({ acks: 1 }), { seed: 1, numRuns: 300 });
-  const steps = [...counterexample[1]].map(String);
+  const { counterexample } = inTemporaryFolder((cwd) =>
+    fc.check(property({ acks: 1 }, cwd), { seed: 1, numRuns: 300 }),
+  );
+  const steps = [...(counterexample?.[1] ?? [])].map(String);
   expect(steps).toContain("produce");
   expect(steps.length).toBeLessThanOrEqual(4);
 });

@@ -1,8 +1,15 @@
 /** A consumer group's committed offsets survive failures, and the group skips no record. */
 import fc from "fast-check";
-import { assertChecksHeld, faultPlans, trialProperty, workloads } from "kafka-trial/fast-check";
+import {
+  assertChecksHeld,
+  faultPlans,
+  type TrialResult,
+  trialProperty,
+  type Workload,
+  workloads,
+} from "kafka-trial/fast-check";
 import { expect, test } from "vitest";
-import { counterexample, RUNS } from "./support/runs.ts";
+import { counterexample, RUNS } from "./support/runs.js";
 
 const workload = workloads({ kind: "group", rate: 5 });
 const targets = ["coordinator(billing)", "c1", "leader(orders-0)", "controller"];
@@ -12,7 +19,7 @@ const faults = faultPlans({
   triggers: false,
 });
 
-function keepsOffsets(result) {
+function keepsOffsets(result: TrialResult) {
   assertChecksHeld(result, "CommittedOffsetsKept");
   expect(result.outcome.skipped).toBe(0);
 }
@@ -22,10 +29,12 @@ test("committed offsets survive the failure of coordinators and members", () => 
 });
 
 test("a consumer that commits before processing does skip records when it crashes", () => {
-  const commitsFirst = workloads({ producers: 1, rate: 20 }).map((clients) => ({
-    ...clients,
-    consumers: [{ group: "billing", commit: "before", processing: "60ms" }],
-  }));
+  const commitsFirst = workloads({ producers: 1, rate: 20 }).map(
+    (clients): Workload => ({
+      ...clients,
+      consumers: [{ group: "billing", commit: "before", processing: "60ms" }],
+    }),
+  );
   const crashes = faultPlans({ kinds: ["kill"], targets: ["c1"], triggers: false });
   const found = counterexample({ faults: crashes, workload: commitsFirst }, keepsOffsets);
   expect(found.error).toMatch(/expected \d+ to be \+?0/);

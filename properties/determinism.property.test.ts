@@ -1,14 +1,19 @@
 /** The same scenario and seed always give the same events, whatever the faults are. */
 import fc from "fast-check";
 import { runTrial } from "kafka-trial";
-import { faultPlans, operatorActions, trialProperty } from "kafka-trial/fast-check";
+import {
+  faultPlans,
+  operatorActions,
+  type TrialResult,
+  trialProperty,
+} from "kafka-trial/fast-check";
 import { expect, test } from "vitest";
-import { RUNS } from "./support/runs.ts";
+import { RUNS } from "./support/runs.js";
 
 const everything = { faults: faultPlans({ kinds: "all" }), actions: operatorActions() };
 
 test("a trial repeats exactly, also from its recorded plan and with frozen messages", () => {
-  const repeats = ({ scenario, seed, plan, fingerprint, events }) => {
+  const repeats = ({ scenario, seed, plan, fingerprint, events }: TrialResult) => {
     const trial = { scenario: { scenario, drawn: [] }, seed };
     expect(runTrial({ ...trial, checked: true })).toMatchObject({ fingerprint, events });
     expect(runTrial({ ...trial, plan })).toMatchObject({ fingerprint, events });

@@ -1,12 +1,18 @@
 /** An idempotent producer's retries never store a record twice. */
 import fc from "fast-check";
-import { assertChecksHeld, faultPlans, settings, trialProperty } from "kafka-trial/fast-check";
+import {
+  assertChecksHeld,
+  faultPlans,
+  settings,
+  type TrialResult,
+  trialProperty,
+} from "kafka-trial/fast-check";
 import { expect, test } from "vitest";
-import { counterexample, RUNS } from "./support/runs.ts";
+import { counterexample, RUNS } from "./support/runs.js";
 
 const faults = faultPlans({ kinds: ["kill", "partition", "loss", "duplicate-messages", "pause"] });
 
-function storesEachRecordOnce(result) {
+function storesEachRecordOnce(result: TrialResult) {
   expect(result.outcome.duplicated).toBe(0);
   assertChecksHeld(result, "duplicate");
 }

@@ -1,12 +1,18 @@
 /** Once a record is committed at an offset, no reader ever sees another record there. */
 import fc from "fast-check";
-import { assertChecksHeld, faultPlans, settings, trialProperty } from "kafka-trial/fast-check";
+import {
+  assertChecksHeld,
+  faultPlans,
+  settings,
+  type TrialResult,
+  trialProperty,
+} from "kafka-trial/fast-check";
 import { expect, test } from "vitest";
-import { counterexample, RUNS } from "./support/runs.ts";
+import { counterexample, RUNS } from "./support/runs.js";
 
 const faults = faultPlans({ kinds: ["kill", "partition", "loss", "fast-restart", "clog"] });
 
-function offsetsAreImmutable(result) {
+function offsetsAreImmutable(result: TrialResult) {
   assertChecksHeld(result, "OffsetImmutability", "inconsistent-offsets");
 }
 

@@ -5,15 +5,16 @@ import {
   faultPlans,
   operatorActions,
   settings,
+  type TrialResult,
   trialProperty,
 } from "kafka-trial/fast-check";
 import { expect, test } from "vitest";
-import { counterexample, RUNS } from "./support/runs.ts";
+import { counterexample, RUNS } from "./support/runs.js";
 
 const faults = faultPlans({ kinds: ["kill", "partition", "loss", "pause", "stop"] });
 const durable = settings({ acks: "all", "min.insync.replicas": 2 });
 
-function losesNothing(result) {
+function losesNothing(result: TrialResult) {
   expect(result.outcome.lost).toBe(0);
   assertChecksHeld(result, "NoAcknowledgedWriteLost");
 }

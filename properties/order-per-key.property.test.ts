@@ -4,16 +4,17 @@ import {
   assertChecksHeld,
   faultPlans,
   settings,
+  type TrialResult,
   trialProperty,
   workloads,
 } from "kafka-trial/fast-check";
 import { expect, test } from "vitest";
-import { counterexample, RUNS } from "./support/runs.ts";
+import { counterexample, RUNS } from "./support/runs.js";
 
 const faults = faultPlans({ kinds: ["kill", "partition", "loss", "reset", "latency"] });
 const workload = workloads({ keys: [1, 3], rate: 20 });
 
-function keepsOrder(result) {
+function keepsOrder(result: TrialResult) {
   assertChecksHeld(result, "OrderPerKey");
   expect(result.outcome.outOfOrder).toBe(0);
 }

@@ -5,16 +5,17 @@ import {
   clusters,
   faultPlans,
   operatorActions,
+  type TrialResult,
   trialProperty,
 } from "kafka-trial/fast-check";
 import { expect, test } from "vitest";
-import { counterexample, RUNS } from "./support/runs.ts";
+import { counterexample, RUNS } from "./support/runs.js";
 
 const faults = faultPlans({
   kinds: ["kill", "partition", "loss", "pause", "stop", "session-expiry", "clog"],
 });
 
-function recovers(result) {
+function recovers(result: TrialResult) {
   assertChecksHeld(result, "Convergence");
 }
 

@@ -4,18 +4,19 @@ import {
   assertChecksHeld,
   clusters,
   faultPlans,
+  type TrialResult,
   trialProperty,
   workloads,
 } from "kafka-trial/fast-check";
 import { expect, test } from "vitest";
-import { counterexample, RUNS } from "./support/runs.ts";
+import { counterexample, RUNS } from "./support/runs.js";
 
 const cluster = clusters({ partitions: [2, 3] });
 const workload = workloads({ kind: "transactions", rate: 5 });
 const targets = ["t1", "leader(orders-0)", "b1", "b2", "controller"];
 const faults = faultPlans({ kinds: ["kill", "pause", "stop"], targets });
 
-function isAtomic(result) {
+function isAtomic(result: TrialResult) {
   assertChecksHeld(result, "SumKept");
   expect(result.transfers).toMatchObject({ half: 0, twice: 0, sum: 0 });
 }

@@ -3,7 +3,9 @@
  * cluster handle for model-based tests. It uses the fast-check that your project has installed.
  */
 export { assertChecksHeld } from "./api/assert-checks.ts";
+export type { Call } from "./api/fast-check/call-file.ts";
 export type { Choice } from "./api/fast-check/choices.ts";
+export { type ClusterArbitraries, clusterProperty } from "./api/fast-check/cluster-property.ts";
 export { type FaultPlanOptions, faultPlans } from "./api/fast-check/fault-plans.ts";
 export type { GeneratedTrial } from "./api/fast-check/generated-scenario.ts";
 export {
@@ -16,9 +18,6 @@ export {
   operatorActions,
   type SettingChoices,
   settings,
-  type Workload,
-  type WorkloadChoices,
-  workloads,
 } from "./api/fast-check/generators.ts";
 export {
   type ConsumedRecord,
@@ -26,11 +25,14 @@ export {
   SimulatedCluster,
   type SimulatedClusterOptions,
 } from "./api/fast-check/simulated-cluster.ts";
+export { TrialStatistics } from "./api/fast-check/statistics.ts";
 export {
   type TrialArbitraries,
   type TrialPredicate,
   type TrialPropertyOptions,
   trialProperty,
 } from "./api/fast-check/trial-property.ts";
+export { type Workload, type WorkloadChoices, workloads } from "./api/fast-check/workloads.ts";
 export type { WrittenFault } from "./faults/written.ts";
+export type { OwnCheck } from "./trial/extensions.ts";
 export type { TrialResult } from "./trial/result.ts";

@@ -1,6 +1,14 @@
 /** The package as a user gets it: unpacked from the tarball, with only its declared dependencies next to it. */
 import { execFileSync } from "node:child_process";
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
+import {
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
@@ -102,6 +110,21 @@ it("has complete declarations, against which programs for earlier releases compi
   const compiler = join(ROOT, "node_modules/typescript/bin/tsc");
   try {
     node(compiler, ...options, ...files, ...declarations);
+  } catch (error) {
+    expect.fail(String((error as { stdout: string }).stdout));
+  }
+});
+
+it("contains the properties, which compile in a strict project like the manual's examples", () => {
+  link("fast-check", "vitest", "@types/node");
+  const samples = paths.filter((path) => /^(properties\/.*|examples\/[^/]+)\.ts$/.test(path));
+  expect(samples).toContain("properties/commands.property.test.ts");
+  for (const path of samples) cpSync(join(installed, path), join(project, "pasted", path));
+  writeFileSync(join(project, "pasted/package.json"), '{ "type": "module" }');
+  const options = "--noEmit --strict --skipLibCheck --module nodenext --target es2023 --types node";
+  const compiler = join(ROOT, "node_modules/typescript/bin/tsc");
+  try {
+    node(compiler, ...options.split(" "), ...samples.map((path) => join("pasted", path)));
   } catch (error) {
     expect.fail(String((error as { stdout: string }).stdout));
   }

@@ -27,16 +27,22 @@ export function counterexample(
   predicate: TrialPredicate,
   search: Search = {},
 ): GeneratedTrial & { readonly error: string } {
-  // This failure is intended, so it does not belong in the project's store.
-  const cwd = mkdtempSync(join(tmpdir(), "counterexample-"));
-  try {
+  const endOnFailure = search.variant !== undefined;
+  const details = inTemporaryFolder((cwd) => {
     const property = trialProperty(arbitraries, predicate, { ...search, cwd });
-    const endOnFailure = search.variant !== undefined;
-    const details = fc.check(property, { seed: 1, numRuns: 100, endOnFailure });
-    const [trial] = details.counterexample ?? [];
-    if (trial === undefined) throw new Error(`no counterexample in ${details.numRuns} runs`);
-    return { ...trial, error: String(details.errorInstance) };
+    return fc.check(property, { seed: 1, numRuns: 100, endOnFailure });
+  });
+  const [trial] = details.counterexample ?? [];
+  if (trial === undefined) throw new Error(`no counterexample in ${details.numRuns} runs`);
+  return { ...trial, error: String(details.errorInstance) };
+}
+
+/** An intended failure does not belong in the project's store. */
+export function inTemporaryFolder<Result>(run: (folder: string) => Result): Result {
+  const folder = mkdtempSync(join(tmpdir(), "counterexample-"));
+  try {
+    return run(folder);
   } finally {
-    rmSync(cwd, { recursive: true });
+    rmSync(folder, { recursive: true });
   }
 }

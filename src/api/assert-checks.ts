@@ -32,6 +32,7 @@ export function assertChecksHeld(
   result: TrialResult,
   ...checks: readonly [string, ...string[]]
 ): void {
+  if (checks.length === 0) throw new RangeError("assertChecksHeld: expected the name of a check");
   for (const check of checks) {
     checkName(result, check);
     const finding = [...result.violations, ...result.outside].find((one) => one.check === check);

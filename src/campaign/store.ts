@@ -67,11 +67,16 @@ export class Store {
   }
 
   /** Writes a property's scenario and failure file into `store/<scenario>/<name>`, like `writeFailure`. */
-  writeCounterexample(scenario: string, name: string, yaml: string, text: string): string | null {
+  writeCounterexample(
+    scenario: string,
+    name: string,
+    yaml: string | null,
+    text: string,
+  ): string | null {
     return this.#trying(() => {
       const folder = join(this.#root, scenario, name);
       mkdirSync(folder, { recursive: true });
-      writeAtomically(join(folder, "scenario.yaml"), yaml);
+      if (yaml !== null) writeAtomically(join(folder, "scenario.yaml"), yaml);
       writeAtomically(join(folder, "failure.json"), text);
       this.#pointLatest(folder);
       return relative(this.#cwd, join(folder, "failure.json"));

@@ -2,6 +2,7 @@
 import { TOOL } from "../campaign/version.ts";
 import type { NemesisDraw } from "../faults/nemesis.ts";
 import type { TrialResult } from "../trial/result.ts";
+import type { Summary } from "../trial/summary/summary.ts";
 import { runTrial, type Trial, type TrialOptions } from "../trial/trial.ts";
 import { type Difference, verifyTrial } from "../trial/verify.ts";
 import { attachFullLog } from "../ui/report/log/full-log.ts";
@@ -24,6 +25,8 @@ export interface Executed {
   /** Undefined if the trial was not verified, and null if both runs were identical. */
   readonly difference: Difference | null | undefined;
   readonly nemesis: NemesisDraw | null;
+  /** Replaces the result's own summary. */
+  readonly summary?: Summary | undefined;
 }
 
 /** Log lines are written in chunks, because one write per line would cost more than the trial. */
@@ -69,7 +72,7 @@ export function execute(
 }
 
 export function printResult(
-  { result, wallMs, difference, nemesis }: Executed,
+  { result, wallMs, difference, nemesis, summary }: Executed,
   options: TrialOptions,
   commands: Commands,
   { say, colors, verbose }: Output,
@@ -78,7 +81,7 @@ export function printResult(
     ? { tool: TOOL, wallMs, nemesis, replicas: replicasAtViolation(result, options) }
     : null;
   if (difference != null) say([...differenceLines(difference, colors), ""]);
-  say(runLines({ result, resolved: options.scenario, details }, colors));
+  say(runLines({ result, resolved: options.scenario, details, summary }, colors));
   if (difference === null) {
     say([field("Verified", `two runs of ${plural(result.events, "event")} were identical`)]);
   }

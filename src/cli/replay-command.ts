@@ -1,19 +1,23 @@
 /** `trial replay`: repeats the trial in a failure file, and reports whether it still runs the same way. */
+import { readCallFile } from "../api/fast-check/call-file.ts";
 import { readFailureFile } from "../campaign/read-failure.ts";
 import { TOOL } from "../campaign/version.ts";
 import type { FailureFile } from "../trial/failure-file.ts";
+import { repetitionOf, withPropertyFailure } from "../trial/property-failure.ts";
 import type { TrialResult } from "../trial/result.ts";
+import { summarize } from "../trial/summary/summary.ts";
 import { runJson } from "../ui/report/files/json.ts";
 import { replayCommands } from "../ui/report/terminal/commands.ts";
 import { field } from "../ui/report/terminal/fields.ts";
 import { formatTool } from "../ui/report/terminal/setup-lines.ts";
 import { execute, exitCodeOf, printResult } from "./execute.ts";
-import type { ExitCode } from "./exit-code.ts";
+import { ExitCode } from "./exit-code.ts";
 import type { Io } from "./io.ts";
 import { jsonLine } from "./json.ts";
 import { trialOfFile } from "./named-trial.ts";
 import { readLog } from "./options.ts";
 import { outputOf } from "./output.ts";
+import { replayCallFile } from "./replay-calls.ts";
 
 export interface ReplayOptions {
   readonly log?: string | true;
@@ -28,11 +32,17 @@ export async function replayCommandLine(
 ): Promise<ExitCode> {
   const output = outputOf(options, io);
   const log = readLog(options.log);
+  const calls = readCallFile(path, io.cwd);
+  if (calls !== null) return replayCallFile(calls, path, options, output);
   const file = readFailureFile(path, io.cwd);
   const trial = await trialOfFile(file, io);
   const executed = execute(trial, { log, verify: false }, output);
   const { result, wallMs } = executed;
-  printResult(executed, trial, replayCommands(path), output);
+  const { property } = file;
+  const repetition = repetitionOf(file, result);
+  const summary =
+    property && withPropertyFailure(summarize(result, output.verbose), property, repetition);
+  printResult({ ...executed, summary }, trial, replayCommands(path), output);
   output.say(["", field("Replayed", compareWithRecording(file, result))]);
   if (options.json === true) {
     const replay = {
@@ -42,9 +52,11 @@ export async function replayCommandLine(
       recordedVerdict: file.verdict,
       recordedBy: file.tool,
     };
-    io.out(jsonLine({ ...runJson(result, { tool: TOOL, wallMs, file: path }), replay }));
+    const failed = summary && { status: summary.status, property };
+    io.out(jsonLine({ ...runJson(result, { tool: TOOL, wallMs, file: path }), ...failed, replay }));
   }
-  return exitCodeOf(result);
+  if (summary === undefined) return exitCodeOf(result);
+  return summary.status === "violated" ? ExitCode.VIOLATED : ExitCode.UNKNOWN;
 }
 
 function compareWithRecording(file: FailureFile, result: TrialResult): string {
@@ -53,6 +65,8 @@ function compareWithRecording(file: FailureFile, result: TrialResult): string {
       ? `the verdict is still ${result.verdict}`
       : `the verdict was ${file.verdict} and is now ${result.verdict}`;
   if (file.fingerprint === result.fingerprint) {
+    // The recorded verdict includes the property's own invariant, which a replay lacks.
+    if (file.property?.invariant !== undefined) return "identical to the recording";
     return `identical to the recording${file.verdict === result.verdict ? "" : `, but ${verdict}`}`;
   }
   const isSameBuild = formatTool(file.tool) === formatTool(TOOL);

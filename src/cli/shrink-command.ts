@@ -1,6 +1,7 @@
 /** `trial shrink`: minimizes a failing trial, then prints the required faults and a narrative. */
 
 import { dirname, join, relative, resolve } from "node:path";
+import { readCallFile } from "../api/fast-check/call-file.ts";
 import { Store } from "../campaign/store.ts";
 import { TOOL } from "../campaign/version.ts";
 import { CATALOGUE } from "../checks/catalogue.ts";
@@ -9,6 +10,7 @@ import { type RealKafka, realKafkaOf } from "../cluster/backend.ts";
 import { CannotRunKafka } from "../real-kafka/limits.ts";
 import type { FailureFile } from "../trial/failure-file.ts";
 import { failureFile, formatFailureFile } from "../trial/failure-file.ts";
+import type { PropertyFailure } from "../trial/property-failure.ts";
 import { regressionText } from "../trial/shrink/regression.ts";
 import {
   NotReproduced,
@@ -19,6 +21,7 @@ import {
 } from "../trial/shrink/shrink.ts";
 import { runTrial } from "../trial/trial.ts";
 import { runCommand } from "../ui/report/terminal/commands.ts";
+import { field } from "../ui/report/terminal/fields.ts";
 import { storyLines } from "../ui/report/terminal/narrative.ts";
 import { ESCAPE } from "../ui/report/terminal/safe-output.ts";
 import {
@@ -66,6 +69,15 @@ export async function shrinkCommandLine(
   const { input, found, kafka } = await readInput(argument, options, io);
   const target = targetOf(found, options);
   if (target === null) return nothing(formatNothingFound(found, argument, options), options, io);
+  if (found.property !== undefined) {
+    say([
+      field(
+        "Property",
+        `${formatPropertyFailure(found.property)} This shrinks the finding of ${target.check} instead.`,
+      ),
+      "",
+    ]);
+  }
   let shrinker: Shrinker;
   try {
     shrinker = new Shrinker({
@@ -107,7 +119,7 @@ function validateFilters({ check, clause }: ShrinkCommandOptions): void {
   throw new UsageError(`--check ${check}: no such check. ${hint}`);
 }
 
-type Found = Pick<FailureFile, "violations" | "outside" | "verdict" | "why">;
+type Found = Pick<FailureFile, "violations" | "outside" | "verdict" | "why" | "property">;
 
 /** Takes the findings from a failure file, or runs the scenario to get them. */
 async function readInput(
@@ -115,12 +127,18 @@ async function readInput(
   options: ShrinkCommandOptions,
   io: Io,
 ): Promise<{ readonly input: Input; readonly found: Found; readonly kafka: RealKafka | null }> {
+  if (readCallFile(argument, io.cwd) !== null) {
+    throw new UsageError(
+      `${argument}: records the calls of a test, which only fast-check can shrink`,
+    );
+  }
   const file = readFailureArgument(argument, options, io);
   if (file !== null) {
     const { scenario, drawn, seed, variant, plan } = file;
     const { backend, kafka } = await backendFor(realKafkaOf(file), io);
     const input = { scenario: { scenario, drawn }, seed, variant, plan, backend };
-    return { input, found: file, kafka };
+    const violations = file.violations.filter(({ check }) => check !== file.property?.invariant);
+    return { input, found: { ...file, violations }, kafka };
   }
   const { trial, backend, kafka } = await readScenarioOnBackend(
     argument,
@@ -151,6 +169,10 @@ function targetOf(found: Found, { check, clause }: ShrinkCommandOptions): Shrink
   return outside === undefined ? null : { check: outside.check, clause: outside.clause };
 }
 
+function formatPropertyFailure({ message }: PropertyFailure): string {
+  return `The property failed (${message.replace(/\.$/, "")}), but its code is not run again.`;
+}
+
 function formatNothingFound(found: Found, argument: string, options: ShrinkCommandOptions): string {
   const { check, clause } = options;
   const seen = new Set<string>();
@@ -158,16 +180,19 @@ function formatNothingFound(found: Found, argument: string, options: ShrinkComma
   for (const finding of found.outside) seen.add(`${finding.check} (${finding.clause})`);
   const had = seen.size === 0 ? "nothing" : [...seen].join(", ");
   if (check === undefined && clause === undefined) {
+    if (found.property !== undefined) {
+      return `${argument}: ${formatPropertyFailure(found.property)} Only fast-check can shrink this failure.`;
+    }
     const why = found.verdict === "unknown" ? `inconclusive (${found.why})` : found.verdict;
     return `${argument}: the verdict is ${why}, with no findings: nothing to shrink`;
   }
-  const asked = [check, clause].filter((word) => word !== undefined).join(" under ");
-  return `${argument}: no finding for ${asked}; the trial has ${had}`;
+  const requested = [check, clause].filter((name) => name !== undefined).join(" under ");
+  return `${argument}: no finding for ${requested}; the trial has ${had}`;
 }
 
-function nothing(words: string, { json }: ShrinkCommandOptions, io: Io): ExitCode {
-  io.err(`${words}\n`);
-  if (json === true) io.out(jsonLine({ error: { message: words } }));
+function nothing(message: string, { json }: ShrinkCommandOptions, io: Io): ExitCode {
+  io.err(`${message}\n`);
+  if (json === true) io.out(jsonLine({ error: { message } }));
   return ExitCode.UNKNOWN;
 }
 
@@ -196,15 +221,15 @@ async function search(
 }
 
 /** Updates one line in place on a terminal, and otherwise prints a line occasionally. */
-function progressLine(io: Io): (words: string, last: boolean) => void {
+function progressLine(io: Io): (message: string, last: boolean) => void {
   let shown = "";
   let at = io.now();
-  return (words, last) => {
-    if (words === shown && !(last && io.terminal)) return;
-    if (io.terminal) io.err(`${ESCAPE}[G${ESCAPE}[K${last ? "" : words}`);
-    else if (last || io.now() - at >= PLAIN_LINE_MS) io.err(`${words}\n`);
+  return (message, last) => {
+    if (message === shown && !(last && io.terminal)) return;
+    if (io.terminal) io.err(`${ESCAPE}[G${ESCAPE}[K${last ? "" : message}`);
+    else if (last || io.now() - at >= PLAIN_LINE_MS) io.err(`${message}\n`);
     else return;
-    shown = words;
+    shown = message;
     at = io.now();
   };
 }

@@ -1,5 +1,6 @@
 /** `trial view`: writes a trial's report as a self-contained HTML page. */
 import { resolve } from "node:path";
+import { readCallFile } from "../api/fast-check/call-file.ts";
 import { findScenario, parseSource, shippedScenarios } from "../campaign/library.ts";
 import { readFailureFile } from "../campaign/read-failure.ts";
 import { folderName } from "../campaign/store.ts";
@@ -8,13 +9,15 @@ import { type RealKafka, realKafkaOf } from "../cluster/backend.ts";
 import type { Override } from "../scenario/overrides.ts";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { recordedTrial } from "../serve/server/recorded-trial.ts";
+import type { FailureFile } from "../trial/failure-file.ts";
+import { repetitionOf, withPropertyFailure } from "../trial/property-failure.ts";
 import type { TrialResult } from "../trial/result.ts";
 import type { TrialOptions } from "../trial/trial.ts";
 import { reportHtml, writeReport } from "../ui/report/files/html-report.ts";
 import type { Moment, Recording, ScenarioSource } from "../ui/report/recording/format.ts";
 import { momentOfResult, recordTrial } from "../ui/report/recording/recorder.ts";
 import { replayCommands, type TrialName, trialCommands } from "../ui/report/terminal/commands.ts";
-import { headlineLine } from "../ui/report/terminal/summary-lines.ts";
+import { headlineLine, rowLines } from "../ui/report/terminal/summary-lines.ts";
 import { grouped, paint, plural } from "../ui/report/terminal/text.ts";
 import { UsageError } from "../util/usage-error.ts";
 import { backendFor } from "./backend.ts";
@@ -22,6 +25,7 @@ import { ExitCode } from "./exit-code.ts";
 import type { Io } from "./io.ts";
 import { readSeed, readVariant } from "./options.ts";
 import { forRealCode, type RealOptions, realOverrides, wantedKafka } from "./real-option.ts";
+import { viewCallFile } from "./replay-calls.ts";
 import { readSettingsOptions } from "./settings-option.ts";
 
 export interface ViewOptions extends RealOptions {
@@ -43,6 +47,8 @@ interface Viewed {
   readonly code?: RealKafka;
   /** The scenario's source, if available. */
   readonly source?: ScenarioSource;
+  /** The failure file, if the trial comes from one. */
+  readonly file?: FailureFile;
 }
 
 export async function viewCommandLine(
@@ -50,7 +56,9 @@ export async function viewCommandLine(
   options: ViewOptions,
   io: Io,
 ): Promise<ExitCode> {
-  const recording = record(await onItsCode(find(argument, options, io), io));
+  const calls = readCallFile(argument, io.cwd);
+  if (calls !== null) return viewCallFile(calls, argument, options, io);
+  const recording = record(await onItsBackend(find(argument, options, io), io));
   const { trial } = recording;
   const kind = options.perfetto === true ? "perfetto.json" : "html";
   const name =
@@ -64,7 +72,7 @@ export async function viewCommandLine(
     const other =
       options.compare === undefined
         ? undefined
-        : record(await onItsCode(findOther(argument, options.compare, options, io), io));
+        : record(await onItsBackend(findOther(argument, options.compare, options, io), io));
     text = reportHtml({
       title: reportTitle(recording),
       recording,
@@ -80,6 +88,7 @@ export async function viewCommandLine(
     io.err(
       [
         headlineLine(recording.summary, paint(false)),
+        ...rowLines(recording.summary.rows.filter(({ label }) => label === "Property")),
         `  ${trial.scenario.name}, seed ${trial.seed}`,
         `  ${plural(trial.events, "event")}, fingerprint ${trial.fingerprint}`,
         `  Open this ${grouped(bytes / 1024)} KiB file ${options.perfetto === true ? "at ui.perfetto.dev" : "in a browser"}:`,
@@ -91,7 +100,7 @@ export async function viewCommandLine(
   return ExitCode.HELD;
 }
 
-async function onItsCode(viewed: Viewed, io: Io): Promise<Viewed> {
+async function onItsBackend(viewed: Viewed, io: Io): Promise<Viewed> {
   const { backend } = await backendFor(viewed.code ?? null, io);
   return { ...viewed, options: { ...viewed.options, ...backend } };
 }
@@ -147,6 +156,7 @@ function fromFailure(path: string, options: ViewOptions, io: Io): Viewed {
     ...(real === null ? {} : { code: real }),
     options: recordedTrial(file),
     overrides: file.overrides,
+    file,
     commands: shipped ? trialCommands(name, path) : replayCommands(path),
   };
 }
@@ -182,10 +192,21 @@ export function trialReport(viewed: Viewed, result: TrialResult): string {
 }
 
 function record(viewed: Viewed, known?: Moment): Recording {
-  const { options, overrides, commands } = viewed;
+  const { options, overrides, commands, file } = viewed;
   const source = viewed.source ?? shippedSource(options, overrides);
   const moment = known === undefined ? {} : { known };
-  return recordTrial({ trial: options, tool: TOOL, overrides, commands, source, ...moment });
+  const recording = recordTrial({
+    trial: options,
+    tool: TOOL,
+    overrides,
+    commands,
+    source,
+    ...moment,
+  });
+  if (file?.property === undefined) return recording;
+  const { trial } = recording;
+  const summary = withPropertyFailure(recording.summary, file.property, repetitionOf(file, trial));
+  return { ...recording, summary, trial: { ...trial, status: summary.status } };
 }
 
 /**
@@ -200,8 +221,8 @@ function shippedSource(
   if (!shippedScenarios().includes(name)) return null;
   const file = parseSource(findScenario(name, "/"));
   try {
-    const drawn = resolveScenario(file, seed, overrides, [], variant);
-    const same = JSON.stringify(drawn.scenario) === JSON.stringify(scenario.scenario);
+    const resolved = resolveScenario(file, seed, overrides, [], variant);
+    const same = JSON.stringify(resolved.scenario) === JSON.stringify(scenario.scenario);
     return same ? file.value : null;
   } catch {
     // Overrides recorded by another build may no longer be valid.

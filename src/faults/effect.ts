@@ -7,6 +7,8 @@ export type Undo = () => void;
 export interface Effect {
   readonly undo: Undo;
   readonly note: string | null;
+  /** For a fault that lies in wait: returns why it has not acted so far, or null if it has. */
+  readonly whyIdle?: () => string | null;
 }
 
 /** The result of a fault that worked as intended. */

@@ -55,6 +55,14 @@ interface Due {
   readonly order: number;
   readonly fault: Fault | null;
   readonly active: Active | null;
+  readonly progress?: Progress | undefined;
+}
+
+/** What has become of one scheduled fault. */
+export interface Progress {
+  /** The furthest stage that it has reached. A fault without a trigger starts as `scheduled`. */
+  stage: "waiting" | "scheduled" | "unmatched" | "injected";
+  readonly effects: Effect[];
 }
 
 type ZkOf<K extends ZooKeeperObservation["kind"]> = Extract<ZooKeeperObservation, { kind: K }>;
@@ -76,7 +84,8 @@ export class FaultInjector {
    */
   readonly #expansions: Fault[] = [];
   /** The times for which an action is already scheduled in the world. */
-  readonly #asked = new Set<Micros>();
+  readonly #scheduledTimes = new Set<Micros>();
+  readonly #progress = new Map<Fault, Progress>();
   #order = 0;
   /** How often the cluster has been healed. Healing cancels faults that wait for a trigger. */
   #heals = 0;
@@ -108,12 +117,16 @@ export class FaultInjector {
     for (const planned of plan.faults) {
       const at = Math.max(planned.at + offset, this.#world.now);
       const fault = planned.at === at ? planned : { ...planned, at };
-      if (fault.when !== undefined) {
-        this.#watch(fault, fault.when);
-        continue;
-      }
-      this.#enter({ time: at, order: this.#order++, fault, active: null });
+      const progress: Progress = { stage: fault.when ? "waiting" : "scheduled", effects: [] };
+      this.#progress.set(planned, progress);
+      if (fault.when !== undefined) this.#watch(fault, fault.when, progress);
+      else this.#enter({ time: at, order: this.#order++, fault, active: null, progress });
     }
+  }
+
+  /** Returns undefined unless this very fault was passed to `schedule`. */
+  progressOf(planned: Fault): Readonly<Progress> | undefined {
+    return this.#progress.get(planned);
   }
 
   /**
@@ -161,7 +174,7 @@ export class FaultInjector {
   }
 
   /** Injects the fault each time its trigger fires after `fault.at`, as a separate explicit fault. */
-  #watch(fault: Fault, { moment, after, repeat }: Trigger): void {
+  #watch(fault: Fault, { moment, after, repeat }: Trigger, progress: Progress): void {
     let left = repeat;
     const healed = this.#heals;
     const { when: _, ...single } = fault;
@@ -172,32 +185,33 @@ export class FaultInjector {
       // A listener must not change the world, so the fault starts at least a microsecond later.
       const at = now + Math.max(1, after);
       const order = this.#order++;
-      this.#enter({ time: at, order, fault: { ...single, at } as Fault, active: null });
+      if (progress.stage === "waiting") progress.stage = "scheduled";
+      this.#enter({ time: at, order, fault: { ...single, at } as Fault, active: null, progress });
     };
     watchMoment(moment, { world: this.#world, roles: this.#roles }, come);
   }
 
   #enter(due: Due): void {
     this.#due.push(due);
-    if (this.#asked.has(due.time)) return;
-    this.#asked.add(due.time);
+    if (this.#scheduledTimes.has(due.time)) return;
+    this.#scheduledTimes.add(due.time);
     this.#world.at(due.time, () => this.#run());
   }
 
   /** Runs everything that is due: first the ends, then the starts. */
   #run(): void {
     const { now } = this.#world;
-    this.#asked.delete(now);
-    const ripe = this.#due.filter(({ time }) => time <= now);
+    this.#scheduledTimes.delete(now);
+    const ready = this.#due.filter(({ time }) => time <= now);
     this.#due = this.#due.filter(({ time }) => time > now);
-    ripe.sort(endsFirst);
-    for (const { fault, active } of ripe) {
+    ready.sort(endsFirst);
+    for (const { fault, active, progress } of ready) {
       if (active !== null) this.#end(active, active.untilExpired);
-      else this.#begin(fault as Fault, fault as Fault);
+      else this.#begin(fault as Fault, fault as Fault, progress);
     }
   }
 
-  #begin(fault: Fault, origin: Fault): void {
+  #begin(fault: Fault, origin: Fault, progress?: Progress): void {
     const finder = {
       world: this.#world,
       roles: this.#roles,
@@ -205,23 +219,35 @@ export class FaultInjector {
     };
     const series = expandSeries(fault, finder);
     if (series === null) {
-      for (const explicit of makeExplicit(fault, finder)) this.#enact(explicit, origin);
+      for (const explicit of makeExplicit(fault, finder)) this.#enact(explicit, origin, progress);
       return;
     }
+    if (series.length === 0 && progress?.stage === "scheduled") progress.stage = "unmatched";
     if (series.every(({ at }) => at > this.#world.now))
       this.#expansions.push({ ...fault, target: "none" });
     for (const single of series) {
-      if (single.at <= this.#world.now) this.#begin(single, origin);
-      else this.#enter({ time: single.at, order: this.#order++, fault: single, active: null });
+      if (single.at <= this.#world.now) this.#begin(single, origin, progress);
+      else
+        this.#enter({
+          time: single.at,
+          order: this.#order++,
+          fault: single,
+          active: null,
+          progress,
+        });
     }
   }
 
-  #enact(explicit: ExplicitFault, origin: Fault): void {
+  #enact(explicit: ExplicitFault, origin: Fault, progress?: Progress): void {
     const { fault, targets } = explicit;
     const { now } = this.#world;
     const names = targets.map(({ name }) => name);
     if (targets.length > 0) this.#state("FaultStarted", fault, targets, names);
     const effect = targets.length > 0 ? this.#effect(explicit) : null;
+    if (progress !== undefined) {
+      if (effect !== null) progress.effects.push(effect);
+      progress.stage = progress.effects.length > 0 ? "injected" : "unmatched";
+    }
     const { kind } = fault;
     const note = effect === null ? explicit.note : effect.note;
     const lasting = effect !== null && fault.duration !== 0;

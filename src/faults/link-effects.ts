@@ -146,9 +146,12 @@ export class StruckLinks {
       for (const to of receivers) added.push(new ActiveRule({ ...rule, from, to }));
     }
     network.rules.push(...added);
-    return effect(() => {
+    const undo = () => {
       for (const one of added) network.rules.splice(network.rules.indexOf(one), 1);
-    });
+    };
+    const whyIdle = () =>
+      added.some(({ applied }) => applied > 0) ? null : `it matched no ${rule.type} message`;
+    return { ...effect(undo), whyIdle };
   }
 
   /** Each direction once, in a fixed order. */

@@ -117,6 +117,11 @@ admin:
       "create extra, 1 partitions, 3 replicas: ok",
       "delete records of orders-1 before -1: ok",
     ]);
+    const rejection = "rejected: UNKNOWN_TOPIC_OR_PARTITION";
+    expect(result.warnings).toEqual([`"delete extra" was ${rejection}`]);
+    expect(result.timeline.map(({ description }) => description)).toContain(
+      `operator: delete extra (${rejection})`,
+    );
     const sent = new Set(
       result.history.flatMap((op) =>
         op.type === "ok" && op.f === "send"

@@ -61,7 +61,8 @@ export interface OwnCheck {
   /** The earlier name of `description`, which is still accepted. */
   readonly says?: string;
   /** Subscribes to observations. It may return a function, which is called at the end of the trial. */
-  readonly attach: (observers: CheckObservers, fail: CheckFail) => (() => void) | undefined;
+  // biome-ignore lint/suspicious/noConfusingVoidType: a function without a return statement returns void.
+  readonly attach: (observers: CheckObservers, fail: CheckFail) => (() => void) | void;
 }
 
 /** Reports a violation. `observed` describes what happened, in one sentence. */
@@ -141,7 +142,7 @@ export class OwnRuntime {
     const finish = attach(observers, (observed, about = {}) => {
       report({ check: name, at: world.now, description, observed, ...about });
     });
-    if (finish !== undefined) this.#finishers.push(finish);
+    if (typeof finish === "function") this.#finishers.push(finish);
   }
 
   #client({ name, main }: OwnWorkload, firstProcess: number): SimNode {

@@ -20,6 +20,7 @@ import { kindOfService } from "../scenario/services-schema.ts";
 import { inPresentNames, withFormerNames } from "../util/former-names.ts";
 import { suggestion } from "../util/nearest.ts";
 import type { OutsideInput } from "./outside-clients.ts";
+import type { PropertyFailure } from "./property-failure.ts";
 import type { OutsideFinding, ReportedFinding, TrialResult, Verdict } from "./result.ts";
 
 export const FAILURE_FORMAT = "kafka-trial failure";
@@ -65,6 +66,8 @@ export interface FailureFile extends KafkaChanges {
   readonly jvmStart?: JvmStart;
   /** The directory that the scenario's relative file paths start from. Absent if it names no files. */
   readonly directory?: string;
+  /** Why a property failed in this trial, unless a built-in check shows it. */
+  readonly property?: PropertyFailure;
 }
 
 /** Bytes as pairs of hex digits. */
@@ -174,6 +177,7 @@ const schema = z.strictObject({
   assertions: z.boolean().optional(),
   jvmOptions: z.array(z.string()).optional(),
   directory: z.string().optional(),
+  property: z.strictObject({ message: z.string(), invariant: z.string().optional() }).optional(),
   inputs: z.array(inputSchema).optional(),
 });
 
@@ -277,12 +281,12 @@ export function parseFailureFile(text: string, name: string): FailureFile {
   if (!result.success) throw problemOf(result.error.issues[0] as Issue, value, name);
   const { variant } = result.data;
   if (variant !== null && !(variant in VARIANTS)) {
-    const words = Object.keys(VARIANTS);
+    const variants = Object.keys(VARIANTS);
     throw new ScenarioError(
       name,
       null,
       "variant",
-      `no variant "${variant}".${suggestion(variant, words)}`,
+      `no variant "${variant}".${suggestion(variant, variants)}`,
     );
   }
   return withEmbeddedDefault(result.data as FailureFile);

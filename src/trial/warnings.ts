@@ -1,17 +1,12 @@
 /** Warnings that qualify a result, such as a fault that was planned but never fired. */
-import { KINDS } from "../faults/kinds/index.ts";
-import type { Fault } from "../faults/plan.ts";
+import type { FaultInjector } from "../faults/injector.ts";
+import type { Fault, FaultPlan } from "../faults/plan.ts";
 import { formatFault } from "../faults/written.ts";
 import type { ResolvedScenario, Scenario } from "../scenario/scenario.ts";
+import type { OperatorLog } from "./operator-log.ts";
 import type { TrialResult } from "./result.ts";
 
 type Planned = Pick<TrialResult, "plan" | "phases" | "virtualMicros">;
-
-/** Returns the scenario's faults, unless the seed chose them. Generated faults are allowed to miss. */
-export function writtenFaults({ scenario, drawn }: ResolvedScenario): readonly Fault[] {
-  const isGenerated = drawn.some(({ path }) => path === "faults" || path === "maintenance");
-  return isGenerated ? [] : scenario.faults;
-}
 
 /**
  * Describes the `reconfigure` operations that Kafka ignores. With eligible leader replicas, the
@@ -48,34 +43,46 @@ export function firedFaults({ plan, phases, virtualMicros }: Planned): Fault[] {
   return plan.faults.filter(({ at, target }) => at < healedAt && target !== "none");
 }
 
-/**
- * Describes the intended faults that had no effect. `intended` is the scenario's list or an explicit plan,
- * with times that count from `origin`.
- */
-export function unfiredFaults(
-  trial: Planned,
-  intended: readonly Fault[],
-  origin: number,
-): string[] {
-  const healedAt = trial.phases.find(({ name }) => name === "heal")?.from;
-  if (healedAt === undefined) return [];
-  const fired = firedFaults(trial);
-  const isInTime = ({ at }: Fault) => origin + at < healedAt;
-  const timed = intended.filter((fault) => fault.when === undefined && isInTime(fault));
-  return intended.flatMap((fault) => {
-    const never = `${formatFault(fault)} never fired`;
-    if (!isInTime(fault)) return [`${never}: the load had already ended`];
-    const isAlike = ({ kind }: Fault) => kind === fault.kind;
-    if (fault.when === undefined) {
-      const attempts = trial.plan.faults.filter(
-        (one) => isAlike(one) && one.at === origin + fault.at,
-      );
-      const missed = fault.target !== "none" && attempts.some(({ target }) => target === "none");
-      return missed ? [`${never}: its target matched no node`] : [];
-    }
-    if (KINDS[fault.kind].expand !== undefined) return [];
-    // Every timed fault has fired. If there are no others, the trigger never occurred.
-    const wasTriggered = fired.filter(isAlike).length > timed.filter(isAlike).length;
-    return wasTriggered ? [] : [`${never}: its trigger never occurred`];
+/** Returns why a scheduled fault was never injected, or null if it was. */
+export function whyNotInjected(fault: Fault, injector: FaultInjector): string | null {
+  const stage = injector.progressOf(fault)?.stage;
+  if (stage === "waiting") return "its trigger never occurred";
+  if (stage === "scheduled") return "the load had already ended";
+  return stage === "unmatched" ? "its target matched no node" : null;
+}
+
+/** Like `whyNotInjected`, and also covers a fault that was armed but found nothing to act on. */
+export function whyUnfired(fault: Fault, injector: FaultInjector): string | null {
+  const reasons = injector.progressOf(fault)?.effects.map(({ whyIdle }) => whyIdle?.() ?? null);
+  return (
+    whyNotInjected(fault, injector) ?? (reasons?.includes(null) ? null : (reasons?.[0] ?? null))
+  );
+}
+
+export function formatUnfired(fault: Fault, reason: string): string {
+  return `${formatFault(fault)} never fired: ${reason}`;
+}
+
+interface FinishedTrial {
+  readonly options: { readonly scenario: ResolvedScenario; readonly plan?: FaultPlan | null };
+  readonly phases: TrialResult["phases"];
+  readonly injector: FaultInjector;
+  readonly operator: OperatorLog;
+}
+
+/** Describes the written faults and operator actions that had no effect. Generated ones may miss. */
+export function missedInputs({ options, phases, injector, operator }: FinishedTrial): string[] {
+  if (!phases.some(({ name }) => name === "heal")) return [];
+  const { scenario, drawn } = options.scenario;
+  const isGenerated = (list: string) =>
+    drawn.some(({ path }) => path === list || path === "maintenance");
+  const faults = options.plan?.faults ?? (isGenerated("faults") ? [] : scenario.faults);
+  // A recorded plan includes the nemesis's faults, many of which find nothing to act on.
+  const why = options.plan == null ? whyUnfired : whyNotInjected;
+  const unfired = faults.flatMap((fault) => {
+    const reason = fault.target === "none" ? null : why(fault, injector);
+    return reason === null ? [] : formatUnfired(fault, reason);
   });
+  const actions = isGenerated("admin") ? [] : scenario.admin;
+  return [...unfired, ...operator.problemsOf(actions).flatMap((problem) => problem ?? [])];
 }

@@ -1,21 +1,24 @@
 /**
- * Generates fault plans in the notation of scenario files. The fields of each fault and their typical
- * values come from its definition in `faults/kinds`, so a new kind of fault needs no code here.
+ * Generates fault plans in the notation of scenario files: a pattern of related faults, plus independent
+ * ones. A new kind of fault needs no code here.
  */
 import fc from "fast-check";
-import { Draw } from "../../faults/draws.ts";
-import type { Field } from "../../faults/kinds/kind.ts";
 import { checkMoment, MOMENTS } from "../../faults/moments/index.ts";
 import { FAULT_KINDS, type FaultKind, KINDS } from "../../faults/plan.ts";
 import { parseTarget } from "../../faults/targets.ts";
-import { type WrittenFault, writeNumber } from "../../faults/written.ts";
-import { MILLISECOND, type Micros, RandomStream, SECOND } from "../../sim/index.ts";
-import { checkNames, durations, oneOf, readDuration } from "./choices.ts";
+import type { WrittenFault } from "../../faults/written.ts";
+import { formatDuration, type Micros } from "../../sim/index.ts";
+import { type FaultFields, hasFixedDuration, kindOf, TIME_STEP, valuesOf } from "./fault-fields.ts";
+import { type Dice, generatePattern, leadUpTo, type Step } from "./fault-patterns.ts";
+import { checkCount, checkList, checkNames, checkOptions, readDuration } from "./options.ts";
+import { originOf, type WorkloadRole, withOrigin } from "./origins.ts";
+import { simplerPlans } from "./shrink-plan.ts";
+import type { Workload } from "./workloads.ts";
 
 export interface FaultPlanOptions {
   /** The kinds to generate, or `"all"`. The default is every kind that cannot destroy data on a disk. */
   readonly kinds?: readonly FaultKind[] | "all";
-  /** Target expressions, simplest first. The default covers brokers, partition roles and the quorum. */
+  /** Target expressions, simplest first. The default covers partition roles, brokers, the quorum and clients. */
   readonly targets?: readonly string[];
   /** The triggers that some faults wait for, such as `"isr(orders-0) shrinks"`, or false for none. */
   readonly triggers?: readonly string[] | false;
@@ -31,8 +34,7 @@ export interface FaultPlanOptions {
 const TARGETS = [
   "leader(orders-0)",
   "b1",
-  "b2",
-  "b3",
+  "any(brokers)",
   "controller",
   "any(followers(orders-0))",
   "followers(orders-0)",
@@ -41,142 +43,220 @@ const TARGETS = [
   "isr(orders-0)",
   "brokers",
   "zookeeper",
+  "coordinator",
 ];
-const PEERS = ["brokers", "zookeeper", "clients"];
+const PEERS = ["brokers", "servers", "zookeeper", "clients"];
+
+/** The target of each role until `aimAtWorkload` knows better. These exist in every scenario. */
+const ROLES: { readonly [Role in WorkloadRole]: string } = {
+  consumer: "any(clients)",
+  producer: "any(clients)",
+  coordinator: "any(brokers)",
+};
+
+const DOWN: readonly FaultKind[] = ["kill", "pause", "stop", "power-off", "wipe-disk"];
+const CUT: readonly FaultKind[] = ["partition", "clog"];
+
+/** The kinds that have the effect that a step of a pattern needs. */
+const EFFECTS: { readonly [Effect in Step["effect"]]: readonly FaultKind[] } = {
+  down: DOWN,
+  cut: CUT,
+  degrade: FAULT_KINDS.filter((kind) => !DOWN.includes(kind) && !CUT.includes(kind)),
+  any: FAULT_KINDS,
+};
 
 /** Every trigger that needs no application, no transactions and no particular control plane. */
 const TRIGGERS = [
   ...new Set(MOMENTS.flatMap(({ when, danger }) => (danger?.only ? [] : (when?.form ?? [])))),
 ].filter((form) => !/^(app|transaction)\(/.test(form));
 
-const TIME_STEP: Micros = 100 * MILLISECOND;
-const SAMPLES = 200;
-
 /**
- * Generates lists of faults. Every list has at least one fault with a fixed time, so that something fires.
- * Plans shrink toward fewer, earlier and shorter faults with default fields.
+ * Generates lists of faults. Most lists contain related faults, such as isolating a leader and then killing
+ * it. Every list has at least one fault with a fixed time, so that something fires. Plans shrink toward
+ * fewer, earlier and shorter faults with default fields.
  *
- * @throws RangeError if an option names an unknown kind, target or trigger.
+ * @throws RangeError if an option is invalid or cannot take effect.
  * @example
  * faultPlans({ kinds: ["kill", "partition", "loss"], maxFaults: 6 });
  */
 export function faultPlans(options: FaultPlanOptions = {}): fc.Arbitrary<readonly WrittenFault[]> {
   const known = ["kinds", "targets", "triggers", "maxFaults", "within", "maxDuration"];
-  checkNames("faultPlans option", Object.keys(options), known);
-  const { kinds = FAULT_KINDS.filter((kind) => !KINDS[kind].losesData), maxFaults = 4 } = options;
-  const chosen = kinds === "all" ? FAULT_KINDS : kinds;
-  checkNames("fault kind", chosen, FAULT_KINDS);
-  if (chosen.length === 0) throw new RangeError("kinds: expected at least one kind of fault");
+  checkOptions("faultPlans option", options, known);
+  const { targets, maxFaults = 4 } = options;
+  const usual = FAULT_KINDS.filter((kind) => !KINDS[kind].losesData);
+  const kinds = options.kinds === "all" ? FAULT_KINDS : (options.kinds ?? usual);
+  checkList("kinds", kinds, "kind of fault");
+  checkNames("fault kind", kinds, FAULT_KINDS);
+  checkCount("maxFaults", maxFaults, 1);
   const triggers = options.triggers === false ? [] : (options.triggers ?? TRIGGERS);
+  if (!Array.isArray(triggers)) throw new RangeError("triggers: expected a list, or false");
   for (const trigger of triggers) checkMoment(trigger);
-  // A plain word can be a node of a `Simulation`. Whoever runs the plan rejects it if it is not.
-  for (const target of options.targets ?? [])
-    if (!/^[a-z][a-z0-9-]*$/.test(target)) parseTarget(target);
-  const timed = fc.record({
-    at: durations(TIME_STEP, readDuration("within", options.within ?? "6s")),
-  });
-  const start =
-    triggers.length === 0
-      ? timed
-      : fc.oneof(
-          { withCrossShrink: true },
-          { weight: 3, arbitrary: timed },
-          { weight: 1, arbitrary: fc.record({ when: oneOf(triggers) }) },
-        );
-  const faults = fc.oneof(...chosen.map((kind) => faultsOf(kind, start, options)));
-  return new WithTimedFault(fc.array(faults, { minLength: 1, maxLength: maxFaults, size: "max" }));
+  if (maxFaults === 1 && triggers !== TRIGGERS && triggers.length > 0) {
+    throw new RangeError("triggers: one fault has a fixed time, so maxFaults must be at least 2");
+  }
+  if (options.maxDuration !== undefined && kinds.every(hasFixedDuration)) {
+    throw new RangeError(`maxDuration: has no effect on ${kinds.join(", ")}`);
+  }
+  if (targets !== undefined) checkList("targets", targets, "target");
+  // A plain word can be a node of a `Simulation`. The code that runs the plan rejects it if it is not.
+  for (const target of targets ?? []) if (!/^[a-z][a-z0-9-]*$/.test(target)) parseTarget(target);
+  const within = readDuration("within", options.within ?? "6s");
+  const maxDuration = readDuration("maxDuration", options.maxDuration ?? "6s");
+  const plans = new FaultPlans({ kinds, triggers, maxFaults, within, maxDuration, given: options });
+  return plans as fc.Arbitrary<unknown> as fc.Arbitrary<readonly WrittenFault[]>;
 }
 
-function faultsOf(
-  kind: FaultKind,
-  start: fc.Arbitrary<object>,
-  { targets, maxDuration = "6s" }: FaultPlanOptions,
-): fc.Arbitrary<WrittenFault> {
-  const { duration, fields } = KINDS[kind];
-  const values = fields.map((field) => {
-    const choices =
-      field.type === "target" ? [undefined, ...(targets ?? PEERS)] : valuesOf(kind, field);
-    return oneOf(choices).map((value) => (value === undefined ? {} : { [field.written]: value }));
-  });
-  // A default duration below one step is part of the kind's meaning, as with fast-restart.
-  const isFixed =
-    duration.rule === "instant" || (duration.rule === "default" && duration.duration < TIME_STEP);
-  const lasting = isFixed
-    ? fc.constant({})
-    : fc.record({ for: durations(TIME_STEP, readDuration("maxDuration", maxDuration)) });
-  return fc
-    .tuple(oneOf(targets ?? TARGETS), start, lasting, ...values)
-    .map(([target, ...parts]) => {
-      const fault = Object.assign({ [kind]: target }, ...parts);
-      if (fault.peers === target) delete fault.peers;
-      if (fault.shape === undefined) return fault;
-      // A shaped partition divides the brokers among themselves, so it has no peers.
-      const { shape: _shape, ...plain } = fault;
-      if (targets !== undefined && target !== "brokers") return plain;
-      const { peers: _peers, direction: _direction, ...shaped } = fault;
-      return { ...shaped, [kind]: "brokers" };
-    });
+interface Limits {
+  readonly kinds: readonly FaultKind[];
+  readonly triggers: readonly string[];
+  readonly maxFaults: number;
+  readonly within: Micros;
+  readonly maxDuration: Micros;
+  readonly given: FaultPlanOptions;
 }
 
-/** Returns a field's values, mildest first. `undefined` leaves the field at its default. */
-function valuesOf(kind: FaultKind, field: Field): (string | number | undefined)[] {
-  const topics = [{ name: "orders", partitions: 1 }];
-  const context = {
-    random: new RandomStream("samples", kind),
-    topology: { brokers: [], zookeeper: [], clients: [], topics },
-    sessionTimeout: 2 * SECOND,
-    zooKeeper: true,
-    clients: false,
-  };
-  const samples = Array.from({ length: SAMPLES }, () => {
-    const fault: object = KINDS[kind].draw(new Draw(context, {}));
-    return (fault as { readonly [name: string]: string | number | null })[field.name] ?? null;
-  });
-  const values = [...new Set(field.words ?? samples)]
-    .flatMap((value) => (value === null || value === field.fallback ? [] : [value]))
-    .sort((a, b) =>
-      typeof a === "number" && typeof b === "number" ? Math.abs(a) - Math.abs(b) : 0,
-    )
-    .map((value) => (typeof value === "number" ? writeNumber(field, value) : value));
-  // The default is as likely as all other values together.
-  return field.fallback === undefined
-    ? values
-    : [undefined, ...values.slice(1).map(() => undefined), ...values];
-}
+type Plan = readonly FaultFields[];
 
-const generated = new WeakSet<readonly WrittenFault[]>();
+class FaultPlans extends fc.Arbitrary<Plan> {
+  readonly #limits: Limits;
 
-/** Returns true if `faultPlans` generated this very plan. */
-export function isGeneratedPlan(plan: readonly WrittenFault[]): boolean {
-  return generated.has(plan);
-}
-
-/** Like `filter`, but only for generation: a plan may shrink to a single triggered fault. */
-class WithTimedFault extends fc.Arbitrary<readonly WrittenFault[]> {
-  readonly #plans: fc.Arbitrary<readonly WrittenFault[]>;
-
-  constructor(plans: fc.Arbitrary<readonly WrittenFault[]>) {
+  constructor(limits: Limits) {
     super();
-    this.#plans = plans;
+    this.#limits = limits;
   }
 
-  generate(random: fc.Random, bias: number | undefined): fc.Value<readonly WrittenFault[]> {
-    for (;;) {
-      const plan = this.#plans.generate(random, bias);
-      if (plan.value.every(({ when }) => when !== undefined)) continue;
-      generated.add(plan.value);
-      return plan;
-    }
+  generate(random: fc.Random): fc.Value<Plan> {
+    const dice: Dice = {
+      pick: (values) => values[random.nextInt(0, values.length - 1)] as (typeof values)[number],
+      between: (least, most) => random.nextInt(Math.floor(least), Math.floor(most)),
+    };
+    const { maxFaults } = this.#limits;
+    const plan = this.#related(dice).slice(0, maxFaults);
+    // Further faults can spoil a pattern, so half of the patterns get none.
+    const isComplete = plan.length > 0 && random.nextBoolean();
+    const length = isComplete ? plan.length : dice.between(Math.max(1, plan.length), maxFaults);
+    while (plan.length < length) plan.push(this.#independent(dice, plan.length > 0));
+    return new fc.Value(plan, 0);
   }
 
-  canShrinkWithoutContext(plan: unknown): plan is readonly WrittenFault[] {
-    return this.#plans.canShrinkWithoutContext(plan);
+  canShrinkWithoutContext(_plan: unknown): _plan is Plan {
+    return false;
   }
 
-  shrink(
-    plan: readonly WrittenFault[],
-    context: unknown,
-  ): fc.Stream<fc.Value<readonly WrittenFault[]>> {
-    return this.#plans.shrink(plan, context);
+  /** The context is the position of the last successful reduction. Those before it are tried last. */
+  shrink(plan: Plan, context: unknown): fc.Stream<fc.Value<Plan>> {
+    const [simplest] = this.#limits.given.targets ?? TARGETS;
+    const values = simplerPlans(plan, simplest as string).map((one, i) => new fc.Value(one, i));
+    const from = typeof context === "number" ? context : 0;
+    return fc.Stream.of(...values.slice(from), ...values.slice(0, from));
   }
+
+  #related(dice: Dice): FaultFields[] {
+    const { kinds, triggers, within, given } = this.#limits;
+    const steps = generatePattern(dice);
+    const canDegrade = steps.length > 0 && EFFECTS.degrade.some((kind) => kinds.includes(kind));
+    if (canDegrade && dice.pick([true, false])) steps.push(leadUpTo(dice.pick(steps), dice));
+    const span = Math.max(1, ...steps.map(({ at }) => at));
+    const scale = Math.min(1, Math.max(0, within - TIME_STEP) / span);
+    // An early start leaves the cluster time to react before the load ends.
+    const start = dice.between(0, (within - span * scale) / 2);
+    const isAllowed = (target: string) => given.targets?.includes(target) ?? true;
+    // A role that the user's targets lack gets the same substitute in every step.
+    const substitutes = new Map(steps.map(({ target }) => [target, dice.pick(given.targets ?? [target])]));
+    return steps.map(({ effect, target, peers, direction, at, duration, when }) => {
+      const fitting = [EFFECTS[effect], [...DOWN, ...CUT], kinds]
+        .map((wanted) => wanted.filter((kind) => kinds.includes(kind)))
+        .find(({ length }) => length > 0);
+      const kind = dice.pick(fitting as FaultKind[]);
+      const timing = when && triggers.includes(when) ? { when } : this.#at(start + at * scale);
+      const sides = { peers: peers && isAllowed(peers) ? peers : undefined, direction };
+      const isCut = effect !== "any" && CUT.includes(kind);
+      const fields = isCut ? sides : { ...this.#fields(dice, kind), shape: undefined };
+      const aimed = isAllowed(target) ? target : (substitutes.get(target) as string);
+      return this.#fault(kind, aimed, { ...timing, ...this.#for(kind, duration), ...fields });
+    });
+  }
+
+  #independent(dice: Dice, mayWait: boolean): FaultFields {
+    const { kinds, triggers, within, maxDuration, given } = this.#limits;
+    const kind = dice.pick(kinds);
+    const waits = mayWait && triggers.length > 0 && dice.between(1, 3) === 1;
+    const timing = waits ? { when: dice.pick(triggers) } : this.#at(dice.between(0, within));
+    const lasting = this.#for(kind, dice.between(0, maxDuration));
+    const target = dice.pick(given.targets ?? TARGETS);
+    const { shape, ...fields } = this.#fields(dice, kind);
+    // A shaped partition divides the brokers among themselves, so it has no peers.
+    return shape === undefined || (given.targets !== undefined && target !== "brokers")
+      ? this.#fault(kind, target, { ...timing, ...lasting, ...fields })
+      : this.#fault(kind, "brokers", { ...timing, ...lasting, shape });
+  }
+
+  #at(time: Micros): FaultFields {
+    return { at: inSteps(time, this.#limits.within) };
+  }
+
+  #for(kind: FaultKind, time: Micros): FaultFields {
+    return hasFixedDuration(kind) ? {} : { for: inSteps(time, this.#limits.maxDuration) };
+  }
+
+  /** A field's default is as likely as all of its other values together. */
+  #fields(dice: Dice, kind: FaultKind): FaultFields {
+    const entries = KINDS[kind].fields.map((field) => {
+      const values =
+        field.type === "target" ? (this.#limits.given.targets ?? PEERS) : valuesOf(kind, field);
+      const isDefault = field.fallback !== undefined && dice.pick([true, values.length === 0]);
+      return [field.written, isDefault ? undefined : dice.pick(values)];
+    });
+    return Object.fromEntries(entries);
+  }
+
+  #fault(kind: FaultKind, target: string, fields: FaultFields): FaultFields {
+    const { given, within } = this.#limits;
+    const roleOf = (name: unknown) =>
+      given.targets === undefined && Object.hasOwn(ROLES, String(name))
+        ? (name as WorkloadRole)
+        : undefined;
+    const peers = fields["peers"] === target ? undefined : fields["peers"];
+    const roles = { target: roleOf(target), peers: roleOf(peers) };
+    const entries = Object.entries({
+      [kind]: roles.target ? ROLES[roles.target] : target,
+      ...fields,
+      peers: roles.peers ? ROLES[roles.peers] : peers,
+    });
+    const options = [
+      Array.isArray(given.kinds) ? `the fault kind "${kind}"` : [],
+      given.targets ? `the target "${target}"` : [],
+      given.triggers && fields["when"] ? `the trigger "${fields["when"]}"` : [],
+    ].flat();
+    const fault = Object.fromEntries(entries.filter(([, value]) => value !== undefined));
+    return withOrigin(fault, { options, within: given.within ? within : undefined, ...roles });
+  }
+}
+
+/** Rounds a time to at least one whole step, without exceeding `most`. */
+function inSteps(time: Micros, most: Micros): string {
+  return formatDuration(Math.min(most, Math.max(1, Math.round(time / TIME_STEP)) * TIME_STEP));
+}
+
+/** Aims generated faults at the workload's own clients and group coordinator, where it has them. */
+export function aimAtWorkload(plan: readonly WrittenFault[], workload: Workload): WrittenFault[] {
+  const { producers = [], consumers = [], transfers } = workload;
+  const exists = (clients?: { readonly count?: unknown }) => clients && clients.count !== 0;
+  const group = consumers.find((one) => exists(one) && one.group !== undefined)?.group;
+  const writer = exists(transfers) ? "t1" : undefined;
+  const nodes = {
+    consumer: consumers.some(exists) ? "c1" : undefined,
+    producer: producers.some(exists) ? "p1" : writer,
+    coordinator: group === undefined ? undefined : `coordinator(${group})`,
+  };
+  return plan.map((fault) => {
+    const origin = originOf(fault);
+    const [target, peers] = [origin?.target, origin?.peers].map((role) => role && nodes[role]);
+    if (origin === undefined || (!target && !peers)) return fault;
+    const kind = kindOf(fault);
+    return withOrigin(
+      { ...fault, ...(target && { [kind]: target }), ...(peers && { peers }) },
+      origin,
+    );
+  });
 }

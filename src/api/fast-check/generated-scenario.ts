@@ -5,7 +5,9 @@ import { inItsMode } from "../../scenario/mode.ts";
 import { applyOverrides } from "../../scenario/overrides.ts";
 import { FOLLOWED } from "../../scenario/settings/spelling.ts";
 import { parseDuration, RandomStreams } from "../../sim/index.ts";
-import type { ClusterShape, KafkaSettings, OperatorAction, Workload } from "./generators.ts";
+import type { ClusterShape, KafkaSettings, OperatorAction } from "./generators.ts";
+import { checkOptions } from "./options.ts";
+import type { Workload } from "./workloads.ts";
 
 /** One generated test case. */
 export interface GeneratedTrial {
@@ -20,8 +22,37 @@ export interface GeneratedTrial {
 
 export const SCENARIO_NAME = "property";
 
-/** Throws ScenarioError if a setting is unknown. */
+export const CLUSTER_FIELDS = [
+  "kafka",
+  "mode",
+  "brokers",
+  "quorum",
+  "partitions",
+  "replicationFactor",
+];
+
+/** Fixed parts and custom generators bypass the validation of the generators' options. */
+function checkParts({ cluster, settings, workload, faults, actions, seed }: GeneratedTrial): void {
+  checkOptions("cluster option", cluster, CLUSTER_FIELDS);
+  checkOptions("settings", settings);
+  checkOptions("workload", workload);
+  if (!Array.isArray(actions)) throw new TypeError("actions: expected a list");
+  if (typeof seed !== "string" && !Number.isFinite(seed)) {
+    throw new TypeError("seed: expected a string or a number");
+  }
+  for (const [name, value] of Object.entries(settings)) {
+    if (typeof value !== "object") continue;
+    throw new TypeError(`${name}: expected one value. To choose among several, use settings()`);
+  }
+  if ("faults" in workload && faults.length > 0)
+    throw new RangeError("workload: cannot have faults");
+  if ("admin" in workload && actions.length > 0)
+    throw new RangeError("workload: cannot have admin");
+}
+
+/** Throws if a part is malformed or a setting is unknown. */
 export function scenarioTextOf(trial: GeneratedTrial): string {
+  checkParts(trial);
   const { cluster, settings, workload, faults, actions } = trial;
   const { kafka, mode, brokers, quorum, partitions, replicationFactor } = cluster;
   const withZooKeeper = {
@@ -39,10 +70,12 @@ export function scenarioTextOf(trial: GeneratedTrial): string {
     streams: new RandomStreams(""),
     drawn: [],
   });
-  const overrides = Object.entries(settings).map(([name, value]) => {
-    const isForTransfers = workload.producers === undefined && FOLLOWED.producer.includes(name);
-    return { key: isForTransfers ? `transfers.config.${name}` : name, value: String(value) };
-  });
+  const overrides = Object.entries(settings)
+    .filter(([, value]) => value !== undefined)
+    .map(([name, value]) => {
+      const isForTransfers = workload.producers === undefined && FOLLOWED.producer.includes(name);
+      return { key: isForTransfers ? `transfers.config.${name}` : name, value: String(value) };
+    });
   const document = new Document(applyOverrides(scenario, overrides), {
     aliasDuplicateObjects: false,
   });
@@ -57,7 +90,9 @@ export function scenarioTextOf(trial: GeneratedTrial): string {
 }
 
 /** Triggered faults have no time and go last. */
-function inTimeOrder<Entry extends { readonly at?: string }>(entries: readonly Entry[]): Entry[] {
+export function inTimeOrder<Entry extends { readonly at?: string }>(
+  entries: readonly Entry[],
+): Entry[] {
   const timeOf = ({ at }: Entry) => parseDuration(at ?? "") ?? Number.MAX_SAFE_INTEGER;
   return [...entries].sort((a, b) => timeOf(a) - timeOf(b));
 }

@@ -1,13 +1,14 @@
-/** Generates the parts of a scenario other than its faults: cluster, settings, workload, operator actions. */
+/** Generates the parts of a scenario other than its faults and workload: cluster, settings and operator actions. */
 import fc from "fast-check";
 import type { ConsumerConfig, ProducerConfig } from "../../model/clients/config.ts";
 import type { BrokerConfig, TOPIC_KEYS } from "../../model/kafka/config.ts";
 import type { AdminEntry } from "../../scenario/admin-schema.ts";
 import { releaseNamed } from "../../scenario/kafka-release.ts";
 import { MODES, type Mode } from "../../scenario/mode.ts";
-import type { ScenarioInput } from "../../scenario/scenario-schema.ts";
 import { MILLISECOND } from "../../sim/index.ts";
-import { type Choice, checkNames, choose, durations, oneOf, readDuration } from "./choices.ts";
+import { type Choice, choose, durations, oneOf } from "./choices.ts";
+import { checkCount, checkList, checkNames, checkOptions, readDuration } from "./options.ts";
+import { withOrigin } from "./origins.ts";
 
 /** A cluster with one topic, `orders`. */
 export interface ClusterShape {
@@ -43,7 +44,7 @@ const CLUSTERS: Required<ClusterChoices> = {
  * clusters({ kafka: ["3.9", "4.4"], brokers: [3, 5] });
  */
 export function clusters(choices: ClusterChoices = {}): fc.Arbitrary<ClusterShape> {
-  checkNames("clusters option", Object.keys(choices), Object.keys(CLUSTERS));
+  checkOptions("clusters option", choices, Object.keys(CLUSTERS));
   const isZooKeeperOnly = [choices.mode].flat().every((mode) => mode === "zookeeper");
   const all = { ...CLUSTERS, ...(isZooKeeperOnly && { kafka: "3.9" }), ...choices };
   const modes = [all.mode].flat().filter((mode) => typeof mode === "string");
@@ -65,9 +66,10 @@ export function clusters(choices: ClusterChoices = {}): fc.Arbitrary<ClusterShap
     })
     .map((cluster) => {
       const supported = releaseNamed(cluster.kafka, "kafka").modes;
-      return supported.includes(cluster.mode)
-        ? cluster
-        : { ...cluster, mode: supported[0] as Mode };
+      if (supported.includes(cluster.mode)) return cluster;
+      const mode = supported[0] as Mode;
+      if (modes.length === 0 || modes.includes(mode)) return { ...cluster, mode };
+      throw new RangeError(`Kafka ${cluster.kafka} does not support the mode ${cluster.mode}`);
     });
 }
 
@@ -96,72 +98,11 @@ const TUNING = {
  * settings({ acks: "all", "min.insync.replicas": [2, 3] });
  */
 export function settings(choices: SettingChoices = {}): fc.Arbitrary<KafkaSettings> {
+  checkOptions("settings", choices);
   const entries = Object.entries({ ...TUNING, ...choices }).map(([name, choice]) =>
     choose<unknown>(choice).map((value) => (value === undefined ? {} : { [name]: value })),
   );
   return fc.tuple(...entries).map((parts) => Object.assign({}, ...parts));
-}
-
-/** The clients of a scenario, and how long they run. */
-export type Workload = Pick<ScenarioInput, "duration" | "producers" | "consumers" | "transfers">;
-
-export interface WorkloadChoices {
-  /**
-   * `records` (the default) has producers and a consumer that reads every partition. `group` reads with
-   * a consumer group that commits after processing. `transactions` runs transfers between accounts.
-   */
-  readonly kind?: Choice<"records" | "group" | "transactions">;
-  readonly producers?: Choice<number>;
-  readonly consumers?: Choice<number>;
-  /** Records or transfers per second, for each producer. */
-  readonly rate?: Choice<number>;
-  /** The number of distinct keys. 0 sends records without keys. */
-  readonly keys?: Choice<number>;
-  /** Defaults to `"8s"`. Faults must start within this time. */
-  readonly duration?: Choice<string>;
-}
-
-const WORKLOADS: Required<WorkloadChoices> = {
-  kind: "records",
-  producers: [1, 2],
-  consumers: [1, 2],
-  rate: [5, 20],
-  keys: [1, 5, 0],
-  duration: "8s",
-};
-
-/**
- * Generates workloads.
- *
- * @example
- * workloads({ kind: "group", consumers: [2, 3] });
- */
-export function workloads(choices: WorkloadChoices = {}): fc.Arbitrary<Workload> {
-  checkNames("workloads option", Object.keys(choices), Object.keys(WORKLOADS));
-  const all = { ...WORKLOADS, ...choices };
-  const { kind, producers, consumers, rate, keys, duration } = all;
-  return fc
-    .tuple(
-      choose(kind),
-      choose(producers),
-      choose(consumers),
-      choose(rate),
-      choose(keys),
-      choose(duration),
-    )
-    .map(([kind, count, readers, rate, keys, duration]): Workload => {
-      checkNames("kind of workload", [kind], ["records", "group", "transactions"]);
-      if (kind === "transactions") {
-        const config = { "isolation.level": "read_committed" };
-        return { duration, transfers: { count, rate }, consumers: [{ count: readers, config }] };
-      }
-      const group = kind === "group" ? ({ group: "billing", commit: "after" } as const) : {};
-      return {
-        duration,
-        producers: [{ count, rate, keys }],
-        consumers: [{ count: readers, ...group }],
-      };
-    });
 }
 
 /** An entry of a scenario's `admin:` list. */
@@ -210,14 +151,31 @@ export function operatorActions(
   options: OperatorActionOptions = {},
 ): fc.Arbitrary<readonly OperatorAction[]> {
   const known = ["kinds", "brokers", "minReplicas", "maxActions", "within"];
-  checkNames("operatorActions option", Object.keys(options), known);
+  checkOptions("operatorActions option", options, known);
   const { kinds = ["elect", "reassign", "cancel-reassignment", "add-partitions"] } = options;
+  checkList("kinds", kinds, "operator action");
   checkNames("operator action", kinds, Object.keys(ACTIONS));
   const { brokers = 3, minReplicas = 2, maxActions = 3, within = "6s" } = options;
+  checkCount("maxActions", maxActions, 1);
+  checkCount("minReplicas", minReplicas, 1);
+  checkCount("brokers", brokers, minReplicas);
+  for (const name of ["brokers", "minReplicas"] as const) {
+    if (options[name] === undefined || kinds.includes("reassign")) continue;
+    throw new RangeError(`${name}: has no effect unless kinds includes "reassign"`);
+  }
   const ids = Array.from({ length: brokers }, (_, i) => i + 1);
-  const operations = fc.oneof(...kinds.map((kind) => ACTIONS[kind](ids, minReplicas)));
-  const actions = fc
-    .tuple(durations(100 * MILLISECOND, readDuration("within", within)), operations)
-    .map(([at, operation]): OperatorAction => ({ at, ...operation }));
-  return fc.array(actions, { maxLength: maxActions, size: "max" });
+  const latest = readDuration("within", within);
+  const actions = kinds.map((kind) => {
+    const origin = {
+      options: options.kinds ? [`the operator action "${kind}"`] : [],
+      within: options.within ? latest : undefined,
+    };
+    return fc
+      .tuple(
+        durations(100 * MILLISECOND, latest),
+        ACTIONS[kind](ids, minReplicas) as fc.Arbitrary<object>,
+      )
+      .map(([at, operation]): OperatorAction => withOrigin({ at, ...operation }, origin));
+  });
+  return fc.array(fc.oneof(...actions), { maxLength: maxActions, size: "max" });
 }

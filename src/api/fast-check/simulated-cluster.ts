@@ -4,11 +4,13 @@ import type { DrivenProducer, DriverFinding, Settings } from "../../cluster/driv
 import type { TopicPartition } from "../../model/clients/api.ts";
 import { resolveScenario, type Scenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
-import { formatTime, type Micros, SECOND } from "../../sim/index.ts";
+import { formatTime, type Micros, SECOND, type SimNode } from "../../sim/index.ts";
 import { checkVariant } from "../test-options.ts";
-import { checkNames, readDuration } from "./choices.ts";
-import { scenarioTextOf } from "./generated-scenario.ts";
+import { type Call, type Method, saveCalls } from "./call-file.ts";
+import { CLUSTER_FIELDS, scenarioTextOf } from "./generated-scenario.ts";
 import type { ClusterShape, KafkaSettings } from "./generators.ts";
+import { checkOptions, firstLineOf, readDuration } from "./options.ts";
+import { unmetBySetting, unmetByVariant } from "./unused-settings.ts";
 
 export interface SimulatedClusterOptions extends Partial<ClusterShape> {
   readonly settings?: KafkaSettings;
@@ -32,13 +34,28 @@ export interface ConsumedRecord {
 
 const PRODUCE_WAIT: Micros = 5 * SECOND;
 const RECOVERY_LIMIT: Micros = 300 * SECOND;
+const AFTER_FINISH: readonly Method[] = ["consume", "advance", "heal", "finish"];
+
+const isRunning = (node: SimNode): boolean => node.running;
+const isActive = (node: SimNode): boolean => node.running && !node.paused;
+
+function checkTargets(
+  method: Method,
+  targets: readonly unknown[],
+  extra: readonly unknown[],
+): void {
+  if (extra.length === 0 && targets.every((target) => typeof target === "string")) return;
+  throw new TypeError(
+    `${method}: expected a target. Put several nodes in one string, as in "b1, b2"`,
+  );
+}
 
 /**
  * A synchronous handle to a simulated cluster with one topic, `orders`. Simulated time only passes inside
  * its methods. The invariants are always on: a method throws as soon as one of them is violated.
  *
  * Methods that take a `target` accept a node name or any fault target, such as `"leader(orders-0)"`. They
- * throw if it matches no node.
+ * throw if it matches no node, and return false if they changed nothing.
  *
  * @example
  * const cluster = new SimulatedCluster({ kafka: "4.4", settings: { "min.insync.replicas": 2 } });
@@ -52,12 +69,18 @@ export class SimulatedCluster {
   readonly #driver: ModelDriver;
   readonly #producer: DrivenProducer;
   readonly #partitions: number;
+  readonly #options: SimulatedClusterOptions;
+  readonly #calls: Call[] = [];
+  readonly #values = new Set<string>();
+  #isFinished = false;
 
   /** Boots the cluster and creates the topic. Defaults to Kafka 4.4 with 3 brokers and 1 partition. */
   constructor(options: SimulatedClusterOptions = {}) {
+    checkOptions("cluster option", options, [...CLUSTER_FIELDS, "settings", "seed", "variant"]);
+    this.#options = { ...options };
     const { settings = {}, seed = 1, variant, ...shape } = options;
     checkVariant(variant);
-    const scenario = scenarioOf(shape, settings, String(seed));
+    const scenario = scenarioOf(shape, settings, seed, variant);
     const [topic] = scenario.topics as [Scenario["topics"][number]];
     this.#driver = new ModelDriver(scenario, { seed: String(seed), variant: variant ?? null });
     this.#driver.boot();
@@ -69,7 +92,28 @@ export class SimulatedCluster {
     if (status !== "NONE") throw new Error(`the topic could not be created: ${status}`);
     this.#partitions = topic.partitions;
     this.#producer = this.#driver.addProducer("p1", scenario.producers[0]?.config as Settings);
-    this.heal();
+    this.#heal();
+  }
+
+  /** Every call so far that could change the cluster, with its result. */
+  get calls(): readonly Call[] {
+    return this.#calls;
+  }
+
+  /**
+   * Saves the calls so far as a failure file in `store/` under `cwd`, which `trial replay` and `trial view`
+   * open. `clusterProperty` calls this for you.
+   *
+   * @param error Why the test failed.
+   * @returns A report with the calls and the commands that repeat them.
+   */
+  saveFailure(error: unknown, { cwd = process.cwd(), folder = this.fingerprint } = {}): string {
+    const { calls, fingerprint } = this;
+    return saveCalls(
+      { options: this.#options, calls, fingerprint, message: firstLineOf(error) },
+      cwd,
+      folder,
+    );
   }
 
   /** The failed invariants that a waiver covers, such as losses after an unclean election. */
@@ -93,81 +137,116 @@ export class SimulatedCluster {
     return (this.#driver.state(this.#partition(partition))?.isr ?? []).map((id) => `b${id}`);
   }
 
-  /** Sends one record, and waits up to 5 simulated seconds for the result. Values must be unique. */
-  produce(
-    value: string,
-    { key = null, partition = 0 }: { key?: string | null; partition?: number } = {},
-  ): ProduceResult {
-    this.#producer.send([{ ...this.#partition(partition), key, value }]);
-    this.#checked(this.#driver.waitFor(() => this.#producer.isIdle(), PRODUCE_WAIT));
-    const outcome = this.#producer
-      .takeOutcomes()
-      .settled.find(({ record }) => record.value === value);
-    if (outcome === undefined) return { status: "pending" };
-    const { error, offset } = outcome;
-    return error === null ? { status: "acknowledged", offset } : { status: "failed", error };
+  /**
+   * Sends one record, and waits up to 5 simulated seconds for the result.
+   *
+   * @throws RangeError if the value has been sent before, because values identify records.
+   */
+  produce(value: string, options: { key?: string | null; partition?: number } = {}): ProduceResult {
+    checkOptions("produce option", options, ["key", "partition"]);
+    const { key = null, partition = 0 } = options;
+    const record = { ...this.#partition(partition), key, value };
+    if (typeof value !== "string" || this.#values.has(value)) {
+      throw new RangeError(
+        `produce: expected a string that has not been sent yet, not ${JSON.stringify(value)}`,
+      );
+    }
+    return this.#call(
+      "produce",
+      Object.keys(options).length > 0 ? [value, options] : [value],
+      () => {
+        if (!this.#driver.nodes("p1")[0]?.running)
+          throw new Error("produce: the producer p1 is down");
+        this.#values.add(value);
+        this.#producer.send([record]);
+        this.#driver.waitFor(() => this.#producer.isIdle(), PRODUCE_WAIT);
+        const outcome = this.#producer
+          .takeOutcomes()
+          .settled.find((one) => one.record.value === value);
+        if (outcome === undefined) return { status: "pending" };
+        const { error, offset } = outcome;
+        return error === null ? { status: "acknowledged", offset } : { status: "failed", error };
+      },
+    );
   }
 
   /** Reads the partition up to its high watermark. Returns null if no leader responds. */
   consume(partition = 0): ConsumedRecord[] | null {
     const id = this.#partition(partition);
-    const leader = this.#driver.state(id)?.leader ?? -1;
-    if (leader < 0) return null;
-    const records: ConsumedRecord[] = [];
-    for (;;) {
-      const fetchOffset = (records.at(-1)?.offset ?? -1) + 1;
-      const response = this.#checked(this.#driver.fetch(id, leader, { fetchOffset }));
-      if (response?.status !== "NONE") return null;
-      if (response.records.length === 0) return records;
-      records.push(...response.records.map(({ offset, key, value }) => ({ offset, key, value })));
-    }
+    return this.#call("consume", [partition], () => {
+      const leader = this.#driver.state(id)?.leader ?? -1;
+      if (leader < 0) return null;
+      const records: ConsumedRecord[] = [];
+      for (;;) {
+        const fetchOffset = (records.at(-1)?.offset ?? -1) + 1;
+        const response = this.#driver.fetch(id, leader, { fetchOffset });
+        if (response?.status !== "NONE") return null;
+        if (response.records.length === 0) return records;
+        records.push(...response.records.map(({ offset, key, value }) => ({ offset, key, value })));
+      }
+    });
   }
 
-  /** Crashes the process. The page cache survives. */
-  kill(target: string): void {
-    this.#checked(this.#driver.kill(target));
+  /** Crashes the process. The page cache survives. Returns false if it was down already. */
+  kill(target: string, ...extra: never[]): boolean {
+    return this.#onNodes("kill", target, extra, isRunning, (name) => this.#driver.kill(name));
   }
 
-  /** Cuts the machine's power, which loses all unsynced data. */
-  powerOff(target: string): void {
-    this.#checked(this.#driver.powerOff([target]));
+  /** Cuts the machine's power, which loses all unsynced data. Returns false if it was off already. */
+  powerOff(target: string, ...extra: never[]): boolean {
+    const isOn = ({ powered }: SimNode) => powered;
+    return this.#onNodes("powerOff", target, extra, isOn, (name) => this.#driver.powerOff([name]));
   }
 
-  /** Starts a graceful shutdown. */
-  stop(target: string): void {
-    this.#checked(this.#driver.stop(target));
+  /** Starts a graceful shutdown. Returns false if the process was down already. */
+  stop(target: string, ...extra: never[]): boolean {
+    return this.#onNodes("stop", target, extra, isRunning, (name) => this.#driver.stop(name));
   }
 
-  /** Freezes the process, like a long garbage collection pause. */
-  pause(target: string): void {
-    this.#checked(this.#driver.pause(target));
+  /** Freezes the process, like a long garbage collection pause. Returns false if it was down or paused. */
+  pause(target: string, ...extra: never[]): boolean {
+    return this.#onNodes("pause", target, extra, isActive, (name) => this.#driver.pause(name));
   }
 
-  /** Starts a process that is down, or resumes one that is paused. */
-  start(target: string): void {
-    this.#driver.resume(target);
-    this.#checked(this.#driver.start(target));
+  /** Starts a process that is down, or resumes one that is paused. Returns false if it was neither. */
+  start(target: string, ...extra: never[]): boolean {
+    const isIdle = (node: SimNode) => !isActive(node);
+    return this.#onNodes("start", target, extra, isIdle, (name) => this.#start(name));
   }
 
-  /** Cuts the network between `target` and `peers`, which default to all other nodes. */
-  partition(target: string, peers?: string): void {
-    this.#driver.partition({ of: [target], from: peers === undefined ? undefined : [peers] });
+  /**
+   * Cuts the network between `target` and `peers`, which default to all other nodes. Returns false if every
+   * peer is itself a target, so that there is no link to cut.
+   */
+  partition(target: string, peers?: string, ...extra: never[]): boolean {
+    checkTargets("partition", [target, peers ?? ""], extra);
+    return this.#call("partition", peers === undefined ? [target] : [target, peers], () => {
+      const driver = this.#driver;
+      const of = driver.nodes(target).map(({ name }) => name);
+      const others = peers === undefined ? driver.world.nodes : driver.nodes(peers);
+      const from = others.map(({ name }) => name).filter((name) => !of.includes(name));
+      driver.partition({ of, from });
+      return from.length > 0;
+    });
   }
 
   /** Starts a reassignment. Returns false if the cluster rejected the request or did not respond. */
   reassign(replicas: readonly number[], partition = 0): boolean {
-    const { cluster } = this.#driver;
-    const canBeAsked =
-      this.#driver.controller() !== null && cluster.brokers.some(({ running }) => running);
-    return (
-      canBeAsked &&
-      this.#checked(this.#driver.reassign(this.#partition(partition), replicas)) === "NONE"
-    );
+    const id = this.#partition(partition);
+    if (!Array.isArray(replicas) || !replicas.every(Number.isInteger)) {
+      throw new TypeError("reassign: expected a list of broker IDs, such as [1, 2, 3]");
+    }
+    return this.#call("reassign", [[...replicas], partition], () => {
+      const driver = this.#driver;
+      const isReachable = driver.controller() !== null && driver.cluster.brokers.some(isRunning);
+      return isReachable && driver.reassign(id, replicas) === "NONE";
+    });
   }
 
   /** Lets simulated time pass, such as `"5s"`. */
   advance(duration: string): void {
-    this.#checked(this.#driver.advance(readDuration("advance", duration)));
+    const time = readDuration("advance", duration);
+    this.#call("advance", [duration], () => this.#driver.advance(time));
   }
 
   /**
@@ -175,13 +254,26 @@ export class SimulatedCluster {
    *
    * @throws If the cluster does not recover within 5 simulated minutes.
    */
-  heal(): void {
+  heal(...extra: never[]): void {
+    if (extra.length > 0) throw new TypeError("heal: ends all faults, so it takes no target");
+    this.#call("heal", [], () => this.#heal());
+  }
+
+  /** Heals the cluster and evaluates the invariants that apply at the end of a run. Only reads may follow. */
+  finish(): void {
+    this.#call("finish", [], () => {
+      this.#heal();
+      this.#driver.finish();
+      this.#isFinished = true;
+    });
+  }
+
+  #heal(): void {
     const driver = this.#driver;
     const partitions = Array.from({ length: this.#partitions }, (_, i) => this.#partition(i));
     const isRecovered = () => {
       // A graceful shutdown that was in progress ends with the process down.
-      for (const node of driver.world.nodes)
-        if (!node.running || node.paused) this.start(node.name);
+      for (const node of driver.world.nodes) if (!isActive(node)) this.#start(node.name);
       return this.#producer.isIdle() && partitions.every((id) => this.#isReplicated(id));
     };
     driver.heal();
@@ -189,14 +281,54 @@ export class SimulatedCluster {
     // The state must hold for a while, because a failure that just happened may not have been noticed yet.
     for (let stable = 0; stable < 3; stable = isRecovered() ? stable + 1 : 0) {
       if (driver.world.now > deadline) throw new Error("the cluster did not recover after healing");
-      this.#checked(driver.advance(SECOND / 2));
+      driver.advance(SECOND / 2);
+      this.#checkInvariants();
     }
   }
 
-  /** Heals the cluster and evaluates the invariants that apply at the end of a run. Call it last. */
-  finish(): void {
-    this.heal();
-    this.#checked(this.#driver.finish());
+  #start(name: string): void {
+    this.#driver.resume(name);
+    this.#driver.start(name);
+  }
+
+  /** Applies `action` to the target's nodes that `canChange` accepts, and returns true if there were any. */
+  #onNodes(
+    method: Method,
+    target: string,
+    extra: readonly unknown[],
+    canChange: (node: SimNode) => boolean,
+    action: (name: string) => void,
+  ): boolean {
+    checkTargets(method, [target], extra);
+    return this.#call(method, [target], () => {
+      const nodes = this.#driver.nodes(target).filter(canChange);
+      for (const { name } of nodes) action(name);
+      return nodes.length > 0;
+    });
+  }
+
+  /** Runs and records one public call. Throws if an invariant has been violated. */
+  #call<Result>(method: Method, args: readonly unknown[], body: () => Result): Result {
+    if (this.#isFinished && !AFTER_FINISH.includes(method)) {
+      throw new Error(`${method}: the final invariants have been evaluated. Call finish() last`);
+    }
+    const at = this.#driver.world.now;
+    const record = (outcome: Pick<Call, "result" | "error">) => {
+      const states = Array.from({ length: this.#partitions }, (_, i) => ({
+        leader: this.leader(i),
+        isr: this.isr(i),
+      }));
+      this.#calls.push({ at, method, args, ...outcome, states });
+    };
+    try {
+      const result = body();
+      this.#checkInvariants();
+      record({ result });
+      return result;
+    } catch (error) {
+      record({ error: firstLineOf(error) });
+      throw error;
+    }
   }
 
   #isReplicated(id: TopicPartition): boolean {
@@ -221,17 +353,21 @@ export class SimulatedCluster {
     throw new RangeError(`partition ${partition}: expected 0 to ${this.#partitions - 1}`);
   }
 
-  /** Passes `value` through, unless an invariant has been violated. */
-  #checked<T>(value: T): T {
+  #checkInvariants(): void {
     const violation = this.#driver.findings.find(({ waiver }) => waiver === null);
-    if (violation === undefined) return value;
+    if (violation === undefined) return;
     const { check, at, description, observed } = violation;
     throw new Error(`${check} failed at ${formatTime(at)}: ${observed}\nGuarantee: ${description}`);
   }
 }
 
 /** Resolves a scenario for the cluster, which validates the options and applies the release's defaults. */
-function scenarioOf(shape: Partial<ClusterShape>, settings: KafkaSettings, seed: string): Scenario {
+function scenarioOf(
+  shape: Partial<ClusterShape>,
+  settings: KafkaSettings,
+  seed: string | number,
+  variant: string | undefined,
+): Scenario {
   const kafka = shape.kafka ?? (shape.mode === "zookeeper" ? "3.9" : "4.4");
   const mode = Number.parseFloat(kafka) < 4 ? "zookeeper" : "kraft";
   const defaults: ClusterShape = {
@@ -242,20 +378,15 @@ function scenarioOf(shape: Partial<ClusterShape>, settings: KafkaSettings, seed:
     partitions: 1,
     replicationFactor: 3,
   };
-  checkNames("cluster option", Object.keys(shape), [
-    ...Object.keys(defaults),
-    "settings",
-    "seed",
-    "variant",
-  ]);
   const cluster = { ...defaults, ...shape };
-  const text = scenarioTextOf({
-    cluster,
-    settings,
-    workload: { producers: [{}] },
-    faults: [],
-    actions: [],
-    seed,
-  });
-  return resolveScenario(parseScenarioFile(text, "cluster options"), seed).scenario;
+  const trial = { cluster, settings, workload: { producers: [{}] }, faults: [], actions: [], seed };
+  checkOptions("settings", settings);
+  const unused = Object.keys(settings).find((name) => unmetBySetting(name, trial) !== null);
+  if (unused !== undefined || (variant !== undefined && unmetByVariant(variant, trial) !== null)) {
+    throw new RangeError(
+      `${unused ?? variant}: has no effect on this ${cluster.mode} cluster, whose only client is a plain producer`,
+    );
+  }
+  const file = parseScenarioFile(scenarioTextOf(trial), "cluster options");
+  return resolveScenario(file, String(seed)).scenario;
 }

@@ -6,11 +6,15 @@ import { TestFolder } from "../../cli/testing/captured.ts";
 import { FAULT_KINDS } from "../../faults/plan.ts";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
+import { parseDuration } from "../../sim/index.ts";
+import { clusterProperty } from "./cluster-property.ts";
 import { faultPlans } from "./fault-plans.ts";
 import { scenarioTextOf } from "./generated-scenario.ts";
-import { clusters, operatorActions, settings, workloads } from "./generators.ts";
+import { clusters, operatorActions, settings } from "./generators.ts";
 import { SimulatedCluster } from "./simulated-cluster.ts";
+import { TrialStatistics } from "./statistics.ts";
 import { trialProperty } from "./trial-property.ts";
+import { workloads } from "./workloads.ts";
 
 const folder = new TestFolder();
 afterAll(() => folder.remove());
@@ -50,6 +54,15 @@ describe("a failing property", () => {
     }
     expect((await folder.trial("explain", file, "--at", "3s")).code).toBe(0);
 
+    const replay = await folder.trial("replay", file);
+    expect(replay.code).toBe(1);
+    expect(replay.out).toMatch(/^VIOLATED +the property failed. The predicate returned false/);
+    expect(replay.out).toMatch(/predicate itself is not\s+run again/);
+    const view = await folder.trial("view", file);
+    expect(view.err).toMatch(/^VIOLATED +the property failed/);
+    expect(message + replay.out + view.err).not.toContain("PASSED");
+    expect((await folder.trial("shrink", file)).err).toContain("The property failed");
+
     const [, path] = /path: "([\d:]+)"/.exec(message);
     expect(messageOf(property, { path, endOnFailure: true })).toContain(fingerprint);
   });
@@ -64,7 +77,97 @@ describe("a failing property", () => {
   });
 });
 
+describe("shrinking the load", () => {
+  const faults = faultPlans({ kinds: ["kill"], targets: ["leader(orders-0)"], maxFaults: 1 });
+  const cluster = clusters({ kafka: "4.4", brokers: 3, quorum: 1, partitions: 1 });
+  const smallest = (workload, predicate) =>
+    fc.check(trialProperty({ faults, cluster, workload, settings: {} }, predicate, options), {
+      seed: 1,
+    }).counterexample[0].workload;
+
+  test("lowers the rate and the duration, unless the user chose them", () => {
+    const isAvailable = (result) => result.outcome.longestOutage === 0;
+    const { duration, producers } = smallest(workloads(), isAvailable);
+    expect(parseDuration(duration) * producers[0].rate).toBeLessThanOrEqual(6_000_000);
+    const chosen = smallest(workloads({ rate: 5, duration: "7s" }), isAvailable);
+    expect(chosen).toMatchObject({ duration: "7s", producers: [{ rate: 5 }] });
+  });
+
+  test("stops before the small load itself fails the predicate", () => {
+    const isBusy = ({ outcome }) => outcome.longestOutage === 0 && outcome.acknowledged >= 10;
+    const { duration, producers } = smallest(workloads(), isBusy);
+    expect(parseDuration(duration) * producers[0].rate).toBeGreaterThanOrEqual(9_000_000);
+  });
+});
+
+describe("a property with a written fault", () => {
+  const parts = { faults: [{ kill: "leader(orders-0)", at: "1s", for: "3s" }] };
+  const once = { numRuns: 1, endOnFailure: true };
+
+  test("fails if its own invariant does, and a replay says so", async () => {
+    const attach = (observers) => observers.on("NodeKilled", () => expect.fail("a node died"));
+    const invariants = [{ name: "immortal", attach }];
+    const message = messageOf(
+      trialProperty(parts, () => true, { ...options, invariants }),
+      once,
+    );
+    const replay = await folder.trial("replay", /npx trial replay (.*)/.exec(message)[1]);
+    expect(replay.out).toMatch(/^VIOLATED .*The invariant immortal failed: a node\s+died/);
+    expect(replay.out).toContain("identical to the recording");
+  });
+
+  test("counts what its runs exercised", () => {
+    const statistics = new TrialStatistics();
+    const idle = new TrialStatistics();
+    const run = (faults, statistics) =>
+      fc.assert(
+        trialProperty({ faults }, () => true, { statistics }),
+        { seed: 1, numRuns: 2 },
+      );
+    run(parts.faults, statistics);
+    run([{ latency: "b1", by: "1ms", at: "1s" }], idle);
+    expect(Object.fromEntries(statistics.counts)).toMatchObject({
+      "leader election": 2,
+      "fault: kill": 2,
+    });
+    expect(String(statistics)).toMatch(/^2 runs\n(.*\n)*leader election\.+100\.0%/);
+    expect(Object.fromEntries(idle.counts)).toMatchObject({
+      "leader election": 0,
+      "producer retry": 0,
+    });
+  });
+});
+
+test("generated plans keep to their options, also while they shrink", () => {
+  const targets = ["b1", "leader(orders-0)"];
+  const plans = faultPlans({
+    kinds: ["kill", "clog"],
+    targets,
+    triggers: false,
+    maxFaults: 2,
+    within: "1s",
+    maxDuration: "50ms",
+  });
+  const check = (plan) => {
+    expect([1, 2]).toContain(plan.length);
+    for (const fault of plan) {
+      expect(targets).toContain(fault.kill ?? fault.clog);
+      expect([...targets, undefined]).toContain(fault.peers);
+      expect(parseDuration(fault.at)).toBeLessThanOrEqual(1_000_000);
+      expect(fault.for).toBe("50ms");
+    }
+  };
+  for (const plan of fc.sample(plans, { seed: 1, numRuns: 200 })) {
+    check(plan);
+    for (const { value } of plans.shrink(plan, 0)) check(value);
+  }
+});
+
 describe("a property cannot pass by accident", () => {
+  const kill = { kill: "b1", at: "1s", for: "500ms" };
+  const cluster = clusters({ partitions: 3 });
+  const shrinkTopic = { at: "1s", "add-partitions": "orders", count: 2 };
+
   test("if generated faults keep missing", () => {
     const faults = faultPlans({ kinds: ["kill"], targets: ["none"] });
     const property = trialProperty({ faults }, () => true, options);
@@ -86,6 +189,26 @@ describe("a property cannot pass by accident", () => {
     [{ faults: [{ kill: "leader(order-0)", at: "1s" }] }, "order"],
     [{ settings: { "min.insync.replica": 2 } }, "min.insync.replicas"],
     [{ settings: { acks: 2 } }, "acks"],
+    [{ faults: [kill, { kill: "b2", at: "1m" }] }, "never fired: the load had already ended"],
+    [
+      {
+        faults: [kill, { ...kill, when: "b1 registers" }, { ...kill, when: "isr(orders-0) is 9" }],
+      },
+      "is 9, for: 500ms } never fired: its trigger never occurred",
+    ],
+    [{ faults: [{ "crash-point": "b1", at: "1s", nth: 999_999 }] }, "b1 did not reach that write"],
+    [{ faults: [{ "drop-messages": "p1", type: "Fetch.request", at: "1s" }] }, "matched no Fetch"],
+    [{ faults: faultPlans({ within: "1m" }) }, "the load ends after 8s"],
+    [{ faults: [kill], actions: [shrinkTopic], cluster }, "rejected: INVALID_PARTITIONS"],
+    [{ faults: [kill], actions: [{ at: "1m", elect: "preferred" }] }, "never ran"],
+    [{ settings: { "enable.auto.commit": true } }, "needs a consumer group"],
+    [{ settings: { "transaction.timeout.ms": 1000 } }, "needs transactions"],
+    [
+      { cluster: clusters({ kafka: "4.4" }), settings: { "zookeeper.session.timeout.ms": 900 } },
+      "needs ZooKeeper",
+    ],
+    [{ settings: { acks: [1, "all"] } }, "use settings()"],
+    [{ cluster: { broker: 5 } }, 'Did you mean "brokers"?'],
     [{ settings: { "max.request.size": 1 } }, "The trial is inconclusive"],
   ])("with %j", (arbitraries, message) => {
     expect(errorOf(arbitraries)).toContain(message);
@@ -93,6 +216,37 @@ describe("a property cannot pass by accident", () => {
 
   test("with an asynchronous predicate", () => {
     expect(errorOf({}, async () => false)).toContain("must be synchronous");
+  });
+
+  test("with a predicate that returns a count", () => {
+    expect(errorOf({}, (result) => result.outcome.lost)).toContain("must return true, false");
+  });
+
+  test("with an invariant that observes nothing", () => {
+    const invariants = [{ name: "idle", attach: () => {} }];
+    expect(errorOf({}, () => true, { invariants })).toContain("subscribes to no observation");
+  });
+
+  test("if one of its generated triggers never occurs", () => {
+    const faults = faultPlans({
+      kinds: ["reset"],
+      triggers: ["isr(orders-0) is 9"],
+      maxFaults: 60,
+      within: "1s",
+    });
+    const property = trialProperty(
+      { faults, workload: workloads({ duration: "2s" }) },
+      () => true,
+      options,
+    );
+    expect(messageOf(property, { endOnFailure: true })).toContain(
+      '"isr(orders-0) is 9" never took effect',
+    );
+  });
+
+  test("unless it allows misses", () => {
+    const parts = { faults: [kill, { kill: "b2", at: "1m" }], actions: [shrinkTopic], cluster };
+    expect(check(parts, () => true, { allowMisses: true }).failed).toBe(false);
   });
 
   test("unless it allows trials without faults", () => {
@@ -109,6 +263,14 @@ describe("a property cannot pass by accident", () => {
     [() => operatorActions({ kinds: ["reasign"] }), 'Did you mean "reassign"?'],
     [() => trialProperty({ fault: [] }, () => true), 'Did you mean "faults"?'],
     [() => trialProperty({}), "expected a predicate"],
+    [() => trialProperty({ settings }, () => true), "expected a value or a generator"],
+    [() => trialProperty({}, () => true, { allowNoFaults: "no" }), "expected type boolean"],
+    [() => faultPlans({ maxFaults: 0 }), "at least 1"],
+    [() => faultPlans({ targets: [] }), "at least one target"],
+    [() => faultPlans({ maxFaults: 1, triggers: ["controller changes"] }), "at least 2"],
+    [() => faultPlans({ kinds: ["reset"], maxDuration: "1s" }), "has no effect"],
+    [() => workloads({ kind: "transactions", keys: 3 }), "has no effect"],
+    [() => operatorActions({ kinds: ["elect"], minReplicas: 1 }), "has no effect"],
   ])("with a mistake in a generator: %#", (create, message) => {
     expect(create).toThrow(message);
   });
@@ -121,6 +283,7 @@ test("every generated scenario is valid, and together they have every kind of fa
     settings: settings({ acks: "all", "min.insync.replicas": [1, 2] }),
     workload: workloads({ kind: ["records", "group", "transactions"] }),
     faults: faultPlans({ kinds: "all" }),
+    seed: fc.constant(1),
     actions: operatorActions({
       kinds: ["reassign", "configure", "delete-records", "add-partitions"],
       minReplicas: 1,
@@ -158,6 +321,55 @@ describe("a simulated cluster", () => {
   test("throws when an invariant is violated", () => {
     const run = () => new SimulatedCluster({ variant: "acknowledge-before-commit" }).produce("a");
     expect(run).toThrow(/failed at .*\nGuarantee: /);
+  });
+
+  test("reports calls and settings that have no effect", () => {
+    const cluster = new SimulatedCluster();
+    expect([cluster.start("b3"), cluster.kill("b3"), cluster.kill("b3")]).toEqual([
+      false,
+      true,
+      false,
+    ]);
+    expect(cluster.partition("b1", "b1")).toBe(false);
+    expect(() => cluster.kill("b1", "b2")).toThrow("in one string");
+    expect(() => cluster.produce("a", { keys: "k" })).toThrow('Did you mean "key"?');
+    cluster.produce("a");
+    expect(() => cluster.produce("a")).toThrow("has not been sent yet");
+    cluster.finish();
+    expect(() => cluster.kill("b1")).toThrow("Call finish() last");
+    const settings = { "isolation.level": "read_committed" };
+    expect(() => new SimulatedCluster({ settings })).toThrow("has no effect");
+  });
+
+  test("saves a failed sequence of commands, which replays and has a report", async () => {
+    const commands = fc.array(fc.constantFrom("b1", "b2", "b3"), { maxLength: 3 });
+    const property = clusterProperty(
+      { commands },
+      (cluster, targets) => {
+        cluster.produce("<b>");
+        for (const target of targets) cluster.kill(target);
+        expect(cluster.consume()).not.toBeNull();
+      },
+      options,
+    );
+    const { message } = fc.check(property, { seed: 1 }).errorInstance;
+    expect(message.match(/kill\(.*/g)).toEqual(['kill("b1")']);
+    expect(readdirSync(join(folder.path, "store/commands"))).toHaveLength(1);
+    const [, file] = /npx trial replay (.*)/.exec(message);
+    const replay = await folder.trial("replay", file);
+    expect(replay.code).toBe(1);
+    expect(replay.out).toMatch(/^VIOLATED +the test failed: expected null not to be null/);
+    expect(replay.out).toContain("identical to the recording");
+    await folder.trial("view", file, "--out", "calls.html");
+    const html = readFileSync(join(folder.path, "calls.html"), "utf8");
+    expect(html).toContain("no response");
+    expect(html).not.toContain("<b>");
+    const stored = JSON.parse(readFileSync(join(folder.path, file), "utf8"));
+    folder.write(
+      "bad.json",
+      JSON.stringify({ ...stored, calls: [{ method: "saveFailure", args: [] }] }),
+    );
+    expect((await folder.trial("replay", "bad.json")).err).toContain("calls[0].method");
   });
 
   test("rejects unknown targets, partitions and options", () => {

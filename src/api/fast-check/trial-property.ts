@@ -1,31 +1,27 @@
 /** Turns generated scenarios and a predicate into a fast-check property. */
-import { createHash } from "node:crypto";
-import { dirname, join } from "node:path";
 import fc from "fast-check";
 import { refuseTooLarge } from "../../campaign/memory.ts";
-import { shellWord } from "../../campaign/shell-word.ts";
-import { Store } from "../../campaign/store.ts";
-import { TOOL } from "../../campaign/version.ts";
 import { resolveScenario } from "../../scenario/scenario.ts";
+import { ScenarioError } from "../../scenario/scenario-error.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
-import { failureFile, formatFailureFile } from "../../trial/failure-file.ts";
+import type { OwnCheck } from "../../trial/extensions.ts";
+import type { PropertyFailure } from "../../trial/property-failure.ts";
 import type { TrialResult } from "../../trial/result.ts";
-import { formatSummary, summarize } from "../../trial/summary/summary.ts";
-import { runTrial } from "../../trial/trial.ts";
+import { messageShape, signatureOf } from "../../trial/shrink/signature.ts";
+import { Trial } from "../../trial/trial.ts";
 import { firedFaults } from "../../trial/warnings.ts";
 import { checkVariant } from "../test-options.ts";
-import { checkNames, isArbitrary } from "./choices.ts";
-import { faultPlans, isGeneratedPlan } from "./fault-plans.ts";
-import { type GeneratedTrial, SCENARIO_NAME, scenarioTextOf } from "./generated-scenario.ts";
-import { clusters, settings, workloads } from "./generators.ts";
+import { folderFor, saveCounterexample } from "./counterexample.ts";
+import { type Attempt, attemptsOf, Effectiveness } from "./effectiveness.ts";
+import { type GeneratedTrial, scenarioTextOf } from "./generated-scenario.ts";
+import { ownChecksOf } from "./invariants.ts";
+import { checkOptions, firstLineOf } from "./options.ts";
 import { REAL_KAFKA_OVERRIDES, realKafkaFor } from "./real-kafka.ts";
+import { labelsOf, type TrialStatistics, watchEvents } from "./statistics.ts";
+import { type TrialArbitraries, Trials } from "./trials.ts";
+import { isReducedLoad } from "./workloads.ts";
 
-/** An arbitrary or a fixed value for each part of a trial. A missing part gets its default generator. */
-export type TrialArbitraries = {
-  readonly [Part in keyof GeneratedTrial]?:
-    | fc.Arbitrary<GeneratedTrial[Part]>
-    | GeneratedTrial[Part];
-};
+export type { TrialArbitraries };
 
 /** Fails by throwing or by returning false. It must be synchronous. */
 // biome-ignore lint/suspicious/noConfusingVoidType: assertion functions such as `expect` return void.
@@ -38,6 +34,12 @@ export interface TrialPropertyOptions {
   readonly variant?: string;
   /** Accept trials in which no fault fired. By default they fail, because they test nothing. */
   readonly allowNoFaults?: boolean;
+  /** Accept written faults that never fire, and operator actions that Kafka rejects. */
+  readonly allowMisses?: boolean;
+  /** Your own checks on the observations of each trial. They fail by calling `fail` or by throwing. */
+  readonly invariants?: readonly OwnCheck[];
+  /** Receives what the passing runs exercised. */
+  readonly statistics?: TrialStatistics;
   /** The folder in which `store/` is created for counterexamples. Defaults to the working directory. */
   readonly cwd?: string;
 }
@@ -47,10 +49,10 @@ const MAX_DISCARDED_IN_A_ROW = 3;
 /**
  * Creates a property that runs one trial for each generated case.
  *
- * The property fails if a built-in check is violated, the trial is inconclusive, the predicate fails, or no
- * fault fired. (If a plan from `faultPlans` misses by chance, the run is replaced, up to three times in a
- * row.) Shrinking keeps the kind of failure. The report has the minimal scenario as YAML, an
- * explanation, and commands that replay it from `store/`.
+ * The property fails if a check is violated, the trial is inconclusive, the predicate fails, no fault fired,
+ * or something that you wrote had no effect. (If a plan from `faultPlans` misses or blocks every write, the run is
+ * replaced, up to three times in a row.) Shrinking keeps the same failure. The report has the minimal
+ * scenario as YAML, an explanation, and commands that replay it from `store/`.
  *
  * @param arbitraries The parts of the trial: `cluster`, `settings`, `workload`, `faults`, `actions`, `seed`.
  * @param predicate Your claim about the result. It also sees losses that are expected or due to a known bug.
@@ -68,201 +70,230 @@ export function trialProperty(
   predicate: TrialPredicate,
   options: TrialPropertyOptions = {},
 ): fc.IPropertyWithHooks<[GeneratedTrial]> {
-  checkNames("trialProperty option", Object.keys(options), [
-    "real",
-    "variant",
-    "allowNoFaults",
-    "cwd",
-  ]);
+  checkPropertyOptions(options);
   if (typeof predicate !== "function")
     throw new TypeError("trialProperty: expected a predicate function");
+  const trials = new Trials(arbitraries);
+  const runner = new Runner(trials, predicate, options);
+  return fc.property(trials, (trial) =>
+    trials.isShrunk(trial) ? runner.testSmaller(trial) : runner.test(trial),
+  );
+}
+
+function checkPropertyOptions(options: TrialPropertyOptions): void {
+  const types = {
+    real: ["boolean", "string"],
+    variant: ["string"],
+    allowNoFaults: ["boolean"],
+    allowMisses: ["boolean"],
+    invariants: ["object"],
+    statistics: ["object"],
+    cwd: ["string"],
+  };
+  checkOptions("trialProperty option", options, Object.keys(types));
+  for (const [name, expected] of Object.entries(types)) {
+    const value = options[name as keyof typeof types];
+    if (value === undefined || (expected.includes(typeof value) && value !== "")) continue;
+    throw new TypeError(
+      `${name}: expected type ${expected.join(" or ")}, not ${JSON.stringify(value)}`,
+    );
+  }
   checkVariant(options.variant);
   if (options.real && options.variant !== undefined) {
     throw new RangeError("variant: changes the model, so it cannot be combined with real");
   }
-  const trials = new Trials(partsOf(arbitraries));
-  let discardedInARow = 0;
-  return fc.property(trials, (trial) => {
-    const text = scenarioTextOf(trial);
-    const result = run(text, trial, options);
-    const failure = failureOf(result, trial, predicate, options);
-    // A generated fault can miss by chance, such as by targeting the leader when there is none. Such a run
-    // does not count, and fast-check generates another.
-    const missed = failure?.kind === "no fault" && isGeneratedPlan(trial.faults);
-    discardedInARow = missed ? discardedInARow + 1 : 0;
-    fc.pre(!missed || discardedInARow > MAX_DISCARDED_IN_A_ROW);
-    if (failure === null || !trials.accepts(trial, failure.kind)) return;
-    const report = save(trials.folderFor(text, result.seed), text, result, options);
-    // fast-check prints the counterexample with this method, so its message has everything.
-    const explanation = `\n\n${text}\n${failure.description}\n\n${report}\n`;
-    Object.defineProperty(trial, fc.toStringMethod, {
-      value: () => explanation,
-      configurable: true,
-    });
-    throw failure.error;
-  });
 }
 
-function partsOf(arbitraries: TrialArbitraries): fc.Arbitrary<GeneratedTrial> {
-  const parts = {
-    // fast-check shrinks in this order. Removing faults first makes all later attempts cheaper.
-    faults: faultPlans(),
-    actions: [],
-    cluster: clusters(),
-    settings: settings(),
-    workload: workloads(),
-    seed: fc.noShrink(fc.noBias(fc.nat(99_999))),
-  };
-  checkNames("part of a trial", Object.keys(arbitraries), Object.keys(parts));
-  const entries = Object.entries({ ...parts, ...arbitraries }).map(([name, part]) => [
-    name,
-    isArbitrary(part) ? part : fc.constant(part),
-  ]);
-  return fc.record(
-    Object.fromEntries(entries),
-  ) as fc.Arbitrary<unknown> as fc.Arbitrary<GeneratedTrial>;
-}
-
-function run(
-  text: string,
-  trial: GeneratedTrial,
-  { real, variant }: TrialPropertyOptions,
-): TrialResult {
-  const seed = String(trial.seed);
-  const file = parseScenarioFile(text, "generated scenario");
-  const scenario = resolveScenario(
-    file,
-    seed,
-    real ? REAL_KAFKA_OVERRIDES : [],
-    [],
-    variant ?? null,
-  );
-  refuseTooLarge(scenario.scenario, file.file);
-  const backend = real ? realKafkaFor(real === true ? trial.cluster.kafka : { folder: real }) : {};
-  return runTrial({ scenario, seed, variant: variant ?? null, ...backend });
+interface Run {
+  readonly generated: GeneratedTrial;
+  readonly text: string;
+  readonly trial: Trial;
+  readonly result: TrialResult;
+  readonly attempts: readonly Attempt[];
+  readonly events: ReadonlySet<string>;
 }
 
 interface Failure {
-  readonly kind: "violated" | "inconclusive" | "predicate" | "no fault";
-  readonly description: string;
+  /** Shrinking only accepts failures with the same signature. */
+  readonly signature: string;
   readonly error: unknown;
+  /** What the failure file must record. Null if a replay shows the failure by itself. */
+  readonly property: PropertyFailure | null;
 }
 
-function failureOf(
-  result: TrialResult,
-  trial: GeneratedTrial,
-  predicate: TrialPredicate,
-  { allowNoFaults = false }: TrialPropertyOptions,
-): Failure | null {
-  const failure = (kind: Failure["kind"], description: string) => ({
-    kind,
-    description,
-    error: new Error(description),
-  });
-  const [violation] = result.violations;
-  if (violation !== undefined)
-    return failure("violated", `The built-in check ${violation.check} failed.`);
-  if (result.verdict === "unknown")
-    return failure("inconclusive", `The trial is inconclusive: ${result.why}`);
-  let verdict: unknown;
-  try {
-    verdict = predicate(result, trial);
-  } catch (error) {
-    if (fc.PreconditionFailure.isFailure(error)) throw error;
-    const [message] = (error instanceof Error ? error.message : String(error)).split("\n");
-    return { kind: "predicate", description: `The predicate failed: ${message}`, error };
+/** The search for the smallest form of one failure. */
+interface Search {
+  readonly first: GeneratedTrial;
+  readonly signature: string;
+  readonly folder: string;
+  needsFaults?: boolean;
+}
+
+const NO_FAULT = "No fault fired, so the trial tested nothing. To accept that, set allowNoFaults.";
+
+class Runner {
+  readonly #predicate: TrialPredicate;
+  readonly #options: TrialPropertyOptions;
+  readonly #checks: readonly OwnCheck[];
+  readonly #effectiveness: Effectiveness;
+  #discardedInARow = 0;
+  #search: Search | null = null;
+  /** True if the last trial was invalid. Shrinking would not make that error any clearer. */
+  #isInvalid = false;
+
+  constructor(trials: Trials, predicate: TrialPredicate, options: TrialPropertyOptions) {
+    this.#predicate = predicate;
+    this.#options = options;
+    this.#checks = ownChecksOf(options.invariants ?? []);
+    this.#effectiveness = new Effectiveness(trials);
   }
-  if (verdict instanceof Promise) {
-    verdict.catch(() => {});
+
+  /** Throws if a newly generated trial fails. */
+  test(generated: GeneratedTrial): void {
+    this.#search = null;
+    this.#isInvalid = true;
+    const unused = this.#effectiveness.unusedInput(generated, this.#options.variant);
+    if (unused !== null) throw new RangeError(unused);
+    const run = this.#run(generated);
+    const failure = this.#failureOf(run);
+    this.#isInvalid = false;
+    // By chance, a generated plan can miss, such as by targeting the leader when there is none, or block every
+    // write. Such a run does not count, and fast-check generates another.
+    const isIdle =
+      run.result.verdict === "unknown" &&
+      /^nothing (happened|was tested)/.test(run.result.why ?? "");
+    const missed =
+      (isIdle || failure?.property?.message === NO_FAULT) &&
+      run.attempts.some(({ type, origin }) => type === "fault" && origin !== undefined);
+    this.#discardedInARow = missed ? this.#discardedInARow + 1 : 0;
+    fc.pre(!missed || this.#discardedInARow > MAX_DISCARDED_IN_A_ROW);
+    if (failure === null) {
+      this.#options.statistics?.add([...run.events, ...labelsOf(run.result, run.attempts)]);
+      return;
+    }
+    const folder = folderFor(`${run.result.seed} ${run.text}`);
+    this.#search = { first: generated, signature: failure.signature, folder };
+    this.#fail(run, failure, folder);
+  }
+
+  /** Throws if a shrinking attempt fails in the same way as the original did. */
+  testSmaller(generated: GeneratedTrial): void {
+    const search = this.#search;
+    // When fast-check replays a `path`, it starts in the middle of a search.
+    if (search === null) {
+      if (!this.#isInvalid) this.test(generated);
+      return;
+    }
+    const repeated = this.#repeat(generated, search);
+    if (repeated === null) return;
+    // A tiny load can fail a predicate all by itself, as with one that expects 30 acknowledged records.
+    if (isReducedLoad(generated.workload) && generated.faults.length > 0) {
+      const isFaultless = (trial: GeneratedTrial) =>
+        this.#repeat({ ...trial, faults: [] }, search) !== null;
+      search.needsFaults ??= !isFaultless(search.first);
+      if (search.needsFaults && isFaultless(generated)) return;
+    }
+    this.#fail(repeated.run, repeated.failure, search.folder);
+  }
+
+  /** Returns null unless the trial has the failure that is being shrunk. */
+  #repeat(generated: GeneratedTrial, { signature }: Search): { run: Run; failure: Failure } | null {
+    try {
+      const run = this.#run(generated);
+      const failure = this.#failureOf(run);
+      return failure?.signature === signature ? { run, failure } : null;
+    } catch (error) {
+      // A smaller cluster or workload may lack a node that a fault names.
+      if (error instanceof ScenarioError) return null;
+      throw error;
+    }
+  }
+
+  #run(generated: GeneratedTrial): Run {
+    const { real, variant = null } = this.#options;
+    const text = scenarioTextOf(generated);
+    const seed = String(generated.seed);
+    const file = parseScenarioFile(text, "generated scenario");
+    const scenario = resolveScenario(file, seed, real ? REAL_KAFKA_OVERRIDES : [], [], variant);
+    refuseTooLarge(scenario.scenario, file.file);
+    const trial = new Trial({
+      scenario,
+      seed,
+      variant,
+      ...(real ? realKafkaFor(real === true ? generated.cluster.kafka : { folder: real }) : {}),
+      ...(this.#checks.length > 0 && { own: { checks: this.#checks } }),
+    });
+    const events = watchEvents(trial);
+    const result = trial.run();
+    return { generated, text, trial, result, events, attempts: attemptsOf(generated, trial) };
+  }
+
+  #failureOf(run: Run): Failure | null {
+    const { result } = run;
+    const [violation] = result.violations;
+    if (violation !== undefined) {
+      const { check, observed } = violation;
+      const isOwn = this.#checks.some(({ name }) => name === check);
+      const message = isOwn
+        ? `The invariant ${check} failed: ${observed}`
+        : `The built-in check ${check} failed.`;
+      const property = isOwn ? { message, invariant: check } : null;
+      return { signature: signatureOf(violation, null), error: new Error(message), property };
+    }
+    if (result.verdict === "unknown") {
+      return { ...failureWith(`The trial is inconclusive: ${result.why}`), property: null };
+    }
+    return this.#predicateFailure(run) ?? this.#accident(run);
+  }
+
+  #predicateFailure({ result, generated }: Run): Failure | null {
+    let verdict: unknown;
+    try {
+      verdict = this.#predicate(result, generated);
+    } catch (error) {
+      if (fc.PreconditionFailure.isFailure(error)) throw error;
+      const message = firstLineOf(error);
+      // What follows a colon is the evidence, which changes as the trial shrinks.
+      const signature = messageShape(message.split(": ")[0] as string);
+      return { signature, error, property: { message: `The predicate threw: ${message}` } };
+    }
+    if (verdict instanceof Promise) {
+      verdict.catch(() => {});
+      throw new TypeError(
+        "trialProperty: the predicate must be synchronous, but it returned a promise",
+      );
+    }
+    // Some assertion libraries return an object, for chaining.
+    const isChain = typeof verdict === "object" && verdict !== null && !Array.isArray(verdict);
+    if (verdict === true || verdict === undefined || isChain) return null;
+    if (verdict === false) return failureWith("The predicate returned false.");
     throw new TypeError(
-      "trialProperty: the predicate must be synchronous, but it returned a promise",
+      `trialProperty: the predicate must return true, false or nothing, not ${firstLineOf(verdict) || "an empty value"}`,
     );
   }
-  if (verdict === false) return failure("predicate", "The predicate returned false.");
-  if (allowNoFaults || firedFaults(result).length > 0) return null;
-  return failure(
-    "no fault",
-    "No fault fired, so the trial tested nothing. To accept that, set allowNoFaults.",
-  );
-}
 
-/** Stores a counterexample, and returns its summary with the commands that repeat it. */
-function save(
-  folder: string,
-  text: string,
-  result: TrialResult,
-  options: TrialPropertyOptions,
-): string {
-  const { cwd = process.cwd(), variant, real } = options;
-  const store = new Store(cwd);
-  const file = store.writeCounterexample(
-    SCENARIO_NAME,
-    folder,
-    text,
-    formatFailureFile(failureFile(result, TOOL)),
-  );
-  const summary = summarize(result);
-  if (file === null)
-    return `${formatSummary(summary)}\nThe counterexample could not be saved: ${store.problem}`;
-  const run = [
-    `npx trial run ${shellWord(join(dirname(file), "scenario.yaml"))} --seed ${shellWord(result.seed)}`,
-    variant === undefined ? [] : `--variant ${variant}`,
-    real === true ? `--real --kafka ${result.scenario.kafka}` : [],
-    typeof real === "string" ? `--real ${shellWord(real)} --kafka ${result.scenario.kafka}` : [],
-    result.jvmStart === "cold" ? "--cold" : [],
-    real && result.scenario.cluster.controllers === undefined ? "--mode zookeeper" : [],
-  ];
-  const commands = [
-    { label: "Fingerprint", lines: [result.fingerprint] },
-    { label: "Reproduce", lines: [run.flat().join(" ")] },
-    { label: "Replay", lines: [`npx trial replay ${shellWord(file)}`] },
-    { label: "View", lines: [`npx trial view ${shellWord(file)}`] },
-  ];
-  return formatSummary({ ...summary, rows: [...summary.rows, ...commands] });
-}
-
-/**
- * Wraps the arbitrary to track one search for a minimal counterexample. Without that, any failure would
- * shrink to a plan whose faults never fire, which is a different failure.
- */
-class Trials extends fc.Arbitrary<GeneratedTrial> {
-  readonly #trials: fc.Arbitrary<GeneratedTrial>;
-  readonly #shrunk = new WeakSet<GeneratedTrial>();
-  #kind: Failure["kind"] | null = null;
-  #folder: string | null = null;
-
-  constructor(trials: fc.Arbitrary<GeneratedTrial>) {
-    super();
-    this.#trials = trials;
+  /** Returns a failure if the trial did not test what the user wrote. */
+  #accident({ generated, trial, result, attempts }: Run): Failure | null {
+    const { allowNoFaults = false, allowMisses = false } = this.#options;
+    const ignored = this.#effectiveness.ignoredSetting(generated, trial);
+    if (ignored !== null) return failureWith(ignored);
+    if (!allowNoFaults && firedFaults(result).length === 0) return failureWith(NO_FAULT);
+    const required = attempts.filter(({ type }) => !allowNoFaults || type !== "fault");
+    const miss = allowMisses ? null : this.#effectiveness.miss(required);
+    return miss === null ? null : failureWith(`${miss} To accept that, set allowMisses.`);
   }
 
-  /** Returns false for a shrink candidate that fails in another way than the original did. */
-  accepts(trial: GeneratedTrial, kind: Failure["kind"]): boolean {
-    if (this.#shrunk.has(trial) && this.#kind !== null) return kind === this.#kind;
-    this.#kind = kind;
-    this.#folder = null;
-    return true;
-  }
-
-  /** All steps of one search share a folder, so that only the smallest counterexample remains. */
-  folderFor(text: string, seed: string): string {
-    this.#folder ??= createHash("sha256").update(`${seed} ${text}`).digest("hex").slice(0, 8);
-    return this.#folder;
-  }
-
-  generate(random: fc.Random, bias: number | undefined): fc.Value<GeneratedTrial> {
-    this.#kind = null;
-    return this.#trials.generate(random, bias);
-  }
-
-  canShrinkWithoutContext(trial: unknown): trial is GeneratedTrial {
-    return this.#trials.canShrinkWithoutContext(trial);
-  }
-
-  shrink(trial: GeneratedTrial, context: unknown): fc.Stream<fc.Value<GeneratedTrial>> {
-    return this.#trials.shrink(trial, context).map((candidate) => {
-      this.#shrunk.add(candidate.value);
-      return candidate;
+  #fail({ generated, text, result }: Run, { property, error }: Failure, folder: string): never {
+    const report = saveCounterexample(folder, text, result, property, this.#options);
+    // fast-check prints the counterexample with this method, so its message has everything.
+    Object.defineProperty(generated, fc.toStringMethod, {
+      value: () => `\n\n${text}\n${report}\n`,
+      configurable: true,
     });
+    throw error;
   }
+}
+
+function failureWith(message: string): Failure {
+  return { signature: messageShape(message), error: new Error(message), property: { message } };
 }

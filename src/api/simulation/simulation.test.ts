@@ -68,3 +68,17 @@ test.each([
 ])("the fault %j is rejected", (fault, message) => {
   expect(() => counter().simulation.inject([fault])).toThrow(message);
 });
+
+test("readLog rejects a misspelled name, but waits for a log that is opened late", () => {
+  const run = (name) => {
+    const simulation = new Simulation(1);
+    simulation.addNode("a", (node) => {
+      node.after(100, () => node.log("journal").append(1));
+      return () => {};
+    });
+    simulation.invariant("short", () => simulation.readLog("a", name).length < 2);
+    return simulation.run("1s");
+  };
+  expect(run("journal")).toBeNull();
+  expect(() => run("jornal")).toThrow('Did you mean "journal"?');
+});

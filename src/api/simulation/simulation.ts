@@ -85,6 +85,10 @@ export class Simulation<Message = unknown> {
   readonly #names = new Map<number, string>();
   /** Nodes that start at the next `run`, once all of their peers exist. */
   readonly #unstarted: SimNode[] = [];
+  /** The names of the logs that any node has opened, and of those that `readLog` was given. */
+  readonly #opened = new Set<string>();
+  readonly #requested = new Set<string>();
+  #isIdleAfterRun = false;
   #violation: Violation | null = null;
 
   constructor(seed: string | number) {
@@ -130,6 +134,8 @@ export class Simulation<Message = unknown> {
 
   /** Adds a check that runs after every event. It fails by returning false or a message. */
   invariant(name: string, check: () => string | boolean | undefined): void {
+    if (this.#invariants.has(name))
+      throw new RangeError(`invariant "${name}": expected a unique name`);
     this.#invariants.set(name, check);
   }
 
@@ -149,14 +155,30 @@ export class Simulation<Message = unknown> {
     if (time === null) throw new RangeError(`expected a duration such as 10s, not "${duration}"`);
     for (const node of this.#unstarted.splice(0)) this.#world.start(node);
     const isViolated = () => (this.#violation ??= this.#check()) !== null;
+    this.#isIdleAfterRun = false;
     this.#world.runUntilCondition(isViolated, this.#world.now + time);
+    this.#isIdleAfterRun = true;
+    // A node may open a log late, so a name is only known to be wrong once the run is complete.
+    if (this.#violation === null) for (const name of this.#requested) this.#checkLogName(name);
     return this.#violation;
   }
 
-  /** Reads a node's log from outside, for invariants. It also works while the node is down. */
+  /**
+   * Reads a node's log from outside, for invariants. It also works while the node is down.
+   *
+   * @throws RangeError if no node has opened a log of this name. Within an invariant, `run` throws it at its end.
+   */
   readLog<Entry>(node: string, name: string): Entry[] {
     const { disk } = this.#node(node);
+    if (this.#isIdleAfterRun) this.#checkLogName(name);
+    this.#requested.add(name);
     return disk.exists(name) ? entriesOf(disk.appendFile(name)) : [];
+  }
+
+  #checkLogName(name: string): void {
+    if (this.#opened.has(name)) return;
+    const hint = suggestion(name, [...this.#opened]);
+    throw new RangeError(`readLog: no node has opened a log named "${name}".${hint}`);
   }
 
   #check(): Violation | null {
@@ -217,7 +239,10 @@ export class Simulation<Message = unknown> {
       random: (min, max) => context.random.between(min, max),
       after: (delay, callback) => void context.after(Math.round(delay * MILLISECOND), callback),
       send: (to, message) => (connections.get(to) ?? connect(to)).send(JSON.stringify(message)),
-      log: (name) => openLog(context, name),
+      log: (name) => {
+        this.#opened.add(name);
+        return openLog(context, name);
+      },
     };
   }
 }

@@ -17,11 +17,11 @@ export const POWER_OFF = nodeFault({
   losesData: true,
   usual: true,
   draw: (draw) => ({ ...draw.outage(), torn: "maybe", unsynced: "maybe" }),
-  strike: ({ torn, unsynced: fate }, struck) =>
+  strike: ({ torn, unsynced: outcome }, struck) =>
     struck.down(() => {
       const { disk } = struck.node;
       const { tearing, tearPerMille, unsynced } = disk;
-      disk.unsynced = fate === "maybe" ? "random" : fate;
+      disk.unsynced = outcome === "maybe" ? "random" : outcome;
       if (torn !== "maybe") {
         disk.tearing = torn === "always";
         disk.tearPerMille = 1000;
@@ -73,6 +73,7 @@ export const CRASH_POINT = nodeFault({
     disk.tripwire = tripwire;
     return {
       note,
+      whyIdle: () => (isDown ? null : `${node.name} did not reach that ${step}`),
       undo: () => {
         if (disk.tripwire === tripwire) disk.tripwire = null;
         if (isDown) struck.up();

@@ -9,6 +9,7 @@ import type { ClusterView, PartitionView } from "../../observe/state/cluster-vie
 import { brokerName, controllerName } from "../../observe/state/roles.ts";
 import { ErrorCode, errorName } from "../../protocol/errors.ts";
 import { type Micros, type ObservationKind, SECOND, type World } from "../../sim/index.ts";
+import { OperatorLog } from "../operator-log.ts";
 import { topicOfKey } from "../topic-incarnations.ts";
 import { GroupReaders } from "./group-readers.ts";
 import { listOf } from "./lists.ts";
@@ -76,8 +77,7 @@ export class ClusterWatch {
   /** When deletions started, by topic. */
   readonly #deletions = new Map<string, Micros[]>();
   readonly stalls: ReplicationStalls;
-  /** The operator's actions, in order. */
-  readonly operations: { readonly at: Micros; readonly description: string }[] = [];
+  readonly operator: OperatorLog;
   readonly transactions: OpenTransactions;
   readonly groups: GroupReaders;
 
@@ -101,9 +101,7 @@ export class ClusterWatch {
     observers.onStep("ResponseOverdue", ({ node, from }, client, to) => {
       listOf(this.#waits, world.node(client).name).push({ node: world.node(node).name, from, to });
     });
-    observers.on("AdminRequested", ({ operation }, _node, at) => {
-      this.operations.push({ at, description: `operator: ${operation}` });
-    });
+    this.operator = new OperatorLog(observers);
     for (const [kind, state] of Object.entries(STATES)) {
       observers.on(kind as ObservationKind, (_, node, at) => {
         listOf(this.#machines, world.node(node).name).push({ at, state });

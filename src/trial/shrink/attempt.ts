@@ -14,6 +14,7 @@ import type { TrialPhase } from "../result.ts";
 import { Trial, type TrialOptions } from "../trial.ts";
 import type { Case } from "./case.ts";
 import { watchPlacement } from "./placement.ts";
+import { signatureOf } from "./signature.ts";
 
 /**
  * The finding that shrinking must preserve: a violation of `check`, or, if `clause` is set, a
@@ -28,6 +29,8 @@ export interface ShrinkTarget {
 export interface Outcome {
   readonly trial: Trial;
   readonly finding: Finding;
+  /** Identifies the failure. See `signatureOf`. */
+  readonly signature: string;
   /** When the trial ended: at the finding, or at completion for checks that run at the end. */
   readonly endedAt: Micros;
   /** The phase in which the finding was made, or null if it came from the final checks. */
@@ -44,6 +47,8 @@ export interface AttemptOptions {
   readonly variant: string | null;
   readonly backend?: Pick<TrialOptions, "cluster" | "startDate">;
   readonly target: ShrinkTarget;
+  /** The signature that the finding must have. Without one, any finding of the target counts. */
+  readonly signature?: string;
   readonly maxEvents: number;
   readonly lastPhase: "chaos" | "final reads";
 }
@@ -68,9 +73,10 @@ export function attemptCase({ scenario, seed }: Case, options: AttemptOptions): 
 export function attemptInput(input: Input, options: AttemptOptions): Attempted {
   const { target } = options;
   let found: Finding | null = null;
+  let signature = "";
   let ended = false;
   let placement: Outcome["placement"] = new Map();
-  const trial = new Trial({
+  const trial: Trial = new Trial({
     ...options.backend,
     scenario: input.scenario,
     seed: input.seed,
@@ -79,9 +85,12 @@ export function attemptInput(input: Input, options: AttemptOptions): Attempted {
     lastPhase: options.lastPhase,
     limits: { maxEvents: options.maxEvents },
     stopAt(finding, clause) {
-      const matches = finding.check === target.check && clause === target.clause;
-      if (matches && found === null) found = withFormerNames(finding);
-      return matches && !ended;
+      if (finding.check !== target.check || clause !== target.clause) return false;
+      const waiver = clause === null ? null : trial.cluster.waivers?.outside(finding)?.waiver;
+      const own = signatureOf(finding, waiver ?? null);
+      if (own !== (options.signature ?? own)) return false;
+      if (found === null) [found, signature] = [withFormerNames(finding), own];
+      return !ended;
     },
     onWorld: ({ view }) => {
       placement = watchPlacement(view);
@@ -98,6 +107,7 @@ export function attemptInput(input: Input, options: AttemptOptions): Attempted {
   const outcome: Outcome = {
     trial,
     finding,
+    signature,
     endedAt: trial.world.now,
     phase,
     loadFrom: boot?.to ?? 0,

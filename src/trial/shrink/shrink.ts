@@ -1,6 +1,10 @@
 /**
  * Shrinks a failing trial to a minimal one by reducing faults, nodes, partitions, clients, records,
- * times and configs while the same check still fails.
+ * times and configs while the failure stays the same one.
+ *
+ * A failure is the same if its finding has the same signature. If a check on an application only failed
+ * because of the faults, the reduced case must also pass without its faults. Otherwise a reduction could
+ * break the application by itself, such as by removing the keys that it relies on.
  *
  * Shrinking is deterministic. The result is fully explicit, with faults by name and time,
  * individual records and replicas by broker, so none of it is sampled at run time.
@@ -18,10 +22,11 @@ import {
   type Outcome,
   type ShrinkTarget,
 } from "./attempt.ts";
-import type { Case } from "./case.ts";
+import { type Case, withFaults } from "./case.ts";
 import { caseOf, explicitFaults } from "./explicit.ts";
 import { shrinkPasses } from "./passes.ts";
 import { type Best, OTHER_SEEDS, type Search } from "./search.ts";
+import { isAboutApplication } from "./signature.ts";
 
 export type { ShrinkTarget } from "./attempt.ts";
 
@@ -138,6 +143,9 @@ export class Shrinker {
   readonly #originalFaults: readonly Fault[];
   readonly #operationsBefore: number;
   readonly #maxEvents: number;
+  readonly #signature: string;
+  /** True if the failure is an application's, and does not occur without the faults. */
+  readonly #needsFaults: boolean;
   #attempts = 0;
   #events = 0;
   /** The next case to try, or null when the search has finished. */
@@ -163,6 +171,8 @@ export class Shrinker {
     this.#originalFaults = explicitFaults(outcome);
     this.#operationsBefore = outcome.operations;
     this.#best = { case: caseOf(outcome), outcome };
+    this.#signature = outcome.signature;
+    this.#needsFaults = isAboutApplication(target) && !this.#failsWithoutFaults(this.#best.case);
     this.#search = shrinkPasses(this.#best);
     this.#next = this.#take(this.#search.next());
   }
@@ -207,19 +217,31 @@ export class Shrinker {
     this.#attempts++;
     const { outcome, events } = this.#run(candidate, best.outcome.phase);
     this.#events += events;
-    if (outcome === null) return false;
+    if (outcome === null || (this.#needsFaults && this.#failsWithoutFaults(candidate)))
+      return false;
     best.case = candidate;
     best.outcome = outcome;
     return true;
+  }
+
+  /** The control experiment for a case that is known to fail. */
+  #failsWithoutFaults(failing: Case): boolean {
+    if (failing.scenario.faults.length === 0) return true;
+    const { outcome, events } = this.#run(
+      withFaults(failing, () => null),
+      null,
+    );
+    this.#events += events;
+    return outcome !== null;
   }
 
   /** `phase` is when the finding has occurred so far. */
   #run(candidate: Case, phase: Outcome["phase"]): Attempted {
     const { target, variant, backend = {}, isUnsupported } = this.#request;
     const lastPhase = phase === "boot" || phase === "chaos" ? "chaos" : "final reads";
-    const maxEvents = this.#maxEvents;
+    const [maxEvents, signature] = [this.#maxEvents, this.#signature];
     try {
-      return attemptCase(candidate, { target, variant, backend, maxEvents, lastPhase });
+      return attemptCase(candidate, { target, signature, variant, backend, maxEvents, lastPhase });
     } catch (error) {
       if (isUnsupported?.(error) === true) return { outcome: null, events: 0 };
       throw error;

@@ -21,7 +21,11 @@ export function timelineOf(result: TimelineInput, watch: ClusterWatch): Timeline
   }));
   const partition = affectedPartition(result);
   const elections = partition === undefined ? [] : electionsOf(partition, watch);
-  const events = [...faults, ...watch.operations, ...elections.filter(({ at }) => at > loadFrom)];
+  const events = [
+    ...faults,
+    ...watch.operator.timeline,
+    ...elections.filter(({ at }) => at > loadFrom),
+  ];
   return events.sort((a, b) => a.at - b.at);
 }
 

@@ -58,6 +58,6 @@ export function writeReport(path: string, argument: string, html: string): void 
   }
 }
 
-function escaped(text: string): string {
+export function escaped(text: string): string {
   return text.replaceAll("&", "&amp;").replaceAll("<", "&lt;");
 }

@@ -2,7 +2,7 @@
 import { isUnder } from "../../../checks/waivers/table.ts";
 import { isWarning } from "../../../scenario/settings/relevance.ts";
 import type { TrialResult } from "../../../trial/result.ts";
-import { summarize } from "../../../trial/summary/summary.ts";
+import { type Summary, summarize } from "../../../trial/summary/summary.ts";
 import { type Details, detailLines } from "./detail-lines.ts";
 import { field } from "./fields.ts";
 import { settingLines } from "./setting-lines.ts";
@@ -15,11 +15,14 @@ export interface RunScreen {
   readonly resolved: Setup["resolved"];
   /** Null unless `--verbose` was given. */
   readonly details: Details | null;
+  /** Replaces the result's own summary. */
+  readonly summary?: Summary | undefined;
 }
 
-export function runLines({ result, resolved, details }: RunScreen, colors: Paint): string[] {
+export function runLines(screen: RunScreen, colors: Paint): string[] {
+  const { result, resolved, details } = screen;
   const verbose = details !== null;
-  const summary = summarize(result, verbose);
+  const summary = screen.summary ?? summarize(result, verbose);
   const { seed, variant, real = null, fingerprint } = result;
   return [
     headlineLine(summary, colors),

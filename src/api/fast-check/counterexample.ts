@@ -1,0 +1,55 @@
+/** Stores the counterexamples of properties. */
+import { createHash } from "node:crypto";
+import { dirname, join } from "node:path";
+import { shellWord } from "../../campaign/shell-word.ts";
+import { Store } from "../../campaign/store.ts";
+import { TOOL } from "../../campaign/version.ts";
+import { failureFile, formatFailureFile } from "../../trial/failure-file.ts";
+import { type PropertyFailure, withPropertyFailure } from "../../trial/property-failure.ts";
+import type { TrialResult } from "../../trial/result.ts";
+import { formatSummary, summarize } from "../../trial/summary/summary.ts";
+import { SCENARIO_NAME } from "./generated-scenario.ts";
+
+/** Names a folder after the first failure of a search. Each smaller one replaces it there. */
+export function folderFor(failure: string): string {
+  return createHash("sha256").update(failure).digest("hex").slice(0, 8);
+}
+
+/** Stores a counterexample, and returns its summary with the commands that repeat it. */
+export function saveCounterexample(
+  folder: string,
+  text: string,
+  result: TrialResult,
+  property: PropertyFailure | null,
+  options: { readonly cwd?: string; readonly variant?: string; readonly real?: boolean | string },
+): string {
+  const { cwd = process.cwd(), variant, real } = options;
+  const store = new Store(cwd);
+  const file = store.writeCounterexample(
+    SCENARIO_NAME,
+    folder,
+    text,
+    formatFailureFile({ ...failureFile(result, TOOL), ...(property && { property }) }),
+  );
+  const summary =
+    property === null
+      ? summarize(result)
+      : withPropertyFailure(summarize(result), property, "live");
+  if (file === null)
+    return `${formatSummary(summary)}\nThe counterexample could not be saved: ${store.problem}`;
+  const run = [
+    `npx trial run ${shellWord(join(dirname(file), "scenario.yaml"))} --seed ${shellWord(result.seed)}`,
+    variant === undefined ? [] : `--variant ${variant}`,
+    real === true ? `--real --kafka ${result.scenario.kafka}` : [],
+    typeof real === "string" ? `--real ${shellWord(real)} --kafka ${result.scenario.kafka}` : [],
+    result.jvmStart === "cold" ? "--cold" : [],
+    real && result.scenario.cluster.controllers === undefined ? "--mode zookeeper" : [],
+  ];
+  const commands = [
+    { label: "Fingerprint", lines: [result.fingerprint] },
+    { label: "Reproduce", lines: [run.flat().join(" ")] },
+    { label: "Replay", lines: [`npx trial replay ${shellWord(file)}`] },
+    { label: "View", lines: [`npx trial view ${shellWord(file)}`] },
+  ];
+  return formatSummary({ ...summary, rows: [...summary.rows, ...commands] });
+}

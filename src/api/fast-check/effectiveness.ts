@@ -1,0 +1,124 @@
+/** Verifies that everything a user wrote in a property takes effect. */
+import fc from "fast-check";
+import type { Fault } from "../../faults/plan.ts";
+import { isWarning, settingWarnings } from "../../scenario/settings/relevance.ts";
+import { formatDuration, parseDuration } from "../../sim/index.ts";
+import type { Trial } from "../../trial/trial.ts";
+import {
+  formatUnfired,
+  ignoredReconfigurations,
+  unusedProducerSettings,
+  whyNotInjected,
+  whyUnfired,
+} from "../../trial/warnings.ts";
+import { type GeneratedTrial, inTimeOrder } from "./generated-scenario.ts";
+import { type Origin, originOf } from "./origins.ts";
+import { unmetBySetting, unmetByVariant } from "./unused-settings.ts";
+
+/** A fault or an operator action of a finished trial. */
+export interface Attempt {
+  readonly type: "fault" | "action";
+  /** Such as `kill` or `reassign`. */
+  readonly kind: string;
+  /** Undefined if the user wrote it. */
+  readonly origin: Origin | undefined;
+  /** Describes why it had no effect, or is null if it had one. */
+  readonly problem: string | null;
+  /** True if it was at least carried out. An armed fault may still find nothing to act on. */
+  readonly isApplied: boolean;
+}
+
+export function attemptsOf({ faults, actions }: GeneratedTrial, trial: Trial): Attempt[] {
+  const { scenario, injector, operator } = trial;
+  const problems = operator.problemsOf(scenario.admin);
+  return [
+    ...inTimeOrder(faults).map((written, i): Attempt => {
+      const fault = scenario.faults[i] as Fault;
+      const reason = whyUnfired(fault, injector);
+      const problem = reason === null ? null : formatUnfired(fault, reason);
+      const isApplied = whyNotInjected(fault, injector) === null;
+      return { type: "fault", kind: fault.kind, origin: originOf(written), problem, isApplied };
+    }),
+    ...inTimeOrder(actions).map((action, i): Attempt => {
+      const kind = Object.keys(action).find((name) => name !== "at") as string;
+      const problem = problems[i] ?? null;
+      return { type: "action", kind, origin: originOf(action), problem, isApplied: !problem };
+    }),
+  ];
+}
+
+/** An option that has missed this often, and never taken effect, is not missing by chance. */
+const MAX_MISSES = 30;
+const SAMPLES = 200;
+
+/** Follows the runs of one property. */
+export class Effectiveness {
+  readonly #trials: fc.Arbitrary<GeneratedTrial>;
+  #samples: readonly GeneratedTrial[] | null = null;
+  /** By option: how often it has missed, or null once it has taken effect. */
+  readonly #misses = new Map<string, number | null>();
+
+  constructor(trials: fc.Arbitrary<GeneratedTrial>) {
+    this.#trials = trials;
+  }
+
+  /** Describes a setting, variant or time limit that cannot take effect, or returns null. */
+  unusedInput(trial: GeneratedTrial, variant: string | undefined): string | null {
+    for (const [name, value] of Object.entries(trial.settings)) {
+      const needs = value === undefined ? null : this.#unmet(trial, unmetBySetting, name);
+      if (needs !== null) return `The setting ${name} has no effect. It needs ${needs}.`;
+    }
+    const needs = variant === undefined ? null : this.#unmet(trial, unmetByVariant, variant);
+    if (needs !== null) return `The variant ${variant} has no effect. It needs ${needs}.`;
+    const entries = [...trial.faults, ...trial.actions];
+    const within = Math.max(0, ...entries.map((entry) => originOf(entry)?.within ?? 0));
+    const isTooShort = ({ workload }: GeneratedTrial) =>
+      within > (parseDuration(String(workload.duration)) ?? within);
+    if (!isTooShort(trial) || !this.#sampled().every(isTooShort)) return null;
+    return `within is ${formatDuration(within)}, but the load ends after ${trial.workload.duration}. Raise the workload's duration.`;
+  }
+
+  /** Describes a setting that the resolved scenario overrides or ignores, or returns null. */
+  ignoredSetting({ settings }: GeneratedTrial, { scenario, options }: Trial): string | null {
+    const notes = (options.scenario.notes ?? []).filter(isWarning);
+    const [warning] = [
+      ...settingWarnings(notes.filter(({ name }) => Object.hasOwn(settings, name))),
+      ...unusedProducerSettings(scenario),
+      ...ignoredReconfigurations(scenario),
+    ];
+    return warning === undefined ? null : `A setting has no effect: ${warning}.`;
+  }
+
+  /** Describes a written entry that missed or an option that always misses, or returns null. */
+  miss(attempts: readonly Attempt[]): string | null {
+    for (const { origin, isApplied } of attempts) {
+      for (const option of origin?.options ?? []) {
+        const misses = this.#misses.get(option);
+        this.#misses.set(option, isApplied || misses === null ? null : (misses ?? 0) + 1);
+      }
+    }
+    for (const { type, origin, problem } of attempts) {
+      if (problem === null) continue;
+      if (origin === undefined) return `The ${type} ${problem}.`;
+      const option = origin.options.find((one) => (this.#misses.get(one) ?? 0) >= MAX_MISSES);
+      if (option !== undefined) return `In ${MAX_MISSES} attempts, ${option} never took effect.`;
+    }
+    return null;
+  }
+
+  /** It is enough that some of the generated clusters and workloads have what `name` needs. */
+  #unmet(trial: GeneratedTrial, unmetBy: typeof unmetBySetting, name: string): string | null {
+    const needs = unmetBy(name, trial);
+    return needs !== null && this.#sampled().every((one) => unmetBy(name, one)) ? needs : null;
+  }
+
+  #sampled(): readonly GeneratedTrial[] {
+    this.#samples ??= fc.sample(this.#trials, {
+      seed: 1,
+      numRuns: SAMPLES,
+      path: "",
+      examples: [],
+    });
+    return this.#samples;
+  }
+}

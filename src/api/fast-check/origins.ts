@@ -1,0 +1,30 @@
+/**
+ * Remembers which faults and operator actions came from a generator. Those may miss by chance, whereas
+ * everything that a user wrote must take effect.
+ */
+import type { Micros } from "../../sim/index.ts";
+
+/** A node that only some workloads have. `trialProperty` resolves it once the workload is known. */
+export type WorkloadRole = "consumer" | "producer" | "coordinator";
+
+export interface Origin {
+  /** The user's options that this entry exercises, such as `target "b1"`. */
+  readonly options: readonly string[];
+  /** The `within` option, if the user set it. */
+  readonly within?: Micros | undefined;
+  /** The roles that replace the fault's target and peers. */
+  readonly target?: WorkloadRole | undefined;
+  readonly peers?: WorkloadRole | undefined;
+}
+
+const origins = new WeakMap<object, Origin>();
+
+export function withOrigin<Entry extends object>(entry: Entry, origin: Origin): Entry {
+  origins.set(entry, origin);
+  return entry;
+}
+
+/** Returns undefined for an entry that a user wrote. */
+export function originOf(entry: object): Origin | undefined {
+  return origins.get(entry);
+}

@@ -1,0 +1,74 @@
+/**
+ * Shrinks a generated fault plan by its value. The faults of a pattern are ordinary faults here, so any of
+ * them can be removed or simplified without the others.
+ */
+import { KINDS } from "../../faults/plan.ts";
+import { formatDuration, type Micros, parseDuration } from "../../sim/index.ts";
+import { type FaultFields, kindOf, TIME_STEP, valuesOf } from "./fault-fields.ts";
+import { originOf, withOrigin } from "./origins.ts";
+
+type Plan = readonly FaultFields[];
+
+/** Returns simpler plans, the largest reductions first. `simplest` is the preferred target. */
+export function simplerPlans(plan: Plan, simplest: string): Plan[] {
+  const fewer = plan.length > 1 ? plan.map((_, i) => plan.toSpliced(i, 1)) : [];
+  const simpler = plan.flatMap((fault, i) =>
+    simplerFaults(fault, simplest).map((other) => plan.with(i, other)),
+  );
+  return [...fewer, ...earlierPlans(plan), ...simpler];
+}
+
+/** Moves all timed faults by the same amount, which keeps the gaps between them. */
+function earlierPlans(plan: Plan): Plan[] {
+  const times = plan.flatMap((fault) => timeOf(fault["at"]) ?? []);
+  if (times.length < 2) return [];
+  const first = Math.min(...times);
+  return shorterTimes(first).map((start) =>
+    plan.map((fault) => {
+      const at = timeOf(fault["at"]);
+      return at === null ? fault : changed(fault, "at", formatDuration(at - first + start));
+    }),
+  );
+}
+
+function simplerFaults(fault: FaultFields, simplest: string): FaultFields[] {
+  const kind = kindOf(fault);
+  const fields = KINDS[kind].fields.flatMap((field) => {
+    const value = fault[field.written];
+    if (value === undefined) return [];
+    if (field.fallback !== undefined) return [changed(fault, field.written, undefined)];
+    const values = valuesOf(kind, field);
+    const index = values.indexOf(value);
+    const milder = index <= 0 ? [] : [...new Set([0, index >> 1])];
+    return milder.map((i) => changed(fault, field.written, values[i]));
+  });
+  const canRetarget = fault[kind] !== simplest && fault["peers"] !== simplest && !fault["shape"];
+  const times = ["at", "for"].flatMap((name) =>
+    shorterTimes(timeOf(fault[name]) ?? 0).map((time) =>
+      changed(fault, name, formatDuration(time)),
+    ),
+  );
+  return [...fields, ...(canRetarget ? [changed(fault, kind, simplest)] : []), ...times];
+}
+
+/** Returns one step, half and three quarters of a time, as far as they are shorter. */
+export function shorterTimes(time: Micros): Micros[] {
+  const steps = time / TIME_STEP;
+  const shorter = new Set([1, steps / 2, (3 * steps) / 4].map(Math.floor));
+  return [...shorter].filter((count) => count >= 1 && count < steps).map((n) => n * TIME_STEP);
+}
+
+function timeOf(value: string | number | undefined): Micros | null {
+  return typeof value === "string" ? parseDuration(value) : null;
+}
+
+/** Sets a field, or removes it if `value` is undefined. */
+function changed(fault: FaultFields, name: string, value: FaultFields[string]): FaultFields {
+  const { [name]: _, ...rest } = fault;
+  const { target, peers, ...origin } = originOf(fault) ?? { options: [] };
+  return withOrigin(value === undefined ? rest : { ...fault, [name]: value }, {
+    ...origin,
+    target: name === kindOf(fault) ? undefined : target,
+    peers: name === "peers" ? undefined : peers,
+  });
+}

@@ -1,0 +1,94 @@
+/** Counts what the runs of a property exercised. */
+
+import type { RecordSent } from "../../model/clients/observations.ts";
+import type { LogTruncated } from "../../model/kafka/observations.ts";
+import type { TrialResult } from "../../trial/result.ts";
+import type { Trial } from "../../trial/trial.ts";
+import { plural } from "../../util/numbers.ts";
+import type { Attempt } from "./effectiveness.ts";
+
+/** These are listed even if no run had them, because that is worth knowing. */
+const ALWAYS = ["leader election", "controller election", "log truncation", "producer retry"];
+
+/**
+ * Collects what the passing runs of a property exercised, in the manner of `fc.statistics`. Discarded runs and
+ * shrinking attempts do not count.
+ *
+ * @example
+ * const statistics = new TrialStatistics();
+ * fc.assert(trialProperty({}, (result) => result.outcome.lost === 0, { statistics }));
+ * console.log(statistics.toString());
+ */
+export class TrialStatistics {
+  #runs = 0;
+  readonly #counts = new Map<string, number>(ALWAYS.map((label) => [label, 0]));
+
+  get runs(): number {
+    return this.#runs;
+  }
+
+  /** The number of runs with each label, such as `"leader election"` or `"fault: kill"`. */
+  get counts(): ReadonlyMap<string, number> {
+    return this.#counts;
+  }
+
+  /** Counts one run that had these labels. */
+  add(labels: Iterable<string>): void {
+    this.#runs++;
+    for (const label of new Set(labels)) {
+      this.#counts.set(label, (this.#counts.get(label) ?? 0) + 1);
+    }
+  }
+
+  /** Formats one line per label, with the share of the runs that had it. */
+  toString(): string {
+    const rows = [...this.#counts].sort(([a, m], [b, n]) => n - m || (a < b ? -1 : 1));
+    const width = Math.max(...rows.map(([label]) => label.length)) + 2;
+    const lines = rows.map(([label, count]) => {
+      const share = ((100 * count) / Math.max(1, this.#runs)).toFixed(1);
+      return `${label.padEnd(width, ".")}${share.padStart(5, ".")}%`;
+    });
+    return [plural(this.#runs, "run"), ...lines].join("\n");
+  }
+}
+
+/** Returns a set that receives the labels of the trial's events as they happen. */
+export function watchEvents({ world, view, phases }: Trial): ReadonlySet<string> {
+  const labels = new Set<string>();
+  const leaders = new Map<string, number>();
+  const note = (label: string) => {
+    // The first phase is the boot, whose elections test nothing.
+    if (phases.length > 0) labels.add(label);
+  };
+  view.onState(({ name, state }) => {
+    if (state === null || state.leader < 0) return;
+    if ((leaders.get(name) ?? state.leader) !== state.leader) note("leader election");
+    leaders.set(name, state.leader);
+  });
+  world.observers.on<LogTruncated>("LogTruncated", ({ from, to }) => {
+    if (to < from) note("log truncation");
+  });
+  world.observers.on<RecordSent>("RecordSent", ({ attempt }) => {
+    if (attempt > 1) note("producer retry");
+  });
+  return labels;
+}
+
+/** Returns the labels that follow from a finished trial. */
+export function labelsOf({ outcome }: TrialResult, attempts: readonly Attempt[]): string[] {
+  const counts = {
+    "controller election": outcome.controllerElections ?? 0,
+    outage: outcome.outages.length,
+    "failed send": outcome.refused + outcome.indeterminate,
+    "lost record": outcome.lost,
+    "duplicated record": outcome.duplicated,
+    "reordered record": outcome.outOfOrder,
+    "reprocessed record": outcome.reprocessed,
+  };
+  return [
+    ...Object.entries(counts).flatMap(([label, count]) => (count > 0 ? label : [])),
+    ...attempts.map(
+      ({ type, kind, problem }) => `${type}${problem ? " without effect" : ""}: ${kind}`,
+    ),
+  ];
+}

@@ -1,0 +1,129 @@
+/** Generates the clients of a scenario. */
+import fc from "fast-check";
+import type { ScenarioInput } from "../../scenario/scenario-schema.ts";
+import { formatDuration } from "../../sim/index.ts";
+import { type Choice, choose } from "./choices.ts";
+import { checkNames, checkOptions, readDuration } from "./options.ts";
+import { shorterTimes } from "./shrink-plan.ts";
+
+/** The clients of a scenario, and how long they run. */
+export type Workload = Pick<ScenarioInput, "duration" | "producers" | "consumers" | "transfers">;
+
+export interface WorkloadChoices {
+  /**
+   * `records` (the default) has producers and a consumer that reads every partition. `group` reads with
+   * a consumer group that commits after processing. `transactions` runs transfers between accounts.
+   */
+  readonly kind?: Choice<"records" | "group" | "transactions">;
+  readonly producers?: Choice<number>;
+  readonly consumers?: Choice<number>;
+  /** Records or transfers per second, for each producer. */
+  readonly rate?: Choice<number>;
+  /** The number of distinct keys. 0 sends records without keys. */
+  readonly keys?: Choice<number>;
+  /** Defaults to `"8s"`. Faults must start within this time. */
+  readonly duration?: Choice<string>;
+}
+
+const WORKLOADS: Required<WorkloadChoices> = {
+  kind: "records",
+  producers: [1, 2],
+  consumers: [1, 2],
+  rate: [5, 20],
+  keys: [1, 5, 0],
+  duration: "8s",
+};
+
+/**
+ * Generates workloads. Unless you set `rate` and `duration`, a counterexample shrinks below their defaults.
+ *
+ * @example
+ * workloads({ kind: "group", consumers: [2, 3] });
+ */
+export function workloads(choices: WorkloadChoices = {}): fc.Arbitrary<Workload> {
+  checkOptions("workloads option", choices, Object.keys(WORKLOADS));
+  if (choices.keys !== undefined && [choices.kind].flat().every((one) => one === "transactions")) {
+    throw new RangeError("keys: has no effect on transactions, whose keys are the accounts");
+  }
+  const all = { ...WORKLOADS, ...choices };
+  const { kind, producers, consumers, rate, keys, duration } = all;
+  const generated = fc
+    .tuple(
+      choose(kind),
+      choose(producers),
+      choose(consumers),
+      choose(rate),
+      choose(keys),
+      choose(duration),
+    )
+    .map(([kind, count, readers, rate, keys, duration]): Workload => {
+      checkNames("kind of workload", [kind], ["records", "group", "transactions"]);
+      if (kind === "transactions") {
+        const config = { "isolation.level": "read_committed" };
+        return { duration, transfers: { count, rate }, consumers: [{ count: readers, config }] };
+      }
+      const group = kind === "group" ? ({ group: "billing", commit: "after" } as const) : {};
+      return {
+        duration,
+        producers: [{ count, rate, keys }],
+        consumers: [{ count: readers, ...group }],
+      };
+    });
+  return new Workloads(generated, choices);
+}
+
+const reduced = new WeakSet<Workload>();
+
+/** True if shrinking has made the load smaller than any that is generated. */
+export function isReducedLoad(workload: Workload): boolean {
+  return reduced.has(workload);
+}
+
+/** Shrinks within the choices first. It then lowers the rate and the duration, if the user left them open. */
+class Workloads extends fc.Arbitrary<Workload> {
+  readonly #generated: fc.Arbitrary<Workload>;
+  readonly #choices: WorkloadChoices;
+
+  constructor(generated: fc.Arbitrary<Workload>, choices: WorkloadChoices) {
+    super();
+    this.#generated = generated;
+    this.#choices = choices;
+  }
+
+  generate(random: fc.Random, bias: number | undefined): fc.Value<Workload> {
+    return this.#generated.generate(random, bias);
+  }
+
+  canShrinkWithoutContext(_workload: unknown): _workload is Workload {
+    return false;
+  }
+
+  shrink(workload: Workload, context: unknown): fc.Stream<fc.Value<Workload>> {
+    const smaller = [
+      ...(this.#choices.duration === undefined ? shorterLoads(workload) : []),
+      ...(this.#choices.rate === undefined ? slowerLoads(workload) : []),
+    ];
+    for (const one of smaller) reduced.add(one);
+    const values = fc.Stream.of(...smaller.map((one) => new fc.Value(one, undefined)));
+    return reduced.has(workload) ? values : this.#generated.shrink(workload, context).join(values);
+  }
+}
+
+function shorterLoads(workload: Workload): Workload[] {
+  return shorterTimes(readDuration("duration", workload.duration as string)).map((time) => ({
+    ...workload,
+    duration: formatDuration(time),
+  }));
+}
+
+function slowerLoads(workload: Workload): Workload[] {
+  const { producers = [], transfers } = workload;
+  const current = Number((transfers ?? producers[0])?.rate);
+  return [1, 2]
+    .filter((rate) => rate < current)
+    .map((rate) =>
+      transfers === undefined
+        ? { ...workload, producers: producers.map((one) => ({ ...one, rate })) }
+        : { ...workload, transfers: { ...transfers, rate } },
+    );
+}

@@ -1,0 +1,64 @@
+/** Records the operator's actions and how each one ended. */
+
+import { adminOperations } from "../scenario/admin-operations.ts";
+import type { AdminEntry } from "../scenario/admin-schema.ts";
+import type { Micros, Observers } from "../sim/index.ts";
+import { type AdminObservation, describeOperation } from "../workloads/admin.ts";
+import type { TimelineEvent } from "./result.ts";
+
+interface Action {
+  readonly at: Micros;
+  readonly operation: string;
+  /** Kafka's name for the error, null on success, and undefined while the action is in progress. */
+  error?: string | null;
+}
+
+/** After these errors, the operator does not know whether the action took effect. */
+const INDEFINITE = /TIMED_OUT|TIMEOUT|NETWORK_EXCEPTION|DISCONNECT/;
+
+export class OperatorLog {
+  readonly #actions: Action[] = [];
+
+  constructor(observers: Observers) {
+    observers.on<AdminObservation>("AdminRequested", ({ operation }, _node, at) => {
+      this.#actions.push({ at, operation });
+    });
+    observers.on<AdminObservation & { readonly kind: "AdminEnded" }>("AdminEnded", (ended) => {
+      const action = this.#actions.find(
+        ({ operation, error }) => operation === ended.operation && error === undefined,
+      );
+      if (action !== undefined) action.error = ended.error;
+    });
+  }
+
+  get timeline(): TimelineEvent[] {
+    return this.#actions.map(({ at, operation, error }) => ({
+      at,
+      description: `operator: ${operation}${error ? ` (${formatError(error)})` : ""}`,
+    }));
+  }
+
+  /** For each of a scenario's `admin` entries, describes why it did not succeed, or gives null. */
+  problemsOf(entries: readonly AdminEntry[]): (string | null)[] {
+    const problems = entries.map((): string | null => null);
+    const unmatched = [...this.#actions];
+    const planned = entries
+      .flatMap((entry, index) =>
+        adminOperations([entry]).map((operation) => ({ operation, index })),
+      )
+      .sort((a, b) => a.operation.at - b.operation.at);
+    for (const { operation, index } of planned) {
+      const name = describeOperation(operation);
+      const position = unmatched.findIndex((action) => action.operation === name);
+      const [action] = position < 0 ? [] : unmatched.splice(position, 1);
+      if (action === undefined)
+        problems[index] ??= `"${name}" never ran: the load had already ended`;
+      else if (action.error) problems[index] ??= `"${name}" was ${formatError(action.error)}`;
+    }
+    return problems;
+  }
+}
+
+function formatError(error: string): string {
+  return `${INDEFINITE.test(error) ? "not confirmed" : "rejected"}: ${error}`;
+}

@@ -1,0 +1,48 @@
+/**
+ * The failure of a property, as its failure file records it. A file cannot store the user's code, so a replay
+ * shows this record and does not run that code again.
+ */
+import type { Summary } from "./summary/summary.ts";
+
+export interface PropertyFailure {
+  /** One sentence, such as `The predicate returned false.` */
+  readonly message: string;
+  /** The name of the property's own invariant, if that is what failed. */
+  readonly invariant?: string;
+}
+
+/** `live` is the property's own run. A replay is `identical` to it, or `different` after a change. */
+export type Repetition = "live" | "identical" | "different";
+
+export function repetitionOf(
+  recorded: { readonly fingerprint: string },
+  replayed: { readonly fingerprint: string },
+): Repetition {
+  return recorded.fingerprint === replayed.fingerprint ? "identical" : "different";
+}
+
+/** Puts the property's failure first, because the built-in checks alone may well have passed. */
+export function withPropertyFailure(
+  summary: Summary,
+  { message, invariant }: PropertyFailure,
+  repetition: Repetition,
+): Summary {
+  const code = invariant === undefined ? "predicate" : "invariant";
+  const notes = {
+    live: [],
+    identical: [`This result is from the recording. The ${code} itself is not run again.`],
+    different: [
+      `This trial differs from the recording, and the ${code} itself is not run again. Rerun the property to see whether it still fails.`,
+    ],
+  }[repetition];
+  const rows = [
+    { label: "Property", lines: notes },
+    { label: "Trial", lines: summary.status === "violated" && invariant ? [] : [summary.headline] },
+  ];
+  return {
+    status:
+      repetition === "different" && summary.status !== "violated" ? "inconclusive" : "violated",
+    headline: `the property failed${repetition === "different" ? " when recorded" : ""}. ${message}`,
+    rows: [...rows.filter(({ lines }) => lines.length > 0), ...summary.rows],
+  };
+}

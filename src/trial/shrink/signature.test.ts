@@ -1,0 +1,23 @@
+import { expect, test } from "vitest";
+import { signatureOf } from "./signature.ts";
+
+const of = (check, observed, waiver = null) => signatureOf({ check, observed }, waiver);
+
+test.each([
+  ["order-399ecfa4 was never charged", "order-deadbeef was never charged", true],
+  ["k1 was charged 3 times", "k20 was charged 2 times", true],
+  ['"a" is missing from 1 table', '"b c" is missing from 2 tables', true],
+  ["offsets 1, 2 and 3 are gone", "offsets 7 are gone", true],
+  ["order-399ecfa4 was never charged", "null was never charged", false],
+  ["k1 was never charged", "k1 was charged 2 times", false],
+])("an application's check: %s, and %s", (first, second, isSame) => {
+  for (const check of ["charged-once", "application-assertion", "effect-missing"]) {
+    expect(of(check, first) === of(check, second)).toBe(isSame);
+  }
+});
+
+test("a built-in check is the same failure unless its waiver changes", () => {
+  const first = of("NoAcknowledgedWriteLost", "offsets 1 to 3 are gone", "unclean-election");
+  expect(of("NoAcknowledgedWriteLost", "offset 1 is gone", "unclean-election")).toBe(first);
+  expect(of("NoAcknowledgedWriteLost", "offsets 1 to 3 are gone", "another")).not.toBe(first);
+});
