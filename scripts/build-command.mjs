@@ -10,8 +10,8 @@ import { sharedShapes } from "./shared-shapes.mjs";
 
 /** The current commit, followed by `+` if there are uncommitted changes. */
 function commit() {
-  const git = (...words) =>
-    execFileSync("git", words, {
+  const git = (...args) =>
+    execFileSync("git", args, {
       cwd: root,
       encoding: "utf8",
       stdio: ["ignore", "pipe", "ignore"],

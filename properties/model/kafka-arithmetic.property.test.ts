@@ -210,8 +210,8 @@ describe("leader-epoch cache [EPO-1..5], A.2", () => {
       { epoch: 2, startOffset: 10 },
       { epoch: 5, startOffset: 20 },
     ];
-    const answers = [-1, 0, 1, 2, 3, 4, 5, 6].map((q) => endOffsetFor(cache, q, 25));
-    expect(answers.map((a) => (a === null ? null : [a.epoch, a.endOffset]))).toEqual([
+    const responses = [-1, 0, 1, 2, 3, 4, 5, 6].map((q) => endOffsetFor(cache, q, 25));
+    expect(responses.map((a) => (a === null ? null : [a.epoch, a.endOffset]))).toEqual([
       null,
       [0, 10],
       [0, 10],

@@ -17,7 +17,7 @@ const ID = "x";
 interface Crash {
   /** The step within the transaction. A value past the end means the last step. */
   readonly step: number;
-  readonly who: "coordinator" | "leader" | "producer" | "nobody";
+  readonly who: "coordinator" | "leader" | "producer" | "none";
   /**
    * The delay from the request to the crash in tenths of a millisecond, or null to crash before the
    * request.
@@ -89,13 +89,13 @@ class Application {
   }
 
   init(): void {
-    const answer = this.#ask(
+    const response = this.#request(
       () => this.#coordinator,
       "InitProducerId",
       { transactionalId: ID, transactionTimeoutMs: 600_000, producerId: -1, producerEpoch: -1 },
       ({ errorCode }) => errorCode,
     );
-    if (answer !== null) this.#take(answer);
+    if (response !== null) this.#take(response);
   }
 
   #take({
@@ -111,7 +111,7 @@ class Application {
     if (this.#transactionVersion === 2) return;
     const topics = [{ name: "t", partitions }];
     const transactions = [{ ...this.#identity, verifyOnly: false, transactionVersion: 0, topics }];
-    this.#ask(
+    this.#request(
       () => this.#coordinator,
       "AddPartitionsToTxn",
       { transactions },
@@ -129,7 +129,7 @@ class Application {
     });
     const topicData = [{ name: "t", partitionData: [{ index, records }] }];
     const transactionVersion = this.#transactionVersion;
-    this.#ask(
+    this.#request(
       () => this.#cluster.leaderOf("t", index),
       "Produce",
       { transactionalId: ID, acks: -1, timeoutMs: 5_000, transactionVersion, topicData },
@@ -140,21 +140,21 @@ class Application {
 
   #end(committed: boolean): void {
     const body = { ...this.#identity, committed, transactionVersion: this.#transactionVersion };
-    const answer = this.#ask(
+    const response = this.#request(
       () => this.#coordinator,
       "EndTxn",
       body,
       ({ errorCode }) => errorCode,
     );
-    if (answer !== null && answer.producerId >= 0) this.#take(answer);
+    if (response !== null && response.producerId >= 0) this.#take(response);
   }
 
   /** Returns null if the producer crashed. */
-  #ask<A extends Parameters<TransactionCluster["ask"]>[1]>(
+  #request<A extends Parameters<TransactionCluster["ask"]>[1]>(
     broker: () => number,
     api: A,
     body: Parameters<typeof TransactionCluster.prototype.ask<A>>[2],
-    errorOf: (answer: ReturnType<typeof TransactionCluster.prototype.ask<A>>) => number,
+    errorOf: (response: ReturnType<typeof TransactionCluster.prototype.ask<A>>) => number,
   ): ReturnType<typeof TransactionCluster.prototype.ask<A>> | null {
     const cluster = this.#cluster;
     const crash = this.#crash?.step === this.#step++ ? this.#crash : null;
@@ -178,14 +178,14 @@ class Application {
   }
 
   /** Returns true if the producer was the one that crashed. */
-  #strike({ who }: Crash, asked: number): boolean {
-    if (who === "nobody") return false;
+  #strike({ who }: Crash, requested: number): boolean {
+    if (who === "none") return false;
     if (who === "producer") {
       this.#died = true;
       return true;
     }
     const cluster = this.#cluster;
-    const broker = who === "leader" ? asked : this.#coordinator;
+    const broker = who === "leader" ? requested : this.#coordinator;
     const leads = () =>
       cluster.leaderOf("__transaction_state") === broker ||
       Array.from({ length: PARTITIONS }, (_, i) => i).some(
@@ -204,9 +204,14 @@ class Application {
     const transactionalIds = [ID];
     const isOver = () => {
       const none = () => ErrorCode.NONE;
-      const asked = { transactionalIds };
-      const answer = this.#ask(() => this.#coordinator, "DescribeTransactions", asked, none);
-      return /Complete|Empty/.test(answer?.transactionStates[0]?.transactionState ?? "");
+      const requested = { transactionalIds };
+      const response = this.#request(
+        () => this.#coordinator,
+        "DescribeTransactions",
+        requested,
+        none,
+      );
+      return /Complete|Empty/.test(response?.transactionStates[0]?.transactionState ?? "");
     };
     while (!isOver()) cluster.run(0.1);
     cluster.run(2);
@@ -216,7 +221,7 @@ class Application {
 
 const crash: fc.Arbitrary<Crash> = fc.record({
   step: fc.nat(6),
-  who: fc.constantFrom("coordinator", "leader", "producer", "nobody"),
+  who: fc.constantFrom("coordinator", "leader", "producer", "none"),
   after: fc.option(fc.nat(40), { nil: null }),
 });
 const transaction = fc.record({

@@ -56,8 +56,8 @@ function reconcile(follower: Replica, leader: Replica): number {
     const found = findDivergence(leader.entries, leader.log.length, last, follower.log.length);
     if (found === "consistent") return round;
     const end = follower.log.length;
-    const answer = found === "undefined" ? { epoch: -1, endOffset: leader.log.length } : found;
-    const { offset } = truncationPoint(answer, follower.entries, end, end);
+    const response = found === "undefined" ? { epoch: -1, endOffset: leader.log.length } : found;
+    const { offset } = truncationPoint(response, follower.entries, end, end);
     follower.log.length = Math.min(offset, end);
     follower.entries = truncateEpochsFromEnd(follower.entries, offset);
   }

@@ -3,8 +3,8 @@ import { findScenario, parseSource, shippedScenarios } from "../campaign/library
 import { CATALOGUE } from "../checks/catalogue.ts";
 import { KNOWN_BUGS } from "../checks/waivers/known-bugs.ts";
 import { WAIVERS } from "../checks/waivers/table.ts";
-import { MOMENTS } from "../faults/moments/index.ts";
 import { FAULT_KINDS, KINDS } from "../faults/plan.ts";
+import { TRIGGERS } from "../faults/triggers/index.ts";
 import { RULES } from "../model/rules.ts";
 import { VARIANTS } from "../model/variants/registry.ts";
 import { ErrorCode, isRetriable } from "../protocol/errors.ts";
@@ -70,7 +70,7 @@ export const LISTED: { readonly [section: string]: Section } = {
   workloads: () => Object.entries(WORKLOADS).map(([name, description]) => ({ name, description })),
   faults: () => FAULT_KINDS.map((name) => ({ name, description: KINDS[name].description })),
   moments: () =>
-    MOMENTS.flatMap(({ when, danger }) => [
+    TRIGGERS.flatMap(({ when, danger }) => [
       ...(when === undefined
         ? []
         : [{ name: when.form, description: `trigger for a fault's when: ${when.description}` }]),

@@ -34,8 +34,8 @@ describe("trial view", () => {
 
   it("writes the report for a failure file, and prints JSON", async () => {
     await folder.trial("run", "leader-crash", "--seed", "2", "--out", "failure.json");
-    const words = ["view", "failure.json", "--out", "it.html", "--json"];
-    const { code, out } = await folder.trial(...words);
+    const args = ["view", "failure.json", "--out", "it.html", "--json"];
+    const { code, out } = await folder.trial(...args);
     expect(code).toBe(ExitCode.HELD);
     const object = JSON.parse(out) as { file: string; fingerprint: string };
     expect(object.file).toBe("it.html");
@@ -63,8 +63,8 @@ describe("trial view", () => {
     [["view", "failure.json", "--compare", "2"], "expected a second failure file"],
     [["view", "leader-crash", "--seed", "1", "--out", "no/such/folder.html"], "cannot be written"],
     [["view", "leader-crash", "--seed", "1", "--set", "x"], "expected key=value"],
-  ])("%j: %s", async (words, message) => {
-    const { code, err } = await folder.trial(...words);
+  ])("%j: %s", async (args, message) => {
+    const { code, err } = await folder.trial(...args);
     expect(code).toBe(ExitCode.USAGE);
     expect(err).toContain(message);
   });

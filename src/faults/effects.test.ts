@@ -166,9 +166,11 @@ describe("faults of the network", () => {
     expect(echo.injector.applied).toHaveLength(6);
     const servers = echo.world.nodes.slice(0, 6);
     const majorities = servers.map((to) => {
-      const heard = servers.filter((from) => echo.world.network.link(from.id, to.id).blocks === 0);
-      expect(heard).toHaveLength(4);
-      return heard.map(({ name }) => name).join();
+      const received = servers.filter(
+        (from) => echo.world.network.link(from.id, to.id).blocks === 0,
+      );
+      expect(received).toHaveLength(4);
+      return received.map(({ name }) => name).join();
     });
     expect(new Set(majorities).size).toBe(6);
     echo.world.runUntil(2 * SECOND);
@@ -182,7 +184,7 @@ describe("faults of the network", () => {
     const before = echo.pairs(...during);
     expect([before.has("b1>b2"), before.has("b2>b1")]).toEqual([false, true]);
     echo.world.runUntil(2_010 * MILLISECOND);
-    const late = echo.heard.filter(
+    const late = echo.received.filter(
       ({ from, to, at }) => from === "b1" && to === "b2" && at >= 2 * SECOND,
     );
     expect(late.length).toBeGreaterThan(95);
@@ -250,7 +252,8 @@ describe("faults of the network", () => {
     expect(once.world.network.rules.map(({ applied }) => applied)).toEqual([3]);
 
     const count = (echo: EchoWorld) =>
-      echo.heard.filter(({ from, to, at }) => from === "b2" && to === "b1" && at >= SECOND).length;
+      echo.received.filter(({ from, to, at }) => from === "b2" && to === "b1" && at >= SECOND)
+        .length;
     const resets = ({ closed }: EchoWorld) =>
       closed.filter(({ node, reason }) => node === "b2" && reason === "reset").length;
     // Nodes in this world do not retry, so each connection ends with the message that would be

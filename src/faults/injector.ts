@@ -14,11 +14,11 @@ import type { Effect, Undo } from "./effect.ts";
 import { type ExplicitFault, expandSeries, makeExplicit } from "./explicit.ts";
 import type { Trigger } from "./kinds/kind.ts";
 import { LinkEffects } from "./link-effects.ts";
-import { watchMoment } from "./moments/index.ts";
 import { NodeEffects } from "./node-effects.ts";
 import type { FaultObservation } from "./observations.ts";
 import { type Fault, type FaultKind, type FaultPlan, KINDS } from "./plan.ts";
 import { SERVERS } from "./targets.ts";
+import { watchTrigger } from "./triggers/index.ts";
 
 /** A fault that was injected. */
 export interface AppliedFault {
@@ -178,7 +178,7 @@ export class FaultInjector {
     let left = repeat;
     const healed = this.#heals;
     const { when: _, ...single } = fault;
-    const come = () => {
+    const fire = () => {
       const { now } = this.#world;
       if (left === 0 || now < fault.at || this.#heals !== healed) return;
       left--;
@@ -188,7 +188,7 @@ export class FaultInjector {
       if (progress.stage === "waiting") progress.stage = "scheduled";
       this.#enter({ time: at, order, fault: { ...single, at } as Fault, active: null, progress });
     };
-    watchMoment(moment, { world: this.#world, roles: this.#roles }, come);
+    watchTrigger(moment, { world: this.#world, roles: this.#roles }, fire);
   }
 
   #enter(due: Due): void {

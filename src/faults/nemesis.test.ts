@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import type { KafkaObservation } from "../model/kafka/observations.ts";
 import { type Micros, type Observation, RandomStream, SECOND } from "../sim/index.ts";
-import { drawNemesis, formatDrawn, type NemesisOptions, ReactiveNemesis } from "./nemesis.ts";
+import { formatDrawn, generateNemesis, type NemesisOptions, ReactiveNemesis } from "./nemesis.ts";
 import { FAULT_KINDS, type FaultKind, KINDS } from "./plan.ts";
 
 import { formatFault, readFault } from "./schema.ts";
@@ -21,8 +21,8 @@ const OPTIONS: NemesisOptions = {
   },
 };
 
-function draw(seed: number | string, options: Partial<NemesisOptions> = {}) {
-  return drawNemesis(new RandomStream("configure/nemesis", String(seed)), {
+function sample(seed: number | string, options: Partial<NemesisOptions> = {}) {
+  return generateNemesis(new RandomStream("configure/nemesis", String(seed)), {
     ...OPTIONS,
     ...options,
   });
@@ -31,19 +31,19 @@ function draw(seed: number | string, options: Partial<NemesisOptions> = {}) {
 describe("the generated plan", () => {
   it("is a function of the seed", () => {
     for (let seed = 0; seed < 20; seed++) {
-      const first = draw(seed);
-      const second = draw(seed);
+      const first = sample(seed);
+      const second = sample(seed);
       expect(second.plan).toEqual(first.plan);
       expect(second.drawn).toEqual(first.drawn);
     }
-    expect(draw(1).plan).not.toEqual(draw(2).plan);
+    expect(sample(1).plan).not.toEqual(sample(2).plan);
   });
 
   it("leaves each kind out in about half of the seeds", () => {
     const off = new Map<string, number>();
     let faults = 0;
     for (let seed = 0; seed < 1000; seed++) {
-      const { drawn, plan } = draw(seed);
+      const { drawn, plan } = sample(seed);
       faults += plan.faults.length;
       for (const { kind, enabled } of drawn) {
         if (!enabled && !kind.startsWith("when ")) off.set(kind, (off.get(kind) ?? 0) + 1);
@@ -59,7 +59,7 @@ describe("the generated plan", () => {
 
   it("stays within its window, and has only faults that round-trip through YAML", () => {
     for (let seed = 0; seed < 100; seed++) {
-      const { plan } = draw(seed, { kinds: FAULT_KINDS, allow: { clients: true } });
+      const { plan } = sample(seed, { kinds: FAULT_KINDS, allow: { clients: true } });
       for (const fault of plan.faults) {
         expect(fault.at).toBeGreaterThanOrEqual(OPTIONS.start);
         expect(fault.at).toBeLessThan(OPTIONS.end);
@@ -71,14 +71,14 @@ describe("the generated plan", () => {
   it("generates every kind when asked to", () => {
     const kinds = new Set<string>();
     for (let seed = 0; seed < 100; seed++) {
-      for (const { kind } of draw(seed, { kinds: FAULT_KINDS }).plan.faults) kinds.add(kind);
+      for (const { kind } of sample(seed, { kinds: FAULT_KINDS }).plan.faults) kinds.add(kind);
     }
     expect([...kinds].sort()).toEqual([...FAULT_KINDS].sort());
   });
 
   it("takes no data from disks when that is not allowed [MOD-2]", () => {
     for (let seed = 0; seed < 100; seed++) {
-      const { plan, drawn } = draw(seed, { allow: { dataLoss: false } });
+      const { plan, drawn } = sample(seed, { allow: { dataLoss: false } });
       for (const { kind } of plan.faults) expect(KINDS[kind].losesData).toBe(undefined);
       for (const { kind, enabled } of drawn) {
         if (KINDS[kind as FaultKind]?.losesData) expect(enabled).toBe(false);
@@ -88,16 +88,16 @@ describe("the generated plan", () => {
 
   it("spares ZooKeeper when that is not allowed", () => {
     for (let seed = 0; seed < 100; seed++) {
-      const { plan } = draw(seed, { allow: { zooKeeper: false } });
+      const { plan } = sample(seed, { allow: { zooKeeper: false } });
       for (const { target } of plan.faults) expect(target).not.toMatch(/zk|zookeeper|servers/);
     }
   });
 
   it("uses only the given kinds, and rejects unknown ones", () => {
-    const { drawn, plan } = draw(1, { kinds: ["pause"], reactive: false });
+    const { drawn, plan } = sample(1, { kinds: ["pause"], reactive: false });
     expect(drawn.map(({ kind, enabled }) => [kind, enabled])).toEqual([["pause", true]]);
     expect(new Set(plan.faults.map(({ kind }) => kind))).toEqual(new Set(["pause"]));
-    expect(() => draw(1, { kinds: ["puase"] })).toThrow(
+    expect(() => sample(1, { kinds: ["puase"] })).toThrow(
       'no kind of fault "puase". Did you mean "pause"?',
     );
   });
@@ -105,7 +105,8 @@ describe("the generated plan", () => {
   it("has more faults at a higher intensity", () => {
     const count = (intensity: "low" | "medium" | "high") => {
       let faults = 0;
-      for (let seed = 0; seed < 50; seed++) faults += draw(seed, { intensity }).plan.faults.length;
+      for (let seed = 0; seed < 50; seed++)
+        faults += sample(seed, { intensity }).plan.faults.length;
       return faults;
     };
     expect(count("low")).toBeLessThan(count("medium"));
@@ -113,7 +114,7 @@ describe("the generated plan", () => {
   });
 
   it("prints its choices", () => {
-    const { drawn, plan } = draw("print", { kinds: ["kill", "pause", "power-off"] });
+    const { drawn, plan } = sample("print", { kinds: ["kill", "pause", "power-off"] });
     expect(formatDrawn(drawn)).toMatchInlineSnapshot(`
       "- kill                      off in this seed
       + pause                     about every 24s, at least 6s apart, 3 in the plan
@@ -150,8 +151,8 @@ describe("an eager nemesis", () => {
     let eager = 0;
     const own = new Set<string>();
     for (let seed = 0; seed < 50; seed++) {
-      const before = draw(seed).drawn;
-      const after = draw(seed, { reactive: "eager" }).drawn;
+      const before = sample(seed).drawn;
+      const after = sample(seed, { reactive: "eager" }).drawn;
       usual += before.filter(isTrigger).length;
       eager += after.filter(isTrigger).length;
       for (const { kind } of after) if (!before.some((one) => one.kind === kind)) own.add(kind);
@@ -174,10 +175,10 @@ describe("an eager nemesis", () => {
   it("slows links down in turns, unless latency faults are excluded", () => {
     const isSlow = ({ kind }: { kind: string }) => kind === "latency";
     for (let seed = 0; seed < 20; seed++) {
-      expect(draw(seed, { reactive: "eager" }).plan.faults.filter(isSlow).length).toBeGreaterThan(
+      expect(sample(seed, { reactive: "eager" }).plan.faults.filter(isSlow).length).toBeGreaterThan(
         2,
       );
-      const { faults } = draw(seed, { reactive: "eager", kinds: ["kill"] }).plan;
+      const { faults } = sample(seed, { reactive: "eager", kinds: ["kill"] }).plan;
       expect(faults.filter(isSlow)).toEqual([]);
     }
   });
@@ -200,7 +201,7 @@ describe("the reactive nemesis", () => {
     const echo = echoWorld(`reactive/${seed}`);
     stateRoles(echo);
     const options = { kinds: USUAL, end: 20 * SECOND };
-    const { reactive, drawn } = draw(seed, { ...options, reactive: seed % 2 === 0 || "eager" });
+    const { reactive, drawn } = sample(seed, { ...options, reactive: seed % 2 === 0 || "eager" });
     const window = { start: SECOND, end: 20 * SECOND };
     if (plan === null) reactive?.attach(echo.world, echo.roles, echo.injector, window);
     else echo.injector.schedule(plan, 0);
@@ -259,7 +260,7 @@ describe("the reactive nemesis", () => {
   it("targets the last member of an ISR [C-9]", () => {
     let struck = 0;
     for (let seed = 0; seed < 40; seed++) {
-      const { reactive, drawn } = draw(seed, { kinds: ["kill"] });
+      const { reactive, drawn } = sample(seed, { kinds: ["kill"] });
       const isOn = drawn.find(({ kind }) => kind === "when isr-of-one")?.enabled ?? false;
       const others = drawn.filter(({ kind, enabled }) => enabled && kind.startsWith("when "));
       if (!isOn || others.length === 0) continue;

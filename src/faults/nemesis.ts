@@ -8,8 +8,7 @@
  */
 import { drawLatency, MILLISECOND, type Micros, type RandomStream, SECOND } from "../sim/index.ts";
 import { suggestion } from "../util/nearest.ts";
-import type { NemesisTopology, StrikeContext } from "./draws.ts";
-import { inKRaft } from "./kraft-words.ts";
+import { inKRaft } from "./kraft-terms.ts";
 import {
   FAULT_KINDS,
   type Fault,
@@ -18,14 +17,15 @@ import {
   isFaultKind,
   KINDS,
 } from "./plan.ts";
-import { drawPriorities } from "./priorities.ts";
+import { samplePriorities } from "./priorities.ts";
 import { ReactiveNemesis } from "./reactive.ts";
-import { drawFault } from "./strikes.ts";
-import { dangerous, drawTriggers } from "./triggers.ts";
+import type { NemesisTopology, StrikeContext } from "./sampler.ts";
+import { sampleFault } from "./strikes.ts";
+import { chooseTriggers, dangerous } from "./trigger-settings.ts";
 import { roughDuration } from "./written.ts";
 
-export type { NemesisTopology } from "./draws.ts";
 export { ReactiveNemesis } from "./reactive.ts";
+export type { NemesisTopology } from "./sampler.ts";
 
 export type NemesisIntensity = "low" | "medium" | "high";
 
@@ -89,7 +89,7 @@ const WEIGHTS = [1, 1, 2, 4] as const;
  * Generates the plan, a record of the choices, and the reactive part. The result depends only on
  * the stream's state.
  */
-export function drawNemesis(random: RandomStream, options: NemesisOptions): NemesisDraw {
+export function generateNemesis(random: RandomStream, options: NemesisOptions): NemesisDraw {
   const { topology, allow = {} } = options;
   const context: StrikeContext = {
     random,
@@ -102,7 +102,7 @@ export function drawNemesis(random: RandomStream, options: NemesisOptions): Neme
   const requested = requestedKinds(options.kinds);
   const possible = requested.filter((kind) => allow.dataLoss !== false || !KINDS[kind].losesData);
   const eager = options.reactive === "eager";
-  const enabled = drawEnabled(random, possible, eager);
+  const enabled = sampleEnabled(random, possible, eager);
   const drawn: NemesisDrawn[] = [];
   const faults: Fault[] = [];
   for (const kind of requested) {
@@ -116,19 +116,19 @@ export function drawNemesis(random: RandomStream, options: NemesisOptions): Neme
     } else if (!enabled.has(kind)) {
       drawn.push({ kind, enabled: false, description: "off in this seed", count: 0 });
     } else {
-      const own = drawKind(kind, options, context, enabled.size);
+      const own = sampleKind(kind, options, context, enabled.size);
       faults.push(...own.faults);
       const { description, every } = own;
       drawn.push({ kind, enabled: true, description, count: own.faults.length, every });
     }
   }
   if (eager && possible.includes("latency")) {
-    const slow = drawSlowLinks(options, context);
+    const slow = sampleSlowLinks(options, context);
     faults.push(...slow);
     const description = "some links are slow, in turns (PCT)";
     drawn.push({ kind: "priorities", enabled: true, description, count: slow.length });
   }
-  const lasting = eager ? drawLasting(options, context, enabled) : null;
+  const lasting = eager ? sampleLasting(options, context, enabled) : null;
   if (lasting !== null) {
     // Remove overlapping faults, because liveness is checked only on undisturbed nodes.
     const during = faults.filter((fault) => fault.kind !== "latency" && overlap(fault, lasting));
@@ -139,22 +139,25 @@ export function drawNemesis(random: RandomStream, options: NemesisOptions): Neme
   }
   faults.sort((a, b) => a.at - b.at);
   // Only applications have triggers; the model's clients do not.
-  const hasMoments = context.clients !== "only" || topology.hasApplications === true;
-  const reacts = (options.reactive ?? true) && lasting === null && hasMoments;
-  const reactive = reacts ? drawReactive(options, context, { possible, enabled, drawn }) : null;
+  const hasTriggers = context.clients !== "only" || topology.hasApplications === true;
+  const reacts = (options.reactive ?? true) && lasting === null && hasTriggers;
+  const reactive = reacts ? sampleReactive(options, context, { possible, enabled, drawn }) : null;
   return { plan: { faults }, drawn, reactive };
 }
 
-function drawSlowLinks({ start, end, topology }: NemesisOptions, context: StrikeContext): Fault[] {
+function sampleSlowLinks(
+  { start, end, topology }: NemesisOptions,
+  context: StrikeContext,
+): Fault[] {
   const { random, sessionTimeout } = context;
   const { brokers, zookeeper } = topology;
   const servers = context.zooKeeper ? [...brokers, ...zookeeper] : brokers;
-  const slow = drawPriorities({ random, start, end, servers, sessionTimeout });
+  const slow = samplePriorities({ random, start, end, servers, sessionTimeout });
   return topology.isKRaft ? slow.map(inKRaft) : slow;
 }
 
 /** Returns null if no trigger is on for this seed. Appends its choices to `drawn`. */
-function drawReactive(
+function sampleReactive(
   { intensity = "medium", reactive, topology }: NemesisOptions,
   context: StrikeContext,
   kinds: {
@@ -163,7 +166,7 @@ function drawReactive(
     readonly drawn: NemesisDrawn[];
   },
 ): ReactiveNemesis | null {
-  const triggers = drawTriggers(context.random, kinds.enabled, {
+  const triggers = chooseTriggers(context.random, kinds.enabled, {
     possible: kinds.possible,
     tenths: INTENSITY[intensity],
     eager: reactive === "eager",
@@ -183,20 +186,20 @@ function defaultSessionTimeout({ start, end }: NemesisOptions): Micros {
   return Math.min(18 * SECOND, Math.max(SECOND, Math.floor((end - start) / 6)));
 }
 
-function requestedKinds(words: readonly string[] | undefined): readonly FaultKind[] {
-  if (words === undefined) return FAULT_KINDS.filter((kind) => KINDS[kind].usual);
+function requestedKinds(names: readonly string[] | undefined): readonly FaultKind[] {
+  if (names === undefined) return FAULT_KINDS.filter((kind) => KINDS[kind].usual);
   const kinds: FaultKind[] = [];
-  for (const word of words) {
-    if (!isFaultKind(word)) {
-      throw new RangeError(`no kind of fault "${word}".${suggestion(word, FAULT_KINDS)}`);
+  for (const name of names) {
+    if (!isFaultKind(name)) {
+      throw new RangeError(`no kind of fault "${name}".${suggestion(name, FAULT_KINDS)}`);
     }
-    if (!kinds.includes(word)) kinds.push(word);
+    if (!kinds.includes(name)) kinds.push(name);
   }
   return kinds;
 }
 
 /** Enables each kind with probability 1/2, or 3/4 if eager. At least one kind is enabled. */
-function drawEnabled(
+function sampleEnabled(
   random: RandomStream,
   possible: readonly FaultKind[],
   eager: boolean,
@@ -215,7 +218,7 @@ const LASTING: readonly FaultKind[] = ["partition", "partition", "kill", "pause"
  * In some seeds one fault lasts for much of the trial, which exposes stalls that should have
  * resolved during it. Returns null in the other seeds.
  */
-function drawLasting(
+function sampleLasting(
   { start, end }: NemesisOptions,
   context: StrikeContext,
   enabled: ReadonlySet<FaultKind>,
@@ -232,7 +235,7 @@ function drawLasting(
   const target = random.pick(context.clients === "only" ? topology.clients : servers);
   const kind = random.pick(kinds);
   if (kind !== "partition") {
-    return { ...drawFault(kind, at, context, { target }), duration } as Fault;
+    return { ...sampleFault(kind, at, context, { target }), duration } as Fault;
   }
   // The broker keeps its session, so only its peers notice.
   return { kind, at, duration, target, peers: "brokers", direction: "both", shape: "cut" };
@@ -243,18 +246,18 @@ function overlap(one: Fault, other: Fault): boolean {
   return one.at < endOf(other) && other.at < endOf(one);
 }
 
-interface DrawnKind {
+interface GeneratedKind {
   readonly faults: Fault[];
   readonly description: string;
   readonly every: Micros;
 }
 
-function drawKind(
+function sampleKind(
   kind: FaultKind,
   options: NemesisOptions,
   context: StrikeContext,
   enabledKinds: number,
-): DrawnKind {
+): GeneratedKind {
   const { random } = context;
   const { start, end } = options;
   const window = Math.max(0, end - start);
@@ -270,7 +273,7 @@ function drawKind(
   while (at < end) {
     // Whole milliseconds read better in a printed plan.
     at = Math.max(start, Math.floor(at / MILLISECOND) * MILLISECOND);
-    const drawn = drawStrike(kind, at, end, context);
+    const drawn = sampleStrike(kind, at, end, context);
     faults.push(...drawn);
     let healthy = at;
     for (const fault of drawn) healthy = Math.max(healthy, fault.at + (fault.duration ?? 0));
@@ -281,9 +284,9 @@ function drawKind(
 }
 
 /** One fault, or several for a swizzle. */
-function drawStrike(kind: FaultKind, at: Micros, end: Micros, context: StrikeContext): Fault[] {
+function sampleStrike(kind: FaultKind, at: Micros, end: Micros, context: StrikeContext): Fault[] {
   const { random } = context;
-  if (kind !== "clog" || !random.chance(1, 3)) return [drawFault(kind, at, context)];
+  if (kind !== "clog" || !random.chance(1, 3)) return [sampleFault(kind, at, context)];
   // Swizzle (FoundationDB): half of the machines are clogged one after another, and unclogged in
   // another order.
   const { brokers, zookeeper } = context.topology;
@@ -292,7 +295,7 @@ function drawStrike(kind: FaultKind, at: Micros, end: Micros, context: StrikeCon
   const faults: Fault[] = [];
   for (const target of chosen) {
     const begin = at + random.below(2000) * MILLISECOND;
-    if (begin < end) faults.push(drawFault("clog", begin, context, { target, span: "short" }));
+    if (begin < end) faults.push(sampleFault("clog", begin, context, { target, span: "short" }));
   }
   return faults;
 }

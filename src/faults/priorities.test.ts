@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { RandomStreams, SECOND } from "../sim/index.ts";
-import { drawPriorities } from "./priorities.ts";
+import { samplePriorities } from "./priorities.ts";
 
 describe("priorities of links (PCT)", () => {
   it("are latencies that last from one change point to the next", () => {
-    const faults = drawPriorities({
+    const faults = samplePriorities({
       random: new RandomStreams("1").stream("priorities"),
       start: 0,
       end: 30 * SECOND,

@@ -19,7 +19,7 @@ export interface PriorityContext {
 }
 
 /** Generates latency faults for some of the links from `start` to `end`, changing them a few times. */
-export function drawPriorities(context: PriorityContext): Fault[] {
+export function samplePriorities(context: PriorityContext): Fault[] {
   const { random, start, end, servers, sessionTimeout } = context;
   const changes = random.between(2, 6);
   const points = [start];

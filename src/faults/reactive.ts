@@ -8,12 +8,12 @@
 
 import type { Roles } from "../observe/state/roles.ts";
 import type { Micros, RandomStream, World } from "../sim/index.ts";
-import type { StrikeContext } from "./draws.ts";
 import type { FaultInjector } from "./injector.ts";
-import type { Danger } from "./moments/moment.ts";
 import type { Fault } from "./plan.ts";
-import { drawFault } from "./strikes.ts";
-import { dangerous, type TriggerSetting } from "./triggers.ts";
+import type { StrikeContext } from "./sampler.ts";
+import { sampleFault } from "./strikes.ts";
+import { dangerous, type TriggerSetting } from "./trigger-settings.ts";
+import type { Danger } from "./triggers/trigger.ts";
 
 /** An enabled trigger. */
 interface Armed {
@@ -69,10 +69,10 @@ export class ReactiveNemesis {
 
   #watch(world: World, roles: Roles, setting: TriggerSetting, random: RandomStream): void {
     const { danger, watch } = dangerous(setting.name);
-    const skip = drawSkip(setting.perMille, random);
+    const skip = sampleSkip(setting.perMille, random);
     const armed: Armed = { setting, danger, strikes: 0, calmUntil: 0, skip };
     const scene = { world, roles };
-    const come = (event: unknown) => {
+    const fire = (event: unknown) => {
       if (danger.rate?.counted) {
         if (armed.skip-- > 0) return;
         // If it is too early for another fault, try again after a few more events.
@@ -80,16 +80,16 @@ export class ReactiveNemesis {
       }
       this.#strike(armed, (at, context) => {
         if (danger.faults !== undefined) return danger.faults(event, at, context);
-        const target = danger.whom(event, scene, context);
+        const target = danger.targetOf(event, scene, context);
         const span = context.random.pick(danger.spans);
-        return [drawFault(context.random.pick(setting.kinds), at, context, { target, span })];
+        return [sampleFault(context.random.pick(setting.kinds), at, context, { target, span })];
       });
     };
-    watch(scene, come, []);
+    watch(scene, fire, []);
   }
 
-  /** Schedules the faults from `draw`, if the trigger's probability and limits allow it. */
-  #strike(armed: Armed, draw: (at: Micros, context: StrikeContext) => Fault[]): void {
+  /** Schedules the faults from `sample`, if the trigger's probability and limits allow it. */
+  #strike(armed: Armed, sample: (at: Micros, context: StrikeContext) => Fault[]): void {
     const attached = this.#attached;
     if (attached === null) return;
     const { setting, danger } = armed;
@@ -97,12 +97,12 @@ export class ReactiveNemesis {
     const { now } = world;
     if (now < start || now < armed.calmUntil || armed.strikes >= setting.budget) return;
     const { random } = context;
-    if (danger.rate?.counted) armed.skip = drawSkip(setting.perMille, random);
+    if (danger.rate?.counted) armed.skip = sampleSkip(setting.perMille, random);
     else if (!random.chance(setting.perMille, 1000)) return;
     const at = now + 1 + random.below(danger.within);
     if (at >= end) return;
 
-    const faults = draw(at, context).filter((fault) => fault.at < end);
+    const faults = sample(at, context).filter((fault) => fault.at < end);
     armed.strikes++;
     armed.calmUntil = at + setting.stability;
     injector.schedule({ faults }, 0);
@@ -110,6 +110,6 @@ export class ReactiveNemesis {
 }
 
 /** The number of events until the next one that is used, uniform around 1000 / perMille. */
-function drawSkip(perMille: number, random: RandomStream): number {
+function sampleSkip(perMille: number, random: RandomStream): number {
   return random.below(Math.floor(2000 / perMille));
 }

@@ -13,7 +13,6 @@ import { type Micros, parseDuration } from "../sim/index.ts";
 import { suggestion } from "../util/nearest.ts";
 import { integer } from "./kinds/fields.ts";
 import type { Field, Trigger } from "./kinds/kind.ts";
-import { checkMoment, MomentError } from "./moments/index.ts";
 import {
   FAULT_KINDS,
   type Fault,
@@ -23,6 +22,7 @@ import {
   KINDS,
 } from "./plan.ts";
 import { parseTarget, TargetError } from "./targets.ts";
+import { checkTrigger, TriggerError } from "./triggers/index.ts";
 import { writeNumber } from "./written.ts";
 
 export { formatFault, toWritten } from "./written.ts";
@@ -73,8 +73,8 @@ export const faultFileSchema = z
 export const faultPlanSchema = z.strictObject({ faults: z.array(faultFileSchema).readonly() });
 
 const triggerSchema = z.strictObject({
-  moment: z.string().refine((moment) => wrongMoment(moment) === null, {
-    error: (issue) => wrongMoment(issue.input) ?? "no moment",
+  moment: z.string().refine((moment) => wrongTrigger(moment) === null, {
+    error: (issue) => wrongTrigger(issue.input) ?? "no moment",
   }),
   after: z.int().min(0),
   repeat: z.int().min(1),
@@ -145,7 +145,7 @@ function readWritten(raw: Raw): { fault: Fault } | { problems: FaultProblem[] } 
 /** Parses `when`, `after` and `repeat`. */
 function readTrigger(raw: Raw, problems: FaultProblem[]): Trigger {
   const moment = raw["when"];
-  const wrong = wrongMoment(moment);
+  const wrong = wrongTrigger(moment);
   if (wrong !== null) problems.push({ field: "when", message: wrong });
   const after = raw["after"] === undefined ? 0 : readDuration(raw["after"]);
   if (typeof after === "string") problems.push({ field: "after", message: after });
@@ -155,14 +155,14 @@ function readTrigger(raw: Raw, problems: FaultProblem[]): Trigger {
 }
 
 /** Why the value is not a valid trigger, or null if it is. */
-function wrongMoment(moment: unknown): string | null {
+function wrongTrigger(moment: unknown): string | null {
   if (typeof moment !== "string")
     return `expected a moment such as isr(orders-0) is 1${butGot(moment)}`;
   try {
-    checkMoment(moment);
+    checkTrigger(moment);
     return null;
   } catch (error) {
-    if (error instanceof MomentError) return error.message;
+    if (error instanceof TriggerError) return error.message;
     throw error;
   }
 }

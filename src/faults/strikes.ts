@@ -1,16 +1,16 @@
 /** Generates individual faults for the nemesis. */
 import type { Micros } from "../sim/index.ts";
-import { type Aim, Draw, type StrikeContext } from "./draws.ts";
-import { inKRaft } from "./kraft-words.ts";
+import { inKRaft } from "./kraft-terms.ts";
 import { type Fault, type FaultKind, KINDS } from "./plan.ts";
+import { type Aim, FaultSampler, type StrikeContext } from "./sampler.ts";
 
 /** Generates one fault of `kind` at `at`. `aim` can fix its target and duration. */
-export function drawFault(
+export function sampleFault(
   kind: FaultKind,
   at: Micros,
   context: StrikeContext,
   aim: Aim = {},
 ): Fault {
-  const fault = { kind, at, ...KINDS[kind].draw(new Draw(context, aim)) } as Fault;
+  const fault = { kind, at, ...KINDS[kind].sample(new FaultSampler(context, aim)) } as Fault;
   return context.topology.isKRaft ? inKRaft(fault) : fault;
 }

@@ -2,7 +2,7 @@
  * Determines a scenario's control plane, and converts it for `--mode`. ZooKeeper servers become the
  * same number of KRaft controllers, and faults are retargeted to match.
  */
-import { inKRaftWords, messageInKRaft, saidOfKRaft } from "../faults/kraft-words.ts";
+import { descriptionInKRaft, inKRaftTerms, messageInKRaft } from "../faults/kraft-terms.ts";
 import { CONTROL_PLANES, type ControlPlane, controlPlaneOf } from "../model/variants/registry.ts";
 import type { RandomStreams } from "../sim/index.ts";
 import { type Drawn, drawValues } from "./draw.ts";
@@ -84,7 +84,7 @@ function inMode(scenario: Fields, requested: Mode | null): Fields {
   const description = scenario["description"];
   return {
     ...scenario,
-    ...(typeof description === "string" ? { description: saidOfKRaft(description) } : {}),
+    ...(typeof description === "string" ? { description: descriptionInKRaft(description) } : {}),
     cluster: {
       ...others,
       controllers: settings?.controllers ?? zookeeper ?? 3,
@@ -106,7 +106,7 @@ function retargetFault(fault: unknown): unknown {
   if (!isFields(fault)) return fault;
   const converted = Object.entries(fault).map(([field, value]) => {
     if (typeof value !== "string") return [field, value];
-    return [field, field === "type" ? messageInKRaft(value) : inKRaftWords(value)];
+    return [field, field === "type" ? messageInKRaft(value) : inKRaftTerms(value)];
   });
   return Object.fromEntries(converted);
 }

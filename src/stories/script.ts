@@ -4,7 +4,7 @@
  *
  * The comment `# only in the model: why` above a command skips that command on real Kafka.
  */
-import { inKRaftWords } from "../faults/kraft-words.ts";
+import { inKRaftTerms } from "../faults/kraft-terms.ts";
 import { BROKER_DEFAULTS, type BrokerConfigKey } from "../model/kafka/config.ts";
 import type { Mode } from "../scenario/mode.ts";
 import { StoryError } from "./arguments.ts";
@@ -76,7 +76,7 @@ export function runScript(text: string, { features, producer = {}, mode }: Setti
     // The declared findings are those of the story's own clusters. A comparison reports its own.
     if ((cluster !== "" && cluster !== selected) || command === "findings") continue;
     if (createsCluster) command = `${inMode(command, mode, controllers)}${optionsOf(features)}`;
-    else if (mode === "kraft") command = inKRaftWords(command).replace(/\bzk(?=\d)/g, "ctl");
+    else if (mode === "kraft") command = inKRaftTerms(command).replace(/\bzk(?=\d)/g, "ctl");
     if (command.startsWith("producer ")) command += optionsOf(producer);
     // Only the model can narrate events.
     command = command.replace(/ telling \S+/, "");

@@ -143,9 +143,9 @@ function* perform(
   operation: AdminOperation,
   options: AdminWorkloadOptions,
 ): Flow<void> {
-  const words = describeOperation(operation);
-  options.running.add(words);
-  state(context, { kind: "AdminRequested", operation: words });
+  const description = describeOperation(operation);
+  options.running.add(description);
+  state(context, { kind: "AdminRequested", operation: description });
   let error: string | null = null;
   try {
     error = yield* persist(context, admin, operation, options);
@@ -153,8 +153,8 @@ function* perform(
     if (!(failure instanceof KafkaClientError)) throw failure;
     error = failure.code;
   }
-  options.running.delete(words);
-  state(context, { kind: "AdminEnded", operation: words, error });
+  options.running.delete(description);
+  state(context, { kind: "AdminEnded", operation: description, error });
 }
 
 /** Runs an operation, retrying topic creation and deletion for up to PATIENCE. */

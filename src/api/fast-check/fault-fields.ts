@@ -1,7 +1,8 @@
 /** The typical values of each fault's fields. They come from its definition in `faults/kinds`. */
-import { Draw } from "../../faults/draws.ts";
+
 import type { Field } from "../../faults/kinds/kind.ts";
 import { type FaultKind, isFaultKind, KINDS } from "../../faults/plan.ts";
+import { FaultSampler } from "../../faults/sampler.ts";
 import { writeNumber } from "../../faults/written.ts";
 import { MILLISECOND, type Micros, RandomStream, SECOND } from "../../sim/index.ts";
 
@@ -43,7 +44,7 @@ function sampleValues(kind: FaultKind, field: Field): (string | number)[] {
     clients: false,
   };
   const samples = Array.from({ length: SAMPLES }, () => {
-    const fault: object = KINDS[kind].draw(new Draw(context, {}));
+    const fault: object = KINDS[kind].sample(new FaultSampler(context, {}));
     return (fault as { readonly [name: string]: string | number | null })[field.name] ?? null;
   });
   return [...new Set(field.words ?? samples)]

@@ -3,9 +3,9 @@
  * ones. A new kind of fault needs no code here.
  */
 import fc from "fast-check";
-import { checkMoment, MOMENTS } from "../../faults/moments/index.ts";
 import { FAULT_KINDS, type FaultKind, KINDS } from "../../faults/plan.ts";
 import { parseTarget } from "../../faults/targets.ts";
+import { checkTrigger, TRIGGERS } from "../../faults/triggers/index.ts";
 import type { WrittenFault } from "../../faults/written.ts";
 import { formatDuration, type Micros } from "../../sim/index.ts";
 import { type FaultFields, hasFixedDuration, kindOf, TIME_STEP, valuesOf } from "./fault-fields.ts";
@@ -66,8 +66,8 @@ const EFFECTS: { readonly [Effect in Step["effect"]]: readonly FaultKind[] } = {
 };
 
 /** Every trigger that needs no application, no transactions and no particular control plane. */
-const TRIGGERS = [
-  ...new Set(MOMENTS.flatMap(({ when, danger }) => (danger?.only ? [] : (when?.form ?? [])))),
+const USUAL_TRIGGERS = [
+  ...new Set(TRIGGERS.flatMap(({ when, danger }) => (danger?.only ? [] : (when?.form ?? [])))),
 ].filter((form) => !/^(app|transaction)\(/.test(form));
 
 /**
@@ -88,10 +88,10 @@ export function faultPlans(options: FaultPlanOptions = {}): fc.Arbitrary<readonl
   checkList("kinds", kinds, "kind of fault");
   checkNames("fault kind", kinds, FAULT_KINDS);
   checkCount("maxFaults", maxFaults, 1);
-  const triggers = options.triggers === false ? [] : (options.triggers ?? TRIGGERS);
+  const triggers = options.triggers === false ? [] : (options.triggers ?? USUAL_TRIGGERS);
   if (!Array.isArray(triggers)) throw new RangeError("triggers: expected a list, or false");
-  for (const trigger of triggers) checkMoment(trigger);
-  if (maxFaults === 1 && triggers !== TRIGGERS && triggers.length > 0) {
+  for (const trigger of triggers) checkTrigger(trigger);
+  if (maxFaults === 1 && triggers !== USUAL_TRIGGERS && triggers.length > 0) {
     throw new RangeError("triggers: one fault has a fixed time, so maxFaults must be at least 2");
   }
   if (options.maxDuration !== undefined && kinds.every(hasFixedDuration)) {
@@ -162,7 +162,9 @@ class FaultPlans extends fc.Arbitrary<Plan> {
     const start = dice.between(0, (within - span * scale) / 2);
     const isAllowed = (target: string) => given.targets?.includes(target) ?? true;
     // A role that the user's targets lack gets the same substitute in every step.
-    const substitutes = new Map(steps.map(({ target }) => [target, dice.pick(given.targets ?? [target])]));
+    const substitutes = new Map(
+      steps.map(({ target }) => [target, dice.pick(given.targets ?? [target])]),
+    );
     return steps.map(({ effect, target, peers, direction, at, duration, when }) => {
       const fitting = [EFFECTS[effect], [...DOWN, ...CUT], kinds]
         .map((wanted) => wanted.filter((kind) => kinds.includes(kind)))

@@ -14,9 +14,9 @@ export const CLOCK_OFFSET = nodeFault({
   duration: UNTIL_HEAL,
   fields: { by: SHIFT },
   usual: true,
-  draw(draw) {
-    const { sign, ...defect } = draw.defect();
-    return { ...defect, by: sign * draw.random.between(1, 60_000) * MILLISECOND };
+  sample(sampler) {
+    const { sign, ...defect } = sampler.defect();
+    return { ...defect, by: sign * sampler.random.between(1, 60_000) * MILLISECOND };
   },
   strike({ by }, { node: { clock } }) {
     clock.jump(by);
@@ -38,9 +38,9 @@ export const CLOCK_DRIFT = nodeFault({
     ),
   },
   usual: true,
-  draw(draw) {
-    const { sign, ...defect } = draw.defect();
-    return { ...defect, ppm: sign * draw.random.pick([200, 5_000, 50_000]) };
+  sample(sampler) {
+    const { sign, ...defect } = sampler.defect();
+    return { ...defect, ppm: sign * sampler.random.pick([200, 5_000, 50_000]) };
   },
   strike({ ppm }, struck) {
     drift(struck, ppm);
@@ -59,9 +59,9 @@ export const CLOCK_JUMP = nodeFault({
   duration: INSTANT,
   fields: { by: SHIFT },
   usual: true,
-  draw(draw) {
-    const { target, sign } = draw.defect();
-    return { duration: 0, target, by: sign * draw.random.between(1, 600) * SECOND };
+  sample(sampler) {
+    const { target, sign } = sampler.defect();
+    return { duration: 0, target, by: sign * sampler.random.between(1, 600) * SECOND };
   },
   strike({ by }, struck) {
     struck.node.clock.jump(by);

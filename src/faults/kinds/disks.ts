@@ -1,12 +1,12 @@
 /** Disk faults that leave the process running. */
 import { MILLISECOND } from "../../sim/index.ts";
-import type { Draw } from "../draws.ts";
 import { effect } from "../effect.ts";
+import type { FaultSampler } from "../sampler.ts";
 import { duration, integer, text } from "./fields.ts";
 import { INSTANT, nodeFault, UNTIL_HEAL } from "./kind.ts";
 
-function drawDefect(draw: Draw) {
-  const { sign: _, ...defect } = draw.defect();
+function sampleDefect(sampler: FaultSampler) {
+  const { sign: _, ...defect } = sampler.defect();
   return defect;
 }
 
@@ -17,7 +17,7 @@ export const LYING_FSYNC = nodeFault({
   fields: {},
   losesData: true,
   usual: true,
-  draw: drawDefect,
+  sample: sampleDefect,
   strike(_, struck) {
     const { disk } = struck.node;
     disk.lying = struck.add("lying", 1) > 0;
@@ -33,9 +33,9 @@ export const SLOW_DISK = nodeFault({
   duration: UNTIL_HEAL,
   fields: { by: duration("Added to each fsync", 1) },
   obstacle: { of: "machine", subject: "the disk", state: "slow", isMild: true },
-  draw: (draw) => ({
-    ...drawDefect(draw),
-    by: draw.random.pick([10, 100, 1000]) * MILLISECOND,
+  sample: (sampler) => ({
+    ...sampleDefect(sampler),
+    by: sampler.random.pick([10, 100, 1000]) * MILLISECOND,
   }),
   strike({ by }, { node: { disk } }) {
     disk.extraSyncLatency += by;
@@ -54,7 +54,7 @@ export const DISK_STALL = nodeFault({
   },
   fields: {},
   obstacle: { of: "machine", subject: "the disk", state: "stalled", isMild: true },
-  draw: drawDefect,
+  sample: sampleDefect,
   strike({ duration: lasts }, { world, node: { disk }, stalls }) {
     const until = world.now + (lasts ?? 0);
     stalls.push(until);
@@ -72,7 +72,7 @@ export const DISK_FULL = nodeFault({
   duration: UNTIL_HEAL,
   fields: {},
   obstacle: { of: "machine", subject: "the disk", state: "full", isMild: true },
-  draw: drawDefect,
+  sample: sampleDefect,
   strike(_, struck) {
     const { disk } = struck.node;
     disk.full = struck.add("full", 1) > 0;
@@ -93,7 +93,7 @@ export const IO_ERROR = nodeFault({
     ),
   },
   obstacle: { of: "machine", subject: "the disk", state: "failing", isMild: true },
-  draw: (draw) => ({ ...drawDefect(draw), directory: null }),
+  sample: (sampler) => ({ ...sampleDefect(sampler), directory: null }),
   strike({ directory }, struck) {
     const { disk } = struck.node;
     const prefix = directory === null ? null : `${directory}/`;
@@ -127,9 +127,9 @@ export const BIT_ROT = nodeFault({
     directory: text("Limits the fault to files whose path starts with this"),
   },
   losesData: true,
-  draw(draw) {
-    const target = draw.machine();
-    return { duration: 0, target, entries: draw.random.between(1, 3), directory: null };
+  sample(sampler) {
+    const target = sampler.machine();
+    return { duration: 0, target, entries: sampler.random.between(1, 3), directory: null };
   },
   strike({ entries, directory }, { world, node }) {
     const random = world.random.stream("faults/rot");

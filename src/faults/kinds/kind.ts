@@ -6,10 +6,10 @@
  * `seriesFault` expands to several faults of other kinds. `index.ts` lists them all.
  */
 import type { Micros, RandomStream, SimNode } from "../../sim/index.ts";
-import type { Draw } from "../draws.ts";
 import type { Effect } from "../effect.ts";
 import type { StruckLinks } from "../link-effects.ts";
 import type { StruckNode } from "../node-effects.ts";
+import type { FaultSampler } from "../sampler.ts";
 import type { FieldOf, Fields, ValuesOf } from "./fields.ts";
 
 /** The event that a fault waits for. */
@@ -80,7 +80,9 @@ interface Common<K extends string, F> {
   /** Without `for` it lasts until the ensemble has expired the session of its target. */
   readonly untilExpired?: true;
   /** Chooses a random target, duration and severity. */
-  draw(draw: Draw): { readonly duration: Micros | null; readonly target: string } & ValuesOf<F>;
+  sample(
+    sampler: FaultSampler,
+  ): { readonly duration: Micros | null; readonly target: string } & ValuesOf<F>;
 }
 
 export interface OnNode<T> {
@@ -118,13 +120,13 @@ type Any = FaultBase & { readonly kind: string };
 
 /** `T` is the type of this kind's faults in a plan. */
 export interface Kind<T extends Any = Any>
-  extends Omit<Common<string, unknown>, "fields" | "draw">,
+  extends Omit<Common<string, unknown>, "fields" | "sampler">,
     Partial<OnNode<Any>>,
     Partial<OnLinks<Any>>,
     Partial<InSeries<Any>> {
   readonly kind: T["kind"];
   readonly fields: readonly Field[];
-  draw(draw: Draw): Pick<FaultBase, "duration" | "target">;
+  sample(sampler: FaultSampler): Pick<FaultBase, "duration" | "target">;
   /** Carries the type only, and is never set. */
   readonly fault?: T;
 }

@@ -12,7 +12,7 @@ export const CLOG = linkFault({
   fields: LINK,
   usual: true,
   obstacle: { of: "network", subject: "messages", state: "held back" },
-  draw: (draw) => draw.link(),
+  sample: (sampler) => sampler.link(),
   between: ({ direction }, links) => links.clog(direction),
 });
 
@@ -21,10 +21,10 @@ export const SWIZZLE = seriesFault({
   description: "The targets are clogged one after another, and unclogged in another order",
   duration: { rule: "default", duration: 5 * SECOND },
   fields: { by: duration("The time over which the starts and ends are spread", 1, 2 * SECOND) },
-  draw(draw) {
-    const half = draw.context.zooKeeper ? "half(servers)" : "half(brokers)";
-    const by = draw.random.between(1, 2000) * MILLISECOND;
-    return { duration: draw.duration("short"), target: draw.target ?? half, by };
+  sample(sampler) {
+    const half = sampler.context.zooKeeper ? "half(servers)" : "half(brokers)";
+    const by = sampler.random.between(1, 2000) * MILLISECOND;
+    return { duration: sampler.duration("short"), target: sampler.target ?? half, by };
   },
   expand: ({ at, by, duration: lasts }, nodes, random) =>
     random.shuffle(nodes).map(({ name }): FaultOf<"clog", typeof LINK> => {
@@ -47,9 +47,9 @@ export const LATENCY = linkFault({
   },
   usual: true,
   obstacle: { of: "network", subject: "the network", state: "slow", isMild: true },
-  draw(draw) {
-    const by = draw.random.pick([5, 20, 100, 500, 2000]) * MILLISECOND;
-    return { ...draw.link(), by, jitter: draw.random.pick([0, by]) };
+  sample(sampler) {
+    const by = sampler.random.pick([5, 20, 100, 500, 2000]) * MILLISECOND;
+    return { ...sampler.link(), by, jitter: sampler.random.pick([0, by]) };
   },
   /** Latencies add up. */
   between: ({ direction, by, jitter }, links) =>
@@ -66,7 +66,7 @@ export const LOSS = linkFault({
   fields: { ...LINK, perMille: rate(900) },
   usual: true,
   obstacle: { of: "network", subject: "packets", state: "lost", isMild: true },
-  draw: (draw) => ({ ...draw.link(), perMille: draw.random.between(10, 500) }),
+  sample: (sampler) => ({ ...sampler.link(), perMille: sampler.random.between(10, 500) }),
   /** Loss rates combine as independent probabilities. */
   between: ({ direction, perMille }, links) =>
     links.change(direction, (setting) => {
@@ -86,9 +86,9 @@ export const BANDWIDTH = linkFault({
     }),
   },
   obstacle: { of: "network", subject: "bandwidth", state: "limited", isMild: true },
-  draw(draw) {
-    const bytesPerSecond = draw.random.pick([10_000, 100_000, 1_000_000]);
-    return { ...draw.link(), bytesPerSecond };
+  sample(sampler) {
+    const bytesPerSecond = sampler.random.pick([10_000, 100_000, 1_000_000]);
+    return { ...sampler.link(), bytesPerSecond };
   },
   /** The lowest limit applies. */
   between: ({ direction, bytesPerSecond }, links) =>
@@ -103,7 +103,7 @@ export const RESET = linkFault({
   description: "Open connections are reset",
   duration: INSTANT,
   fields: { peers: PEERS },
-  draw: (draw) => ({ duration: 0, ...draw.sides() }),
+  sample: (sampler) => ({ duration: 0, ...sampler.sides() }),
   between: (_, links) => links.eachPair((world, one, other) => world.reset(one, other)),
 });
 
@@ -113,6 +113,6 @@ export const HALF_OPEN = linkFault({
   duration: INSTANT,
   fields: { peers: PEERS },
   obstacle: { of: "network", subject: "connections", state: "half open" },
-  draw: (draw) => ({ duration: 0, ...draw.sides() }),
+  sample: (sampler) => ({ duration: 0, ...sampler.sides() }),
   between: (_, links) => links.eachPair((world, one, other) => world.halfOpen(one, other)),
 });

@@ -1,6 +1,6 @@
 /** Faults that affect one type of message. */
 import { MILLISECOND } from "../../sim/index.ts";
-import type { Draw } from "../draws.ts";
+import type { FaultSampler } from "../sampler.ts";
 import { duration, type FieldOf, integer, PEERS, rate } from "./fields.ts";
 import { linkFault, UNTIL_HEAL } from "./kind.ts";
 
@@ -34,17 +34,17 @@ const TYPES = [
   "OffsetForLeaderEpoch",
 ];
 
-function drawRule(draw: Draw) {
-  const { random } = draw;
-  const { duration: lasts, target } = draw.defect();
+function sampleRule(sampler: FaultSampler) {
+  const { random } = sampler;
+  const { duration: lasts, target } = sampler.defect();
   const type = `${random.pick(TYPES)}.${random.pick(["request", "response"])}`;
   const perMille = random.pick([50, 200, 1000]);
   return { duration: lasts, target, peers: null, type, perMille, times: random.between(1, 20) };
 }
 
-const drawShift = (draw: Draw) => ({
-  ...drawRule(draw),
-  by: draw.random.between(1, 5000) * MILLISECOND,
+const sampleShift = (sampler: FaultSampler) => ({
+  ...sampleRule(sampler),
+  by: sampler.random.between(1, 5000) * MILLISECOND,
 });
 
 export const DROP_MESSAGES = linkFault({
@@ -54,7 +54,7 @@ export const DROP_MESSAGES = linkFault({
   duration: UNTIL_HEAL,
   fields: RULE,
   obstacle: { of: "network", subject: "messages", state: "dropped", isMild: true },
-  draw: drawRule,
+  sample: sampleRule,
   between: ({ type, perMille, times }, links) =>
     links.rule({ type, perMille, times, action: { kind: "drop" } }),
 });
@@ -66,7 +66,7 @@ export const DELAY_MESSAGES = linkFault({
   duration: UNTIL_HEAL,
   fields: { ...RULE, by: duration("The delay", 1) },
   obstacle: { of: "network", subject: "messages", state: "delayed", isMild: true },
-  draw: drawShift,
+  sample: sampleShift,
   between: ({ type, perMille, times, by }, links) =>
     links.rule({ type, perMille, times, action: { kind: "delay", by } }),
 });
@@ -81,7 +81,7 @@ export const DUPLICATE_MESSAGES = linkFault({
     by: duration("The delay of the first copy, which arrives over the old connection", 0, 0),
   },
   obstacle: { of: "network", subject: "messages", state: "duplicated", isMild: true },
-  draw: drawShift,
+  sample: sampleShift,
   between: ({ type, perMille, times, by }, links) =>
     links.rule({ type, perMille, times, action: { kind: "duplicate", after: by } }),
 });
@@ -93,7 +93,7 @@ export const REORDER_MESSAGES = linkFault({
   duration: UNTIL_HEAL,
   fields: { ...RULE, by: duration("The longest delay", 1) },
   obstacle: { of: "network", subject: "messages", state: "reordered", isMild: true },
-  draw: drawShift,
+  sample: sampleShift,
   between: ({ type, perMille, times, by }, links) =>
     links.rule({ type, perMille, times, action: { kind: "reorder", within: by } }),
 });

@@ -1,6 +1,6 @@
 /** Network partitions, in the shapes that are known to be dangerous. */
 import type { RandomStream, SimNode } from "../../sim/index.ts";
-import type { Draw } from "../draws.ts";
+import type { FaultSampler } from "../sampler.ts";
 import { DIRECTION, PEERS, word } from "./fields.ts";
 import { type FaultOf, linkFault, type Sides, UNTIL_HEAL } from "./kind.ts";
 
@@ -23,11 +23,11 @@ export const PARTITION = linkFault({
   fields: FIELDS,
   usual: true,
   obstacle: { of: "network", subject: "the network", state: "cut" },
-  draw(draw) {
-    const duration = draw.duration();
-    if (draw.target === undefined) return { duration, ...drawShape(draw) };
-    const { target, peers } = draw.sides();
-    return { duration, target, peers, direction: draw.direction(), shape: "cut" };
+  sample(sampler) {
+    const duration = sampler.duration();
+    if (sampler.target === undefined) return { duration, ...sampleShape(sampler) };
+    const { target, peers } = sampler.sides();
+    return { duration, target, peers, direction: sampler.direction(), shape: "cut" };
   },
   between: ({ direction }, links) => links.cut(direction),
   split(fault, nodes, random) {
@@ -37,12 +37,14 @@ export const PARTITION = linkFault({
   },
 });
 
-function drawShape(draw: Draw): Pick<Partition, "target" | "peers" | "direction" | "shape"> {
-  const { random, context } = draw;
+function sampleShape(
+  sampler: FaultSampler,
+): Pick<Partition, "target" | "peers" | "direction" | "shape"> {
+  const { random, context } = sampler;
   const { clients, zooKeeper } = context;
   const form = clients === "only" ? 0 : random.below(zooKeeper ? 10 : 8);
-  const direction = draw.direction();
-  if (form <= 4) return { direction, ...draw.sides(), shape: "cut" };
+  const direction = sampler.direction();
+  if (form <= 4) return { direction, ...sampler.sides(), shape: "cut" };
   if (form === 5) {
     const target = zooKeeper ? "servers" : "brokers";
     return { direction, target, peers: null, shape: random.pick(["halves", "bridge"] as const) };
@@ -83,11 +85,11 @@ function ring(fault: Partition, nodes: readonly SimNode[], random: RandomStream)
   const majority = Math.floor(count / 2) + 1;
   const before = Math.floor(majority / 2);
   return order.map((node, position) => {
-    const heard = new Set<SimNode>();
+    const received = new Set<SimNode>();
     for (let i = 0; i < majority; i++) {
-      heard.add(order[(position - before + i + count) % count] as SimNode);
+      received.add(order[(position - before + i + count) % count] as SimNode);
     }
-    const peers = byId(order.filter((other) => !heard.has(other)));
+    const peers = byId(order.filter((other) => !received.has(other)));
     return { fault: { ...fault, shape: "cut", direction: "in" }, targets: [node], peers };
   });
 }

@@ -16,7 +16,7 @@ export const POWER_OFF = nodeFault({
   },
   losesData: true,
   usual: true,
-  draw: (draw) => ({ ...draw.outage(), torn: "maybe", unsynced: "maybe" }),
+  sample: (sampler) => ({ ...sampler.outage(), torn: "maybe", unsynced: "maybe" }),
   strike: ({ torn, unsynced: outcome }, struck) =>
     struck.down(() => {
       const { disk } = struck.node;
@@ -50,12 +50,12 @@ export const CRASH_POINT = nodeFault({
     by: word(["kill", "power-off"], "How it dies; a kill keeps the page cache"),
   },
   losesData: true,
-  draw(draw) {
-    const target = draw.machine();
-    const step = draw.random.pick(["write", "sync"] as const);
-    const nth = draw.random.between(1, 50);
-    const by = draw.random.pick(["kill", "power-off"] as const);
-    return { duration: draw.duration(), target, step, nth, by };
+  sample(sampler) {
+    const target = sampler.machine();
+    const step = sampler.random.pick(["write", "sync"] as const);
+    const nth = sampler.random.between(1, 50);
+    const by = sampler.random.pick(["kill", "power-off"] as const);
+    return { duration: sampler.duration(), target, step, nth, by };
   },
   /** The crash point stays armed until it fires. The process restarts when the fault ends. */
   strike({ step, nth, by }, struck) {
@@ -88,7 +88,7 @@ export const WIPE_DISK = nodeFault({
   duration: UNTIL_HEAL,
   fields: {},
   losesData: true,
-  draw: (draw) => draw.outage(),
+  sample: (sampler) => sampler.outage(),
   strike: (_, struck) =>
     struck.down(() => {
       struck.world.powerOff(struck.node);

@@ -1,7 +1,7 @@
 /** Faults that stop, pause or slow down a process. */
 import { MILLISECOND, SECOND } from "../../sim/index.ts";
-import type { Draw } from "../draws.ts";
 import { effect } from "../effect.ts";
+import type { FaultSampler } from "../sampler.ts";
 import { duration } from "./fields.ts";
 import { type FaultOf, nodeFault, seriesFault, UNTIL_HEAL } from "./kind.ts";
 
@@ -12,7 +12,7 @@ export const KILL = nodeFault({
   duration: UNTIL_HEAL,
   fields: {},
   usual: true,
-  draw: (draw) => draw.outage(),
+  sample: (sampler) => sampler.outage(),
   strike: (_, struck) => struck.down(() => struck.world.kill(struck.node)),
 });
 
@@ -22,7 +22,7 @@ export const STOP = nodeFault({
   duration: UNTIL_HEAL,
   fields: {},
   obstacle: { of: "machine", subject: "a shutdown", state: "requested", isMild: true },
-  draw: (draw) => draw.outage(),
+  sample: (sampler) => sampler.outage(),
   strike: (_, struck) => struck.down(() => struck.stop()),
 });
 
@@ -33,9 +33,9 @@ export const ROLLING_RESTART = seriesFault({
   fields: {
     by: duration("The time from one node's restart to the next one's shutdown", 0, 5 * SECOND),
   },
-  draw(draw) {
-    const by = draw.duration("short");
-    return { duration: draw.duration("short"), target: draw.target ?? "brokers", by };
+  sample(sampler) {
+    const by = sampler.duration("short");
+    return { duration: sampler.duration("short"), target: sampler.target ?? "brokers", by };
   },
   expand: ({ at, by, duration: lasts }, nodes) =>
     nodes.map(({ name }, i): FaultOf<"stop", object> => {
@@ -50,7 +50,7 @@ export const FAST_RESTART = nodeFault({
   duration: { rule: "default", duration: 20 * MILLISECOND },
   fields: {},
   usual: true,
-  draw: (draw) => draw.outage("blink"),
+  sample: (sampler) => sampler.outage("blink"),
   strike: (_, struck) => struck.down(() => struck.world.kill(struck.node)),
 });
 
@@ -60,7 +60,7 @@ export const PAUSE = nodeFault({
   duration: UNTIL_HEAL,
   fields: {},
   usual: true,
-  draw: (draw) => draw.outage(),
+  sample: (sampler) => sampler.outage(),
   strike: (_, struck) => struck.pause(),
 });
 
@@ -70,9 +70,9 @@ export const SLOW = nodeFault({
   duration: UNTIL_HEAL,
   fields: { by: duration("CPU time per event", 1) },
   obstacle: { of: "machine", subject: "the CPU", state: "slow", isMild: true },
-  draw(draw) {
-    const { sign: _, ...defect } = draw.defect();
-    return { ...defect, by: draw.random.pick([1, 5, 50]) * MILLISECOND };
+  sample(sampler) {
+    const { sign: _, ...defect } = sampler.defect();
+    return { ...defect, by: sampler.random.pick([1, 5, 50]) * MILLISECOND };
   },
   strike({ by }, struck) {
     const { world, node } = struck;
@@ -90,16 +90,16 @@ export const SESSION_EXPIRY = nodeFault({
   usual: true,
   untilExpired: true,
   obstacle: { of: "control-plane", subject: "the link to the quorum", state: "cut" },
-  draw: (draw) => ({
-    target: draw.target ?? drawHolder(draw),
-    duration: draw.random.chance(1, 3) ? draw.duration("around") : null,
+  sample: (sampler) => ({
+    target: sampler.target ?? sampleHolder(sampler),
+    duration: sampler.random.chance(1, 3) ? sampler.duration("around") : null,
   }),
   strike: (_, struck) => struck.cutFrom(["zookeeper", "controller"]),
 });
 
 /** A broker whose session matters. */
-function drawHolder(draw: Draw): string {
-  const partition = draw.partition();
+function sampleHolder(sampler: FaultSampler): string {
+  const partition = sampler.partition();
   const leader = partition === null ? [] : [[4, `leader(${partition})`] as const];
-  return draw.weighted([[3, "controller"], [2, "any(brokers)"], ...leader]);
+  return sampler.weighted([[3, "controller"], [2, "any(brokers)"], ...leader]);
 }

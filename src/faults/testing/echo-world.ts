@@ -27,7 +27,7 @@ export const ECHO: Service<{ text: string }> = {
 };
 
 /** A message that a node received. */
-export interface Heard {
+export interface Received {
   readonly from: string;
   readonly to: string;
   readonly text: string;
@@ -38,7 +38,7 @@ export interface EchoWorld {
   readonly world: World;
   readonly roles: Roles;
   readonly injector: FaultInjector;
-  readonly heard: Heard[];
+  readonly received: Received[];
   readonly closed: { readonly node: string; readonly reason: CloseReason }[];
   readonly syncs: { readonly node: string; readonly at: number }[];
   readonly writeErrors: string[];
@@ -53,7 +53,7 @@ const NAMES = ["zk1", "zk2", "zk3", "b1", "b2", "b3", "p1", "c1"] as const;
 
 export function echoWorld(seed = "echo"): EchoWorld {
   const world = new World({ seed, checked: true });
-  const heard: Heard[] = [];
+  const received: Received[] = [];
   const closed: { node: string; reason: CloseReason }[] = [];
   const syncs: { node: string; at: number }[] = [];
   const writeErrors: string[] = [];
@@ -64,7 +64,7 @@ export function echoWorld(seed = "echo"): EchoWorld {
     const name = (id: number) => world.node(id).name;
     const handler = (peer: number) => ({
       onMessage: (_: unknown, { text }: { text: string }) =>
-        heard.push({ from: name(peer), to: context.name, text, at: world.now }),
+        received.push({ from: name(peer), to: context.name, text, at: world.now }),
       onClose: (_: unknown, reason: CloseReason) => {
         closed.push({ node: context.name, reason });
         connections.delete(peer);
@@ -83,8 +83,8 @@ export function echoWorld(seed = "echo"): EchoWorld {
       }
       try {
         log.append("entry", 10);
-        const asked = world.now;
-        context.sync(log, () => syncs.push({ node: context.name, at: asked }));
+        const requestedAt = world.now;
+        context.sync(log, () => syncs.push({ node: context.name, at: requestedAt }));
       } catch (error) {
         writeErrors.push(`${context.name}: ${(error as Error).message}`);
       }
@@ -106,13 +106,13 @@ export function echoWorld(seed = "echo"): EchoWorld {
     world,
     roles,
     injector,
-    heard,
+    received,
     closed,
     syncs,
     writeErrors,
     node: (name) => world.nodeNamed(name) as SimNode,
     pairs: (from, to) => {
-      const inside = heard.filter(({ at }) => at >= from && at < to);
+      const inside = received.filter(({ at }) => at >= from && at < to);
       return new Set(inside.map((one) => `${one.from}>${one.to}`));
     },
     observe: (observation, name) =>

@@ -6,7 +6,7 @@
  * enter at the current virtual time. Under heavy load, virtual time falls behind.
  */
 import type { Socket } from "node:net";
-import { inKRaft } from "../../faults/kraft-words.ts";
+import { inKRaft } from "../../faults/kraft-terms.ts";
 import type { Fault } from "../../faults/plan.ts";
 import { namesIn, parseTarget } from "../../faults/targets.ts";
 import { KAFKA_SERVICE } from "../../model/protocol/service.ts";

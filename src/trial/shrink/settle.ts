@@ -7,7 +7,7 @@ import type { Fault } from "../../faults/plan.ts";
 import { MILLISECOND, type Micros, SECOND } from "../../sim/index.ts";
 import { type Case, withFaults, withSeed } from "./case.ts";
 import { type Best, OTHER_SEEDS, type Search } from "./search.ts";
-import { momentsOf, warped } from "./times.ts";
+import { timesOf, warped } from "./times.ts";
 
 /** Failing under this many other seeds is good enough. */
 const ENOUGH = 4;
@@ -51,9 +51,9 @@ function variations(from: Case): Case[] {
       cases.push(longer(from, (j) => i === j, 1.5));
     }
   }
-  const moments = momentsOf(from);
+  const times = timesOf(from);
   for (const by of [500 * MILLISECOND, 3 * SECOND]) {
-    for (let i = 1; i < moments.length; i++) cases.push(widened(from, moments[i] as Micros, by));
+    for (let i = 1; i < times.length; i++) cases.push(widened(from, times[i] as Micros, by));
   }
   return cases.slice(0, MOST_VARIATIONS);
 }
@@ -66,7 +66,7 @@ function longer(from: Case, which: (i: number) => boolean, factor: number): Case
   });
 }
 
-/** Delays everything from `moment` onward. */
-function widened(from: Case, moment: Micros, by: Micros): Case {
-  return warped(from, (at) => (at >= moment ? at + by : at));
+/** Delays everything from `time` onward. */
+function widened(from: Case, time: Micros, by: Micros): Case {
+  return warped(from, (at) => (at >= time ? at + by : at));
 }

@@ -38,8 +38,8 @@ function request(
 describe("a violation found by the swarm", () => {
   const unclean = "unclean-election-always";
   const swarmSeed = firstSeed(unclean, "LeaderFromIsr");
-  const asked = request("swarm", swarmSeed, unclean, "LeaderFromIsr");
-  const result = shrink(asked);
+  const requested = request("swarm", swarmSeed, unclean, "LeaderFromIsr");
+  const result = shrink(requested);
   const { scenario, seed, variant } = result;
 
   test("leaves at most four faults and ten operations", () => {
@@ -73,13 +73,13 @@ describe("a violation found by the swarm", () => {
   });
 
   test("the same request gives the same result", () => {
-    const few = { ...asked, budget: { attempts: 25 } };
+    const few = { ...requested, budget: { attempts: 25 } };
     expect(shrink(few)).toEqual(shrink(few));
   });
 
   test("also shrinks the plan from a failure file", () => {
-    const { plan } = runTrial({ ...asked, variant });
-    const again = shrink({ ...asked, plan });
+    const { plan } = runTrial({ ...requested, variant });
+    const again = shrink({ ...requested, plan });
     expect(again.faultsAfter).toBeLessThanOrEqual(4);
   });
 });
@@ -108,8 +108,8 @@ faults: [{ kill: leader(orders-0), at: 500ms }]`;
   });
 
   test("a finding outside the guarantee keeps its clause [C-8]", () => {
-    const asked = request("jepsen-2013", "1", null, "NoAcknowledgedWriteLost", "C-8");
-    const result = shrink(asked);
+    const requested = request("jepsen-2013", "1", null, "NoAcknowledgedWriteLost", "C-8");
+    const result = shrink(requested);
     expect(result.target).toEqual({ check: "NoAcknowledgedWriteLost", clause: "C-8" });
     expect(result.opsAfter).toBeLessThanOrEqual(3);
     const small = { scenario: result.scenario, drawn: [] };
@@ -123,8 +123,8 @@ faults: [{ kill: leader(orders-0), at: 500ms }]`;
   test("an anomaly found by a history checker", () => {
     const rewinds = "consumer-rewinds";
     const found = firstSeed(rewinds, "nonmonotonic-poll");
-    const asked = request("swarm", found, rewinds, "nonmonotonic-poll");
-    const result = shrink(asked);
+    const requested = request("swarm", found, rewinds, "nonmonotonic-poll");
+    const result = shrink(requested);
     expect(result.faultsAfter).toBeLessThanOrEqual(4);
     expect(result.opsAfter).toBeLessThanOrEqual(10);
   });
@@ -149,14 +149,14 @@ producers: [{ rate: 20 }]
   });
 
   test("throws if the finding does not reproduce", () => {
-    const asked = request("healthy", "1", null, "LeaderFromIsr");
-    expect(() => new Shrinker(asked)).toThrow(NotReproduced);
+    const requested = request("healthy", "1", null, "LeaderFromIsr");
+    expect(() => new Shrinker(requested)).toThrow(NotReproduced);
   });
 
   test("returns the best case so far when the budget runs out", () => {
     const ignores = "high-watermark-ignores-isr";
-    const asked = request("healthy", "1", ignores, "HighWatermarkBelowIsr");
-    const result = shrink({ ...asked, budget: { attempts: 10 } });
+    const requested = request("healthy", "1", ignores, "HighWatermarkBelowIsr");
+    const result = shrink({ ...requested, budget: { attempts: 10 } });
     expect(result.complete).toBe(false);
     expect(result.necessary).toEqual([]);
   });

@@ -94,7 +94,7 @@ export function* shortenTimes(best: Best): Search {
 }
 
 /** Returns the sorted times at which something happens in the case, starting with 0. */
-export function momentsOf(from: Case): Micros[] {
+export function timesOf(from: Case): Micros[] {
   const moments = new Set<Micros>([0]);
   for (const { at, duration } of from.scenario.faults) {
     moments.add(at);
@@ -126,7 +126,7 @@ export function warped(from: Case, warp: (at: Micros) => Micros): Case {
 
 function* shiftStart(best: Best): Search {
   for (const start of [100 * MILLISECOND, SECOND, 3 * SECOND]) {
-    const first = momentsOf(best.case)[1];
+    const first = timesOf(best.case)[1];
     if (first === undefined || first <= start * 1.5) return false;
     const by = first - start;
     if (yield* tryCase(warped(best.case, (at) => Math.max(0, at - by)))) return true;
@@ -138,7 +138,7 @@ function* shiftStart(best: Best): Search {
 function* closeGaps(best: Best): Search {
   let changed = false;
   for (const most of [500 * MILLISECOND, 2 * SECOND, 5 * SECOND]) {
-    const moments = momentsOf(best.case);
+    const moments = timesOf(best.case);
     const wide = moments.some((at, i) => i > 0 && at - (moments[i - 1] as number) > most * 1.5);
     if (!wide) continue;
     if (
@@ -153,9 +153,9 @@ function* closeGaps(best: Best): Search {
       break;
     }
   }
-  for (let i = momentsOf(best.case).length - 1; i > 0; i--) {
+  for (let i = timesOf(best.case).length - 1; i > 0; i--) {
     for (const divisor of [8, 2]) {
-      const moments = momentsOf(best.case);
+      const moments = timesOf(best.case);
       if (i >= moments.length) break;
       const gap = (moments[i] as number) - (moments[i - 1] as number);
       if (gap < SECOND) break;
@@ -188,7 +188,7 @@ function capped(moments: readonly Micros[], most: (i: number) => Micros): (at: M
 function* shortenEnd(best: Best): Search {
   const { phase } = best.outcome;
   if (phase === "boot" || phase === "chaos") return false;
-  const moments = momentsOf(best.case);
+  const moments = timesOf(best.case);
   const last = moments[moments.length - 1] as number;
   for (const rest of [SECOND, 5 * SECOND]) {
     const duration = Math.ceil((last + rest) / SECOND) * SECOND;

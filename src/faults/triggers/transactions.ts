@@ -1,13 +1,13 @@
 /** Triggers for transactions. */
 import type { TransactionChanged } from "../../model/kafka/coordinator/transaction/observations.ts";
 import { brokerName } from "../../observe/state/roles.ts";
-import { CRASHES, DOWN, type Moment, moment, ms, OFTEN } from "./moment.ts";
+import { CRASHES, DOWN, defineTrigger, ms, OFTEN, type TriggerDefinition } from "./trigger.ts";
 
 /** Fires when a transaction enters one of the states. */
-function watchStates(states: readonly string[]): Moment<TransactionChanged>["watch"] {
-  return ({ world }, come) =>
+function watchStates(states: readonly string[]): TriggerDefinition<TransactionChanged>["watch"] {
+  return ({ world }, fire) =>
     world.observers.on<TransactionChanged>("TransactionChanged", (change) => {
-      if (states.includes(change.to)) come(change);
+      if (states.includes(change.to)) fire(change);
     });
 }
 
@@ -16,7 +16,7 @@ const isOf =
   (change: TransactionChanged) =>
     change.transactionalId === transactionalId;
 
-export const TRANSACTION_GROWS = moment<TransactionChanged>({
+export const TRANSACTION_GROWS = defineTrigger<TransactionChanged>({
   watch: watchStates(["Ongoing"]),
   when: {
     form: "transaction(t1) grows",
@@ -34,14 +34,14 @@ export const TRANSACTION_GROWS = moment<TransactionChanged>({
     spans: DOWN,
     rate: OFTEN,
     transactions: true,
-    whom({ transactionalId, broker }, _scene, { clients, topology }) {
+    targetOf({ transactionalId, broker }, _scene, { clients, topology }) {
       const isStruck = clients && topology.clients.includes(transactionalId);
       return `any(${isStruck ? transactionalId : "any(brokers)"}, ${brokerName(broker)})`;
     },
   },
 });
 
-export const TRANSACTION_DECIDED = moment<TransactionChanged>({
+export const TRANSACTION_DECIDED = defineTrigger<TransactionChanged>({
   watch: watchStates(["PrepareCommit", "PrepareAbort"]),
   when: {
     form: "transaction(t1) is decided",
@@ -57,6 +57,6 @@ export const TRANSACTION_DECIDED = moment<TransactionChanged>({
     spans: DOWN,
     rate: OFTEN,
     transactions: true,
-    whom: ({ broker }) => `any(${brokerName(broker)}, any(brokers))`,
+    targetOf: ({ broker }) => `any(${brokerName(broker)}, any(brokers))`,
   },
 });

@@ -7,8 +7,8 @@ import type { KafkaObservation } from "../../model/kafka/observations.ts";
 import { isInternal } from "../../model/protocol/internal-topics.ts";
 import { brokerName, type Roles } from "../../observe/state/roles.ts";
 import { MILLISECOND, type Micros, type World } from "../../sim/index.ts";
-import { drawSpan, type StrikeContext } from "../draws.ts";
 import type { Fault } from "../plan.ts";
+import { type StrikeContext, sampleSpan } from "../sampler.ts";
 
 type Kafka<K extends KafkaObservation["kind"]> = Extract<KafkaObservation, { kind: K }>;
 
@@ -24,7 +24,7 @@ export interface Deposition {
 export function watchDepositions(
   world: World,
   roles: Roles,
-  come: (deposition: Deposition) => void,
+  fire: (deposition: Deposition) => void,
 ): void {
   world.observers.on<Kafka<"MetadataAppended">>("MetadataAppended", ({ batches }, node) => {
     if (roles.controllerLeader()?.id !== node) return;
@@ -42,14 +42,14 @@ export function watchDepositions(
         if (deposed === null || deposed.name === leader || !members.includes(deposed.name))
           continue;
         const others = members.filter((name) => name !== leader && name !== deposed.name);
-        come({ deposed: deposed.name, leader, others });
+        fire({ deposed: deposed.name, leader, others });
       }
     }
   });
 }
 
 /** Fires when a broker is reelected without having noticed that it was replaced. */
-export function watchUnheardDepositions(world: World, come: (broker: string) => void): void {
+export function watchMissedDepositions(world: World, fire: (broker: string) => void): void {
   const led = new Map<string, number>();
   const keyOf = ({ broker, topic, partition }: Kafka<"BecameLeader" | "BecameFollower">) =>
     `${broker} ${topic} ${partition}`;
@@ -57,7 +57,7 @@ export function watchUnheardDepositions(world: World, come: (broker: string) => 
     const before = led.get(keyOf(fact)) ?? fact.leaderEpoch;
     led.set(keyOf(fact), fact.leaderEpoch);
     // No other broker can have led between two consecutive epochs.
-    if (fact.leaderEpoch > before + 1) come(brokerName(fact.broker));
+    if (fact.leaderEpoch > before + 1) fire(brokerName(fact.broker));
   });
   world.observers.on<Kafka<"BecameFollower">>("BecameFollower", (fact) => led.delete(keyOf(fact)));
   world.observers.on<Kafka<"BrokerStarting">>("BrokerStarting", ({ broker }) => {
@@ -87,7 +87,7 @@ export function keepNews(
   if (others.length > 0 && copies > MILLISECOND) faults.push(cut(random.pick(others), at, copies));
   const reset = { kind: "reset", at: at + silence - MILLISECOND, duration: 0 } as const;
   faults.push({ ...reset, target: deposed, peers: "controllers" });
-  faults.push({ kind: "stop", at: stops, duration: drawSpan("around", context), target: leader });
+  faults.push({ kind: "stop", at: stops, duration: sampleSpan("around", context), target: leader });
   return faults.sort((a, b) => a.at - b.at);
 }
 

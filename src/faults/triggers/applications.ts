@@ -7,7 +7,7 @@ import type { LogAppended, ProduceAnswered } from "../../model/kafka/observation
 import { ErrorCode } from "../../protocol/errors.ts";
 import { MILLISECOND, type Micros, type ObservationKind } from "../../sim/index.ts";
 import type { FaultKind } from "../plan.ts";
-import { type Moment, moment, ms, nameOf, type Scene } from "./moment.ts";
+import { defineTrigger, ms, nameOf, type Scene, type TriggerDefinition } from "./trigger.ts";
 
 /** The application's machine. */
 interface Done {
@@ -30,13 +30,13 @@ const isOf =
   };
 
 /** Watches observations from an application's machine, or from a service about its client. */
-function watchFacts(kind: ObservationKind): Moment<Done>["watch"] {
-  return ({ world }, come) =>
+function watchFacts(kind: ObservationKind): TriggerDefinition<Done>["watch"] {
+  return ({ world }, fire) =>
     world.observers.on(kind, (fact, at) => {
       const { client } = fact as { readonly client?: string };
       const node = client === undefined ? world.node(at) : world.nodeNamed(client);
       // Load generators have no state to lose.
-      if (node?.group === "application") come({ node: node.id });
+      if (node?.group === "application") fire({ node: node.id });
     });
 }
 
@@ -44,7 +44,7 @@ function watchFacts(kind: ObservationKind): Moment<Done>["watch"] {
  * Watches for a broker's response to an application's write. The application acts on a response at the
  * instant that it arrives, so the trigger fires when the broker sends it.
  */
-const watchResponses: Moment<Done>["watch"] = ({ world }, come) => {
+const watchResponses: TriggerDefinition<Done>["watch"] = ({ world }, fire) => {
   /** The sender of each value that is not in a log yet, and then of each offset, by partition. */
   const senders = new Map<string, number>();
   const keyOf = (
@@ -66,7 +66,7 @@ const watchResponses: Moment<Done>["watch"] = ({ world }, come) => {
   });
   world.observers.on<ProduceAnswered>("ProduceAnswered", (o) => {
     const node = senders.size === 0 ? undefined : take(keyOf(o, o.baseOffset));
-    if (node !== undefined && o.errorCode === ErrorCode.NONE) come({ node });
+    if (node !== undefined && o.errorCode === ErrorCode.NONE) fire({ node });
   });
 };
 
@@ -80,19 +80,19 @@ const KINDS: readonly FaultKind[] = [
 ];
 
 function afterIt(
-  words: {
-    readonly watch: Moment<Done>["watch"];
+  parts: {
+    readonly watch: TriggerDefinition<Done>["watch"];
     readonly does: string;
     readonly description: string;
   },
   danger: { readonly name: string; readonly description: string; readonly within: Micros },
-): Moment {
-  return moment<Done>({
-    watch: words.watch,
+): TriggerDefinition {
+  return defineTrigger<Done>({
+    watch: parts.watch,
     when: {
-      form: `app(service1) ${words.does}`,
-      description: words.description,
-      pattern: new RegExp(`^app\\((.+)\\) ${words.does}$`),
+      form: `app(service1) ${parts.does}`,
+      description: parts.description,
+      pattern: new RegExp(`^app\\((.+)\\) ${parts.does}$`),
       is: isOf,
     },
     danger: {
@@ -100,7 +100,7 @@ function afterIt(
       kinds: KINDS,
       spans: ["blink", "short"],
       applications: true,
-      whom: ({ node }, scene) => nameOf(node, scene),
+      targetOf: ({ node }, scene) => nameOf(node, scene),
     },
   });
 }
@@ -111,7 +111,7 @@ const AT_ONCE = MILLISECOND / 5;
 /** A response takes longer than this to cross the network. */
 const IN_FLIGHT = MILLISECOND / 10;
 
-export const APP_ANSWERED = afterIt(
+export const APP_GETS_RESPONSE = afterIt(
   {
     watch: watchResponses,
     does: "is answered",

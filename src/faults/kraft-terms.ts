@@ -2,7 +2,7 @@
 import type { Fault } from "./plan.ts";
 
 /** Longer patterns come first. */
-const WORDS: readonly (readonly [RegExp, string])[] = [
+const TERMS: readonly (readonly [RegExp, string])[] = [
   [/\bzk-leader changes\b/g, "controller changes"],
   [/\bzk-followers\b/g, "except(controllers, controller-leader)"],
   [/\bzk-leader\b/g, "controller-leader"],
@@ -10,8 +10,8 @@ const WORDS: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** Translates a target or a trigger. */
-export function inKRaftWords(text: string): string {
-  return WORDS.reduce((words, [from, to]) => words.replace(from, to), text);
+export function inKRaftTerms(text: string): string {
+  return TERMS.reduce((result, [from, to]) => result.replace(from, to), text);
 }
 
 /** Longer patterns come first. */
@@ -24,8 +24,8 @@ const PROSE: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** Translates a scenario's description. */
-export function saidOfKRaft(text: string): string {
-  return PROSE.reduce((words, [from, to]) => words.replace(from, to), text);
+export function descriptionInKRaft(text: string): string {
+  return PROSE.reduce((result, [from, to]) => result.replace(from, to), text);
 }
 
 /** The ZooKeeper-based controller's requests, and their closest equivalents in KRaft. */
@@ -43,9 +43,9 @@ export function messageInKRaft(type: string): string {
 
 /** Translates a generated fault. */
 export function inKRaft(fault: Fault): Fault {
-  const target = inKRaftWords(fault.target);
+  const target = inKRaftTerms(fault.target);
   if (!("peers" in fault)) return { ...fault, target };
-  const peers = fault.peers === null ? null : inKRaftWords(fault.peers);
+  const peers = fault.peers === null ? null : inKRaftTerms(fault.peers);
   if (!("type" in fault)) return { ...fault, target, peers };
   return { ...fault, target, peers, type: messageInKRaft(fault.type) };
 }

@@ -9,8 +9,8 @@ import type { KafkaObservation } from "../../model/kafka/observations.ts";
 import type { ZooKeeperObservation } from "../../model/zookeeper/observations.ts";
 import type { Roles } from "../../observe/state/roles.ts";
 import { MILLISECOND, type Micros, type World } from "../../sim/index.ts";
-import type { Span, StrikeContext } from "../draws.ts";
 import type { Fault, FaultKind } from "../plan.ts";
+import type { Span, StrikeContext } from "../sampler.ts";
 
 export type Kafka<K extends KafkaObservation["kind"]> = Extract<KafkaObservation, { kind: K }>;
 export type ZooKeeper<K extends ZooKeeperObservation["kind"]> = Extract<
@@ -31,7 +31,7 @@ export interface When<E> {
   readonly description: string;
   readonly pattern: RegExp;
   /** Builds a filter from the pattern's captures. Without it, every event matches. */
-  is?(words: readonly string[], scene: Scene): (event: E) => boolean;
+  is?(captures: readonly string[], scene: Scene): (event: E) => boolean;
 }
 
 /**
@@ -72,24 +72,24 @@ export interface Danger<E> {
   /** Used only with this control plane. */
   readonly only?: "zookeeper" | "kraft";
   /** Returns a target expression. */
-  whom(event: E, scene: Scene, context: StrikeContext): string;
+  targetOf(event: E, scene: Scene, context: StrikeContext): string;
   /** Generates the faults, if the trigger injects more than one. */
   faults?(event: E, at: Micros, context: StrikeContext): Fault[];
 }
 
-export interface Moment<E = unknown> {
+export interface TriggerDefinition<E = unknown> {
   /**
-   * Calls `come` each time the trigger fires. The call happens inside a listener, so it must not
+   * Calls `fire` each time the trigger fires. The call happens inside a listener, so it must not
    * change the world.
    */
-  watch(scene: Scene, come: (event: E) => void, words: readonly string[]): void;
+  watch(scene: Scene, fire: (event: E) => void, captures: readonly string[]): void;
   readonly when?: When<E>;
   readonly danger?: Danger<E>;
 }
 
 /** Makes the compiler check that all parts of a trigger use the same event type. */
-export function moment<E>(definition: Moment<E>): Moment {
-  return definition as Moment;
+export function defineTrigger<E>(definition: TriggerDefinition<E>): TriggerDefinition {
+  return definition as TriggerDefinition;
 }
 
 /** The name of a node, for use as a target. */

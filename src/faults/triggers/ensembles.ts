@@ -1,12 +1,20 @@
 /** Triggers for ZooKeeper servers and KRaft controllers. */
 import type { FaultKind } from "../plan.ts";
-import { type Kafka, moment, ms, nameOf, OFTEN, type When, type ZooKeeper } from "./moment.ts";
+import {
+  defineTrigger,
+  type Kafka,
+  ms,
+  nameOf,
+  OFTEN,
+  type When,
+  type ZooKeeper,
+} from "./trigger.ts";
 
 const BREAKS: readonly FaultKind[] = ["kill", "power-off", "pause", "partition"];
 const ENDS: readonly FaultKind[] = ["kill", "power-off"];
 
-export const ZK_LEADER_SERVING = moment<number>({
-  watch: ({ world }, come) => world.observers.on("ZkLeaderServing", (_, node) => come(node)),
+export const ZK_LEADER_SERVING = defineTrigger<number>({
+  watch: ({ world }, fire) => world.observers.on("ZkLeaderServing", (_, node) => fire(node)),
   when: {
     form: "zk-leader changes",
     description: "A ZooKeeper leader starts serving",
@@ -19,12 +27,12 @@ export const ZK_LEADER_SERVING = moment<number>({
     within: ms(100),
     spans: ["blink", "short"],
     only: "zookeeper",
-    whom: nameOf,
+    targetOf: nameOf,
   },
 });
 
-export const ZK_EPOCH = moment<number>({
-  watch: ({ world }, come) => world.observers.on("ZkEpochEstablished", (_, node) => come(node)),
+export const ZK_EPOCH = defineTrigger<number>({
+  watch: ({ world }, fire) => world.observers.on("ZkEpochEstablished", (_, node) => fire(node)),
   danger: {
     name: "zk-epoch",
     description: "a ZooKeeper leader is syncing its followers: target the ensemble [ZAB-22]",
@@ -32,14 +40,14 @@ export const ZK_EPOCH = moment<number>({
     within: ms(5),
     spans: ["blink", "short"],
     only: "zookeeper",
-    whom: (leader, scene) => `any(${nameOf(leader, scene)}, any(zookeeper), zookeeper)`,
+    targetOf: (leader, scene) => `any(${nameOf(leader, scene)}, any(zookeeper), zookeeper)`,
   },
 });
 
-export const ZK_PROPOSAL = moment<number>({
-  watch: ({ world, roles }, come) =>
+export const ZK_PROPOSAL = defineTrigger<number>({
+  watch: ({ world, roles }, fire) =>
     world.observers.on("ZkLogged", (_, node) => {
-      if (roles.zooKeeperLeader()?.id === node) come(node);
+      if (roles.zooKeeperLeader()?.id === node) fire(node);
     }),
   danger: {
     name: "zk-proposal",
@@ -50,12 +58,12 @@ export const ZK_PROPOSAL = moment<number>({
     spans: ["blink", "short", "around"],
     rate: OFTEN,
     only: "zookeeper",
-    whom: nameOf,
+    targetOf: nameOf,
   },
 });
 
-export const ZK_COMMIT = moment<void>({
-  watch: ({ world }, come) => world.observers.on("ZkApplied", () => come()),
+export const ZK_COMMIT = defineTrigger<void>({
+  watch: ({ world }, fire) => world.observers.on("ZkApplied", () => fire()),
   danger: {
     name: "zk-commit",
     description: "a ZooKeeper transaction was just committed: target the ensemble [ZAB-31]",
@@ -64,14 +72,14 @@ export const ZK_COMMIT = moment<void>({
     spans: ["blink", "short"],
     rate: OFTEN,
     only: "zookeeper",
-    whom: () => "zookeeper",
+    targetOf: () => "zookeeper",
   },
 });
 
-export const ZK_JOINING = moment<number>({
-  watch: ({ world }, come) =>
+export const ZK_JOINING = defineTrigger<number>({
+  watch: ({ world }, fire) =>
     world.observers.on<ZooKeeper<"ZkStateChanged">>("ZkStateChanged", ({ state }, node) => {
-      if (state === "FOLLOWING") come(node);
+      if (state === "FOLLOWING") fire(node);
     }),
   when: {
     form: "zk-server joins",
@@ -86,7 +94,7 @@ export const ZK_JOINING = moment<number>({
     spans: ["blink", "short"],
     only: "zookeeper",
     eager: true,
-    whom: (server, scene) => `any(${nameOf(server, scene)}, zk-leader, zookeeper)`,
+    targetOf: (server, scene) => `any(${nameOf(server, scene)}, zk-leader, zookeeper)`,
   },
 });
 
@@ -96,8 +104,8 @@ const SESSION_EXPIRES: When<void> = {
   pattern: /^session expires$/,
 };
 
-export const SESSION_EXPIRING = moment<void>({
-  watch: ({ world }, come) => world.observers.on("ZkSessionExpiring", () => come()),
+export const SESSION_EXPIRING = defineTrigger<void>({
+  watch: ({ world }, fire) => world.observers.on("ZkSessionExpiring", () => fire()),
   when: SESSION_EXPIRES,
   danger: {
     name: "session-expiring",
@@ -106,14 +114,14 @@ export const SESSION_EXPIRING = moment<void>({
     within: ms(5),
     spans: ["short", "around", "long"],
     only: "zookeeper",
-    whom: () => "any(brokers)",
+    targetOf: () => "any(brokers)",
   },
 });
 
-export const BROKER_FENCED = moment<void>({
-  watch: ({ world }, come) =>
+export const BROKER_FENCED = defineTrigger<void>({
+  watch: ({ world }, fire) =>
     world.observers.on<Kafka<"BrokerFenced">>("BrokerFenced", ({ reason }) => {
-      if (reason === "session") come();
+      if (reason === "session") fire();
     }),
   when: SESSION_EXPIRES,
   danger: {
@@ -124,14 +132,14 @@ export const BROKER_FENCED = moment<void>({
     within: ms(5),
     spans: ["short", "around", "long"],
     only: "kraft",
-    whom: () => "any(brokers)",
+    targetOf: () => "any(brokers)",
   },
 });
 
-export const QUORUM_LEADER = moment<number>({
-  watch: ({ world }, come) =>
+export const QUORUM_LEADER = defineTrigger<number>({
+  watch: ({ world }, fire) =>
     world.observers.on<Kafka<"QuorumRoleChanged">>("QuorumRoleChanged", ({ role }, node) => {
-      if (role === "leader") come(node);
+      if (role === "leader") fire(node);
     }),
   danger: {
     name: "quorum-leader",
@@ -141,14 +149,14 @@ export const QUORUM_LEADER = moment<number>({
     within: ms(20),
     spans: ["blink", "short"],
     only: "kraft",
-    whom: (leader, scene) => `any(${nameOf(leader, scene)}, any(controllers), controllers)`,
+    targetOf: (leader, scene) => `any(${nameOf(leader, scene)}, any(controllers), controllers)`,
   },
 });
 
-export const QUORUM_APPEND = moment<number>({
-  watch: ({ world, roles }, come) =>
+export const QUORUM_APPEND = defineTrigger<number>({
+  watch: ({ world, roles }, fire) =>
     world.observers.on("MetadataAppended", (_, node) => {
-      if (roles.controllerLeader()?.id === node) come(node);
+      if (roles.controllerLeader()?.id === node) fire(node);
     }),
   danger: {
     name: "quorum-append",
@@ -158,12 +166,12 @@ export const QUORUM_APPEND = moment<number>({
     spans: ["blink", "short", "around"],
     rate: OFTEN,
     only: "kraft",
-    whom: nameOf,
+    targetOf: nameOf,
   },
 });
 
-export const QUORUM_COMMIT = moment<void>({
-  watch: ({ world }, come) => world.observers.on("MetadataCommitted", () => come()),
+export const QUORUM_COMMIT = defineTrigger<void>({
+  watch: ({ world }, fire) => world.observers.on("MetadataCommitted", () => fire()),
   danger: {
     name: "quorum-commit",
     description: "metadata was just committed: target the controllers [KRA-19]",
@@ -172,6 +180,6 @@ export const QUORUM_COMMIT = moment<void>({
     spans: ["blink", "short"],
     rate: OFTEN,
     only: "kraft",
-    whom: () => "controllers",
+    targetOf: () => "controllers",
   },
 });

@@ -10,7 +10,7 @@ import { type Observation, Observers, type World } from "../../sim/index.ts";
 import { Trial } from "../../trial/trial.ts";
 import type { Fault } from "../plan.ts";
 import { formatFault, planFromJson, planToJson, readFault } from "../schema.ts";
-import { checkMoment, FORMS, MomentError, watchMoment } from "./index.ts";
+import { checkTrigger, FORMS, TriggerError, watchTrigger } from "./index.ts";
 
 const HEAD = `
 name: moments
@@ -82,7 +82,7 @@ describe("a fault that waits for a trigger", () => {
   });
 
   it("rejects an unknown trigger", () => {
-    expect(() => checkMoment("isr(orders-0) shrink")).toThrow(MomentError);
+    expect(() => checkTrigger("isr(orders-0) shrink")).toThrow(TriggerError);
     expect(readFault({ kill: "b1", when: "controller change" })).toEqual({
       problems: [
         { field: "when", message: expect.stringContaining('Did you mean "controller changes"?') },
@@ -98,8 +98,8 @@ describe("triggers in the middle of an exchange", () => {
   function counts(moment: string, facts: readonly Observation[]): number[] {
     const observers = new Observers();
     let times = 0;
-    const come = () => void times++;
-    watchMoment(moment, { world: { observers } as World, roles: {} as Roles }, come);
+    const fire = () => void times++;
+    watchTrigger(moment, { world: { observers } as World, roles: {} as Roles }, fire);
     return facts.map((fact) => {
       observers.emit(fact, 0, 0);
       return times;

@@ -11,7 +11,7 @@ import {
   type Deposition,
   keepNews,
   watchDepositions,
-  watchUnheardDepositions,
+  watchMissedDepositions,
 } from "./delayed-metadata.ts";
 
 describe("a KRaft broker that learns of two elections at once [C-1h]", () => {
@@ -26,7 +26,7 @@ describe("a KRaft broker that learns of two elections at once [C-1h]", () => {
       onWorld: ({ world }) => {
         const roles = new Roles(world);
         watchDepositions(world, roles, (deposition) => depositions.push(deposition));
-        watchUnheardDepositions(world, (broker) => again.push(broker));
+        watchMissedDepositions(world, (broker) => again.push(broker));
       },
     });
     expect(depositions[0]).toEqual({ deposed: "b1", leader: "b3", others: ["b2"] });

@@ -4,29 +4,29 @@ import {
   type Deposition,
   keepNews,
   watchDepositions,
-  watchUnheardDepositions,
+  watchMissedDepositions,
 } from "./delayed-metadata.ts";
 import {
   CRASHES,
   DOWN,
+  defineTrigger,
   isOf,
   type Kafka,
-  moment,
   ms,
   nameOf,
   ofPartition,
   SELDOM,
-} from "./moment.ts";
+} from "./trigger.ts";
 
-export const NEW_LEADER = moment<Kafka<"BecameLeader">>({
-  watch: ({ world }, come) => world.observers.on<Kafka<"BecameLeader">>("BecameLeader", come),
+export const NEW_LEADER = defineTrigger<Kafka<"BecameLeader">>({
+  watch: ({ world }, fire) => world.observers.on<Kafka<"BecameLeader">>("BecameLeader", fire),
   when: {
     form: "leader(orders-0) changes",
     description: "A broker takes over as leader",
     pattern: ofPartition("leader", "changes"),
-    is(words, { roles }) {
-      const isOurs = isOf(words);
-      const name = roles.leader(words[0] as string, Number(words[1]))?.name;
+    is(captures, { roles }) {
+      const isOurs = isOf(captures);
+      const name = roles.leader(captures[0] as string, Number(captures[1]))?.name;
       let leader = name === undefined ? -1 : Number(name.slice(1));
       return (fact) => {
         if (!isOurs(fact)) return false;
@@ -42,15 +42,18 @@ export const NEW_LEADER = moment<Kafka<"BecameLeader">>({
     kinds: [...CRASHES, "session-expiry"],
     within: ms(50),
     spans: DOWN,
-    whom: ({ broker }) => brokerName(broker),
+    targetOf: ({ broker }) => brokerName(broker),
   },
 });
 
-export const LEADER_ELECTED = moment<{ readonly controller: number; readonly leader: number }>({
-  watch: ({ world }, come) =>
+export const LEADER_ELECTED = defineTrigger<{
+  readonly controller: number;
+  readonly leader: number;
+}>({
+  watch: ({ world }, fire) =>
     world.observers.on<Kafka<"PartitionLeaderElected">>(
       "PartitionLeaderElected",
-      ({ leader }, node) => come({ controller: node, leader }),
+      ({ leader }, node) => fire({ controller: node, leader }),
     ),
   danger: {
     name: "leader-elected",
@@ -60,13 +63,13 @@ export const LEADER_ELECTED = moment<{ readonly controller: number; readonly lea
     within: ms(5),
     spans: DOWN,
     eager: true,
-    whom: ({ controller, leader }, scene) =>
+    targetOf: ({ controller, leader }, scene) =>
       `any(${nameOf(controller, scene)}, ${brokerName(leader)})`,
   },
 });
 
-export const LEADER_DEPOSED = moment<Deposition>({
-  watch: ({ world, roles }, come) => watchDepositions(world, roles, come),
+export const LEADER_DEPOSED = defineTrigger<Deposition>({
+  watch: ({ world, roles }, fire) => watchDepositions(world, roles, fire),
   danger: {
     name: "leader-deposed",
     description: "a live broker loses leadership: delay its metadata until it leads again [C-1h]",
@@ -77,13 +80,13 @@ export const LEADER_DEPOSED = moment<Deposition>({
     rate: SELDOM,
     only: "kraft",
     eager: true,
-    whom: ({ deposed }) => deposed,
+    targetOf: ({ deposed }) => deposed,
     faults: keepNews,
   },
 });
 
-export const LEADER_AGAIN = moment<string>({
-  watch: ({ world }, come) => watchUnheardDepositions(world, come),
+export const LEADER_AGAIN = defineTrigger<string>({
+  watch: ({ world }, fire) => watchMissedDepositions(world, fire),
   danger: {
     name: "leader-again",
     description: "a broker is reelected without having noticed its replacement: target it [C-1h]",
@@ -93,12 +96,12 @@ export const LEADER_AGAIN = moment<string>({
     rate: SELDOM,
     only: "kraft",
     eager: true,
-    whom: (broker) => broker,
+    targetOf: (broker) => broker,
   },
 });
 
-export const NEW_CONTROLLER = moment<number>({
-  watch: ({ world }, come) => world.observers.on("ControllerElected", (_, node) => come(node)),
+export const NEW_CONTROLLER = defineTrigger<number>({
+  watch: ({ world }, fire) => world.observers.on("ControllerElected", (_, node) => fire(node)),
   when: {
     form: "controller changes",
     description: "A controller has been elected",
@@ -110,12 +113,12 @@ export const NEW_CONTROLLER = moment<number>({
     kinds: [...CRASHES, "session-expiry"],
     within: ms(200),
     spans: DOWN,
-    whom: nameOf,
+    targetOf: nameOf,
   },
 });
 
-export const CONTROLLER_CHOSEN = moment<number>({
-  watch: ({ roles }, come) => roles.onControllerChosen(come),
+export const CONTROLLER_CHOSEN = defineTrigger<number>({
+  watch: ({ roles }, fire) => roles.onControllerChosen(fire),
   when: {
     form: "controller is chosen",
     description:
@@ -124,11 +127,11 @@ export const CONTROLLER_CHOSEN = moment<number>({
   },
 });
 
-export const NO_CONTROLLER = moment<void>({
-  watch({ world, roles }, come) {
+export const NO_CONTROLLER = defineTrigger<void>({
+  watch({ world, roles }, fire) {
     for (const kind of ["NodeKilled", "NodePoweredOff"] as const) {
       world.observers.on(kind, (_, node) => {
-        if (roles.controller()?.id === node) come();
+        if (roles.controller()?.id === node) fire();
       });
     }
   },
@@ -138,25 +141,25 @@ export const NO_CONTROLLER = moment<void>({
     kinds: ["kill", "power-off", "fast-restart"],
     within: ms(500),
     spans: ["blink", "short", "around"],
-    whom: () => "any(brokers)",
+    targetOf: () => "any(brokers)",
   },
 });
 
-export const BROKER_STARTS = moment<Kafka<"BrokerStarting">>({
-  watch: ({ world }, come) => world.observers.on<Kafka<"BrokerStarting">>("BrokerStarting", come),
+export const BROKER_STARTS = defineTrigger<Kafka<"BrokerStarting">>({
+  watch: ({ world }, fire) => world.observers.on<Kafka<"BrokerStarting">>("BrokerStarting", fire),
   danger: {
     name: "broker-starts",
     description: "a broker starts and is about to register: target it [ZK-10]",
     kinds: ["kill", "fast-restart", "pause", "partition", "clog", "latency"],
     within: ms(100),
     spans: DOWN,
-    whom: ({ broker }) => brokerName(broker),
+    targetOf: ({ broker }) => brokerName(broker),
   },
 });
 
-export const BROKER_REGISTERED = moment<Kafka<"BrokerRegistered">>({
-  watch: ({ world }, come) =>
-    world.observers.on<Kafka<"BrokerRegistered">>("BrokerRegistered", come),
+export const BROKER_REGISTERED = defineTrigger<Kafka<"BrokerRegistered">>({
+  watch: ({ world }, fire) =>
+    world.observers.on<Kafka<"BrokerRegistered">>("BrokerRegistered", fire),
   when: {
     form: "b2 registers",
     description: "This broker has registered",
@@ -173,6 +176,6 @@ export const BROKER_REGISTERED = moment<Kafka<"BrokerRegistered">>({
     within: ms(20),
     spans: DOWN,
     eager: true,
-    whom: ({ broker }) => `any(${brokerName(broker)}, controller)`,
+    targetOf: ({ broker }) => `any(${brokerName(broker)}, controller)`,
   },
 });

@@ -2,12 +2,20 @@
 
 import { brokerName } from "../../observe/state/roles.ts";
 import type { Observation } from "../../sim/index.ts";
-import { CRASHES, DOWN, type Kafka, type Moment, moment, ms, ofPartition } from "./moment.ts";
+import {
+  CRASHES,
+  DOWN,
+  defineTrigger,
+  type Kafka,
+  ms,
+  ofPartition,
+  type TriggerDefinition,
+} from "./trigger.ts";
 
-export const ISR_OF_ONE = moment<Kafka<"IsrCommitted">>({
-  watch: ({ world }, come) =>
+export const ISR_OF_ONE = defineTrigger<Kafka<"IsrCommitted">>({
+  watch: ({ world }, fire) =>
     world.observers.on<Kafka<"IsrCommitted">>("IsrCommitted", (fact) => {
-      if (fact.isr.length === 1) come(fact);
+      if (fact.isr.length === 1) fire(fact);
     }),
   danger: {
     name: "isr-of-one",
@@ -15,14 +23,14 @@ export const ISR_OF_ONE = moment<Kafka<"IsrCommitted">>({
     kinds: [...CRASHES, "lying-fsync"],
     within: ms(200),
     spans: DOWN,
-    whom: ({ isr }) => brokerName(isr[0] as number),
+    targetOf: ({ isr }) => brokerName(isr[0] as number),
   },
 });
 
-export const SMALLER_ISR_ASKED = moment<Kafka<"IsrProposed">>({
-  watch: ({ world }, come) =>
+export const SMALLER_ISR_PROPOSED = defineTrigger<Kafka<"IsrProposed">>({
+  watch: ({ world }, fire) =>
     world.observers.on<Kafka<"IsrProposed">>("IsrProposed", (fact) => {
-      if (fact.proposed.length < fact.isr.length) come(fact);
+      if (fact.proposed.length < fact.isr.length) fire(fact);
     }),
   danger: {
     name: "isr-shrinks",
@@ -31,14 +39,14 @@ export const SMALLER_ISR_ASKED = moment<Kafka<"IsrProposed">>({
     within: ms(20),
     spans: DOWN,
     // The controller writes the ISR, but before AlterPartition the leader did so itself.
-    whom: ({ broker }) => `any(controller, ${brokerName(broker)})`,
+    targetOf: ({ broker }) => `any(controller, ${brokerName(broker)})`,
   },
 });
 
-export const LARGER_ISR_ASKED = moment<Kafka<"IsrProposed">>({
-  watch: ({ world }, come) =>
+export const LARGER_ISR_PROPOSED = defineTrigger<Kafka<"IsrProposed">>({
+  watch: ({ world }, fire) =>
     world.observers.on<Kafka<"IsrProposed">>("IsrProposed", (fact) => {
-      if (fact.proposed.length > fact.isr.length) come(fact);
+      if (fact.proposed.length > fact.isr.length) fire(fact);
     }),
   danger: {
     name: "isr-grows",
@@ -47,7 +55,7 @@ export const LARGER_ISR_ASKED = moment<Kafka<"IsrProposed">>({
     kinds: [...CRASHES, "reset"],
     within: ms(20),
     spans: DOWN,
-    whom({ isr, proposed, broker }) {
+    targetOf({ isr, proposed, broker }) {
       const joining = proposed.find((id) => !isr.includes(id)) ?? broker;
       return `any(${brokerName(broker)}, ${brokerName(joining)}, controller)`;
     },
@@ -55,21 +63,21 @@ export const LARGER_ISR_ASKED = moment<Kafka<"IsrProposed">>({
 });
 
 /** A trigger that fires when the size of the ISR changes and `is` accepts the change. */
-function isrMoment(
+function isrTrigger(
   form: string,
   description: string,
   becomes: string,
-  is: (size: number, before: number, asked: number) => boolean,
-): Moment {
-  return moment<void>({
-    watch({ world, roles }, come, [topic, partition, asked]) {
+  is: (size: number, before: number, wanted: number) => boolean,
+): TriggerDefinition {
+  return defineTrigger<void>({
+    watch({ world, roles }, fire, [topic, partition, wanted]) {
       let before = 0;
       const look = () => {
         const size = roles.isr(topic as string, Number(partition)).length;
         if (size === before) return;
-        const now = is(size, before, Number(asked));
+        const now = is(size, before, Number(wanted));
         before = size;
-        if (now) come();
+        if (now) fire();
       };
       look();
       for (const kind of ["IsrCommitted", "BecameLeader", "ZkApplied"] as const) {
@@ -80,21 +88,21 @@ function isrMoment(
   });
 }
 
-export const ISR_IS = isrMoment(
+export const ISR_IS = isrTrigger(
   "isr(orders-0) is 1",
   "The ISR has changed to this size",
   "is (\\d+)",
-  (size, _before, asked) => size === asked,
+  (size, _before, wanted) => size === wanted,
 );
 
-export const ISR_SHRINKS = isrMoment(
+export const ISR_SHRINKS = isrTrigger(
   "isr(orders-0) shrinks",
   "A replica has left the ISR",
   "shrinks",
   (size, before) => size < before,
 );
 
-export const ISR_GROWS = isrMoment(
+export const ISR_GROWS = isrTrigger(
   "isr(orders-0) grows",
   "A replica has joined the ISR",
   "grows",

@@ -55,7 +55,7 @@ function pickWeighted(random: RandomStream, choices: Weighted): string {
  */
 export type Span = "blink" | "short" | "around" | "long";
 
-export function drawSpan(span: Span, { random, sessionTimeout }: StrikeContext): Micros {
+export function sampleSpan(span: Span, { random, sessionTimeout }: StrikeContext): Micros {
   const timeout = Math.floor(sessionTimeout / MILLISECOND);
   const millis = () => {
     switch (span) {
@@ -75,17 +75,17 @@ export function drawSpan(span: Span, { random, sessionTimeout }: StrikeContext):
 const OUTAGE: readonly Span[] = ["blink", "short", "short", "around", "around", "long"];
 
 /** A random partition of the user's topics, such as `orders-0`, or null if there are none. */
-function drawPartition({ random, topology }: StrikeContext): string | null {
+function samplePartition({ random, topology }: StrikeContext): string | null {
   if (topology.topics.length === 0) return null;
   const topic = random.pick(topology.topics);
   return `${topic.name}-${random.below(topic.partitions)}`;
 }
 
 /** The target of a process fault: usually one node, and rarely a whole ISR or all brokers. */
-function drawProcess(context: StrikeContext): string {
+function sampleProcess(context: StrikeContext): string {
   const { random, topology } = context;
   if (context.clients === "only") return random.pick(topology.clients);
-  const partition = drawPartition(context);
+  const partition = samplePartition(context);
   const choices: [number, string][] = [
     [3, "any(brokers)"],
     [3, "controller"],
@@ -101,9 +101,9 @@ function drawProcess(context: StrikeContext): string {
 }
 
 /** The target of a clock or disk fault. */
-function drawMachine(context: StrikeContext): string {
+function sampleMachine(context: StrikeContext): string {
   if (context.clients === "only") return context.random.pick(context.topology.clients);
-  const partition = drawPartition(context);
+  const partition = samplePartition(context);
   const choices: [number, string][] = [[3, "any(brokers)"]];
   if (partition !== null) choices.push([4, `leader(${partition})`], [1, `isr(${partition})`]);
   if (context.zooKeeper) choices.push([2, "any(zookeeper)"], [1, "zk-leader"]);
@@ -111,9 +111,9 @@ function drawMachine(context: StrikeContext): string {
 }
 
 /** The target and peers of a network fault. */
-function drawSides(context: StrikeContext): { target: string; peers: string | null } {
+function sampleSides(context: StrikeContext): { target: string; peers: string | null } {
   const { random } = context;
-  const target = drawMachine(context);
+  const target = sampleMachine(context);
   if (context.clients === "only") {
     const { random, topology } = context;
     return { target, peers: topology.hasServices ? random.pick(["brokers", null]) : "brokers" };
@@ -140,7 +140,7 @@ type Outage = { readonly duration: Micros; readonly target: string };
  * The random choices for one fault. Each call consumes randomness, so a kind must keep its calls in
  * order.
  */
-export class Draw {
+export class FaultSampler {
   readonly context: StrikeContext;
   readonly random: RandomStream;
   /** The fixed target, or undefined to choose one at random. */
@@ -155,16 +155,16 @@ export class Draw {
   }
 
   duration(span = this.#span): Micros {
-    return drawSpan(span, this.context);
+    return sampleSpan(span, this.context);
   }
 
   /** A random partition of the user's topics, such as `orders-0`, or null if there are none. */
   partition(): string | null {
-    return drawPartition(this.context);
+    return samplePartition(this.context);
   }
 
   machine(): string {
-    return this.target ?? drawMachine(this.context);
+    return this.target ?? sampleMachine(this.context);
   }
 
   weighted(choices: Weighted): string {
@@ -173,7 +173,7 @@ export class Draw {
 
   /** A process that is down for a while. */
   outage(span = this.#span): Outage {
-    const target = this.target ?? drawProcess(this.context);
+    const target = this.target ?? sampleProcess(this.context);
     return { duration: this.duration(span), target };
   }
 
@@ -185,7 +185,7 @@ export class Draw {
 
   /** The target and peers of a network fault. */
   sides(): { readonly target: string; readonly peers: string | null } {
-    const sides = drawSides(this.context);
+    const sides = sampleSides(this.context);
     return { ...sides, target: this.target ?? sides.target };
   }
 

@@ -3,15 +3,15 @@
  * `reactive.ts` acts on these choices.
  */
 import { type Micros, type RandomStream, SECOND } from "../sim/index.ts";
-import { MOMENTS } from "./moments/index.ts";
-import type { Danger, Moment } from "./moments/moment.ts";
 import type { FaultKind } from "./plan.ts";
+import { TRIGGERS } from "./triggers/index.ts";
+import type { Danger, TriggerDefinition } from "./triggers/trigger.ts";
 import { roughDuration } from "./written.ts";
 
 /** A trigger that the nemesis can use. */
-export type Dangerous = Moment & { readonly danger: Danger<unknown> };
+export type Dangerous = TriggerDefinition & { readonly danger: Danger<unknown> };
 
-const DANGEROUS = MOMENTS.filter((moment): moment is Dangerous => moment.danger !== undefined);
+const DANGEROUS = TRIGGERS.filter((moment): moment is Dangerous => moment.danger !== undefined);
 
 /** Looks a trigger up by name. Throws a RangeError if there is none. */
 export function dangerous(name: string): Dangerous {
@@ -53,7 +53,7 @@ interface TriggerOptions {
  * Chooses which triggers are on and how they behave. An eager nemesis enables more of them and
  * injects faults more often, even at low intensity.
  */
-export function drawTriggers(
+export function chooseTriggers(
   random: RandomStream,
   enabledKinds: ReadonlySet<FaultKind>,
   { possible, tenths, eager, transactions, kraft, applications }: TriggerOptions,

@@ -8,39 +8,39 @@ import {
   BY_THE_THOUSAND,
   CRASHES,
   DOWN,
+  defineTrigger,
   isOf,
   type Kafka,
-  moment,
   ms,
   ofPartition,
-} from "./moment.ts";
+} from "./trigger.ts";
 
 /** Matches only the first observation that reaches the given offset. */
-function firstTo(words: readonly string[], endOf: (fact: Observation) => number) {
-  const isOurs = isOf(words);
+function firstTo(captures: readonly string[], endOf: (fact: Observation) => number) {
+  const isOurs = isOf(captures);
   let reached = false;
   return (fact: Kafka<"LogAppended" | "HighWatermarkMoved">) => {
-    if (reached || !isOurs(fact) || endOf(fact) < Number(words[2])) return false;
+    if (reached || !isOurs(fact) || endOf(fact) < Number(captures[2])) return false;
     reached = true;
     return true;
   };
 }
 
-export const APPEND = moment<Kafka<"LogAppended">>({
-  watch: ({ world }, come) =>
+export const APPEND = defineTrigger<Kafka<"LogAppended">>({
+  watch: ({ world }, fire) =>
     world.observers.on<Kafka<"LogAppended">>("LogAppended", (fact) => {
-      if (fact.asLeader) come(fact);
+      if (fact.asLeader) fire(fact);
     }),
   when: {
     form: "log(orders-0) reaches 100",
     description: "The leader's log end offset has reached this offset",
     pattern: ofPartition("log", "reaches (\\d+)"),
-    is: (words) => {
+    is: (captures) => {
       const endOf = (fact: Observation) => {
         const { batch } = fact as Kafka<"LogAppended">;
         return batch.baseOffset + batch.lastOffsetDelta + 1;
       };
-      return firstTo(words, endOf);
+      return firstTo(captures, endOf);
     },
   },
   danger: {
@@ -51,25 +51,25 @@ export const APPEND = moment<Kafka<"LogAppended">>({
     within: ms(2),
     spans: ["blink", "short", "around", "around"],
     rate: BY_THE_THOUSAND,
-    whom: ({ broker }) => brokerName(broker),
+    targetOf: ({ broker }) => brokerName(broker),
   },
 });
 
-export const HIGH_WATERMARK = moment<Kafka<"HighWatermarkMoved">>({
-  watch: ({ world }, come) =>
+export const HIGH_WATERMARK = defineTrigger<Kafka<"HighWatermarkMoved">>({
+  watch: ({ world }, fire) =>
     world.observers.on<Kafka<"HighWatermarkMoved">>("HighWatermarkMoved", (fact) => {
-      if (fact.isLeader) come(fact);
+      if (fact.isLeader) fire(fact);
     }),
   when: {
     form: "high-watermark(orders-0) reaches 100",
     description: "The leader's high watermark has reached this offset",
     pattern: ofPartition("high-watermark", "reaches (\\d+)"),
-    is: (words) => firstTo(words, (fact) => (fact as Kafka<"HighWatermarkMoved">).to),
+    is: (captures) => firstTo(captures, (fact) => (fact as Kafka<"HighWatermarkMoved">).to),
   },
 });
 
-export const FIRST_APPEND = moment<Kafka<"LogAppended">>({
-  watch({ world: { observers } }, come) {
+export const FIRST_APPEND = defineTrigger<Kafka<"LogAppended">>({
+  watch({ world: { observers } }, fire) {
     // Appends are frequent, so they are inspected only while some new leader has not appended yet.
     const silent = new Set<string>();
     observers.on<Kafka<"BecameLeader">>("BecameLeader", ({ broker, topic, partition }) => {
@@ -78,7 +78,7 @@ export const FIRST_APPEND = moment<Kafka<"LogAppended">>({
     observers.on<Kafka<"LogAppended">>("LogAppended", (fact) => {
       if (silent.size === 0 || !fact.asLeader) return;
       const { broker, topic, partition } = fact;
-      if (silent.delete(`${broker} ${topic} ${partition}`)) come(fact);
+      if (silent.delete(`${broker} ${topic} ${partition}`)) fire(fact);
     });
   },
   danger: {
@@ -89,18 +89,18 @@ export const FIRST_APPEND = moment<Kafka<"LogAppended">>({
     within: ms(5),
     spans: DOWN,
     eager: true,
-    whom: ({ broker }) => brokerName(broker),
+    targetOf: ({ broker }) => brokerName(broker),
   },
 });
 
-export const TRUNCATION = moment<Kafka<"LogTruncated">>({
-  watch: ({ world }, come) => world.observers.on<Kafka<"LogTruncated">>("LogTruncated", come),
+export const TRUNCATION = defineTrigger<Kafka<"LogTruncated">>({
+  watch: ({ world }, fire) => world.observers.on<Kafka<"LogTruncated">>("LogTruncated", fire),
   when: {
     form: "replica(orders-0) truncates",
     description: "A replica has truncated its log",
     pattern: ofPartition("replica", "truncates"),
-    is: (words) => {
-      const isOurs = isOf(words);
+    is: (captures) => {
+      const isOurs = isOf(captures);
       return (fact) => isOurs(fact) && fact.to < fact.from;
     },
   },
@@ -110,12 +110,12 @@ export const TRUNCATION = moment<Kafka<"LogTruncated">>({
     kinds: CRASHES,
     within: ms(5),
     spans: DOWN,
-    whom: ({ broker }) => brokerName(broker),
+    targetOf: ({ broker }) => brokerName(broker),
   },
 });
 
-export const DIVERGENCE = moment<Following>({
-  watch: ({ world }, come) => watchDivergences(world.observers, come),
+export const DIVERGENCE = defineTrigger<Following>({
+  watch: ({ world }, fire) => watchDivergences(world.observers, fire),
   when: {
     form: "replica(orders-0) diverges",
     description: "A follower has records that its new leader lacks, and has not found out yet",
@@ -129,12 +129,12 @@ export const DIVERGENCE = moment<Following>({
     within: ms(5),
     spans: DOWN,
     eager: true,
-    whom: ({ follower, leader }) => `any(${brokerName(follower)}, ${brokerName(leader)})`,
+    targetOf: ({ follower, leader }) => `any(${brokerName(follower)}, ${brokerName(leader)})`,
   },
 });
 
-export const REFETCH = moment<Kafka<"LogAppended">>({
-  watch: ({ world }, come) => watchRefetches(world.observers, come),
+export const REFETCH = defineTrigger<Kafka<"LogAppended">>({
+  watch: ({ world }, fire) => watchRefetches(world.observers, fire),
   when: {
     form: "replica(orders-0) refetches",
     description:
@@ -149,12 +149,12 @@ export const REFETCH = moment<Kafka<"LogAppended">>({
     within: ms(100),
     spans: DOWN,
     eager: true,
-    whom: ({ broker }) => brokerName(broker),
+    targetOf: ({ broker }) => brokerName(broker),
   },
 });
 
-export const CONSUMER_SERVED = moment<Kafka<"FetchServed">>({
-  watch: ({ world }, come) => world.observers.on<Kafka<"FetchServed">>("FetchServed", come),
+export const CONSUMER_SERVED = defineTrigger<Kafka<"FetchServed">>({
+  watch: ({ world }, fire) => world.observers.on<Kafka<"FetchServed">>("FetchServed", fire),
   when: {
     form: "consumer(orders-0) is served",
     description: "Records of the partition are in flight to a consumer",
@@ -169,14 +169,14 @@ export const CONSUMER_SERVED = moment<Kafka<"FetchServed">>({
     spans: ["short", "around"],
     rate: BY_THE_THOUSAND,
     eager: true,
-    whom: ({ broker }) => brokerName(broker),
+    targetOf: ({ broker }) => brokerName(broker),
   },
 });
 
-export const SLOW_FLUSH = moment<readonly string[]>({
-  watch: ({ world }, come) =>
+export const SLOW_FLUSH = defineTrigger<readonly string[]>({
+  watch: ({ world }, fire) =>
     world.observers.on<FaultObservation>("FaultStarted", ({ fault, targets }) => {
-      if (fault.kind === "slow-disk" && targets.length > 0) come(targets);
+      if (fault.kind === "slow-disk" && targets.length > 0) fire(targets);
     }),
   danger: {
     name: "slow-flush",
@@ -185,6 +185,6 @@ export const SLOW_FLUSH = moment<readonly string[]>({
     within: 1 * SECOND,
     spans: ["blink", "short"],
     eager: true,
-    whom: (targets) => `any(${targets.join(", ")})`,
+    targetOf: (targets) => `any(${targets.join(", ")})`,
   },
 });

@@ -24,7 +24,7 @@ interface Epoch {
  * Fires when a follower's log extends past the start of its leader's epoch, so that its next fetch
  * will find a divergence. Either broker may learn of its role first.
  */
-export function watchDivergences(observers: Observers, come: (following: Following) => void): void {
+export function watchDivergences(observers: Observers, fire: (following: Following) => void): void {
   const epochs = new Map<string, Epoch>();
   const reached = (fact: Kafka<"BecameLeader" | "BecameFollower">): Epoch | null => {
     const key = `${fact.topic} ${fact.partition}`;
@@ -40,7 +40,7 @@ export function watchDivergences(observers: Observers, come: (following: Followi
     if (epoch === null) return;
     epoch.start = fact.logEndOffset;
     for (const { following, end } of epoch.waiting.splice(0))
-      if (end > epoch.start) come(following);
+      if (end > epoch.start) fire(following);
   });
   observers.on<Kafka<"BecameFollower">>("BecameFollower", (fact) => {
     if (fact.leader < 0) return;
@@ -49,14 +49,14 @@ export function watchDivergences(observers: Observers, come: (following: Followi
     const { topic, partition, broker: follower, leader, logEndOffset: end } = fact;
     const following = { topic, partition, follower, leader };
     if (epoch.start < 0) epoch.waiting.push({ following, end });
-    else if (end > epoch.start) come(following);
+    else if (end > epoch.start) fire(following);
   });
 }
 
 /** Fires at a follower's first append after a truncation. */
 export function watchRefetches(
   observers: Observers,
-  come: (replica: Kafka<"LogAppended">) => void,
+  fire: (replica: Kafka<"LogAppended">) => void,
 ): void {
   // Appends are frequent, so they are inspected only while some replica has truncated.
   const cut = new Set<string>();
@@ -66,6 +66,6 @@ export function watchRefetches(
   observers.on<Kafka<"LogAppended">>("LogAppended", (fact) => {
     if (cut.size === 0) return;
     const { topic, partition, broker, asLeader } = fact;
-    if (cut.delete(`${broker} ${topic} ${partition}`) && !asLeader) come(fact);
+    if (cut.delete(`${broker} ${topic} ${partition}`) && !asLeader) fire(fact);
   });
 }
