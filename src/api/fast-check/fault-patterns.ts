@@ -7,8 +7,11 @@ import { MILLISECOND, type Micros } from "../../sim/index.ts";
 
 /** One fault of a pattern. The generator picks its kind from those that the user allows. */
 export interface Step {
-  /** `down` stops a process, `cut` blocks its links, `degrade` does anything else, and `any` is any of them. */
-  readonly effect: "down" | "cut" | "degrade" | "any";
+  /**
+   * `down` takes a process out of service, `crash` also erases its memory, `cut` blocks its links, `degrade`
+   * does anything else, and `any` is any of them.
+   */
+  readonly effect: "down" | "crash" | "cut" | "degrade" | "any";
   /** A target expression or a `WorkloadRole`. */
   readonly target: string;
   /** Counted from the start of the pattern. */
@@ -19,6 +22,8 @@ export interface Step {
   readonly direction?: "in" | "out";
   /** A trigger that replaces `at`, if the user allows it. */
   readonly when?: string | undefined;
+  /** The trigger only counts from `at` on. */
+  readonly isArmedLate?: boolean;
 }
 
 export interface Dice {
@@ -122,7 +127,30 @@ function strandedClient(dice: Dice): Step[] {
   ] as const);
   return [
     { ...first, at: 0, duration: around(dice, MEMBER) },
-    { effect: "down", target, at: around(dice, SESSION), duration: around(dice, MEMBER) },
+    { effect: "crash", target, at: around(dice, SESSION), duration: around(dice, MEMBER) },
+  ];
+}
+
+/** Records have just reached a consumer. For a transactional producer, its transaction takes their place. */
+export const WORK_IN_FLIGHT = "consumer(orders-0) is served";
+
+/** A client crashes between doing its work and learning that the work is committed. */
+function interruptedClient(dice: Dice): Step[] {
+  const target = dice.pick(["consumer", "producer"]);
+  const crash = {
+    effect: "crash",
+    target,
+    when: WORK_IN_FLIGHT,
+    isArmedLate: dice.pick([true, false]),
+  } as const;
+  return [
+    {
+      effect: "any",
+      target: dice.pick(["coordinator", LEADER]),
+      at: 0,
+      duration: around(dice, SESSION),
+    },
+    { ...crash, at: dice.between(0, SESSION), duration: around(dice, SESSION) },
   ];
 }
 
@@ -142,11 +170,12 @@ const WEIGHTED: readonly (readonly [weight: number, pattern: (dice: Dice) => Ste
   [3, isolatedLeader],
   [2, interruptedFailover],
   [2, strandedClient],
+  [2, interruptedClient],
   [1, lostResponses],
   [1, flapping],
   [1, overlap],
   // Some plans have only independent faults.
-  [2, () => []],
+  [1, () => []],
 ];
 
 /** A milder fault, such as packet loss or a slow disk, that is already in effect when `step` happens. */

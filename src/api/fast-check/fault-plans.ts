@@ -9,7 +9,13 @@ import { checkTrigger, TRIGGERS } from "../../faults/triggers/index.ts";
 import type { WrittenFault } from "../../faults/written.ts";
 import { formatDuration, type Micros } from "../../sim/index.ts";
 import { type FaultFields, hasFixedDuration, kindOf, TIME_STEP, valuesOf } from "./fault-fields.ts";
-import { type Dice, generatePattern, leadUpTo, type Step } from "./fault-patterns.ts";
+import {
+  type Dice,
+  generatePattern,
+  leadUpTo,
+  type Step,
+  WORK_IN_FLIGHT,
+} from "./fault-patterns.ts";
 import { checkCount, checkList, checkNames, checkOptions, readDuration } from "./options.ts";
 import { originOf, type WorkloadRole, withOrigin } from "./origins.ts";
 import { simplerPlans } from "./shrink-plan.ts";
@@ -18,7 +24,7 @@ import type { Workload } from "./workloads.ts";
 export interface FaultPlanOptions {
   /** The kinds to generate, or `"all"`. The default is every kind that cannot destroy data on a disk. */
   readonly kinds?: readonly FaultKind[] | "all";
-  /** Target expressions, simplest first. The default covers partition roles, brokers, the quorum and clients. */
+  /** Target expressions, simplest first. The default covers roles, brokers, the quorum and clients. */
   readonly targets?: readonly string[];
   /** The triggers that some faults wait for, such as `"isr(orders-0) shrinks"`, or false for none. */
   readonly triggers?: readonly string[] | false;
@@ -60,6 +66,7 @@ const CUT: readonly FaultKind[] = ["partition", "clog"];
 /** The kinds that have the effect that a step of a pattern needs. */
 const EFFECTS: { readonly [Effect in Step["effect"]]: readonly FaultKind[] } = {
   down: DOWN,
+  crash: ["kill", "power-off", "fast-restart"],
   cut: CUT,
   degrade: FAULT_KINDS.filter((kind) => !DOWN.includes(kind) && !CUT.includes(kind)),
   any: FAULT_KINDS,
@@ -165,12 +172,13 @@ class FaultPlans extends fc.Arbitrary<Plan> {
     const substitutes = new Map(
       steps.map(({ target }) => [target, dice.pick(given.targets ?? [target])]),
     );
-    return steps.map(({ effect, target, peers, direction, at, duration, when }) => {
+    return steps.map(({ effect, target, peers, direction, at, duration, when, isArmedLate }) => {
       const fitting = [EFFECTS[effect], [...DOWN, ...CUT], kinds]
         .map((wanted) => wanted.filter((kind) => kinds.includes(kind)))
         .find(({ length }) => length > 0);
       const kind = dice.pick(fitting as FaultKind[]);
-      const timing = when && triggers.includes(when) ? { when } : this.#at(start + at * scale);
+      const time = this.#at(start + at * scale);
+      const timing = when && triggers.includes(when) ? { ...(isArmedLate && time), when } : time;
       const sides = { peers: peers && isAllowed(peers) ? peers : undefined, direction };
       const isCut = effect !== "any" && CUT.includes(kind);
       const fields = isCut ? sides : { ...this.#fields(dice, kind), shape: undefined };
@@ -256,8 +264,13 @@ export function aimAtWorkload(plan: readonly WrittenFault[], workload: Workload)
     const [target, peers] = [origin?.target, origin?.peers].map((role) => role && nodes[role]);
     if (origin === undefined || (!target && !peers)) return fault;
     const kind = kindOf(fault);
+    const isInTransaction =
+      target === "t1" &&
+      fault.when === WORK_IN_FLIGHT &&
+      !origin.options.some((one) => one.includes(WORK_IN_FLIGHT));
+    const when = isInTransaction && { when: "transaction(t1) is decided" };
     return withOrigin(
-      { ...fault, ...(target && { [kind]: target }), ...(peers && { peers }) },
+      { ...fault, ...(target && { [kind]: target }), ...(peers && { peers }), ...when },
       origin,
     );
   });

@@ -1,4 +1,4 @@
-/** Generates the parts of a scenario other than its faults and workload: cluster, settings and operator actions. */
+/** Generates a scenario's cluster, settings and operator actions. */
 import fc from "fast-check";
 import type { ConsumerConfig, ProducerConfig } from "../../model/clients/config.ts";
 import type { BrokerConfig, TOPIC_KEYS } from "../../model/kafka/config.ts";

@@ -1,4 +1,4 @@
-/** Validates the options of generators and clusters. The command loads this too, so it needs no fast-check. */
+/** Validates the options of generators and clusters. It also works without fast-check installed. */
 import type fc from "fast-check";
 import { MILLISECOND, type Micros, parseDuration } from "../../sim/index.ts";
 import { suggestion } from "../../util/nearest.ts";

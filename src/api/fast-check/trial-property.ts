@@ -157,8 +157,8 @@ class Runner {
     const run = this.#run(generated);
     const failure = this.#failureOf(run);
     this.#isInvalid = false;
-    // By chance, a generated plan can miss, such as by targeting the leader when there is none, or block every
-    // write. Such a run does not count, and fast-check generates another.
+    // By chance, a generated plan can miss, such as by targeting the leader when there is none, or block
+    // every write. Such a run does not count, and fast-check generates another.
     const isIdle =
       run.result.verdict === "unknown" &&
       /^nothing (happened|was tested)/.test(run.result.why ?? "");

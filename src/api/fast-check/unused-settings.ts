@@ -21,7 +21,7 @@ const consumersOf = ({ workload }: Parts) =>
 const GROUP: Requirement = {
   needs: 'a consumer group, as in workloads({ kind: "group" })',
   covers: matching(
-    /^(group\.|offsets?\.|session\.timeout|heartbeat\.interval|max\.poll\.interval|enable\.auto\.commit|auto\.commit\.|partition\.assignment\.)/,
+    /^(group|offsets?|session|heartbeat|max\.poll\.interval|(enable\.)?auto\.commit|partition\.assignment)\b/,
   ),
   isMet: (trial) => "streams" in trial.workload || consumersOf(trial).some(({ group }) => group),
 };
@@ -47,7 +47,7 @@ const ZOOKEEPER: Requirement = {
 const KRAFT: Requirement = {
   needs: 'KRaft, as in clusters({ mode: "kraft" })',
   covers: matching(
-    /^(controller\.quorum|kraft|metadata\.(log|max\.(idle|retention))|broker\.(session|heartbeat)|initial\.broker|eligible\.leader)\./,
+    /^(controller\.quorum|kraft|metadata\.(log|max\.(idle|retention))|(initial\.)?broker|eligible)\./,
   ),
   isMet: ({ cluster }) => cluster.mode !== "zookeeper",
 };

@@ -1,4 +1,4 @@
-/** Decides whether two findings are the same failure. Shrinking may change its details, but not its nature. */
+/** Decides whether two findings are the same failure. Shrinking may only change its details. */
 import { catalogueEntry } from "../../checks/catalogue.ts";
 import type { Finding } from "../../checks/finding.ts";
 
