@@ -44,6 +44,9 @@ const WEAKENED: { readonly [name: string]: SettingChoices } = {
 const guaranteesHold: TrialPredicate = (result) =>
   assertChecksHeld(result, "OffsetImmutability", "OrderPerKey", "NoAcknowledgedWriteLost");
 
+/** With acks=1, `NoAcknowledgedWriteLost` is not evaluated. That fails the property at once, without a loss. */
+const losesNothing: TrialPredicate = ({ outcome }) => outcome.lost === 0;
+
 function property(
   choices: SettingChoices,
   predicate: TrialPredicate,
@@ -98,10 +101,14 @@ const MEASUREMENTS: { readonly [name: string]: () => void } = {
   seeds() {
     for (const [name, choices] of Object.entries(WEAKENED)) {
       const runs = Array.from({ length: 20 }, (_, i) =>
-        runsToRefute((predicate) => property(choices, predicate, { cwd }), guaranteesHold, {
-          seed: seed + i,
-          numRuns: runsOr(20),
-        }),
+        runsToRefute(
+          (predicate) => property(choices, predicate, { cwd }),
+          choices.acks === 1 ? losesNothing : guaranteesHold,
+          {
+            seed: seed + i,
+            numRuns: runsOr(20),
+          },
+        ),
       );
       console.log(
         `${name}: fails for ${runs.filter((count) => count !== null).length} of 20 seeds`,

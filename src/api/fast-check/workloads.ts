@@ -19,7 +19,7 @@ export interface WorkloadChoices {
   readonly consumers?: Choice<number>;
   /** Records or transfers per second, for each producer. */
   readonly rate?: Choice<number>;
-  /** The number of distinct keys. 0 sends records without keys. */
+  /** The number of distinct keys. 0 sends records without keys, whose order per key cannot be checked. */
   readonly keys?: Choice<number>;
   /** Defaults to `"8s"`. Faults must start within this time. */
   readonly duration?: Choice<string>;
@@ -30,7 +30,7 @@ const WORKLOADS: Required<WorkloadChoices> = {
   producers: [1, 2],
   consumers: [1, 2],
   rate: [5, 20],
-  keys: [1, 5, 0],
+  keys: [1, 5, 20],
   duration: "8s",
 };
 
