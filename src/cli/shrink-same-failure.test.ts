@@ -17,7 +17,7 @@ duration: 2s
 cluster: { brokers: 1, zookeeper: 1 }
 topics: [{ name: orders, partitions: 1, replicationFactor: 1 }]
 producers: [{ rate: 4, keys: 2 }]
-checks: [./${name}.cjs]
+checks: [${folder.path}/${name}.cjs]
 faults: [{ kill: p1, at: 600ms }]
 `,
   );
