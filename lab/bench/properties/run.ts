@@ -1,7 +1,7 @@
 /**
  * Measures how hard the default generators hit, with the README's property and its fault kinds.
  *
- * `npm run bench -- properties MEASUREMENT [--runs N] [--seed 1]`
+ * `npm run bench -- properties MEASUREMENT [--runs N] [--seed 1] [--only CONFIGURATION]`
  *
  * - `losses`: the share of 200 generated runs that lose a record, for each weakened configuration.
  * - `seeds`: for how many of the fast-check seeds 1 to 20 the property fails in its 20 runs, for each one.
@@ -28,7 +28,11 @@ import { FALSE_CLAIMS } from "./claims.ts";
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
-  options: { runs: { type: "string" }, seed: { type: "string", default: "1" } },
+  options: {
+    only: { type: "string", default: "" },
+    runs: { type: "string" },
+    seed: { type: "string", default: "1" },
+  },
 });
 const seed = Number(values.seed);
 const runsOr = (usual: number): number => Number(values.runs ?? usual);
@@ -40,6 +44,8 @@ const WEAKENED: { readonly [name: string]: SettingChoices } = {
   "unclean elections": UNCLEAN,
   "unclean elections, min.insync.replicas=1": { ...UNCLEAN, "min.insync.replicas": 1 },
 };
+
+const selected = Object.entries(WEAKENED).filter(([name]) => name.includes(values.only));
 
 const guaranteesHold: TrialPredicate = (result) =>
   assertChecksHeld(result, "OffsetImmutability", "OrderPerKey", "NoAcknowledgedWriteLost");
@@ -81,7 +87,7 @@ function runsToRefute(
 
 const MEASUREMENTS: { readonly [name: string]: () => void } = {
   losses() {
-    for (const [name, choices] of Object.entries(WEAKENED)) {
+    for (const [name, choices] of selected) {
       let losses = 0;
       const counting = property(
         choices,
@@ -99,7 +105,7 @@ const MEASUREMENTS: { readonly [name: string]: () => void } = {
     }
   },
   seeds() {
-    for (const [name, choices] of Object.entries(WEAKENED)) {
+    for (const [name, choices] of selected) {
       const runs = Array.from({ length: 20 }, (_, i) =>
         runsToRefute(
           (predicate) => property(choices, predicate, { cwd }),

@@ -153,7 +153,9 @@ class FaultPlans extends fc.Arbitrary<Plan> {
   /** The context is the position of the last successful reduction. Those before it are tried last. */
   shrink(plan: Plan, context: unknown): fc.Stream<fc.Value<Plan>> {
     const [simplest] = this.#limits.given.targets ?? TARGETS;
-    const values = simplerPlans(plan, simplest as string).map((one, i) => new fc.Value(one, i));
+    const values = simplerPlans(plan, simplest as string, this.#limits.maxDuration).map(
+      (one, i) => new fc.Value(one, i),
+    );
     const from = typeof context === "number" ? context : 0;
     return fc.Stream.of(...values.slice(from), ...values.slice(0, from));
   }

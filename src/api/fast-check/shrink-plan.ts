@@ -10,12 +10,26 @@ import { originOf, withOrigin } from "./origins.ts";
 type Plan = readonly FaultFields[];
 
 /** Returns simpler plans, the largest reductions first. `simplest` is the preferred target. */
-export function simplerPlans(plan: Plan, simplest: string): Plan[] {
+export function simplerPlans(plan: Plan, simplest: string, maxDuration: Micros): Plan[] {
   const fewer = plan.length > 1 ? plan.map((_, i) => plan.toSpliced(i, 1)) : [];
   const simpler = plan.flatMap((fault, i) =>
     simplerFaults(fault, simplest).map((other) => plan.with(i, other)),
   );
-  return [...fewer, ...earlierPlans(plan), ...simpler];
+  return [...fewer, ...mergedPlans(plan, maxDuration), ...earlierPlans(plan), ...simpler];
+}
+
+/** Replaces two faults of one kind and target with a single one that spans both. */
+function mergedPlans(plan: Plan, maxDuration: Micros): Plan[] {
+  return plan.flatMap((first, i) =>
+    plan.flatMap((second, j) => {
+      const kind = kindOf(first);
+      const [from, at, duration] = [first["at"], second["at"], second["for"]].map(timeOf);
+      if (i === j || first[kind] !== second[kind] || !from || !at || !duration || at < from)
+        return [];
+      const span = formatDuration(Math.min(maxDuration, at + duration - from));
+      return [plan.with(i, changed(first, "for", span)).toSpliced(j, 1)];
+    }),
+  );
 }
 
 /** Moves all timed faults by the same amount, which keeps the gaps between them. */
