@@ -150,7 +150,7 @@ class FaultPlans extends fc.Arbitrary<Plan> {
     return false;
   }
 
-  /** The context is the position of the last successful reduction. Those before it are tried last. */
+  /** The context is the position of the last successful reduction. Earlier ones go last. */
   shrink(plan: Plan, context: unknown): fc.Stream<fc.Value<Plan>> {
     const [simplest] = this.#limits.given.targets ?? TARGETS;
     const values = simplerPlans(plan, simplest as string, this.#limits.maxDuration).map(

@@ -209,7 +209,7 @@ describe("a property cannot pass by accident", () => {
     ],
     [{ settings: { acks: [1, "all"] } }, "use settings()"],
     [{ cluster: { broker: 5 } }, 'Did you mean "brokers"?'],
-    [{ settings: { "max.request.size": 1 } }, "The trial is inconclusive"],
+    [{ settings: { "max.request.size": 1 } }, "No write was acknowledged"],
   ])("with %j", (arbitraries, message) => {
     expect(errorOf(arbitraries)).toContain(message);
   });

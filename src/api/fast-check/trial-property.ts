@@ -130,6 +130,7 @@ interface Search {
 }
 
 const NO_FAULT = "No fault fired, so the trial tested nothing. To accept that, set allowNoFaults.";
+const NO_WRITE = "No write was acknowledged, so the trial tested nothing.";
 
 class Runner {
   readonly #predicate: TrialPredicate;
@@ -163,7 +164,7 @@ class Runner {
       run.result.verdict === "unknown" &&
       /^nothing (happened|was tested)/.test(run.result.why ?? "");
     const missed =
-      (isIdle || failure?.property?.message === NO_FAULT) &&
+      (isIdle || [NO_FAULT, NO_WRITE].includes(failure?.property?.message ?? "")) &&
       run.attempts.some(({ type, origin }) => type === "fault" && origin !== undefined);
     this.#discardedInARow = missed ? this.#discardedInARow + 1 : 0;
     fc.pre(!missed || this.#discardedInARow > MAX_DISCARDED_IN_A_ROW);
@@ -277,6 +278,8 @@ class Runner {
     const { allowNoFaults = false, allowMisses = false } = this.#options;
     const ignored = this.#effectiveness.ignoredSetting(generated, trial);
     if (ignored !== null) return failureWith(ignored);
+    if (result.scenario.producers.length > 0 && result.counts.acknowledged === 0)
+      return failureWith(NO_WRITE);
     if (!allowNoFaults && firedFaults(result).length === 0) return failureWith(NO_FAULT);
     const required = attempts.filter(({ type }) => !allowNoFaults || type !== "fault");
     const miss = allowMisses ? null : this.#effectiveness.miss(required);
