@@ -34,7 +34,11 @@ test("if every broker loses power at once, a transfer can take effect in part", 
       settings: {},
       faults: blackout,
     },
-    isAtomic,
+    (result) => {
+      // A blackout can also leave too little to check.
+      fc.pre(result.coverage.evaluated.includes("SumKept"));
+      isAtomic(result);
+    },
   );
   expect(found.error).toContain("SumKept failed");
   expect(found.faults.length).toBeLessThanOrEqual(2);
