@@ -94,3 +94,26 @@ admin:
   const scenario = resolveScenario(parseScenarioFile(text, "retried.yaml"), "1");
   expect(runTrial({ scenario, seed: "1" }).violations).toEqual([]);
 });
+
+test("a stale leader's commits are lost to an unclean election, even if its successor is ahead", () => {
+  const text = `
+name: overtaken
+description: An isolated leader goes on committing after an unclean election.
+kafka: "4.4"
+timeouts: fast
+duration: 6s
+cluster: { brokers: 4, controllers: 3 }
+topics: [{ name: orders, config: { min.insync.replicas: 1, unclean.leader.election.enable: true } }]
+producers: [{ rate: 2, keys: 1, config: { acks: all } }]
+consumers: [{}]
+faults:
+  - { kill: any(followers(orders-0)), at: 100ms, for: 1.5s }
+  - { partition: isr(orders-0), at: 1.5s, for: 3s, peers: servers }`;
+  const seed = "42575";
+  const result = runTrial({
+    scenario: resolveScenario(parseScenarioFile(text, "overtaken"), seed),
+    seed,
+  });
+  expect(result.violations).toEqual([]);
+  expect(result.findings).toHaveProperty("inconsistent-offsets");
+});

@@ -199,7 +199,8 @@ export class KafkaShadow {
     replica.highWatermark = o.to;
     if (!o.isLeader || partition.deleting || replica.stray) return;
     const { committed } = partition;
-    if (o.to > committed.end) {
+    // After an unclean election, the newest leader may have committed other records at these offsets.
+    if (o.to > committed.end || !committed.log.sharedBelow(o.to, replica.log)) {
       // A deposed leader commits only what the newest leader also has. HighWatermarkBelowIsr checks
       // the rest.
       if (isDeposed(partition, replica, o.to)) {
@@ -216,7 +217,8 @@ export class KafkaShadow {
         }
         return;
       }
-      committed.extend(replica.log, o.to, partition.copiesOf(replica.log, o.to));
+      if (o.to > committed.end)
+        committed.extend(replica.log, o.to, partition.copiesOf(replica.log, o.to));
     }
     if (o.to > committed.highWatermark) committed.highWatermark = Math.min(o.to, committed.end);
   }
