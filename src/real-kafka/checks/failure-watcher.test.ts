@@ -59,6 +59,19 @@ describe("a failure", () => {
     expect(found[0]).toBe(`b1 ${what}: ${message}: ${CAUSE}`);
   });
 
+  test("is reported for an unopened acceptor, unless the broker has failed to start", () => {
+    const { watcher, log, b1, b2 } = cluster();
+    const acceptor = [
+      'ERROR DataPlaneAcceptor Cannot invoke "close()" because "kafka.network.Acceptor.serverChannel()" is null',
+      "java.lang.NullPointerException: Cannot invoke",
+    ];
+    log(b1, ...acceptor);
+    log(b2, "ERROR KafkaServer Fatal error during KafkaServer startup.", ...acceptor);
+    expect([watcher.turnEnded(b1), watcher.turnEnded(b2)]).toEqual([true, false]);
+    log(b2, "ERROR Other failed", "java.lang.NullPointerException: another one");
+    expect(watcher.turnEnded(b2)).toBe(true);
+  });
+
   test("is reported for a dead thread, with the exception that is logged in the same turn", () => {
     const { watcher, found, log, b1, b2 } = cluster();
     for (const node of [b1, b2]) watcher.reported(node, { kind: "died", thread: "reaper" });

@@ -29,6 +29,9 @@ const ZOOKEEPER_SESSION =
   /ZooKeeperClient(Timeout|Expired)Exception|KeeperException\$(NodeExists|SessionExpired|ConnectionLoss)/;
 /** A broker exits after `initial.broker.registration.timeout.ms`. */
 const NOT_REGISTERED = "unable to register with the controller quorum";
+const FAILED_START = "Fatal error during KafkaServer startup";
+/** After a failed start, a ZooKeeper-mode broker closes an acceptor that never opened its socket. */
+const UNOPENED_ACCEPTOR = /^ERROR DataPlaneAcceptor .*Acceptor\.serverChannel\(\)" is null/;
 
 export interface Circumstances extends Excuse {
   /** The broker that sent the request. */
@@ -46,6 +49,7 @@ interface Incarnation {
   isStopping: boolean;
   hasRejectedWrite: boolean;
   hasGivenUpRegistering: boolean;
+  hasFailedToStart: boolean;
 }
 
 export class FailureWatcher {
@@ -80,8 +84,11 @@ export class FailureWatcher {
     const incarnation = this.#incarnation(node.id);
     if (REJECTED_WRITE.test(line)) incarnation.hasRejectedWrite = true;
     if (line.includes(NOT_REGISTERED)) incarnation.hasGivenUpRegistering = true;
+    if (line.includes(FAILED_START)) incarnation.hasFailedToStart = true;
     const error = incarnation.errors.add(line);
     if (error === null) return;
+    // The broker goes on with its shutdown, and the exit that follows is checked.
+    if (incarnation.hasFailedToStart && UNOPENED_ACCEPTOR.test(line)) return;
     if (error.logger === MAIN) incarnation.exitError ??= error;
     incarnation.logged.push(error);
     this.#known?.logged(node, error);
@@ -168,6 +175,7 @@ export class FailureWatcher {
         isStopping: false,
         hasRejectedWrite: false,
         hasGivenUpRegistering: false,
+        hasFailedToStart: false,
       };
       this.#incarnations.set(id, incarnation);
     }
