@@ -46,6 +46,31 @@ describe("a log in real files", () => {
     expect(log.prefixHash).toBe(prefixHash);
   });
 
+  describe("after a truncation inside a batch", () => {
+    beforeEach(() => {
+      appendFileSync(first, batch(2, "c", "d", "e"));
+      log.read();
+      truncateSync(first, batch(0, "a", "b").length);
+      log.truncatedTo(3);
+    });
+
+    it("ends at the target until it is loaded again", () => {
+      expect(log.readAll()).toMatchObject({ cutFrom: 5, cutTo: 3 });
+      expect([log.readAll(), log.endOffset]).toEqual([null, 3]);
+      log.reloaded();
+      log.readAll();
+      expect(log.endOffset).toBe(2);
+    });
+
+    it("continues at the target, and forgets it then", () => {
+      log.readAll();
+      appendFileSync(first, batch(3, "x"));
+      expect(log.read()).toMatchObject({ cutFrom: null, appended: [{ batch: { baseOffset: 3 } }] });
+      truncateSync(first, 0);
+      expect(log.read()).toMatchObject({ cutFrom: 4, cutTo: 0 });
+    });
+  });
+
   it("detects different content of the same length", () => {
     appendFileSync(first, batch(2, "c"));
     log.read();

@@ -56,6 +56,8 @@ export class LogFile {
   #known: Known[] = [];
   #firstBase = 0;
   #endOffset = 0;
+  /** The target of the last truncation, while the files end below it. Otherwise 0. */
+  #truncationOffset = 0;
   #hasRolled = false;
   #isStale = true;
   #activePath = "";
@@ -116,6 +118,19 @@ export class LogFile {
     this.#hasRolled = true;
   }
 
+  /**
+   * Called when the broker has lowered its log end offset. A truncation inside a batch removes the
+   * whole batch, but the log still ends at the target [REP-87].
+   */
+  truncatedTo(offset: number): void {
+    this.#truncationOffset = offset;
+  }
+
+  /** Called when a process loads the log, which then ends where its files do [LOG-30]. */
+  reloaded(): void {
+    this.#truncationOffset = 0;
+  }
+
   /** Returns the changes at the end of the log since the last call, or null if there are none. */
   read(): LogChanges | null {
     const active = this.#active;
@@ -139,7 +154,9 @@ export class LogFile {
     if (bases.length === 0) return this.#gone();
     const found = bases.flatMap((base) => this.#open(base));
     this.#firstBase = bases[0] as number;
-    const end = Math.max(bases.at(-1) as number, ...found.slice(-1).map(endOf));
+    const storedEnd = Math.max(bases.at(-1) as number, ...found.slice(-1).map(endOf));
+    if (storedEnd >= this.#truncationOffset) this.#truncationOffset = 0;
+    const end = Math.max(storedEnd, this.#truncationOffset);
     const known = new Map(this.#known.map((one) => [one.batch.baseOffset, one]));
     const other = found.find((batch) => !isSame(known.get(batch.baseOffset)?.batch, batch));
     // A follower that has fallen behind the leader's log start offset restarts its log there.
@@ -247,6 +264,7 @@ export class LogFile {
     const hash = chainHash(this.prefixHash, traced({ ...batch, cleaned: null }), this.#endOffset);
     this.#known.push({ batch, hash, kept, reportedKept: kept });
     this.#endOffset = endOf(batch);
+    this.#truncationOffset = 0;
   }
 
   /**

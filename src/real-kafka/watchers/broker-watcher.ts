@@ -271,7 +271,10 @@ export class BrokerWatcher {
       return;
     }
     if (state.activeSegment !== before?.activeSegment) file.rolled();
-    if (state.logEndOffset < file.endOffset) replica.isChanged = true;
+    if (state.logEndOffset < file.endOffset) {
+      file.truncatedTo(state.logEndOffset);
+      replica.isChanged = true;
+    }
     if (state.leader !== before?.leader || state.leaderEpoch !== before.leaderEpoch) {
       if (state.leader !== broker.id) this.#follows(broker, replica, state);
       else this.#leads(broker, replica, state, highWatermarkAtElection(broker, replica, state));

@@ -109,6 +109,7 @@ export class WatchedReplica {
     // A report without a role has the offsets as they were loaded.
     const { logStartOffset, highWatermark } = this.reported ?? role;
     file.moveTo(folder);
+    file.reloaded();
     const holes = this.mayHaveLostData ? file.findHoles() : [];
     if (!this.mayHaveLostData) file.readAll();
     this.loaded = true;
