@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { findVersion, type KafkaVersion } from "./real/versions.ts";
 import { runScript, supportsMode } from "./script.ts";
 
 const STORY = `cluster old: brokers=0 feature.hwGatedByMinIsr=false
@@ -27,6 +28,17 @@ describe("a story for one cluster", () => {
       "run 1s",
       "show znode /old",
     ]);
+  });
+
+  it("expects the violations of KAFKA-18991 only on a release that has it", () => {
+    const file = "../../scenarios/stories/41-answer-of-an-older-epoch.txt";
+    const story = readFileSync(new URL(file, import.meta.url), "utf8");
+    const violatedOn = (release: string) => {
+      const version = findVersion({ release, protocol: null, mode: null }) as KafkaVersion;
+      return runScript(story, version).flatMap(({ violated }) => violated);
+    };
+    expect(violatedOn("3.6")).toContain("EpochCacheMatchesLog");
+    expect(violatedOn("3.9")).toEqual([]);
   });
 
   it("records each command's output, and why a command is model-only", () => {

@@ -43,9 +43,15 @@ export function producerFeaturesOf({ producer }: KafkaRelease): Features {
   return Object.fromEntries(switches) as Features;
 }
 
+/**
+ * KAFKA-18991 is modeled as a variant here. Its feature switch behaves the same, but also exempts the
+ * affected replicas from checks, based on a step that real Kafka does not report.
+ */
 const withZooKeeper = (name: string): Known => {
   const release = findRelease(name) as KafkaRelease;
-  return { name: release.patch, features: featuresOf(release) };
+  const { "feature.fetchAnswersFenced": isFenced, ...features } = featuresOf(release);
+  const bug = isFenced === false && { variant: "fetch-answer-of-older-epoch" };
+  return { name: release.patch, features: { ...features, ...bug } };
 };
 
 export const RELEASES: readonly Known[] = ["3.9", "3.6", "2.8"].map(withZooKeeper);
