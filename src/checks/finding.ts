@@ -34,11 +34,11 @@ export interface Finding {
    * Identifies the topic by its lifetime if the name was reused [C-28]. Defaults to the topic that
    * existed at `at`.
    */
-  readonly life?: TopicLife;
+  readonly life?: TopicIncarnation;
 }
 
 /** The time from a topic's first leader to the first leader of its recreated successor. */
-export interface TopicLife {
+export interface TopicIncarnation {
   readonly from: Micros;
   /** Null if the topic was not recreated. */
   readonly until: Micros | null;

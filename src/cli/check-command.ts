@@ -7,7 +7,7 @@ import {
   type CheckOptions,
   checkHistory,
   type HistoryVerdict,
-  type JudgedAnomaly,
+  type ReportedAnomaly,
 } from "../checks/checkers/index.ts";
 import { type Op, writeOp } from "../observe/history/history.ts";
 import { STATUS_LABELS } from "../trial/status.ts";
@@ -132,7 +132,7 @@ function screen(
 }
 
 function anomalyLines(
-  anomaly: JudgedAnomaly,
+  anomaly: ReportedAnomaly,
   byIndex: ReadonlyMap<number, Op>,
   colors: Paint,
 ): string[] {

@@ -52,19 +52,19 @@ export async function explainCommandLine(
   if (biography !== null) checkWritten(biography, recordName as string);
   const group = groupName === undefined ? null : groupTimelineOf(trial, groupName);
   const moment = at === null ? null : momentOf(trial, at);
-  tell(trial, { biography, group, moment }, options, io);
+  printExplanation(trial, { biography, group, moment }, options, io);
   return ExitCode.HELD;
 }
 
-interface Told {
+interface Explanation {
   readonly biography: RecordTrace | null;
   readonly group: GroupTimeline | null;
   readonly moment: Moment | null;
 }
 
-function tell(
+function printExplanation(
   trial: TrialOptions,
-  { biography, group, moment }: Told,
+  { biography, group, moment }: Explanation,
   options: ExplainOptions,
   io: Io,
 ): void {

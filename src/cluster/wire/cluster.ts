@@ -124,7 +124,7 @@ export const DescribeCluster = bridge("DescribeCluster", (request, _version, clu
       endpointType === BROKERS
         ? [{ includeClusterAuthorizedOperations, includeFencedBrokers }]
         : [],
-    answer: ([response]) =>
+    toResponse: ([response]) =>
       response === undefined
         ? {
             errorCode:

@@ -75,8 +75,8 @@ export const Produce = bridge(
     };
     return {
       requests: accepted.length === 0 ? [] : [request],
-      answered: acks !== 0,
-      answer: ([response]) => ({
+      expectsResponse: acks !== 0,
+      toResponse: ([response]) => ({
         responses: topicData.map(({ name, topicId }) => ({
           name,
           topicId,

@@ -72,7 +72,7 @@ export const ListTransactions = bridge(
     const pattern = compilePattern(transactionalIdPattern || ".*");
     return {
       requests: pattern === null ? [] : [request],
-      answer: ([response]) =>
+      toResponse: ([response]) =>
         response === undefined
           ? { errorCode: ErrorCode.INVALID_REGULAR_EXPRESSION }
           : {

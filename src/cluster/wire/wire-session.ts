@@ -15,7 +15,7 @@ import type { CloseReason, Connection } from "../../sim/index.ts";
 import {
   bridgeOf,
   type Exchange,
-  refusalOf,
+  rejectionOf,
   type Surroundings,
   supportedVersions,
 } from "./index.ts";
@@ -38,7 +38,7 @@ interface Waiting {
 export interface ExchangeListener {
   asked(exchange: Exchange, request: RequestBody[ApiName]): void;
   /** Called in request order, and never for a request that expects no response. */
-  answered(exchange: Exchange, responses: readonly ResponseBody[ApiName][]): void;
+  responded(exchange: Exchange, responses: readonly ResponseBody[ApiName][]): void;
 }
 
 export interface WireSessionParts {
@@ -110,17 +110,22 @@ export class WireSession {
       const probe: Exchange = {
         api: "DescribeCluster",
         requests: [{ includeClusterAuthorizedOperations: false }],
-        answered: true,
-        answer: () => supported.body,
+        expectsResponse: true,
+        toResponse: () => supported.body,
       };
       this.#sendRequest(probe, clientId, () => {
         return writeResponse(api, supported.version, correlationId, supported.body);
       });
       return;
     }
-    const ofLogin = this.#parts.login?.answer(apiKey, version, reader);
+    const ofLogin = this.#parts.login?.respond(apiKey, version, reader);
     if (ofLogin !== undefined) {
-      const known: Exchange = { api: null, requests: [], answered: true, answer: () => ofLogin };
+      const known: Exchange = {
+        api: null,
+        requests: [],
+        expectsResponse: true,
+        toResponse: () => ofLogin,
+      };
       this.#sendRequest(known, clientId, () => writeResponse(api, version, correlationId, ofLogin));
       return;
     }
@@ -134,9 +139,9 @@ export class WireSession {
     const exchange =
       refused === undefined
         ? bridge(request, version, cluster)
-        : refusalOf(apiKey, request, refused);
+        : rejectionOf(apiKey, request, refused);
     this.#sendRequest(exchange, clientId, (responses) =>
-      writeResponse(api, version, correlationId, exchange.answer(responses) as object),
+      writeResponse(api, version, correlationId, exchange.toResponse(responses) as object),
     );
   }
 
@@ -154,7 +159,7 @@ export class WireSession {
       else this.#connection?.send(frame);
       this.#parts.listener?.asked(exchange, body as RequestBody[ApiName]);
     }
-    if (!exchange.answered) return;
+    if (!exchange.expectsResponse) return;
     this.#waiting.push({ exchange, reply, first, responses: [] });
     this.#flush();
   }
@@ -181,7 +186,7 @@ export class WireSession {
       const next = this.#waiting[0];
       if (next === undefined || next.responses.length < next.exchange.requests.length) return;
       this.#waiting.shift();
-      this.#parts.listener?.answered(next.exchange, next.responses);
+      this.#parts.listener?.responded(next.exchange, next.responses);
       this.#parts.send(next.reply(next.responses));
     }
   }

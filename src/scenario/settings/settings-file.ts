@@ -118,11 +118,11 @@ export function readSettingsFile(
   const hasRacks = shape.some(({ key }) => key === "cluster.racks");
   const isApplied = (name: string) =>
     counted.has(name) || (hasRacks && settingOf(name) === "broker.rack");
-  const told = notes.filter(({ name, key }) => key !== null || !isApplied(name));
+  const reported = notes.filter(({ name, key }) => key !== null || !isApplied(name));
   const deployment = { ...deploymentIn(meant), ...contents.deployment };
   return {
     overrides: all,
-    notes: told,
+    notes: reported,
     brokerIds: brokerIdsOf(meant),
     deployment,
     pools: contents.pools,

@@ -9,21 +9,22 @@ export interface Port<Question> {
 }
 
 /** Returns null if the page has no script with that ID. */
-export async function connectWorker<Question, Answer>(
+export async function connectWorker<Question, Reply>(
   id: string,
-  hear: (answer: Answer) => void,
+  receive: (response: Reply) => void,
 ): Promise<Port<Question> | null> {
   const script = await readEmbedded(id);
   if (script === null) return null;
   try {
     const url = URL.createObjectURL(new Blob([script], { type: "text/javascript" }));
     const worker = new Worker(url);
-    worker.onmessage = ({ data }: MessageEvent<Answer>) => hear(data);
+    worker.onmessage = ({ data }: MessageEvent<Reply>) => receive(data);
     return { post: (question) => worker.postMessage(question) };
   } catch {
-    const scope: { onmessage?: (event: { data: Question }) => void; postMessage: typeof hear } = {
-      postMessage: hear,
-    };
+    const scope: { onmessage?: (event: { data: Question }) => void; postMessage: typeof receive } =
+      {
+        postMessage: receive,
+      };
     new Function("globalThis", script)(scope);
     return { post: (question) => setTimeout(() => scope.onmessage?.({ data: question }), 20) };
   }

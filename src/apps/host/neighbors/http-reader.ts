@@ -55,9 +55,9 @@ export class HttpReader {
   #left = 0;
   #paused = false;
 
-  constructor(listener: HttpListener, of: "requests" | "answers") {
+  constructor(listener: HttpListener, of: "requests" | "responses") {
     this.#listener = listener;
-    this.#readsResponses = of === "answers";
+    this.#readsResponses = of === "responses";
   }
 
   /** Removes and returns the unparsed input, such as data after a protocol upgrade. */

@@ -53,9 +53,9 @@ export class Capsule {
             ended = reason ?? `exit code ${code}`;
           },
         };
-        const life = live(host);
-        global = life.global;
-        return life;
+        const instance = live(host);
+        global = instance.global;
+        return instance;
       },
     });
     this.#world.start(this.#node);
