@@ -29,7 +29,7 @@ it("records reads from a partition that an incremental fetch omits", () => {
   };
   fetch(0, [{ topic: "orders", partitions: [{ partition: 0, fetchOffset: 7 }] }], []);
   fetch(1, [], [{ topic: "orders", partitions: [{ partitionIndex: 0, records: [batch] }] }]);
-  expect(record).toHaveBeenLastCalledWith(1, "ok", "poll", 0, [
+  expect(record).toHaveBeenLastCalledWith(2, "ok", "poll", 0, [
     { f: "poll", records: [{ key: "orders-0", offset: 7, value: "b" }] },
   ]);
 });
