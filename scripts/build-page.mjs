@@ -115,14 +115,14 @@ async function openingOf(script) {
   new Function("module", "exports", outputFiles[0].text)(settings, settings.exports);
   const { sceneOf, USUAL } = settings.exports;
   const scene = sceneOf(USUAL);
-  let response = null;
-  const worker = { postMessage: (reported) => (response = reported) };
+  let answer = null;
+  const worker = { postMessage: (reported) => (answer = reported) };
   new Function("globalThis", script)(worker);
   const question = { id: 0, lane: 0, scene, actions: [], until: 0, next: false, known: 0 };
   worker.onmessage({ data: question });
-  if (response?.reel == null) throw new Error(`the playground failed to start: ${response?.error}`);
+  if (answer?.reel == null) throw new Error(`the playground failed to start: ${answer?.error}`);
   // Escape `<`, so that the data cannot close its script element.
-  return JSON.stringify({ scene: scene.join("\n"), response }).replaceAll("<", "\\u003c");
+  return JSON.stringify({ scene: scene.join("\n"), answer }).replaceAll("<", "\\u003c");
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {

@@ -61,7 +61,7 @@ export const TOO_LONG: readonly string[] = [
   // src/validate/model-checker
   "src/validate/model-checker/kraft/partition.ts stepsOf",
   // src/cli
-  "src/cli/validate-commands.ts registerValidation",
+  "src/cli/validate-commands.ts registerJudging",
   "src/cli/inspect-commands.ts registerLooking",
   "src/cli/run-commands.ts registerRunning",
   "src/cli/sweep-command.ts sweepCommandLine",

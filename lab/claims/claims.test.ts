@@ -6,13 +6,13 @@ import { inlineRunner } from "../../src/campaign/runners.ts";
 import { CATALOGUE } from "../../src/checks/catalogue.ts";
 import { resolveScenario } from "../../src/scenario/scenario.ts";
 import { CLAIMS, exhibitsOf } from "../../src/validate/claims/catalogue.ts";
-import { checkClaims, exploredSteps, onRelease } from "../../src/validate/claims/check-claims.ts";
 import {
   claimSource,
   overridesOf,
   scenarioPath,
   showExhibit,
 } from "../../src/validate/claims/exhibit.ts";
+import { exploredSteps, judgeClaims, onRelease } from "../../src/validate/claims/judge.ts";
 import {
   cellCommand,
   cellName,
@@ -125,8 +125,8 @@ describe("checking claims", () => {
   it("C-12 holds, C-2 is false with an exhibit, and C-18 is explored", async () => {
     const claims = CLAIMS.filter(({ id }) => ["C-12", "C-2", "C-18"].includes(id));
     const options = { seeds: 2, kafka: "4.4", runner: inlineRunner() };
-    const checked = await checkClaims(claims, readMeasured(), options);
-    expect(checked.map(({ claim, verdict }) => [claim.id, verdict])).toEqual([
+    const judged = await judgeClaims(claims, readMeasured(), options);
+    expect(judged.map(({ claim, verdict }) => [claim.id, verdict])).toEqual([
       ["C-2", "false"],
       ["C-12", "holds"],
       ["C-18", "false"],
@@ -137,13 +137,13 @@ describe("checking claims", () => {
     const claim = CLAIMS.find(({ id }) => id === "C-3");
     if (claim === undefined) throw new Error("no C-3");
     const weak = { ...claim, searches: claim.searches.map((s) => ({ ...s, set: { acks: "1" } })) };
-    const [checked] = await checkClaims([weak], readMeasured(), {
+    const [judged] = await judgeClaims([weak], readMeasured(), {
       seeds: 10,
       kafka: "4.4",
       runner: inlineRunner(),
     });
-    expect(checked?.verdict).toBe("counterexample");
-    const [search] = checked?.searches ?? [];
+    expect(judged?.verdict).toBe("counterexample");
+    const [search] = judged?.searches ?? [];
     expect(search?.trials).toBe(Number(search?.counterexample?.seed));
     expect(search?.counterexample?.observed).toContain("C-4");
   });

@@ -97,16 +97,16 @@ function withRejections(action: () => void): void {
   clearQueues?.();
   const others = process.rawListeners("unhandledRejection") as (() => void)[];
   const foreign: Rejection[] = [];
-  const onRejection = (reason: unknown, promise: unknown) => {
+  const heard = (reason: unknown, promise: unknown) => {
     if (promise instanceof Promise || Realm.current === null) foreign.push([reason, promise]);
     else Realm.current.rejection(reason, promise);
   };
   process.removeAllListeners("unhandledRejection");
-  process.on("unhandledRejection", onRejection);
+  process.on("unhandledRejection", heard);
   try {
     action();
   } finally {
-    process.off("unhandledRejection", onRejection);
+    process.off("unhandledRejection", heard);
     for (const listener of others) process.on("unhandledRejection", listener);
     for (const [reason] of foreign) void Promise.reject(reason);
   }

@@ -73,8 +73,8 @@ spec:
     cluster: { brokers: 4, zookeeper: 5, racks: ["a", "b", "c"] },
   });
   expect(faultsOf("rolling-restart").slice(0, 3)).toMatchObject([
-    { kind: "stop", target: "b4", at: 12e6 },
-    { kind: "kill", target: "b4", at: 22e6 },
+    { kind: "stop", target: "b4", at: 22e6 },
+    { kind: "kill", target: "b4", at: 32e6 },
     { kind: "wipe-disk", target: "b4" },
   ]);
   expect(warnings).toEqual([]);

@@ -49,23 +49,23 @@ export async function connect(url: string): Promise<Redis> {
 }
 
 /** Reports when the connection to the server is lost and restored. */
-function reportSilence(redis: Redis, url: string, notify: (text: string) => void): void {
+function reportSilence(redis: Redis, url: string, tell: (text: string) => void): void {
   let isSilent = false;
   redis.on("reconnecting", () => {
-    if (!isSilent) notify(`${url} is not responding; waiting for it\n`);
+    if (!isSilent) tell(`${url} is not responding; waiting for it\n`);
     isSilent = true;
   });
   redis.on("ready", () => {
-    if (isSilent) notify(`${url} is responding again\n`);
+    if (isSilent) tell(`${url} is responding again\n`);
     isSilent = false;
   });
 }
 
 /** Refreshes an expiring key every few seconds. Returns a function that removes the key. */
 function present(redis: Redis, key: string, value: string): () => Promise<unknown> {
-  const announce = () => redis.set(key, value, "EX", PRESENCE_SECONDS).catch(() => {});
-  void announce();
-  const timer = setInterval(announce, (PRESENCE_SECONDS * 1_000) / 3);
+  const tell = () => redis.set(key, value, "EX", PRESENCE_SECONDS).catch(() => {});
+  void tell();
+  const timer = setInterval(tell, (PRESENCE_SECONDS * 1_000) / 3);
   return () => {
     clearInterval(timer);
     return redis.del(key);
@@ -86,10 +86,10 @@ export interface QueueRunner extends BatchRunner {
 /** Creates the campaign's end of the queue. */
 export async function queueRunner(
   url: string,
-  notify: (text: string) => void = () => {},
+  tell: (text: string) => void = () => {},
 ): Promise<QueueRunner> {
   const connection = await connect(url);
-  reportSilence(connection, url, notify);
+  reportSilence(connection, url, tell);
   const name = queueName(TOOL.build);
   const queue = new Queue(name, { connection });
   const events = new QueueEvents(name, { connection: connection.duplicate() });
@@ -121,7 +121,7 @@ export async function queueRunner(
     async run(batch: Batch): Promise<readonly TrialSummary[]> {
       // Previously failing seeds run first.
       const isKnown = batch.seeds.some(({ known }) => known);
-      return trialsOf((await responseTo("batch", batch, isKnown)) as BatchReply);
+      return trialsOf((await responseTo("batch", batch, isKnown)) as Answer);
     },
     cut: (task) => responseTo("cut", { cut: task }, false) as Promise<Cut | null>,
     async close() {
@@ -161,11 +161,11 @@ class Jobs {
         removeOnFail: { age: RESULTS_KEPT_SECONDS },
       });
       const lost = new Promise<typeof LOST>((lose) => this.#waiting.set(job, () => lose(LOST)));
-      const reply = job.waitUntilFinished(this.#events);
+      const answer = job.waitUntilFinished(this.#events);
       // The result of a lost job is never awaited.
-      reply.catch(() => {});
+      answer.catch(() => {});
       try {
-        const first = await Promise.race([reply, lost]);
+        const first = await Promise.race([answer, lost]);
         if (first !== LOST) return first;
       } finally {
         this.#waiting.delete(job);
@@ -187,14 +187,14 @@ class Jobs {
 
 const LOST = Symbol("lost");
 
-interface BatchReply {
+interface Answer {
   readonly trials?: readonly TrialSummary[];
   readonly badFile?: { readonly message: string };
 }
 
-function trialsOf(reply: BatchReply): readonly TrialSummary[] {
-  if (reply.trials !== undefined) return reply.trials;
-  throw new UsageError(reply.badFile?.message ?? "a worker returned no result");
+function trialsOf(answer: Answer): readonly TrialSummary[] {
+  if (answer.trials !== undefined) return answer.trials;
+  throw new UsageError(answer.badFile?.message ?? "a worker returned no result");
 }
 
 export interface QueueWorker {
@@ -212,10 +212,10 @@ export async function queueWorker(
   url: string,
   threads: number,
   work: (job: FarJob) => Promise<unknown>,
-  notify: (text: string) => void = () => {},
+  tell: (text: string) => void = () => {},
 ): Promise<QueueWorker> {
   const connection = await connect(url);
-  reportSilence(connection, url, notify);
+  reportSilence(connection, url, tell);
   await rejectOthers(connection, url).catch((error) => {
     connection.disconnect();
     throw error;

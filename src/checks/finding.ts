@@ -34,11 +34,11 @@ export interface Finding {
    * Identifies the topic by its lifetime if the name was reused [C-28]. Defaults to the topic that
    * existed at `at`.
    */
-  readonly life?: TopicIncarnation;
+  readonly life?: TopicLife;
 }
 
 /** The time from a topic's first leader to the first leader of its recreated successor. */
-export interface TopicIncarnation {
+export interface TopicLife {
   readonly from: Micros;
   /** Null if the topic was not recreated. */
   readonly until: Micros | null;

@@ -55,7 +55,7 @@ export class BackgroundJobs {
     const folder = dirname(resolve(this.#io.cwd, file));
     const kept = keptNeeds(folder);
     if (kept !== null) {
-      this.#report(file, folder, kept);
+      this.#tell(file, folder, kept);
       return;
     }
     const kind = `${scenario} ${violations[0]?.check}`;
@@ -68,12 +68,12 @@ export class BackgroundJobs {
       const text = `# ${this.#command(folder, needs.seed)}\n${result.scenario}`;
       if (!this.#store.write(join(folder, SMALLEST), text)) return;
       this.#store.write(join(folder, NEEDS_FILE), `${JSON.stringify(needs)}\n`);
-      this.#report(file, folder, needs);
+      this.#tell(file, folder, needs);
     });
     this.#work.push(cutting);
   }
 
-  #report(file: string, folder: string, { faults, seed }: KeptNeeds): void {
+  #tell(file: string, folder: string, { faults, seed }: KeptNeeds): void {
     this.#summary.needs.set(file, { faults, command: this.#command(folder, seed) });
   }
 

@@ -67,8 +67,8 @@ export async function bisectCommandLine(
       ],
       options,
     });
-    const outcome = shown === null ? "cannot be built" : shown ? `${check}` : "passes";
-    io.out(`  ${commit.id.slice(0, 9)}  ${outcome.padEnd(24)}  ${commit.subject}\n`);
+    const words = shown === null ? "cannot be built" : shown ? `${check}` : "passes";
+    io.out(`  ${commit.id.slice(0, 9)}  ${words.padEnd(24)}  ${commit.subject}\n`);
     return shown;
   };
   try {
@@ -117,16 +117,16 @@ function settingArguments(overrides: readonly Override[], file: FailureFile): st
 }
 
 function gitOf(cwd: string) {
-  return (...args: readonly string[]): string => {
+  return (...words: readonly string[]): string => {
     try {
-      return execFileSync("git", args, {
+      return execFileSync("git", words, {
         cwd,
         encoding: "utf8",
         stdio: ["ignore", "pipe", "pipe"],
       }).trim();
     } catch (error) {
       const { stderr } = error as { readonly stderr?: string };
-      throw new UsageError(`git ${args[0]}: ${stderr?.trim() || (error as Error).message}`);
+      throw new UsageError(`git ${words[0]}: ${stderr?.trim() || (error as Error).message}`);
     }
   };
 }
@@ -172,15 +172,15 @@ function shows(of: {
   readonly options: BisectOptions;
 }): boolean | null {
   const { tree, file, check, seeds, failure, scenario, options } = of;
-  const shell = (command: string, ...args: readonly string[]) =>
-    spawnSync("sh", ["-c", `${command} "$@"`, "sh", ...args], {
+  const shell = (command: string, ...words: readonly string[]) =>
+    spawnSync("sh", ["-c", `${command} "$@"`, "sh", ...words], {
       cwd: tree,
       encoding: "utf8",
       maxBuffer: 2 ** 28,
     });
   if (shell(options.prepare).status !== 0) return null;
-  const found = (args: readonly string[]): boolean | null => {
-    const { stdout } = shell(options.trial, ...args, "--json");
+  const found = (words: readonly string[]): boolean | null => {
+    const { stdout } = shell(options.trial, ...words, "--json");
     try {
       return mentions(JSON.parse(stdout), check);
     } catch {

@@ -75,7 +75,7 @@ export class CampaignRequirements {
     const each = { ...expected, ...(expected.outside?.length === 0 ? {} : { outside: undefined }) };
     const broken = this.#failOn.map((failOn) => brokenBy(failOn, trial));
     const failures = [
-      ...broken.filter((message) => message !== null),
+      ...broken.filter((words) => words !== null),
       ...unexpected(each as Expected, trial),
     ];
     const isExpected = expected.verdict === verdict;

@@ -7,7 +7,7 @@ import {
   type CheckOptions,
   checkHistory,
   type HistoryVerdict,
-  type ReportedAnomaly,
+  type JudgedAnomaly,
 } from "../checks/checkers/index.ts";
 import { type Op, writeOp } from "../observe/history/history.ts";
 import { STATUS_LABELS } from "../trial/status.ts";
@@ -132,7 +132,7 @@ function screen(
 }
 
 function anomalyLines(
-  anomaly: ReportedAnomaly,
+  anomaly: JudgedAnomaly,
   byIndex: ReadonlyMap<number, Op>,
   colors: Paint,
 ): string[] {

@@ -22,12 +22,8 @@ import {
 import { nearest } from "../util/nearest.ts";
 import { UsageError } from "../util/usage-error.ts";
 import { CLAIMS } from "../validate/claims/catalogue.ts";
-import {
-  type CheckedClaim,
-  type ClaimVerdict,
-  checkClaims,
-} from "../validate/claims/check-claims.ts";
 import type { Claim } from "../validate/claims/claim.ts";
+import { type ClaimVerdict, type JudgedClaim, judgeClaims } from "../validate/claims/judge.ts";
 import { readMeasured, writeMeasured } from "../validate/claims/measured.ts";
 import { seenOnKafka } from "../validate/claims/seen.ts";
 import { conducted } from "./claims-search.ts";
@@ -108,21 +104,20 @@ async function trialOfClaims(
     "",
   ]);
   const measured = readMeasured();
-  const { value: checked, interrupted } = await conducted(workers, seeds * searches, io, (search) =>
-    checkClaims(claims, measured, { seeds, kafka, ...search }),
+  const { value: judged, interrupted } = await conducted(workers, seeds * searches, io, (search) =>
+    judgeClaims(claims, measured, { seeds, kafka, ...search }),
   );
   const colors = paint(io.color && options.json !== true);
   const compared = readCompared(packageRoot());
-  for (const one of checked) say(claimLines(one, compared, colors));
-  if (checked.length < claims.length) {
-    say([`${plural(claims.length - checked.length, "claim")} not checked: interrupted`]);
+  for (const one of judged) say(claimLines(one, compared, colors));
+  if (judged.length < claims.length) {
+    say([`${plural(claims.length - judged.length, "claim")} not checked: interrupted`]);
   }
-  if (options.json === true)
-    io.out(jsonLine({ tool: TOOL, kafka, claims: checked.map(claimJson) }));
+  if (options.json === true) io.out(jsonLine({ tool: TOOL, kafka, claims: judged.map(claimJson) }));
   if (interrupted) return ExitCode.INTERRUPTED;
   if (options.write === true) {
     const found = Object.fromEntries(
-      checked.map(({ claim, searches: done }) => [
+      judged.map(({ claim, searches: done }) => [
         claim.id,
         done.map(({ search: _, outcome: __, ...measures }) => measures),
       ]),
@@ -135,13 +130,13 @@ async function trialOfClaims(
       claims: { ...measured.claims, ...found },
     });
   }
-  return exitCodeOf(checked);
+  return exitCodeOf(judged);
 }
 
-function exitCodeOf(checked: readonly CheckedClaim[]): ExitCode {
-  if (checked.some(({ errors }) => errors.length > 0)) return ExitCode.INTERNAL;
-  if (checked.some(({ verdict }) => verdict === "counterexample")) return ExitCode.VIOLATED;
-  return checked.some(({ verdict }) => verdict === "not shown") ? ExitCode.UNKNOWN : ExitCode.HELD;
+function exitCodeOf(judged: readonly JudgedClaim[]): ExitCode {
+  if (judged.some(({ errors }) => errors.length > 0)) return ExitCode.INTERNAL;
+  if (judged.some(({ verdict }) => verdict === "counterexample")) return ExitCode.VIOLATED;
+  return judged.some(({ verdict }) => verdict === "not shown") ? ExitCode.UNKNOWN : ExitCode.HELD;
 }
 
 function formatVerdict(verdict: ClaimVerdict, colors: Paint): string {
@@ -160,8 +155,8 @@ function formatVerdict(verdict: ClaimVerdict, colors: Paint): string {
   }
 }
 
-function claimLines(checked: CheckedClaim, compared: AllCompared, colors: Paint): string[] {
-  const { claim, verdict, searches, exhibits, explored, errors } = checked;
+function claimLines(judged: JudgedClaim, compared: AllCompared, colors: Paint): string[] {
+  const { claim, verdict, searches, exhibits, explored, errors } = judged;
   const lines = [
     `${colors.bold(claim.id.padEnd(6))}${wrap(claim.description, screenWidth(), 6)}`,
     `      ${formatVerdict(verdict, colors)}`,
@@ -180,9 +175,9 @@ function claimLines(checked: CheckedClaim, compared: AllCompared, colors: Paint)
     lines.push(`      - ${wrap(`not searched: ${claim.unsearched}`, screenWidth() - 4, 8)}`);
   }
   for (const { exhibit, scenario, seed, kafka, observed } of exhibits) {
-    const message =
+    const words =
       observed === null ? colors.red(`${exhibit.description}: NOT SHOWN by`) : exhibit.description;
-    lines.push(`      ${exhibit.clause.padEnd(6)}${wrap(message, screenWidth(), 12)}`);
+    lines.push(`      ${exhibit.clause.padEnd(6)}${wrap(words, screenWidth(), 12)}`);
     const on = kafka === null ? "" : ` --kafka ${kafka}`;
     lines.push(`            ${colors.cyan(`npx trial run ${scenario} --seed ${seed}${on}`)}`);
     const seen = seenOnKafka(basename(exhibit.file, ".yaml"), compared);
@@ -192,8 +187,8 @@ function claimLines(checked: CheckedClaim, compared: AllCompared, colors: Paint)
   }
   for (const { explored: one, steps } of explored) {
     const found = steps === null ? "no violation in any state" : `violated after ${steps} steps`;
-    const message = `explored ${one.protocol}: ${found}: ${one.description}`;
-    lines.push(`      ${wrap(message, screenWidth(), 8)}`);
+    const words = `explored ${one.protocol}: ${found}: ${one.description}`;
+    lines.push(`      ${wrap(words, screenWidth(), 8)}`);
   }
   for (const error of errors) lines.push(`      ${colors.red(`internal error: ${error}`)}`);
   return [...lines, ""];
@@ -206,18 +201,11 @@ function formatOutcome({ lost, duplicated, longestOutage }: OutcomeSummary): str
     duplicated === 0 ? "" : `${grouped(duplicated)} duplicated`,
     longestOutage === 0 ? "" : `longest outage ${briefly(longestOutage)}`,
   ]
-    .filter((message) => message !== "")
+    .filter((words) => words !== "")
     .join(", ");
 }
 
-function claimJson({
-  claim,
-  verdict,
-  trials,
-  searches,
-  exhibits,
-  explored,
-}: CheckedClaim): unknown {
+function claimJson({ claim, verdict, trials, searches, exhibits, explored }: JudgedClaim): unknown {
   return {
     id: claim.id,
     description: claim.description,

@@ -16,7 +16,7 @@ import { registerKafkaTools } from "./kafka-commands.ts";
 import { examplesText } from "./registrar.ts";
 import { registerAudit, registerRunning } from "./run-commands.ts";
 import { registerServing } from "./serve-commands.ts";
-import { registerValidation } from "./validate-commands.ts";
+import { registerJudging } from "./validate-commands.ts";
 
 installInference();
 
@@ -73,7 +73,7 @@ function buildProgram(io: Io, end: (code: ExitCode) => void): Command {
   program.commandsGroup("Inspect:");
   registerLooking({ command, end, io });
   program.commandsGroup("Validate:");
-  registerValidation({ command, end, io });
+  registerJudging({ command, end, io });
   program.commandsGroup("Help:").helpCommand("help [command]", "print help for a command");
   command("completion <shell>", "print the completion script for bash, zsh or fish", [
     "source <(trial completion bash)            in ~/.bashrc",

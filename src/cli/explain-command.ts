@@ -52,19 +52,19 @@ export async function explainCommandLine(
   if (biography !== null) checkWritten(biography, recordName as string);
   const group = groupName === undefined ? null : groupTimelineOf(trial, groupName);
   const moment = at === null ? null : momentOf(trial, at);
-  printExplanation(trial, { biography, group, moment }, options, io);
+  tell(trial, { biography, group, moment }, options, io);
   return ExitCode.HELD;
 }
 
-interface Explanation {
+interface Told {
   readonly biography: RecordTrace | null;
   readonly group: GroupTimeline | null;
   readonly moment: Moment | null;
 }
 
-function printExplanation(
+function tell(
   trial: TrialOptions,
-  { biography, group, moment }: Explanation,
+  { biography, group, moment }: Told,
   options: ExplainOptions,
   io: Io,
 ): void {

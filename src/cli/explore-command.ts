@@ -46,7 +46,7 @@ interface Subject {
   readonly explore: (property: string | null) => Exploration;
 }
 
-const PROPERTY_LABELS: { readonly [property: string]: string } = {
+const PROPERTY_WORDS: { readonly [property: string]: string } = {
   weakIsr: "every record that a leader has committed is on all members of its ISR",
   strongIsr: "every committed record is also on all members of the ISR in ZooKeeper",
 };
@@ -99,10 +99,10 @@ function lines(
     `  ${grouped(states)} distinct states${upTo}${until}, depth ${levels.length}, ${grouped(speed)} states per second`,
   ];
   for (const { property, steps } of violations) {
-    const heading = `${property} (${properties[property]})`;
-    if (steps === null) out.push(`  ${heading} holds in all of them`);
+    const words = `${property} (${properties[property]})`;
+    if (steps === null) out.push(`  ${words} holds in all of them`);
     else {
-      out.push(`  ${heading} is violated after ${plural(steps.length, "step")}:`);
+      out.push(`  ${words} is violated after ${plural(steps.length, "step")}:`);
       out.push(...steps.map((step, i) => `    ${String(i + 1).padStart(2)}  ${step}`));
     }
   }
@@ -156,7 +156,7 @@ function replication(
     sizes,
     size: `${replicas} replicas, logs of ${logSize}, ${maxRecords} records, ${maxLeaderEpoch + 1} epochs`,
     upTo: symmetry ? " up to the names of replicas" : "",
-    properties: PROPERTY_LABELS,
+    properties: PROPERTY_WORDS,
     explore: (asked) => {
       const property = asked === null ? undefined : PROPERTIES[asked];
       return explore({

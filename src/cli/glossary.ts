@@ -98,6 +98,7 @@ export const ROW_LABELS: { readonly [label: string]: string } = {
   "by design": "The documented Kafka behavior behind a waiver.",
   "known bugs": "The known Kafka bugs that a campaign hit, each with an example trial.",
   "bug report": "Where a known Kafka bug is described.",
+  "also damaged": "What else happened to records, besides what the first line says.",
   "also waived": "The other waivers and known bugs that covered a finding in this trial.",
   findings: "The first finding of each check that a waiver covered.",
   lost: "Acknowledged records that were missing at the end. Retention and compaction do not count.",

@@ -12,12 +12,12 @@ import { ExitCode } from "./exit-code.ts";
 import type { Io } from "./io.ts";
 
 export async function kafkaCommandLine(args: readonly string[], io: Io): Promise<ExitCode> {
-  const [name = "--help", ...toolArgs] = args;
+  const [name = "--help", ...words] = args;
   if (name === "--help" || name === "-h") {
     io.out(help());
     return ExitCode.HELD;
   }
-  if (name === "install") return install(toolArgs, io);
+  if (name === "install") return install(words, io);
   // Also accept Kafka's full script names.
   const short = name.replace(/^kafka-/, "").replace(/\.sh$/, "");
   const found = TOOLS.find((tool) => tool.name === short);
@@ -26,7 +26,7 @@ export async function kafkaCommandLine(args: readonly string[], io: Io): Promise
     throw new UsageError(`no tool "${name}"; did you mean ${closest(short, names)}?`);
   }
   // Like the originals, the tools exit with 0 or 1.
-  return (await found.run(toolArgs, terminalOf(io))) === 0 ? ExitCode.HELD : ExitCode.VIOLATED;
+  return (await found.run(words, terminalOf(io))) === 0 ? ExitCode.HELD : ExitCode.VIOLATED;
 }
 
 function help(): string {

@@ -14,7 +14,7 @@ export function registerKafkaTools({ command, end, io }: Registrar): void {
   )
     .allowUnknownOption()
     .helpOption(false)
-    .action(async (_tool, _args, _options, { args }: { readonly args: readonly string[] }) => {
+    .action(async (_tool, _words, _options, { args }: { readonly args: readonly string[] }) => {
       const { kafkaCommandLine } = await import("./kafka-command.ts");
       end(await kafkaCommandLine(args, io));
     });

@@ -220,15 +220,15 @@ function ofJournal(
   }
   if (kinds.size === 0) {
     const rest = `any failure occurs in fewer than ${often(0, rateOf(0, trials).high)}`;
-    const summary = `Nothing was found in ${plural(trials, "trial")}: with 95 % confidence ${rest}`;
-    say([colors.bold(wrap(summary, screenWidth(), 2))]);
+    const words = `Nothing was found in ${plural(trials, "trial")}: with 95 % confidence ${rest}`;
+    say([colors.bold(wrap(words, screenWidth(), 2))]);
     return ExitCode.HELD;
   }
   const percent = `${(chance * 100).toFixed(chance < 0.1 ? 1 : 0)} %`;
-  const forecast = `The chance that another hour finds a new kind of failure or waived finding is ${percent}`;
+  const news = `The chance that another hour finds a new kind of failure or waived finding is ${percent}`;
   const sofar = `${plural(trials, "trial")} found ${plural(kinds.size, "kind")}, ${once} of them only once`;
   say([
-    colors.bold(wrap(forecast, screenWidth(), 2)),
+    colors.bold(wrap(news, screenWidth(), 2)),
     `  ${wrap(`${sofar}; at this pace an hour is ${plural(nextHour, "trial")}`, screenWidth(), 2)}`,
   ]);
   return ExitCode.HELD;

@@ -201,8 +201,8 @@ export async function faultCommandLine(
   } catch {
     throw new UsageError(`no cluster is running at ${options.control}: start one with trial serve`);
   }
-  const reply = (await response.json()) as { readonly error?: string; readonly fault?: string };
-  if (reply.error !== undefined) throw new UsageError(reply.error);
-  io.out(`${reply.fault}\n`);
+  const answer = (await response.json()) as { readonly error?: string; readonly fault?: string };
+  if (answer.error !== undefined) throw new UsageError(answer.error);
+  io.out(`${answer.fault}\n`);
   return ExitCode.HELD;
 }

@@ -63,9 +63,9 @@ function runOnRelease(
   const say = options.json === true ? io.err : io.out;
   const reported = stories.map((story) => {
     const played = playOn(release, story);
-    const message = `${played.outcome} on Kafka ${release.name}${"why" in played ? `: ${played.why}` : ""}`;
+    const words = `${played.outcome} on Kafka ${release.name}${"why" in played ? `: ${played.why}` : ""}`;
     if (options.show === true && "text" in played) say(`${proseFitted(played.text)}\n`);
-    else say(`${story.name.padEnd(NAME_WIDTH)}${wrap(message, screenWidth(), NAME_WIDTH)}\n`);
+    else say(`${story.name.padEnd(NAME_WIDTH)}${wrap(words, screenWidth(), NAME_WIDTH)}\n`);
     return { name: story.name, ...played };
   });
   if (options.json === true)

@@ -141,9 +141,9 @@ function alternativesOf(
     return combinations.map((settings) => {
       const all = [...overrides, ...settings];
       checkSettings(file, String(range.from), all, settings);
-      const formatted = settings.map(({ key, value }) => `${key}=${value}`).join(" ");
+      const words = settings.map(({ key, value }) => `${key}=${value}`).join(" ");
       return {
-        name: `${scenario} ${formatted}`,
+        name: `${scenario} ${words}`,
         scenario,
         source,
         settings,
@@ -169,11 +169,11 @@ function checkSettings(
     resolveScenario(file, seed, overrides);
   } catch (error) {
     if (!(error instanceof ScenarioError)) throw error;
-    const formatted = settings.map(({ key, value }) => `--with ${key}=${value}`).join(" ");
+    const words = settings.map(({ key, value }) => `--with ${key}=${value}`).join(" ");
     if (error.file === "--set") throw ScenarioError.of("--with", error.problems);
     const problems = error.problems.map((one) => ({
       ...one,
-      message: `${one.message} (${formatted})`,
+      message: `${one.message} (${words})`,
     }));
     throw ScenarioError.of(error.file, problems);
   }

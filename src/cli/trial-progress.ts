@@ -46,10 +46,10 @@ export class TrialProgress {
     const at = now();
     if (at - this.#saidAt < (terminal ? REDRAW_MS : PLAIN_LINE_MS)) return;
     this.#saidAt = at;
-    const message =
+    const words =
       `seed ${seed}: ${formatTime(world.now).replace(/\.\d+s$/, "s")} of ${Math.ceil(load / 1e6)}s virtual, ` +
       `${compact(world.events)} events in ${wall(at - this.#from)}`;
-    err(terminal ? `${ESCAPE}[G${ESCAPE}[K${message.slice(0, 78)}` : `${message}\n`);
+    err(terminal ? `${ESCAPE}[G${ESCAPE}[K${words.slice(0, 78)}` : `${words}\n`);
     this.#drawn = terminal;
   }
 

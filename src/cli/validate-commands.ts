@@ -7,7 +7,7 @@ import type { ExploreCommandOptions } from "./explore-command.ts";
 import { COLD_HELP, JSON_HELP, type Registrar, repeated } from "./registrar.ts";
 import type { VariantsCommandOptions } from "./variants-command.ts";
 
-export function registerValidation({ command, end, io }: Registrar): void {
+export function registerJudging({ command, end, io }: Registrar): void {
   command("claims [claim...]", "test common claims about Kafka (default: all claims)", [
     "trial claims C-1 C-9 --seeds 100",
     "trial claims --matrix",

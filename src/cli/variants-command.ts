@@ -100,8 +100,8 @@ export async function variantsCommandLine(
   if (stopped) return ExitCode.INTERRUPTED;
   if (table.silence.some(({ loud }) => loud.length > 0)) return ExitCode.VIOLATED;
   const [first] = searches;
-  const deciding = table.rows.filter(({ search }) => search === first);
-  return deciding.every(isCaught) ? ExitCode.HELD : ExitCode.UNKNOWN;
+  const judged = table.rows.filter(({ search }) => search === first);
+  return judged.every(isCaught) ? ExitCode.HELD : ExitCode.UNKNOWN;
 }
 
 function lines(table: KillTable, searches: readonly SearchName[]): string[] {

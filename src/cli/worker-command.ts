@@ -32,9 +32,9 @@ export async function workerCommandLine(
       const kafka = "seeds" in job ? realKafkaOf(job) : null;
       const lacking = kafka === null ? null : await provide(kafka);
       if (lacking !== null) return { badFile: { message: `a worker reported: ${lacking}` } };
-      const result = await pool.run(job);
+      const answer = await pool.run(job);
       if ("seeds" in job) trials += job.seeds.length;
-      return result;
+      return answer;
     };
     const worker = await queueWorker(queue, threads, work, io.err);
     io.out(

@@ -64,16 +64,16 @@ const longResponse = z.strictObject({
   errors: z.int().min(0).max(100).default(0).describe("Percentage of requests that fail with 503"),
 });
 
-const responseSchema = z
+const answerSchema = z
   .union([
     z
       .string()
       .regex(SHORT, 'expected a status from 200 to 599 and a body, such as 200 {"ok": true}'),
     longResponse,
   ])
-  .transform((response) => {
-    if (typeof response !== "string") return response;
-    const [, status, text] = SHORT.exec(response) ?? [];
+  .transform((answer) => {
+    if (typeof answer !== "string") return answer;
+    const [, status, text] = SHORT.exec(answer) ?? [];
     return longResponse.parse({
       status: Number(status),
       ...(text === undefined ? {} : { body: text }),
@@ -95,7 +95,7 @@ export function httpSchema(wrap: Wrap) {
           z
             .string()
             .regex(ADDRESS, "expected POST https://api.example.com/path, or ANY for all methods"),
-          responseSchema,
+          answerSchema,
         )
         .default({})
         .describe("Mock responses to the applications' outgoing requests, by method and URL"),

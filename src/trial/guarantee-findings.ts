@@ -3,10 +3,12 @@
  * miss a record that is lost, or an offset that is reused, in a way that no replica's log gives away.
  */
 import type { Finding } from "../checks/finding.ts";
-import { INVARIANTS } from "../checks/invariants/index.ts";
+import { type ClusterFacts, INVARIANTS } from "../checks/invariants/index.ts";
+import type { WaiverId } from "../checks/waivers/table.ts";
 import { FunctionCode, type HistoryTable, Type } from "../observe/history/table.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import { formatTime, type Micros } from "../sim/index.ts";
+import type { Found } from "./findings.ts";
 import { State } from "./outcome/records.ts";
 import type { Tally } from "./outcome/tally.ts";
 import { partitionOfKey, type TopicIncarnations, topicOfKey } from "./topic-incarnations.ts";
@@ -15,16 +17,48 @@ interface FinishedTrial {
   readonly ops: HistoryTable;
   readonly tally: Tally;
   readonly incarnations: TopicIncarnations | null;
+  readonly scenario: Pick<Scenario, "admin">;
+  readonly facts: Pick<ClusterFacts, "producers">;
   readonly end: Micros;
 }
 
 type Guarantee = "NoAcknowledgedWriteLost" | "OffsetImmutability" | "OrderPerKey";
 
+/** A finding, with its waiver if the history itself proves the cause. */
+interface ClientFinding {
+  readonly finding: Finding;
+  readonly cause?: { readonly waiver: WaiverId; readonly because: string };
+}
+
+interface GuaranteeResults {
+  readonly findings: readonly ClientFinding[];
+  /** The part of each check that could not be evaluated, or null. */
+  readonly unchecked: { readonly [Check in Guarantee]?: string | null };
+}
+
+/** Leaves out what the invariants have already found in the same partition. */
+export function checkGuarantees(trial: FinishedTrial, found: Pick<Found, "has">): GuaranteeResults {
+  const restated = [
+    ...endToEndFindings(trial).map((finding) => ({ finding })),
+    ...storedOrderFindings(trial),
+  ];
+  return {
+    findings: [
+      ...restated.filter(({ finding }) => !found.has(finding)),
+      ...keyOrderFindings(trial),
+    ],
+    unchecked: {
+      OrderPerKey: trial.tally.keyOrder.unchecked,
+      NoAcknowledgedWriteLost: uncheckedWrites(trial),
+    },
+  };
+}
+
 /**
  * Returns findings of NoAcknowledgedWriteLost and OffsetImmutability. Each restates a history anomaly, so
  * that anomaly's waivers apply to it.
  */
-export function endToEndFindings(trial: FinishedTrial): Finding[] {
+function endToEndFindings(trial: FinishedTrial): Finding[] {
   const { ops, tally } = trial;
   const { records } = tally;
   const lost = new Map<number, Finding>();
@@ -86,11 +120,49 @@ function reusedOffsets(trial: FinishedTrial): Finding[] {
   return [...findings.values()];
 }
 
-/** Returns a finding for each record that was read after a later one of its key, with the cause. */
-export function keyOrderFindings(
+/** Returns the part of NoAcknowledgedWriteLost that could not be checked, or null. */
+function uncheckedWrites({ ops, tally: { records } }: FinishedTrial): string | null {
+  const isUnread = (state: number, value: number): boolean =>
+    state === State.Unreadable && isDurable(ops, records.acknowledgment[value] as number);
+  return records.state.some(isUnread)
+    ? "the final log, because it could not be read to its end"
+    : null;
+}
+
+/**
+ * Returns a finding for each record of a built-in producer that is stored after a later one. The invariant
+ * compares only acknowledged offsets. An application's instance may have several producers, so it is left out.
+ */
+function storedClientFindings(
+  trial: FinishedTrial,
+  producers: readonly { readonly name: string }[],
+): ClientFinding[] {
+  const { ops, tally } = trial;
+  const { records } = tally;
+  return [...records.overtaken].flatMap(([value, later]): ClientFinding[] => {
+    const producer = tally.producerNames[records.producer[value] as number];
+    if (!trial.facts.producers.some(({ name }) => name === producer)) return [];
+    const [text, laterText] = [ops.values.textOf(value), ops.values.textOf(later)];
+    const offsets = `offsets ${records.offset[value]} and ${records.offset[later]}`;
+    const observed = `producer ${producer} sent "${text}" to ${ops.keys[ops.values.keys[value] as number]} before "${laterText}", but they are at ${offsets}`;
+    const ended = records.endedAt[value] as number;
+    const at = Math.max(ended, records.endedAt[later] as number);
+    const finding = {
+      ...findingOf("OrderPerKey", value, observed, trial),
+      at,
+      others: [laterText],
+    };
+    if (records.isAcknowledged(value)) return [{ finding }];
+    const because = `${producer} gave up on "${text}" at ${formatTime(ended)}, and the broker stored it all the same`;
+    return [{ finding, cause: { waiver: "abandoned-send", because } }];
+  });
+}
+
+/** Returns a finding for each record that was read after a later one of its key. */
+function keyClientFindings(
   trial: FinishedTrial,
   { admin }: Pick<Scenario, "admin">,
-): { readonly finding: Finding; readonly because: string }[] {
+): ClientFinding[] {
   const { ops, tally } = trial;
   const keyOf = (value: number): string => ops.keys[ops.values.keys[value] as number] as string;
   return tally.keyOrder.inversions.map(({ reader, value, later, at }) => {
@@ -98,14 +170,17 @@ export function keyOrderFindings(
     const key = `key "${ops.recordKeys[value]}"`;
     const observed = `${reader} read "${text}" from ${keyOf(value)} after "${laterText}" from ${keyOf(later)}, a later record with the ${key}`;
     const topic = topicOfKey(keyOf(value));
-    const hint = admin.some((action) => action["add-partitions"] === topic)
+    const hint = trial.scenario.admin.some((action) => action["add-partitions"] === topic)
       ? `; the scenario adds partitions to ${topic}`
       : "";
     const sent = (one: number): string =>
       `${keyOf(one)} at ${formatTime(tally.records.sentAt[one] as number)}`;
     return {
       finding: { ...findingOf("OrderPerKey", value, observed, trial), at, others: [laterText] },
-      because: `the ${key} was sent to ${sent(value)} and to ${sent(later)}${hint}`,
+      cause: {
+        waiver: "key-moved",
+        because: `the ${key} was sent to ${sent(value)} and to ${sent(later)}${hint}`,
+      },
     };
   });
 }

@@ -8,8 +8,8 @@ import {
   type CheckOptions,
   checkHistory,
   type HistoryVerdict,
+  type JudgedAnomaly,
   READS_UNCOMMITTED,
-  type ReportedAnomaly,
 } from "../checks/checkers/index.ts";
 import type { Finding } from "../checks/finding.ts";
 import type { ClusterFacts } from "../checks/invariants/index.ts";
@@ -125,19 +125,19 @@ function missingEvidence(
  * These anomalies have two offsets: the last one polled, and the one at which the consumer
  * continued.
  */
-function isOfReader({ name }: ReportedAnomaly): boolean {
+function isOfReader({ name }: JudgedAnomaly): boolean {
   return name.endsWith("poll-skip") || name.endsWith("nonmonotonic-poll");
 }
 
 /** For a duplicate, the relevant offset is the later one. */
-function offsetOf(anomaly: ReportedAnomaly, offsets: readonly number[]): number {
+function offsetOf(anomaly: JudgedAnomaly, offsets: readonly number[]): number {
   return anomaly.name === "duplicate" ? Math.max(...offsets) : (offsets[0] as number);
 }
 
 /** Creates one finding per value, because each may have been lost for a different reason. */
 function unseenFindings(
-  anomaly: ReportedAnomaly,
-  found: ReportedAnomaly["findings"][number],
+  anomaly: JudgedAnomaly,
+  found: JudgedAnomaly["findings"][number],
   where: FindingScope & { readonly at: Micros },
 ): Finding[] {
   return found.values.map((record, i) => ({

@@ -43,18 +43,16 @@ export function addStreams(parts: StreamParts): readonly SimNode[] {
     const firstProcess = FIRST_PROCESS + i * PROCESSES_PER_CLIENT;
     const firstSend = FIRST_SEND + i * SENDS_PER_CLIENT;
     const processes = { first: firstProcess, count: PROCESSES_PER_CLIENT };
-    const common = optionsOf(parts, exactlyOnce);
-    const { commitInterval } = common;
     const reader = { group: APPLICATION, reads: [streams.from] };
     const member = exactlyOnce
-      ? { ...reader, readCommitted: true as const, commitInterval }
+      ? { ...reader, readCommitted: true as const, pollsInTransactions: true as const }
       : reader;
     recorder.clients.push({ name, ...processes, ...member });
     if (!exactlyOnce) recorder.clients.push({ name, first: firstSend, count: SENDS_PER_CLIENT });
-    const round = new OpenRound(recorder);
+    const round = new OpenRound(recorder, firstProcess + PROCESSES_PER_CLIENT - 1);
     const sends = new OpenSends(recorder);
     const options = {
-      ...common,
+      ...optionsOf(parts, exactlyOnce),
       name,
       firstProcess,
       firstSend,

@@ -6,7 +6,7 @@
  * incarnation's partitions get keys such as `orders@2-0`. Each deletion becomes a `delete-topic`
  * operation that spans the removal of its replicas.
  */
-import type { TopicIncarnation } from "../checks/finding.ts";
+import type { TopicLife } from "../checks/finding.ts";
 import { textOf } from "../model/clients/serializers.ts";
 import type { KafkaObservation } from "../model/kafka/observations.ts";
 import type { MicroOp, NextOffset, Op } from "../observe/history/history.ts";
@@ -95,7 +95,7 @@ export class TopicIncarnations {
    * Returns the time span of the incarnation that a key refers to, or null if the topic was never
    * deleted.
    */
-  incarnationOf(key: string): TopicIncarnation | null {
+  incarnationOf(key: string): TopicLife | null {
     const incarnations = this.#topics.get(topicOfKey(key))?.incarnations ?? [];
     if (incarnations.every(({ deletionBegan }) => deletionBegan === null)) return null;
     const index = incarnations.findIndex(

@@ -2,6 +2,7 @@
 import type { FaultInjector } from "../faults/injector.ts";
 import type { Fault, FaultPlan } from "../faults/plan.ts";
 import { formatFault } from "../faults/written.ts";
+import { PRODUCER_DEFAULTS } from "../model/clients/config.ts";
 import type { ResolvedScenario, Scenario } from "../scenario/scenario.ts";
 import type { OperatorLog } from "./operator-log.ts";
 import type { TrialResult } from "./result.ts";
@@ -35,6 +36,18 @@ export function unusedProducerSettings({ producers }: Scenario): string[] {
   if (keys.length === 0) return [];
   const why = "a scenario's producers choose their partitions and use no transactions";
   return [`not simulated, but could matter: ${keys.join(", ")} (${why})`];
+}
+
+/** Describes a commit interval with which no transaction of a stream application can ever commit. */
+export function expiringTransactions({ streams }: Scenario): string[] {
+  if (streams?.config["processing.guarantee"] !== "exactly_once_v2") return [];
+  const key = "transaction.timeout.ms";
+  const { "commit.interval.ms": interval = 0, [key]: timeout = PRODUCER_DEFAULTS[key] } =
+    streams.config;
+  if (interval <= timeout) return [];
+  return [
+    `commit.interval.ms=${interval} exceeds ${key}=${timeout}, so transactions time out before they commit. Kafka Streams refuses to start with these settings`,
+  ];
 }
 
 /** Returns the faults that hit at least one node before the cluster was healed. */

@@ -29,8 +29,8 @@ export interface ClientProcesses {
   readonly delay?: string;
   /** Set if the client records `process` ops. Otherwise, a record is processed when it is polled. */
   readonly recordsProcessing?: true;
-  /** How long a stream application collects records before it commits their transaction. */
-  readonly commitInterval?: Micros;
+  /** Set if the client's polls appear only when their transaction ends. It records its `position` after each. */
+  readonly pollsInTransactions?: true;
 }
 
 const NO_DETAILS: OpDetails = {};

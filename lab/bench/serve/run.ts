@@ -40,13 +40,13 @@ const served: Contender = {
     keeper.keep(child);
     let said = "";
     return new Promise((ready, failed) => {
-      const onOutput = (text: Buffer) => {
+      const hear = (text: Buffer) => {
         said += text;
         const servers = /bootstrap\s+(\S+)\n/.exec(said)?.[1];
         if (servers !== undefined) ready({ servers, processes: [child.pid] });
       };
-      child.stdout.on("data", onOutput);
-      child.stderr.on("data", onOutput);
+      child.stdout.on("data", hear);
+      child.stderr.on("data", hear);
       child.once("close", () => failed(new Error(`trial serve exited: ${said}`)));
     });
   },

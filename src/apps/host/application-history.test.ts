@@ -14,10 +14,10 @@ it("records reads from a partition that an incremental fetch omits", () => {
   });
   const connection = history.listen({} as ProcessContext);
   const fetch = (sessionEpoch: number, topics: object[], responses: object[]) => {
-    const exchange = { api: "Fetch", expectsResponse: true } as Exchange;
+    const exchange = { api: "Fetch", answered: true } as Exchange;
     const request = { sessionEpoch, topics, forgottenTopicsData: [], isolationLevel: 0 };
     connection.asked(exchange, request as never);
-    connection.responded(exchange, [{ responses }] as never);
+    connection.answered(exchange, [{ responses }] as never);
   };
   const batch = {
     baseOffset: 6,

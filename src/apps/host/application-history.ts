@@ -124,14 +124,14 @@ export class ApplicationHistory {
     const reader = new Reader(this.#recorder, () => this.#nextProcess++, this.#now);
     return {
       asked: (exchange, request) => {
-        if (exchange.expectsResponse) requests.set(exchange, request);
+        if (exchange.answered) requests.set(exchange, request);
         if (exchange.api !== null) this.#activity.requested(exchange.api, request);
         if (exchange.api !== "Produce") return;
         const begun = this.#begin(request as ProduceRequest);
-        if (exchange.expectsResponse) sends.set(exchange, begun);
+        if (exchange.answered) sends.set(exchange, begun);
         else for (const send of [...begun.values()].flat()) this.#acknowledge(send, -1);
       },
-      responded: (exchange, responses) => {
+      answered: (exchange, responses) => {
         const request = requests.get(exchange);
         const [response] = responses;
         requests.delete(exchange);

@@ -31,7 +31,7 @@ type Require = ((name: string) => unknown) & {
 
 type Exported = { readonly [name: string]: unknown };
 
-type Body = (...args: unknown[]) => unknown;
+type Body = (...words: unknown[]) => unknown;
 
 /** Packages that are browser shims for a Node module, or that need threads, and their replacements. */
 const OWN_TWINS: { readonly [name: string]: string } = {

@@ -57,7 +57,7 @@ const GLOBALS = [
 ] as const;
 
 /** The wrapper's parameters. An ES module may declare its own `require` or `__dirname`. */
-const PARAMETERS = {
+const WORDS = {
   commonjs: "exports, require, module, __filename, __dirname",
   module: "exports, __import, module",
   json: "",
@@ -172,8 +172,8 @@ function wrapped(
   waits: boolean,
   kind: CompiledModule["kind"] = "commonjs",
 ): Script {
-  const parameters = PARAMETERS[kind];
-  const begin = `${waits ? "async " : ""}function (${parameters})`;
+  const words = WORDS[kind];
+  const begin = `${waits ? "async " : ""}function (${words})`;
   // Keep the wrapper on the first line, so that line numbers are unchanged.
   return new Script(
     `(function (${GLOBALS.join(", ")}) { return ${begin} {${code}\n}; })(${GLOBALS.join(", ")})`,

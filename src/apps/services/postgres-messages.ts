@@ -118,7 +118,7 @@ export function sqlOf(
 }
 
 /** A parsed response: the session status and the commands that completed. */
-export interface ParsedResponse {
+export interface Answered {
   readonly status: Status;
   /** Command tags such as `INSERT 0 1`, in order. */
   readonly tags: readonly string[];
@@ -129,7 +129,7 @@ export interface ParsedResponse {
   readonly notifications: readonly { readonly channel: string; readonly bytes: Buffer }[];
 }
 
-export function responseIn(bytes: Buffer): ParsedResponse {
+export function responseIn(bytes: Buffer): Answered {
   const tags: string[] = [];
   const notifications: { channel: string; bytes: Buffer }[] = [];
   const kept: Buffer[] = [];

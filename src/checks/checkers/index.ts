@@ -11,6 +11,6 @@ export type { Lag } from "./realtime-lag.ts";
 export { visitRealtimeLags, worstRealtimeLag } from "./realtime-lag.ts";
 export type { UnseenPoint } from "./unseen.ts";
 export { unseenSeries } from "./unseen.ts";
-export type { CheckOptions, HistoryVerdict, ReportedAnomaly } from "./verdict.ts";
-export { allowedAnomalies, checkHistory, verdictOf } from "./verdict.ts";
+export type { CheckOptions, HistoryVerdict, JudgedAnomaly } from "./verdict.ts";
+export { allowedAnomalies, checkHistory, judge } from "./verdict.ts";
 export type { KeyOrder, VersionOrders } from "./version-order.ts";

@@ -5,7 +5,7 @@ import type { Op } from "../../observe/history/history.ts";
 import { analysis } from "./analysis.ts";
 import { ANOMALY_NAMES } from "./anomaly.ts";
 import { story } from "./testing/story.ts";
-import { allowedAnomalies, type CheckOptions, checkHistory, verdictOf } from "./verdict.ts";
+import { allowedAnomalies, type CheckOptions, checkHistory, judge } from "./verdict.ts";
 
 const assigned: CheckOptions = { subVia: ["assign"] };
 
@@ -117,8 +117,8 @@ describe("verdict", () => {
 
   it("can evaluate one analysis under several settings", () => {
     const result = analysis(skipped);
-    expect(verdictOf(result, assigned).valid).toBe(false);
-    expect(verdictOf(result, { subVia: ["subscribe"] }).valid).toBe(true);
+    expect(judge(result, assigned).valid).toBe(false);
+    expect(judge(result, { subVia: ["subscribe"] }).valid).toBe(true);
   });
 });
 

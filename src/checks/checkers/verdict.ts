@@ -28,7 +28,7 @@ export interface CheckOptions extends AnalysisOptions {
   readonly allow?: Readonly<Partial<Record<AnomalyName, string>>>;
 }
 
-export type ReportedAnomaly = WithFormerNames<Classified>;
+export type JudgedAnomaly = WithFormerNames<Classified>;
 
 interface Classified {
   readonly name: AnomalyName;
@@ -50,7 +50,7 @@ export interface HistoryVerdict {
   /** A summary of the reason for the verdict. */
   readonly reason: string;
   /** Violations first, then allowed anomalies. */
-  readonly anomalies: readonly ReportedAnomaly[];
+  readonly anomalies: readonly JudgedAnomaly[];
   readonly statistics: HistoryAnalysis["statistics"];
 }
 
@@ -71,10 +71,10 @@ export function checkHistory(
   history: readonly Op[] | HistoryTable,
   options: CheckOptions,
 ): HistoryVerdict {
-  return verdictOf(analysis(history, options), options);
+  return judge(analysis(history, options), options);
 }
 
-export function verdictOf(result: HistoryAnalysis, options: CheckOptions): HistoryVerdict {
+export function judge(result: HistoryAnalysis, options: CheckOptions): HistoryVerdict {
   const anomalies = classifyAnomalies(result, allowedAnomalies(options));
   const violations = anomalies.filter((anomaly) => anomaly.allowed === null);
   const { statistics, broken, vacuous } = result;
@@ -154,8 +154,8 @@ export function allowedAnomalies(options: CheckOptions): ReadonlyMap<AnomalyName
 function classifyAnomalies(
   result: HistoryAnalysis,
   allowed: ReadonlyMap<AnomalyName, string>,
-): ReportedAnomaly[] {
-  const reported: ReportedAnomaly[] = [];
+): JudgedAnomaly[] {
+  const judged: JudgedAnomaly[] = [];
   for (const name of ANOMALY_NAMES) {
     const list = result.findings.get(name);
     if (list === undefined) continue;
@@ -171,7 +171,7 @@ function classifyAnomalies(
       outsideCount: list.outsideCount,
       findings: list.kept.map(withFormerNames),
     };
-    reported.push(withFormerNames(anomaly));
+    judged.push(withFormerNames(anomaly));
   }
-  return reported.sort((a, b) => Number(a.allowed !== null) - Number(b.allowed !== null));
+  return judged.sort((a, b) => Number(a.allowed !== null) - Number(b.allowed !== null));
 }

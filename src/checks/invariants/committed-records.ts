@@ -85,7 +85,7 @@ class CommittedRecords {
       record: lostValue(loss, offset),
     });
     /** `one` for a single offset, `several` for a range. */
-    const describe = (from: number, one: string, several: string) => {
+    const words = (from: number, one: string, several: string) => {
       const single = from === loss.to - 1;
       const lacks = single ? "without it" : "without them";
       const how = loss.replaced ? "with different records there" : lacks;
@@ -93,12 +93,12 @@ class CommittedRecords {
     };
     if (loss.committedFrom !== null) {
       const from = loss.committedFrom;
-      const observed = describe(from, "was committed", "were committed");
+      const observed = words(from, "was committed", "were committed");
       this.#committed.fail(loss.at, observed, subject(from));
     }
     if (loss.acknowledgedFrom !== null) {
       const from = loss.acknowledgedFrom;
-      const observed = describe(from, "holds an acknowledged record", "hold acknowledged records");
+      const observed = words(from, "holds an acknowledged record", "hold acknowledged records");
       this.#acknowledged.fail(loss.at, observed, subject(from));
     }
     if (loss.replaced && loss.committedFrom !== null) {

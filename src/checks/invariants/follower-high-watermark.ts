@@ -38,8 +38,8 @@ function watchFollowerHighWatermark(context: CheckContext): void {
     const { log, leader } = partition.replica(o.broker);
     // A restarted leader continues from its checkpointed high watermark.
     const head = partition.newestLeader;
-    const isFromLeader = head !== null && head.broker === leader && head.highWatermark >= o.to;
-    if (isFromLeader && head.log.sharedBelow(o.to, log)) return;
+    const isTold = head !== null && head.broker === leader && head.highWatermark >= o.to;
+    if (isTold && head.log.sharedBelow(o.to, log)) return;
     const from = partition.sharedEnd(committed.log, log);
     if (from >= o.to || exposedEnd(partition, leader, from) >= o.to) return;
     const there =

@@ -158,12 +158,12 @@ function advance(check: Check, order: SendOrder, at: Micros, atEnd = false): voi
     const value = values[order.head] as string;
     order.head++;
     order.first++;
-    if (offset >= 0) checkOrder(check, order, { offset, value }, at);
+    if (offset >= 0) judge(check, order, { offset, value }, at);
   }
   order.compact();
 }
 
-function checkOrder(
+function judge(
   check: Check,
   order: SendOrder,
   { offset, value }: { readonly offset: number; readonly value: string },

@@ -104,14 +104,14 @@ function watchStaying({ observers, facts, check }: CheckContext): void {
   // Clocks may run slightly fast.
   const session = 0.9 * facts.patience.session;
   /** Each broker's last heartbeat that expired in the queue. It still counts as contact. */
-  const lastHeartbeats = new Map<number, Micros>();
+  const heard = new Map<number, Micros>();
   observers.on("HeartbeatExpired", ({ broker }, _node, at) => {
-    lastHeartbeats.set(broker, at);
+    heard.set(broker, at);
   });
   observers.on("BrokerFenced", ({ broker, reason }, _node, at) => {
     if (reason !== "session") return;
     comeAndGo.evaluated++;
-    const last = lastHeartbeats.get(broker) ?? Number.NEGATIVE_INFINITY;
+    const last = heard.get(broker) ?? Number.NEGATIVE_INFINITY;
     if (at - last >= session) return;
     const observed = `broker ${broker} was fenced for an expired session, although its heartbeat arrived at ${time(last)}`;
     comeAndGo.fail(at, observed, { brokers: [broker] });

@@ -184,7 +184,7 @@ function watchContact(
   quorum: QuorumView,
   voters: Voters,
 ): void {
-  const reachable = check("QuorumLeadersAreHeard");
+  const heard = check("QuorumLeadersAreHeard");
   // A follower may have fetched just before the timeout with nothing to commit.
   const patience = 2 * facts.patience.contact + 2 * SECOND;
   /**
@@ -202,7 +202,7 @@ function watchContact(
     // With a single voter the leader never resigns, even if it has removed itself from the voters
     // (known weakness) [KRA-16].
     if (voters.get(controller)?.length === 1) return;
-    reachable.evaluated++;
+    heard.evaluated++;
     const term = terms.get(controller) ?? { wroteAt: at, alone: 0 };
     terms.set(controller, term);
     const before = term.alone;
@@ -211,6 +211,6 @@ function watchContact(
     if (before > patience || term.alone <= patience) return;
     const name = controllerName(controller);
     const observed = `${name} leads quorum epoch ${epoch} and has committed nothing for ${time(term.alone)}`;
-    reachable.fail(at, observed);
+    heard.fail(at, observed);
   });
 }

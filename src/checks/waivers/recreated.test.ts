@@ -1,7 +1,7 @@
 /** Waivers of a deleted topic do not carry over to a recreated topic of the same name. */
 import { describe, expect, it } from "vitest";
 import { SECOND } from "../../sim/index.ts";
-import type { TopicIncarnation } from "../finding.ts";
+import type { TopicLife } from "../finding.ts";
 import { PLACE } from "../testing/cluster-stream.ts";
 import { historyFinding, Stream } from "../testing/stream.ts";
 
@@ -49,11 +49,11 @@ describe("a waiver of a deleted topic [C-28]", () => {
     stream.state({ kind: "ConsumerReset", ...reset });
     const until = stream.at;
     stream.recreated().write(1, "x").write(1, "y").fetch(2, 1).fetch(3, 1).commit(1, 2);
-    const clause = (check: string, offset: number, life?: TopicIncarnation) => {
+    const clause = (check: string, offset: number, life?: TopicLife) => {
       const finding = { ...historyFinding(check, stream.at, { offset }), ...(life && { life }) };
       return stream.clauseOf(finding);
     };
-    const deleted: TopicIncarnation = { from: 0, until };
+    const deleted: TopicLife = { from: 0, until };
     return { clause, deleted, present: { from: stream.at, until: null } };
   };
 
@@ -130,7 +130,7 @@ describe("a consumer whose topic was deleted and created again [C-46, CON-5]", (
     poll(stream, "c1", 1, "w");
     expect(["v", "x"].map((record) => clause(stream, record))).toEqual(["C-46", null]);
     // A broker that still has the deleted topic serves it from that offset.
-    const life: TopicIncarnation = { from: 0, until: SECOND / 1000 };
+    const life: TopicLife = { from: 0, until: SECOND / 1000 };
     const back = { ...historyFinding("nonmonotonic-poll", stream.at, { offset: 2 }), wentOnAt: 1 };
     expect(stream.clauseOf({ ...back, life })).toBe("C-46");
     expect(stream.clauseOf({ ...back, at: found.divergentOffset, life })).toBe(null);
@@ -148,7 +148,7 @@ it("may be overtaken by retention at a broker that still has the deleted topic [
   const reset = { consumer: "c1", ...PLACE, strategy: "earliest", from: 1, to: 2 } as const;
   stream.state({ kind: "ConsumerReset", ...reset });
   const skipped = { ...historyFinding("poll-skip", stream.at, { offset: 0 }), wentOnAt: 2 };
-  const clause = (life: TopicIncarnation) => stream.clauseOf({ ...skipped, life });
+  const clause = (life: TopicLife) => stream.clauseOf({ ...skipped, life });
   expect(clause({ from: 0, until })).toBe("C-45");
   expect(clause({ from: until + 1, until: null })).toBe(null);
 });

@@ -2,7 +2,7 @@
 import { ErrorCode } from "../../protocol/errors.ts";
 import { NO_UUID, wholeUuid } from "../../protocol/schema.ts";
 import { bridge, direct } from "./bridge.ts";
-import { newTopicSettings, releaseRejection } from "./topic-configs.ts";
+import { newTopicSettings, releaseRefusal } from "./topic-configs.ts";
 
 export const CreateTopics = bridge("CreateTopics", (request, version, cluster) => {
   const { timeoutMs, validateOnly } = request;
@@ -12,8 +12,8 @@ export const CreateTopics = bridge("CreateTopics", (request, version, cluster) =
     configs: topic.configs.map(({ name, value }) => ({ name, value: value ?? "" })),
   }));
   const refused = all.flatMap(({ name, configs }) => {
-    const rejection = releaseRejection(configs, cluster);
-    return rejection === null ? [] : [{ name, ...rejection }];
+    const refusal = releaseRefusal(configs, cluster);
+    return refusal === null ? [] : [{ name, ...refusal }];
   });
   const topics = all.filter(({ name }) => !refused.some((one) => one.name === name));
   const details = (name: string) => {
@@ -33,7 +33,7 @@ export const CreateTopics = bridge("CreateTopics", (request, version, cluster) =
   const isRequested = topics.length > 0 || refused.length === 0;
   return {
     requests: isRequested ? [{ topics, timeoutMs, validateOnly: version > 0 && validateOnly }] : [],
-    toResponse: ([response]) => ({
+    answer: ([response]) => ({
       topics: [
         ...(response?.topics ?? []).map((topic) => ({
           ...topic,
@@ -58,7 +58,7 @@ export const DeleteTopics = bridge("DeleteTopics", (request, version, { topics: 
   const isRequested = known.length > 0 || unknown.length === 0;
   return {
     requests: isRequested ? [{ topics, timeoutMs: request.timeoutMs }] : [],
-    toResponse: ([response]) => ({
+    answer: ([response]) => ({
       responses: [
         ...(response?.responses ?? []).map((one) => ({
           ...one,
@@ -89,7 +89,7 @@ export const AlterPartitionReassignments = direct(
     });
     const errorCode = ErrorCode.INVALID_REPLICATION_FACTOR;
     const errorMessage = "The request does not allow a change of the replication factor.";
-    const rejectionsOf = (name: string) =>
+    const refusalsOf = (name: string) =>
       sorted
         .flatMap((topic) => (topic.name === name ? topic.refused : []))
         .map(({ partitionIndex }) => ({ partitionIndex, errorCode, errorMessage }));
@@ -100,7 +100,7 @@ export const AlterPartitionReassignments = direct(
         allowReplicationFactorChange,
         responses: response.responses.map(({ name, partitions }) => ({
           name,
-          partitions: [...partitions, ...rejectionsOf(name)],
+          partitions: [...partitions, ...refusalsOf(name)],
         })),
       }),
     ];

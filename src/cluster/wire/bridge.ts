@@ -49,7 +49,7 @@ export function isKafka4({ release }: Pick<Surroundings, "release">): boolean {
 }
 
 type Wire<A extends ClientApi> = (typeof CLIENT_APIS)[A];
-type WireResponse<A extends ClientApi> = Partly<ResponseOf<Wire<A>>>;
+type Answer<A extends ClientApi> = Partly<ResponseOf<Wire<A>>>;
 
 /** A wire request in flight, translated into model requests. */
 export interface Exchange {
@@ -58,16 +58,16 @@ export interface Exchange {
   /** Sent sequentially. Empty if the response is already known. */
   readonly requests: readonly RequestBody[ApiName][];
   /** False for acks=0, which gets no response. */
-  readonly expectsResponse: boolean;
-  toResponse(responses: readonly ResponseBody[ApiName][]): unknown;
+  readonly answered: boolean;
+  answer(responses: readonly ResponseBody[ApiName][]): unknown;
 }
 
 export type Bridge = (request: unknown, version: number, cluster: Surroundings) => Exchange;
 
 interface Plan<A extends ClientApi> {
   readonly requests: readonly RequestBody[A][];
-  readonly expectsResponse?: boolean;
-  toResponse(responses: readonly ResponseBody[A][]): WireResponse<A>;
+  readonly answered?: boolean;
+  answer(responses: readonly ResponseBody[A][]): Answer<A>;
 }
 
 /**
@@ -80,12 +80,12 @@ export function bridge<A extends ClientApi>(
 ): Bridge {
   return (request, version, cluster) => {
     const planned = plan(request as RequestOf<Wire<A>>, version, cluster);
-    const { requests, expectsResponse = true, toResponse } = planned;
+    const { requests, answered = true, answer: toResponse } = planned;
     return {
       api,
       requests,
-      expectsResponse,
-      toResponse: (all) => toResponse(all as readonly ResponseBody[A][]),
+      answered,
+      answer: (all) => toResponse(all as readonly ResponseBody[A][]),
     };
   };
 }
@@ -97,21 +97,18 @@ export function direct<A extends ClientApi>(
     request: RequestOf<Wire<A>>,
     version: number,
     cluster: Surroundings,
-  ) => readonly [RequestBody[A], (response: ResponseBody[A]) => WireResponse<A>],
+  ) => readonly [RequestBody[A], (response: ResponseBody[A]) => Answer<A>],
 ): Bridge {
   return bridge(api, (request, version, cluster) => {
     const [body, toResponse] = plan(request, version, cluster);
-    return {
-      requests: [body],
-      toResponse: ([response]) => toResponse(response as ResponseBody[A]),
-    };
+    return { requests: [body], answer: ([response]) => toResponse(response as ResponseBody[A]) };
   });
 }
 
 /** The APIs whose requests and responses are the same on the wire and in the model. */
 export type Unchanged = {
   [A in ClientApi]: RequestOf<Wire<A>> extends RequestBody[A]
-    ? ResponseBody[A] extends WireResponse<A>
+    ? ResponseBody[A] extends Answer<A>
       ? A
       : never
     : never;

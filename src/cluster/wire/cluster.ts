@@ -124,7 +124,7 @@ export const DescribeCluster = bridge("DescribeCluster", (request, _version, clu
       endpointType === BROKERS
         ? [{ includeClusterAuthorizedOperations, includeFencedBrokers }]
         : [],
-    toResponse: ([response]) =>
+    answer: ([response]) =>
       response === undefined
         ? {
             errorCode:

@@ -13,7 +13,7 @@ import {
 import { ErrorCode } from "../../protocol/errors.ts";
 import type { AlterableResource } from "../../protocol/messages/admin.ts";
 import { bridge, direct, type Surroundings } from "./bridge.ts";
-import { releaseRejection, unmodeledSettings, withKafkaNoLimit } from "./topic-configs.ts";
+import { releaseRefusal, unmodeledSettings, withKafkaNoLimit } from "./topic-configs.ts";
 
 type Asked = RequestBody["DescribeConfigs"]["resources"][number];
 type Described = ResponseBody["DescribeConfigs"]["results"][number];
@@ -146,9 +146,9 @@ function brokerSettingKind({ name, value }: Pick<Config, "name" | "value">): num
     : SETTING_KIND.int;
 }
 
-function rejectionSince4(resource: AlterableResource, cluster: Surroundings) {
+function refusalSince4(resource: AlterableResource, cluster: Surroundings) {
   const set = resource.configs.filter(({ configOperation }) => configOperation === CONFIG_SET);
-  return resource.resourceType === TOPIC_RESOURCE ? releaseRejection(set, cluster) : null;
+  return resource.resourceType === TOPIC_RESOURCE ? releaseRefusal(set, cluster) : null;
 }
 
 /** Quotas are not modeled, so removing throttles after a reassignment, as tools do, has no effect. */
@@ -163,17 +163,15 @@ export const IncrementalAlterConfigs = bridge(
         ({ name, configOperation }) => configOperation !== CONFIG_DELETE || !QUOTA.test(name),
       ),
     }));
-    const rejections = new Map(
-      meant.map((resource) => [resource, rejectionSince4(resource, cluster)]),
-    );
+    const refusals = new Map(meant.map((resource) => [resource, refusalSince4(resource, cluster)]));
     const left = meant.filter(
       (resource, i) =>
-        rejections.get(resource) === null &&
+        refusals.get(resource) === null &&
         (resource.configs.length > 0 || resources[i]?.configs.length === 0),
     );
     return {
       requests: left.length === 0 ? [] : [{ resources: left, validateOnly }],
-      toResponse: ([response]) => ({
+      answer: ([response]) => ({
         responses: [
           ...(response?.responses ?? []),
           ...meant
@@ -182,7 +180,7 @@ export const IncrementalAlterConfigs = bridge(
               ...resource,
               errorCode: 0,
               errorMessage: null,
-              ...rejections.get(resource),
+              ...refusals.get(resource),
             })),
         ],
       }),

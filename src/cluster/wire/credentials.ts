@@ -13,8 +13,8 @@ const MOST_ITERATIONS = 16_384;
 const respondWith = (body: object) => ({
   api: null,
   requests: [],
-  expectsResponse: true,
-  toResponse: () => body,
+  answered: true,
+  answer: () => body,
 });
 
 export const DescribeUserScramCredentials: Bridge = (request, _version, { credentials }) => {

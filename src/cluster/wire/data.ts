@@ -75,8 +75,8 @@ export const Produce = bridge(
     };
     return {
       requests: accepted.length === 0 ? [] : [request],
-      expectsResponse: acks !== 0,
-      toResponse: ([response]) => ({
+      answered: acks !== 0,
+      answer: ([response]) => ({
         responses: topicData.map(({ name, topicId }) => ({
           name,
           topicId,

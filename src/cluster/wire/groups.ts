@@ -11,7 +11,7 @@ export const FindCoordinator = bridge(
     const keys = version < 4 ? [key] : coordinatorKeys;
     return {
       requests: keys.map((one) => ({ key: one, keyType })),
-      toResponse(responses) {
+      answer(responses) {
         const coordinators = responses.map(({ errorCode, nodeId }, i) => ({
           key: keys[i] as string,
           errorCode,
@@ -77,7 +77,7 @@ export const OffsetFetch = bridge("OffsetFetch", (request, version, cluster) => 
       topics: group.topics?.filter(({ isUnknown }) => !isUnknown) ?? null,
       requireStable,
     })),
-    toResponse(responses) {
+    answer(responses) {
       const all = responses.map(({ topics: found, errorCode }, i) => {
         const { groupId: id = "", topics: wanted = null } = requested[i] ?? {};
         const idOf = (name: string) =>

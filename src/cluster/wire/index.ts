@@ -30,7 +30,7 @@ for (const name of Object.keys(CLIENT_APIS) as ClientApi[]) {
 
 /** Responds without involving a broker. */
 function fixed(body: object): Bridge {
-  return () => ({ api: null, requests: [], expectsResponse: true, toResponse: () => body });
+  return () => ({ api: null, requests: [], answered: true, answer: () => body });
 }
 
 /** A broker responds like this if the feature is disabled. */
@@ -82,7 +82,7 @@ export function supportedVersions(
 }
 
 export type { Exchange, Surroundings } from "./bridge.ts";
-export { REJECTABLE, rejectionOf } from "./rejection.ts";
+export { REFUSABLE, refusalOf } from "./refusal.ts";
 export { TopicIds } from "./topic-ids.ts";
 export { type Credential, Credentials, SCRAM_MECHANISMS } from "./users.ts";
 export type { ClusterKind } from "./versions.ts";

@@ -26,7 +26,7 @@ export const withKafkaNoLimit = <V extends { readonly value: string }>(one: V): 
   one.value === `${NO_LIMIT}` ? { ...one, value: LONGEST } : one;
 
 /** Returns the error if the cluster's release rejects a config that the model would accept. */
-export function releaseRejection(configs: Given, cluster: Surroundings) {
+export function releaseRefusal(configs: Given, cluster: Surroundings) {
   if (!isKafka4(cluster)) return null;
   const [errorMessage] = configs.flatMap(({ name, value }) => wrongSince4(name, value ?? "") ?? []);
   return errorMessage === undefined ? null : { errorCode: ErrorCode.INVALID_CONFIG, errorMessage };

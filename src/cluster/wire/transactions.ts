@@ -72,7 +72,7 @@ export const ListTransactions = bridge(
     const pattern = compilePattern(transactionalIdPattern || ".*");
     return {
       requests: pattern === null ? [] : [request],
-      toResponse: ([response]) =>
+      answer: ([response]) =>
         response === undefined
           ? { errorCode: ErrorCode.INVALID_REGULAR_EXPRESSION }
           : {

@@ -20,7 +20,7 @@ export class WireLogin {
   }
 
   /** Returns the response body, or undefined if this is not a SASL request. */
-  respond(apiKey: number, version: number, reader: Reader): object | undefined {
+  answer(apiKey: number, version: number, reader: Reader): object | undefined {
     if (apiKey === SaslHandshake.key) {
       const { mechanism } = SaslHandshake.request.read(reader, version);
       this.#login = MECHANISMS.includes(mechanism) ? this.#begin(mechanism) : null;

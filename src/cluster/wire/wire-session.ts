@@ -15,7 +15,7 @@ import type { CloseReason, Connection } from "../../sim/index.ts";
 import {
   bridgeOf,
   type Exchange,
-  rejectionOf,
+  refusalOf,
   type Surroundings,
   supportedVersions,
 } from "./index.ts";
@@ -38,7 +38,7 @@ interface Waiting {
 export interface ExchangeListener {
   asked(exchange: Exchange, request: RequestBody[ApiName]): void;
   /** Called in request order, and never for a request that expects no response. */
-  responded(exchange: Exchange, responses: readonly ResponseBody[ApiName][]): void;
+  answered(exchange: Exchange, responses: readonly ResponseBody[ApiName][]): void;
 }
 
 export interface WireSessionParts {
@@ -110,22 +110,17 @@ export class WireSession {
       const probe: Exchange = {
         api: "DescribeCluster",
         requests: [{ includeClusterAuthorizedOperations: false }],
-        expectsResponse: true,
-        toResponse: () => supported.body,
+        answered: true,
+        answer: () => supported.body,
       };
       this.#sendRequest(probe, clientId, () => {
         return writeResponse(api, supported.version, correlationId, supported.body);
       });
       return;
     }
-    const ofLogin = this.#parts.login?.respond(apiKey, version, reader);
+    const ofLogin = this.#parts.login?.answer(apiKey, version, reader);
     if (ofLogin !== undefined) {
-      const known: Exchange = {
-        api: null,
-        requests: [],
-        expectsResponse: true,
-        toResponse: () => ofLogin,
-      };
+      const known: Exchange = { api: null, requests: [], answered: true, answer: () => ofLogin };
       this.#sendRequest(known, clientId, () => writeResponse(api, version, correlationId, ofLogin));
       return;
     }
@@ -139,9 +134,9 @@ export class WireSession {
     const exchange =
       refused === undefined
         ? bridge(request, version, cluster)
-        : rejectionOf(apiKey, request, refused);
+        : refusalOf(apiKey, request, refused);
     this.#sendRequest(exchange, clientId, (responses) =>
-      writeResponse(api, version, correlationId, exchange.toResponse(responses) as object),
+      writeResponse(api, version, correlationId, exchange.answer(responses) as object),
     );
   }
 
@@ -159,7 +154,7 @@ export class WireSession {
       else this.#connection?.send(frame);
       this.#parts.listener?.asked(exchange, body as RequestBody[ApiName]);
     }
-    if (!exchange.expectsResponse) return;
+    if (!exchange.answered) return;
     this.#waiting.push({ exchange, reply, first, responses: [] });
     this.#flush();
   }
@@ -186,7 +181,7 @@ export class WireSession {
       const next = this.#waiting[0];
       if (next === undefined || next.responses.length < next.exchange.requests.length) return;
       this.#waiting.shift();
-      this.#parts.listener?.responded(next.exchange, next.responses);
+      this.#parts.listener?.answered(next.exchange, next.responses);
       this.#parts.send(next.reply(next.responses));
     }
   }

@@ -9,9 +9,9 @@ import { runTrial } from "../../trial/trial.ts";
 import { formatFault, readFault } from "../schema.ts";
 import {
   type Deposition,
+  keepNews,
   watchDepositions,
   watchMissedDepositions,
-  withholdMetadata,
 } from "./delayed-metadata.ts";
 
 describe("a KRaft broker that learns of two elections at once [C-1h]", () => {
@@ -36,7 +36,7 @@ describe("a KRaft broker that learns of two elections at once [C-1h]", () => {
   it("keeps its session, and a follower learns of the change before the new leader stops", () => {
     const topology = { brokers: ["b1", "b2", "b3"], zookeeper: ["ctl1"], clients: [], topics: [] };
     for (let seed = 0; seed < 50; seed++) {
-      const faults = withholdMetadata({ deposed: "b1", leader: "b3", others: ["b2"] }, SECOND, {
+      const faults = keepNews({ deposed: "b1", leader: "b3", others: ["b2"] }, SECOND, {
         random: new RandomStream("late", String(seed)),
         topology: { ...topology, isKRaft: true },
         sessionTimeout: 1500 * MILLISECOND,

@@ -70,7 +70,7 @@ export function watchMissedDepositions(world: World, fire: (broker: string) => v
  * from it. Meanwhile the new leader shuts down. The old leader's connection is then reset, so it
  * learns of all the changes at once.
  */
-export function withholdMetadata(
+export function keepNews(
   { deposed, leader, others }: Deposition,
   at: Micros,
   context: StrikeContext,

@@ -2,9 +2,9 @@
 import { brokerName } from "../../observe/state/roles.ts";
 import {
   type Deposition,
+  keepNews,
   watchDepositions,
   watchMissedDepositions,
-  withholdMetadata,
 } from "./delayed-metadata.ts";
 import {
   CRASHES,
@@ -81,7 +81,7 @@ export const LEADER_DEPOSED = defineTrigger<Deposition>({
     only: "kraft",
     eager: true,
     targetOf: ({ deposed }) => deposed,
-    faults: withholdMetadata,
+    faults: keepNews,
   },
 });
 

@@ -200,7 +200,7 @@ export const HIGH_WATERMARK_VARIANTS = {
     caughtBy: ["BrokerEpochsMonotonic"],
     tier: 3,
     needs: ["partition"],
-    replaces: { replica: { appliesIsr: (_isAwaited, _response, { isLeader }) => isLeader } },
+    replaces: { replica: { appliesIsr: (_isAwaited, _answer, { isLeader }) => isLeader } },
   },
   "isr-proposal-not-repeated": {
     description: "An ISR proposal whose response was lost is not retried",

@@ -410,15 +410,15 @@ export class Leader implements Role, LearnerMaster {
     const limit = config.syncLimit * config.tickTime * MILLISECOND;
     const initLimit = config.initLimit * config.tickTime * MILLISECOND;
     const now = this.now();
-    let syncedCount = 1;
+    let heard = 1;
     for (let i = this.#handlers.length - 1; i >= 0; i--) {
       const handler = this.#handlers[i] as LearnerHandler;
       const silent = now - handler.lastContact > (handler.synced ? limit : initLimit);
       const late = handler.awaited !== 0 && now - handler.awaitedSince > limit;
       if (silent || (late && handler.synced)) this.#drop(handler);
-      else if (handler.synced) syncedCount++;
+      else if (handler.synced) heard++;
     }
-    if (this.#fullTick && !decisions.keepsLeading(syncedCount, ensemble.length)) {
+    if (this.#fullTick && !decisions.keepsLeading(heard, ensemble.length)) {
       this.#giveUp();
       return;
     }

@@ -30,7 +30,8 @@ export type OpType = (typeof OP_TYPES)[number];
  * `send` only sends, `poll` only polls, and `txn` mixes both. The others have no micro-ops.
  *
  * `process` is a group member's work on the records of its last poll. `position` says where a consumer is
- * after an empty poll, if that is not right after the last record that it processed.
+ * after an empty poll, if that is not right after the last record that it processed. A stream
+ * application's member records one after each poll in a transaction, whose records appear only at its end.
  */
 export type OpFunction = (typeof OP_FUNCTIONS)[number];
 

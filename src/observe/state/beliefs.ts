@@ -8,7 +8,7 @@ import type { Observers } from "../../sim/index.ts";
 import type { Partitions } from "./partition-view.ts";
 
 /** The state of a machine and its process. */
-export type NodeStatus = "running" | "paused" | "down" | "no power";
+export type Life = "running" | "paused" | "down" | "no power";
 
 const GAVE_UP = {
   append: "the leader's records do not continue its own log",
@@ -28,7 +28,7 @@ export interface BrokerView {
 
 export class Beliefs {
   /** Process state by node ID. Undefined before a node's first start. */
-  readonly lives: (NodeStatus | undefined)[] = [];
+  readonly lives: (Life | undefined)[] = [];
   /** By broker id. */
   readonly brokers: (BrokerView | undefined)[] = [];
   readonly #partitions: Partitions;
@@ -113,7 +113,7 @@ export class Beliefs {
     observers.on("BecameFollower", (o) => {
       const replica = partitions.get(o.topic, o.partition).replica(o.broker);
       replica.role = "follower";
-      replica.rejection = null;
+      replica.refusal = null;
       replica.leader = o.leader;
       replica.leaderEpoch = o.leaderEpoch;
       replica.partitionEpoch = o.partitionEpoch;
@@ -142,11 +142,11 @@ export class Beliefs {
     observers.on("FetchRefused", (o) => {
       const replica = partitions.get(o.topic, o.partition).replica(o.broker);
       const { leader, leaderEpoch, errorCode } = o;
-      replica.rejection = `b${leader} rejects its fetches in epoch ${leaderEpoch}: ${errorName(errorCode)}`;
+      replica.refusal = `b${leader} rejects its fetches in epoch ${leaderEpoch}: ${errorName(errorCode)}`;
     });
     observers.on("FollowerFailed", (o) => {
       const replica = partitions.get(o.topic, o.partition).replica(o.broker);
-      replica.rejection = `it stopped fetching in epoch ${o.leaderEpoch}: ${GAVE_UP[o.reason]}`;
+      replica.refusal = `it stopped fetching in epoch ${o.leaderEpoch}: ${GAVE_UP[o.reason]}`;
     });
   }
 
@@ -162,7 +162,7 @@ export class Beliefs {
       const { baseOffset, lastOffsetDelta } = o.batch;
       const replica = partitions.get(o.topic, o.partition).replica(o.broker);
       replica.logEndOffset = baseOffset + lastOffsetDelta + 1;
-      replica.rejection = null;
+      replica.refusal = null;
     });
     observers.on("LogTruncated", (o) => {
       const replica = partitions.get(o.topic, o.partition).replica(o.broker);

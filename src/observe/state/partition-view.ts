@@ -30,7 +30,7 @@ export class ReplicaView {
    * Why this follower cannot fetch: the leader's error, or the reason it stopped. Null if none is
    * known.
    */
-  rejection: string | null = null;
+  refusal: string | null = null;
 
   constructor(broker: number) {
     this.broker = broker;
@@ -39,7 +39,7 @@ export class ReplicaView {
   /** Called when the process ends. The log offsets are kept until the log is loaded again. */
   end(): void {
     this.role = "none";
-    this.rejection = null;
+    this.refusal = null;
     this.isr = [];
   }
 

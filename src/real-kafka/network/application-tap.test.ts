@@ -12,7 +12,7 @@ const topicId = "E2sBNX0IQ5yCk1euFLmhCw";
 function tapped() {
   const heard: unknown[] = [];
   const tap = new ApplicationTap(
-    { asked: (_, request) => heard.push(request), responded: (_, [answer]) => heard.push(answer) },
+    { asked: (_, request) => heard.push(request), answered: (_, [answer]) => heard.push(answer) },
     (id) => (id === topicId ? "orders" : id),
   );
   const ask = (name: string, api: unknown, version: number, body: object) => {
@@ -54,7 +54,7 @@ test.each(["Consumer", "Share", "Streams"])(
   (kind) => {
     const readiness = new Readiness();
     const asked = ({ api }) => readiness.requested(api, 10 * SECOND);
-    const tap = new ApplicationTap({ asked, responded() {} }, (id) => id);
+    const tap = new ApplicationTap({ asked, answered() {} }, (id) => id);
     readiness.consumes();
     tap.receive({ type: `${kind}GroupHeartbeat.request`, bytes: new Uint8Array(16) });
     expect(readiness.isReady(10 * SECOND)).toBe(true);

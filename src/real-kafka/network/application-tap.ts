@@ -61,7 +61,7 @@ export class ApplicationTap {
     const correlationId = reader.int32();
     const pending = this.#inFlight.get(correlationId);
     this.#inFlight.delete(correlationId);
-    if (pending !== undefined) this.#listener.responded(pending.exchange, [pending.read(reader)]);
+    if (pending !== undefined) this.#listener.answered(pending.exchange, [pending.read(reader)]);
   }
 
   #request(name: string, reader: Reader): void {
@@ -85,14 +85,9 @@ export class ApplicationTap {
   }
 
   #track(correlationId: number, api: ApiName, request: Read, read: InFlight["read"]): void {
-    const expectsResponse = request.acks !== 0;
-    const exchange: Exchange = {
-      api,
-      requests: [request],
-      expectsResponse,
-      toResponse: () => null,
-    };
-    if (expectsResponse) this.#inFlight.set(correlationId, { exchange, read });
+    const answered = request.acks !== 0;
+    const exchange: Exchange = { api, requests: [request], answered, answer: () => null };
+    if (answered) this.#inFlight.set(correlationId, { exchange, read });
     this.#listener.asked(exchange, request as RequestBody[ApiName]);
   }
 
@@ -133,11 +128,11 @@ export function produceExchangeOf(
 ): { readonly request: RequestFrame; readonly response: ResponseBody[ApiName] } | null {
   if (message.type !== "Produce.response" || request === undefined) return null;
   let decoded: ReturnType<typeof produceExchangeOf> = null;
-  const responded: ExchangeListener["responded"] = ({ requests: [body] }, [response]) => {
+  const answered: ExchangeListener["answered"] = ({ requests: [body] }, [response]) => {
     const frame = requestFrame("Produce", 0, "", body as RequestBody["Produce"]);
     decoded = { request: frame, response: response as ResponseBody["Produce"] };
   };
-  const tap = new ApplicationTap({ asked: () => {}, responded }, topicOf);
+  const tap = new ApplicationTap({ asked: () => {}, answered }, topicOf);
   tap.receive(request);
   tap.receive(message);
   return decoded;

@@ -106,7 +106,7 @@ export class BrokerWatcher {
         for (const { file } of broker.replicas.values()) file.markStale();
       },
       responded: (request, response) => this.#responded(broker, request, response),
-      received: (message) => this.#received(broker, message),
+      heard: (message) => this.#received(broker, message),
     };
   }
 

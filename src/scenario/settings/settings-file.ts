@@ -118,11 +118,11 @@ export function readSettingsFile(
   const hasRacks = shape.some(({ key }) => key === "cluster.racks");
   const isApplied = (name: string) =>
     counted.has(name) || (hasRacks && settingOf(name) === "broker.rack");
-  const reported = notes.filter(({ name, key }) => key !== null || !isApplied(name));
+  const told = notes.filter(({ name, key }) => key !== null || !isApplied(name));
   const deployment = { ...deploymentIn(meant), ...contents.deployment };
   return {
     overrides: all,
-    notes: reported,
+    notes: told,
     brokerIds: brokerIdsOf(meant),
     deployment,
     pools: contents.pools,

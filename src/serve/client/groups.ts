@@ -145,13 +145,13 @@ export interface Membership {
   readonly groupInstanceId: string | null;
 }
 
-const NO_MEMBER: Membership = { memberId: "", generationId: -1, groupInstanceId: null };
+const NOBODY: Membership = { memberId: "", generationId: -1, groupInstanceId: null };
 
 export function commitOffsets(
   client: KafkaClient,
   groupId: string,
   offsets: readonly (TopicPartition & { readonly offset: number })[],
-  { memberId, generationId, groupInstanceId }: Membership = NO_MEMBER,
+  { memberId, generationId, groupInstanceId }: Membership = NOBODY,
 ): Promise<void> {
   return atCoordinator(client, groupId, async () => {
     const { topics } = await client.coordinator(groupId, "OffsetCommit", {

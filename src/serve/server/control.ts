@@ -10,7 +10,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { formatFault } from "../../faults/written.ts";
 import { isForeign, REFUSED } from "../client/origin-guard.ts";
 import { checkedFault, FaultTextError } from "./fault-text.ts";
-import { readRejection } from "./rejection-text.ts";
+import { readRefusal } from "./refusal-text.ts";
 import type { ServedCluster } from "./served-cluster.ts";
 
 const LARGEST_BODY = 65_536;
@@ -52,7 +52,7 @@ async function respondTo(
   const written = await jsonOf(request);
   if (url === "/refusals") {
     const { api, error, times } = Object(written);
-    cluster.refuse(readRejection(`${api}`, `${error}`, times));
+    cluster.refuse(readRefusal(`${api}`, `${error}`, times));
     return { status: 200, body: { refused: api } };
   }
   const fault = checkedFault(written);

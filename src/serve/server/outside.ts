@@ -7,7 +7,7 @@
  * `outside`, which faults can target like any other.
  */
 
-import { type Exchange, REJECTABLE, type Surroundings } from "../../cluster/wire/index.ts";
+import { type Exchange, REFUSABLE, type Surroundings } from "../../cluster/wire/index.ts";
 import { type ExchangeListener, WireSession } from "../../cluster/wire/wire-session.ts";
 import { KAFKA_SERVICE } from "../../model/protocol/service.ts";
 import type { RequestBody, ResponseBody } from "../../protocol/apis.ts";
@@ -33,7 +33,7 @@ export class Outside implements OutsideClients {
   readonly #listener: OutsideListener;
   readonly #replayed: readonly OutsideInput[];
   readonly #sessions = new Map<number, WireSession>();
-  readonly #rejections = new Rejections();
+  readonly #refusals = new Refusals();
   readonly #written = new WrittenRecords();
   #context: ProcessContext | null = null;
   /** Remaining recording capacity in bytes. */
@@ -117,7 +117,7 @@ export class Outside implements OutsideClients {
 
   #apply(input: OutsideInput): void {
     const { connection } = input;
-    if ("refuse" in input) this.#rejections.add(input);
+    if ("refuse" in input) this.#refusals.add(input);
     else if ("open" in input) this.#open(connection, input.open);
     else if ("bytes" in input) this.#sessions.get(connection)?.receive(input.bytes);
     else {
@@ -140,7 +140,7 @@ export class Outside implements OutsideClients {
       cluster: { ...this.cluster, listener: (id) => this.#listener.listener(id, connection) },
       listener: this.#written,
       missing: (what) => this.#listener.missing?.(what),
-      refused: (apiKey) => this.#rejections.take(apiKey),
+      refused: (apiKey) => this.#refusals.take(apiKey),
       send: (bytes) => this.#listener.send(connection, bytes),
       lost,
     });
@@ -150,11 +150,11 @@ export class Outside implements OutsideClients {
 }
 
 /** Queues of errors to inject, in the order requested. */
-class Rejections {
+class Refusals {
   readonly #waiting = new Map<number, number[]>();
 
   add({ refuse, errorCode, times }: Refusal): void {
-    const key = REJECTABLE.get(refuse) as number;
+    const key = REFUSABLE.get(refuse) as number;
     const codes = this.#waiting.get(key) ?? [];
     for (let i = 0; i < times; i++) codes.push(errorCode);
     this.#waiting.set(key, codes);
@@ -172,15 +172,15 @@ class WrittenRecords implements ExchangeListener {
 
   asked(): void {}
 
-  responded({ api, requests }: Exchange, responses: readonly object[]): void {
+  answered({ api, requests }: Exchange, responses: readonly object[]): void {
     // A request failed by injection never reaches a broker.
     if (api !== "Produce" || requests.length === 0) return;
     const { topicData } = requests[0] as RequestBody["Produce"];
     const { responses: topics } = responses[0] as ResponseBody["Produce"];
     for (const { name, partitionData } of topicData) {
-      const results = topics.find((topic) => topic.name === name)?.partitionResponses ?? [];
+      const answers = topics.find((topic) => topic.name === name)?.partitionResponses ?? [];
       for (const { index, records } of partitionData) {
-        const isWritten = results.some((one) => one.index === index && one.errorCode === 0);
+        const isWritten = answers.some((one) => one.index === index && one.errorCode === 0);
         if (isWritten) this.acknowledged += records.lastOffsetDelta + 1;
       }
     }

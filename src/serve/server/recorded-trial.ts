@@ -36,7 +36,7 @@ export function outsideClients(
   });
 }
 
-const NO_LISTENER: OutsideListener = {
+const NOBODY: OutsideListener = {
   listener: () => ({ host: "", port: -1 }),
   send: () => {},
   close: () => {},
@@ -45,7 +45,7 @@ const NO_LISTENER: OutsideListener = {
 /** Builds the options that replay a failure file's trial exactly. */
 export function recordedTrial(file: FailureFile): TrialOptions {
   const { scenario, drawn, seed, variant, plan, inputs, startDate } = file;
-  const outside = (trial: Trial) => outsideClients(trial, NO_LISTENER, inputs);
+  const outside = (trial: Trial) => outsideClients(trial, NOBODY, inputs);
   return {
     scenario: {
       scenario,

@@ -9,7 +9,7 @@ import { serveControl } from "./control.ts";
 import { developmentScenario } from "./development.ts";
 import { readFaultText } from "./fault-text.ts";
 import { recordedTrial } from "./recorded-trial.ts";
-import { readRejection } from "./rejection-text.ts";
+import { readRefusal } from "./refusal-text.ts";
 import { ServedCluster } from "./served-cluster.ts";
 
 /** Short session timeouts in both modes, so that a killed leader is replaced quickly. */
@@ -90,7 +90,7 @@ test("replays the recorded client traffic exactly, without the clients", async (
   await producer.connect();
   await producer.send({ topic: "t", messages: [{ value: "1" }] });
   served.inject(readFaultText("pause b2", "1s"));
-  served.refuse(readRejection("produce", "NOT_ENOUGH_REPLICAS"));
+  served.refuse(readRefusal("produce", "NOT_ENOUGH_REPLICAS"));
   await producer.send({ topic: "t", messages: [{ value: "1" }] });
   await producer.disconnect();
   const result = await served.finish();

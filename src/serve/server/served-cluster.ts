@@ -245,7 +245,9 @@ export class ServedCluster {
     // The socket reuses its buffer, so the recording needs a copy.
     socket.on("data", (bytes) => {
       if (gate !== null) {
-        const done = gate.receive(new Uint8Array(bytes as Buffer), (reply) => socket.write(reply));
+        const done = gate.receive(new Uint8Array(bytes as Buffer), (answer) =>
+          socket.write(answer),
+        );
         if (done === "refused") socket.destroySoon();
         if (done === "known") gate = null;
         return;

@@ -15,7 +15,7 @@ import { electLeaders, reassign } from "../client/placement.ts";
 import { describeTopic } from "../client/topics.ts";
 import { developmentScenario, replicasFor } from "./development.ts";
 import { checkedFault, FaultTextError, readFaultText } from "./fault-text.ts";
-import { readRejection } from "./rejection-text.ts";
+import { readRefusal } from "./refusal-text.ts";
 import { ServedCluster } from "./served-cluster.ts";
 
 /** Timeout for moving a group's coordinator while all brokers are up. */
@@ -140,7 +140,7 @@ export class TestCluster {
 
   /** Fails the next `times` requests of an API, as in `refuse("produce", "NOT_ENOUGH_REPLICAS", 3)`. */
   refuse(api: string, error: keyof typeof ErrorCode, times = 1): void {
-    this.#served.refuse(readRejection(api, error, times));
+    this.#served.refuse(readRefusal(api, error, times));
   }
 
   /** Delays the next request of an API, such as `Fetch`, by `duration`. */

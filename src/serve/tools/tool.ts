@@ -25,7 +25,7 @@ export interface Tool {
   /** The name of Kafka's tool, without `kafka-`. */
   readonly name: string;
   readonly description: string;
-  readonly run: (args: readonly string[], terminal: Terminal) => Promise<number>;
+  readonly run: (words: readonly string[], terminal: Terminal) => Promise<number>;
 }
 
 /** A user error, printed without a stack trace. */
@@ -42,12 +42,12 @@ export function tool<O extends object>(
   name: string,
   description: string,
   define: (command: Command) => void,
-  run: (options: O, terminal: Terminal, args: readonly string[]) => Promise<number | undefined>,
+  run: (options: O, terminal: Terminal, words: readonly string[]) => Promise<number | undefined>,
 ): Tool {
   return {
     name,
     description,
-    async run(args, terminal) {
+    async run(words, terminal) {
       const command = new Command(`kafka-${name}`);
       command
         .description(description)
@@ -59,7 +59,7 @@ export function tool<O extends object>(
         .allowExcessArguments(false);
       define(command);
       try {
-        command.parse([...args], { from: "user" });
+        command.parse([...words], { from: "user" });
         return (await run(command.opts<O>(), terminal, command.args)) ?? 0;
       } catch (error) {
         if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : 1;
@@ -162,9 +162,9 @@ export function readText(file: string, cwd: string): string {
  * Parses `key=value` pairs, preserving whitespace because a separator may be a space. Throws
  * ToolError.
  */
-export function pairs(args: readonly string[]): Map<string, string> {
+export function pairs(words: readonly string[]): Map<string, string> {
   return new Map(
-    args.map((word) => {
+    words.map((word) => {
       const at = word.indexOf("=");
       if (at < 1) throw new ToolError(`expected key=value, found "${word}"`);
       return [word.slice(0, at), word.slice(at + 1)];

@@ -1,7 +1,7 @@
 /** Finds the time in which a group's members were processing records, and so did not try to poll. */
 import { FunctionCode, type HistoryTable, Type } from "../../observe/history/table.ts";
 import type { ClusterWatch } from "./cluster-watch.ts";
-import { polledRows, type Reader, type Readers } from "./readers.ts";
+import type { Reader, Readers } from "./readers.ts";
 import { type Span, without } from "./spans.ts";
 
 interface Work extends Span {
@@ -44,27 +44,14 @@ export class BusySpans {
       const from = invokedAt[process] as number;
       if (ops.typeAt(position) === Type.Invoke) invokedAt[process] = at;
       else if (f === FunctionCode.Subscribe) owned.set(process, ops.extrasAt(position)?.keys ?? []);
-      else if (at > from && (f === FunctionCode.Process || f === FunctionCode.Txn)) {
-        // A stream application works for one commit interval, and after that it waits for its commit.
-        const to = Math.min(at, from + (client.commitInterval ?? Infinity));
-        const keys =
-          f === FunctionCode.Txn ? this.#polledKeys(position) : (owned.get(process) ?? []);
+      else if (at > from && f === FunctionCode.Process) {
+        const keys = owned.get(process) ?? [];
         const reader = this.#readers.of(process);
-        for (const span of without({ from, to }, this.#watch.stoppedSpans(client.name))) {
+        for (const span of without({ from, to: at }, this.#watch.stoppedSpans(client.name))) {
           work.push({ ...span, reader, keys });
         }
       }
     }
     return work;
-  }
-
-  #polledKeys(position: number): string[] {
-    const { keys, values, rowValue } = this.#ops;
-    const rows = polledRows(this.#ops, position);
-    return [
-      ...new Set(
-        rows.map((row) => keys[values.keys[~(rowValue[row] as number)] as number] as string),
-      ),
-    ];
   }
 }

@@ -69,7 +69,10 @@ export class ClusterWatch {
   /** Start times, by broker. */
   readonly #started = new Map<number, Micros[]>();
   /** When brokers became leaders, by partition. */
-  readonly #roles = new Map<string, { at: Micros; broker: number; epoch: number }[]>();
+  readonly #roles = new Map<
+    string,
+    { at: Micros; broker: number; epoch: number; topicId: string }[]
+  >();
   /** When producers got their ids, by client. */
   readonly #producerIds = new Map<string, Micros[]>();
   /** Overdue responses, by client. */
@@ -145,7 +148,7 @@ export class ClusterWatch {
       listOf(this.#started, broker).push(at);
     });
     observers.on("BecameLeader", (o, _node, at) => {
-      const role = { at, broker: o.broker, epoch: o.leaderEpoch };
+      const role = { at, broker: o.broker, epoch: o.leaderEpoch, topicId: o.topicId };
       listOf(this.#roles, `${o.topic}-${o.partition}`).push(role);
     });
   }
@@ -179,13 +182,15 @@ export class ClusterWatch {
     });
   }
 
-  /** True from the start of a topic's deletion until the partition has a leader again. */
+  /** True from the start of a topic's deletion until the partition has a leader in a new topic of that name. */
   isDeleted(partition: string, at: Micros): boolean {
     const deletedAt = this.#deletions.get(topicOfKey(partition))?.findLast((time) => time <= at);
     if (deletedAt === undefined) return false;
-    return !this.statesOf(partition).some(
-      (one) => one.at > deletedAt && one.at <= at && one.leader >= 0,
+    const roles = this.#roles.get(partition) ?? [];
+    const deleted = new Set(
+      roles.filter((role) => role.at <= deletedAt).map(({ topicId }) => topicId),
     );
+    return !roles.some((role) => role.at <= at && !deleted.has(role.topicId));
   }
 
   refusalsOf(partition: string): readonly Refusals[] {

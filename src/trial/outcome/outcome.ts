@@ -101,7 +101,7 @@ export interface Backlog extends Omit<Lag, "partition"> {
 export interface SilentReader {
   /** The consumer's name, or its group's name if it has one. */
   readonly client: string;
-  /** The acknowledged records that waited for it. */
+  /** The acknowledged records in its partitions. */
   readonly records: number;
 }
 

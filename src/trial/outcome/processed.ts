@@ -87,6 +87,8 @@ export class Processed implements GroupProcessing {
       if (isLater) this.#lastPoll.set(process, position);
       this.#work(position, isLater ? 0 : Infinity, Mark.Polled);
     } else if (f === FunctionCode.Position || f === FunctionCode.CommitOffsets) {
+      // A position within a transaction is undone if that is aborted.
+      if (this.#readers.client(process)?.pollsInTransactions === true) return;
       const progress = f === FunctionCode.Position ? this.#reached : this.#committed;
       for (const { key, offset } of ops.extrasAt(position)?.offsets ?? []) {
         (progress[ops.keyId(key)] ??= new Progress()).add(ops.time[position] as number, offset);

@@ -44,6 +44,8 @@ interface Cursor extends PartitionLag {
   lastGood: Micros;
   /** The process that last polled the partition. */
   process: number;
+  /** For a reader whose polls show only as positions, the last one. It was reached at `lastGood`. */
+  polledTo: number;
 }
 
 export class ReadStalls {
@@ -89,6 +91,7 @@ export class ReadStalls {
         since: -1,
         lastGood: load.from,
         process: -1,
+        polledTo: 0,
       };
       cursors[partition] = cursor;
       this.#ofPartition[partition]?.push(cursor);
@@ -106,13 +109,18 @@ export class ReadStalls {
     const process = ops.process[position] as number;
     const reader = readers.of(process);
     const cursors = reader && this.#cursors.get(reader);
-    if (f <= FunctionCode.Txn) this.#rows(position, isRead(ops, position) ? cursors : undefined);
+    const isDeferred = readers.client(process)?.pollsInTransactions === true;
+    if (f <= FunctionCode.Txn)
+      this.#rows(position, isRead(ops, position) && !isDeferred ? cursors : undefined);
     else if (cursors === undefined) return;
     else if (f === FunctionCode.Position) {
       for (const { key, offset } of ops.extrasAt(position)?.offsets ?? []) {
         const cursor = cursors[ops.keyId(key)];
-        cursor?.waiting.removeBelow(offset);
-        if (cursor !== undefined) this.#update(cursor, at);
+        if (cursor === undefined) continue;
+        if (isDeferred) this.#progress(cursor, process, at);
+        if (isDeferred) cursor.polledTo = offset;
+        cursor.waiting.removeBelow(offset);
+        this.#update(cursor, at);
       }
     } else if (f === FunctionCode.Assign || f === FunctionCode.Subscribe) {
       const keys = new Set(ops.extrasAt(position)?.keys);
@@ -143,6 +151,9 @@ export class ReadStalls {
     for (const cursor of this.#ofPartition[ops.values.keys[value] as number] as Cursor[]) {
       const { reader } = cursor;
       if (reader.kind === "application" && !this.#shares.isFor(reader, value)) continue;
+      // A poll can overtake the acknowledgment.
+      const isPast = cursor.polledTo > (records.offset[value] as number);
+      if (isPast && cursor.lastGood >= (records.sentAt[value] as number)) continue;
       cursor.waiting.add(value);
       if (!this.#firstWait.has(reader)) this.#firstWait.set(reader, at);
       this.#update(cursor, at);
@@ -153,18 +164,21 @@ export class ReadStalls {
     const { ops, records } = this.#parts;
     const at = ops.time[position] as number;
     const process = ops.process[position] as number;
+    // The offset of a lost record says nothing about the records that replaced it.
+    if (records.state[value] !== State.Lost) cursor.waiting.removeBelow(offset);
+    this.#progress(cursor, process, at);
+    cursor.waiting.remove(value);
+    this.#update(cursor, at);
+  }
+
+  #progress(cursor: Cursor, process: number, at: Micros): void {
     // An application has a process for each connection, and what it did before this one is unknown.
     if (cursor.reader.kind === "application" && cursor.process !== process) cursor.since = -1;
     this.#endStall(cursor, at);
     cursor.process = process;
     cursor.lastGood = at;
-    // The offset of a lost record says nothing about the records that replaced it.
-    if (records.state[value] !== State.Lost) cursor.waiting.removeBelow(offset);
-    if (!cursor.isResponsible && cursor.reader.kind !== "consumer") {
-      cursor.isResponsible = true;
-      this.#update(cursor, at);
-    }
-    cursor.waiting.remove(value);
+    if (cursor.isResponsible || cursor.reader.kind === "consumer") return;
+    cursor.isResponsible = true;
     this.#update(cursor, at);
   }
 
@@ -240,8 +254,15 @@ export class ReadStalls {
       const cursors = sparse.filter((cursor) => cursor !== undefined);
       const waited = this.#endOf(reader) - (this.#firstWait.get(reader) ?? Infinity);
       if (waited < OUTAGE_FROM || cursors.some(({ process }) => process >= 0)) return [];
-      const records = cursors.reduce((sum, { waiting }) => sum + waiting.count, 0);
-      return records === 0 ? [] : [{ client: reader.name, records }];
+      if (cursors.every(({ waiting }) => waiting.count === 0)) return [];
+      const { records } = this.#parts;
+      const values = cursors.flatMap(({ partition }) => records.valuesOf(partition));
+      return [
+        {
+          client: reader.name,
+          records: values.filter((value) => records.isAcknowledged(value)).length,
+        },
+      ];
     });
   }
 }

@@ -49,7 +49,7 @@ export class Readers {
   #discover(ops: HistoryTable, position: number): void {
     const f = ops.functionAt(position);
     const isAssignment = f === FunctionCode.Assign || f === FunctionCode.Subscribe;
-    if (!isAssignment && !isRead(ops, position)) return;
+    if (!isAssignment && f !== FunctionCode.Position && !isRead(ops, position)) return;
     const index = this.clientIndex(ops.process[position] as number);
     const client = this.#clients[index];
     let reader = this.#readers[index];
@@ -59,11 +59,13 @@ export class Readers {
         : reader?.kind === "consumer" && !isAssignment;
     if (client === undefined || isKnown || (isAssignment && client.application !== undefined))
       return;
-    const partitions = isAssignment
-      ? (ops.extrasAt(position)?.keys ?? []).map((key) => ops.keyId(key))
-      : polledRows(ops, position).map(
-          (row) => ops.values.keys[~(ops.rowValue[row] as number)] as number,
-        );
+    const { keys = [], offsets = [] } = ops.extrasAt(position) ?? {};
+    const partitions = [
+      ...[...keys, ...offsets.map(({ key }) => key)].map((key) => ops.keyId(key)),
+      ...polledRows(ops, position).map(
+        (row) => ops.values.keys[~(ops.rowValue[row] as number)] as number,
+      ),
+    ];
     for (const partition of partitions) {
       reader ??= this.#readers[index] = newReader(
         client.name,

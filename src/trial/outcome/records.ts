@@ -37,11 +37,13 @@ export class RecordOutcomes {
   readonly endedAt: Float64Array;
   /** The position of the acknowledgment in the history. */
   readonly acknowledgment: Int32Array;
-  /** The index of the client that sent it. */
+  /** Identifies the producer that sent it. A client has a new one after a crash. */
   readonly producer: Int32Array;
   /** Its first offset in the final log, or else the lowest one at which a client saw it. */
   readonly offset: Float64Array;
   readonly state: Uint8Array;
+  /** Each record that is stored after a later one of its producer, with that record. */
+  readonly overtaken = new Map<number, number>();
   readonly #marks: Uint8Array;
   /** The lowest offset at which a client saw it. */
   readonly #lowest: Float64Array;
@@ -160,7 +162,7 @@ export class RecordOutcomes {
       const lowest = this.#lowest[value] as number;
       return lowest < start ? lowest : (this.offset[value] as number);
     };
-    /** The lowest offset among a producer's later sends. */
+    /** For each producer, the later send with the lowest offset. */
     const later = new Map<number, number>();
     const { sendRow } = this;
     const values = this.valuesOf(partition).toSorted(
@@ -174,9 +176,12 @@ export class RecordOutcomes {
       const isCertain =
         state === State.Stored || (this.#logStarts.has(partition) && state !== State.Unreadable);
       if (producer < 0 || !isCertain || !this.wasKept(value)) continue;
-      const offset = firstCopy(value);
-      if (offset > (later.get(producer) ?? offset)) this.outOfOrder(value);
-      else later.set(producer, offset);
+      const first = later.get(producer) ?? value;
+      if (firstCopy(value) <= firstCopy(first)) later.set(producer, value);
+      else {
+        this.outOfOrder(value);
+        this.overtaken.set(value, first);
+      }
     }
   }
 

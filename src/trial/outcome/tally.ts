@@ -47,6 +47,10 @@ const NOT_FAILURES: readonly string[] = ["ABORTED", "STORED_IN_ANOTHER_LIFE"];
 export class Tally {
   readonly records: RecordOutcomes;
   readonly keyOrder: KeyOrder;
+  /** The client of each of `records.producer`. */
+  readonly producerNames: string[] = [];
+  /** The current producer of each client. */
+  readonly #producers = new Map<number, number>();
   readonly #parts: TallyParts;
   readonly #ops: HistoryTable;
   readonly #readers: Readers;
@@ -193,7 +197,7 @@ export class Tally {
         ? null
         : this.#writes;
     if (type === Type.Invoke || (records.sendRow[value] as number) < 0) {
-      records.sent(value, row, client, this.#openedAt[process] as number);
+      records.sent(value, row, this.#producerOf(client), this.#openedAt[process] as number);
       writes?.sent(client, partition, at);
     }
     if (type === Type.Invoke) return;
@@ -208,10 +212,22 @@ export class Tally {
     const error = ops.extrasAt(position)?.error ?? "";
     if (isAlone && !NOT_FAILURES.includes(error))
       this.#counts[type === Type.Fail ? "refused" : "indeterminate"]++;
+    if (error === "CLIENT_CRASHED") this.#producers.delete(client);
     const name = this.#readers.client(process)?.name ?? "";
     this.#errors.sendFailed(name, partitionNameOf(ops.keys[partition] as string), error, at);
     if (ABANDONED.includes(error)) writes?.abandoned(client, partition, at);
     else writes?.failed(client, partition, at);
+  }
+
+  /** Kafka orders the records of one producer, but not those of a crashed one and its successor. */
+  #producerOf(client: number): number {
+    if (client === UNKNOWN_CLIENT) return UNKNOWN_CLIENT;
+    let producer = this.#producers.get(client);
+    if (producer === undefined) {
+      producer = this.producerNames.push(this.#parts.recorder.clients[client]?.name ?? "") - 1;
+      this.#producers.set(client, producer);
+    }
+    return producer;
   }
 
   #pollFailed(position: number, process: number, at: Micros): void {

@@ -19,7 +19,7 @@ export function formatTransferAccount(account: TransferAccount): string {
   const { transfers, once, half, twice, sum, topic } = account;
   const made = `${grouped(once)} of ${plural(transfers, "transfer")} in ${topic} took effect once`;
   if (sum === null) return `${made}, as far as ${topic} could be read`;
-  const rest = half === 0 && twice === 0 ? ", the rest not at all" : "";
+  const rest = half === 0 && twice === 0 && once < transfers ? ", the rest not at all" : "";
   const balance =
     sum === 0 ? "the total balance is unchanged" : `the total balance is off by ${grouped(sum)}`;
   return `${made}${rest}; ${balance}`;

@@ -139,7 +139,8 @@ function durabilitySettings({ scenario, outcome }: SummaryInput): string {
   const isOnlyCopy = names.every(
     (name) => topics.find((topic) => topic.name === name)?.replicationFactor === 1,
   );
-  if (isOnlyCopy && scenario.admin.length === 0) return `acks=${level}, replication factor 1`;
+  if (isOnlyCopy && names.length > 0 && scenario.admin.length === 0)
+    return `acks=${level}, replication factor 1`;
   const isRelevant = level === "all" && minIsr.size === 1 && required !== undefined && !wasChanged;
   return `acks=${level}${isRelevant ? `, min.insync.replicas=${required}` : ""}`;
 }

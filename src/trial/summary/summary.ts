@@ -14,6 +14,7 @@ import type { OutsideFinding } from "../result.ts";
 import { STATUS_LABELS, type Status } from "../status.ts";
 import { formatCoverage } from "./format-coverage.ts";
 import {
+  damagePhrases,
   formatBacklog,
   formatFailedSends,
   formatLateMember,
@@ -64,6 +65,7 @@ export function summarize(result: SummaryInput, verbose = false): Summary {
     { label: "Warning", lines: result.warnings },
     ...causeRows(result, limits),
     { label: "Lost", lines: lostLines(result, limits) },
+    { label: "Also damaged", lines: otherDamageLines(result) },
     ...(showsEffects ? effectRows(result, limits) : []),
     { label: "Timeline", lines: timelineLines(result.timeline, foundAt(result), limits.events) },
     { label: "Checked", lines: [formatCoverage(result.coverage)] },
@@ -160,6 +162,18 @@ function lostLines({ outcome }: SummaryInput, limits: Limits): string[] {
   return [...lines, `${grouped(lost)} more in ${plural(rest.length, "other partition")}`];
 }
 
+/** Returns the damage that the headline left out, because it had something worse to report. */
+function otherDamageLines(result: SummaryInput): string[] {
+  const { outcome, streams } = result;
+  const headline = headlineOf(result);
+  const reprocessed = outcome.reprocessed === streams?.twice ? 0 : outcome.reprocessed;
+  return [
+    damagePhrases({ ...outcome, reprocessed })
+      .filter((phrase) => !headline.includes(phrase))
+      .join(", "),
+  ];
+}
+
 function formatLoss({ partition, lost, lostOffsets, lostSpan }: PartitionOutcome): string {
   const [first, last] = lostOffsets ?? [];
   const [from, to] = lostSpan ?? [0, 0];
@@ -186,12 +200,13 @@ function effectRows(result: SummaryInput, limits: Limits): SummaryRow[] {
   const { backlogs = [] } = outcome;
   const outages = groupedOutages(outcome);
   const shorter = outages.length - limits.outages;
-  const largest = (episodes: readonly Episode[]) =>
-    [...episodes]
-      .sort((a, b) => b.to - b.from - (a.to - a.from))
+  const largest = (episodes: readonly Episode[]): string[] =>
+    episodes
+      .toSorted((a, b) => b.to - b.from - (a.to - a.from))
       .slice(0, 1)
       .map(({ topic, partition, from, to, description }) => {
-        return `${topic}-${partition} (${formatOffsets(from, to)}): ${description}`;
+        const others = episodes.length > 1 ? ", among others" : "";
+        return `${topic}-${partition} (${formatOffsets(from, to)}${others}): ${description}`;
       });
   const members = groups.flatMap(({ late = [], twins = [] }) => [
     ...twins.map(formatTwins),

@@ -142,6 +142,10 @@ test("a trial's headline, rows, JSON and page agree", async () => {
         expect([lost, of].map(toNumber)).toEqual([outcome.lost, outcome.acknowledged]);
       if (/none lost|none of .* lost|no records were lost/.test(headline))
         expect(outcome.lost).toBe(0);
+      for (const [count, phrase] of Object.entries(DAMAGE)) {
+        const damage = `${headline} ${rows["Also damaged"]}`;
+        expect(before(phrase, damage), damage).toBe(outcome[count]);
+      }
       if (status === "violated") return;
 
       expectSameSends(rows, outcome);

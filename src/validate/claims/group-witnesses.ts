@@ -40,15 +40,14 @@ function unreadForLong(): Witness {
 /** A commit that never got a response takes effect after a failover [GRP-51]. */
 function unacknowledgedCommitCounts(): Witness {
   return (trial) => {
-    const acknowledged = new Set<string>();
+    const answered = new Set<string>();
     let found: string | null = null;
     const { observers } = trial.world;
     observers.on<OffsetCommitAnswered>("OffsetCommitAnswered", (o) => {
-      if (o.errorCode === 0) acknowledged.add(`${o.home}@${o.appendedAt}`);
+      if (o.errorCode === 0) answered.add(`${o.home}@${o.appendedAt}`);
     });
     observers.on<OffsetsServed>("OffsetsServed", (o, _node, at) => {
-      if (found !== null || o.appendedAt < 0 || acknowledged.has(`${o.home}@${o.appendedAt}`))
-        return;
+      if (found !== null || o.appendedAt < 0 || answered.has(`${o.home}@${o.appendedAt}`)) return;
       found =
         `${o.client} started ${o.topic}-${o.partition} at offset ${o.offset} at ${formatTime(at)}, although the commit of ` +
         "that offset never got a response";

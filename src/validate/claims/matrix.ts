@@ -115,7 +115,7 @@ export async function measureLosses(
   const jobs = cells.map((cell) => ({
     source: claimSource(cell.failure),
     overrides: overridesOf(cellSettings(cell)),
-    counterexampleOf: cell.acks === "0" ? unacknowledgedLossIn : lossIn,
+    judge: cell.acks === "0" ? unheardLossIn : lossIn,
   }));
   const outcomes = await runSearches(jobs, options);
   const measured: { [cell: string]: MeasuredCell } = {};
@@ -154,7 +154,7 @@ interface Loss {
 }
 
 /** With acks=0 nothing is acknowledged, so every loss falls under C-5. */
-function unacknowledgedLossIn(findings: Findings): Loss | null {
+function unheardLossIn(findings: Findings): Loss | null {
   const loss = lossIn(findings);
   return loss?.clause === "violation" ? { ...loss, clause: "C-5" } : loss;
 }

@@ -13,7 +13,7 @@ export interface SearchJob<Found> {
   readonly source: ScenarioSource;
   readonly overrides: readonly Override[];
   /** Returns how a trial contradicts the claim, or null. */
-  readonly counterexampleOf: (trial: TrialSummary) => Found | null;
+  readonly judge: (trial: TrialSummary) => Found | null;
 }
 
 export interface SearchOutcome<Found> {
@@ -95,7 +95,7 @@ export async function runSearches<Found>(
 function take<Found>(search: Running<Found>, position: number, trial: TrialSummary): void {
   search.ended.set(position, trial);
   if (position >= search.best) return;
-  const what = search.job.counterexampleOf(trial);
+  const what = search.job.judge(trial);
   if (what === null) return;
   search.best = position;
   search.what = what;

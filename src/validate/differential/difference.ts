@@ -47,6 +47,6 @@ export function differingFields(model: string, kafka: string): string[] {
 export function kindOf({ step, model, kafka, fields }: Difference): string {
   const plain = (text: string) => text.replaceAll(/\d+/g, "n");
   const fault = kafka.answer === "fault" ? ` ${kafka.state.slice(0, 80)}` : "";
-  const responses = `${plain(model.answer)} / ${plain(kafka.answer)}${plain(fault)}`;
-  return `${step.kind}: ${responses} [${fields.join(", ")}]`;
+  const answers = `${plain(model.answer)} / ${plain(kafka.answer)}${plain(fault)}`;
+  return `${step.kind}: ${answers} [${fields.join(", ")}]`;
 }

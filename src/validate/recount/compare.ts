@@ -129,8 +129,8 @@ function consumersOf({ consumers, topics: all }: Scenario): Client[] {
 
 function streamsOf({ streams }: Scenario): Client[] {
   if (streams === undefined) return [];
-  const commitInterval = 1_000 * (streams.config["commit.interval.ms"] ?? 100);
+  const usesTransactions = streams.config["processing.guarantee"] === "exactly_once_v2";
   return Array.from({ length: streams.count }, (_, i) => {
-    return { name: `s${i + 1}`, group: APPLICATION, topics: [streams.from], commitInterval };
+    return { name: `s${i + 1}`, group: APPLICATION, topics: [streams.from], usesTransactions };
   });
 }

@@ -10,8 +10,8 @@ export interface Client {
   readonly group?: string;
   /** For a group member, the topics that it subscribes to. */
   readonly topics?: readonly string[];
-  /** For a stream application, `commit.interval.ms` in microseconds. */
-  readonly commitInterval?: number;
+  /** True for a member of a stream application with exactly-once processing. */
+  readonly usesTransactions?: boolean;
 }
 
 export interface Span {
@@ -58,6 +58,8 @@ export interface Send {
   readonly partition: string;
   readonly value: string;
   readonly producer: string;
+  /** How often the producer had crashed with sends in flight before this one. */
+  readonly session: number;
   readonly sentAt: number;
   readonly endedAt: number;
   readonly result: Op["type"];
@@ -98,12 +100,15 @@ export interface Position {
   readonly index: number;
   readonly at: number;
   readonly isCommit: boolean;
+  /** True if it stands for a poll within a transaction. */
+  readonly isPoll: boolean;
 }
 
 export const topicOf = (partition: string): string => partition.replace(/(@\d+)?-\d+$/, "");
 
 export function sendsOf({ history, clientOf }: RecountInput): Send[] {
   const invocations = new Map<number, Op>();
+  const crashes = history.filter(({ error, f }) => error === "CLIENT_CRASHED" && f !== "process");
   const sends: Send[] = [];
   const add = (invocation: Op, completion: Op): void => {
     for (const [i, part] of completion.value.entries()) {
@@ -113,6 +118,11 @@ export function sendsOf({ history, clientOf }: RecountInput): Send[] {
         partition: part.key,
         value: part.value,
         producer: clientOf(completion.process)?.name ?? "",
+        session: crashes.filter(
+          ({ index, process }) =>
+            index < invocation.index &&
+            clientOf(process)?.name === clientOf(invocation.process)?.name,
+        ).length,
         sentAt: invocation.time,
         endedAt: completion === invocation ? Number.POSITIVE_INFINITY : completion.time,
         result: completion.type,
@@ -185,6 +195,7 @@ export function positionsOf({ history, clientOf }: RecountInput): Position[] {
       index,
       at,
       isCommit: f !== "position",
+      isPoll: clientOf(process)?.usesTransactions === true,
     }));
   });
 }

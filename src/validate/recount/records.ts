@@ -98,12 +98,15 @@ export class Records {
       own: typeof lowest,
       others: typeof lowest,
     ): Send[] =>
-      [...groupBy(sends, ({ producer, partition }) => `${producer} ${partition}`).values()].flatMap(
-        (all) => {
-          const offsets = all.map(({ id }) => others(id));
-          return all.filter(({ id }, i) => offsets.slice(i + 1).some((offset) => offset < own(id)));
-        },
-      );
+      [
+        ...groupBy(
+          sends,
+          ({ producer, session, partition }) => `${producer} ${session} ${partition}`,
+        ).values(),
+      ].flatMap((all) => {
+        const offsets = all.map(({ id }) => others(id));
+        return all.filter(({ id }, i) => offsets.slice(i + 1).some((offset) => offset < own(id)));
+      });
     const final = (id: string): number => this.offsetOf(id);
     const everything = [...stored, ...gone].sort((a, b) => a.order - b.order);
     const readLate = this.#readLate();
@@ -116,10 +119,6 @@ export class Records {
     };
   }
 
-  get isReadOutOfOrder(): boolean {
-    return this.#readLate().length > 0;
-  }
-
   #readLate(): Send[] {
     const sends = new Map(this.sends.map((send) => [send.id, send]));
     const reads = this.reads.filter(
@@ -128,7 +127,7 @@ export class Records {
     const keyOf = ({ reader, partition, id }: Read): string =>
       `${reader} ${partition.replace(/-\d+$/, "")} ${sends.get(id)?.recordKey}`;
     const isAfter = (other: Send, send: Send): boolean =>
-      other.producer === send.producer
+      other.producer === send.producer && other.session === send.session
         ? other.order > send.order
         : send.result === "ok" && other.sentAt > send.endedAt;
     return [...groupBy(reads, keyOf).values()].flatMap((ofKey) => {
@@ -169,7 +168,9 @@ export class Records {
     const processed = reads.filter(
       (read) => read.processed === "yes" && isKept(this.stateOf(read)),
     );
-    const positions = this.positions.filter((position) => position.reader === reader);
+    const positions = this.positions.filter(
+      (position) => position.reader === reader && !position.isPoll,
+    );
     return kept.filter(({ id, partition, endedAt }) => {
       if (done.has(id)) return false;
       const offset = this.offsetOf(id);

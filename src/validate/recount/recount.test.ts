@@ -14,7 +14,7 @@ test("the figures and reasons of generated trials survive a recount", () => {
 
 /** Runs a scenario, which must agree with the recount. */
 function recounted(fields) {
-  const text = `name: case\ndescription: A case.\nkafka: 4.4\ntimeouts: fast\n${fields}`;
+  const text = `name: case\ndescription: A case.\nkafka: ${fields.includes("zookeeper") ? 3.9 : 4.4}\ntimeouts: fast\n${fields}`;
   const { result, differences } = compareWithRecount(resolved({ text, seed: "1" }), "1");
   expect(differences).toEqual([]);
   return result;
@@ -116,6 +116,15 @@ faults: [{ stop: coordinator(billing), at: 3s, for: 5s }]`);
     expect(outcome.outages[0]?.causes[0]?.reason).toContain("coordinator");
   });
 
+  test("a stream application is not behind while it waits for its commit interval", () => {
+    const { outcome } = recounted(`duration: 8s
+topics: [{ name: clicks }, { name: counts }]
+producers: [{ rate: 5, topics: [clicks], start: 2s }]
+streams: { count: 1, from: clicks, to: counts, config: { commit.interval.ms: 4000 } }`);
+    expect(outcome.outages).toEqual([]);
+    expect(outcome.lag?.records ?? 0).toBeLessThan(3);
+  });
+
   test("a group that never reads does not pass", () => {
     const result = recounted(`duration: 5s
 topics: [{ name: orders }]
@@ -162,10 +171,16 @@ describe("settings", () => {
     ],
     [
       "the topic had been deleted",
-      "cluster: { config: { auto.create.topics.enable: false } }\nproducers: [{ rate: 1 }]\nadmin: [{ at: 2s, delete-topic: orders }]",
+      "cluster: { config: { auto.create.topics.enable: false } }\nproducers: [{ rate: 1, keys: 0 }]\nadmin: [{ at: 2s, delete-topic: orders }]",
+    ],
+    [
+      "the topic had been deleted",
+      "cluster: { zookeeper: 1 }\nproducers: [{ rate: 1, keys: 0 }]\nadmin: [{ at: 1s, delete-topic: orders }]",
     ],
   ])("an outage without a fault names its cause: %s", (cause, fields) => {
-    const reasons = recounted(ORDERS + fields).outcome.outages.flatMap(({ causes }) => causes);
+    const reasons = recounted(ORDERS + fields)
+      .outcome.outages.filter(({ partition }) => partition === "orders-1")
+      .flatMap(({ causes }) => causes);
     expect(reasons).not.toEqual([]);
     for (const { reason } of reasons) expect(reason).toContain(cause);
   });

@@ -66,7 +66,7 @@ export function recount(input: RecountInput): Recount {
   const broken = [
     ...(isLost ? ["NoAcknowledgedWriteLost"] : []),
     ...(records.hasReusedOffset ? ["OffsetImmutability"] : []),
-    ...(records.isReadOutOfOrder ? ["OrderPerKey"] : []),
+    ...((figures["outOfOrder"]?.min ?? 0) > 0 ? ["OrderPerKey"] : []),
   ];
   return { figures, broken };
 }

@@ -103,7 +103,11 @@ export function readGaps(
   return responsibilities(input, records).map(({ client, partition, isGroup, spans }) => {
     const isOwn = (one: { reader: string; partition: string }): boolean =>
       one.reader === client && one.partition === partition;
-    const reads = records.reads.filter((read) => isOwn(read) && read.result !== "fail");
+    // The polls of a transaction show as positions.
+    const isDeferred = input.members.some((one) => one.group === client && one.usesTransactions);
+    const reads = isDeferred ? [] : records.reads.filter(isOwn);
+    const polls = records.positions.filter((position) => isOwn(position) && position.isPoll);
+    const progress = [...reads, ...polls].map(({ at }) => at);
     const passes = [
       ...reads.filter((read) => passesIn.includes(records.stateOf(read))),
       ...records.positions.filter((position) => isOwn(position) && !position.isCommit),
@@ -118,9 +122,11 @@ export function readGaps(
         (send) =>
           waitsIn.includes(records.stateOf(send)) && Number.isFinite(records.offsetOf(send.id)),
       )
-      .map(({ id, index }) => {
+      .map(({ id, index, sentAt }) => {
         const offset = records.offsetOf(id);
+        const lastPoll = polls.filter((poll) => poll.index < index).slice(-1);
         const ends = [
+          ...lastPoll.filter((poll) => poll.offset > offset && poll.at >= sentAt),
           ...reads.filter((read) => read.id === id),
           ...passes.filter((one) => one.offset > offset && one.index >= index),
         ];
@@ -129,14 +135,7 @@ export function readGaps(
           to: Math.min(deletion?.index ?? Infinity, ...ends.map((one) => one.index)),
         };
       });
-    const owed = waits
-      .flatMap((wait) =>
-        spans.map((span) => ({
-          from: Math.max(wait.from, span.from),
-          to: Math.min(wait.to, span.to),
-        })),
-      )
-      .filter(({ from, to }) => from < to);
+    const owed = overlaps(waits, spans);
     const lag = Math.max(
       0,
       ...owed.map(({ from }) => owed.filter((wait) => has(wait, from)).length),
@@ -145,23 +144,25 @@ export function readGaps(
     const timeOf = (index: number): number => input.history[Math.ceil(index)]?.time ?? end;
     const inTime = owed.map(({ from, to }) => ({ from: timeOf(from), to: timeOf(to) }));
     // A reader that was still polling at its end had records waiting until then.
-    const last = reads.at(-1)?.at ?? 0;
+    const last = progress.at(-1) ?? 0;
     const waiting = inTime.map(({ from, to }, i) => ({
       from,
       to: owed[i]?.to === Infinity ? Math.max(to, last) : to,
     }));
     const excused = isGroup ? busySpans(input, client, partition) : input.stopped(client);
-    return {
-      client,
-      partition,
-      lag,
-      spans: outages(
-        waiting,
-        reads.map(({ at }) => at),
-        excused,
-      ),
-    };
+    return { client, partition, lag, spans: outages(waiting, progress, excused) };
   });
+}
+
+function overlaps(some: readonly Span[], others: readonly Span[]): Span[] {
+  return some
+    .flatMap((one) =>
+      others.map((other) => ({
+        from: Math.max(one.from, other.from),
+        to: Math.min(one.to, other.to),
+      })),
+    )
+    .filter(({ from, to }) => from < to);
 }
 
 /** Returns, in indexes, when each reader was expected to read each partition. */
@@ -176,13 +177,11 @@ function responsibilities(
       .filter((key) => all.some(({ topics }) => topics?.includes(topicOf(key))))
       .map((partition) => {
         const polls = (op: Op): boolean =>
-          op.value.some(
-            (part) => part.f === "poll" && part.records.some(({ key }) => key === partition),
-          );
+          op.f === "position" && op.offsets?.some(({ key }) => key === partition) === true;
         const first = history.find(
           (op) =>
             clientOf(op.process)?.group === client &&
-            ["ok", "info"].includes(op.type) &&
+            op.type === "ok" &&
             (op.keys?.includes(partition) || polls(op)),
         );
         const from =
@@ -221,16 +220,9 @@ function busySpans(
     let isOwner = false;
     return ops.flatMap((op, i) => {
       if (op.f === "subscribe") isOwner = op.keys?.includes(partition) === true;
-      const isInRound =
-        op.f === "txn" &&
-        op.value.some(
-          (part) => part.f === "poll" && part.records.some(({ key }) => key === partition),
-        );
-      if (!isInRound && !(op.f === "process" && op.type !== "invoke" && isOwner)) return [];
-      const { name = "", commitInterval = Infinity } = clientOf(op.process) ?? {};
-      const from = ops[i - 1]?.time ?? op.time;
-      const work = { from, to: Math.min(op.time, from + commitInterval) };
-      const pauses = stopped(name);
+      if (op.f !== "process" || op.type === "invoke" || !isOwner) return [];
+      const work = { from: ops[i - 1]?.time ?? op.time, to: op.time };
+      const pauses = stopped(clientOf(op.process)?.name ?? "");
       return spansWhere(
         bounds([work, ...pauses]),
         (at) => has(work, at) && !pauses.some((pause) => has(pause, at)),

@@ -24,10 +24,13 @@ import type { Input } from "./tasks.ts";
  */
 export class OpenRound {
   readonly #recorder: HistoryRecorder;
+  readonly #positionProcess: number;
   #round: Round | null = null;
 
-  constructor(recorder: HistoryRecorder) {
+  /** The member's positions have their own process number, because they overlap its transactions. */
+  constructor(recorder: HistoryRecorder, positionProcess: number) {
     this.#recorder = recorder;
+    this.#positionProcess = positionProcess;
   }
 
   get open(): boolean {
@@ -43,15 +46,19 @@ export class OpenRound {
    * A partition that is not in `known` is logged as rebalanced, because its position may have
    * jumped.
    */
-  read(records: readonly Input[], known: Set<string>): void {
+  read(records: readonly Input[], known: Set<string>, at: Micros): void {
     const moved: string[] = [];
+    const next = new Map<string, number>();
     for (const { topic, partition, offset, value } of records) {
       const key = partitionName(topic, partition);
       if (!known.has(key)) moved.push(key);
       known.add(key);
+      next.set(key, offset + 1);
       this.#round?.polled.push({ key, offset, value: value ?? "" });
     }
     if (moved.length > 0) this.#round?.moved.push(moved);
+    const offsets = [...next].map(([key, offset]) => ({ key, offset }));
+    this.#recorder.instant(this.#positionProcess, "ok", "position", at, { offsets });
   }
 
   sent({ topic, partition, value }: Result, completion: Completion<RecordMetadata>): void {
@@ -118,7 +125,7 @@ export class InTransactions implements Delivery {
     }
     if (generation !== this.#generation) this.#known.clear();
     this.#generation = generation;
-    this.#round.read(records, this.#known);
+    this.#round.read(records, this.#known, this.#now);
   }
 
   send(result: Result): void {

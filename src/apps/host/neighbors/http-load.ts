@@ -217,7 +217,7 @@ function receiveResponse(message: string, socket: () => VirtualSocket, end: End)
       },
       end: () => end(status, decodeUtf8(text), null),
     },
-    "responses",
+    "answers",
   );
   const over = (reason: string) => {
     // A response without a length ends when the connection closes, and takes precedence over the

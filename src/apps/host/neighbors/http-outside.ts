@@ -46,8 +46,8 @@ export interface OutsideAsked {
   readonly lost: boolean;
 }
 
-type StubResponses = NonNullable<Scenario["http"]>["answers"];
-type StubResponse = StubResponses[string];
+type Answers = NonNullable<Scenario["http"]>["answers"];
+type Answer = Answers[string];
 
 type Served = Pick<NonNullable<Scenario["http"]>, "answers" | "schemaRegistry">;
 
@@ -63,7 +63,7 @@ interface Known {
   readonly host: string;
   readonly port: number;
   readonly pattern: RegExp;
-  readonly response: StubResponse;
+  readonly answer: Answer;
 }
 
 export class HttpOutside {
@@ -86,7 +86,7 @@ export class HttpOutside {
     this.#known = Object.entries(responses).map(([text, response]) => {
       const { method, host, port, path } = outsideAddress(text);
       const pattern = path.replace(/[.+^${}()|[\]\\?]/g, "\\$&").replaceAll("*", ".*");
-      return { method, host, port, response, pattern: new RegExp(`^${pattern}$`) };
+      return { method, host, port, answer: response, pattern: new RegExp(`^${pattern}$`) };
     });
     const factory = (context: ProcessContext): Process => {
       for (const port of new Set(
@@ -175,7 +175,7 @@ export class HttpOutside {
         one.pattern.test(path),
     );
     const { random } = context;
-    const response = found?.response;
+    const response = found?.answer;
     const fails = response !== undefined && random.chance(response.errors, 100);
     const lost = response !== undefined && random.chance(response.lost, 100);
     const status = response === undefined ? 404 : fails ? 503 : response.status;

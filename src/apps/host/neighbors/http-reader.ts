@@ -55,9 +55,9 @@ export class HttpReader {
   #left = 0;
   #paused = false;
 
-  constructor(listener: HttpListener, of: "requests" | "responses") {
+  constructor(listener: HttpListener, of: "requests" | "answers") {
     this.#listener = listener;
-    this.#readsResponses = of === "responses";
+    this.#readsResponses = of === "answers";
   }
 
   /** Removes and returns the unparsed input, such as data after a protocol upgrade. */

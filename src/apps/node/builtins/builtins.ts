@@ -138,7 +138,7 @@ function assertOf(
   module: typeof assert | typeof assert.strict,
   asserted: (observed: string) => void,
 ): unknown {
-  const watched =
+  const heard =
     (check: Call) =>
     (...args: unknown[]): unknown => {
       try {
@@ -148,10 +148,10 @@ function assertOf(
         throw error;
       }
     };
-  const own = watched(module as unknown as Call);
+  const own = heard(module as unknown as Call);
   for (const [name, value] of Object.entries(module)) {
     const isCheck = typeof value === "function" && /^[a-z]/.test(name) && name !== "strict";
-    Object.assign(own, { [name]: isCheck ? watched(value as Call) : value });
+    Object.assign(own, { [name]: isCheck ? heard(value as Call) : value });
   }
   return Object.assign(own, { strict: own });
 }
@@ -241,7 +241,7 @@ function dnsOf({ realm, names }: Surroundings): Table {
     const all = typeof options === "object" && options !== null && "all" in options && options.all;
     realm.nextTick(args.at(-1) as Call, all ? [null, [one]] : [null, one.address, one.family]);
   };
-  const resolveAddresses = (name: string, ...args: unknown[]) =>
+  const answer = (name: string, ...args: unknown[]) =>
     realm.nextTick(args.at(-1) as Call, [null, [names.addressOf(name)]]);
   const nothing = (...args: unknown[]) => {
     const error = realm.error("queryX ENODATA", { code: "ENODATA" });
@@ -256,11 +256,11 @@ function dnsOf({ realm, names }: Surroundings): Table {
   };
   const resolve = (name: string, ...args: unknown[]) => {
     const [type, done] = (args.length === 1 ? ["A", ...args] : args) as [string, Call];
-    (type === "A" ? resolveAddresses : type === "SRV" ? resolveSrv : nothing)(name, done);
+    (type === "A" ? answer : type === "SRV" ? resolveSrv : nothing)(name, done);
   };
   const calls = {
     resolve,
-    resolve4: resolveAddresses,
+    resolve4: answer,
     resolve6: nothing,
     resolveSrv,
     resolveTxt: nothing,

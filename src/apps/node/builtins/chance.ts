@@ -42,7 +42,7 @@ export function cryptoOf(of: Surroundings, random: RandomBytes): object {
   // Loaded lazily, because it is slow to load and most trials have no application.
   const crypto = process.getBuiltinModule("node:crypto");
   /** Returns the value, or passes it to the callback on the next tick. */
-  const deliver = <T>(value: T, done: Done<T> | undefined): T | undefined => {
+  const answer = <T>(value: T, done: Done<T> | undefined): T | undefined => {
     if (done === undefined) return value;
     realm.nextTick(done as (...args: unknown[]) => void, [null, value]);
     return undefined;
@@ -55,7 +55,7 @@ export function cryptoOf(of: Surroundings, random: RandomBytes): object {
   const later =
     (work: (...args: never[]) => unknown) =>
     (...args: unknown[]) =>
-      deliver(work(...(args.slice(0, -1) as never[])), lastOf(args));
+      answer(work(...(args.slice(0, -1) as never[])), lastOf(args));
   const webcrypto = webCryptoOf(of, random);
   return {
     ...crypto,
@@ -64,13 +64,13 @@ export function cryptoOf(of: Surroundings, random: RandomBytes): object {
     getRandomValues: random.fill,
     randomUUID: () => random.uuid(),
     randomBytes: (size: number, done?: Done<Buffer>) =>
-      deliver(random.fill(Buffer.alloc(size)), done),
+      answer(random.fill(Buffer.alloc(size)), done),
     randomFillSync: random.fill,
-    randomFill: (view: Buffer, ...args: unknown[]) => deliver(random.fill(view), lastOf(args)),
+    randomFill: (view: Buffer, ...args: unknown[]) => answer(random.fill(view), lastOf(args)),
     randomInt(from: number, to?: number | Done<number>, done?: Done<number>) {
       const [low, high] = typeof to === "number" ? [from, to] : [0, from];
       const four = random.fill(Buffer.alloc(6)).readUIntBE(0, 6);
-      return deliver(low + (four % (high - low)), typeof to === "function" ? to : done);
+      return answer(low + (four % (high - low)), typeof to === "function" ? to : done);
     },
     pbkdf2Sync,
     pbkdf2: later(pbkdf2Sync),

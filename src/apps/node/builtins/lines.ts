@@ -19,7 +19,7 @@ const linesOf = oncePerRealm((of: Surroundings) => {
     readonly output: Options["output"];
     _prompt: string;
     _rest = "";
-    _onReply: ((line: string) => void) | null = null;
+    _answer: ((line: string) => void) | null = null;
 
     constructor(first: Options | Options["input"], output?: Options["output"]) {
       super();
@@ -45,15 +45,15 @@ const linesOf = oncePerRealm((of: Surroundings) => {
     }
 
     _line(line: string): void {
-      const onReply = this._onReply;
-      this._onReply = null;
-      if (onReply === null) this.emit("line", line);
-      else onReply(line);
+      const answer = this._answer;
+      this._answer = null;
+      if (answer === null) this.emit("line", line);
+      else answer(line);
     }
 
     question(text: string, ...args: unknown[]): unknown {
       this.output?.write(text);
-      this._onReply = args.at(-1) as (line: string) => void;
+      this._answer = args.at(-1) as (line: string) => void;
       return undefined;
     }
 

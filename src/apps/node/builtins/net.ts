@@ -286,8 +286,8 @@ export const socketsOf = oncePerRealm((of: Surroundings) => {
   for (const One of [Socket, TLSSocket]) {
     withoutEffect(One, "setKeepAlive setNoDelay setServername disableRenegotiation enableTrace");
   }
-  for (const [name, result] of Object.entries(SECURE)) {
-    Object.defineProperty(TLSSocket.prototype, name, { value: () => result });
+  for (const [name, answer] of Object.entries(SECURE)) {
+    Object.defineProperty(TLSSocket.prototype, name, { value: () => answer });
   }
   return { Socket, TLSSocket };
 });
@@ -335,9 +335,9 @@ export class Server extends EventEmitter {
     super();
     this._of = of;
     this._secure = secure;
-    const onEvent = typeof options === "function" ? options : listener;
+    const heard = typeof options === "function" ? options : listener;
     const event = this._event();
-    if (typeof onEvent === "function") this.on(event, onEvent as () => void);
+    if (typeof heard === "function") this.on(event, heard as () => void);
   }
 
   /** The event for which the constructor's callback is registered. */

@@ -126,13 +126,13 @@ const signalsOf = oncePerRealm(({ realm, timers }: Surroundings) => {
   });
 });
 
-type MessageListener = (event: { readonly data: unknown }) => void;
+type Heard = (event: { readonly data: unknown }) => void;
 
 /** One end of a message channel. Messages are copied and delivered in a later turn. */
 const Emitter: Base<typeof EventEmitter> = EventEmitter;
 
 class Port extends Emitter {
-  onmessage: MessageListener | null = null;
+  onmessage: Heard | null = null;
   _peers: () => Iterable<Port> = () => [];
   _of: Surroundings;
 
@@ -151,11 +151,11 @@ class Port extends Emitter {
     this.onmessage?.({ data });
   }
 
-  addEventListener(name: string, listener: MessageListener): void {
+  addEventListener(name: string, listener: Heard): void {
     this.on(name, (data: unknown) => listener({ data }));
   }
 
-  removeEventListener(name: string, _listener: MessageListener): void {
+  removeEventListener(name: string, _listener: Heard): void {
     this.removeAllListeners(name);
   }
 

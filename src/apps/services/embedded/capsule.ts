@@ -53,9 +53,9 @@ export class Capsule {
             ended = reason ?? `exit code ${code}`;
           },
         };
-        const instance = live(host);
-        global = instance.global;
-        return instance;
+        const life = live(host);
+        global = life.global;
+        return life;
       },
     });
     this.#world.start(this.#node);

@@ -99,7 +99,7 @@ export interface Request {
   /** Decodes the command again, keeping its numbers as BSON values. */
   withNumberTypes(): Document;
   /** Null if the request expects no response. */
-  readonly encodeReply: ((reply: Document) => Buffer) | null;
+  readonly answer: ((reply: Document) => Buffer) | null;
 }
 
 /** Decodes a request. Throws on opcodes that current drivers do not send. */
@@ -120,7 +120,7 @@ export function requestOf(bytes: Buffer): Request {
     const fields = Buffer.alloc(20);
     fields.writeInt32LE(1, 16);
     const response = (reply: Document) => head(REPLY, Buffer.concat([fields, encoded(reply)]));
-    return { command, withNumberTypes: () => command, encodeReply: response };
+    return { command, withNumberTypes: () => command, answer: response };
   }
   if (code !== MESSAGE) throw new Error(`MongoDB opcode ${code} is not supported in a trial`);
   const response = (reply: Document) =>
@@ -128,7 +128,7 @@ export function requestOf(bytes: Buffer): Request {
   return {
     command: plain(commandIn(bytes, true)) as Document,
     withNumberTypes: () => commandIn(bytes, false),
-    encodeReply: bytes.readInt32LE(16) & MORE_TO_COME ? null : response,
+    answer: bytes.readInt32LE(16) & MORE_TO_COME ? null : response,
   };
 }
 

@@ -90,7 +90,7 @@ export class MongoData implements ServiceData {
         rest = Buffer.concat([rest, bytes]);
         while (rest.length >= 16 && rest.length >= rest.readInt32LE(0)) {
           const request = requestOf(rest.subarray(0, rest.readInt32LE(0)));
-          const { command, encodeReply: response } = request;
+          const { command, answer: response } = request;
           rest = rest.subarray(rest.readInt32LE(0));
           const name = Object.keys(command)[0] as string;
           const reply = replyTo(name, request);

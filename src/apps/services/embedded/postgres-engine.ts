@@ -111,7 +111,7 @@ export class PostgresEngine {
   }
 
   /** Processes Postgres protocol messages synchronously. `took` is the virtual time that elapsed. */
-  respond(present: Present, bytes: Uint8Array): { readonly bytes: Buffer; readonly took: number } {
+  answer(present: Present, bytes: Uint8Array): { readonly bytes: Buffer; readonly took: number } {
     const { value, took } = this.#capsule.within(present, () =>
       Buffer.from(this.#database.execProtocolRawSync(bytes)),
     );

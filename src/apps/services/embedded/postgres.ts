@@ -132,7 +132,7 @@ export class PostgresData {
   ask(host: ServiceHost, bytes: Uint8Array): { readonly bytes: Buffer; readonly took: number } {
     this.engine.take(this);
     const { context } = host;
-    return this.engine.respond(
+    return this.engine.answer(
       { now: context.wallMillis() * MILLISECOND, random: context.random },
       bytes,
     );
@@ -399,10 +399,10 @@ class Server implements Process {
     (isGuest ? this.#owner : session)?.statements.push(...statements);
     const own = messages.map((one) => withOwnNames(one, `s${session.id}.`));
     const { bytes, took } = this.#data.ask(this.#host, Buffer.concat(own));
-    const parsed = responseIn(bytes);
-    session.status = parsed.status;
-    if (!isGuest) this.#owner = parsed.status === "I" ? null : session;
-    session.writes += parsed.tags.filter((tag) => WRITE_TAG.test(tag)).length;
+    const answered = responseIn(bytes);
+    session.status = answered.status;
+    if (!isGuest) this.#owner = answered.status === "I" ? null : session;
+    session.writes += answered.tags.filter((tag) => WRITE_TAG.test(tag)).length;
     for (const sql of statements) {
       if (SETTING.test(sql)) session.settings.push(sql.replace(/;\s*$/, ""));
       const gap = this.#features.gapOf(session.id, sql, this.#sessions.size > 1);
@@ -410,21 +410,21 @@ class Server implements Process {
       const [, channel] = /^\s*listen\s+"?([^";\s]+)/i.exec(sql) ?? [];
       if (channel !== undefined) session.channels.add(channel);
     }
-    if (parsed.error !== null && MISSING_FEATURE.test(parsed.error)) {
-      this.#host.unsupported(`failed with: ${parsed.error}`);
+    if (answered.error !== null && MISSING_FEATURE.test(answered.error)) {
+      this.#host.unsupported(`failed with: ${answered.error}`);
     }
     let after = RESPONSE_TIME + took;
-    if (parsed.status === "I") {
+    if (answered.status === "I") {
       if (session.writes > 0) {
         after += context.disk.syncDelay(context.now());
-        if (!parsed.tags.includes("ROLLBACK"))
+        if (!answered.tags.includes("ROLLBACK"))
           this.#host.committed(session.client, describeTransaction(session.statements));
       }
       session.writes = 0;
       session.statements = [];
     }
-    this.#send(session, parsed.bytes, after);
-    for (const { channel, bytes: reported } of parsed.notifications) {
+    this.#send(session, answered.bytes, after);
+    for (const { channel, bytes: reported } of answered.notifications) {
       for (const one of this.#sessions)
         if (one.channels.has(channel)) this.#send(one, reported, after);
     }

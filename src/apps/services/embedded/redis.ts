@@ -311,15 +311,15 @@ class Server {
   ): Reply | typeof LATER | undefined {
     if (name === "PUBLISH") {
       const [channel = "", text = ""] = names;
-      let receivers = 0;
+      let heard = 0;
       for (const one of this.#sessions) {
-        if (one.channels.has(channel)) receivers += this.#push(one, ["message", channel, text]);
+        if (one.channels.has(channel)) heard += this.#push(one, ["message", channel, text]);
         for (const pattern of one.patterns) {
           if (matcher(pattern).test(channel))
-            receivers += this.#push(one, ["pmessage", pattern, channel, text]);
+            heard += this.#push(one, ["pmessage", pattern, channel, text]);
         }
       }
-      return receivers;
+      return heard;
     }
     const [, pattern, off] = /^(P?)(UN)?SUBSCRIBE$/.exec(name) ?? [];
     if (pattern === undefined) return undefined;
@@ -352,9 +352,9 @@ class Server {
     if (name === "XREAD") {
       const { block, read } = streamReader(session.store, args);
       const attempt = (): Reply => {
-        const unread = read();
-        if (unread.length === 0) return null;
-        return session.version >= 3 ? new Table(unread.flat()) : unread;
+        const news = read();
+        if (news.length === 0) return null;
+        return session.version >= 3 ? new Table(news.flat()) : news;
       };
       return block === undefined ? attempt() : this.#block(session, Number(block) / 1000, attempt);
     }

@@ -75,10 +75,10 @@ export function reasonIn(output: string): string {
     .join("; ");
 }
 
-function runInstaller([executable = "", ...args]: readonly string[], cwd: string): void {
+function runInstaller([executable = "", ...words]: readonly string[], cwd: string): void {
   // An empty PATH keeps it from consulting other tools, such as the list of the host's locales.
   const env = { ...BASE_ENV, PATH: "/nonexistent", LD_PRELOAD: lockstep().installerLibrary };
-  const { status, error, stderr } = spawnSync(executable, args, { cwd, env, encoding: "utf8" });
+  const { status, error, stderr } = spawnSync(executable, words, { cwd, env, encoding: "utf8" });
   if (status !== 0) throw new SetupError(error?.message ?? reasonIn(stderr));
 }
 

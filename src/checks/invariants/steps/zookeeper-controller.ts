@@ -40,7 +40,7 @@ interface Term {
   /** The newest write of each partition that the controller must know. */
   readonly newest: Map<PartitionShadow, StateWrite>;
   /** By partition: the brokers that were sent a LeaderAndIsr request. */
-  readonly notified: Map<PartitionShadow, Set<number>>;
+  readonly told: Map<PartitionShadow, Set<number>>;
   /** The live brokers of its last UpdateMetadata request, or null before the first. */
   live: readonly number[] | null;
   readonly stopping: Set<number>;
@@ -68,7 +68,7 @@ function trackTerms({ observers, kafka }: CheckContext): Terms {
       broker,
       epoch: controllerEpoch,
       newest,
-      notified: new Map(),
+      told: new Map(),
       brokerEpochs: new Map(),
       ...unknown,
     });
@@ -130,7 +130,7 @@ function rolesProblem(
   for (const { topicName, topicId, partitionStates } of body.topicStates) {
     for (const { partitionIndex, leader, leaderEpoch, partitionEpoch, isr } of partitionStates) {
       const partition = kafka.partition(topicName, partitionIndex);
-      term.notified.set(partition, (term.notified.get(partition) ?? new Set<number>()).add(to));
+      term.told.set(partition, (term.told.get(partition) ?? new Set<number>()).add(to));
       if (!isKnown || partition.isFormer(topicId)) continue;
       const isCommitted = wasCommitted(
         partition,
@@ -161,12 +161,12 @@ function watchTakeovers(
   observers.on("ControllerTookOver", (_o, node, at) => {
     const term = terms.get(node);
     if (term?.live == null || !isKnown()) return;
-    const { live, notified, broker, epoch } = term;
+    const { live, told, broker, epoch } = term;
     for (const partition of term.newest.keys()) {
       // A later controller may have changed the assignment before this one finished.
       if (partition.state === null || partition.state.controllerEpoch > epoch) continue;
       const missed = partition.assigned?.find(
-        (id) => live.includes(id) && !notified.get(partition)?.has(id),
+        (id) => live.includes(id) && !told.get(partition)?.has(id),
       );
       const problem =
         missed === undefined

@@ -53,6 +53,14 @@ export const CLIENT_WAIVERS = {
     reach: "the order of records sent within a minute of the leader change",
     waives: ORDER,
   },
+  "abandoned-send": {
+    kind: "by-design",
+    clause: "C-14",
+    reason: "a send that timed out can still be stored, after later records",
+    fact: "a producer gave up on a record without learning the result, and a broker stored it",
+    reach: "the order of that record",
+    waives: ["OrderPerKey"],
+  },
   "key-moved": {
     kind: "by-design",
     clause: "C-41",

@@ -1,7 +1,11 @@
 /** For each waiver in rows/clients.ts: the same situation with and without its premise. */
+
 import { groupKey, offsetKey } from "../../../model/kafka/coordinator/offset-records.ts";
 import { markerBatch } from "../../../model/protocol/transaction-marker.ts";
 import { newBatch, stampBatch } from "../../../protocol/records.ts";
+import { resolveScenario } from "../../../scenario/scenario.ts";
+import { parseScenarioFile } from "../../../scenario/scenario-file.ts";
+import { runTrial } from "../../../trial/trial.ts";
 import type { ClusterFacts, ProducerFacts } from "../../invariants/facts.ts";
 import { KafkaShadow } from "../../invariants/kafka-shadow.ts";
 import { Stream } from "../../testing/stream.ts";
@@ -183,6 +187,17 @@ function renumbered(errorCode: number, retriedInEpoch: number): string | null {
   return waiverOf(stream.sent("p1", "x", 2, retriedInEpoch), "duplicate", X);
 }
 
+/** These waivers take their cause from a trial's history. */
+function waiverOfOrder(fields: string): string | null {
+  const topics = "[{ name: orders, partitions: 2, replicationFactor: 1, replicas: [[1], [2]] }]";
+  const text = `name: order\ndescription: A case.\ntimeouts: fast\nduration: 8s\ntopics: ${topics}${fields}`;
+  const scenario = resolveScenario(parseScenarioFile(text, "order"), "1");
+  return (
+    runTrial({ scenario, seed: "1" }).outside.find(({ check }) => check === "OrderPerKey")
+      ?.waiver ?? null
+  );
+}
+
 export const CLIENT_PREMISES: PremiseCases<typeof CLIENT_WAIVERS> = {
   misconfigured: {
     "the record is larger than the limit": (premise) => {
@@ -228,6 +243,19 @@ export const CLIENT_PREMISES: PremiseCases<typeof CLIENT_WAIVERS> = {
       if (!premise) stream.write(1, "x").acknowledged("p1", "x", 1, 1);
       return waiverOf(stream.isr(2, 1, [2, 3]), "OrderPerKey", X);
     },
+  },
+  "abandoned-send": {
+    "the producer gave up on the record": (premise) =>
+      waiverOfOrder(`
+producers: [{ rate: 5, keys: 1, config: { enable.idempotence: ${!premise}, retries: ${premise ? 0 : 9} } }]
+faults: [{ delay-messages: brokers, type: Produce.request, at: 2s, for: 300ms, by: 4500ms }]`),
+  },
+  "key-moved": {
+    "the key went to two partitions": (premise) =>
+      waiverOfOrder(`
+producers: [{ sends: [{ at: 2s, to: orders-0, key: a }, { at: 3s, to: orders-1, key: ${premise ? "a" : "b"} }] }]
+consumers: [{}]
+faults: [{ clog: b1, peers: c1, at: 1s, for: 3s }]`),
   },
   "sent-again": {
     "the producer is not idempotent": (premise) =>

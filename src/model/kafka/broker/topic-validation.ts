@@ -72,13 +72,13 @@ type Change = AlterableResource["configs"][number];
 
 /** A configurable resource type and its validation. */
 interface Configurable {
-  readonly rejection: (name: string, value: string) => Rejection | null;
+  readonly refusal: (name: string, value: string) => Rejection | null;
   /** The default items of a list setting; null if the setting is not a list. */
   readonly list: (name: string) => readonly string[] | null;
 }
 
-const A_TOPIC: Configurable = { rejection: badSetting, list: defaultList };
-const A_BROKER: Configurable = { rejection: badBrokerSetting, list: brokerList };
+const A_TOPIC: Configurable = { refusal: badSetting, list: defaultList };
+const A_BROKER: Configurable = { refusal: badBrokerSetting, list: brokerList };
 
 /** Rejects a setting that cannot be changed on a running broker. */
 function badBrokerSetting(name: string, value: string | null): Rejection | null {
@@ -109,7 +109,7 @@ export function changedSettings(
 function changedSetting(
   { name, configOperation, value }: Change,
   present: string | undefined,
-  { rejection, list }: Configurable,
+  { refusal: rejection, list }: Configurable,
 ): { readonly value: string | null } | Rejection {
   if (configOperation === CONFIG_DELETE) return { value: null };
   if (value === null) return { errorCode: ErrorCode.INVALID_REQUEST, message: name };

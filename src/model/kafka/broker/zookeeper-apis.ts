@@ -214,8 +214,8 @@ export class ZooKeeperApis {
     for (const { topicName: topic, topicId } of topicStates) {
       if (metadata.topicIdOf(topic) === topicId) continue;
       for (let partition = 0; metadata.contains(topic, partition); partition++) {
-        const observation: TopicSetBack = { kind: "TopicSetBack", broker, topic, partition };
-        context.observe(observation);
+        const setBack: TopicSetBack = { kind: "TopicSetBack", broker, topic, partition };
+        context.observe(setBack);
       }
     }
   }

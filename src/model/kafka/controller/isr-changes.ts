@@ -49,7 +49,7 @@ export class IsrChanges {
       responses.push(
         partitions.map((proposal) => {
           const record = topic?.partitions[proposal.partitionIndex];
-          const response = this.#validate(record, proposal, topic === undefined);
+          const response = this.#judge(record, proposal, topic === undefined);
           if (response === null && record !== undefined) {
             writes.push({ record, state: this.#proposed(record, proposal) });
           }
@@ -67,8 +67,8 @@ export class IsrChanges {
     const topics = request.topics.map(({ topicId, partitions }, t) => ({
       topicId,
       partitions: partitions.map((proposal, p) => {
-        const decided = responses[t]?.[p] ?? null;
-        if (decided !== null) return decided;
+        const judged = responses[t]?.[p] ?? null;
+        if (judged !== null) return judged;
         const { record } = writes[position] as { record: PartitionRecord };
         const { code, state } = results[position] as { code: ZkCode; state: Leadership | null };
         position++;
@@ -91,7 +91,7 @@ export class IsrChanges {
   }
 
   /** Validates a proposal against the cached state. Returns null if it should be written [ISR-3]. */
-  #validate(
+  #judge(
     record: PartitionRecord | undefined,
     proposal: PartitionProposal,
     unknownTopic: boolean,

@@ -235,9 +235,9 @@ export class MetadataImage {
     ]) {
       if (eligibleLeaderReplicas.length + lastKnownElr.length === 0) continue;
       for (const broker of eligibleLeaderReplicas) former.add(broker);
-      const emptyElr = { eligibleLeaderReplicas: [], lastKnownElr: [] };
+      const nobody = { eligibleLeaderReplicas: [], lastKnownElr: [] };
       this.#changePartition(
-        { type: "PartitionChange", topicId, partitionId: partition, ...emptyElr },
+        { type: "PartitionChange", topicId, partitionId: partition, ...nobody },
         delta,
       );
     }

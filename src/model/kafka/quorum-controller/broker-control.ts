@@ -77,7 +77,7 @@ export class BrokerControl {
   /** The brokers' offsets as of their last heartbeats. */
   get replicas(): QuorumReplica[] {
     const { context } = this.#runtime;
-    const lastContactOf = ({ lastContact }: Session) =>
+    const heard = ({ lastContact }: Session) =>
       lastContact === NEVER
         ? -1
         : context.wallMillis() - Math.floor((this.#now - lastContact) / MILLISECOND);
@@ -86,8 +86,8 @@ export class BrokerControl {
       replicaId,
       replicaDirectoryId: "",
       logEndOffset: session.metadataOffset,
-      lastFetchTimestamp: lastContactOf(session),
-      lastCaughtUpTimestamp: lastContactOf(session),
+      lastFetchTimestamp: heard(session),
+      lastCaughtUpTimestamp: heard(session),
     }));
   }
 

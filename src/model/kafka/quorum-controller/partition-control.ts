@@ -24,7 +24,7 @@ import { changePartition, type ProposedChange } from "./partition-change.ts";
 import { ControllerFault, isActive, type QuorumControllerRuntime } from "./runtime.ts";
 
 type Strategy = PartitionLeaderElected["strategy"];
-type PartitionResponse = ResponseBody["AlterPartition"]["topics"][number]["partitions"][number];
+type Answers = ResponseBody["AlterPartition"]["topics"][number]["partitions"][number];
 
 /** The result of an AlterPartition: an error, or the new partition state. */
 export interface Altered {
@@ -186,7 +186,7 @@ export class PartitionControl {
     const changes = new Changes();
     const topics = request.topics.map(({ topicId, partitions }) => ({
       topicId,
-      partitions: partitions.map((requested): PartitionResponse => {
+      partitions: partitions.map((requested): Answers => {
         const { partitionIndex } = requested;
         const { errorCode, partition } = this.#alter(request.brokerId, topicId, requested, changes);
         const { leader = -1, leaderEpoch = -1, partitionEpoch = -1, isr = [] } = partition ?? {};

@@ -16,7 +16,7 @@ import { MetadataLog } from "./metadata-log.ts";
 import type { QuorumObservation } from "./observations.ts";
 import type { Transport, Voter } from "./peers.ts";
 import type { ElectionWon, QuorumRequestAccepted } from "./steps.ts";
-import { firstRole, NO_VOTE, transitionOn } from "./transitions.ts";
+import { firstRole, hear, NO_VOTE } from "./transitions.ts";
 import { Ballot, type LogEnd, type Voting } from "./voting.ts";
 import { WallTimer } from "./wall-timer.ts";
 
@@ -190,16 +190,12 @@ export class QuorumState {
   /** Handles an epoch, and possibly its leader, seen in a message [KRA-9, KRA-10]. */
   learn(epoch: number, leaderId: number): void {
     const { leaderId: known, options } = this;
-    const transition = transitionOn(
-      { id: options.id, epoch: this.epoch, leaderId: known },
-      epoch,
-      leaderId,
-    );
-    if (transition === "two leaders") {
+    const heard = hear({ id: options.id, epoch: this.epoch, leaderId: known }, epoch, leaderId);
+    if (heard === "two leaders") {
       this.halt(`voters ${known} and ${leaderId} both lead epoch ${epoch}`);
-    } else if (transition === "told to lead") this.halt(`it is told that it leads epoch ${epoch}`);
-    else if (transition === "follow") this.follow(epoch, leaderId);
-    else if (transition === "unattach") this.unattach(epoch);
+    } else if (heard === "told to lead") this.halt(`it is told that it leads epoch ${epoch}`);
+    else if (heard === "follow") this.follow(epoch, leaderId);
+    else if (heard === "unattach") this.unattach(epoch);
   }
 
   follow(epoch: number, leader: number, vote = epoch === this.epoch ? this.votedFor : -1): void {

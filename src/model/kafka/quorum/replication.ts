@@ -163,8 +163,8 @@ export class Replication {
     const result = this.#quorum.responseWith(ErrorCode.NONE);
     const { highWatermark } = this;
     const response = { ...result, highWatermark, divergingEpoch: null, records };
-    const hasNewCommit = this.#tellsCommitted && highWatermark > request.highWatermark;
-    if (records.length > 0 || request.maxWaitMs === 0 || hasNewCommit) respond(response);
+    const isNews = this.#tellsCommitted && highWatermark > request.highWatermark;
+    if (records.length > 0 || request.maxWaitMs === 0 || isNews) respond(response);
     else this.#parked.park(request, response, respond);
   }
 

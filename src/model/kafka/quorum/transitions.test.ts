@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { firstRole, transitionOn } from "./transitions.ts";
+import { firstRole, hear } from "./transitions.ts";
 
 const node = { id: 1, isVoter: true, voters: 3, lastEpoch: 4 };
 
@@ -23,11 +23,11 @@ describe("the first role of a node [KRA-6]", () => {
 
 it("handles an epoch seen in a message [KRA-9, KRA-10]", () => {
   const follower = { id: 1, epoch: 5, leaderId: 2 };
-  expect(transitionOn(follower, 6, 3)).toBe("follow");
-  expect(transitionOn(follower, 6, -1)).toBe("unattach");
-  expect(transitionOn(follower, 5, 2)).toBe("nothing new");
-  expect(transitionOn(follower, 4, 3)).toBe("nothing new");
-  expect(transitionOn(follower, 5, 3)).toBe("two leaders");
-  expect(transitionOn(follower, 6, 1)).toBe("told to lead");
-  expect(transitionOn({ ...follower, leaderId: -1 }, 5, 3)).toBe("follow");
+  expect(hear(follower, 6, 3)).toBe("follow");
+  expect(hear(follower, 6, -1)).toBe("unattach");
+  expect(hear(follower, 5, 2)).toBe("nothing new");
+  expect(hear(follower, 4, 3)).toBe("nothing new");
+  expect(hear(follower, 5, 3)).toBe("two leaders");
+  expect(hear(follower, 6, 1)).toBe("told to lead");
+  expect(hear({ ...follower, leaderId: -1 }, 5, 3)).toBe("follow");
 });

@@ -43,19 +43,14 @@ export function firstRole(
  * The reaction to an epoch in a message. The last two are impossible states and exit the process
  * [KRA-9, KRA-10].
  */
-export type EpochTransition =
-  | "nothing new"
-  | "follow"
-  | "unattach"
-  | "two leaders"
-  | "told to lead";
+export type Heard = "nothing new" | "follow" | "unattach" | "two leaders" | "told to lead";
 
 /** `leaderId` is -1 if the message names no leader. */
-export function transitionOn(
+export function hear(
   own: { readonly id: number; readonly epoch: number; readonly leaderId: number },
   epoch: number,
   leaderId: number,
-): EpochTransition {
+): Heard {
   const isNamed = leaderId >= 0;
   if (isNamed && epoch === own.epoch && own.leaderId >= 0 && own.leaderId !== leaderId) {
     return "two leaders";

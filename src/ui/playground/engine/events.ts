@@ -3,16 +3,12 @@ import type { ClientObservation } from "../../../model/clients/observations.ts";
 import type { KafkaObservation } from "../../../model/kafka/observations.ts";
 import type { NodeObservation, Observation } from "../../../sim/index.ts";
 import { formatBytes, isUserTopic } from "./messages.ts";
-import type { ClusterEvent, NodeStatus } from "./tape.ts";
+import type { Life, News } from "./tape.ts";
 
 type Fact = KafkaObservation | ClientObservation | NodeObservation;
-type Untimed = ClusterEvent extends infer N
-  ? N extends ClusterEvent
-    ? Omit<N, "t">
-    : never
-  : never;
+type Untimed = News extends infer N ? (N extends News ? Omit<N, "t"> : never) : never;
 
-const STATUSES: { readonly [kind: string]: NodeStatus } = {
+const LIVES: { readonly [kind: string]: Life } = {
   NodeStarted: "up",
   NodeResumed: "up",
   NodePaused: "paused",
@@ -43,15 +39,15 @@ export function changesPicture(fact: Observation): boolean {
 /** Returns null if the observation is not shown. */
 export function eventOf(observation: Observation, node: string): Untimed | null {
   const fact = observation as Fact;
-  const status = STATUSES[fact.kind];
-  if (status !== undefined) {
-    return /^(probe|operator)/.test(node) ? null : { kind: "node", node, status };
+  const life = LIVES[fact.kind];
+  if (life !== undefined) {
+    return /^(probe|operator)/.test(node) ? null : { kind: "node", node, life };
   }
   if ("topic" in fact && !isUserTopic(fact.topic)) return null;
-  return clientEvent(fact) ?? clusterEvent(fact, node);
+  return clientNews(fact) ?? clusterNews(fact, node);
 }
 
-function clientEvent(fact: Fact): Untimed | null {
+function clientNews(fact: Fact): Untimed | null {
   switch (fact.kind) {
     case "RecordSent": {
       const word = formatBytes(fact.key, fact.value);
@@ -73,7 +69,7 @@ function clientEvent(fact: Fact): Untimed | null {
   }
 }
 
-function clusterEvent(fact: Fact, node: string): Untimed | null {
+function clusterNews(fact: Fact, node: string): Untimed | null {
   switch (fact.kind) {
     case "BecameLeader": {
       const { broker, leaderEpoch: epoch } = fact;

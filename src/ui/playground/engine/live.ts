@@ -13,7 +13,7 @@ import type { Session } from "../../../stories/session.ts";
 import { changesPicture, eventOf } from "./events.ts";
 import { drawn } from "./messages.ts";
 import { Pictures } from "./picture.ts";
-import type { Action, ClusterEvent, Flight, Frame, Reel, Scene } from "./tape.ts";
+import type { Action, Flight, Frame, News, Reel, Scene } from "./tape.ts";
 
 /** When stepping, events within this many microseconds of the next one are shown together. */
 const AT_ONCE = 40_000;
@@ -29,11 +29,11 @@ export class Live {
   readonly #frames: Frame[] = [];
   readonly #flights: Flight[] = [];
   readonly #arrivals: (readonly [number, number])[] = [];
-  readonly #events: ClusterEvent[] = [];
+  readonly #news: News[] = [];
   #changed = true;
   #acts = false;
   /** The lengths of the lists at the last response. */
-  #reported = { frames: 0, flights: 0, arrivals: 0, events: 0 };
+  #reported = { frames: 0, flights: 0, arrivals: 0, news: 0 };
 
   /** Throws a ClusterError if the scene is invalid. */
   constructor(scene: Scene) {
@@ -76,7 +76,7 @@ export class Live {
       this.#acts = true;
       const lines = execute(this.#session, command);
       this.#acts = false;
-      if (lines.length > 0) this.#events.push({ t: this.now, kind: "printed", command, lines });
+      if (lines.length > 0) this.#news.push({ t: this.now, kind: "printed", command, lines });
       this.#keep();
     }
     this.run(until, next);
@@ -88,14 +88,14 @@ export class Live {
     if (args.command !== "send") return;
     const [, , ...words] = args.rest();
     for (const word of words) {
-      this.#events.push({ t: this.now, kind: "sent", word, attempt: 0, partition: "" });
+      this.#news.push({ t: this.now, kind: "sent", word, attempt: 0, partition: "" });
     }
   }
 
   /** Advances time and records a frame at each change. */
   run(until: number, next: boolean): void {
     const { world } = this.#driver;
-    const happened = () => this.#flights.length + this.#events.length;
+    const happened = () => this.#flights.length + this.#news.length;
     const before = happened();
     let end = until;
     while (this.now < end) {
@@ -107,19 +107,19 @@ export class Live {
 
   /** Returns what is new since the last call, or everything. */
   reel(all = false): Reel {
-    const since = all ? { frames: 0, flights: 0, arrivals: 0, events: 0 } : this.#reported;
+    const since = all ? { frames: 0, flights: 0, arrivals: 0, news: 0 } : this.#reported;
     this.#reported = {
       frames: this.#frames.length,
       flights: this.#flights.length,
       arrivals: this.#arrivals.length,
-      events: this.#events.length,
+      news: this.#news.length,
     };
     return {
       now: this.now,
       frames: this.#frames.slice(since.frames),
       flights: this.#flights.slice(since.flights),
       arrivals: this.#arrivals.slice(since.arrivals),
-      events: this.#events.slice(since.events),
+      news: this.#news.slice(since.news),
     };
   }
 
@@ -168,7 +168,7 @@ export class Live {
       if (event !== null || changesPicture(fact)) this.#change();
       if (event === null) return;
       const word = event.kind === "processed" ? { word: this.#wordAt(event) } : {};
-      this.#events.push({ t: this.now, ...event, ...word });
+      this.#news.push({ t: this.now, ...event, ...word });
     });
     this.#driver.cluster.view.onState(() => this.#change());
     world.network.tap = {

@@ -19,13 +19,13 @@ const NOT_ENOUGH_REPLICAS_AFTER_APPEND = 20;
 export function drawn(message: unknown): Drawn | null {
   const frame = message as Frame | null;
   if (frame === null || typeof frame !== "object" || !("api" in frame)) return null;
-  if (isMetadataUpdate(message)) return description("control", "decided");
+  if (isMetadataNews(message)) return description("control", "decided");
   const { api, response, body } = frame;
   switch (api) {
     case "Produce":
-      return response ? produceResponse(body) : produceRequest(body);
+      return response ? produceAnswer(body) : produceRequest(body);
     case "Fetch":
-      return response ? fetchResponse(body) : fetchRequest(body);
+      return response ? fetchAnswer(body) : fetchRequest(body);
     case "AlterPartition":
       return response ? description("control", "agreed") : description("control", "changeIsr");
     case "LeaderAndIsr":
@@ -62,7 +62,7 @@ function produceRequest({ topicData }: BodyOf<"Produce", false>): Drawn | null {
   return description("produce", "", words(first.partitionData.map(({ records }) => records)));
 }
 
-function produceResponse({ responses }: BodyOf<"Produce", true>): Drawn | null {
+function produceAnswer({ responses }: BodyOf<"Produce", true>): Drawn | null {
   const [first] = responses;
   const part = first?.partitionResponses[0];
   if (part === undefined) return null;
@@ -77,7 +77,7 @@ function fetchRequest({ topics }: BodyOf<"Fetch", false>): Drawn | null {
   return part === undefined ? null : description("fetch", "from", part.fetchOffset);
 }
 
-function fetchResponse({ responses }: BodyOf<"Fetch", true>): Drawn | null {
+function fetchAnswer({ responses }: BodyOf<"Fetch", true>): Drawn | null {
   const parts = responses
     .filter(({ topic }) => isUserTopic(topic))
     .flatMap((one) => one.partitions);
@@ -95,7 +95,7 @@ function commitRequest({ topics }: BodyOf<"OffsetCommit", false>): Drawn | null 
 }
 
 /** With KRaft, brokers learn the controller's decisions by fetching metadata. */
-function isMetadataUpdate(message: unknown): boolean {
+function isMetadataNews(message: unknown): boolean {
   const { api, response, body } = message as { api: string; response: boolean; body: object };
   if (api !== "FetchMetadata" || !response) return false;
   const { records } = body as FetchMetadataResponse;

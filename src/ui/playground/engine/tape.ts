@@ -9,7 +9,7 @@ export type Action = readonly [at: number, command: string];
 /** The commands that set up a cluster before its clock starts. The first one is `cluster`. */
 export type Scene = readonly string[];
 
-export type NodeStatus = "up" | "paused" | "down";
+export type Life = "up" | "paused" | "down";
 
 /**
  * A record in a log: its offset, its text as `send` takes it, and the leader epoch in which it was
@@ -71,7 +71,7 @@ export interface Frame {
   /** The brokers that the controller considers alive. */
   readonly registered: readonly number[];
   /** The status of each node, by name. */
-  readonly statuses: { readonly [machine: string]: NodeStatus };
+  readonly lives: { readonly [machine: string]: Life };
   readonly clients: { readonly [name: string]: Client };
   /** The nodes whose links are cut. */
   readonly cut: readonly string[];
@@ -104,7 +104,7 @@ export interface Flight {
 }
 
 /** An event that the page reports to the user. */
-export type ClusterEvent = { readonly t: number } & (
+export type News = { readonly t: number } & (
   | {
       readonly kind: "sent";
       readonly word: string;
@@ -127,7 +127,7 @@ export type ClusterEvent = { readonly t: number } & (
       readonly offset: number;
       readonly word: string;
     }
-  | { readonly kind: "node"; readonly node: string; readonly status: NodeStatus }
+  | { readonly kind: "node"; readonly node: string; readonly life: Life }
   | {
       readonly kind: "leads";
       readonly broker: number;
@@ -148,7 +148,7 @@ export type ClusterEvent = { readonly t: number } & (
   | { readonly kind: "printed"; readonly command: string; readonly lines: readonly string[] }
 );
 
-export type EventKind = ClusterEvent["kind"];
+export type NewsKind = News["kind"];
 
 /** Everything new since the last response. `arrivals` complete flights from earlier responses. */
 export interface Reel {
@@ -156,7 +156,7 @@ export interface Reel {
   readonly frames: readonly Frame[];
   readonly flights: readonly Flight[];
   readonly arrivals: readonly (readonly [id: number, at: number])[];
-  readonly events: readonly ClusterEvent[];
+  readonly news: readonly News[];
 }
 
 export interface Ask {
@@ -173,10 +173,10 @@ export interface Ask {
   readonly known: number;
 }
 
-export interface EngineResponse {
+export interface Answer {
   readonly id: number;
   /** True if the reel restarts from the beginning. */
-  readonly replacesAll: boolean;
+  readonly anew: boolean;
   readonly reel: Reel | null;
   /** A counter of responses, which the page sends back as `known`. */
   readonly reported: number;

@@ -3,11 +3,11 @@
  * is new in one of them.
  */
 import { Live } from "./live.ts";
-import type { Ask, EngineResponse } from "./tape.ts";
+import type { Answer, Ask } from "./tape.ts";
 
 const clusters = new Map<number, { live: Live; reported: number }>();
 
-export function respond({ id, lane, scene, actions, until, next, known }: Ask): EngineResponse {
+export function answer({ id, lane, scene, actions, until, next, known }: Ask): Answer {
   let cluster = clusters.get(lane);
   const continues = cluster?.live.canContinue(scene, actions) === true;
   let error: string | null = null;
@@ -21,22 +21,16 @@ export function respond({ id, lane, scene, actions, until, next, known }: Ask): 
   } catch (problem) {
     error = problem instanceof Error ? problem.message : String(problem);
   }
-  if (cluster === undefined) return { id, replacesAll: false, reel: null, reported: 0, error };
-  const replacesAll = !continues || known !== cluster.reported;
+  if (cluster === undefined) return { id, anew: false, reel: null, reported: 0, error };
+  const anew = !continues || known !== cluster.reported;
   cluster.reported++;
-  return {
-    id,
-    replacesAll,
-    reel: cluster.live.reel(replacesAll),
-    reported: cluster.reported,
-    error,
-  };
+  return { id, anew, reel: cluster.live.reel(anew), reported: cluster.reported, error };
 }
 
 interface WorkerScope {
   onmessage: ((event: { readonly data: Ask }) => void) | null;
-  postMessage(message: EngineResponse): void;
+  postMessage(message: Answer): void;
 }
 
 const scope = globalThis as unknown as WorkerScope;
-scope.onmessage = ({ data }) => scope.postMessage(respond(data));
+scope.onmessage = ({ data }) => scope.postMessage(answer(data));

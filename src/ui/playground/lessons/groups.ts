@@ -38,7 +38,7 @@ export const CONTROLLERS: Chapter = {
           acts: [[0.5, "kill b1"]],
           lasts: 20,
           right: 1,
-          fact: (seen) => seen.partition().leader === 1 && seen.frame.statuses["b1"] === "down",
+          fact: (seen) => seen.partition().leader === 1 && seen.frame.lives["b1"] === "down",
         },
         {
           acts: [[1, "start ctl2"]],

@@ -15,7 +15,7 @@ export function playLesson({ settings, stage, steps }: Lesson): Seen[] {
     const times = timesOf(step, from);
     actions.push(...times.actions);
     live.play(actions, times.end);
-    course.take({ id: ++id, replacesAll: false, reel: live.reel(), reported: id, error: null });
+    course.take({ id: ++id, anew: false, reel: live.reel(), reported: id, error: null });
     return new Seen(course, from, live.now);
   });
 }

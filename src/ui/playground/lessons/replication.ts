@@ -218,7 +218,7 @@ export const REPLICAS: Chapter = {
           ],
           lasts: 14,
           right: 1,
-          fact: (seen) => seen.partition().leader === -1 && seen.frame.statuses["b2"] === "up",
+          fact: (seen) => seen.partition().leader === -1 && seen.frame.lives["b2"] === "up",
         },
         {
           acts: [[1, "start b1"]],

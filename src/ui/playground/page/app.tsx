@@ -15,11 +15,11 @@ import { WhatIf } from "./what-if.tsx";
 /** A render key. The page depends only on this and on the session's own change events. */
 function moment({ sides, player }: Session): string {
   const { t } = player;
-  const places = sides.map(({ course, highlights }) =>
+  const places = sides.map(({ course, sights }) =>
     [
       lastAt(course.frames, t, (frame) => frame.t),
-      lastAt(course.events, t, (event) => event.t),
-      highlights.flyingAt(t).length,
+      lastAt(course.news, t, (news) => news.t),
+      sights.flyingAt(t).length,
     ].join(),
   );
   return `${places.join(" ")} ${player.playing} ${player.skips > 500_000}`;

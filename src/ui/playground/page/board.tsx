@@ -8,7 +8,7 @@ import { brokersOf, type Course } from "../state/course.ts";
 import { why } from "../state/why.ts";
 import { BrokerRow } from "./broker-row.tsx";
 import { GroupRow, ProducerRow } from "./client-rows.tsx";
-import { formatSpan, type Painter, type SideView, useShared } from "./context.ts";
+import { formatSpan, type Painter, type Sight, useShared } from "./context.ts";
 import { DashboardRow, DecidersRow } from "./decider-rows.tsx";
 import { Flights } from "./flights.tsx";
 import type { Side } from "./session.ts";
@@ -45,7 +45,7 @@ const MOST_RECORDS = 14;
  * Computes how many records of a log fit. With many partitions, logs use two columns if there is
  * room.
  */
-function roomOf(width: number, partitions: number): Pick<SideView, "room" | "columns"> {
+function roomOf(width: number, partitions: number): Pick<Sight, "room" | "columns"> {
   const columns = partitions > 2 && width > 500 ? 2 : 1;
   const number = partitions > 1 ? 34 : 0;
   const room = Math.floor((width / columns - number) / STEP);
@@ -69,7 +69,7 @@ export function Board({ side, onFrame }: Props) {
           <p class="starting">{texts.ui.starting}</p>
         ) : (
           <Rows
-            view={{
+            sight={{
               ...{ side, frame, t, min: session.minAt(side, t) },
               ...roomOf(width, frame.partitions.length),
             }}
@@ -85,27 +85,27 @@ export function Board({ side, onFrame }: Props) {
   );
 }
 
-function Rows({ view }: { readonly view: SideView }) {
-  const { frame, side, t } = view;
+function Rows({ sight }: { readonly sight: Sight }) {
+  const { frame, side, t } = sight;
   const shown = brokersOf(frame).filter(
     (id) => id <= side.settings.brokers || hasStarted(side.course, id, t),
   );
   return (
     <>
-      <ProducerRow view={view} />
+      <ProducerRow sight={sight} />
       {shown.map((id) => (
-        <BrokerRow key={id} view={view} id={id} />
+        <BrokerRow key={id} sight={sight} id={id} />
       ))}
-      {frame.groups.length > 0 ? <GroupRow view={view} /> : null}
-      <DecidersRow view={view} />
-      <DashboardRow view={view} />
+      {frame.groups.length > 0 ? <GroupRow sight={sight} /> : null}
+      <DecidersRow sight={sight} />
+      <DashboardRow sight={sight} />
     </>
   );
 }
 
 /** Brokers that were never started are not shown. */
 function hasStarted(course: Course, broker: number, t: number): boolean {
-  return course.of("node", t).some(({ node, status }) => node === `b${broker}` && status === "up");
+  return course.of("node", t).some(({ node, life }) => node === `b${broker}` && life === "up");
 }
 
 function Legend() {

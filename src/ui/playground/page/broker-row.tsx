@@ -1,17 +1,17 @@
 /** A broker's row: its state, its view of the cluster and its replica of each partition. */
 import type { Partition, Replica } from "../engine/tape.ts";
-import { type SideView, useShared } from "./context.ts";
+import { type Sight, useShared } from "./context.ts";
 import { LogLane } from "./log-lane.tsx";
 
 interface Props {
-  readonly view: SideView;
+  readonly sight: Sight;
   readonly id: number;
 }
 
-export function BrokerRow({ view, id }: Props) {
+export function BrokerRow({ sight, id }: Props) {
   const { texts, say } = useShared();
-  const { frame } = view;
-  const status = frame.statuses[`b${id}`] ?? "down";
+  const { frame } = sight;
+  const life = frame.lives[`b${id}`] ?? "down";
   const held = frame.partitions.flatMap((partition) => {
     const replica = partition.replicas.find(({ broker }) => broker === id);
     return replica === undefined ? [] : [{ partition, replica }];
@@ -20,25 +20,25 @@ export function BrokerRow({ view, id }: Props) {
   const name = say(texts.ui.broker, { value: id });
   return (
     <section
-      class={`row broker ${status} ${leads && status === "up" ? "leads" : ""}`}
+      class={`row broker ${life} ${leads && life === "up" ? "leads" : ""}`}
       aria-label={name}
     >
       <div class="who">
         <h3>
-          {name} <Role view={view} id={id} held={held} />
+          {name} <Role sight={sight} id={id} held={held} />
         </h3>
-        <Belief view={view} id={id} held={held} />
-        <Tools view={view} id={id} />
+        <Belief sight={sight} id={id} held={held} />
+        <Tools sight={sight} id={id} />
       </div>
       <Wire at={`b${id}`} />
-      <div class={view.columns > 1 ? "what pairs" : "what"}>
+      <div class={sight.columns > 1 ? "what pairs" : "what"}>
         {held.length === 0 ? <p class="soft">{texts.ui.empty}</p> : null}
         {held.map(({ partition, replica }) => (
           <LogLane
             key={`${partition.topic}-${partition.partition}`}
             partition={partition}
             replica={replica}
-            room={view.room}
+            room={sight.room}
             label={labelOf(partition, frame.partitions)}
           />
         ))}
@@ -69,12 +69,12 @@ interface Held {
   readonly replica: Replica;
 }
 
-function Role({ view: { frame }, id, held }: Props & { readonly held: readonly Held[] }) {
+function Role({ sight: { frame }, id, held }: Props & { readonly held: readonly Held[] }) {
   const { ui } = useShared().texts;
-  const status = frame.statuses[`b${id}`];
-  if (status !== "up")
-    return <span class="badge bad">{status === "paused" ? ui.paused : ui.down}</span>;
-  const cut = frame.cut.some((isolated) => isolated.split(",").includes(`b${id}`));
+  const life = frame.lives[`b${id}`];
+  if (life !== "up")
+    return <span class="badge bad">{life === "paused" ? ui.paused : ui.down}</span>;
+  const cut = frame.cut.some((whom) => whom.split(",").includes(`b${id}`));
   const isLeader = held.some(({ replica }) => replica.role === "leader");
   const follows = held.some(({ replica }) => replica.role === "follower");
   const role = isLeader ? ui.leads : follows ? ui.follows : ui.none;
@@ -90,12 +90,12 @@ function Role({ view: { frame }, id, held }: Props & { readonly held: readonly H
  * Shows the broker's view, highlighted if stale. For a broker that is down, shows the others' view
  * of it.
  */
-function Belief({ view: { frame }, id, held }: Props & { readonly held: readonly Held[] }) {
+function Belief({ sight: { frame }, id, held }: Props & { readonly held: readonly Held[] }) {
   const { texts, say } = useShared();
   const { ui } = texts;
   if (held.length === 0) return null;
   const counted = held.some(({ partition }) => partition.isr.includes(id));
-  if (frame.statuses[`b${id}`] !== "up") {
+  if (frame.lives[`b${id}`] !== "up") {
     return (
       <p class={counted ? "belief wrong" : "belief"}>
         {counted ? ui.countsAsInSync : ui.outOfSync}
@@ -120,12 +120,12 @@ function Belief({ view: { frame }, id, held }: Props & { readonly held: readonly
   return <p class="belief">{all ? ui.inSync : ui.outOfSync}</p>;
 }
 
-function Tools({ view: { frame }, id }: Props) {
+function Tools({ sight: { frame }, id }: Props) {
   const { session, texts, say } = useShared();
   const { ui } = texts;
   const node = `b${id}`;
-  const status = frame.statuses[node];
-  const isolated = frame.cut.find((one) => one.split(",").includes(node));
+  const life = frame.lives[node];
+  const whom = frame.cut.find((one) => one.split(",").includes(node));
   const name = say(ui.broker, { value: id });
   const tool = (label: string, command: string) => (
     <button
@@ -139,12 +139,12 @@ function Tools({ view: { frame }, id }: Props) {
   );
   return (
     <p class="tools">
-      {status === "down" ? tool(ui.start, `start ${node}`) : tool(ui.kill, `kill ${node}`)}
-      {status === "up" ? tool(ui.pauseIt, `pause ${node}`) : null}
-      {status === "paused" ? tool(ui.resume, `resume ${node}`) : null}
-      {isolated !== undefined
-        ? tool(ui.heal, `heal ${isolated}`)
-        : status === "up"
+      {life === "down" ? tool(ui.start, `start ${node}`) : tool(ui.kill, `kill ${node}`)}
+      {life === "up" ? tool(ui.pauseIt, `pause ${node}`) : null}
+      {life === "paused" ? tool(ui.resume, `resume ${node}`) : null}
+      {whom !== undefined
+        ? tool(ui.heal, `heal ${whom}`)
+        : life === "up"
           ? tool(ui.cut, `cut ${node}`)
           : null}
     </p>

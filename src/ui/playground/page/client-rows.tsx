@@ -5,14 +5,14 @@ import { nextValue, sendCommand } from "../state/acts.ts";
 import { isLost, type Outcome, type RecordOnBoard } from "../state/course.ts";
 import { lagOf } from "../state/why.ts";
 import { Wire } from "./broker-row.tsx";
-import { formatSpan, type SideView, useShared } from "./context.ts";
+import { formatSpan, type Sight, useShared } from "./context.ts";
 
 /** Alphabetical keys that hash to different partitions when there are three. */
 const KEYS = ["ann", "bob", "cem"];
 const LAST_SENT = 6;
 const LAST_PROCESSED = 8;
 
-export function ProducerRow({ view: { side, frame, t } }: { readonly view: SideView }) {
+export function ProducerRow({ sight: { side, frame, t } }: { readonly sight: Sight }) {
   const { session, texts } = useShared();
   const { ui } = texts;
   const [key, setKey] = useState("");
@@ -83,12 +83,12 @@ function outcomeLabel(outcome: Outcome, ui: ReturnType<typeof useShared>["texts"
   return `${acks === 1 ? ui.taken : ui.safe}, ${formatSpan(took)}`;
 }
 
-export function GroupRow({ view }: { readonly view: SideView }) {
+export function GroupRow({ sight }: { readonly sight: Sight }) {
   const { texts, say } = useShared();
   const { ui } = texts;
   return (
     <>
-      {view.frame.groups.map((group) => (
+      {sight.frame.groups.map((group) => (
         <section
           key={group.name}
           class="row group"
@@ -96,12 +96,12 @@ export function GroupRow({ view }: { readonly view: SideView }) {
         >
           <div class="who">
             <h3>{say(ui.group, { value: group.name })}</h3>
-            <Progress group={group} view={view} />
+            <Progress group={group} sight={sight} />
           </div>
           <Wire at="group" />
           <ul class="what members">
-            {membersOf(group, view).map((member) => (
-              <MemberLine key={member.name} member={member} view={view} />
+            {membersOf(group, sight).map((member) => (
+              <MemberLine key={member.name} member={member} sight={sight} />
             ))}
           </ul>
         </section>
@@ -111,18 +111,18 @@ export function GroupRow({ view }: { readonly view: SideView }) {
 }
 
 /** Includes members with no assignment, which have left, are dead or have not joined yet. */
-function membersOf(group: Group, { frame }: SideView): Member[] {
+function membersOf(group: Group, { frame }: Sight): Member[] {
   const members = Object.entries(frame.clients).filter(([, client]) => client.group === group.name);
   return members.map(
     ([name]) => group.members.find((one) => one.name === name) ?? { name, partitions: [] },
   );
 }
 
-function Progress({ group, view }: { readonly group: Group; readonly view: SideView }) {
+function Progress({ group, sight }: { readonly group: Group; readonly sight: Sight }) {
   const { texts, say } = useShared();
-  const lag = lagOf(group, view.frame.partitions);
+  const lag = lagOf(group, sight.frame.partitions);
   const offsets = Object.entries(group.committed).map(([name, offset]) =>
-    view.frame.partitions.length === 1 ? String(offset) : `${name.split("-").at(-1)}:${offset}`,
+    sight.frame.partitions.length === 1 ? String(offset) : `${name.split("-").at(-1)}:${offset}`,
   );
   return (
     <p class="belief">
@@ -132,12 +132,12 @@ function Progress({ group, view }: { readonly group: Group; readonly view: SideV
   );
 }
 
-function MemberLine({ member, view }: { readonly member: Member; readonly view: SideView }) {
+function MemberLine({ member, sight }: { readonly member: Member; readonly sight: Sight }) {
   const { session, texts, say } = useShared();
   const { ui } = texts;
   const { name, partitions } = member;
-  const status = view.frame.statuses[name];
-  const all = view.side.course.processedAt(view.t);
+  const life = sight.frame.lives[name];
+  const all = sight.side.course.processedAt(sight.t);
   const own = all.filter((one) => one.member === name).slice(-LAST_PROCESSED);
   const before = (offset: number, partition: string) =>
     all.filter((one) => one.offset === offset && one.partition === partition).length;
@@ -153,10 +153,10 @@ function MemberLine({ member, view }: { readonly member: Member; readonly view: 
     </button>
   );
   return (
-    <li class={status === "up" ? "" : "gone"}>
+    <li class={life === "up" ? "" : "gone"}>
       <b>{name}</b>{" "}
       <span class="soft">
-        {status === "down"
+        {life === "down"
           ? ui.down
           : reads === ""
             ? ui.readsNothing
@@ -174,8 +174,8 @@ function MemberLine({ member, view }: { readonly member: Member; readonly view: 
         ))}
       </span>
       <span class="tools">
-        {status === "down" ? act(ui.start, `start ${name}`) : act(ui.kill, `kill ${name}`)}
-        {status === "up" ? act(ui.stop, `stop ${name}`) : null}
+        {life === "down" ? act(ui.start, `start ${name}`) : act(ui.kill, `kill ${name}`)}
+        {life === "up" ? act(ui.stop, `stop ${name}`) : null}
       </span>
     </li>
   );

@@ -9,7 +9,7 @@ import type { Session, Side } from "./session.ts";
 export type Painter = () => void;
 
 /** One side's state at the current moment, as its rows display it. */
-export interface SideView {
+export interface Sight {
   readonly side: Side;
   readonly frame: Frame;
   readonly t: number;

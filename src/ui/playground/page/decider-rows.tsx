@@ -1,13 +1,13 @@
 /** The controller and dashboard rows. */
 import { gaugesOf } from "../state/gauges.ts";
 import { labelOf, Wire } from "./broker-row.tsx";
-import { type SideView, useShared } from "./context.ts";
+import { type Sight, useShared } from "./context.ts";
 
-export function DecidersRow({ view }: { readonly view: SideView }) {
+export function DecidersRow({ sight }: { readonly sight: Sight }) {
   const { session, texts } = useShared();
   const { ui } = texts;
-  const { frame } = view;
-  const machines = Object.keys(frame.statuses).filter((name) => /^(ctl|zk)\d/.test(name));
+  const { frame } = sight;
+  const machines = Object.keys(frame.lives).filter((name) => /^(ctl|zk)\d/.test(name));
   const isZooKeeper = machines[0]?.startsWith("zk") === true;
   const title = isZooKeeper ? ui.zookeeper : ui.controllers;
   return (
@@ -21,10 +21,10 @@ export function DecidersRow({ view }: { readonly view: SideView }) {
       </div>
       <Wire at="deciders" />
       <div class="what">
-        <Decisions view={view} />
+        <Decisions sight={sight} />
         <ul class="machines">
           {machines.map((name) => {
-            const up = frame.statuses[name] === "up";
+            const up = frame.lives[name] === "up";
             const state = !up ? ui.down : name === frame.controller ? ui.active : ui.standby;
             const label = up ? ui.kill : ui.start;
             return (
@@ -48,7 +48,7 @@ export function DecidersRow({ view }: { readonly view: SideView }) {
   );
 }
 
-function Decisions({ view: { frame } }: { readonly view: SideView }) {
+function Decisions({ sight: { frame } }: { readonly sight: Sight }) {
   const { texts, say } = useShared();
   const { ui } = texts;
   return (
@@ -59,7 +59,7 @@ function Decisions({ view: { frame } }: { readonly view: SideView }) {
           <li key={`${topic}-${partition}`} class={leader < 0 ? "bad" : ""}>
             {label === "" ? null : <span class="number">{label}</span>}
             {leader < 0
-              ? ui.decidedNoLeader
+              ? ui.decidedNobody
               : say(ui.decided, { brokers: [leader], value: [...isr].sort().join(", ") })}
           </li>
         ))}
@@ -67,7 +67,7 @@ function Decisions({ view: { frame } }: { readonly view: SideView }) {
   );
 }
 
-export function DashboardRow({ view: { frame, min } }: { readonly view: SideView }) {
+export function DashboardRow({ sight: { frame, min } }: { readonly sight: Sight }) {
   const { ui } = useShared().texts;
   return (
     <section class="row dashboard" aria-label={ui.dashboard}>

@@ -14,7 +14,7 @@ interface Props {
 }
 
 /** Responses travel on the right of the wire, and requests on the left. */
-const RESPONSES = ["ok", "error", "data", "mark"];
+const ANSWERS = ["ok", "error", "data", "mark"];
 
 function stopOf(machine: string, clients: Frame["clients"]): string {
   if (/^(ctl|zk)\d/.test(machine)) return "deciders";
@@ -76,8 +76,8 @@ class Air {
   #make({ id, kind, description, value }: Flight): HTMLElement {
     const element = document.createElement("span");
     element.className = `flight ${kind}`;
-    const caption = fill(this.#texts, this.#texts.flies[description] ?? "{value}", { value });
-    element.textContent = caption;
+    const words = fill(this.#texts, this.#texts.flies[description] ?? "{value}", { value });
+    element.textContent = words;
     this.#layer.append(element);
     this.#shown.set(id, element);
     return element;
@@ -92,7 +92,7 @@ function move(
 ): void {
   const part = Math.min(1, Math.max(0, (t - flight.sent) / (endOf(flight) - flight.sent)));
   const eased = part * part * (3 - 2 * part);
-  const side = RESPONSES.includes(flight.kind) ? 1 : -1;
+  const side = ANSWERS.includes(flight.kind) ? 1 : -1;
   const width = element.parentElement?.parentElement?.clientWidth ?? 0;
   const bulge = (width < 640 ? 10 : 38) * side * Math.sin(Math.PI * eased);
   const x = from[0] + (to[0] - from[0]) * eased + bulge;
@@ -110,7 +110,7 @@ export function Flights({ side, onFrame, rows }: Props) {
     const end = onFrame(() => {
       const { t } = session.player;
       const clients = side.course.frameAt(t)?.clients ?? {};
-      air.draw(side.highlights.flyingAt(t), t, clients);
+      air.draw(side.sights.flyingAt(t), t, clients);
     });
     return () => {
       end();

@@ -3,7 +3,7 @@ import type { RefObject } from "preact";
 import { SEEN_IN } from "../lessons/glossary.ts";
 import { useShared } from "./context.ts";
 
-export function Glossary({ dialog }: { readonly dialog: RefObject<HTMLDialogElement | null> }) {
+export function Words({ dialog }: { readonly dialog: RefObject<HTMLDialogElement | null> }) {
   const { session, texts } = useShared();
   const { ui, words, lessons } = texts;
   const open = (id: string) => {

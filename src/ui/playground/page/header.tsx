@@ -2,7 +2,7 @@
 import { useRef, useState } from "preact/hooks";
 import { LANGUAGES } from "../texts/languages.ts";
 import { useShared } from "./context.ts";
-import { Glossary } from "./glossary.tsx";
+import { Words } from "./glossary.tsx";
 import { Questions } from "./questions.tsx";
 
 interface Props {
@@ -48,7 +48,7 @@ export function Header({ language, choose }: Props) {
         {copied ? texts.ui.copied : texts.ui.share}
       </button>
       <Questions dialog={questions} />
-      <Glossary dialog={words} />
+      <Words dialog={words} />
     </header>
   );
 }

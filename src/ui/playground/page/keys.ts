@@ -31,7 +31,7 @@ function carryOut(session: Session, key: string): boolean {
     void session.act(sendCommand(frame, "", nextValue(course, t)));
   } else if (/^[1-5]$/.test(key)) {
     const node = `b${key}`;
-    void session.act(`${frame.statuses[node] === "down" ? "start" : "kill"} ${node}`);
+    void session.act(`${frame.lives[node] === "down" ? "start" : "kill"} ${node}`);
   } else return false;
   return true;
 }

@@ -1,6 +1,6 @@
 /** Shows a lesson as steps of predict, try and explain, or free play if there is no lesson. */
 import { LESSONS } from "../lessons/lessons.ts";
-import { actLabel } from "../state/acts.ts";
+import { actWords } from "../state/acts.ts";
 import { useShared } from "./context.ts";
 import { useNextFocus } from "./use-focus.ts";
 
@@ -20,7 +20,7 @@ export function LessonPanel() {
       </section>
     );
   }
-  const wording = texts.lessons[lesson.id];
+  const words = texts.lessons[lesson.id];
   const place = LESSONS.indexOf(lesson);
   const done = session.step >= lesson.steps.length;
   return (
@@ -28,8 +28,8 @@ export function LessonPanel() {
       <p class="soft">
         {place + 1} / {LESSONS.length}
       </p>
-      <h1>{wording?.title}</h1>
-      <p>{wording?.intro}</p>
+      <h1>{words?.title}</h1>
+      <p>{words?.intro}</p>
       <div class="dock" ref={dock}>
         <ol class="steps">
           {lesson.steps.map((_, i) => (
@@ -45,14 +45,14 @@ export function LessonPanel() {
 function Step({ number }: { readonly number: number }) {
   const { session, texts } = useShared();
   const { lesson, step } = session;
-  const wording = lesson === null ? undefined : texts.lessons[lesson.id]?.steps[number];
+  const words = lesson === null ? undefined : texts.lessons[lesson.id]?.steps[number];
   const isNow = number === step;
-  if (wording === undefined) return null;
+  if (words === undefined) return null;
   return (
     <li class={isNow ? "now" : number < step - 1 ? "done" : number < step ? "done last" : "later"}>
-      <p>{wording.do}</p>
-      {isNow ? <Task number={number} answers={wording.answers ?? []} /> : null}
-      {number < step ? <Result number={number} description={wording.then} /> : null}
+      <p>{words.do}</p>
+      {isNow ? <Task number={number} answers={words.answers ?? []} /> : null}
+      {number < step ? <Result number={number} description={words.then} /> : null}
     </li>
   );
 }
@@ -86,7 +86,7 @@ function Task({
     );
   }
   const { acts = [] } = session.lesson?.steps[number] ?? {};
-  const label = acts.map(([, command]) => actLabel(texts, command)).join(" · ");
+  const label = acts.map(([, command]) => actWords(texts, command)).join(" · ");
   return (
     <>
       {guess === undefined ? null : (

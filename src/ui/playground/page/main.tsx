@@ -1,6 +1,6 @@
 /** Playground entry point: parses the link, shows the prerecorded opening and starts the engine. */
 import { render } from "preact";
-import type { EngineResponse } from "../engine/tape.ts";
+import type { Answer } from "../engine/tape.ts";
 import { lessonNamed } from "../lessons/lessons.ts";
 import { type LinkState, readLink } from "../state/link.ts";
 import { sceneOf } from "../state/settings.ts";
@@ -11,7 +11,7 @@ import "./style.css";
 interface Opening {
   /** The scene that was prerecorded. */
   readonly scene: string;
-  readonly response: EngineResponse;
+  readonly answer: Answer;
 }
 
 function readPlace(): { place: LinkState; error: string | null } {
@@ -29,7 +29,7 @@ const recorded = document.getElementById("opening")?.textContent?.trim() ?? "";
 const opening = recorded === "" ? null : (JSON.parse(recorded) as Opening);
 const scene = sceneOf(place.settings, lessonNamed(place.lesson)?.stage).join("\n");
 // If the scene matches, the first frame does not have to wait for the engine.
-const session = new Session(place, opening?.scene === scene ? opening.response : null);
+const session = new Session(place, opening?.scene === scene ? opening.answer : null);
 session.error = error;
 render(<App session={session} />, document.getElementById("root") as HTMLElement);
 requestAnimationFrame(() => {

@@ -3,12 +3,12 @@
  * the simulated runs and notifies components when they need to redraw.
  */
 import { readEmbedded } from "../../shared/embedded.ts";
-import type { Action, EngineResponse, Scene } from "../engine/tape.ts";
+import type { Action, Answer, Scene } from "../engine/tape.ts";
 import { type Lesson, Seen, timesOf } from "../lessons/lesson.ts";
 import { lessonNamed } from "../lessons/lessons.ts";
 import { Course } from "../state/course.ts";
 import { type LinkState, linkOf, readLink } from "../state/link.ts";
-import { Highlights, Line, Player } from "../state/player.ts";
+import { Line, Player, Sights } from "../state/player.ts";
 import { type Settings, sceneOf } from "../state/settings.ts";
 import { actsFor, actsOf, readStory, type Story } from "../state/story.ts";
 import { why } from "../state/why.ts";
@@ -29,7 +29,7 @@ export interface Side {
   readonly scene: Scene;
   readonly settings: Settings;
   readonly course: Course;
-  highlights: Highlights;
+  sights: Sights;
   reported: number;
 }
 
@@ -53,14 +53,14 @@ export class Session {
   readonly #listeners = new Set<() => void>();
   #asked: Promise<void> = Promise.resolve();
   #ends: (() => void) | null = null;
-  #generation = 0;
+  #life = 0;
 
-  constructor(place: LinkState, opening: EngineResponse | null) {
+  constructor(place: LinkState, opening: Answer | null) {
     this.place = place;
     this.sides = [this.#side(place.settings)];
     if (opening !== null) this.main.course.take({ ...opening, reported: 0 });
     this.#seen();
-    this.line = new Line(this.main.highlights, this.main.course.now);
+    this.line = new Line(this.main.sights, this.main.course.now);
   }
 
   get main(): Side {
@@ -108,7 +108,7 @@ export class Session {
 
   /** Opens a link's run at its saved moment. */
   async open(place: LinkState): Promise<void> {
-    this.#generation++;
+    this.#life++;
     this.#ends = null;
     this.error = null;
     const begins = place.lesson !== this.place.lesson || place.actions.length === 0;
@@ -156,19 +156,19 @@ export class Session {
 
   /** Runs each side up to a time, replaying from the start if the past has changed. */
   #run(until: number, next = false): Promise<void> {
-    const generation = this.#generation;
+    const life = this.#life;
     this.busy = true;
     this.#asked = this.#asked.then(async () => {
       for (const [lane, side] of this.sides.entries()) {
-        if (generation !== this.#generation) return;
+        if (life !== this.#life) return;
         const { name, scene, course, reported: known } = side;
         const actions = actsFor(name, this.actions);
         const question = { lane, scene, actions, until, next, known };
-        const response = await this.#engine.ask(question);
-        if (generation !== this.#generation) return;
-        course.take(response);
-        side.reported = response.reported;
-        this.error = response.error;
+        const answer = await this.#engine.ask(question);
+        if (life !== this.#life) return;
+        course.take(answer);
+        side.reported = answer.reported;
+        this.error = answer.error;
       }
       this.#seen();
       this.busy = false;
@@ -178,20 +178,20 @@ export class Session {
   }
 
   #seen(): void {
-    for (const side of this.sides) side.highlights = new Highlights([side.course], this.actions);
-    this.line = new Line(this.highlights, this.now);
+    for (const side of this.sides) side.sights = new Sights([side.course], this.actions);
+    this.line = new Line(this.sights, this.now);
   }
 
   /** The noteworthy events of all sides. */
-  get highlights(): Highlights {
+  get sights(): Sights {
     const [first, second] = this.sides;
-    if (second === undefined) return (first as Side).highlights;
+    if (second === undefined) return (first as Side).sights;
     if (this.#both?.version !== (first as Side).course.version + second.course.version) {
-      this.#both = new Highlights([(first as Side).course, second.course], this.actions);
+      this.#both = new Sights([(first as Side).course, second.course], this.actions);
     }
     return this.#both;
   }
-  #both: Highlights | null = null;
+  #both: Sights | null = null;
 
   /**
    * The time up to which all sides are simulated, or the latest one for a story, whose clusters end
@@ -207,7 +207,7 @@ export class Session {
   /** Acting in the past forks the run and discards later actions. */
   async act(...commands: readonly string[]): Promise<void> {
     if (this.story !== null) {
-      await this.#perform(commands.map((command) => [-1, command]));
+      await this.#tell(commands.map((command) => [-1, command]));
       return;
     }
     const at = Math.ceil(this.player.t);
@@ -236,7 +236,7 @@ export class Session {
   }
 
   /** Applies a story's actions at the end of the simulated time. */
-  async #perform(acts: readonly Action[]): Promise<void> {
+  async #tell(acts: readonly Action[]): Promise<void> {
     const from = this.now;
     this.#script = [...this.#script, ...acts];
     await this.#run(0);
@@ -253,7 +253,7 @@ export class Session {
     this.#ends = () => {
       this.step = step + 1;
     };
-    await this.#perform(actsOf(block));
+    await this.#tell(actsOf(block));
   }
 
   /** Runs the next lesson step from the end of the simulated time. */
@@ -274,8 +274,8 @@ export class Session {
     this.play(end);
   }
 
-  guess(choice: number): void {
-    this.guesses[this.step] = choice;
+  guess(answer: number): void {
+    this.guesses[this.step] = answer;
     this.changed();
   }
 
@@ -328,7 +328,7 @@ export class Session {
 
   move(by: 1 | -1): void {
     const { t } = this.player;
-    const to = by > 0 ? this.highlights.after(t) : this.highlights.before(t);
+    const to = by > 0 ? this.sights.after(t) : this.sights.before(t);
     this.go(to ?? (by > 0 ? this.now : 0));
   }
 
@@ -336,7 +336,7 @@ export class Session {
   tick(passed: number): void {
     const { player } = this;
     if (!player.playing || this.busy) return;
-    if (!player.tick(passed, this.now, this.main.course, this.highlights)) return;
+    if (!player.tick(passed, this.now, this.main.course, this.sights)) return;
     if (player.stopAt !== null && player.t >= player.stopAt) {
       player.playing = false;
       this.#finishStep();
@@ -347,7 +347,7 @@ export class Session {
 
   /** True if the cluster stays idle until the user acts. */
   #rests(): boolean {
-    const quiet = this.now - (this.highlights.moments.at(-1) ?? 0) >= PATIENCE;
+    const quiet = this.now - (this.sights.moments.at(-1) ?? 0) >= PATIENCE;
     const { t } = this.player;
     return (
       quiet || this.sides.every((side) => why(side.course, t, this.minAt(side, t)).rests === true)
@@ -357,5 +357,5 @@ export class Session {
 
 function sideOf(name: string, scene: Scene, settings: Settings): Side {
   const course = new Course();
-  return { name, scene, settings, course, highlights: new Highlights([course], []), reported: 0 };
+  return { name, scene, settings, course, sights: new Sights([course], []), reported: 0 };
 }

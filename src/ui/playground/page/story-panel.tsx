@@ -10,7 +10,7 @@ export function StoryPanel() {
   const dock = useNextFocus();
   const { story } = session;
   if (story === null) return null;
-  const wording = texts.stories[story.id];
+  const words = texts.stories[story.id];
   const question = STORIES.find(({ id }) => id === story.id);
   const { step } = session;
   const guess = session.guesses[question?.block ?? -1];
@@ -27,7 +27,7 @@ export function StoryPanel() {
   const next = story.blocks[step];
   return (
     <section class="lesson story">
-      <h1>{wording?.title}</h1>
+      <h1>{words?.title}</h1>
       {old === 0 ? null : (
         <details>
           <summary>{texts.ui.before}</summary>
@@ -41,14 +41,14 @@ export function StoryPanel() {
             <strong class={guess === question.right ? "good" : "bad"}>
               {guess === question.right ? `✓ ${texts.ui.right}` : `✗ ${texts.ui.wrong}`}
             </strong>{" "}
-            {wording?.answers?.[question.right]}
+            {words?.answers?.[question.right]}
           </p>
         ) : null}
-        {asks ? <p>{wording?.do}</p> : null}
+        {asks ? <p>{words?.do}</p> : null}
         {asks ? (
           <fieldset class="guesses">
             <legend>{texts.ui.guess}</legend>
-            {(wording?.answers ?? []).map((answer, i) => (
+            {(words?.answers ?? []).map((answer, i) => (
               <button key={answer} type="button" onClick={() => session.guess(i)}>
                 {answer}
               </button>

@@ -1,7 +1,7 @@
 /** The timeline, scaled by activity rather than by time. It can be dragged, stepped and played. */
 import { useEffect, useRef } from "preact/hooks";
-import type { ClusterEvent } from "../engine/tape.ts";
-import { actLabel } from "../state/acts.ts";
+import type { News } from "../engine/tape.ts";
+import { actWords } from "../state/acts.ts";
 import { SLOWER_BY } from "../state/player.ts";
 import { type Painter, useShared } from "./context.ts";
 
@@ -65,9 +65,9 @@ function Clock({ onFrame }: { readonly onFrame: (painter: Painter) => () => void
   useEffect(
     () =>
       onFrame(() => {
-        const caption = `${(session.player.t / 1_000_000).toFixed(4)} s`;
-        if (time.current !== null && time.current.textContent !== caption)
-          time.current.textContent = caption;
+        const words = `${(session.player.t / 1_000_000).toFixed(4)} s`;
+        if (time.current !== null && time.current.textContent !== words)
+          time.current.textContent = words;
       }),
     [onFrame, session],
   );
@@ -90,23 +90,23 @@ interface Mark {
 /** Marks for the user's actions and the cluster's reactions. */
 function useMarks(): Mark[] {
   const { session, texts, say } = useShared();
-  const reported = (event: ClusterEvent): string | null => {
-    const template = texts.marks[event.kind];
+  const reported = (news: News): string | null => {
+    const template = texts.marks[news.kind];
     if (template === undefined) return null;
-    if (event.kind === "leads") return say(template, { count: event.broker });
-    if (event.kind === "controller") return say(template, { value: event.node });
-    return say(template, { value: event.kind === "failed" ? event.word : "" });
+    if (news.kind === "leads") return say(template, { count: news.broker });
+    if (news.kind === "controller") return say(template, { value: news.node });
+    return say(template, { value: news.kind === "failed" ? news.word : "" });
   };
   const acts = session.place.actions.map(([t, command]) => ({
     t,
-    description: actLabel(texts, command, true),
+    description: actWords(texts, command, true),
     acted: true,
   }));
-  const events = session.main.course.events.flatMap((one) => {
+  const news = session.main.course.news.flatMap((one) => {
     const description = reported(one);
     return description === null ? [] : [{ t: one.t, description, acted: false }];
   });
-  return [...acts, ...events];
+  return [...acts, ...news];
 }
 
 function Track({ onFrame }: { readonly onFrame: (painter: Painter) => () => void }) {

@@ -111,14 +111,14 @@ function Grow() {
   const { t } = session.player;
   const frame = session.main.course.frameAt(t);
   if (frame === null) return null;
-  const { partitions, statuses } = frame;
+  const { partitions, lives } = frame;
   const brokers = brokersOf(frame);
   const spare = brokers.find(
-    (id) => id > session.main.settings.brokers && statuses[`b${id}`] === "down",
+    (id) => id > session.main.settings.brokers && lives[`b${id}`] === "down",
   );
   const [first] = partitions;
   const has = first?.replicas.map(({ broker }) => broker) ?? [];
-  const next = brokers.find((id) => !has.includes(id) && statuses[`b${id}`] === "up");
+  const next = brokers.find((id) => !has.includes(id) && lives[`b${id}`] === "up");
   const members = Object.values(frame.clients).filter(({ group }) => group === GROUP).length;
   const grow = (label: string, command: string | null) => (
     <button

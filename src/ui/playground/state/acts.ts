@@ -13,7 +13,7 @@ function named(texts: Texts, who: string, short: boolean): string {
   return fill(texts, "{ids}", { ids });
 }
 
-export function actLabel(texts: Texts, command: string, short = false): string {
+export function actWords(texts: Texts, command: string, short = false): string {
   const [verb = "", ...rest] = command
     .split(" ")
     .filter((word) => !/^(within|for|times|partition)=/.test(word));

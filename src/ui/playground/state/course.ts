@@ -1,13 +1,5 @@
 /** The simulated history of a run so far, which can be queried at any moment. */
-import type {
-  ClusterEvent,
-  EngineResponse,
-  EventKind,
-  Flight,
-  Frame,
-  Partition,
-  Replica,
-} from "../engine/tape.ts";
+import type { Answer, Flight, Frame, News, NewsKind, Partition, Replica } from "../engine/tape.ts";
 
 export type Outcome =
   | { readonly is: "waiting" }
@@ -36,7 +28,7 @@ export interface Processed {
   readonly word: string;
 }
 
-type Of<K extends EventKind> = Extract<ClusterEvent, { readonly kind: K }>;
+type Of<K extends NewsKind> = Extract<News, { readonly kind: K }>;
 
 /** Index of the last element at or before a time; -1 before the first. */
 export function lastAt<T>(list: readonly T[], at: number, timeOf: (one: T) => number): number {
@@ -56,20 +48,20 @@ export class Course {
   version = 0;
   frames: Frame[] = [];
   flights: Flight[] = [];
-  events: ClusterEvent[] = [];
+  news: News[] = [];
 
-  take({ replacesAll, reel }: EngineResponse): void {
+  take({ anew, reel }: Answer): void {
     if (reel === null) return;
     this.version++;
-    if (replacesAll) {
+    if (anew) {
       this.frames = [];
       this.flights = [];
-      this.events = [];
+      this.news = [];
     }
     this.now = reel.now;
     this.frames.push(...reel.frames);
     this.flights.push(...reel.flights);
-    this.events.push(...reel.events);
+    this.news.push(...reel.news);
     for (const [id, arrived] of reel.arrivals) {
       this.flights[id] = { ...(this.flights[id] as Flight), arrived };
     }
@@ -80,35 +72,35 @@ export class Course {
     return this.frames[Math.max(0, index)] ?? null;
   }
 
-  eventsUntil(t: number): readonly ClusterEvent[] {
-    return this.events.slice(0, lastAt(this.events, t, (one) => one.t) + 1);
+  newsUntil(t: number): readonly News[] {
+    return this.news.slice(0, lastAt(this.news, t, (one) => one.t) + 1);
   }
 
-  of<K extends EventKind>(kind: K, t = this.now): Of<K>[] {
-    return this.eventsUntil(t).filter((one): one is Of<K> => one.kind === kind);
+  of<K extends NewsKind>(kind: K, t = this.now): Of<K>[] {
+    return this.newsUntil(t).filter((one): one is Of<K> => one.kind === kind);
   }
 
   /** Returns the records sent up to time `t`, in order, with their outcomes. */
   sentAt(t: number): RecordOnBoard[] {
     const sent = new Map<string, RecordOnBoard>();
-    for (const event of this.eventsUntil(t)) {
-      if (event.kind === "sent") {
-        const { word, partition, attempt, t: now } = event;
+    for (const news of this.newsUntil(t)) {
+      if (news.kind === "sent") {
+        const { word, partition, attempt, t: now } = news;
         const at = attempt === 0 ? now : (sent.get(word)?.at ?? now);
         sent.set(word, { word, at, partition, attempts: attempt, outcome: { is: "waiting" } });
-      } else if (event.kind === "acknowledged" || event.kind === "failed") {
-        const known = sent.get(event.word) ?? {
-          word: event.word,
-          at: event.t,
+      } else if (news.kind === "acknowledged" || news.kind === "failed") {
+        const known = sent.get(news.word) ?? {
+          word: news.word,
+          at: news.t,
           partition: "",
           attempts: 0,
         };
-        const took = event.t - known.at;
+        const took = news.t - known.at;
         const outcome: Outcome =
-          event.kind === "failed"
-            ? { is: "failed", code: event.code, took }
-            : { is: "acknowledged", offset: event.offset, acks: event.acks, took };
-        sent.set(event.word, { ...known, outcome });
+          news.kind === "failed"
+            ? { is: "failed", code: news.code, took }
+            : { is: "acknowledged", offset: news.offset, acks: news.acks, took };
+        sent.set(news.word, { ...known, outcome });
       }
     }
     return [...sent.values()];
@@ -135,7 +127,7 @@ export function isLost({ word, partition: name, outcome }: RecordOnBoard, frame:
 }
 
 export function brokersOf(frame: Frame): number[] {
-  return Object.keys(frame.statuses)
+  return Object.keys(frame.lives)
     .filter((name) => /^b\d+$/.test(name))
     .map((name) => Number(name.slice(1)));
 }

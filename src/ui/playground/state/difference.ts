@@ -9,8 +9,8 @@ interface Seen {
 /** Timing differences smaller than this are ignored. */
 const NOTICED = 100_000;
 
-function seenIn({ events }: Course): Seen[] {
-  return events.flatMap((one) => {
+function seenIn({ news }: Course): Seen[] {
+  return news.flatMap((one) => {
     if (one.kind === "acknowledged")
       return [{ t: one.t, description: `${one.word} ${one.offset}` }];
     if (one.kind === "failed") return [{ t: one.t, description: `${one.word} ${one.code}` }];

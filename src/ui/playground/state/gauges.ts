@@ -14,16 +14,16 @@ export interface Gauge {
 }
 
 export function gaugesOf(frame: Frame, min: number): Gauge[] {
-  const { partitions, statuses, groups, registered, controller } = frame;
+  const { partitions, lives, groups, registered, controller } = frame;
   const led = partitions.flatMap((partition) =>
     partition.replicas
-      .filter(({ broker, role }) => role === "leader" && statuses[`b${broker}`] === "up")
+      .filter(({ broker, role }) => role === "leader" && lives[`b${broker}`] === "up")
       .map((replica) => ({ partition, replica })),
   );
   const count = (is: (replica: Replica, partition: Partition) => boolean) =>
     led.filter(({ partition, replica }) => is(replica, partition)).length;
   const offline = partitions.filter(({ leader }) => leader < 0).length;
-  const running = controller !== null && statuses[controller] === "up";
+  const running = controller !== null && lives[controller] === "up";
   const known = brokersOf(frame).filter((id) =>
     partitions.some((one) => one.replicas.some(({ broker }) => broker === id)),
   );

@@ -2,7 +2,7 @@
  * Controls playback time. Messages are slowed down thousands of times, idle periods are skipped,
  * and repeated messages are shown once. The timeline is scaled by activity, not by duration.
  */
-import type { Action, ClusterEvent, Flight } from "../engine/tape.ts";
+import type { Action, Flight, News } from "../engine/tape.ts";
 import { type Course, lastAt } from "./course.ts";
 
 /** Virtual microseconds per real millisecond in slow motion. */
@@ -15,7 +15,7 @@ const REPEATED_WITHIN = 5_000_000;
 const READING = 900;
 
 /** Playback pauses after these events so that the status sentence can be read. */
-const PAUSING: readonly ClusterEvent["kind"][] = [
+const TELLING: readonly News["kind"][] = [
   "node",
   "fenced",
   "unfenced",
@@ -30,7 +30,7 @@ export function endOf({ sent, arrived }: Flight): number {
 }
 
 /** The noteworthy events of one or more runs, computed once per version. */
-export class Highlights {
+export class Sights {
   readonly version: number;
   readonly flights: readonly Flight[];
   /** The sorted times at which something starts. */
@@ -40,7 +40,7 @@ export class Highlights {
   constructor(courses: readonly Course[], actions: readonly Action[]) {
     this.version = courses.reduce((sum, { version }) => sum + version, 0);
     const flights = courses.flatMap((course) => course.flights).sort((a, b) => a.sent - b.sent);
-    const events = courses.flatMap((course) => course.events);
+    const news = courses.flatMap((course) => course.news);
     const seen = new Map<string, number>();
     this.flights = flights.filter(({ from, to, kind, description, value, sent }) => {
       const key = `${from} ${to} ${kind} ${description} ${value}`;
@@ -50,7 +50,7 @@ export class Highlights {
     });
     const times = [
       ...this.flights.map(({ sent }) => sent),
-      ...events.filter(({ kind }) => kind !== "printed").map(({ t }) => t),
+      ...news.filter(({ kind }) => kind !== "printed").map(({ t }) => t),
       ...actions.map(([at]) => at),
     ];
     this.moments = [...new Set(times)].sort((a, b) => a - b);
@@ -109,7 +109,7 @@ export class Player {
    * Advances by `passed` real milliseconds. Returns true once everything up to `now` has been
    * shown.
    */
-  tick(passed: number, now: number, course: Course, highlights: Highlights): boolean {
+  tick(passed: number, now: number, course: Course, sights: Sights): boolean {
     const limit = Math.min(now, this.stopAt ?? Number.POSITIVE_INFINITY);
     const dt = passed * this.speed;
     if (this.t >= limit) return true;
@@ -117,10 +117,10 @@ export class Player {
       this.#reads -= dt;
       return false;
     }
-    if (highlights.flyingAt(this.t).length > 0) {
+    if (sights.flyingAt(this.t).length > 0) {
       this.#jump = null;
       this.t = Math.min(limit, this.t + dt * SLOW);
-    } else this.#skip(dt, Math.min(highlights.after(this.t) ?? limit, limit), course);
+    } else this.#skip(dt, Math.min(sights.after(this.t) ?? limit, limit), course);
     return this.t >= limit;
   }
 
@@ -136,8 +136,8 @@ export class Player {
     if (part < 1) return;
     this.t = jump.to;
     this.#jump = null;
-    const now = course.events[lastAt(course.events, to, ({ t }) => t)];
-    if (now !== undefined && now.t === to && PAUSING.includes(now.kind)) this.#reads = READING;
+    const now = course.news[lastAt(course.news, to, ({ t }) => t)];
+    if (now !== undefined && now.t === to && TELLING.includes(now.kind)) this.#reads = READING;
   }
 }
 
@@ -146,7 +146,7 @@ export class Line {
   readonly #times: readonly number[];
   readonly #places: readonly number[];
 
-  constructor({ moments }: Highlights, now: number) {
+  constructor({ moments }: Sights, now: number) {
     this.#times = [...new Set([0, ...moments.filter((t) => t > 0 && t < now), Math.max(1, now)])];
     const places = [0];
     for (let i = 1; i < this.#times.length; i++) {

@@ -4,17 +4,17 @@ import { stoppedNodes } from "../../../trial/outcome/root-causes.ts";
 import { type ClusterState, lostQuorum } from "../../../trial/outcome/wait-for.ts";
 import type { Frame } from "../engine/tape.ts";
 
-export function clusterStateOf({ statuses, cut, controller, registered }: Frame): ClusterState {
+export function clusterStateOf({ lives, cut, controller, registered }: Frame): ClusterState {
   const sides = cut.map((label) => label.split(","));
   const state: ClusterState = {
     quorumFault: () => lostQuorum(state),
-    voters: Object.keys(statuses).filter((name) => /^(ctl|zk)\d/.test(name)),
-    isKRaft: !("zk1" in statuses),
+    voters: Object.keys(lives).filter((name) => /^(ctl|zk)\d/.test(name)),
+    isKRaft: !("zk1" in lives),
     controller,
     isRegistered: (broker) => registered.includes(broker),
     nodeFault(node) {
-      const status = statuses[node] ?? "up";
-      return status === "up" ? null : stoppedNodes(status, [node]);
+      const life = lives[node] ?? "up";
+      return life === "up" ? null : stoppedNodes(life, [node]);
     },
     linkFault(one, other) {
       const nodes = sides.find((side) => side.includes(one) !== side.includes(other));

@@ -34,7 +34,7 @@ const PATIENCE = { kraft: 9, zookeeper: 18 } as const;
 
 export function why(course: Course, t: number, min: number): Sentence {
   const frame = course.frameAt(t);
-  const mode = frame !== null && "zk1" in frame.statuses ? "zookeeper" : "kraft";
+  const mode = frame !== null && "zk1" in frame.lives ? "zookeeper" : "kraft";
   return { ...sentenceOf(course, t, min), patience: PATIENCE[mode] };
 }
 
@@ -44,8 +44,8 @@ function sentenceOf(course: Course, t: number, min: number): Sentence {
   const scene: Scene = {
     frame,
     min,
-    alive: (broker) => frame.statuses[`b${broker}`] === "up",
-    isCut: (broker) => frame.cut.some((isolated) => isolated.split(",").includes(`b${broker}`)),
+    alive: (broker) => frame.lives[`b${broker}`] === "up",
+    isCut: (broker) => frame.cut.some((whom) => whom.split(",").includes(`b${broker}`)),
   };
   const waiting = course.sentAt(t).filter(({ outcome }) => outcome.is === "waiting");
   const first = waiting[0];
@@ -173,7 +173,7 @@ function ofCluster({ frame, alive, isCut }: Scene): Sentence | null {
 /** Returns a sentence if a majority of the controllers or ZooKeeper servers is down. */
 function deadDeciders(frame: Frame): Sentence | null {
   const { voters, isKRaft } = clusterStateOf(frame);
-  const count = voters.filter((name) => frame.statuses[name] === "up").length;
+  const count = voters.filter((name) => frame.lives[name] === "up").length;
   if (count * 2 > voters.length) return null;
   return { name: isKRaft ? "noController" : "noZooKeeper", count, rests: true };
 }
@@ -182,11 +182,11 @@ function isZombie(replica: Replica, { leader, epoch }: Partition): boolean {
   return replica.role === "leader" && replica.broker !== leader && replica.epoch < epoch;
 }
 
-function ofGroups({ groups, statuses, partitions }: Frame): Sentence | null {
+function ofGroups({ groups, lives, partitions }: Frame): Sentence | null {
   for (const group of groups) {
     if (group.rebalances) return { name: "rebalances", member: group.name };
     const gone = group.members.find(
-      ({ name, partitions: p }) => statuses[name] !== "up" && p.length > 0,
+      ({ name, partitions: p }) => lives[name] !== "up" && p.length > 0,
     );
     if (gone !== undefined) return { name: "deadMember", member: gone.name };
     const lag = workOf(group, partitions);
@@ -239,7 +239,7 @@ function atRest({ frame, min }: Scene): Sentence {
   if (unaware.length > 0) return { name: "unaware", brokers: [...new Set(unaware)] };
   const catching = partitions.flatMap(({ isr, replicas }) =>
     replicas
-      .filter(({ broker }) => frame.statuses[`b${broker}`] === "up" && !isr.includes(broker))
+      .filter(({ broker }) => frame.lives[`b${broker}`] === "up" && !isr.includes(broker))
       .map(({ broker }) => broker),
   );
   if (catching.length > 0) return { name: "catchesUp", brokers: [...new Set(catching)] };

@@ -12,8 +12,8 @@ import java.util.Random;
  */
 public final class SeededRandomness extends SecureRandomSpi {
   private static final Random RANDOM = new Random();
-  /** -1 if no number was forced. */
-  private static int forced = -1;
+  /** -1 if no number was dictated. */
+  private static int dictated = -1;
 
   /** Must be called before anything requests random bytes. */
   static void install() {
@@ -24,12 +24,12 @@ public final class SeededRandomness extends SecureRandomSpi {
 
   static void restart() {
     RANDOM.setSeed(1);
-    forced = -1;
+    dictated = -1;
   }
 
   /** From now on, random bytes are zeros that end in this number, so both sides can predict a UUID. */
-  public static void forceNext(int number) {
-    forced = number;
+  public static void dictate(int number) {
+    dictated = number;
   }
 
   @Override
@@ -37,8 +37,8 @@ public final class SeededRandomness extends SecureRandomSpi {
 
   @Override
   protected void engineNextBytes(byte[] bytes) {
-    if (forced < 0) RANDOM.nextBytes(bytes);
-    else ByteBuffer.wrap(bytes).put(new byte[bytes.length - Integer.BYTES]).putInt(forced);
+    if (dictated < 0) RANDOM.nextBytes(bytes);
+    else ByteBuffer.wrap(bytes).put(new byte[bytes.length - Integer.BYTES]).putInt(dictated);
   }
 
   @Override

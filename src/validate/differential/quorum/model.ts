@@ -66,7 +66,7 @@ export class QuorumModel implements ModelSide<QuorumStep> {
       else if (step.kind === "resign") raft.resign(raft.epoch);
       else raft.append(raft.epoch, [{ type: "NoOp" }]);
     } else if (step.kind === "deliver") this.network.deliver(step.link);
-    else if (step.kind === "fail") this.network.complete(step.link, null);
+    else if (step.kind === "fail") this.network.answer(step.link, null);
     this.#pass(step.kind === "wait" ? step.ms : 0);
     return this.#hasHalted ? "fault" : "ok";
   }
@@ -125,12 +125,12 @@ export class QuorumModel implements ModelSide<QuorumStep> {
     return {
       repetitionPauseMs: 0,
       linkTo: (to) => ({
-        ask: (api, body, _timeoutMs, onResponse) => {
+        ask: (api, body, _timeoutMs, answered) => {
           const request = { api, body } as ControllerRequest<QuorumApi>;
           this.network.send(`${from}>${to}`, request, {
             arrive: (reply) => this.#processes[to]?.raft.handle(request, reply),
-            onResponse: (response) => {
-              if (isAlive()) onResponse(response as Parameters<typeof onResponse>[0]);
+            answered: (response) => {
+              if (isAlive()) answered(response as Parameters<typeof answered>[0]);
             },
           });
         },

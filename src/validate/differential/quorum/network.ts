@@ -12,7 +12,7 @@ type Response = ControllerResponseBody[QuorumApi];
 /** A request and its progress. */
 interface Exchange {
   readonly arrive: (reply: (response: Response) => void) => void;
-  readonly onResponse: (response: Response | null) => void;
+  readonly answered: (response: Response | null) => void;
   response: Response | null;
   description: string;
 }
@@ -30,14 +30,14 @@ export class ManualNetwork {
       .map(([link]) => link);
   }
 
-  send(link: string, request: Request, ends: Pick<Exchange, "arrive" | "onResponse">): void {
+  send(link: string, request: Request, ends: Pick<Exchange, "arrive" | "answered">): void {
     this.#exchanges.set(link, { ...ends, response: null, description: ofRequest(request) });
   }
 
   deliver(link: string): void {
     const exchange = this.#exchanges.get(link) as Exchange;
     if (exchange.response !== null) {
-      this.complete(link, exchange.response);
+      this.answer(link, exchange.response);
       return;
     }
     exchange.description = WAITING;
@@ -48,10 +48,10 @@ export class ManualNetwork {
   }
 
   /** A null response means that the connection was lost. */
-  complete(link: string, response: Response | null): void {
+  answer(link: string, response: Response | null): void {
     const exchange = this.#exchanges.get(link);
     this.#exchanges.delete(link);
-    exchange?.onResponse(response);
+    exchange?.answered(response);
   }
 
   state(): string[] {

@@ -252,11 +252,11 @@ function stepsOf(
       }
     }
     if (proposal !== null) {
-      const responded = decide(state, (control) => {
+      const answered = decide(state, (control) => {
         respond(control, proposal, brokers);
         return null;
       });
-      take("the controller responds to the leader", { ...responded, proposal: null });
+      take("the controller responds to the leader", { ...answered, proposal: null });
     }
     if (state.moves < (options.moves ?? 0)) move(state, take);
     if (leader < 0 || !runs[leader]) return;

@@ -12,7 +12,7 @@ import { assignEpoch, type EpochEntry } from "../../../model/kafka/log/leader-ep
 import type { QuorumDecisions } from "../../../model/kafka/quorum/decisions.ts";
 import type { QuorumRole } from "../../../model/kafka/quorum/observations.ts";
 import { committedEnd, cutAt, divergence } from "../../../model/kafka/quorum/positions.ts";
-import { firstRole, NO_VOTE, transitionOn } from "../../../model/kafka/quorum/transitions.ts";
+import { firstRole, hear, NO_VOTE } from "../../../model/kafka/quorum/transitions.ts";
 import { Ballot } from "../../../model/kafka/quorum/voting.ts";
 import { kafkaDecisions } from "../../../model/kafka/releases.ts";
 import { replacedBy, type VariantId } from "../../../model/variants/registry.ts";
@@ -202,11 +202,8 @@ class Steps {
       const voting = { role, votedFor, leaderId, hasFetched: false, logEnd: own };
       const grants = this.#decisions.grantsVote(voting, id, end);
       if (!grants && !isNewerEpoch) continue;
-      const inNewEpoch = isNewerEpoch ? { role, epoch, leader: -1, ...NOTHING } : {};
-      const requested = this.#with(state, other, {
-        ...inNewEpoch,
-        votedFor: grants ? id : votedFor,
-      });
+      const heard = isNewerEpoch ? { role, epoch, leader: -1, ...NOTHING } : {};
+      const requested = this.#with(state, other, { ...heard, votedFor: grants ? id : votedFor });
       if (!grants)
         take(`${name(other)} learns of epoch ${epoch} and rejects ${name(id)}`, requested);
       else {
@@ -300,13 +297,13 @@ class Steps {
   #receive(state: QuorumState, id: number, { epoch, leader }: Voter, take: Take): void {
     for (const [of, leaders] of state.leaders.entries()) {
       for (const named of leaders) {
-        const transition = transitionOn({ id, epoch, leaderId: leader }, of, named);
+        const heard = hear({ id, epoch, leaderId: leader }, of, named);
         const description = `${name(id)} learns that ${name(named)} leads epoch ${of}`;
-        if (transition === "follow") {
+        if (heard === "follow") {
           const follower = { role: "follower", epoch: of, leader: named, votedFor: -1 } as const;
           take(description, this.#with(state, id, { ...follower, ...NOTHING }));
-        } else if (transition === "two leaders")
-          take(description, { ...state, halted: `${description}: ${transition}` });
+        } else if (heard === "two leaders")
+          take(description, { ...state, halted: `${description}: ${heard}` });
       }
     }
   }

@@ -289,7 +289,7 @@ function makeRequest(of: Surroundings) {
           body: (text) => void this.res?.push(Buffer.from(text, "latin1")),
           end: () => this._complete(),
         },
-        "responses",
+        "answers",
       );
       const received = (bytes: Buffer) => {
         try {

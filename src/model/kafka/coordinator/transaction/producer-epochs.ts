@@ -185,6 +185,6 @@ function admission(transaction: Transaction, expected: Expected | null): number 
 }
 
 function rejection(errorCode: number): InitProducerIdResponse {
-  const noProducer = { producerId: NO_PRODUCER_ID, producerEpoch: NO_PRODUCER_EPOCH };
-  return { errorCode, ...noProducer, transactionVersion: 0 };
+  const nobody = { producerId: NO_PRODUCER_ID, producerEpoch: NO_PRODUCER_EPOCH };
+  return { errorCode, ...nobody, transactionVersion: 0 };
 }

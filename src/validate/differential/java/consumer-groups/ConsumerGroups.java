@@ -57,14 +57,14 @@ public final class ConsumerGroups extends Groups {
     timer.advanceClock(0);
     Group group = Reflection.<Map<String, Group>>get(managers.getNow(null), "groups").get(GROUP);
     if (known != null && known.type() == Group.GroupType.CONSUMER && group instanceof ClassicGroup classic) {
-      forceLeader(classic);
+      dictateLeader(classic);
     }
     known = group;
     return responses;
   }
 
   /** The leader after a downgrade depends on the history of a hash table, so use the model's choice. */
-  private void forceLeader(ClassicGroup group) {
+  private void dictateLeader(ClassicGroup group) {
     if (group.numMembers() == 0) return;
     String leader = group.allMembers().iterator().next().memberId();
     Reflection.set(group, "leaderId", Optional.of(leader));

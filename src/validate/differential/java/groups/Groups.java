@@ -29,7 +29,7 @@ import trial.Step;
 /** One group that uses the classic protocol, on the default coordinator of this release. */
 public class Groups implements Side.Subject {
   static final String GROUP = "g";
-  /** The common prefix of all forced UUIDs. Steps abbreviate it as a dot. */
+  /** The common prefix of all dictated UUIDs. Steps abbreviate it as a dot. */
   private static final String UUID_START = "-00000000-0000-4000-8000-0000000000";
 
   final ManualTimer timer = new ManualTimer();
@@ -102,7 +102,7 @@ public class Groups implements Side.Subject {
   }
 
   private void join(Step step) {
-    SeededRandomness.forceNext(step.number("uuid"));
+    SeededRandomness.dictate(step.number("uuid"));
     var request = new JoinGroupRequestData().setGroupId(GROUP).setProtocolType("consumer")
         .setMemberId(whole(step.text("member"))).setGroupInstanceId(step.text("instance"))
         .setSessionTimeoutMs(step.number("session")).setRebalanceTimeoutMs(step.number("rebalance"));

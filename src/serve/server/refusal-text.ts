@@ -1,6 +1,6 @@
 /** Parses a request to inject errors, such as `produce`, `NOT_ENOUGH_REPLICAS`, 3 times. */
 
-import { REJECTABLE } from "../../cluster/wire/index.ts";
+import { REFUSABLE } from "../../cluster/wire/index.ts";
 import { ErrorCode } from "../../protocol/errors.ts";
 import type { Refusal } from "../../trial/outside-clients.ts";
 import { suggestion } from "../../util/nearest.ts";
@@ -9,10 +9,10 @@ import { FaultTextError } from "./fault-text.ts";
 const MOST_TIMES = 1_000_000;
 
 /** Throws FaultTextError. */
-export function readRejection(api: string, error: string, times = 1): Refusal {
-  if (!REJECTABLE.has(api)) {
+export function readRefusal(api: string, error: string, times = 1): Refusal {
+  if (!REFUSABLE.has(api)) {
     throw new FaultTextError(
-      `cannot refuse requests of type "${api}".${suggestion(api, [...REJECTABLE.keys()])}`,
+      `cannot refuse requests of type "${api}".${suggestion(api, [...REFUSABLE.keys()])}`,
     );
   }
   const errorCode = new Map<string, number>(Object.entries(ErrorCode)).get(error);

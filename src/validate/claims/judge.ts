@@ -45,7 +45,7 @@ export interface CheckedSearch extends MeasuredSearch {
   readonly outcome: OutcomeSummary;
 }
 
-export interface CheckedClaim {
+export interface JudgedClaim {
   readonly claim: Claim;
   readonly verdict: ClaimVerdict;
   /** Total trials across the claim's searches. */
@@ -63,16 +63,16 @@ const THREE = { replicas: 3, logSize: 2, maxRecords: 2, maxLeaderEpoch: 2 };
 const turn = () => new Promise((resolve) => setImmediate(resolve));
 
 /** If stopped early, returns only the claims that have a counterexample, without exhibits. */
-export async function checkClaims(
+export async function judgeClaims(
   requested: readonly Claim[],
   measured: Measured,
   options: SearchOptions & { readonly kafka: string },
-): Promise<CheckedClaim[]> {
+): Promise<JudgedClaim[]> {
   const claims = requested.map((claim) => onRelease(claim, options.kafka));
   const jobs = claims.flatMap(({ searches }) => searches.map(jobOf));
   const outcomes = await runSearches(jobs, options);
   let next = 0;
-  const checked: CheckedClaim[] = [];
+  const judged: JudgedClaim[] = [];
   for (const claim of claims) {
     const errors: string[] = [];
     const searches = claim.searches.map((search) => {
@@ -97,9 +97,9 @@ export async function checkClaims(
     if (options.stopped?.() === true && !isFound) continue;
     const verdict = verdictOf(claim, searches, exhibits, explored);
     const trials = searches.reduce((sum, search) => sum + search.trials, 0);
-    checked.push({ claim, verdict, trials, searches, exhibits, explored, errors });
+    judged.push({ claim, verdict, trials, searches, exhibits, explored, errors });
   }
-  return checked;
+  return judged;
 }
 
 /** Runs each search on `release` unless the search or its claim names another. */
@@ -141,7 +141,7 @@ function jobOf(search: ClaimSearch): SearchJob<string> {
   return {
     source: claimSource(search.scenario),
     overrides: overridesOf(search.set),
-    counterexampleOf: (trial) => counterexampleIn(trial, search),
+    judge: (trial) => counterexampleIn(trial, search),
   };
 }
 

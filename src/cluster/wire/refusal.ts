@@ -77,7 +77,7 @@ const REJECTIONS: { readonly [W in ClientApi]?: Refuse<W> } = {
 };
 
 /** Keys of the APIs that can be failed, by user-facing name such as `produce` or `joinGroup`. */
-export const REJECTABLE: ReadonlyMap<string, number> = new Map(
+export const REFUSABLE: ReadonlyMap<string, number> = new Map(
   (Object.keys(REJECTIONS) as ClientApi[]).map((api) => [
     api.charAt(0).toLowerCase() + api.slice(1),
     CLIENT_APIS[api].key,
@@ -89,13 +89,13 @@ const BY_KEY = new Map(
 );
 
 /** Creates an exchange that returns the error without involving a broker. */
-export function rejectionOf(apiKey: number, request: unknown, errorCode: number): Exchange {
+export function refusalOf(apiKey: number, request: unknown, errorCode: number): Exchange {
   const refuse = BY_KEY.get(apiKey) as Refuse<never> | undefined;
   const acks = (request as { readonly acks?: number }).acks;
   return {
     api: "DescribeCluster",
     requests: [],
-    expectsResponse: acks !== 0,
-    toResponse: () => refuse?.(request as never, errorCode) ?? { errorCode },
+    answered: acks !== 0,
+    answer: () => refuse?.(request as never, errorCode) ?? { errorCode },
   };
 }
