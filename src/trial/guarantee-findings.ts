@@ -133,10 +133,7 @@ function uncheckedWrites({ ops, tally: { records } }: FinishedTrial): string | n
  * Returns a finding for each record of a built-in producer that is stored after a later one. The invariant
  * compares only acknowledged offsets. An application's instance may have several producers, so it is left out.
  */
-function storedClientFindings(
-  trial: FinishedTrial,
-  producers: readonly { readonly name: string }[],
-): ClientFinding[] {
+function storedOrderFindings(trial: FinishedTrial): ClientFinding[] {
   const { ops, tally } = trial;
   const { records } = tally;
   return [...records.overtaken].flatMap(([value, later]): ClientFinding[] => {
@@ -159,10 +156,7 @@ function storedClientFindings(
 }
 
 /** Returns a finding for each record that was read after a later one of its key. */
-function keyClientFindings(
-  trial: FinishedTrial,
-  { admin }: Pick<Scenario, "admin">,
-): ClientFinding[] {
+function keyOrderFindings(trial: FinishedTrial): ClientFinding[] {
   const { ops, tally } = trial;
   const keyOf = (value: number): string => ops.keys[ops.values.keys[value] as number] as string;
   return tally.keyOrder.inversions.map(({ reader, value, later, at }) => {
