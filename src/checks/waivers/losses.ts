@@ -115,8 +115,8 @@ export class Losses {
     // A produce response may wait for another partition of the same request, and be sent after the
     // loss.
     const epochs = loss.batches.at(-1)?.partitionLeaderEpoch ?? -1;
-    const answered = { from, to, epochs, checks: ["NoAcknowledgedWriteLost"] };
-    this.#registry.open(id, { at, because, bug, partition, ...answered });
+    const acknowledged = { from, to, epochs, checks: ["NoAcknowledgedWriteLost"] };
+    this.#registry.open(id, { at, because, bug, partition, ...acknowledged });
     const how =
       deposed === null ? "were replaced" : `were committed by stale leader ${deposed} and lost`;
     const cause = `offsets ${from} to ${to - 1} of ${partition.name} ${how} at ${time(loss.at)}`;

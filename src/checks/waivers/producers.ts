@@ -176,7 +176,7 @@ class WeakAcknowledgments {
     this.#sent = sent;
     for (const kind of ["RecordAcknowledged", "ApplicationAcknowledged"] as const) {
       observers.on(kind as "RecordAcknowledged", (o: RecordAcknowledged, _node, at) =>
-        this.#answered(o, at),
+        this.#acknowledged(o, at),
       );
     }
     // The loss of a committed record needs another waiver.
@@ -197,7 +197,7 @@ class WeakAcknowledgments {
     shadow.onStateWritten((partition, write) => this.#written(partition, write));
   }
 
-  #answered(o: RecordAcknowledged, at: Micros): void {
+  #acknowledged(o: RecordAcknowledged, at: Micros): void {
     if (o.acks === -1 || o.value === null || o.partition < 0) return;
     const partition = this.#parts.shadow.partition(o.topic, o.partition);
     const own = this.#sent.of(partition, at);
@@ -222,7 +222,7 @@ class WeakAcknowledgments {
     const records = new Map<string, string>();
     let from = Number.POSITIVE_INFINITY;
     let to = 0;
-    for (const [value, { offset, at: answered, leader: answering }] of weak) {
+    for (const [value, { offset, at: acknowledgedAt, leader: acknowledgedBy }] of weak) {
       if (leader.log.valueAt(offset) === value) {
         // A stale leader may have committed a different record at that offset.
         if (committed.log.valueAt(offset) === value) weak.delete(value);
@@ -232,15 +232,15 @@ class WeakAcknowledgments {
       // This broker acknowledged the record, so it needs a failure or an intervening leader to have
       // lost it.
       const wasCut = leader.shortenings.some((cut) => {
-        return cut.reason === "divergence" && cut.at >= answered && cut.from <= offset;
+        return cut.reason === "divergence" && cut.at >= acknowledgedAt && cut.from <= offset;
       });
-      if (failure === null && !wasCut && answering === leader.broker) continue;
+      if (failure === null && !wasCut && acknowledgedBy === leader.broker) continue;
       weak.delete(value);
       from = Math.min(from, offset);
       to = Math.max(to, offset + 1);
       const elected = time(leader.terms.at(-1)?.at ?? at);
       const how = failure ?? `broker ${leader.broker} was elected without it at ${elected}`;
-      const cause = `"${value}" was acknowledged with acks=1 at ${time(answered)} by the leader of ${name} alone`;
+      const cause = `"${value}" was acknowledged with acks=1 at ${time(acknowledgedAt)} by the leader of ${name} alone`;
       records.set(value, `${cause} and was never committed; ${how}`);
     }
     if (records.size === 0) return;

@@ -159,11 +159,11 @@ class Writers {
       writer.values.add(value);
       writer.unanswered.add(value);
     });
-    const answered = ({ producer, value }: RecordAcknowledged | RecordFailed) => {
+    const settled = ({ producer, value }: RecordAcknowledged | RecordFailed) => {
       if (value !== null) this.#byClient.get(producer)?.unanswered.delete(value);
     };
-    observers.on<RecordAcknowledged>("RecordAcknowledged", answered);
-    observers.on<RecordFailed>("RecordFailed", answered);
+    observers.on<RecordAcknowledged>("RecordAcknowledged", settled);
+    observers.on<RecordFailed>("RecordFailed", settled);
     observers.on<ProducerIdAssigned>("ProducerIdAssigned", ({ producer, producerEpoch }) => {
       const writer = this.#byClient.get(producer);
       if (writer !== undefined) writer.producerEpoch = producerEpoch;

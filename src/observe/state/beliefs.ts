@@ -8,7 +8,7 @@ import type { Observers } from "../../sim/index.ts";
 import type { Partitions } from "./partition-view.ts";
 
 /** The state of a machine and its process. */
-export type Life = "running" | "paused" | "down" | "no power";
+export type NodeStatus = "running" | "paused" | "down" | "no power";
 
 const GAVE_UP = {
   append: "the leader's records do not continue its own log",
@@ -28,7 +28,7 @@ export interface BrokerView {
 
 export class Beliefs {
   /** Process state by node ID. Undefined before a node's first start. */
-  readonly lives: (Life | undefined)[] = [];
+  readonly lives: (NodeStatus | undefined)[] = [];
   /** By broker id. */
   readonly brokers: (BrokerView | undefined)[] = [];
   readonly #partitions: Partitions;

@@ -2,8 +2,8 @@
  * The trace of an offset: every record that was ever written there, on which replicas and when,
  * and what happened to it.
  *
- * An offset can have several lives, because a deposed leader's records are truncated and its
- * successor writes others in their place. A life is one batch as written by one leader (its content
+ * An offset can have several versions, because a deposed leader's records are truncated and its
+ * successor writes others in their place. A version is one batch as written by one leader (its content
  * and leader epoch). The trial is rerun with observers, so no prior recording is needed.
  */
 import type { RecordEffect } from "../../checks/stream-account.ts";
@@ -52,7 +52,7 @@ export interface RecordEvent {
   readonly detail: string;
 }
 
-export interface Life {
+export interface RecordVersion {
   readonly key: string | null;
   readonly value: string | null;
   /** True for a transaction marker. */
@@ -86,7 +86,7 @@ export interface Life {
 export interface RecordTrace {
   readonly record: RecordName;
   /** In the order they were written. Empty if the offset was never used. */
-  readonly lives: readonly Life[];
+  readonly lives: readonly RecordVersion[];
   /** One past the highest offset that any replica ever had. */
   readonly logEnd: number;
   readonly endedAt: Micros;
@@ -127,7 +127,7 @@ export function traceRecord(options: TrialOptions, record: RecordName): RecordTr
   };
 }
 
-/** A life under construction. */
+/** A version under construction. */
 interface Draft {
   readonly id: string;
   readonly batch: RecordBatch;
@@ -143,8 +143,8 @@ interface Draft {
 class RecordTracer {
   readonly #record: RecordName;
   readonly #nameOf: (node: number) => string;
-  readonly #lives = new Map<string, Draft>();
-  /** The life that each broker currently holds at the offset. */
+  readonly #drafts = new Map<string, Draft>();
+  /** The version that each broker currently holds at the offset. */
   readonly #held = new Map<string, Draft>();
   /** For each value in this partition, the client events and the offsets where leaders wrote it. */
   readonly #values = new Map<string, RecordEvent[]>();
@@ -181,8 +181,8 @@ class RecordTracer {
     });
     on("LogStartMoved", (fact, name, at) => {
       if (fact.logStartOffset <= record.offset) return;
-      const life = this.#held.get(name);
-      if (life !== undefined) life.deleted = true;
+      const version = this.#held.get(name);
+      if (version !== undefined) version.deleted = true;
       const detail = `the log now starts at ${fact.logStartOffset}`;
       this.#gone(name, { kind: "deleted", at, leaderEpoch: -1, detail });
     });
@@ -191,8 +191,8 @@ class RecordTracer {
         positions.includes(record.offset - batch.baseOffset),
       );
       if (!gone) return;
-      const life = this.#held.get(name);
-      if (life !== undefined) life.deleted = true;
+      const version = this.#held.get(name);
+      if (version !== undefined) version.deleted = true;
       const detail = "compaction: a later record has the same key";
       this.#gone(name, { kind: "deleted", at, leaderEpoch: -1, detail });
     });
@@ -209,18 +209,18 @@ class RecordTracer {
     });
     on("FetchServed", (fact, name, at) => {
       const { offset } = record;
-      const life = this.#held.get(name);
-      if (life === undefined || fact.fetchOffset > offset || fact.lastOffset < offset) return;
-      if (life.shown.has(name)) return;
-      life.shown.add(name);
+      const version = this.#held.get(name);
+      if (version === undefined || fact.fetchOffset > offset || fact.lastOffset < offset) return;
+      if (version.shown.has(name)) return;
+      version.shown.add(name);
       const { leaderEpoch, highWatermark } = fact;
       const detail = `high watermark ${highWatermark}`;
-      life.events.push({ kind: "exposed", at, node: name, leaderEpoch, detail });
+      version.events.push({ kind: "exposed", at, node: name, leaderEpoch, detail });
     });
     this.#watchClients(observers, ours);
     watchGroupReaders(observers, record, (event) => {
-      // If there are several lives, use the one that this consumer saw.
-      const seen = [...this.#lives.values()].filter(({ shown }) => shown.has(event.node));
+      // If there are several versions, use the one that this consumer saw.
+      const seen = [...this.#drafts.values()].filter(({ shown }) => shown.has(event.node));
       seen.at(-1)?.events.push(event);
     });
   }
@@ -265,10 +265,11 @@ class RecordTracer {
       if (place < 0) return;
       const value = fact.records[place]?.value ?? null;
       const node = this.#nameOf(id);
-      for (const life of this.#lives.values()) {
-        if (life.batch.records[life.place]?.value !== value || life.shown.has(node)) continue;
-        life.shown.add(node);
-        life.events.push({ kind: "polled", at, node, leaderEpoch: -1, detail: "" });
+      for (const version of this.#drafts.values()) {
+        if (version.batch.records[version.place]?.value !== value || version.shown.has(node))
+          continue;
+        version.shown.add(node);
+        version.events.push({ kind: "polled", at, node, leaderEpoch: -1, detail: "" });
       }
     });
   }
@@ -300,44 +301,44 @@ class RecordTracer {
     if (!here) return;
     const place = offset - from;
     const id = `${batch.partitionLeaderEpoch} ${from} ${batch.crc}`;
-    let life = this.#lives.get(id);
-    if (life === undefined) {
+    let version = this.#drafts.get(id);
+    if (version === undefined) {
       const events: RecordEvent[] = [];
       const sets = { holders: new Set<string>(), shown: new Set<string>() };
-      life = { id, batch, place, events, ...sets, committed: false, deleted: false };
-      this.#lives.set(id, life);
+      version = { id, batch, place, events, ...sets, committed: false, deleted: false };
+      this.#drafts.set(id, version);
     }
     const before = this.#held.get(name);
     // The previous record was not truncated first. Only a buggy replica overwrites its log.
-    if (before !== undefined && before !== life) before.holders.delete(name);
+    if (before !== undefined && before !== version) before.holders.delete(name);
     const kind = fact.asLeader ? "appended" : "copied";
-    life.events.push({ kind, at, node: name, leaderEpoch, detail: "" });
-    life.holders.add(name);
-    this.#held.set(name, life);
+    version.events.push({ kind, at, node: name, leaderEpoch, detail: "" });
+    version.holders.add(name);
+    this.#held.set(name, version);
   }
 
   #gone(name: string, event: Omit<RecordEvent, "node">): void {
-    const life = this.#held.get(name);
-    if (life === undefined) return;
+    const version = this.#held.get(name);
+    if (version === undefined) return;
     this.#held.delete(name);
-    life.holders.delete(name);
-    life.events.push({ ...event, node: name });
+    version.holders.delete(name);
+    version.events.push({ ...event, node: name });
   }
 
   #commit(name: string, leaderEpoch: number, at: Micros): void {
-    const life = this.#held.get(name);
-    if (life === undefined || life.committed) return;
-    life.committed = true;
-    life.events.push({ kind: "committed", at, node: name, leaderEpoch, detail: "" });
+    const version = this.#held.get(name);
+    if (version === undefined || version.committed) return;
+    version.committed = true;
+    version.events.push({ kind: "committed", at, node: name, leaderEpoch, detail: "" });
   }
 
   finish(endedAt: Micros, leader: string | null): RecordTrace {
-    const drafts = [...this.#lives.values()];
-    const lives = drafts.map((life) => this.#life(life, leader));
+    const drafts = [...this.#drafts.values()];
+    const lives = drafts.map((version) => this.#finished(version, leader));
     return { record: this.#record, lives, logEnd: this.#logEnd, endedAt };
   }
 
-  #life(draft: Draft, leader: string | null): Life {
+  #finished(draft: Draft, leader: string | null): RecordVersion {
     const { batch, place, committed } = draft;
     const record = batch.isControl ? undefined : batch.records[place];
     const value = record?.value ?? null;

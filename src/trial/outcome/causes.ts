@@ -106,7 +106,7 @@ function boundsOf(stall: Stall, circumstances: Circumstances): Micros[] {
   const home = members.length > 0 ? watch.homeOf(OFFSETS_TOPIC, client) : null;
   const times = [
     ...watch.changesOf(home === null ? [partition] : [partition, home], [client, ...members]),
-    ...refusals(stall, circumstances).flatMap((run) => [run.from, run.to + ASKS_AGAIN]),
+    ...errorsOf(stall, circumstances).flatMap((run) => [run.from, run.to + ASKS_AGAIN]),
     ...faults.flatMap(({ at, end }) => [at, end ?? to]),
     ...watch.transactions.of(partition).flatMap((open) => [open.from, open.to]),
     ...(members.length > 0 ? boundsOfGroup({ group: client, partition, members }, watch) : []),
@@ -127,10 +127,10 @@ function membersOf(name: string, { recorder }: Circumstances): string[] {
   return recorder.clients.filter(({ group }) => group === name).map((client) => client.name);
 }
 
-function refusals({ of, partition, client }: Stall, circumstances: Circumstances) {
+function errorsOf({ of, partition, client }: Stall, circumstances: Circumstances) {
   const { watch, errors } = circumstances;
   if (of === "reads") return errors.ofPolls(client);
-  return [...errors.ofSends(client, partition), ...watch.refusalsOf(partition)];
+  return [...errors.ofSends(client, partition), ...watch.rejectionsOf(partition)];
 }
 
 /** Faults that ended after `since` may still explain the wait. */
@@ -166,11 +166,11 @@ function explain(
   const acks = facts.producers.find((one) => one.name === node)?.acks ?? -1;
   const wants = of === "reads" ? "read" : acks === -1 ? "commit" : "append";
   const error =
-    refusals(stall, circumstances).find((run) => run.from <= at && at < run.to + ASKS_AGAIN)
+    errorsOf(stall, circumstances).find((run) => run.from <= at && at < run.to + ASKS_AGAIN)
       ?.error ?? null;
   const isShort = error?.startsWith("NOT_ENOUGH_REPLICAS") === true;
   // The leader's response proves that it requires more, whatever the scenario configured.
-  const proven = isShort ? watch.refusedIsr(stall.partition, at) + 1 : 0;
+  const proven = isShort ? watch.rejectedIsr(stall.partition, at) + 1 : 0;
   const minIsr = Math.max(partition.minIsr, Math.min(proven, partition.replicas.length));
   const chain = waitChain(state, { ...partition, minIsr }, { node, wants, awaited });
   if (error !== null && !isShort && rankOf(chain?.root ?? null) > 0) {

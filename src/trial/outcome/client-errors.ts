@@ -1,7 +1,7 @@
 /** Collects the errors that clients got from their sends and polls, which explain some of their waits. */
 import type { Micros } from "../../sim/index.ts";
 import type { ClientProcesses } from "../../workloads/history-recorder.ts";
-import type { Refusals } from "./cluster-watch.ts";
+import type { ErrorRun } from "./cluster-watch.ts";
 import { listOf } from "./lists.ts";
 import type { LockedOut } from "./outcome.ts";
 
@@ -23,7 +23,7 @@ const REPEATED_WITHIN: Micros = 5_000_000;
 
 export class ClientErrors {
   /** By reader for polls, and by producer and partition for sends. */
-  readonly #runs = new Map<string, Refusals[]>();
+  readonly #runs = new Map<string, ErrorRun[]>();
   readonly #lockedOut = new Map<string, LockedOut>();
 
   pollFailed({ name, group }: ClientProcesses, error: string, at: Micros): void {
@@ -53,11 +53,11 @@ export class ClientErrors {
     else runs.push({ error, from: at, to: at });
   }
 
-  ofPolls(reader: string): readonly Refusals[] {
+  ofPolls(reader: string): readonly ErrorRun[] {
     return this.#runs.get(reader) ?? [];
   }
 
-  ofSends(client: string, partition: string): readonly Refusals[] {
+  ofSends(client: string, partition: string): readonly ErrorRun[] {
     return this.#runs.get(`${client} ${partition}`) ?? [];
   }
 

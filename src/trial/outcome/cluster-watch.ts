@@ -25,7 +25,7 @@ interface RecordedState extends Pick<PartitionState, "leader" | "isr" | "eligibl
 }
 
 /** A run of responses with the same error. */
-export interface Refusals {
+export interface ErrorRun {
   readonly error: string;
   readonly from: Micros;
   to: Micros;
@@ -55,7 +55,7 @@ const PASSING: readonly number[] = [
 
 export class ClusterWatch {
   readonly #states = new Map<string, RecordedState[]>();
-  readonly #refusals = new Map<string, Refusals[]>();
+  readonly #rejections = new Map<string, ErrorRun[]>();
   readonly #machines = new Map<string, { readonly at: Micros; readonly state: MachineState }[]>();
   /** Changes of `min.insync.replicas`, by topic. */
   readonly #minIsr = new Map<string, { readonly at: Micros; readonly value: number }[]>();
@@ -114,8 +114,8 @@ export class ClusterWatch {
       "TopicDeletionStarted",
       ({ topic }, _node, at) => void listOf(this.#deletions, topic).push(at),
     );
-    observers.on("ProduceAnswered", (answered, _node, at) => {
-      if (answered.errorCode !== ErrorCode.NONE) this.#refused(answered, at);
+    observers.on("ProduceAnswered", (response, _node, at) => {
+      if (response.errorCode !== ErrorCode.NONE) this.#rejected(response, at);
     });
     observers.on("TopicConfigApplied", (applied, _node, at) => {
       listOf(this.#minIsr, applied.topic).push({ at, value: applied.minInsyncReplicas });
@@ -153,9 +153,9 @@ export class ClusterWatch {
     });
   }
 
-  #refused({ topic, partition, errorCode }: Of<"ProduceAnswered">, at: Micros): void {
+  #rejected({ topic, partition, errorCode }: Of<"ProduceAnswered">, at: Micros): void {
     if (PASSING.includes(errorCode)) return;
-    const runs = listOf(this.#refusals, `${topic}-${partition}`);
+    const runs = listOf(this.#rejections, `${topic}-${partition}`);
     const last = runs.at(-1);
     const error = errorName(errorCode);
     if (last?.error === error && at - last.to <= RETRIED_WITHIN) last.to = at;
@@ -193,8 +193,8 @@ export class ClusterWatch {
     return !roles.some((role) => role.at <= at && !deleted.has(role.topicId));
   }
 
-  refusalsOf(partition: string): readonly Refusals[] {
-    return this.#refusals.get(partition) ?? [];
+  rejectionsOf(partition: string): readonly ErrorRun[] {
+    return this.#rejections.get(partition) ?? [];
   }
 
   machineAt(name: string, at: Micros): MachineState {
@@ -263,8 +263,8 @@ export class ClusterWatch {
   }
 
   /** Returns the size of the ISR that the leader last rejected as too small. */
-  refusedIsr(partition: string, at: Micros): number {
-    const run = this.refusalsOf(partition).findLast(({ from }) => from <= at);
+  rejectedIsr(partition: string, at: Micros): number {
+    const run = this.rejectionsOf(partition).findLast(({ from }) => from <= at);
     const time = Math.min(at, run?.to ?? at);
     const sizeAt = (when: Micros) =>
       this.statesOf(partition).findLast((one) => one.at <= when)?.isr.length ?? 0;

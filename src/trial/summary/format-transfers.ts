@@ -25,7 +25,7 @@ export function formatTransferAccount(account: TransferAccount): string {
   return `${made}${rest}; ${balance}`;
 }
 
-const FATES = {
+const OUTCOMES = {
   once: "took effect once",
   never: "never took effect",
   half: "took effect partially",
@@ -34,5 +34,5 @@ const FATES = {
 
 /** `transfer t1.17 never took effect: aborted on purpose`. */
 export function formatTransfer({ transfer, fate, description }: TransferEffect): string {
-  return `transfer ${transfer} ${FATES[fate]}${description === "" ? "" : `: ${description}`}`;
+  return `transfer ${transfer} ${OUTCOMES[fate]}${description === "" ? "" : `: ${description}`}`;
 }

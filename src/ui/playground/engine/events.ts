@@ -3,12 +3,12 @@ import type { ClientObservation } from "../../../model/clients/observations.ts";
 import type { KafkaObservation } from "../../../model/kafka/observations.ts";
 import type { NodeObservation, Observation } from "../../../sim/index.ts";
 import { formatBytes, isUserTopic } from "./messages.ts";
-import type { Life, News } from "./tape.ts";
+import type { News, NodeStatus } from "./tape.ts";
 
 type Fact = KafkaObservation | ClientObservation | NodeObservation;
 type Untimed = News extends infer N ? (N extends News ? Omit<N, "t"> : never) : never;
 
-const LIVES: { readonly [kind: string]: Life } = {
+const STATUSES: { readonly [kind: string]: NodeStatus } = {
   NodeStarted: "up",
   NodeResumed: "up",
   NodePaused: "paused",
@@ -39,7 +39,7 @@ export function changesPicture(fact: Observation): boolean {
 /** Returns null if the observation is not shown. */
 export function eventOf(observation: Observation, node: string): Untimed | null {
   const fact = observation as Fact;
-  const life = LIVES[fact.kind];
+  const life = STATUSES[fact.kind];
   if (life !== undefined) {
     return /^(probe|operator)/.test(node) ? null : { kind: "node", node, life };
   }

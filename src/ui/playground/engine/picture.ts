@@ -14,12 +14,12 @@ import type { PartitionView, ReplicaView } from "../../../observe/state/cluster-
 import type { SimNode } from "../../../sim/index.ts";
 import { formatRecord } from "../../../stories/notation.ts";
 import { isUserTopic } from "./messages.ts";
-import type { Frame, Group, Life, Member, Partition, Replica } from "./tape.ts";
+import type { Frame, Group, Member, NodeStatus, Partition, Replica } from "./tape.ts";
 
 /** How many records of each log are shown. */
 const LAST_RECORDS = 14;
 
-export function lifeOf({ running, paused }: SimNode): Life {
+export function statusOf({ running, paused }: SimNode): NodeStatus {
   return running ? (paused ? "paused" : "up") : "down";
 }
 
@@ -75,7 +75,7 @@ export class Pictures {
     const { view, roles, world } = this.#driver.cluster;
     const topics = [...view.topics].filter(([name]) => isUserTopic(name));
     const machines = world.nodes.filter(({ name }) => !/^(probe|operator)/.test(name));
-    const lives = Object.fromEntries(machines.map((node) => [node.name, lifeOf(node)]));
+    const lives = Object.fromEntries(machines.map((node) => [node.name, statusOf(node)]));
     return {
       t,
       controller: roles.controller()?.name ?? null,

@@ -9,7 +9,7 @@ export type Action = readonly [at: number, command: string];
 /** The commands that set up a cluster before its clock starts. The first one is `cluster`. */
 export type Scene = readonly string[];
 
-export type Life = "up" | "paused" | "down";
+export type NodeStatus = "up" | "paused" | "down";
 
 /**
  * A record in a log: its offset, its text as `send` takes it, and the leader epoch in which it was
@@ -71,7 +71,7 @@ export interface Frame {
   /** The brokers that the controller considers alive. */
   readonly registered: readonly number[];
   /** The status of each node, by name. */
-  readonly lives: { readonly [machine: string]: Life };
+  readonly lives: { readonly [machine: string]: NodeStatus };
   readonly clients: { readonly [name: string]: Client };
   /** The nodes whose links are cut. */
   readonly cut: readonly string[];
@@ -127,7 +127,7 @@ export type News = { readonly t: number } & (
       readonly offset: number;
       readonly word: string;
     }
-  | { readonly kind: "node"; readonly node: string; readonly life: Life }
+  | { readonly kind: "node"; readonly node: string; readonly life: NodeStatus }
   | {
       readonly kind: "leads";
       readonly broker: number;

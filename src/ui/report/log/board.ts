@@ -29,7 +29,7 @@ export interface TopicPartition {
   readonly partition: number;
 }
 
-const DEAD: { readonly [life: string]: string } = { down: "#", "no power": "X", paused: "=" };
+const DEAD: { readonly [status: string]: string } = { down: "#", "no power": "X", paused: "=" };
 
 /** A ZooKeeper server or KRaft controller. A combined node appears under its controller name. */
 export interface MetadataServer {

@@ -1,7 +1,7 @@
 /** Types shared by the code that draws on a canvas. */
 import type { Palette } from "./palette.ts";
 
-export interface Sight {
+export interface Viewport {
   readonly from: number;
   readonly to: number;
   readonly cursor: number;

@@ -77,7 +77,7 @@ function replicaTable(
     rows: lane.replicas.map((replica) => {
       const node = timeline.nodes[replica.node] as LaneNode;
       const position = replica.position(at);
-      const life = view.lives[replica.node] ?? "down";
+      const status = view.lives[replica.node] ?? "down";
       const { role, leader, leaderEpoch, isr } = partition.replica(Number(node.name.slice(1)));
       const epochs = replica
         .epochsAt(position)
@@ -86,7 +86,7 @@ function replicaTable(
       return {
         name: node.name,
         cells: [
-          life !== "running" ? life : role === "none" ? "no role" : role,
+          status !== "running" ? status : role === "none" ? "no role" : role,
           position < 0 ? "–" : String(replica.logEndOffset[position]),
           position < 0 ? "–" : String(replica.highWatermark[position]),
           role === "none" ? "–" : `b${leader}, e${leaderEpoch}`,
@@ -153,10 +153,10 @@ function quorumTable(timeline: Timeline, { view }: Facts): StateTable {
     description: "each controller's own view of its role",
     columns: ["", "role", "epoch", "leader"],
     rows: controllers.map(({ id, name }) => {
-      const life = view.lives[id] ?? "down";
+      const status = view.lives[id] ?? "down";
       const { role, epoch, leader } = view.quorum.voter(controllerId(Number(name.slice(3))));
       const cells = [String(epoch), leader < 0 ? "–" : controllerName(leader)];
-      return { name, cells: [life === "running" ? role : life, ...cells] };
+      return { name, cells: [status === "running" ? role : status, ...cells] };
     }),
   };
 }
@@ -178,7 +178,7 @@ function keeperTable(
     description: "each server's own view of the committed tree",
     columns: ["", "role", "applied", "behind", "/controller", "partition state znode"],
     rows: keepers.map(({ id, name }) => {
-      const life = view.lives[id] ?? "down";
+      const status = view.lives[id] ?? "down";
       const { state, epoch } = view.ensemble.server(Number(name.slice(2)));
       const role = `${state.toLowerCase()}${epoch > 0 ? `, epoch ${epoch}` : ""}`;
       const number = applied.get(id) ?? -1;
@@ -187,7 +187,7 @@ function keeperTable(
       return {
         name,
         cells: [
-          life === "running" ? role : life,
+          status === "running" ? role : status,
           zxid === undefined ? "–" : formatZxid(zxid),
           newest - number === 0 ? "0" : String(newest - number),
           controller === null ? "–" : `b${controller}`,

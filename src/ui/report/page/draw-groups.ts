@@ -1,6 +1,6 @@
 /** Draws consumer groups: generations, members, assignments and lag. */
 import type { ScaleLinear } from "d3-scale";
-import type { Canvas, Sight } from "./canvas.ts";
+import type { Canvas, Viewport } from "./canvas.ts";
 import { drawRows } from "./draw-lanes.ts";
 import { type GroupLane, type GroupPartition, lagAt } from "./group-timeline.ts";
 import { AXIS_HEIGHT } from "./lane-rows.ts";
@@ -48,12 +48,12 @@ export function drawGroups(
   canvas: Canvas,
   timeline: Timeline,
   rows: readonly GroupRow[],
-  sight: Sight,
+  viewport: Viewport,
 ): void {
   const { context, left, palette } = canvas;
-  drawRows(canvas, timeline, sight, (x) => {
+  drawRows(canvas, timeline, viewport, (x) => {
     for (const row of rows) {
-      drawRow(canvas, row, sight, x);
+      drawRow(canvas, row, viewport, x);
       if (row.kind !== "partition") continue;
       // An outage can occur even while the partition is assigned.
       const of = { partition: row.label, group: row.group.group };
@@ -66,13 +66,13 @@ export function drawGroups(
     const middle = row.y + (row.kind === "partition" ? 10 : row.height / 2);
     context.fillText(row.label, left - 8, middle, left - 12);
     if (row.kind !== "partition") continue;
-    const lag = lagAt(row.partition, sight.cursor);
+    const lag = lagAt(row.partition, viewport.cursor);
     if (lag !== null) context.fillText(`lag ${lag}`, left - 8, row.y + 24);
   }
   context.textAlign = "left";
 }
 
-function drawRow(canvas: Canvas, row: GroupRow, sight: Sight, x: Scale): void {
+function drawRow(canvas: Canvas, row: GroupRow, viewport: Viewport, x: Scale): void {
   const { context, palette, left, width } = canvas;
   context.fillStyle = palette.line;
   context.globalAlpha = 0.45;
@@ -96,7 +96,7 @@ function drawRow(canvas: Canvas, row: GroupRow, sight: Sight, x: Scale): void {
       bar(canvas, segment, row.y + 2, row.height - 4, epochColor(row.tone), x);
     }
   } else {
-    drawLag(canvas, row, sight);
+    drawLag(canvas, row, viewport);
     const names = row.group.members.map(({ name }) => name);
     for (const segment of row.partition.readers) {
       // Highlight the periods without an owner.
@@ -131,17 +131,17 @@ function bar(
 function drawLag(
   { context, palette, left, width }: Canvas,
   { y, height, group, partition }: Extract<GroupRow, { kind: "partition" }>,
-  sight: Sight,
+  viewport: Viewport,
 ): void {
   if (group.mostBehind === 0) return;
   const bottom = y + height - 15;
   const room = height - 18;
-  const perPixel = (sight.to - sight.from) / Math.max(1, width - left);
+  const perPixel = (viewport.to - viewport.from) / Math.max(1, width - left);
   context.fillStyle = palette.warn;
   context.globalAlpha = 0.75;
   context.beginPath();
   for (let pixel = left; pixel < width; pixel++) {
-    const lag = lagAt(partition, sight.from + (pixel - left) * perPixel) ?? 0;
+    const lag = lagAt(partition, viewport.from + (pixel - left) * perPixel) ?? 0;
     const tall = (lag / group.mostBehind) * room;
     if (tall > 0) context.rect(pixel, bottom - tall, 1, tall);
   }

@@ -5,7 +5,7 @@
  * length of the trial.
  */
 import { type ScaleLinear, scaleLinear } from "d3-scale";
-import type { Canvas, Sight } from "./canvas.ts";
+import type { Canvas, Viewport } from "./canvas.ts";
 import { drawReplica } from "./draw-replica.ts";
 import { digitsFor } from "./format.ts";
 import { AXIS_HEIGHT, type Row } from "./lane-rows.ts";
@@ -24,7 +24,7 @@ import type {
 
 const STRONG_FONT = `600 ${FONT}`;
 
-export function timeScale(canvas: Canvas, { from, to }: Sight): ScaleLinear<number, number> {
+export function timeScale(canvas: Canvas, { from, to }: Viewport): ScaleLinear<number, number> {
   return scaleLinear([from, to], [canvas.left, canvas.width]);
 }
 
@@ -32,15 +32,15 @@ export function timeScale(canvas: Canvas, { from, to }: Sight): ScaleLinear<numb
 export function drawRows(
   canvas: Canvas,
   timeline: Timeline,
-  sight: Sight,
+  viewport: Viewport,
   draw: (x: Scale) => void,
 ): Scale {
   const { context, width, height, left } = canvas;
-  const x = timeScale(canvas, sight);
+  const x = timeScale(canvas, viewport);
   context.clearRect(0, 0, width, height);
   context.font = FONT;
   context.textBaseline = "middle";
-  drawAxis(canvas, timeline, sight, x);
+  drawAxis(canvas, timeline, viewport, x);
   context.save();
   context.beginPath();
   context.rect(left, 0, width - left, height);
@@ -50,13 +50,18 @@ export function drawRows(
   return x;
 }
 
-export function drawLanes(canvas: Canvas, timeline: Timeline, rows: readonly Row[], sight: Sight) {
+export function drawLanes(
+  canvas: Canvas,
+  timeline: Timeline,
+  rows: readonly Row[],
+  viewport: Viewport,
+) {
   const { context, height, palette, left } = canvas;
-  const x = drawRows(canvas, timeline, sight, (scale) => {
-    for (const row of rows) drawRow(canvas, timeline, row, sight, scale);
+  const x = drawRows(canvas, timeline, viewport, (scale) => {
+    for (const row of rows) drawRow(canvas, timeline, row, viewport, scale);
   });
   for (const row of rows) drawLabel(canvas, row);
-  if (sight.detail !== undefined) drawDetail(canvas, sight.detail, x);
+  if (viewport.detail !== undefined) drawDetail(canvas, viewport.detail, x);
   drawFindings(canvas, timeline, x);
   context.strokeStyle = palette.line;
   context.beginPath();
@@ -67,10 +72,10 @@ export function drawLanes(canvas: Canvas, timeline: Timeline, rows: readonly Row
 
 type Scale = ScaleLinear<number, number>;
 
-export function drawAxis(canvas: Canvas, timeline: Timeline, sight: Sight, x: Scale): void {
+export function drawAxis(canvas: Canvas, timeline: Timeline, viewport: Viewport, x: Scale): void {
   const { context, width, height, palette, left } = canvas;
   const ticks = x.ticks(Math.max(3, Math.floor((width - left) / 90)));
-  const digits = digitsFor(sight.to - sight.from);
+  const digits = digitsFor(viewport.to - viewport.from);
   context.lineWidth = 1;
   context.textAlign = "center";
   for (const tick of ticks) {
@@ -134,7 +139,7 @@ export function drawReadings(canvas: Canvas, rows: readonly Row[], cursor: numbe
   context.textAlign = "left";
 }
 
-function drawRow(canvas: Canvas, timeline: Timeline, row: Row, sight: Sight, x: Scale): void {
+function drawRow(canvas: Canvas, timeline: Timeline, row: Row, viewport: Viewport, x: Scale): void {
   const { context, palette, left, width } = canvas;
   context.fillStyle = palette.line;
   context.globalAlpha = 0.45;
@@ -145,9 +150,9 @@ function drawRow(canvas: Canvas, timeline: Timeline, row: Row, sight: Sight, x: 
     case "faults":
       row.tracks.forEach((bars, i) => {
         bars.forEach((bar, n) => {
-          const next = bars[n + 1]?.from ?? sight.to;
+          const next = bars[n + 1]?.from ?? viewport.to;
           const color = row.kind === "faults" ? palette.bad : palette.warn;
-          drawBar(canvas, bar, next, row.y + 2 + i * 17, x, sight, color);
+          drawBar(canvas, bar, next, row.y + 2 + i * 17, x, viewport, color);
         });
       });
       return;
@@ -164,7 +169,7 @@ function drawRow(canvas: Canvas, timeline: Timeline, row: Row, sight: Sight, x: 
       drawOutages(canvas, timeline, { partition: row.label }, row, x);
       return;
     case "replica":
-      drawReplica(canvas, timeline, row.replica, row.partition, row, sight, x);
+      drawReplica(canvas, timeline, row.replica, row.partition, row, viewport, x);
       return;
     case "client":
       drawClient(canvas, row.client, row, x);
@@ -182,11 +187,11 @@ function drawBar(
   next: number,
   y: number,
   x: Scale,
-  sight: Sight,
+  viewport: Viewport,
   color: string,
 ): void {
   const { context, palette, left, width } = canvas;
-  if (bar.from > sight.to) return;
+  if (bar.from > viewport.to) return;
   const start = x(bar.from);
   const a = Math.max(left, start);
   const b = bar.instant ? start + 3 : Math.min(width, x(bar.to));
@@ -230,7 +235,7 @@ function drawSegment(
 
 function drawNode(canvas: Canvas, node: LaneNode, row: Box, x: Scale): void {
   const { context, palette, left, width } = canvas;
-  const above = [...node.life, ...node.cut];
+  const above = [...node.status, ...node.cut];
   for (const segment of node.role) {
     const leads = segment.tone === "leading" || segment.tone === "elected";
     const color = leads ? palette.accent : segment.tone === "looking" ? palette.warn : palette.good;
@@ -244,7 +249,7 @@ function drawNode(canvas: Canvas, node: LaneNode, row: Box, x: Scale): void {
       above,
     );
   }
-  for (const segment of node.life) {
+  for (const segment of node.status) {
     const a = Math.max(left, x(segment.from));
     const b = Math.min(width, x(segment.to));
     if (b < left || a > width) continue;
@@ -267,7 +272,7 @@ function drawNode(canvas: Canvas, node: LaneNode, row: Box, x: Scale): void {
     const end = start + textWidth(context, segment.label) + 12;
     // Where two labels would meet, the node's own label wins, and then the earlier one.
     const isFree =
-      start >= labelEnd && !node.life.some(({ from, to }) => x(from) < end && x(to) > start);
+      start >= labelEnd && !node.status.some(({ from, to }) => x(from) < end && x(to) > start);
     if (isFree) labelEnd = end;
     hatch(canvas, segment, row, x, isFree);
   }

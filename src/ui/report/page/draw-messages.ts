@@ -109,7 +109,7 @@ function drawLine({ context, left, width, palette }: Canvas, node: LaneNode, y: 
   context.moveTo(left, y);
   context.lineTo(width, y);
   context.stroke();
-  for (const { from, to, tone } of node.life) {
+  for (const { from, to, tone } of node.status) {
     const a = Math.max(left, x(from));
     const b = Math.min(width, x(to));
     if (b <= a) continue;

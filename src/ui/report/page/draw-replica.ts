@@ -1,6 +1,6 @@
 /** Draws one replica's log over time, with its epochs, high watermark and truncations. */
 import type { ScaleLinear } from "d3-scale";
-import type { Canvas, Sight } from "./canvas.ts";
+import type { Canvas, Viewport } from "./canvas.ts";
 import { epochColor } from "./palette.ts";
 import { lastAtOrBefore, type ReplicaLog } from "./replica-log.ts";
 import { textWidth } from "./text-width.ts";
@@ -15,23 +15,23 @@ export function drawReplica(
   replica: ReplicaLog,
   lane: PartitionLane,
   row: { readonly y: number; readonly height: number },
-  sight: Sight,
+  viewport: Viewport,
   x: Scale,
 ): void {
   const { context, palette, left, width } = canvas;
   const top = row.y + 5;
   const bottom = row.y + row.height - 2;
-  const [floor, ceiling] = offsetSpan(timeline, lane, sight);
+  const [floor, ceiling] = offsetSpan(timeline, lane, viewport);
   const perOffset = (bottom - top) / (ceiling - floor);
   // Round to half pixels, so that small appends do not add steps to the path.
   const y = (offset: number) =>
     Math.round((bottom - Math.max(0, Math.min(ceiling, offset) - floor) * perOffset) * 2) / 2;
-  let position = replica.position(sight.from);
+  let position = replica.position(viewport.from);
   const { at, logEndOffset, highWatermark } = replica;
   const high: [number, number][] = [];
   const steps = Math.max(1, width - left);
-  const span = (sight.to - sight.from) / steps;
-  const limit = Math.min(steps, (timeline.end - sight.from) / span);
+  const span = (viewport.to - viewport.from) / steps;
+  const limit = Math.min(steps, (timeline.end - viewport.from) / span);
   let runStart = left;
   let runPosition = position;
   // There are many steps but few epochs, so fill one path per epoch.
@@ -60,7 +60,7 @@ export function drawReplica(
     }
   };
   for (let step = 1; step <= limit; step++) {
-    const time = sight.from + step * span;
+    const time = viewport.from + step * span;
     let next = position;
     if ((at[next + 1] ?? Number.POSITIVE_INFINITY) <= time) next = lastAtOrBefore(at, time);
     if (next === position) continue;
@@ -92,11 +92,11 @@ export function drawReplica(
     context.fillStyle = palette.text;
     context.fillRect(a, row.y + 1, b - a, 2.5);
   }
-  if (sight.offset != null) {
+  if (viewport.offset != null) {
     context.strokeStyle = palette.text;
     context.setLineDash([3, 3]);
     context.beginPath();
-    const line = Math.round(y(sight.offset)) + 0.5;
+    const line = Math.round(y(viewport.offset)) + 0.5;
     context.moveTo(left, line);
     context.lineTo(width, line);
     context.stroke();
@@ -105,12 +105,16 @@ export function drawReplica(
 }
 
 /** Returns the visible offset range. All replicas share it, so that they can be compared. */
-function offsetSpan(_timeline: Timeline, lane: PartitionLane, sight: Sight): [number, number] {
+function offsetSpan(
+  _timeline: Timeline,
+  lane: PartitionLane,
+  viewport: Viewport,
+): [number, number] {
   let low = Number.POSITIVE_INFINITY;
   let high = 1;
   for (const replica of lane.replicas) {
-    const first = Math.max(0, replica.position(sight.from));
-    const last = replica.position(sight.to);
+    const first = Math.max(0, replica.position(viewport.from));
+    const last = replica.position(viewport.to);
     if (last < 0) continue;
     low = Math.min(
       low,

@@ -131,8 +131,12 @@ export function formatRow(timeline: Timeline, row: Row, at: number): string {
     }
     case "node": {
       const { node } = row;
-      const life = labelAt(node.life, at);
-      const words = [life === "" ? "down" : life, labelAt(node.cut, at), labelAt(node.role, at)];
+      const status = labelAt(node.status, at);
+      const words = [
+        status === "" ? "down" : status,
+        labelAt(node.cut, at),
+        labelAt(node.role, at),
+      ];
       const said = words.filter((word) => word !== null);
       return `${node.name}: ${said.join(", ") || "runs"}`;
     }

@@ -9,7 +9,7 @@ import type { SimulationInput, SimulationRequest, SimulationResponse } from "./s
 type Asked<T> = T extends unknown ? Omit<T, "id"> : never;
 
 class Simulator {
-  readonly #waiting = new Map<number, (answer: SimulationResponse) => void>();
+  readonly #waiting = new Map<number, (response: SimulationResponse) => void>();
   #port: Promise<Port<SimulationRequest>> | null = null;
   #asked = 0;
 
@@ -24,11 +24,11 @@ class Simulator {
   }
 
   async #connect(): Promise<Port<SimulationRequest>> {
-    const hear = (answer: SimulationResponse) => {
-      this.#waiting.get(answer.id)?.(answer);
-      this.#waiting.delete(answer.id);
+    const receive = (response: SimulationResponse) => {
+      this.#waiting.get(response.id)?.(response);
+      this.#waiting.delete(response.id);
     };
-    const port = await connectWorker<SimulationRequest, SimulationResponse>("simulator", hear);
+    const port = await connectWorker<SimulationRequest, SimulationResponse>("simulator", receive);
     if (port === null) throw new Error("this report contains no simulator");
     return port;
   }
@@ -36,22 +36,22 @@ class Simulator {
 
 const simulator = new Simulator();
 
-function failed(answer: SimulationResponse): never {
-  throw new Error("error" in answer ? answer.error : "unexpected response from the simulator");
+function failed(response: SimulationResponse): never {
+  throw new Error("error" in response ? response.error : "unexpected response from the simulator");
 }
 
 /** Runs and records a trial. Errors have a message that can be shown to the user. */
 export async function simulate(input: SimulationInput): Promise<Recording> {
-  const answer = await simulator.ask({ ask: "record", input });
-  return "recording" in answer ? answer.recording : failed(answer);
+  const response = await simulator.ask({ ask: "record", input });
+  return "recording" in response ? response.recording : failed(response);
 }
 
 /** Records the messages around a given time. */
 export async function simulateWindow(input: SimulationInput, at: number): Promise<RecordedWindow> {
   const limits = { ...DEFAULT_WINDOW, focus: at };
   const focus = { at, description: "the cursor" };
-  const answer = await simulator.ask({ ask: "window", input, limits, focus });
-  return "recording" in answer ? answer.recording.window : failed(answer);
+  const response = await simulator.ask({ ask: "window", input, limits, focus });
+  return "recording" in response ? response.recording.window : failed(response);
 }
 
 /** Returns the first event at which two trials differ, or null if they are identical. */
@@ -59,6 +59,6 @@ export async function firstDifference(
   input: SimulationInput,
   other: SimulationInput,
 ): Promise<Difference | null> {
-  const answer = await simulator.ask({ ask: "compare", input, other });
-  return "difference" in answer ? answer.difference : failed(answer);
+  const response = await simulator.ask({ ask: "compare", input, other });
+  return "difference" in response ? response.difference : failed(response);
 }

@@ -30,7 +30,7 @@ export interface LaneNode {
   readonly name: string;
   readonly group: string;
   /** When the node was down, powered off or paused. */
-  readonly life: Segment[];
+  readonly status: Segment[];
   /** When a fault partitioned the node from others. */
   readonly cut: Segment[];
   /** ZooKeeper's role, or the broker's registration. */
@@ -96,7 +96,7 @@ export class Timeline {
     this.recording = recording;
     this.end = Math.max(1, recording.trial.virtualMicros);
     this.nodes = recording.nodes.map(({ name, group }, id) => {
-      return { id, name, group, life: [], cut: [], role: [] };
+      return { id, name, group, status: [], cut: [], role: [] };
     });
     this.keepers = keeperLanes(recording.nodes, this.nodes);
     this.transitions = recording.facts.filter((fact) => fact[4] !== undefined);
@@ -190,12 +190,12 @@ export class Timeline {
     });
     for (const node of this.nodes) {
       if (SERVERS.includes(node.group)) {
-        begin(node.life, `life ${node.id}`, 0, "down", "");
+        begin(node.status, `status ${node.id}`, 0, "down", "");
       }
     }
     for (const [at, id, fact] of this.recording.facts) {
       const node = this.nodes[id] as LaneNode;
-      const life = `life ${id}`;
+      const status = `status ${id}`;
       const role = `role ${id}`;
       const partition = (fact["topic"] as string | undefined) ?? "";
       const lane = () =>
@@ -203,16 +203,16 @@ export class Timeline {
       switch (fact.kind) {
         case "NodeStarted":
         case "NodeResumed":
-          finish(life, at);
+          finish(status, at);
           break;
         case "NodePaused":
-          begin(node.life, life, at, "paused", "paused");
+          begin(node.status, status, at, "paused", "paused");
           break;
         case "NodeKilled":
         case "NodeExited":
         case "NodePoweredOff": {
           const off = fact.kind === "NodePoweredOff";
-          begin(node.life, life, at, off ? "off" : "down", off ? "power off" : "down");
+          begin(node.status, status, at, off ? "off" : "down", off ? "power off" : "down");
           finish(role, at);
           finish(`quorum ${id}`, at);
           for (const { name } of this.partitions) finish(`lead ${id} ${name}`, at);
@@ -351,8 +351,8 @@ export class Timeline {
       lane(polls.node[i] as number).polled.push(this.polls.at[i] as number);
     }
     // Applications use their own clients, so their rows show only the faults that hit them.
-    for (const { id, group, life, cut } of this.nodes) {
-      const lasted = [...life, ...cut].some(({ from, to }) => to - from > this.end / 100);
+    for (const { id, group, status, cut } of this.nodes) {
+      const lasted = [...status, ...cut].some(({ from, to }) => to - from > this.end / 100);
       if (!SERVERS.includes(group) && lasted) lane(id);
     }
     const all = [...lanes.values()].sort((a, b) => a.node.id - b.node.id);

@@ -91,7 +91,7 @@ export function recordTrial(options: RecordingOptions): Recording {
 
 /** Returns the best focus that can be found from a result alone. */
 export function momentOfResult(result: TrialResult): Moment {
-  return new Scout().judge(result).focus;
+  return new Scout().choose(result).focus;
 }
 
 function scout(options: TrialOptions): { focus: Moment; moments: Moment[] } {
@@ -103,7 +103,7 @@ function scout(options: TrialOptions): { focus: Moment; moments: Moment[] } {
       looking.attach(trial);
     },
   });
-  return looking.judge(result);
+  return looking.choose(result);
 }
 
 interface TurningPoint extends Moment {
@@ -145,7 +145,7 @@ class Scout {
     );
   }
 
-  judge(result: TrialResult): { focus: Moment; moments: Moment[] } {
+  choose(result: TrialResult): { focus: Moment; moments: Moment[] } {
     const finding = mainFinding(result);
     if (finding === undefined) {
       const fault = result.plan.faults[0];

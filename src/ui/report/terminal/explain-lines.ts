@@ -2,7 +2,11 @@
 import type { RecordEffect } from "../../../checks/stream-account.ts";
 import { formatTime } from "../../../sim/index.ts";
 import type { InFlight } from "../../../trial/explain/in-flight.ts";
-import type { Life, RecordEvent, RecordTrace } from "../../../trial/explain/record-trace.ts";
+import type {
+  RecordEvent,
+  RecordTrace,
+  RecordVersion,
+} from "../../../trial/explain/record-trace.ts";
 import type { Moment, PartitionMoment } from "../../../trial/explain/snapshot.ts";
 import { describeFault } from "../../../trial/summary/format-fault.ts";
 import { formatOutage, groupedOutages } from "../../../trial/summary/format-outcome.ts";
@@ -17,15 +21,15 @@ const ORDINALS = ["FIRST", "SECOND", "THIRD", "FOURTH", "FIFTH", "SIXTH", "SEVEN
 // --- a record --------------------------------------------------------------------------------------
 
 export function biographyLines(biography: RecordTrace, colors: Paint): string[] {
-  const { record, lives } = biography;
+  const { record, lives: versions } = biography;
   const name = `${record.topic}-${record.partition}@${record.offset}`;
-  const lines = wrap(`${name}: ${formatRecords(lives)}`, screenWidth(), 2)
+  const lines = wrap(`${name}: ${formatRecords(versions)}`, screenWidth(), 2)
     .split("\n")
     .map((line) => colors.bold(line));
-  lives.forEach((life, i) => {
+  versions.forEach((version, i) => {
     lines.push(
       "",
-      ...lifeLines(life, lives.length === 1 ? "" : (ORDINALS[i] ?? `${i + 1}.`), colors),
+      ...versionLines(version, versions.length === 1 ? "" : (ORDINALS[i] ?? `${i + 1}.`), colors),
     );
   });
   const { effect, transfer } = biography;
@@ -35,8 +39,8 @@ export function biographyLines(biography: RecordTrace, colors: Paint): string[] 
 }
 
 /** Summarizes what happened to each record that occupied the offset. */
-function formatRecords(lives: readonly Life[]): string {
-  const ends = lives.map(({ fate, heldBy }) => {
+function formatRecords(versions: readonly RecordVersion[]): string {
+  const ends = versions.map(({ fate, heldBy }) => {
     if (fate === "lost") return "lost";
     return heldBy.length === 0 ? "removed without breaking a guarantee" : `on ${heldBy.join(", ")}`;
   });
@@ -60,14 +64,14 @@ function timesWord(times: number): string {
   return ["never", "once", "twice"][times] ?? `${times} times`;
 }
 
-function lifeLines(life: Life, ordinal: string, colors: Paint): string[] {
-  const { batch } = life;
+function versionLines(version: RecordVersion, ordinal: string, colors: Paint): string[] {
+  const { batch } = version;
   const title = ordinal === "" ? "THE RECORD" : `${ordinal} RECORD`;
-  const what = life.isControl ? "a control record" : (life.value ?? "no value");
+  const what = version.isControl ? "a control record" : (version.value ?? "no value");
   const lines = [`${colors.bold(title)}  ${what}`];
-  if (!life.isControl) {
-    const key = life.key === null ? "no key" : `key ${life.key}`;
-    lines.push(field("sent by", `${life.producer ?? "an unknown producer"}, ${key}`));
+  if (!version.isControl) {
+    const key = version.key === null ? "no key" : `key ${version.key}`;
+    lines.push(field("sent by", `${version.producer ?? "an unknown producer"}, ${key}`));
   }
   const place =
     batch.baseOffset === batch.lastOffset
@@ -77,9 +81,9 @@ function lifeLines(life: Life, ordinal: string, colors: Paint): string[] {
     batch.producerId < 0
       ? "no producer id"
       : `producer id ${batch.producerId}, epoch ${batch.producerEpoch}, sequence ${batch.baseSequence}`;
-  lines.push(field("batch", `${place}; leader epoch ${life.leaderEpoch}; ${sequence}`));
-  for (const event of life.events) lines.push(eventLine(event));
-  lines.push(field("fate", formatRecordOutcome(life, colors)));
+  lines.push(field("batch", `${place}; leader epoch ${version.leaderEpoch}; ${sequence}`));
+  for (const event of version.events) lines.push(eventLine(event));
+  lines.push(field("fate", formatRecordOutcome(version, colors)));
   return lines;
 }
 
@@ -128,8 +132,8 @@ function formatEvent({ kind, leaderEpoch, detail }: RecordEvent): string {
   }
 }
 
-function formatRecordOutcome(life: Life, colors: Paint): string {
-  const { fate, heldBy, committed, acknowledged } = life;
+function formatRecordOutcome(version: RecordVersion, colors: Paint): string {
+  const { fate, heldBy, committed, acknowledged } = version;
   const promises = [
     ...(committed ? ["committed"] : []),
     ...(acknowledged ? ["acknowledged"] : []),

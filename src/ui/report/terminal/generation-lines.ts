@@ -23,13 +23,13 @@ const REASONS: { readonly [K in RebalanceReason]: (client: string) => string } =
   "above group.max.size": () => "the group was larger than group.max.size",
 };
 
-export function groupTimelineLines(life: GroupTimeline, colors: Paint): string[] {
-  const { group, generations, coordinators, forgotten } = life;
+export function groupTimelineLines(timeline: GroupTimeline, colors: Paint): string[] {
+  const { group, generations, coordinators, forgotten } = timeline;
   const count = plural(generations.length, "generation");
   const lines = [`${colors.bold(`GROUP ${group}`)}   ${count}`];
   const brokers = coordinators.map(({ broker, at }) => `${broker} from ${formatTime(at)}`);
   if (brokers.length > 0) lines.push(field("coordinator", brokers.join(", ")));
-  const idle = formatIdle(life);
+  const idle = formatIdle(timeline);
   lines.push(...items("unread", idle.length === 0 ? ["never, after the first assignment"] : idle));
   lines.push(
     ...items(

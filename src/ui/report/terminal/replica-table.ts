@@ -63,12 +63,12 @@ function draw(board: Board, finding: Finding, last: ReadonlyMap<number, Last>): 
   const rows = board.brokers.flatMap((node) => {
     const replica = board.replica(node, { topic, partition });
     if (replica === undefined) return [];
-    const life = board.view.lives[node.id] ?? "down";
+    const status = board.view.lives[node.id] ?? "down";
     return [
       [
         node.name,
         board.brokerMark(node),
-        life === "running" ? replica.role : life,
+        status === "running" ? replica.role : status,
         `LEO ${replica.logEndOffset}`,
         `HW ${replica.highWatermark}`,
         `e${replica.leaderEpoch}`,
