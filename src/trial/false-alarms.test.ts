@@ -117,3 +117,70 @@ faults:
   expect(result.violations).toEqual([]);
   expect(result.findings).toHaveProperty("inconsistent-offsets");
 });
+
+test("a stream member that starts over rereads from its committed offsets", () => {
+  const text = JSON.stringify({
+    name: "generated",
+    description: "A scenario for the recount.",
+    kafka: "3.9",
+    timeouts: "fast",
+    duration: "11s",
+    converge: "40s",
+    cluster: {
+      zookeeper: 1,
+      config: {
+        "offsets.topic.replication.factor": 1,
+        "offsets.topic.num.partitions": 1,
+        "transaction.state.log.num.partitions": 1,
+        "auto.create.topics.enable": false,
+        "log.initial.task.delay.ms": 500,
+        "log.retention.check.interval.ms": 1000,
+        "log.cleaner.backoff.ms": 1000,
+      },
+    },
+    topics: [
+      {
+        name: "orders",
+        partitions: 3,
+        replicationFactor: 3,
+        config: { "min.insync.replicas": 1, "unclean.leader.election.enable": false },
+      },
+      { name: "results" },
+    ],
+    producers: [{ topics: ["orders"], rate: 5, keys: 10, maxOpen: 5, config: { acks: 1 } }],
+    consumers: [
+      {
+        group: "billing",
+        count: 2,
+        commit: "auto",
+        processing: "0ms",
+        static: false,
+        config: {
+          "auto.offset.reset": "latest",
+          "isolation.level": "read_uncommitted",
+          "metadata.max.age.ms": 2000,
+          "max.poll.interval.ms": 25000,
+        },
+        assignor: "cooperative-sticky",
+      },
+      { topics: ["orders"], reassignEvery: "1h", config: { "auto.offset.reset": "earliest" } },
+    ],
+    streams: {
+      from: "orders",
+      to: "results",
+      config: { "processing.guarantee": "at_least_once", "commit.interval.ms": 1000 },
+    },
+    faults: [
+      { partition: "coordinator(billing)", at: "6000ms", for: "4700ms" },
+      { pause: "any(clients)", at: "500ms", for: "4300ms" },
+    ],
+    admin: [{ at: "7400ms", "add-partitions": "orders", count: 4 }],
+  });
+  const seed = "500225";
+  const result = runTrial({
+    scenario: resolveScenario(parseScenarioFile(text, "over"), seed),
+    seed,
+  });
+  expect(result.violations).toEqual([]);
+  expect(result.outcome.reprocessed).toBeGreaterThan(0);
+});

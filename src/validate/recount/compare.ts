@@ -94,6 +94,7 @@ function inputOf(result: TrialResult, trace: Trace, joining: number): RecountInp
     isStuck:
       Convergence + EverybodyGoesOn > 0 ||
       result.verdict === "unknown" ||
+      trace.hasOpenTransaction ||
       history.some((op) => op.final === true && op.type === "fail"),
     load: phase("chaos") ?? { from: 0, to: end },
     finalReads: { from: phase("final reads")?.from ?? end, to: end },

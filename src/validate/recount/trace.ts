@@ -61,6 +61,16 @@ export class Trace {
     );
   }
 
+  /** True if a log still has a transaction without a marker, which blocks the final reads. */
+  get hasOpenTransaction(): boolean {
+    const open = new Map<string, boolean>();
+    for (const { topic, partition, broker, batch } of this.all("LogAppended")) {
+      if (batch.isTransactional)
+        open.set(`${broker} ${topic}-${partition} ${batch.producerId}`, !batch.isControl);
+    }
+    return [...open.values()].includes(true);
+  }
+
   /** What an operator could read from the brokers at the end: how far each log was deleted or compacted. */
   removal(key: string): Removal {
     const isOwn = (one: { topic: string; partition: number }): boolean =>

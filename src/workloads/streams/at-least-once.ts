@@ -37,6 +37,8 @@ export class AtLeastOnce implements Delivery {
     this.#parts = parts;
     this.#lanes = lanes;
     this.#polled = new PolledRecords(parts.recorder, parts.process, false);
+    // A member that starts over after an error has a new consumer, which keeps none of the old positions.
+    this.assigned([]);
   }
 
   *begin(): Flow<void> {}
