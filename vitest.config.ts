@@ -8,7 +8,12 @@ import { join } from "node:path";
 import { defineConfig } from "vitest/config";
 
 const PROJECTS = {
-  properties: ["properties/**/*.test.ts", "src/validate/recount/*.test.ts"],
+  properties: [
+    "properties/**/*.test.ts",
+    "src/validate/recount/*.test.ts",
+    // The samples of the README and docs/properties.md.
+    "examples/{property,property-statistics,simulated-cluster}.test.ts",
+  ],
   // One end-to-end test of each command.
   commands: ["src/cli/commands.test.ts"],
   // Many trials each: the shipped scenarios, claims, mutation and differential tests, the model checker.

@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import { type OwnCheck, TrialStatistics, trialProperty } from "kafka-trial/fast-check";
+import { faultPlans, type OwnCheck, TrialStatistics, trialProperty } from "kafka-trial/fast-check";
 import { test } from "vitest";
 
 const onlyCleanElections: OwnCheck = {
@@ -11,10 +11,11 @@ const onlyCleanElections: OwnCheck = {
   },
 };
 
-test("by default, Kafka holds no unclean election", () => {
+test("network faults alone cause no unclean election", () => {
   const statistics = new TrialStatistics();
   const options = { invariants: [onlyCleanElections], statistics };
-  const property = trialProperty({}, (result) => result.outcome.lost === 0, options);
+  const faults = faultPlans({ kinds: ["partition", "loss"] });
+  const property = trialProperty({ faults }, (result) => result.outcome.lost === 0, options);
   fc.assert(property, { seed: 1, numRuns: 10 });
   console.log(statistics.toString());
 }, 120_000);

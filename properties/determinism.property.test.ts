@@ -10,7 +10,12 @@ import {
 import { expect, test } from "vitest";
 import { RUNS } from "./support/runs.js";
 
-const everything = { faults: faultPlans({ kinds: "all" }), actions: operatorActions() };
+const everything = {
+  faults: faultPlans({ kinds: "all" }),
+  actions: operatorActions({
+    kinds: ["elect", "reassign", "cancel-reassignment", "add-partitions"],
+  }),
+};
 
 test("a trial repeats exactly, also from its recorded plan and with frozen messages", () => {
   const repeats = ({ scenario, seed, plan, fingerprint, events }: TrialResult) => {

@@ -28,6 +28,7 @@ test("without idempotence, one fault is enough for a duplicate", () => {
     kinds: ["pause", "partition"],
     targets: ["leader(orders-0)"],
     triggers: false,
+    maxFaults: 1,
   });
   const found = counterexample(
     { faults: network, settings: plain },

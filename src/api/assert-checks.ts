@@ -1,5 +1,6 @@
 /** An assertion about named checks that cannot pass by accident. */
-import { formatTime } from "../sim/index.ts";
+import { INVARIANTS } from "../checks/invariants/index.ts";
+import { formatFailedCheck } from "../trial/property-failure.ts";
 import type { TrialResult } from "../trial/result.ts";
 import { suggestion } from "../util/nearest.ts";
 
@@ -24,7 +25,8 @@ const APPLICATION_CHECKS = ["application-assertion", "application-hangs"];
  * finding fails even if it is expected or due to a known bug.
  *
  * @param checks Names from `trial list invariants`.
- * @throws If a name is unknown, a check was not evaluated, or a check has a finding.
+ * @throws If a name is unknown, a check has a finding, or a check or a part of it was not evaluated. The
+ * parts that real Kafka can never show are not required.
  * @example
  * assertChecksHeld(result, "OffsetImmutability", "OrderPerKey");
  */
@@ -36,12 +38,16 @@ export function assertChecksHeld(
   for (const check of checks) {
     checkName(result, check);
     const finding = [...result.violations, ...result.outside].find((one) => one.check === check);
-    if (finding !== undefined) {
-      throw new Error(`${check} failed at ${formatTime(finding.at)}: ${finding.observed}`);
-    }
+    if (finding !== undefined) throw new Error(formatFailedCheck(finding));
     if (!result.coverage.evaluated.includes(check)) {
       const reason = result.coverage.skipped.find((one) => one.check === check)?.reason;
       throw new Error(`${check} was not evaluated: ${reason ?? "it only reports failures"}`);
+    }
+    const missing = result.coverage.partial?.find(
+      (one) => one.check === check && one.except !== INVARIANTS[check]?.modelOnly,
+    );
+    if (missing !== undefined) {
+      throw new Error(`${check} was evaluated only in part: it did not cover ${missing.except}`);
     }
   }
 }

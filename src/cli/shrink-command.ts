@@ -10,7 +10,12 @@ import { type RealKafka, realKafkaOf } from "../cluster/backend.ts";
 import { CannotRunKafka } from "../real-kafka/limits.ts";
 import type { FailureFile } from "../trial/failure-file.ts";
 import { failureFile, formatFailureFile } from "../trial/failure-file.ts";
-import type { PropertyFailure } from "../trial/property-failure.ts";
+import {
+  failedCheckOf,
+  formatFailedCheck,
+  type PropertyFailure,
+  thrownByPredicate,
+} from "../trial/property-failure.ts";
 import { regressionText } from "../trial/shrink/regression.ts";
 import {
   NotReproduced,
@@ -67,22 +72,22 @@ export async function shrinkCommandLine(
   const budgetMs = readBudget(options.budget);
   const say = printerOf(io, options.json === true);
   const { input, found, kafka } = await readInput(argument, options, io);
-  const target = targetOf(found, options);
+  const failedCheck = found.property === undefined ? null : failedCheckOf(found.property);
+  const target = targetOf(found, options, failedCheck);
   if (target === null) return nothing(formatNothingFound(found, argument, options), options, io);
+  const isCounterexample = target.check === failedCheck;
   if (found.property !== undefined) {
-    say([
-      field(
-        "Property",
-        `${formatPropertyFailure(found.property)} This shrinks the finding of ${target.check} instead.`,
-      ),
-      "",
-    ]);
+    const plan = isCounterexample
+      ? `This keeps its settings and the finding of ${target.check}.`
+      : `This shrinks the finding of ${target.check} instead, so the result may not refute the property.`;
+    say([field("Property", `${formatPropertyFailure(found.property)} ${plan}`), ""]);
   }
   let shrinker: Shrinker;
   try {
     shrinker = new Shrinker({
       ...input,
       target,
+      keepSettings: isCounterexample,
       isUnsupported: (error) => error instanceof CannotRunKafka,
     });
   } catch (error) {
@@ -91,7 +96,14 @@ export async function shrinkCommandLine(
   }
   const { interrupted, wallMs } = await search(shrinker, budgetMs ?? searchBudgetMs(kafka), io);
   const result = shrinker.result();
-  const shrunk = writeFiles(result, { backend: input.backend ?? {}, kafka }, argument, io);
+  const property = isCounterexample ? thrownByPredicate(formatFailedCheck(result.finding)) : null;
+  const shrunk = writeFiles(
+    result,
+    property,
+    { backend: input.backend ?? {}, kafka },
+    argument,
+    io,
+  );
   const colors = paint(io.color && options.json !== true);
   say(shrinkLines({ ...shrunk, result, original: input.scenario.scenario }, colors));
   if (options.json === true) {
@@ -152,9 +164,19 @@ async function readInput(
 
 /**
  * Selects the requested finding. The default is the first violation, or else the first waived
- * finding.
+ * finding. For a failed property it is the finding of `failedCheck`, because no other is known to refute it.
  */
-function targetOf(found: Found, { check, clause }: ShrinkCommandOptions): ShrinkTarget | null {
+function targetOf(
+  found: Found,
+  options: ShrinkCommandOptions,
+  failedCheck: string | null,
+): ShrinkTarget | null {
+  const { clause } = options;
+  let { check } = options;
+  if (found.property !== undefined && check === undefined && clause === undefined) {
+    if (failedCheck === null) return null;
+    check = failedCheck;
+  }
   if (clause === undefined) {
     const first = found.violations.find(
       (finding) => check === undefined || finding.check === check,
@@ -181,7 +203,9 @@ function formatNothingFound(found: Found, argument: string, options: ShrinkComma
   const had = seen.size === 0 ? "nothing" : [...seen].join(", ");
   if (check === undefined && clause === undefined) {
     if (found.property !== undefined) {
-      return `${argument}: ${formatPropertyFailure(found.property)} Only fast-check can shrink this failure.`;
+      const other =
+        seen.size === 0 ? "" : ` To shrink a finding instead, pass --check. The trial has ${had}.`;
+      return `${argument}: ${formatPropertyFailure(found.property)} Only fast-check can shrink this failure.${other}`;
     }
     const why = found.verdict === "unknown" ? `inconclusive (${found.why})` : found.verdict;
     return `${argument}: the verdict is ${why}, with no findings: nothing to shrink`;
@@ -237,6 +261,7 @@ function progressLine(io: Io): (message: string, last: boolean) => void {
 /** Runs the shrunk trial to the end, and writes its failure file and scenario. */
 function writeFiles(
   result: ShrinkResult,
+  property: PropertyFailure | null,
   { backend, kafka }: Backend,
   argument: string,
   io: Io,
@@ -244,7 +269,10 @@ function writeFiles(
   const { scenario, seed, variant, target, finding } = result;
   const trial = { scenario: { scenario, drawn: [] }, seed, variant, ...backend };
   const whole = runTrial(trial);
-  const text = formatFailureFile(failureFile(whole, TOOL, [], process.cwd()));
+  const text = formatFailureFile({
+    ...failureFile(whole, TOOL, [], process.cwd()),
+    ...(property && { property }),
+  });
   const store = new Store(io.cwd);
   const file = store.writeFailure(scenario.name, seed, variant, text);
   const path = file === null ? null : join(dirname(resolve(io.cwd, file)), "scenario.yaml");

@@ -16,7 +16,12 @@ import type { TrialOptions } from "../trial/trial.ts";
 import { reportHtml, writeReport } from "../ui/report/files/html-report.ts";
 import type { Moment, Recording, ScenarioSource } from "../ui/report/recording/format.ts";
 import { momentOfResult, recordTrial } from "../ui/report/recording/recorder.ts";
-import { replayCommands, type TrialName, trialCommands } from "../ui/report/terminal/commands.ts";
+import {
+  type Commands,
+  replayCommands,
+  type TrialName,
+  trialCommands,
+} from "../ui/report/terminal/commands.ts";
 import { headlineLine, rowLines } from "../ui/report/terminal/summary-lines.ts";
 import { grouped, paint, plural } from "../ui/report/terminal/text.ts";
 import { UsageError } from "../util/usage-error.ts";
@@ -42,7 +47,8 @@ export interface ViewOptions extends RealOptions {
 interface Viewed {
   readonly options: TrialOptions;
   readonly overrides: readonly Override[];
-  readonly commands: readonly (readonly [label: string, command: string])[];
+  /** A function if they need the fingerprint, which is only known once the trial has run. */
+  readonly commands: Commands | ((fingerprint: string) => Commands);
   /** The real Kafka to run on. Absent for the model. */
   readonly code?: RealKafka;
   /** The scenario's source, if available. */
@@ -129,7 +135,7 @@ function find(argument: string, options: ViewOptions, io: Io): Viewed {
     options: { scenario: resolveScenario(file, seed, overrides, [], variant), seed, variant },
     overrides,
     source: file.value,
-    commands: trialCommands(name, null),
+    commands: (fingerprint) => trialCommands({ ...name, fingerprint }, null),
   };
 }
 
@@ -151,7 +157,7 @@ function fromFailure(path: string, options: ViewOptions, io: Io): Viewed {
   const real = realKafkaOf(file);
   const overrides = [...file.overrides, ...realOverrides(real)];
   const shipped = shippedScenarios().includes(scenario.name);
-  const name = { scenario: scenario.name, seed, variant, overrides };
+  const name = { scenario: scenario.name, seed, variant, overrides, fingerprint: file.fingerprint };
   return {
     ...(real === null ? {} : { code: real }),
     options: recordedTrial(file),
@@ -195,14 +201,18 @@ function record(viewed: Viewed, known?: Moment): Recording {
   const { options, overrides, commands, file } = viewed;
   const source = viewed.source ?? shippedSource(options, overrides);
   const moment = known === undefined ? {} : { known };
-  const recording = recordTrial({
+  const recorded = recordTrial({
     trial: options,
     tool: TOOL,
     overrides,
-    commands,
+    commands: [],
     source,
     ...moment,
   });
+  const recording = {
+    ...recorded,
+    commands: typeof commands === "function" ? commands(recorded.trial.fingerprint) : commands,
+  };
   if (file?.property === undefined) return recording;
   const { trial } = recording;
   const summary = withPropertyFailure(recording.summary, file.property, repetitionOf(file, trial));

@@ -2,6 +2,8 @@
  * The failure of a property, as its failure file records it. A file cannot store the user's code, so a replay
  * shows this record and does not run that code again.
  */
+import type { Finding } from "../checks/finding.ts";
+import { formatTime } from "../sim/index.ts";
 import type { Summary } from "./summary/summary.ts";
 
 export interface PropertyFailure {
@@ -9,6 +11,20 @@ export interface PropertyFailure {
   readonly message: string;
   /** The name of the property's own invariant, if that is what failed. */
   readonly invariant?: string;
+}
+
+export function thrownByPredicate(message: string): PropertyFailure {
+  return { message: `The predicate threw: ${message}` };
+}
+
+/** The message with which `assertChecksHeld` reports a finding. */
+export function formatFailedCheck({ check, at, observed }: Finding): string {
+  return `${check} failed at ${formatTime(at)}: ${observed}`;
+}
+
+/** Returns the check that `assertChecksHeld` reported, or null if the property failed in its own code. */
+export function failedCheckOf({ message }: PropertyFailure): string | null {
+  return /^The predicate threw: (\S+) failed at \d\S*: /.exec(message)?.[1] ?? null;
 }
 
 /** `live` is the property's own run. A replay is `identical` to it, or `different` after a change. */

@@ -2,7 +2,7 @@
 import fc from "fast-check";
 import { messageShape } from "../../trial/shrink/signature.ts";
 import { folderFor } from "./counterexample.ts";
-import { checkOptions, firstLineOf, isArbitrary } from "./options.ts";
+import { checkOptions, firstLineOf, isArbitrary, isPass } from "./options.ts";
 import { SimulatedCluster, type SimulatedClusterOptions } from "./simulated-cluster.ts";
 
 export interface ClusterArbitraries<Commands> {
@@ -45,7 +45,7 @@ export function clusterProperty<Commands>(
         verdict.catch(() => {});
         throw new TypeError("the test must be synchronous, but it returned a promise");
       }
-      if (verdict === false) throw new Error("it returned false");
+      if (!isPass(verdict, "it")) throw new Error("it returned false");
       cluster.finish();
     } catch (error) {
       if (fc.PreconditionFailure.isFailure(error)) throw error;

@@ -10,6 +10,8 @@ import type { TrialResult } from "../../trial/result.ts";
 import { formatSummary, summarize } from "../../trial/summary/summary.ts";
 import { SCENARIO_NAME } from "./generated-scenario.ts";
 
+const WITHOUT_PROPERTY = "This runs without the property, so it does not report the failure.";
+
 /** Names a folder after the first failure of a search. Each smaller one replaces it there. */
 export function folderFor(failure: string): string {
   return createHash("sha256").update(failure).digest("hex").slice(0, 8);
@@ -44,12 +46,16 @@ export function saveCounterexample(
     typeof real === "string" ? `--real ${shellWord(real)} --kafka ${result.scenario.kafka}` : [],
     result.jvmStart === "cold" ? "--cold" : [],
     real && result.scenario.cluster.controllers === undefined ? "--mode zookeeper" : [],
-  ];
+    `--fingerprint ${result.fingerprint}`,
+  ]
+    .flat()
+    .join(" ");
   const commands = [
     { label: "Fingerprint", lines: [result.fingerprint] },
-    { label: "Reproduce", lines: [run.flat().join(" ")] },
+    ...(property === null ? [{ label: "Reproduce", lines: [run] }] : []),
     { label: "Replay", lines: [`npx trial replay ${shellWord(file)}`] },
     { label: "View", lines: [`npx trial view ${shellWord(file)}`] },
+    ...(property === null ? [] : [{ label: "Trial only", lines: [run, WITHOUT_PROPERTY] }]),
   ];
   return formatSummary({ ...summary, rows: [...summary.rows, ...commands] });
 }

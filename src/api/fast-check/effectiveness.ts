@@ -12,6 +12,7 @@ import {
   whyUnfired,
 } from "../../trial/warnings.ts";
 import { type GeneratedTrial, inTimeOrder } from "./generated-scenario.ts";
+import { writtenValue } from "./implied-settings.ts";
 import { type Origin, originOf } from "./origins.ts";
 import { unmetBySetting, unmetByVariant } from "./unused-settings.ts";
 
@@ -79,7 +80,16 @@ export class Effectiveness {
   }
 
   /** Describes a setting that the resolved scenario overrides or ignores, or returns null. */
-  ignoredSetting({ settings }: GeneratedTrial, { scenario, options }: Trial): string | null {
+  ignoredSetting(
+    { settings, workload }: GeneratedTrial,
+    { scenario, options }: Trial,
+  ): string | null {
+    if (
+      writtenValue(settings, "enable.auto.commit") === "false" &&
+      workload.consumers?.some(({ commit }) => commit === "auto")
+    ) {
+      return 'The workload\'s commit: "auto" has no effect, because enable.auto.commit is false.';
+    }
     const notes = (options.scenario.notes ?? []).filter(isWarning);
     const [warning] = [
       ...settingWarnings(notes.filter(({ name }) => Object.hasOwn(settings, name))),
@@ -109,7 +119,10 @@ export class Effectiveness {
   /** It is enough that some of the generated clusters and workloads have what `name` needs. */
   #unmet(trial: GeneratedTrial, unmetBy: typeof unmetBySetting, name: string): string | null {
     const needs = unmetBy(name, trial);
-    return needs !== null && this.#sampled().every((one) => unmetBy(name, one)) ? needs : null;
+    const isOmitted = ({ settings }: GeneratedTrial) =>
+      unmetBy === unmetBySetting && settings[name as keyof typeof settings] === undefined;
+    const isUnmet = (one: GeneratedTrial) => isOmitted(one) || unmetBy(name, one) !== null;
+    return needs !== null && this.#sampled().every(isUnmet) ? needs : null;
   }
 
   #sampled(): readonly GeneratedTrial[] {

@@ -37,9 +37,10 @@ const CLUSTERS: Required<ClusterChoices> = {
 
 /**
  * Generates clusters. By default they run Kafka 4.4 or 3.9, with each control plane that the release has,
- * 3 or 4 brokers, and 1 to 3 partitions with 3 replicas.
+ * 3 or 4 brokers, and 1 to 3 partitions with 3 replicas. If you choose only `brokers` or only
+ * `replicationFactor`, the other one adapts to it.
  *
- * @throws If a release is unknown, or supports none of the requested modes.
+ * @throws If a release is unknown or supports none of the requested modes, or if brokers are too few.
  * @example
  * clusters({ kafka: ["3.9", "4.4"], brokers: [3, 5] });
  */
@@ -55,6 +56,11 @@ export function clusters(choices: ClusterChoices = {}): fc.Arbitrary<ClusterShap
       throw new RangeError(`Kafka ${name} does not support the mode ${modes.join(" or ")}`);
     }
   }
+  const numbersIn = (choice: unknown) => [choice].flat().filter((one) => typeof one === "number");
+  checkReplicas(
+    Math.min(...numbersIn(choices.brokers)),
+    Math.max(...numbersIn(choices.replicationFactor)),
+  );
   return fc
     .record({
       kafka: choose(all.kafka).map(String),
@@ -65,12 +71,26 @@ export function clusters(choices: ClusterChoices = {}): fc.Arbitrary<ClusterShap
       replicationFactor: choose(all.replicationFactor),
     })
     .map((cluster) => {
+      const { brokers, replicationFactor } = cluster;
+      if (replicationFactor <= brokers) return cluster;
+      if (choices.brokers === undefined) return { ...cluster, brokers: replicationFactor };
+      if (choices.replicationFactor !== undefined) checkReplicas(brokers, replicationFactor);
+      return { ...cluster, replicationFactor: brokers };
+    })
+    .map((cluster) => {
       const supported = releaseNamed(cluster.kafka, "kafka").modes;
       if (supported.includes(cluster.mode)) return cluster;
       const mode = supported[0] as Mode;
       if (modes.length === 0 || modes.includes(mode)) return { ...cluster, mode };
       throw new RangeError(`Kafka ${cluster.kafka} does not support the mode ${cluster.mode}`);
     });
+}
+
+function checkReplicas(brokers: number, replicationFactor: number): void {
+  if (replicationFactor <= brokers) return;
+  throw new RangeError(
+    `replicationFactor: ${replicationFactor} replicas need as many brokers, but brokers can be ${brokers}`,
+  );
 }
 
 type TopicConfig = { [Key in keyof typeof TOPIC_KEYS]: BrokerConfig[(typeof TOPIC_KEYS)[Key]] };
@@ -128,7 +148,7 @@ const ACTIONS = {
 } satisfies { [Operation in keyof AdminEntry]?: unknown };
 
 export interface OperatorActionOptions {
-  /** Defaults to the operations that neither delete records nor change a guarantee. */
+  /** Defaults to `elect`, `reassign` and `cancel-reassignment`. The others can delete records, reorder a key or change a setting. */
   readonly kinds?: readonly (keyof typeof ACTIONS)[];
   /** Reassignments choose among this many brokers. Defaults to 3. */
   readonly brokers?: number;
@@ -152,7 +172,7 @@ export function operatorActions(
 ): fc.Arbitrary<readonly OperatorAction[]> {
   const known = ["kinds", "brokers", "minReplicas", "maxActions", "within"];
   checkOptions("operatorActions option", options, known);
-  const { kinds = ["elect", "reassign", "cancel-reassignment", "add-partitions"] } = options;
+  const { kinds = ["elect", "reassign", "cancel-reassignment"] } = options;
   checkList("kinds", kinds, "operator action");
   checkNames("operator action", kinds, Object.keys(ACTIONS));
   const { brokers = 3, minReplicas = 2, maxActions = 3, within = "6s" } = options;

@@ -4,7 +4,7 @@ import type { Observation, ObservationListener } from "../../sim/index.ts";
 import type { CheckFail, OwnCheck } from "../../trial/extensions.ts";
 import { checkOptions, firstLineOf } from "./options.ts";
 
-/** Returns checks in which a listener may also fail by throwing. Throws if an invariant is malformed. */
+/** Returns checks in which a listener may also fail by throwing or returning false. Throws if an invariant is malformed. */
 export function ownChecksOf(invariants: readonly OwnCheck[]): OwnCheck[] {
   if (!Array.isArray(invariants)) throw new TypeError("invariants: expected a list");
   return invariants.map((invariant: OwnCheck, i) => {
@@ -51,6 +51,7 @@ function reporting<Arguments extends unknown[]>(
   return (...args) => {
     try {
       const result = callback(...args);
+      if (result === false) fail("it returned false");
       if (!(result instanceof Promise)) return;
       result.catch(() => {});
       fail("the invariant must be synchronous, but it returned a promise");

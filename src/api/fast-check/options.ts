@@ -46,6 +46,16 @@ export function checkCount(name: string, count: number, least: number): void {
   throw new RangeError(`${name}: expected a whole number of at least ${least}, not ${count}`);
 }
 
+/** Interprets what a test returned. Throws TypeError if that is neither a pass nor a failure. */
+export function isPass(verdict: unknown, test: string): boolean {
+  if (verdict === undefined || typeof verdict === "boolean") return verdict !== false;
+  const isObject = typeof verdict === "object" && verdict !== null;
+  // Chai and Vitest return the assertion that passed, for chaining.
+  if (isObject && "__flags" in verdict) return true;
+  const found = isObject ? "an object" : firstLineOf(verdict) || "an empty value";
+  throw new TypeError(`${test} must return true, false or nothing, not ${found}`);
+}
+
 export function firstLineOf(error: unknown): string {
   return (error instanceof Error ? error.message : String(error)).split("\n")[0] as string;
 }

@@ -381,10 +381,12 @@ function scenarioOf(
   const cluster = { ...defaults, ...shape };
   const trial = { cluster, settings, workload: { producers: [{}] }, faults: [], actions: [], seed };
   checkOptions("settings", settings);
-  const unused = Object.keys(settings).find((name) => unmetBySetting(name, trial) !== null);
+  const unused = Object.keys(settings).find(
+    (name) => unmetBySetting(name, { ...trial, faults: null }) !== null,
+  );
   if (unused !== undefined || (variant !== undefined && unmetByVariant(variant, trial) !== null)) {
     throw new RangeError(
-      `${unused ?? variant}: has no effect on this ${cluster.mode} cluster, whose only client is a plain producer`,
+      `${unused ?? variant}: has no effect on this ${cluster.mode} cluster with these settings, which has one topic and a plain producer`,
     );
   }
   const file = parseScenarioFile(scenarioTextOf(trial), "cluster options");

@@ -7,6 +7,7 @@ import { FAULT_KINDS } from "../../faults/plan.ts";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
 import { parseDuration } from "../../sim/index.ts";
+import { assertChecksHeld } from "../assert-checks.ts";
 import { clusterProperty } from "./cluster-property.ts";
 import { faultPlans } from "./fault-plans.ts";
 import { scenarioTextOf } from "./generated-scenario.ts";
@@ -44,6 +45,8 @@ describe("a failing property", () => {
     const [, file] = /npx trial replay (.*)/.exec(message);
     const yaml = readFileSync(join(folder.path, run.split(" ")[1]), "utf8");
     expect(message).toContain(yaml);
+    expect(message).not.toContain("Reproduce");
+    expect(run).toContain(`--fingerprint ${fingerprint}`);
     expect(yaml).toMatch(/faults:\n {2}- \{ kill: [^\n]*\n$/);
     expect(message.split("\n").length).toBeLessThan(50);
     expect(readdirSync(join(folder.path, "store/property"))).toHaveLength(1);
@@ -138,6 +141,43 @@ describe("a property with a written fault", () => {
   });
 });
 
+test("brokers and replicas adapt to each other, and default actions add no partitions", () => {
+  expect(fc.sample(clusters({ replicationFactor: 5 }), 1)[0].brokers).toBe(5);
+  expect(fc.sample(clusters({ brokers: 2 }), 1)[0].replicationFactor).toBe(2);
+  expect(JSON.stringify(fc.sample(operatorActions(), { seed: 1 }))).not.toContain("add-partitions");
+});
+
+describe("trial shrink on a counterexample", () => {
+  const parts = {
+    cluster: clusters({ kafka: "4.4", brokers: 3, quorum: 1, partitions: 1 }),
+    settings: { "min.insync.replicas": 2, "unclean.leader.election.enable": true },
+    workload: workloads({ producers: 1, consumers: 1, rate: 20, keys: 1, duration: "4s" }),
+    faults: [
+      { kill: "leader(orders-0)", at: "100ms", for: "300ms" },
+      { partition: "isr(orders-0)", at: "1.8s", for: "1.1s" },
+    ],
+  };
+  const fileOf = (predicate) => {
+    const property = trialProperty({ ...parts, seed: 77523 }, predicate, options);
+    return /npx trial replay (.*)/.exec(messageOf(property, { endOnFailure: true }))[1];
+  };
+
+  test("keeps the failed check and the premises, and still replays as a failed property", async () => {
+    const file = fileOf((result) => assertChecksHeld(result, "OffsetImmutability"));
+    const shrunk = JSON.parse((await folder.trial("shrink", file, "--budget", "2s", "--json")).out);
+    const { scenario } = JSON.parse(readFileSync(join(folder.path, shrunk.file), "utf8"));
+    expect(scenario.topics[0]).toMatchObject({ replicationFactor: 3, config: parts.settings });
+    const replay = await folder.trial("replay", shrunk.file);
+    expect(replay.code).toBe(1);
+    expect(replay.out).toMatch(/^VIOLATED +the property failed[^:]*:\s+OffsetImmutability/);
+  });
+
+  test("refuses a failure of the predicate's own", async () => {
+    const file = fileOf(({ outcome }) => outcome.lost === 0);
+    expect((await folder.trial("shrink", file)).err).toMatch(/Only fast-check.*--check/s);
+  });
+});
+
 test("generated plans keep to their options, also while they shrink", () => {
   const targets = ["b1", "leader(orders-0)"];
   const plans = faultPlans({
@@ -207,6 +247,14 @@ describe("a property cannot pass by accident", () => {
       { cluster: clusters({ kafka: "4.4" }), settings: { "zookeeper.session.timeout.ms": 900 } },
       "needs ZooKeeper",
     ],
+    [{ settings: { "default.replication.factor": 1 } }, "use clusters("],
+    [{ settings: { "num.partitions": 7 } }, "use clusters("],
+    [{ settings: { "delete.topic.enable": false } }, "deletes a topic"],
+    [{ settings: { "min.compaction.lag.ms": 100 } }, "needs cleanup.policy=compact"],
+    [{ settings: { "cleanup.policy": "compact", "retention.ms": 500 } }, "includes delete"],
+    [{ settings: { "retention.ms": 60_000 } }, "shorter than the load"],
+    [{ settings: { "log.retention.hours": 1 } }, "shorter than the load"],
+    [{ settings: { "controlled.shutdown.enable": false }, faults: [kill] }, "shuts a broker down"],
     [{ settings: { acks: [1, "all"] } }, "use settings()"],
     [{ cluster: { broker: 5 } }, 'Did you mean "brokers"?'],
     [{ settings: { "max.request.size": 1 } }, "No write was acknowledged"],
@@ -220,6 +268,40 @@ describe("a property cannot pass by accident", () => {
 
   test("with a predicate that returns a count", () => {
     expect(errorOf({}, (result) => result.outcome.lost)).toContain("must return true, false");
+  });
+
+  test("with a predicate that returns an object, unless that is an assertion", () => {
+    expect(errorOf({ faults: [kill] }, (result) => result.outcome)).toContain("not an object");
+    expect(check({ faults: [kill] }, () => expect(1).to.equal(1)).failed).toBe(false);
+    expect(check({ faults: [kill] }, () => expect(1).toBe(1)).failed).toBe(false);
+  });
+
+  test("with an invariant that returns false", () => {
+    const invariants = [{ name: "no", attach: (on) => on.on("NodeKilled", () => false) }];
+    expect(errorOf({ faults: [kill] }, () => true, { invariants })).toContain("returned false");
+  });
+
+  test("with a check that was evaluated only in part", () => {
+    const parts = { faults: [kill], workload: workloads({ keys: 0 }) };
+    expect(errorOf(parts, (result) => assertChecksHeld(result, "OrderPerKey"))).toContain(
+      "only in part",
+    );
+  });
+
+  test.each([{ "cleanup.policy": "compact" }, { "retention.ms": 500 }, { "retention.bytes": 200 }])(
+    "because %j removes records during the load",
+    (settings) => {
+      const parts = { settings, faults: [kill], workload: workloads({ keys: 1, rate: 20 }) };
+      expect(errorOf(parts, ({ outcome }) => outcome.deleted === 0)).toContain("returned false");
+    },
+  );
+
+  test.each([
+    [{}, { "enable.auto.commit": true }, "auto"],
+    [{ commit: "before" }, {}, "before"],
+  ])("because a group with %j and %j commits as written", (choices, settings, commit) => {
+    const parts = { settings, faults: [kill], workload: workloads({ kind: "group", ...choices }) };
+    expect(errorOf(parts, ({ scenario }) => scenario.consumers[0].commit === commit)).toBe("null");
   });
 
   test("with an invariant that observes nothing", () => {
@@ -265,6 +347,8 @@ describe("a property cannot pass by accident", () => {
     [() => trialProperty({}), "expected a predicate"],
     [() => trialProperty({ settings }, () => true), "expected a value or a generator"],
     [() => trialProperty({}, () => true, { allowNoFaults: "no" }), "expected type boolean"],
+    [() => clusters({ brokers: [3, 5], replicationFactor: 5 }), "need as many brokers"],
+    [() => workloads({ commit: "auto" }), "has no effect"],
     [() => faultPlans({ maxFaults: 0 }), "at least 1"],
     [() => faultPlans({ targets: [] }), "at least one target"],
     [() => faultPlans({ maxFaults: 1, triggers: ["controller changes"] }), "at least 2"],

@@ -5,7 +5,7 @@ import { resolveScenario } from "../../scenario/scenario.ts";
 import { ScenarioError } from "../../scenario/scenario-error.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
 import type { OwnCheck } from "../../trial/extensions.ts";
-import type { PropertyFailure } from "../../trial/property-failure.ts";
+import { type PropertyFailure, thrownByPredicate } from "../../trial/property-failure.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import { messageShape, signatureOf } from "../../trial/shrink/signature.ts";
 import { Trial } from "../../trial/trial.ts";
@@ -14,8 +14,9 @@ import { checkVariant } from "../test-options.ts";
 import { folderFor, saveCounterexample } from "./counterexample.ts";
 import { type Attempt, attemptsOf, Effectiveness } from "./effectiveness.ts";
 import { type GeneratedTrial, scenarioTextOf } from "./generated-scenario.ts";
+import { withImpliedSettings } from "./implied-settings.ts";
 import { ownChecksOf } from "./invariants.ts";
-import { checkOptions, firstLineOf } from "./options.ts";
+import { checkOptions, firstLineOf, isPass } from "./options.ts";
 import { REAL_KAFKA_OVERRIDES, realKafkaFor } from "./real-kafka.ts";
 import { labelsOf, type TrialStatistics, watchEvents } from "./statistics.ts";
 import { type TrialArbitraries, Trials } from "./trials.ts";
@@ -36,7 +37,7 @@ export interface TrialPropertyOptions {
   readonly allowNoFaults?: boolean;
   /** Accept written faults that never fire, and operator actions that Kafka rejects. */
   readonly allowMisses?: boolean;
-  /** Your own checks on the observations of each trial. They fail by calling `fail` or by throwing. */
+  /** Your own checks on the observations of each trial. They fail by calling `fail`, throwing or returning false. */
   readonly invariants?: readonly OwnCheck[];
   /** Receives what the passing runs exercised. */
   readonly statistics?: TrialStatistics;
@@ -212,7 +213,7 @@ class Runner {
 
   #run(generated: GeneratedTrial): Run {
     const { real, variant = null } = this.#options;
-    const text = scenarioTextOf(generated);
+    const text = scenarioTextOf(withImpliedSettings(generated));
     const seed = String(generated.seed);
     const file = parseScenarioFile(text, "generated scenario");
     const scenario = resolveScenario(file, seed, real ? REAL_KAFKA_OVERRIDES : [], [], variant);
@@ -256,7 +257,7 @@ class Runner {
       const message = firstLineOf(error);
       // What follows a colon is the evidence, which changes as the trial shrinks.
       const signature = messageShape(message.split(": ")[0] as string);
-      return { signature, error, property: { message: `The predicate threw: ${message}` } };
+      return { signature, error, property: thrownByPredicate(message) };
     }
     if (verdict instanceof Promise) {
       verdict.catch(() => {});
@@ -264,13 +265,9 @@ class Runner {
         "trialProperty: the predicate must be synchronous, but it returned a promise",
       );
     }
-    // Some assertion libraries return an object, for chaining.
-    const isChain = typeof verdict === "object" && verdict !== null && !Array.isArray(verdict);
-    if (verdict === true || verdict === undefined || isChain) return null;
-    if (verdict === false) return failureWith("The predicate returned false.");
-    throw new TypeError(
-      `trialProperty: the predicate must return true, false or nothing, not ${firstLineOf(verdict) || "an empty value"}`,
-    );
+    return isPass(verdict, "trialProperty: the predicate")
+      ? null
+      : failureWith("The predicate returned false.");
   }
 
   /** Returns a failure if the trial did not test what the user wrote. */

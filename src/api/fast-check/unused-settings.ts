@@ -1,10 +1,15 @@
 /** Finds the settings and variants that a generated trial has no use for. */
 import { concernedBy, controlPlaneOf } from "../../model/variants/registry.ts";
-import { FOLLOWED, meaningOf } from "../../scenario/settings/spelling.ts";
+import { FOLLOWED } from "../../scenario/settings/spelling.ts";
+import { MILLISECOND, parseDuration } from "../../sim/index.ts";
 import { UNUSED_BY_PRODUCERS } from "../../trial/warnings.ts";
 import type { GeneratedTrial } from "./generated-scenario.ts";
+import { kafkaNameOf, writtenValue } from "./implied-settings.ts";
 
-type Parts = Pick<GeneratedTrial, "cluster" | "workload">;
+/** `faults` is null if a test injects them as it goes. */
+type Parts = Omit<GeneratedTrial, "seed" | "faults"> & {
+  readonly faults: GeneratedTrial["faults"] | null;
+};
 
 interface Requirement {
   /** Completes the sentence "It needs ...". */
@@ -52,6 +57,18 @@ const KRAFT: Requirement = {
   isMet: ({ cluster }) => cluster.mode !== "zookeeper",
 };
 
+const hasAction = ({ actions, workload }: Parts, operation: string) =>
+  "admin" in workload || actions.some((action) => operation in action);
+
+/** Applications and Kafka Streams create topics, send tombstones and subscribe as they like. */
+const runsUserCode = ({ workload }: Parts) => "streams" in workload || "apps" in workload;
+
+const cleanupPolicyOf = ({ settings }: Parts) =>
+  writtenValue(settings, "log.cleanup.policy") ?? "delete";
+
+const hasAny = ({ settings }: Parts, ...names: string[]) =>
+  names.some((name) => writtenValue(settings, name) !== undefined);
+
 const REQUIREMENTS: readonly Requirement[] = [
   GROUP,
   TRANSACTIONS,
@@ -68,13 +85,101 @@ const REQUIREMENTS: readonly Requirement[] = [
     covers: (setting) => UNUSED_BY_PRODUCERS.includes(setting) && !TRANSACTIONS.covers(setting),
     isMet: () => false,
   },
+  {
+    needs:
+      "a topic that is created with the broker's defaults. For the topic orders, use clusters({ partitions, replicationFactor })",
+    covers: matching(
+      /^(default\.replication\.factor|num\.partitions|(allow\.)?auto\.create\.topics(\.enable)?)$/,
+    ),
+    isMet: (trial) =>
+      runsUserCode(trial) || hasAction(trial, "create-topic") || hasAction(trial, "delete-topic"),
+  },
+  {
+    needs: "an operator action that deletes a topic",
+    covers: matching(/^delete\.topic\.enable$/),
+    isMet: (trial) => runsUserCode(trial) || hasAction(trial, "delete-topic"),
+  },
+  {
+    needs:
+      "an application, because generated clients use no tombstones, offset metadata or subscription patterns",
+    covers: matching(
+      /^(log\.cleaner\.delete\.retention|offset\.metadata|group\.consumer\.regex)\./,
+    ),
+    isMet: runsUserCode,
+  },
+  {
+    needs: "cleanup.policy=compact",
+    covers: matching(/^log\.cleaner\./),
+    isMet: (trial) => runsUserCode(trial) || cleanupPolicyOf(trial).includes("compact"),
+  },
+  {
+    needs: "a cleanup.policy that includes delete",
+    covers: matching(/^log\.retention\./),
+    isMet: (trial) => cleanupPolicyOf(trial).includes("delete"),
+  },
+  {
+    needs: "retention.ms or retention.bytes",
+    covers: matching(/^log\.retention\.check\./),
+    isMet: (trial) =>
+      trial.workload.duration === undefined ||
+      hasAny(trial, "log.retention.ms", "log.retention.bytes") ||
+      hasAction(trial, "delete-records") ||
+      hasAction(trial, "configure"),
+  },
+  {
+    needs: "group.protocol=consumer",
+    covers: matching(/^group\.(consumer|remote)\./),
+    isMet: (trial) =>
+      runsUserCode(trial) ||
+      [trial.settings, ...consumersOf(trial).map(({ config }) => config ?? {})].some(
+        (config) => writtenValue(config as Parts["settings"], "group.protocol") === "consumer",
+      ),
+  },
+  {
+    needs: 'automatic commits, as in workloads({ kind: "group", commit: "auto" })',
+    covers: matching(/^auto\.commit\.interval\.ms$/),
+    isMet: (trial) =>
+      writtenValue(trial.settings, "enable.auto.commit") === "true" ||
+      consumersOf(trial).some(({ group, commit = "auto" }) => group && commit === "auto"),
+  },
+  {
+    needs: 'a fault that shuts a broker down, such as "stop" or "rolling-restart"',
+    covers: matching(/^controlled\.shutdown\./),
+    isMet: ({ faults, workload }) =>
+      faults === null ||
+      "faults" in workload ||
+      "nemesis" in workload ||
+      faults.some((fault) => "stop" in fault || "rolling-restart" in fault),
+  },
 ];
+
+/** Periods whose defaults outlast a load, so that another long value changes nothing. */
+const LONG_PERIODS = [
+  /^log\.(retention|roll|initial\.task\.delay|cleaner\.(backoff|max\.compaction\.lag))\.ms$/,
+  /^log\.(retention|flush)\..*interval\.ms$/,
+  /^(leader\.imbalance\.check|unclean\.leader\.election)\.interval\./,
+  /^(producer\.id\.expiration|transactional\.id\.expiration|offsets\.retention)\./,
+  /^transaction\..*\.cleanup\.interval\.ms$/,
+  /^metadata\.(max\.(age|retention)|log\.max\.snapshot\.interval)\.ms$/,
+];
+
+const UNITS_IN_MS = { seconds: 1_000, minutes: 60_000, hours: 3_600_000 };
+
+function outlastsLoad(name: string, { settings, workload }: Parts): boolean {
+  if (!LONG_PERIODS.some((pattern) => pattern.test(kafkaNameOf(name)))) return false;
+  const [, unit = 1] =
+    Object.entries(UNITS_IN_MS).find(([suffix]) => name.toLowerCase().endsWith(suffix)) ?? [];
+  const period = Number(settings[name as keyof typeof settings]) * unit * MILLISECOND;
+  return period >= (parseDuration(String(workload.duration)) ?? Number.POSITIVE_INFINITY);
+}
 
 /** Returns what a setting needs and the trial lacks, or null if the setting applies. */
 export function unmetBySetting(name: string, trial: Parts): string | null {
-  const meanings = (["broker", "producer", "consumer"] as const).map((at) => meaningOf(name, at));
-  const [setting = name] = meanings.flatMap((one) => (one && "alias" in one ? one.alias.key : []));
-  return REQUIREMENTS.find((one) => one.covers(setting) && !one.isMet(trial))?.needs ?? null;
+  const setting = kafkaNameOf(name);
+  const unmet = REQUIREMENTS.find((one) => one.covers(setting) && !one.isMet(trial));
+  if (unmet !== undefined) return unmet.needs;
+  if (!outlastsLoad(name, trial)) return null;
+  return `a period that is shorter than the load, which ends after ${trial.workload.duration}`;
 }
 
 /** Returns what a variant needs and the trial lacks, or null if the variant applies. */

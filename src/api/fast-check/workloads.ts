@@ -2,8 +2,9 @@
 import fc from "fast-check";
 import type { ScenarioInput } from "../../scenario/scenario-schema.ts";
 import { formatDuration } from "../../sim/index.ts";
+import { COMMIT_POLICIES } from "../../workloads/consume-in-group.ts";
 import { type Choice, choose } from "./choices.ts";
-import { checkNames, checkOptions, readDuration } from "./options.ts";
+import { checkNames, checkOptions, isArbitrary, readDuration } from "./options.ts";
 import { shorterTimes } from "./shrink-plan.ts";
 
 /** The clients of a scenario, and how long they run. */
@@ -12,9 +13,11 @@ export type Workload = Pick<ScenarioInput, "duration" | "producers" | "consumers
 export interface WorkloadChoices {
   /**
    * `records` (the default) has producers and a consumer that reads every partition. `group` reads with
-   * a consumer group that commits after processing. `transactions` runs transfers between accounts.
+   * a consumer group. `transactions` runs transfers between accounts.
    */
   readonly kind?: Choice<"records" | "group" | "transactions">;
+  /** When a group commits its offsets. Defaults to `after` processing, or to `auto` with `enable.auto.commit=true`. */
+  readonly commit?: Choice<(typeof COMMIT_POLICIES)[number]>;
   readonly producers?: Choice<number>;
   readonly consumers?: Choice<number>;
   /** Records or transfers per second, for each producer. */
@@ -27,6 +30,7 @@ export interface WorkloadChoices {
 
 const WORKLOADS: Required<WorkloadChoices> = {
   kind: "records",
+  commit: "after",
   producers: [1, 2],
   consumers: [1, 2],
   rate: [5, 20],
@@ -45,6 +49,10 @@ export function workloads(choices: WorkloadChoices = {}): fc.Arbitrary<Workload>
   if (choices.keys !== undefined && [choices.kind].flat().every((one) => one === "transactions")) {
     throw new RangeError("keys: has no effect on transactions, whose keys are the accounts");
   }
+  const kinds = [choices.kind ?? WORKLOADS.kind].flat();
+  if (choices.commit !== undefined && kinds.every((one) => !isArbitrary(one) && one !== "group")) {
+    throw new RangeError('commit: has no effect unless kind includes "group"');
+  }
   const all = { ...WORKLOADS, ...choices };
   const { kind, producers, consumers, rate, keys, duration } = all;
   const generated = fc
@@ -55,21 +63,34 @@ export function workloads(choices: WorkloadChoices = {}): fc.Arbitrary<Workload>
       choose(rate),
       choose(keys),
       choose(duration),
+      choose(choices.commit ?? WORKLOADS.commit),
     )
-    .map(([kind, count, readers, rate, keys, duration]): Workload => {
+    .map(([kind, count, readers, rate, keys, duration, commit]): Workload => {
       checkNames("kind of workload", [kind], ["records", "group", "transactions"]);
       if (kind === "transactions") {
         const config = { "isolation.level": "read_committed" };
         return { duration, transfers: { count, rate }, consumers: [{ count: readers, config }] };
       }
-      const group = kind === "group" ? ({ group: "billing", commit: "after" } as const) : {};
+      checkNames("commit mode", [commit], COMMIT_POLICIES);
+      const consumer = { count: readers, ...(kind === "group" && { group: "billing", commit }) };
+      if (kind === "group" && choices.commit === undefined) withDefaultCommit.add(consumer);
       return {
         duration,
         producers: [{ count, rate, keys }],
-        consumers: [{ count: readers, ...group }],
+        consumers: [consumer],
       };
     });
   return new Workloads(generated, choices);
+}
+
+const withDefaultCommit = new WeakSet<object>();
+
+/** Makes the groups commit automatically, unless the user chose how they commit. */
+export function withAutoCommit(workload: Workload): Workload {
+  const consumers = workload.consumers?.map((consumer) =>
+    withDefaultCommit.has(consumer) ? { ...consumer, commit: "auto" as const } : consumer,
+  );
+  return consumers === undefined ? workload : { ...workload, consumers };
 }
 
 const reduced = new WeakSet<Workload>();

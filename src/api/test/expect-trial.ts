@@ -285,6 +285,7 @@ class TestTrials {
     const run = ["npx trial run", shellWord(this.#argument), "--seed", shellWord(seed)];
     for (const { key, value } of this.#overrides) run.push("--set", shellWord(`${key}=${value}`));
     if (variant !== null) run.push("--variant", variant);
+    run.push("--fingerprint", result.fingerprint);
     return [{ label: "Reproduce", lines: [run.join(" ")] }, ...replay];
   }
 }

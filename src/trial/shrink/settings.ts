@@ -45,6 +45,22 @@ export function withoutReleaseDefaults(scenario: Scenario): Scenario {
   });
 }
 
+/** True if everything that remains in `reduced` has the settings and replication factor of `original`. */
+export function hasSettingsOf(original: Scenario, reduced: Scenario): boolean {
+  const known = new Set(describeSettings(original));
+  return describeSettings(reduced).every((one) => known.has(one));
+}
+
+/** Leaves out the numbers of brokers and clients, which change as others are removed. */
+function describeSettings(scenario: Scenario): string[] {
+  const all = scenario.topics.map(({ name, replicationFactor }) => `${name} ${replicationFactor}`);
+  visit(withOwnRelease(scenario), (place, config) => {
+    all.push(JSON.stringify([place.replace(/\d+/, ""), Object.entries(config).sort()]));
+    return config;
+  });
+  return all;
+}
+
 function keepSettings(from: Case, kept: readonly Setting[]): Case {
   const scenario = visit(from.scenario, (place, config) => {
     const rest: { [key: string]: unknown } = {};

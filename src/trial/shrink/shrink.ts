@@ -26,6 +26,7 @@ import { type Case, withFaults } from "./case.ts";
 import { caseOf, explicitFaults } from "./explicit.ts";
 import { shrinkPasses } from "./passes.ts";
 import { type Best, OTHER_SEEDS, type Search } from "./search.ts";
+import { hasSettingsOf } from "./settings.ts";
 import { isAboutApplication } from "./signature.ts";
 
 export type { ShrinkTarget } from "./attempt.ts";
@@ -40,6 +41,8 @@ export interface ShrinkRequest {
   /** The finding that must still occur. */
   readonly target: ShrinkTarget;
   readonly budget?: ShrinkBudget;
+  /** Leaves all settings and replication factors as they are, because they are the premises of a claim. */
+  readonly keepSettings?: boolean;
   /** The cluster that trials run on. Defaults to the model. */
   readonly backend?: AttemptOptions["backend"];
   /** Recognizes the error with which the backend rejects a reduced scenario. That reduction is skipped. */
@@ -214,6 +217,8 @@ export class Shrinker {
     // Such a case may still fail, but its scenario file would be rejected.
     const problems = ({ scenario }: Case): number => contradictions(scenario).length;
     if (problems(candidate) > problems(best.case)) return false;
+    const { keepSettings, scenario: original } = this.#request;
+    if (keepSettings && !hasSettingsOf(original.scenario, candidate.scenario)) return false;
     this.#attempts++;
     const { outcome, events } = this.#run(candidate, best.outcome.phase);
     this.#events += events;
