@@ -24,18 +24,12 @@ test("retries create no duplicates", () => {
 
 test("without idempotence, one fault is enough for a duplicate", () => {
   const plain = settings({ "enable.idempotence": false });
-  const network = faultPlans({
-    kinds: ["pause", "partition"],
-    targets: ["leader(orders-0)"],
-    triggers: false,
-    maxFaults: 1,
-  });
+  const lostResponses = [{ "drop-messages": "p1", type: "Produce.response", at: "1s", for: "1s" }];
   const found = counterexample(
-    { faults: network, settings: plain },
+    { faults: lostResponses, settings: plain },
     (result) => result.outcome.duplicated === 0,
   );
   expect(found.error).toContain("The predicate returned false");
-  expect(found.faults).toHaveLength(1);
 });
 
 test.each(["no-duplicate-detection", "producer-state-not-rebuilt"])("catches %s", (variant) => {

@@ -1,6 +1,7 @@
 /** Tests `trial view`: the files that it writes, and bad input. */
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { inflateRawSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { ExitCode } from "./exit-code.ts";
 import { TestFolder } from "./testing/captured.ts";
@@ -68,4 +69,13 @@ describe("trial view", () => {
     expect(code).toBe(ExitCode.USAGE);
     expect(err).toContain(message);
   });
+});
+
+it("the report's Reproduce command has the trial's fingerprint", async () => {
+  const { out } = await folder.trial("view", "healthy", "--seed", "1", "--json");
+  const { file, fingerprint } = JSON.parse(out);
+  const [, packed] = /id="recording">([^<]*)/.exec(readFileSync(join(folder.path, file), "utf8"));
+  expect(String(inflateRawSync(Buffer.from(packed, "base64")))).toContain(
+    `--fingerprint ${fingerprint}`,
+  );
 });

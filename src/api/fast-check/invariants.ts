@@ -4,7 +4,7 @@ import type { Observation, ObservationListener } from "../../sim/index.ts";
 import type { CheckFail, OwnCheck } from "../../trial/extensions.ts";
 import { checkOptions, firstLineOf } from "./options.ts";
 
-/** Returns checks in which a listener may also fail by throwing or returning false. Throws if an invariant is malformed. */
+/** Returns checks whose listeners may also throw or return false. Throws if an invariant is malformed. */
 export function ownChecksOf(invariants: readonly OwnCheck[]): OwnCheck[] {
   if (!Array.isArray(invariants)) throw new TypeError("invariants: expected a list");
   return invariants.map((invariant: OwnCheck, i) => {
