@@ -5,7 +5,7 @@ import { placeOfFile, readText } from "../campaign/library.ts";
 import type { Override } from "../scenario/overrides.ts";
 import type { Neighbors } from "../scenario/settings/contents.ts";
 import type { Deployment } from "../scenario/settings/deployment.ts";
-import { readProperties } from "../scenario/settings/properties.ts";
+import { withEnvFile } from "../scenario/settings/env-file.ts";
 import type { SettingNote } from "../scenario/settings/read-settings.ts";
 import {
   combineFiles,
@@ -14,7 +14,6 @@ import {
   type SettingsFile,
   type SettingsPlace,
 } from "../scenario/settings/settings-file.ts";
-import { interpolate } from "../scenario/settings/variables.ts";
 import { UsageError } from "../util/usage-error.ts";
 
 export interface SettingsOptions {
@@ -75,17 +74,8 @@ function readConfig(argument: string, cwd: string, options: ReadOptions): Settin
   const text = readText(path, file, "settings file");
   const neighbors = neighborsOf(path);
   // Like Compose, read `.env` from the file's folder. The process environment takes precedence.
-  const variables: { [name: string]: string | undefined } = {};
-  for (const { name, value } of readProperties(neighbors.read(".env") ?? "")) {
-    variables[name] = interpolate(value, { ...variables, ...process.env }, "compose").text;
-  }
-  const read = readSettingsFile(
-    text,
-    file,
-    owner,
-    { ...variables, ...process.env },
-    { ...options, neighbors },
-  );
+  const variables = withEnvFile(neighbors.read(".env") ?? "", process.env);
+  const read = readSettingsFile(text, file, owner, variables, { ...options, neighbors });
   return { ...read, overrides: read.overrides.map((one) => ({ ...one, from: argument })) };
 }
 

@@ -1,9 +1,11 @@
 /** Reads what a project's Compose files say about its applications, databases and topics. */
 import { posix } from "node:path";
-import { parseEnv } from "node:util";
+import { isDeepStrictEqual, parseEnv } from "node:util";
 import { ScenarioError } from "../scenario/scenario-error.ts";
 import { type ComposeDefinition, readCompose } from "../scenario/settings/compose-file.ts";
+import { withEnvFile } from "../scenario/settings/env-file.ts";
 import { yamlTrees } from "../scenario/settings/tree.ts";
+import type { Variables } from "../scenario/settings/variables.ts";
 import type { ProjectFiles } from "./project-files.ts";
 
 export type Environment = { readonly [name: string]: string };
@@ -21,6 +23,8 @@ export interface ComposeService {
 }
 
 const COMPOSE_FILE = /(^|\/)(docker-)?compose[\w.-]*\.ya?ml$/;
+const DEFAULT_FILE = /(^|\/)(docker-)?compose\.ya?ml$/;
+const OVERRIDE_FILE = /(^|\/)(docker-)?compose\.override\.ya?ml$/;
 const INIT_FOLDER = "/docker-entrypoint-initdb.d";
 
 export function envFile(files: ProjectFiles, path: string): Environment {
@@ -29,41 +33,74 @@ export function envFile(files: ProjectFiles, path: string): Environment {
 
 /**
  * If several files define a service, the one nearest to the root wins. `warn` is called for each part
- * that cannot be read.
+ * that cannot be read, and for what `shell` would change. Its values may be secrets, so they are never used.
  */
 export function composeServices(
   files: ProjectFiles,
   warn: (text: string) => void,
+  shell: Variables = process.env,
 ): ComposeService[] {
   const services = new Map<string, ComposeService>();
-  for (const path of files.matching(COMPOSE_FILE).sort((a, b) => a.length - b.length)) {
-    for (const service of servicesIn(files, path, warn)) {
-      if (!services.has(service.name)) services.set(service.name, service);
+  for (const paths of projectsIn(files)) {
+    const inShell = servicesIn(files, paths, shell, () => {});
+    for (const service of servicesIn(files, paths, {}, warn)) {
+      if (services.has(service.name)) continue;
+      services.set(service.name, service);
+      const changed = differences(
+        service,
+        inShell.find(({ name }) => name === service.name) ?? service,
+      );
+      if (changed.length > 0)
+        warn(
+          `the shell's variables are not used, but would change ${changed.join(", ")} of ${service.name}`,
+        );
     }
   }
   return [...services.values()];
 }
 
+/** A Compose file, and the file that overrides it. */
+type ProjectPaths = readonly [main: string, ...overrides: string[]];
+
+/** Compose applies an override file to the file with a default name in the same folder. */
+function projectsIn(files: ProjectFiles): ProjectPaths[] {
+  const paths = files.matching(COMPOSE_FILE).sort((a, b) => a.length - b.length);
+  const projects = paths.map((path): ProjectPaths => {
+    const override = paths.find(
+      (one) => OVERRIDE_FILE.test(one) && posix.dirname(one) === posix.dirname(path),
+    );
+    return override !== undefined && DEFAULT_FILE.test(path) ? [path, override] : [path];
+  });
+  return projects.filter(([path]) => !projects.some(([, override]) => override === path));
+}
+
+/** Names what differs, without the values. */
+function differences(one: ComposeService, other: ComposeService): string[] {
+  const names = Object.keys({ ...one.env, ...other.env });
+  return [
+    ...names.filter((name) => one.env[name] !== other.env[name]),
+    ...(one.image === other.image ? [] : ["the image"]),
+    ...(isDeepStrictEqual(one.ports, other.ports) ? [] : ["the ports"]),
+  ];
+}
+
 function servicesIn(
   files: ProjectFiles,
-  path: string,
+  paths: ProjectPaths,
+  shell: Variables,
   warn: (text: string) => void,
 ): ComposeService[] {
+  const [path] = paths;
   const inProject = (other: string): string =>
     posix.join(posix.dirname(path), other).replace(/\/$/, "");
+  for (const one of paths.filter((one) => /:\s+!(reset|override)\b/.test(files.text(one))))
+    warn(`${one}: !reset and !override are not applied`);
   try {
-    const [root] = yamlTrees(files.text(path), path);
-    if (root === undefined) return [];
-    return readCompose(root, {
-      variables: envFile(files, inProject(".env")),
+    const roots = paths.flatMap((one) => yamlTrees(files.text(one), one).slice(0, 1));
+    return readCompose(roots, {
+      variables: withEnvFile(files.text(inProject(".env")), shell),
       read: (other) => (files.has(inProject(other)) ? files.text(inProject(other)) : null),
-      // These values are passed on as written, because a password may contain a dollar sign.
-      parseEnv: (text) =>
-        Object.entries(parseEnv(text)).map(([name, value = ""]) => ({
-          name,
-          value: value.split("$").join("$$"),
-        })),
-      warn: (line, text) => warn(`${path}:${line}: ${text}`),
+      warn: (line, text) => warn(`${paths.join(" or ")}:${line}: ${text}`),
     }).map((one) => serviceOf(one, files, inProject));
   } catch (error) {
     if (!(error instanceof ScenarioError)) throw error;
@@ -79,14 +116,11 @@ function serviceOf(
 ): ComposeService {
   const { name, build, mounts, ports } = service;
   const built = build === null ? [] : [posix.dirname(build.dockerfile), build.context];
-  const variables = service
-    .environment()
-    .entries.map(({ name, value, isUnset }) => [name, isUnset ? service.expand(value) : value]);
   return {
     name,
     image: service.text("image"),
     folders: [...built, ...mounts.map(({ source }) => source)].map(inProject),
-    env: Object.fromEntries(variables),
+    env: service.environment().values,
     ports,
     initScripts: mounts
       .filter(({ target }) => target.startsWith(INIT_FOLDER))

@@ -139,6 +139,50 @@ services:
   ]);
 });
 
+it("Compose interpolates environment files once", () => {
+  const files = project({
+    ".env": "A=1\nC=${A}3 # note\nP='a${A}$b'",
+    "a.env": 'G=${A}7\nH="$G\\t\\$A"\nU=$G$NOPE',
+    "raw.env": 'R="$A"',
+    "compose.yaml": `services:
+  s: { env_file: [a.env, { path: raw.env, format: raw }], environment: [C=$C, "Q=$\{P}", P] }`,
+  });
+  const [P, Q] = ["a${A}$b", "a${A}$b"];
+  const env = { C: "13", G: "17", H: "17\t$A", U: "17", R: '"$A"', P, Q };
+  expect(composeServices(files, expect.fail, {})[0]?.env).toEqual(env);
+});
+
+it("a Compose include has its own files, folder and variables", () => {
+  const files = project({
+    ".env": "B=outer",
+    "compose.yaml": `include:
+  - { path: [i/a.yml, i/b.yml], env_file: [i/1.env, i/2.env] }
+  - { path: i/c.yml, project_directory: p }`,
+    "i/.env": "D=unused",
+    "i/1.env": "A=1\nB=1",
+    "i/2.env": "A=${A}2",
+    "i/a.yml": "services: { s: { image: x, environment: [A=$A, B=$B, D=$D, E=1] } }",
+    "i/b.yml": "services: { s: { environment: [E=2] } }",
+    "i/c.yml": "services: { t: { build: api, environment: [D=$D] } }",
+    "p/.env": "D=p",
+  });
+  expect(composeServices(files, expect.fail, {})).toMatchObject([
+    { image: "x", env: { A: "12", B: "outer", D: "", E: "2" } },
+    { folders: ["p/api", "p/api"], env: { D: "p" } },
+  ]);
+});
+
+it("Compose's override file is applied, and the shell's values are only mentioned", () => {
+  const notes = [];
+  const files = project({
+    "compose.yaml": 'services: { s: { image: x, environment: ["A=${SH:-3}", G=1] } }',
+    "compose.override.yaml": "services: { s: { environment: { G: 7 } } }",
+  });
+  const services = composeServices(files, (text) => notes.push(text), { SH: "secret" });
+  expect(services).toMatchObject([{ image: "x", env: { A: "3", G: "7" } }]);
+  expect(notes).toEqual(["the shell's variables are not used, but would change A of s"]);
+});
+
 it("what cannot be read of a Compose file is reported", () => {
   const warnings = [];
   const files = project({

@@ -1,5 +1,6 @@
 /** Reads the services of a Compose file, with the files that they extend and include. */
 import { folderOf, pathIn } from "./contents.ts";
+import { assignmentsIn, withEnvFile } from "./env-file.ts";
 import type { Entry } from "./properties.ts";
 import { at, fieldsOf, itemsOf, onLine, type Tree, textAt, yamlTrees } from "./tree.ts";
 import { interpolate, type Variables } from "./variables.ts";
@@ -9,8 +10,6 @@ export interface ComposeSource {
   readonly variables: Variables;
   /** Returns null if there is no such file. */
   read(path: string): string | null;
-  /** Parses a file of environment variables. */
-  parseEnv(text: string): readonly Pick<Entry, "name" | "value">[];
   warn(line: number, text: string): void;
 }
 
@@ -31,7 +30,7 @@ interface Layer {
 /** Limits chains of `extends` and `include`, which may be circular. */
 const DEPTH_MAX = 8;
 
-/** A service, merged with those that it extends. */
+/** A service, merged with those that it extends or overrides. */
 export class ComposeDefinition {
   readonly name: string;
   /** The service's own definition is the last. */
@@ -90,23 +89,41 @@ export class ComposeDefinition {
 
   /** Named volumes are left out. */
   get mounts(): Mount[] {
-    return this.#items("volumes").flatMap(({ item, folder }) => {
+    const mounts = this.#items("volumes").map(({ item, folder }) => {
       const spec = item.text ?? `${textAt(item, "source")}:${textAt(item, "target")}`;
       const [source = "", target = ""] = this.expand(spec.replace(/^\$\{?PWD\}?/, ".")).split(":");
       const isOfHost = /^[.~]|\/./.test(source) || textAt(item, "type") === "bind";
-      return isOfHost ? { source: pathIn(folder, source), target, line: item.line } : [];
+      return { source: pathIn(folder, source), target, line: item.line, isOfHost };
     });
+    // A later mount replaces an earlier one with the same target.
+    const byTarget = new Map(mounts.map((one) => [one.target, one]));
+    return [...byTarget.values()].flatMap(({ isOfHost, ...mount }) => (isOfHost ? mount : []));
   }
 
-  /** `environment` takes precedence over `env_file`. `missing` lists the required files that do not exist. */
-  environment(): { readonly entries: Entry[]; readonly missing: string[] } {
-    const { variables, read, parseEnv } = this.#source;
+  /**
+   * `environment` takes precedence over `env_file`. An entry that refers to an unset variable stays as
+   * written, while `values` has what the container gets. `missing` lists the required files that do not exist.
+   */
+  environment(): {
+    readonly entries: Entry[];
+    readonly values: { readonly [name: string]: string };
+    readonly missing: string[];
+  } {
+    const { variables, read } = this.#source;
+    const values: { [name: string]: string } = {};
+    const resolved = (entry: Entry, known: Variables): Entry => {
+      const { text, unset } = interpolate(entry.value, known, "compose");
+      values[entry.name] = text;
+      return unset.length > 0 ? { ...entry, isUnset: true } : { ...entry, value: text };
+    };
     const missing: string[] = [];
     const ofFiles = this.#items("env_file").flatMap(({ item, folder }) => {
       const path = this.expand(item.text ?? textAt(item, "path"));
       const text = read(pathIn(folder, path));
       if (text === null && textAt(item, "required") !== "false") missing.push(path);
-      return parseEnv(text ?? "").map((one) => ({ ...one, line: item.line }));
+      return assignmentsIn(text ?? "", textAt(item, "format") === "raw").map((one) =>
+        resolved({ ...one, line: item.line }, { ...values, ...variables }),
+      );
     });
     const written = this.#layers.flatMap(({ tree }) => {
       const environment = at(tree, "environment");
@@ -126,16 +143,16 @@ export class ComposeDefinition {
         line: one.line,
       }));
       // A variable without a value is passed on from the shell.
-      return [...listed, ...mapped].flatMap(({ name, value = variables[name], line }) =>
-        value === undefined ? [] : { name, value, line },
-      );
+      return [...listed, ...mapped].flatMap(({ name, value, line }) => {
+        if (value !== undefined) return resolved({ name, value, line }, variables);
+        const passed = variables[name];
+        if (passed === undefined) return [];
+        values[name] = passed;
+        return { name, value: passed, line };
+      });
     });
     const byName = new Map([...ofFiles, ...written].map((one) => [one.name, one]));
-    const entries = [...byName.values()].map((one) => {
-      const { text, unset } = interpolate(one.value, variables, "compose");
-      return unset.length > 0 ? { ...one, isUnset: true } : { ...one, value: text };
-    });
-    return { entries, missing };
+    return { entries: [...byName.values()], values, missing };
   }
 
   /** The items of a list that adds to the one that it extends. */
@@ -172,46 +189,71 @@ function otherFile(path: string, line: number, source: ComposeSource): Tree | un
   return root && onLine(root, line);
 }
 
-/** Returns the included services first. Throws ScenarioError if another file is malformed. */
+/**
+ * Reads the files of one project, of which each overrides those before it. Returns the included
+ * services first. Throws ScenarioError if another file is malformed.
+ */
 export function readCompose(
-  root: Tree,
+  roots: readonly Tree[],
   source: ComposeSource,
   folder = ".",
   depth = 0,
 ): ComposeDefinition[] {
-  const included = itemsOf(at(root, "include")).flatMap((item) =>
-    itemsOf(at(item, "path") ?? item).flatMap(({ text, line }) => {
-      const path = pathIn(folder, expand(text, source));
-      const other = depth < DEPTH_MAX ? otherFile(path, line, source) : undefined;
-      if (other === undefined) {
-        source.warn(line, `the included file ${text} is not read`);
-        return [];
-      }
-      // The `.env` next to an included file supplies the variables that have no value yet.
-      const defaults = source
-        .parseEnv(source.read(pathIn(folderOf(path), ".env")) ?? "")
-        .map(({ name, value }) => [name, expand(value, source)]);
-      const variables = { ...Object.fromEntries(defaults), ...source.variables };
-      return readCompose(other, { ...source, variables }, folderOf(path), depth + 1);
-    }),
-  );
-  const own = fieldsOf(servicesIn(root)).map(([name, tree]) => {
-    const layers: Layer[] = [{ tree, folder }];
-    for (let file: Tree | undefined = root; layers.length <= DEPTH_MAX; ) {
-      const layer = layers[0] as Layer;
-      const base = at(layer.tree, "extends");
-      if (base === undefined) break;
-      const other = textAt(base, "file");
-      const path = pathIn(layer.folder, expand(other, source));
-      if (other !== undefined) file = otherFile(path, base.line, source);
-      const found = at(servicesIn(file), base.text ?? textAt(base, "service") ?? "");
-      if (found === undefined) {
-        source.warn(base.line, `the service that ${name} extends is not read`);
-        break;
-      }
-      layers.unshift({ tree: found, folder: other === undefined ? layer.folder : folderOf(path) });
+  const included = roots
+    .flatMap((root) => itemsOf(at(root, "include")))
+    .flatMap((item) => readIncluded(item, source, folder, depth));
+  const own = new Map<string, Layer[]>();
+  for (const root of roots) {
+    for (const [name, tree] of fieldsOf(servicesIn(root))) {
+      own.set(name, [...(own.get(name) ?? []), ...layersOf(name, { tree, folder }, root, source)]);
     }
-    return new ComposeDefinition(name, layers, source);
+  }
+  return [...included, ...[...own].map(([name, all]) => new ComposeDefinition(name, all, source))];
+}
+
+/** An item of `include` is a project with its own folder and its own defaults for variables. */
+function readIncluded(
+  item: Tree,
+  source: ComposeSource,
+  folder: string,
+  depth: number,
+): ComposeDefinition[] {
+  const pathOf = ({ text }: Tree): string => pathIn(folder, expand(text, source));
+  const paths = itemsOf(at(item, "path") ?? item);
+  if (paths[0] === undefined) return [];
+  const roots = paths.flatMap((one) => {
+    const root = depth < DEPTH_MAX ? otherFile(pathOf(one), one.line, source) : undefined;
+    if (root === undefined) source.warn(one.line, `the included file ${one.text} is not read`);
+    return root ?? [];
   });
-  return [...included, ...own];
+  const directory = at(item, "project_directory");
+  const project = directory === undefined ? folderOf(pathOf(paths[0])) : pathOf(directory);
+  const named = itemsOf(at(item, "env_file")).map((one) => {
+    const text = source.read(pathOf(one));
+    if (text === null) source.warn(one.line, `the env_file ${one.text} is not read`);
+    return text ?? "";
+  });
+  const defaults = named.length > 0 ? named.join("\n") : source.read(pathIn(project, ".env"));
+  const variables = withEnvFile(defaults ?? "", source.variables);
+  return readCompose(roots, { ...source, variables }, project, depth + 1);
+}
+
+/** Returns the definitions that a service extends, followed by its own. */
+function layersOf(name: string, own: Layer, root: Tree, source: ComposeSource): Layer[] {
+  const layers = [own];
+  for (let file: Tree | undefined = root; layers.length <= DEPTH_MAX; ) {
+    const layer = layers[0] as Layer;
+    const base = at(layer.tree, "extends");
+    if (base === undefined) break;
+    const other = textAt(base, "file");
+    const path = pathIn(layer.folder, expand(other, source));
+    if (other !== undefined) file = otherFile(path, base.line, source);
+    const found = at(servicesIn(file), base.text ?? textAt(base, "service") ?? "");
+    if (found === undefined) {
+      source.warn(base.line, `the service that ${name} extends is not read`);
+      break;
+    }
+    layers.unshift({ tree: found, folder: other === undefined ? layer.folder : folderOf(path) });
+  }
+  return layers;
 }

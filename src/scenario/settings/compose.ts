@@ -14,10 +14,9 @@ const BROKER_FILE = /(server|kafka|broker|controller|kraft)[\w.-]*\.properties$/
 
 export function addCompose(root: Tree, contents: FileContents): void {
   const { variables, neighbors } = contents;
-  const services = readCompose(root, {
+  const services = readCompose([root], {
     variables,
     read: (path) => neighbors.read(path),
-    parseEnv: readProperties,
     warn: (line, text) => contents.warn(line, text),
   }).map((one) => serviceOf(one, neighbors));
   const active = (variables["COMPOSE_PROFILES"] ?? "").split(",");

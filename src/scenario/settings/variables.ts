@@ -11,6 +11,14 @@ export interface Interpolated {
 /** Matches the innermost reference, so that defaults can contain other variables. */
 const INNERMOST = /\$\{\s*([A-Za-z_][\w.-]*?)\s*(?:(:?[-?+]|:)([^${}]*))?\}/;
 
+/** Private-use characters stand in for the syntax characters of a value, which is not expanded again. */
+const SYNTAX = "${}";
+const MASKS = "\uE000\uE001\uE002";
+
+function translated(text: string, from: string, to: string): string {
+  return [...text].map((one) => to[from.indexOf(one)] ?? one).join("");
+}
+
 /** `$$` is a literal dollar sign. `${ACKS:-1}` defaults to 1 in Compose, but to -1 in Spring. */
 export function interpolate(
   text: string,
@@ -34,10 +42,10 @@ export function interpolate(
     let now = part;
     for (let found = INNERMOST.exec(now); found !== null; found = INNERMOST.exec(now)) {
       const [whole, name = "", form, word] = found;
-      const value = replaced(name, form, word).replace(/\$/g, "");
+      const value = translated(replaced(name, form, word), SYNTAX, MASKS);
       now = now.slice(0, found.index) + value + now.slice(found.index + whole.length);
     }
     return now.replace(/\$([A-Za-z_]\w*)/g, (_, name: string) => replaced(name));
   });
-  return { text: parts.join("$"), unset };
+  return { text: translated(parts.join("$"), MASKS, SYNTAX), unset };
 }
