@@ -20,6 +20,27 @@ function texts(features: Parameters<typeof runScript>[1]["features"]): string[] 
   return runScript(STORY, { ...PLAIN, features }).map(({ text }) => text);
 }
 
+it.each(["kraft", "zookeeper"] as const)(
+  "a stall below a raised min ISR is no violation: %s",
+  (mode) => {
+    const story = `cluster brokers=3 timeouts=fast
+topic t replicas=1,2,3 min.insync.replicas=2
+alter t min.insync.replicas=3
+produce t a
+stop b3
+wait isr t 1,2
+produce t b acks=1
+run 40s
+start b3
+wait isr t 1,2,3
+----
+`;
+    expect(runScript(story, { features: {}, mode }).flatMap(({ violated }) => violated)).toEqual(
+      [],
+    );
+  },
+);
+
 describe("a story for one cluster", () => {
   it("selects the cluster that matches the version and drops `telling`", () => {
     expect(texts({})).toEqual(["cluster brokers=0", "run 1s", "show znode /new"]);
@@ -77,6 +98,11 @@ describe("a story for one cluster", () => {
     );
     for (const text of reported) runScript(text, { features: {}, mode: "kraft" });
     expect(reported.length).toBeGreaterThan(40);
+  });
+
+  it("names a variant that the version does not have", () => {
+    const story = "cluster brokers=0 variant=no-truncation\n----\n";
+    expect(() => runScript(story, PLAIN)).toThrow("variant=no-truncation changes the model");
   });
 
   it("fails if no cluster matches the version", () => {

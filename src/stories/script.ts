@@ -62,7 +62,16 @@ export function runScript(text: string, { features, producer = {}, mode }: Setti
   const lines = text.split("\n");
   const commands = commandsOf(text);
   const selected = clusterOf(text, features);
-  if (selected === null) throw new StoryError("none of its clusters matches this Kafka version");
+  if (selected === null) {
+    const planted = commands
+      .filter(({ text }) => splitCommand(text).createsCluster)
+      .map(({ text }) => / variant=(\S+)/.exec(text)?.[1]);
+    throw new StoryError(
+      planted.every((one) => one !== undefined && one !== features["variant"])
+        ? `variant=${planted[0]} changes the model, and this Kafka version does not behave that way`
+        : "none of its clusters matches this Kafka version",
+    );
+  }
   // Use one controller where possible, because a real one costs as much as a broker.
   const controllers = commands.some(({ text }) => NEEDS_QUORUM.test(text)) ? 3 : 1;
   const interpreter = new Interpreter();

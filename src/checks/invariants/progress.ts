@@ -33,6 +33,11 @@ interface PartitionProgress {
   termSince: Micros;
   /** Time of the first uncommitted append, or of the last progress since. */
   waitingSince: Micros;
+  /**
+   * The highest altered `min.insync.replicas` during this wait, or 0. Lowering the setting does not
+   * by itself move the high watermark.
+   */
+  alteredMinIsr: number;
   /** Each stall is reported once. */
   reported: boolean;
 }
@@ -60,6 +65,8 @@ class Progress {
   readonly #sound: ServerHealth;
   readonly #controlPlane: ControlPlane;
   readonly #places = new Map<PartitionShadow, PartitionProgress>();
+  /** By topic: the `min.insync.replicas` that each broker last applied, and the latest of them. */
+  readonly #applied = new Map<string, { latest: number; readonly byBroker: Map<number, number> }>();
 
   constructor(context: CheckContext) {
     const { kafka, observers, facts } = context;
@@ -72,23 +79,38 @@ class Progress {
     };
     context.onFinish((at) => this.#sound.onChange(at));
     kafka.onStateWritten((partition, write) => this.#written(partition, write));
+    observers.on("TopicConfigApplied", ({ topic, broker, minInsyncReplicas }, _node, at) => {
+      const byBroker = this.#applied.get(topic)?.byBroker ?? new Map<number, number>();
+      byBroker.set(broker, minInsyncReplicas);
+      this.#applied.set(topic, { latest: minInsyncReplicas, byBroker });
+      for (const place of this.#places.values()) {
+        const isRaised =
+          minInsyncReplicas > Math.max(place.alteredMinIsr, place.topic.minInsyncReplicas);
+        if (place.partition.topic !== topic || !isRaised) continue;
+        // The new value does not excuse an earlier stall.
+        this.#evaluate(place, at);
+        place.alteredMinIsr = minInsyncReplicas;
+      }
+    });
     observers.on("BecameLeader", (o, _node, at) => {
       const place = this.#ledBy(o);
       if (place === undefined) return;
       place.termSince = at;
-      progressed(place, o.highWatermark < o.logEndOffset ? at : NEVER);
+      this.#progressed(place, o.highWatermark < o.logEndOffset ? at : NEVER);
     });
     observers.on("LogAppended", (o, _node, at) => {
       if (!o.asLeader) return;
       const place = this.#ledBy(o);
-      if (place?.waitingSince === NEVER) place.waitingSince = at;
+      if (place?.waitingSince !== NEVER) return;
+      place.waitingSince = at;
+      place.alteredMinIsr = this.#appliedMinIsr(place);
     });
     observers.on("HighWatermarkMoved", (o, _node, at) => {
       if (!o.isLeader) return;
       const place = this.#ledBy(o);
       if (place === undefined) return;
       if (at - place.waitingSince > facts.patience.commit) this.#evaluate(place, at);
-      progressed(place, o.to < o.logEndOffset ? at : NEVER);
+      this.#progressed(place, o.to < o.logEndOffset ? at : NEVER);
     });
   }
 
@@ -102,11 +124,21 @@ class Progress {
     const { state, at } = write;
     const topic = this.#context.facts.topics.find(({ name }) => name === partition.topic);
     if (topic === undefined) return;
+    if (beginsTopic(write) && this.#places.has(partition)) this.#applied.delete(partition.topic);
     let place = beginsTopic(write) ? undefined : this.#places.get(partition);
     if (place === undefined) {
       const times = { leaderSince: at, termSince: NEVER, waitingSince: NEVER };
       const { isr, leader } = state;
-      place = { partition, topic, isr, joined: new Map(), leader, ...times, reported: false };
+      place = {
+        partition,
+        topic,
+        isr,
+        joined: new Map(),
+        leader,
+        ...times,
+        alteredMinIsr: 0,
+        reported: false,
+      };
       this.#places.set(partition, place);
     }
     if (place.leader !== state.leader) this.#evaluate(place, at);
@@ -117,7 +149,19 @@ class Progress {
     place.leader = state.leader;
     place.leaderSince = at;
     place.termSince = NEVER;
-    progressed(place, NEVER);
+    this.#progressed(place, NEVER);
+  }
+
+  #progressed(place: PartitionProgress, waitingSince: Micros): void {
+    place.waitingSince = waitingSince;
+    place.reported = false;
+    place.alteredMinIsr = this.#appliedMinIsr(place);
+  }
+
+  /** The leader may lag behind a change, or may have read it at startup without reporting it. */
+  #appliedMinIsr({ partition, leader }: PartitionProgress): number {
+    const applied = this.#applied.get(partition.topic);
+    return Math.max(applied?.latest ?? 0, applied?.byBroker.get(leader) ?? 0);
   }
 
   #evaluate(place: PartitionProgress, at: Micros): void {
@@ -143,7 +187,7 @@ class Progress {
   #uncommitted(place: PartitionProgress, shared: Micros, at: Micros): string | null {
     const { partition, topic, isr, joined, leader, termSince, waitingSince } = place;
     const { facts } = this.#context;
-    const minimum = topic.strictestMinIsr ?? topic.minInsyncReplicas;
+    const minimum = Math.max(topic.strictestMinIsr ?? topic.minInsyncReplicas, place.alteredMinIsr);
     const isCapped = facts.features.minIsrCapped ?? true;
     const replicas = partition.assigned?.length ?? topic.replicationFactor;
     const needed = isCapped ? Math.min(minimum, replicas) : minimum;
@@ -181,9 +225,4 @@ class Progress {
       "have been healthy"
     );
   }
-}
-
-function progressed(place: PartitionProgress, waitingSince: Micros): void {
-  place.waitingSince = waitingSince;
-  place.reported = false;
 }
