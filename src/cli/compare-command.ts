@@ -169,7 +169,7 @@ function scriptOf({ name, text }: StoryFile, version: KafkaVersion): Script {
   }
 }
 
-function format(comparison: Comparison, color: boolean): string {
+export function format(comparison: Comparison, color: boolean): string {
   const { story, kafka, lines, differences, violations, evaluated, modelOnly, seconds } =
     comparison;
   const colors = paint(color);
@@ -183,13 +183,19 @@ function format(comparison: Comparison, color: boolean): string {
     const heading = `  ${check} was violated at ${formatTime(at, 3)}`;
     text.push(alsoInModel ? `${heading}, as in the model` : colors.red(heading), `    ${observed}`);
   }
+  for (const check of comparison.violatedOnlyInModel) {
+    const onReal = evaluated.includes(check) ? "not" : "was not evaluated";
+    text.push(colors.red(`  ${check} was violated in the model, but ${onReal} on real Kafka`));
+  }
   for (const { line, command, why } of modelOnly) {
     text.push(`  line ${line}: ${command}`, `    only in the model: ${why}`);
   }
   const differ = `${differences.length} ${differences.length === 1 ? "command differs" : "commands differ"}`;
   const result = lines === 0 ? "not run" : differences.length === 0 ? "identical" : differ;
   const checked = `, ${evaluated.length} checks evaluated, ${violations.length} violated`;
-  const summary = `${lines} lines, ${result}${evaluated.length === 0 ? "" : checked}`;
+  const { length } = comparison.violatedOnlyInModel;
+  const inModel = length === 0 ? "" : `, ${length} violated only in the model`;
+  const summary = `${lines} lines, ${result}${evaluated.length === 0 ? "" : checked}${inModel}`;
   text.push(`${story}  Kafka ${kafka}  ${summary}  ${seconds} s`);
   return `${text.join("\n")}\n`;
 }

@@ -1,10 +1,23 @@
 /** The errors of `trial compare` that occur before real Kafka starts. */
 import { afterAll, afterEach, describe, expect, test, vi } from "vitest";
+import { format } from "./compare-command.ts";
 import { TestFolder } from "./testing/captured.ts";
 
 const folder = new TestFolder();
 afterAll(() => folder.remove());
 afterEach(() => vi.unstubAllEnvs());
+
+test("a check that only the model violated is reported", () => {
+  const run = { story: "s", kafka: "4.4.0", zooKeeper: null, fingerprint: null, seconds: 1 };
+  const same = { lines: 3, differences: [], violations: [], modelOnly: [] };
+  const text = format(
+    { ...run, ...same, evaluated: ["A"], violatedOnlyInModel: ["A", "B"] },
+    false,
+  );
+  expect(text).toContain("A was violated in the model, but not on real Kafka");
+  expect(text).toContain("B was violated in the model, but was not evaluated on real Kafka");
+  expect(text).toContain("2 violated only in the model");
+});
 
 describe("trial compare", () => {
   test("says what it needs when Java and Maven are missing", async () => {

@@ -86,7 +86,7 @@ export class CoverageRecorder {
     this.#isRealKafka = isRealKafka;
     const counts = new Map(invariants?.stats.map(({ name, evaluated }) => [name, evaluated]));
     let reason = "nothing in this trial exercised it";
-    if (isRealKafka) reason = "not exercised, or not observable on real Kafka";
+    if (isRealKafka) reason = "nothing that was observed on real Kafka exercised it";
     if (invariants === null) reason = "invariants were turned off";
     for (const check of Object.keys(INVARIANTS)) {
       this.record(check, (counts.get(check) ?? 0) > 0 ? null : reason);

@@ -46,6 +46,8 @@ export interface Comparison {
   readonly lines: number;
   readonly differences: readonly Difference[];
   readonly violations: readonly Violation[];
+  /** The checks that the story violates on the model, but not on real Kafka. */
+  readonly violatedOnlyInModel: readonly string[];
   /** The checks that were evaluated on real Kafka. */
   readonly evaluated: readonly string[];
   /** The commands that only the model supports, with the reasons. */
@@ -125,7 +127,10 @@ function runSteps(
   const fingerprint = session?.driver.world.fingerprint.toString() ?? null;
   const violations = violationsOf(session?.driver.findings ?? [], script);
   const evaluated = session === null ? [] : evaluatedChecks(session.driver);
-  return { lines, differences, violations, evaluated, modelOnly, fingerprint };
+  const violatedOnlyInModel = steps
+    .flatMap(({ violated }) => violated)
+    .filter((check) => !violations.some((one) => one.check === check));
+  return { lines, differences, violations, violatedOnlyInModel, evaluated, modelOnly, fingerprint };
 }
 
 const SEVERAL_DISKS = / log\.dirs=\S+,/;
