@@ -43,6 +43,19 @@ describe("WritesProceed", () => {
     expect(left({ strictestMinIsr: 3 })).toEqual([]);
   });
 
+  it("follows an altered min.insync.replicas, and still catches a stall that it does not explain", () => {
+    const altered = (...values: number[]) => {
+      const stream = running({ minInsyncReplicas: 1 });
+      const applied = { broker: 1, topic: "orders", uncleanLeaderElection: false };
+      for (const minInsyncReplicas of values)
+        stream.state({ kind: "TopicConfigApplied", ...applied, minInsyncReplicas });
+      return stream;
+    };
+    expect(commits(altered(3).fault("pause", "b2"), 60)).toEqual([]);
+    expect(commits(altered(3), 60)).toEqual(["WritesProceed"]);
+    expect(commits(altered(3, 2).fault("pause", "b2"), 60)).toEqual(["WritesProceed"]);
+  });
+
   it("uses the current replicas, not those left by a later reassignment", () => {
     const later = { replicationFactor: 1, minInsyncReplicas: 3, strictestMinIsr: 3 };
     expect(commits(running(later).fault("pause", "b2"), 60)).toEqual([]);
