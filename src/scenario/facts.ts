@@ -64,7 +64,9 @@ export function clusterFacts(scenario: Scenario): ClusterFacts & ConfiguredLimit
       missedElectionsCount: each.every((config) => config["feature.missedElectionsCount"]),
       knownStateIsNoNews: each.every((config) => config["feature.knownStateIsNoNews"]),
     },
-    uncleanLeaderElection: each.some((config) => config["unclean.leader.election.enable"]),
+    uncleanLeaderElection:
+      requestsUncleanElection(scenario) ||
+      each.some((config) => config["unclean.leader.election.enable"]),
     patience: patienceOf(scenario, each),
     brokers: scenario.cluster.brokers,
     zookeeperServers: Array.from({ length: scenario.cluster.zookeeper }, (_, i) => i + 1),
@@ -123,6 +125,11 @@ export function applicationNames({ apps }: Pick<Scenario, "apps">, place: number
   return Array.from({ length: count }, (_, i) => `${nameAt(place)}${before + i + 1}`);
 }
 
+/** An operator's election also covers the internal topics. */
+function requestsUncleanElection({ admin }: Scenario): boolean {
+  return admin.some(({ elect }) => elect === "unclean");
+}
+
 /** Returns a topic with the weakest settings that it has at any point in the trial. */
 function weakest(
   topic: Scenario["topics"][number],
@@ -132,9 +139,7 @@ function weakest(
   const { name } = topic;
   const factors = [topic.replicationFactor];
   const changes: { readonly [key: string]: unknown }[] = [topic.config];
-  let requestedUnclean = false;
   for (const entry of scenario.admin) {
-    if (entry.elect === "unclean") requestedUnclean = true;
     if (entry.reassign?.startsWith(`${name}-`)) factors.push(entry.to?.length ?? 0);
     if (entry["create-topic"] === name) {
       factors.push(entry.replicationFactor ?? 3);
@@ -157,7 +162,8 @@ function weakest(
     minInsyncReplicas: Math.min(...configs.map((config) => config["min.insync.replicas"])),
     strictestMinIsr: Math.max(...configs.map((config) => config["min.insync.replicas"])),
     uncleanLeaderElection:
-      requestedUnclean || configs.some((config) => config["unclean.leader.election.enable"]),
+      requestsUncleanElection(scenario) ||
+      configs.some((config) => config["unclean.leader.election.enable"]),
     flushMessages: Math.max(...configs.map((config) => config["flush.messages"])),
   };
 }
