@@ -62,10 +62,12 @@ function endToEndFindings(trial: FinishedTrial): Finding[] {
   const { ops, tally } = trial;
   const { records } = tally;
   const lost = new Map<number, Finding>();
-  let hasMissing = false;
+  // An offset can have been reused only if its first record is gone or has moved.
+  let mayBeReused = false;
   for (let value = 0; value < records.state.length; value++) {
     const state = records.state[value];
-    hasMissing ||= state !== State.Stored && state !== State.Unseen;
+    mayBeReused ||=
+      (state !== State.Stored && state !== State.Unseen) || records.isDuplicated(value);
     const partition = ops.values.keys[value] as number;
     if (
       state !== State.Lost ||
@@ -81,7 +83,7 @@ function endToEndFindings(trial: FinishedTrial): Finding[] {
       excusedAs: "unseen",
     });
   }
-  return [...lost.values(), ...(hasMissing ? reusedOffsets(trial) : [])];
+  return [...lost.values(), ...(mayBeReused ? reusedOffsets(trial) : [])];
 }
 
 /** True if the op at this position acknowledged its records with acks=all. A transaction always does. */
