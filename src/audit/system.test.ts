@@ -115,3 +115,19 @@ test("an impossible cluster is an error in the user's file", () => {
     /^compose.yaml: .*exceeds the number of brokers/,
   );
 });
+
+test.each([
+  ["", "latest"],
+  ["auto.offset.reset=earliest", "earliest"],
+])("a consumer with %j resets to the %s offset, as in Java", (line, reset) => {
+  const { consumers } = audited({ "consumer.properties": `group.id=billing\n${line}` });
+  expect(consumers.map(({ config }) => config["auto.offset.reset"])).toEqual([reset]);
+});
+
+test("a YAML merge of something other than a map names its line", () => {
+  const text =
+    "services:\n  kafka:\n    image: apache/kafka\n    environment:\n      <<: defaults\n";
+  expect(() => audited({ "compose.yaml": text })).toThrow(
+    /compose.yaml:5.*expected a map to merge/,
+  );
+});
