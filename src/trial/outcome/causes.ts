@@ -3,6 +3,7 @@ import { OFFSETS_TOPIC } from "../../model/protocol/internal-topics.ts";
 import { brokerName } from "../../observe/state/roles.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { HistoryRecorder } from "../../workloads/history-recorder.ts";
+import { topicOfKey } from "../topic-incarnations.ts";
 import { CAUSED_BY_SETTINGS, type ClientErrors } from "./client-errors.ts";
 import type { Claim } from "./group-readers.ts";
 import {
@@ -128,9 +129,18 @@ function membersOf(name: string, { recorder }: Circumstances): string[] {
 }
 
 function errorsOf({ of, partition, client }: Stall, circumstances: Circumstances) {
-  const { watch, errors } = circumstances;
+  const { watch, errors, facts } = circumstances;
   if (of === "reads") return errors.ofPolls(client);
-  return [...errors.ofSends(client, partition), ...watch.rejectionsOf(partition)];
+  const acks = facts.producers.find(({ name }) => name === client)?.acks ?? -1;
+  // A broker's rejection does not say whose request it was.
+  const own = watch
+    .rejectionsOf(partition)
+    .filter(({ error }) =>
+      error.startsWith("NOT_ENOUGH_REPLICAS")
+        ? acks === -1
+        : !errors.failedOnlyOthers(client, partition, error),
+    );
+  return [...errors.ofSends(client, partition), ...own];
 }
 
 /** Faults that ended after `since` may still explain the wait. */
@@ -145,7 +155,7 @@ function explain(
   const state = new PastState(circumstances, at, since);
   const partition = state.partition(stall.partition);
   if (partition === undefined) return stated("the partition had no leader yet", null, true);
-  if (watch.isDeleted(stall.partition, at)) return stated("the topic had been deleted", null, true);
+  if (watch.isDeleted(stall.partition, at)) return deleted(stall.partition, at, watch);
   const place = {
     group: name,
     partition: stall.partition,
@@ -228,6 +238,14 @@ function chained(subject: string, chain: GroupChain, isBlocked: boolean): Explan
   const isShort = subject === "the producer" && waits.some(({ on }) => on === "min-isr");
   const reason = isOrdinary ? `the group ${waits[0]?.description}` : formatChain(subject, chain);
   return { error: isShort ? "NOT_ENOUGH_REPLICAS" : null, reason, root, waits, isBlocked };
+}
+
+function deleted(partition: string, at: Micros, watch: Recorded["watch"]): Explanation {
+  const hasReplicas =
+    watch.statesOf(partition).findLast((state) => state.at <= at)?.isr.length !== 0;
+  const isLeftOut = !hasReplicas && !watch.isDeleted(`${topicOfKey(partition)}-0`, at);
+  const after = isLeftOut ? ", and was created again without this partition" : "";
+  return stated(`the topic had been deleted${after}`, null, true);
 }
 
 /** An explanation that involves no faulty node. */

@@ -24,6 +24,8 @@ const REPEATED_WITHIN: Micros = 5_000_000;
 export class ClientErrors {
   /** By reader for polls, and by producer and partition for sends. */
   readonly #runs = new Map<string, ErrorRun[]>();
+  /** The producers whose sends failed, by partition and error. */
+  readonly #failed = new Map<string, Set<string>>();
   readonly #lockedOut = new Map<string, LockedOut>();
 
   pollFailed({ name, group }: ClientProcesses, error: string, at: Micros): void {
@@ -37,8 +39,10 @@ export class ClientErrors {
       });
   }
 
-  /** Other errors are timeouts, or the brokers' own records explain them better. */
   sendFailed(client: string, partition: string, error: string, at: Micros): void {
+    const name = `${partition} ${error}`;
+    this.#failed.set(name, (this.#failed.get(name) ?? new Set<string>()).add(client));
+    // Other errors are timeouts, or the brokers' own records explain them better.
     if (error === "RECORD_TOO_LARGE") this.#add(`${client} ${partition}`, error, at);
   }
 
@@ -59,6 +63,11 @@ export class ClientErrors {
 
   ofSends(client: string, partition: string): readonly ErrorRun[] {
     return this.#runs.get(`${client} ${partition}`) ?? [];
+  }
+
+  /** True if sends to the partition failed with this error, but none of this producer's did. */
+  failedOnlyOthers(client: string, partition: string, error: string): boolean {
+    return this.#failed.get(`${partition} ${error}`)?.has(client) === false;
   }
 
   /** The members that their group was still turning away at the end. */

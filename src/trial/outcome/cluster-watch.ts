@@ -280,6 +280,8 @@ export class ClusterWatch {
     ];
     const changes = [
       ...partitions.flatMap((name) => [...this.statesOf(name), ...(this.#roles.get(name) ?? [])]),
+      // A deleted topic exists again once its first partition has a leader.
+      ...[...this.#deletions.keys()].flatMap((topic) => this.#roles.get(`${topic}-0`) ?? []),
       ...[...this.#machines.values(), ...this.#registrations.values()].flat(),
     ];
     return [

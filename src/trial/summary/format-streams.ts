@@ -18,7 +18,7 @@ export function streamFlaws(account: StreamAccount | undefined): string[] {
 /** Summarizes the application's output in one line. */
 export function formatStreamAccount(account: StreamAccount): string {
   const { from, to, results, records, wrongCount, window, exactlyOnce, again } = account;
-  const but = again === 0 ? "" : `, with ${plural(again, "record")} reprocessed`;
+  const but = again === 0 ? "" : `, with ${plural(again, "record")} retried after an abort`;
   const how = exactlyOnce ? `exactly once${but}` : "at least once";
   const input = `${plural(records, "record")} of ${from}`;
   if (window === null) return `${plural(results, "result")} in ${to} for ${input}; ${how}`;

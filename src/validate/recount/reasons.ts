@@ -4,7 +4,7 @@
  */
 import type { Episode } from "../../checks/group-accounts.ts";
 import type { TrialResult } from "../../trial/result.ts";
-import type { Span } from "./facts.ts";
+import { type Span, topicOf } from "./facts.ts";
 import type { Leadership, Trace } from "./trace.ts";
 
 /** What a reason is about. */
@@ -76,6 +76,11 @@ const OF_OUTAGES: readonly Rule<Waiting>[] = [
       trace
         .all("TopicDeletionStarted")
         .some(({ topic, at }) => partition.startsWith(topic) && at <= to),
+  ],
+  [
+    /created again without this partition/,
+    (about) =>
+      isDeleted(about) && !isDeleted({ ...about, partition: `${topicOf(about.partition)}-0` }),
   ],
   [/linger\.ms=|fetch\.max\.wait\.ms=|^the records exceed/, () => true],
   [

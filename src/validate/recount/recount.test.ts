@@ -36,6 +36,34 @@ faults: ${UNCLEAN_ELECTION}`);
     expect(Object.keys(findings)).toContain("OffsetImmutability");
   });
 
+  test("an offset is reused even if a retry stores its first record again", () => {
+    const { outcome, findings } = recounted(`duration: 14s
+topics: [{ name: orders, config: { unclean.leader.election.enable: true } }]
+producers:
+  - { sends: [{ at: 2500ms, to: orders-0 }], config: { enable.idempotence: false } }
+  - { sends: [{ at: 8s, to: orders-0 }] }
+consumers: [{}]
+faults: ${UNCLEAN_ELECTION}
+  - { drop-messages: p1, peers: brokers, type: Produce.response, at: 2s, for: 6s }
+  - { pause: p1, at: 3s, for: 10s }`);
+    expect(outcome).toMatchObject({ lost: 0, duplicated: 1 });
+    expect(Object.keys(findings)).toContain("OffsetImmutability");
+  });
+
+  test("an operator's unclean election explains a loss in an internal topic", () => {
+    const { status, outside } = recounted(`duration: 11s
+cluster: { zookeeper: 1, config: { offsets.topic.num.partitions: 1 } }
+topics: [{ name: orders }]
+producers: [{ rate: 5 }]
+consumers: [{ group: billing }]
+faults:
+  - { drop-messages: brokers, peers: brokers, type: Fetch.request, at: 2s, for: 5s }
+  - { kill: coordinator(billing), at: 6900ms, for: 10s }
+admin: [{ at: 10s, elect: unclean }]`);
+    expect(status).toBe("expected");
+    expect(JSON.stringify(outside)).toContain("elected leader of __consumer_offsets-0");
+  });
+
   test("lost records stay lost when retention later passes their offsets", () => {
     const { outcome } = recounted(`duration: 30s
 cluster: { config: { log.initial.task.delay.ms: 20000, log.retention.check.interval.ms: 1000 } }
@@ -162,7 +190,24 @@ describe("settings", () => {
     expect(headlineOf(result)).toMatch(new RegExp(`^c\\d could not join g, because .*${setting}`));
   });
 
+  test("one producer's rejected records do not explain another's wait", () => {
+    const { outcome } = recounted(`duration: 6s
+topics: [{ name: orders, config: { max.message.bytes: 1000 } }]
+producers: [{ rate: 5, padding: 2000 }, { rate: 5, config: { linger.ms: 2500 } }]`);
+    const reasons = outcome.outages.flatMap(({ client, causes }) =>
+      causes.map(({ reason }) => `${client}: ${reason}`),
+    );
+    expect([...new Set(reasons)].sort()).toEqual([
+      expect.stringMatching(/^p1: .*max.message.bytes/),
+      expect.stringMatching(/^p2: .*linger.ms/),
+    ]);
+  });
+
   test.each([
+    [
+      "created again without this partition",
+      "producers: [{ rate: 5, keys: 0, config: { max.block.ms: 1000 } }]\nadmin: [{ at: 1s, delete-topic: orders }]",
+    ],
     ["linger.ms=2500", "producers: [{ rate: 5, config: { linger.ms: 2500 } }]"],
     ["max.request.size", "producers: [{ rate: 5, config: { max.request.size: 10 } }]"],
     [

@@ -65,7 +65,8 @@ export function writeGaps(input: RecountInput, records: Records): Gaps[] {
         const hasFailed = send.result !== "ok" && !isAbandoned(send);
         if (!hasFailed || next === undefined) return { from: send.sentAt, to };
         const isOver = sends.some(
-          (other) => other.result === "ok" && other.endedAt >= to && other.sentAt < next.sentAt,
+          (other) =>
+            other.result === "ok" && other.index > send.index && other.sentAt < next.sentAt,
         );
         const nextSuccess = Math.min(...acknowledgments.filter((at) => at >= next.sentAt));
         const isUnknown = next.sentAt - to >= SECOND && nextSuccess - next.sentAt < SECOND;
