@@ -116,7 +116,7 @@ it("has complete declarations, against which programs for earlier releases compi
 });
 
 it("contains the properties, which compile in a strict project like the manual's examples", () => {
-  link("fast-check", "vitest", "@types/node");
+  link("fast-check", "vitest", "kafkajs", "@types/node");
   const samples = paths.filter((path) => /^(properties\/.*|examples\/[^/]+)\.ts$/.test(path));
   expect(samples).toContain("properties/commands.property.test.ts");
   for (const path of samples) cpSync(join(installed, path), join(project, "pasted", path));
