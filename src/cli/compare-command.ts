@@ -192,7 +192,8 @@ export function format(comparison: Comparison, color: boolean): string {
   }
   const differ = `${differences.length} ${differences.length === 1 ? "command differs" : "commands differ"}`;
   const result = lines === 0 ? "not run" : differences.length === 0 ? "identical" : differ;
-  const checked = `, ${evaluated.length} checks evaluated, ${violations.length} violated`;
+  const inPart = comparison.partial.length === 0 ? "" : ` (${comparison.partial.length} in part)`;
+  const checked = `, ${evaluated.length} checks evaluated${inPart}, ${violations.length} violated`;
   const { length } = comparison.violatedOnlyInModel;
   const inModel = length === 0 ? "" : `, ${length} violated only in the model`;
   const summary = `${lines} lines, ${result}${evaluated.length === 0 ? "" : checked}${inModel}`;

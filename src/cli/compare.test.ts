@@ -7,15 +7,22 @@ const folder = new TestFolder();
 afterAll(() => folder.remove());
 afterEach(() => vi.unstubAllEnvs());
 
-test("a check that only the model violated is reported", () => {
+test("checks that only the model violated, or that ran in part, are reported", () => {
   const run = { story: "s", kafka: "4.4.0", zooKeeper: null, fingerprint: null, seconds: 1 };
   const same = { lines: 3, differences: [], violations: [], modelOnly: [] };
   const text = format(
-    { ...run, ...same, evaluated: ["A"], violatedOnlyInModel: ["A", "B"] },
+    {
+      ...run,
+      ...same,
+      evaluated: ["A"],
+      partial: [{ check: "A", except: "a part" }],
+      violatedOnlyInModel: ["A", "B"],
+    },
     false,
   );
   expect(text).toContain("A was violated in the model, but not on real Kafka");
   expect(text).toContain("B was violated in the model, but was not evaluated on real Kafka");
+  expect(text).toContain("1 checks evaluated (1 in part)");
   expect(text).toContain("2 violated only in the model");
 });
 

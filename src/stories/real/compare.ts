@@ -10,7 +10,7 @@ import type { ClusterDriver } from "../../cluster/driver/driver.ts";
 import { type DriverFinding, UnsupportedError } from "../../cluster/driver/types.ts";
 import { requireMemory } from "../../real-kafka/limits.ts";
 import { formatTime, MILLISECOND, type Micros, SECOND } from "../../sim/index.ts";
-import { CoverageRecorder, NO_EXPOSURE } from "../../trial/coverage.ts";
+import { type Coverage, CoverageRecorder, NO_EXPOSURE } from "../../trial/coverage.ts";
 import { boot, readCluster } from "../commands/cluster.ts";
 import { execute } from "../commands/index.ts";
 import type { ScriptStep } from "../script.ts";
@@ -50,6 +50,8 @@ export interface Comparison {
   readonly violatedOnlyInModel: readonly string[];
   /** The checks that were evaluated on real Kafka. */
   readonly evaluated: readonly string[];
+  /** Those of them whose rule real Kafka shows only in part. */
+  readonly partial: NonNullable<Coverage["partial"]>;
   /** The commands that only the model supports, with the reasons. */
   readonly modelOnly: readonly {
     readonly line: number;
@@ -126,11 +128,20 @@ function runSteps(
   }
   const fingerprint = session?.driver.world.fingerprint.toString() ?? null;
   const violations = violationsOf(session?.driver.findings ?? [], script);
-  const evaluated = session === null ? [] : evaluatedChecks(session.driver);
+  const { evaluated = [], partial = [] } = session === null ? {} : coverageOf(session.driver);
   const violatedOnlyInModel = steps
     .flatMap(({ violated }) => violated)
     .filter((check) => !violations.some((one) => one.check === check));
-  return { lines, differences, violations, violatedOnlyInModel, evaluated, modelOnly, fingerprint };
+  return {
+    lines,
+    differences,
+    violations,
+    violatedOnlyInModel,
+    evaluated,
+    partial,
+    modelOnly,
+    fingerprint,
+  };
 }
 
 const SEVERAL_DISKS = / log\.dirs=\S+,/;
@@ -175,13 +186,12 @@ function violationsOf(findings: readonly DriverFinding[], { steps }: Script): Vi
     .map(({ check, at, observed }) => ({ check, at, observed, alsoInModel: inModel.has(check) }));
 }
 
-/** The names of the checks that tested their condition at least once. */
-function evaluatedChecks({ cluster }: ClusterDriver): string[] {
+function coverageOf({ cluster }: ClusterDriver): Coverage {
   const recorder = new CoverageRecorder();
   recorder.recordInvariants(cluster.invariants, true);
   for (const [check, reason] of cluster.backendChecks?.coverage ?? []) recorder.add(check, reason);
   for (const [check, reason] of cluster.unjudged ?? []) recorder.record(check, reason);
-  return [...recorder.coverage(NO_EXPOSURE).evaluated];
+  return recorder.coverage(NO_EXPOSURE);
 }
 
 const QUERIES = /^(show|fetch|epoch-end|list-offsets) /;
