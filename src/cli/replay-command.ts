@@ -52,7 +52,12 @@ export async function replayCommandLine(
       recordedVerdict: file.verdict,
       recordedBy: file.tool,
     };
-    const failed = summary && { status: summary.status, property };
+    const failed = summary && {
+      status: summary.status,
+      verdict: summary.status === "violated" ? "violated" : "unknown",
+      headline: summary.headline,
+      property,
+    };
     io.out(jsonLine({ ...runJson(result, { tool: TOOL, wallMs, file: path }), ...failed, replay }));
   }
   if (summary === undefined) return exitCodeOf(result);
