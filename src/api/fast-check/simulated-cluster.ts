@@ -72,6 +72,8 @@ export class SimulatedCluster {
   readonly #options: SimulatedClusterOptions;
   readonly #calls: Call[] = [];
   readonly #values = new Set<string>();
+  /** The links that are cut, each as its two nodes in alphabetical order. */
+  readonly #cuts = new Set<string>();
   #isFinished = false;
 
   /** Boots the cluster and creates the topic. Defaults to Kafka 4.4 with 3 brokers and 1 partition. */
@@ -138,7 +140,8 @@ export class SimulatedCluster {
   }
 
   /**
-   * Sends one record, and waits up to 5 simulated seconds for the result.
+   * Sends one record, and waits up to 5 simulated seconds for the result. It goes to `partition`, or else to
+   * partition 0, whatever its key.
    *
    * @throws RangeError if the value has been sent before, because values identify records.
    */
@@ -170,7 +173,7 @@ export class SimulatedCluster {
     );
   }
 
-  /** Reads the partition up to its high watermark. Returns null if no leader responds. */
+  /** Reads the partition from its log start up to its high watermark. Returns null if no leader responds. */
   consume(partition = 0): ConsumedRecord[] | null {
     const id = this.#partition(partition);
     return this.#call("consume", [partition], () => {
@@ -178,7 +181,10 @@ export class SimulatedCluster {
       if (leader < 0) return null;
       const records: ConsumedRecord[] = [];
       for (;;) {
-        const fetchOffset = (records.at(-1)?.offset ?? -1) + 1;
+        const fetchOffset = Math.max(
+          this.#firstOffset(id, leader),
+          (records.at(-1)?.offset ?? -1) + 1,
+        );
         const response = this.#driver.fetch(id, leader, { fetchOffset });
         if (response?.status !== "NONE") return null;
         if (response.records.length === 0) return records;
@@ -215,8 +221,8 @@ export class SimulatedCluster {
   }
 
   /**
-   * Cuts the network between `target` and `peers`, which default to all other nodes. Returns false if every
-   * peer is itself a target, so that there is no link to cut.
+   * Cuts the network between `target` and `peers`, which default to all other nodes. Returns false if there
+   * was no link left to cut.
    */
   partition(target: string, peers?: string, ...extra: never[]): boolean {
     checkTargets("partition", [target, peers ?? ""], extra);
@@ -225,8 +231,10 @@ export class SimulatedCluster {
       const of = driver.nodes(target).map(({ name }) => name);
       const others = peers === undefined ? driver.world.nodes : driver.nodes(peers);
       const from = others.map(({ name }) => name).filter((name) => !of.includes(name));
+      const { size } = this.#cuts;
       driver.partition({ of, from });
-      return from.length > 0;
+      for (const one of of) for (const other of from) this.#cuts.add([one, other].sort().join(" "));
+      return this.#cuts.size > size;
     });
   }
 
@@ -277,6 +285,7 @@ export class SimulatedCluster {
       return this.#producer.isIdle() && partitions.every((id) => this.#isReplicated(id));
     };
     driver.heal();
+    this.#cuts.clear();
     const deadline = driver.world.now + RECOVERY_LIMIT;
     // The state must hold for a while, because a failure that just happened may not have been noticed yet.
     for (let stable = 0; stable < 3; stable = isRecovered() ? stable + 1 : 0) {
@@ -329,6 +338,11 @@ export class SimulatedCluster {
       record({ error: firstLineOf(error) });
       throw error;
     }
+  }
+
+  #firstOffset({ topic, partition }: TopicPartition, broker: number): number {
+    const { replicas } = this.#driver.cluster.view.partition(topic, partition);
+    return replicas.find((replica) => replica?.broker === broker)?.logStartOffset ?? 0;
   }
 
   #isReplicated(id: TopicPartition): boolean {
