@@ -18,8 +18,11 @@ const INDEFINITE = /TIMED_OUT|TIMEOUT|NETWORK_EXCEPTION|DISCONNECT/;
 
 export class OperatorLog {
   readonly #actions: Action[] = [];
+  /** When each broker last started. */
+  readonly #started = new Map<number, Micros>();
 
   constructor(observers: Observers) {
+    observers.on("BrokerStarting", ({ broker }, _node, at) => void this.#started.set(broker, at));
     observers.on<AdminObservation>("AdminRequested", ({ operation }, _node, at) => {
       this.#actions.push({ at, operation });
     });
@@ -54,6 +57,11 @@ export class OperatorLog {
       if (action === undefined)
         problems[index] ??= `"${name}" never ran: the load had already ended`;
       else if (action.error) problems[index] ??= `"${name}" was ${formatError(action.error)}`;
+      else if (
+        operation.kind === "reconfigure" &&
+        (this.#started.get(operation.broker) ?? 0) < action.at
+      )
+        problems[index] ??= `"${name}" never took effect: the broker did not start again`;
     }
     return problems;
   }

@@ -69,6 +69,15 @@ export class Effectiveness {
       const needs = value === undefined ? null : this.#unmet(trial, unmetBySetting, name);
       if (needs !== null) return `The setting ${name} has no effect. It needs ${needs}.`;
     }
+    for (const { set = {} } of trial.actions) {
+      const afterAction: typeof unmetBySetting = (name, one) =>
+        unmetBySetting(name, { ...one, settings: { ...one.settings, ...set } });
+      for (const name of Object.keys(set)) {
+        const needs = this.#unmet(trial, afterAction, name);
+        if (needs !== null)
+          return `An operator action sets ${name} to no effect. It needs ${needs}.`;
+      }
+    }
     const needs = variant === undefined ? null : this.#unmet(trial, unmetByVariant, variant);
     if (needs !== null) return `The variant ${variant} has no effect. It needs ${needs}.`;
     const entries = [...trial.faults, ...trial.actions];

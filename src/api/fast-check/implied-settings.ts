@@ -56,11 +56,14 @@ const TASKS: readonly (readonly [enforced: RegExp, schedule: KafkaSettings])[] =
 
 /** What the user wrote always takes precedence. */
 export function withImpliedSettings(trial: GeneratedTrial): GeneratedTrial {
-  const { settings, workload } = trial;
+  const { settings, workload, actions } = trial;
   const written = Object.entries(settings).flatMap(([name, value]) =>
     value === undefined ? [] : kafkaNameOf(name),
   );
-  const implied = TASKS.filter(([enforced]) => written.some((name) => enforced.test(name)))
+  const changed = actions.flatMap(({ set = {} }) => Object.keys(set).map(kafkaNameOf));
+  const implied = TASKS.filter(([enforced]) =>
+    [...written, ...changed].some((name) => enforced.test(name)),
+  )
     .flatMap(([, schedule]) => Object.entries(schedule))
     .filter(([name]) => !written.includes(kafkaNameOf(name)));
   const isAutoCommit = writtenValue(settings, "enable.auto.commit") === "true";

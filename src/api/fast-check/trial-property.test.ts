@@ -61,6 +61,10 @@ describe("a failing property", () => {
     expect(replay.code).toBe(1);
     expect(replay.out).toMatch(/^VIOLATED +the property failed. The predicate returned false/);
     expect(replay.out).toMatch(/predicate itself is not\s+run again/);
+    expect(JSON.parse((await folder.trial("replay", file, "--json")).out)).toMatchObject({
+      verdict: "violated",
+      headline: expect.stringMatching(/^the property failed/),
+    });
     const view = await folder.trial("view", file);
     expect(view.err).toMatch(/^VIOLATED +the property failed/);
     expect(message + replay.out + view.err).not.toContain("PASSED");
@@ -255,6 +259,17 @@ describe("a property cannot pass by accident", () => {
     [{ settings: { "retention.ms": 60_000 } }, "shorter than the load"],
     [{ settings: { "log.retention.hours": 1 } }, "shorter than the load"],
     [{ settings: { "controlled.shutdown.enable": false }, faults: [kill] }, "shuts a broker down"],
+    [
+      { actions: [{ at: "1s", configure: "orders", set: { "retention.ms": 60_000 } }] },
+      "shorter than the load",
+    ],
+    [
+      {
+        actions: [{ at: "1s", reconfigure: "b2", set: { "replica.fetch.wait.max.ms": 100 } }],
+        faults: [{ pause: "b1", at: "1s", for: "1s" }],
+      },
+      "did not start again",
+    ],
     [{ settings: { acks: [1, "all"] } }, "use settings()"],
     [{ cluster: { broker: 5 } }, 'Did you mean "brokers"?'],
     [{ settings: { "max.request.size": 1 } }, "No write was acknowledged"],
@@ -295,6 +310,12 @@ describe("a property cannot pass by accident", () => {
       expect(errorOf(parts, ({ outcome }) => outcome.deleted === 0)).toContain("returned false");
     },
   );
+
+  test("because an operator lowers the retention", () => {
+    const actions = [{ at: "100ms", configure: "orders", set: { "retention.ms": 500 } }];
+    const parts = { actions, faults: [kill] };
+    expect(errorOf(parts, ({ outcome }) => outcome.deleted === 0)).toContain("returned false");
+  });
 
   test.each([
     [{}, { "enable.auto.commit": true }, "auto"],
@@ -402,6 +423,14 @@ describe("a simulated cluster", () => {
     cluster.finish();
   });
 
+  test("reads what retention has left", () => {
+    const cluster = new SimulatedCluster({ settings: { "retention.ms": 10_000 } });
+    cluster.produce("a");
+    cluster.advance("40s");
+    cluster.produce("b");
+    expect(cluster.consume()).toEqual([{ offset: 1, key: null, value: "b" }]);
+  });
+
   test("throws when an invariant is violated", () => {
     const run = () => new SimulatedCluster({ variant: "acknowledge-before-commit" }).produce("a");
     expect(run).toThrow(/failed at .*\nGuarantee: /);
@@ -415,6 +444,7 @@ describe("a simulated cluster", () => {
       false,
     ]);
     expect(cluster.partition("b1", "b1")).toBe(false);
+    expect([cluster.partition("b1", "b2"), cluster.partition("b2", "b1")]).toEqual([true, false]);
     expect(() => cluster.kill("b1", "b2")).toThrow("in one string");
     expect(() => cluster.produce("a", { keys: "k" })).toThrow('Did you mean "key"?');
     cluster.produce("a");
