@@ -1,12 +1,13 @@
 /** Parses `--kafka`, `--mode`, `--config` and `--set`. */
 import { readdirSync, statSync } from "node:fs";
-import { dirname, resolve } from "node:path";
+import { basename, dirname, join, resolve } from "node:path";
 import { placeOfFile, readText } from "../campaign/library.ts";
 import type { Override } from "../scenario/overrides.ts";
-import type { Neighbors } from "../scenario/settings/contents.ts";
+import { canOverride, isCompose, overrideFileOf } from "../scenario/settings/compose-file.ts";
+import type { NamedText, Neighbors } from "../scenario/settings/contents.ts";
 import type { Deployment } from "../scenario/settings/deployment.ts";
 import { withEnvFile } from "../scenario/settings/env-file.ts";
-import type { SettingNote } from "../scenario/settings/read-settings.ts";
+import { type SettingNote, warningNote } from "../scenario/settings/read-settings.ts";
 import {
   combineFiles,
   type ReadOptions,
@@ -14,6 +15,7 @@ import {
   type SettingsFile,
   type SettingsPlace,
 } from "../scenario/settings/settings-file.ts";
+import { yamlTrees } from "../scenario/settings/tree.ts";
 import { UsageError } from "../util/usage-error.ts";
 
 export interface SettingsOptions {
@@ -51,16 +53,48 @@ export function readSettingsOptions(
   const valueFiles = ofValues.map((file) =>
     readText(placeOfFile(file, cwd), file, "settings file"),
   );
+  const others = given.filter((file) => !ofValues.includes(file));
+  const [main, ...overrideFiles] = composeFilesIn(others, cwd);
   const files = combineFiles(
-    given
-      .filter((file) => !ofValues.includes(file))
-      .map((file) => readConfig(file, cwd, { valueFiles, isDeployed })),
+    others.flatMap((file, i) => {
+      if (i === main?.index) return readConfig(file, cwd, { overrideFiles, isDeployed });
+      const isMerged = overrideFiles.some(({ index }) => index === i);
+      return isMerged ? [] : readConfig(file, cwd, { valueFiles, isDeployed });
+    }),
   );
+  const notes = [...files.notes, ...(main ? unnamedOverride(main.file, others, cwd) : [])];
   const named = (["kafka", "mode"] as const).flatMap((key) => {
     const value = options[key];
     return value === undefined ? [] : [{ key, value }];
   });
-  return { ...files, overrides: [...files.overrides, ...named, ...readSets(options.set ?? [])] };
+  return {
+    ...files,
+    notes,
+    overrides: [...files.overrides, ...named, ...readSets(options.set ?? [])],
+  };
+}
+
+/** Picks the Compose files, which form one project. `index` is the position in `files`. */
+function composeFilesIn(files: readonly string[], cwd: string): (NamedText & { index: number })[] {
+  const found: (NamedText & { index: number })[] = [];
+  for (const [index, file] of files.entries()) {
+    if (!/\.(ya?ml|json)$/i.test(file) || OWNERS.some((one) => file.startsWith(`${one}=`)))
+      continue;
+    const text = readText(placeOfFile(file, cwd), file, "settings file").replace(/\r\n?/g, "\n");
+    if (yamlTrees(text, file).some(found.length === 0 ? isCompose : canOverride))
+      found.push({ file, text, index });
+  }
+  return found;
+}
+
+/** As with Compose's `-f`, an override file applies only if it is named, which is easy to forget. */
+function unnamedOverride(main: string, files: readonly string[], cwd: string): SettingNote[] {
+  const path = placeOfFile(main, cwd);
+  const name = overrideFileOf(basename(path), (one) => neighborsOf(path).read(one) !== null);
+  if (name === undefined) return [];
+  if (files.some((one) => placeOfFile(one, cwd) === resolve(dirname(path), name))) return [];
+  const text = `${join(dirname(main), name)} is not applied. To apply it, name it after ${main}`;
+  return [warningNote("file", text)];
 }
 
 /**
@@ -76,6 +110,7 @@ function readConfig(argument: string, cwd: string, options: ReadOptions): Settin
   // Like Compose, read `.env` from the file's folder. The process environment takes precedence.
   const variables = withEnvFile(neighbors.read(".env") ?? "", process.env);
   const read = readSettingsFile(text, file, owner, variables, { ...options, neighbors });
+  if (owner === null) return read;
   return { ...read, overrides: read.overrides.map((one) => ({ ...one, from: argument })) };
 }
 

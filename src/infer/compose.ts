@@ -2,7 +2,11 @@
 import { posix } from "node:path";
 import { isDeepStrictEqual, parseEnv } from "node:util";
 import { ScenarioError } from "../scenario/scenario-error.ts";
-import { type ComposeDefinition, readCompose } from "../scenario/settings/compose-file.ts";
+import {
+  type ComposeDefinition,
+  overrideFileOf,
+  readCompose,
+} from "../scenario/settings/compose-file.ts";
 import { withEnvFile } from "../scenario/settings/env-file.ts";
 import { yamlTrees } from "../scenario/settings/tree.ts";
 import type { Variables } from "../scenario/settings/variables.ts";
@@ -23,8 +27,6 @@ export interface ComposeService {
 }
 
 const COMPOSE_FILE = /(^|\/)(docker-)?compose[\w.-]*\.ya?ml$/;
-const DEFAULT_FILE = /(^|\/)(docker-)?compose\.ya?ml$/;
-const OVERRIDE_FILE = /(^|\/)(docker-)?compose\.override\.ya?ml$/;
 const INIT_FOLDER = "/docker-entrypoint-initdb.d";
 
 export function envFile(files: ProjectFiles, path: string): Environment {
@@ -66,10 +68,9 @@ type ProjectPaths = readonly [main: string, ...overrides: string[]];
 function projectsIn(files: ProjectFiles): ProjectPaths[] {
   const paths = files.matching(COMPOSE_FILE).sort((a, b) => a.length - b.length);
   const projects = paths.map((path): ProjectPaths => {
-    const override = paths.find(
-      (one) => OVERRIDE_FILE.test(one) && posix.dirname(one) === posix.dirname(path),
-    );
-    return override !== undefined && DEFAULT_FILE.test(path) ? [path, override] : [path];
+    const beside = (name: string): string => posix.join(posix.dirname(path), name);
+    const override = overrideFileOf(posix.basename(path), (name) => paths.includes(beside(name)));
+    return override === undefined ? [path] : [path, beside(override)];
   });
   return projects.filter(([path]) => !projects.some(([, override]) => override === path));
 }
@@ -93,8 +94,6 @@ function servicesIn(
   const [path] = paths;
   const inProject = (other: string): string =>
     posix.join(posix.dirname(path), other).replace(/\/$/, "");
-  for (const one of paths.filter((one) => /:\s+!(reset|override)\b/.test(files.text(one))))
-    warn(`${one}: !reset and !override are not applied`);
   try {
     const roots = paths.flatMap((one) => yamlTrees(files.text(one), one).slice(0, 1));
     return readCompose(roots, {

@@ -183,6 +183,52 @@ it("Compose's override file is applied, and the shell's values are only mentione
   expect(notes).toEqual(["the shell's variables are not used, but would change A of s"]);
 });
 
+it("a Compose variable without a value comes from the project, or is unset", () => {
+  const files = project({
+    ".env": "A=project",
+    "a.env": "A\nB=file\nC=file\nC\nSH",
+    "compose.yaml": "services: { s: { env_file: a.env, environment: { B: } } }",
+  });
+  const [{ env }] = composeServices(files, () => {}, { SH: "secret" });
+  expect(env).toEqual({ A: "project", C: "file" });
+});
+
+it.each([
+  ["${NO:-{}}", "{}"],
+  ['${NO:-{"k":{"n":2}}}!', '{"k":{"n":2}}!'],
+  ["${SET:-{x}y}z", "vz"],
+  ['{"k":${NO:-2}}', '{"k":2}'],
+  ["${NO:-$SET$$SET}", "v$SET"],
+  ["18446744073709551615", "18446744073709551615"],
+])("the Compose value %s is %s", (written, value) => {
+  const files = project({
+    ".env": "SET=v",
+    "compose.yaml": `services:\n  s:\n    environment:\n      V: ${written.replace(/^\{.*/, "'$&'")}`,
+  });
+  expect(composeServices(files, expect.fail, {})[0].env).toEqual({ V: value });
+});
+
+it("Compose's !reset and !override remove what is extended, included or overridden", () => {
+  const files = project({
+    "more.yml": "services: { inc: { image: i, environment: { A: 1, B: 1 } } }",
+    "compose.yaml": `include: [more.yml]
+services:
+  base: { image: x, environment: { A: 1, B: 1 }, ports: ["1:2"] }
+  child: { extends: base, environment: !override { C: 1 }, ports: !reset [] }
+  gone: { image: x }`,
+    "compose.override.yaml": `services:
+  inc: { environment: { B: 2 } }
+  base: { environment: { A: !reset null }, ports: !override ["3:4"] }
+  gone: !reset null`,
+  });
+  const services = composeServices(files, expect.fail, {});
+  expect(services.map(({ name, env, ports }) => [name, env, [...ports.keys()]])).toEqual([
+    ["inc", { A: "1", B: "2" }, []],
+    ["base", { B: "1" }, [3]],
+    ["child", { C: "1" }, []],
+  ]);
+});
+
 it("what cannot be read of a Compose file is reported", () => {
   const warnings = [];
   const files = project({

@@ -2,7 +2,7 @@
 import { folderOf, pathIn } from "./contents.ts";
 import { assignmentsIn, withEnvFile } from "./env-file.ts";
 import type { Entry } from "./properties.ts";
-import { at, fieldsOf, itemsOf, onLine, type Tree, textAt, yamlTrees } from "./tree.ts";
+import { at, fieldsOf, itemsOf, type Tree, textAt, withLines, yamlTrees } from "./tree.ts";
 import { interpolate, type Variables } from "./variables.ts";
 
 /** The surroundings of a Compose file. Paths here and in the services are relative to its folder. */
@@ -75,6 +75,11 @@ export class ComposeDefinition {
     };
   }
 
+  /** The service always starts if it has none. */
+  get profiles(): string[] {
+    return this.#items("profiles").map(({ item }) => this.expand(item.text));
+  }
+
   /** Container ports by published port. */
   get ports(): Map<number, number> {
     const ports = this.#items("ports").map(({ item }): [number, number] => {
@@ -116,13 +121,22 @@ export class ComposeDefinition {
       values[entry.name] = text;
       return unset.length > 0 ? { ...entry, isUnset: true } : { ...entry, value: text };
     };
+    const passedOn = (name: string, line: number): Entry[] => {
+      const value = variables[name];
+      if (value === undefined) return [];
+      values[name] = value;
+      return [{ name, value, line }];
+    };
     const missing: string[] = [];
     const ofFiles = this.#items("env_file").flatMap(({ item, folder }) => {
       const path = this.expand(item.text ?? textAt(item, "path"));
       const text = read(pathIn(folder, path));
       if (text === null && textAt(item, "required") !== "false") missing.push(path);
-      return assignmentsIn(text ?? "", textAt(item, "format") === "raw").map((one) =>
-        resolved({ ...one, line: item.line }, { ...values, ...variables }),
+      return assignmentsIn(text ?? "", textAt(item, "format") === "raw").flatMap(
+        ({ name, value }) =>
+          value === undefined
+            ? passedOn(name, item.line)
+            : resolved({ name, value, line: item.line }, { ...values, ...variables }),
       );
     });
     const written = this.#layers.flatMap(({ tree }) => {
@@ -142,16 +156,18 @@ export class ComposeDefinition {
         value: textAt(one),
         line: one.line,
       }));
-      // A variable without a value is passed on from the shell.
-      return [...listed, ...mapped].flatMap(({ name, value, line }) => {
-        if (value !== undefined) return resolved({ name, value, line }, variables);
-        const passed = variables[name];
-        if (passed === undefined) return [];
-        values[name] = passed;
-        return { name, value: passed, line };
-      });
+      return [...listed, ...mapped];
     });
-    const byName = new Map([...ofFiles, ...written].map((one) => [one.name, one]));
+    const byName = new Map(ofFiles.map((one) => [one.name, one]));
+    for (const { name, value, line } of written) {
+      // A name without a value gets the project's variable. If there is none, it is unset.
+      const [entry] =
+        value === undefined ? passedOn(name, line) : [resolved({ name, value, line }, variables)];
+      if (entry === undefined) {
+        byName.delete(name);
+        delete values[name];
+      } else byName.set(name, entry);
+    }
     return { entries: [...byName.values()], values, missing };
   }
 
@@ -178,6 +194,26 @@ export function isCompose(root: Tree): boolean {
   return fieldsOf(servicesIn(root)).some(isService) || at(root, "include")?.items !== undefined;
 }
 
+/** An override file may have nothing by which `isCompose` would know it, such as only `ports`. */
+export function canOverride(root: Tree): boolean {
+  return isCompose(root) || at(root, "services")?.fields !== undefined;
+}
+
+const OVERRIDE_NAMES = [
+  "compose.override.yml",
+  "compose.override.yaml",
+  "docker-compose.override.yml",
+  "docker-compose.override.yaml",
+];
+
+/** Returns the file that Compose applies to the one named `name` if it is run without `-f`. */
+export function overrideFileOf(
+  name: string,
+  exists: (name: string) => boolean,
+): string | undefined {
+  return /^(docker-)?compose\.ya?ml$/.test(name) ? OVERRIDE_NAMES.find(exists) : undefined;
+}
+
 function expand(text: string | undefined, { variables }: ComposeSource): string {
   return interpolate(text ?? "", variables, "compose").text;
 }
@@ -186,29 +222,74 @@ function expand(text: string | undefined, { variables }: ComposeSource): string 
 function otherFile(path: string, line: number, source: ComposeSource): Tree | undefined {
   const text = source.read(path);
   const [root] = text === null ? [] : yamlTrees(text, path);
-  return root && onLine(root, line);
+  return root && withLines(root, () => line);
 }
 
 /**
- * Reads the files of one project, of which each overrides those before it. Returns the included
- * services first. Throws ScenarioError if another file is malformed.
+ * Reads the files of one project, of which each overrides those before it. Throws ScenarioError if
+ * another file is malformed.
  */
-export function readCompose(
+export function readCompose(roots: readonly Tree[], source: ComposeSource): ComposeDefinition[] {
+  return readProject(roots, source, ".", 0).map(
+    (one) => new ComposeDefinition(one.name, one.layers, one.source),
+  );
+}
+
+interface LayeredService {
+  readonly name: string;
+  readonly layers: readonly Layer[];
+  readonly source: ComposeSource;
+}
+
+function readProject(
   roots: readonly Tree[],
   source: ComposeSource,
-  folder = ".",
-  depth = 0,
-): ComposeDefinition[] {
-  const included = roots
-    .flatMap((root) => itemsOf(at(root, "include")))
-    .flatMap((item) => readIncluded(item, source, folder, depth));
-  const own = new Map<string, Layer[]>();
+  folder: string,
+  depth: number,
+): LayeredService[] {
+  const services = new Map<string, LayeredService>();
   for (const root of roots) {
+    if (servicesIn(root)?.tag !== undefined) services.clear();
+    const kept = withoutResets(root);
+    for (const item of itemsOf(at(kept, "include"))) {
+      for (const one of readIncluded(item, source, folder, depth)) services.set(one.name, one);
+    }
     for (const [name, tree] of fieldsOf(servicesIn(root))) {
-      own.set(name, [...(own.get(name) ?? []), ...layersOf(name, { tree, folder }, root, source)]);
+      if (at(servicesIn(kept), name) === undefined) {
+        services.delete(name);
+        continue;
+      }
+      const before = services.get(name) ?? { name, layers: [], source };
+      const own = layersOf(name, { tree, folder }, root, source);
+      services.set(name, { ...before, layers: [...beneath(before.layers, tree), ...own] });
     }
   }
-  return [...included, ...[...own].map(([name, all]) => new ComposeDefinition(name, all, source))];
+  return [...services.values()];
+}
+
+/** Returns what is left of `layers` after the tags in `over` have removed their values. */
+function beneath(layers: readonly Layer[], over: Tree): Layer[] {
+  const left = (tree: Tree, tagged: Tree | undefined): Tree[] => {
+    if (tagged?.tag !== undefined) return [];
+    if (tagged?.fields === undefined || tree.fields === undefined) return [tree];
+    const fields = fieldsOf(tree).flatMap(([key, one]) =>
+      left(one, at(tagged, key)).map((rest) => [key, rest] as const),
+    );
+    return [{ ...tree, fields: new Map(fields) }];
+  };
+  return layers.flatMap((layer) => left(layer.tree, over).map((tree) => ({ ...layer, tree })));
+}
+
+function withoutResets(tree: Tree): Tree {
+  const isKept = ({ tag }: Tree): boolean => tag !== "!reset";
+  const fields = fieldsOf(tree).flatMap(([key, one]) =>
+    isKept(one) ? [[key, withoutResets(one)] as const] : [],
+  );
+  return {
+    ...tree,
+    ...(tree.items && { items: tree.items.filter(isKept).map(withoutResets) }),
+    ...(tree.fields && { fields: new Map(fields) }),
+  };
 }
 
 /** An item of `include` is a project with its own folder and its own defaults for variables. */
@@ -217,7 +298,7 @@ function readIncluded(
   source: ComposeSource,
   folder: string,
   depth: number,
-): ComposeDefinition[] {
+): LayeredService[] {
   const pathOf = ({ text }: Tree): string => pathIn(folder, expand(text, source));
   const paths = itemsOf(at(item, "path") ?? item);
   if (paths[0] === undefined) return [];
@@ -235,7 +316,7 @@ function readIncluded(
   });
   const defaults = named.length > 0 ? named.join("\n") : source.read(pathIn(project, ".env"));
   const variables = withEnvFile(defaults ?? "", source.variables);
-  return readCompose(roots, { ...source, variables }, project, depth + 1);
+  return readProject(roots, { ...source, variables }, project, depth + 1);
 }
 
 /** Returns the definitions that a service extends, followed by its own. */
@@ -255,5 +336,12 @@ function layersOf(name: string, own: Layer, root: Tree, source: ComposeSource): 
     }
     layers.unshift({ tree: found, folder: other === undefined ? layer.folder : folderOf(path) });
   }
-  return layers;
+  return layers.reduce<Layer[]>(
+    (bases, { tree, folder }) => [
+      // A tag on the whole service is about earlier files, and not about what it extends.
+      ...beneath(bases, { line: tree.line, fields: new Map(tree.fields) }),
+      { tree: withoutResets(tree), folder },
+    ],
+    [],
+  );
 }

@@ -1,9 +1,9 @@
 /** Derives a cluster's containers from a Compose file, with the settings and scripts that they mount. */
 import { type ComposeDefinition, type Mount, readCompose } from "./compose-file.ts";
-import { addContainers, type Container } from "./containers.ts";
-import { type FileContents, type Neighbors, pathIn } from "./contents.ts";
+import { addContainers, type Container, rolesOf } from "./containers.ts";
+import { type FileContents, type NamedText, type Neighbors, pathIn } from "./contents.ts";
 import { type Entry, readProperties } from "./properties.ts";
-import { itemsOf, type Tree } from "./tree.ts";
+import { itemsOf, type Tree, withLines, yamlTrees } from "./tree.ts";
 
 interface Service extends Container {
   readonly profiles: readonly string[];
@@ -12,27 +12,43 @@ interface Service extends Container {
 const REPLICAS_MAX = 1_000;
 const BROKER_FILE = /(server|kafka|broker|controller|kraft)[\w.-]*\.properties$/;
 
-export function addCompose(root: Tree, contents: FileContents): void {
+/** Merges the files of one project, like Compose's repeated `-f`. */
+export function addComposeFiles(files: readonly NamedText[], contents: FileContents): void {
+  const roots = files.flatMap(({ file, text }) => {
+    const before = contents.append(file, text);
+    return yamlTrees(text, file).map((root) => withLines(root, (line) => before + line));
+  });
+  addCompose(roots, contents);
+}
+
+export function addCompose(roots: readonly Tree[], contents: FileContents): void {
   const { variables, neighbors } = contents;
-  const services = readCompose([root], {
+  const services = readCompose(roots, {
     variables,
     read: (path) => neighbors.read(path),
     warn: (line, text) => contents.warn(line, text),
   }).map((one) => serviceOf(one, neighbors));
-  const active = (variables["COMPOSE_PROFILES"] ?? "").split(",");
+  addContainers(started(services, contents), contents);
+}
+
+/** Leaves out the services of inactive profiles, unless they have the only brokers. */
+function started(services: readonly Service[], contents: FileContents): readonly Service[] {
+  const active = (contents.variables["COMPOSE_PROFILES"] ?? "").split(",").map((one) => one.trim());
   const isStarted = ({ profiles }: Service) =>
-    profiles.length === 0 || profiles.some((one) => active.includes(one));
-  const isNode = ({ environment }: Service) =>
-    environment.some(({ name }) => /^KAFKA_(CFG_)?(ADVERTISED_)?LISTENERS$/.test(name));
-  const skipped = services.some((one) => isStarted(one) && isNode(one))
-    ? services.filter((one) => !isStarted(one) && isNode(one))
-    : [];
-  for (const { name, line } of skipped)
-    contents.warn(line, `${name} is left out, because its profile is not active`);
-  addContainers(
-    services.filter((one) => !skipped.includes(one)),
-    contents,
-  );
+    profiles.length === 0 || active.some((one) => one === "*" || profiles.includes(one));
+  const brokers = services.filter((one) => rolesOf(one).includes("broker"));
+  if (!brokers.some(isStarted)) {
+    const text =
+      "no broker is in an active profile, so all profiles are read. Choose with COMPOSE_PROFILES";
+    if (brokers[0] !== undefined) contents.warn(brokers[0].line, text);
+    return services;
+  }
+  for (const one of services.filter((service) => !isStarted(service))) {
+    if (rolesOf(one).length === 0 && !one.command.value.includes("--create")) continue;
+    const text = `${one.name} is left out, because its profile is not active. Set COMPOSE_PROFILES=${one.profiles[0]} to include it`;
+    contents.warn(one.line, text);
+  }
+  return services.filter(isStarted);
 }
 
 function serviceOf(service: ComposeDefinition, neighbors: Neighbors): Service {
@@ -62,7 +78,7 @@ function serviceOf(service: ComposeDefinition, neighbors: Neighbors): Service {
     environment,
     mounted,
     unread: [...unread, ...missing.map((path) => `the env_file ${path}`)],
-    profiles: itemsOf(service.field("profiles")).flatMap((one) => one.text ?? []),
+    profiles: service.profiles,
   };
 }
 

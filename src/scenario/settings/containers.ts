@@ -91,11 +91,29 @@ export function addContainers<Of extends Container>(
       ({ image, isBuilt }) => image === "" && !isBuilt,
     )) {
       for (const one of environment.filter(isSettingVariable))
-        contents.entries.push({ ...one, place: "broker" });
+        if (!isComputed(one)) contents.entries.push({ ...escaped(one), place: "broker" });
+        else contents.warnComputed(one.line, one.name);
     }
   }
   addNodes(nodes, servers, others.length > 0, contents);
   return nodes;
+}
+
+/** Empty if the container is not a Kafka node. */
+export function rolesOf(container: Container): readonly string[] {
+  if (isZooKeeper(container) || container.replicas === 0) return [];
+  const node = nodeOf(container, "");
+  return isKafka(node) ? node.roles : [];
+}
+
+/** True for a simulated setting whose value is left for the container to expand. */
+function isComputed({ name, value, isUnset }: Entry): boolean {
+  return /\$[({\w]|`/.test(value) && !isUnset && isSimulated(name, "broker");
+}
+
+/** Settings are interpolated later, which must not change a value that already was. */
+function escaped(entry: Entry): Entry {
+  return entry.isUnset ? entry : { ...entry, value: entry.value.replaceAll("$", "$$$$") };
 }
 
 function isZooKeeper({ image, command, environment }: Container): boolean {
@@ -258,12 +276,11 @@ function addSettings(nodes: readonly KafkaNode[], contents: FileContents): void 
     const share = (entry: Entry) => given.filter(({ value }) => value === entry.value).length;
     const entry = given.reduce((best, one) => (share(one) >= share(best) ? one : best));
     const matters = isSimulated(setting, "broker") && !PER_NODE.test(setting);
-    if (/\$[({\w]|`/.test(entry.value) && !entry.isUnset && isSimulated(setting, "broker")) {
+    if (isComputed({ ...entry, name: setting })) {
       if (matters) contents.warnComputed(entry.line, entry.name);
       continue;
     }
-    const value = entry.isUnset ? entry.value : entry.value.replaceAll("$", "$$$$");
-    contents.entries.push({ ...entry, value, place: "broker", isVerbatim: true });
+    contents.entries.push({ ...escaped(entry), place: "broker", isVerbatim: true });
     const odd = holders.filter(({ settings }) => settings.get(setting)?.value !== entry.value);
     if (!matters || odd.length === 0) continue;
     const isOfControllers = holders === nodes && odd.every((one) => brokers.includes(one));

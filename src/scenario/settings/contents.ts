@@ -35,7 +35,12 @@ export function folderOf(path: string): string {
 /** The values that apply if a file does not set them, by scenario path. */
 export type Defaults = { readonly [key: string]: string | number | boolean };
 
-/** Collects what a reader finds in one file. */
+export interface NamedText {
+  readonly file: string;
+  readonly text: string;
+}
+
+/** Collects what a reader finds in one file, or in the files of one Compose project. */
 export class FileContents {
   readonly entries: Placed[] = [];
   /** Overrides for the node and partition counts that the resources specify. */
@@ -54,6 +59,9 @@ export class FileContents {
   readonly file: string;
   readonly variables: Variables;
   readonly neighbors: Neighbors;
+  /** Merged files share one sequence of line numbers. Each has the lines after `before`. */
+  readonly #parts: { readonly file: string; readonly before: number }[] = [];
+  #lines = 0;
 
   constructor(file: string, variables: Variables, neighbors: Neighbors) {
     this.file = file;
@@ -61,8 +69,23 @@ export class FileContents {
     this.neighbors = neighbors;
   }
 
+  /** Numbers the lines of a merged file. Returns the number of lines before it. */
+  append(file: string, text: string): number {
+    const before = this.#lines;
+    this.#parts.push({ file, before });
+    this.#lines += text.split("\n").length;
+    return before;
+  }
+
+  /** Returns the file that a line is in, and its number there. */
+  locate(line: number): { readonly file: string; readonly line: number } {
+    const { file = this.file, before = 0 } = this.#parts.findLast((one) => one.before < line) ?? {};
+    return { file, line: line - before };
+  }
+
   warn(line: number | null, text: string, name = "file"): void {
-    this.notes.push(warningNote(name, `${this.file}${line ? `:${line}` : ""}: ${text}`));
+    const place = this.locate(line ?? 0);
+    this.notes.push(warningNote(name, `${place.file}${line ? `:${place.line}` : ""}: ${text}`));
   }
 
   set(key: string, value: unknown, name: string, line?: number): void {

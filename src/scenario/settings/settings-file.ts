@@ -9,7 +9,8 @@ import { NEWEST_KAFKA } from "../kafka-release.ts";
 import type { Override } from "../overrides.ts";
 import { type Problem, ScenarioError } from "../scenario-error.ts";
 import { addLibraryDefaults, withShortMessageTimeout } from "./client-libraries.ts";
-import { FileContents, type Neighbors, NO_NEIGHBORS } from "./contents.ts";
+import { addComposeFiles } from "./compose.ts";
+import { FileContents, type NamedText, type Neighbors, NO_NEIGHBORS } from "./contents.ts";
 import { kraftSettings } from "./control-plane.ts";
 import type { Deployment } from "./deployment.ts";
 import { frameworkOptions, misplacedInSpring } from "./frameworks.ts";
@@ -46,6 +47,8 @@ export interface SettingsFile {
 
 export interface ReadOptions {
   readonly neighbors?: Neighbors;
+  /** The Compose files that override this one, in order. */
+  readonly overrideFiles?: readonly NamedText[];
   /** The texts of the `.tfvars` files that go with a Terraform file. */
   readonly valueFiles?: readonly string[];
   /**
@@ -92,7 +95,7 @@ export function readSettingsFile(
   const overrides: Override[] = [];
   const counted = new Set<string>();
   for (const [path, all] of byPath(meant)) {
-    const own = winners(all, notes);
+    const own = winners(all, contents);
     const given = Object.fromEntries(own.map(({ name, value }) => [name, value]));
     const owner = (own[0] as Placed).place;
     const read = readSettings(given, owner);
@@ -121,7 +124,11 @@ export function readSettingsFile(
   const told = notes.filter(({ name, key }) => key !== null || !isApplied(name));
   const deployment = { ...deploymentIn(meant), ...contents.deployment };
   return {
-    overrides: all,
+    overrides: all.map((one) => {
+      if (one.line === undefined) return one;
+      const { file: from, line } = contents.locate(one.line);
+      return { ...one, from, line };
+    }),
     notes: told,
     brokerIds: brokerIdsOf(meant),
     deployment,
@@ -171,7 +178,8 @@ function recognized(
     (isUnrelated && !isVariable(entry.name) && entry.rank === undefined) ||
     (!isDeployed && nearestOf(entry) !== null);
   const wrong = unknown.filter(isWrong);
-  if (wrong.length > 0) throw ScenarioError.of(contents.file, wrong.map(problemOf));
+  const problems = wrong.map((one) => ({ ...problemOf(one), ...contents.locate(one.line) }));
+  if (problems.length > 0) throw ScenarioError.of(contents.file, problems);
   return entries.filter((entry) => {
     const { name, place, line, isVerbatim } = entry;
     const proper = isVerbatim ? properName(name, place) : null;
@@ -247,7 +255,10 @@ function addContents(
   options: ReadOptions,
   contents: FileContents,
 ): void {
-  if (/\.(ya?ml|json)$/i.test(contents.file)) addYaml(text, place, contents);
+  const { overrideFiles = [] } = options;
+  if (overrideFiles.length > 0)
+    addComposeFiles([{ file: contents.file, text }, ...overrideFiles], contents);
+  else if (/\.(ya?ml|json)$/i.test(contents.file)) addYaml(text, place, contents);
   else if (isTopicDescription(text)) addTopicDescription(text, contents);
   else if (/\.tf$/i.test(contents.file)) addTerraform(text, options.valueFiles ?? [], contents);
   else addProperties(text, place, options.isDeployed === true, contents);
@@ -301,7 +312,7 @@ function byPath(entries: readonly Placed[]): Map<string, Placed[]> {
  * Picks one value for a setting that differs between a file's brokers, profiles or channels. The
  * most specific wins, then the last. The others are added to `notes`.
  */
-function winners(entries: readonly Placed[], notes: SettingNote[]): Placed[] {
+function winners(entries: readonly Placed[], contents: FileContents): Placed[] {
   const ordered = entries.toSorted((a, b) => (a.rank ?? 0) - (b.rank ?? 0) || a.line - b.line);
   const last = new Map(ordered.map((entry) => [followedAs(entry), entry]));
   return entries.filter((entry) => {
@@ -309,8 +320,8 @@ function winners(entries: readonly Placed[], notes: SettingNote[]): Placed[] {
     const winner = last.get(setting) as Placed;
     if (setting === null || winner === entry) return true;
     if (winner.value !== entry.value) {
-      const why = `overridden by line ${winner.line}`;
-      notes.push({ name: `${entry.name}=${entry.value}`, key: null, why });
+      const why = `overridden by line ${contents.locate(winner.line).line}`;
+      contents.notes.push({ name: `${entry.name}=${entry.value}`, key: null, why });
     }
     return false;
   });
@@ -338,7 +349,8 @@ function withVariables(entry: Placed, variables: Variables, contents: FileConten
     return [];
   }
   const message = `the variable ${missing} is not set. Set it, or give it a default, as in \${${missing}:-2}`;
-  throw new ScenarioError(contents.file, line, name, message);
+  const where = contents.locate(line);
+  throw new ScenarioError(where.file, where.line, name, message);
 }
 
 /** Returns the overrides that select KRaft, if the settings indicate it. */

@@ -14,7 +14,7 @@ import {
   scalar,
   UNKNOWN,
 } from "./hcl-values.ts";
-import { fieldsOf, onLine, type Tree, yamlTrees } from "./tree.ts";
+import { fieldsOf, type Tree, withLines, yamlTrees } from "./tree.ts";
 
 /** One instance of a resource, or one call of a module whose source is not available. */
 export interface Instance {
@@ -118,7 +118,7 @@ export class Module implements Scope {
   readonly call = (name: string, values: readonly Tree[]): Tree => {
     const [{ text = COMPUTED } = UNKNOWN, variables] = values;
     if (/^(yaml|json)decode$/.test(name) && !text.includes(COMPUTED)) {
-      return onLine(orElse(() => yamlTrees(text, name)[0], UNKNOWN) ?? UNKNOWN, 0);
+      return withLines(orElse(() => yamlTrees(text, name)[0], UNKNOWN) ?? UNKNOWN, () => 0);
     }
     if (name !== "file" && name !== "templatefile") return call(name, values);
     const file = this.#neighbors.read(text);

@@ -3,6 +3,7 @@ import {
   type Document,
   isAlias,
   isMap,
+  isNode,
   isScalar,
   isSeq,
   LineCounter,
@@ -19,6 +20,8 @@ export interface Tree {
   readonly text?: string;
   readonly items?: readonly Tree[];
   readonly fields?: ReadonlyMap<string, Tree>;
+  /** Compose's tags, for a value that removes or replaces the one that it would be merged with. */
+  readonly tag?: "!reset" | "!override";
 }
 
 /** A value, named by its full dotted path. */
@@ -57,14 +60,15 @@ export function leavesOf(tree: Tree | undefined, prefix = ""): Leaf[] {
   });
 }
 
-/** Returns a copy whose values all have the given line, for a tree that came from another file. */
-export function onLine(tree: Tree, line: number): Tree {
-  const { items, fields } = tree;
+/** Returns a copy with other line numbers, for a tree that came from another file. */
+export function withLines(tree: Tree, lineOf: (line: number) => number): Tree {
+  const { line, items, fields } = tree;
+  const moved = (one: Tree): Tree => withLines(one, lineOf);
   return {
     ...tree,
-    line,
-    ...(items && { items: items.map((one) => onLine(one, line)) }),
-    ...(fields && { fields: new Map([...fields].map(([key, one]) => [key, onLine(one, line)])) }),
+    line: lineOf(line),
+    ...(items && { items: items.map(moved) }),
+    ...(fields && { fields: new Map([...fields].map(([key, one]) => [key, moved(one)])) }),
   };
 }
 
@@ -86,7 +90,11 @@ export function yamlTrees(text: string, file: string): Tree[] {
     const fail = (message: string) =>
       new ScenarioError(file, line, "", `malformed YAML: ${message}`);
     if (++values > VALUES_MAX || depth > DEPTH_MAX) throw fail("excessive alias count or nesting");
-    const inner = (one: unknown, own: number) => treeOf(one, own, document, depth + 1);
+    const inner = (one: unknown, own: number): Tree => {
+      const tree = treeOf(one, own, document, depth + 1);
+      const tag = isNode(one) ? one.tag : undefined;
+      return tag === "!reset" || tag === "!override" ? { ...tree, tag } : tree;
+    };
     if (isAlias(node)) {
       if (!targets.has(node)) targets.set(node, node.resolve(document));
       if (targets.get(node) === undefined) throw fail(`unresolved alias ${node.source}`);
@@ -112,11 +120,10 @@ export function yamlTrees(text: string, file: string): Tree[] {
       return { line, fields: new Map([...bases.flatMap(fieldsOf), ...own]) };
     }
     if (!isScalar(node) || node.value === null) return { line };
-    // The version 4.0 must not become 4.
-    return {
-      line,
-      text: /^\d+\.\d+$/.test(node.source ?? "") ? `${node.source}` : `${node.value}`,
-    };
+    // The version 4.0 must not become 4, and a long integer must not be rounded.
+    const { source = "", value } = node;
+    const isRounded = /^-?\d+$/.test(source) && !Number.isSafeInteger(value);
+    return { line, text: isRounded || /^\d+\.\d+$/.test(source) ? source : `${value}` };
   };
   const options = { lineCounter, prettyErrors: false, uniqueKeys: false };
   return parseAllDocuments(text, options).map((document) => {

@@ -76,7 +76,7 @@ function embeddedYaml({ text, line }: Tree, file: string): Tree[] {
 
 function addDocument(document: Tree, place: SettingsPlace | null, contents: FileContents): void {
   if (isCompose(document)) {
-    addCompose(document, contents);
+    addCompose([document], contents);
     return;
   }
   if ((place ?? "broker") === "broker" && addHelmValues(document, contents)) return;
