@@ -1,5 +1,5 @@
 /** Tests how the Compose files on a command line become one project. */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
@@ -9,6 +9,7 @@ import { readSettingsOptions } from "./settings-option.ts";
 function read(files, config = ["compose.yaml"]) {
   const folder = mkdtempSync(join(tmpdir(), "compose-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
+  mkdirSync(join(folder, "other"));
   for (const [name, text] of Object.entries<string>(files)) writeFileSync(join(folder, name), text);
   const { overrides, notes } = readSettingsOptions({ config }, folder, true);
   const find = (name) => overrides.findLast(({ key }) => key.endsWith(name));
@@ -33,6 +34,16 @@ test("Compose files are merged, and each value keeps its file and line", () => {
   expect(find("num.partitions")).toMatchObject({ from: BOTH[0], line: 2 });
   expect(warnings).not.toContain("not applied");
   expect(() => read(setting("$NOT_SET"), BOTH)).toThrow("compose.override.yaml:4: KAFKA_MIN");
+});
+
+test("an unrelated project in another folder keeps its own files", () => {
+  const files = {
+    "compose.yaml": `services:\n${broker("first")}`,
+    "other/compose.yaml": `services:\n${broker("a", "env_file: kafka.env")}`,
+    "other/kafka.env": "KAFKA_MIN_INSYNC_REPLICAS=1",
+  };
+  const { find } = read(files, ["compose.yaml", "other/compose.yaml"]);
+  expect(find("min.insync.replicas")).toMatchObject({ from: "other/compose.yaml", value: "1" });
 });
 
 test("an override file that is not named gets a warning", () => {

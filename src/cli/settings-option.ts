@@ -15,7 +15,7 @@ import {
   type SettingsFile,
   type SettingsPlace,
 } from "../scenario/settings/settings-file.ts";
-import { yamlTrees } from "../scenario/settings/tree.ts";
+import { at, fieldsOf, yamlTrees } from "../scenario/settings/tree.ts";
 import { UsageError } from "../util/usage-error.ts";
 
 export interface SettingsOptions {
@@ -74,15 +74,26 @@ export function readSettingsOptions(
   };
 }
 
-/** Picks the Compose files, which form one project. `index` is the position in `files`. */
+/**
+ * Picks the Compose files that form one project with the first. A file in another folder is a project of its
+ * own, unless it shares a service with them. `index` is the position in `files`.
+ */
 function composeFilesIn(files: readonly string[], cwd: string): (NamedText & { index: number })[] {
   const found: (NamedText & { index: number })[] = [];
+  const services = new Set<string>();
+  const folderOf = (file: string): string => dirname(placeOfFile(file, cwd));
   for (const [index, file] of files.entries()) {
     if (!/\.(ya?ml|json)$/i.test(file) || OWNERS.some((one) => file.startsWith(`${one}=`)))
       continue;
     const text = readText(placeOfFile(file, cwd), file, "settings file").replace(/\r\n?/g, "\n");
-    if (yamlTrees(text, file).some(found.length === 0 ? isCompose : canOverride))
-      found.push({ file, text, index });
+    const [main] = found;
+    const trees = yamlTrees(text, file).filter(main === undefined ? isCompose : canOverride);
+    const names = trees.flatMap((tree) => fieldsOf(at(tree, "services")).map(([name]) => name));
+    const isRelated =
+      folderOf(main?.file ?? file) === folderOf(file) || names.some((name) => services.has(name));
+    if (trees.length === 0 || !isRelated) continue;
+    found.push({ file, text, index });
+    for (const name of names) services.add(name);
   }
   return found;
 }
