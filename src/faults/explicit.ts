@@ -24,6 +24,8 @@ export interface Finder {
   readonly world: World;
   readonly roles: Roles;
   readonly random: RandomStream;
+  /** Is told if a target matches fewer nodes than it asks for. */
+  readonly onTooFew?: (reason: string) => void;
 }
 
 /**
@@ -61,8 +63,8 @@ export function expandSeries(fault: Fault, finder: Finder): readonly Fault[] | n
   return kind.expand(fault, find(fault.target, finder), finder.random) as readonly Fault[];
 }
 
-function find(text: string, { world, roles, random }: Finder): SimNode[] {
-  return resolveTarget(parseTarget(text), world, roles, random);
+function find(text: string, { world, roles, random, onTooFew }: Finder): SimNode[] {
+  return resolveTarget(parseTarget(text), world, roles, random, onTooFew);
 }
 
 function missing(fault: Fault, note: string): ExplicitFault {

@@ -56,13 +56,17 @@ interface Due {
   readonly fault: Fault | null;
   readonly active: Active | null;
   readonly progress?: Progress | undefined;
+  /** True if the fault is one step of a series. */
+  readonly isStep?: boolean;
 }
 
 /** What has become of one scheduled fault. */
 export interface Progress {
   /** The furthest stage that it has reached. A fault without a trigger starts as `scheduled`. */
   stage: "waiting" | "scheduled" | "unmatched" | "injected";
-  readonly effects: Effect[];
+  readonly effects: (Effect & { readonly targets: readonly string[] })[];
+  /** Why it was injected on fewer nodes than it asks for. */
+  omission?: string;
 }
 
 type ZkOf<K extends ZooKeeperObservation["kind"]> = Extract<ZooKeeperObservation, { kind: K }>;
@@ -145,7 +149,13 @@ export class FaultInjector {
   healAll(): void {
     const world = this.#world;
     this.#heals++;
-    for (const { fault } of this.#due) if (fault !== null) this.#dropped.push(fault);
+    for (const { fault, progress, isStep } of this.#due) {
+      if (fault === null) continue;
+      // A replay needs an event at the time of a step, but the plan must not claim that it happened.
+      this.#dropped.push(isStep ? { ...fault, target: "none" } : fault);
+      if (isStep && progress)
+        progress.omission ??= `the load ended before it reached ${fault.target}`;
+    }
     this.#due = [];
     for (const active of [...this.#active]) this.#end(active, false);
     this.#nodes.restoreClocks();
@@ -216,6 +226,9 @@ export class FaultInjector {
       world: this.#world,
       roles: this.#roles,
       random: this.#world.random.stream("faults/targets"),
+      onTooFew(reason: string) {
+        if (progress !== undefined) progress.omission ??= reason;
+      },
     };
     const series = expandSeries(fault, finder);
     if (series === null) {
@@ -234,6 +247,7 @@ export class FaultInjector {
           fault: single,
           active: null,
           progress,
+          isStep: true,
         });
     }
   }
@@ -245,7 +259,7 @@ export class FaultInjector {
     if (targets.length > 0) this.#state("FaultStarted", fault, targets, names);
     const effect = targets.length > 0 ? this.#effect(explicit) : null;
     if (progress !== undefined) {
-      if (effect !== null) progress.effects.push(effect);
+      if (effect !== null) progress.effects.push({ ...effect, targets: names });
       progress.stage = progress.effects.length > 0 ? "injected" : "unmatched";
     }
     const { kind } = fault;

@@ -5,8 +5,9 @@
  * its settings are recomputed whenever a fault starts or ends.
  */
 import { ActiveRule, type MessageRule, type SimNode, type World } from "../sim/index.ts";
-import { type Effect, effect } from "./effect.ts";
+import { type Effect, effect, fallingShort, type Undo } from "./effect.ts";
 import type { Direction } from "./kinds/fields.ts";
+import { OF_THE_TRIAL } from "./targets.ts";
 
 type Link = ReturnType<World["network"]["link"]>;
 
@@ -98,9 +99,14 @@ export class StruckLinks {
     const peers = this.#peers ?? nodes.filter((node) => !this.#targets.includes(node));
     const paths = this.#paths(direction, peers);
     for (const { from, to } of paths) network.block(from, to);
-    return effect(() => {
+    const cut = this.#onPaths(paths, () => {
       for (const { from, to } of paths) network.unblock(from, to);
     });
+    const isOneSided =
+      this.#peers === null && peers.every(({ name }) => OF_THE_TRIAL.includes(name));
+    return fallingShort(cut, "futile", () =>
+      isOneSided ? "no node is left on the other side. Set peers or shape" : null,
+    );
   }
 
   /** Holds messages back. */
@@ -108,31 +114,36 @@ export class StruckLinks {
     const { network } = this.#links.world;
     const paths = this.#paths(direction);
     for (const { from, to } of paths) network.clog(from, to);
-    return effect(() => {
+    return this.#onPaths(paths, () => {
       for (const { from, to } of paths) network.unclog(from, to);
     });
   }
 
   change(direction: Direction, change: Change): Effect {
-    const undos = this.#paths(direction).map((path) => this.#links.overlay(path, change));
-    return effect(() => {
+    const paths = this.#paths(direction);
+    const undos = paths.map((path) => this.#links.overlay(path, change));
+    return this.#onPaths(paths, () => {
       for (const undo of undos) undo();
     });
   }
 
-  /** Calls `act` once for each pair of nodes. */
+  /** Calls `act` once for each pair of nodes, to act on their connections. */
   eachPair(act: (world: World, one: SimNode, other: SimNode) => void): Effect {
     const { world } = this.#links;
     const done = new Set<number>();
+    let wasConnected = false;
     for (const a of this.#targets) {
       for (const b of this.#peers ?? world.nodes) {
         const pair = Math.min(a.id, b.id) * 65_536 + Math.max(a.id, b.id);
         if (a === b || done.has(pair)) continue;
         done.add(pair);
+        wasConnected ||= [...(a.context?.endpoints ?? [])].some(
+          ({ peerNode }) => peerNode === b.id,
+        );
         act(world, a, b);
       }
     }
-    return effect();
+    return fallingShort(effect(), "missed", () => (wasConnected ? null : "no connection was open"));
   }
 
   /** Adds a rule for messages from the peers to the targets. */
@@ -152,6 +163,15 @@ export class StruckLinks {
     const whyIdle = () =>
       added.some(({ applied }) => applied > 0) ? null : `it matched no ${rule.type} message`;
     return { ...effect(undo), whyIdle };
+  }
+
+  #onPaths(paths: readonly Path[], undo: Undo): Effect {
+    const isClient = (id: number) => this.#links.world.node(id).group === "client";
+    return fallingShort(effect(undo), "futile", () =>
+      paths.length > 0 && paths.every(({ from, to }) => isClient(from) && isClient(to))
+        ? "clients do not connect to each other"
+        : null,
+    );
   }
 
   /** Each direction once, in a fixed order. */

@@ -5,8 +5,8 @@
  * order. Faults use only the world's controls and the settings of disks and clocks. They never
  * reach into a process.
  */
-import type { SimNode, World } from "../sim/index.ts";
-import type { Effect } from "./effect.ts";
+import { Disk, type SimNode, type World } from "../sim/index.ts";
+import { type Effect, fallingShort, type Shortfall } from "./effect.ts";
 import type { LinkEffects } from "./link-effects.ts";
 
 /** The totals of the faults that are active at a node. Counts are never negative. */
@@ -67,6 +67,42 @@ export class StruckNode {
     return { note, undo: () => this.up() };
   }
 
+  /** Like `down`, for an act that needs a process. Without one, it can only prolong the downtime. */
+  end(act: () => void): Effect {
+    const { note, undo } = this.down(act);
+    let isCovered = false;
+    const watched = () => {
+      isCovered = this.sum("down") > 1;
+      undo();
+    };
+    return fallingShort({ note, undo: watched }, "missed", () => (isCovered ? note : null));
+  }
+
+  /** Marks a fault as missed if the process does not run at any time while it lasts. */
+  whileRunning(base: Effect): Effect {
+    const { incarnation } = this.node;
+    let reason = this.#idle;
+    const undo = () => {
+      if (this.node.incarnation !== incarnation) reason = null;
+      base.undo();
+    };
+    return fallingShort({ ...base, undo }, "missed", () => reason);
+  }
+
+  /** The paths on the disk, or null if a real program keeps its files outside the simulation. */
+  files(): string[] | null {
+    const { disk } = this.node;
+    return disk.constructor === Disk ? disk.list("") : null;
+  }
+
+  /** Marks a disk fault that is aimed at a simulated client, which stores nothing. */
+  onDisk(base: Effect, degree: Shortfall["degree"] = "futile"): Effect {
+    const { group, name } = this.node;
+    return fallingShort(base, degree, () =>
+      group === "client" && this.files()?.length === 0 ? `${name} has no disk` : null,
+    );
+  }
+
   /** Ends one of the faults that keep the process down. */
   up(): void {
     const { node, world } = this;
@@ -87,12 +123,10 @@ export class StruckNode {
     const note = this.#idle;
     this.add("paused", 1);
     world.pause(node);
-    return {
-      note,
-      undo: () => {
-        if (this.add("paused", -1) === 0) world.resume(node);
-      },
+    const undo = () => {
+      if (this.add("paused", -1) === 0) world.resume(node);
     };
+    return fallingShort({ note, undo }, "missed", () => note);
   }
 
   /** Once the disk works again, restarts a process that had exited because of it. */

@@ -78,7 +78,7 @@ export class TargetError extends Error {
 /** A numbered server, client or application, one of the trial's own clients, or the external client. */
 const NODE_NAME = /^([a-z]([a-z0-9-]*[a-z])?\d+|admin|final|outside)$/;
 /** The clients that create the topics and do the final reads. They are not under test. */
-const OF_THE_TRIAL: readonly string[] = ["admin", "final"];
+export const OF_THE_TRIAL: readonly string[] = ["admin", "final"];
 /** The clients of the workload. */
 const CLIENT_NAME = /^([pcts]\d+|outside)$/;
 
@@ -225,12 +225,16 @@ export function namesIn(target: Target): readonly string[] {
 /** The groups of machines that make up a cluster. */
 export const SERVERS: readonly string[] = ["broker", "zookeeper", "controller"];
 
-/** The nodes that a target currently matches, without duplicates. Empty if no node has the role. */
+/**
+ * The nodes that a target currently matches, without duplicates. Empty if no node has the role.
+ * `onTooFew` is told if a part of the target matches fewer nodes than it asks for.
+ */
 export function resolveTarget(
   target: Target,
   world: World,
   roles: Roles,
   random: RandomStream,
+  onTooFew?: (reason: string) => void,
 ): SimNode[] {
   switch (target.type) {
     case "node":
@@ -245,24 +249,32 @@ export function resolveTarget(
       return world.nodes.filter(({ id }) => world.network.zones?.of(id) === target.zone);
     case "coordinator":
       return present(roles.coordinator(target.group));
-    case "some":
-      return pick(resolveTarget(target.of, world, roles, random), target.count, random);
+    case "some": {
+      const nodes = resolveTarget(target.of, world, roles, random, onTooFew);
+      if (nodes.length > 0 && nodes.length < target.count)
+        onTooFew?.(`it asks for ${target.count} nodes, but found only ${namesOf(nodes)}`);
+      return pick(nodes, target.count, random);
+    }
     case "half": {
-      const nodes = resolveTarget(target.of, world, roles, random);
+      const nodes = resolveTarget(target.of, world, roles, random, onTooFew);
       return pick(nodes, Math.floor(nodes.length / 2), random);
     }
     case "majority": {
-      const nodes = resolveTarget(target.of, world, roles, random);
+      const nodes = resolveTarget(target.of, world, roles, random, onTooFew);
       return pick(nodes, Math.floor(nodes.length / 2) + 1, random);
     }
     case "except": {
       const but = resolveTarget(target.but, world, roles, random);
-      return resolveTarget(target.of, world, roles, random).filter((node) => !but.includes(node));
+      return resolveTarget(target.of, world, roles, random, onTooFew).filter(
+        (node) => !but.includes(node),
+      );
     }
     default: {
       const nodes = new Set<SimNode>();
-      for (const part of target.of) {
-        for (const node of resolveTarget(part, world, roles, random)) nodes.add(node);
+      for (const [i, part] of target.of.entries()) {
+        const matched = resolveTarget(part, world, roles, random, onTooFew);
+        if (matched.length === 0) onTooFew?.(`entry ${i + 1} of its list matched no node`);
+        for (const node of matched) nodes.add(node);
       }
       return [...nodes];
     }

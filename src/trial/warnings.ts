@@ -1,6 +1,7 @@
 /** Warnings that qualify a result, such as a fault that was planned but never fired. */
 import type { FaultInjector } from "../faults/injector.ts";
 import type { Fault, FaultPlan } from "../faults/plan.ts";
+import { namesIn, parseTarget } from "../faults/targets.ts";
 import { formatFault } from "../faults/written.ts";
 import { PRODUCER_DEFAULTS } from "../model/clients/config.ts";
 import type { ResolvedScenario, Scenario } from "../scenario/scenario.ts";
@@ -56,24 +57,68 @@ export function firedFaults({ plan, phases, virtualMicros }: Planned): Fault[] {
   return plan.faults.filter(({ at, target }) => at < healedAt && target !== "none");
 }
 
-/** Returns why a scheduled fault was never injected, or null if it was. */
-export function whyNotInjected(fault: Fault, injector: FaultInjector): string | null {
-  const stage = injector.progressOf(fault)?.stage;
-  if (stage === "waiting") return "its trigger never occurred";
-  if (stage === "scheduled") return "the load had already ended";
-  return stage === "unmatched" ? "its target matched no node" : null;
+/** How a fault did less than what was written. */
+export interface Miss {
+  readonly outcome: "never fired" | "had no effect" | "took effect only in part";
+  readonly reason: string;
 }
 
-/** Like `whyNotInjected`, and also covers a fault that was armed but found nothing to act on. */
-export function whyUnfired(fault: Fault, injector: FaultInjector): string | null {
+function neverFired(reason: string | null): Miss | null {
+  return reason === null ? null : { outcome: "never fired", reason };
+}
+
+/** Returns why a scheduled fault never reached a node, or null if it did. */
+function whyNotStarted(fault: Fault, injector: FaultInjector): Miss | null {
+  const stage = injector.progressOf(fault)?.stage;
+  if (stage === "waiting") return neverFired("its trigger never occurred");
+  if (stage === "scheduled") return neverFired("the load had already ended");
+  return neverFired(stage === "unmatched" ? "its target matched no node" : null);
+}
+
+/** Like `whyNotStarted`, and also covers a fault that was armed but found nothing to act on. */
+function whyNeverFired(fault: Fault, injector: FaultInjector): Miss | null {
   const reasons = injector.progressOf(fault)?.effects.map(({ whyIdle }) => whyIdle?.() ?? null);
   return (
-    whyNotInjected(fault, injector) ?? (reasons?.includes(null) ? null : (reasons?.[0] ?? null))
+    whyNotStarted(fault, injector) ??
+    neverFired(reasons?.includes(null) ? null : (reasons?.[0] ?? null))
   );
 }
 
-export function formatUnfired(fault: Fault, reason: string): string {
-  return `${formatFault(fault)} never fired: ${reason}`;
+/** Returns why a fault never reached a node that it could affect, or null if it did. */
+export function whyNotInjected(fault: Fault, injector: FaultInjector): Miss | null {
+  const shortfalls = injector.progressOf(fault)?.effects.map(({ shortfall }) => shortfall?.());
+  const futile = shortfalls?.every((one) => one?.degree === "futile") ? shortfalls[0] : null;
+  return futile
+    ? { outcome: "had no effect", reason: futile.reason }
+    : whyNotStarted(fault, injector);
+}
+
+/**
+ * Returns how a fault did less than what was written, or null. A fault on a group, such as `all`,
+ * needs to affect only one of its nodes, but a node that is listed by name must be affected.
+ */
+export function whyUnfired(fault: Fault, injector: FaultInjector): Miss | null {
+  const miss = whyNotInjected(fault, injector) ?? whyNeverFired(fault, injector);
+  const progress = injector.progressOf(fault);
+  if (miss !== null || progress === undefined) return miss;
+  const shortfalls = progress.effects.flatMap(({ shortfall, targets }) => {
+    const found = shortfall?.();
+    return found ? { ...found, targets } : [];
+  });
+  const isTotal = shortfalls.length === progress.effects.length;
+  const named = namesIn(parseTarget(fault.target));
+  const reason =
+    shortfalls.find(
+      ({ degree, targets }) =>
+        isTotal || (degree !== "missed" && targets.some((name) => named.includes(name))),
+    )?.reason ?? progress.omission;
+  if (reason === undefined) return null;
+  const isVoid = isTotal && shortfalls.every(({ degree }) => degree !== "partial");
+  return { outcome: isVoid ? "had no effect" : "took effect only in part", reason };
+}
+
+export function formatUnfired(fault: Fault, { outcome, reason }: Miss): string {
+  return `${formatFault(fault)} ${outcome}: ${reason}`;
 }
 
 interface FinishedTrial {
@@ -91,7 +136,7 @@ export function missedInputs({ options, phases, injector, operator }: FinishedTr
     drawn.some(({ path }) => path === list || path === "maintenance");
   const faults = options.plan?.faults ?? (isGenerated("faults") ? [] : scenario.faults);
   // A recorded plan includes the nemesis's faults, many of which find nothing to act on.
-  const why = options.plan == null ? whyUnfired : whyNotInjected;
+  const why = options.plan == null ? whyUnfired : whyNotStarted;
   const unfired = faults.flatMap((fault) => {
     const reason = fault.target === "none" ? null : why(fault, injector);
     return reason === null ? [] : formatUnfired(fault, reason);

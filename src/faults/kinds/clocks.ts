@@ -1,6 +1,6 @@
 /** Clock faults. */
 import { MILLISECOND, SECOND } from "../../sim/index.ts";
-import { effect } from "../effect.ts";
+import { effect, unlessZero } from "../effect.ts";
 import type { StruckNode } from "../node-effects.ts";
 import { integer, SHIFT } from "./fields.ts";
 import { INSTANT, nodeFault, UNTIL_HEAL } from "./kind.ts";
@@ -20,7 +20,11 @@ export const CLOCK_OFFSET = nodeFault({
   },
   strike({ by }, { node: { clock } }) {
     clock.jump(by);
-    return effect(() => clock.jump(-by));
+    return unlessZero(
+      "by",
+      by,
+      effect(() => clock.jump(-by)),
+    );
   },
 });
 
@@ -44,7 +48,11 @@ export const CLOCK_DRIFT = nodeFault({
   },
   strike({ ppm }, struck) {
     drift(struck, ppm);
-    return effect(() => drift(struck, -ppm));
+    return unlessZero(
+      "ppm",
+      ppm,
+      effect(() => drift(struck, -ppm)),
+    );
   },
 });
 
@@ -66,6 +74,6 @@ export const CLOCK_JUMP = nodeFault({
   strike({ by }, struck) {
     struck.node.clock.jump(by);
     struck.add("jumped", by);
-    return effect();
+    return unlessZero("by", by, effect());
   },
 });

@@ -1,6 +1,7 @@
 /** Disk faults that leave the process running. */
 import { MILLISECOND } from "../../sim/index.ts";
-import { effect } from "../effect.ts";
+import { type Effect, effect, fallingShort, type Undo } from "../effect.ts";
+import type { StruckNode } from "../node-effects.ts";
 import type { FaultSampler } from "../sampler.ts";
 import { duration, integer, text } from "./fields.ts";
 import { INSTANT, nodeFault, UNTIL_HEAL } from "./kind.ts";
@@ -8,6 +9,22 @@ import { INSTANT, nodeFault, UNTIL_HEAL } from "./kind.ts";
 function sampleDefect(sampler: FaultSampler) {
   const { sign: _, ...defect } = sampler.defect();
   return defect;
+}
+
+/** The effect of a fault that changes only how the running process's syncs behave. */
+function onSyncs(struck: StruckNode, undo: Undo): Effect {
+  return struck.onDisk(struck.whileRunning(effect(undo)));
+}
+
+/** Says that no path on the disk starts with `prefix`, and lists its directories, or returns null. */
+function whyMissing(struck: StruckNode, directory: string, prefix: string): string | null {
+  const files = struck.files();
+  if (files === null || files.some((path) => path.startsWith(prefix))) return null;
+  const parents = new Set(files.map((path) => path.slice(0, Math.max(0, path.lastIndexOf("/")))));
+  const all = [...parents].filter((parent) => parent !== "");
+  const outermost = all.filter((one) => !all.some((other) => one.startsWith(`${other}/`)));
+  const others = outermost.length === 0 ? "" : `, only ${outermost.sort().join(", ")}`;
+  return `${struck.node.name} has no directory "${directory}"${others}`;
 }
 
 export const LYING_FSYNC = nodeFault({
@@ -21,7 +38,7 @@ export const LYING_FSYNC = nodeFault({
   strike(_, struck) {
     const { disk } = struck.node;
     disk.lying = struck.add("lying", 1) > 0;
-    return effect(() => {
+    return onSyncs(struck, () => {
       disk.lying = struck.add("lying", -1) > 0;
     });
   },
@@ -37,9 +54,10 @@ export const SLOW_DISK = nodeFault({
     ...sampleDefect(sampler),
     by: sampler.random.pick([10, 100, 1000]) * MILLISECOND,
   }),
-  strike({ by }, { node: { disk } }) {
+  strike({ by }, struck) {
+    const { disk } = struck.node;
     disk.extraSyncLatency += by;
-    return effect(() => {
+    return onSyncs(struck, () => {
       disk.extraSyncLatency -= by;
     });
   },
@@ -55,11 +73,13 @@ export const DISK_STALL = nodeFault({
   fields: {},
   obstacle: { of: "machine", subject: "the disk", state: "stalled", isMild: true },
   sample: sampleDefect,
-  strike({ duration: lasts }, { world, node: { disk }, stalls }) {
+  strike({ duration: lasts }, struck) {
+    const { world, stalls } = struck;
+    const { disk } = struck.node;
     const until = world.now + (lasts ?? 0);
     stalls.push(until);
     disk.stalledUntil = Math.max(...stalls);
-    return effect(() => {
+    return onSyncs(struck, () => {
       stalls.splice(stalls.indexOf(until), 1);
       disk.stalledUntil = Math.max(0, ...stalls);
     });
@@ -76,10 +96,11 @@ export const DISK_FULL = nodeFault({
   strike(_, struck) {
     const { disk } = struck.node;
     disk.full = struck.add("full", 1) > 0;
-    return effect(() => {
+    const full = effect(() => {
       disk.full = struck.add("full", -1) > 0;
       struck.repaired();
     });
+    return struck.onDisk(full);
   },
 });
 
@@ -99,7 +120,12 @@ export const IO_ERROR = nodeFault({
     const prefix = directory === null ? null : `${directory}/`;
     if (prefix === null) disk.failing = struck.add("failing", 1) > 0;
     else disk.failingPrefixes = [...disk.failingPrefixes, prefix];
-    return effect(() => {
+    const missing = () =>
+      directory === null ? null : whyMissing(struck, directory, `${directory}/`);
+    // The directory may be created or deleted while the fault lasts.
+    let reason = missing();
+    const failing = effect(() => {
+      reason &&= missing();
       if (prefix === null) disk.failing = struck.add("failing", -1) > 0;
       else {
         const rest = [...disk.failingPrefixes];
@@ -108,6 +134,7 @@ export const IO_ERROR = nodeFault({
       }
       struck.repaired();
     });
+    return struck.onDisk(fallingShort(failing, "futile", () => reason));
   },
 });
 
@@ -131,12 +158,16 @@ export const BIT_ROT = nodeFault({
     const target = sampler.machine();
     return { duration: 0, target, entries: sampler.random.between(1, 3), directory: null };
   },
-  strike({ entries, directory }, { world, node }) {
+  strike({ entries, directory }, struck) {
+    const { world, node } = struck;
     const random = world.random.stream("faults/rot");
     let found = 0;
     for (let i = 0; i < entries; i++) {
       if (node.disk.rot(random, directory ?? "") !== null) found++;
     }
-    return { ...effect(), note: found > 0 ? null : `${node.name} had nothing on its disk` };
+    const note = found > 0 ? null : `${node.name} had nothing on its disk`;
+    const missing =
+      found > 0 || directory === null ? null : whyMissing(struck, directory, directory);
+    return struck.onDisk(fallingShort({ ...effect(), note }, "missed", () => missing ?? note));
   },
 });

@@ -1,5 +1,6 @@
 /** Faults of network links and connections. */
 import { MILLISECOND, SECOND } from "../../sim/index.ts";
+import { unlessZero } from "../effect.ts";
 import { DIRECTION, duration, integer, PEERS, rate } from "./fields.ts";
 import { type FaultOf, INSTANT, linkFault, seriesFault, UNTIL_HEAL } from "./kind.ts";
 
@@ -53,10 +54,14 @@ export const LATENCY = linkFault({
   },
   /** Latencies add up. */
   between: ({ direction, by, jitter }, links) =>
-    links.change(direction, (setting) => {
-      setting.minimum += by;
-      setting.tail += jitter;
-    }),
+    unlessZero(
+      "by",
+      by + jitter,
+      links.change(direction, (setting) => {
+        setting.minimum += by;
+        setting.tail += jitter;
+      }),
+    ),
 });
 
 export const LOSS = linkFault({

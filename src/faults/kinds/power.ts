@@ -71,14 +71,14 @@ export const CRASH_POINT = nodeFault({
     const tripwire: Tripwire = { step, left: nth, strike };
     const note = disk.tripwire === null ? null : `${node.name} already had a crash point`;
     disk.tripwire = tripwire;
-    return {
+    return struck.onDisk({
       note,
       whyIdle: () => (isDown ? null : `${node.name} did not reach that ${step}`),
       undo: () => {
         if (disk.tripwire === tripwire) disk.tripwire = null;
         if (isDown) struck.up();
       },
-    };
+    });
   },
 });
 
@@ -89,9 +89,11 @@ export const WIPE_DISK = nodeFault({
   fields: {},
   losesData: true,
   sample: (sampler) => sampler.outage(),
-  strike: (_, struck) =>
-    struck.down(() => {
+  strike(_, struck) {
+    const wiped = struck.down(() => {
       struck.world.powerOff(struck.node);
       struck.node.disk.wipe();
-    }),
+    });
+    return struck.onDisk(wiped, "partial");
+  },
 });

@@ -1,6 +1,6 @@
 /** Faults that stop, pause or slow down a process. */
 import { MILLISECOND, SECOND } from "../../sim/index.ts";
-import { effect } from "../effect.ts";
+import { effect, fallingShort } from "../effect.ts";
 import type { FaultSampler } from "../sampler.ts";
 import { duration } from "./fields.ts";
 import { type FaultOf, nodeFault, seriesFault, UNTIL_HEAL } from "./kind.ts";
@@ -13,7 +13,7 @@ export const KILL = nodeFault({
   fields: {},
   usual: true,
   sample: (sampler) => sampler.outage(),
-  strike: (_, struck) => struck.down(() => struck.world.kill(struck.node)),
+  strike: (_, struck) => struck.end(() => struck.world.kill(struck.node)),
 });
 
 export const STOP = nodeFault({
@@ -23,7 +23,7 @@ export const STOP = nodeFault({
   fields: {},
   obstacle: { of: "machine", subject: "a shutdown", state: "requested", isMild: true },
   sample: (sampler) => sampler.outage(),
-  strike: (_, struck) => struck.down(() => struck.stop()),
+  strike: (_, struck) => struck.end(() => struck.stop()),
 });
 
 export const ROLLING_RESTART = seriesFault({
@@ -51,7 +51,7 @@ export const FAST_RESTART = nodeFault({
   fields: {},
   usual: true,
   sample: (sampler) => sampler.outage("blink"),
-  strike: (_, struck) => struck.down(() => struck.world.kill(struck.node)),
+  strike: (_, struck) => struck.end(() => struck.world.kill(struck.node)),
 });
 
 export const PAUSE = nodeFault({
@@ -77,14 +77,16 @@ export const SLOW = nodeFault({
   strike({ by }, struck) {
     const { world, node } = struck;
     world.slow(node, struck.add("turnCost", by));
-    return effect(() => world.slow(node, struck.add("turnCost", -by)));
+    return struck.whileRunning(effect(() => world.slow(node, struck.add("turnCost", -by))));
   },
 });
+
+const QUORUM = ["zookeeper", "controller"];
 
 export const SESSION_EXPIRY = nodeFault({
   kind: "session-expiry",
   description:
-    "The node is cut off from ZooKeeper. Without `for`, this lasts until its session has expired",
+    "The broker is cut off from ZooKeeper or, in KRaft, from the controllers. Without `for`, this lasts until its session has expired",
   duration: UNTIL_HEAL,
   fields: {},
   usual: true,
@@ -94,7 +96,14 @@ export const SESSION_EXPIRY = nodeFault({
     target: sampler.target ?? sampleHolder(sampler),
     duration: sampler.random.chance(1, 3) ? sampler.duration("around") : null,
   }),
-  strike: (_, struck) => struck.cutFrom(["zookeeper", "controller"]),
+  strike(_, struck) {
+    const { group, name } = struck.node;
+    const cut = struck.whileRunning(struck.cutFrom(QUORUM));
+    if (group === "broker") return cut;
+    // A member of the quorum is still cut off from the others.
+    const degree = QUORUM.includes(group) ? "partial" : "futile";
+    return fallingShort(cut, degree, () => `${name} is not a broker, so it has no broker session`);
+  },
 });
 
 /** A broker whose session matters. */

@@ -1,0 +1,73 @@
+/** Every written fault either takes effect or is reported. */
+import { expect, test } from "vitest";
+import { resolveScenario } from "../scenario/scenario.ts";
+import { parseScenarioFile } from "../scenario/scenario-file.ts";
+import { runTrial } from "../trial/trial.ts";
+
+function run(faults, plan = null) {
+  const text = `name: t
+description: t
+kafka: "4.4"
+duration: 3s
+timeouts: fast
+topics: [{ name: orders }]
+producers: [{ rate: 5 }]
+consumers: [{}]
+faults: [${faults}]
+`;
+  const scenario = resolveScenario(parseScenarioFile(text, "test.yaml"), "1", [], []);
+  return runTrial({ scenario, seed: "1", plan });
+}
+
+const T = "at: 1s, for: 1s";
+const DOWN = "{ kill: b1, at: 500ms, for: 2s }";
+const NONE = "had no effect:";
+const PART = "took effect only in part:";
+const ROLL = "{ rolling-restart: brokers, at: 1s, for: 1s, by: 500ms }";
+
+test.each([
+  [`{ partition: all, ${T} }`, `${NONE} no node is left on the other side`],
+  [`{ partition: p1, peers: c1, ${T} }`, `${NONE} clients do not connect`],
+  [`{ loss: p1, peers: c1, rate: 5%, ${T} }`, `${NONE} clients do not connect`],
+  ["{ reset: p1, peers: c1, at: 1s }", `${NONE} no connection was open`],
+  [`{ latency: b1, by: 0ms, ${T} }`, `${NONE} by is 0`],
+  [`{ clock-drift: b1, ppm: 0, ${T} }`, `${NONE} ppm is 0`],
+  [`{ io-error: b1, directory: log, ${T} }`, `${NONE} b1 has no directory "log", only logs`],
+  ["{ bit-rot: b1, directory: data, at: 1s }", `${NONE} b1 has no directory "data", only logs`],
+  [`{ disk-full: p1, ${T} }`, `${NONE} p1 has no disk`],
+  [`{ io-error: clients, ${T} }`, "has no disk"],
+  [`{ slow-disk: c1, by: 1s, ${T} }`, `${NONE} c1 has no disk`],
+  [`{ disk-stall: c1, ${T} }`, `${NONE} c1 has no disk`],
+  [`{ lying-fsync: c1, ${T} }`, `${NONE} c1 has no disk`],
+  [`{ crash-point: c1, ${T} }`, `${NONE} c1 has no disk`],
+  ["{ bit-rot: p1, at: 1s }", `${NONE} p1 has no disk`],
+  ["{ session-expiry: c1, at: 1s }", `${NONE} c1 is not a broker`],
+  [`${DOWN}, { pause: b1, ${T} }`, `${NONE} b1 was not running`],
+  [`${DOWN}, { kill: b1, ${T} }`, `${NONE} b1 was not running`],
+  [`${DOWN}, { slow: b1, by: 5ms, ${T} }`, `${NONE} b1 was not running`],
+  [`{ wipe-disk: c1, ${T} }`, `${PART} c1 has no disk`],
+  [`{ disk-stall: "b1, p1", ${T} }`, `${PART} p1 has no disk`],
+  [`{ session-expiry: ctl1, ${T} }`, `${PART} ctl1 is not a broker`],
+  [`{ pause: "some(5, brokers)", ${T} }`, `${PART} it asks for 5 nodes, but found only b1, b2, b3`],
+  [`{ pause: "b1, except(b2, b2)", ${T} }`, `${PART} entry 2 of its list matched no node`],
+  [ROLL, `${PART} the load ended before it reached b3`],
+])("%s is reported", (faults, warning) => {
+  expect(run(faults).warnings).toEqual([expect.stringContaining(warning)]);
+});
+
+test.each([
+  `{ partition: all, shape: halves, ${T} }, { partition: brokers, ${T} }, { loss: all, rate: 5%, ${T} }`,
+  `{ io-error: b1, directory: logs, ${T} }, { slow-disk: all, by: 5ms, ${T} }, { reset: b2, at: 1s }`,
+  `{ session-expiry: b1, ${T} }, { pause: "some(3, brokers)", ${T} }`,
+  `{ kill: b1, ${T} }, { kill: b1, at: 1500ms, for: 1s }, { slow: b1, by: 1ms, at: 1200ms }`,
+])("%s is not reported", (faults) => {
+  expect(run(faults).warnings).toEqual([]);
+});
+
+test("a recorded plan has only the steps that happened, and replays without new warnings", () => {
+  const faults = `${ROLL}, { disk-full: p1, ${T} }`;
+  const { plan, fingerprint } = run(faults);
+  const stopped = plan.faults.filter(({ kind, target }) => kind === "stop" && target !== "none");
+  expect(stopped.map(({ target }) => target)).toEqual(["b1", "b2"]);
+  expect(run(faults, plan)).toMatchObject({ fingerprint, warnings: [] });
+});
