@@ -1,5 +1,7 @@
 /** Every written fault either takes effect or is reported. */
+import fc from "fast-check";
 import { expect, test } from "vitest";
+import { faultPlans, trialProperty, workloads } from "../fast-check.ts";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";
 import { runTrial } from "../trial/trial.ts";
@@ -70,4 +72,19 @@ test("a recorded plan has only the steps that happened, and replays without new 
   const stopped = plan.faults.filter(({ kind, target }) => kind === "stop" && target !== "none");
   expect(stopped.map(({ target }) => target)).toEqual(["b1", "b2"]);
   expect(run(faults, plan)).toMatchObject({ fingerprint, warnings: [] });
+});
+
+function check(faults, numRuns) {
+  const workload = workloads({ rate: 2, duration: "3s", producers: 1, consumers: 1 });
+  const hasNoEffectWarning = ({ warnings }) => warnings.some((one) => one.includes(NONE));
+  const property = trialProperty({ workload, faults }, (result) => !hasNoEffectWarning(result));
+  const { errorInstance } = fc.check(property, { seed: 1, numRuns, endOnFailure: true });
+  return errorInstance?.message ?? null;
+}
+
+test("a property fails for a written fault without effect, and for a generator that never has one", () => {
+  const generated = faultPlans({ kinds: ["disk-full"], targets: ["clients"], triggers: false });
+  expect(check([{ partition: "all", at: "1s", for: "1s" }], 1)).toContain(NONE);
+  expect(check(generated, 3)).toBeNull();
+  expect(check(generated, 40)).toContain("never took effect");
 });
