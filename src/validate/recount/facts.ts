@@ -24,7 +24,7 @@ export interface Removal {
   /** The highest log start offset that any replica had. */
   readonly below: number;
   readonly isCompacted: boolean;
-  /** A leader started below an earlier log start offset, so an offset can have been deleted twice. */
+  /** A leader started below records that were already removed, so an offset can have been removed twice. */
   readonly isRewound: boolean;
 }
 

@@ -76,14 +76,19 @@ export class Trace {
     const isOwn = (one: { topic: string; partition: number }): boolean =>
       `${one.topic}-${one.partition}` === key.replace(/@\d+/, "");
     const starts = this.all("LogStartMoved").filter(isOwn);
-    const isBelowStart = (leader: { at: number; logEndOffset: number }): boolean =>
-      starts.some(
-        ({ at, logStartOffset }) => at <= leader.at && logStartOffset > leader.logEndOffset,
-      );
+    const cleanings = this.all("LogCleaned").filter(isOwn);
+    const ends = [
+      ...starts.map(({ at, logStartOffset }) => ({ at, end: logStartOffset })),
+      ...cleanings.flatMap(({ at, removed }) =>
+        removed.map(({ batch }) => ({ at, end: batch.baseOffset + batch.lastOffsetDelta + 1 })),
+      ),
+    ];
+    const isBelowRemoved = (leader: { at: number; logEndOffset: number }): boolean =>
+      ends.some(({ at, end }) => at <= leader.at && end > leader.logEndOffset);
     return {
       below: Math.max(0, ...starts.map(({ logStartOffset }) => logStartOffset)),
-      isRewound: this.all("BecameLeader").filter(isOwn).some(isBelowStart),
-      isCompacted: this.all("LogCleaned").some(isOwn),
+      isRewound: this.all("BecameLeader").filter(isOwn).some(isBelowRemoved),
+      isCompacted: cleanings.length > 0,
     };
   }
 }
