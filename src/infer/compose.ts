@@ -1,9 +1,10 @@
 /** Reads what a project's Compose files say about its applications, databases and topics. */
-import { posix } from "node:path";
+import { basename, posix, resolve } from "node:path";
 import { isDeepStrictEqual, parseEnv } from "node:util";
 import { ScenarioError } from "../scenario/scenario-error.ts";
 import {
   type ComposeDefinition,
+  isActive,
   overrideFileOf,
   readCompose,
 } from "../scenario/settings/compose-file.ts";
@@ -16,6 +17,10 @@ export type Environment = { readonly [name: string]: string };
 
 export interface ComposeService {
   readonly name: string;
+  /** The first Compose file of its project. */
+  readonly file: string;
+  /** False if none of its profiles is in COMPOSE_PROFILES. */
+  readonly isActive: boolean;
   readonly image: string;
   /** The folders that it is built from or mounts, the most specific first. */
   readonly folders: readonly string[];
@@ -43,9 +48,9 @@ export function composeServices(
   shell: Variables = process.env,
 ): ComposeService[] {
   const services = new Map<string, ComposeService>();
-  for (const paths of projectsIn(files)) {
-    const inShell = servicesIn(files, paths, shell, () => {});
-    for (const service of servicesIn(files, paths, {}, warn)) {
+  for (const project of projectsIn(files, warn)) {
+    const inShell = servicesIn(files, project, shell, () => {});
+    for (const service of servicesIn(files, project, {}, warn)) {
       if (services.has(service.name)) continue;
       services.set(service.name, service);
       const changed = differences(
@@ -61,18 +66,59 @@ export function composeServices(
   return [...services.values()];
 }
 
-/** A Compose file, and the file that overrides it. */
-type ProjectPaths = readonly [main: string, ...overrides: string[]];
+interface ComposeProject {
+  /** Where Compose is run. */
+  readonly folder: string;
+  /** A Compose file, and the files that override it. */
+  readonly paths: readonly [main: string, ...overrides: string[]];
+}
 
-/** Compose applies an override file to the file with a default name in the same folder. */
-function projectsIn(files: ProjectFiles): ProjectPaths[] {
-  const paths = files.matching(COMPOSE_FILE).sort((a, b) => a.length - b.length);
-  const projects = paths.map((path): ProjectPaths => {
-    const beside = (name: string): string => posix.join(posix.dirname(path), name);
+/**
+ * Compose applies an override file to the file with a default name in the same folder, unless
+ * COMPOSE_FILE lists the files.
+ */
+function projectsIn(files: ProjectFiles, warn: (text: string) => void): ComposeProject[] {
+  const paths = files.matching(COMPOSE_FILE);
+  const found = paths.map((path): ComposeProject => {
+    const folder = posix.dirname(path);
+    const beside = (name: string): string => posix.join(folder, name);
     const override = overrideFileOf(posix.basename(path), (name) => paths.includes(beside(name)));
-    return override === undefined ? [path] : [path, beside(override)];
+    return { folder, paths: override === undefined ? [path] : [path, beside(override)] };
   });
-  return projects.filter(([path]) => !projects.some(([, override]) => override === path));
+  const listed = files.matching(/(^|\/)\.env$/).flatMap((path) => listedProject(files, path, warn));
+  const taken = [
+    ...listed.flatMap((one) => one.paths),
+    ...found.flatMap((one) => one.paths.slice(1)),
+  ];
+  // A listed project comes before every other one of its folder.
+  const rank = (one: ComposeProject): number =>
+    (listed.includes(one) ? posix.join(one.folder, "compose") : one.paths[0]).length;
+  return [...listed, ...found.filter((one) => !taken.includes(one.paths[0]))].sort(
+    (a, b) => rank(a) - rank(b),
+  );
+}
+
+/** The project that COMPOSE_FILE lists in the `.env` file at `path`, if any. */
+function listedProject(
+  files: ProjectFiles,
+  path: string,
+  warn: (text: string) => void,
+): ComposeProject[] {
+  const folder = posix.dirname(path);
+  const { COMPOSE_FILE: list = "", COMPOSE_PATH_SEPARATOR: separator } = withEnvFile(
+    files.text(path),
+    {},
+  );
+  const [main, ...overrides] = list
+    .split(separator || ":")
+    .filter(Boolean)
+    .flatMap((name) => {
+      const file = posix.join(folder, name);
+      if (files.has(file)) return [file];
+      warn(`${path}: ${name} in COMPOSE_FILE is not read`);
+      return [];
+    });
+  return main === undefined ? [] : [{ folder, paths: [main, ...overrides] }];
 }
 
 /** Names what differs, without the values. */
@@ -87,20 +133,42 @@ function differences(one: ComposeService, other: ComposeService): string[] {
 
 function servicesIn(
   files: ProjectFiles,
-  paths: ProjectPaths,
+  { folder, paths }: ComposeProject,
   shell: Variables,
   warn: (text: string) => void,
 ): ComposeService[] {
   const [path] = paths;
   const inProject = (other: string): string =>
     posix.join(posix.dirname(path), other).replace(/\/$/, "");
+  const variables = [posix.join(folder, ".env"), inProject(".env")].reduce(
+    (outer, one) => withEnvFile(files.text(one), outer),
+    shell,
+  );
+  const place = paths.join(" or ");
+  const required = new Set<string>();
   try {
-    const roots = paths.flatMap((one) => yamlTrees(files.text(one), one).slice(0, 1));
-    return readCompose(roots, {
-      variables: withEnvFile(files.text(inProject(".env")), shell),
+    const roots = paths.flatMap((one) => yamlTrees(files.text(one), one));
+    const services = readCompose(roots, {
+      variables,
+      folderName: basename(resolve(files.root, posix.dirname(path))),
       read: (other) => (files.has(inProject(other)) ? files.text(inProject(other)) : null),
-      warn: (line, text) => warn(`${paths.join(" or ")}:${line}: ${text}`),
-    }).map((one) => serviceOf(one, files, inProject));
+      warn: (line, text) => warn(`${place}:${line}: ${text}`),
+      onRequired: (name) => required.add(name),
+    }).map((one): ComposeService => {
+      const { values: env, missing } = one.environment();
+      for (const file of missing) warn(`${place}: the env_file ${file} of ${one.name} is not read`);
+      return {
+        ...serviceOf(one, files, inProject),
+        file: path,
+        isActive: isActive(one.profiles, variables),
+        env,
+      };
+    });
+    for (const name of required)
+      warn(
+        `${place}: the required variable ${name} has no value, so it is left empty. Set it in .env`,
+      );
+    return services;
   } catch (error) {
     if (!(error instanceof ScenarioError)) throw error;
     warn(`${path} is not read: ${error.message.split("\n")[0]}`);
@@ -112,14 +180,13 @@ function serviceOf(
   service: ComposeDefinition,
   files: ProjectFiles,
   inProject: (path: string) => string,
-): ComposeService {
+): Omit<ComposeService, "file" | "isActive" | "env"> {
   const { name, build, mounts, ports } = service;
   const built = build === null ? [] : [posix.dirname(build.dockerfile), build.context];
   return {
     name,
     image: service.text("image"),
     folders: [...built, ...mounts.map(({ source }) => source)].map(inProject),
-    env: service.environment().values,
     ports,
     initScripts: mounts
       .filter(({ target }) => target.startsWith(INIT_FOLDER))
@@ -129,7 +196,10 @@ function serviceOf(
   };
 }
 
-/** Finds the service that runs a module: by its folder, or else by its name. */
+/**
+ * Finds the service that runs a module: by its folder, or else by its name. Within one Compose
+ * project, it prefers the active services.
+ */
 export function serviceOfModule(
   services: readonly ComposeService[],
   folder: string,
@@ -137,7 +207,12 @@ export function serviceOfModule(
 ): ComposeService | undefined {
   const squashed = (text: string): string => text.toLowerCase().replace(/[^a-z0-9]/g, "");
   const isNamed = (service: ComposeService): boolean => squashed(service.name) === squashed(name);
-  const inFolder = services.filter(({ folders }) => folders.includes(folder));
+  const inFolder = services
+    .filter(({ folders }) => folders.includes(folder))
+    .filter(
+      (one, _, all) =>
+        one.isActive || !all.some((other) => other.isActive && other.file === one.file),
+    );
   const isInfrastructure = ({ image, folders }: ComposeService): boolean =>
     folders.length === 0 && /kafka|redpanda|postgres|redis|mongo|mysql|maria/.test(image);
   return (

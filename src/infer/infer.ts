@@ -68,6 +68,8 @@ class Inference {
     this.#draft = new Draft(files.root);
     const probe = (what: string, fields: Json): FullProbe =>
       probeFully(this.#prepare(what, fields));
+    for (const folder of files.unreadable)
+      this.#draft.summary.push(["Skipped", `${folder}: no permission to read the folder`]);
     const compose = composeServices(files, (text) => this.#draft.summary.push(["Compose", text]));
     this.#context = { files, modules, compose, draft: this.#draft, probe };
   }

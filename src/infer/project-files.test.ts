@@ -1,5 +1,5 @@
 /** What is inferred from a project's files alone: its modules, its Compose services and its sample requests. */
-import { mkdirSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { temporaryFolder } from "../runtime/temporary-folder.ts";
@@ -228,6 +228,107 @@ services:
     ["child", { C: "1" }, []],
   ]);
 });
+
+it.each([
+  ["", "app"],
+  ["COMPOSE_PROFILES=x, debug", "debug"],
+])("with the .env %j, a module is the Compose service %s", (env, name) => {
+  const files = project({
+    ".env": env,
+    "compose.yaml": "services: { debug: { build: ., profiles: [debug] }, app: { build: . } }",
+  });
+  expect(serviceOfModule(composeServices(files, expect.fail, {}), ".", "debug").name).toBe(name);
+});
+
+const service = (environment, more = "") =>
+  `services: { s: { image: x, ${more} environment: ${JSON.stringify(environment)} } }\n`;
+const NAMED = service({ N: "${COMPOSE_PROJECT_NAME}" });
+
+it.each([
+  [
+    "documents",
+    { "compose.yaml": `${service({ A: 1, B: 1 })}---\n${service({ B: 2 })}` },
+    { A: "1", B: "2" },
+  ],
+  ["folder's name", { "_My.App/compose.yaml": NAMED }, { N: "myapp" }],
+  ["name", { "compose.yaml": `name: Shop\n${NAMED}` }, { N: "shop" }],
+  [
+    "COMPOSE_PROJECT_NAME",
+    { "compose.yaml": `name: shop\n${NAMED}`, ".env": "COMPOSE_PROJECT_NAME=own" },
+    { N: "own" },
+  ],
+  [
+    "references from an env_file",
+    {
+      "compose.yaml": service({ X: "own", Y: "own" }, "env_file: a.env,"),
+      "a.env": "X=file\nA=$X\nB=$Y",
+      ".env": "Y=project",
+    },
+    { X: "own", Y: "own", A: "own", B: "project" },
+  ],
+  [
+    "list items",
+    {
+      "compose.yaml": service(["${N}=1", "${PAIR}", "${BARE}", "${NO:-D=4}", "${NO}"]),
+      ".env": "N=A\nPAIR='B=$2'\nBARE=C\nC=3",
+    },
+    { A: "1", B: "$2", C: "3", D: "4" },
+  ],
+  [
+    "COMPOSE_FILE",
+    {
+      ".env": "COMPOSE_FILE=compose.yaml:./prod.yaml",
+      "compose.yaml": service({ A: 1, B: 1 }),
+      "compose.override.yaml": service({ C: 1 }),
+      "prod.yaml": service({ B: 2 }),
+    },
+    { A: "1", B: "2" },
+  ],
+  [
+    "COMPOSE_FILE in a subfolder",
+    {
+      ".env": "COMPOSE_FILE=ops/stack.yaml\nV=2",
+      "compose.yaml": service({ A: 1 }),
+      "ops/stack.yaml": service({ B: "$V" }),
+    },
+    { B: "2" },
+  ],
+])("a service's environment follows Compose's %s", (_, files, env) => {
+  expect(composeServices(project(files), expect.fail, {}).map((one) => one.env)).toEqual([env]);
+});
+
+it("missing Compose files and required variables get a note each", () => {
+  const notes = [];
+  const files = project({
+    ".env": "COMPOSE_FILE=compose.yaml:gone.yaml",
+    "compose.yaml": service(
+      { A: "${P:?need P}", B: "${P?}" },
+      "env_file: [a.env, { path: b.env, required: false }],",
+    ),
+  });
+  expect(composeServices(files, (text) => notes.push(text), {})[0].env).toEqual({ A: "", B: "" });
+  expect(notes).toEqual([
+    ".env: gone.yaml in COMPOSE_FILE is not read",
+    "compose.yaml: the env_file a.env of s is not read",
+    "compose.yaml: the required variable P has no value, so it is left empty. Set it in .env",
+  ]);
+});
+
+it.skipIf(process.getuid() === 0)(
+  "an unreadable folder is skipped, and an unreadable file is named",
+  () => {
+    const { root } = project({ "a.js": "", "data/b.js": "" });
+    chmodSync(join(root, "data"), 0);
+    chmodSync(join(root, "a.js"), 0);
+    try {
+      const files = new ProjectFiles(root);
+      expect(files).toMatchObject({ paths: ["a.js"], unreadable: ["data"] });
+      expect(() => files.text("a.js")).toThrow("a.js: no permission to read the file");
+    } finally {
+      chmodSync(join(root, "data"), 0o700);
+    }
+  },
+);
 
 it("what cannot be read of a Compose file is reported", () => {
   const warnings = [];

@@ -1,5 +1,5 @@
 /** Lists and reads the files of a user's project, without its dependencies and build output. */
-import { readdirSync, readFileSync, statSync } from "node:fs";
+import { accessSync, constants, readdirSync, readFileSync, statSync } from "node:fs";
 import { join, relative, sep } from "node:path";
 import { UsageError } from "../util/usage-error.ts";
 
@@ -9,13 +9,24 @@ const MAX_FILES = 20_000;
 const MAX_BYTES = 2_000_000;
 const TEST = /(^|\/)(tests?|__tests__|e2e|spec)\/|\.(test|spec)\.\w+$/;
 
+function isDenied(path: string, mode: number): boolean {
+  try {
+    accessSync(path, mode);
+    return false;
+  } catch (error) {
+    return ["EACCES", "EPERM"].includes((error as NodeJS.ErrnoException).code ?? "");
+  }
+}
+
 export class ProjectFiles {
   readonly root: string;
   /** Relative to the root, with forward slashes, sorted. */
   readonly paths: readonly string[];
+  /** The folders that are skipped because the user may not read them. */
+  readonly unreadable: string[] = [];
   readonly #texts = new Map<string, string>();
 
-  /** Throws UsageError if the folder is too large to be one project. */
+  /** Throws UsageError if the folder is unreadable, or too large to be one project. */
   constructor(root: string) {
     this.root = root;
     const paths: string[] = [];
@@ -24,6 +35,11 @@ export class ProjectFiles {
   }
 
   #walk(folder: string, paths: string[]): void {
+    if (isDenied(folder, constants.R_OK | constants.X_OK)) {
+      if (folder === this.root) throw new UsageError(`${folder}: no permission to read the folder`);
+      this.unreadable.push(relative(this.root, folder));
+      return;
+    }
     const entries = readdirSync(folder, { withFileTypes: true });
     // kafka-trial's own results are no part of the project.
     const isStore =
@@ -55,11 +71,13 @@ export class ProjectFiles {
     return this.paths.includes(path);
   }
 
-  /** Returns "" for a file that is missing or too large. */
+  /** Returns "" for a file that is missing or too large. Throws UsageError if it is unreadable. */
   text(path: string): string {
     let text = this.#texts.get(path);
     if (text === undefined) {
       const isSmall = this.has(path) && statSync(join(this.root, path)).size <= MAX_BYTES;
+      if (isSmall && isDenied(join(this.root, path), constants.R_OK))
+        throw new UsageError(`${join(this.root, path)}: no permission to read the file`);
       text = isSmall
         ? readFileSync(join(this.root, path), "utf8")
             .replace(/^\uFEFF/, "")

@@ -1,9 +1,9 @@
 /** Reads the services of a Compose file, with the files that they extend and include. */
 import { folderOf, pathIn } from "./contents.ts";
-import { assignmentsIn, withEnvFile } from "./env-file.ts";
+import { type Assignment, assignmentsIn, literal, withEnvFile } from "./env-file.ts";
 import type { Entry } from "./properties.ts";
 import { at, fieldsOf, itemsOf, type Tree, textAt, withLines, yamlTrees } from "./tree.ts";
-import { interpolate, type Variables } from "./variables.ts";
+import { type Interpolated, interpolate, type Variables } from "./variables.ts";
 
 /** The surroundings of a Compose file. Paths here and in the services are relative to its folder. */
 export interface ComposeSource {
@@ -11,6 +11,10 @@ export interface ComposeSource {
   /** Returns null if there is no such file. */
   read(path: string): string | null;
   warn(line: number, text: string): void;
+  /** The name of the project's folder, if it is known. */
+  readonly folderName?: string;
+  /** Is called for each use of a required variable that has no value. */
+  readonly onRequired?: (name: string) => void;
 }
 
 /** A file or folder of the host that a container sees. */
@@ -117,7 +121,7 @@ export class ComposeDefinition {
     const { variables, read } = this.#source;
     const values: { [name: string]: string } = {};
     const resolved = (entry: Entry, known: Variables): Entry => {
-      const { text, unset } = interpolate(entry.value, known, "compose");
+      const { text, unset } = interpolated(entry.value, { ...this.#source, variables: known });
       values[entry.name] = text;
       return unset.length > 0 ? { ...entry, isUnset: true } : { ...entry, value: text };
     };
@@ -127,6 +131,31 @@ export class ComposeDefinition {
       values[name] = value;
       return [{ name, value, line }];
     };
+    const written = this.#layers.flatMap(({ tree }) => {
+      const environment = at(tree, "environment");
+      if (environment?.text !== undefined) {
+        this.#source.warn(
+          environment.line,
+          `the environment of ${this.name} is neither a list nor a map`,
+        );
+      }
+      const listed = (environment?.items ?? []).flatMap(({ text = "", line }) => {
+        const assignment = listedAssignment(text, this.#source);
+        return assignment.name === "" ? [] : [{ ...assignment, line }];
+      });
+      const mapped = fieldsOf(environment).map(([name, one]) => ({
+        name,
+        value: textAt(one),
+        line: one.line,
+      }));
+      return [...listed, ...mapped];
+    });
+    // An env_file can refer to the service's `environment`.
+    const own = Object.fromEntries(
+      written.flatMap(({ name, value }) =>
+        value === undefined ? [] : [[name, this.expand(value)]],
+      ),
+    );
     const missing: string[] = [];
     const ofFiles = this.#items("env_file").flatMap(({ item, folder }) => {
       const path = this.expand(item.text ?? textAt(item, "path"));
@@ -136,27 +165,8 @@ export class ComposeDefinition {
         ({ name, value }) =>
           value === undefined
             ? passedOn(name, item.line)
-            : resolved({ name, value, line: item.line }, { ...values, ...variables }),
+            : resolved({ name, value, line: item.line }, { ...values, ...own, ...variables }),
       );
-    });
-    const written = this.#layers.flatMap(({ tree }) => {
-      const environment = at(tree, "environment");
-      if (environment?.text !== undefined) {
-        this.#source.warn(
-          environment.line,
-          `the environment of ${this.name} is neither a list nor a map`,
-        );
-      }
-      const listed = (environment?.items ?? []).map(({ text = "", line }) => {
-        const [, name = "", value] = /^([^=]*)(?:=(.*))?$/s.exec(text) ?? [];
-        return { name: name.trim(), value, line };
-      });
-      const mapped = fieldsOf(environment).map(([name, one]) => ({
-        name,
-        value: textAt(one),
-        line: one.line,
-      }));
-      return [...listed, ...mapped];
     });
     const byName = new Map(ofFiles.map((one) => [one.name, one]));
     for (const { name, value, line } of written) {
@@ -214,8 +224,53 @@ export function overrideFileOf(
   return /^(docker-)?compose\.ya?ml$/.test(name) ? OVERRIDE_NAMES.find(exists) : undefined;
 }
 
-function expand(text: string | undefined, { variables }: ComposeSource): string {
-  return interpolate(text ?? "", variables, "compose").text;
+/** Tells whether Compose starts a service with these profiles. */
+export function isActive(profiles: readonly string[], variables: Variables): boolean {
+  const active = (variables["COMPOSE_PROFILES"] ?? "").split(",").map((one) => one.trim());
+  return profiles.length === 0 || active.some((one) => one === "*" || profiles.includes(one));
+}
+
+function interpolated(text: string, { variables, onRequired }: ComposeSource): Interpolated {
+  const result = interpolate(text, variables, "compose");
+  for (const name of result.required) onRequired?.(name);
+  return result;
+}
+
+function expand(text: string | undefined, source: ComposeSource): string {
+  return interpolated(text ?? "", source).text;
+}
+
+/** Compose expands an item of `environment` before it splits it, so a variable may supply the name. */
+function listedAssignment(item: string, source: ComposeSource): Assignment {
+  const split = (text: string): Assignment => {
+    const [, name = "", value] = /^([^=]*)(?:=(.*))?$/s.exec(text) ?? [];
+    return { name: name.trim(), value };
+  };
+  const { name, value } = split(expand(item, source));
+  if (value === undefined) return { name, value };
+  // The value stays as written where it can, so that its unset variables are still reported.
+  const written = split(item).value;
+  const isSame =
+    written !== undefined && interpolate(written, source.variables, "compose").text === value;
+  return { name, value: isSame ? written : literal(value) };
+}
+
+/** COMPOSE_PROJECT_NAME defaults to the last top-level `name`, and then to the folder's name. */
+function withProjectName(roots: readonly Tree[], source: ComposeSource): ComposeSource {
+  if (source.variables["COMPOSE_PROJECT_NAME"]) return source;
+  const written = roots.map((root) => textAt(root, "name")).findLast(Boolean);
+  const name = [expand(written, source), source.folderName ?? ""]
+    .map((one) =>
+      one
+        .toLowerCase()
+        .replace(/[^a-z0-9_-]/g, "")
+        .replace(/^[_-]+/, ""),
+    )
+    .find(Boolean);
+  return {
+    ...source,
+    variables: { ...source.variables, ...(name && { COMPOSE_PROJECT_NAME: name }) },
+  };
 }
 
 /** Reads another Compose file. Its values get the line that refers to it. */
@@ -230,7 +285,7 @@ function otherFile(path: string, line: number, source: ComposeSource): Tree | un
  * another file is malformed.
  */
 export function readCompose(roots: readonly Tree[], source: ComposeSource): ComposeDefinition[] {
-  return readProject(roots, source, ".", 0).map(
+  return readProject(roots, withProjectName(roots, source), ".", 0).map(
     (one) => new ComposeDefinition(one.name, one.layers, one.source),
   );
 }

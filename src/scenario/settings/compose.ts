@@ -1,5 +1,5 @@
 /** Derives a cluster's containers from a Compose file, with the settings and scripts that they mount. */
-import { type ComposeDefinition, type Mount, readCompose } from "./compose-file.ts";
+import { type ComposeDefinition, isActive, type Mount, readCompose } from "./compose-file.ts";
 import { addContainers, type Container, rolesOf } from "./containers.ts";
 import { type FileContents, type NamedText, type Neighbors, pathIn } from "./contents.ts";
 import { type Entry, readProperties } from "./properties.ts";
@@ -33,9 +33,7 @@ export function addCompose(roots: readonly Tree[], contents: FileContents): void
 
 /** Leaves out the services of inactive profiles, unless they have the only brokers. */
 function started(services: readonly Service[], contents: FileContents): readonly Service[] {
-  const active = (contents.variables["COMPOSE_PROFILES"] ?? "").split(",").map((one) => one.trim());
-  const isStarted = ({ profiles }: Service) =>
-    profiles.length === 0 || active.some((one) => one === "*" || profiles.includes(one));
+  const isStarted = ({ profiles }: Service) => isActive(profiles, contents.variables);
   const brokers = services.filter((one) => rolesOf(one).includes("broker"));
   if (!brokers.some(isStarted)) {
     const text =

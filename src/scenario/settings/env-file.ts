@@ -11,7 +11,8 @@ const ASSIGNMENT =
   /^[ \t]*(?:export[ \t]+)?([\w.-]+)[ \t]*(?:$|([=:])(?:[ \t]*'((?:\\[\s\S]|[^'\\])*)'|[ \t]*"((?:\\[\s\S]|[^"\\])*)"|(.*)))/gm;
 const ESCAPES: Variables = { n: "\n", r: "\r", t: "\t", "\\": "\\", '"': '"', $: "$$" };
 
-function literal(text: string): string {
+/** Escapes a text, so that interpolation leaves it as it is. */
+export function literal(text: string): string {
   return text.split("$").join("$$");
 }
 
