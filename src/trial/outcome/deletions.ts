@@ -3,6 +3,7 @@
  * loss, another record takes the offset, and retention or compaction later removes that one.
  */
 import type { KafkaShadow } from "../../checks/invariants/kafka-shadow.ts";
+import type { PartitionShadow } from "../../checks/invariants/partition-shadow.ts";
 import type { ReplicaLog } from "../../checks/invariants/replica-log.ts";
 import { textOf } from "../../model/clients/serializers.ts";
 import type { Micros, Observers } from "../../sim/index.ts";
@@ -94,8 +95,10 @@ export class Deletions {
       const there = offsets.get(name) ?? (offset < 0 || offsets.size >= below ? below : offset);
       if (there < below && sentAt < until) return "deleted";
     }
-    const log = this.#shadow?.partition(topicOfKey(key), partitionOfKey(key)).newestLeader?.log;
-    if (log === undefined) return offset < removed.below ? "deleted" : null;
+    const partition = this.#shadow?.partition(topicOfKey(key), partitionOfKey(key));
+    const log = partition?.newestLeader?.log;
+    if (partition === undefined || log === undefined)
+      return offset < removed.below ? "deleted" : null;
     const there = offset < 0 ? null : log.valueAt(offset);
     if (there !== null && values.includes(textOf(there))) {
       return offset < removed.below ? "deleted" : null;
@@ -107,8 +110,20 @@ export class Deletions {
     if (kept !== undefined) return kept < removed.below ? "deleted" : null;
     // A leader that started copying at a later offset never held the deleted records.
     const isUnseen = offset < 0 ? log.batchAt(0) === null : log.batchAt(offset) === null;
-    return isUnseen && offset < removed.below ? "deleted" : null;
+    if (!isUnseen || offset >= removed.below) return null;
+    const last = offset < 0 ? null : lastValueAt(partition, offset);
+    return last === null || values.includes(textOf(last)) ? "deleted" : null;
   }
+}
+
+/** Returns the value that the latest leader wrote at an offset, as far as any replica still knows. */
+function lastValueAt(
+  { replicas }: PartitionShadow,
+  offset: number,
+): ReturnType<ReplicaLog["valueAt"]> {
+  const epochOf = (log: ReplicaLog): number => log.batchAt(offset)?.partitionLeaderEpoch ?? -1;
+  const logs = replicas.flatMap((replica) => replica?.log ?? []);
+  return logs.sort((a, b) => epochOf(b) - epochOf(a))[0]?.valueAt(offset) ?? null;
 }
 
 function offsetsOf(log: ReplicaLog): Map<string, number> {
