@@ -97,8 +97,26 @@ function membersChain(
   const stopped = now === "running" ? then : now;
   const root = stopped === "running" ? null : stoppedNodes(stopped, [member], now === "running");
   if (removal?.reason === "session expired" && state.at < removal.at) return expiry(member, root);
-  if (now === "running") return rebalanceChain(place, "a rebalance", state, watch);
+  if (now === "running") {
+    const awaited = isReturnedWithoutRebalance(place, claim, watch)
+      ? `${member} to rejoin`
+      : "a rebalance";
+    return rebalanceChain(place, awaited, state, watch);
+  }
   return { root, waits: [wait("group", [member], `waited for the partition's owner ${member}`)] };
+}
+
+/** A static member that restarts in time gets its partitions back without a rebalance. */
+function isReturnedWithoutRebalance(
+  { group, partition }: GroupPlace,
+  { at }: Claim,
+  { groups }: ClusterWatch,
+): boolean {
+  const next = groups.claimsOf(group, partition).find((one) => one.at > at && one.reads);
+  return (
+    next !== undefined &&
+    !groups.rebalancesOf(group).some(({ from, to }) => from <= next.at && to > at)
+  );
 }
 
 /** True if the partition was added after the group's last assignment, and no rebalance is under way. */

@@ -140,6 +140,12 @@ const OF_OUTAGES: readonly Rule<Waiting>[] = [
     /waited for its first rebalance/,
     (about) => assignments(about).every(({ at }) => at >= about.from),
   ],
+  [
+    /waited for (\w+) to rejoin$/,
+    (about, member) =>
+      about.trace.stopped(member).some(({ to }) => to <= about.to) &&
+      assignments(about).some(({ consumer, at }) => consumer === member && at >= about.from),
+  ],
   [/waited for a rebalance|was rebalancing/, isRebalancing],
   [
     /had not noticed the new partition/,
