@@ -1,7 +1,8 @@
 /** What is inferred from a project's files alone: its modules, its Compose services and its sample requests. */
-import { chmodSync, mkdirSync, writeFileSync } from "node:fs";
+import fs, { mkdirSync, writeFileSync } from "node:fs";
+import { syncBuiltinESMExports } from "node:module";
 import { dirname, join } from "node:path";
-import { describe, expect, it, onTestFinished } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { temporaryFolder } from "../runtime/temporary-folder.ts";
 import { composeServices, declaredTopics, serviceOfModule } from "./compose.ts";
 import { runnableModules } from "./modules.ts";
@@ -314,21 +315,22 @@ it("missing Compose files and required variables get a note each", () => {
   ]);
 });
 
-it.skipIf(process.getuid() === 0)(
-  "an unreadable folder is skipped, and an unreadable file is named",
-  () => {
-    const { root } = project({ "a.js": "", "data/b.js": "" });
-    chmodSync(join(root, "data"), 0);
-    chmodSync(join(root, "a.js"), 0);
-    try {
-      const files = new ProjectFiles(root);
-      expect(files).toMatchObject({ paths: ["a.js"], unreadable: ["data"] });
-      expect(() => files.text("a.js")).toThrow("a.js: no permission to read the file");
-    } finally {
-      chmodSync(join(root, "data"), 0o700);
-    }
-  },
-);
+it("an unreadable folder is skipped, and an unreadable file is named", () => {
+  const { root } = project({ "a.js": "", "data/b.js": "" });
+  // File modes do not stop root, who may be running the tests.
+  const denied = [join(root, "data"), join(root, "a.js")];
+  const access = vi.spyOn(fs, "accessSync").mockImplementation((path) => {
+    if (denied.includes(path)) throw Object.assign(new Error("denied"), { code: "EACCES" });
+  });
+  syncBuiltinESMExports();
+  onTestFinished(() => {
+    access.mockRestore();
+    syncBuiltinESMExports();
+  });
+  const files = new ProjectFiles(root);
+  expect(files).toMatchObject({ paths: ["a.js"], unreadable: ["data"] });
+  expect(() => files.text("a.js")).toThrow("a.js: no permission to read the file");
+});
 
 it("what cannot be read of a Compose file is reported", () => {
   const warnings = [];
