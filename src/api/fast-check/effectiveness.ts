@@ -15,6 +15,7 @@ import { type GeneratedTrial, inTimeOrder } from "./generated-scenario.ts";
 import { writtenValue } from "./implied-settings.ts";
 import { type Origin, originOf } from "./origins.ts";
 import { unmetBySetting, unmetByVariant } from "./unused-settings.ts";
+import { clientSettingsOf } from "./workloads.ts";
 
 /** A fault or an operator action of a finished trial. */
 export interface Attempt {
@@ -48,6 +49,20 @@ export function attemptsOf({ faults, actions }: GeneratedTrial, trial: Trial): A
   ];
 }
 
+/** Describes a client's setting that `settings` overrides, or a producer that never starts. */
+function unusedInWorkload({ settings, workload }: GeneratedTrial): string | null {
+  const normal = (value: unknown): string => (value === "all" ? "-1" : String(value));
+  for (const [name, value] of clientSettingsOf(workload)) {
+    const other = settings[name as keyof typeof settings];
+    if (other === undefined || normal(other) === normal(value)) continue;
+    return `The workload's ${name}=${value} has no effect, because settings has ${name}=${other}.`;
+  }
+  const end = parseDuration(String(workload.duration)) ?? Number.POSITIVE_INFINITY;
+  const late = workload.producers?.find(({ start }) => (parseDuration(String(start)) ?? 0) >= end);
+  if (late === undefined) return null;
+  return `A producer starts at ${late.start}, but the load ends after ${workload.duration}.`;
+}
+
 /** An option that has missed this often, and never taken effect, is not missing by chance. */
 const MAX_MISSES = 30;
 const SAMPLES = 200;
@@ -69,6 +84,8 @@ export class Effectiveness {
       const needs = value === undefined ? null : this.#unmet(trial, unmetBySetting, name);
       if (needs !== null) return `The setting ${name} has no effect. It needs ${needs}.`;
     }
+    const unused = unusedInWorkload(trial);
+    if (unused !== null) return unused;
     for (const { set = {} } of trial.actions) {
       const afterAction: typeof unmetBySetting = (name, one) =>
         unmetBySetting(name, { ...one, settings: { ...one.settings, ...set } });

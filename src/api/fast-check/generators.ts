@@ -9,6 +9,7 @@ import { MILLISECOND } from "../../sim/index.ts";
 import { type Choice, choose, durations, oneOf } from "./choices.ts";
 import { checkCount, checkList, checkNames, checkOptions, readDuration } from "./options.ts";
 import { withOrigin } from "./origins.ts";
+import { clientSettingsOf, type Workload } from "./workloads.ts";
 
 /** A cluster with one topic, `orders`. */
 export interface ClusterShape {
@@ -110,6 +111,9 @@ const TUNING = {
   "max.in.flight.requests.per.connection": [undefined, 1],
 };
 
+/** For each result of `settings()`, the names in it that the user did not ask for. */
+const variations = new WeakMap<KafkaSettings, readonly string[]>();
+
 /**
  * Generates Kafka settings: the given ones, plus variations of the producer's batching that shrink away
  * if they do not matter. Names and values are validated like those of `--set` when the trial runs.
@@ -122,7 +126,22 @@ export function settings(choices: SettingChoices = {}): fc.Arbitrary<KafkaSettin
   const entries = Object.entries({ ...TUNING, ...choices }).map(([name, choice]) =>
     choose<unknown>(choice).map((value) => (value === undefined ? {} : { [name]: value })),
   );
-  return fc.tuple(...entries).map((parts) => Object.assign({}, ...parts));
+  const varied = Object.keys(TUNING).filter((name) => !(name in choices));
+  return fc.tuple(...entries).map((parts) => {
+    const generated: KafkaSettings = Object.assign({}, ...parts);
+    variations.set(generated, varied);
+    return generated;
+  });
+}
+
+/** Leaves out the variations that would override a setting of the workload's own clients. */
+export function yieldingTo(workload: Workload, generated: KafkaSettings): KafkaSettings {
+  const own = clientSettingsOf(workload).map(([name]) => name);
+  const overriding = variations.get(generated)?.filter((name) => own.includes(name)) ?? [];
+  if (overriding.length === 0) return generated;
+  return Object.fromEntries(
+    Object.entries(generated).filter(([name]) => !overriding.includes(name)),
+  );
 }
 
 /** An entry of a scenario's `admin:` list. */

@@ -15,6 +15,7 @@ import { clusters, operatorActions, settings } from "./generators.ts";
 import { SimulatedCluster } from "./simulated-cluster.ts";
 import { TrialStatistics } from "./statistics.ts";
 import { trialProperty } from "./trial-property.ts";
+import { Trials } from "./trials.ts";
 import { workloads } from "./workloads.ts";
 
 const folder = new TestFolder();
@@ -270,6 +271,11 @@ describe("a property cannot pass by accident", () => {
       },
       "did not start again",
     ],
+    [
+      { settings: { acks: 1 }, workload: { producers: [{ config: { acks: "all" } }] } },
+      "acks=all has no effect",
+    ],
+    [{ workload: { duration: "3s", producers: [{}, { start: "10s" }] } }, "starts at 10s"],
     [{ settings: { acks: [1, "all"] } }, "use settings()"],
     [{ cluster: { broker: 5 } }, 'Did you mean "brokers"?'],
     [{ settings: { "max.request.size": 1 } }, "No write was acknowledged"],
@@ -310,6 +316,13 @@ describe("a property cannot pass by accident", () => {
       expect(errorOf(parts, ({ outcome }) => outcome.deleted === 0)).toContain("returned false");
     },
   );
+
+  test("because a producer's own batching wins over a generated variation", () => {
+    const workload = { duration: "3s", producers: [{ config: { "linger.ms": 900 } }] };
+    const trials = fc.sample(new Trials({ workload }), { seed: 1, numRuns: 20 });
+    expect(trials.filter(({ settings }) => "linger.ms" in settings)).toEqual([]);
+    expect(trials.some(({ settings }) => "batch.size" in settings)).toBe(true);
+  });
 
   test("because an operator lowers the retention", () => {
     const actions = [{ at: "100ms", configure: "orders", set: { "retention.ms": 500 } }];

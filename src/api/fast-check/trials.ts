@@ -2,7 +2,7 @@
 import fc from "fast-check";
 import { aimAtWorkload, faultPlans } from "./fault-plans.ts";
 import type { GeneratedTrial } from "./generated-scenario.ts";
-import { clusters, settings } from "./generators.ts";
+import { clusters, settings, yieldingTo } from "./generators.ts";
 import { checkOptions, isArbitrary } from "./options.ts";
 import { workloads } from "./workloads.ts";
 
@@ -84,6 +84,10 @@ export class Trials extends fc.Arbitrary<GeneratedTrial> {
     const entries = this.#names.map((name, i) => [name, context.values[i]?.value]);
     const trial: GeneratedTrial = Object.fromEntries(entries);
     if (!Array.isArray(trial.faults)) throw new TypeError("faults: expected a list");
-    return new fc.Value({ ...trial, faults: aimAtWorkload(trial.faults, trial.workload) }, context);
+    const faults = aimAtWorkload(trial.faults, trial.workload);
+    return new fc.Value(
+      { ...trial, faults, settings: yieldingTo(trial.workload, trial.settings) },
+      context,
+    );
   }
 }

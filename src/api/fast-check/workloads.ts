@@ -5,6 +5,7 @@ import { formatDuration } from "../../sim/index.ts";
 import { COMMIT_POLICIES } from "../../workloads/consume-in-group.ts";
 import { type Choice, choose } from "./choices.ts";
 import { checkNames, checkOptions, isArbitrary, readDuration } from "./options.ts";
+import { originOf, withOrigin } from "./origins.ts";
 import { shorterTimes } from "./shrink-plan.ts";
 
 /** The clients of a scenario, and how long they run. */
@@ -12,7 +13,7 @@ export type Workload = Pick<ScenarioInput, "duration" | "producers" | "consumers
 
 export interface WorkloadChoices {
   /**
-   * `records` (the default) has producers and a consumer that reads every partition. `group` reads with
+   * `records` (the default) has producers and a consumer of all but added partitions. `group` reads with
    * a consumer group. `transactions` runs transfers between accounts.
    */
   readonly kind?: Choice<"records" | "group" | "transactions">;
@@ -68,7 +69,7 @@ export function workloads(choices: WorkloadChoices = {}): fc.Arbitrary<Workload>
     .map(([kind, count, readers, rate, keys, duration, commit]): Workload => {
       checkNames("kind of workload", [kind], ["records", "group", "transactions"]);
       if (kind === "transactions") {
-        const config = { "isolation.level": "read_committed" };
+        const config = withOrigin({ "isolation.level": "read_committed" }, { options: [] });
         return { duration, transfers: { count, rate }, consumers: [{ count: readers, config }] };
       }
       checkNames("commit mode", [commit], COMMIT_POLICIES);
@@ -147,4 +148,14 @@ function slowerLoads(workload: Workload): Workload[] {
         ? { ...workload, producers: producers.map((one) => ({ ...one, rate })) }
         : { ...workload, transfers: { ...transfers, rate } },
     );
+}
+
+/** Returns the settings that the user wrote into the `config` of the workload's producers and consumers. */
+export function clientSettingsOf({
+  producers = [],
+  consumers = [],
+}: Workload): [name: string, value: unknown][] {
+  return [...producers, ...consumers].flatMap(({ config = {} }) =>
+    originOf(config) === undefined ? Object.entries(config) : [],
+  );
 }
