@@ -52,9 +52,12 @@ export function keyOrderOf(ops: HistoryTable, records: RecordOutcomes, readers: 
         read.set(stream, value);
     }
   }
+  const isUnread = (value: number): boolean =>
+    records.isAcknowledged(value) &&
+    readers.all.every(({ partitions }) => !partitions.has(ops.values.keys[value] as number));
   const unchecked =
-    seen.size === 0
-      ? "the order of a key in several partitions, because no consumer read it"
+    seen.size === 0 || [...moved.keys()].some(isUnread)
+      ? "the order of a key in several partitions, because no consumer read them all"
       : null;
   return { unchecked, inversions };
 }

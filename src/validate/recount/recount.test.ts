@@ -122,6 +122,17 @@ faults: [{ clog: b1, peers: c1, at: 1s, for: 3s }]`);
     expect(outcome.outOfOrder).toBe(1);
   });
 
+  test("the order of a key that moves to an unread partition is not evaluated", () => {
+    const { coverage } = recounted(`duration: 8s
+topics: [{ name: orders }]
+producers: [{ rate: 20, keys: 3, config: { metadata.max.age.ms: 500 } }]
+consumers: [{}]
+admin: [{ at: 1s, add-partitions: orders, count: 4 }]`);
+    expect(coverage.partial).toEqual([
+      { check: "OrderPerKey", except: expect.stringContaining("read them all") },
+    ]);
+  });
+
   test("without keys, their order is not evaluated", () => {
     const { coverage } = recounted(
       "duration: 1s\ntopics: [{ name: orders }]\nproducers: [{ keys: 0 }]",
