@@ -41,13 +41,16 @@ const PHASE_SHARE = 0.05;
 const STATE_FROM: Micros = 100_000;
 /** An error response explains the time until the client's next retry. */
 const ASKS_AGAIN: Micros = 1_100_000;
+/** A fault that ended longer than this before an outage is not blamed for it. */
+const LOOK_BACK: Micros = 2_000_000;
 
 /**
  * Returns when the obstacle appeared. Reading can be impossible before there is anything to read, so this
  * may be before the outage, but not before the client last made progress.
  */
 function blockedSince(stall: Stall, circumstances: Circumstances): Micros {
-  const { from, lastGood } = stall;
+  const { from } = stall;
+  const lastGood = Math.max(stall.lastGood, from - LOOK_BACK);
   if (lastGood >= from) return from;
   let start = from;
   for (const at of boundsOf({ ...stall, from: lastGood, to: from }, circumstances).reverse()) {

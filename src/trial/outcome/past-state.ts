@@ -146,7 +146,8 @@ export class PastState implements ClusterState {
       minIsr: isCapped ? Math.min(least, state.replicas.length) : least,
       isLeaderAware: watch.knowsItLeads(name, state, at),
       formerLeaders: [...leaders].filter((id) => id >= 0 && id !== state.leader),
-      behind: stall?.behind ?? null,
+      // A stall can outlast its leader, and the next one does not wait for itself.
+      behind: stall?.behind.includes(state.leader) ? null : (stall?.behind ?? null),
     };
   }
 }
