@@ -41,16 +41,13 @@ const PHASE_SHARE = 0.05;
 const STATE_FROM: Micros = 100_000;
 /** An error response explains the time until the client's next retry. */
 const ASKS_AGAIN: Micros = 1_100_000;
-/** A fault that ended longer than this before an outage is not blamed for it. */
-const LOOK_BACK: Micros = 2_000_000;
 
 /**
  * Returns when the obstacle appeared. Reading can be impossible before there is anything to read, so this
  * may be before the outage, but not before the client last made progress.
  */
 function blockedSince(stall: Stall, circumstances: Circumstances): Micros {
-  const { from } = stall;
-  const lastGood = Math.max(stall.lastGood, from - LOOK_BACK);
+  const { from, lastGood } = stall;
   if (lastGood >= from) return from;
   let start = from;
   for (const at of boundsOf({ ...stall, from: lastGood, to: from }, circumstances).reverse()) {
@@ -146,7 +143,7 @@ function errorsOf({ of, partition, client }: Stall, circumstances: Circumstances
   return [...errors.ofSends(client, partition), ...own];
 }
 
-/** Faults that ended after `since` may still explain the wait. */
+/** The client may still be waiting for any broker that led after `since`. */
 function explain(
   stall: Stall,
   at: Micros,
@@ -155,7 +152,7 @@ function explain(
 ): Explanation {
   const { watch, facts, recorder } = circumstances;
   const { of, client: name } = stall;
-  const state = new PastState(circumstances, at, since);
+  const state = new PastState(circumstances, at, Math.min(at, stall.from), since);
   const partition = state.partition(stall.partition);
   if (partition === undefined) return stated("the partition had no leader yet", null, true);
   if (watch.isDeleted(stall.partition, at)) return deleted(stall.partition, at, watch);

@@ -27,18 +27,20 @@ export class PastState implements ClusterState {
   readonly controller: string | null;
   readonly at: Micros;
   readonly #since: Micros;
+  readonly #blockedSince: Micros;
   readonly #recorded: Recorded;
   /** The obstructing faults that were in force at some time since `#since`. */
   readonly #faults: readonly AppliedFault[];
 
   #quorum: RootCause | null | undefined;
 
-  /** `since` is when the wait started. */
-  constructor(recorded: Recorded, at: Micros, since: Micros) {
+  /** `since` is when the wait started, and `blockedSince` when progress became impossible. */
+  constructor(recorded: Recorded, at: Micros, since: Micros, blockedSince = since) {
     const { watch, facts, faults } = recorded;
     this.#recorded = recorded;
     this.at = at;
     this.#since = since - NOTICED_WITHIN;
+    this.#blockedSince = blockedSince - NOTICED_WITHIN;
     this.isKRaft = facts.features.kraft === true;
     this.voters = watch.votersAt(at);
     this.controller = watch.controllerAt(at);
@@ -134,7 +136,9 @@ export class PastState implements ClusterState {
     const index = states.findLastIndex((one) => one.at <= at);
     const state = states[index];
     if (state === undefined) return undefined;
-    const earlier = states.filter((_, i) => i < index && (states[i + 1]?.at ?? 0) >= this.#since);
+    const earlier = states.filter(
+      (_, i) => i < index && (states[i + 1]?.at ?? 0) >= this.#blockedSince,
+    );
     const leaders = new Set(earlier.map(({ leader }) => leader));
     const topic = topicOfKey(name);
     const configured = facts.topics.find((one) => one.name === topic)?.minInsyncReplicas;
