@@ -1,14 +1,22 @@
 /**
  * Finds settings that Kafka accepts, but under which a client can never make progress.
  *
- * A scenario whose transactions or stream application could not even start is rejected. The other cases
- * run, so that their effect can be seen, and become facts for the waiver `misconfigured`.
+ * Such a scenario runs, so that the effect can be seen. These are the facts for the waiver `misconfigured`.
  */
-import type { ConfiguredLimits, WriteLimit } from "../checks/waivers/misconfigurations.ts";
-import { PRODUCER_DEFAULTS, type ProducerConfig } from "../model/clients/config.ts";
+import type {
+  ConfiguredLimits,
+  UnservedClients,
+  WriteLimit,
+} from "../checks/waivers/misconfigurations.ts";
+import {
+  CONSUMER_DEFAULTS,
+  PRODUCER_DEFAULTS,
+  type ProducerConfig,
+} from "../model/clients/config.ts";
 import type { BrokerConfig, TopicConfig } from "../model/kafka/config.ts";
+import { plural } from "../util/numbers.ts";
+import { clientDefaults } from "./kafka-release.ts";
 import type { ParsedScenario as Scenario } from "./scenario-schema.ts";
-import type { Complaint } from "./schema-message.ts";
 
 const MIN_ISR = "min.insync.replicas";
 const OFFSETS_FACTOR = "offsets.topic.replication.factor";
@@ -55,11 +63,12 @@ export interface Writers {
 
 /** `brokers` has every configuration that a broker has during the trial. */
 export function configuredLimits(
-  { topics, admin, consumers }: Scenario,
+  scenario: Scenario,
   brokers: readonly BrokerConfig[],
   writers: readonly Writers[],
   configOf: (broker: BrokerConfig, topic: Scenario["topics"][number]) => TopicConfig,
 ): ConfiguredLimits {
+  const { topics, admin, consumers } = scenario;
   const isChanged = (name: string) =>
     admin.some(
       (one) =>
@@ -103,11 +112,14 @@ export function configuredLimits(
   const hasGroups = consumers.some(({ group }) => group !== undefined);
   const groupLimit =
     hasGroups && !isChanged("__consumer_offsets") ? onEvery(brokers, unwritableOffsets) : null;
-  return groupLimit === null ? { writeLimits } : { writeLimits, groupLimit };
+  const unserved = coordinatedClients(scenario).flatMap((clients) =>
+    unservedClients(scenario, brokers, clients),
+  );
+  return { writeLimits, unserved, ...(groupLimit === null ? {} : { groupLimit }) };
 }
 
 /** The settings of a workload's clients that a coordinator must accept. */
-export interface CoordinatedClients {
+interface CoordinatedClients {
   readonly field: "transfers" | "streams";
   /** Null if they use no transactions. */
   readonly transactionTimeoutMs: number | null;
@@ -115,17 +127,41 @@ export interface CoordinatedClients {
   readonly sessionTimeoutMs: number | null;
 }
 
+function coordinatedClients(scenario: Scenario): CoordinatedClients[] {
+  const { transfers, streams } = scenario;
+  const defaults = clientDefaults(scenario, true);
+  const [transaction, session] = ["transaction.timeout.ms", "session.timeout.ms"] as const;
+  const clients: CoordinatedClients[] = [];
+  if (transfers !== undefined) {
+    const config = { ...PRODUCER_DEFAULTS, ...defaults.producer, ...transfers.config };
+    const transactionTimeoutMs = Number(config[transaction]);
+    clients.push({ field: "transfers", transactionTimeoutMs, sessionTimeoutMs: null });
+  }
+  if (streams !== undefined) {
+    const { config } = streams;
+    const isTransactional = config["processing.guarantee"] === "exactly_once_v2";
+    clients.push({
+      field: "streams",
+      transactionTimeoutMs: isTransactional
+        ? (config[transaction] ?? defaults.producer[transaction] ?? PRODUCER_DEFAULTS[transaction])
+        : null,
+      sessionTimeoutMs: config[session] ?? defaults.consumer[session] ?? CONSUMER_DEFAULTS[session],
+    });
+  }
+  return clients;
+}
+
 /** Returns the reason why a coordinator would never serve these clients, if there is one. */
-export function unservedClients(
+function unservedClients(
   { cluster }: Scenario,
   brokers: readonly BrokerConfig[],
   { field, transactionTimeoutMs, sessionTimeoutMs }: CoordinatedClients,
-): Complaint[] {
+): UnservedClients[] {
   const tooFewBrokers =
     (key: typeof OFFSETS_FACTOR | typeof TRANSACTIONS_FACTOR) => (broker: BrokerConfig) =>
       broker[key] <= cluster.brokers
         ? null
-        : `needs ${broker[key]} brokers (${key}), but there are ${cluster.brokers}: lower it in cluster.config`;
+        : `${key} is ${broker[key]}, but the cluster has only ${plural(cluster.brokers, "broker")}`;
   const transactionTimeout = ({ "transaction.max.timeout.ms": most }: BrokerConfig) =>
     (transactionTimeoutMs ?? 0) <= most
       ? null
@@ -139,8 +175,8 @@ export function unservedClients(
       ? []
       : [(broker: BrokerConfig) => sessionOutOfBounds(sessionTimeoutMs, broker)]),
   ];
-  const [message] = rules.flatMap((rule) => onEvery(brokers, rule) ?? []);
-  return message === undefined ? [] : [{ path: [field], message }];
+  const [because] = rules.flatMap((rule) => onEvery(brokers, rule) ?? []);
+  return because === undefined ? [] : [{ workload: field, because }];
 }
 
 /** Describes a session timeout that the group coordinator rejects [GRP-30], or returns null. */

@@ -28,18 +28,32 @@ const ONE_OFFSETS_REPLICA = { "min.insync.replicas": 2, "offsets.topic.replicati
 
 describe.each(["3.9", "4.4"])("on Kafka %s", (kafka) => {
   test.each([
-    ["offsets.topic.replication.factor", 4, GROUP],
     ["offsets.topic.replication.factor", 4, STREAMS],
     ["transaction.state.log.replication.factor", 4, TRANSFERS],
     ["transaction.state.log.replication.factor", 4, STREAMS],
     ["transaction.max.timeout.ms", 100, TRANSFERS],
     ["transaction.max.timeout.ms", 100, STREAMS],
-    ["group.min.session.timeout.ms", 100_000, GROUP],
     ["group.min.session.timeout.ms", 100_000, STREAMS],
-  ])("%s=%i is rejected at once", (key, value, workload) => {
-    expect(() => resolved({ kafka, cluster: { config: { [key]: value } }, ...workload })).toThrow(
-      key,
-    );
+  ])("%s=%i is expected, and named", (key, value, workload) => {
+    const others = {
+      topics: [{ name: "a" }, { name: "b" }],
+      producers: [{ rate: 3, topics: ["a"] }],
+    };
+    const scenario = resolved({
+      kafka,
+      cluster: { config: { [key]: value } },
+      ...others,
+      ...workload,
+    });
+    const result = runTrial({ scenario, seed: "1" });
+    expect([result.status, headlineOf(result)]).toEqual(["expected", expect.stringContaining(key)]);
+  });
+
+  test.each([
+    ["offsets.topic.replication.factor", 4],
+    ["group.min.session.timeout.ms", 100_000],
+  ])("%s=%i is rejected at once for a group", (key, value) => {
+    expect(() => resolved({ kafka, cluster: { config: { [key]: value } }, ...GROUP })).toThrow(key);
   });
 
   test.each([
@@ -100,9 +114,13 @@ describe("before Kafka 3.7, fewer replicas than min.insync.replicas", () => {
     expect(run({ kafka, cluster, topics: [single], producers }).status).toBe("passed");
   });
 
-  test("are rejected for the transaction log", () => {
+  test("are named for the transaction log", () => {
     const config = { "transaction.state.log.replication.factor": 1 };
-    expect(() => resolved({ kafka, cluster: { config }, ...TRANSFERS })).toThrow("min.isr=2");
+    const { outside } = runTrial({
+      scenario: resolved({ kafka, cluster: { config }, ...TRANSFERS }),
+      seed: "1",
+    });
+    expect(JSON.stringify(outside)).toContain("min.isr=2");
   });
 
   test("do not waive a stall that has nothing to do with groups", () => {

@@ -107,7 +107,6 @@ const LIMITS = {
   "group.consumer.max.session.timeout.ms": 1_500,
   "group.consumer.min.heartbeat.interval.ms": 1_500,
   "group.consumer.max.heartbeat.interval.ms": 100,
-  "transaction.max.timeout.ms": 200,
 };
 
 /** The model implements these, but they concern things that a scenario's own clients never do. */
@@ -167,8 +166,7 @@ test.each(CASES)("$owner $key changes a trial", ({ owner, key, scenario, value, 
 });
 
 test.each(Object.entries(LIMITS))("%s limits another setting", (key, value) => {
-  const scenario = key.startsWith("transaction") ? "kraft" : "members";
-  expect(() => resolved(scenario, [`${key}=${value}`])).toThrow(
+  expect(() => resolved("members", [`${key}=${value}`])).toThrow(
     /timeout.ms|interval.ms|group.version/,
   );
 });

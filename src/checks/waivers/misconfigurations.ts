@@ -30,12 +30,25 @@ export interface WriteLimit {
   readonly because: string;
 }
 
+/** A workload that no coordinator would ever serve. */
+export interface UnservedClients {
+  readonly workload: "transfers" | "streams";
+  /** Names the setting and its value. */
+  readonly because: string;
+}
+
 /** What follows from the settings alone. Only settings that never change during the trial count. */
 export interface ConfiguredLimits {
   readonly writeLimits?: readonly WriteLimit[];
+  readonly unserved?: readonly UnservedClients[];
   /** Why the coordinator cannot store any group. Absent if it can. */
   readonly groupLimit?: string;
 }
+
+const WRITES_PROCEED = {
+  check: "WritesProceed",
+  description: "A healthy cluster accepts writes",
+} as const;
 
 export class Misconfigurations {
   /** The first write that a limit rejects, by producer and topic. */
@@ -44,9 +57,21 @@ export class Misconfigurations {
   readonly #writers = new Map<string, Set<string>>();
 
   constructor(observers: Observers, limits: ConfiguredLimits, registry: WaiverRegistry) {
-    const { writeLimits = [], groupLimit } = limits;
+    const { writeLimits = [], unserved = [], groupLimit } = limits;
     if (groupLimit !== undefined) {
       registry.open("misconfigured", { at: 0, because: groupLimit, checks: [UNFORMED_GROUP] });
+    }
+    for (const { workload, because } of unserved) {
+      const excusedAs = `writes of ${workload}`;
+      registry.open("misconfigured", { at: 0, because, checks: [excusedAs] });
+      const observed = `${workload} could not start`;
+      this.#blocked.set(excusedAs, {
+        ...WRITES_PROCEED,
+        at: 0,
+        observed,
+        excusedAs,
+        producer: workload,
+      });
     }
     for (const { topic } of writeLimits) this.#writers.set(topic, new Set());
     observers.on<RecordAcknowledged>("RecordAcknowledged", ({ topic, producer }) => {
@@ -60,9 +85,8 @@ export class Misconfigurations {
       if (limit === undefined) return;
       registry.open("misconfigured", { at, because: limit.because, checks: [excusedAs] });
       this.#blocked.set(excusedAs, {
-        check: "WritesProceed",
+        ...WRITES_PROCEED,
         at,
-        description: "A healthy cluster accepts writes",
         observed: `${producer} could not write any record to ${topic}`,
         topic,
         excusedAs,
