@@ -77,8 +77,9 @@ export function writeGaps(input: RecountInput, records: Records): Gaps[] {
           .filter((one) => one.partition === partition && one.result === "ok")
           .map((one) => one.endedAt),
       );
-      const isStartUp = ({ from, to }: Span): boolean => from < first && to - from < 2 * SECOND;
       const ends = [...acknowledgments, ...sends.filter(isAbandoned).map(({ endedAt }) => endedAt)];
+      const isStartUp = ({ from, to }: Span): boolean =>
+        from < first && to - from < 2 * SECOND && ends.includes(to);
       const stalls = outages(waits, ends, []).filter((span) => !isStartUp(span));
       return { client, partition, spans: outages(stalls, ends, input.stopped(client)) };
     },
