@@ -190,6 +190,7 @@ test("a form of a bug that only the model has shown is a suspicion", () => {
 cluster: { controllers: 1, config: { auto.create.topics.enable: false } }
 topics: [{ name: events, replicas: [[2, 3], [2, 3], [2, 3]] }]
 producers: [{ rate: 30 }]
+consumers: [{ count: 1 }]
 admin:
 ${[0, 1, 2].map((i) => `  - { at: ${500 + 100 * i}ms, reassign: events-${i}, to: [3, 2] }`).join("\n")}
   - { at: 1500ms, elect: preferred }
@@ -197,9 +198,24 @@ ${[0, 1, 2].map((i) => `  - { at: ${500 + 100 * i}ms, reassign: events-${i}, to:
   - { at: 3200ms, create-topic: events, partitions: 3, replicationFactor: 1 }
 faults: [{ delay-messages: b2, type: FetchMetadata.response, by: 1500ms, at: 2900ms, for: 1s }]
 `;
-  const screens = ["1", "2", "3", "4", "5", "6"].map((seed) => run(text, {}, seed).screen);
+  const screens = Array.from({ length: 12 }, (_, i) => run(text, {}, `${i + 1}`).screen);
   const hit = screens.filter((screen) => screen.includes("hint-of-deleted-topic"));
   expect(hit.length).toBeGreaterThan(0);
   for (const screen of hit)
     expect(screen).toMatch(/^SUSPECTED KAFKA BUG .*\n.*not yet reproduced in this form/);
+});
+
+test("a partition that was revoked, and not added, is another form of added-unnoticed", () => {
+  const { screen } = run(`${HEAD}duration: 12s
+cluster: { controllers: 1, config: { offsets.topic.num.partitions: 1 } }
+topics: [{ name: events, partitions: 4 }]
+producers: [{ rate: 10 }]
+consumers:
+  - { count: 2, group: g, static: true, assignor: cooperative-sticky, config: { session.timeout.ms: 10000 } }
+faults:
+  - { kill: c2, at: 0s, for: 4s }
+  - { delay-messages: c1, type: SyncGroup.response, by: 5s, at: 3500ms, for: 3s }
+  - { kill: c1, at: 7s, for: 1s }
+`);
+  expect(screen).toMatch(/^SUSPECTED KAFKA BUG .*\n.*added-unnoticed .*not yet reproduced/);
 });

@@ -36,8 +36,9 @@ export function watchLeaderHints(
     const because =
       `${hint.topic} was recreated at ${time(createdAt)}; at ${time(at)} a Produce response gave ${hint.client} ` +
       `the leader of the deleted ${partition.name} in epoch ${hint.leaderEpoch}, so it ignores lower epochs`;
-    // Unless a response was delayed past the recreation, the hint came from a broker with stale metadata.
-    const wasDelayed = rejections.get(partition)?.some((one) => one < createdAt) === true;
+    // Unless this response was delayed past the recreation, the hint came from a broker with stale metadata.
+    const wasDelayed =
+      rejections.get(partition)?.some((one) => hint.sentAt <= one && one < createdAt) === true;
     const extent = { at, because, partition, isReached, isUnconfirmedForm: !wasDelayed };
     registry.open("hint-of-deleted-topic", extent);
   });

@@ -2,6 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { PLACE } from "../testing/cluster-stream.ts";
 import { Stream } from "../testing/stream.ts";
+import { emit } from "./testing/premises.ts";
 
 function convergence(stream: Stream): string | null {
   const finding = {
@@ -307,4 +308,13 @@ describe("a waiver for a stall closes when its cause is repaired", () => {
     expect(convergence(stream)).toBe("C-34");
     expect(convergence(assign(stream.recreated(), [1, 2, 3], [3]))).toBe(null);
   });
+});
+
+it("a follower that lost its own leader epochs is an unconfirmed form of log-start-forgotten", () => {
+  const stream = new Stream().committed("a", "b");
+  emit(stream, "LogStartMoved", { broker: 2, logStartOffset: 2, reason: "retention" });
+  stream.kill(2).restart(2, 2).follow(2, 1, 0);
+  emit(stream, "FollowerFailed", { broker: 2, reason: "append" }).wait();
+  const finding = { check: "Convergence", at: stream.at, description: "", observed: "", ...PLACE };
+  expect(stream.waivers.outside(finding).bug).toMatchObject({ isUnconfirmedForm: true });
 });

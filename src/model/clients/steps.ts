@@ -1,4 +1,5 @@
 /** Steps of the clients that are reported to the invariants. Types only. */
+import type { Micros } from "../../sim/index.ts";
 
 /** A consumer handled the leader's response to a validation of its position. */
 export interface PositionValidated {
@@ -57,6 +58,8 @@ export interface LeaderHintTaken {
   readonly topic: string;
   readonly partition: number;
   readonly leaderEpoch: number;
+  /** When the producer sent the request that this response is for. */
+  readonly sentAt: Micros;
 }
 
 /** Every step of a producer or consumer. */

@@ -556,7 +556,7 @@ faults: [{ clog: b1, peers: c1, at: 1s, for: 3s }]`),
     "the topic was recreated": (premise) => {
       const stream = cluster().isr(2, 1, [2, 3]);
       if (premise) stream.recreated();
-      const hint = { client: "p1", topic: "orders", partition: 0, leaderEpoch: 1 };
+      const hint = { client: "p1", topic: "orders", partition: 0, leaderEpoch: 1, sentAt: 0 };
       stream.observers.emitStep({ kind: "LeaderHintTaken", ...hint }, 0, stream.at);
       return waiverOf(stream, "ProducersMoveOn");
     },

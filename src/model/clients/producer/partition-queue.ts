@@ -34,6 +34,8 @@ export class ProducerBatch {
   attempts = 0;
   /** The number of times this batch was sent. */
   sends = 0;
+  /** The time of the last attempt. */
+  sentAt: Micros = 0;
   /** The last response proves that the batch was not appended [C-14]. */
   rejected = false;
   /** The batch failed and is reported as not written, regardless of the evidence. */

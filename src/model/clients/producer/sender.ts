@@ -265,6 +265,7 @@ export class Sender implements NetworkUser, ResponseListener<"Produce"> {
       if (identity !== null && head.baseSequence < 0) identity.sequence(head);
       head.closed = true;
       head.sends++;
+      head.sentAt = now;
       head.rejected = false;
       head.sequenceReset = false;
       head.leaderEpoch = partition.metadata.leaderEpoch;
@@ -343,7 +344,8 @@ export class Sender implements NetworkUser, ResponseListener<"Produce"> {
         this.updater.metadata.updateLeader(metadata, response.currentLeader)
       ) {
         const { topic, partition, leaderEpoch } = metadata;
-        const hint = { client: this.#context.name, topic, partition, leaderEpoch };
+        const { sentAt } = batch;
+        const hint = { client: this.#context.name, topic, partition, leaderEpoch, sentAt };
         this.#context.observeStep<LeaderHintTaken>({ kind: "LeaderHintTaken", ...hint });
       }
       if (refreshesMetadata(errorCode)) this.updater.requestUpdate();
