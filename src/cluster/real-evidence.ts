@@ -40,10 +40,14 @@ export interface ChangedMethod {
   readonly class: string;
   readonly name: string;
   readonly descriptor: string;
-  /** The probe at the method's start. The probes of `lines` follow it. */
+  /** The probe at the method's start. The probes of `lines` and then those of `branches` follow it. */
   readonly probe: number;
   /** The source lines with new or changed code, or next to removed code. */
   readonly lines: readonly number[];
+  /** The line of each branch on those lines. A condition has two. Older journals have none. */
+  readonly branches?: readonly number[];
+  /** The source file, such as `kafka/cluster/Partition.scala`. Older journals lack it. */
+  readonly file?: string;
   /** True if a static initializer runs it, which on a warm JVM may have happened before the trial. */
   readonly isInInitializer: boolean;
 }

@@ -3,7 +3,13 @@ import type { ChangedCode } from "../cluster/real-evidence.ts";
 import { changeCoverage } from "./change-coverage.ts";
 import { changeLines } from "./summary/format-real.ts";
 
-const method = { class: "kafka.Log", descriptor: "()V", isInInitializer: false };
+const method = {
+  class: "kafka.Log",
+  descriptor: "()V",
+  isInInitializer: false,
+  file: "kafka/Log.java",
+  branches: [],
+};
 const CODE: ChangedCode = {
   digest: "1",
   classes: ["kafka.Log"],
@@ -27,9 +33,19 @@ describe("the coverage of a change", () => {
   test("names what did not run", () => {
     expect(changeLines(changeCoverage(CODE, new Set([0, 1]), "cold"), 5)).toEqual([
       "only part of it ran: 1 of 5 changed lines, 1 of 2 methods, 1 of 1 class",
-      "Log.size never ran (line 30)",
-      "Log.append ran, but not lines 11-12, 20",
+      "Log.java: lines 11-12, 20, 30 never ran",
     ]);
+  });
+
+  test("is incomplete while a changed condition has gone only one way", () => {
+    const methods = [{ ...method, name: "append", probe: 0, lines: [10], branches: [10, 10] }];
+    const linesOf = (probes) =>
+      changeLines(changeCoverage({ ...CODE, methods }, new Set(probes), "cold"), 5);
+    expect(linesOf([0, 1, 3])).toEqual([
+      "only part of it ran: 1 of 1 changed line, 1 of 2 branches, 1 of 1 method, 1 of 1 class",
+      "Log.java: line 10 took 1 of 2 branches",
+    ]);
+    expect(linesOf([0, 1, 2, 3])).toEqual([expect.stringMatching(/^all of it ran/)]);
   });
 
   test("does not claim that a static initializer never ran on a warm JVM", () => {

@@ -46,6 +46,34 @@ describe.skipIf(!hasTools)("a patch", { timeout: 120_000 }, () => {
   }
   const patched = (source: string) =>
     changedClasses({ classPath, patch: compile(source) }, () => {});
+  function run(jar: string) {
+    const probes = new Set<number>();
+    const printed: string[] = [];
+    const world = new World({ seed: "1" });
+    const launch = {
+      jars: `${jar}:${classPath}`,
+      logging: [],
+      jvmOptions: ["-Xverify:remote"],
+      changed: { jar, isRedefined: false },
+      probed: (probe: number) => probes.add(probe),
+    };
+    const disk = new RealDisk(join(folder.path, `b${builds}`, "disk"), isIndex);
+    const node = world.addNode({
+      ...{ name: "b1", group: "broker", disk },
+      factory: (context) =>
+        kafkaJvm(world, launch, {
+          ...{ context, disk, folder: join(folder.path, `b${builds}`), commandLine: ["kafka.Log"] },
+          network: kafkaNetwork(world, context),
+          printed: (line) => printed.push(line),
+          exited: () => context.exit(),
+        }),
+    });
+    world.start(node);
+    world.runUntil(1_000_000);
+    world.close();
+
+    return { probes, printed };
+  }
   beforeAll(() => packJar(join(compile(SOURCE), "main"), classPath), 60_000);
   afterAll(() => folder.remove());
 
@@ -71,35 +99,45 @@ describe.skipIf(!hasTools)("a patch", { timeout: 120_000 }, () => {
     const { jar, obstacle, code } = await patched(source);
     expect(obstacle).toBeNull();
 
-    const probes = new Set<number>();
-    const printed: string[] = [];
-    const world = new World({ seed: "1" });
-    const launch = {
-      jars: `${jar}:${classPath}`,
-      logging: [],
-      jvmOptions: ["-Xverify:remote"],
-      changed: { jar, isRedefined: false },
-      probed: (probe: number) => probes.add(probe),
-    };
-    const disk = new RealDisk(join(folder.path, "b1", "disk"), isIndex);
-    const node = world.addNode({
-      ...{ name: "b1", group: "broker", disk },
-      factory: (context) =>
-        kafkaJvm(world, launch, {
-          ...{ context, disk, folder: join(folder.path, "b1"), commandLine: ["kafka.Log"] },
-          network: kafkaNetwork(world, context),
-          printed: (line) => printed.push(line),
-          exited: () => context.exit(),
-        }),
-    });
-    world.start(node);
-    world.runUntil(1_000_000);
-    world.close();
-
+    const { probes, printed } = run(jar);
     expect(printed).toEqual(["append"]);
     expect(changeCoverage(code, probes, "cold").methods).toMatchObject([
       { name: "append", executed: true, changedLines: [7, 8], linesNotExecuted: [8] },
       { name: expect.stringContaining("lambda$clean"), executed: false, changedLines: [13] },
     ]);
+  });
+
+  test("counts the branches that each kind of condition took", async () => {
+    const conditions = [
+      ["if (n > 0) n += 0;", 2, 2],
+      ["if (n >= 0) n += 0;", 2, 1],
+      ["if (n == 7) n += 0;", 2, 1],
+      ["if (n < 2 && n != 0) n += 0;", 4, 4],
+      ["if (n > offset + 2) n += 0;", 2, 1],
+      ['if ((n == 1 ? null : "") == null) n += 0;', 4, 4],
+      ["if (Log.class == Log.class) n += 0;", 2, 1],
+      [
+        "switch (n) { case 0: case 1: n += 0; break; case 2: case 3: n += 0; break; default: n += 0; }",
+        3,
+        2,
+      ],
+      [
+        "switch (n - 2) { case -2: n += 0; break; case 99999: n += 0; break; default: n += 0; }",
+        3,
+        2,
+      ],
+    ];
+    const loop = `for (int n = 0; n < 3; n++) {\n${conditions.map(([code]) => code).join("\n")} }`;
+    const { jar, code } = await patched(
+      SOURCE.replace("if (offset < 0)", `${loop}\nif (offset < 0)`),
+    );
+    const { probes, printed } = run(jar);
+    expect(printed).toEqual(["append"]);
+    const [file] = changeCoverage(code, probes, "cold").files;
+    expect(file.name).toBe("kafka/Log.java");
+    const measured = file.lines.slice(1, 1 + conditions.length);
+    expect(measured.map((one) => [one.branches, one.branchesTaken])).toEqual(
+      conditions.map((one) => one.slice(1)),
+    );
   });
 });

@@ -76,7 +76,8 @@ function parseMethods(table: string): Omit<ChangedCode, "digest"> {
   const classes = new Set<string>();
   const methods: ChangedMethod[] = [];
   for (const row of table.split("\n").slice(0, -1)) {
-    const [owner = "", name, descriptor = "", probe, isInInitializer, lines] = row.split("\t");
+    const [owner = "", name, descriptor = "", probe, isInInitializer, lines, branches, file = ""] =
+      row.split("\t");
     classes.add(owner);
     if (name === undefined) continue;
     methods.push({
@@ -85,6 +86,8 @@ function parseMethods(table: string): Omit<ChangedCode, "digest"> {
       descriptor,
       probe: Number(probe),
       lines: lines ? lines.split(",").map(Number) : [],
+      branches: branches ? branches.split(",").map(Number) : [],
+      file,
       isInInitializer: isInInitializer === "true",
     });
   }

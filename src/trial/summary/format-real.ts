@@ -2,7 +2,7 @@
 import type { ServerError } from "../../cluster/real-evidence.ts";
 import { formatTime } from "../../sim/index.ts";
 import { grouped, plural } from "../../util/numbers.ts";
-import type { ChangeCoverage, MethodCoverage } from "../change-coverage.ts";
+import type { ChangeCoverage, FileCoverage, MethodCoverage } from "../change-coverage.ts";
 
 const VERDICTS = {
   all: "all of it ran",
@@ -11,15 +11,15 @@ const VERDICTS = {
   unknown: "could not be measured",
 };
 
-/** Returns the totals, and then at most `limit` of the methods that did not run in full. */
+/** Returns the totals, and then at most `limit` of the files and methods that did not run in full. */
 export function changeLines(coverage: ChangeCoverage | null, limit: number): string[] {
   if (coverage === null) return [];
-  const { executed, classes, methods } = coverage;
+  const { executed, classes, methods, files } = coverage;
   const gaps = [
-    ...methods.filter((one) => one.executed === false).map((one) => formatNeverRan(one)),
+    ...files.flatMap(formatGaps),
     ...methods
-      .filter((one) => one.executed === true && one.linesNotExecuted.length > 0)
-      .map((one) => `${nameOf(one)} ran, but not ${formatLines(one.linesNotExecuted)}`),
+      .filter((one) => one.executed === false && one.changedLines.length === 0)
+      .map((one) => `${nameOf(one)} never ran`),
     ...methods
       .filter((one) => one.executed === null)
       .map((one) => `${nameOf(one)} runs in a static initializer: measure it with --cold`),
@@ -35,26 +35,34 @@ export function changeLines(coverage: ChangeCoverage | null, limit: number): str
   ];
 }
 
-function formatTotals({ classes, methods }: ChangeCoverage): string {
-  const lines = methods.filter(({ executed }) => executed !== null);
-  const changed = lines.flatMap(({ changedLines }) => changedLines).length;
-  const missed = lines.flatMap(({ linesNotExecuted }) => linesNotExecuted).length;
+function formatTotals({ classes, methods, files }: ChangeCoverage): string {
+  const lines = files.flatMap((file) => file.lines);
+  const executed = lines.filter((one) => one.executed).length;
+  const branches = lines.reduce((sum, one) => sum + one.branches, 0);
+  const taken = lines.reduce((sum, one) => sum + one.branchesTaken, 0);
   const ran = (all: readonly { readonly executed: boolean | null }[]) =>
     grouped(all.filter(({ executed }) => executed === true).length);
   const totals = [
-    ...(changed === 0
+    ...(lines.length === 0
       ? []
-      : [`${grouped(changed - missed)} of ${plural(changed, "changed line")}`]),
+      : [`${grouped(executed)} of ${plural(lines.length, "changed line")}`]),
+    ...(branches === 0 ? [] : [`${grouped(taken)} of ${grouped(branches)} branches`]),
     `${ran(methods)} of ${plural(methods.length, "method")}`,
     `${ran(classes)} of ${grouped(classes.length)} ${classes.length === 1 ? "class" : "classes"}`,
   ];
   return totals.join(", ");
 }
 
-/** The first line tells overloads apart. */
-function formatNeverRan(method: MethodCoverage): string {
-  const [line] = method.changedLines;
-  return `${nameOf(method)} never ran${line === undefined ? "" : ` (line ${line})`}`;
+/** Returns one line, or none if all changes in the file ran. */
+function formatGaps({ name, lines }: FileCoverage): string[] {
+  const missed = lines.filter((one) => !one.executed).map((one) => one.line);
+  const gaps = [
+    ...(missed.length === 0 ? [] : [`${formatLines(missed)} never ran`]),
+    ...lines
+      .filter((one) => one.executed && one.branchesTaken < one.branches)
+      .map((one) => `line ${one.line} took ${one.branchesTaken} of ${one.branches} branches`),
+  ];
+  return gaps.length === 0 ? [] : [`${name.slice(name.lastIndexOf("/") + 1)}: ${gaps.join("; ")}`];
 }
 
 function nameOf(method: MethodCoverage): string {

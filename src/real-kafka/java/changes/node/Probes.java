@@ -32,5 +32,22 @@ public final class Probes {
     send(new byte[] {(byte) (probe >> 24), (byte) (probe >> 16), (byte) (probe >> 8), (byte) probe});
   }
 
+  public static void equal(int a, int b, int first) throws Throwable { hit(a == b ? first : first + 1); }
+
+  public static void less(int a, int b, int first) throws Throwable { hit(a < b ? first : first + 1); }
+
+  public static void greater(int a, int b, int first) throws Throwable { hit(a > b ? first : first + 1); }
+
+  public static void same(Object a, Object b, int first) throws Throwable { hit(a == b ? first : first + 1); }
+
+  /** Each case of a switch has three characters: the halves of its key, and its branch. The default is branch 0. */
+  public static void select(int key, String cases, int first) throws Throwable {
+    int branch = 0;
+    for (int i = 0; i < cases.length(); i += 3) {
+      if ((cases.charAt(i) << 16 | cases.charAt(i + 1)) == key) branch = cases.charAt(i + 2);
+    }
+    hit(first + branch);
+  }
+
   private static void send(byte[] bytes) throws Throwable { print.invokeExact(STREAM, bytes); }
 }
