@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ChangeSum } from "./change-sum.ts";
+import { ChangeSum, isSameChange } from "./change-sum.ts";
 import { CampaignSummary } from "./summary.ts";
 
 test("a campaign is inconclusive until a trial has executed the change", () => {
@@ -11,4 +11,15 @@ test("a campaign is inconclusive until a trial has executed the change", () => {
   expect(summary.status).toBe("inconclusive");
   change.add({ digest: "a", probes: [0, 1] });
   expect(summary.status).toBe("passed");
+});
+
+test("a campaign whose journal has no branches can resume with the same changed lines", () => {
+  const codeOf = (digest, method) => ({
+    digest,
+    classes: ["Log"],
+    methods: [{ class: "Log", name: "append", descriptor: "()V", probe: 0, lines: [7], ...method }],
+  });
+  expect(isSameChange(codeOf("a"), codeOf("b", { branches: [7, 7] }))).toBe(true);
+  expect(isSameChange(codeOf("a"), codeOf("b", { branches: [], lines: [8] }))).toBe(false);
+  expect(isSameChange(codeOf("a", { branches: [] }), codeOf("b", { branches: [] }))).toBe(false);
 });

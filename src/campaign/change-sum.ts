@@ -4,6 +4,16 @@ import type { ChangedCode } from "../cluster/real-evidence.ts";
 import { type ChangeCoverage, changeCoverage } from "../trial/change-coverage.ts";
 import type { TrialSummary } from "./task.ts";
 
+/** The digest includes the probes. A journal from before branches had probes is compared by its changed lines. */
+export function isSameChange(recorded?: ChangedCode, current?: ChangedCode): boolean {
+  if (recorded === undefined || recorded.methods.every(({ branches }) => branches !== undefined)) {
+    return recorded?.digest === current?.digest;
+  }
+  const linesOf = (code?: ChangedCode): string =>
+    JSON.stringify(code?.methods.map((one) => [one.class, one.name, one.descriptor, one.lines]));
+  return linesOf(recorded) === linesOf(current);
+}
+
 export class ChangeSum {
   readonly #code: ChangedCode;
   readonly #jvmStart: JvmStart | undefined;

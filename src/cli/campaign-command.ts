@@ -2,7 +2,7 @@
 
 import { availableParallelism } from "node:os";
 import { Campaign } from "../campaign/campaign.ts";
-import { ChangeSum } from "../campaign/change-sum.ts";
+import { ChangeSum, isSameChange } from "../campaign/change-sum.ts";
 import { type JournalTrial, readJournalTrials } from "../campaign/journal.ts";
 import { createRunner, realRunner } from "../campaign/runners.ts";
 import { REMOTE_BATCH_MS, Schedule } from "../campaign/schedule.ts";
@@ -291,7 +291,7 @@ async function provideKafka(
       "--resume: the campaign ran on warm JVMs, so it cannot continue on cold ones",
     );
   }
-  if (plan.resumed !== null && changedCode?.digest !== plan.header.changedCode?.digest) {
+  if (plan.resumed !== null && !isSameChange(plan.header.changedCode, changedCode)) {
     throw new UsageError("--resume: the changed classes differ from those that the campaign ran");
   }
   const header = { ...plan.header, ...kafka, ...(changedCode && { changedCode }) };
