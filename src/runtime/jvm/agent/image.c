@@ -80,11 +80,18 @@ JNIEXPORT void JNICALL Java_kafkatrial_Image_addJar(JNIEnv *env, jclass class, j
   throwIfFailed(env, error);
 }
 
-JNIEXPORT void JNICALL Java_kafkatrial_Image_redefine(JNIEnv *env, jclass class, jclass target, jbyteArray classFile) {
-  jbyte *bytes = (*env)->GetByteArrayElements(env, classFile, NULL);
-  jvmtiClassDefinition definition = {target, (*env)->GetArrayLength(env, classFile), (unsigned char *)bytes};
-  jvmtiError error = (*ti)->RedefineClasses(ti, 1, &definition);
-  (*env)->ReleaseByteArrayElements(env, classFile, bytes, JNI_ABORT);
+JNIEXPORT void JNICALL Java_kafkatrial_Image_redefine(JNIEnv *env, jclass class, jobjectArray targets, jobjectArray classFiles) {
+  int count = (*env)->GetArrayLength(env, targets);
+  jvmtiClassDefinition definitions[count];
+  jbyteArray arrays[count];
+  (*env)->EnsureLocalCapacity(env, 2 * count);
+  for (int i = 0; i < count; i++) {
+    arrays[i] = (*env)->GetObjectArrayElement(env, classFiles, i);
+    definitions[i] = (jvmtiClassDefinition){(*env)->GetObjectArrayElement(env, targets, i), (*env)->GetArrayLength(env, arrays[i]),
+                                            (unsigned char *)(*env)->GetByteArrayElements(env, arrays[i], NULL)};
+  }
+  jvmtiError error = (*ti)->RedefineClasses(ti, count, definitions);
+  for (int i = 0; i < count; i++) (*env)->ReleaseByteArrayElements(env, arrays[i], (jbyte *)definitions[i].class_bytes, JNI_ABORT);
   throwIfFailed(env, error);
 }
 

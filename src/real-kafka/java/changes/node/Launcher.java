@@ -20,9 +20,7 @@ public final class Launcher {
     Probes.start();
     if (!command[0].equals("none")) {
       try (ZipFile jar = new ZipFile(command[0])) {
-        for (String name : new String(read(jar, "redefined.txt"), StandardCharsets.UTF_8).split("\n")) {
-          redefine(name, read(jar, "redefined/".concat(name)));
-        }
+        redefine(jar);
       }
     }
     MethodType type = MethodType.methodType(void.class, String[].class);
@@ -30,11 +28,18 @@ public final class Launcher {
     MethodHandles.lookup().findStatic(Class.forName(command[1]), "main", type).invokeExact(arguments);
   }
 
-  private static void redefine(String name, byte[] classFile) throws ClassNotFoundException {
+  private static void redefine(ZipFile jar) throws IOException, ClassNotFoundException {
+    String[] names = new String(read(jar, "redefined.txt"), StandardCharsets.UTF_8).split("\n");
+    Class<?>[] targets = new Class<?>[names.length];
+    byte[][] classFiles = new byte[names.length][];
+    for (int i = 0; i < names.length; i++) {
+      targets[i] = Class.forName(names[i], false, Launcher.class.getClassLoader());
+      classFiles[i] = read(jar, "redefined/".concat(names[i]));
+    }
     try {
-      Image.redefine(Class.forName(name, false, Launcher.class.getClassLoader()), classFile);
+      Image.redefine(targets, classFiles);
     } catch (IllegalArgumentException | LinkageError e) {
-      System.err.println("FATAL the JVM rejects the changed class " + name + ": " + e.getMessage());
+      System.err.println("FATAL the JVM rejects the changed class " + String.join(" or ", names) + ": " + e.getMessage());
       Runtime.getRuntime().halt(1);
     }
   }

@@ -38,10 +38,11 @@ public final class Image {
   private static native void addJar(String path);
 
   /**
-   * Replaces a class's method bodies in this process only. Code that was compiled from the old ones
-   * is discarded. Fields, signatures and the results of static initializers cannot change.
+   * Replaces the method bodies of classes in this process only. Code that was compiled from the old ones
+   * is discarded. Fields, signatures and the results of static initializers cannot change. Each call
+   * walks all classes and all compiled code, so pass every class in one call.
    */
-  public static native void redefine(Class<?> target, byte[] classFile);
+  public static native void redefine(Class<?>[] targets, byte[][] classFiles);
 
   /** Registers a hook that runs in each restored process, before its main class. */
   public static void onRestore(Hook hook) { HOOKS.add(hook); }

@@ -15,7 +15,7 @@ public final class Warmed {
       case "fail" -> throw new IllegalStateException("broken on purpose");
       case "hang" -> Thread.sleep(Long.MAX_VALUE);
       case "redefine" -> {
-        Image.redefine(Decision.class, Files.readAllBytes(Path.of(arguments[1])));
+        Image.redefine(new Class<?>[] {Decision.class}, new byte[][] {Files.readAllBytes(Path.of(arguments[1]))});
         System.out.println("accepted " + countAccepted());
       }
       default -> report();
