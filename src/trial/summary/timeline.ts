@@ -15,10 +15,13 @@ type TimelineInput = Pick<
 
 export function timelineOf(result: TimelineInput, watch: ClusterWatch): TimelineEvent[] {
   const loadFrom = result.phases[0]?.to ?? 0;
-  const faults = mergeSimultaneous(firedFaults(result)).map((fault) => ({
-    at: fault.at,
-    description: describeFault(fault),
-  }));
+  const healedAt =
+    result.phases.find(({ name }) => name === "heal")?.from ?? Number.POSITIVE_INFINITY;
+  const faults = mergeSimultaneous(firedFaults(result)).map((fault) => {
+    const isCutShort = fault.at + (fault.duration ?? 0) > healedAt;
+    const end = isCutShort ? `, healed at ${formatTime(healedAt)}` : "";
+    return { at: fault.at, description: `${describeFault(fault)}${end}` };
+  });
   const partition = affectedPartition(result);
   const elections = partition === undefined ? [] : electionsOf(partition, watch);
   const events = [
