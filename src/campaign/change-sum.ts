@@ -4,7 +4,7 @@ import type { ChangedCode } from "../cluster/real-evidence.ts";
 import { type ChangeCoverage, changeCoverage } from "../trial/change-coverage.ts";
 import type { TrialSummary } from "./task.ts";
 
-/** The digest includes the probes. A journal from before branches had probes is compared by its changed lines. */
+/** The digest includes the probes, so a journal without those for branches is compared by its lines. */
 export function isSameChange(recorded?: ChangedCode, current?: ChangedCode): boolean {
   if (recorded === undefined || recorded.methods.every(({ branches }) => branches !== undefined)) {
     return recorded?.digest === current?.digest;

@@ -2,7 +2,11 @@
 import { mkdirSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { parse } from "yaml";
 import { packageRoot } from "../campaign/library.ts";
+import { lineupOf } from "../infer/lineup.ts";
+import { ProjectFiles } from "../infer/project-files.ts";
+import { surveyOf } from "../infer/survey.ts";
 import { TestFolder } from "./testing/captured.ts";
 
 const folder = new TestFolder();
@@ -195,4 +199,80 @@ admin.connect().then(() => admin.listTopics()).then((names) => {
 
   rmSync(join(folder.path, "topics.sh"));
   expect((await run()).why).toContain("topics: [{ name: ... }]");
+});
+
+/** Runs these programs, each as an application, in a project of their own. */
+async function runPrograms(programs, fields = "") {
+  const project = new TestFolder();
+  symlinkSync(join(packageRoot(), "node_modules"), join(project.path, "node_modules"));
+  project.write("package.json", '{ "dependencies": { "kafkajs": "2" } }');
+  for (const [name, text] of Object.entries(programs)) project.write(`${name}.js`, text);
+  const apps = Object.keys(programs).map(
+    (name) => `{ module: ${name}.js, env: { BROKER: "kafka:9092" } }`,
+  );
+  project.write("trial.yaml", `duration: 6s\neffects: learn\napps: [${apps}]\n${fields}`);
+  const { out } = await project.trial("run", ".", "--seed", "1", "--json");
+  const screen = fields.includes("kill")
+    ? (await project.trial("run", ".", "--seed", "1")).out
+    : "";
+  project.remove();
+  return { ...JSON.parse(out), screen };
+}
+
+const PRODUCERS = `producers: [{ topics: [orders], value: '{"id":"{{id}}"}' }]\n`;
+
+test("generated records do not hide a server whose sends fail", async () => {
+  const api = API.replace(/const sent = .*/, 'console.log("Error sending to Kafka: no topic");');
+  const requests = 'http: { requests: [{ post: /orders, body: { id: "{{id}}" }, rate: 2 }] }\n';
+  for (const fields of [requests, requests + PRODUCERS]) {
+    const { why } = await runPrograms({ api, billing: BILLING }, fields);
+    expect(why).toMatch(/api prints an error for each input.*Error sending to Kafka/);
+  }
+});
+
+test("a producer that writes nothing is named, and faults after its exit do not count", async () => {
+  const programs = { billing: BILLING, shop: 'console.error("failed to flush 1 record");' };
+  expect((await runPrograms(programs)).why).toMatch(
+    /shop neither writes.*failed to flush.*producers: /,
+  );
+
+  const faults = "faults: [{ kill: shop1, at: 4s, for: 1m }]";
+  const { headline, warnings, screen } = await runPrograms(programs, PRODUCERS + faults);
+  expect(headline).toContain("no fault hit");
+  expect(warnings).toContainEqual(expect.stringMatching(/^Not covered: .* of shop/));
+  expect(screen).toMatch(/kill shop1 for 1m, healed at/);
+});
+
+test("an input that fans out is followed, and so is each of its records", async () => {
+  const dispatcher = (skip) => `${KAFKA}
+const [consumer, producer] = [kafka.consumer({ groupId: "dispatcher" }), kafka.producer()];
+producer.connect().then(() => consumer.subscribe({ topic: "offers", fromBeginning: true })).then(() =>
+  consumer.run({ eachMessage: async ({ message }) => {
+    if (${skip}) return;
+    const mail = () => ({ value: JSON.stringify({ mail: crypto.randomUUID(), offer: JSON.parse(message.value).id }) });
+    await producer.send({ topic: "orders", messages: Array.from({ length: 6 }, mail) });
+  } }));`;
+  const SKIP = "message.offset % 3 === 2";
+  const run = (skip, billing = BILLING) =>
+    runPrograms(
+      { dispatcher: dispatcher(skip), billing },
+      `${PRODUCERS.replace("orders", "offers")}faults: []`,
+    );
+  expect((await run(false)).headline).toMatch(
+    /records in topic offers, each followed to topic orders/,
+  );
+  const skipped = await run(SKIP);
+  expect(skipped.warnings.join()).not.toContain("more than once");
+  expect(skipped.violations[0].observed).toMatch(/topic offers .* never reached/);
+  const skipping = BILLING.replace("console.log", `${SKIP} || console.log`);
+  expect((await run(false, skipping)).violations[0].observed).toMatch(
+    /topic orders .* never reached output/,
+  );
+});
+
+test("a command needs no module", async () => {
+  folder.write("trial.yaml", "effects: learn\napps: [{ command: [./migrate] }]\n");
+  const saved = parse(readFileSync(join(folder.path, "trial.yaml"), "utf8"));
+  const [{ entry }] = lineupOf(surveyOf(new ProjectFiles(folder.path)), saved, () => {});
+  expect(entry.module).toBe(".");
 });

@@ -25,6 +25,9 @@ const REMEDIES: readonly (readonly [RegExp, string])[] = [
   ],
 ];
 
+/** The failed command, a heading and the first error. */
+const BUILD_LINES = 3;
+
 /** A value as one line of YAML. */
 export function inline(value: unknown): string {
   const options = {
@@ -53,11 +56,28 @@ export function requestAdvice(request: Json, status: number | null, response: st
     ...((status === 401 || status === 403) && { headers: { ...objectOf(headers), ...token } }),
   };
   const lack = fields.length === 0 ? "" : `It lacks ${fields.join(", ")}. `;
-  return `${lack}Correct this request, and put it in trial.yaml: http: { requests: [${inline(better)}] }`;
+  const remedy =
+    (status ?? 0) >= 500
+      ? "If the request is valid, that is a bug in the service. Otherwise correct it"
+      : "Correct this request";
+  return `${lack}${remedy}, and put it in trial.yaml: http: { requests: [${inline(better)}] }`;
 }
 
 export function recordAdvice(producers: readonly Json[]): string {
   return `if the generated records are the cause, give them the fields that the application expects: producers: ${inline(producers)}`;
+}
+
+/** `failure` is a sentence about the application that should have written the records. */
+export function producerAdvice(failure: string, producers: readonly Json[]): string {
+  return `${failure}. To test the rest with generated records, add to trial.yaml: producers: ${inline(producers)}`;
+}
+
+/** Cuts a build's output down to its first lines, with paths relative to the project. */
+export function firstErrors(output: string, root: string): string {
+  const lines = output.replaceAll(`${root}/`, "").split("\n");
+  return [...lines.slice(0, BUILD_LINES), ...(lines.length > BUILD_LINES ? ["..."] : [])].join(
+    "\n",
+  );
 }
 
 export function variableAdvice(application: string, names: readonly string[]): string {

@@ -7,7 +7,14 @@ import { resolveScenario } from "../scenario/scenario.ts";
 import type { ScenarioFile } from "../scenario/scenario-file.ts";
 import { SERVICES } from "../scenario/services-schema.ts";
 import { UsageError } from "../util/usage-error.ts";
-import { neighborAdvice, recordAdvice, variableAdvice, withCause } from "./advice.ts";
+import {
+  firstErrors,
+  neighborAdvice,
+  producerAdvice,
+  recordAdvice,
+  variableAdvice,
+  withCause,
+} from "./advice.ts";
 import { declaredTopics } from "./compose.ts";
 import { databaseOf, serviceEntry } from "./databases.ts";
 import { Draft, leavesKillsOpen } from "./draft.ts";
@@ -144,7 +151,8 @@ class Inference {
     );
     if (failures.every(([, failure]) => failure !== null)) throw together;
     for (const [name, failure] of failures)
-      if (failure !== null) this.#exclude(name, [failure.message]);
+      if (failure !== null)
+        this.#exclude(name, [firstErrors(failure.message, this.#survey.files.root)]);
   }
 
   #unset(name: string): string[] {
@@ -258,13 +266,17 @@ class Inference {
       draft.missing.push(...new Set(neighborAdvice(active)), lack);
       return;
     }
-    const { lesson, problems } = this.#baseline();
+    const { lesson, problems: found } = this.#baseline();
+    // Generated records must not stand in for those that the project's own producer failed to write.
+    const failed =
+      isGuessed && lack === null && found.length === 0 ? (lesson?.failedClients ?? []) : [];
+    const problems = [...found, ...failed.map((one) => producerAdvice(one, draft.producers))];
     // If the rest fails too, the refused requests are the likelier cause.
     if (lack !== null) (problems.length > 0 ? draft.missing : draft.notCovered).push(lack);
     draft.missing.push(
       ...problems.filter((one) => lack === null || !one.includes("waiting for requests")),
     );
-    if (problems.length > 0 && isGuessed) draft.missing.push(recordAdvice(draft.producers));
+    if (found.length > 0 && isGuessed) draft.missing.push(recordAdvice(draft.producers));
     if (problems.length === 0 && lesson !== null) this.#adopt(lesson);
   }
 

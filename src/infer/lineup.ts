@@ -29,7 +29,7 @@ function withName(written: unknown): ApplicationEntry {
   const name = Array.isArray(command)
     ? nameOfCommand(command.map(String))
     : nameOfModule(String(module));
-  return { name, ...objectOf(written) };
+  return { name, ...(Array.isArray(command) && { module: "." }), ...objectOf(written) };
 }
 
 /** Builds the Go programs among them. Throws UsageError if there are no applications. */

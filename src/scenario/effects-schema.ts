@@ -12,6 +12,10 @@ const lists = () => z.record(z.string(), z.array(z.string())).default({});
 
 const rulesSchema = z.strictObject({
   ids: lists().describe("By place: the fields whose IDs connect an input with its effects"),
+  fanOut: z
+    .record(z.string(), z.array(z.string()))
+    .optional()
+    .describe("By place: the fields in which several effects name the one input that caused them"),
   flows: z
     .array(
       z.strictObject({

@@ -3,11 +3,13 @@
  * nothing: its topics had no producer, its server got no requests, a dependency was missing, or it
  * never started.
  */
+import type { AppliedFault } from "../../faults/injector.ts";
 import { isInternal } from "../../model/protocol/internal-topics.ts";
 import type { ApiName, RequestBody, ResponseBody } from "../../protocol/apis.ts";
 import { ErrorCode } from "../../protocol/errors.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { ApplicationActivity, InstanceActivity } from "./application-activity.ts";
+import { LONGEST_QUOTE, toneOf } from "./effects/printed.ts";
 import { exitReason, type Line, lastException, placeOfFailure } from "./exit-reason.ts";
 import { type Address, missingNeighbor } from "./missing-neighbors.ts";
 import { Readiness } from "./readiness.ts";
@@ -34,6 +36,7 @@ export class InstanceAccount implements InstanceActivity {
   failure: string | null = null;
   failedAt: string | null = null;
   #lines: Line[] = [];
+  readonly #incarnations: { readonly from: Micros; to: Micros }[] = [];
 
   constructor(name: string, activity: ApplicationActivity) {
     this.name = name;
@@ -84,6 +87,21 @@ export class InstanceAccount implements InstanceActivity {
     this.hasStarted = true;
     this.readiness.started(now);
     this.#lines = [];
+    this.#incarnations.push({ from: now, to: Number.POSITIVE_INFINITY });
+  }
+
+  ended(now: Micros): void {
+    const last = this.#incarnations.at(-1);
+    if (last !== undefined) last.to = Math.min(last.to, now);
+  }
+
+  /** True if the fault was aimed at this instance, and found it running. */
+  wasHitBy({ targets, at, end }: AppliedFault): boolean {
+    const until = end ?? Number.POSITIVE_INFINITY;
+    const overlaps = this.#incarnations.some(
+      ({ from, to }) => at <= to && (from <= at || from < until),
+    );
+    return overlaps && targets.includes(this.name);
   }
 
   printed(line: Line): void {
@@ -92,6 +110,12 @@ export class InstanceAccount implements InstanceActivity {
 
   get lastException(): string | null {
     return lastException(this.#lines);
+  }
+
+  /** The last exception, or else the last line that reads like an error. */
+  get lastError(): string | null {
+    const line = this.#lines.findLast((one) => toneOf(one) === "error");
+    return this.lastException ?? line?.text.trim().slice(0, LONGEST_QUOTE) ?? null;
   }
 
   failed(reason: string): void {
@@ -130,6 +154,7 @@ export function whyIdle(
       .filter((one) => one.worked || (one.hasClients && !one.joined))
       .map((one) => one.activity),
   );
+  const reasons = new Map<ApplicationActivity, string>();
   for (const account of accounts) {
     if (account.unreadable !== null && (!account.worked || surroundings.httpFailure !== null)) {
       return `${account.name} sent a request that the brokers do not support (${account.unreadable}): its Kafka client may be too old, like kafka-node`;
@@ -140,9 +165,9 @@ export function whyIdle(
     // A backend needs no Kafka. Its clients are checked by themselves.
     if (account.hasClients && failure === null && !joined) continue;
     if (working.has(activity) && (joined || failure === null)) continue;
-    return reasonOf(account, surroundings);
+    if (!reasons.has(activity)) reasons.set(activity, reasonOf(account, surroundings));
   }
-  return surroundings.httpFailure;
+  return [...new Set(reasons.values())].join("; ") || surroundings.httpFailure;
 }
 
 function reasonOf(account: InstanceAccount, surroundings: Surroundings): string {
@@ -168,5 +193,8 @@ function reasonOf(account: InstanceAccount, surroundings: Surroundings): string 
       `http: { requests: [{ post: /orders, body: { id: "{{id}}" } }] } to the scenario (docs/your-app.md)`
     );
   }
+  const printed = account.lastError;
+  if (failure === null && printed !== null)
+    return `${name} never sent or read a record, and printed: ${printed}`;
   return `${name} never sent or read a record: ${failure ?? "it was still running when the trial ended"}`;
 }

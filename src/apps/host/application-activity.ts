@@ -69,6 +69,14 @@ export class ApplicationActivity {
     return [...new Set([...this.kafka.positions.values()].map(({ topic }) => topic))];
   }
 
+  /** True if it has not used Kafka for anything, although it is not just a backend or a migration. */
+  get isUnusedClient(): boolean {
+    const { positions, written, created, hasConnected } = this.kafka;
+    const hasOtherWork = this.ports.size + this.neighbors.length > 0;
+    const isUsed = positions.size + written.size > 0 || (created.size > 0 && this.ports.size === 0);
+    return !isUsed && (hasConnected || !hasOtherWork);
+  }
+
   /** True if it consumes records, and neither writes any nor connects to anything else. */
   get isSink(): boolean {
     const { positions, written } = this.kafka;

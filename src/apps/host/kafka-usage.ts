@@ -18,6 +18,8 @@ export interface Position {
 }
 
 export class KafkaUsage {
+  /** True once it has sent any request to a broker. */
+  hasConnected = false;
   readonly written = new Set<string>();
   readonly created = new Set<string>();
   /** By partition name. */
@@ -35,6 +37,7 @@ export class KafkaUsage {
 
   /** Returns true if this is the application's first fetch from some partition. */
   requested(api: ApiName, request: RequestBody[ApiName], now: Micros): boolean {
+    this.hasConnected = true;
     if (api === "Fetch") return this.#fetches(request as RequestBody["Fetch"]);
     if (api === "Produce") {
       for (const { name } of (request as RequestBody["Produce"]).topicData) this.written.add(name);

@@ -1,5 +1,5 @@
 /** Learns what the records of a topic cause when only some inputs get that far. */
-import type { Flow } from "../../../scenario/effects-schema.ts";
+import type { EffectRules, Flow } from "../../../scenario/effects-schema.ts";
 import { type Baseline, DEAD_LETTERS, reactionsOf, STATE } from "./baseline.ts";
 import { distinctCount, type Trail, takes } from "./trails.ts";
 
@@ -20,7 +20,7 @@ function kindsOf(input: string, trails: readonly Trail[]): { flow: Flow; own: Tr
 /** Returns the rules that `flows` do not imply. */
 export function learnBranches(
   baseline: Baseline,
-  flows: readonly Flow[],
+  { flows, fanOut = {} }: Pick<EffectRules, "flows" | "fanOut">,
   trails: readonly Trail[],
 ): Flow[] {
   const { applications, readers } = baseline;
@@ -30,7 +30,9 @@ export function learnBranches(
   const topics = [...new Set(Object.values(readers).flat())].filter((one) => !STATE.test(one));
   return topics.flatMap((topic) => {
     const input = `topic ${topic}`;
-    const reaching = trails.filter((trail) => trail.at(input).length > 0);
+    const reaching = trails.filter((trail) =>
+      input in fanOut ? trail.input?.place === input : trail.at(input).length > 0,
+    );
     const consumers = applications.filter(({ name }) => readers[name]?.includes(topic));
     const reactions = new Map(
       reaching.map((trail) => [

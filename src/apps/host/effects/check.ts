@@ -32,13 +32,18 @@ export interface EffectsChecked {
 const isBranch = ({ when }: Flow): boolean => when !== undefined;
 
 /** A request is not in its trail if its only ID was in a response that never came. */
-function flowOf(trail: Trail, flows: readonly Flow[]): Flow | undefined {
+function flowOf(
+  trail: Trail,
+  flows: readonly Flow[],
+  { fanOut = {} }: EffectRules,
+): Flow | undefined {
   const own = flows.filter(({ input }) => trail.at(input).length > 0);
   const ofRequests = own.filter(({ input }) => trail.at(input)[0]?.kind === "request");
   const ofRequest = ofRequests.find(({ input }) => input === trail.input?.place) ?? ofRequests[0];
   if (own.length > 0)
     return ofRequest ?? own.find(({ input }) => input === trail.first?.place) ?? own[0];
-  if (trail.first?.kind === "request") return undefined;
+  if (trail.first?.kind === "request" || trail.all.some(({ place }) => place in fanOut))
+    return undefined;
   const fitting = flows.filter(({ causes }) =>
     [...trail.items.keys()].every((place) => place in causes),
   );
@@ -176,8 +181,11 @@ export function checkFlows(
   const branches = rules.flows.filter(isBranch);
   const trunks = rules.flows.filter((flow) => !isBranch(flow));
   let inputs = 0;
-  for (const trail of trailsOf(items, rules.ids).filter(isComplete)) {
-    const flows = [flowOf(trail, trunks) ?? [], branches.filter((one) => takes(trail, one))].flat();
+  for (const trail of trailsOf(items, rules).filter(isComplete)) {
+    const flows = [
+      flowOf(trail, trunks, rules) ?? [],
+      branches.filter((one) => takes(trail, one)),
+    ].flat();
     if (flows.length > 0) inputs++;
     for (const flow of flows) comparison.compare(trail, flow);
   }

@@ -1,12 +1,10 @@
 /** Finds the errors that an application prints about its inputs in a run without faults. */
 import type { ApplicationActivity } from "../application-activity.ts";
 import { type Baseline, NEARLY_ALL, recordsIn } from "./baseline.ts";
-import { idsIn } from "./items.ts";
+import { type Item, idsIn } from "./items.ts";
 import { FEWEST_EXAMPLES } from "./learn.ts";
-import type { Printed } from "./printed.ts";
+import { LONGEST_QUOTE, type Printed } from "./printed.ts";
 import type { Trail } from "./trails.ts";
-
-const LONGEST_QUOTE = 200;
 
 const errorsOf = ({ output }: Baseline, { name }: ApplicationActivity): Printed[] =>
   output.filter(({ application, tone }) => application === name && tone === "error");
@@ -50,6 +48,35 @@ export function errorPerRecord(
   baseline: Baseline,
   application: ApplicationActivity,
 ): string | undefined {
+  const topics = application.topicsRead.map((topic) => recordsIn(baseline, topic));
+  return errorPerInput(baseline, application, topics);
+}
+
+/** The same for the requests to a route. A handler that catches the error may still respond with success. */
+export function errorPerRequest(
+  baseline: Baseline,
+  application: ApplicationActivity,
+): string | undefined {
+  if (application.ports.size === 0) return undefined;
+  const requests = baseline.items.filter(({ kind }) => kind === "request");
+  const routes = [...new Set(requests.map(({ place }) => place))].map((route) =>
+    requests.filter(({ place }) => place === route),
+  );
+  return errorPerInput(baseline, application, routes);
+}
+
+export function lastError(
+  baseline: Baseline,
+  application: ApplicationActivity,
+): string | undefined {
+  return quoted(errorsOf(baseline, application).at(-1)?.text);
+}
+
+function errorPerInput(
+  baseline: Baseline,
+  application: ApplicationActivity,
+  kinds: readonly (readonly Item[])[],
+): string | undefined {
   const byWording = new Map<string, Printed[]>();
   for (const line of errorsOf(baseline, application)) {
     const wording = line.text.replace(/[\w-]*\d[\w-]*/g, "0");
@@ -57,16 +84,14 @@ export function errorPerRecord(
     byWording.set(wording, lines);
     lines.push(line);
   }
-  const topics = application.topicsRead
-    .map((topic) => recordsIn(baseline, topic))
-    .filter(({ length }) => length >= FEWEST_EXAMPLES);
+  const common = kinds.filter(({ length }) => length >= FEWEST_EXAMPLES);
   // The first line of an error that has several is the one that explains it.
   const [first] =
     [...byWording.values()].find((lines) =>
-      topics.some(
-        (records) =>
-          isNearlyAll(lines.length, records.length) &&
-          records.some(({ at }) => (at ?? 0) <= (lines[0]?.at ?? 0)),
+      common.some(
+        (inputs) =>
+          isNearlyAll(lines.length, inputs.length) &&
+          inputs.some(({ at }) => (at ?? 0) <= (lines[0]?.at ?? 0)),
       ),
     ) ?? [];
   return quoted(first?.text);

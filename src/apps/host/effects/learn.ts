@@ -1,5 +1,6 @@
 /** Learns from a run without faults what each input causes. A rule needs every input of its kind to agree. */
 import type { EffectRules, Flow } from "../../../scenario/effects-schema.ts";
+import { NEARLY_ALL } from "./baseline.ts";
 import { type Item, idsIn, isSerial } from "./items.ts";
 import { accumulates } from "./key-writes.ts";
 import { distinctCount, type Trail, trailsOf } from "./trails.ts";
@@ -10,6 +11,7 @@ export const FEWEST_EXAMPLES = 5;
 export const MOST_REPEATS = 4;
 
 interface Field {
+  readonly kind: Item["kind"];
   readonly place: string;
   readonly path: string;
   /** How often each ID occurs. */
@@ -18,17 +20,31 @@ interface Field {
 
 function fieldsOf(items: readonly Item[]): Field[] {
   const fields = new Map<string, Field>();
-  for (const { place, ids } of items) {
+  for (const { kind, place, ids } of items) {
     for (const [path, id] of ids) {
       const key = `${place}\n${path}`;
-      const field = fields.get(key) ?? { place, path, ids: new Map<string, number>() };
+      const field = fields.get(key) ?? { kind, place, path, ids: new Map<string, number>() };
       fields.set(key, field);
       field.ids.set(id, (field.ids.get(id) ?? 0) + 1);
     }
   }
-  return [...fields.values()].filter(
-    ({ ids }) => ids.size >= FEWEST_EXAMPLES && [...ids.values()].every((n) => n <= MOST_REPEATS),
-  );
+  return [...fields.values()].filter(({ ids }) => ids.size >= FEWEST_EXAMPLES);
+}
+
+const isUnique = ({ ids }: Field): boolean => [...ids.values()].every((n) => n <= MOST_REPEATS);
+
+/** Each input that fans out has the same number of effects. Customers and products are named unevenly. */
+function fansOut(field: Field): boolean {
+  const counts = [...field.ids.values()].sort((a, b) => a - b);
+  const usual = counts.filter((count) => count === counts[counts.length >> 1]);
+  const isEven = usual.length >= NEARLY_ALL * counts.length;
+  return field.kind !== "request" && isEven && !isUnique(field) && !hasSerials(field);
+}
+
+function byPlace(fields: readonly Field[]): EffectRules["ids"] {
+  const paths: { [place: string]: string[] } = {};
+  for (const { place, path } of fields) paths[place] = [...(paths[place] ?? []), path];
+  return paths;
 }
 
 const areLinked = (a: Field, b: Field): boolean =>
@@ -37,8 +53,12 @@ const areLinked = (a: Field, b: Field): boolean =>
 const hasSerials = ({ ids }: Field): boolean => [...ids.keys()].some(isSerial);
 
 /** Finds the fields that share IDs with another place. */
-function connectingFields(items: readonly Item[]): EffectRules["ids"] {
-  const fields = fieldsOf(items);
+function connectingFields(items: readonly Item[]): Pick<EffectRules, "ids" | "fanOut"> {
+  const all = fieldsOf(items);
+  const fields = all.filter(isUnique);
+  // A row may have been there from the start, such as a product that the inputs name in turn.
+  const causes = (one: Field, many: Field): boolean => one.kind !== "row" && areLinked(one, many);
+  const fanOut = all.filter((many) => fansOut(many) && fields.some((one) => causes(one, many)));
   const output = items
     .flatMap(({ kind, text }) => (kind === "output" || kind === "key" ? text : []))
     .join("\n");
@@ -46,7 +66,11 @@ function connectingFields(items: readonly Item[]): EffectRules["ids"] {
   const isPrinted = ({ ids }: Field): boolean =>
     [...ids.keys()].filter((id) => printed.has(id)).length >= FEWEST_EXAMPLES;
   const random = fields.filter(
-    (one) => !hasSerials(one) && (fields.some((other) => areLinked(one, other)) || isPrinted(one)),
+    (one) =>
+      !hasSerials(one) &&
+      (fields.some((other) => areLinked(one, other)) ||
+        isPrinted(one) ||
+        fanOut.some((many) => causes(one, many))),
   );
   // Two counters can agree by coincidence, so they only connect places that nothing else does.
   const isLoose = ({ place }: Field): boolean => !random.some((one) => one.place === place);
@@ -55,9 +79,8 @@ function connectingFields(items: readonly Item[]): EffectRules["ids"] {
       hasSerials(one) &&
       fields.some((other) => areLinked(one, other) && (isLoose(one) || isLoose(other))),
   );
-  const ids: { [place: string]: string[] } = {};
-  for (const { place, path } of [...random, ...serial]) ids[place] = [...(ids[place] ?? []), path];
-  return ids;
+  const ids = byPlace([...random, ...serial]);
+  return fanOut.length === 0 ? { ids } : { ids, fanOut: byPlace(fanOut) };
 }
 
 /** Rows and calls must not be repeated. PUT and DELETE are idempotent by definition. */
@@ -85,10 +108,10 @@ function flowOf(input: string, trails: readonly Trail[]): Flow {
 export function learnFlows(
   items: readonly Item[],
   isComplete: (trail: Trail) => boolean,
-): Pick<EffectRules, "ids" | "flows"> {
-  const ids = connectingFields(items);
+): Omit<EffectRules, "readers"> {
+  const fields = connectingFields(items);
   const byInput = new Map<string, Trail[]>();
-  for (const trail of trailsOf(items, ids)) {
+  for (const trail of trailsOf(items, fields)) {
     const { input } = trail;
     if (input === undefined || !isComplete(trail)) continue;
     if (input.kind === "request" && (input.status ?? 500) >= 400) continue;
@@ -98,5 +121,5 @@ export function learnFlows(
     .filter(([, trails]) => trails.length >= FEWEST_EXAMPLES)
     .map(([input, trails]) => flowOf(input, trails))
     .filter(({ causes, atMost }) => Object.keys({ ...causes, ...atMost }).length > 0);
-  return { ids, flows };
+  return { ...fields, flows };
 }

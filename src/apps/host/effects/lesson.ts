@@ -11,11 +11,17 @@ import {
   STATE,
 } from "./baseline.ts";
 import { learnBranches } from "./branches.ts";
-import { complains, errorNamingEach, errorPerRecord } from "./complaints.ts";
+import {
+  complains,
+  errorNamingEach,
+  errorPerRecord,
+  errorPerRequest,
+  lastError,
+} from "./complaints.ts";
 import { onlySome, whyNothing, whyUnseen, whyUntraced } from "./gaps.ts";
 import type { Item } from "./items.ts";
 import { FEWEST_EXAMPLES, learnFlows } from "./learn.ts";
-import { Trail, trailsOf } from "./trails.ts";
+import { distinctCount, Trail, trailsOf } from "./trails.ts";
 
 export interface Lesson {
   readonly rules: EffectRules;
@@ -24,10 +30,14 @@ export interface Lesson {
   readonly notCovered: readonly string[];
   /** The applications that commit a record's offset before they do anything with it. */
   readonly earlyCommitters: readonly string[];
+  /** A sentence for each application that prints an error, and neither writes nor reads a record. */
+  readonly failedClients: readonly string[];
 }
 
 /** A rarer effect is a sample or an alert, and not the application's work. */
 const COMMON = 0.25;
+
+const NO_RECORDS = "neither writes nor reads a record, even without faults";
 
 const placesOf = ({ input, causes }: Flow): string[] => [input, ...Object.keys(causes)];
 
@@ -45,12 +55,14 @@ class Review {
 
   constructor(baseline: Baseline) {
     const { items, readers, isComplete } = baseline;
-    const { ids, flows } = learnFlows(items, isComplete);
+    const { flows, ...fields } = learnFlows(items, isComplete);
     this.#baseline = baseline;
-    this.#trails = trailsOf(items, ids).filter((one) => one.input !== undefined && isComplete(one));
+    this.#trails = trailsOf(items, fields).filter(
+      (one) => one.input !== undefined && isComplete(one),
+    );
     this.#rules = {
-      ids,
-      flows: [...flows, ...learnBranches(baseline, flows, this.#trails)],
+      ...fields,
+      flows: [...flows, ...learnBranches(baseline, { ...fields, flows }, this.#trails)],
       readers,
     };
     for (const trail of this.#trails) {
@@ -74,12 +86,21 @@ class Review {
     const earlyCommitters = applications
       .filter((application) => commitsEarly(application, this.#trails))
       .map(({ name }) => name);
-    if (!isEmpty)
-      return { rules, problems: [...problems], notCovered: [...notCovered], earlyCommitters };
+    const unused = applications.filter(({ isUnusedClient }) => isUnusedClient);
+    const failedClients = unused.flatMap((one) => {
+      const error = lastError(this.#baseline, one);
+      return error === undefined ? [] : `${one.name} ${NO_RECORDS}, and printed: ${error}`;
+    });
+    const found = { rules, earlyCommitters, failedClients };
+    if (!isEmpty) {
+      for (const { name } of unused)
+        notCovered.add(`the Kafka client of ${name}, which ${NO_RECORDS}`);
+      return { ...found, problems: [...problems], notCovered: [...notCovered] };
+    }
     // A gap in the records is the likelier cause, so it comes first.
     const all = [...new Set([...problems, ...gaps.flatMap((gap) => gap ?? []), ...notCovered])];
     if (all.length === 0) all.push(whyNothing(this.#baseline));
-    return { rules, problems: all, notCovered: [], earlyCommitters };
+    return { ...found, problems: all, notCovered: [] };
   }
 
   /** Notes an application's errors, and the topics for which its work is not checked. */
@@ -92,10 +113,12 @@ class Review {
     const named = [...this.#byInput.values(), ...untraced(baseline)]
       .map((inputs) => errorNamingEach(baseline, application, inputs))
       .find((quote) => quote !== undefined);
-    const error = named ?? errorPerRecord(baseline, application);
+    const ofRecords = errorPerRecord(baseline, application);
+    const error = named ?? ofRecords ?? errorPerRequest(baseline, application);
     if (error !== undefined) {
       const sentence = `prints an error for each input, even without faults: ${error}`;
-      if (named !== undefined || !works) {
+      const isUseful = ofRecords === undefined ? application.kafka.written.size > 0 : works;
+      if (named !== undefined || !isUseful) {
         this.#problems.add(`${name} ${sentence}`);
         return;
       }
@@ -114,9 +137,11 @@ class Review {
     const reactions = new Set(
       this.#trails.flatMap((trail) => reactionsOf(this.#baseline, reader, topic, trail)),
     );
+    // The rule for an input that fans out is met by any one of its records.
+    const isFanOut = place in (this.#rules.fanOut ?? {});
     return this.#rules.flows.some(
       (flow) =>
-        placesOf(flow).includes(place) &&
+        (isFanOut ? flow.input === place : placesOf(flow).includes(place)) &&
         Object.keys(flow.causes).some((one) => reactions.has(one)),
     );
   }
@@ -137,7 +162,7 @@ class Review {
       skips = true;
       // An input that it complains about may have been refused on purpose.
       if (baseline.isUniform && !worksElsewhere && !complains(baseline, reader, trails))
-        demand(this.#rules.flows, input, place);
+        demand(this.#rules.flows, input, place, trails);
       else this.#notCovered.add(onlySome(input, place, trails));
     }
     return skips;
@@ -184,10 +209,12 @@ function commitsEarly(application: ApplicationActivity, trails: readonly Trail[]
 }
 
 /** Makes the inputs that lack this effect a violation. */
-function demand(flows: Flow[], input: string, place: string): void {
+function demand(flows: Flow[], input: string, place: string, trails: readonly Trail[]): void {
+  const counts = trails.map((trail) => distinctCount(trail.at(place))).filter((count) => count > 0);
+  const usual = place.startsWith("topic ") ? Math.min(...counts) : 1;
   const flow = flows.find((one) => one.input === input && one.when === undefined);
-  if (flow === undefined) flows.push({ input, causes: { [place]: 1 }, atMost: {} });
-  else flow.causes[place] = 1;
+  if (flow === undefined) flows.push({ input, causes: { [place]: usual }, atMost: {} });
+  else flow.causes[place] = usual;
 }
 
 /** The records of each topic that is read, as trails of their own. They have no others if every one fails. */

@@ -11,12 +11,17 @@ export interface Printed {
   readonly at: number;
 }
 
+/** How much of a line a result shows. */
+export const LONGEST_QUOTE = 200;
+
 // biome-ignore lint/suspicious/noControlCharactersInRegex: loggers color their output.
 const COLOR = /\x1b\[[0-9;]*m/g;
 const JSON_LEVEL = /"(?:level|levelname|severity)": *"?(\w+)/i;
 const ERROR_LEVEL = /^(err|fatal|crit|severe|panic|[56]0$)/i;
 const COMPLAINT =
   /(error|exception)\b|\b(fatal|severe|panic|fail(ed|ure|s)?|cannot|could not|unable to|invalid)\b/i;
+/** librdkafka's lines start with a syslog level. It only warns about the records that it drops at exit. */
+const LIBRDKAFKA_ERROR = /^%[0-3]\||^%4\|[\d.]+\|TERMINATE\|/;
 const WARNING = /\bwarn(ing)?\b|^40$/i;
 /** The loggers of Python and Go write everything to stderr. Go's own has a date and no level. */
 const ROUTINE = /\b(INFO?|DEBUG)\b|\blevel=(info|debug)|^\d{4}\/\d\d\/\d\d \d\d:/;
@@ -30,7 +35,7 @@ export function toneOf({ text, stream }: Line): Tone {
   }
   // A printed payload may have any word in it, and so may the name of a topic or a class.
   const message = plain.replace(/\{.*|[\w$]+\(.*=.*\)|\b[a-z]+([._-][a-z]+)+\b/g, "");
-  if (COMPLAINT.test(message)) return "error";
+  if (COMPLAINT.test(message) || LIBRDKAFKA_ERROR.test(plain)) return "error";
   if (WARNING.test(message)) return "aside";
   return stream === "out" || ROUTINE.test(message) ? "report" : "aside";
 }

@@ -54,9 +54,13 @@ export class Trail {
 
 /**
  * Items with the same ID in one of the `fields` share a trail. An item in a place without such fields joins
- * the trails whose IDs it contains, but does not connect them.
+ * the trails whose IDs it contains, but does not connect them. So does an item that is one of many
+ * effects of an input. It also has a trail of its own, in which its own effects are checked.
  */
-export function trailsOf(items: readonly Item[], fields: EffectRules["ids"]): Trail[] {
+export function trailsOf(
+  items: readonly Item[],
+  { ids: fields, fanOut = {} }: Pick<EffectRules, "ids" | "fanOut">,
+): Trail[] {
   const trails = new Map<string, Trail>();
   const hasFields = ({ place }: Item): boolean => Object.hasOwn(fields, place);
   for (const item of items.filter(hasFields)) {
@@ -74,6 +78,8 @@ export function trailsOf(items: readonly Item[], fields: EffectRules["ids"]): Tr
   }
   for (const item of items) {
     if (!hasFields(item)) for (const id of idsIn(item.text)) trails.get(id)?.add(item);
+    else
+      for (const path of fanOut[item.place] ?? []) trails.get(item.ids.get(path) ?? "")?.add(item);
   }
   return [...new Set(trails.values())];
 }
