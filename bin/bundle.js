@@ -9,8 +9,11 @@ import vm from "node:vm";
 import { isMainThread } from "node:worker_threads";
 
 const fileOf = (program, kind) => new URL(`../dist/${program}.${kind}`, import.meta.url);
-/** `kind` names the workload that the cache was recorded for. The default is the program's name. */
-export const codeCacheOf = (kind) => fileOf(kind, "cache");
+/**
+ * `kind` names the workload that the cache was recorded for. The default is the program's name. V8 accepts
+ * a cache from another architecture and then crashes, so each has its own file.
+ */
+export const codeCacheOf = (kind) => fileOf(kind, `${process.arch}.cache`);
 
 // Measured on Node 20: trials call many functions only once or twice, so V8 optimizes too early.
 // Tripling the interrupt budget saves a third of the CPU time of a short run. Parallel scavenging
