@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, readdirSync, rmSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { markUsed, stampOf } from "../../runtime/jvm/cache.ts";
 import { JvmDisk, type PowerLossSettings } from "../../runtime/jvm/disk.ts";
+import { checkJavaPlatform } from "../../runtime/jvm/installation.ts";
 import { programOfJar } from "../../runtime/jvm/jar.ts";
 import { Jvm } from "../../runtime/jvm/jvm.ts";
 import type { Program } from "../../runtime/jvm/program.ts";
@@ -93,6 +94,7 @@ export function prepareJava(
   isBrief: boolean,
   together: readonly string[] = [],
 ): Prepared {
+  checkJavaPlatform();
   const path = resolve(module);
   const others = together.map((one) => resolve(one));
   return remember(path, programOf(path, others), isBrief);

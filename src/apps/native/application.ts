@@ -113,8 +113,8 @@ function networkOf(host: ApplicationHost, { nodes }: World): Network {
 /** Compiles the kernel if necessary. Returns why the command cannot run, or null. */
 export function obstacleOfCommand(command: Command): string | null {
   try {
-    programOf(command);
     kernelPath();
+    programOf(command);
     return null;
   } catch (error) {
     if (error instanceof CannotRun) return error.message;

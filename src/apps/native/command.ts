@@ -1,5 +1,16 @@
 /** Turns an application's command into a program for the kernel, as a shell would. */
-import { accessSync, constants, readdirSync, realpathSync, statSync } from "node:fs";
+import {
+  accessSync,
+  closeSync,
+  constants,
+  lstatSync,
+  openSync,
+  readdirSync,
+  readlinkSync,
+  readSync,
+  realpathSync,
+  statSync,
+} from "node:fs";
 import { delimiter, dirname, isAbsolute, join, resolve } from "node:path";
 import { CannotRun } from "../../runtime/native/kernel-installation.ts";
 import type { Program } from "../../runtime/native/kernel-process.ts";
@@ -21,6 +32,10 @@ const DEFAULT_ENV = {
   PYTHONDONTWRITEBYTECODE: "1",
 };
 
+/** The first bytes of a macOS program for one architecture, and for several. */
+const MACH_O = ["cffaedfe", "cafebabe"];
+const REINSTALL = "build or install it for Linux, for example with trial --container exec";
+
 const SOURCE_FILE = /\.(py|rb|php|[cm]?[jt]s)$/;
 
 /** npm and npx add these folders, so they would make a run depend on how it was started. */
@@ -40,7 +55,13 @@ function findExecutable(folder: string, name: string, path: string): string {
   const places = name.includes("/") ? [""] : path.split(delimiter);
   const found = places.map((place) => resolve(folder, place, name)).find(isFile);
   if (found === undefined) {
-    if (name.includes("/")) throw new CannotRun(`no file ${resolve(folder, name)}`);
+    const file = resolve(folder, name);
+    if (name.includes("/") && lstatSync(file, { throwIfNoEntry: false })?.isSymbolicLink()) {
+      throw new CannotRun(
+        `${file} is a broken link to ${readlinkSync(file)}. If it was installed for another system, ${REINSTALL}`,
+      );
+    }
+    if (name.includes("/")) throw new CannotRun(`no file ${file}`);
     const hint = isFile(join(folder, name)) ? `. Did you mean "./${name}"?` : "";
     const words = /\s/.test(name) ? ". Each argument must be its own item of the list" : "";
     throw new CannotRun(`"${name}" is not on the PATH${hint}${words}`);
@@ -50,7 +71,20 @@ function findExecutable(folder: string, name: string, path: string): string {
   } catch {
     throw new CannotRun(`${found} is not executable. Name its interpreter first, or use chmod +x`);
   }
+  if (isForMacOs(found)) throw new CannotRun(`${found} is a program for macOS, so ${REINSTALL}`);
   return found;
+}
+
+function isForMacOs(executable: string): boolean {
+  const magic = Buffer.alloc(4);
+  try {
+    const file = openSync(executable, "r");
+    readSync(file, magic);
+    closeSync(file);
+  } catch {
+    // The kernel reports a program that cannot be read.
+  }
+  return MACH_O.includes(magic.toString("hex"));
 }
 
 /** Results appear there between a failure and its replay. It is empty if the name is taken by source code. */

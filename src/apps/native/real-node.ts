@@ -14,7 +14,7 @@ const TELLING_PACKAGES = new Set([
 ]);
 
 const hasTellingName = (name: string): boolean =>
-  TELLING_PACKAGES.has(name) || name.includes("-linux-x64");
+  TELLING_PACKAGES.has(name) || /-linux-(x64|arm64)/.test(name);
 
 type Versions = { readonly [name: string]: string };
 

@@ -1,6 +1,7 @@
 /** Chooses each service's engine: the real server if it is installed, or else the embedded stand-in. */
 
 import { canFixAddresses, lockstep, NoLockstep } from "../../runtime/native/installation.ts";
+import { platformObstacle, systemName } from "../../runtime/platform.ts";
 import { ScenarioError } from "../../scenario/scenario-error.ts";
 import {
   kindOfService,
@@ -52,23 +53,55 @@ const ENGINES: { readonly [kind in ServiceKind]: { real: ServerKind; embedded?: 
   mariadb: { real: MARIADB },
 };
 
-/** Returns the real server, or else what this machine lacks to run it. */
-function realServerOf(spec: ServiceSpec): InstalledServer | { readonly missing: string } {
-  const kind = kindOfService(spec);
+const NEEDS = "the real server is required, which needs";
+/** The servers that the container's image includes. Only these have been run on arm64. */
+const PORTABLE: readonly ServiceKind[] = ["postgres", "redis"];
+
+export const REAL_SERVERS = Object.entries(ENGINES).map(([kind, { real }]) => ({
+  kind: kind as ServiceKind,
+  title: real.title,
+}));
+
+function platformObstacleOf(kind: ServiceKind): string | null {
+  const feature = `real ${ENGINES[kind].real.title}`;
+  const isPortable = PORTABLE.includes(kind);
+  return !isPortable && process.arch === "arm64"
+    ? `${feature} needs Linux on x86-64, and this is ${systemName()} on arm64`
+    : platformObstacle(feature, isPortable);
+}
+
+/** Returns the real server, or else why this machine cannot run it. */
+function realServerOf(
+  kind: ServiceKind,
+  version: string,
+): InstalledServer | { readonly obstacle: string } {
+  const obstacle = platformObstacleOf(kind);
+  if (obstacle !== null) return { obstacle };
   const { real } = ENGINES[kind];
-  const server = process.platform === "linux" ? findServer(real, spec[kind] ?? "") : null;
+  const needing = (missing: string) => ({ obstacle: `${NEEDS} ${missing}` });
+  const server = findServer(real, version);
   if (server === null) {
-    const wanted = /^\d/.test(spec[kind] ?? "") ? `${real.title} ${spec[kind]}` : real.title;
-    const place = process.platform === "linux" ? "on the PATH" : "on Linux";
-    return { missing: `${wanted} ${place} (${real.installHint})` };
+    const wanted = /^\d/.test(version) ? `${real.title} ${version}` : real.title;
+    return needing(`${wanted} on the PATH (${real.installHint})`);
   }
   try {
     lockstep();
     return server;
   } catch (error) {
-    if (error instanceof NoLockstep) return { missing: error.message };
+    if (error instanceof NoLockstep) return needing(error.message);
     throw error;
   }
+}
+
+/** Compiles the runtime if necessary. Returns why no version of this server can run, or null. */
+export function obstacleOfServer(kind: ServiceKind): string | null {
+  const server = realServerOf(kind, "");
+  return "obstacle" in server ? server.obstacle.replace(NEEDS, "it needs") : null;
+}
+
+function installHintOf(kind: ServiceKind): string {
+  if (platformObstacleOf(kind) === null) return ENGINES[kind].real.installHint;
+  return PORTABLE.includes(kind) ? "trial --container has it" : "it needs Linux on x86-64";
 }
 
 /** Throws ScenarioError if the service requires a real server and there is none. */
@@ -76,16 +109,11 @@ function choose(spec: ServiceSpec): InstalledServer | StandIn {
   const kind = kindOfService(spec);
   const { embedded } = ENGINES[kind];
   if (embedded !== undefined && spec.engine === "embedded") return embedded;
-  const server = realServerOf(spec);
-  if (!("missing" in server)) return server;
+  const server = realServerOf(kind, spec[kind] ?? "");
+  if (!("obstacle" in server)) return server;
   if (embedded !== undefined && spec.engine === undefined && spec.config === undefined)
     return embedded;
-  throw new ScenarioError(
-    "services",
-    null,
-    kind,
-    `the real server is required, which needs ${server.missing}`,
-  );
+  throw new ScenarioError("services", null, kind, server.obstacle);
 }
 
 /** Throws ScenarioError if the service cannot run on this machine. */
@@ -94,7 +122,7 @@ export function engineOf(spec: ServiceSpec): ChosenEngine {
   const { real } = ENGINES[kind];
   const chosen = choose(spec);
   const { version } = chosen;
-  const { installHint } = real;
+  const installHint = installHintOf(kind);
   const name = nameOfService(spec);
   if ("create" in chosen) {
     const warnings =

@@ -35,6 +35,7 @@ import {
   runTool,
 } from "./kafka-jars.ts";
 import { isForTrials } from "./releases.ts";
+import { checkPlatform } from "./required-tools.ts";
 import { warmImage } from "./warm-image.ts";
 
 export type { Installation };
@@ -150,6 +151,7 @@ export async function installFiles(
   say: InstallOptions["say"],
   firstJar?: string,
 ): Promise<Installation> {
+  checkPlatform();
   const isFolder = kafka.includes("/");
   const release = isFolder ? jarsIn(resolve(kafka)) : kafka;
   const { java } = findAgent();

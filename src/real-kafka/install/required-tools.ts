@@ -1,15 +1,20 @@
 /** Checks for the tools that download Kafka and compile against it. */
 import { execFileSync } from "node:child_process";
+import { platformObstacle } from "../../runtime/platform.ts";
 import { CannotRunKafka } from "../limits.ts";
 
 const JAVA_NEEDED = 17;
 
+/** Throws CannotRunKafka. */
+export function checkPlatform(): void {
+  const obstacle = platformObstacle("real Kafka");
+  if (obstacle !== null) throw new CannotRunKafka(obstacle);
+}
+
 /** Throws CannotRunKafka with a list of the missing tools. */
 export function checkTools(): void {
+  checkPlatform();
   const missing = missingTools();
-  if (process.platform !== "linux") {
-    missing.unshift("Linux");
-  }
   if (missing.length === 0) return;
   throw new CannotRunKafka(`real Kafka needs ${missing.join(", and ")}`);
 }

@@ -18,6 +18,7 @@ import {
 import { delimiter, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { cacheFolder } from "../cache-folder.ts";
+import { platformObstacle } from "../platform.ts";
 import { compileJar, javaFilesIn } from "./javac.ts";
 import { NoJava, runTool } from "./run-tool.ts";
 
@@ -58,17 +59,23 @@ export function sourceFolder(): string {
 }
 
 function install(): Installation {
-  if (process.platform !== "linux") {
-    throw new NoJava(
-      `Java applications can run in a trial only on Linux, and this is ${process.platform}`,
-    );
-  }
+  checkJavaPlatform();
   const java = findJava();
   const sources = sourceFolder();
-  const digest = digestOf(sources);
-  const brought = join(sources, "../agents", digest, `linux-${process.arch}.so`);
+  const brought = shippedAgent(sources);
   if (existsSync(brought)) return { java, library: brought };
-  return { java, library: join(compiled(java, sources, digest), "machine.so") };
+  return { java, library: join(compiled(java, sources, digestOf(sources)), "machine.so") };
+}
+
+/** Throws NoJava. */
+export function checkJavaPlatform(): void {
+  const obstacle = platformObstacle("a Java application");
+  if (obstacle !== null) throw new NoJava(obstacle);
+}
+
+/** The path at which a package has the agent that was compiled from these sources. */
+export function shippedAgent(sources: string, architecture: string = process.arch): string {
+  return join(sources, "../agents", digestOf(sources), `linux-${architecture}.so`);
 }
 
 /** Finds Java in JAVA_HOME, or else on the PATH. */

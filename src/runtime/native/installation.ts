@@ -21,7 +21,7 @@ export interface Lockstep {
   readonly installerLibrary: string;
 }
 
-const FLAGS = "-O2 -std=gnu11 -D_GNU_SOURCE -U_FORTIFY_SOURCE";
+const FLAGS = "-O2 -std=gnu11 -D_GNU_SOURCE -U_FORTIFY_SOURCE -fsigned-char";
 const SHARED = "world.c sandbox.c";
 const WRAPPERS =
   "scheduler.c clock.c signals.c traps.c random.c identity.c machine.c descriptors.c network.c disk.c locks.c threads.c processes.c";
@@ -33,7 +33,10 @@ const TARGETS = {
   "installer.so": "-shared -fPIC installer.c identity.c",
 };
 
-const GLIBC_LOADER = "/lib64/ld-linux-x86-64.so.2";
+const GLIBC_LOADERS: { readonly [architecture: string]: string } = {
+  x64: "/lib64/ld-linux-x86-64.so.2",
+  arm64: "/lib/ld-linux-aarch64.so.1",
+};
 
 let installed: Lockstep | null = null;
 let fixesAddresses: boolean | null = null;
@@ -45,16 +48,16 @@ export function lockstep(): Lockstep {
 }
 
 function install(): Lockstep {
-  if (process.platform !== "linux" || process.arch !== "x64" || !existsSync(GLIBC_LOADER)) {
-    throw new NoLockstep("Linux on x86-64 with glibc");
+  if (process.platform !== "linux" || !existsSync(GLIBC_LOADERS[process.arch] ?? "")) {
+    throw new NoLockstep("Linux with glibc");
   }
   // The sources are next to this file, or next to the bundle.
   const sources = join(dirname(fileURLToPath(import.meta.url)), "lockstep");
   const digest = digestOf(sources);
-  const shipped = join(sources, "../agents", `lockstep-${digest}`);
+  const shipped = shippedLockstep(sources);
   const folder = existsSync(shipped)
     ? shipped
-    : ensureCached(cacheEntry("lockstep", [digest]), (into) =>
+    : ensureCached(cacheEntry("lockstep", [process.arch, digest]), (into) =>
         compileLockstep("cc", sources, into),
       );
   return {
@@ -65,13 +68,18 @@ function install(): Lockstep {
   };
 }
 
+/** The folder in which a package has the runtime that was compiled from these sources. */
+export function shippedLockstep(sources: string, architecture: string = process.arch): string {
+  return join(sources, "../agents", `lockstep-${architecture}-${digestOf(sources)}`);
+}
+
 /** Containers often forbid turning off address randomization. */
 export function canFixAddresses(): boolean {
   fixesAddresses ??= spawnSync(lockstep().conductor).status === 0;
   return fixesAddresses;
 }
 
-export function digestOf(sources: string): string {
+function digestOf(sources: string): string {
   const digest = createHash("sha256").update(FLAGS + JSON.stringify(TARGETS));
   for (const name of readdirSync(sources).sort()) digest.update(readFileSync(join(sources, name)));
   digest.update(readFileSync(join(sources, "../kernel/primitives.h")));

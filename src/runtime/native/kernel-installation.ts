@@ -8,36 +8,47 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { cacheEntry, ensureCached } from "../cache-folder.ts";
+import { platformObstacle } from "../platform.ts";
 
 /** A program cannot run on this host. The message is for the user. */
 export class CannotRun extends Error {}
 
 const FLAGS = [
   "-O2 -std=gnu11 -Wall -Wextra -D_GNU_SOURCE -U_FORTIFY_SOURCE -ffreestanding -fno-strict-aliasing",
-  "-fno-stack-protector -fno-pie -no-pie -static -nostdlib -Wl,--build-id=none -T kernel.ld",
+  "-fsigned-char -fno-stack-protector -fno-pie -no-pie -static -nostdlib -Wl,--build-id=none -T kernel.ld",
 ].join(" ");
 
-export const hasKernelPlatform = process.platform === "linux" && process.arch === "x64";
+/** Only the file of the target's architecture is compiled. */
+const CPU_FILES: { readonly [architecture: string]: string } = {
+  x64: "x86-64.c",
+  arm64: "arm64.c",
+};
+
+export const hasKernelPlatform = platformObstacle("a command") === null;
 
 let installed: string | null = null;
 
 /** Returns the path of the kernel's executable. Throws CannotRun. */
 export function kernelPath(): string {
   if (installed !== null) return installed;
-  if (!hasKernelPlatform) throw new CannotRun("a command needs Linux on x86-64");
+  const obstacle = platformObstacle("an application with a command");
+  if (obstacle !== null) throw new CannotRun(obstacle);
   // The sources are next to this file, or next to the bundle.
   const sources = join(dirname(fileURLToPath(import.meta.url)), "kernel");
   const shipped = shippedKernel(sources);
   const compile = (folder: string): void => compileKernel(sources, join(folder, "kernel"));
   installed = existsSync(shipped)
     ? shipped
-    : join(ensureCached(cacheEntry("kernel", [digestOf(sources)]), compile), "kernel");
+    : join(
+        ensureCached(cacheEntry("kernel", [process.arch, digestOf(sources)]), compile),
+        "kernel",
+      );
   return installed;
 }
 
 /** The path at which the build puts the kernel that it compiles from these sources. */
-export function shippedKernel(sources: string): string {
-  return `${sources}-${digestOf(sources)}`;
+export function shippedKernel(sources: string, architecture: string = process.arch): string {
+  return `${sources}-${architecture}-${digestOf(sources)}`;
 }
 
 function digestOf(sources: string): string {
@@ -51,11 +62,17 @@ export function compileKernel(
   sources: string,
   output: string,
   moreFlags: readonly string[] = [],
+  { compiler, architecture } = { compiler: "cc", architecture: process.arch as string },
 ): void {
-  const files = readdirSync(sources).filter((name) => name.endsWith(".c"));
+  const others = Object.values(CPU_FILES).filter((name) => name !== CPU_FILES[architecture]);
+  const files = readdirSync(sources).filter(
+    (name) => name.endsWith(".c") && !others.includes(name),
+  );
   const words = [...FLAGS.split(" "), ...moreFlags, ...files.sort(), "-o", output];
-  const { error, status, stderr } = spawnSync("cc", words, { cwd: sources, encoding: "utf8" });
-  if (error !== undefined) throw new CannotRun("a command needs a C compiler (cc), once");
+  const { error, status, stderr } = spawnSync(compiler, words, { cwd: sources, encoding: "utf8" });
+  if (error !== undefined) throw new CannotRun(`a command needs a C compiler (${compiler}), once`);
   if (status !== 0)
-    throw new CannotRun(`a command needs a C compiler, but cc failed:\n${stderr.slice(0, 2000)}`);
+    throw new CannotRun(
+      `a command needs a C compiler, but ${compiler} failed:\n${stderr.slice(0, 2000)}`,
+    );
 }

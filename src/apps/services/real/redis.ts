@@ -32,6 +32,8 @@ function configurationOf({ spec, port }: ServerSetup): string {
     "protected-mode no",
     // jemalloc starts this thread in a way that bypasses the scheduler.
     "jemalloc-bg-thread no",
+    // On arm64, Redis would exit because it cannot read /proc to test the host for a bug of old kernels.
+    ...(process.arch === "arm64" ? ["ignore-warnings ARM64-COW-BUG"] : []),
     ...settingsOf(spec, "yes", "no").map(([name, value]) => `${name} ${value || '""'}`),
   ];
   if (password !== undefined) {

@@ -10,12 +10,18 @@ enum { SEED = 1, HOSTNAME, ADDRESS, WORKING_FOLDER, HIDDEN_FOLDER, TRACING, EXEC
 
 Settings settings;
 
+#define REFUSE(message) (HOST(write, 2, message "\n", sizeof message), HOST(exit_group, 1))
+
+/* Some arm64 systems have larger pages. There, the address of the kernel's second page is not aligned. */
+static void checkPageSize(void) {
+  unsigned char isResident;
+  if (HOST(mincore, firstInstruction + PAGE, 1, &isResident) == -EINVAL) REFUSE("the host's pages are larger than 4 KB");
+}
+
 static void mapOwn(uintptr_t address, size_t size, int sharing) {
   int flags = sharing | MAP_ANONYMOUS | MAP_NORESERVE | MAP_FIXED;
   if (!FAILED(HOST(mmap, address, size, PROT_READ | PROT_WRITE, flags, -1))) return;
-  static const char message[] = "the host refused to reserve 4 GB of address space\n";
-  HOST(write, 2, message, sizeof message - 1);
-  HOST(exit_group, 1);
+  REFUSE("the host refused to reserve 4 GB of address space");
 }
 
 /* Moves the variables to shared memory, so that copies of this process see each other's changes. */
@@ -40,6 +46,7 @@ static uint64_t numberOf(const char *text) { return takeNumber(&text); }
 void boot(long *initialStack) {
   char **words = (char **)initialStack + 1, **variables = words + initialStack[0] + 1;
   if (initialStack[0] <= ARGUMENTS) HOST(exit_group, 2);
+  checkPageSize();
   shareVariables();
   mapOwn(OWN_START, HEAP_START - OWN_START, MAP_PRIVATE);
   mapOwn(HEAP_START, HEAP_SIZE, MAP_SHARED);

@@ -1,4 +1,4 @@
-/* The interface to a CPU architecture. A port implements it in one file, like x86-64.c, and adapts primitives.h. */
+/* The interface to a CPU architecture. x86-64.c and arm64.c implement it, and only one of them is compiled. */
 #pragma once
 #include "kernel.h"
 
@@ -6,8 +6,10 @@
 
 /* The registers of a thread that is not running, in the form in which the host passes them to a handler. */
 typedef struct {
+#ifdef __x86_64__
   _Alignas(64) char vectors[4096];
   size_t vectorsSize;
+#endif
   ucontext_t context;
   uintptr_t threadPointer;
 } Cpu;
@@ -16,6 +18,8 @@ typedef struct {
   const char *name;
   int elfMachine;
   uint32_t auditNumber;
+  /* The value of AT_HWCAP, or 0 if programs ask the CPU instead. */
+  uintptr_t features;
 } Architecture;
 extern const Architecture architecture;
 

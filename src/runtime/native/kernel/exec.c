@@ -212,6 +212,7 @@ static uintptr_t buildStack(const Launch *launch, uintptr_t bias, uintptr_t inte
   listStrings(&words, arguments, variables);
   uintptr_t argumentCount = queued(&words) / sizeof stack - 1;
   listStrings(&words, variables, name);
+  if (architecture.features) push(&words, (uintptr_t[]){AT_HWCAP, architecture.features}, sizeof *facts);
   push(&words, facts, sizeof facts);
   size_t size = sizeof argumentCount + queued(&words);
   stack = ((stack - size) & -16ul) + size;

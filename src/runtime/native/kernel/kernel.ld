@@ -10,6 +10,7 @@ SECTIONS {
   firstInstruction = .;
   .text : { *(.text*) } :code
   lastInstruction = .;
+  .trapped : { *(.trapped) }
   .rodata : { *(.rodata*) *(.got*) }
   .calls : ALIGN(8) { firstCall = .; KEEP(*(.calls)) lastCall = .; }
   . = ALIGN(4096);

@@ -96,7 +96,9 @@ static long mapCode(uintptr_t address, size_t size, int protection, int flags, S
 }
 
 SYSCALL(mmap, uintptr_t address, size_t size, int protection, int flags, int fd, off_t offset) {
+#ifdef MAP_32BIT
   if (flags & MAP_32BIT && !(flags & MAP_FIXED)) return lacking("MAP_32BIT", -ENOMEM);
+#endif
   /* The outcome of these would depend on the host. */
   if (flags & MAP_HUGETLB) return -ENOMEM;
   flags &= ~(MAP_LOCKED | MAP_POPULATE);

@@ -1,4 +1,4 @@
-/* Everything that depends on the CPU architecture. */
+/* Everything that depends on the CPU architecture, for x86-64. */
 #include "tasks.h"
 
 #include <asm/prctl.h>
@@ -15,7 +15,7 @@ enum { VECTORS_SIZE_AT = 468 };
 /* The part of a ucontext_t that Linux uses. It ends with 64 bits of the signal mask. */
 #define CONTEXT_SIZE (offsetof(ucontext_t, uc_sigmask) + 8)
 
-const Architecture architecture = {"x86_64", EM_X86_64, AUDIT_ARCH_X86_64};
+const Architecture architecture = {"x86_64", EM_X86_64, AUDIT_ARCH_X86_64, 0};
 
 /* The top of a signal handler's stack. */
 typedef struct {

@@ -20,7 +20,7 @@ int gethostname(char *name, size_t size) {
 }
 
 int uname(struct utsname *system) {
-  *system = (struct utsname){.sysname = "Linux", .release = "6.1.0", .version = "1", .machine = "x86_64"};
+  *system = (struct utsname){.sysname = "Linux", .release = "6.1.0", .version = "1", .machine = MACHINE_NAME};
   return gethostname(system->nodename, sizeof system->nodename);
 }
 
@@ -33,7 +33,7 @@ int isAboutHost(const char *path) {
 
 #define CPU_INFO(number) \
   "processor\t: " #number "\nmodel name\t: Simulated\ncpu MHz\t\t: 1000.000\nphysical id\t: 0\ncore id\t\t: " #number \
-  "\ncpu cores\t: 2\nflags\t\t: fpu sse2 avx\n\n"
+  "\ncpu cores\t: 2\n" CPU_FEATURES "\n\n"
 
 /* The files in /proc and /sys that exist for the program. */
 static const struct {

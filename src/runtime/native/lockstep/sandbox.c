@@ -5,7 +5,6 @@
 #include "world.h"
 
 #include <fcntl.h>
-#include <linux/audit.h>
 #include <linux/capability.h>
 #include <linux/filter.h>
 #include <linux/seccomp.h>
@@ -34,7 +33,7 @@ static void installFilter(struct sock_filter *rules, size_t size) {
 
 static void refuseSockets(void) {
   struct sock_filter rules[] = {
-    LOAD(arch), IF_EQUAL(AUDIT_ARCH_X86_64, 1, 0), DENY,
+    LOAD(arch), IF_EQUAL(AUDIT_ARCHITECTURE, 1, 0), DENY,
     LOAD(nr),
     REFUSE(SYS_socket), REFUSE(SYS_bind), REFUSE(SYS_connect), REFUSE(SYS_ptrace), REFUSE(SYS_process_vm_writev),
     REFUSE(IO_URING_SETUP), REFUSE(PIDFD_SEND_SIGNAL),

@@ -1,7 +1,7 @@
 /*
  * Handles two instructions that no libc function covers, by making them fault.
  *
- * rdtsc reads the CPU's cycle counter, and gets a virtual value. pause is the body of a spin loop. A
+ * A read of the CPU's cycle counter gets a virtual value. x86's pause is the body of a spin loop. A
  * thread that spins until another one acts would keep the baton forever, so the conductor probes a
  * long-running thread with a signal. If it is stuck in such a loop, that pause is replaced with hlt,
  * which yields from then on. The loop changes nothing, so it does not matter when it is discovered.
@@ -12,19 +12,12 @@
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
-#include <sys/ucontext.h>
-
-#define RDTSC "\x0f\x31"
-#define RDTSCP "\x0f\x01\xf9"
-#define PAUSE "\xf3\x90"
-#define HLT_NOP "\xf4\x90"
-#define IS(code, instruction) (memcmp(code, instruction, sizeof instruction - 1) == 0)
 
 /* Far longer than any loop that spins a limited number of times. */
 enum { ENDLESS_SPIN_NANOS = 10000000, PAGE = 4096 };
 
 typedef struct {
-  greg_t registers[REG_RIP + 1];
+  uint64_t registers[STATE_WORDS];
   uint64_t handovers;
   int64_t now;
 } Snapshot;
@@ -42,43 +35,35 @@ static int64_t threadCpuNanos(void) {
 }
 
 /* A thread is stuck if it has used the CPU for a long time, and is at the same pause in the same state. */
-static void probe(greg_t *registers) {
+static void probe(const mcontext_t *machine) {
   static Snapshot first;
   static int64_t firstCpuNanos;
-  char *previous = (char *)registers[REG_RIP] - strlen(PAUSE);
-  if (self == NULL || registers[REG_RIP] % PAGE < 2 || !IS(previous, PAUSE)) return;
+  char *previous = self ? pauseBefore(machine) : NULL;
+  if (previous == NULL) return;
   Snapshot current = {.handovers = world->handovers, .now = world->now};
-  memcpy(current.registers, registers, sizeof current.registers);
+  memcpy(current.registers, stateOf(machine), sizeof current.registers);
   if (memcmp(&current, &first, sizeof current) != 0) {
     first = current;
     firstCpuNanos = threadCpuNanos();
   } else if (threadCpuNanos() - firstCpuNanos >= ENDLESS_SPIN_NANOS) {
     if (RAW(SYS_mprotect, (uintptr_t)previous / PAGE * PAGE, PAGE, PROT_READ | PROT_WRITE | PROT_EXEC) < 0) return;
-    memcpy(previous, HLT_NOP, strlen(HLT_NOP));
+    trapPause(previous);
   }
 }
 
+static int64_t counterNanos(void) { return (world->cycles == CYCLES_TICK ? tick() : world->now) * 1000; }
+
 /* Returns false if the instruction is not one of the trapped ones. */
-static int emulate(greg_t *registers) {
-  const char *code = (const char *)registers[REG_RIP];
-  if (IS(code, HLT_NOP)) {
-    registers[REG_RIP] += strlen(HLT_NOP);
-    sched_yield();
-    return 1;
-  }
-  if (!IS(code, RDTSC) && !IS(code, RDTSCP)) return 0;
-  uint64_t cycles = (world->cycles == CYCLES_TICK ? tick() : world->now) * 1000;
-  registers[REG_RAX] = (uint32_t)cycles;
-  registers[REG_RDX] = cycles >> 32;
-  if (IS(code, RDTSCP)) registers[REG_RCX] = 0;
-  registers[REG_RIP] += IS(code, RDTSC) ? strlen(RDTSC) : strlen(RDTSCP);
+static int emulate(mcontext_t *machine) {
+  if (!skipTrappedPause(machine)) return emulateCycleCounter(machine, counterNanos);
+  sched_yield();
   return 1;
 }
 
 static void onFault(int signal, siginfo_t *info, void *context) {
-  greg_t *registers = ((ucontext_t *)context)->uc_mcontext.gregs;
-  if (info->si_code == SI_TKILL && info->si_pid == conductorPid) probe(registers);
-  else if (info->si_code != SI_KERNEL || !emulate(registers)) {
+  mcontext_t *machine = &((ucontext_t *)context)->uc_mcontext;
+  if (info->si_code == SI_TKILL && info->si_pid == conductorPid) probe(machine);
+  else if (info->si_code != SI_KERNEL || !emulate(machine)) {
     world->acceptsProbes = 0;
     REAL(sigaction)(SIGSEGV, &onRealFault, NULL);
     /* A real fault happens again on return, but a signal that was sent does not. */
@@ -90,7 +75,9 @@ void installTraps(void) {
   sigaction(SIGSEGV, &(struct sigaction){.sa_sigaction = onFault, .sa_flags = SA_SIGINFO | SA_NODEFER | SA_RESTART}, NULL);
   conductorPid = CONDUCTOR->pid;
   isInstalled = world->acceptsProbes = 1;
-  if (RAW(SYS_prctl, PR_SET_TSC, PR_TSC_SIGSEGV) < 0) reportFailure("this kernel cannot simulate the CPU's cycle counter");
+  if (RAW(SYS_prctl, PR_SET_TSC, PR_TSC_SIGSEGV) < 0 && NEEDS_COUNTER_TRAP) {
+    reportFailure("this kernel cannot simulate the CPU's cycle counter");
+  }
 }
 
 int sigaction(int signal, const struct sigaction *action, struct sigaction *previous) {

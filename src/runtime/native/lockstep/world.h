@@ -7,7 +7,11 @@
  * returns to the conductor, which is the first task in the table.
  */
 #pragma once
-#include "../kernel/primitives.h"
+#ifdef __aarch64__
+#include "arm64.h"
+#else
+#include "x86-64.h"
+#endif
 
 #include <errno.h>
 #include <signal.h>

@@ -167,5 +167,13 @@ int main(int count, char **words) {
 #ifdef __x86_64__
   unsigned long random;
   if (strcmp(task, "asks-cpu") == 0) ({ __asm__ volatile("rdrand %0" : "=r"(random)); dprintf(1, "%lx\n", random); });
+#else
+  if (strcmp(task, "reads-counter") == 0) {
+    unsigned long before, after, frequency;
+    __asm__ volatile("mrs %0, cntvct_el0" : "=r"(before));
+    sleep(3600);
+    __asm__ volatile("mrs %0, cntvct_el0\n mrs %1, cntfrq_el0" : "=r"(after), "=r"(frequency));
+    dprintf(1, "%lu s\n", (after - before) / frequency ?: after);
+  }
 #endif
 }
