@@ -3,22 +3,27 @@
  *
  * Commands other than `run` are imported on demand, so that a single run starts quickly.
  */
-import { Command, CommanderError } from "commander";
+import { Command, CommanderError, Option } from "commander";
+import { shellWord } from "../campaign/shell-word.ts";
 import { TOOL } from "../campaign/version.ts";
 import { installInference } from "../infer/install.ts";
+import { USE_CONTAINER } from "../runtime/platform.ts";
 import { ScenarioError } from "../scenario/scenario-error.ts";
 import { formatTool } from "../ui/report/terminal/setup-lines.ts";
 import { UsageError } from "../util/usage-error.ts";
+import type { DoctorOptions } from "./doctor-command.ts";
 import { EXIT_CODES_HELP, ExitCode } from "./exit-code.ts";
 import { registerLooking } from "./inspect-commands.ts";
 import type { Io } from "./io.ts";
 import { registerKafkaTools } from "./kafka-commands.ts";
-import { examplesText } from "./registrar.ts";
+import { examplesText, JSON_HELP } from "./registrar.ts";
 import { registerAudit, registerInit, registerRunning } from "./run-commands.ts";
 import { registerServing } from "./serve-commands.ts";
 import { registerJudging } from "./validate-commands.ts";
 
 installInference();
+
+const CONTAINER = "--container";
 
 /** `argv` excludes the Node executable and the script. Never throws. */
 export async function runCli(argv: readonly string[], io: Io): Promise<ExitCode> {
@@ -27,6 +32,10 @@ export async function runCli(argv: readonly string[], io: Io): Promise<ExitCode>
     code = result;
   });
   try {
+    if (argv.includes(CONTAINER)) {
+      const { containerCommandLine } = await import("./container/container-command.ts");
+      return await containerCommandLine(argv.toSpliced(argv.indexOf(CONTAINER), 1), io);
+    }
     await program.parseAsync(withAttachedJvmOptions(argv), { from: "user" });
     return code;
   } catch (error) {
@@ -51,6 +60,7 @@ function buildProgram(io: Io, end: (code: ExitCode) => void): Command {
     .version(formatTool(TOOL), "-v, --version", "print the version")
     .helpOption("-h, --help", "print help")
     .option("--no-color", "disable colors (or set NO_COLOR)")
+    .option(CONTAINER, "run the command on Linux, with Docker or Podman")
     .exitOverride()
     .configureOutput({ writeOut: io.out, writeErr: io.err })
     .showSuggestionAfterError(true)
@@ -76,6 +86,16 @@ function buildProgram(io: Io, end: (code: ExitCode) => void): Command {
   program.commandsGroup("Validate:");
   registerJudging({ command, end, io });
   program.commandsGroup("Help:").helpCommand("help [command]", "print help for a command");
+  command("doctor", "list what this machine can run, and what the rest needs", [
+    "trial doctor",
+    "trial --container doctor",
+  ])
+    .option("--json", JSON_HELP)
+    .addOption(new Option("--prebuild", "compile the runtimes into the package").hideHelp())
+    .action(async (options: DoctorOptions) => {
+      const { doctorCommandLine } = await import("./doctor-command.ts");
+      end(doctorCommandLine(options, io));
+    });
   command("completion <shell>", "print the completion script for bash, zsh or fish", [
     "source <(trial completion bash)            in ~/.bashrc",
     "source <(trial completion zsh)             in ~/.zshrc, after compinit",
@@ -95,6 +115,11 @@ const PROGRAM_EXAMPLES = [
   "trial replay store/latest/failure.json     repeat the latest failure",
 ];
 
+function errorText(message: string, argv: readonly string[]): string {
+  if (!message.includes(USE_CONTAINER)) return `error: ${message}\n`;
+  return `error: ${message}\n\n  npx trial ${[CONTAINER, ...argv].map(shellWord).join(" ")}\n`;
+}
+
 /**
  * Prints an error and returns its exit code. With --json, the error also goes to stdout as an
  * object.
@@ -109,12 +134,12 @@ function report(error: unknown, argv: readonly string[], io: Io): ExitCode {
   }
   if (error instanceof ScenarioError) {
     const { message, file, line, field } = error;
-    io.err(`error: ${message}\n`);
+    io.err(errorText(message, argv));
     if (json) io.out(`${JSON.stringify({ error: { message, file, line, field } })}\n`);
     return ExitCode.USAGE;
   }
   if (error instanceof UsageError) {
-    io.err(`error: ${error.message}\n`);
+    io.err(errorText(error.message, argv));
     if (json) io.out(`${JSON.stringify({ error: { message: error.message } })}\n`);
     return ExitCode.USAGE;
   }

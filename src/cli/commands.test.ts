@@ -165,6 +165,10 @@ const COMMANDS: { readonly [command: string]: () => Promise<unknown> } = {
     await text(`run ${FAILING} --history lossy.ndjson`, 1);
     expect(await text("check lossy.ndjson", 1)).toContain("inconsistent-offsets");
   },
+  async doctor() {
+    const ended = await start("doctor", { ...process.env, PATH: cwd, JAVA_HOME: cwd }).ended;
+    expect(ended.out).toMatch(/yes +The model.*no +Java services.*Docker or Podman/s);
+  },
   async completion() {
     expect(await text("completion bash")).toMatch(/^complete .*trial/m);
   },

@@ -1,0 +1,56 @@
+/** `trial --container ...`: runs the rest of the command line in the full image. */
+import { mkdirSync, realpathSync } from "node:fs";
+import { join } from "node:path";
+import { isatty } from "node:tty";
+import { cacheFolder } from "../../runtime/cache-folder.ts";
+import { UsageError } from "../../util/usage-error.ts";
+import { ExitCode } from "../exit-code.ts";
+import type { Io } from "../io.ts";
+import { findEngine, runEngine } from "./engine.ts";
+import { ensureImage } from "./image.ts";
+import { mountOption, mountsFor } from "./mounts.ts";
+
+/** The Containerfile puts the home folder and all caches below this. */
+const CACHE = "/cache";
+/** The variables that affect how results are printed. No others reach the container. */
+const PASSED_ON = ["NO_COLOR", "FORCE_COLOR", "TERM", "GITHUB_ACTIONS", "GITHUB_WORKSPACE"];
+/** These talk to clients or to a served cluster on this machine's loopback interface. */
+const ON_LOOPBACK = ["serve", "fault", "rest", "kafka"];
+
+/** `words` excludes `--container`. Resolves to the exit code of the command. Throws UsageError. */
+export async function containerCommandLine(words: readonly string[], io: Io): Promise<ExitCode> {
+  const [command = "", ...rest] = words;
+  if (process.platform === "win32") throw new UsageError("on Windows, run kafka-trial in WSL 2");
+  if (ON_LOOPBACK.includes(command)) {
+    throw new UsageError(
+      `trial ${command} runs on any system, and a container would cut it off from this machine's ports. Leave out --container`,
+    );
+  }
+  const isExec = command === "exec";
+  if (isExec && rest.length === 0)
+    throw new UsageError("expected a program, as in: trial --container exec npm ci");
+  const mounts = mountsFor(io.cwd, isExec ? [] : words);
+  const engine = findEngine();
+  if ("obstacle" in engine) throw new UsageError(engine.obstacle);
+  const image = await ensureImage(engine, io);
+  if (image === null) return ExitCode.INTERRUPTED;
+
+  const cache = join(cacheFolder(), "container");
+  mkdirSync(join(cache, "home"), { recursive: true });
+  // A terminal merges both outputs, so there is none if either is redirected.
+  const hasTerminal = io.terminal && isatty(0) && isatty(1);
+  const options = [
+    ...["--rm", "--interactive", ...(hasTerminal ? ["--tty"] : [])],
+    ...engine.userOptions,
+    // Otherwise, SELinux would deny access to the project unless its files were relabeled.
+    "--security-opt=label=disable",
+    // Warm JVMs keep their disks there. Only what they use takes memory.
+    "--shm-size=4g",
+    ...[...mounts, { source: realpathSync(cache), target: CACHE }].map(mountOption),
+    `--workdir=${io.cwd}`,
+    ...PASSED_ON.filter((name) => name in process.env).map((name) => `--env=${name}`),
+  ];
+  const program = isExec ? rest : ["trial", ...words];
+  const run = ["run", ...options, image, ...program];
+  return (await runEngine(engine, run, { stdio: "inherit", hasTerminal }, io)) as ExitCode;
+}
