@@ -1,7 +1,7 @@
 // Builds the `trial` command as two bundles: the command line and the campaign worker. A TypeScript
 // loader would add most of a second to each start, and does not load in worker threads.
 import { execFileSync } from "node:child_process";
-import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { build } from "esbuild";
 import { englishOnly } from "./build-page.mjs";
@@ -59,6 +59,8 @@ export async function buildCommand() {
   for (const name of readdirSync(join(root, "dist"))) {
     if (name.endsWith(".cache")) rmSync(join(root, "dist", name));
   }
+  // The drivers of client libraries, which are built on first use.
+  cpSync(join(root, "src/apps/clients/drivers"), join(root, "dist/drivers"), { recursive: true });
   const bundles = await Promise.all([
     build({ ...script, entryPoints: ["src/cli/main.ts"], outfile: "dist/trial.cjs" }),
     build({ ...script, entryPoints: ["src/campaign/worker.ts"], outfile: "dist/worker.cjs" }),

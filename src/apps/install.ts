@@ -1,7 +1,8 @@
 /** Installs the application runtime for trials in this process. */
 
+import { driverOf } from "./clients/libraries.ts";
 import { decompress } from "./compression.ts";
-import { type Application, provideApplications } from "./host/application-runtime.ts";
+import { type DriverProgram, provideApplications } from "./host/application-runtime.ts";
 import { isJava, launchJar, obstacleOfJava } from "./jvm/application.ts";
 import { loginBy } from "./login.ts";
 import {
@@ -22,17 +23,23 @@ import { watch } from "./watch.ts";
  */
 const LONGEST_EXTERNAL_TURN_MS = 120_000;
 
-const isExternal = ({ module, command }: Application): boolean =>
+const isExternal = ({ module, command }: DriverProgram): boolean =>
   command !== undefined || isJava(module);
+
+function obstacleOf(program: DriverProgram, isBrief: boolean): string | null {
+  const { module, command } = program;
+  if (command !== undefined) return obstacleOfCommand({ ...program, command });
+  return isJava(module) ? obstacleOfJava(module, isBrief) : null;
+}
 
 export function installApplications(longestTurnMs?: number): void {
   provideApplications({
     decompress,
     login: loginBy,
-    prepare: (application, isBrief) => {
-      const { module, command } = application;
-      if (command !== undefined) return obstacleOfCommand({ ...application, command });
-      return isJava(module) ? obstacleOfJava(module, isBrief) : null;
+    prepare: obstacleOf,
+    driver: (clients) => {
+      const program = driverOf(clients);
+      return typeof program === "string" ? program : (obstacleOf(program, false) ?? program);
     },
     launch: (host) => {
       if (host.command !== undefined) return launchCommand(host, host.command);

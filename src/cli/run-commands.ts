@@ -28,6 +28,8 @@ import { type RunOptions, runCommandLine } from "./run-command.ts";
 import type { ShrinkCommandOptions } from "./shrink-command.ts";
 import type { WorkerCommandOptions } from "./worker-command.ts";
 
+const CLIENTS_HELP =
+  "run the workloads on java, librdkafka or franz-go (optionally @VERSION), or on your driver";
 const FAIL_ON_HELP = `also exit with 1 on: ${FAIL_ON_FORMS}`;
 
 /** Adds the options for testing a change to Kafka. */
@@ -47,6 +49,7 @@ function ofScenario(command: Command): Command {
   return command
     .option("--kafka <release>", KAFKA_HELP)
     .option("--mode <mode>", MODE_HELP)
+    .option("--clients <library>", CLIENTS_HELP)
     .addOption(repeated("--set <key=value>", SET_HELP))
     .addOption(repeated("--config <file>", CONFIG_HELP))
     .option("--variant <name>", VARIANT_HELP)
@@ -63,6 +66,7 @@ export function registerAudit({ command, end, io }: Registrar): void {
   ])
     .option("--kafka <release>", KAFKA_HELP)
     .option("--mode <mode>", MODE_HELP)
+    .option("--clients <library>", CLIENTS_HELP)
     .addOption(repeated("--set <key=value>", SET_HELP))
     .option(
       "--client <library>",
@@ -106,6 +110,7 @@ export function registerRunning({ command, end, io }: Registrar): void {
     .option("--seed <seed>", "a number or any text, such as a commit id (default: random)")
     .option("--kafka <release>", KAFKA_HELP)
     .option("--mode <mode>", MODE_HELP)
+    .option("--clients <library>", CLIENTS_HELP)
     .addOption(repeated("--set <key=value>", SET_HELP))
     .addOption(repeated("--config <file>", CONFIG_HELP))
     .option("--variant <name>", VARIANT_HELP)
@@ -163,6 +168,7 @@ export function registerRunning({ command, end, io }: Registrar): void {
     .option("--resume [journal]", "continue an interrupted campaign (default: the newest)")
     .option("--kafka <release>", KAFKA_HELP)
     .option("--mode <mode>", MODE_HELP)
+    .option("--clients <library>", CLIENTS_HELP)
     .addOption(repeated("--set <key=value>", SET_HELP))
     .addOption(repeated("--config <file>", CONFIG_HELP))
     .option("--variant <name>", VARIANT_HELP)

@@ -1,4 +1,4 @@
-/** Parses `--kafka`, `--mode`, `--config` and `--set`. */
+/** Parses `--kafka`, `--mode`, `--clients`, `--config` and `--set`. */
 import { readdirSync, statSync } from "node:fs";
 import { basename, dirname, resolve } from "node:path";
 import { placeOfFile, readText } from "../campaign/library.ts";
@@ -16,6 +16,8 @@ export interface SettingsOptions {
   readonly kafka?: string;
   /** `zookeeper` or `kraft`. */
   readonly mode?: string;
+  /** A client library, such as `franz-go@1.18.1`, or the path of a driver. */
+  readonly clients?: string;
 }
 
 export interface GivenSettings {
@@ -30,7 +32,7 @@ export interface GivenSettings {
 export function readSettingsOptions(options: SettingsOptions, cwd: string): GivenSettings {
   const disk = diskAt(cwd);
   const files = sourcesOf(options.config ?? [], disk).map((one) => readSource(one, disk, false));
-  const named = (["kafka", "mode"] as const).flatMap((key) => {
+  const named = (["kafka", "mode", "clients"] as const).flatMap((key) => {
     const value = options[key];
     return value === undefined ? [] : [{ key, value }];
   });

@@ -22,13 +22,7 @@ export function clusterFacts(scenario: Scenario): ClusterFacts & ConfiguredLimit
   scenario.producers.forEach((group, i) => {
     const config = { ...PRODUCER_DEFAULTS, ...(group.config as Partial<ProducerConfig>) };
     const acks = config.acks === "all" ? -1 : (Number(config.acks) as 0 | 1);
-    // Conflicting settings silently disable idempotence unless the user enabled it explicitly
-    // [PRD-10].
-    const idempotent =
-      config["enable.idempotence"] &&
-      acks === -1 &&
-      config.retries > 0 &&
-      config["max.in.flight.requests.per.connection"] <= 5;
+    const idempotent = isIdempotent(config);
     for (const name of producerNames(scenario, i)) {
       producers.push({
         name,
@@ -74,6 +68,16 @@ export function clusterFacts(scenario: Scenario): ClusterFacts & ConfiguredLimit
     brokers: scenario.cluster.brokers,
     zookeeperServers: Array.from({ length: scenario.cluster.zookeeper }, (_, i) => i + 1),
   };
+}
+
+/** Conflicting settings silently disable idempotence unless the user enabled it explicitly [PRD-10]. */
+export function isIdempotent(config: ProducerConfig): boolean {
+  return (
+    config["enable.idempotence"] &&
+    config.acks === "all" &&
+    config.retries > 0 &&
+    config["max.in.flight.requests.per.connection"] <= 5
+  );
 }
 
 function writersOf(scenario: Scenario): Writers[] {
@@ -210,6 +214,6 @@ export function producerNames(scenario: Scenario, group: number): string[] {
 }
 
 /** The working directory of the scenario's first command, or null if it has none. */
-export function commandFolder({ apps }: Scenario): string | null {
-  return apps.find(({ command }) => command !== undefined)?.module ?? null;
+export function commandFolder({ apps, clients }: Scenario): string | null {
+  return [...apps, clients].find((one) => one?.command !== undefined)?.module ?? null;
 }

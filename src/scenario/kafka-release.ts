@@ -140,6 +140,8 @@ export const KAFKA_RELEASES: readonly KafkaRelease[] = [
 ];
 
 export const NEWEST_KAFKA = KAFKA_RELEASES[0] as KafkaRelease;
+/** The release of a scenario that names none. */
+export const DEFAULT_KAFKA = KAFKA_RELEASES.find(({ name }) => name === "3.9") as KafkaRelease;
 
 /**
  * Accepts `4.4`, `4.4.0`, or `4` (which is how YAML reads 4.0). Returns undefined for an unknown
@@ -242,7 +244,9 @@ export function withReleaseDefaults(scenario: unknown, chosen: ChosenKafka | nul
   };
   const each = (defaults: object, quicker: object, groups: unknown) =>
     Array.isArray(groups) ? groups.map((one) => below(defaults, quicker, one)) : groups;
-  const { producers, consumers, cluster = {} } = scenario;
+  const { cluster = {} } = scenario;
+  // A real client library has its own defaults.
+  const { producers, consumers }: Fields = scenario["clients"] === undefined ? scenario : {};
   return {
     ...scenario,
     kafka: from === null ? release.name : { version: release.name, from: from.name },

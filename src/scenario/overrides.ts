@@ -4,6 +4,7 @@
  */
 
 import { suggestion } from "../util/nearest.ts";
+import { expandClients } from "./clients-schema.ts";
 import { isBetween, isPick } from "./draw.ts";
 import { ScenarioError } from "./scenario-error.ts";
 import { DEFAULT_BROKERS, knownKeys } from "./scenario-schema.ts";
@@ -128,7 +129,9 @@ function settled({ key, value, from }: Override): {
 } {
   // A settings file refers to topics by name, and a name may be a number.
   const [, topic] = (from !== undefined && /^topics\[(\d+)\]/.exec(key)) || [];
-  const steps = tokens(expand(key));
+  // These values of `clients` are those of the nemesis, which had the name first.
+  const isOfNemesis = key === "clients" && ["true", "false", "only"].includes(value);
+  const steps = tokens(isOfNemesis ? "nemesis.clients" : expand(key));
   const path = topic === undefined ? steps : steps.with(1, { named: topic });
   if (path.at(-1) === "kinds" || path.at(-1) === "racks") {
     return { path, value: value.split(",").map((item) => item.trim()) };
@@ -225,7 +228,7 @@ function isFollowed(meaning: Meaning): boolean {
 /** `topics[0].config.min.insync.replicas` -> topics, 0, config, min.insync.replicas. */
 function tokens(path: string): readonly Step[] {
   const config =
-    /^((?:[^[\]]|\[[^\]]*\])*?(?:^|\.)(?:config|zookeeperConfig|brokerConfig\.\d+))\.(.+)$/.exec(
+    /^((?:[^[\]]|\[[^\]]*\])*?(?:^|\.)(?:config|zookeeperConfig|brokerConfig\.\d+|clients\.(?:producer|consumer)))\.(.+)$/.exec(
       path,
     );
   const head = config === null ? path : (config[1] as string);
@@ -282,5 +285,6 @@ function setAt(
   const inner = holder[head];
   if (inner === undefined && rest[0] === EACH) throw fail(`the scenario has no ${head}`);
   if (inner === undefined || isPick(inner) || isBetween(inner)) holder[head] = {};
+  else if (head === "clients") holder[head] = expandClients(inner) ?? {};
   setAt(holder[head], rest, value, override);
 }

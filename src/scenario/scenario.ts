@@ -8,13 +8,14 @@
 
 import { RandomStreams } from "../sim/index.ts";
 import { inPresentNames, type WithFormerNames, withFormerNames } from "../util/former-names.ts";
+import { withClients } from "./clients-schema.ts";
 import { withConcerned } from "./concerned.ts";
 import { contradictions } from "./contradictions.ts";
 import { type Drawn, drawValues } from "./draw.ts";
 import { drawMaintenance } from "./draw-admin.ts";
 import type { Fields } from "./fields.ts";
 import { steerProtocols, withGroupProtocols, withImpliedRelease } from "./group-protocol.ts";
-import { kafkaOf, modeOfRelease, withReleaseDefaults } from "./kafka-release.ts";
+import { DEFAULT_KAFKA, kafkaOf, modeOfRelease, withReleaseDefaults } from "./kafka-release.ts";
 import { inItsMode, modeOf, withoutZooKeeper } from "./mode.ts";
 import { applyOverrides, type Override, overrideAt } from "./overrides.ts";
 import {
@@ -99,7 +100,11 @@ export function resolveScenario(
   const concerned = withConcerned(applyOverrides(base, changes, left), seed, variant);
   const value = drawValues(concerned, streams, drawn);
   const fitted = fitTopics(withTopicDefaults(value), changes, isShipped, left);
-  const released = withReleaseDefaults(withoutZooKeeper(fitted), kafka);
+  const withLibrary = withClients(
+    withoutZooKeeper(fitted),
+    (kafka?.release ?? DEFAULT_KAFKA).patch,
+  );
+  const released = withReleaseDefaults(withLibrary, kafka);
   const resolved = withGroupProtocols(released, { written, overrides: changes, notes: left });
   const refuse = (complaints: readonly Complaint[]) => {
     const problems = complaints.map(({ path, message }) => {

@@ -6,6 +6,7 @@
  * logical processes.
  */
 
+import type { Drivers } from "../apps/host/drivers/drivers.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import { onProcessEnd } from "../cluster/process-ends.ts";
 import { createAdmin } from "../model/clients/admin/admin.ts";
@@ -39,6 +40,7 @@ import { recordOffsetCommits } from "../workloads/offset-commits.ts";
 import { Processing } from "../workloads/processing.ts";
 import { OpenSends, produceWorkload, type Schedule } from "../workloads/produce.ts";
 import { consumerDelay, producerDelay } from "./client-delays.ts";
+import { addClientNode } from "./client-node.ts";
 import type { Members } from "./group-liveness.ts";
 import { addStreams } from "./streams.ts";
 import { addTransfers } from "./transfers.ts";
@@ -54,6 +56,8 @@ export interface ClientParts {
   /** The partition counts that the clients use. They grow when an operator adds partitions. */
   readonly load: readonly TopicLoad[];
   readonly words: FinalWrites;
+  /** Set if the workloads run on a real client library. */
+  readonly drivers?: Drivers | undefined;
 }
 
 /** A topic under load; shared by all clients of a trial. */
@@ -226,10 +230,11 @@ export function addProducers(parts: ClientParts): ClientGroup {
       const first = FIRST_PRODUCER_PROCESS + nodes.length * PROCESSES_PER_PRODUCER;
       const delay = producerDelay(group.config as Partial<ProducerConfig>);
       recorder.clients.push({ name, first, count: PROCESSES_PER_PRODUCER, ...delay });
-      const node = cluster.world.addNode({
+      const node = addClientNode(
+        parts,
         name,
-        group: "client",
-        factory: produceWorkload({
+        produceWorkload({
+          clients: parts.drivers,
           name,
           firstProcess: first,
           topics: topicsOf(parts, group.topics),
@@ -254,7 +259,7 @@ export function addProducers(parts: ClientParts): ClientGroup {
           open,
           words: parts.words,
         }),
-      });
+      );
       onProcessEnd(cluster.world, node, (at) => open.abandon(at));
       nodes.push(node);
     }
@@ -287,10 +292,11 @@ export function addConsumers(parts: ClientParts): ClientGroup {
         ...consumerDelay(config),
       });
       nodes.push(
-        cluster.world.addNode({
+        addClientNode(
+          parts,
           name,
-          group: "client",
-          factory: consumeWorkload({
+          consumeWorkload({
+            clients: parts.drivers,
             name,
             firstProcess: first,
             partitions: partitionsOf(scenario, group.topics),
@@ -306,7 +312,7 @@ export function addConsumers(parts: ClientParts): ClientGroup {
             control,
             progress: new Map(),
           }),
-        }),
+        ),
       );
     }
   }
@@ -348,10 +354,11 @@ function addMember(parts: ClientParts, name: string, index: number, member: Memb
     ...(member.config["isolation.level"] === "read_committed" ? { readCommitted: true } : {}),
   });
   const work = new Processing(recorder);
-  const node = cluster.world.addNode({
+  const node = addClientNode(
+    parts,
     name,
-    group: "client",
-    factory: consumeInGroup({
+    consumeInGroup({
+      clients: parts.drivers,
       name,
       firstProcess: first,
       group: member.group,
@@ -367,7 +374,7 @@ function addMember(parts: ClientParts, name: string, index: number, member: Memb
       work,
       control,
     }),
-  });
+  );
   onProcessEnd(cluster.world, node, (at) => work.interrupt(at, "CLIENT_CRASHED"));
   return node;
 }

@@ -196,7 +196,8 @@ export function failureFile(
   directory?: string,
 ): FailureFile {
   const { inputs = [], startDate, scenario, dependencies } = result;
-  const namesFiles = scenario.apps.length + scenario.checks.length > 0;
+  const namesFiles =
+    scenario.apps.length + scenario.checks.length > 0 || scenario.clients?.module !== undefined;
   return {
     format: FAILURE_FORMAT,
     formatVersion: inputs.length === 0 ? FAILURE_FORMAT_VERSION : WITH_INPUTS,
@@ -244,11 +245,13 @@ function withEmbeddedDefault(file: FailureFile): FailureFile {
   return { ...file, scenario: { ...scenario, services } };
 }
 
-/** Returns the scenario with `change` applied to the paths of its applications, checks and init scripts. */
+/** Returns the scenario with `change` applied to the paths of its applications, driver, checks and init scripts. */
 export function mapScenarioPaths(scenario: Scenario, change: (path: string) => string): Scenario {
-  const { apps, checks, services } = scenario;
+  const { apps, checks, services, clients } = scenario;
   return {
     ...scenario,
+    ...(clients?.module && { clients: { ...clients, module: change(clients.module) } }),
+    ...(clients?.patch && { clients: { ...clients, patch: change(clients.patch) } }),
     apps: apps.map((app) => ({ ...app, module: change(app.module) })),
     checks: checks.map((path) => change(path)),
     ...(services && {

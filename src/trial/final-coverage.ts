@@ -1,6 +1,7 @@
 /** Completes a trial's coverage with what its cluster, its applications and the user's checks evaluated. */
 
 import type { Applications } from "../apps/host/applications.ts";
+import { CHECKS_OF_MODEL_CLIENTS } from "../apps/host/drivers/drivers.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import { nameOfModule } from "../scenario/apps-schema.ts";
 import { CHECK_NAMES, type Coverage, type CoverageRecorder, NO_EXPOSURE } from "./coverage.ts";
@@ -32,6 +33,10 @@ export function finalCoverage(
   for (const [check, reason] of applications.coverage) coverage.record(check, reason);
   for (const [check, reason] of cluster.backendChecks?.coverage ?? []) coverage.add(check, reason);
   for (const [check, reason] of cluster.unjudged ?? []) coverage.record(check, reason);
+  if (options.scenario.scenario.clients !== undefined) {
+    for (const check of CHECKS_OF_MODEL_CLIENTS)
+      coverage.record(check, "a real client library does not show its internal steps");
+  }
   for (const check of failed) coverage.evaluated(check);
   for (const check of CHECK_NAMES) {
     if (options.judges?.(check) === false) coverage.record(check, "it does not apply to this run");

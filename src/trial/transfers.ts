@@ -1,17 +1,21 @@
 /** Adds the clients for `transfers:` (t1, t2, ...). Each uses its name as its transactional id. */
 
+import type { Drivers } from "../apps/host/drivers/drivers.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import { onProcessEnd } from "../cluster/process-ends.ts";
 import type { ProducerConfig } from "../model/clients/config.ts";
 import { transferNames } from "../scenario/facts.ts";
 import { clientDefaults } from "../scenario/kafka-release.ts";
 import type { Scenario } from "../scenario/scenario.ts";
+import { TIMEOUTS } from "../scenario/timeouts.ts";
 import type { SimNode } from "../sim/index.ts";
 import { type TransferOptions, transferWorkload } from "../workloads/transfers.ts";
+import { addClientNode } from "./client-node.ts";
 
 export interface TransferParts
   extends Pick<TransferOptions, "replaced" | "recorder" | "control" | "words"> {
   readonly cluster: Cluster;
+  readonly drivers?: Drivers | undefined;
   readonly scenario: Scenario;
   readonly load: readonly TransferOptions["topic"][];
 }
@@ -29,10 +33,11 @@ export function addTransfers(parts: TransferParts): readonly SimNode[] {
     const first = FIRST_PROCESS + i * PROCESSES_PER_CLIENT;
     recorder.clients.push({ name, first, count: PROCESSES_PER_CLIENT });
     const open: TransferOptions["open"] = { transfer: null };
-    const node = cluster.world.addNode({
+    const node = addClientNode(
+      parts,
       name,
-      group: "client",
-      factory: transferWorkload({
+      transferWorkload({
+        clients: parts.drivers,
         name,
         transactionalId: name,
         firstProcess: first,
@@ -41,7 +46,11 @@ export function addTransfers(parts: TransferParts): readonly SimNode[] {
         rate: transfers.rate,
         aborts: transfers.aborts,
         config: {
-          ...clientDefaults(scenario, true).producer,
+          // A real client library has its own defaults.
+          ...(parts.drivers === undefined
+            ? clientDefaults(scenario, true)
+            : TIMEOUTS[scenario.timeouts]
+          ).producer,
           ...(transfers.config as Partial<ProducerConfig>),
         },
         addresses: cluster.addresses,
@@ -52,7 +61,7 @@ export function addTransfers(parts: TransferParts): readonly SimNode[] {
         counter: { next: 0 },
         open,
       }),
-    });
+    );
     onProcessEnd(cluster.world, node, (at) => {
       if (open.transfer === null) return;
       const { process, value } = open.transfer;

@@ -5,19 +5,14 @@
  * are processed twice. With `before`, none is processed twice but some are skipped. `auto` is
  * Kafka's default, in which a poll commits the records returned by earlier polls.
  */
-import type {
-  ClusterAddresses,
-  Consumer,
-  ConsumerRecord,
-  TopicPartition,
-} from "../model/clients/api.ts";
+import type { ClusterAddresses, ConsumerRecord, TopicPartition } from "../model/clients/api.ts";
 import { KafkaClientError } from "../model/clients/api.ts";
 import type { ConsumerConfig } from "../model/clients/config.ts";
-import { createConsumer } from "../model/clients/consumer/consumer.ts";
 import type { RecordsProcessed } from "../model/clients/observations.ts";
 import { stringDeserializer } from "../model/clients/serializers.ts";
 import type { ReplacedByVariant } from "../model/variants/registry.ts";
 import type { Flow, Micros, ProcessContext, ProcessFactory } from "../sim/index.ts";
+import { type ClientFactory, MODEL_CLIENTS, type WorkloadConsumer } from "./client-factory.ts";
 import { WORKLOAD_CONSUMER } from "./consume.ts";
 import { type HistoryRecorder, partitionName } from "./history-recorder.ts";
 import { PolledRecords } from "./polled-records.ts";
@@ -40,6 +35,8 @@ export interface GroupConsumeOptions {
   readonly config: Partial<ConsumerConfig>;
   /** Recorded in the history. Absent for read_committed, or if there are no transactions. */
   readonly isolation?: "read_uncommitted";
+  /** Defaults to the model's clients. */
+  readonly clients?: ClientFactory | undefined;
   readonly addresses: ClusterAddresses;
   readonly replaced: ReplacedByVariant;
   readonly recorder: HistoryRecorder;
@@ -69,7 +66,7 @@ class MemberProcess {
   readonly #context: ProcessContext;
   readonly #options: GroupConsumeOptions;
   readonly #process: number;
-  #consumer: Consumer<string | null, string | null>;
+  #consumer: WorkloadConsumer;
   readonly #polled: PolledRecords;
   readonly #positions: Positions;
   /** The start time recorded for the current poll. It is never before the last assignment change. */
@@ -85,9 +82,9 @@ class MemberProcess {
     this.#consumer = this.#create();
   }
 
-  #create(): Consumer<string | null, string | null> {
+  #create(): WorkloadConsumer {
     const options = this.#options;
-    return createConsumer<string | null, string | null>({
+    return (options.clients ?? MODEL_CLIENTS).consumer({
       context: this.#context,
       clientId: options.name,
       addresses: options.addresses,

@@ -6,18 +6,13 @@
  * from the start of each log until nothing is missing.
  */
 
-import type {
-  ClusterAddresses,
-  Consumer,
-  ConsumerRecord,
-  TopicPartition,
-} from "../model/clients/api.ts";
+import type { ClusterAddresses, ConsumerRecord, TopicPartition } from "../model/clients/api.ts";
 import { KafkaClientError } from "../model/clients/api.ts";
 import type { ConsumerConfig } from "../model/clients/config.ts";
-import { createConsumer } from "../model/clients/consumer/consumer.ts";
 import { anyDeserializer } from "../model/clients/serializers.ts";
 import type { ReplacedByVariant } from "../model/variants/registry.ts";
 import type { Flow, ProcessContext, ProcessFactory } from "../sim/index.ts";
+import { type ClientFactory, MODEL_CLIENTS, type WorkloadConsumer } from "./client-factory.ts";
 import { type HistoryRecorder, partitionName } from "./history-recorder.ts";
 import { PolledRecords } from "./polled-records.ts";
 import { Positions } from "./positions.ts";
@@ -39,6 +34,8 @@ export interface ConsumeOptions {
   /** Reads every log from the start, and marks its ops as final. */
   readonly final: boolean;
   readonly config: Partial<ConsumerConfig>;
+  /** Defaults to the model's clients. */
+  readonly clients?: ClientFactory | undefined;
   readonly addresses: ClusterAddresses;
   readonly replaced: ReplacedByVariant;
   readonly recorder: HistoryRecorder;
@@ -65,7 +62,7 @@ class ConsumeProcess {
   readonly #context: ProcessContext;
   readonly #options: ConsumeOptions;
   readonly #process: number;
-  #consumer: Consumer<string | null, string | null>;
+  #consumer: WorkloadConsumer;
   readonly #polled: PolledRecords;
   readonly #positions: Positions;
   #reassignAt = 0;
@@ -79,7 +76,7 @@ class ConsumeProcess {
     this.#process = options.firstProcess + context.incarnation - 1;
     this.#polled = new PolledRecords(options.recorder, this.#process, options.final);
     this.#positions = new Positions(options.recorder, this.#process);
-    this.#consumer = createConsumer<string | null, string | null>({
+    this.#consumer = (options.clients ?? MODEL_CLIENTS).consumer({
       context,
       clientId: options.name,
       addresses: options.addresses,
@@ -99,7 +96,7 @@ class ConsumeProcess {
     const now = this.#context.kernel.now;
     recorder.record(this.#process, "invoke", "assign", now, [], details);
     this.#consumer.assign(partitions);
-    if (seekToBeginning) this.#consumer.seekToBeginning(partitions);
+    if (seekToBeginning) this.#consumer.seekToBeginning?.(partitions);
     recorder.record(this.#process, "ok", "assign", now, [], details);
     this.#reassignAt = this.#context.now() + this.#options.reassignEveryMs * 1000;
   }

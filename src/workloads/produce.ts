@@ -7,13 +7,13 @@
  */
 
 import type { ClusterAddresses, RecordMetadata } from "../model/clients/api.ts";
-import { KafkaClientError, type Producer } from "../model/clients/api.ts";
+import { KafkaClientError } from "../model/clients/api.ts";
 import type { ProducerConfig } from "../model/clients/config.ts";
 import { partitionForKey } from "../model/clients/producer/partitioners.ts";
-import { createProducer } from "../model/clients/producer/producer.ts";
 import { encodeUtf8, stringSerializer } from "../model/clients/serializers.ts";
 import type { ReplacedByVariant } from "../model/variants/registry.ts";
 import type { Completion, Micros, ProcessContext, ProcessFactory } from "../sim/index.ts";
+import { type ClientFactory, MODEL_CLIENTS, type WorkloadProducer } from "./client-factory.ts";
 import type { FinalWrites } from "./final-writes.ts";
 import { type HistoryRecorder, PartitionNames } from "./history-recorder.ts";
 import { filled, textOfTemplate } from "./template.ts";
@@ -71,6 +71,8 @@ export interface ProduceOptions {
   readonly padding: number;
   readonly template?: RecordTemplate;
   readonly config: Partial<ProducerConfig>;
+  /** Defaults to the model's clients. */
+  readonly clients?: ClientFactory | undefined;
   readonly addresses: ClusterAddresses;
   readonly replaced: ReplacedByVariant;
   readonly recorder: HistoryRecorder;
@@ -159,7 +161,7 @@ export function produceWorkload(options: ProduceOptions): ProcessFactory {
 class ProduceProcess {
   readonly #context: ProcessContext;
   readonly #options: ProduceOptions;
-  readonly #producer: Producer<string, string>;
+  readonly #producer: WorkloadProducer;
   readonly #period: number;
   readonly #acks: number;
   readonly #padding: string;
@@ -176,7 +178,7 @@ class ProduceProcess {
   constructor(context: ProcessContext, options: ProduceOptions) {
     this.#context = context;
     this.#options = options;
-    this.#producer = createProducer<string, string>({
+    this.#producer = (options.clients ?? MODEL_CLIENTS).producer({
       context,
       clientId: options.name,
       addresses: options.addresses,

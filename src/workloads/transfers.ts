@@ -9,19 +9,18 @@
 import {
   type ClusterAddresses,
   KafkaClientError,
-  type Producer,
   type RecordMetadata,
 } from "../model/clients/api.ts";
 import type { ProducerConfig } from "../model/clients/config.ts";
-import { ClientErrorCode } from "../model/clients/errors.ts";
+import { ClientErrorCode, FatalClientError } from "../model/clients/errors.ts";
 import type { TransferEnded } from "../model/clients/observations.ts";
 import { observe } from "../model/clients/observe.ts";
 import { partitionForKey } from "../model/clients/producer/partitioners.ts";
-import { createProducer } from "../model/clients/producer/producer.ts";
 import { stringSerializer } from "../model/clients/serializers.ts";
 import type { ReplacedByVariant } from "../model/variants/registry.ts";
 import type { MicroOp } from "../observe/history/history.ts";
 import type { Completion, Flow, ProcessContext, ProcessFactory } from "../sim/index.ts";
+import { type ClientFactory, MODEL_CLIENTS, type WorkloadProducer } from "./client-factory.ts";
 import type { FinalWrites } from "./final-writes.ts";
 import { type HistoryRecorder, partitionName } from "./history-recorder.ts";
 
@@ -38,6 +37,8 @@ export interface TransferOptions {
   /** The percentage of transfers that are aborted on purpose. */
   readonly aborts: number;
   readonly config: Partial<ProducerConfig>;
+  /** Defaults to the model's clients. */
+  readonly clients?: ClientFactory | undefined;
   readonly addresses: ClusterAddresses;
   readonly replaced: ReplacedByVariant;
   readonly recorder: HistoryRecorder;
@@ -98,9 +99,9 @@ class TransferProcess {
     }
   }
 
-  #create(): Producer<string, string> {
+  #create(): WorkloadProducer {
     const { name, addresses, replaced, config, transactionalId } = this.#options;
-    return createProducer({
+    return (this.#options.clients ?? MODEL_CLIENTS).producer({
       context: this.#context,
       clientId: name,
       addresses,
@@ -112,7 +113,7 @@ class TransferProcess {
   }
 
   /** Returns false if initialization failed and a new producer is needed. */
-  *#initialized(producer: Producer<string, string>): Flow<boolean> {
+  *#initialized(producer: WorkloadProducer): Flow<boolean> {
     try {
       yield* producer.initTransactions();
       return true;
@@ -124,7 +125,7 @@ class TransferProcess {
   }
 
   /** Runs transfers until the workload stops or the producer becomes unusable. */
-  *#work(producer: Producer<string, string>): Flow<void> {
+  *#work(producer: WorkloadProducer): Flow<void> {
     const { control, rate, open, words, transactionalId } = this.#options;
     const interval = Math.floor(1_000_000 / rate);
     while (!control.stopped) {
@@ -154,7 +155,7 @@ class TransferProcess {
   }
 
   /** Runs one transaction. Returns false if the producer has to be replaced. */
-  *#transfer(producer: Producer<string, string>): Flow<boolean> {
+  *#transfer(producer: WorkloadProducer): Flow<boolean> {
     const { recorder, open, aborts, topic } = this.#options;
     const changes = this.#changes();
     const value = changes.map((change): MicroOp => {
@@ -201,7 +202,7 @@ class TransferProcess {
   }
 
   /** Commits with retries. Throws UnknownOutcome if the result is indeterminate. */
-  *#commit(producer: Producer<string, string>): Flow<void> {
+  *#commit(producer: WorkloadProducer): Flow<void> {
     for (let attempt = 1; ; attempt++) {
       const asked = this.#context.now();
       try {
@@ -209,6 +210,7 @@ class TransferProcess {
         return;
       } catch (error) {
         if (!(error instanceof KafkaClientError)) throw error;
+        if (error instanceof FatalClientError) throw new UnknownOutcome(error.code);
         // An immediate rejection means that a record timed out, so no commit request was sent
         // [TXN-60].
         if (attempt > 1 && this.#context.now() === asked) throw error;
@@ -221,7 +223,7 @@ class TransferProcess {
     }
   }
 
-  *#aborted(producer: Producer<string, string>): Flow<boolean> {
+  *#aborted(producer: WorkloadProducer): Flow<boolean> {
     for (;;) {
       try {
         yield* producer.abortTransaction();

@@ -18,6 +18,9 @@ export type { SocketHandler, VirtualSocket };
 
 export type Application = Scenario["apps"][number];
 
+/** How to run the driver of a client library. */
+export type DriverProgram = Pick<Application, "module" | "command" | "env" | "args">;
+
 /** The digests of the files and settings of the host that a trial's commands depended on, by name. */
 export type Dependencies = { readonly [name: string]: string };
 
@@ -80,6 +83,8 @@ export interface ApplicationRuntime {
    * run, or null.
    */
   prepare(application: Application, isBrief: boolean): string | null;
+  /** Fetches and builds a client library's driver if necessary. Returns why it cannot run otherwise. */
+  driver(clients: NonNullable<Scenario["clients"]>): DriverProgram | string;
   /** Creates the disk of a machine that runs a command. */
   commandDisk(world: World, machine: string): Disk;
   /** Names files relative to `folder` if they are in it. */
@@ -95,7 +100,7 @@ export interface ApplicationRuntime {
   /** Interrupts a process that never yields, and then throws the error that `hung` returns. */
   watch(
     world: World,
-    applications: readonly Application[],
+    applications: readonly DriverProgram[],
     hung: (name: string, seconds: number) => Error,
   ): void;
 }

@@ -42,6 +42,9 @@ export class LogTruncationError extends KafkaClientError {
   }
 }
 
+/** A real client library has reported that its client cannot be used any more. */
+export class FatalClientError extends KafkaClientError {}
+
 /** Wraps a broker error code for the application. */
 export function brokerError(
   code: number,

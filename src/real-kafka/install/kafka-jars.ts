@@ -2,6 +2,7 @@
 import { spawn } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { pomOf } from "../../apps/jvm/pom.ts";
 import { cacheFolder } from "../../runtime/cache-folder.ts";
 import { publish } from "../../runtime/jvm/cache.ts";
 import { guardedFolder } from "../../runtime/temporary-folder.ts";
@@ -64,7 +65,7 @@ export function fetchJars(
   keeper?: Keeper,
 ): Promise<void> {
   return make(folder, async (made) => {
-    writeFileSync(join(made, "pom.xml"), pom(artifacts));
+    writeFileSync(join(made, "pom.xml"), pomOf(artifacts));
     const copy = ["-q", "-B", "dependency:copy-dependencies", "-DincludeScope=runtime"];
     await runTool("mvn", [...copy, `-DoutputDirectory=${made}`], made, keeper);
   });
@@ -96,21 +97,6 @@ export async function make(
   } finally {
     partial.remove();
   }
-}
-
-function pom(artifacts: readonly string[]): string {
-  const dependencies = artifacts.map((artifact) => {
-    const [group, name, version] = artifact.split(":");
-    return `<dependency><groupId>${group}</groupId><artifactId>${name}</artifactId><version>${version}</version></dependency>`;
-  });
-  return `<project xmlns="http://maven.apache.org/POM/4.0.0">
-  <modelVersion>4.0.0</modelVersion>
-  <groupId>kafka-trial</groupId><artifactId>compare</artifactId><version>1</version><packaging>pom</packaging>
-  <dependencies>
-    ${dependencies.join("\n    ")}
-  </dependencies>
-</project>
-`;
 }
 
 /** The jars are sorted by name. With a wildcard, their order would depend on the file system. */

@@ -26,7 +26,7 @@ export function runCommand(trial: TrialName): string {
 /** The flags that only apply to real Kafka. */
 const REAL_FLAGS = ["real", "cold", "patch", "base", "assertions", "jvm-option"];
 /** Overrides that have a dedicated flag instead of `--set`. */
-export const ON_THEIR_OWN = ["mode", "kafka", ...REAL_FLAGS];
+export const ON_THEIR_OWN = ["mode", "kafka", "clients", ...REAL_FLAGS];
 
 /** A settings file appears once as `--config`, however many overrides came from it. */
 export function overrideArguments(overrides: readonly Override[]): string[] {

@@ -1,0 +1,147 @@
+/** Fetches a client library with its language's usual tool and builds its driver, once per version. */
+import { spawnSync } from "node:child_process";
+import { cpSync, existsSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
+import { fileURLToPath } from "node:url";
+import { cacheEntry, ensureCached } from "../../runtime/cache-folder.ts";
+import { cached, stampOf } from "../../runtime/jvm/cache.ts";
+import { findJava } from "../../runtime/jvm/installation.ts";
+import { compileJar, javaFilesIn, packClasses } from "../../runtime/jvm/javac.ts";
+import { NoJava } from "../../runtime/jvm/run-tool.ts";
+import type { ClientLibrary, Clients } from "../../scenario/clients-schema.ts";
+import type { DriverProgram } from "../host/application-runtime.ts";
+import { pomOf } from "../jvm/pom.ts";
+import { announce } from "../jvm/progress.ts";
+
+/** A problem that the user can fix, such as a missing tool or an unknown version. */
+class NoLibrary extends Error {}
+
+type Program = Pick<DriverProgram, "module" | "command" | "env">;
+
+const TOOLS = {
+  go: "Go 1.23 or newer (https://go.dev/dl)",
+  python3: "Python 3 with pip",
+  mvn: "Maven (https://maven.apache.org)",
+};
+const JAVA_DEPENDENCIES = ["com.google.code.gson:gson:2.11.0", "org.slf4j:slf4j-simple:1.7.36"];
+/** A shipped driver must not depend on the user's PATH. */
+const ENV = { PATH: "/usr/bin:/bin" };
+
+const BUILDS: { readonly [Name in ClientLibrary]: (version: string, patch?: string) => Program } = {
+  java: javaDriver,
+  librdkafka: librdkafkaDriver,
+  "franz-go": franzGoDriver,
+};
+
+/** A campaign must not repeat a failed download for every seed. */
+const failures = new Map<string, string>();
+
+/** Returns the driver's program, or why it cannot be built. */
+export function driverOf(clients: Clients): DriverProgram | string {
+  const { library, version = "", patch, module = ".", command, env } = clients;
+  if (library === undefined) {
+    if (!existsSync(module)) return `clients: no file ${module}`;
+    return { module, command, env: env ?? {}, args: [] };
+  }
+  const key = `${library} ${version} ${patch}`;
+  const known = failures.get(key);
+  if (known !== undefined) return known;
+  try {
+    const program = BUILDS[library](version, patch);
+    return { ...program, env: { ...program.env, ...env }, args: [] };
+  } catch (error) {
+    if (!(error instanceof NoLibrary || error instanceof NoJava)) throw error;
+    const why = `the client library ${library} ${version} is not available: ${error.message}`;
+    failures.set(key, why);
+    return why;
+  }
+}
+
+function franzGoDriver(version: string): Program {
+  const folder = built("franz-go", version, [], (made) => {
+    const [major = 0, minor = 0] = version.split(".").map(Number);
+    const tags = major > 1 || minor >= 22 ? ["-tags", "consumerprotocol"] : [];
+    writeFileSync(join(made, "go.mod"), "module driver\n\ngo 1.23\n");
+    run("go", ["get", `github.com/twmb/franz-go/pkg/kgo@v${version}`], made);
+    run("go", ["build", "-buildvcs=false", ...tags, "-o", "driver", "."], made);
+  });
+  return { module: folder, command: ["./driver"], env: ENV };
+}
+
+/** The wheel of confluent-kafka includes the librdkafka of the same minor version. */
+function librdkafkaDriver(version: string): Program {
+  const python = pythonPath();
+  const folder = built("librdkafka", version, [stampOf(python)], (made) => {
+    const install = ["-m", "pip", "install", "--quiet", "--only-binary", ":all:", "--no-deps"];
+    run("python3", [...install, "--target", "packages", `confluent-kafka==${version}`], made);
+  });
+  const env = { ...ENV, PYTHONPATH: "packages" };
+  return { module: folder, command: [python, "-S", "driver.py"], env };
+}
+
+let knownPython: string | undefined;
+
+/** `python3` may be a version manager's script, which would be slow to run on every client machine. */
+function pythonPath(): string {
+  const script = "import os, sys; print(os.path.realpath(sys.executable))";
+  knownPython ??= run("python3", ["-c", script], ".").trim();
+  return knownPython;
+}
+
+function javaDriver(version: string, patch?: string): Program {
+  const { home } = findJava();
+  const folder = built("java", version, [home], (made) => {
+    const artifacts = [`org.apache.kafka:kafka-clients:${version}`, ...JAVA_DEPENDENCIES];
+    writeFileSync(join(made, "pom.xml"), pomOf(artifacts));
+    run("mvn", ["-q", "-B", "dependency:copy-dependencies", "-DoutputDirectory=lib"], made);
+    const jars = readdirSync(join(made, "lib")).map((name) => join(made, "lib", name));
+    const options = ["-Xlint:all,-path,-classfile", "-Werror", "-cp", jars.join(":")];
+    const compilation = { what: "the driver", files: javaFilesIn(made), options };
+    compileJar(home, compilation, join(made, "driver.jar"));
+    writeFileSync(join(made, "driver.args"), "-cp driver.jar:lib/* Driver\n");
+  });
+  const own = patch === undefined ? folder : patched(folder, resolve(patch));
+  return { module: join(own, "driver.args"), env: {} };
+}
+
+/** A folder of classes is packed, because the JVM can archive only the classes of jars. */
+function patched(driver: string, patch: string): string {
+  if (!existsSync(patch)) throw new NoLibrary(`no patch ${patch}`);
+  const isFolder = statSync(patch).isDirectory();
+  const names = isFolder ? (readdirSync(patch, { recursive: true }) as string[]).sort() : [""];
+  const stamps = names.map((name) => stampOf(join(patch, name)));
+  return cached("client-patches", [driver, ...stamps], (made) => {
+    if (isFolder) packClasses(findJava().home, patch, join(made, "patch.jar"));
+    else cpSync(patch, join(made, "patch.jar"));
+    const classPath = ["patch.jar", join(driver, "driver.jar"), join(driver, "lib", "*")].join(":");
+    writeFileSync(join(made, "driver.args"), `-cp ${JSON.stringify(classPath)} Driver\n`);
+  });
+}
+
+/** Returns the driver's cache folder. `build` runs in a copy of its sources. */
+function built(
+  library: ClientLibrary,
+  version: string,
+  tools: readonly string[],
+  build: (folder: string) => void,
+): string {
+  // The sources are next to this file, or next to the bundle.
+  const sources = join(dirname(fileURLToPath(import.meta.url)), "drivers", library);
+  const names = readdirSync(sources).sort();
+  const texts = names.map((name) => readFileSync(join(sources, name), "utf8"));
+  return ensureCached(cacheEntry(`clients-${library}`, [version, ...tools, ...texts]), (made) => {
+    announce(`fetching ${library} ${version} and building its driver, once`);
+    for (const name of names) cpSync(join(sources, name), join(made, name));
+    build(made);
+  });
+}
+
+/** Returns the tool's output. Throws NoLibrary. */
+function run(tool: keyof typeof TOOLS, args: readonly string[], cwd: string): string {
+  const env = { ...process.env, GOWORK: "off" };
+  const { error, status, stdout, stderr } = spawnSync(tool, args, { cwd, env, encoding: "utf8" });
+  if (error !== undefined)
+    throw new NoLibrary(`"${tool}" is not on the PATH. Install ${TOOLS[tool]}`);
+  if (status === 0) return stdout;
+  throw new NoLibrary(`${tool} failed:\n${(stderr + stdout).trim().slice(0, 1000)}`);
+}

@@ -1,0 +1,190 @@
+/**
+ * Runs a scenario's workloads on a real client library. Each client machine runs the library's driver as an
+ * application, and the workload's calls become requests to that driver. The workloads, the history and the
+ * checks are therefore the same as with the model's clients.
+ */
+import { CLIENT_METADATA_STEPS } from "../../../checks/invariants/steps/client-metadata.ts";
+import { CONSUMER_STEPS } from "../../../checks/invariants/steps/consumer.ts";
+import type { Cluster } from "../../../cluster/cluster.ts";
+import { type Clients, formatClients } from "../../../scenario/clients-schema.ts";
+import { stringify } from "../../../scenario/facts.ts";
+import type { Scenario } from "../../../scenario/scenario.ts";
+import {
+  type Process,
+  type ProcessContext,
+  type ProcessFactory,
+  SECOND,
+  type SimNode,
+} from "../../../sim/index.ts";
+import type { ClientFactory } from "../../../workloads/client-factory.ts";
+import { ApplicationMachines } from "../application-machine.ts";
+import { applicationRuntime, type DriverProgram } from "../application-runtime.ts";
+import { ApplicationInconclusive } from "../applications.ts";
+import { Secrets } from "../secrets.ts";
+import { DriverLink } from "./link.ts";
+import { RemoteConsumer } from "./remote-consumer.ts";
+import { RemoteProducer } from "./remote-producer.ts";
+import type { DriverSession } from "./session.ts";
+import { ClientTraffic } from "./traffic.ts";
+
+const TRIAL = { host: "127.0.0.1", port: 7070 };
+const BROKER_PORT = 9092;
+const CONNECTS_WITHIN = 30 * SECOND;
+const LINES_KEPT = 8;
+
+/** These would only test our own inferences from a library's traffic, so their findings are dropped. */
+export const INFERRED_CHECKS: readonly string[] = ["TruncationIsReal", "ReadsFromReset"];
+
+/** The checks that need to see inside a client. */
+export const CHECKS_OF_MODEL_CLIENTS: readonly string[] = [
+  ...INFERRED_CHECKS,
+  "FencedByReplacement",
+  ...[CONSUMER_STEPS, CLIENT_METADATA_STEPS].flatMap(({ guarantees }) => Object.keys(guarantees)),
+];
+
+export class Drivers implements ClientFactory {
+  readonly #cluster: Cluster;
+  readonly #scenario: Scenario;
+  readonly #clients: Clients;
+  readonly #seed: string;
+  /** Null if the driver cannot run. */
+  readonly #program: DriverProgram | null = null;
+  readonly #sessions = new WeakMap<ProcessContext, DriverSession>();
+  readonly #ignored = new Set<string>();
+
+  /** Returns undefined if the scenario uses the model's clients. */
+  static of(cluster: Cluster, scenario: Scenario, seed: string): Drivers | undefined {
+    return scenario.clients && new Drivers(cluster, scenario, scenario.clients, seed);
+  }
+
+  private constructor(cluster: Cluster, scenario: Scenario, clients: Clients, seed: string) {
+    this.#cluster = cluster;
+    this.#scenario = scenario;
+    this.#clients = clients;
+    this.#seed = seed;
+    const runtime = applicationRuntime();
+    const program = runtime.driver(clients);
+    if (typeof program === "string") {
+      this.#giveUp(program);
+      return;
+    }
+    this.#program = program;
+    const hung = (name: string, seconds: number): Error =>
+      new ApplicationInconclusive(`${name} ran for ${seconds} s of real time without yielding`);
+    runtime.watch(cluster.world, [program], hung);
+  }
+
+  /** Notes to show next to the verdict. */
+  get notes(): readonly string[] {
+    const name = formatClients(this.#clients);
+    const ignored = [...this.#ignored].sort().join(", ");
+    const { streams, producers, consumers, transfers } = this.#scenario;
+    const isUsed = producers.length + consumers.length > 0 || transfers !== undefined;
+    return [
+      ...(ignored === "" ? [] : [`Without effect, because ${name} has no equivalent: ${ignored}`]),
+      ...(streams === undefined ? [] : [`streams ran on the model's clients, not on ${name}`]),
+      ...(isUsed
+        ? []
+        : [`${name} did not run: the scenario has no producers, consumers or transfers`]),
+    ];
+  }
+
+  producer({ context, config = {} }: Parameters<ClientFactory["producer"]>[0]): RemoteProducer {
+    return new RemoteProducer(this.#sessions.get(context) as DriverSession, config);
+  }
+
+  consumer({ context, config = {} }: Parameters<ClientFactory["consumer"]>[0]): RemoteConsumer {
+    return new RemoteConsumer(this.#sessions.get(context) as DriverSession, config);
+  }
+
+  /** Adds a client machine that runs a driver next to the workload. */
+  addNode(name: string, workload: ProcessFactory): SimNode {
+    const { world } = this.#cluster;
+    const program = this.#program;
+    const factory: ProcessFactory = (context) => {
+      if (program === null) return {};
+      const driver = this.#launch(program, context);
+      return { ...workload(context), ended: () => driver.ended?.() };
+    };
+    const disk = program?.command && { disk: applicationRuntime().commandDisk(world, name) };
+    return world.addNode({ name, group: "client", factory, ...disk });
+  }
+
+  #launch(program: DriverProgram, context: ProcessContext): Process {
+    const broken = (why: string): void =>
+      this.#giveUp(`the driver of ${context.name} (${formatClients(this.#clients)}) ${why}`);
+    const link = new DriverLink(context, broken);
+    const traffic = new ClientTraffic(context);
+    const open: DriverSession["open"] = (op, config, topics) => {
+      const options = this.#clients[op] ?? {};
+      const request = { op, config: this.#settingsOf(config, context), options };
+      const reply = link.request(topics === undefined ? request : { ...request, topics });
+      reply.onSettled(() => {
+        const { error, ignored } = reply.value ?? {};
+        if (error != null) broken(`could not create a ${op}: ${error.message ?? error.code}`);
+        for (const setting of ignored ?? []) this.#ignored.add(setting);
+      });
+    };
+    this.#sessions.set(context, { context, link, traffic, open });
+    context.after(CONNECTS_WITHIN, () => {
+      if (!link.hasGreeted) broken("did not connect to TRIAL_ADDRESS and send its first message");
+    });
+    const output: string[] = [];
+    const role = {
+      ...program,
+      env: { ...program.env, TRIAL_ADDRESS: `${TRIAL.host}:${TRIAL.port}` },
+      asserted: (observed: string) => broken(`failed an assertion: ${observed}`),
+      printed: ({ text }: { readonly text: string }) => {
+        // A Go panic and a Java exception start with their cause, and a Python traceback ends with it.
+        if (output.push(text) > 2 * LINES_KEPT) output.splice(LINES_KEPT, 1);
+      },
+      exit: (code: number, reason: string | null) =>
+        broken(
+          [`exited with code ${code}`, reason ?? output.join("\n")].filter(Boolean).join(": "),
+        ),
+    };
+    return this.#machinesWith(link).launch(role, traffic, context);
+  }
+
+  /** Empty values are the model's way to leave a setting out, and `feature.*` only exists in the model. */
+  #settingsOf(config: object, { name }: ProcessContext): { [name: string]: string } {
+    const given = Object.entries(stringify(config)).filter(([, value]) => value !== "");
+    for (const [key] of given) if (key.startsWith("feature.")) this.#ignored.add(key);
+    const brokers = this.#cluster.brokers.map((broker) => `${broker.name}:${BROKER_PORT}`);
+    return {
+      "bootstrap.servers": brokers.join(","),
+      "client.id": name,
+      ...Object.fromEntries(given.filter(([key]) => !key.startsWith("feature."))),
+    };
+  }
+
+  #machinesWith(link: DriverLink): ApplicationMachines {
+    const runtime = applicationRuntime();
+    const launch: typeof runtime.launch = (machine) =>
+      runtime.launch({
+        ...machine,
+        connect: (host, port, handler) =>
+          port === TRIAL.port ? link.accept(handler) : machine.connect(host, port, handler),
+      });
+    const { kafka, faults, nemesis } = this.#scenario;
+    return new ApplicationMachines(
+      this.#cluster,
+      { ...runtime, launch },
+      {
+        seed: this.#seed,
+        kafka,
+        secrets: new Secrets(runtime.secrets(this.#scenario)),
+        isBrief: false,
+        faults: JSON.stringify([[...new Set(faults.map(({ kind }) => kind))].sort(), nemesis]),
+        giveUp: (why) => this.#giveUp(why),
+      },
+    );
+  }
+
+  #giveUp(why: string): void {
+    const { world } = this.#cluster;
+    world.at(world.now, () => {
+      throw new ApplicationInconclusive(why);
+    });
+  }
+}

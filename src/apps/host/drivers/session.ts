@@ -1,0 +1,25 @@
+/** What a remote producer or consumer needs from the driver process that hosts it. */
+import { KafkaClientError } from "../../../model/clients/api.ts";
+import { FatalClientError } from "../../../model/clients/errors.ts";
+import type { ProcessContext } from "../../../sim/index.ts";
+import type { DriverLink } from "./link.ts";
+import type { DriverError } from "./messages.ts";
+import type { ClientTraffic } from "./traffic.ts";
+
+export interface DriverSession {
+  readonly context: ProcessContext;
+  readonly link: DriverLink;
+  readonly traffic: ClientTraffic;
+  /** Creates the library's client. The trial is inconclusive if that fails. */
+  open(op: "producer" | "consumer", config: object, topics?: readonly string[]): void;
+}
+
+export function clientErrorOf({
+  code,
+  message,
+  recovery,
+  definite,
+}: DriverError): KafkaClientError {
+  if (recovery === "close") return new FatalClientError(code, message ?? code, definite === true);
+  return new KafkaClientError(code, message ?? code, definite === true);
+}

@@ -1,0 +1,130 @@
+/**
+ * Derives from a real client's requests what its application cannot see: retries, producer epochs,
+ * generations, automatic commits and resets. The history never depends on the records in this traffic.
+ * Waivers need it to tell a documented cause from a bug.
+ */
+import type { Exchange } from "../../../cluster/wire/index.ts";
+import type { ExchangeListener } from "../../../cluster/wire/wire-session.ts";
+import type { TopicPartition } from "../../../model/clients/api.ts";
+import { observe } from "../../../model/clients/observe.ts";
+import type { ApiName, RequestBody, ResponseBody } from "../../../protocol/apis.ts";
+import { ErrorCode, errorName } from "../../../protocol/errors.ts";
+import type {
+  FetchRequest,
+  FetchResponse,
+  ProduceRequest,
+} from "../../../protocol/messages/data.ts";
+import type { ProcessContext } from "../../../sim/index.ts";
+import { partitionName } from "../../../workloads/history-recorder.ts";
+
+export type Offset = TopicPartition & { readonly offset: number };
+
+export interface ConsumerTraffic {
+  /** `wasRejected` is true if the partition's previous fetch offset was out of range. */
+  fetches(from: Offset, wasRejected: boolean): void;
+  committed(offsets: readonly Offset[], error: string | null): void;
+  leaves(): void;
+}
+
+export class ClientTraffic {
+  /** The generation of the latest SyncGroup request, or -1. */
+  generation = -1;
+  producerId = -1;
+  consumer: ConsumerTraffic | null = null;
+  readonly #context: ProcessContext;
+  #producerEpoch = -1;
+  /** How often each record has been sent, by partition and value. */
+  readonly #attempts = new Map<string, number>();
+  readonly #outOfRange = new Set<string>();
+
+  constructor(context: ProcessContext) {
+    this.#context = context;
+  }
+
+  /** Returns the listener for a new connection. */
+  listen(): ExchangeListener & { lost(): void } {
+    const requests = new Map<Exchange, RequestBody[ApiName]>();
+    return {
+      asked: (exchange, request) => {
+        const { api } = exchange;
+        if (api === "Produce") this.#produces(request as ProduceRequest);
+        else if (api === "Fetch") this.#fetches(request as FetchRequest);
+        else if (api === "OffsetCommit") requests.set(exchange, request);
+        else if (api === "LeaveGroup") this.consumer?.leaves();
+        else if (api === "SyncGroup")
+          this.generation = (request as RequestBody["SyncGroup"]).generationId;
+      },
+      answered: (exchange, [response]) => {
+        const commit = requests.get(exchange) as RequestBody["OffsetCommit"] | undefined;
+        requests.delete(exchange);
+        if (response === undefined) return;
+        if (exchange.api === "Fetch") this.#fetched(response as FetchResponse);
+        if (commit !== undefined) this.#committed(commit, response as ResponseBody["OffsetCommit"]);
+      },
+      lost: () => {},
+    };
+  }
+
+  #produces({ topicData }: ProduceRequest): void {
+    const context = this.#context;
+    const producer = context.name;
+    for (const { name: topic, partitionData } of topicData) {
+      for (const { index: partition, records: batch } of partitionData) {
+        const { producerId, producerEpoch, baseSequence } = batch;
+        this.#identifies(producerId, producerEpoch);
+        for (const [i, { key, value }] of batch.records.entries()) {
+          const name = `${partitionName(topic, partition)} ${value}`;
+          const attempt = (this.#attempts.get(name) ?? 0) + 1;
+          this.#attempts.set(name, attempt);
+          const sequence = producerId < 0 ? -1 : baseSequence + i;
+          const record = { producer, topic, partition, key, value, attempt };
+          observe(context, { kind: "RecordSent", ...record, producerId, producerEpoch, sequence });
+        }
+      }
+    }
+  }
+
+  #identifies(producerId: number, producerEpoch: number): void {
+    const isKnown = producerId === this.producerId && producerEpoch <= this.#producerEpoch;
+    if (producerId < 0 || isKnown) return;
+    this.producerId = producerId;
+    this.#producerEpoch = producerEpoch;
+    const producer = this.#context.name;
+    observe(this.#context, { kind: "ProducerIdAssigned", producer, producerId, producerEpoch });
+  }
+
+  #fetches({ topics }: FetchRequest): void {
+    for (const { topic, partitions } of topics) {
+      for (const { partition, fetchOffset: offset } of partitions) {
+        const wasRejected = this.#outOfRange.delete(partitionName(topic, partition));
+        this.consumer?.fetches({ topic, partition, offset }, wasRejected);
+      }
+    }
+  }
+
+  #fetched({ responses }: FetchResponse): void {
+    for (const { topic, partitions } of responses) {
+      for (const { partitionIndex, errorCode } of partitions) {
+        if (errorCode === ErrorCode.OFFSET_OUT_OF_RANGE)
+          this.#outOfRange.add(partitionName(topic, partitionIndex));
+      }
+    }
+  }
+
+  #committed(
+    { topics }: RequestBody["OffsetCommit"],
+    response: ResponseBody["OffsetCommit"],
+  ): void {
+    const offsets = topics.flatMap(({ name: topic, partitions }) =>
+      partitions.map((one) => ({
+        topic,
+        partition: one.partitionIndex,
+        offset: one.committedOffset,
+      })),
+    );
+    const failed = response.topics
+      .flatMap(({ partitions }) => partitions)
+      .find(({ errorCode }) => errorCode !== ErrorCode.NONE);
+    this.consumer?.committed(offsets, failed === undefined ? null : errorName(failed.errorCode));
+  }
+}

@@ -1,0 +1,138 @@
+/** `clients:`, which runs the workloads on a real client library instead of the model's clients. */
+import { z } from "zod";
+import { suggestion } from "../util/nearest.ts";
+import { type Fields, isFields } from "./fields.ts";
+
+export const CLIENT_LIBRARIES = ["java", "librdkafka", "franz-go"] as const;
+export type ClientLibrary = (typeof CLIENT_LIBRARIES)[number];
+
+/** The name of the model's own clients, which is the default. */
+const MODEL = "model";
+const NAMES = [...CLIENT_LIBRARIES, MODEL];
+const DEFAULT_VERSIONS = { librdkafka: "2.16.2", "franz-go": "1.22.4" };
+
+const texts = z.record(
+  z.string(),
+  z.union([z.string(), z.number(), z.boolean()]).transform(String),
+);
+
+const fields = z.strictObject({
+  library: z
+    .enum(CLIENT_LIBRARIES, {
+      error: ({ input }) =>
+        `expected ${NAMES.join(", ")}, or the path of a driver.${suggestion(String(input), NAMES)}`,
+    })
+    .optional(),
+  version: z
+    .string({ error: "expected a version such as 2.8.0" })
+    .regex(/^\d+\.\d+\.\d+$/, "expected a version such as 2.8.0")
+    .optional()
+    .describe("The library's version; java defaults to the scenario's Kafka release"),
+  patch: z
+    .string()
+    .min(1)
+    .optional()
+    .describe("For java: a folder or jar whose classes replace those of kafka-clients"),
+  module: z
+    .string()
+    .min(1)
+    .optional()
+    .describe(
+      "Your own driver, like an application's module. With a command, its working directory",
+    ),
+  command: z.array(z.string()).min(1).optional().describe("The command that runs your own driver"),
+  env: texts.optional().describe("Environment variables for the driver"),
+  producer: texts
+    .optional()
+    .describe("The library's own producer options, which are not translated"),
+  consumer: texts
+    .optional()
+    .describe("The library's own consumer options, which are not translated"),
+});
+
+export type Clients = z.output<typeof fields>;
+
+const checked = fields.superRefine(({ library, version, patch, module, command }, context) => {
+  const refuse = (message: string, ...path: string[]): void =>
+    context.addIssue({ code: "custom", message, path });
+  const isOwn = module !== undefined || command !== undefined;
+  if (isOwn === (library !== undefined))
+    refuse("expected either a library, or a module or command");
+  if (isOwn && version !== undefined) refuse("only a library has a version", "version");
+  if (patch !== undefined && library !== "java") refuse("only java can be patched", "patch");
+});
+
+/** `forFile` also allows the short form, which `withClients` expands before validation. */
+export function clientsSchema(forFile: boolean): z.ZodOptional<typeof checked> {
+  const schema = forFile ? (z.union([z.string(), fields]) as unknown as typeof checked) : checked;
+  return schema
+    .optional()
+    .describe(
+      "The client library that runs the workloads, like `--clients`: java, librdkafka or franz-go, optionally with @VERSION, or the path of your own driver",
+    );
+}
+
+/** Expands `franz-go@1.18.1` or `./driver.js`. Returns undefined for the model's clients. */
+export function expandClients(written: unknown): unknown {
+  if (typeof written !== "string") return written;
+  if (written === MODEL) return undefined;
+  const [, library, version] = /^([\w-]*)(?:@v?(.*))?$/.exec(written) ?? [];
+  if (library !== undefined) return { library, ...(version !== undefined && { version }) };
+  return /\.([cm]?[jt]s|jar|args)$/.test(written) ? { module: written } : { command: [written] };
+}
+
+/**
+ * Expands `clients`, and pins its version so that a failure file keeps it. Where the library's defaults
+ * change what is guaranteed, they become settings of the scenario, because the checks read those.
+ */
+export function withClients(scenario: unknown, kafkaVersion: string): unknown {
+  if (!isFields(scenario) || scenario["clients"] === undefined) return scenario;
+  const { clients: written, ...rest } = scenario;
+  const given = expandClients(written);
+  if (given === undefined) return rest;
+  if (!isFields(given)) return scenario;
+  const library = CLIENT_LIBRARIES.find((name) => name === given["library"]);
+  if (library === undefined) {
+    return { ...rest, clients: given["command"] ? { module: ".", ...given } : given };
+  }
+  const version =
+    given["version"] ?? (library === "java" ? kafkaVersion : DEFAULT_VERSIONS[library]);
+  const producer = (config: Fields): Fields => producerDefaults(library, String(version), config);
+  const consumer = (): Fields =>
+    library === "librdkafka" ? { "isolation.level": "read_committed" } : {};
+  return {
+    ...rest,
+    clients: { ...given, version },
+    ...withDefaults(rest, "producers", producer),
+    ...withDefaults(rest, "consumers", consumer),
+  };
+}
+
+function producerDefaults(library: ClientLibrary, version: string, config: Fields): Fields {
+  if (config["enable.idempotence"] === true) return {};
+  if (library === "librdkafka") return { "enable.idempotence": false };
+  const isOld = library === "java" && Number.parseInt(version, 10) < 3;
+  return isOld ? { acks: "1", "enable.idempotence": false } : {};
+}
+
+/** The default of `max.in.flight.requests.per.connection` without idempotence, where it is not Java's. */
+export const IN_FLIGHT: { readonly [Name in ClientLibrary]?: number } = {
+  librdkafka: 1_000_000,
+  "franz-go": 1,
+};
+
+function withDefaults(scenario: Fields, field: string, defaults: (own: Fields) => Fields): Fields {
+  const groups = scenario[field];
+  if (!Array.isArray(groups)) return {};
+  const complete = (group: unknown): unknown => {
+    const own = isFields(group) ? (group["config"] ?? {}) : null;
+    return isFields(own) ? { ...(group as Fields), config: { ...defaults(own), ...own } } : group;
+  };
+  return { [field]: groups.map(complete) };
+}
+
+/** Such as `franz-go 1.22.4`, or the name of the user's driver. */
+export function formatClients({ library, version, patch, module, command }: Clients): string {
+  if (library === undefined) return command?.join(" ") ?? module?.split("/").at(-1) ?? "";
+  return `${library} ${version}${patch === undefined ? "" : " with a patch"}`;
+}

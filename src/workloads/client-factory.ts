@@ -1,0 +1,31 @@
+/** Creates the clients of the workloads, which are the model's unless a scenario has `clients:`. */
+import type { Consumer, Producer, RebalanceListener } from "../model/clients/api.ts";
+import { type ConsumerOptions, createConsumer } from "../model/clients/consumer/consumer.ts";
+import { createProducer, type ProducerOptions } from "../model/clients/producer/producer.ts";
+import type { Flow } from "../sim/index.ts";
+
+export type WorkloadProducer = Omit<Producer<string, string>, "sendOffsetsToTransaction" | "leave">;
+
+export type WorkloadConsumer = Pick<
+  Consumer<string | null, string | null>,
+  | "assign"
+  | "assignment"
+  | "poll"
+  | "position"
+  | "leave"
+  | "generation"
+  | "hasFailed"
+  | "knownBrokers"
+> & {
+  subscribe(topics: readonly string[], listener: Required<RebalanceListener>): void;
+  commitSync(): Flow<void>;
+  /** Only the final reader seeks, and it is always the model's. */
+  seekToBeginning?: Consumer<unknown, unknown>["seekToBeginning"];
+};
+
+export interface ClientFactory {
+  producer(options: ProducerOptions<string, string>): WorkloadProducer;
+  consumer(options: ConsumerOptions<string | null, string | null>): WorkloadConsumer;
+}
+
+export const MODEL_CLIENTS: ClientFactory = { producer: createProducer, consumer: createConsumer };
