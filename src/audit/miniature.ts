@@ -47,6 +47,7 @@ export function miniatureOf(
   ];
   const fields = {
     kafka,
+    ...(system.clients && { clients: system.clients }),
     ...(timeouts !== "default" && { timeouts }),
     cluster: {
       [quorum.kind]: quorum.size,

@@ -64,7 +64,7 @@ export interface NodeFile extends Defined {
   readonly written: readonly Override[];
 }
 
-export interface System extends Defined, Pick<Scenario, "kafka" | "timeouts"> {
+export interface System extends Defined, Pick<Scenario, "kafka" | "timeouts" | "clients"> {
   readonly brokers: readonly Broker[];
   /** True if Kafka knows the brokers' zones as racks. */
   readonly isRackAware: boolean;

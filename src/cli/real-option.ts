@@ -11,7 +11,7 @@ import type { Scenario } from "../scenario/scenario.ts";
 import type { TrialOptions } from "../trial/trial.ts";
 import { UsageError } from "../util/usage-error.ts";
 import type { Io } from "./io.ts";
-import type { SettingsOptions } from "./settings-option.ts";
+import { patchesClients, type SettingsOptions } from "./settings-option.ts";
 
 export interface RealOptions {
   /** True to run a Kafka release, or the path of a folder of jars. */
@@ -27,6 +27,7 @@ export interface RealOptions {
   /** The Kafka release. */
   readonly kafka?: string;
   readonly mode?: string;
+  readonly clients?: string;
 }
 
 /** The cluster that a command's trials run on. */
@@ -46,7 +47,11 @@ export function wantedKafka(options: RealOptions, io: Pick<Io, "cwd">): RealKafk
     const changes = readChanges(options, io);
     return { real: codeOf(real, options, io), jvmStart: readJvmStart(options), ...changes };
   }
-  rejectChanges(options, "needs --real, because the model has no JVMs");
+  const { patch: _patch, ...ofBrokers } = options;
+  rejectChanges(
+    patchesClients(options) ? ofBrokers : options,
+    "needs --real, because the model has no JVMs",
+  );
   if (cold === true) throw new UsageError("--cold: needs --real, because the model has no JVMs");
   return null;
 }

@@ -35,7 +35,7 @@ const FAIL_ON_HELP = `also exit with 1 on: ${FAIL_ON_FORMS}`;
 /** Adds the options for testing a change to Kafka. */
 function withChanges(command: Command): Command {
   return command
-    .option("--patch <classes>", "with --real: a folder or jar whose classes replace Kafka's")
+    .option("--patch <classes>", "with --real or --clients java: classes that replace Kafka's")
     .option(
       "--base <release>",
       "with --real: report which changes since this release or folder ran",

@@ -18,6 +18,7 @@ export interface SettingsOptions {
   readonly mode?: string;
   /** A client library, such as `franz-go@1.18.1`, or the path of a driver. */
   readonly clients?: string;
+  readonly patch?: string;
 }
 
 export interface GivenSettings {
@@ -40,11 +41,19 @@ export function readSettingsOptions(options: SettingsOptions, cwd: string): Give
     overrides: [
       ...files.flatMap(({ overrides }) => overrides),
       ...named,
+      ...(patchesClients(options) ? [{ key: "clients.patch", value: options.patch }] : []),
       ...readSets(options.set ?? []),
     ],
     notes: files.flatMap(({ notes }) => notes),
     brokerIds: brokersOf(files.flatMap(({ pools }) => pools)).flatMap(({ id }) => id ?? []),
   };
+}
+
+/** True if `--patch` applies to the Java client. With `--real`, it also applies to the brokers. */
+export function patchesClients<O extends Pick<SettingsOptions, "clients" | "patch">>(
+  options: O,
+): options is O & { readonly patch: string } {
+  return options.patch !== undefined && /^java(@|$)/.test(options.clients ?? "");
 }
 
 export function diskAt(cwd: string): Disk {

@@ -1,4 +1,5 @@
 /** Extracts the configuration that the checks need, because it determines which guarantees apply. */
+
 import type { StreamFacts } from "../checks/invariants/facts.ts";
 import type { ClusterFacts } from "../checks/invariants/index.ts";
 import type { ConfiguredLimits } from "../checks/waivers/misconfigurations.ts";
@@ -7,6 +8,7 @@ import { type BrokerConfig, brokerConfig, topicConfig } from "../model/kafka/con
 import { MILLISECOND, parseDuration } from "../sim/index.ts";
 import { nameOfModule } from "./apps-schema.ts";
 import { brokerIds } from "./broker-ids.ts";
+import { IN_FLIGHT } from "./clients-schema.ts";
 import { configuredLimits, type Writers } from "./misconfigurations.ts";
 import { patienceOf } from "./patience.ts";
 import type { ParsedScenario as Scenario } from "./scenario-schema.ts";
@@ -23,12 +25,15 @@ export function clusterFacts(scenario: Scenario): ClusterFacts & ConfiguredLimit
     const config = { ...PRODUCER_DEFAULTS, ...(group.config as Partial<ProducerConfig>) };
     const acks = config.acks === "all" ? -1 : (Number(config.acks) as 0 | 1);
     const idempotent = isIdempotent(config);
+    const key = "max.in.flight.requests.per.connection";
+    const isOwn = idempotent || key in group.config;
+    const ofLibrary = isOwn ? undefined : IN_FLIGHT[scenario.clients?.library ?? "java"];
     for (const name of producerNames(scenario, i)) {
       producers.push({
         name,
         acks,
         idempotent,
-        maxInFlight: config["max.in.flight.requests.per.connection"],
+        maxInFlight: ofLibrary ?? config[key],
       });
     }
   });

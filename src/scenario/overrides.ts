@@ -129,9 +129,7 @@ function settled({ key, value, from }: Override): {
 } {
   // A settings file refers to topics by name, and a name may be a number.
   const [, topic] = (from !== undefined && /^topics\[(\d+)\]/.exec(key)) || [];
-  // These values of `clients` are those of the nemesis, which had the name first.
-  const isOfNemesis = key === "clients" && ["true", "false", "only"].includes(value);
-  const steps = tokens(isOfNemesis ? "nemesis.clients" : expand(key));
+  const steps = tokens(isOfNemesis({ key, value }) ? "nemesis.clients" : expand(key));
   const path = topic === undefined ? steps : steps.with(1, { named: topic });
   if (path.at(-1) === "kinds" || path.at(-1) === "racks") {
     return { path, value: value.split(",").map((item) => item.trim()) };
@@ -144,6 +142,11 @@ function settled({ key, value, from }: Override): {
   const [known] = Object.entries(read);
   if (known === undefined) return { path, value: scalar(value) };
   return { path: [...path.slice(0, -1), known[0]], value: known[1] };
+}
+
+/** A bare `clients` with one of these values means `nemesis.clients`, and otherwise a client library. */
+export function isOfNemesis({ key, value }: Override): boolean {
+  return key === "clients" && ["true", "false", "only"].includes(value);
 }
 
 function isName(step: Step): step is string {

@@ -1,3 +1,4 @@
+/** Validates a fault plan that a caller passes to a trial. */
 import type { FaultPlan } from "../faults/plan.ts";
 import { readFault } from "../faults/schema.ts";
 

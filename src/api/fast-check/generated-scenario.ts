@@ -52,7 +52,7 @@ function checkParts({ cluster, settings, workload, faults, actions, seed }: Gene
 }
 
 /** Throws if a part is malformed or a setting is unknown. */
-export function scenarioTextOf(trial: GeneratedTrial): string {
+export function scenarioTextOf(trial: GeneratedTrial, clients?: string): string {
   checkParts(trial);
   const { cluster, settings, workload, faults, actions } = trial;
   const { kafka, mode, brokers, quorum, partitions, replicationFactor } = cluster;
@@ -60,6 +60,7 @@ export function scenarioTextOf(trial: GeneratedTrial): string {
     name: SCENARIO_NAME,
     description: PROPERTY_DESCRIPTION,
     kafka,
+    ...(clients !== undefined && { clients }),
     timeouts: "fast",
     cluster: { brokers, zookeeper: quorum },
     topics: [{ name: "orders", partitions, replicationFactor }],

@@ -31,6 +31,8 @@ export type TrialPredicate = (result: TrialResult, trial: GeneratedTrial) => boo
 export interface TrialPropertyOptions {
   /** Run on real Kafka instead of the model: true for each cluster's release, or a folder of jars. */
   readonly real?: boolean | string;
+  /** Run the workload on a real client library, such as `"franz-go@1.22.4"`, or on the driver at a path. */
+  readonly clients?: string;
   /** Plant a known bug in the model, to verify that the property catches it. */
   readonly variant?: string;
   /** Accept trials in which no fault fired. By default they fail, because they test nothing. */
@@ -84,6 +86,7 @@ export function trialProperty(
 function checkPropertyOptions(options: TrialPropertyOptions): void {
   const types = {
     real: ["boolean", "string"],
+    clients: ["string"],
     variant: ["string"],
     allowNoFaults: ["boolean"],
     allowMisses: ["boolean"],
@@ -212,8 +215,8 @@ class Runner {
   }
 
   #run(generated: GeneratedTrial): Run {
-    const { real, variant = null } = this.#options;
-    const text = scenarioTextOf(withImpliedSettings(generated));
+    const { real, clients, variant = null } = this.#options;
+    const text = scenarioTextOf(withImpliedSettings(generated), clients);
     const seed = String(generated.seed);
     const file = parseScenarioFile(text, "generated scenario");
     const scenario = resolveScenario(file, seed, real ? REAL_KAFKA_OVERRIDES : [], [], variant);

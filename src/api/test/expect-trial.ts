@@ -29,6 +29,8 @@ export interface ExpectedTrialOptions extends OwnParts {
   readonly seeds?: number | readonly (string | number)[];
   /** A Kafka release such as `"4.4"`, like `--kafka`. */
   readonly kafka?: string;
+  /** A real client library such as `"franz-go@1.22.4"`, or the path of a driver, like `--clients`. */
+  readonly clients?: string;
   /** Scenario fields and Kafka settings to override, like `--set`. */
   readonly set?: { readonly [key: string]: string | number | boolean };
   /** Plant a known bug in the model, like `--variant`. */
@@ -45,6 +47,7 @@ export interface ExpectedTrialOptions extends OwnParts {
 const OPTIONS = [
   "seeds",
   "kafka",
+  "clients",
   "set",
   "variant",
   "plan",
@@ -208,7 +211,7 @@ class TestTrials {
         `expectTrial: unknown option "${unknown}".${suggestion(unknown, OPTIONS)}`,
       );
     }
-    const { seeds = 1, kafka, set, variant, plan, judge, ...own } = options;
+    const { seeds = 1, kafka, clients, set, variant, plan, judge, ...own } = options;
     checkVariant(variant);
     this.seeds =
       typeof seeds === "number"
@@ -220,9 +223,11 @@ class TestTrials {
     this.#argument = isNamed && plan == null && judge === undefined ? scenario : null;
     this.#file = withJudge(judge, fileOf(scenario));
     this.#planned = plan == null ? null : withPlan(this.#file, plan);
-    this.#overrides = Object.entries({ ...(kafka !== undefined && { kafka }), ...set }).map(
-      ([key, value]) => ({ key, value: String(value) }),
-    );
+    this.#overrides = Object.entries({
+      ...(kafka !== undefined && { kafka }),
+      ...(clients !== undefined && { clients }),
+      ...set,
+    }).map(([key, value]) => ({ key, value: String(value) }));
     this.#own = own;
   }
 

@@ -112,6 +112,7 @@ export function assemble({ readings, notes }: Omit<Readings, "skipped">, given: 
   const own = [...notes, ...readings.flatMap((one) => one.notes), ...left];
   return {
     kafka: scenario.kafka,
+    ...(scenario.clients && { clients: scenario.clients }),
     timeouts: scenario.timeouts,
     ...placed,
     config: scenario.cluster.config,

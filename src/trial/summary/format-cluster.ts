@@ -1,4 +1,5 @@
 /** Describes a cluster's release and control plane. */
+import { formatClients } from "../../scenario/clients-schema.ts";
 import { formatKafkaRelease } from "../../scenario/kafka-release.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { plural } from "../../util/numbers.ts";
@@ -16,6 +17,11 @@ export function formatControlPlane({
 }
 
 /** For example `Kafka 3.9 (model)`. `real` is a release or a folder of jars, or null for the model. */
-export function formatBackend({ kafka }: Scenario, real: string | null): string {
-  return real === null ? `${formatKafkaRelease(kafka)} (model)` : `Apache Kafka ${real} (real)`;
+export function formatBackend(
+  { kafka, clients }: Pick<Scenario, "kafka" | "clients">,
+  real: string | null,
+): string {
+  const brokers =
+    real === null ? `${formatKafkaRelease(kafka)} (model)` : `Apache Kafka ${real} (real)`;
+  return clients === undefined ? brokers : `${brokers}, clients on ${formatClients(clients)}`;
 }

@@ -4,9 +4,9 @@ import { inForce } from "../../audit/reading/assemble.ts";
 import type { Reading, Readings, Skipped } from "../../audit/reading/readings.ts";
 import { minIsrOf, type System } from "../../audit/system.ts";
 import { PRODUCER_DEFAULTS } from "../../model/clients/config.ts";
-import { formatKafkaRelease } from "../../scenario/kafka-release.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import { settingWarnings } from "../../scenario/settings/relevance.ts";
+import { formatBackend } from "../../trial/summary/format-cluster.ts";
 import type { SummaryRow } from "../../trial/summary/summary.ts";
 import { groupBy } from "../../util/group-by.ts";
 import { grouped, plural } from "../../util/numbers.ts";
@@ -89,13 +89,13 @@ function listed(names: readonly string[]): string {
 }
 
 function formatSystem(system: System): string {
-  const { kafka, brokers, quorum, isRackAware, deployment } = system;
+  const { brokers, quorum, isRackAware, deployment } = system;
   const members = plural(
     quorum.size,
     quorum.kind === "zookeeper" ? "ZooKeeper server" : "controller",
   );
   const nodes = [
-    `${formatKafkaRelease(kafka)} (model)`,
+    formatBackend(system, null),
     plural(brokers.length, "broker"),
     `${members}${quorum.isCombined ? " among them" : ""}`,
     ...(isRackAware ? [plural(new Set(brokers.map(({ zone }) => zone)).size, "rack")] : []),

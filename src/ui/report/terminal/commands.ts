@@ -1,7 +1,7 @@
 /** Builds the commands that rerun, replay or shrink a trial, ready to paste. */
 
 import { shellWord } from "../../../campaign/shell-word.ts";
-import type { Override } from "../../../scenario/overrides.ts";
+import { isOfNemesis, type Override } from "../../../scenario/overrides.ts";
 
 import { INDENT } from "./fields.ts";
 
@@ -35,7 +35,7 @@ export function overrideArguments(overrides: readonly Override[]): string[] {
   return [
     ...[...files].flatMap((file) => ["--config", shellWord(file)]),
     ...single.flatMap(({ key, value }) =>
-      ON_THEIR_OWN.includes(key)
+      ON_THEIR_OWN.includes(key) && !isOfNemesis({ key, value })
         ? [`--${key}`, shellWord(value)].filter((word) => word !== "''")
         : ["--set", shellWord(`${key}=${value}`)],
     ),

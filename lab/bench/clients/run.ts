@@ -1,0 +1,36 @@
+/**
+ * Benchmarks the real client libraries. Run `npm run bench -- clients PART [LIBRARY...]`, where a library is
+ * anything that `--clients` accepts, including your own driver. SEEDS changes the number of seeds.
+ *
+ * - `repeat`: ten seeds, run again under load. LOAD is the number of busy threads (repeat.ts).
+ * - `planted`: three bugs, planted with the library's options (bugs.ts).
+ * - `fixed`: a bug of franz-go, in the last version that has it and in the next one (bugs.ts).
+ * - `cost`: the CPU time of five seeds of each workload, including all processes (cost.ts).
+ * - `search`: 100 seeds of each workload, with the defaults and the safest settings (search.ts).
+ * - `oracle [SCENARIO...]`: five seeds on the model of Java's client and on the real one (oracle.ts).
+ *
+ * Without a part, it runs the first four. It exits with 1 if a line starts with FAILED.
+ */
+import { CLIENT_LIBRARIES } from "../../../src/scenario/clients-schema.ts";
+import { findFixedBug, findPlantedBugs } from "./bugs.ts";
+import { compareCosts } from "./cost.ts";
+import { compareWithModel } from "./oracle.ts";
+import { checkRepeats } from "./repeat.ts";
+import { search } from "./search.ts";
+
+const [part, ...names] = process.argv.slice(2);
+const libraries = names.length > 0 ? names : CLIENT_LIBRARIES;
+const PARTS: { readonly [name: string]: () => unknown } = {
+  repeat: () => checkRepeats(libraries),
+  planted: () => findPlantedBugs(libraries),
+  fixed: findFixedBug,
+  cost: () => compareCosts(libraries),
+  search: () => search(libraries),
+  oracle: () => compareWithModel(names),
+};
+
+for (const name of part === undefined ? Object.keys(PARTS).slice(0, 4) : [part]) {
+  const run = PARTS[name];
+  if (run === undefined) throw new Error(`expected one of ${Object.keys(PARTS).join(", ")}`);
+  await run();
+}
