@@ -31,7 +31,7 @@ const PROJECTS = {
   integration: [
     "{examples,lab}/**/*.test.ts",
     "src/{cli,serve}/**/*.test.ts",
-    "src/apps/{jvm,native,node,services}/**/*.test.ts",
+    "src/apps/{clients,jvm,native,node,services}/**/*.test.ts",
     "src/runtime/**/*.test.ts",
     "src/api/test/expect-trial.test.ts",
     "src/campaign/{queue,runners,worker}.test.ts",

@@ -1,7 +1,7 @@
 /** Compares the model of Java's client with the real one, in the same scenarios and under the same faults. */
 import { SECOND } from "../../../src/sim/index.ts";
 import type { TrialResult } from "../../../src/trial/result.ts";
-import { checksOf, seedsUpTo, trialOf } from "./trials.ts";
+import { checksOf, report, seedsUpTo, trialOf } from "./trials.ts";
 
 /** Their faults are written, because a reactive nemesis would treat the two clients differently. */
 const SCENARIOS = [
@@ -26,28 +26,38 @@ function measuresOf({ outcome, history }: TrialResult): Map<string, number> {
   return measures;
 }
 
-/** Prints the mean of each measure per trial, and marks those that differ by more than a fifth. */
+/** The model is cheap, and its range shows how much a measure depends on the seed alone. */
+const MODEL_SEEDS = Array.from({ length: 20 }, (_, i) => String(i + 1));
+
+const meanOf = (values: readonly number[]): number =>
+  values.reduce((sum, value) => sum + value, 0) / values.length;
+
+function formatSpread(values: readonly number[]): string {
+  const [mean, least, most] = [meanOf(values), Math.min(...values), Math.max(...values)];
+  return `${mean.toFixed(1)} (${least.toFixed(1)} to ${most.toFixed(1)})`.padEnd(28);
+}
+
+/** Prints each measure's mean and range, and marks it if the real client's mean is outside the model's range. */
 export function compareWithModel(names: readonly string[]): void {
-  const seeds = seedsUpTo(5);
   for (const name of names.length > 0 ? names : SCENARIOS) {
     const path = name.endsWith(".yaml") ? name : `scenarios/${name}.yaml`;
-    const [model = [], real = []] = ["model", "java"].map((clients) =>
+    const measure = (clients: string, seeds: readonly string[]): Map<string, number>[] =>
       seeds.map((seed) => {
         const result = trialOf(path, seed, { clients });
         if (result.verdict !== "held")
-          console.log(`${name}, ${clients}, seed ${seed}: ${checksOf(result)}`);
+          report(false, `${name}, ${clients}, seed ${seed}: ${checksOf(result)}`);
         return measuresOf(result);
-      }),
-    );
-    console.log(`${name.padEnd(44)}   model    java`);
-    for (const measure of new Set([...model, ...real].flatMap((one) => [...one.keys()]))) {
-      const means = [model, real].map(
-        (trials) => trials.reduce((sum, one) => sum + (one.get(measure) ?? 0), 0) / seeds.length,
+      });
+    const both = [measure("model", MODEL_SEEDS), measure("java", seedsUpTo(5))];
+    console.log(`${name.padEnd(40)}${"model".padEnd(28)}java`);
+    for (const key of new Set(both.flat().flatMap((one) => [...one.keys()]))) {
+      const [model = [], real = []] = both.map((trials) => trials.map((one) => one.get(key) ?? 0));
+      if (Math.max(...model, ...real) === 0) continue;
+      const mean = meanOf(real);
+      const mark = mean < Math.min(...model) || mean > Math.max(...model) ? "differs" : "";
+      console.log(
+        `  ${key.padEnd(38)}${formatSpread(model)}${formatSpread(real)}${mark}`.trimEnd(),
       );
-      const [least, most] = [Math.min(...means), Math.max(...means)];
-      const columns = means.map((mean) => mean.toFixed(1).padStart(8)).join("");
-      if (most > 0)
-        console.log(`  ${measure.padEnd(42)}${columns}${least < 0.8 * most ? "  differs" : ""}`);
     }
   }
 }

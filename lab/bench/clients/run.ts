@@ -7,7 +7,7 @@
  * - `fixed`: a bug of franz-go, in the last version that has it and in the next one (bugs.ts).
  * - `cost`: the CPU time of five seeds of each workload, including all processes (cost.ts).
  * - `search`: 100 seeds of each workload, with the defaults and the safest settings (search.ts).
- * - `oracle [SCENARIO...]`: five seeds on the model of Java's client and on the real one (oracle.ts).
+ * - `oracle [SCENARIO...]`: five seeds on the real Java client, next to twenty on its model (oracle.ts).
  *
  * Without a part, it runs the first four. It exits with 1 if a line starts with FAILED.
  */

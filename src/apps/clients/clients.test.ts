@@ -1,0 +1,87 @@
+import { join } from "node:path";
+import fc from "fast-check";
+import { afterEach, describe, expect, it, vi } from "vitest";
+import { parseSource } from "../../campaign/library.ts";
+import { trialProperty } from "../../fast-check.ts";
+import { resolveScenario } from "../../scenario/scenario.ts";
+import { runTrial } from "../../trial/trial.ts";
+import { driverOf } from "./libraries.ts";
+
+function run(fields: string) {
+  const text = `name: a\ndescription: b\ntimeouts: fast\ntopics: [{ name: orders, partitions: 2 }]\n${fields}`;
+  const file = parseSource({ argument: "a", file: join(import.meta.dirname, "a.yaml"), text });
+  return runTrial({ scenario: resolveScenario(file, "1"), seed: "1" });
+}
+
+const faulty = (fault: string, duration = "2s") =>
+  run(`duration: ${duration}
+producers: [{ rate: 2 }]
+clients: { module: testing/faulty.cjs, env: { FAULT: ${fault} } }`);
+
+afterEach(() => void vi.unstubAllEnvs());
+
+describe("a user's driver", () => {
+  it.each([
+    ["garbage", "sent an invalid message (expected one JSON object per line): hello"],
+    ["field", "sent an invalid message (offset: "],
+    ["stranger", "no request with this id"],
+    ["refusal", "could not create a producer: no such option"],
+    ["crash", "exited with code 3: out of luck"],
+    ["silent", "did not connect to TRIAL_ADDRESS"],
+  ])("makes the trial inconclusive: %s", (fault, why) => {
+    const result = faulty(fault, "31s");
+    expect(result.verdict).toBe("unknown");
+    expect(result.why).toContain("the driver of p1 (faulty.cjs) ");
+    expect(result.why).toContain(why);
+  });
+
+  it("is judged by what it reports, although nothing is on the wire", () => {
+    const { violations, notes, coverage } = faulty("liar");
+    expect(violations.map(({ check }) => check)).toContain("NoAcknowledgedWriteLost");
+    expect(notes).toContain("Without effect, because faulty.cjs has no equivalent: x");
+    const reason = "a real client library does not show its internal steps";
+    expect(coverage.skipped).toContainEqual({ check: "TruncationIsReal", reason });
+  });
+});
+
+it("names the tool that is missing", () => {
+  vi.stubEnv("PATH", "");
+  const why = driverOf({ library: "franz-go", version: "1.0.0" });
+  expect(why).toContain('franz-go 1.0.0 is not available: "go" is not on the PATH. Install Go');
+});
+
+const ALL_WORKLOADS = `duration: 5s
+transfers: { count: 1, rate: 5, aborts: 30 }
+consumers: [{ group: billing, commit: after, config: { isolation.level: read_committed } }]
+faults: [{ kill: leader(orders-0), at: 3s, for: 1s }]`;
+
+describe.each(["franz-go", "librdkafka", "java"])("%s", (library) => {
+  it("commits, aborts and consumes transactions in a group while a leader fails", () => {
+    const { verdict, why, history, groups, outcome } = run(`${ALL_WORKLOADS}\nclients: ${library}`);
+    expect([verdict, why]).toEqual(["held", null]);
+    const seen = history.map(({ f, type }) => `${f} ${type}`);
+    expect(seen).toEqual(expect.arrayContaining(["txn ok", "txn fail", "commit-offsets ok"]));
+    expect(groups?.[0]?.processed).toBeGreaterThan(0);
+    expect(outcome.skipped).toBe(0);
+  }, 600_000);
+});
+
+it("repeats a trial in which a library's option breaks what the scenario promises", () => {
+  const fields = `duration: 3s
+transfers: { count: 1, rate: 5, aborts: 50 }
+consumers: [{ config: { isolation.level: read_committed } }]
+clients: { library: franz-go, consumer: { isolation.level: read_uncommitted } }`;
+  const [first, second] = [run(fields), run(fields)];
+  expect(first.violations.map(({ check }) => check)).toContain("G1a");
+  expect(second.fingerprint).toBe(first.fingerprint);
+});
+
+it("runs a property on a library", () => {
+  const workload = { duration: "3s", producers: [{ rate: 5 }] };
+  const property = trialProperty(
+    { workload, faults: [] },
+    ({ scenario, outcome }) => scenario.clients?.library === "franz-go" && outcome.acknowledged > 0,
+    { clients: "franz-go", allowNoFaults: true },
+  );
+  fc.assert(property, { numRuns: 1, seed: 1 });
+});
