@@ -228,12 +228,13 @@ function isFollowed(meaning: Meaning): boolean {
   return meaning !== null && "alias" in meaning;
 }
 
+/** The maps whose keys contain dots. */
+const MAPS = /config|zookeeperConfig|brokerConfig\.\d+|clients\.(?:producer|consumer)/.source;
+const SETTING_PATH = new RegExp(String.raw`^((?:[^[\]]|\[[^\]]*\])*?(?:^|\.)(?:${MAPS}))\.(.+)$`);
+
 /** `topics[0].config.min.insync.replicas` -> topics, 0, config, min.insync.replicas. */
 function tokens(path: string): readonly Step[] {
-  const config =
-    /^((?:[^[\]]|\[[^\]]*\])*?(?:^|\.)(?:config|zookeeperConfig|brokerConfig\.\d+|clients\.(?:producer|consumer)))\.(.+)$/.exec(
-      path,
-    );
+  const config = SETTING_PATH.exec(path);
   const head = config === null ? path : (config[1] as string);
   const parts: Step[] = [];
   for (const part of head.match(/(?:[^.[]|\[[^\]]*\]?)+/g) ?? []) {

@@ -1,6 +1,9 @@
+import { spawnSync } from "node:child_process";
+import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
-import { afterEach, describe, expect, it, vi } from "vitest";
+import { afterEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { parseSource } from "../../campaign/library.ts";
 import { trialProperty } from "../../fast-check.ts";
 import { resolveScenario } from "../../scenario/scenario.ts";
@@ -17,6 +20,9 @@ const faulty = (fault: string, duration = "2s") =>
   run(`duration: ${duration}
 producers: [{ rate: 2 }]
 clients: { module: testing/faulty.cjs, env: { FAULT: ${fault} } }`);
+
+const lacks = (tool: string) =>
+  process.platform !== "linux" || spawnSync("sh", ["-c", `command -v ${tool}`]).status !== 0;
 
 afterEach(() => void vi.unstubAllEnvs());
 
@@ -45,7 +51,10 @@ describe("a user's driver", () => {
 });
 
 it("names the tool that is missing", () => {
-  vi.stubEnv("PATH", "");
+  const folder = mkdtempSync(join(tmpdir(), "path-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  symlinkSync("/bin/sh", join(folder, "sh"));
+  vi.stubEnv("PATH", folder);
   const why = driverOf({ library: "franz-go", version: "1.0.0" });
   expect(why).toContain('franz-go 1.0.0 is not available: "go" is not on the PATH. Install Go');
 });
@@ -55,28 +64,41 @@ transfers: { count: 1, rate: 5, aborts: 30 }
 consumers: [{ group: billing, commit: after, config: { isolation.level: read_committed } }]
 faults: [{ kill: leader(orders-0), at: 3s, for: 1s }]`;
 
-describe.each(["franz-go", "librdkafka", "java"])("%s", (library) => {
-  it("commits, aborts and consumes transactions in a group while a leader fails", () => {
-    const { verdict, why, history, groups, outcome } = run(`${ALL_WORKLOADS}\nclients: ${library}`);
-    expect([verdict, why]).toEqual(["held", null]);
-    const seen = history.map(({ f, type }) => `${f} ${type}`);
-    expect(seen).toEqual(expect.arrayContaining(["txn ok", "txn fail", "commit-offsets ok"]));
-    expect(groups?.[0]?.processed).toBeGreaterThan(0);
-    expect(outcome.skipped).toBe(0);
-  }, 600_000);
+describe.each([
+  ["franz-go", "go"],
+  ["librdkafka", "python3"],
+  ["java", "mvn"],
+])("%s", (library, tool) => {
+  it.skipIf(lacks(tool))(
+    "commits, aborts and consumes transactions in a group while a leader fails",
+    () => {
+      const { verdict, why, history, groups, outcome } = run(
+        `${ALL_WORKLOADS}\nclients: ${library}`,
+      );
+      expect([verdict, why]).toEqual(["held", null]);
+      const seen = history.map(({ f, type }) => `${f} ${type}`);
+      expect(seen).toEqual(expect.arrayContaining(["txn ok", "txn fail", "commit-offsets ok"]));
+      expect(groups?.[0]?.processed).toBeGreaterThan(0);
+      expect(outcome.skipped).toBe(0);
+    },
+    600_000,
+  );
 });
 
-it("repeats a trial in which a library's option breaks what the scenario promises", () => {
-  const fields = `duration: 3s
+it.skipIf(lacks("go"))(
+  "repeats a trial in which a library's option breaks what the scenario promises",
+  () => {
+    const fields = `duration: 3s
 transfers: { count: 1, rate: 5, aborts: 50 }
 consumers: [{ config: { isolation.level: read_committed } }]
 clients: { library: franz-go, consumer: { isolation.level: read_uncommitted } }`;
-  const [first, second] = [run(fields), run(fields)];
-  expect(first.violations.map(({ check }) => check)).toContain("G1a");
-  expect(second.fingerprint).toBe(first.fingerprint);
-});
+    const [first, second] = [run(fields), run(fields)];
+    expect(first.violations.map(({ check }) => check)).toContain("G1a");
+    expect(second.fingerprint).toBe(first.fingerprint);
+  },
+);
 
-it("runs a property on a library", () => {
+it.skipIf(lacks("go"))("runs a property on a library", () => {
   const workload = { duration: "3s", producers: [{ rate: 5 }] };
   const property = trialProperty(
     { workload, faults: [] },
