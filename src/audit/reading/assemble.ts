@@ -2,6 +2,7 @@
  * Assembles one system from the nodes, topics and clients of all files. Whatever the files leave open gets a
  * usual value, which is listed as an assumption.
  */
+import { formatClients } from "../../scenario/clients-schema.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import { resolveScenario, type Scenario } from "../../scenario/scenario.ts";
 import { type Problem, ScenarioError } from "../../scenario/scenario-error.ts";
@@ -298,7 +299,11 @@ function resolved(written: object, overrides: readonly Override[], from: string)
 }
 
 /** Lists the values that Kafka, an image, a chart, a provider or a client library supplies. */
-function assumeDefaults({ cluster, topics }: Scenario, parts: Parts, remarks: Remarks): void {
+function assumeDefaults(
+  { cluster, topics, clients }: Scenario,
+  parts: Parts,
+  remarks: Remarks,
+): void {
   const defaults = inForce(parts.overrides).filter(
     ({ key, name, isDefault }) => isDefault && name && key !== "kafka",
   );
@@ -312,7 +317,8 @@ function assumeDefaults({ cluster, topics }: Scenario, parts: Parts, remarks: Re
   const open = (["producer", "consumer"] as const).filter(
     (role) => parts[`${role}s`][0]?.origins.length === 0,
   );
-  if (open.length > 0) remarks.assume(`Java's defaults for the ${open.join(" and ")}`);
+  const library = clients === undefined ? "Java" : formatClients(clients);
+  if (open.length > 0) remarks.assume(`${library}'s defaults for the ${open.join(" and ")}`);
 }
 
 function shortName(key: string): string {
