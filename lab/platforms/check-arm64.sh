@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Usage: check-arm64.sh FOLDER 6.1|6.12 [programs] [NAME...]
+# Usage: check-arm64.sh FOLDER 6.1|6.12 [NAME...]
 #
-# Boots that version of Linux on the machine that make-arm64.sh has made in FOLDER. It runs programs.ts and
-# the named trials of trials.sh, as an ordinary user under Docker's default seccomp profile. Run `npm run agent`
-# first, and any trial with `--real --kafka 4.4`, which downloads the jars. This needs root, cpio and
+# Boots that version of Linux on the machine that make-arm64.sh has made in FOLDER. It runs programs.ts and the
+# trials of trials.sh, or the named ones, as an ordinary user under Docker's default seccomp profile. First run
+# `npm run agent`, and any trial with `--real --kafka 4.4`, which downloads the jars. This needs root, cpio and
 # qemu-system-arm. CPU names the emulated processor, and LIMIT is a timeout in seconds.
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
@@ -29,7 +29,7 @@ for source in src/runtime/native/testing/{machine,linux/*}.c "$here/confine.c"; 
 done
 npx esbuild "$here/programs.ts" --bundle --platform=node --format=esm --log-level=error \
   --banner:js='import { createRequire as own } from "node:module"; const require = own(import.meta.url);' \
-  --outfile="$payload/tool/dist/programs.js"
+  --outdir="$payload/tool/dist"
 [ -f "$payload/filter" ] || "$here/docker-filter.py" arm64 "$payload/filter"
 
 # Maven would take too long in the emulator.
@@ -41,14 +41,17 @@ sed -i 's#module: ./java,#module: ./java/service.args,#' ../java.yaml
 
 cat >"$payload/run" <<END
 export HOME=/home/tester PATH=/usr/local/bin:/usr/bin:/bin NO_COLOR=1 TRIAL='node /payload/tool/bin/trial.js'
-set -e
 mkdir -p ~/.cache/kafka-trial/kafka-4.4.0
 ln -sfn /payload/jars ~/.cache/kafka-trial/kafka-4.4.0/jars
 uname -srm
-set -- $names
-if [ "\$1" = programs ]; then shift; cd /payload/programs; node /payload/tool/dist/programs.js; fi
-cd /payload/project
-[ \$# -eq 0 ] || bash trials.sh "\$@"
+failed=0
+for name in $names; do
+  case \$name in
+  programs) cd /payload/programs && node /payload/tool/dist/programs.js ;;
+  *) cd /payload/project && bash trials.sh \$name ;;
+  esac || failed=1
+done
+exit \$failed
 END
 cd "$folder"
 chown -R 1000:1000 "$payload"
@@ -63,7 +66,7 @@ install /dev/stdin initial/init <<'END'
 #!/busybox sh
 /busybox mkdir -p /bin /dev
 /busybox --install -s /bin
-for name in virtio virtio_ring virtio_mmio virtio_blk; do [ ! -f /modules/$name.ko ] || insmod /modules/$name.ko; done
+for name in virtio_ring virtio virtio_mmio virtio_blk; do [ ! -f /modules/$name.ko ] || insmod /modules/$name.ko; done
 mount -t devtmpfs dev /dev
 mount -t ext4 /dev/vdb /root
 mount -t ext4 /dev/vda /root/payload
