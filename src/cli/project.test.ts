@@ -276,3 +276,33 @@ test("a command needs no module", async () => {
   const [{ entry }] = lineupOf(surveyOf(new ProjectFiles(folder.path)), saved, () => {});
   expect(entry.module).toBe(".");
 });
+
+test("a Go program is built wherever its command starts", () => {
+  const project = new TestFolder();
+  project.write("go.mod", "module shop\n");
+  project.write(
+    "main.go",
+    'package main\nimport "github.com/twmb/franz-go/pkg/kgo"\nfunc main() {}\n',
+  );
+  const apps = [{ module: "./config", command: ["sh", "-c", "exec ../.trial/bin/main"] }];
+  const progress = vi.fn();
+  lineupOf(surveyOf(new ProjectFiles(project.path)), { apps }, progress);
+  project.remove();
+  expect(progress).toHaveBeenCalledWith(expect.stringContaining("go build"));
+});
+
+test("a backend may listen on 9099, and a producer that waits for input is left out", async () => {
+  const backend =
+    'require("node:http").createServer((_, response) => response.end("ok")).listen(9099);';
+  const billing = BILLING.replace(
+    'console.log("billed " + message.value)',
+    'fetch("http://localhost:9099/").then((one) => one.text()).then(() => producer.send({ topic: "bills", messages: [message] }))',
+  );
+  const { headline, warnings } = await runPrograms({
+    backend,
+    billing: `${billing}\nconst producer = kafka.producer(); producer.connect();`,
+    prompt: "setInterval(() => {}, 1000);",
+  });
+  expect(headline).toMatch(/each followed to topic bills/);
+  expect(warnings).toContain("Not covered: prompt, because it never sent or read a record");
+});

@@ -1,4 +1,5 @@
 /** Completes a project's scenario with a few runs without faults. */
+import { NEVER_WORKED } from "../apps/host/application-account.ts";
 import type { ApplicationActivity } from "../apps/host/application-activity.ts";
 import type { Lesson } from "../apps/host/effects/lesson.ts";
 import { isSchemaRegistry } from "../apps/host/missing-neighbors.ts";
@@ -291,6 +292,18 @@ class Inference {
     );
     if (hasGrown && round < MAX_ROUNDS) return this.#baseline(round + 1);
     const { applications, problem } = probe;
+    // For example, a producer that waits for lines on its standard input.
+    const idle = applications.find(
+      ({ name, isUnusedClient, ports }) =>
+        isUnusedClient && ports.size === 0 && problem === `${name}1 ${NEVER_WORKED}`,
+    );
+    if (
+      idle !== undefined &&
+      applications.length > 1 &&
+      !("faults" in saved) &&
+      this.#exclude(idle.name, ["it never sent or read a record"])
+    )
+      return this.#baseline(round);
     const lesson = typeof saved["effects"] === "object" ? null : probe.lesson;
     const failures = applications.flatMap((one) =>
       one.failure === null

@@ -24,6 +24,13 @@ function isSame({ entry }: FoundApplication, { module = ".", command }: Applicat
   );
 }
 
+/** The user may start a Go program that we build from another folder, or through a shell. */
+function runsBinaryOf({ module }: FoundApplication, { command = [] }: ApplicationEntry): boolean {
+  const binary = module.command?.[0]?.replace(/^(\.\.\/)*/, "");
+  const words = listOf(command).flatMap((word) => String(word).split(/[\s;&|"']+/));
+  return module.goPackage !== undefined && words.some((word) => word.endsWith(`${binary}`));
+}
+
 function withName(written: unknown): ApplicationEntry {
   const { command, module } = objectOf(written);
   const name = Array.isArray(command)
@@ -46,7 +53,8 @@ export function lineupOf(
   return entries.map((entry) => {
     const found =
       applications.find((one) => one.entry === entry) ??
-      applications.find((one) => isSame(one, entry));
+      applications.find((one) => isSame(one, entry)) ??
+      applications.find((one) => runsBinaryOf(one, entry));
     if (found === undefined) return { entry, folder: ".", origin: null, obstacle: null };
     const { module, origin } = found;
     if (module.goPackage !== undefined) progress(`building ${entry.name} with go build`);

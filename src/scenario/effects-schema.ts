@@ -16,6 +16,10 @@ const rulesSchema = z.strictObject({
     .record(z.string(), z.array(z.string()))
     .optional()
     .describe("By place: the fields in which several effects name the one input that caused them"),
+  seeded: z
+    .record(z.string(), z.int().min(1))
+    .optional()
+    .describe("By table: the number of rows that no input causes, such as those of an init script"),
   flows: z
     .array(
       z.strictObject({

@@ -17,6 +17,9 @@ import { Readiness } from "./readiness.ts";
 /** Enough for a Java stack trace with several causes. */
 const LINES_KEPT = 500;
 
+export const NEVER_WORKED =
+  "never sent or read a record: it was still running when the trial ended";
+
 export class InstanceAccount implements InstanceActivity {
   readonly name: string;
   /** The application that this is an instance of. */
@@ -196,5 +199,7 @@ function reasonOf(account: InstanceAccount, surroundings: Surroundings): string 
   const printed = account.lastError;
   if (failure === null && printed !== null)
     return `${name} never sent or read a record, and printed: ${printed}`;
-  return `${name} never sent or read a record: ${failure ?? "it was still running when the trial ended"}`;
+  return failure === null
+    ? `${name} ${NEVER_WORKED}`
+    : `${name} never sent or read a record: ${failure}`;
 }

@@ -181,7 +181,12 @@ export function checkFlows(
   const branches = rules.flows.filter(isBranch);
   const trunks = rules.flows.filter((flow) => !isBranch(flow));
   let inputs = 0;
+  const seeded = new Map(Object.entries(rules.seeded ?? {}));
   for (const trail of trailsOf(items, rules).filter(isComplete)) {
+    const { lonelyTable = "" } = trail;
+    const left = seeded.get(lonelyTable) ?? 0;
+    seeded.set(lonelyTable, left - 1);
+    if (left > 0) continue;
     const flows = [
       flowOf(trail, trunks, rules) ?? [],
       branches.filter((one) => takes(trail, one)),

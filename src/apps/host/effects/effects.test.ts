@@ -122,6 +122,22 @@ describe("under faults", () => {
     ]);
   });
 
+  it("a row that is there from the start needs no event", () => {
+    const withSeed = (items) => {
+      const row = { table: "orders", columns: { id: 999, note: "note-00000000abcdef77" } };
+      const none = { requests: [], records: new Map(), calls: [], keyWrites: [], output: [] };
+      return [...itemsOf({ ...none, rows: [row] }), ...items];
+    };
+    const learned = { ...learnFlows(withSeed(shop()), always), readers: {} };
+    expect(checkFlows(withSeed(shop()), learned, always).problems).toEqual([]);
+    const unanswered = shop({ events: 0, calls: [] }).filter(
+      ({ kind, at }) => kind !== "request" || at < 9,
+    );
+    expect(checkFlows(withSeed(unanswered), learned, always).problems).toMatchObject([
+      { check: "effects-partial", observed: expect.stringContaining("abcdef09") },
+    ]);
+  });
+
   it("a repeated row or call is a problem, unless the calls share an idempotency key", () => {
     expect(problems({ rows: 2 })).toEqual([
       expect.stringContaining("reached table orders 2 times instead of 1"),

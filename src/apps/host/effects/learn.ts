@@ -111,8 +111,10 @@ export function learnFlows(
 ): Omit<EffectRules, "readers"> {
   const fields = connectingFields(items);
   const byInput = new Map<string, Trail[]>();
+  const seeded: { [place: string]: number } = {};
   for (const trail of trailsOf(items, fields)) {
-    const { input } = trail;
+    const { input, lonelyTable } = trail;
+    if (lonelyTable !== undefined) seeded[lonelyTable] = (seeded[lonelyTable] ?? 0) + 1;
     if (input === undefined || !isComplete(trail)) continue;
     if (input.kind === "request" && (input.status ?? 500) >= 400) continue;
     byInput.set(input.place, [...(byInput.get(input.place) ?? []), trail]);
@@ -121,5 +123,5 @@ export function learnFlows(
     .filter(([, trails]) => trails.length >= FEWEST_EXAMPLES)
     .map(([input, trails]) => flowOf(input, trails))
     .filter(({ causes, atMost }) => Object.keys({ ...causes, ...atMost }).length > 0);
-  return { ...fields, flows };
+  return { ...fields, ...(Object.keys(seeded).length > 0 && { seeded }), flows };
 }

@@ -42,6 +42,13 @@ export class Trail {
     return this.at(this.routes.at(-1) ?? "")[0] ?? this.first;
   }
 
+  /** The place of its first row, if it has no request, record or call. */
+  get lonelyTable(): string | undefined {
+    return this.first === undefined
+      ? this.all.find(({ kind }) => kind === "row")?.place
+      : undefined;
+  }
+
   /** The earliest item that has a time. */
   get first(): Item | undefined {
     const timed = this.all.filter(

@@ -61,6 +61,11 @@ export class Addresses {
     return own.map(([port]) => port).sort((a, b) => a - b);
   }
 
+  /** Whether some machine has listened on this port. */
+  isTaken(port: number): boolean {
+    return this.#ports.has(port);
+  }
+
   /** Whether some machine has this name. */
   knows(host: string): boolean {
     return this.#named.has(host);

@@ -62,7 +62,8 @@ export const MYSQL: ServerKind = {
   executables: ["mysqld"],
   folders: () => ["/usr/sbin"],
   versionPattern: /^(?!.*MariaDB).* Ver (\d[\d.]*)/,
-  installHint: "mysql-server from conda-forge or from your distribution",
+  installHint:
+    "mysql-server from conda-forge or from your distribution. For MariaDB, write mariadb instead",
   dependsOnAddresses: true,
   buildTemplate(setup, builder) {
     builder.simulate(programOf(setup, MYSQL_OPTIONS, ["--initialize-insecure"]));
