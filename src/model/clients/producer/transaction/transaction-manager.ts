@@ -365,6 +365,8 @@ export class TransactionManager {
   /** Called when a batch or a record of the transaction fails [TXN-61]. */
   batchFailed(code: string): void {
     if (!this.#options.decisions.failsWithBatch()) return;
+    // An abort that skipped EndTxn does not wait for its batches, and ignores their errors [TXN-66].
+    if (this.#state === "Initializing") return;
     if (code === errorName(ErrorCode.PRODUCER_FENCED)) this.#fatal(ErrorCode.PRODUCER_FENCED);
     else this.fail(code, this.#state !== "Committing");
   }
