@@ -43,6 +43,8 @@ interface SentByProducer {
    */
   readonly again: Map<string, string>;
   readonly overtaken: Map<string, string>;
+  /** Records on which a producer without idempotence gave up, with an explanation. */
+  readonly abandoned: Map<string, string>;
   /** Records that a broker removed, with an explanation. `thinned` has those that were also retried. */
   readonly removed: Map<string, string>;
   readonly thinned: Map<string, string>;
@@ -88,18 +90,21 @@ class SentRecords {
       looseUntil: new Map(),
       again: map(),
       overtaken: map(),
+      abandoned: map(),
       removed: map(),
       thinned: map(),
       renumbered: { "producer-renumbered": map(), "producer-expired": map() },
     };
     this.#sent.set(partition, own);
-    const open = (id: WaiverId, records: Map<string, string>) => {
+    const open = (id: WaiverId, records: Map<string, string>, checks?: readonly string[]) => {
       const because = (finding: Finding) => explanationFor(records, finding);
-      this.#registry.open(id, { at, partition, records, because });
+      this.#registry.open(id, { at, partition, records, because, ...(checks && { checks }) });
     };
     open("acks-0", own.troubled);
     open("sent-again", own.again);
     open("overtaken-retry", own.overtaken);
+    // For OrderPerKey, the trial finds the cause in the final logs.
+    open("abandoned-send", own.abandoned, ["nonmonotonic-send"]);
     open("first-copy-removed", own.thinned);
     open("producer-expired", own.renumbered["producer-expired"]);
     open("producer-renumbered", own.renumbered["producer-renumbered"]);
@@ -119,6 +124,7 @@ export function watchProducers(observers: Observers, facts: ClusterFacts, parts:
     sent.of(partition, at).renumbered[id].set(value, description);
   });
   watchRetries(observers, facts, { ...parts, sent });
+  watchAbandoned(observers, facts, parts.shadow, sent);
   if (facts.producers.some(({ idempotent }) => !idempotent))
     watchRemovals(observers, parts.shadow, sent);
   new WeakAcknowledgments(observers, parts, sent);
@@ -161,6 +167,23 @@ function watchRetries(
     const own = sent.of(shadow.partition(o.topic, o.partition), at);
     own.again.set(o.value, cause);
     own.overtaken.set(o.value, cause);
+  });
+}
+
+/** A request on which its producer has given up may still be on its way. */
+function watchAbandoned(
+  observers: Observers,
+  facts: ClusterFacts,
+  shadow: KafkaShadow,
+  sent: SentRecords,
+): void {
+  observers.on("RecordFailed", (o, _node, at) => {
+    if (o.definite || o.value === null || o.partition < 0) return;
+    // A reordering dates from the sends, so the waivers open now, even if their cause comes later.
+    const own = sent.of(shadow.partition(o.topic, o.partition), at);
+    if (facts.producers.find(({ name }) => name === o.producer)?.idempotent !== false) return;
+    const cause = `${o.producer} gave up on "${o.value}" at ${time(at)}`;
+    own.abandoned.set(o.value, `${cause}, and the broker stored it all the same`);
   });
 }
 

@@ -142,7 +142,9 @@ export class Waiver {
   names({ record, others = [] }: Finding): boolean {
     const { records } = this.extent;
     if (records === undefined) return false;
-    return (record !== undefined && records.has(record)) || others.some((one) => records.has(one));
+    // Observations have a value's bytes, and the clients' history has its text.
+    const isListed = (value: string) => records.has(value) || records.has(bytesOf(value));
+    return (record !== undefined && isListed(record)) || others.some(isListed);
   }
 
   /** True if the waiver applies to findings of this check that predate it. */
@@ -165,6 +167,12 @@ export class Waiver {
     if (aspect === "repeat" && wentOnAt !== undefined && !this.reaches(wentOnAt)) return false;
     return offset === undefined || this.reaches(offset);
   }
+}
+
+/** The UTF-8 encoding of a text, with one character per byte. */
+function bytesOf(text: string): string {
+  const escaped = encodeURIComponent(text.replace(/\p{Surrogate}/gu, "\ufffd"));
+  return escaped.replace(/%(..)/g, (_, hex) => String.fromCharCode(Number.parseInt(hex, 16)));
 }
 
 /** The order of the rows. It decides which waiver is reported, never whether a finding is waived. */

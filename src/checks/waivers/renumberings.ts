@@ -58,6 +58,8 @@ interface Appended {
   highestSequence: number;
   /** Set while a leader without producer state appends sequence numbers that were appended before. */
   replay: { readonly broker: number; readonly upTo: number; readonly cause: Cause } | null;
+  /** Set if a leader accepts this epoch because its state of a newer one has expired. */
+  unfenced: { readonly broker: number; readonly cause: Cause } | null;
 }
 
 type Waive = (partition: PartitionShadow, value: string, cause: Cause) => void;
@@ -171,6 +173,7 @@ export class Renumberings {
       const cause = { id, at, description: because } as const;
       if (isRepeated) known.replay = { broker, upTo: known.highestSequence, cause };
       else known.replay = null;
+      if (isExpired && batch.producerEpoch < last.producerEpoch) known.unfenced = { broker, cause };
       // Earlier batches that are still in flight now arrive out of sequence.
       if (baseSequence > 0) this.#causes.set(partition, cause);
       const checks = ["SequenceContinuity"];
@@ -178,11 +181,18 @@ export class Renumberings {
         this.#registry.open(id, { at, because, partition, checks, until: at });
     }
     known.highestSequence = Math.max(known.highestSequence, baseSequence + batch.lastOffsetDelta);
-    const { replay } = known;
+    const { replay, unfenced } = known;
+    if (unfenced?.broker === broker) {
+      for (const { value } of batch.records) {
+        if (value !== null) this.#waive(partition, value, { ...unfenced.cause, at });
+      }
+    }
     if (replay?.broker !== broker) return;
     if (baseSequence + batch.lastOffsetDelta >= replay.upTo) known.replay = null;
+    // After an expiry, a first attempt that was delayed also passes for a new batch.
+    const isLate = replay.cause.id === "producer-expired" && baseSequence <= replay.upTo;
     for (const { value } of batch.records) {
-      if (value !== null && this.#retried.has(value))
+      if (value !== null && (isLate || this.#retried.has(value)))
         this.#waive(partition, value, { ...replay.cause, at });
     }
   }
@@ -198,7 +208,7 @@ export class Renumberings {
     if (producers === undefined) this.#appended.set(partition, (producers = new Map()));
     let known = producers.get(producerId);
     if (known?.producerEpoch !== producerEpoch) {
-      known = { producerEpoch, highestSequence: -1, replay: null };
+      known = { producerEpoch, highestSequence: -1, replay: null, unfenced: null };
       producers.set(producerId, known);
     }
     return known;

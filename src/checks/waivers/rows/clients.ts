@@ -74,7 +74,7 @@ export const CLIENT_WAIVERS = {
     reason: "a send that timed out can still be stored, after later records",
     fact: "a producer gave up on a record without learning the result, and a broker stored it",
     reach: "the order of that record",
-    waives: ["OrderPerKey"],
+    waives: ["OrderPerKey", "nonmonotonic-send"],
   },
   "key-moved": {
     kind: "by-design",
@@ -96,7 +96,7 @@ export const CLIENT_WAIVERS = {
     kind: "by-design",
     clause: "C-38",
     reason: "the leader forgets a producer after producer.id.expiration.ms",
-    fact: "an idempotent producer wrote nothing to a partition for `producer.id.expiration.ms`, so the leader could not recognize its retries",
+    fact: "an idempotent producer wrote nothing to a partition for `producer.id.expiration.ms`, so the leader could not recognize its retries or its late batches",
     reach: "the records that the producer had in flight to that partition",
     waives: ["SequenceContinuity", "duplicate", ...ORDER],
   },

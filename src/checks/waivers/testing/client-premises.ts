@@ -286,6 +286,12 @@ export const CLIENT_PREMISES: PremiseCases<typeof CLIENT_WAIVERS> = {
       waiverOfOrder(`
 producers: [{ rate: 5, keys: 1, config: { enable.idempotence: ${!premise}, retries: ${premise ? 0 : 9} } }]
 faults: [{ delay-messages: brokers, type: Produce.request, at: 2s, for: 300ms, by: 4500ms }]`),
+    "the producer did not learn the result": (premise) => {
+      const record = { producer: "p1", topic: "orders", partition: 0, key: null, value: "x" };
+      const failed = { ...record, code: "TIMEOUT", definite: !premise };
+      const stream = emit(producing({ maxInFlight: 1 }), "RecordFailed", failed);
+      return waiverOf(stream, "nonmonotonic-send", X);
+    },
   },
   "key-moved": {
     "the key went to two partitions": (premise) =>
