@@ -68,6 +68,7 @@ function operationOf(entry: AdminEntry): AdminOperation {
   if (entry.unregister !== undefined) {
     return { at, kind: "unregister", broker: Number(entry.unregister.slice(1)) };
   }
+  if (entry.describe !== undefined) return { at, kind: "describe", what: entry.describe };
   const aboutGroup = groupOperation(entry, at);
   if (aboutGroup !== null) return aboutGroup;
   const broker = Number((entry.reconfigure as string).slice(1));

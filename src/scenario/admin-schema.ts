@@ -6,6 +6,7 @@
  */
 import { z } from "zod";
 import { suggestion } from "../util/nearest.ts";
+import { DESCRIBED } from "../workloads/describe.ts";
 import { durationSchema } from "./duration-schema.ts";
 import { BROKER_SETTINGS, TOPIC_SETTINGS } from "./setting-schema.ts";
 import { topicName } from "./topic-name.ts";
@@ -32,6 +33,7 @@ export const ADMIN_OPERATIONS: {
   "add-voter": { needs: [], may: [] },
   "remove-voter": { needs: [], may: [] },
   unregister: { needs: [], may: [] },
+  describe: { needs: [], may: [] },
 };
 
 const partitionName = z
@@ -110,6 +112,10 @@ const shape = {
     .regex(/^b\d+$/, "expected a broker such as b1")
     .optional()
     .describe("KRaft: unregister a broker that is permanently gone"),
+  describe: z
+    .enum(DESCRIBED)
+    .optional()
+    .describe("Read the state of all topics, groups or transactions, or of the cluster"),
 };
 
 export const adminSchema = z.strictObject(shape).superRefine((value, context) => {

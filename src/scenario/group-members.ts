@@ -66,12 +66,14 @@ function protocolConflict({ config, assignor }: Consumer, scenario: Scenario): F
 function withoutGroup({
   static: isStatic,
   assignor,
+  subscribe,
   commit,
   processing,
 }: Consumer): FieldProblem | null {
   const given = {
     static: isStatic,
     assignor,
+    subscribe,
     commit: commit !== "auto",
     processing: processing !== "0ms",
   };

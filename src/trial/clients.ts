@@ -168,6 +168,7 @@ export function addOperator(
     group: "client",
     factory: adminWorkload({
       operations: adminOperations(scenario.admin),
+      topics: scenario.topics.map(({ name }) => name),
       addresses: cluster.addresses,
       config: {},
       control,
@@ -363,6 +364,7 @@ function addMember(parts: ClientParts, name: string, index: number, member: Memb
       firstProcess: first,
       group: member.group,
       topics,
+      subscribe: member.subscribe ?? "names",
       commit: member.commit,
       processing: parseDuration(member.processing) as number,
       pollTimeoutMs: (parseDuration(member.pollTimeout) as number) / 1000,

@@ -27,6 +27,7 @@ import {
   type ProcessFactory,
   SECOND,
 } from "../sim/index.ts";
+import { type Described, describe } from "./describe.ts";
 
 /** The delay between retries. */
 const RETRY_PAUSE = SECOND;
@@ -61,6 +62,7 @@ export type AdminOperation = { readonly at: Micros } & (
     }
   /** `controller` is a node ID in the quorum. */
   | { readonly kind: "add-voter" | "remove-voter"; readonly controller: number }
+  | { readonly kind: "describe"; readonly what: Described }
   | { readonly kind: "unregister"; readonly broker: number }
   | { readonly kind: "delete-records"; readonly of: TopicPartition; readonly before: number }
   | { readonly kind: "delete-group"; readonly group: string }
@@ -95,6 +97,8 @@ export type AdminObservation =
 
 export interface AdminWorkloadOptions {
   readonly operations: readonly AdminOperation[];
+  /** The scenario's topics. */
+  readonly topics: readonly string[];
   readonly addresses: ClusterAddresses;
   readonly config: Partial<AdminConfig>;
   /** Shared with the trial. No operation starts once `stopped` is set. */
@@ -273,19 +277,24 @@ function* act(
     case "add-voter":
       yield* admin.addVoter(yield* observerOf(context, admin, operation.controller));
       return null;
-    case "remove-voter": {
-      const { controller: id } = operation;
-      const { voters } = yield* admin.describeQuorum();
-      yield* admin.removeVoter(voters.find((voter) => voter.id === id) ?? { id, directoryId: "" });
+    case "remove-voter":
+      yield* admin.removeVoter(yield* voterOf(admin, operation.controller));
       return null;
-    }
     case "unregister":
       yield* admin.unregisterBroker(operation.broker);
+      return null;
+    case "describe":
+      yield* describe(admin, operation.what, options.topics);
       return null;
     case "reconfigure":
       options.reconfigure(operation.broker, operation.settings);
       return null;
   }
+}
+
+function* voterOf(admin: Admin, id: number): Flow<QuorumVoter> {
+  const { voters } = yield* admin.describeQuorum();
+  return voters.find((voter) => voter.id === id) ?? { id, directoryId: "" };
 }
 
 /**
@@ -335,6 +344,8 @@ export function describeOperation(operation: AdminOperation): string {
       return `reset ${placesOf(operation)} to ${targetText(operation.to)}`;
     case "add-voter":
       return `add ${controllerName(operation.controller)} to the voters`;
+    case "describe":
+      return `describe ${operation.what}`;
     case "unregister":
       return `unregister b${operation.broker}`;
     case "remove-voter":

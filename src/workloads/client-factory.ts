@@ -17,8 +17,11 @@ export type WorkloadConsumer = Pick<
   | "hasFailed"
   | "knownBrokers"
 > & {
-  subscribe(topics: readonly string[], listener: Required<RebalanceListener>): void;
+  /** Only the model's consumer gets a pattern. */
+  subscribe(topics: readonly string[] | RegExp, listener: Required<RebalanceListener>): void;
   commitSync(): Flow<void>;
+  /** Only the model's consumer has this. */
+  commitAsync?(): void;
   /** Only the final reader seeks, and it is always the model's. */
   seekToBeginning?: Consumer<unknown, unknown>["seekToBeginning"];
 };

@@ -3,7 +3,8 @@
  *
  * The commit policy determines the effect of a failure. With `after`, no record is skipped but some
  * are processed twice. With `before`, none is processed twice but some are skipped. `auto` is
- * Kafka's default, in which a poll commits the records returned by earlier polls.
+ * Kafka's default, in which a poll commits the records returned by earlier polls. `async` is like
+ * `after`, but does not wait for the response.
  */
 import type { ClusterAddresses, ConsumerRecord, TopicPartition } from "../model/clients/api.ts";
 import { KafkaClientError } from "../model/clients/api.ts";
@@ -19,7 +20,7 @@ import { PolledRecords } from "./polled-records.ts";
 import { Positions } from "./positions.ts";
 import type { Processing } from "./processing.ts";
 
-export const COMMIT_POLICIES = ["auto", "after", "before", "never"] as const;
+export const COMMIT_POLICIES = ["auto", "after", "before", "never", "async"] as const;
 export type CommitPolicy = (typeof COMMIT_POLICIES)[number];
 
 export interface GroupConsumeOptions {
@@ -28,6 +29,8 @@ export interface GroupConsumeOptions {
   readonly firstProcess: number;
   readonly group: string;
   readonly topics: readonly string[];
+  /** With `pattern`, the member subscribes to a regular expression that matches just these topics. */
+  readonly subscribe: "names" | "pattern";
   readonly commit: CommitPolicy;
   /** Processing time per record. */
   readonly processing: Micros;
@@ -125,7 +128,10 @@ class MemberProcess {
 
   #subscribe(): void {
     const without = (gone: readonly TopicPartition[]) => this.#assigned(gone);
-    this.#consumer.subscribe(this.#options.topics, {
+    const { topics, subscribe, clients = MODEL_CLIENTS } = this.#options;
+    const usesPattern = subscribe === "pattern" && clients === MODEL_CLIENTS;
+    const pattern = () => new RegExp(`^(${topics.join("|").replaceAll(".", "\\.")})$`);
+    this.#consumer.subscribe(usesPattern ? pattern() : topics, {
       onPartitionsAssigned: () => this.#assigned([]),
       onPartitionsRevoked: without,
       onPartitionsLost: without,
@@ -159,7 +165,8 @@ class MemberProcess {
       this.#polled.record(polled, this.#began, this.#context.kernel.now);
       if (commit === "before") yield* this.#consumer.commitSync();
       yield* this.#work(polled);
-      if (commit === "after") yield* this.#consumer.commitSync();
+      if (commit === "async" && this.#consumer.commitAsync) this.#consumer.commitAsync();
+      else if (commit === "after" || commit === "async") yield* this.#consumer.commitSync();
     } catch (error) {
       if (!(error instanceof KafkaClientError)) throw error;
       if (isPolling) this.#polled.failed(error.code, this.#began, this.#context.kernel.now);

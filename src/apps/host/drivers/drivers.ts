@@ -83,6 +83,11 @@ export class Drivers implements ClientFactory {
     return [
       ...(ignored === "" ? [] : [`Without effect, because ${name} has no equivalent: ${ignored}`]),
       ...(streams === undefined ? [] : [`streams ran on the model's clients, not on ${name}`]),
+      ...(consumers.some(({ subscribe, commit }) => subscribe === "pattern" || commit === "async")
+        ? [
+            `${name} subscribed by name and committed synchronously, because its driver does no more`,
+          ]
+        : []),
       ...(isUsed
         ? []
         : [`${name} did not run: the scenario has no producers, consumers or transfers`]),

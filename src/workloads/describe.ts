@@ -1,0 +1,40 @@
+/** What an operator or a monitoring system reads from a cluster, as Kafka's `--describe` tools do. */
+import type { Admin } from "../model/clients/api.ts";
+import type { Flow } from "../sim/index.ts";
+
+export const DESCRIBED = ["topics", "groups", "transactions", "cluster"] as const;
+export type Described = (typeof DESCRIBED)[number];
+
+/** Sends the requests and discards the results. The checks see what the brokers serve. */
+export function* describe(admin: Admin, what: Described, topics: readonly string[]): Flow<void> {
+  switch (what) {
+    case "topics":
+      return yield* describeTopics(admin, topics);
+    case "groups":
+      for (const { group } of yield* admin.groups.list()) {
+        yield* admin.groups.describe(group);
+        yield* admin.groups.committed(group);
+      }
+      return;
+    case "transactions":
+      for (const { transactionalId } of yield* admin.transactions.list()) {
+        const { partitions } = yield* admin.transactions.describe(transactionalId);
+        for (const partition of partitions) yield* admin.transactions.producers(partition);
+      }
+      return;
+    case "cluster":
+      yield* admin.describeCluster();
+  }
+}
+
+function* describeTopics(admin: Admin, names: readonly string[]): Flow<void> {
+  yield* admin.listPartitionReassignments();
+  for (const { name: topic, partitions } of yield* admin.describeTopics(names)) {
+    yield* admin.describeTopicConfig(topic);
+    for (const { partition } of partitions) {
+      for (const at of ["earliest", "latest", "max-timestamp"] as const) {
+        yield* admin.listOffset({ topic, partition }, at);
+      }
+    }
+  }
+}
