@@ -14,6 +14,7 @@ import { contradictions } from "./contradictions.ts";
 import { type Drawn, drawValues } from "./draw.ts";
 import { drawMaintenance } from "./draw-admin.ts";
 import type { Fields } from "./fields.ts";
+import { withFocus } from "./focus/index.ts";
 import { steerProtocols, withGroupProtocols, withImpliedRelease } from "./group-protocol.ts";
 import { DEFAULT_KAFKA, kafkaOf, modeOfRelease, withReleaseDefaults } from "./kafka-release.ts";
 import { inItsMode, modeOf, withoutZooKeeper } from "./mode.ts";
@@ -86,10 +87,11 @@ export function resolveScenario(
   const drawn: Drawn[] = [];
   const streams = new RandomStreams(seed);
   const draw = { streams, drawn };
+  const focused = withFocus(file, overrides, variant, draw);
   // Applications may create all topics themselves.
-  const withTopics = "apps" in file.value ? { topics: [], ...file.value } : file.value;
+  const withTopics = "apps" in file.value ? { topics: [], ...focused.value } : focused.value;
   const own = steerProtocols(inPresentNames(withTopics), variant);
-  const implied = withImpliedRelease(own, overrides, seed, variant);
+  const implied = withImpliedRelease(own, focused.overrides, seed, variant);
   const { kafka, file: written, others } = kafkaOf(own, implied, draw);
   const { mode, others: changes } = modeOf(others, kafka?.release.modes);
   const meant = inItsMode(written, modeOfRelease(kafka, mode), variant, draw);

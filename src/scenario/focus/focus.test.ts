@@ -1,0 +1,71 @@
+import { readFileSync } from "node:fs";
+import { describe, expect, it } from "vitest";
+import { resolveScenario } from "../scenario.ts";
+import { parseScenarioFile } from "../scenario-file.ts";
+
+const shipped = (name) => readFileSync(`scenarios/${name}.yaml`, "utf8");
+const FOCUSED = shipped("focused");
+const SEEDS = Array.from({ length: 60 }, (_, i) => String(i + 1));
+
+function resolve(text, seed, set = {}, variant = null) {
+  const overrides = Object.entries(set).map(([key, value]) => ({ key, value }));
+  return resolveScenario(parseScenarioFile(text, "test.yaml"), seed, overrides, [], variant);
+}
+const focusOf = ({ drawn }) => drawn.find(({ path }) => path === "focus").value;
+const all = (set, variant) => SEEDS.map((seed) => resolve(FOCUSED, seed, set, variant));
+
+describe("a focused scenario", () => {
+  it("aims at every subsystem, and repeats a few situations", () => {
+    const trials = all();
+    expect(new Set(trials.map(focusOf)).size).toBe(7);
+    for (const { scenario, drawn } of trials) {
+      expect(drawn.filter(({ path }) => path === "situation").length).toBeLessThanOrEqual(4);
+      expect(scenario.faults.length + scenario.admin.length).toBeGreaterThanOrEqual(8);
+    }
+    expect(resolve(FOCUSED, "1")).toEqual(trials[0]);
+  });
+
+  it("stays within the requested mode and release", () => {
+    for (const trial of all({ mode: "zookeeper" })) {
+      expect(trial.scenario.cluster.controllers).toBeUndefined();
+      expect(focusOf(trial)).not.toBe("quorum");
+    }
+    for (const trial of all({ kafka: "4.4" })) {
+      expect(trial.scenario.kafka).toBe("4.4");
+      expect(focusOf(trial)).not.toBe("zookeeper");
+    }
+  });
+
+  it("takes its focus and other values from --set", () => {
+    for (const trial of all({ focus: "log", "min.insync.replicas": "1" }).slice(0, 5)) {
+      expect(focusOf(trial)).toBe("log");
+      expect(trial.scenario.topics[0].config["min.insync.replicas"]).toBe(1);
+    }
+  });
+
+  it("has the clients that a variant affects", () => {
+    for (const { scenario } of all({}, "aborted-offsets-stay-pending")) {
+      expect(scenario.streams).toBeDefined();
+    }
+  });
+
+  it("rejects what it cannot honor", () => {
+    expect(() => resolve(FOCUSED, "1", { focus: "grups" })).toThrow('Did you mean "groups"?');
+    expect(() => resolve(FOCUSED, "1", { focus: "none" })).toThrow("topics");
+    expect(() => resolve(FOCUSED, "1", { focus: "quorum", mode: "zookeeper" })).toThrow(
+      "quorum does not exist in zookeeper mode",
+    );
+    expect(() => resolve(`${FOCUSED}duration: 5s\n`, "1")).toThrow("duration: has no effect");
+  });
+});
+
+it("a scenario that sometimes has a focus keeps its other trials", () => {
+  const swarm = shipped("swarm");
+  const mixed = `${swarm}focus: { pick: [none, producer] }\n`;
+  const trials = SEEDS.slice(0, 10).map((seed) => [resolve(mixed, seed), resolve(swarm, seed)]);
+  expect(new Set(trials.map(([trial]) => focusOf(trial)))).toEqual(new Set(["none", "producer"]));
+  for (const [trial, plain] of trials) {
+    if (focusOf(trial) === "none") expect(trial.scenario).toEqual(plain.scenario);
+    else expect(trial.scenario.nemesis).toBeUndefined();
+  }
+});

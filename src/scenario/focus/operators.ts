@@ -1,0 +1,78 @@
+/** Situations in which an operator changes the first topic. Several subsystems take part in each. */
+import type { Draft, Situations } from "./draft.ts";
+
+function reassign(trial: Draft, offset: number, partition: string): void {
+  const to = trial.random.sample(trial.brokerIds, trial.pick(2, 3, 3));
+  trial.operate(offset, { reassign: partition, to });
+}
+
+export const REASSIGNMENTS: Situations = {
+  "a partition moves while a server fails": (trial) => {
+    const partition = trial.partition();
+    trial.disrupt(trial.pick(0, 310, 400), trial.pick("controller", `any(replicas(${partition}))`));
+    reassign(trial, 300, partition);
+    trial.operate(350, { describe: "topics" });
+  },
+  "a reassignment is replaced or canceled": (trial) => {
+    const partition = trial.partition();
+    trial.fault(0, { clog: "any(brokers)", peers: "brokers", for: trial.ms(500, 1_800) });
+    reassign(trial, 100, partition);
+    const later = trial.random.between(110, 1_200);
+    if (trial.oneIn(2)) reassign(trial, later, partition);
+    else trial.operate(later, { "cancel-reassignment": partition });
+  },
+};
+
+export const RECREATION: Situations = {
+  "a topic in use is deleted and created again": (trial) => {
+    const { name, partitions, replicationFactor, config } = trial
+      .topics[0] as Draft["topics"][number];
+    trial.disrupt(0, trial.pick("any(brokers)", "controller"), { for: trial.ms(200, 1_200) });
+    trial.operate(100, { "delete-topic": name });
+    trial.operate(trial.random.between(600, 1_500), {
+      "create-topic": name,
+      partitions,
+      replicationFactor,
+      config,
+    });
+  },
+};
+
+export const TOPIC_CHANGES: Situations = {
+  "a topic comes and goes while a server fails": (trial) => {
+    const name = "scratch";
+    const replicationFactor = trial.pick(1, 2, 3);
+    trial.operate(0, { "create-topic": name, partitions: trial.pick(1, 2), replicationFactor });
+    trial.disrupt(trial.pick(10, 400, 810), trial.pick("controller", "any(brokers)"));
+    const change = trial.pick<Draft["admin"][number]>(
+      { "add-partitions": name, count: trial.pick(2, 3) },
+      { reassign: `${name}-0`, to: trial.random.sample(trial.brokerIds, 2) },
+      { configure: name, set: { "retention.ms": 60_000 } },
+      { "create-topic": name },
+      { elect: "preferred", of: [`${name}-0`] },
+    );
+    trial.operate(trial.pick(600, 790, 850), change);
+    trial.operate(800, { "delete-topic": name });
+  },
+  "min.insync.replicas changes while a follower is down": (trial) => {
+    const configure = trial.topics[0]?.name;
+    trial.disrupt(0, `any(followers(${trial.partition()}))`);
+    const key = "min.insync.replicas";
+    const change = trial.oneIn(4) ? { unset: [key] } : { set: { [key]: trial.pick(1, 2, 3) } };
+    trial.operate(trial.random.between(0, 1_500), { configure, ...change });
+    trial.operate(trial.period - 500, { configure, set: { [key]: 2 } });
+  },
+  "an operator asks for the impossible while the controller moves": (trial) => {
+    const missing = "orders-99";
+    trial.fault(0, { stop: "controller", for: trial.ms(100, 600) });
+    const mistakes: Draft["admin"] = [
+      { "cancel-reassignment": trial.pick(missing, "orders-0") },
+      { reassign: missing, to: [1, 2] },
+      { reassign: "orders-0", to: [1, 1] },
+      { elect: trial.pick("preferred", "unclean"), of: [trial.pick(missing, "orders-0")] },
+      { "create-topic": "orders" },
+      { "delete-records": "orders-0", before: 1_000_000 },
+    ];
+    for (const mistake of mistakes) trial.operate(trial.random.below(1_500), mistake);
+  },
+};

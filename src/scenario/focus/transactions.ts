@@ -1,0 +1,70 @@
+/** Focused trials of transactions, their coordinator and their markers. */
+import type { Draft, Focus, Situations } from "./draft.ts";
+
+const COORDINATOR = "leader(__transaction_state-0)";
+
+function situations(clients: readonly string[]): Situations {
+  const client = (trial: Draft): string => trial.pick(...clients);
+  const moment = (trial: Draft): string =>
+    `transaction(${client(trial)}) ${trial.pick("grows", "is decided")}`;
+  return {
+    "a client fails in a transaction": (trial) => {
+      trial.disrupt(0, client(trial));
+      trial.operate(trial.random.between(0, 2_000), { describe: "transactions" });
+    },
+    "the coordinator fails in a transaction": (trial) => {
+      trial.disrupt(0, COORDINATOR, clients[0] === "t1" ? { when: moment(trial) } : {});
+      trial.operate(trial.period - 400, { elect: "preferred" });
+    },
+    "a leader fails while markers are late": (trial) => {
+      trial.disturb("brokers", "WriteTxnMarkers.request", "WriteTxnMarkers.response");
+      trial.disrupt(trial.random.between(50, 500), `leader(${trial.partition()})`);
+    },
+    "requests of an earlier transaction or epoch arrive late": (trial) => {
+      const apis = ["EndTxn", "EndTxn", "Produce", "AddPartitionsToTxn", "InitProducerId"];
+      if (clients[0] === "s1") apis.push("TxnOffsetCommit", "AddOffsetsToTxn");
+      const api = trial.pick(...apis);
+      trial.disturb("all", `${api}.request`, `${api}.request`, `${api}.response`);
+      if (trial.oneIn(2)) trial.fault(300, { kill: client(trial), for: trial.ms(50, 400) });
+    },
+    "the coordinator cannot replicate": (trial) => {
+      trial.fault(0, { partition: COORDINATOR, peers: "brokers", for: trial.ms(600, 2_400) });
+      if (trial.oneIn(2)) trial.fault(300, { kill: client(trial), for: trial.ms(50, 400) });
+    },
+    "all brokers restart": (trial) => {
+      trial.fault(0, { [trial.pick("kill", "stop")]: "brokers", for: trial.ms(100, 600) });
+    },
+  };
+}
+
+export const TRANSACTIONS: Focus = {
+  prepare(trial) {
+    Object.assign(trial.config, {
+      "offsets.topic.num.partitions": 1,
+      "transaction.state.log.num.partitions": 1,
+      "transaction.abort.timed.out.transaction.cleanup.interval.ms": 300,
+      "transaction.remove.expired.transaction.cleanup.interval.ms": 500,
+      "replica.lag.time.max.ms": 1_000,
+      "log.cleaner.backoff.ms": 500,
+      ...trial.sometimes(6, { "transaction.partition.verification.enable": false }),
+      ...trial.sometimes(4, { "transactional.id.expiration.ms": 1_000 }),
+      ...trial.sometimes(3, { "transaction.state.log.segment.bytes": 2_000 }),
+    });
+    trial.topic("orders", 2, trial.sometimes(2, { "segment.bytes": 2_000 }));
+    trial.consumers.push({ topics: ["orders"], config: { "isolation.level": "read_committed" } });
+    if (trial.setting.users === "streams" || trial.oneIn(3)) {
+      trial.topic("payments", 2);
+      trial.producers.push({ rate: 5, topics: ["payments"] });
+      const config = { "producer.batch.size": 500, "commit.interval.ms": 200 };
+      const window = trial.sometimes(3, { window: "2s" });
+      trial.workloads["streams"] = { count: 2, from: "payments", to: "orders", ...window, config };
+      return situations(["s1", "s2"]);
+    }
+    const config = {
+      "transaction.timeout.ms": trial.pick(700, 2_000, 60_000),
+      ...trial.sometimes(2, { "request.timeout.ms": 500, "delivery.timeout.ms": 1_200 }),
+    };
+    trial.workloads["transfers"] = { count: 2, rate: 4, aborts: 30, config };
+    return situations(["t1", "t2"]);
+  },
+};
