@@ -12,6 +12,8 @@ export interface Branch {
 }
 
 const COUNTERS = "__coverage__";
+/** Istanbul also counts statements and functions, which only slows the trials down. */
+const OTHER_COUNTERS = /cov_\w+\(\)\.[sf]\[\d+\]\+\+/g;
 
 export class Branches {
   readonly #lines = new Map<string, readonly string[]>();
@@ -23,7 +25,7 @@ export class Branches {
 
   readonly instrument: Instrument = (source, path) => {
     this.#lines.set(path, source.split("\n"));
-    return this.#instrumenter.instrumentSync(source, path);
+    return this.#instrumenter.instrumentSync(source, path).replace(OTHER_COUNTERS, "0");
   };
 
   /** Lists every branch of the files that were loaded, with what the runs so far have taken. */
