@@ -1,9 +1,11 @@
 /** Every protocol step that the invariants and waivers can subscribe to. Types only. */
+
 import type { ResponseOverdue } from "./clients/observations.ts";
 import type { ClientStep } from "./clients/steps.ts";
 import type { ControllerStep } from "./kafka/controller/steps.ts";
 import type { AssignmentReceived, AssignmentSkipped } from "./kafka/coordinator/observations.ts";
 import type { CoordinatorStep } from "./kafka/coordinator/steps.ts";
+import type { DutyStep } from "./kafka/duty-steps.ts";
 import type { QuorumStep } from "./kafka/quorum/steps.ts";
 import type { PartitionStep } from "./kafka/steps.ts";
 import type { ZkRequestSent } from "./kafka/zookeeper/access.ts";
@@ -15,6 +17,7 @@ export type KnownStep =
   | ClientStep
   | ControllerStep
   | CoordinatorStep
+  | DutyStep
   | PartitionStep
   | QuorumStep
   | ResponseOverdue

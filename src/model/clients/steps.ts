@@ -62,8 +62,24 @@ export interface LeaderHintTaken {
   readonly sentAt: Micros;
 }
 
+/** A producer starts an attempt to write a batch. `batch` serves only as its identity. */
+export interface BatchSent {
+  readonly kind: "BatchSent";
+  readonly producer: string;
+  readonly batch: object;
+  readonly deliveryTimeoutMs: number;
+}
+
+/** A producer reports the outcome of a batch to the application, or has split the batch. */
+export interface BatchEnded {
+  readonly kind: "BatchEnded";
+  readonly batch: object;
+}
+
 /** Every step of a producer or consumer. */
 export type ClientStep =
+  | BatchSent
+  | BatchEnded
   | PositionValidated
   | CommitOffsetChosen
   | PartitionCountsReviewed

@@ -51,7 +51,7 @@ export const GROUPS_VARIANTS = {
     description:
       "A broker keeps coordinating groups after it stops leading their offsets partition",
     source: "KAFKA-9235 [GRP-61]",
-    caughtBy: ["OneCoordinatorPerEpoch"],
+    caughtBy: ["CoordinatorsFollowLeaders", "OneCoordinatorPerEpoch"],
     tier: 2,
     needs: ["stop"],
     replaces: { groups: { unloadsLost: () => false } },
@@ -59,7 +59,7 @@ export const GROUPS_VARIANTS = {
   "expired-members-stay": {
     description: "A member whose session has expired stays in the group and keeps its partitions",
     source: "KAFKA-7610 [GRP-47]",
-    caughtBy: ["Convergence"],
+    caughtBy: ["SilentMembersRemoved", "Convergence"],
     tier: 1,
     needs: ["kill"],
     replaces: { groups: { removesSilentMembers: () => false } },

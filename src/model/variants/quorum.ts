@@ -334,4 +334,13 @@ export const QUORUM_VARIANTS = {
     needs: [],
     replaces: { quorumController: { nextProducerIdBlock: (start, length) => start + length - 1 } },
   },
+  "voter-waits-for-silent-leader": {
+    description:
+      "A voter waits three fetch timeouts for a silent leader before it stands for election",
+    source: "[KRA-22]",
+    caughtBy: ["VotersLeaveSilentLeader"],
+    tier: 1,
+    needs: ["kill"],
+    replaces: { quorum: { silenceLimitMs: (fetchTimeoutMs) => 3 * fetchTimeoutMs } },
+  },
 } as const satisfies { readonly [id: string]: VariantEntry };

@@ -241,4 +241,12 @@ export const REPLICATION_VARIANTS = {
       },
     },
   },
+  "leader-ignores-demotion": {
+    description: "A leader goes on leading when the controller tells it to follow",
+    source: "[REP-25]",
+    caughtBy: ["RolesFollowController"],
+    tier: 1,
+    needs: ["partition"],
+    replaces: { replica: { stepsDown: () => false } },
+  },
 } as const satisfies { readonly [id: string]: VariantEntry };

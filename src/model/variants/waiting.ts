@@ -90,7 +90,7 @@ export const WAITING_VARIANTS = {
     description:
       "A transaction coordinator that takes over a partition a second time never loads it",
     source: "KAFKA-9307 [TXN-32]",
-    caughtBy: ["EverybodyGoesOn"],
+    caughtBy: ["CoordinatorsFollowLeaders", "EverybodyGoesOn"],
     tier: 1,
     needs: ["kill"],
     concerns: "transactions",
@@ -241,5 +241,30 @@ export const WAITING_VARIANTS = {
     tier: 2,
     needs: ["kill"],
     replaces: { replica: { followsOthers: () => false } },
+  },
+  "follower-backs-off-too-long": {
+    description:
+      "After an error, a follower waits for the request timeout instead of the fetch backoff",
+    source: "[REP-83]",
+    caughtBy: ["FollowersKeepFetching"],
+    tier: 1,
+    needs: ["kill"],
+    replaces: { replica: { fetchBackoffMs: (config) => config["request.timeout.ms"] } },
+  },
+  "write-outlasts-its-timeout": {
+    description: "A write that is not replicated waits ten times as long as its request allows",
+    source: "[REP-33]",
+    caughtBy: ["RequestsAnswered"],
+    tier: 2,
+    needs: ["partition"],
+    replaces: { replica: { produceTimeoutMs: (requestedMs) => 10 * requestedMs } },
+  },
+  "batches-never-expire": {
+    description: "A batch that has no leader or no connection waits beyond delivery.timeout.ms",
+    source: "KIP-91 [PRD-9]",
+    caughtBy: ["SendsComplete"],
+    tier: 3,
+    needs: ["partition"],
+    replaces: { producer: { expiresBatches: () => false } },
   },
 } as const satisfies { readonly [id: string]: VariantEntry };

@@ -3,6 +3,7 @@
  * damage later. Most need steps that only the model reports. real-kafka/unobservable.ts lists those.
  */
 
+import { DUTIES } from "../duties/index.ts";
 import type { Invariants } from "../invariant.ts";
 import { BROKER_EPOCH_STEPS } from "./broker-epochs.ts";
 import { CLIENT_METADATA_STEPS } from "./client-metadata.ts";
@@ -48,4 +49,5 @@ export const STEP_RULES = [
   TRANSACTION_TIMEOUT_STEPS,
   CONSUMER_STEPS,
   CLIENT_METADATA_STEPS,
+  ...DUTIES,
 ] satisfies readonly Invariants[];

@@ -17,6 +17,9 @@ export const PRODUCER = {
   /** True if the sender wakes up when a batch's retry backoff ends [PRD-6]. */
   wakesForRetries: (): boolean => true,
 
+  /** True if a batch that is waiting or in flight fails after `delivery.timeout.ms` [PRD-9]. */
+  expiresBatches: (): boolean => true,
+
   /** True if idle partitions also restart at sequence 0 in a new epoch [PRD-12]. */
   restartsIdle: (): boolean => true,
 

@@ -10,6 +10,7 @@ import type { Completion, Micros, ProcessContext } from "../../../sim/index.ts";
 import { KafkaClientError, type RecordMetadata } from "../api.ts";
 import type { PartitionMetadata } from "../network/metadata.ts";
 import { observe } from "../observe.ts";
+import type { BatchEnded } from "../steps.ts";
 import { PartitionQueue, ProducerBatch, remove } from "./partition-queue.ts";
 import { StickyPartition } from "./partitioners.ts";
 
@@ -29,6 +30,8 @@ export interface AccumulatorOptions {
   readonly batchSize: number;
   readonly bufferMemory: number;
 }
+
+const isSending = ({ inFlight }: PartitionQueue): boolean => inFlight.length > 0;
 
 export class RecordAccumulator {
   /** In the order of their first record. */
@@ -80,6 +83,10 @@ export class RecordAccumulator {
       const last = waiting[waiting.length - 1] as ProducerBatch;
       if (last.tryAppend(record, completion)) return last.closed ? "filled" : "appended";
     }
+    this.#context.assert(
+      this.#memoryUsed === 0 || this.incomplete.length > 0 || this.partitions.some(isSending),
+      "a producer without batches uses no buffer memory",
+    );
     const { batchSize, bufferMemory } = this.#options;
     const memory = Math.max(batchSize, recordSize(record.key, record.value));
     if (this.#memoryUsed + memory > bufferMemory && this.#memoryUsed > 0) {
@@ -98,6 +105,7 @@ export class RecordAccumulator {
   halve(batch: ProducerBatch): ProducerBatch[] {
     const parts = batch.halves();
     batch.done = true;
+    this.#context.observeStep<BatchEnded>({ kind: "BatchEnded", batch });
     this.incomplete.splice(this.incomplete.indexOf(batch), 1, ...parts);
     batch.partition.replaceSequenced(batch, parts);
     return parts;
@@ -182,6 +190,7 @@ export class RecordAccumulator {
   #finish(batch: ProducerBatch): boolean {
     if (batch.done) return false;
     batch.done = true;
+    this.#context.observeStep<BatchEnded>({ kind: "BatchEnded", batch });
     remove(this.incomplete, batch);
     // A batch in flight keeps its memory until the response arrives.
     if (!batch.inFlight) this.release(batch);
@@ -191,6 +200,7 @@ export class RecordAccumulator {
   /** Releases the memory of a batch that is done and no longer in flight. */
   release(batch: ProducerBatch): void {
     this.#memoryUsed -= batch.memory;
+    this.#context.assert(this.#memoryUsed >= 0, "a batch's memory is released once");
     this.exhausted = false;
   }
 

@@ -13,7 +13,7 @@ import { ClientErrorCode, rejectedBeforeAppend } from "../errors.ts";
 import { ExponentialBackoff } from "../network/backoff.ts";
 import { MetadataUpdater } from "../network/metadata-updater.ts";
 import { NetworkClient, type NetworkUser } from "../network/network-client.ts";
-import type { LeaderHintTaken } from "../steps.ts";
+import type { BatchSent, LeaderHintTaken } from "../steps.ts";
 import type { ProducerDecisions } from "./decisions.ts";
 import { IdentityRequest } from "./identity-request.ts";
 import { type PartitionQueue, type ProducerBatch, remove } from "./partition-queue.ts";
@@ -148,7 +148,8 @@ export class Sender implements NetworkUser, ResponseListener<"Produce"> {
    */
   wake(): void {
     this.wakeAt(this.#context.now());
-    if (!this.#expiryTimer.armed) this.#expiryTimer.set(this.#deliveryTimeout);
+    if (!this.#expiryTimer.armed && this.#decisions.expiresBatches())
+      this.#expiryTimer.set(this.#deliveryTimeout);
   }
 
   /** While a flush waits, nothing lingers. */
@@ -283,8 +284,17 @@ export class Sender implements NetworkUser, ResponseListener<"Produce"> {
   }
 
   #send(leader: number, batches: ProducerBatch[]): void {
-    for (let i = 0; i < batches.length; i++)
-      observeSent(this.#context, this.#clientId, batches[i] as ProducerBatch);
+    const producer = this.#clientId;
+    const deliveryTimeoutMs = this.#deliveryTimeout / MILLISECOND;
+    for (const batch of batches) {
+      observeSent(this.#context, producer, batch);
+      this.#context.observeStep<BatchSent>({
+        kind: "BatchSent",
+        producer,
+        batch,
+        deliveryTimeoutMs,
+      });
+    }
     const acks = this.#acks;
     const producedIn = this.transactions ?? NO_TRANSACTIONS;
     const request = produceRequest(batches, acks, this.#requestTimeoutMs, producedIn);
@@ -394,6 +404,10 @@ export class Sender implements NetworkUser, ResponseListener<"Produce"> {
   #requeue(batch: ProducerBatch): void {
     batch.retryAt = this.#context.now() + this.#backoff.delay(batch.attempts);
     batch.attempts++;
+    this.#context.assert(
+      batch.attempts <= this.#retries,
+      "a batch is retried at most `retries` times",
+    );
     this.#putBack(batch);
   }
 

@@ -3,6 +3,7 @@
 import type { ProcessContext } from "../../../sim/index.ts";
 import { Completion, type Flow, type Process, type ProcessFactory } from "../../../sim/index.ts";
 import type { Replaced } from "../../decisions.ts";
+import type { RequestFrame } from "../../protocol/frame.ts";
 import { KAFKA_SERVICE } from "../../protocol/service.ts";
 import { BrokerSettings } from "../broker-settings.ts";
 import type { BrokerConfig } from "../config.ts";
@@ -10,6 +11,7 @@ import type { Addresses } from "../contracts.ts";
 import { GroupCoordinator } from "../coordinator/group-coordinator.ts";
 import { TransactionCoordinator } from "../coordinator/transaction/transaction-coordinator.ts";
 import type { KafkaDecisions } from "../decisions.ts";
+import type { BrokerConfigured, RequestHandled } from "../duty-steps.ts";
 import { LogManager } from "../log/log-manager.ts";
 import { InterBrokerChannel } from "../network/broker-channel.ts";
 import type { KafkaObservation } from "../observations.ts";
@@ -65,6 +67,7 @@ class Broker implements Process {
     const { id } = options;
     const settings = new BrokerSettings(id, options.config);
     const { config } = settings;
+    context.observeStep<BrokerConfigured>({ kind: "BrokerConfigured", broker: id, config });
     const decisions = kafkaDecisions(config, options.replaced);
     const metadata = new MetadataCache();
     const topicConfigs = new KnownTopicConfigs(config);
@@ -176,11 +179,17 @@ class Broker implements Process {
   }
 
   #serve(): void {
-    this.#context.listen(KAFKA_SERVICE, (connection) => {
-      return new ClientConnection(connection, (frame, from) => {
-        if (!this.#stopped) this.#apis.handle(frame, from);
-      });
-    });
+    const report = (frame: RequestFrame, isDone: boolean): void =>
+      this.#context.observeStep<RequestHandled>({ kind: "RequestHandled", frame, isDone });
+    const handle = (frame: RequestFrame, from: ClientConnection): void => {
+      if (this.#stopped) return;
+      report(frame, false);
+      this.#apis.handle(frame, from);
+    };
+    this.#context.listen(
+      KAFKA_SERVICE,
+      (connection) => new ClientConnection(connection, handle, (frame) => report(frame, true)),
+    );
   }
 
   /** SIGTERM: controlled shutdown, then a clean stop of logs and registration [CTL-97]. */

@@ -14,6 +14,7 @@ export type RequestHandler = (frame: RequestFrame, connection: ClientConnection)
 export class ClientConnection implements ConnectionHandler<Frame> {
   readonly #connection: Connection<Frame>;
   readonly #handle: RequestHandler;
+  readonly #onDone: (frame: RequestFrame) => void;
   #waiting: RequestFrame[] = [];
   /** The request being processed; null while idle. */
   #current: RequestFrame | null = null;
@@ -23,7 +24,12 @@ export class ClientConnection implements ConnectionHandler<Frame> {
   readonly respondProduce: (response: ProduceResponse | null) => void;
   readonly disconnect: () => void;
 
-  constructor(connection: Connection<Frame>, handle: RequestHandler) {
+  constructor(
+    connection: Connection<Frame>,
+    handle: RequestHandler,
+    onDone: (frame: RequestFrame) => void = () => {},
+  ) {
+    this.#onDone = onDone;
     this.#connection = connection;
     this.#handle = handle;
     this.respondFetch = (response) => this.reply(response);
@@ -71,6 +77,7 @@ export class ClientConnection implements ConnectionHandler<Frame> {
   }
 
   #finish(): void {
+    this.#onDone(this.#current as RequestFrame);
     this.#current = null;
     if (this.#draining) return;
     this.#draining = true;

@@ -21,6 +21,7 @@ import type { RequestFrame } from "../../protocol/frame.ts";
 import type { Controller } from "../controller/controller.ts";
 import type { ControllerDecisions } from "../controller/decisions.ts";
 import type { ControlRequestFenced, LateStopReplica } from "../controller/steps.ts";
+import type { RoleReceived } from "../duty-steps.ts";
 import type { LeaderTakenForDead, TopicConfigUnseen, TopicSetBack } from "../observations.ts";
 import { ZooKeeperFailure } from "../zookeeper/failures.ts";
 import type { AdminApis } from "./admin-apis.ts";
@@ -164,9 +165,26 @@ export class ZooKeeperApis {
       connection.reply({ errorCode, topics: [] });
       return;
     }
+    this.#reportRoles(request);
     const response = this.#parts.driven().replicas.becomeLeaderOrFollower(request);
     if (this.#metadataRegressed) this.#observeIgnored(request, response);
     connection.reply(response);
+  }
+
+  #reportRoles({ topicStates }: LeaderAndIsrRequest): void {
+    const { context, metadata, brokerId: broker } = this.#parts;
+    for (const { topicName: topic, partitionStates } of topicStates) {
+      for (const { partitionIndex: partition, leader, leaderEpoch, replicas } of partitionStates) {
+        const role = { leader, leaderEpoch, replicas, isLeaderAlive: metadata.isAlive(leader) };
+        context.observeStep<RoleReceived>({
+          kind: "RoleReceived",
+          broker,
+          topic,
+          partition,
+          ...role,
+        });
+      }
+    }
   }
 
   /** A request that succeeds without effect is never resent. */

@@ -39,6 +39,9 @@ export const QUORUM = {
    */
   pauseAfterLoss,
 
+  /** How long a follower waits for the next response after it has heard from its leader [KRA-22]. */
+  silenceLimitMs: (fetchTimeoutMs: number): number => fetchTimeoutMs,
+
   /** True if a node that has no leader may stand for election. */
   mayStand: (isVoter: boolean, _isController: boolean): boolean => isVoter,
 

@@ -8,6 +8,7 @@ import type {
   FetchSnapshotRequest,
   FetchSnapshotResponse,
 } from "../../protocol/quorum-messages.ts";
+import type { QuorumLeaderHeard } from "../duty-steps.ts";
 import type { Elections } from "./elections.ts";
 import type { LeaderState } from "./leader-state.ts";
 import { ParkedFetches } from "./parked-fetches.ts";
@@ -254,7 +255,10 @@ export class Replication {
     if (known !== null) return known;
     const { role } = this.#quorum;
     if (role.name !== "follower" || response.errorCode !== ErrorCode.NONE) return "nothing new";
-    role.fetch.reset(this.#quorum.now, this.#fetchTimeout);
+    const { options, isVoter } = this.#quorum;
+    const heard = { controller: options.id, isVoter, fetchTimeoutMs: this.#fetchTimeout };
+    options.context.observeStep<QuorumLeaderHeard>({ kind: "QuorumLeaderHeard", ...heard });
+    role.fetch.reset(this.#quorum.now, options.decisions.silenceLimitMs(this.#fetchTimeout));
     role.hasFetched = true;
     if (response.snapshotId !== undefined) role.snapshot = response.snapshotId;
     else if (response.divergingEpoch !== null)

@@ -1,6 +1,8 @@
 /** A broker's decisions as leader and follower, which variants can replace. */
+
 import { ErrorCode } from "../../../protocol/errors.ts";
 import type { RecordBatch } from "../../../protocol/records.ts";
+import type { BrokerConfig } from "../config.ts";
 import { abortedAmong } from "../log/aborted-transactions.ts";
 import type { LogOffsets } from "../log/decisions.ts";
 import { isNewerLeaderEpoch, leaderEpochError, refuseFetch, refuseOffsetQuery } from "./fencing.ts";
@@ -58,6 +60,15 @@ export const REPLICA = {
   endOfNewLeader: ({ logEndOffset }: LogOffsets): number => logEndOffset,
 
   // --- writes -------------------------------------------------------------------------------------
+
+  /** True if a leader becomes a follower when the controller names another leader [REP-25]. */
+  stepsDown: (): boolean => true,
+
+  /** How long a follower waits before it fetches again after an error [REP-83]. */
+  fetchBackoffMs: (config: BrokerConfig): number => config["replica.fetch.backoff.ms"],
+
+  /** How long a write may wait for the high watermark [REP-33]. */
+  produceTimeoutMs: (requestedMs: number): number => requestedMs,
 
   takesWrites: (isLeader: boolean): boolean => isLeader,
 

@@ -51,7 +51,7 @@ export class DelayedProduce implements DelayedOperation {
       const { waiting, partition } = statuses[i] as ProduceStatus;
       if (waiting && partition !== null) partition.waiters.produces.push(this);
     }
-    this.#timer.set(request.timeoutMs * 1000);
+    this.#timer.set(this.#handler.decisions.produceTimeoutMs(request.timeoutMs) * 1000);
   }
 
   tryComplete(): boolean {

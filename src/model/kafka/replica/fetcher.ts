@@ -18,6 +18,7 @@ import { isDamaged, type RecordBatch } from "../../../protocol/records.ts";
 import { Completion, DiskError, type Flow, type FlowRun, type Timer } from "../../../sim/index.ts";
 import { FetchSessionHandler } from "../../protocol/fetch-session-handler.ts";
 import type { BrokerChannel } from "../contracts.ts";
+import type { LeaderRequested } from "../duty-steps.ts";
 import { flushAll } from "../log/flusher.ts";
 import type { Log } from "../log/log.ts";
 import type { FetchRefused, FollowerFailed, LogTruncated } from "../observations.ts";
@@ -49,6 +50,7 @@ export class ReplicaFetcher implements FollowerOperations {
   /** A request or a multi-step operation is in progress. */
   #busy = false;
   #closed = false;
+  #isInFlight = false;
   #flow: FlowRun<void> | null = null;
   #replicaState = { replicaId: -1, replicaEpoch: -1 };
 
@@ -58,7 +60,7 @@ export class ReplicaFetcher implements FollowerOperations {
     this.fencesResponses = options.config["feature.fetchAnswersFenced"];
     this.#channel = options.channelTo(leaderId);
     this.#session = new FetchSessionHandler(options.decisions.usesFetchSessions());
-    this.#backoff = options.config["replica.fetch.backoff.ms"] * 1000;
+    this.#backoff = options.decisions.fetchBackoffMs(options.config) * 1000;
     this.#wakeUp = options.context.timer(() => this.#next());
   }
 
@@ -153,6 +155,7 @@ export class ReplicaFetcher implements FollowerOperations {
     this.#wakeUp.cancel();
     this.#flow?.cancel();
     this.#channel.close();
+    if (this.#isInFlight) this.#reportRequest(true);
   }
 
   // --- the loop -----------------------------------------------------------------------------------
@@ -188,6 +191,7 @@ export class ReplicaFetcher implements FollowerOperations {
     }
     this.#wakeUp.cancel();
     this.#busy = true;
+    this.#reportRequest(false);
     this.#channel.send(
       "Fetch",
       {
@@ -204,6 +208,16 @@ export class ReplicaFetcher implements FollowerOperations {
       this.#timeoutMs,
       this.#onResponse,
     );
+  }
+
+  #reportRequest(isDone: boolean): void {
+    const { context } = this.options;
+    this.#isInFlight = !isDone;
+    context.observeStep<LeaderRequested>({
+      kind: "LeaderRequested",
+      leader: this.leaderId,
+      isDone,
+    });
   }
 
   /** The timeout for connecting, or for a response once connected. */
@@ -253,6 +267,7 @@ export class ReplicaFetcher implements FollowerOperations {
   readonly #onResponse = (response: FetchResponse | null): void => {
     this.#busy = false;
     if (this.#closed) return;
+    this.#reportRequest(true);
     if (response === null) {
       this.#session.failed();
       for (const state of this.#states) if (state.requestedOffset >= 0) this.delay(state);
@@ -402,8 +417,11 @@ export class ReplicaFetcher implements FollowerOperations {
     body: RequestBody[A],
   ): Flow<ResponseBody[A] | null> {
     const completion = new Completion<ResponseBody[A] | null>();
+    this.#reportRequest(false);
     this.#channel.send(api, body, this.#timeoutMs, (response) => completion.resolve(response));
-    return yield* completion.wait();
+    const response = yield* completion.wait();
+    this.#reportRequest(true);
+    return response;
   }
 
   #run(name: string, flow: Flow<void>, then: () => void): void {

@@ -334,6 +334,10 @@ export class Partition implements HighWatermarkQuestion {
       "a leader is in the ISR that it proposes",
     );
     context.assert(this.pending === null, "a leader has at most one pending ISR proposal");
+    context.assert(
+      newIsr.length !== this.isr.length && new Set(newIsr).size === newIsr.length,
+      "a proposed ISR adds or removes members, and names each once",
+    );
     const epochOf = (id: number) => this.replica(id)?.brokerEpoch ?? brokerEpoch();
     const proposal: IsrProposal = {
       topic: this.topic,

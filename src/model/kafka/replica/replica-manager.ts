@@ -174,6 +174,7 @@ export class ReplicaManager implements DataPlane {
     }
     const following: Partition[] = [];
     for (const { partition, state } of followers) {
+      if (partition.isLeader && !this.#options.decisions.stepsDown()) continue;
       const raised = state.leaderEpoch !== partition.leaderEpoch;
       if (partition.offline || !partition.makeFollower(state) || !raised) continue;
       this.#fetchers.remove(partition);

@@ -1,0 +1,130 @@
+/** The duties of coordinators: to go where their partition's leader is, and to expel silent members. */
+import type {
+  OFFSETS_TOPIC as OffsetsTopic,
+  TRANSACTIONS_TOPIC as TransactionsTopic,
+} from "../../../model/protocol/internal-topics.ts";
+import { MILLISECOND, type Micros } from "../../../sim/index.ts";
+import type { CheckContext, Invariants } from "../invariant.ts";
+import type { PartitionShadow } from "../partition-shadow.ts";
+import { METADATA_KEPT, trackMetadata } from "../steps/partition-states.ts";
+import { stepRule } from "../steps/step-rule.ts";
+import { Deadlines, UNHINDERED } from "./deadlines.ts";
+import { trackBrokers } from "./running-brokers.ts";
+
+const OFFSETS_TOPIC: typeof OffsetsTopic = "__consumer_offsets";
+const TRANSACTIONS_TOPIC: typeof TransactionsTopic = "__transaction_state";
+
+export const COORDINATOR_DUTIES = {
+  guarantees: {
+    CoordinatorsFollowLeaders: stepRule(
+      "A broker loads each partition of a coordinator's log that it comes to lead, and unloads each one that it loses.",
+      "[GRP-60], [GRP-61], [TXN-32]",
+      `${UNHINDERED}, its log directories are healthy, and ${METADATA_KEPT}`,
+    ),
+    SilentMembersRemoved: stepRule(
+      "The coordinator of a classic group removes a member that has sent nothing for its session timeout since its last heartbeat.",
+      "[GRP-46], [GRP-47]",
+      UNHINDERED,
+    ),
+  },
+  watch(context) {
+    watchLoading(context);
+    watchSessions(context);
+  },
+} satisfies Invariants;
+
+/** Upper bounds in microseconds. A broker loads one partition after another. */
+const LOADING = { perPartition: 20 * MILLISECOND, perRecord: 20 };
+
+function watchLoading(context: CheckContext): void {
+  const { observers, kafka } = context;
+  const deadlines = new Deadlines<PartitionShadow>(context, "CoordinatorsFollowLeaders");
+  const isMetadataKept = trackMetadata(context);
+  const brokers = trackBrokers(context, deadlines, ({ broker: id }) => ({
+    id,
+    led: new Set<PartitionShadow>(),
+    everLed: new Set<PartitionShadow>(),
+    loaded: new Set<PartitionShadow>(),
+  }));
+
+  function set(
+    fact: "led" | "loaded",
+    isSo: boolean,
+    partition: PartitionShadow,
+    node: number,
+    since: Micros,
+  ): void {
+    const broker = brokers.get(node);
+    if (broker === undefined) return;
+    if (isSo) broker[fact].add(partition);
+    else broker[fact].delete(partition);
+    const leads = broker.led.has(partition);
+    if (leads) broker.everLed.add(partition);
+    // A KRaft broker loads what its previous incarnation led before it reports any leadership [BRK-1].
+    const isEarly = fact === "loaded" && !broker.everLed.has(partition);
+    if (leads === broker.loaded.has(partition) || isEarly || !isMetadataKept()) {
+      deadlines.end(node, partition, since);
+      return;
+    }
+    let within = 0;
+    for (const one of kafka.partitionsOf(partition.topic)) {
+      within += LOADING.perPartition + LOADING.perRecord * one.replica(broker.id).log.end;
+    }
+    const what = leads ? "loaded" : "unloaded";
+    const omission = () =>
+      `broker ${broker.id} has not ${what} ${partition.name}, which it has ${leads ? "" : "not "}led`;
+    deadlines.begin(node, partition, {
+      since,
+      within,
+      omission,
+      subject: { partition, brokers: [broker.id] },
+    });
+  }
+
+  for (const kind of ["BecameLeader", "BecameFollower", "ReplicaStopped"] as const) {
+    observers.on(kind, (o, node, at) => {
+      if (o.topic !== OFFSETS_TOPIC && o.topic !== TRANSACTIONS_TOPIC) return;
+      if (o.kind === "ReplicaStopped" && !o.deleted) return;
+      set("led", kind === "BecameLeader", kafka.partition(o.topic, o.partition), node, at);
+    });
+  }
+  for (const [kind, topic, isLoaded] of [
+    ["CoordinatorLoaded", OFFSETS_TOPIC, true],
+    ["CoordinatorUnloaded", OFFSETS_TOPIC, false],
+    ["TransactionsLoaded", TRANSACTIONS_TOPIC, true],
+    ["TransactionsUnloaded", TRANSACTIONS_TOPIC, false],
+  ] as const) {
+    observers.on(kind, ({ partition }, node, at) => {
+      set("loaded", isLoaded, kafka.partition(topic, partition), node, at);
+    });
+  }
+}
+
+function watchSessions(context: CheckContext): void {
+  const { observers } = context;
+  const deadlines = new Deadlines<string>(context, "SilentMembersRemoved");
+  /** The longest session timeout that any member of each group has asked for. */
+  const sessions = new Map<string, Micros>();
+  observers.onStep("RequestHandled", ({ frame, isDone }, node, at) => {
+    if (isDone || (frame.api !== "JoinGroup" && frame.api !== "SyncGroup")) return;
+    // A member that waits for a response cannot send heartbeats [GRP-38].
+    deadlines.end(node, frame.body.memberId, at);
+    if (frame.api === "SyncGroup") return;
+    const { groupId, sessionTimeoutMs } = frame.body;
+    sessions.set(groupId, Math.max(sessions.get(groupId) ?? 0, sessionTimeoutMs * MILLISECOND));
+  });
+  observers.onStep("MemberRequestAccepted", ({ api, broker, group, memberId }, node, since) => {
+    const within = sessions.get(group);
+    const renews = api === "Heartbeat" || deadlines.has(node, memberId);
+    if (within === undefined || !renews) return;
+    const omission = () =>
+      `broker ${broker} has not removed ${memberId} from ${group}, which has been silent`;
+    deadlines.begin(node, memberId, { since, within, omission });
+  });
+  observers.on("MemberRemoved", ({ member }, node, at) => deadlines.end(node, member.memberId, at));
+  // A new generation renews all sessions, and a group that is unloaded or converted has none.
+  for (const kind of ["GenerationBegan", "GroupAssigned", "CoordinatorUnloaded"] as const) {
+    observers.on(kind, (_, node, at) => deadlines.endAll(node, at));
+  }
+  observers.onStep("ConsumerGroupUpdated", (_, node, at) => deadlines.endAll(node, at));
+}

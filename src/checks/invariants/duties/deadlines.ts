@@ -1,0 +1,155 @@
+/**
+ * Duties with deadlines. A duty needs only the node that has it, so network faults and the failures of
+ * other nodes excuse nothing. Its time starts over after a fault that holds the node itself up, and it
+ * ends with the node's process.
+ */
+import { brokerName, controllerName } from "../../../observe/state/roles.ts";
+import {
+  MILLISECOND,
+  type Micros,
+  type ObservationOf,
+  formatTime as time,
+} from "../../../sim/index.ts";
+import type { Check, CheckContext, Subject } from "../invariant.ts";
+
+export interface Duty {
+  readonly since: Micros;
+  /** The time that the protocol allows. */
+  readonly within: Micros;
+  /** What the node has failed to do, such as `broker 1 has not answered a Fetch request`. */
+  readonly omission: () => string;
+  readonly subject?: Subject;
+}
+
+export const UNHINDERED =
+  "the node's process runs, and neither its CPU nor its disk is slowed down";
+
+/** Covers the latency of a healthy disk. */
+const SLACK = 250 * MILLISECOND;
+/** Timers may run slow by this much without counting as a fault. */
+const HARMLESS_DRIFT_PPM = 50_000;
+const NEVER = Number.POSITIVE_INFINITY;
+/** Stands for all nodes, when a fault's target is not a server. */
+const ANY_NODE = -1;
+
+type FaultFact = ObservationOf<"FaultStarted" | "FaultEnded">;
+
+/** The open duties of one check, by node and by a key of the check's choice. */
+export class Deadlines<Key> {
+  readonly #context: CheckContext;
+  readonly #check: Check;
+  readonly #open = new Map<number, Map<Key, Duty>>();
+  /** By node: how many faults hold it up, and when it has caught up with the last one. */
+  readonly #hindered = new Map<number, { faults: number; until: Micros }>();
+  readonly #stopping = new Set<number>();
+  #nextSweep: Micros = 0;
+
+  constructor(context: CheckContext, name: string) {
+    const { observers } = context;
+    this.#context = context;
+    this.#check = context.check(name);
+    observers.on("NodeStarted", (_, node) => void this.#stopping.delete(node));
+    for (const kind of ["NodeStopping", "NodeKilled", "NodeExited", "NodePoweredOff"] as const) {
+      observers.on(kind, (_, node, at) => {
+        this.endAll(node, at);
+        this.#stopping.add(node);
+      });
+    }
+    observers.on("FaultStarted", (fact, _node, at) => this.#onFault(fact, 1, at));
+    observers.on("FaultEnded", (fact, _node, at) => this.#onFault(fact, -1, at));
+    // A process that ends while it is paused is never resumed.
+    const paused = new Set<number>();
+    observers.on("NodePaused", (_, node, at) => {
+      if (!paused.has(node)) this.#hinder(node, 1, at, at);
+      paused.add(node);
+    });
+    for (const kind of ["NodeResumed", "NodeStarted"] as const) {
+      observers.on(kind, (_, node, at) => {
+        if (paused.delete(node)) this.#hinder(node, -1, at, at);
+      });
+    }
+    // The checks have no timers, but followers send requests all the time.
+    observers.onStep("LeaderRequested", (_, _node, at) => {
+      if (at >= this.#nextSweep) this.#sweep(at);
+    });
+    context.onFinish((at) => this.#sweep(at));
+  }
+
+  /** Opens a duty, which takes the place of one with the same key. */
+  begin(node: number, key: Key, duty: Duty): void {
+    this.end(node, key, duty.since);
+    if (this.#stopping.has(node)) return;
+    const open = this.#open.get(node);
+    if (open === undefined) this.#open.set(node, new Map([[key, duty]]));
+    else open.set(key, duty);
+  }
+
+  has(node: number, key: Key): boolean {
+    return this.#open.get(node)?.has(key) ?? false;
+  }
+
+  /** The duty is fulfilled or no longer applies. It is reported if it was overdue by then. */
+  end(node: number, key: Key, at: Micros): void {
+    const open = this.#open.get(node);
+    const duty = open?.get(key);
+    if (open === undefined || duty === undefined) return;
+    open.delete(key);
+    this.#check.evaluated++;
+    if (!this.#isOverdue(node, duty, at)) return;
+    const observed = `${duty.omission()} since ${time(duty.since)}; it had ${time(duty.within)}`;
+    this.#check.fail(at, observed, duty.subject);
+  }
+
+  endAll(node: number, at: Micros): void {
+    for (const key of this.#open.get(node)?.keys() ?? []) this.end(node, key, at);
+  }
+
+  #isOverdue(node: number, { since, within }: Duty, at: Micros): boolean {
+    const allowed = within + Math.floor((within * HARMLESS_DRIFT_PPM) / 500_000) + SLACK;
+    if (at - since <= allowed) return false;
+    return at - Math.max(this.#freeSince(node), this.#freeSince(ANY_NODE)) > allowed;
+  }
+
+  #freeSince(node: number): Micros {
+    const { faults = 0, until = 0 } = this.#hindered.get(node) ?? {};
+    return faults > 0 ? NEVER : until;
+  }
+
+  #sweep(at: Micros): void {
+    this.#nextSweep = at + SLACK;
+    for (const [node, open] of this.#open) {
+      for (const [key, duty] of open) if (this.#isOverdue(node, duty, at)) this.end(node, key, at);
+    }
+  }
+
+  #hinder(node: number, change: 1 | -1, at: Micros, until: Micros): void {
+    this.#sweep(at);
+    const state = this.#hindered.get(node) ?? { faults: 0, until: 0 };
+    this.#hindered.set(node, {
+      faults: state.faults + change,
+      until: Math.max(state.until, until),
+    });
+  }
+
+  #onFault({ fault, targets }: FaultFact, change: 1 | -1, at: Micros): void {
+    const isDrift = fault.kind === "clock-drift" && Math.abs(fault.ppm) > HARMLESS_DRIFT_PPM;
+    const isSlow = fault.kind === "slow" || fault.kind === "slow-disk";
+    if (!isDrift && !isSlow && fault.kind !== "disk-stall") return;
+    // Work that has piled up takes a while, and a sync that has just started is still slow.
+    const backlog = change < 0 && isSlow ? (fault.duration ?? 0) + fault.by : 0;
+    for (const name of targets) {
+      // Clients have no disk.
+      const node = this.#nodeOf(name) ?? (isDrift || fault.kind === "slow" ? ANY_NODE : null);
+      if (node !== null) this.#hinder(node, change, at, at + backlog);
+    }
+  }
+
+  #nodeOf(name: string): number | undefined {
+    const { nodes, view } = this.#context.kafka;
+    for (const [broker, node] of nodes) if (brokerName(broker) === name) return node;
+    for (const { id, node } of view.quorum.voters.values()) {
+      if (controllerName(id) === name) return node;
+    }
+    return undefined;
+  }
+}

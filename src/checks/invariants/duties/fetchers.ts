@@ -1,0 +1,88 @@
+/** FollowersKeepFetching: a follower's fetch loop never stops, even while its leader is unreachable. */
+import type { OFFSETS_TOPIC as OffsetsTopic } from "../../../model/protocol/internal-topics.ts";
+import { MILLISECOND, type Micros } from "../../../sim/index.ts";
+import type { CheckContext, Invariants } from "../invariant.ts";
+import type { PartitionShadow } from "../partition-shadow.ts";
+import { stepRule } from "../steps/step-rule.ts";
+import { Deadlines, UNHINDERED } from "./deadlines.ts";
+import { trackBrokers } from "./running-brokers.ts";
+
+const OFFSETS_TOPIC: typeof OffsetsTopic = "__consumer_offsets";
+
+export const FETCHER_DUTIES = {
+  guarantees: {
+    FollowersKeepFetching: stepRule(
+      "A broker that follows a leader sends it the next request within the fetch backoff, and gives up on a response after the request timeout.",
+      "[REP-80], [REP-83], KAFKA-8346",
+      UNHINDERED,
+    ),
+  },
+  watch: watchFetchers,
+} satisfies Invariants;
+
+/** What one broker has to do with one leader. */
+interface Link {
+  readonly followed: Set<PartitionShadow>;
+  inFlight: number;
+}
+
+function watchFetchers(context: CheckContext): void {
+  const { observers, kafka } = context;
+  const deadlines = new Deadlines<number>(context, "FollowersKeepFetching");
+  const brokers = trackBrokers(context, deadlines, ({ broker: id, config }) => ({
+    id,
+    // A partition's backoff can end just after the fetcher has started its own.
+    backoff: 2 * config["replica.fetch.backoff.ms"] * MILLISECOND,
+    timeout:
+      Math.max(config["request.timeout.ms"], config["replica.socket.timeout.ms"]) * MILLISECOND,
+    links: new Map<number, Link>(),
+    isRegistered: false,
+  }));
+
+  function change(node: number, leader: number, since: Micros, update: (link: Link) => void): void {
+    const broker = brokers.get(node);
+    if (broker === undefined) return;
+    const link = broker.links.get(leader) ?? { followed: new Set(), inFlight: 0 };
+    broker.links.set(leader, link);
+    const { inFlight } = link;
+    update(link);
+    if (link.followed.size === 0) deadlines.end(node, leader, since);
+    else if (link.inFlight !== inFlight || !deadlines.has(node, leader)) {
+      const waits = link.inFlight > 0;
+      const what = waits ? "has waited for a response from" : "has sent no request to";
+      const omission = () => `broker ${broker.id} ${what} its leader, broker ${leader},`;
+      deadlines.begin(node, leader, {
+        since,
+        within: waits ? broker.timeout : broker.backoff,
+        omission,
+      });
+    }
+  }
+
+  observers.on("BrokerRegistered", (_, node) => {
+    const broker = brokers.get(node);
+    if (broker !== undefined) broker.isRegistered = true;
+  });
+  observers.onStep("LeaderRequested", ({ leader, isDone }, node, at) => {
+    change(node, leader, at, (link) => {
+      link.inFlight += isDone ? -1 : 1;
+    });
+  });
+  for (const kind of [
+    "BecameLeader",
+    "BecameFollower",
+    "ReplicaStopped",
+    "FollowerFailed",
+  ] as const) {
+    observers.on(kind, (o, node, at) => {
+      const partition = kafka.partition(o.topic, o.partition);
+      for (const [leader, { followed }] of brokers.get(node)?.links ?? []) {
+        if (followed.has(partition)) change(node, leader, at, () => followed.delete(partition));
+      }
+      if (o.kind !== "BecameFollower" || o.leader < 0) return;
+      // Until it has registered, a KRaft broker does not report that it leads this topic again [BRK-1].
+      if (o.topic === OFFSETS_TOPIC && brokers.get(node)?.isRegistered !== true) return;
+      change(node, o.leader, at, ({ followed }) => followed.add(partition));
+    });
+  }
+}
