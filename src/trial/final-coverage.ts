@@ -1,10 +1,10 @@
 /** Completes a trial's coverage with what its cluster, its applications and the user's checks evaluated. */
 
 import type { Applications } from "../apps/host/applications.ts";
-import { CHECKS_OF_MODEL_CLIENTS } from "../apps/host/drivers/drivers.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import { nameOfModule } from "../scenario/apps-schema.ts";
 import { CHECK_NAMES, type Coverage, type CoverageRecorder, NO_EXPOSURE } from "./coverage.ts";
+import { CHECKS_OF_MODEL_CLIENTS } from "./library-checks.ts";
 import type { OptionsOf } from "./options.ts";
 
 interface EndedTrial {

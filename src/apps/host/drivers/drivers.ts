@@ -3,8 +3,6 @@
  * application, and the workload's calls become requests to that driver. The workloads, the history and the
  * checks are therefore the same as with the model's clients.
  */
-import { CLIENT_METADATA_STEPS } from "../../../checks/invariants/steps/client-metadata.ts";
-import { CONSUMER_STEPS } from "../../../checks/invariants/steps/consumer.ts";
 import type { Cluster } from "../../../cluster/cluster.ts";
 import { type Clients, formatClients } from "../../../scenario/clients-schema.ts";
 import { stringify } from "../../../scenario/facts.ts";
@@ -31,16 +29,6 @@ const TRIAL = { host: "127.0.0.1", port: 7070 };
 const BROKER_PORT = 9092;
 const CONNECTS_WITHIN = 30 * SECOND;
 const LINES_KEPT = 8;
-
-/** These would only test our own inferences from a library's traffic, so their findings are dropped. */
-export const INFERRED_CHECKS: readonly string[] = ["TruncationIsReal", "ReadsFromReset"];
-
-/** The checks that need to see inside a client. */
-export const CHECKS_OF_MODEL_CLIENTS: readonly string[] = [
-  ...INFERRED_CHECKS,
-  "FencedByReplacement",
-  ...[CONSUMER_STEPS, CLIENT_METADATA_STEPS].flatMap(({ guarantees }) => Object.keys(guarantees)),
-];
 
 export class Drivers implements ClientFactory {
   readonly #cluster: Cluster;
