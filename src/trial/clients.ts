@@ -43,7 +43,7 @@ import { consumerDelay, producerDelay } from "./client-delays.ts";
 import { addClientNode } from "./client-node.ts";
 import type { Members } from "./group-liveness.ts";
 import { addStreams } from "./streams.ts";
-import { addTransfers } from "./transfers.ts";
+import { addTransfers, type TransferParts } from "./transfers.ts";
 
 export interface ClientParts {
   readonly cluster: Cluster;
@@ -58,6 +58,7 @@ export interface ClientParts {
   readonly words: FinalWrites;
   /** Set if the workloads run on a real client library. */
   readonly drivers?: Drivers | undefined;
+  readonly lastTransfers?: TransferParts["lastTransfers"];
 }
 
 /** A topic under load; shared by all clients of a trial. */

@@ -15,7 +15,9 @@ import type { Finding } from "../checks/finding.ts";
 import type { ClusterFacts } from "../checks/invariants/index.ts";
 import type { Waivers } from "../checks/waivers/waivers.ts";
 import type { HistoryTable } from "../observe/history/table.ts";
+import type { Scenario } from "../scenario/scenario.ts";
 import type { Micros } from "../sim/index.ts";
+import type { ClientProcesses, HistoryRecorder } from "../workloads/history-recorder.ts";
 import { withoutStrangers } from "./external-records.ts";
 import type { TrialPhase } from "./result.ts";
 import { partitionOfKey, type TopicIncarnations, topicOfKey } from "./topic-incarnations.ts";
@@ -37,13 +39,15 @@ interface CheckedTrial {
   readonly facts: ClusterFacts;
   readonly phases: readonly TrialPhase[];
   readonly cluster?: { readonly waivers: Pick<Waivers, "blockedWrites"> | null };
+  readonly scenario: Pick<Scenario, "clients">;
+  readonly recorder: Pick<HistoryRecorder, "clients">;
   /** Set if the trial has external clients. */
   readonly options: { readonly outside?: unknown };
 }
 
 export function historyFindings(
   history: HistoryTable,
-  { facts, phases, options, cluster }: CheckedTrial,
+  { facts, phases, options, cluster, scenario, recorder }: CheckedTrial,
   incarnations: TopicIncarnations | null = null,
 ): HistoryFindings {
   const ops = options.outside === undefined ? history : withoutStrangers(history);
@@ -62,6 +66,7 @@ export function historyFindings(
   const verdict = checkHistory(ops, checkOptions);
   const findings = cluster?.waivers?.blockedWrites() ?? [];
   const counts = new Map<string, number>();
+  const named = scenario.clients === undefined ? [] : recorder.clients;
   const end = phases[phases.length - 1]?.to ?? 0;
   const placeOf = (key: string): FindingScope => {
     const incarnation = incarnations?.incarnationOf(key) ?? null;
@@ -90,7 +95,7 @@ export function historyFindings(
         check: anomaly.name,
         at,
         description: anomaly.description,
-        observed: found.observed,
+        observed: withClientName(found.observed, named),
         ...placeOf(found.key),
         ...(found.offsets.length === 0 ? {} : { offset: offsetOf(anomaly, found.offsets) }),
         ...(found.values[0] === undefined ? {} : { record: found.values[0] }),
@@ -104,6 +109,14 @@ export function historyFindings(
   const skipReason = (name: AnomalyName) =>
     allowed.get(name) ?? missingEvidence(name, verdict, facts, ops);
   return { findings, counts, unknown, skipReason };
+}
+
+/** The checkers know a client only by its process number, which follows the partition's name. */
+function withClientName(observed: string, clients: readonly ClientProcesses[]): string {
+  return observed.replace(/(?<=^\S+: )process (\d+)/, (text, digits: string) => {
+    const id = Number(digits);
+    return clients.find(({ first, count }) => first <= id && id < first + count)?.name ?? text;
+  });
 }
 
 /** Returns what the history lacks for showing an anomaly, or null if it could show it. */

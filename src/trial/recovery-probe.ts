@@ -21,7 +21,7 @@ import type { BusyMembers } from "../workloads/streams/application.ts";
 import type { ClientParts } from "./clients.ts";
 
 /** Long enough for one send to exceed `delivery.timeout.ms` (2 minutes) and for a second attempt. */
-const PATIENCE = 250 * SECOND;
+export const PATIENCE = 250 * SECOND;
 
 export interface RecoveryProbeParts extends ClientParts {
   readonly facts: ClusterFacts;
@@ -103,7 +103,10 @@ export function stalledStreams(
   });
 }
 
-function unfulfilled({ who, what, place, error, waitsFor }: PendingWrite, at: Micros): Finding {
+export function unfulfilled(
+  { who, what, place, error, waitsFor }: PendingWrite,
+  at: Micros,
+): Finding {
   return {
     check: "EverybodyGoesOn",
     at,
@@ -174,7 +177,7 @@ function awaitReaders(
   };
 }
 
-function homeOf(transactionalId: string, { cluster }: Scenario): TopicPartition {
+export function homeOf(transactionalId: string, { cluster }: Scenario): TopicPartition {
   const key = "transaction.state.log.num.partitions";
   const partitions = Number(cluster.config[key] ?? BROKER_DEFAULTS[key]);
   return { topic: TRANSACTIONS_TOPIC, partition: javaHash(transactionalId) % partitions };
@@ -195,7 +198,7 @@ function accountedFor({ scenario, load, facts }: RecoveryProbeParts): ReadonlySe
  * Up to Kafka 3.9, min.insync.replicas can exceed the replication factor, and then all writes are
  * rejected.
  */
-function takesWrites({ topics, features }: ClusterFacts, name: string): boolean {
+export function takesWrites({ topics, features }: ClusterFacts, name: string): boolean {
   const topic = topics.find((one) => one.name === name);
   if (topic === undefined || features.minIsrCapped !== false) return true;
   return (topic.strictestMinIsr ?? topic.minInsyncReplicas) <= topic.replicationFactor;

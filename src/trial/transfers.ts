@@ -8,7 +8,7 @@ import { transferNames } from "../scenario/facts.ts";
 import { clientDefaults } from "../scenario/kafka-release.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import { TIMEOUTS } from "../scenario/timeouts.ts";
-import type { SimNode } from "../sim/index.ts";
+import type { Micros, SimNode } from "../sim/index.ts";
 import { type TransferOptions, transferWorkload } from "../workloads/transfers.ts";
 import { addClientNode } from "./client-node.ts";
 
@@ -16,6 +16,10 @@ export interface TransferParts
   extends Pick<TransferOptions, "replaced" | "recorder" | "control" | "words"> {
   readonly cluster: Cluster;
   readonly drivers?: Drivers | undefined;
+  /** Set if the transfers run on a real client library. */
+  readonly lastTransfers?:
+    | { owes(client: string): boolean; crashed(client: string): void }
+    | undefined;
   readonly scenario: Scenario;
   readonly load: readonly TransferOptions["topic"][];
 }
@@ -25,7 +29,7 @@ const FIRST_PROCESS = 500_000;
 const PROCESSES_PER_CLIENT = 1_000;
 
 export function addTransfers(parts: TransferParts): readonly SimNode[] {
-  const { cluster, scenario, replaced, recorder, control, words, load } = parts;
+  const { cluster, scenario, replaced, recorder, control, words, load, lastTransfers } = parts;
   const { transfers } = scenario;
   const topic = load.find(({ name }) => name === (transfers?.topic ?? load[0]?.name));
   if (transfers === undefined || topic === undefined) return [];
@@ -57,17 +61,23 @@ export function addTransfers(parts: TransferParts): readonly SimNode[] {
         replaced,
         recorder,
         control,
+        owesTransfer: lastTransfers && (() => lastTransfers.owes(name)),
         words,
         counter: { next: 0 },
         open,
       }),
     );
-    onProcessEnd(cluster.world, node, (at) => {
+    const abandon = (at: Micros, error: string): void => {
       if (open.transfer === null) return;
       const { process, value } = open.transfer;
-      recorder.record(process, "info", "txn", at, value, { error: "CLIENT_CRASHED" });
+      recorder.record(process, "info", "txn", at, value, { error });
       open.transfer = null;
+    };
+    onProcessEnd(cluster.world, node, (at) => {
+      abandon(at, "CLIENT_CRASHED");
+      lastTransfers?.crashed(name);
     });
+    if (lastTransfers !== undefined) recorder.onEnd((at) => abandon(at, "NO_RESULT"));
     return node;
   });
 }

@@ -43,6 +43,8 @@ export interface TransferOptions {
   readonly replaced: ReplacedByVariant;
   readonly recorder: HistoryRecorder;
   readonly control: { stopped: boolean };
+  /** While this returns true, the client goes on although the load has stopped. */
+  readonly owesTransfer?: (() => boolean) | undefined;
   readonly words: FinalWrites;
   readonly counter: { next: number };
   /**
@@ -91,8 +93,7 @@ class TransferProcess {
   }
 
   *main(): Flow<void> {
-    const { control } = this.#options;
-    while (!control.stopped) {
+    while (this.#goesOn) {
       const producer = this.#create();
       if (yield* this.#initialized(producer)) yield* this.#work(producer);
       producer.close();
@@ -126,9 +127,9 @@ class TransferProcess {
 
   /** Runs transfers until the workload stops or the producer becomes unusable. */
   *#work(producer: WorkloadProducer): Flow<void> {
-    const { control, rate, open, words, transactionalId } = this.#options;
+    const { rate, open, words, transactionalId } = this.#options;
     const interval = Math.floor(1_000_000 / rate);
-    while (!control.stopped) {
+    while (this.#goesOn) {
       const began = this.#context.now();
       words.transacting.add(transactionalId);
       const usable = yield* this.#transfer(producer);
@@ -234,6 +235,11 @@ class TransferProcess {
         if (!isUnanswered(error) || !this.#insists) return false;
       }
     }
+  }
+
+  get #goesOn(): boolean {
+    const { control, owesTransfer } = this.#options;
+    return !control.stopped || owesTransfer?.() === true;
   }
 
   /** After healing, keep retrying with the same producer. Replacing it would hide that it is stuck. */

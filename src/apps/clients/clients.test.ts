@@ -7,11 +7,12 @@ import { afterEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { parseSource } from "../../campaign/library.ts";
 import { trialProperty } from "../../fast-check.ts";
 import { resolveScenario } from "../../scenario/scenario.ts";
+import type { TrialResult } from "../../trial/result.ts";
 import { runTrial } from "../../trial/trial.ts";
 import { driverOf } from "./libraries.ts";
 
-function run(fields: string) {
-  const text = `name: a\ndescription: b\ntimeouts: fast\ntopics: [{ name: orders, partitions: 2 }]\n${fields}`;
+function run(fields: string, partitions = 2) {
+  const text = `name: a\ndescription: b\ntimeouts: fast\ntopics: [{ name: orders, partitions: ${partitions} }]\n${fields}`;
   const file = parseSource({ argument: "a", file: join(import.meta.dirname, "a.yaml"), text });
   return runTrial({ scenario: resolveScenario(file, "1"), seed: "1" });
 }
@@ -24,6 +25,11 @@ clients: { module: testing/faulty.cjs, env: { FAULT: ${fault} } }`);
 const lacks = (tool: string) =>
   process.platform !== "linux" || spawnSync("sh", ["-c", `command -v ${tool}`]).status !== 0;
 
+const ALL_WORKLOADS = `duration: 5s
+transfers: { count: 1, rate: 5, aborts: 30 }
+consumers: [{ group: billing, commit: after, config: { isolation.level: read_committed } }]
+faults: [{ kill: leader(orders-0), at: 3s, for: 1s }]`;
+
 afterEach(() => void vi.unstubAllEnvs());
 
 describe("a user's driver", () => {
@@ -32,6 +38,7 @@ describe("a user's driver", () => {
     ["field", "sent an invalid message (offset: "],
     ["stranger", "no request with this id"],
     ["refusal", "could not create a producer: no such option"],
+    ["deaf", "cannot apply acks=all, which the checks rely on"],
     ["crash", "exited with code 3: out of luck"],
     ["silent", "did not connect to TRIAL_ADDRESS"],
   ])("makes the trial inconclusive: %s", (fault, why) => {
@@ -50,6 +57,55 @@ describe("a user's driver", () => {
   });
 });
 
+describe("the kafkajs driver", () => {
+  const GROUP = "duration: 3s\nproducers: [{ rate: 5 }]\nconsumers: [{ group: billing }]";
+  const TRANSFERS = "duration: 2s\ntransfers: { count: 1, rate: 5, aborts: 0 }";
+  const NEMESIS = "nemesis: { kinds: [latency] }";
+  const tampered = (fault: string, fields: string) =>
+    run(`${fields}\nclients: { module: testing/tampered.cjs, env: { FAULT: ${fault} } }`, 1);
+  const lastTransfer = ({ history }: TrialResult) => history.findLast(({ f }) => f === "txn");
+
+  it("commits, aborts and consumes transactions in a group while a leader fails", () => {
+    const clients = "clients: { module: ../../../examples/clients/kafkajs-driver.cjs }";
+    const { verdict, why, history, groups } = run(`${ALL_WORKLOADS}\n${clients}`);
+    expect([verdict, why]).toEqual(["held", null]);
+    const seen = history.map(({ f, type }) => `${f} ${type}`);
+    expect(seen).toEqual(expect.arrayContaining(["txn ok", "txn fail", "commit-offsets ok"]));
+    expect(groups?.[0]?.processed).toBeGreaterThan(0);
+  });
+
+  it("is blamed for records of a revoked partition, and not for the jump after them", () => {
+    const { violations } = tampered("stray", GROUP);
+    expect(violations.filter(({ check }) => check.startsWith("poll-"))).toMatchObject([
+      {
+        check: "poll-unassigned",
+        observed: expect.stringMatching(
+          /^c1 returned offset.* of orders-0, although it had reported the partition revoked at /,
+        ),
+      },
+    ]);
+  });
+
+  it("is named by its machine in a finding of the history", () => {
+    const skip = tampered("skip", GROUP).violations.find(({ check }) => check === "poll-skip");
+    expect(skip?.observed).toMatch(/^orders-0: c1 polled up to offset/);
+  });
+
+  it.each(["slow", "failing"])("commits again before its ID is taken over: %s", (fault) => {
+    const result = tampered(fault, `${TRANSFERS}\n${NEMESIS}`);
+    expect(result.verdict).toBe("held");
+    expect(lastTransfer(result)?.type).toBe("ok");
+    expect(lastTransfer(result)?.time).toBeGreaterThan(6_000_000);
+  });
+
+  it("does not pass with a transfer that never ends", () => {
+    const result = tampered("stuck", TRANSFERS);
+    const observed = expect.stringMatching(/^t1 still cannot end transfer t1\.\d+ after 250s/);
+    expect(result.violations).toMatchObject([{ check: "EverybodyGoesOn", observed }]);
+    expect(lastTransfer(result)).toMatchObject({ type: "info", error: "NO_RESULT" });
+  });
+});
+
 it("names the tool that is missing", () => {
   const folder = mkdtempSync(join(tmpdir(), "path-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
@@ -58,11 +114,6 @@ it("names the tool that is missing", () => {
   const why = driverOf({ library: "franz-go", version: "1.0.0" });
   expect(why).toContain('franz-go 1.0.0 is not available: "go" is not on the PATH. Install Go');
 });
-
-const ALL_WORKLOADS = `duration: 5s
-transfers: { count: 1, rate: 5, aborts: 30 }
-consumers: [{ group: billing, commit: after, config: { isolation.level: read_committed } }]
-faults: [{ kill: leader(orders-0), at: 3s, for: 1s }]`;
 
 describe.each([
   ["franz-go", "go"],

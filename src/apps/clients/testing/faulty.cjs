@@ -7,6 +7,7 @@ const REPLIES = {
   stranger: () => '{"id":999}',
   refusal: ({ id }) => JSON.stringify({ id, error: { code: "BAD", message: "no such option" } }),
   liar: ({ id, op }) => JSON.stringify(op === "send" ? { id, offset: id } : { id, ignored: ["x"] }),
+  deaf: ({ id }) => JSON.stringify({ id, ignored: ["acks", "group.id", "x"] }),
   crash: () => {
     console.error("out of luck");
     process.exit(3);

@@ -3,6 +3,7 @@
  * application, and the workload's calls become requests to that driver. The workloads, the history and the
  * checks are therefore the same as with the model's clients.
  */
+import type { Finding } from "../../../checks/finding.ts";
 import type { Cluster } from "../../../cluster/cluster.ts";
 import { type Clients, formatClients } from "../../../scenario/clients-schema.ts";
 import { stringify } from "../../../scenario/facts.ts";
@@ -30,26 +31,54 @@ const BROKER_PORT = 9092;
 const CONNECTS_WITHIN = 30 * SECOND;
 const LINES_KEPT = 8;
 
+/** The checks rely on these settings, so a trial in which one has no effect proves nothing. */
+const REQUIRED_SETTINGS: readonly string[] = [
+  "bootstrap.servers",
+  "client.id",
+  "acks",
+  "enable.idempotence",
+  "transactional.id",
+  "auto.offset.reset",
+  "isolation.level",
+  "group.id",
+  "enable.auto.commit",
+];
+
+type Report = (finding: Finding) => void;
+
 export class Drivers implements ClientFactory {
   readonly #cluster: Cluster;
   readonly #scenario: Scenario;
   readonly #clients: Clients;
   readonly #seed: string;
+  readonly #report: Report;
   /** Null if the driver cannot run. */
   readonly #program: DriverProgram | null = null;
   readonly #sessions = new WeakMap<ProcessContext, DriverSession>();
   readonly #ignored = new Set<string>();
 
   /** Returns undefined if the scenario uses the model's clients. */
-  static of(cluster: Cluster, scenario: Scenario, seed: string): Drivers | undefined {
-    return scenario.clients && new Drivers(cluster, scenario, scenario.clients, seed);
+  static of(
+    cluster: Cluster,
+    scenario: Scenario,
+    seed: string,
+    report: Report,
+  ): Drivers | undefined {
+    return scenario.clients && new Drivers(cluster, scenario, scenario.clients, seed, report);
   }
 
-  private constructor(cluster: Cluster, scenario: Scenario, clients: Clients, seed: string) {
+  private constructor(
+    cluster: Cluster,
+    scenario: Scenario,
+    clients: Clients,
+    seed: string,
+    report: Report,
+  ) {
     this.#cluster = cluster;
     this.#scenario = scenario;
     this.#clients = clients;
     this.#seed = seed;
+    this.#report = report;
     const runtime = applicationRuntime();
     const program = runtime.driver(clients);
     if (typeof program === "string") {
@@ -116,9 +145,13 @@ export class Drivers implements ClientFactory {
         const { error, ignored } = reply.value ?? {};
         if (error != null) broken(`could not create a ${op}: ${error.message ?? error.code}`);
         for (const setting of ignored ?? []) this.#ignored.add(setting);
+        const unmet = Object.entries(request.config)
+          .filter(([name]) => REQUIRED_SETTINGS.includes(name) && ignored?.includes(name))
+          .map(([name, value]) => `${name}=${value}`);
+        if (unmet.length > 0) broken(`cannot apply ${unmet.join(", ")}, which the checks rely on`);
       });
     };
-    this.#sessions.set(context, { context, link, traffic, open });
+    this.#sessions.set(context, { context, link, traffic, open, report: this.#report });
     context.after(CONNECTS_WITHIN, () => {
       if (!link.hasGreeted) broken("did not connect to TRIAL_ADDRESS and send its first message");
     });

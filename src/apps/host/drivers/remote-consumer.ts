@@ -1,4 +1,5 @@
 /** A consumer of a real client library. Each call is a request to its driver. */
+import { POLL_UNASSIGNED } from "../../../checks/unassigned-polls.ts";
 import type {
   ConsumerRecord,
   RebalanceListener,
@@ -8,7 +9,7 @@ import { CONSUMER_DEFAULTS, type ConsumerConfig } from "../../../model/clients/c
 import type { ResetStrategy } from "../../../model/clients/consumer/reset-strategy.ts";
 import { observe } from "../../../model/clients/observe.ts";
 import { encodeUtf8 } from "../../../model/clients/serializers.ts";
-import { type Flow, MILLISECOND, type Micros } from "../../../sim/index.ts";
+import { type Flow, formatTime, MILLISECOND, type Micros } from "../../../sim/index.ts";
 import type { WorkloadConsumer } from "../../../workloads/client-factory.ts";
 import { partitionName } from "../../../workloads/history-recorder.ts";
 import type { DriverError, DriverRecord, Rebalance } from "./messages.ts";
@@ -32,6 +33,8 @@ export class RemoteConsumer implements WorkloadConsumer, ConsumerTraffic {
   /** The offset after the last record that a poll returned, or the one that the library moved to. */
   readonly #positions = new Map<string, number>();
   readonly #fetchOffsets = new Map<string, number>();
+  /** Describes how and when the member last gave up each partition. */
+  readonly #releases = new Map<string, string>();
   #listener: Required<RebalanceListener> | null = null;
   /** Rebalances that the workload has not seen. A library may report them between polls. */
   readonly #rebalances: Rebalance[] = [];
@@ -92,6 +95,7 @@ export class RemoteConsumer implements WorkloadConsumer, ConsumerTraffic {
     const reply = yield* link.request({ op: "poll", timeoutMs }).wait();
     const records = reply.records ?? [];
     this.#idleSince = context.now();
+    this.#checkAssigned(records);
     // A library may take a partition away after it has handed out records, and before its driver replies.
     const names = new Set(records.map(nameOf));
     const isLater = ({ event, partitions }: Rebalance): boolean =>
@@ -154,6 +158,25 @@ export class RemoteConsumer implements WorkloadConsumer, ConsumerTraffic {
     observe(context, { kind: "PollIntervalExceeded", consumer, group, maxPollIntervalMs });
   }
 
+  /** Call it before the poll's rebalances are applied: a partition may be owned for only part of a poll. */
+  #checkAssigned(records: readonly DriverRecord[]): void {
+    const { context, report } = this.#session;
+    const gained = this.#rebalances.flatMap((one) =>
+      one.event === "assigned" ? one.partitions : [],
+    );
+    const owned = new Set([...this.#assigned.keys(), ...gained.map(nameOf)]);
+    const strays = records.filter((one) => !owned.has(nameOf(one)));
+    for (const name of new Set(strays.map(nameOf))) {
+      const own = strays.filter((one) => nameOf(one) === name);
+      const { topic, partition, offset } = own[0] as DriverRecord;
+      const what =
+        own.length === 1 ? `offset ${offset}` : `offsets ${offset} to ${own.at(-1)?.offset}`;
+      const why = this.#releases.get(name) ?? "the partition was not assigned to it";
+      const observed = `${context.name} returned ${what} of ${name}, although ${why}`;
+      report({ ...POLL_UNASSIGNED, at: context.kernel.now, observed, topic, partition, offset });
+    }
+  }
+
   #throwHeldError(): void {
     const error = this.#heldError;
     this.#heldError = null;
@@ -195,7 +218,11 @@ export class RemoteConsumer implements WorkloadConsumer, ConsumerTraffic {
     const { context } = this.#session;
     const { event: change, partitions } = rebalance;
     this.#rebalances.push(rebalance);
-    for (const one of partitions) this.#fetchOffsets.delete(nameOf(one));
+    const release = `it had reported the partition ${change} at ${formatTime(context.kernel.now)}`;
+    for (const name of partitions.map(nameOf)) {
+      this.#fetchOffsets.delete(name);
+      if (change !== "assigned") this.#releases.set(name, release);
+    }
     const generation = change === "lost" ? -1 : this.generation;
     const member = { consumer: context.name, group: this.#config["group.id"], generation };
     observe(context, { kind: "AssignmentChanged", ...member, change, partitions });
@@ -207,9 +234,22 @@ export class RemoteConsumer implements WorkloadConsumer, ConsumerTraffic {
     for (const { event, partitions } of this.#rebalances.splice(0, count)) {
       if (event === "revoked") yield* listener.onPartitionsRevoked(partitions);
       if (event === "lost") yield* listener.onPartitionsLost(partitions);
+      if (event === "assigned") yield* this.#forgetStrays(partitions, listener);
       this.#change(partitions, event === "assigned");
       if (event === "assigned") yield* listener.onPartitionsAssigned(partitions);
     }
+  }
+
+  /** Records that a poll returned without owning their partition give the next assignment no position. */
+  *#forgetStrays(
+    gained: readonly TopicPartition[],
+    listener: Required<RebalanceListener>,
+  ): Flow<void> {
+    const strays = gained.filter(
+      (one) => this.#positions.has(nameOf(one)) && !this.#assigned.has(nameOf(one)),
+    );
+    if (strays.length > 0) yield* listener.onPartitionsLost(strays);
+    this.#change(strays, false);
   }
 
   #change(partitions: readonly TopicPartition[], isAdded: boolean): void {

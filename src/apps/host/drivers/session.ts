@@ -1,4 +1,5 @@
 /** What a remote producer or consumer needs from the driver process that hosts it. */
+import type { Finding } from "../../../checks/finding.ts";
 import { KafkaClientError } from "../../../model/clients/api.ts";
 import { FatalClientError } from "../../../model/clients/errors.ts";
 import type { ProcessContext } from "../../../sim/index.ts";
@@ -10,6 +11,8 @@ export interface DriverSession {
   readonly context: ProcessContext;
   readonly link: DriverLink;
   readonly traffic: ClientTraffic;
+  /** Reports a violation that only the driver's messages show. */
+  report(finding: Finding): void;
   /** Creates the library's client. The trial is inconclusive if that fails. */
   open(op: "producer" | "consumer", config: object, topics?: readonly string[]): void;
 }
