@@ -132,3 +132,18 @@ admin:
     expect(sent).toContain("orders-2");
   });
 });
+
+test("a deletion counts although its controller failed before it learned of the commit", () => {
+  // The followers get the record, but the leader does not hear from them again before it is killed.
+  const text = `${BASE.replace("brokers: 4", "config: { auto.create.topics.enable: false }").replace("producers:", "  - name: other\nproducers:")}
+kafka: 4.4
+admin: [{ at: 2s, delete-topic: orders }]
+faults:
+  - { partition: controller, peers: controllers, direction: in, at: 1995ms, for: 1s }
+  - { kill: controller, at: 2100ms, for: 5s }
+`;
+  const scenario = resolveScenario(parseScenarioFile(text, "t.yaml"), "1");
+  const { status, outcome } = runTrial({ scenario, seed: "1" });
+  expect(status).not.toBe("violated");
+  expect(outcome).toMatchObject({ lost: 0 });
+});

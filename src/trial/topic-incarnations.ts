@@ -63,7 +63,8 @@ export function partitionNameOf(key: string): string {
 export class TopicIncarnations {
   readonly #topics = new Map<string, Topic>();
 
-  constructor(observers: Observers) {
+  /** `isGone` is true for a topic that the operator deletes and that the committed metadata no longer has. */
+  constructor(observers: Observers, isGone: (topic: string) => boolean = () => false) {
     observers.on<Of<"BecameLeader">>("BecameLeader", (o, _node, at) => this.#leads(o, at));
     observers.on<Of<"LogAppended">>("LogAppended", (o) => {
       if (!o.asLeader) return;
@@ -76,6 +77,13 @@ export class TopicIncarnations {
     observers.on<Of<"TopicDeleted">>("TopicDeleted", (o, _node, at) => {
       const incarnation = this.#current(o.topic);
       if (incarnation !== null) incarnation.deletionEnded = at;
+    });
+    // A controller that fails before it learns that its deletion was committed never reports it.
+    observers.on<Of<"ReplicaStopped">>("ReplicaStopped", (o, _node, at) => {
+      const incarnation = this.#current(o.topic);
+      if (!o.deleted || !isGone(o.topic) || incarnation?.deletionBegan !== null) return;
+      incarnation.deletionBegan = at;
+      incarnation.deletionEnded = at;
     });
   }
 
