@@ -130,9 +130,3 @@ function withDefaults(scenario: Fields, field: string, defaults: (own: Fields) =
   };
   return { [field]: groups.map(complete) };
 }
-
-/** Such as `franz-go 1.22.4`, or the name of the user's driver. */
-export function formatClients({ library, version, patch, module, command }: Clients): string {
-  if (library === undefined) return command?.join(" ") ?? module?.split("/").at(-1) ?? "";
-  return `${library} ${version}${patch === undefined ? "" : " with a patch"}`;
-}

@@ -2,7 +2,7 @@
  * Assembles one system from the nodes, topics and clients of all files. Whatever the files leave open gets a
  * usual value, which is listed as an assumption.
  */
-import { formatClients } from "../../scenario/clients-schema.ts";
+import { formatClients } from "../../scenario/format-clients.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import { resolveScenario, type Scenario } from "../../scenario/scenario.ts";
 import { type Problem, ScenarioError } from "../../scenario/scenario-error.ts";

@@ -1,5 +1,5 @@
 /** Describes a cluster's release and control plane. */
-import { formatClients } from "../../scenario/clients-schema.ts";
+import { formatClients } from "../../scenario/format-clients.ts";
 import { formatKafkaRelease } from "../../scenario/kafka-release.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { plural } from "../../util/numbers.ts";

@@ -5,8 +5,9 @@
  */
 import type { Finding } from "../../../checks/finding.ts";
 import type { Cluster } from "../../../cluster/cluster.ts";
-import { type Clients, formatClients } from "../../../scenario/clients-schema.ts";
+import type { Clients } from "../../../scenario/clients-schema.ts";
 import { stringify } from "../../../scenario/facts.ts";
+import { formatClients } from "../../../scenario/format-clients.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
 import {
   type Process,
