@@ -2,6 +2,10 @@ name: swarm
 description: >-
   The seed chooses the topology, configuration, workload and faults, so every trial breaks a
   different cluster in a different way. Use this scenario to search for bugs.
+# Three trials in five are generated for one subsystem. The rest of this file describes the others.
+focus:
+  pick: [none, none, none, none, none, none, none, none, replication, replication, log, log, quorum, quorum,
+         zookeeper, groups, groups, transactions, transactions, producer]
 mode: { pick: [zookeeper, kraft] }
 # Many short trials find more bugs than a few long ones. Trials with longer timeouts run for longer.
 timeouts: { pick: [fast, fast, fast, fast, fast, fast, medium, default], with: pace }

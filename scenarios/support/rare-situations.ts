@@ -28,6 +28,8 @@ export interface Situation {
   readonly isNemesisOnly?: boolean;
 }
 
+const UNFOCUSED = { key: "focus", value: "none" };
+
 /** Most seeds were found with every kind of fault in every trial, and without flushing. */
 const ALL_FAULTS = [
   { key: "log.flush.interval.messages", value: "9223372036854775807" },
@@ -54,7 +56,7 @@ export function tryRareSeed(
   const seed = String(seedNumber);
   const file = parseSource(findScenario("swarm", process.cwd()));
   const value = isNemesisOnly ? { ...file.value, faults: [] } : file.value;
-  const scenario = resolveScenario({ ...file, value }, seed, CLUSTERS[cluster]);
+  const scenario = resolveScenario({ ...file, value }, seed, [UNFOCUSED, ...CLUSTERS[cluster]]);
   let isDetected = detect === undefined;
   const onWorld = ({ world, view }: Trial): void =>
     detect?.({

@@ -221,6 +221,7 @@ function load(
 
 /** The older Kafka that a scenario is about, or null. One that varies its features by seed is about none. */
 function releaseShownBy(file: ScenarioFile): string | null {
+  if ("focus" in file.value) return null;
   const { scenario, drawn } = resolveScenario(file, "1");
   return drawn.some(({ path }) => path.includes("feature.")) ? null : historicalRelease(scenario);
 }

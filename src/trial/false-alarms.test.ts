@@ -28,7 +28,10 @@ test.each([
   ["the replica that rejected a consumer's position is removed", "780490", { kafka: "4.4" }],
   ["a member that has left commits for a deleted topic", "5232", CONSUMER_PROTOCOL],
 ])("%s (seed %s)", (_, seed, settings) => {
-  const overrides = Object.entries(settings).map(([key, value]) => ({ key, value }));
+  const overrides = Object.entries({ focus: "none", ...settings }).map(([key, value]) => ({
+    key,
+    value,
+  }));
   const scenario = resolveScenario(parseSource(findScenario("swarm", ".")), seed, overrides);
   expect(runTrial({ scenario, seed }).violations).toEqual([]);
 });

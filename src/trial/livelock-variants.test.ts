@@ -6,8 +6,9 @@ import { runTrial } from "./trial.ts";
 
 const swarm = parseScenarioFile(readFileSync("scenarios/swarm.yaml", "utf8"), "swarm.yaml");
 const variant = "follower-does-not-record-epochs";
+const unfocused = [{ key: "focus", value: "none" }];
 const run = (seed) =>
-  runTrial({ scenario: resolveScenario(swarm, seed, [], [], variant), seed, variant });
+  runTrial({ scenario: resolveScenario(swarm, seed, unfocused, [], variant), seed, variant });
 
 test("a livelock after a violation ends the trial, which says so", () => {
   const { status, warnings, events } = run("1");

@@ -168,7 +168,7 @@ test("custom checks can subscribe to every observation that trials emit", () => 
   const kinds = new Set();
   const onWorld = ({ world }) => world.observers.onAny(({ kind }) => kinds.add(kind));
   for (const kafka of ["3.9", "4.4"])
-    for (const seed of ["1", "5"]) run("swarm", { set: { kafka }, seed, onWorld });
+    for (const seed of ["1", "5"]) run("swarm", { set: { kafka, focus: "none" }, seed, onWorld });
   expect(kinds.size).toBeGreaterThan(60);
   expect([...kinds].filter((kind) => !OBSERVATION_KINDS.includes(kind))).toEqual([]);
 });

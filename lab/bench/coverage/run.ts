@@ -2,10 +2,10 @@
  * Reports the branches of src/model that generated trials never take. A branch is one way through an `if`, a
  * `switch`, a `?:`, a default value, or an operand of `&&`, `||` or `??`, as Istanbul counts them.
  *
- * `npm run bench -- coverage` runs seeds 1 to 200, which alternate between `swarm` and `focused`, and prints a
- * row for each file. `--list TEXT` also prints each missed branch of the files whose path contains TEXT, and
- * `--json FILE` saves all branches. `--seeds`, `--from` and `--scenario`, which may be repeated, select other
- * trials. `unreachable.ts` lists the branches that no trial can take. The benchmark fails if one is taken.
+ * `npm run bench -- coverage` runs seeds 1 to 200 of `swarm`, and prints a row for each file. `--list TEXT`
+ * also prints each missed branch of the files whose path contains TEXT, and `--json FILE` saves all branches.
+ * `--seeds`, `--from` and `--scenario` select other trials.
+ * `unreachable.ts` lists the branches that no trial can take. The benchmark fails if one is taken.
  */
 import { writeFileSync } from "node:fs";
 import { parseArgs } from "node:util";
@@ -17,11 +17,7 @@ const { values } = parseArgs({
   options: {
     seeds: { type: "string", default: "200" },
     from: { type: "string", default: "1" },
-    scenario: {
-      type: "string",
-      multiple: true,
-      default: ["scenarios/focused.yaml", "scenarios/swarm.yaml"],
-    },
+    scenario: { type: "string", default: "scenarios/swarm.yaml" },
     list: { type: "string" },
     json: { type: "string" },
   },
@@ -52,9 +48,8 @@ function problemsOf(scenario: string, seed: string): string[] {
 
 for (let i = 0; i < Number(values.seeds); i++) {
   const seed = Number(values.from) + i;
-  const scenario = values.scenario[seed % values.scenario.length] as string;
-  for (const problem of problemsOf(scenario, String(seed)))
-    console.log(`seed ${seed} of ${scenario} ${problem}`);
+  for (const problem of problemsOf(values.scenario, String(seed)))
+    console.log(`seed ${seed} ${problem}`);
 }
 
 const all = branches.all();
@@ -69,7 +64,7 @@ for (const [path, own] of files) {
   if (values.list === undefined || !path.includes(values.list)) continue;
   for (const { line, text } of missed(own)) console.log(`${String(line).padStart(28)}: ${text}`);
 }
-console.log(row(`in all, for ${values.seeds} seeds of ${values.scenario.join(" and ")}`, all));
+console.log(row(`in all, for ${values.seeds} seeds of ${values.scenario}`, all));
 const listed = all.filter(isListed).length;
 console.log(`${listed} more (${share(listed, all.length)}) are listed as unreachable`);
 for (const problem of wrongEntries(all)) {

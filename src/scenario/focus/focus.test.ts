@@ -11,7 +11,7 @@ function resolve(text, seed, set = {}, variant = null) {
   const overrides = Object.entries(set).map(([key, value]) => ({ key, value }));
   return resolveScenario(parseScenarioFile(text, "test.yaml"), seed, overrides, [], variant);
 }
-const focusOf = ({ drawn }) => drawn.find(({ path }) => path === "focus").value;
+const focusOf = ({ drawn }) => drawn.find(({ path }) => path === "focus")?.value ?? "none";
 const all = (set, variant) => SEEDS.map((seed) => resolve(FOCUSED, seed, set, variant));
 
 describe("a focused scenario", () => {
@@ -19,7 +19,7 @@ describe("a focused scenario", () => {
     const trials = all();
     expect(new Set(trials.map(focusOf)).size).toBe(7);
     for (const { scenario, drawn } of trials) {
-      expect(drawn.filter(({ path }) => path === "situation").length).toBeLessThanOrEqual(4);
+      expect(drawn.filter(({ path }) => path === "situation").length).toBeGreaterThanOrEqual(2);
       expect(scenario.faults.length + scenario.admin.length).toBeGreaterThanOrEqual(8);
     }
     expect(resolve(FOCUSED, "1")).toEqual(trials[0]);
@@ -59,13 +59,22 @@ describe("a focused scenario", () => {
   });
 });
 
-it("a scenario that sometimes has a focus keeps its other trials", () => {
+describe("the swarm", () => {
   const swarm = shipped("swarm");
-  const mixed = `${swarm}focus: { pick: [none, producer] }\n`;
-  const trials = SEEDS.slice(0, 10).map((seed) => [resolve(mixed, seed), resolve(swarm, seed)]);
-  expect(new Set(trials.map(([trial]) => focusOf(trial)))).toEqual(new Set(["none", "producer"]));
-  for (const [trial, plain] of trials) {
-    if (focusOf(trial) === "none") expect(trial.scenario).toEqual(plain.scenario);
-    else expect(trial.scenario.nemesis).toBeUndefined();
-  }
+  const plain = swarm.replace(/^focus:\n( .*\n)+/m, "");
+  const deck = SEEDS.slice(0, 20);
+
+  it("gives each focus its share of twenty seeds, and leaves the other trials as they are", () => {
+    const trials = deck.map((seed) => resolve(swarm, seed));
+    expect(new Set(trials.map(focusOf)).size).toBe(8);
+    const unfocused = deck.filter((_, i) => focusOf(trials[i]) === "none");
+    expect(unfocused).toHaveLength(8);
+    for (const seed of unfocused) expect(resolve(swarm, seed)).toEqual(resolve(plain, seed));
+  });
+
+  it("has no focus if --set changes the trial that the file describes", () => {
+    const set = { "consumers[1].count": "3" };
+    for (const seed of deck) expect(resolve(swarm, seed, set)).toEqual(resolve(plain, seed, set));
+    expect(focusOf(resolve(swarm, "1", { focus: "log", acks: "all" }))).toBe("log");
+  });
 });

@@ -6,7 +6,7 @@
  * the same trials as one without the field.
  */
 import { concernedBy, controlPlaneOf, type Users } from "../../model/variants/registry.ts";
-import type { RandomStream, RandomStreams } from "../../sim/index.ts";
+import { RandomStream, type RandomStreams } from "../../sim/index.ts";
 import { suggestion } from "../../util/nearest.ts";
 import { type Drawn, drawValues, isPick } from "../draw.ts";
 import type { Fields } from "../fields.ts";
@@ -49,7 +49,7 @@ const RELEASES: { readonly [Plane in Mode]: readonly string[] } = {
 
 /** The fields of a file that also apply to its focused trials. */
 const KEPT = ["name", "description", "says", "focus", "expect"];
-const ROUNDS = 8;
+const ROUNDS = 10;
 
 interface Draw {
   readonly streams: RandomStreams;
@@ -78,6 +78,11 @@ export function withFocus(
   }
   const given = overrides.findLast(({ key }) => key === "focus")?.value;
   const others = overrides.filter(({ key }) => key !== "focus");
+  // Other overrides address the trial that the file describes, and may not fit a generated one.
+  const isAdjusted = others.some(({ key }) => key !== "mode" && key !== "kafka");
+  if (given === undefined && isAdjusted && choices.includes("none")) {
+    return { value: own, overrides: others };
+  }
   const candidates = (given === undefined ? choices : [given]).map(
     (choice) =>
       FOCUS_NAMES.find((name) => name === choice) ??
@@ -88,15 +93,30 @@ export function withFocus(
   const users = variant === null ? null : concernedBy(variant);
   const pick = steered(candidates, modes, users);
   if (pick.length === 0) refuse("focus", `${candidates[0]} does not exist in ${modes[0]} mode`);
-  const choice = { ...(isPick(written) && written), pick };
-  const name = drawValues(choice, draw.streams, draw.drawn, "focus") as FocusName;
+  const label = isPick(written) ? written.with : undefined;
+  const name =
+    label === undefined
+      ? dealt(pick, draw.streams)
+      : (drawValues({ pick, with: label }, draw.streams, []) as FocusName);
   if (name === "none") return { value: own, overrides: others };
+  draw.drawn.push({ path: "focus", value: name });
   const random = draw.streams.stream("configure/focus/setting");
   const mode = FOCUSES[name].mode ?? random.pick(modes);
   const setting = { mode, users, release: release?.name ?? drawRelease(random, mode, users) };
   const kept = Object.entries(own).filter(([field]) => KEPT.includes(field));
   const value = { ...Object.fromEntries(kept), ...generate(FOCUSES[name], setting, draw) };
   return { value, overrides: others };
+}
+
+/**
+ * Deals the names to consecutive seeds from a shuffled deck, so that a short campaign leaves no subsystem
+ * out by chance.
+ */
+function dealt(names: readonly FocusName[], streams: RandomStreams): FocusName {
+  if (!/^[1-9]\d{0,14}$/.test(streams.seed)) return streams.stream("configure/focus").pick(names);
+  const place = Number(streams.seed) - 1;
+  const random = new RandomStream("configure/focus", `deck ${Math.floor(place / names.length)}`);
+  return random.sample(names, names.length)[place % names.length] as FocusName;
 }
 
 function possibleModes(
@@ -129,11 +149,11 @@ function drawRelease(random: RandomStream, mode: Mode, users: Users | null): str
 function generate(focus: Focus, setting: Setting, { streams, drawn }: Draw): Fields {
   const trial = new Draft(streams.stream("configure/focus/trial"), setting);
   const possible = Object.entries(focus.prepare(trial));
-  const chosen = trial.random.sample(possible, trial.pick(1, 2, 3, 4));
+  const chosen = trial.random.sample(possible, trial.pick(2, 3, 5, 5, ROUNDS));
   for (const [value] of chosen) drawn.push({ path: "situation", value });
   for (let round = 0; round < ROUNDS; round++) {
     trial.now = trial.start + round * trial.period;
-    const [, situation] = trial.random.pick(chosen);
+    const [, situation] = chosen[round] ?? trial.random.pick(chosen);
     situation(trial);
   }
   const duration = `${trial.now + trial.period}ms`;

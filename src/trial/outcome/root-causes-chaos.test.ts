@@ -48,7 +48,11 @@ function healthOf(node: SimNode, world: World): Health[] {
 /** Runs a trial, and returns its outages with a test of what was faulty in a span. */
 function observed(seed: string) {
   const file = parseScenarioFile(readFileSync(SWARM, "utf8"), "swarm.yaml");
-  const trial = new Trial({ scenario: resolveScenario(file, seed), seed, invariants: false });
+  const trial = new Trial({
+    scenario: resolveScenario(file, seed, [{ key: "focus", value: "none" }]),
+    seed,
+    invariants: false,
+  });
   const { world } = trial;
   const samples: { at: Micros; nodes: Map<string, Health[]> }[] = [];
   const sample = () => {

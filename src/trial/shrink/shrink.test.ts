@@ -31,7 +31,8 @@ function request(
   clause: string | null = null,
 ): ShrinkRequest {
   const text = readFileSync(join(SCENARIOS, `${name}.yaml`), "utf8");
-  const scenario = resolveScenario(parseScenarioFile(text, name), seed, [], [], variant);
+  const overrides = name === "swarm" ? [{ key: "focus", value: "none" }] : [];
+  const scenario = resolveScenario(parseScenarioFile(text, name), seed, overrides, [], variant);
   return { scenario, seed, variant, plan: null, target: { check, clause } };
 }
 

@@ -50,7 +50,8 @@ it.each(Object.entries(SHOWN))("%s is caught, from seed %i on", (variant, first)
   const { caughtBy } = VARIANTS[variant as keyof typeof SHOWN];
   const isCaught = (number: number) => {
     const seed = String(number);
-    const scenario = resolveScenario(file, seed, SETTINGS[variant] ?? [], [], variant);
+    const overrides = [{ key: "focus", value: "none" }, ...(SETTINGS[variant] ?? [])];
+    const scenario = resolveScenario(file, seed, overrides, [], variant);
     const { violations } = runTrial({ scenario, seed, variant });
     if (!caughtBy.some((by) => violations.some(({ check }) => check === by))) return false;
     expect(runTrial({ scenario, seed }).violations).toEqual([]);
