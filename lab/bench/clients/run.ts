@@ -6,7 +6,9 @@
  * - `planted`: three bugs, planted with the library's options (bugs.ts).
  * - `fixed`: a bug of franz-go, in the last version that has it and in the next one (bugs.ts).
  * - `cost`: the CPU time of five seeds of each workload, including all processes (cost.ts).
- * - `search`: 100 seeds of each workload, with the defaults and the safest settings (search.ts).
+ * - `search`: 100 seeds of each workload, with the defaults and the safest settings (search.ts). It appends
+ *   each trial to the file ROWS, and does not repeat one that has held there.
+ * - `recheck`: two seeds of each row of that table and every trial that did not hold, compared with ROWS.
  * - `oracle [SCENARIO...]`: five seeds on the real Java client, next to twenty on its model (oracle.ts).
  *
  * Without a part, it runs the first four. It exits with 1 if a line starts with FAILED.
@@ -16,7 +18,7 @@ import { findFixedBug, findPlantedBugs } from "./bugs.ts";
 import { compareCosts } from "./cost.ts";
 import { compareWithModel } from "./oracle.ts";
 import { checkRepeats } from "./repeat.ts";
-import { search } from "./search.ts";
+import { recheck, search } from "./search.ts";
 
 const [part, ...names] = process.argv.slice(2);
 const libraries = names.length > 0 ? names : CLIENT_LIBRARIES;
@@ -26,6 +28,7 @@ const PARTS: { readonly [name: string]: () => unknown } = {
   fixed: findFixedBug,
   cost: () => compareCosts(libraries),
   search: () => search(libraries),
+  recheck: () => recheck(libraries),
   oracle: () => compareWithModel(names),
 };
 

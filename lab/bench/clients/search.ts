@@ -1,62 +1,85 @@
 /** Searches each library with its defaults and its safest settings, and prints what it does to records. */
-import type { Outcome } from "../../../src/trial/outcome/outcome.ts";
+import { appendRow, COUNTS, commandOf, ROWS, type Row, readRows, rowOf } from "./rows.ts";
 import {
   argumentsOf,
-  checksOf,
   exampleOf,
   report,
   type Settings,
   seedsUpTo,
-  trialOf,
   WORKLOADS,
   type Workload,
 } from "./trials.ts";
 
-const COLUMNS = [
-  "acknowledged",
-  "lost",
-  "duplicated",
-  "outOfOrder",
-  "skipped",
-  "reprocessed",
-] as const satisfies readonly (keyof Outcome)[];
-
-const IDEMPOTENT = { "enable.idempotence": "true" };
-/** Transactions are idempotent already, and their consumer reads only committed records. */
-const SAFEST: { readonly [Name in Workload]?: Settings } = {
-  records: IDEMPOTENT,
-  groups: { ...IDEMPOTENT, commit: "after" },
-};
-
-export function search(libraries: readonly string[]): void {
-  const seeds = seedsUpTo(100);
-  const rows: string[] = [];
-  for (const clients of libraries) {
-    for (const workload of WORKLOADS) {
-      // Only librdkafka's producer is not idempotent by default.
-      const isSame = workload === "records" && !clients.startsWith("librdkafka");
-      const safest = isSame ? undefined : SAFEST[workload];
-      rows.push(rowOf(workload, "defaults", { clients }, seeds));
-      if (safest !== undefined) rows.push(rowOf(workload, "safest", { clients, ...safest }, seeds));
-    }
-  }
-  const counts = "Acknowledged | Lost | Duplicated | Reordered | Skipped | Reprocessed";
-  console.log(`\n| Library | Workload | Settings | ${counts} | Violations | Command |`);
-  console.log(`${"|---".repeat(COLUMNS.length + 5)}|\n${rows.join("\n")}`);
+interface Cell {
+  readonly workload: Workload;
+  readonly name: "defaults" | "safest";
+  readonly settings: Settings;
 }
 
-function rowOf(workload: Workload, name: string, settings: Settings, seeds: string[]): string {
-  const [path, flags] = [exampleOf(workload), argumentsOf(settings)];
-  const sums = COLUMNS.map(() => 0);
-  let violations = 0;
-  for (const seed of seeds) {
-    const result = trialOf(path, seed, settings);
-    for (const [i, column] of COLUMNS.entries()) sums[i] = (sums[i] ?? 0) + result.outcome[column];
-    if (result.verdict === "violated") violations++;
-    if (result.verdict !== "held")
-      report(false, `npx trial run ${path} --seed ${seed} ${flags}: ${checksOf(result)}`);
-  }
-  const command = `\`npx trial campaign ${path} --seeds 1..${seeds.length} ${flags}\``;
+/**
+ * Returns what a careful user changes. Only librdkafka's producer is not idempotent by default. A transactional
+ * producer always is, and the consumer of that workload reads only committed records.
+ */
+function safestOf(clients: string, workload: Workload): Settings {
+  const needsIdempotence = clients.startsWith("librdkafka") && workload !== "transactions";
+  return {
+    ...(needsIdempotence && { "enable.idempotence": "true" }),
+    ...(workload === "groups" && { commit: "after" }),
+  };
+}
+
+/** Leaves out safest settings that equal the defaults. */
+function cellsOf(clients: string): Cell[] {
+  return WORKLOADS.flatMap((workload): Cell[] => {
+    const safest = safestOf(clients, workload);
+    const defaults: Cell = { workload, name: "defaults", settings: { clients } };
+    if (Object.keys(safest).length === 0) return [defaults];
+    return [defaults, { workload, name: "safest", settings: { clients, ...safest } }];
+  });
+}
+
+/** Runs every trial that has not held in an earlier run. */
+export function search(libraries: readonly string[]): void {
+  const seeds = seedsUpTo(100);
+  const known = readRows();
+  const lines = libraries.flatMap(cellsOf).map((cell) => {
+    const rows = seeds.map((seed) => {
+      const trial = { path: exampleOf(cell.workload), seed, settings: cell.settings };
+      const earlier = known.get(commandOf(trial));
+      if (earlier?.verdict === "held") return earlier;
+      const row = rowOf(trial);
+      appendRow(row);
+      if (row.verdict !== "held") report(false, `${commandOf(row)}: ${row.checks}`);
+      return row;
+    });
+    return formatCell(cell, rows);
+  });
+  const counts = "Acknowledged | Lost | Duplicated | Reordered | Skipped | Reprocessed";
+  console.log(`\n| Library | Workload | Settings | ${counts} | Violations | Command |`);
+  console.log(`${"|---".repeat(COUNTS.length + 5)}|\n${lines.join("\n")}`);
+  console.log(`\nThe trials are in ${ROWS}. Delete that file to search again.`);
+}
+
+function formatCell({ workload, name, settings }: Cell, rows: readonly Row[]): string {
+  const sums = COUNTS.map((count) => rows.reduce((sum, row) => sum + row.counts[count], 0));
+  const violations = rows.filter(({ verdict }) => verdict === "violated").length;
   const counts = [...sums, violations].map((count) => count.toLocaleString("en-US"));
+  const command = `\`npx trial campaign ${exampleOf(workload)} --seeds 1..${rows.length} ${argumentsOf(settings)}\``;
   return `| ${[settings["clients"], workload, name, ...counts, command].join(" | ")} |`;
+}
+
+/** Runs some seeds of the search again, to learn whether its rows still describe this build. */
+export function recheck(libraries: readonly string[]): void {
+  const rows = [...readRows().values()];
+  const seeds = seedsUpTo(2);
+  for (const clients of libraries) {
+    const sample = rows.filter(
+      ({ seed, settings, verdict }) =>
+        settings["clients"] === clients && (seeds.includes(seed) || verdict !== "held"),
+    );
+    const changed = sample.filter((row) => JSON.stringify(rowOf(row)) !== JSON.stringify(row));
+    for (const row of changed) report(false, `${commandOf(row)}: differs from its row`);
+    const same = sample.length - changed.length;
+    report(same > 0 && changed.length === 0, `${clients}: ${same} of ${sample.length} rows repeat`);
+  }
 }

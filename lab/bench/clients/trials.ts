@@ -17,11 +17,15 @@ export function seedsUpTo(count: number): string[] {
   return Array.from({ length: Number(process.env["SEEDS"] ?? count) }, (_, i) => String(i + 1));
 }
 
-/** Throws if the trial is inconclusive because its driver cannot run. */
-export function trialOf(path: string, seed: string, settings: Settings): TrialResult {
+export function resultOf(path: string, seed: string, settings: Settings): TrialResult {
   const file = parseSource({ argument: path, file: path, text: readFileSync(path, "utf8") });
   const overrides = Object.entries(settings).map(([key, value]) => ({ key, value }));
-  const result = runTrial({ scenario: resolveScenario(file, seed, overrides), seed });
+  return runTrial({ scenario: resolveScenario(file, seed, overrides), seed });
+}
+
+/** Throws if the trial is inconclusive because its driver cannot run. */
+export function trialOf(path: string, seed: string, settings: Settings): TrialResult {
+  const result = resultOf(path, seed, settings);
   if (result.verdict === "unknown" && result.phases.length === 0) throw new Error(`${result.why}`);
   return result;
 }
