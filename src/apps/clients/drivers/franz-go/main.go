@@ -30,8 +30,7 @@ type request struct {
 	Config, Options map[string]string
 	Topics          []string
 	Add, Remove     []partition
-	Key             *string
-	Value           string
+	Key, Value      *string
 	Headers         [][2]string
 	TimeoutMs       int
 }
@@ -161,10 +160,7 @@ func report(event string) func(context.Context, *kgo.Client, map[string][]int32)
 }
 
 func send(r request) {
-	record := &kgo.Record{Topic: r.Topic, Partition: r.Partition, Value: []byte(r.Value)}
-	if r.Key != nil {
-		record.Key = []byte(*r.Key)
-	}
+	record := &kgo.Record{Topic: r.Topic, Partition: r.Partition, Key: encode(r.Key), Value: encode(r.Value)}
 	for _, header := range r.Headers {
 		record.Headers = append(record.Headers, kgo.RecordHeader{Key: header[0], Value: []byte(header[1])})
 	}
@@ -214,6 +210,13 @@ func poll(r request, reply object) error {
 		}
 	}
 	return nil
+}
+
+func encode(text *string) []byte {
+	if text == nil {
+		return nil
+	}
+	return []byte(*text)
 }
 
 func text(bytes []byte) any {
