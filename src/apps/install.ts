@@ -37,9 +37,10 @@ export function installApplications(longestTurnMs?: number): void {
     decompress,
     login: loginBy,
     prepare: obstacleOf,
-    driver: (clients) => {
-      const program = driverOf(clients);
-      return typeof program === "string" ? program : (obstacleOf(program, false) ?? program);
+    driver: (clients, brokers) => {
+      const program = driverOf(clients, brokers);
+      if (typeof program === "string" || program.java?.start === "warm") return program;
+      return obstacleOf(program, false) ?? program;
     },
     launch: (host) => {
       if (host.command !== undefined) return launchCommand(host, host.command);

@@ -25,6 +25,7 @@ import { BackgroundJobs } from "./background-jobs.ts";
 import { type CampaignPlan, type PlanOptions, planCampaign } from "./campaign-plan.ts";
 import { CampaignRequirements } from "./campaign-requirements.ts";
 import { failedLines, readFailOn, reportFailures } from "./ci-output.ts";
+import { withClientChanges } from "./client-changes.ts";
 import { Confirmation } from "./confirm.ts";
 import { ExitCode } from "./exit-code.ts";
 import type { Io } from "./io.ts";
@@ -87,7 +88,8 @@ export async function campaignCommandLine(
   readFailOn(options.failOn);
   const store = new Store(io.cwd);
   const planned = planCampaign(names, settingsOf(options, io), store, io);
-  const { plan, kafka } = await provideKafka(planned, options, io);
+  const { plan: provided, kafka } = await provideKafka(planned, options, io);
+  const plan = withClientChanges(provided);
   const { scenarios, variant, resumed } = plan;
   const { changedCode, jvmStart } = plan.header;
   const session: Session = {

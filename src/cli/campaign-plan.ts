@@ -26,7 +26,7 @@ import type { Store } from "../campaign/store.ts";
 import type { RealKafka } from "../cluster/backend.ts";
 import { historicalRelease } from "../scenario/historical.ts";
 import type { Override } from "../scenario/overrides.ts";
-import { type Expected, resolveScenario } from "../scenario/scenario.ts";
+import { type Expected, resolveScenario, type Scenario } from "../scenario/scenario.ts";
 import { ScenarioError } from "../scenario/scenario-error.ts";
 import type { ScenarioFile } from "../scenario/scenario-file.ts";
 import { type SettingNote, warningNote } from "../scenario/settings/read-settings.ts";
@@ -62,6 +62,7 @@ export interface LoadedScenario extends CampaignScenario {
   readonly historical?: string;
   /** The engines that run its services on this machine. */
   readonly engines?: readonly ServiceEngine[];
+  readonly clients?: Scenario["clients"];
 }
 
 export interface CampaignPlan {
@@ -208,6 +209,7 @@ function load(
       source,
       cost: costOf(scenario),
       engines: scenario.services.map(engineOf),
+      clients: scenario.clients,
       overrides,
       weight: nemesis === undefined ? 1 : NEMESIS_WEIGHT,
       knownSeeds: store?.knownSeeds(name, variant, overrides) ?? [],

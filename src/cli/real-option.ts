@@ -11,7 +11,7 @@ import type { Scenario } from "../scenario/scenario.ts";
 import type { TrialOptions } from "../trial/trial.ts";
 import { UsageError } from "../util/usage-error.ts";
 import type { Io } from "./io.ts";
-import { patchesClients, type SettingsOptions } from "./settings-option.ts";
+import { hasJavaClients, patchesClients, type SettingsOptions } from "./settings-option.ts";
 
 export interface RealOptions {
   /** True to run a Kafka release, or the path of a folder of jars. */
@@ -52,7 +52,8 @@ export function wantedKafka(options: RealOptions, io: Pick<Io, "cwd">): RealKafk
     patchesClients(options) ? ofBrokers : options,
     "needs --real, because the model has no JVMs",
   );
-  if (cold === true) throw new UsageError("--cold: needs --real, because the model has no JVMs");
+  if (cold === true && !hasJavaClients(options))
+    throw new UsageError("--cold: needs --real, because the model has no JVMs");
   return null;
 }
 

@@ -12,7 +12,7 @@ export interface Registrar {
 }
 
 export const KAFKA_HELP = "Kafka release, such as 4.4 or 3.9, with its default settings";
-export const COLD_HELP = "on real Kafka, start fresh JVMs instead of restoring a warm one";
+export const COLD_HELP = "start fresh JVMs for Kafka instead of restoring a warm one";
 export const REAL_HELP = "run real Kafka: a release, or a folder of jars";
 export const JSON_HELP = "print JSON to stdout, and the text output to stderr";
 export const SET_HELP = "override a scenario field or Kafka setting; may be repeated";

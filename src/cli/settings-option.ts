@@ -19,6 +19,7 @@ export interface SettingsOptions {
   /** A client library, such as `franz-go@1.18.1`, or the path of a driver. */
   readonly clients?: string;
   readonly patch?: string;
+  readonly cold?: boolean;
 }
 
 export interface GivenSettings {
@@ -42,6 +43,9 @@ export function readSettingsOptions(options: SettingsOptions, cwd: string): Give
       ...files.flatMap(({ overrides }) => overrides),
       ...named,
       ...(patchesClients(options) ? [{ key: "clients.patch", value: options.patch }] : []),
+      ...(options.cold === true && hasJavaClients(options)
+        ? [{ key: "clients.cold", value: "true" }]
+        : []),
       ...readSets(options.set ?? []),
     ],
     notes: files.flatMap(({ notes }) => notes),
@@ -53,7 +57,11 @@ export function readSettingsOptions(options: SettingsOptions, cwd: string): Give
 export function patchesClients<O extends Pick<SettingsOptions, "clients" | "patch">>(
   options: O,
 ): options is O & { readonly patch: string } {
-  return options.patch !== undefined && /^java(@|$)/.test(options.clients ?? "");
+  return options.patch !== undefined && hasJavaClients(options);
+}
+
+export function hasJavaClients({ clients = "" }: Pick<SettingsOptions, "clients">): boolean {
+  return /^java(@|$)/.test(clients);
 }
 
 export function diskAt(cwd: string): Disk {

@@ -6,7 +6,7 @@ import { type BrokerConfig, brokerConfig } from "../model/kafka/config.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import { TIMEOUTS } from "../scenario/timeouts.ts";
 import type { ProcessContext, SimNode } from "../sim/index.ts";
-import type { RealEvidence } from "./real-evidence.ts";
+import type { InstrumentedKafka, RealEvidence } from "./real-evidence.ts";
 import type { SocketHandler, VirtualSocket } from "./sockets.ts";
 import type { ExchangeListener } from "./wire/wire-session.ts";
 
@@ -63,7 +63,10 @@ export interface ClusterBackend {
   /** Absent for the model. */
   readonly jvmStart?: JvmStart;
   /** Absent for the model. */
-  readonly evidence?: { collect(): KafkaChanges & RealEvidence };
+  readonly evidence?: {
+    readonly instrumented?: InstrumentedKafka | undefined;
+    collect(): KafkaChanges & RealEvidence;
+  };
   /** Caveats to show with the result. */
   readonly notes?: readonly string[];
   /** The invariants that need state that this backend hides, each with the reason. They are skipped. */

@@ -8,6 +8,16 @@ export interface RealEvidence {
   readonly executed?: { readonly code: ChangedCode; readonly probes: readonly number[] };
 }
 
+/** The changed classes that the nodes run. A Java client of the same release runs them too. */
+export interface InstrumentedKafka {
+  /** A release, or the folder of its jars. */
+  readonly release: string;
+  readonly patch: string | undefined;
+  /** The path of a jar with those classes and their probes. */
+  readonly jar: string;
+  probed(probe: number): void;
+}
+
 /** The first occurrence of an error in a node's log. */
 export interface ServerError {
   readonly at: Micros;

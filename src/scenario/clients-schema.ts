@@ -33,6 +33,10 @@ const fields = z.strictObject({
     .min(1)
     .optional()
     .describe("For java: a folder or jar whose classes replace those of kafka-clients"),
+  cold: z
+    .boolean()
+    .optional()
+    .describe("For java: start fresh JVMs instead of restoring a warm one, like `--cold`"),
   module: z
     .string()
     .min(1)
@@ -52,7 +56,8 @@ const fields = z.strictObject({
 
 export type Clients = z.output<typeof fields>;
 
-const checked = fields.superRefine(({ library, version, patch, module, command }, context) => {
+const checked = fields.superRefine((clients, context) => {
+  const { library, version, patch, cold, module, command } = clients;
   const refuse = (message: string, ...path: string[]): void =>
     context.addIssue({ code: "custom", message, path });
   const isOwn = module !== undefined || command !== undefined;
@@ -60,6 +65,7 @@ const checked = fields.superRefine(({ library, version, patch, module, command }
     refuse("expected either a library, or a module or command");
   if (isOwn && version !== undefined) refuse("only a library has a version", "version");
   if (patch !== undefined && library !== "java") refuse("only java can be patched", "patch");
+  if (cold !== undefined && library !== "java") refuse("only java starts warm or cold", "cold");
 });
 
 /** `forFile` also allows the short form, which `withClients` expands before validation. */

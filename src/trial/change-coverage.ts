@@ -100,9 +100,12 @@ function fileCoverage(
 export function changeCoverageOf({
   executed,
   jvmStart,
-}: Pick<TrialResult, "executed" | "jvmStart">): ChangeCoverage | null {
+  scenario,
+}: Pick<TrialResult, "executed" | "jvmStart" | "scenario">): ChangeCoverage | null {
   if (executed === undefined) return null;
-  return changeCoverage(executed.code, new Set(executed.probes), jvmStart);
+  // On the model's brokers, only the Java driver has a JVM.
+  const start = jvmStart ?? (scenario.clients?.cold === true ? "cold" : "warm");
+  return changeCoverage(executed.code, new Set(executed.probes), start);
 }
 
 /** Entering a method is not enough if none of its changed lines ran. */

@@ -1,22 +1,25 @@
 /** Fetches a client library with its language's usual tool and builds its driver, once per version. */
 import { spawnSync } from "node:child_process";
-import { cpSync, existsSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
-import { dirname, join, resolve } from "node:path";
+import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
+import type { InstrumentedKafka } from "../../cluster/real-evidence.ts";
 import { cacheEntry, ensureCached } from "../../runtime/cache-folder.ts";
-import { cached, stampOf } from "../../runtime/jvm/cache.ts";
+import { stampOf } from "../../runtime/jvm/cache.ts";
 import { findJava } from "../../runtime/jvm/installation.ts";
-import { compileJar, javaFilesIn, packClasses } from "../../runtime/jvm/javac.ts";
+import { compileJar, javaFilesIn } from "../../runtime/jvm/javac.ts";
+import { pomOf } from "../../runtime/jvm/pom.ts";
 import { NoJava } from "../../runtime/jvm/run-tool.ts";
 import type { ClientLibrary, Clients } from "../../scenario/clients-schema.ts";
-import type { DriverProgram } from "../host/application-runtime.ts";
-import { pomOf } from "../jvm/pom.ts";
+import type { PreparedDriver } from "../host/application-runtime.ts";
 import { announce } from "../jvm/progress.ts";
+import { javaProgram } from "./java-program.ts";
 
 /** A problem that the user can fix, such as a missing tool or an unknown version. */
 class NoLibrary extends Error {}
 
-type Program = Pick<DriverProgram, "module" | "command" | "env">;
+type Program = Omit<PreparedDriver, "args">;
+type Build = (version: string, clients: Clients, brokers?: InstrumentedKafka) => Program;
 
 const TOOLS = {
   go: "Go 1.23 or newer (https://go.dev/dl)",
@@ -27,7 +30,7 @@ const JAVA_DEPENDENCIES = ["com.google.code.gson:gson:2.11.0", "org.slf4j:slf4j-
 /** A shipped driver must not depend on the user's PATH. */
 const ENV = { PATH: "/usr/bin:/bin" };
 
-const BUILDS: { readonly [Name in ClientLibrary]: (version: string, patch?: string) => Program } = {
+const BUILDS: { readonly [Name in ClientLibrary]: Build } = {
   java: javaDriver,
   librdkafka: librdkafkaDriver,
   "franz-go": franzGoDriver,
@@ -37,17 +40,17 @@ const BUILDS: { readonly [Name in ClientLibrary]: (version: string, patch?: stri
 const failures = new Map<string, string>();
 
 /** Returns the driver's program, or why it cannot be built. */
-export function driverOf(clients: Clients): DriverProgram | string {
+export function driverOf(clients: Clients, brokers?: InstrumentedKafka): PreparedDriver | string {
   const { library, version = "", patch, module = ".", command, env } = clients;
   if (library === undefined) {
     if (!existsSync(module)) return `clients: no file ${module}`;
     return { module, command, env: env ?? {}, args: [] };
   }
-  const key = `${library} ${version} ${patch}`;
+  const key = `${library} ${version} ${patch} ${brokers?.jar}`;
   const known = failures.get(key);
   if (known !== undefined) return known;
   try {
-    const program = BUILDS[library](version, patch);
+    const program = BUILDS[library](version, clients, brokers);
     return { ...program, env: { ...program.env, ...env }, args: [] };
   } catch (error) {
     if (!(error instanceof NoLibrary || error instanceof NoJava)) throw error;
@@ -88,7 +91,7 @@ function pythonPath(): string {
   return knownPython;
 }
 
-function javaDriver(version: string, patch?: string): Program {
+function javaDriver(version: string, clients: Clients, brokers?: InstrumentedKafka): Program {
   const { home } = findJava();
   const folder = built("java", version, [home], (made) => {
     const artifacts = [`org.apache.kafka:kafka-clients:${version}`, ...JAVA_DEPENDENCIES];
@@ -100,22 +103,12 @@ function javaDriver(version: string, patch?: string): Program {
     compileJar(home, compilation, join(made, "driver.jar"));
     writeFileSync(join(made, "driver.args"), "-cp driver.jar:lib/* Driver\n");
   });
-  const own = patch === undefined ? folder : patched(folder, resolve(patch));
-  return { module: join(own, "driver.args"), env: {} };
+  return { ...javaProgram(folder, sourcesOf("java-warm-up"), clients, brokers), env: {} };
 }
 
-/** A folder of classes is packed, because the JVM can archive only the classes of jars. */
-function patched(driver: string, patch: string): string {
-  if (!existsSync(patch)) throw new NoLibrary(`no patch ${patch}`);
-  const isFolder = statSync(patch).isDirectory();
-  const names = isFolder ? (readdirSync(patch, { recursive: true }) as string[]).sort() : [""];
-  const stamps = names.map((name) => stampOf(join(patch, name)));
-  return cached("client-patches", [driver, ...stamps], (made) => {
-    if (isFolder) packClasses(findJava().home, patch, join(made, "patch.jar"));
-    else cpSync(patch, join(made, "patch.jar"));
-    const classPath = ["patch.jar", join(driver, "driver.jar"), join(driver, "lib", "*")].join(":");
-    writeFileSync(join(made, "driver.args"), `-cp ${JSON.stringify(classPath)} Driver\n`);
-  });
+/** The sources are next to this file, or next to the bundle. */
+function sourcesOf(name: string): string {
+  return join(dirname(fileURLToPath(import.meta.url)), "drivers", name);
 }
 
 /** Returns the driver's cache folder. `build` runs in a copy of its sources. */
@@ -125,8 +118,7 @@ function built(
   tools: readonly string[],
   build: (folder: string) => void,
 ): string {
-  // The sources are next to this file, or next to the bundle.
-  const sources = join(dirname(fileURLToPath(import.meta.url)), "drivers", library);
+  const sources = sourcesOf(library);
   const names = readdirSync(sources).sort();
   const texts = names.map((name) => readFileSync(join(sources, name), "utf8"));
   return ensureCached(cacheEntry(`clients-${library}`, [version, ...tools, ...texts]), (made) => {

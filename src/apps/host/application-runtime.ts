@@ -5,6 +5,8 @@
  * has none.
  */
 
+import type { JvmStart } from "../../cluster/backend.ts";
+import type { ChangedCode, InstrumentedKafka } from "../../cluster/real-evidence.ts";
 import type { SocketHandler, VirtualSocket } from "../../cluster/sockets.ts";
 import type { Login } from "../../cluster/wire/wire-login.ts";
 import type { Decompress } from "../../protocol/record-batch.ts";
@@ -20,6 +22,20 @@ export type Application = Scenario["apps"][number];
 
 /** How to run the driver of a client library. */
 export type DriverProgram = Pick<Application, "module" | "command" | "env" | "args">;
+
+/** A driver that is ready to run. */
+export interface PreparedDriver extends DriverProgram {
+  /** Only for the shipped Java driver. */
+  readonly java?: {
+    readonly start: JvmStart;
+    /** Why it starts cold although it was asked to start warm. */
+    readonly obstacle?: string;
+    /** The changes that its probes measure, unless they are those of the brokers. */
+    readonly code?: ChangedCode;
+    /** True if it runs the changed classes of the brokers. */
+    readonly sharesChanges: boolean;
+  };
+}
 
 /** The digests of the files and settings of the host that a trial's commands depended on, by name. */
 export type Dependencies = { readonly [name: string]: string };
@@ -42,6 +58,10 @@ export interface ApplicationHost {
   readonly input?: string;
   /** True if the trial only shows how the applications start, so that slow preparations do not pay. */
   readonly isBrief?: boolean;
+  /** True if a Java driver is restored from the image that `driver` has prepared. */
+  readonly isWarm?: boolean;
+  /** Called when changed Java code first reaches one of its probes. */
+  readonly probed?: (probe: number) => void;
   /** Equal for trials that can have the same kinds of faults. */
   readonly faults?: string;
   /** The broker addresses, as in `bootstrap.servers`. */
@@ -84,7 +104,10 @@ export interface ApplicationRuntime {
    */
   prepare(application: Application, isBrief: boolean): string | null;
   /** Fetches and builds a client library's driver if necessary. Returns why it cannot run otherwise. */
-  driver(clients: NonNullable<Scenario["clients"]>): DriverProgram | string;
+  driver(
+    clients: NonNullable<Scenario["clients"]>,
+    brokers?: InstrumentedKafka,
+  ): PreparedDriver | string;
   /** Creates the disk of a machine that runs a command. */
   commandDisk(world: World, machine: string): Disk;
   /** Names files relative to `folder` if they are in it. */

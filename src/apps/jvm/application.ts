@@ -5,7 +5,7 @@ import { markUsed, stampOf } from "../../runtime/jvm/cache.ts";
 import { JvmDisk, type PowerLossSettings } from "../../runtime/jvm/disk.ts";
 import { checkJavaPlatform } from "../../runtime/jvm/installation.ts";
 import { programOfJar } from "../../runtime/jvm/jar.ts";
-import { Jvm } from "../../runtime/jvm/jvm.ts";
+import { Jvm, type JvmOptions } from "../../runtime/jvm/jvm.ts";
 import type { Program } from "../../runtime/jvm/program.ts";
 import { NoJava } from "../../runtime/jvm/run-tool.ts";
 import { FIRST_PORT, hostsOf } from "../../runtime/jvm/tcp.ts";
@@ -16,6 +16,7 @@ import { archiveOptions, HEAP, makeArchive } from "./archive.ts";
 import { programOfArguments } from "./argument-file.ts";
 import { buildToolOf } from "./build-tools.ts";
 import { programOfProject, stampsOfProject } from "./project.ts";
+import { warmStartOf } from "./warm-start.ts";
 
 /** The virtual time from process start until the application runs. */
 const STARTS_IN = 500 * MILLISECOND;
@@ -152,25 +153,30 @@ function heapOf(env: ApplicationHost["env"]): string[] {
   return own.includes("-Xmx") ? [] : [HEAP];
 }
 
+/** `folder` is the cache folder that holds the program's jars, if any. */
+type Start = Pick<JvmOptions, "commandLine" | "image"> & { readonly folder?: string | undefined };
+
+function coldStartOf({ module, isBrief, env, args }: ApplicationHost): Start {
+  const { program, archive } = preparedJava(module, isBrief === true);
+  const sharing = archive === undefined ? [] : archiveOptions(archive);
+  const commandLine = [...sharing, ...COLLECTOR, ...heapOf(env), ...program.commandLine, ...args];
+  return { commandLine, folder: program.folder };
+}
+
 export function launchJar(host: ApplicationHost): Process {
-  const { context, name, env, args } = host;
+  const { context, name, env } = host;
   const world = context.kernel as World;
   const own = machines.get(world) ?? new Machines(world);
   machines.set(world, own);
   const { folder, files } = own.of(name, context.disk);
   const hosts = hostsOf(world);
   let nextPort = FIRST_PORT;
-  const { program, archive } = preparedJava(host.module, host.isBrief === true);
+  const { folder: built, ...start }: Start =
+    host.isWarm === true ? warmStartOf(host) : coldStartOf(host);
   const jvm = new Jvm({
     context,
     folder,
-    commandLine: [
-      ...(archive === undefined ? [] : archiveOptions(archive)),
-      ...COLLECTOR,
-      ...heapOf(env),
-      ...program.commandLine,
-      ...args,
-    ],
+    ...start,
     env,
     hosts,
     network: {
@@ -185,10 +191,8 @@ export function launchJar(host: ApplicationHost): Process {
     redirectsWrites: true,
     // Spring prints the jar's path, which varies between builds.
     printed: (text, stream) =>
-      host.print(
-        program.folder === undefined ? text : text.replaceAll(program.folder, "/app"),
-        stream,
-      ),
+      host.print(built === undefined ? text : text.replaceAll(built, "/app"), stream),
+    probed: host.probed,
     exited: host.exit,
     synced: (inode, length) => files.synced(inode, length),
   });

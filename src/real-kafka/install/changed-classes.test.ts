@@ -3,6 +3,7 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { changedClasses } from "../../runtime/jvm/changed-classes.ts";
 import { installation } from "../../runtime/jvm/index.ts";
 import { packJar } from "../../runtime/jvm/jar.ts";
 import { missing } from "../../runtime/jvm/testing/missing.ts";
@@ -12,7 +13,6 @@ import { changeCoverage } from "../../trial/change-coverage.ts";
 import { kafkaNetwork } from "../network/network.ts";
 import { kafkaJvm } from "../nodes/kafka-jvm.ts";
 import { isIndex, RealDisk } from "../nodes/real-disk.ts";
-import { changedClasses } from "./changed-classes.ts";
 import { missingTools } from "./required-tools.ts";
 
 const SOURCE = `package kafka;
@@ -77,26 +77,26 @@ describe.skipIf(!hasTools)("a patch", { timeout: 120_000 }, () => {
   beforeAll(() => packJar(join(compile(SOURCE), "main"), classPath), 60_000);
   afterAll(() => folder.remove());
 
-  test("changes nothing if it only moves lines and renumbers lambdas", async () => {
+  test("changes nothing if it only moves lines and renumbers lambdas", () => {
     const moved = SOURCE.replace(CLEAN, "\n").replace(/}$/, `${CLEAN}}`);
-    await expect(patched(moved)).rejects.toThrow("the patch changes nothing");
+    expect(() => patched(moved)).toThrow("the patch changes nothing");
   });
 
   test.each([
     ["return 1;", "return 2;", "code that runs in the static initializer"],
     ["static final int", "int extra; static final int", "the fields or constants"],
     ["task.run(); }", "task.run(); } void extra() {}", "the set of methods"],
-  ])("needs its own image if it replaces %s with %s", async (from, to, what) => {
-    const { obstacle } = await patched(SOURCE.replace(from, to));
+  ])("needs its own image if it replaces %s with %s", (from, to, what) => {
+    const { obstacle } = patched(SOURCE.replace(from, to));
     expect(obstacle).toBe(`it changes ${what} of kafka.Log`);
   });
 
-  test("reports the lines that ran in a process that is then killed", async () => {
+  test("reports the lines that ran in a process that is then killed", () => {
     const source = SOURCE.replace(CLEAN, "")
       .replace(/}$/, `${CLEAN.replace('"clean"', '"cleaned"')}}`)
       .replace("offset < 0", "offset < -5")
       .replace("IllegalStateException", "IllegalArgumentException");
-    const { jar, obstacle, code } = await patched(source);
+    const { jar, obstacle, code } = patched(source);
     expect(obstacle).toBeNull();
 
     const { probes, printed } = run(jar);
@@ -107,7 +107,7 @@ describe.skipIf(!hasTools)("a patch", { timeout: 120_000 }, () => {
     ]);
   });
 
-  test("counts the branches that each kind of condition took", async () => {
+  test("counts the branches that each kind of condition took", () => {
     const conditions = [
       ["if (n > 0) n += 0;", 2, 2],
       ["if (n >= 0) n += 0;", 2, 1],
@@ -128,9 +128,7 @@ describe.skipIf(!hasTools)("a patch", { timeout: 120_000 }, () => {
       ],
     ];
     const loop = `for (int n = 0; n < 3; n++) {\n${conditions.map(([code]) => code).join("\n")} }`;
-    const { jar, code } = await patched(
-      SOURCE.replace("if (offset < 0)", `${loop}\nif (offset < 0)`),
-    );
+    const { jar, code } = patched(SOURCE.replace("if (offset < 0)", `${loop}\nif (offset < 0)`));
     const { probes, printed } = run(jar);
     expect(printed).toEqual(["append"]);
     const [file] = changeCoverage(code, probes, "cold").files;

@@ -17,11 +17,11 @@ import { dirname, join, resolve } from "node:path";
 import type { JvmStart, KafkaChanges } from "../../cluster/backend.ts";
 import { cacheFolder } from "../../runtime/cache-folder.ts";
 import { stampOf } from "../../runtime/jvm/cache.ts";
+import { type ChangedClasses, changedClasses } from "../../runtime/jvm/changed-classes.ts";
 import { installation as findAgent, NoImage } from "../../runtime/jvm/index.ts";
 import { CannotRunKafka } from "../limits.ts";
 import { TEMPLATE_CLUSTER_ID } from "../nodes/format-disk.ts";
 import type { Installation } from "../nodes/kafka-jvm.ts";
-import { type ChangedClasses, changedClasses } from "./changed-classes.ts";
 import { normalCheckpoint } from "./checkpoint.ts";
 import { createArchive } from "./class-archive.ts";
 import { checkedJvmOptions } from "./jvm-options.ts";
@@ -89,7 +89,12 @@ async function install(kafka: string, options: InstallOptions): Promise<Installa
     if (classes === null) return release;
     const jar = isRedefined ? classes.redefiningJar : classes.jar;
     const files = isRedefined ? release : await installFiles(kafka, say, jar);
-    return { ...files, changed: { jar, isRedefined }, changedCode: classes.code };
+    return {
+      ...files,
+      changed: { jar, isRedefined },
+      changedCode: classes.code,
+      changedJar: classes.jar,
+    };
   };
   if (start === "warm") {
     if (classes?.obstacle != null) {

@@ -1,31 +1,16 @@
 /** Builds and caches the jars of our own Java code that runs next to Kafka's. */
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { basename, dirname, join, resolve } from "node:path";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { cached } from "../../runtime/jvm/cache.ts";
-import { installation as findAgent, findJava } from "../../runtime/jvm/installation.ts";
-import { compileJar, javaFilesIn } from "../../runtime/jvm/javac.ts";
+import { cachedJar, type JavaSources, jarWithAgent } from "../../runtime/jvm/compiled-jar.ts";
 import { classPathOf, KAFKA_JAR } from "./kafka-jars.ts";
 
-export interface JavaSources {
-  /** Names the jar and its place in the cache. */
-  readonly name: string;
-  /** Absolute, or relative to the `java` folder. */
-  readonly folders: readonly string[];
-  /** The jars that the sources need. */
-  readonly classPath?: string;
-  /** Changes whenever a jar on that class path does. */
-  readonly classPathKey?: string;
-  readonly javacOptions?: readonly string[];
-}
-
 /**
- * Returns the path of a cached jar whose classes may use the agent's. Throws NoJava if the compiler
- * reports an error or a warning.
+ * Returns the path of a cached jar whose classes may use the agent's. Folders may be relative to the `java`
+ * folder. Throws NoJava if the compiler reports an error or a warning.
  */
 export function compiledJar(sources: JavaSources): string {
-  const agent = join(dirname(findAgent().library), "machine.jar");
-  return cachedJar({ ...sources, classPath: [sources.classPath, agent].filter(Boolean).join(":") });
+  return jarWithAgent({ ...sources, folders: sources.folders.map(placeOf) });
 }
 
 const RECORDS = "org.apache.kafka.common.record.";
@@ -41,32 +26,17 @@ export function compiledForRelease(name: string, folders: readonly string[], jar
   const moved = `${MOVED_RECORDS.replaceAll(".", "/")}Record`;
   const records = readFileSync(join(jars, clients)).includes(moved) ? MOVED_RECORDS : RECORDS;
   const javacOptions = ["-nowarn", "-Xlint:-removal", "-XDignore.symbol.file"];
-  const sources = { name, folders, classPath: classPathOf(jars), javacOptions };
+  const sources = {
+    name,
+    folders: folders.map(placeOf),
+    classPath: classPathOf(jars),
+    javacOptions,
+  };
   return cachedJar(sources, (text) => text.replaceAll(RECORDS, records));
 }
 
-function cachedJar(sources: JavaSources, adapt = (text: string): string => text): string {
-  const {
-    name,
-    folders,
-    classPath = "",
-    classPathKey = "",
-    javacOptions = ["-Xlint:all"],
-  } = sources;
-  const originals = folders.flatMap((folder) => javaFilesIn(resolve(javaFolder(), folder)));
-  const texts = originals.map((path) => adapt(readFileSync(path, "utf8")));
-  const folder = cached(`${name}s`, [classPath, classPathKey, ...texts], (into) => {
-    mkdirSync(join(into, "sources"));
-    const files = originals.map((path) => join(into, "sources", basename(path)));
-    for (const [i, file] of files.entries()) writeFileSync(file, texts[i] as string);
-    const options = [...javacOptions, "-Werror", "-cp", classPath];
-    compileJar(findJava().home, { what: `the ${name}`, files, options }, join(into, `${name}.jar`));
-  });
-  return join(folder, `${name}.jar`);
-}
-
 /** The `java` folder is next to this folder, or next to the bundle. */
-function javaFolder(): string {
+function placeOf(folder: string): string {
   const here = dirname(fileURLToPath(import.meta.url));
-  return join(here, existsSync(join(here, "java")) ? "java" : "../java");
+  return resolve(here, existsSync(join(here, "java")) ? "java" : "../java", folder);
 }

@@ -2,9 +2,9 @@
 import { spawn } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { pomOf } from "../../apps/jvm/pom.ts";
 import { cacheFolder } from "../../runtime/cache-folder.ts";
 import { publish } from "../../runtime/jvm/cache.ts";
+import { pomOf } from "../../runtime/jvm/pom.ts";
 import { guardedFolder } from "../../runtime/temporary-folder.ts";
 import { CannotRunKafka } from "../limits.ts";
 import type { Keeper } from "./keeper.ts";

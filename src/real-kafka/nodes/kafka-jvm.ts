@@ -3,6 +3,7 @@ import { dirname } from "node:path";
 import type { JvmStart, KafkaChanges } from "../../cluster/backend.ts";
 import type { ChangedCode } from "../../cluster/real-evidence.ts";
 import { markUsed } from "../../runtime/jvm/cache.ts";
+import { LAUNCHER } from "../../runtime/jvm/changed-classes.ts";
 import { hostsOf, Jvm, type JvmImage, type JvmOptions } from "../../runtime/jvm/index.ts";
 import { MILLISECOND, type Micros, type World } from "../../sim/index.ts";
 import { CannotRunKafka } from "../limits.ts";
@@ -17,8 +18,6 @@ const STARTS_IN = MILLISECOND;
 
 /** Starts the agent's messages about a process that never ran Kafka. See runtime/jvm/agent/image.h. */
 const RESTORE_FAILED = /cannot restore the JVM image: .*/;
-
-const LAUNCHER = "kafkatrial.changes.Launcher";
 
 const COLD_OPTIONS = [
   // Touching new pages costs more than the extra collections of a small young generation.
@@ -62,6 +61,8 @@ export interface Installation extends Code {
   readonly formatted: string;
   readonly changes?: KafkaChanges;
   readonly changedCode?: ChangedCode;
+  /** The changed classes with their probes, for the front of a class path. */
+  readonly changedJar?: string;
 }
 
 /** `commandLine` is the command line: JVM options, the main class and its arguments. */

@@ -1,6 +1,6 @@
 /** Collects the errors that a trial's real nodes log, and the changed code that they run. */
 import type { KafkaChanges } from "../../cluster/backend.ts";
-import type { RealEvidence, ServerError } from "../../cluster/real-evidence.ts";
+import type { InstrumentedKafka, RealEvidence, ServerError } from "../../cluster/real-evidence.ts";
 import { type Micros, SECOND, type World } from "../../sim/index.ts";
 import { ErrorLog, LOG_ENTRY, type LoggedError, rootCauseOf } from "../decode/error-log.ts";
 import type { Installation } from "../nodes/kafka-jvm.ts";
@@ -45,6 +45,12 @@ export class Evidence {
   constructor(world: World, installation: Installation) {
     this.#world = world;
     this.installation = { ...installation, probed: (probe) => this.#probes.add(probe) };
+  }
+
+  get instrumented(): InstrumentedKafka | undefined {
+    const { release, changes, changedJar: jar } = this.installation;
+    if (jar === undefined) return undefined;
+    return { release, patch: changes?.patch, jar, probed: (probe) => this.#probes.add(probe) };
   }
 
   logged(node: string, line: string): void {

@@ -32,6 +32,7 @@ import { IMAGE_FILE, type JvmImage } from "./process.ts";
 
 /** Room for about eight images of Kafka. */
 const SIZE_LIMIT = 2e9;
+const SMALL_SIZE_LIMIT = 5e8;
 const UNUSED_LIMIT_MS = 30 * 24 * 3_600_000;
 /** Every trial marks its image as used, so an image that is older than this has no running campaign. */
 const IN_USE_MS = 600_000;
@@ -40,6 +41,7 @@ const PARTIAL = ".partial-";
 /** A builder touches its folder at this interval, and is presumed dead after a much longer silence. */
 const HEARTBEAT_MS = 1_000;
 const ABANDONED_MS = 120_000;
+const POLL_MS = HEARTBEAT_MS / 4;
 /** Stands in for the image of a warm-up that cannot succeed, so that it is not repeated. */
 const FAILURE_FILE = "failure.txt";
 
@@ -52,10 +54,36 @@ export interface ImageReporter {
 
 /** Returns the warm-up's image, and builds it if it is missing or stale. Throws NoImage. */
 export async function cachedImage(warmUp: WarmUp, reporter: ImageReporter): Promise<JvmImage> {
-  const image = imageIn(entryOf("images", [installation().library, ...identityOf(warmUp)]));
+  const image = placeOf("images", warmUp, reporter);
+  while (isBeingBuilt(image.folder)) await setTimeout(POLL_MS);
+  return provide(image, warmUp, reporter);
+}
+
+/**
+ * Like `cachedImage`, for a warm-up of a few seconds. It blocks while another command builds the image. These
+ * images have their own size limit, so that they never evict one that takes minutes to build.
+ */
+export function cachedSmallImage(warmUp: WarmUp, reporter: ImageReporter): JvmImage {
+  const image = placeOf("small-images", warmUp, reporter);
+  const never = new Int32Array(new SharedArrayBuffer(4));
+  while (isBeingBuilt(image.folder)) Atomics.wait(never, 0, 0, POLL_MS);
+  return provide(image, warmUp, reporter, SMALL_SIZE_LIMIT);
+}
+
+function placeOf(kind: string, warmUp: WarmUp, reporter: ImageReporter): JvmImage {
+  const image = imageIn(entryOf(kind, [installation().library, ...identityOf(warmUp)]));
+  if (isBeingBuilt(image.folder))
+    reporter.say("waiting for another command that is building the image");
+  return image;
+}
+
+function provide(
+  image: JvmImage,
+  warmUp: WarmUp,
+  reporter: ImageReporter,
+  sizeLimit = SIZE_LIMIT,
+): JvmImage {
   const { folder } = image;
-  if (isBeingBuilt(folder)) reporter.say("waiting for another command that is building the image");
-  while (isBeingBuilt(folder)) await setTimeout(HEARTBEAT_MS / 4);
   if (markUsed(folder)) {
     const failure = join(folder, FAILURE_FILE);
     if (existsSync(failure)) throw new NoImage(readFileSync(failure, "utf8"), true);
@@ -65,7 +93,7 @@ export async function cachedImage(warmUp: WarmUp, reporter: ImageReporter): Prom
     rmSync(folder, { recursive: true, force: true });
   }
   build(image, warmUp, reporter);
-  evictImages(dirname(folder));
+  evictImages(dirname(folder), sizeLimit);
   return image;
 }
 

@@ -5,6 +5,7 @@
  */
 import type { Finding } from "../../../checks/finding.ts";
 import type { Cluster } from "../../../cluster/cluster.ts";
+import type { RealEvidence } from "../../../cluster/real-evidence.ts";
 import type { Clients } from "../../../scenario/clients-schema.ts";
 import { stringify } from "../../../scenario/facts.ts";
 import { formatClients } from "../../../scenario/format-clients.ts";
@@ -18,7 +19,7 @@ import {
 } from "../../../sim/index.ts";
 import type { ClientFactory } from "../../../workloads/client-factory.ts";
 import { ApplicationMachines } from "../application-machine.ts";
-import { applicationRuntime, type DriverProgram } from "../application-runtime.ts";
+import { applicationRuntime, type PreparedDriver } from "../application-runtime.ts";
 import { ApplicationInconclusive } from "../applications.ts";
 import { Secrets } from "../secrets.ts";
 import { DriverLink } from "./link.ts";
@@ -54,9 +55,10 @@ export class Drivers implements ClientFactory {
   readonly #seed: string;
   readonly #report: Report;
   /** Null if the driver cannot run. */
-  readonly #program: DriverProgram | null = null;
+  readonly #program: PreparedDriver | null = null;
   readonly #sessions = new WeakMap<ProcessContext, DriverSession>();
   readonly #ignored = new Set<string>();
+  readonly #probes = new Set<number>();
 
   /** Returns undefined if the scenario uses the model's clients. */
   static of(
@@ -81,7 +83,9 @@ export class Drivers implements ClientFactory {
     this.#seed = seed;
     this.#report = report;
     const runtime = applicationRuntime();
-    const program = runtime.driver(clients);
+    const isCold = cluster.jvmStart === "cold" && clients.library === "java";
+    const wanted = isCold ? { ...clients, cold: true } : clients;
+    const program = runtime.driver(wanted, cluster.evidence?.instrumented);
     if (typeof program === "string") {
       this.#giveUp(program);
       return;
@@ -106,10 +110,40 @@ export class Drivers implements ClientFactory {
             `${name} subscribed by name and committed synchronously, because its driver does no more`,
           ]
         : []),
+      ...this.#javaNotes(name),
       ...(isUsed
         ? []
         : [`${name} did not run: the scenario has no producers, consumers or transfers`]),
     ];
+  }
+
+  #javaNotes(name: string): string[] {
+    const java = this.#program?.java;
+    if (java === undefined) return [];
+    const isUnmeasured = this.#cluster.evidence?.instrumented !== undefined && !java.sharesChanges;
+    return [
+      ...(java.obstacle === undefined ? [] : [`${name} started cold, because ${java.obstacle}`]),
+      ...(isUnmeasured
+        ? [`Change coverage leaves out ${name}, whose release or patch is not that of the brokers`]
+        : []),
+    ];
+  }
+
+  /** The result's fields that depend on the Java driver. A replay must start it in the same way. */
+  collect(): { readonly scenario?: Scenario } & Pick<RealEvidence, "executed"> {
+    const { start, code } = this.#program?.java ?? {};
+    const probes = [...this.#probes].sort((a, b) => a - b);
+    const clients = { ...this.#clients, cold: true };
+    return {
+      ...(start === "cold" && { scenario: { ...this.#scenario, clients } }),
+      ...(code &&
+        this.#cluster.evidence?.instrumented === undefined && { executed: { code, probes } }),
+    };
+  }
+
+  #probed(probe: number): void {
+    if (this.#program?.java?.sharesChanges) this.#cluster.evidence?.instrumented?.probed(probe);
+    else this.#probes.add(probe);
   }
 
   producer({ context, config = {} }: Parameters<ClientFactory["producer"]>[0]): RemoteProducer {
@@ -133,7 +167,7 @@ export class Drivers implements ClientFactory {
     return world.addNode({ name, group: "client", factory, ...disk });
   }
 
-  #launch(program: DriverProgram, context: ProcessContext): Process {
+  #launch(program: PreparedDriver, context: ProcessContext): Process {
     const broken = (why: string): void =>
       this.#giveUp(`the driver of ${context.name} (${formatClients(this.#clients)}) ${why}`);
     const link = new DriverLink(context, broken);
@@ -190,6 +224,8 @@ export class Drivers implements ClientFactory {
     const launch: typeof runtime.launch = (machine) =>
       runtime.launch({
         ...machine,
+        isWarm: this.#program?.java?.start === "warm",
+        probed: (probe) => this.#probed(probe),
         connect: (host, port, handler) =>
           port === TRIAL.port ? link.accept(handler) : machine.connect(host, port, handler),
       });

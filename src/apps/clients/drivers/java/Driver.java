@@ -84,12 +84,14 @@ public final class Driver {
   public static void main(String[] args) throws IOException {
     String level = System.getenv("DRIVER_LOG") == null ? "off" : "debug";
     System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", level);
+    // A JVM that is restored from an image gets its environment as system properties.
+    String trial = System.getProperty("TRIAL_ADDRESS", System.getenv("TRIAL_ADDRESS"));
     // The run that lists the classes to archive has no trial to connect to.
-    if (System.getenv("TRIAL_ADDRESS") == null) {
+    if (trial == null) {
       loadClasses();
       return;
     }
-    String[] address = System.getenv("TRIAL_ADDRESS").split(":");
+    String[] address = trial.split(":");
     try (Socket socket = new Socket(address[0], Integer.parseInt(address[1]))) {
       Driver driver = new Driver(socket.getOutputStream());
       driver.write(Map.of("protocol", 1));

@@ -1,15 +1,19 @@
 /** Prepares the classes that `--patch` replaces and `--base` measures, with the tool in java/changes. */
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ChangedCode, ChangedMethod } from "../../cluster/real-evidence.ts";
-import { cacheFolder } from "../../runtime/cache-folder.ts";
-import { cached, stampOf } from "../../runtime/jvm/cache.ts";
-import { installation as findAgent } from "../../runtime/jvm/index.ts";
-import { CannotRunKafka } from "../limits.ts";
-import { compiledJar } from "./java-sources.ts";
-import { classPathOf, fetchJars } from "./kafka-jars.ts";
+import { cacheFolder } from "../cache-folder.ts";
+import { guardedFolder } from "../temporary-folder.ts";
+import { cached, publish, stampOf } from "./cache.ts";
+import { jarWithAgent } from "./compiled-jar.ts";
+import { installation as findAgent, sourceFolder } from "./installation.ts";
+import { pomOf } from "./pom.ts";
+import { NoJava, runTool } from "./run-tool.ts";
+
+/** The main class that reports probes. See java/changes/node/Launcher.java for its arguments. */
+export const LAUNCHER = "kafkatrial.changes.Launcher";
 
 const ASM_VERSION = "9.8";
 const ASM = [`org.ow2.asm:asm-commons:${ASM_VERSION}`];
@@ -34,17 +38,20 @@ export interface Comparison {
   readonly base?: string | undefined;
 }
 
-/** Throws CannotRunKafka if the patch is invalid or nothing has changed. */
-export async function changedClasses(
+/** Throws NoJava if the patch is invalid or nothing has changed. */
+export function changedClasses(
   { classPath, patch = "", base = "" }: Comparison,
   say: (text: string) => void,
-): Promise<ChangedClasses> {
+): ChangedClasses {
   const flags = [patch && `--patch ${patch}`, base && "--base"].filter(Boolean).join(" and ");
   if (patch !== "" && !existsSync(patch)) {
-    throw new CannotRunKafka(`--patch ${patch}: no such folder or jar`);
+    throw new NoJava(`--patch ${patch}: no such folder or jar`);
   }
-  const tool = await compileTool(say);
-  const launcher = compiledJar({ name: "change-launcher", folders: ["changes/node"] });
+  const tool = compileTool(say);
+  const launcher = jarWithAgent({
+    name: "change-launcher",
+    folders: [join(toolSources(), "node")],
+  });
   const stamps = [classPath, base].map((jars) => jars.split(":").map(stampOf).join());
   const folder = cached(
     "changes",
@@ -56,7 +63,7 @@ export async function changedClasses(
       const { status, stderr } = spawnSync(command, [...commandLine, ...operands], {
         encoding: "utf8",
       });
-      if (status !== 0) throw new CannotRunKafka(`${flags}: ${stderr.trim()}`);
+      if (status !== 0) throw new NoJava(`${flags}: ${stderr.trim()}`);
     },
   );
   const jar = join(folder, "classes.jar");
@@ -104,17 +111,34 @@ function digestOf(path: string): string {
   return digest.digest("hex");
 }
 
-function asmFolder(): string {
-  return join(cacheFolder(), `asm-${ASM_VERSION}`);
+function toolSources(): string {
+  return join(sourceFolder(), "java", "changes");
 }
 
 /** Returns the class path of the tool that compares classes. */
-async function compileTool(say: (text: string) => void): Promise<string> {
-  const jars = asmFolder();
+function compileTool(say: (text: string) => void): string {
+  const jars = join(cacheFolder(), `asm-${ASM_VERSION}`);
   if (!existsSync(jars)) {
     say(`downloading ASM ${ASM_VERSION} with Maven (once) into ${jars}`);
-    await fetchJars(jars, ASM);
+    fetchAsm(jars);
   }
-  const classPath = classPathOf(jars);
-  return `${compiledJar({ name: "change-tool", folders: ["changes"], classPath })}:${classPath}`;
+  const names = readdirSync(jars).filter((name) => name.endsWith(".jar"));
+  const classPath = names
+    .sort()
+    .map((name) => join(jars, name))
+    .join(":");
+  const tool = jarWithAgent({ name: "change-tool", folders: [toolSources()], classPath });
+  return `${tool}:${classPath}`;
+}
+
+function fetchAsm(folder: string): void {
+  const { path, remove } = guardedFolder(`${folder}.partial-`);
+  try {
+    writeFileSync(join(path, "pom.xml"), pomOf(ASM));
+    const copy = ["-q", "-B", "dependency:copy-dependencies", `-DoutputDirectory=${path}`];
+    runTool("mvn", copy, "to download ASM", path);
+    publish(path, folder);
+  } finally {
+    remove();
+  }
 }
