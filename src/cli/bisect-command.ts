@@ -9,6 +9,7 @@ import { tmpdir } from "node:os";
 import { join, relative, resolve } from "node:path";
 import { rateOf } from "../campaign/odds.ts";
 import { realKafkaOf } from "../cluster/backend.ts";
+import { isFitReal } from "../scenario/fit.ts";
 import type { Override } from "../scenario/overrides.ts";
 import { type FailureFile, formatFailureFile } from "../trial/failure-file.ts";
 import { ON_THEIR_OWN } from "../ui/report/terminal/commands.ts";
@@ -111,6 +112,8 @@ function settingArguments(overrides: readonly Override[], file: FailureFile): st
   // Only the flags `--mode` and `--kafka` select the release that `--real` runs.
   const flags = kafka === null ? [] : ON_THEIR_OWN;
   return [...overrides, ...realOverrides(kafka)].flatMap(({ key, value }) => {
+    // `--real` implies it, and older commits do not know it.
+    if (kafka !== null && isFitReal({ key, value })) return [];
     if (!flags.includes(key)) return ["--set", `${key}=${value}`];
     return value === "" ? [`--${key}`] : [`--${key}`, value];
   });

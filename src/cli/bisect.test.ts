@@ -82,6 +82,7 @@ test("runs each commit on the Kafka jars of its own checkout", async () => {
   const jars = join(replay.split(" ")[0] as string, "libs");
   expect(jars).not.toBe(real.real);
   expect(recorded).toContain(`"real": "${jars}"`);
-  expect(campaign).toMatch(/--kafka [\d.]+ --mode \w+ --set kraft.version=0/);
+  expect(campaign).toMatch(/--kafka [\d.]+ --mode \w+ /);
+  expect(campaign).not.toContain("fit=real");
   expect(campaign).toContain(`--real ${jars} --cold`);
 });

@@ -10,7 +10,7 @@ const source = { file: "/a/mine.yaml", argument: "./mine.yaml", text: "" };
 const overrides = [
   { key: "kafka", value: "4.0" },
   { key: "mode", value: "kraft" },
-  { key: "kraft.version", value: "0" },
+  { key: "fit", value: "real" },
 ];
 
 function trial(seed: string, ...clauses: readonly string[]): TrialSummary {

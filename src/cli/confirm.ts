@@ -14,7 +14,7 @@ import { realOverrides } from "./real-option.ts";
 /** Only losses are confirmed, since other findings can have a different cause in every trial. */
 const LOSSES = ["NoAcknowledgedWriteLost", "lost-write", "unseen"];
 /** Overrides that `--real` implies. */
-const IMPLIED = ["mode=kraft", "kraft.version=0"];
+const IMPLIED = ["mode=kraft", "fit=real"];
 /** Maximum number of reruns. Each takes as long as many model trials. */
 const MOST = 5;
 

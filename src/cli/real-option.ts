@@ -102,10 +102,10 @@ function defaultRelease(mode: string | undefined): string {
   return mode === "zookeeper" ? "3.9" : NEWEST_KAFKA.name;
 }
 
-/** Real Kafka defaults to KRaft, with a static quorum. */
+/** Real Kafka defaults to KRaft. */
 export function forRealCode<O extends SettingsOptions>(options: O): O {
   const { mode = "kraft", kafka = defaultRelease(mode) } = options;
-  return { ...options, mode, kafka, set: ["kraft.version=0", ...(options.set ?? [])] };
+  return { ...options, mode, kafka, set: ["fit=real", ...(options.set ?? [])] };
 }
 
 /** Returns the `--mode` and `--kafka` that select a recorded trial's cluster. */

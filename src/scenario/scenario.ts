@@ -14,6 +14,7 @@ import { contradictions } from "./contradictions.ts";
 import { type Drawn, drawValues } from "./draw.ts";
 import { drawMaintenance } from "./draw-admin.ts";
 import type { Fields } from "./fields.ts";
+import { withFit } from "./fit.ts";
 import { withFocus } from "./focus/index.ts";
 import { steerProtocols, withGroupProtocols, withImpliedRelease } from "./group-protocol.ts";
 import { DEFAULT_KAFKA, kafkaOf, modeOfRelease, withReleaseDefaults } from "./kafka-release.ts";
@@ -87,7 +88,7 @@ export function resolveScenario(
   const drawn: Drawn[] = [];
   const streams = new RandomStreams(seed);
   const draw = { streams, drawn };
-  const focused = withFocus(file, overrides, variant, draw);
+  const focused = withFit(withFocus(file, overrides, variant, draw));
   // Applications may create all topics themselves.
   const withTopics = "apps" in file.value ? { topics: [], ...focused.value } : focused.value;
   const own = steerProtocols(inPresentNames(withTopics), variant);

@@ -25,6 +25,8 @@ export interface Setting {
   readonly release: string;
   /** The clients that the trial must have, because the variant under test affects only those. */
   readonly users: Users | null;
+  /** True if the trial must suit real Kafka. `real.ts` says what that changes. */
+  readonly isReal: boolean;
 }
 
 export class Draft {

@@ -78,3 +78,38 @@ describe("the swarm", () => {
     expect(focusOf(resolve(swarm, "1", { focus: "log", acks: "all" }))).toBe("log");
   });
 });
+
+describe("fit: real", () => {
+  const real = { fit: "real" };
+  const versionOf = ({ scenario }) => scenario.cluster.config["kraft.version"];
+
+  it("makes focused trials short, with controllers on their own nodes", () => {
+    for (const trial of all(real)) {
+      const { duration, cluster, kafka } = trial.scenario;
+      expect(Number.parseInt(duration, 10)).toBeLessThan(15_000);
+      expect(cluster.combined).not.toBe(true);
+      expect(kafka).toBe(focusOf(trial) === "zookeeper" ? "3.9" : "4.4");
+    }
+  });
+
+  it("has static voters unless the scenario or --set asks for dynamic ones", () => {
+    const text = (cluster) =>
+      `{ name: a, description: b, kafka: 4.4, topics: [{ name: c }], cluster: { ${cluster} } }`;
+    expect(versionOf(resolve(text(""), "1"))).toBe(1);
+    for (const cluster of ["", "config: { kraft.version: { pick: [1] } }"]) {
+      expect(versionOf(resolve(text(cluster), "1", real))).toBe(0);
+    }
+    for (const cluster of ["config: { kraft.version: 1 }", "controllers: 4, voters: 3"]) {
+      expect(versionOf(resolve(text(cluster), "1", real))).toBe(1);
+    }
+    expect(versionOf(resolve(text(""), "1", { ...real, "kraft.version": "1" }))).toBe(1);
+    expect(() => resolve(text(""), "1", { fit: "rael" })).toThrow("fit");
+  });
+
+  it("leaves the swarm's trials unfocused", () => {
+    const swarm = shipped("swarm");
+    for (const seed of SEEDS.slice(0, 5)) {
+      expect(resolve(swarm, seed, real)).toEqual(resolve(swarm, seed, { "kraft.version": "0" }));
+    }
+  });
+});

@@ -10,7 +10,8 @@ import { RandomStream, type RandomStreams } from "../../sim/index.ts";
 import { suggestion } from "../../util/nearest.ts";
 import { type Drawn, drawValues, isPick } from "../draw.ts";
 import type { Fields } from "../fields.ts";
-import { findRelease } from "../kafka-release.ts";
+import { fitsReal, isFitReal } from "../fit.ts";
+import { findRelease, NEWEST_KAFKA } from "../kafka-release.ts";
 import { MODES, type Mode } from "../mode.ts";
 import type { Override } from "../overrides.ts";
 import { ScenarioError } from "../scenario-error.ts";
@@ -21,6 +22,7 @@ import { LOG } from "./log.ts";
 import { FOCUS_NAMES, type FocusName } from "./names.ts";
 import { PRODUCER } from "./producer.ts";
 import { QUORUM } from "./quorum.ts";
+import { forRealKafka, REAL_ROUNDS } from "./real.ts";
 import { REPLICATION } from "./replication.ts";
 import { TRANSACTIONS } from "./transactions.ts";
 import { ZOOKEEPER } from "./zookeeper.ts";
@@ -48,7 +50,7 @@ const RELEASES: { readonly [Plane in Mode]: readonly string[] } = {
 };
 
 /** The fields of a file that also apply to its focused trials. */
-const KEPT = ["name", "description", "says", "focus", "expect"];
+const KEPT = ["name", "description", "says", "focus", "fit", "expect"];
 const ROUNDS = 10;
 
 interface Draw {
@@ -79,7 +81,9 @@ export function withFocus(
   const given = overrides.findLast(({ key }) => key === "focus")?.value;
   const others = overrides.filter(({ key }) => key !== "focus");
   // Other overrides address the trial that the file describes, and may not fit a generated one.
-  const isAdjusted = others.some(({ key }) => key !== "mode" && key !== "kafka");
+  const isAdjusted = others.some(
+    (one) => one.key !== "mode" && one.key !== "kafka" && !(isFitReal(one) && "fit" in own),
+  );
   if (given === undefined && isAdjusted && choices.includes("none")) {
     return { value: own, overrides: others };
   }
@@ -101,10 +105,13 @@ export function withFocus(
   if (name === "none") return { value: own, overrides: others };
   draw.drawn.push({ path: "focus", value: name });
   const random = draw.streams.stream("configure/focus/setting");
-  const mode = FOCUSES[name].mode ?? random.pick(modes);
-  const setting = { mode, users, release: release?.name ?? drawRelease(random, mode, users) };
+  const isReal = fitsReal(own, others);
+  const focus = isReal ? forRealKafka(FOCUSES[name]) : FOCUSES[name];
+  const mode = focus.mode ?? (isReal && modes.includes("kraft") ? "kraft" : random.pick(modes));
+  const kafka = release?.name ?? (isReal ? newestIn(mode) : drawRelease(random, mode, users));
+  const setting = { mode, users, release: kafka, isReal };
   const kept = Object.entries(own).filter(([field]) => KEPT.includes(field));
-  const value = { ...Object.fromEntries(kept), ...generate(FOCUSES[name], setting, draw) };
+  const value = { ...Object.fromEntries(kept), ...generate(focus, setting, draw) };
   return { value, overrides: others };
 }
 
@@ -146,12 +153,17 @@ function drawRelease(random: RandomStream, mode: Mode, users: Users | null): str
   return random.pick(RELEASES[mode].filter((name) => !needs4 || name.startsWith("4")));
 }
 
+function newestIn(mode: Mode): string {
+  return mode === "kraft" ? NEWEST_KAFKA.name : "3.9";
+}
+
 function generate(focus: Focus, setting: Setting, { streams, drawn }: Draw): Fields {
   const trial = new Draft(streams.stream("configure/focus/trial"), setting);
   const possible = Object.entries(focus.prepare(trial));
-  const chosen = trial.random.sample(possible, trial.pick(2, 3, 5, 5, ROUNDS));
+  const rounds = setting.isReal ? REAL_ROUNDS : ROUNDS;
+  const chosen = trial.random.sample(possible, Math.min(rounds, trial.pick(2, 3, 5, 5, ROUNDS)));
   for (const [value] of chosen) drawn.push({ path: "situation", value });
-  for (let round = 0; round < ROUNDS; round++) {
+  for (let round = 0; round < rounds; round++) {
     trial.now = trial.start + round * trial.period;
     const [, situation] = chosen[round] ?? trial.random.pick(chosen);
     situation(trial);

@@ -96,7 +96,7 @@ export const QUORUM: Focus = {
     });
     trial.topic("orders", trial.pick(1, 3));
     // Old metadata is deleted once a minute, so some trials have their rounds around that time.
-    if (trial.oneIn(4)) trial.start = 54_500;
+    if (trial.oneIn(4) && !trial.setting.isReal) trial.start = 54_500;
     trial.producers.push({ rate: 3, start: `${trial.start - 1_500}ms` });
     return { ...ELECTIONS, ...(isDynamic && VOTER_CHANGES), ...REASSIGNMENTS, ...TOPIC_CHANGES };
   },

@@ -1,6 +1,7 @@
 /** Builds the commands that rerun, replay or shrink a trial, ready to paste. */
 
 import { shellWord } from "../../../campaign/shell-word.ts";
+import { isFitReal } from "../../../scenario/fit.ts";
 import { isOfNemesis, type Override } from "../../../scenario/overrides.ts";
 
 import { INDENT } from "./fields.ts";
@@ -31,7 +32,8 @@ export const ON_THEIR_OWN = ["mode", "kafka", "clients", ...REAL_FLAGS];
 /** A settings file appears once as `--config`, however many overrides came from it. */
 export function overrideArguments(overrides: readonly Override[]): string[] {
   const files = new Set(overrides.flatMap(({ from }) => from ?? []));
-  const single = overrides.filter(({ from }) => from === undefined);
+  const isReal = overrides.some(({ key }) => key === "real");
+  const single = overrides.filter((one) => one.from === undefined && !(isReal && isFitReal(one)));
   return [
     ...[...files].flatMap((file) => ["--config", shellWord(file)]),
     ...single.flatMap(({ key, value }) =>
