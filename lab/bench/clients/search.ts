@@ -38,22 +38,21 @@ function cellsOf(clients: string): Cell[] {
   });
 }
 
-/** Runs every trial that has not held in an earlier run. */
+/** Runs every trial that has not held in an earlier run. It goes seed by seed, so that any part of it is a table. */
 export function search(libraries: readonly string[]): void {
-  const seeds = seedsUpTo(100);
   const known = readRows();
-  const lines = libraries.flatMap(cellsOf).map((cell) => {
-    const rows = seeds.map((seed) => {
-      const trial = { path: exampleOf(cell.workload), seed, settings: cell.settings };
+  const table = new Map(libraries.flatMap(cellsOf).map((cell) => [cell, [] as Row[]]));
+  for (const seed of seedsUpTo(100)) {
+    for (const [{ workload, settings }, rows] of table) {
+      const trial = { path: exampleOf(workload), seed, settings };
       const earlier = known.get(commandOf(trial));
-      if (earlier?.verdict === "held") return earlier;
-      const row = rowOf(trial);
-      appendRow(row);
+      const row = earlier?.verdict === "held" ? earlier : rowOf(trial);
+      if (row !== earlier) appendRow(row);
       if (row.verdict !== "held") report(false, `${commandOf(row)}: ${row.checks}`);
-      return row;
-    });
-    return formatCell(cell, rows);
-  });
+      rows.push(row);
+    }
+  }
+  const lines = [...table].map(([cell, rows]) => formatCell(cell, rows));
   const counts = "Acknowledged | Lost | Duplicated | Reordered | Skipped | Reprocessed";
   console.log(`\n| Library | Workload | Settings | ${counts} | Violations | Command |`);
   console.log(`${"|---".repeat(COUNTS.length + 5)}|\n${lines.join("\n")}`);
