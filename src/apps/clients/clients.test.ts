@@ -136,6 +136,23 @@ describe.each([
   );
 });
 
+it.skipIf(lacks("mvn"))(
+  "notices that a slow member has left a group with the consumer protocol",
+  () => {
+    const { verdict, groups } = run(`kafka: 4.4
+duration: 4s
+producers: [{ rate: 1 }]
+consumers:
+  - group: billing
+    processing: 2s
+    config: { group.protocol: consumer, max.poll.interval.ms: 1000, max.poll.records: 1 }
+clients: java`);
+    expect(verdict).toBe("held");
+    expect(groups?.[0]?.late).toMatchObject([{ member: "c1", maxPollIntervalMs: 1000 }]);
+  },
+  600_000,
+);
+
 it.skipIf(lacks("go"))(
   "repeats a trial in which a library's option breaks what the scenario promises",
   () => {

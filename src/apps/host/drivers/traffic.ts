@@ -26,8 +26,14 @@ export interface ConsumerTraffic {
   leaves(): void;
 }
 
+/** With the consumer protocol, a member leaves with a heartbeat that has a negative epoch. */
+function isLeave(api: ApiName | null, request: RequestBody[ApiName]): boolean {
+  if (api !== "ConsumerGroupHeartbeat") return api === "LeaveGroup";
+  return (request as RequestBody["ConsumerGroupHeartbeat"]).memberEpoch < 0;
+}
+
 export class ClientTraffic {
-  /** The generation of the latest SyncGroup request, or -1. */
+  /** The generation of the latest SyncGroup request, or the latest member epoch (KIP-848), or -1. */
   generation = -1;
   producerId = -1;
   consumer: ConsumerTraffic | null = null;
@@ -50,7 +56,7 @@ export class ClientTraffic {
         if (api === "Produce") this.#produces(request as ProduceRequest);
         else if (api === "Fetch") this.#fetches(request as FetchRequest);
         else if (api === "OffsetCommit") requests.set(exchange, request);
-        else if (api === "LeaveGroup") this.consumer?.leaves();
+        else if (isLeave(api, request)) this.consumer?.leaves();
         else if (api === "SyncGroup")
           this.generation = (request as RequestBody["SyncGroup"]).generationId;
       },
@@ -59,6 +65,10 @@ export class ClientTraffic {
         requests.delete(exchange);
         if (response === undefined) return;
         if (exchange.api === "Fetch") this.#fetched(response as FetchResponse);
+        if (exchange.api === "ConsumerGroupHeartbeat") {
+          const { errorCode, memberEpoch } = response as ResponseBody["ConsumerGroupHeartbeat"];
+          if (errorCode === ErrorCode.NONE && memberEpoch > 0) this.generation = memberEpoch;
+        }
         if (commit !== undefined) this.#committed(commit, response as ResponseBody["OffsetCommit"]);
       },
       lost: () => {},
