@@ -51,6 +51,20 @@ describe("clients", () => {
     expect(clusterFacts(resolved("clients: java@2.8.2")).producers[0]?.acks).toBe(1);
   });
 
+  it("keeps a setting that only a real library applies", () => {
+    const text = `${BASE.replace("[{}]", "[{ config: { compression.type: lz4 } }]")}kafka: 4.4`;
+    const withClients = (value: string) =>
+      resolveScenario(parseScenarioFile(text, "a.yaml"), "1", [{ key: "clients", value }]);
+    const [real, model] = [withClients("java"), withClients("model")];
+    expect([real.scenario.producers[0]?.config, real.notes]).toEqual([
+      { "compression.type": "lz4" },
+      [],
+    ]);
+    expect(model.scenario.producers[0]?.config).not.toHaveProperty(["compression.type"]);
+    expect(model.notes).toEqual([{ name: "compression.type", key: null }]);
+    expect(() => resolved("", { "consumers[0].config.client.rack": "a" })).toThrow("not simulated");
+  });
+
   it.each([
     ["franzgo", 'Did you mean "franz-go"'],
     ["java@latest", "expected a version such as 2.8.0"],

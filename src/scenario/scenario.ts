@@ -8,7 +8,7 @@
 
 import { RandomStreams } from "../sim/index.ts";
 import { inPresentNames, type WithFormerNames, withFormerNames } from "../util/former-names.ts";
-import { withClients } from "./clients-schema.ts";
+import { expandClients, withClients } from "./clients-schema.ts";
 import { withConcerned } from "./concerned.ts";
 import { contradictions } from "./contradictions.ts";
 import { type Drawn, drawValues } from "./draw.ts";
@@ -19,7 +19,7 @@ import { withFocus } from "./focus/index.ts";
 import { steerProtocols, withGroupProtocols, withImpliedRelease } from "./group-protocol.ts";
 import { DEFAULT_KAFKA, kafkaOf, modeOfRelease, withReleaseDefaults } from "./kafka-release.ts";
 import { inItsMode, modeOf, withoutZooKeeper } from "./mode.ts";
-import { applyOverrides, type Override, overrideAt } from "./overrides.ts";
+import { applyOverrides, isOfNemesis, type Override, overrideAt } from "./overrides.ts";
 import {
   fitInternalTopics,
   fitTopics,
@@ -96,7 +96,7 @@ export function resolveScenario(
   const { kafka, file: written, others } = kafkaOf(own, implied, draw);
   const { mode, others: changes } = modeOf(others, kafka?.release.modes);
   const meant = inItsMode(written, modeOfRelease(kafka, mode), variant, draw);
-  const settled = settleSettings(meant);
+  const settled = settleSettings(meant, hasLibrary(meant, changes));
   const left: SettingNote[] = [];
   const { isShipped = false } = file;
   const base = isShipped ? yieldToFiles(settled.value, changes) : settled.value;
@@ -138,6 +138,13 @@ export function resolveScenario(
   const isOther = meant !== written || written !== own;
   const expected = outside === undefined || isOther ? demands : { ...demands, outside };
   return { scenario, drawn, notes: [...notes, ...settled.notes, ...left], expected, isShipped };
+}
+
+/** True if the workloads will run on a real client library, once the overrides are applied. */
+function hasLibrary(file: Fields, overrides: readonly Override[]): boolean {
+  const last = overrides.findLast((one) => /^clients(\.|$)/.test(one.key) && !isOfNemesis(one));
+  if (last !== undefined && last.key !== "clients") return true;
+  return expandClients(last?.value ?? file["clients"]) !== undefined;
 }
 
 /** Removes `transfers` and `streams` if their count is 0, which a random choice can produce. */

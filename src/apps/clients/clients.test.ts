@@ -51,7 +51,9 @@ describe("a user's driver", () => {
   it("is judged by what it reports, although nothing is on the wire", () => {
     const { violations, notes, coverage } = faulty("liar");
     expect(violations.map(({ check }) => check)).toContain("NoAcknowledgedWriteLost");
-    expect(notes).toContain("Without effect, because faulty.cjs has no equivalent: x");
+    expect(notes).toContain(
+      "Without effect, because the driver of faulty.cjs does not translate: x",
+    );
     const reason = "a real client library does not show its internal steps";
     expect(coverage.skipped).toContainEqual({ check: "TruncationIsReal", reason });
   });
@@ -165,6 +167,36 @@ clients: { library: franz-go, consumer: { isolation.level: read_uncommitted } }`
     expect(second.fingerprint).toBe(first.fingerprint);
   },
 );
+
+it.skipIf(lacks("python3"))("lets an option decide where a consumer without a group starts", () => {
+  const { history } = run(
+    `duration: 3s
+producers: [{ rate: 5 }]
+consumers: [{}]
+faults: [{ kill: c1, at: 0s, for: 2s }]
+clients: { library: librdkafka, consumer: { auto.offset.reset: largest } }`,
+    1,
+  );
+  const [first] = history.flatMap(({ f, value }) =>
+    f === "poll" ? (value[0]?.records ?? []) : [],
+  );
+  expect(first?.offset).toBeGreaterThan(0);
+});
+
+it.skipIf(lacks("go"))("translates compression and a reset by duration for franz-go", () => {
+  const {
+    verdict,
+    notes = [],
+    groups,
+  } = run(`kafka: 4.4
+duration: 3s
+producers: [{ rate: 5, config: { compression.type: gzip } }]
+consumers: [{ group: billing, config: { auto.offset.reset: "by_duration:P1DT1H" } }]
+clients: franz-go`);
+  expect(verdict).toBe("held");
+  expect(notes.join()).not.toContain("compression.type");
+  expect(groups?.[0]?.processed).toBeGreaterThan(0);
+});
 
 it.skipIf(lacks("go"))("runs a property on a library", () => {
   const workload = { duration: "3s", producers: [{ rate: 5 }] };

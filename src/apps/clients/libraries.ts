@@ -63,7 +63,7 @@ export function driverOf(clients: Clients, brokers?: InstrumentedKafka): Prepare
 function franzGoDriver(version: string): Program {
   const folder = built("franz-go", version, [], (made) => {
     const [major = 0, minor = 0] = version.split(".").map(Number);
-    const tags = major > 1 || minor >= 22 ? ["-tags", "consumerprotocol"] : [];
+    const tags = major > 1 || minor >= 22 ? ["-tags", "since122"] : [];
     writeFileSync(join(made, "go.mod"), "module driver\n\ngo 1.23\n");
     run("go", ["get", `github.com/twmb/franz-go/pkg/kgo@v${version}`], made);
     run("go", ["build", "-buildvcs=false", ...tags, "-o", "driver", "."], made);

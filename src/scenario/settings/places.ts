@@ -1,6 +1,7 @@
 /** Finds the sections of a scenario that hold Kafka settings, and normalizes them. */
 import type { Fields } from "../fields.ts";
 import type { SettingOwner } from "./aliases.ts";
+import { splitLibrarySettings } from "./library-settings.ts";
 import { type ReadSettings, readSettings, type SettingNote } from "./read-settings.ts";
 
 export interface SettledScenario {
@@ -23,8 +24,8 @@ export function placeOf(path: readonly PropertyKey[]): SettingOwner | null {
   return places[top as keyof typeof places] ?? null;
 }
 
-/** Converts all of a scenario's settings to Kafka's names and types. */
-export function settleSettings(value: Fields): SettledScenario {
+/** Converts all of a scenario's settings to Kafka's names and types. A real client library keeps more of them. */
+export function settleSettings(value: Fields, hasLibrary = false): SettledScenario {
   const notes: SettingNote[] = [];
   const names = new Map<string, ReadSettings["names"]>();
   const settle = (inner: unknown, path: readonly PropertyKey[]): unknown => {
@@ -32,10 +33,11 @@ export function settleSettings(value: Fields): SettledScenario {
     if (Array.isArray(inner)) return inner.map((one, i) => settle(one, [...path, i]));
     const place = placeOf(path);
     if (place !== null) {
-      const read = readSettings(inner as Fields, place);
+      const [own, others] = hasLibrary ? splitLibrarySettings(inner as Fields, place) : [{}, inner];
+      const read = readSettings(others as Fields, place);
       notes.push(...read.notes);
       if (read.names.size > 0) names.set(path.join("/"), read.names);
-      return read.config;
+      return { ...read.config, ...own };
     }
     const copy: { [field: string]: unknown } = {};
     for (const [field, part] of Object.entries(inner)) copy[field] = settle(part, [...path, field]);

@@ -103,7 +103,9 @@ export class Drivers implements ClientFactory {
     const { streams, producers, consumers, transfers } = this.#scenario;
     const isUsed = producers.length + consumers.length > 0 || transfers !== undefined;
     return [
-      ...(ignored === "" ? [] : [`Without effect, because ${name} has no equivalent: ${ignored}`]),
+      ...(ignored === ""
+        ? []
+        : [`Without effect, because the driver of ${name} does not translate: ${ignored}`]),
       ...(streams === undefined ? [] : [`streams ran on the model's clients, not on ${name}`]),
       ...(consumers.some(({ subscribe, commit }) => subscribe === "pattern" || commit === "async")
         ? [

@@ -4,6 +4,7 @@ package main
 import (
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -20,8 +21,21 @@ type settings struct {
 	commitsAutomatically bool
 }
 
-// It is nil before franz-go 1.22.
-var consumerProtocol kgo.Opt
+// These are nil before franz-go 1.22.
+var (
+	consumerProtocol kgo.Opt
+	lookback         func(time.Duration) kgo.Offset
+)
+
+var byDuration = regexp.MustCompile(`(?i)^by_duration:P(?:(\d+)D)?(?:T(.+))?$`)
+
+var codecs = map[string]func() kgo.CompressionCodec{
+	"none":   kgo.NoCompression,
+	"gzip":   kgo.GzipCompression,
+	"snappy": kgo.SnappyCompression,
+	"lz4":    kgo.Lz4Compression,
+	"zstd":   kgo.ZstdCompression,
+}
 
 var balancers = map[string]func() kgo.GroupBalancer{
 	"range":              kgo.RangeBalancer,
@@ -51,7 +65,7 @@ func translate(config, options map[string]string) (*settings, error) {
 	return s, nil
 }
 
-// apply returns false if the setting has no equivalent.
+// apply returns false if the driver does not translate the setting.
 func (s *settings) apply(name string, config map[string]string) bool {
 	value := config[name]
 	number, _ := strconv.Atoi(value)
@@ -70,6 +84,21 @@ func (s *settings) apply(name string, config map[string]string) bool {
 		s.add(kgo.ConsumerGroup(value))
 	case "group.instance.id":
 		s.add(kgo.InstanceID(value))
+	case "client.rack":
+		s.add(kgo.Rack(value))
+	case "compression.type":
+		codec, isKnown := codecs[value]
+		if !isKnown {
+			return false
+		}
+		s.add(kgo.ProducerBatchCompression(codec()))
+	case "auto.offset.reset":
+		start, isKnown := startOf(value, config["group.id"] != "")
+		if !isKnown {
+			return false
+		}
+		s.start = start
+		s.add(kgo.ConsumeResetOffset(start))
 	case "max.poll.records":
 		s.maxPollRecords = number
 	case "max.in.flight.requests.per.connection":
@@ -93,6 +122,25 @@ func (s *settings) apply(name string, config map[string]string) bool {
 	return true
 }
 
+// startOf translates auto.offset.reset. franz-go can demand a committed offset only in a group.
+func startOf(reset string, isInGroup bool) (kgo.Offset, bool) {
+	switch reset {
+	case "earliest":
+		return kgo.NewOffset().AtStart(), true
+	case "latest":
+		return kgo.NewOffset().AtEnd(), true
+	case "none":
+		return kgo.NewOffset().AtCommitted(), isInGroup
+	}
+	parts := byDuration.FindStringSubmatch(reset)
+	if parts == nil || lookback == nil {
+		return kgo.Offset{}, false
+	}
+	days, _ := strconv.Atoi(parts[1])
+	duration, err := time.ParseDuration(fmt.Sprint(24*days, "h", strings.ToLower(parts[2])))
+	return lookback(duration), err == nil
+}
+
 func (s *settings) choose(choice string) bool {
 	switch choice {
 	case "acks=all", "enable.idempotence=true", "isolation.level=read_uncommitted",
@@ -111,11 +159,6 @@ func (s *settings) choose(choice string) bool {
 		s.commitsAutomatically = true
 	case "enable.auto.commit=false":
 		s.add(kgo.DisableAutoCommit())
-	case "auto.offset.reset=earliest":
-		s.add(kgo.ConsumeResetOffset(s.start))
-	case "auto.offset.reset=latest":
-		s.start = kgo.NewOffset().AtEnd()
-		s.add(kgo.ConsumeResetOffset(s.start))
 	case "group.protocol=consumer":
 		if consumerProtocol == nil {
 			return false
@@ -146,6 +189,7 @@ func numeric(name string, number int) []kgo.Opt {
 		"retry.backoff.ms":                   {kgo.RetryBackoffFn(func(int) time.Duration { return millis })},
 		"metadata.max.age.ms":                {kgo.MetadataMaxAge(millis), kgo.MetadataMinAge(min(millis, 5*time.Second))},
 		"socket.connection.setup.timeout.ms": {kgo.DialTimeout(millis)},
+		"connections.max.idle.ms":            {kgo.ConnIdleTimeout(millis)},
 		"transaction.timeout.ms":             {kgo.TransactionTimeout(millis)},
 		"fetch.min.bytes":                    {kgo.FetchMinBytes(int32(number))},
 		"fetch.max.bytes":                    {kgo.FetchMaxBytes(int32(number))},

@@ -170,7 +170,8 @@ public final class Driver {
 
   private static Map<String, Object> translate(
       Request request, Set<String> known, Map<String, Object> reply) {
-    boolean isClassic = !"consumer".equals(request.config.get("group.protocol"));
+    String protocol = request.options.getOrDefault("group.protocol", request.config.get("group.protocol"));
+    boolean isClassic = !"consumer".equalsIgnoreCase(protocol);
     Map<String, Object> config = new HashMap<>();
     List<String> ignored = new ArrayList<>();
     request.config.forEach(

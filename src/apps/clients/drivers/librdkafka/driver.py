@@ -16,7 +16,8 @@ SAME_NAME = """
     socket.connection.setup.timeout.ms transactional.id transaction.timeout.ms isolation.level
     fetch.min.bytes fetch.max.bytes max.partition.fetch.bytes allow.auto.create.topics group.id
     group.protocol group.remote.assignor group.instance.id session.timeout.ms heartbeat.interval.ms
-    max.poll.interval.ms enable.auto.commit auto.commit.interval.ms
+    max.poll.interval.ms enable.auto.commit auto.commit.interval.ms compression.type client.rack
+    check.crcs connections.max.idle.ms enable.metrics.push
 """.split()
 OTHER_NAME = {
     "max.request.size": "message.max.bytes",
@@ -25,6 +26,11 @@ OTHER_NAME = {
     "request.timeout.ms": "socket.timeout.ms",
 }
 RESETS = {"earliest": "earliest", "latest": "latest", "none": "error"}
+# Where a consumer without a group starts, by librdkafka's values of auto.offset.reset.
+STARTS = {
+    **dict.fromkeys(("smallest", "earliest", "beginning"), kafka.OFFSET_BEGINNING),
+    **dict.fromkeys(("largest", "latest", "end"), kafka.OFFSET_END),
+}
 # The driver passes these to the library's calls.
 ARGUMENTS = ["max.block.ms", "max.poll.records"]
 CODES = {
@@ -78,12 +84,18 @@ def equivalent(name, value, config):
     return {} if name in ARGUMENTS else None
 
 
-def create(kind, config, options):
+def effective_config(request):
+    return {**request["config"], **request["options"]}
+
+
+def create(kind, request):
     """Returns the client and the names of the settings that it does not have."""
-    translated = {name: equivalent(name, value, config) for name, value in config.items()}
+    config, effective = request["config"], effective_config(request)
+    options = {name: value for name, value in request["options"].items() if name not in ARGUMENTS}
+    translated = {name: equivalent(name, value, effective) for name, value in config.items()}
     while True:
         properties = {"debug": "all"} if os.environ.get("DRIVER_LOG") else {"log_level": 2}
-        if kind is kafka.Consumer and "group.id" not in config:
+        if kind is kafka.Consumer and "group.id" not in effective:
             # confluent-kafka requires a group, which a consumer that only assigns never joins.
             properties.update({"group.id": config["client.id"], "enable.auto.commit": False})
         for part in translated.values():
@@ -101,8 +113,8 @@ def create(kind, config, options):
 
 class Producer:
     def __init__(self, request):
-        self.client, self.ignored = create(kafka.Producer, request["config"], request["options"])
-        self.timeout = int(request["config"].get("max.block.ms", 60000)) / 1000
+        self.client, self.ignored = create(kafka.Producer, request)
+        self.timeout = int(effective_config(request).get("max.block.ms", 60000)) / 1000
         self.is_open = True
         threading.Thread(target=self.serve_callbacks, daemon=True).start()
 
@@ -152,11 +164,11 @@ class Producer:
 
 class Consumer:
     def __init__(self, request):
-        config = request["config"]
-        self.client, self.ignored = create(kafka.Consumer, config, request["options"])
+        config = effective_config(request)
+        self.client, self.ignored = create(kafka.Consumer, request)
         self.most = int(config.get("max.poll.records", 500))
-        is_latest = config["auto.offset.reset"] == "latest"
-        self.start = kafka.OFFSET_END if is_latest else kafka.OFFSET_BEGINNING
+        # Nothing is stored, so the library then reports that it has no offset.
+        self.start = STARTS.get(config["auto.offset.reset"], kafka.OFFSET_STORED)
         self.has_rebalanced = False
         if "topics" in request:
             self.client.subscribe(
