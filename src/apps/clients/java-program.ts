@@ -60,7 +60,7 @@ function patchedClasses(module: string, patch: string): ChangedClasses {
 /** Returns another argument file, whose launcher reports the probes in `jar`. */
 function withClassesFirst(module: string, jar: string): string {
   const classPath = [jar, ...programOfArguments(module).classPath].join(":");
-  const text = `-cp ${JSON.stringify(classPath)} ${LAUNCHER} none Driver\n`;
+  const text = `-cp ${JSON.stringify(classPath)} ${LAUNCHER} Driver\n`;
   const write = (made: string): void => writeFileSync(join(made, ARGUMENTS), text);
   return join(cached("client-patches", [text], write), ARGUMENTS);
 }

@@ -54,7 +54,7 @@ describe.skipIf(!hasTools)("a patch", { timeout: 120_000 }, () => {
       jars: `${jar}:${classPath}`,
       logging: [],
       jvmOptions: ["-Xverify:remote"],
-      changed: { jar, isRedefined: false },
+      changedJar: jar,
       probed: (probe: number) => probes.add(probe),
     };
     const disk = new RealDisk(join(folder.path, `b${builds}`, "disk"), isIndex);

@@ -36,7 +36,7 @@ import {
 } from "./kafka-jars.ts";
 import { isForTrials } from "./releases.ts";
 import { checkPlatform } from "./required-tools.ts";
-import { warmImage } from "./warm-image.ts";
+import { redefinedImage, warmImage } from "./warm-image.ts";
 
 export type { Installation };
 
@@ -85,27 +85,20 @@ async function install(kafka: string, options: InstallOptions): Promise<Installa
   const jvmOptions = checkedJvmOptions(changes);
   const release = await installFiles(kafka, say);
   const classes = await classesOf(release, changes, say);
-  const withClasses = async (isRedefined: boolean): Promise<Installation> => {
-    if (classes === null) return release;
-    const jar = isRedefined ? classes.redefiningJar : classes.jar;
-    const files = isRedefined ? release : await installFiles(kafka, say, jar);
-    return {
-      ...files,
-      changed: { jar, isRedefined },
-      changedCode: classes.code,
-      changedJar: classes.jar,
-    };
-  };
+  const changed = classes === null ? {} : { changedCode: classes.code, changedJar: classes.jar };
+  const withClassesFirst = async (): Promise<Installation> =>
+    classes === null ? release : { ...(await installFiles(kafka, say, classes.jar)), ...changed };
   if (start === "warm") {
     if (classes?.obstacle != null) {
       say(`the change needs its own warm image (or --cold), because ${classes.obstacle}`);
     }
-    const installation = { ...(await withClasses(classes?.obstacle === null)), jvmOptions };
-    const image = await imageOf(installation, options);
-    if (image !== undefined) return { ...installation, image };
+    const redefined = classes?.obstacle === null ? classes.redefiningJar : undefined;
+    const code = redefined === undefined ? await withClassesFirst() : { ...release, ...changed };
+    const image = await imageOf({ ...code, jvmOptions }, options, redefined);
+    if (image !== undefined) return { ...code, jvmOptions, image };
   }
   // The archive is shared, so it is made without the user's options.
-  return { ...withArchive(await withClasses(false), say), jvmOptions };
+  return { ...withArchive(await withClassesFirst(), say), jvmOptions };
 }
 
 /** Returns null if there is neither a patch nor a base. */
@@ -120,15 +113,18 @@ async function classesOf(
   return changedClasses({ classPath, patch, base: classPathOf(folder) }, say);
 }
 
-/** Returns undefined, and says why, if JVMs have to start cold. */
+/** Returns undefined, and says why, if JVMs have to start cold. `redefined` is a jar of changed classes. */
 export async function imageOf(
   installation: Installation,
   { isRequired, say, progress }: InstallOptions,
+  redefined?: string,
 ): Promise<Installation["image"]> {
   const { version, jvmOptions = [] } = installation;
   const task = `warming up a JVM with Kafka ${[version, ...jvmOptions].join(" ")} (once)`;
   try {
-    return await warmImage(installation, { say, progress: (percent) => progress?.(task, percent) });
+    const progressOf = (percent: number): void => progress?.(task, percent);
+    const image = await warmImage(installation, { say, progress: progressOf });
+    return redefined === undefined ? image : redefinedImage(image, redefined, say);
   } catch (error) {
     if (!(error instanceof NoImage)) throw error;
     if (isRequired === true) {

@@ -6,6 +6,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import {
   cachedImage,
+  cachedSmallImage,
   type ImageReporter,
   type JvmImage,
   NoImage,
@@ -36,6 +37,8 @@ const SERVERS = [4, 5, 6];
 const KRAFT = "KRaftNodes";
 const ZOOKEEPER = "ZooKeeperNodes";
 const portOf = (node: number, kind = 0) => 9000 + 100 * kind + node;
+
+const REDEFINER = "kafkatrial.changes.Redefiner";
 
 const OPTIONS = [
   // The heap has its full size from the start, because an image's free pages cost nothing.
@@ -75,6 +78,15 @@ export async function warmImage(kafka: Installation, reporter: ImageReporter): P
   };
   const command = ["WarmUp", String(major), smallSegmentKey(kafka.version), ...modes];
   return cachedImage({ options, command, prepare }, reporter);
+}
+
+/**
+ * Returns a copy of an image in which the jar's classes have been redefined. A redefinition visits all loaded
+ * classes, which would cost each node more than its startup. Throws NoImage.
+ */
+export function redefinedImage(parent: JvmImage, jar: string, say: ImageReporter["say"]): JvmImage {
+  const redefinition = { parent, options: ["-cp", jar], command: [REDEFINER, jar] };
+  return cachedSmallImage(redefinition, { say, progress: () => {} });
 }
 
 /** Returns the path of the warm-up's jar. Throws NoImage if it does not compile against these jars. */

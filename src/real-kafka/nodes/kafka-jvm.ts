@@ -39,8 +39,8 @@ export interface Code {
   readonly addedJar?: string;
   /** The user's JVM options, which override ours. An image already has them. */
   readonly jvmOptions?: readonly string[];
-  /** The jar with the changed classes. Unless a restored JVM has to redefine them, it is in `jars`. */
-  readonly changed?: { readonly jar: string; readonly isRedefined: boolean };
+  /** The launcher and the changed classes with their probes. They are in `jars` or in the image. */
+  readonly changedJar?: string;
   readonly probed?: JvmOptions["probed"];
 }
 
@@ -61,8 +61,6 @@ export interface Installation extends Code {
   readonly formatted: string;
   readonly changes?: KafkaChanges;
   readonly changedCode?: ChangedCode;
-  /** The changed classes with their probes, for the front of a class path. */
-  readonly changedJar?: string;
 }
 
 /** `commandLine` is the command line: JVM options, the main class and its arguments. */
@@ -74,10 +72,10 @@ type Options = Omit<JvmOptions, "hosts" | "startsIn"> & {
 
 export function kafkaJvm(world: World, code: Code, options: Options): Jvm {
   const { context, disk, commandLine, delay = 0 } = options;
-  const { image, sharing = [], logging, jars, addedJar, changed, probed } = code;
+  const { image, sharing = [], logging, jars, addedJar, changedJar, probed } = code;
   disk.begin(context);
   if (image !== undefined) markUsed(image.folder);
-  if (changed !== undefined) markUsed(dirname(changed.jar));
+  if (changedJar !== undefined) markUsed(dirname(changedJar));
   const jvmOptions =
     image === undefined
       ? [...sharing, ...logging, HEAP, ...COLD_OPTIONS, ...(code.jvmOptions ?? []), "-cp", jars]
@@ -88,7 +86,7 @@ export function kafkaJvm(world: World, code: Code, options: Options): Jvm {
     probed,
     commandLine: [
       ...jvmOptions,
-      ...(changed === undefined ? commandLine : launched(commandLine, changed)),
+      ...(changedJar === undefined ? commandLine : launched(commandLine)),
     ],
     exited(exitCode, reason) {
       const failure = RESTORE_FAILED.exec(reason ?? "")?.[0];
@@ -102,13 +100,9 @@ export function kafkaJvm(world: World, code: Code, options: Options): Jvm {
 }
 
 /** Puts the launcher between a command line's options and its main class. */
-function launched(
-  commandLine: readonly string[],
-  { jar, isRedefined }: NonNullable<Code["changed"]>,
-): string[] {
+function launched(commandLine: readonly string[]): string[] {
   const main = commandLine.findIndex(
     (word, i) => !word.startsWith("-") && commandLine[i - 1] !== "-cp",
   );
-  const launcher = isRedefined ? ["-cp", jar, LAUNCHER, jar] : [LAUNCHER, "none"];
-  return [...commandLine.slice(0, main), ...launcher, ...commandLine.slice(main)];
+  return commandLine.toSpliced(main, 0, LAUNCHER);
 }

@@ -108,6 +108,18 @@ describe.skipIf(missing !== "" || process.arch !== "x64")("a JVM image", () => {
     expect(run(image, ["Warmed", "report"])[1]).toBe("accepted 500000");
   });
 
+  it("saves a restored process as another image, which does not need its parent", async () => {
+    const command = ["Warmed", "redefine", join(folder, "Decision.class")];
+    const reporter = { say: () => {}, progress: () => {} };
+    const child = await cachedImage({ options: [], command, parent: image }, reporter);
+    renameSync(image.folder, `${image.folder}.away`);
+    const [first, second] = ["1", "2"].map((seed) => run(child, ["Warmed", "report"], seed));
+    renameSync(`${image.folder}.away`, image.folder);
+    expect(first).toEqual([expect.anything(), "accepted 600000", expect.anything(), "exit 0"]);
+    expect(first[2]).not.toBe(second[2]);
+    expect(run(image, ["Warmed", "report"])[1]).toBe("accepted 500000");
+  });
+
   it("is unavailable on another processor architecture", async () => {
     const arch = vi.spyOn(process, "arch", "get").mockReturnValue("arm64");
     const attempt = imageOf().finally(() => arch.mockRestore());

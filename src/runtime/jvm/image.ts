@@ -30,6 +30,11 @@ export interface WarmUp {
   readonly command: readonly string[];
   /** Writes the files that the warm-up needs into its working directory. */
   readonly prepare?: (disk: string) => void;
+  /**
+   * If set, the warm-up continues from this image instead of starting a JVM, and `options` are limited to
+   * those of a restored process.
+   */
+  readonly parent?: JvmImage;
 }
 
 /** No image is available. The program can still run on a fresh JVM. */
@@ -82,7 +87,8 @@ export function imageIn(folder: string): JvmImage {
 }
 
 /** Everything besides the JDK and the agent that determines an image's contents. */
-export function identityOf({ options, command }: WarmUp): string[] {
+export function identityOf({ options, command, parent }: WarmUp): string[] {
+  if (parent !== undefined) return [parent.folder, ...options, ...command];
   // Compiled code uses this processor's instructions.
   const processor = /^flags.*/m.exec(readFileSync("/proc/cpuinfo", "utf8"))?.[0] ?? "";
   return [processor, AGENT, ...IMAGE_OPTIONS, ...options, ...command];
@@ -91,16 +97,17 @@ export function identityOf({ options, command }: WarmUp): string[] {
 /** Runs the warm-up and writes the image into its folder. Throws NoImage. */
 export function saveImage(
   image: JvmImage,
-  { options, command, prepare }: WarmUp,
+  { options, command, prepare, parent }: WarmUp,
   onTurn: (percent: number) => void = () => {},
 ): void {
   const folder = join(image.folder, "warm-up");
   mkdirSync(join(folder, "disk"), { recursive: true });
   prepare?.(join(folder, "disk"));
-  const commandLine = [...IMAGE_OPTIONS, ...options, "kafkatrial.Image", ...command];
+  const fixed = parent === undefined ? IMAGE_OPTIONS : [];
+  const commandLine = [...fixed, ...options, "kafkatrial.Image", ...command];
   // More arenas would only add mappings, because one thread runs at a time.
   const { exit, output, console } = run(
-    { folder, commandLine, env: { MALLOC_ARENA_MAX: "1" } },
+    { folder, commandLine, image: parent, env: { MALLOC_ARENA_MAX: "1" } },
     onTurn,
   );
   if (exit === "stuck")

@@ -31,7 +31,7 @@
 
 export { INODES, JvmDisk } from "./disk.ts";
 export { NoImage, type WarmUp } from "./image.ts";
-export { cachedImage, type ImageReporter } from "./image-cache.ts";
+export { cachedImage, cachedSmallImage, type ImageReporter } from "./image-cache.ts";
 export { installation } from "./installation.ts";
 export { type DiskOfJvm, Jvm, type JvmNetwork, type JvmOptions } from "./jvm.ts";
 export { warmTrialFolder } from "./native-processes.ts";

@@ -9,6 +9,7 @@
 #include <fcntl.h>
 #include <sched.h>
 #include <signal.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
 #include <unistd.h>
@@ -59,6 +60,12 @@ static void continueThreads(void) {
   continueThread(first);
 }
 
+/* The program break is next to the restore program, which is not saved. With a page in its way, malloc uses mmap. */
+static void blockProgramBreak(void) {
+  uint64_t next = ((uint64_t)syscall(SYS_brk, 0) + PAGE - 1) / PAGE * PAGE;
+  mmap((void *)next, PAGE, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED_NOREPLACE, -1, 0);
+}
+
 /* Runs on the restore program's stack, with the first thread's thread-local storage. */
 void resumeProcess(int count, char **arguments) {
   /* Each thread gets its own signal mask back when it returns from the handler. */
@@ -68,7 +75,9 @@ void resumeProcess(int count, char **arguments) {
   for (int i = 1; i <= SIGNALS; i++)
     if (saved.actions[i].handler) syscall(SYS_rt_sigaction, i, &saved.actions[i], NULL, sizeof allSignals);
   for (int i = 0; i < saved.openCount; i++) reopen(&saved.openFiles[i]);
+  options.savesImage = 0;
   readOptions(arguments[0]);
+  if (options.savesImage) blockProgramBreak();
   javaArguments = arguments + 1;
   javaWordCount = count - 1;
   /* The sandbox names the process ID and the working directory, and new threads inherit it. */

@@ -35,6 +35,7 @@ static int image;
 static int writer;       /* the ID of the thread that writes the image */
 static int stoppedCount;
 static char workingDirectory[PATH_MAX];
+static int isRestored;   /* this process was itself restored from an image */
 
 static int threadId(void) { return (int)syscall(SYS_gettid); }
 
@@ -42,6 +43,9 @@ static int threadId(void) { return (int)syscall(SYS_gettid); }
 
 /* True for the warm-up's own files, which no restored process needs. */
 static int isScratch(const char *path) { return !strncmp(path, workingDirectory, strlen(workingDirectory)); }
+
+/* An image copies what it needs from its parent, so that the cache can evict either one. */
+static int isParentImage(const char *path) { return isRestored && !strcmp(strrchr(path, '/'), "/image"); }
 
 /* Returns the file's index in the header. */
 static int dependOn(const char *path) {
@@ -156,9 +160,10 @@ static void storeMapping(char *line, int isModified) {
   uint64_t offset = strtoull(line + 5, &line, 16);
   const char *name = line + strcspn(line, "/[");
   if (from >= HIGHEST_ADDRESS || !strncmp(name, "[vvar", 5)) return;
+  if (isRestored && from < LOWEST_ADDRESS) return; /* the restore program */
   if (!strcmp(name, "[vdso]")) storeVdso(from, to);
   else if (protection == PROT_NONE || isScratch(name)) addRegion(from, to, ZEROS, protection, 0, NO_FILE);
-  else if (name[0] == '/' && !isModified) addRegion(from, to, IN_FILE, protection, offset, dependOn(name));
+  else if (name[0] == '/' && !isModified && !isParentImage(name)) addRegion(from, to, IN_FILE, protection, offset, dependOn(name));
   else storeSparse(from, to, protection);
 }
 
@@ -180,8 +185,21 @@ static void storeMemory(void) {
   }
 }
 
+/*
+ * glibc caches the program break. The first JVM's is far above that of any restored process, so the kernel
+ * refuses to move it there. A restored process's own value could be below that of the next one, and glibc
+ * would then take unmapped memory for its heap.
+ */
+static void keepFirstProgramBreak(void) {
+  extern void *__curbrk;
+  static void *first;
+  if (isRestored) __curbrk = first;
+  else first = __curbrk;
+}
+
 static _Noreturn void writeImage(void) {
   ImageHeader *header = &saved.header;
+  keepFirstProgramBreak();
   for (int i = 1; i <= SIGNALS; i++) syscall(SYS_rt_sigaction, i, NULL, &saved.actions[i], sizeof(uint64_t));
   for (int i = 0; i < saved.threadCount; i++)
     if (saved.threads[i].isFirst) header->tls = (uint64_t)saved.threads[i].tls;
@@ -253,13 +271,16 @@ static void *findTidOffset(void *unused) {
 }
 
 void saveImage(void) {
+  isRestored = saved.header.magic == IMAGE_MAGIC;
+  memset(&saved, 0, sizeof saved);
+  stoppedCount = 0;
   pthread_t finder;
   if (pthread_create(&finder, NULL, findTidOffset, NULL) != 0) die("cannot start a thread");
   pthread_join(finder, NULL);
   findVdsoFunctions();
   if (getcwd(workingDirectory, sizeof workingDirectory) == NULL) die("no working directory");
   /* A restored process has another program break. malloc copes if it cannot grow there, but not if it cannot shrink. */
-  malloc_trim(0);
+  if (!isRestored) malloc_trim(0);
   mallopt(M_TRIM_THRESHOLD, -1);
   struct sigaction action = {.sa_handler = onStop, .sa_flags = SA_RESTART};
   sigfillset(&action.sa_mask);

@@ -18,7 +18,7 @@ public final class Changes {
   private static final LocalDateTime FIXED_TIME = LocalDateTime.of(2020, 1, 1, 0, 0);
   /** A class file's major version is its Java version plus this. */
   private static final int VERSION_OFFSET = 44;
-  /** Every node redefines the classes at every start, so an image pays off if there are more. */
+  /** Redefined methods are interpreted, so a full warm-up pays off if more classes have changed. */
   private static final int MAX_REDEFINED = 50;
 
   private final Map<String, byte[]> release;
