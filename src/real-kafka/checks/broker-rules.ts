@@ -17,6 +17,7 @@ import type { Message } from "../network/broker-traffic.ts";
 import type { RealDisk } from "../nodes/real-disk.ts";
 import { WorkingTime } from "../watchers/working-time.ts";
 import { FetchSteps } from "./fetch-steps.ts";
+import { FollowerSteps } from "./follower-steps.ts";
 import { type LeaderSources, LeaderSteps } from "./leader-steps.ts";
 import { type LogChange, recoveryPointStep, retentionStep } from "./log-steps.ts";
 import { TransactionRules, type TransactionSources } from "./transaction-rules.ts";
@@ -29,6 +30,10 @@ export interface BrokerParts extends Pick<TransactionSources, "checkIntervalMs" 
   readonly node: SimNode;
   readonly world: World;
   readonly shadow: KafkaShadow;
+  /** False if the release applies a Fetch response of an older leader epoch, as in KAFKA-18991. */
+  readonly fencesResponses: boolean;
+  /** False if the followers truncate in a way that the steps are not derived for. */
+  readonly seesFollowers: boolean;
   folderOf(name: string): string;
   /** True if the batches of a topic may have been removed or rewritten. */
   mayBeCompacted(topic: string): boolean;
@@ -36,6 +41,8 @@ export interface BrokerParts extends Pick<TransactionSources, "checkIntervalMs" 
 
 export class BrokerRules {
   readonly time = new WorkingTime();
+  /** Null unless `seesFollowers`. */
+  readonly followers: FollowerSteps | null;
   readonly #parts: BrokerParts;
   readonly #replicas = new Map<string, ReplicaState>();
   readonly #limits = new Map<string, ReplicaLimits>();
@@ -50,8 +57,16 @@ export class BrokerRules {
   #latestWall = 0;
 
   constructor(parts: BrokerParts) {
-    const { id, checkIntervalMs, isObserved } = parts;
+    const { id, checkIntervalMs, isObserved, fencesResponses, shadow } = parts;
     this.#parts = parts;
+    this.followers = parts.seesFollowers
+      ? new FollowerSteps({
+          ...{ broker: id, replicas: this.#replicas, fencesResponses },
+          brokerAt: (node) => [...shadow.nodes].find(([, one]) => one === node)?.[0] ?? -1,
+          logOf: (state) => this.#logOf(state),
+          observe: (step) => this.#observe(step),
+        })
+      : null;
     this.#fetches = new FetchSteps(id, this.#replicas, (step) => this.#observe(step));
     this.#transactions = new TransactionRules(id, {
       ...{ checkIntervalMs, isObserved },
@@ -68,6 +83,8 @@ export class BrokerRules {
   /** Called before the report has become observations. */
   reporting(report: Report): void {
     if (report.kind === "transactions") this.#transactions.reported(report);
+    else if (report.kind === "replica") this.followers?.changing(report);
+    else if (report.kind === "derived") this.followers?.derived(report);
   }
 
   /** Called after that. */
@@ -101,7 +118,9 @@ export class BrokerRules {
   turnEnded(): void {
     const { world, node } = this.#parts;
     const wall = this.#readWall();
-    this.time.turnEnded(world.now, (node.disk as RealDisk).isSyncing);
+    const { isSyncing } = node.disk as RealDisk;
+    this.time.turnEnded(world.now, isSyncing);
+    this.followers?.turnEnded(isSyncing);
     if (world.now - this.#reviewedAt < REVIEW_EVERY) return;
     this.#reviewedAt = world.now;
     for (const leader of this.#leaders.values()) leader.review(this.time.elapsed);

@@ -1,22 +1,13 @@
 /** Derives steps from the Fetch requests that one real broker process receives. */
 import type { FetchEpochChecked } from "../../model/kafka/steps.ts";
-import { type AnyApi, WIRE_APIS } from "../../protocol/apis.ts";
+import { WIRE_APIS } from "../../protocol/apis.ts";
 import { ErrorCode } from "../../protocol/errors.ts";
-import { readRequestHeader, readResponseBody } from "../../protocol/frame.ts";
 import type { FetchRequest, FetchResponse } from "../../protocol/messages/data.ts";
-import { Reader } from "../../protocol/reader.ts";
 import type { ReplicaState } from "../decode/probe-reports.ts";
 import type { Message } from "../network/broker-traffic.ts";
+import { type Place, readRequest, readResponse } from "../network/fetch-exchanges.ts";
 
 const { Fetch } = WIRE_APIS;
-const LENGTH = 4;
-const CORRELATION_ID = 4;
-
-/** Depending on its version, a message names a topic or gives its id. */
-interface Topic {
-  readonly topic: string;
-  readonly topicId?: string;
-}
 
 /** A partition that was requested in a leader epoch other than the broker's. */
 interface Mismatch {
@@ -53,21 +44,12 @@ export class FetchSteps {
   /** Called with each message between this broker and another JVM that has connected to it. */
   served(message: Message, request?: Message): void {
     if (message.type === "Fetch.request") {
-      const reader = new Reader(message.bytes, LENGTH);
-      const { version } = readRequestHeader(reader);
-      // A build may have a newer version, whose new fields are most likely tagged.
-      const body = Fetch.request.read(reader, Math.min(version, Fetch.versions[1]));
+      const { body } = readRequest(Fetch, message);
       const follower = Math.max(body.replicaId, body.replicaState.replicaId);
       this.requested(message, body.topics, follower);
     } else if (request !== undefined && this.#mismatches.has(request)) {
-      const { version } = readRequestHeader(new Reader(request.bytes, LENGTH));
-      const reader = new Reader(message.bytes, LENGTH + CORRELATION_ID);
-      const body = readResponseBody(
-        Fetch as unknown as AnyApi,
-        Math.min(version, Fetch.versions[1]),
-        reader,
-      );
-      this.responded(request, body as FetchResponse);
+      const body = readResponse(Fetch, readRequest(Fetch, request).version, message);
+      this.responded(request, body as unknown as FetchResponse);
     }
   }
 
@@ -79,7 +61,7 @@ export class FetchSteps {
         const key = `${follower} ${topic.topic || topic.topicId} ${partition}`;
         if (follower >= 0 && fetchOffset > (this.#fetched.get(key) ?? -1))
           this.#fetched.set(key, fetchOffset);
-        const state = this.#stateOf(topic, partition);
+        const state = findReplica(this.#replicas, { ...topic, partition });
         if (state === undefined || requested < 0 || requested === state.leaderEpoch) continue;
         mismatches.push({ requested, state });
       }
@@ -111,15 +93,18 @@ export class FetchSteps {
       });
     }
   }
-
-  #stateOf(topic: Topic, partition: number): ReplicaState | undefined {
-    for (const state of this.#replicas.values()) {
-      if (state.partition === partition && isTopicOf(state, topic)) return state;
-    }
-    return undefined;
-  }
 }
 
-function isTopicOf(state: ReplicaState, { topic, topicId }: Topic): boolean {
+export function findReplica(
+  replicas: ReadonlyMap<string, ReplicaState>,
+  place: Place,
+): ReplicaState | undefined {
+  for (const state of replicas.values()) {
+    if (state.partition === place.partition && isTopicOf(state, place)) return state;
+  }
+  return undefined;
+}
+
+function isTopicOf(state: ReplicaState, { topic, topicId }: Omit<Place, "partition">): boolean {
   return topic ? topic === state.topic : topicId === state.topicId;
 }

@@ -29,7 +29,7 @@ import { FailureWatcher } from "./failure-watcher.ts";
 import { KnownFailures } from "./known-failures.ts";
 import { awaitOpenTransactions } from "./open-transactions.ts";
 import { verifyFiles } from "./replica-files.ts";
-import { MODEL_ONLY, WITHOUT_REPLICATED_TRANSACTIONS } from "./unobservable.ts";
+import { MODEL_ONLY, seesFollowers, WITHOUT_REPLICATED_TRANSACTIONS } from "./unobservable.ts";
 
 interface Parts {
   readonly world: World;
@@ -38,10 +38,13 @@ interface Parts {
   readonly shadow: KafkaShadow;
   readonly brokers: BrokerWatcher;
   readonly offsetsRetentionMinutes: number;
+  /** The release that runs, such as `4.4.0`. */
+  readonly version: string;
   readonly configOf: (broker: number) => BrokerConfig;
   readonly report: (finding: Finding) => void;
 }
 
+const WITHOUT_FENCED_RESPONSES = /^(3\.9|4\.0)\.0\b/;
 const COMPACTS = /cleanup\.policy":"[^"]*compact/;
 
 export class RealChecks {
@@ -100,9 +103,11 @@ export class RealChecks {
   }
 
   #started(id: number, node: SimNode): void {
-    const { world, shadow, brokers, scenario, configOf } = this.#parts;
+    const { world, shadow, brokers, scenario, configOf, version } = this.#parts;
     const rules = new BrokerRules({
       ...{ id, node, world, shadow, ...brokers.sourcesOf(id) },
+      fencesResponses: !WITHOUT_FENCED_RESPONSES.test(version),
+      seesFollowers: seesFollowers(scenario, version),
       checkIntervalMs: configOf(id)["transaction.abort.timed.out.transaction.cleanup.interval.ms"],
       mayBeCompacted: (topic) => mayBeCompacted(scenario, topic),
     });

@@ -4,6 +4,7 @@ import { CONSUMER_STEPS } from "../../checks/invariants/steps/consumer.ts";
 import { FOLLOWER_STEPS } from "../../checks/invariants/steps/follower.ts";
 import { STEP_RULES } from "../../checks/invariants/steps/index.ts";
 import { LOG_STATE } from "../../checks/invariants/steps/log-state.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
 
 /** Invariants that would run on real Kafka, but on data that cannot show a violation or is incomplete. */
 export const UNOBSERVABLE: ReadonlyMap<string, string> = new Map([
@@ -14,14 +15,24 @@ export const UNOBSERVABLE: ReadonlyMap<string, string> = new Map([
     "ZabTotalOrder",
     "the order in which a real server applies transactions is inferred from its log",
   ],
-  ...Object.keys(FOLLOWER_STEPS.guarantees).map(
-    (check) => [check, "only the model reports which responses a follower applies"] as const,
-  ),
 ]);
+
+/** Before 3.9, and with an older inter-broker protocol, followers truncate in other ways. */
+export function seesFollowers({ cluster }: Scenario, version: string): boolean {
+  const isOld = /^(2\.|3\.[0-8]\.)/.test(version);
+  return !isOld && cluster.config["inter.broker.protocol.version"] === undefined;
+}
+
+export function unobservableIn(scenario: Scenario, version: string): ReadonlyMap<string, string> {
+  if (seesFollowers(scenario, version)) return UNOBSERVABLE;
+  const reason = "the responses that a follower applies are derived only since Kafka 3.9";
+  const ofFollowers = Object.keys(FOLLOWER_STEPS.guarantees).map((one) => [one, reason] as const);
+  return new Map([...UNOBSERVABLE, ...ofFollowers]);
+}
 
 /** The step rules that the probe, the files and the wire give enough data for. */
 const OBSERVED_STEPS = [
-  ...[CLIENT_METADATA_STEPS, CONSUMER_STEPS, LOG_STATE].flatMap(({ guarantees }) =>
+  ...[CLIENT_METADATA_STEPS, CONSUMER_STEPS, FOLLOWER_STEPS, LOG_STATE].flatMap(({ guarantees }) =>
     Object.keys(guarantees),
   ),
   ...["IsrChangesAuthorized", "BrokersUseCommittedState", "ProducerIdsUnique"],

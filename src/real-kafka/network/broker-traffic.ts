@@ -26,6 +26,14 @@ export interface Message {
 /** For a response that this process sends, `request` is the message that it responds to. */
 export type TrafficListener = (message: Message, request?: Message) => void;
 
+/** The other end of a connection that this process has opened. Each connection has its own object. */
+export interface Peer {
+  readonly node: number;
+}
+
+/** Called with each request that this process sends to another, and with each response. */
+export type OutboundListener = (message: Message, peer: Peer) => void;
+
 const LARGEST = 1 << 30;
 const SHORTEST = 4;
 const LENGTH = 4;

@@ -4,7 +4,7 @@ import type { ProcessContext, World } from "../../sim/index.ts";
 import { CLIENT_PORT, CONTROLLER_PORT } from "../nodes/broker-settings.ts";
 import {
   acceptTraffic,
-  type Message,
+  type OutboundListener,
   openTraffic,
   type TrafficListener,
 } from "./broker-traffic.ts";
@@ -24,7 +24,7 @@ export interface KafkaNetwork extends JvmNetwork {
 export function kafkaNetwork(
   world: World,
   context: ProcessContext,
-  onOutbound?: (message: Message) => void,
+  onOutbound?: OutboundListener,
   served?: TrafficListener,
 ): KafkaNetwork {
   const tcp = tcpOf(world, context);
@@ -36,7 +36,8 @@ export function kafkaNetwork(
       if (!KAFKA_PORTS.includes(port)) return tcp.connect(host, port, handler);
       const node = world.nodes.find(({ id, name }) => name === host || addressOfNode(id) === host);
       if (node === undefined) return null;
-      return openTraffic(context, { node: node.id, port }, handler, onOutbound);
+      const to = { node: node.id, port };
+      return openTraffic(context, to, handler, (message) => onOutbound?.(message, to));
     },
     listen(port, accept) {
       if (!KAFKA_PORTS.includes(port)) return tcp.listen(port, accept);

@@ -35,7 +35,14 @@ const READ_EVERY = 100 * MILLISECOND;
 /** The hash of metadata that is not in the committed log. */
 const NOT_COMMITTED = 0;
 
-interface Broker {
+interface BrokerSources {
+  /** Returns the log directories of a starting process. */
+  findFolders(): readonly string[];
+  /** The highest log start offset that the process has fetched for a replica, if that is known. */
+  leaderStartOf?(name: string): number | undefined;
+}
+
+interface Broker extends BrokerSources {
   readonly id: number;
   folders: readonly string[];
   onlineFolders: number;
@@ -78,9 +85,9 @@ export class BrokerWatcher {
     });
   }
 
-  /** `findFolders` returns the log directories of a starting process. */
-  watcher(id: number, findFolders: () => readonly string[]): Watcher {
+  watcher(id: number, sources: BrokerSources): Watcher {
     const broker: Broker = {
+      ...sources,
       id,
       folders: [],
       onlineFolders: 0,
@@ -97,7 +104,7 @@ export class BrokerWatcher {
     this.#brokers.push(broker);
     return {
       started: (context) => {
-        broker.folders = findFolders();
+        broker.folders = broker.findFolders();
         this.#started(broker, context.node);
       },
       reported: (report) => this.#reported(broker, report),
@@ -496,7 +503,8 @@ function reasonOfLogStart(
   { view, leads }: WatchedReplica,
   offset: number,
 ): LogStartMoved["reason"] {
-  if (!leads && offset === view.newestLeader?.logStartOffset) return "leader";
+  const isFetched = offset <= (broker.leaderStartOf?.(view.name) ?? offset);
+  if (!leads && isFetched && offset === view.newestLeader?.logStartOffset) return "leader";
   if (segmentsIn(folderOf(broker, view.name)).includes(offset)) return "retention";
   return leads ? "deleteRecords" : "leader";
 }

@@ -48,8 +48,8 @@ export function withZooKeeper(watcher: Watcher, parts: ZooKeeperBrokerParts): Wa
       const control = controlRequestIn(message);
       if (control !== null) process?.received(control);
     },
-    heard(message) {
-      watcher.heard?.(message);
+    heard(message, peer) {
+      watcher.heard?.(message, peer);
       const control = controlRequestIn(message);
       if (control !== null) process?.sentToBroker(control);
     },

@@ -11,10 +11,13 @@ import { epochEnd, replicaOf, replicaRule, stepRule, trackStaleResponses } from 
 
 export const FOLLOWER_STEPS = {
   guarantees: {
-    FollowerObeysCurrentLeader: stepRule(
-      "A follower applies only responses of its current leader and epoch, and takes its high watermark and log start from them.",
-      "[REP-81], [REP-82], KAFKA-7786, KAFKA-18991",
-    ),
+    FollowerObeysCurrentLeader: {
+      ...stepRule(
+        "A follower applies only responses of its current leader and epoch, and takes its high watermark and log start from them.",
+        "[REP-81], [REP-82], KAFKA-7786, KAFKA-18991",
+      ),
+      modelOnly: "that it discards a stale response that would not change its log",
+    },
     FollowerReconcilesFirst: stepRule(
       "In each leader epoch, a follower reconciles its log with the leader's before it applies fetched data.",
       "[REP-80], [REP-84], [REP-85], KIP-101",
@@ -84,7 +87,7 @@ function watchResponses(context: CheckContext, followerOf: FollowerOf): void {
       at,
       responseProblem(step, replica, usesEpochs) ?? omissionOf(previous, step, replica),
     );
-    if (!usesEpochs || step.isDiverging) return;
+    if (!usesEpochs || (step.isDiverging && follower.truncateTo === null)) return;
     if (!exempt.has(replica)) reconciles(step, at, reconciliationProblem(step, follower, replica));
     // Reports a skipped reconciliation once per epoch.
     follower.isReconciled = true;
