@@ -17,9 +17,12 @@ RUN mkdir -p /etc/postgresql-common /usr/share/man/man1 && \
     echo 'create_main_cluster = false' >/etc/postgresql-common/createcluster.conf && \
     apt-get update && \
     DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends \
-      ca-certificates gcc libc6-dev maven openjdk-17-jdk-headless postgresql python3 python3-venv \
-      python-is-python3 redis-server tini && \
+      ca-certificates gcc git libc6-dev maven openjdk-17-jdk-headless postgresql python3 python3-pip \
+      python3-venv python-is-python3 redis-server tini && \
     rm -rf /var/lib/apt/lists/*
+# Debian's Go is too old for today's Kafka clients.
+COPY --from=docker.io/library/golang:1.26.8-bookworm /usr/local/go /usr/local/go
+RUN ln -s /usr/local/go/bin/go /usr/local/bin/go
 WORKDIR /opt/kafka-trial
 COPY --from=build /build/package.json ./
 COPY --from=build /build/node_modules node_modules

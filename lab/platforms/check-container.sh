@@ -16,5 +16,5 @@ chown -R "$RUN_AS" "$folder/project" "$folder/cache"
 cd "$folder/project"
 $TRIAL doctor
 [ -d python/.venv ] || $TRIAL exec sh -c \
-  'cd python && python3 -m venv .venv && .venv/bin/pip install --quiet --cert /etc/ssl/certs/ca-certificates.crt -r requirements.txt'
+  'cd python && python3 -m venv .venv && .venv/bin/pip install --quiet -r requirements.txt'
 ./trials.sh "$@"

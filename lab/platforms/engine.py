@@ -1,10 +1,10 @@
 #!/usr/bin/python3
 """Stands in for Docker where no engine runs, with the commands that `trial --container` uses.
 
-`build` carries out the Containerfile's steps in a fresh Debian root, with npm's build of Node in place of the
-base image. `run` enters that root in new mount and PID namespaces, under Docker's default seccomp profile, as
-the user RUN_AS (uid:gid) or else the requested one. The network is the host's. Roots are kept in ENGINE_FOLDER.
-This needs root, mmdebstrap and a C compiler.
+`build` carries out the Containerfile's steps in a fresh Debian root, with npm's build of Node and the host's Go
+in place of their images. `run` enters that root in new mount and PID namespaces, under Docker's default seccomp
+profile, as the user RUN_AS (uid:gid) or else the requested one. The network and the certificates are the host's.
+Roots are kept in ENGINE_FOLDER. This needs root, mmdebstrap, Go and a C compiler.
 """
 import csv
 import json
@@ -68,11 +68,13 @@ def build(options: dict, context: str) -> int:
         if verb == "FROM":
             stage = words[2] if len(words) > 2 else "default"
             root = FOLDER / stage
-            config = {"root": str(root), "folder": "/", "env": {"PATH": PATH, "NODE_EXTRA_CA_CERTS": CERTIFICATES}}
+            config = {"root": str(root), "folder": "/", "env": {"PATH": PATH, "NODE_EXTRA_CA_CERTS": CERTIFICATES, "PIP_CERT": CERTIFICATES}}
             shell(f"rm -rf {root}; cp -a {base_root(words[0])} {root}")
         elif verb == "WORKDIR":
             config["folder"] = rest
             Path(f"{root}{rest}").mkdir(parents=True, exist_ok=True)
+        elif verb == "COPY" and "/golang:" in words[0]:
+            shell(f"cp -a $(go env GOROOT) {root}{words[2]}")
         elif verb == "COPY":
             origin = FOLDER / words.pop(0).removeprefix("--from=") if words[0].startswith("--") else context
             source = f"{origin}/{words[0]}"
@@ -94,7 +96,8 @@ def config_of(image: str) -> Path:
 def run(pairs: list, image: str, *words: str) -> int:
     options, config = dict(pairs), json.loads(config_of(image).read_text())
     config["folder"] = options["workdir"]
-    config["env"].update((name, os.environ[name]) for option, name in pairs if option == "env")
+    variables = [word.partition("=") for option, word in pairs if option == "env"]
+    config["env"].update((name, value if equals else os.environ[name]) for name, equals, value in variables)
     mounts = [dict(field.split("=", 1) for field in next(csv.reader([value]))) for option, value in pairs if option == "mount"]
     user = os.environ.get("RUN_AS", options["user"])
     binds = [(mount["source"], mount["target"]) for mount in mounts]

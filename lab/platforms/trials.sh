@@ -22,6 +22,7 @@ for name in ${*:-python postgres redis java kafka}; do
   redis) expect 0 redis.yaml ;;
   java) expect 0 java.yaml ;;
   kafka) expect 0 kafka.yaml --real --kafka 4.4 --cold ;;
+  franz-go | librdkafka) expect 0 healthy --clients "$name" --set duration=5s ;;
   *) echo "no trial is named $name" && failed=1 ;;
   esac
 done

@@ -1,6 +1,7 @@
 /** Installs the application runtime for trials in this process. */
 
 import { driverOf } from "./clients/libraries.ts";
+import { requirePlatformFor } from "./clients/platform.ts";
 import { decompress } from "./compression.ts";
 import { type DriverProgram, provideApplications } from "./host/application-runtime.ts";
 import { isJava, launchJar, obstacleOfJava } from "./jvm/application.ts";
@@ -38,6 +39,7 @@ export function installApplications(longestTurnMs?: number): void {
     login: loginBy,
     prepare: obstacleOf,
     driver: (clients, brokers) => {
+      requirePlatformFor(clients);
       const program = driverOf(clients, brokers);
       if (typeof program === "string" || program.java?.start === "warm") return program;
       return obstacleOf(program, false) ?? program;

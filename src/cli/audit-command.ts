@@ -2,6 +2,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { dirname, join, resolve } from "node:path";
+import { requirePlatformFor } from "../apps/clients/platform.ts";
 import { type Audit, runAudit } from "../audit/audit.ts";
 import type { Impact } from "../audit/impact.ts";
 import { attacksOf, INCIDENTS } from "../audit/incidents.ts";
@@ -119,15 +120,14 @@ function readLibrary(name: string | undefined): LibraryName | undefined {
   throw new UsageError(`--client ${name}: expected one of ${LIBRARY_NAMES.join(", ")}`);
 }
 
-/** Throws ScenarioError if the system's trials would be invalid, or would not fit in memory. */
+/** Throws ScenarioError if the system's trials would be invalid, or cannot run on this machine. */
 function refuseImpossible(system: System, files: string): void {
   for (const attack of INCIDENTS.slice(0, 1).flatMap((one) =>
     attacksOf(one, system, timingOf(system)),
   )) {
-    refuseTooLarge(
-      resolveScenario(parseScenarioFile(scenarioText(attack), files), "1").scenario,
-      files,
-    );
+    const { scenario } = resolveScenario(parseScenarioFile(scenarioText(attack), files), "1");
+    refuseTooLarge(scenario, files);
+    requirePlatformFor(scenario.clients);
   }
 }
 

@@ -1,6 +1,7 @@
 /** Builds a campaign's plan from the command line, or from the journal of an interrupted campaign. */
 
 import { relative, resolve } from "node:path";
+import { requirePlatformFor } from "../apps/clients/platform.ts";
 import type { ServiceEngine } from "../apps/host/neighbors/service-host.ts";
 import { engineOf } from "../apps/services/index.ts";
 import {
@@ -204,6 +205,7 @@ function load(
     if (scenarios.some((other) => other.name === name)) {
       throw new UsageError(`two scenarios are named "${name}": the second is ${source.file}`);
     }
+    requirePlatformFor(scenario.clients);
     scenarios.push({
       name,
       source,

@@ -4,13 +4,13 @@
  * Commands other than `run` are imported on demand, so that a single run starts quickly.
  */
 import { Command, CommanderError, Option } from "commander";
-import { shellWord } from "../campaign/shell-word.ts";
 import { TOOL } from "../campaign/version.ts";
 import { installInference } from "../infer/install.ts";
-import { USE_CONTAINER } from "../runtime/platform.ts";
+import { isInContainer } from "../runtime/platform.ts";
 import { ScenarioError } from "../scenario/scenario-error.ts";
 import { formatTool } from "../ui/report/terminal/setup-lines.ts";
 import { UsageError } from "../util/usage-error.ts";
+import { CONTAINER, inContainer, withWayOut } from "./container/printed-commands.ts";
 import type { DoctorOptions } from "./doctor-command.ts";
 import { EXIT_CODES_HELP, ExitCode } from "./exit-code.ts";
 import { registerLooking } from "./inspect-commands.ts";
@@ -23,10 +23,9 @@ import { registerJudging } from "./validate-commands.ts";
 
 installInference();
 
-const CONTAINER = "--container";
-
 /** `argv` excludes the Node executable and the script. Never throws. */
-export async function runCli(argv: readonly string[], io: Io): Promise<ExitCode> {
+export async function runCli(argv: readonly string[], given: Io): Promise<ExitCode> {
+  const io = isInContainer() ? inContainer(given) : given;
   let code: ExitCode = ExitCode.HELD;
   const program = buildProgram(io, (result) => {
     code = result;
@@ -116,8 +115,7 @@ const PROGRAM_EXAMPLES = [
 ];
 
 function errorText(message: string, argv: readonly string[]): string {
-  if (!message.includes(USE_CONTAINER)) return `error: ${message}\n`;
-  return `error: ${message}\n\n  npx trial ${[CONTAINER, ...argv].map(shellWord).join(" ")}\n`;
+  return `error: ${withWayOut(message, argv)}\n`;
 }
 
 /**

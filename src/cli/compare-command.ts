@@ -3,6 +3,7 @@ import { resolve } from "node:path";
 import { packageRoot } from "../campaign/library.ts";
 import { CannotRunKafka } from "../real-kafka/limits.ts";
 import { NoJava } from "../runtime/jvm/index.ts";
+import { platformObstacle } from "../runtime/platform.ts";
 import { modeOf } from "../scenario/mode.ts";
 import { formatTime } from "../sim/index.ts";
 import { StoryError } from "../stories/arguments.ts";
@@ -41,6 +42,9 @@ export async function compareCommandLine(
   options: CompareOptions,
   io: Io,
 ): Promise<ExitCode> {
+  // Planning runs the stories on the model, which takes a while.
+  const obstacle = platformObstacle("real Kafka");
+  if (obstacle !== null) throw new UsageError(obstacle);
   const comparisons: Comparison[] = [];
   for (const plan of plans(names, options, io)) {
     comparisons.push(...(await compareOn(plan, options, io)));

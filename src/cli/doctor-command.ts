@@ -1,12 +1,14 @@
 /** `trial doctor`: lists what this machine can run, and what the rest needs. */
+import { obstacleOfLibrary } from "../apps/clients/platform.ts";
 import { obstacleOfServer, REAL_SERVERS } from "../apps/services/index.ts";
 import { checkTools } from "../real-kafka/install/required-tools.ts";
 import { CannotRunKafka } from "../real-kafka/limits.ts";
 import { installation } from "../runtime/jvm/installation.ts";
 import { NoJava } from "../runtime/jvm/run-tool.ts";
 import { CannotRun, kernelPath } from "../runtime/native/kernel-installation.ts";
-import { systemName, USE_CONTAINER } from "../runtime/platform.ts";
+import { isInContainer, systemName, USE_CONTAINER } from "../runtime/platform.ts";
 import { prebuildRuntimes } from "../runtime/prebuild.ts";
+import { CLIENT_LIBRARIES } from "../scenario/clients-schema.ts";
 import { UsageError } from "../util/usage-error.ts";
 import { findEngine } from "./container/engine.ts";
 import { ExitCode } from "./exit-code.ts";
@@ -25,11 +27,15 @@ const FEATURES: readonly Feature[] = [
   ["Java services", () => void installation()],
   ["Real Kafka (--real and compare)", () => void [checkTools(), installation()]],
   ["Python, Go and other programs (command:)", () => void kernelPath()],
+  ...CLIENT_LIBRARIES.map(
+    (library): Feature => [`--clients ${library}`, () => obstacleOfLibrary(library)],
+  ),
   ...REAL_SERVERS.map(
     ({ kind, title }): Feature => [`Real ${title}`, () => obstacleOfServer(kind)],
   ),
-  ["--container", () => (findEngine() as { obstacle?: string }).obstacle],
 ];
+
+const ENGINE: Feature = ["--container", () => (findEngine() as { obstacle?: string }).obstacle];
 
 function obstacleOf(check: () => unknown): string | null {
   try {
@@ -46,7 +52,7 @@ export function doctorCommandLine({ json, prebuild }: DoctorOptions, io: Io): Ex
   if (prebuild === true) prebuildRuntimes();
   const say = json === true ? io.err : io.out;
   say(`${systemName()} on ${process.arch}, Node ${process.versions.node}\n\n`);
-  const features = FEATURES.map(([name, check]) => {
+  const features = [...FEATURES, ...(isInContainer() ? [] : [ENGINE])].map(([name, check]) => {
     const obstacle = obstacleOf(check);
     say(obstacle === null ? `  yes  ${name}\n` : `  no   ${name}\n       ${obstacle}\n`);
     return { name, available: obstacle === null, obstacle };

@@ -3,6 +3,7 @@
  * settings.
  */
 import { availableParallelism } from "node:os";
+import { requirePlatformFor } from "../apps/clients/platform.ts";
 import { Campaign } from "../campaign/campaign.ts";
 import { parseSource } from "../campaign/library.ts";
 import { createRunner } from "../campaign/runners.ts";
@@ -166,7 +167,7 @@ function checkSettings(
   settings: readonly Override[],
 ): void {
   try {
-    resolveScenario(file, seed, overrides);
+    requirePlatformFor(resolveScenario(file, seed, overrides).scenario.clients);
   } catch (error) {
     if (!(error instanceof ScenarioError)) throw error;
     const words = settings.map(({ key, value }) => `--with ${key}=${value}`).join(" ");

@@ -1,6 +1,8 @@
 /** Finds and builds a project's Go programs. */
 import { spawnSync } from "node:child_process";
 import { join, posix } from "node:path";
+import { platformObstacle } from "../runtime/platform.ts";
+import { UsageError } from "../util/usage-error.ts";
 import { dockerCommand } from "./dockerfile.ts";
 import { OWN_FOLDER, ownFolder } from "./own-folder.ts";
 import type { ProjectFiles } from "./project-files.ts";
@@ -56,12 +58,14 @@ export function goModules(files: ProjectFiles): RunnableModule[] {
   });
 }
 
-/** Builds the module if it is a Go program. Returns why that failed, or null. */
+/** Builds the module if it is a Go program. Returns why that failed, or null. Throws UsageError. */
 export function buildGo(
   root: string,
   { folder, command = [], goPackage }: RunnableModule,
 ): string | null {
   if (goPackage === undefined) return null;
+  const obstacle = platformObstacle("a Go program");
+  if (obstacle !== null) throw new UsageError(obstacle);
   ownFolder(root);
   // Without the commit in it, a binary stays the same until its sources change.
   const args = ["build", "-buildvcs=false", "-o", command[0] as string, goPackage];

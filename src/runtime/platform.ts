@@ -4,7 +4,13 @@ export const ARCHITECTURES = ["x64", "arm64"] as const;
 export type Architecture = (typeof ARCHITECTURES)[number];
 
 /** Ends each refusal that the container solves. The command line then prints the whole command. */
-export const USE_CONTAINER = "Run it in a Linux container, with --container";
+export const USE_CONTAINER =
+  "Run it in a Linux container, with trial --container (for tests, trial --container exec)";
+
+/** `--container` sets this variable. */
+export const IN_CONTAINER = "KAFKA_TRIAL_IN_CONTAINER";
+
+export const isInContainer = (): boolean => IN_CONTAINER in process.env;
 
 const SYSTEMS: { readonly [platform: string]: string } = {
   darwin: "macOS",

@@ -14,6 +14,7 @@ import type { ClientLibrary, Clients } from "../../scenario/clients-schema.ts";
 import type { PreparedDriver } from "../host/application-runtime.ts";
 import { announce } from "../jvm/progress.ts";
 import { javaProgram } from "./java-program.ts";
+import { TOOLS } from "./platform.ts";
 
 /** A problem that the user can fix, such as a missing tool or an unknown version. */
 class NoLibrary extends Error {}
@@ -21,11 +22,6 @@ class NoLibrary extends Error {}
 type Program = Omit<PreparedDriver, "args">;
 type Build = (version: string, clients: Clients, brokers?: InstrumentedKafka) => Program;
 
-const TOOLS = {
-  go: "Go 1.23 or newer (https://go.dev/dl)",
-  python3: "Python 3 with pip",
-  mvn: "Maven (https://maven.apache.org)",
-};
 const JAVA_DEPENDENCIES = ["com.google.code.gson:gson:2.11.0", "org.slf4j:slf4j-simple:1.7.36"];
 /** A shipped driver must not depend on the user's PATH. */
 const ENV = { PATH: "/usr/bin:/bin" };

@@ -1,6 +1,7 @@
 /** Reads the values that a scenario refers to, from the user's files and shell. */
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
+import { isInContainer } from "../../runtime/platform.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import {
   formatReference,
@@ -29,7 +30,7 @@ function valuesIn(path: string): NamedValue[] {
   }
 }
 
-const variableOf = ({ name }: SecretReference): string => name.replace(/\W/g, "_");
+export const variableOf = ({ name }: SecretReference): string => name.replace(/\W/g, "_");
 
 /** The shell supplies what the file lacks, as on a machine that has only the failure file. */
 function secretValue(reference: SecretReference): string | undefined {
@@ -44,7 +45,9 @@ export function lackOfSecrets(scenario: Parameters<typeof referencesIn>[0]): str
   const lacking = referencesIn(scenario).filter((one) => secretValue(one) === undefined);
   if (lacking.length === 0) return null;
   const names = lacking.map(({ name, file }) => (file === null ? name : `${name} in ${file}`));
-  const example = [...new Set(lacking.map((one) => `${variableOf(one)}=...`))].join(" ");
+  const variables = [...new Set(lacking.map(variableOf))];
+  const passed = isInContainer() ? [`KAFKA_TRIAL_ENV=${variables.join()}`] : [];
+  const example = [...variables.map((name) => `${name}=...`), ...passed].join(" ");
   return `no value for ${names.join(", ")}. Secrets are not stored with a scenario: restore them, or put ${example} before the command`;
 }
 

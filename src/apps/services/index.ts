@@ -1,7 +1,7 @@
 /** Chooses each service's engine: the real server if it is installed, or else the embedded stand-in. */
 
 import { canFixAddresses, lockstep, NoLockstep } from "../../runtime/native/installation.ts";
-import { platformObstacle, systemName } from "../../runtime/platform.ts";
+import { isInContainer, platformObstacle, systemName } from "../../runtime/platform.ts";
 import { ScenarioError } from "../../scenario/scenario-error.ts";
 import {
   kindOfService,
@@ -82,7 +82,7 @@ function realServerOf(
   const server = findServer(real, version);
   if (server === null) {
     const wanted = /^\d/.test(version) ? `${real.title} ${version}` : real.title;
-    return needing(`${wanted} on the PATH (${real.installHint})`);
+    return needing(`${wanted} on the PATH (${installHintOf(kind)})`);
   }
   try {
     lockstep();
@@ -100,7 +100,9 @@ export function obstacleOfServer(kind: ServiceKind): string | null {
 }
 
 function installHintOf(kind: ServiceKind): string {
-  if (platformObstacleOf(kind) === null) return ENGINES[kind].real.installHint;
+  const { installHint } = ENGINES[kind].real;
+  if (platformObstacleOf(kind) === null)
+    return isInContainer() ? `${installHint}, in an image for KAFKA_TRIAL_IMAGE` : installHint;
   return PORTABLE.includes(kind) ? "trial --container has it" : "it needs Linux on x86-64";
 }
 

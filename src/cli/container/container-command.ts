@@ -3,19 +3,21 @@ import { mkdirSync, realpathSync } from "node:fs";
 import { join } from "node:path";
 import { isatty } from "node:tty";
 import { cacheFolder } from "../../runtime/cache-folder.ts";
+import { IN_CONTAINER } from "../../runtime/platform.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import { ExitCode } from "../exit-code.ts";
 import type { Io } from "../io.ts";
 import { findEngine, runEngine } from "./engine.ts";
 import { ensureImage } from "./image.ts";
-import { mountOption, mountsFor } from "./mounts.ts";
+import { mountOption, mountsFor, pathsIn } from "./mounts.ts";
+import { ON_LOOPBACK } from "./printed-commands.ts";
+import { variablesFor } from "./variables.ts";
 
 /** The Containerfile puts the home folder and all caches below this. */
 const CACHE = "/cache";
-/** The variables that affect how results are printed. No others reach the container. */
-const PASSED_ON = ["NO_COLOR", "FORCE_COLOR", "TERM", "GITHUB_ACTIONS", "GITHUB_WORKSPACE"];
-/** These talk to clients or to a served cluster on this machine's loopback interface. */
-const ON_LOOPBACK = ["serve", "fault", "rest", "kafka"];
+const LOOPBACK_URL = /^(--queue=)?rediss?:\/\/([^/]*@)?(localhost|127\.[\d.]+|\[::1\])([:/]|$)/;
+/** A path in a scenario can lead outside the mounts, and then the file is missing. */
+const MAY_LACK_FILES: readonly number[] = [ExitCode.USAGE, ExitCode.UNKNOWN];
 
 /** `words` excludes `--container`. Resolves to the exit code of the command. Throws UsageError. */
 export async function containerCommandLine(words: readonly string[], io: Io): Promise<ExitCode> {
@@ -23,13 +25,20 @@ export async function containerCommandLine(words: readonly string[], io: Io): Pr
   if (process.platform === "win32") throw new UsageError("on Windows, run kafka-trial in WSL 2");
   if (ON_LOOPBACK.includes(command)) {
     throw new UsageError(
-      `trial ${command} runs on any system, and a container would cut it off from this machine's ports. Leave out --container`,
+      `a container would cut trial ${command} off from this machine's ports. Leave out --container`,
     );
   }
   const isExec = command === "exec";
   if (isExec && rest.length === 0)
     throw new UsageError("expected a program, as in: trial --container exec npm ci");
-  const mounts = mountsFor(io.cwd, isExec ? [] : words);
+  if (words.some((word) => LOOPBACK_URL.test(word))) {
+    throw new UsageError(
+      "--queue: in a container, a loopback address is the container itself. Docker Desktop calls this machine host.docker.internal, and Podman host.containers.internal",
+    );
+  }
+  const { KAFKA_TRIAL_MOUNT = "", KAFKA_TRIAL_CALLS = "" } = process.env;
+  const named = [...(isExec ? [] : rest), ...KAFKA_TRIAL_MOUNT.split(":"), KAFKA_TRIAL_CALLS];
+  const mounts = mountsFor(io.cwd, named);
   const engine = findEngine();
   if ("obstacle" in engine) throw new UsageError(engine.obstacle);
   const image = await ensureImage(engine, io);
@@ -48,9 +57,16 @@ export async function containerCommandLine(words: readonly string[], io: Io): Pr
     "--shm-size=4g",
     ...[...mounts, { source: realpathSync(cache), target: CACHE }].map(mountOption),
     `--workdir=${io.cwd}`,
-    ...PASSED_ON.filter((name) => name in process.env).map((name) => `--env=${name}`),
+    // The engine reads each value from its own environment, so no secret is on a command line.
+    ...variablesFor(rest, pathsIn(rest, io.cwd)).map((name) => `--env=${name}`),
+    `--env=${IN_CONTAINER}=1`,
   ];
   const program = isExec ? rest : ["trial", ...words];
   const run = ["run", ...options, image, ...program];
-  return (await runEngine(engine, run, { stdio: "inherit", hasTerminal }, io)) as ExitCode;
+  const code = await runEngine(engine, run, { stdio: "inherit", hasTerminal }, io);
+  if (!isExec && MAY_LACK_FILES.includes(code)) {
+    const folders = mounts.map(({ target }) => `  ${target}\n`).join("");
+    io.err(`\nThe container saw only these folders. KAFKA_TRIAL_MOUNT adds others.\n${folders}`);
+  }
+  return code as ExitCode;
 }

@@ -1,5 +1,13 @@
 /** `--container` against a script that stands in for Docker or Podman, and the refusals that lead to it. */
-import { existsSync, mkdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { programOf } from "../../apps/native/command.ts";
@@ -103,9 +111,51 @@ describe("--container", () => {
   it.each([
     ["serve", "Leave out --container"],
     ["exec", "expected a program"],
-  ])("refuses a bare %s", async (command, reason) => {
+    ["campaign --queue redis://127.0.0.1:6379", "host.docker.internal"],
+    ["run healthy --logs /no-such-folder/logs", "cannot mount /"],
+  ])("refuses %s", async (command, reason) => {
     const refusal = { code: 64, err: expect.stringContaining(reason) };
-    expect(await folder.trial("--container", command)).toMatchObject(refusal);
+    expect(await folder.trial("--container", ...command.split(" "))).toMatchObject(refusal);
+  });
+
+  it("passes on the variables that the named files refer to, without their values", async () => {
+    for (const name of ["API_KEY", "REPLICAS", "LISTED", "OTHER"]) vi.stubEnv(name, "private");
+    vi.stubEnv("KAFKA_TRIAL_ENV", "LISTED");
+    folder.write("secret.yaml", "apps: [{ env: { A: '{{secret API_KEY}}', B: $HOME } }]");
+    folder.write("compose.yaml", "replicas: $REPLICAS");
+    engine("docker");
+    await folder.trial("--container", "run", "secret.yaml", "--config=broker=compose.yaml");
+    const passed = wordsOf("docker-run").join(" ");
+    for (const name of ["API_KEY", "REPLICAS", "LISTED"])
+      expect(passed).toContain(`--env=${name} `);
+    expect(passed).not.toMatch(/OTHER|--env=HOME|private/);
+  });
+
+  it("names its mounts if a file may have been missing", async () => {
+    engine("docker", { run: "exit 64" });
+    const { err } = await folder.trial("--container", "run", "s.yaml");
+    expect(err).toMatch(/saw only these folders. KAFKA_TRIAL_MOUNT adds others/);
+  });
+
+  it("prints commands that run in the container again", async () => {
+    vi.stubEnv("KAFKA_TRIAL_IN_CONTAINER", "1");
+    const { out } = await folder.trial("run", "healthy", "--seed", "1", "--set", "duration=1s");
+    expect(out).toContain("npx trial --container run healthy --seed 1");
+  });
+
+  it.each([
+    ["a symbolic link", ["link.yaml"], ["far"]],
+    ["a folder that does not exist yet", ["--logs", "../../logs/new/run"], ["logs"]],
+    ["one of several values", ["--with", "clients=java,../../far/driver.js"], ["far"]],
+    ["no path", ["--set", "http.requests.0.get=/orders"], []],
+  ])("mounts the project, and what %s leads to", (_, words, more) => {
+    for (const name of ["app/node_modules", "app/test", "far", "logs"])
+      mkdirSync(at(name), { recursive: true });
+    folder.write("far/s.yaml", "");
+    if (!existsSync(at("app/test/link.yaml")))
+      symlinkSync("../../far/s.yaml", at("app/test/link.yaml"));
+    const targets = mountsFor(at("app/test"), words).map(({ target }) => target);
+    expect(targets.filter((one) => one.startsWith(at("")))).toEqual(["app", ...more].map(at));
   });
 
   it("mounts the repository and the folders that arguments name, but none of the image's", () => {
@@ -142,14 +192,35 @@ describe("on a Mac", () => {
     ["real Kafka", "", "compare kip-279"],
     ["a Java application", `apps: [{ module: ${at("service.jar")} }]`, "run s.yaml"],
     ["an application with a command", "apps: [{ command: [python3, a.py] }]", "run s.yaml"],
+    ["real Kafka", "", "compare"],
+    ["franz-go 1.22.4", "", "run healthy --clients franz-go"],
+    ["librdkafka 2.16.2", "clients: librdkafka", "campaign s.yaml --seeds 1..2"],
+    ["librdkafka 2.16.2", "", "campaign healthy --seeds 1 --with clients=model,librdkafka"],
+    ["franz-go 1.22.4", "", "audit server.properties --clients franz-go"],
+    ["a Go program", "", "run ./goproject"],
+    ["an application with a command", "apps: [{ command: [python3, a.py] }]", "campaign s.yaml"],
     ["real Postgres", "services: [{ postgres: 15, engine: real }]", "run s.yaml"],
   ])("%s is refused with the command that works (%#)", async (feature, text, line) => {
     scenario(text);
     folder.write("service.jar", "");
+    folder.write("server.properties", "min.insync.replicas=2\n");
+    mkdirSync(at("goproject"), { recursive: true });
+    folder.write("goproject/go.mod", "module shop\n");
+    folder.write(
+      "goproject/main.go",
+      'package main\nimport "github.com/IBM/sarama"\nfunc main() {}\n',
+    );
     const { code, err } = await folder.trial(...line.split(" "));
     expect(err).toContain(`${feature} needs Linux, and this is macOS`);
     expect(err.endsWith(`\n  npx trial --container ${line}\n`)).toBe(true);
     expect(code).toBe(64);
+  });
+
+  it("serve is not sent to the container, which would refuse it", async () => {
+    scenario("apps: [{ command: [python3, a.py] }]");
+    const { code, err } = await folder.trial("serve", "s.yaml", "--port", "0");
+    expect([code, err]).toEqual([64, expect.stringContaining("run your program yourself")]);
+    expect(err).not.toContain("--container");
   });
 
   it("a server that the image lacks is not sent there", async () => {

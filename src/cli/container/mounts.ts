@@ -12,31 +12,70 @@ export interface Mount {
 /** A mount at or above one of these would hide files that the image needs. */
 const OF_IMAGE = [
   ...["/bin", "/sbin", "/lib", "/lib64", "/etc", "/dev", "/proc", "/sys", "/cache", "/var/tmp"],
-  ...["/usr/bin", "/usr/lib", "/usr/local/bin", "/usr/local/lib", "/opt/kafka-trial"],
+  ...["/usr/bin", "/usr/lib", "/usr/local/bin", "/usr/local/lib", "/usr/local/go"],
+  "/opt/kafka-trial",
 ];
+
+/** Tools look for these in the folders above a file. */
+const OF_PROJECT = [
+  ...["node_modules", "package.json", "pom.xml", "settings.gradle", "settings.gradle.kts"],
+  ...["go.mod", "go.work", "pyproject.toml", ".venv"],
+];
+
+/** The options that name a file or folder to write. */
+const WRITES = /^--(out|logs|report|history|junit|write|store|html|perfetto)$/;
 
 const isWithin = (path: string, folder: string): boolean => `${path}/`.startsWith(`${folder}/`);
 
 const hidesImage = (folder: string): boolean =>
   folder === "/" || OF_IMAGE.some((own) => isWithin(own, folder) || isWithin(folder, own));
 
-/** The Git repository around a folder, or else the folder. A repository of dotfiles is not a project. */
-function projectOf(folder: string): string {
-  for (let at = folder; at !== homedir() && at !== dirname(at); at = dirname(at)) {
-    if (existsSync(join(at, ".git"))) return at;
-  }
-  return folder;
+/** The folder and those above it, innermost first. */
+function ancestorsOf(folder: string): string[] {
+  return folder === dirname(folder) ? [folder] : [folder, ...ancestorsOf(dirname(folder))];
 }
 
-/** The folder that an argument leads to, if it is a path. An output file does not exist yet. */
-function folderOf(word: string, cwd: string): string[] {
-  const text = word.replace(/^--[\w-]+=/, "");
-  if (!/^(\/|\.\.(\/|$))/.test(text)) return [];
-  const path = resolve(cwd, text);
-  const folder = [path, dirname(path)].find(
-    (one) => existsSync(one) && statSync(one).isDirectory(),
+/**
+ * The Git repository around a folder, or else the folders around it that belong to a project. The home folder
+ * is never one, although it may be a repository of dotfiles or have packages that Node would find.
+ */
+function surroundingsOf(folder: string): string[] {
+  const has = (name: string) => (at: string) => existsSync(join(at, name));
+  const above = ancestorsOf(folder);
+  const own = above.filter((at) => !isWithin(homedir(), at));
+  const repository = own.find(has(".git"));
+  return [
+    ...(repository === undefined
+      ? OF_PROJECT.flatMap((name) => own.filter(has(name)))
+      : [repository]),
+    folder,
+    ...above.filter(has("node_modules")).map((at) => join(at, "node_modules")),
+  ];
+}
+
+/** Returns the paths that the arguments may name, such as both in `--with clients=./a.js,../b.js`. */
+export function pathsIn(words: readonly string[], cwd: string): string[] {
+  const texts = words.flatMap((word) => [word, word.replace(/^[^=]*=/, ""), ...word.split(/[=,]/)]);
+  return [...new Set(texts.filter(Boolean).map((text) => resolve(cwd, text)))];
+}
+
+/** The folder that has a path or will get it, and the one to which a symbolic link there leads. */
+function foldersOf(path: string): string[] {
+  const existing = ancestorsOf(path).find(existsSync) as string;
+  return [existing, realpathSync(existing)].map((one) =>
+    statSync(one).isDirectory() ? one : dirname(one),
   );
-  return folder === undefined ? [] : [folder];
+}
+
+/** What is written outside the mounts would be deleted with the container. Throws UsageError. */
+function requireKeptOutputs(words: readonly string[], cwd: string): void {
+  const split = words.flatMap((word) => /^(--\w+)=(.*)/s.exec(word)?.slice(1) ?? word);
+  for (const [i, option] of split.entries()) {
+    const path = WRITES.test(option) ? split[i + 1] : undefined;
+    const folder = path === undefined ? undefined : foldersOf(resolve(cwd, path)).find(hidesImage);
+    if (folder === undefined || isWithin(folder, "/dev")) continue;
+    throw new UsageError(`${option} ${path}: --container cannot mount ${folder}. Write elsewhere`);
+  }
 }
 
 /** The project, and the folders outside it that the arguments name. Throws UsageError. */
@@ -44,10 +83,9 @@ export function mountsFor(cwd: string, words: readonly string[]): Mount[] {
   if (hidesImage(cwd)) {
     throw new UsageError(`--container cannot mount ${cwd}. Run it in your project's folder`);
   }
-  const named = [cwd, ...words.flatMap((word) => folderOf(word, cwd))];
-  const folders = [...new Set([...named.map(projectOf), ...named])].filter(
-    (one) => !hidesImage(one),
-  );
+  requireKeptOutputs(words, cwd);
+  const named = [cwd, ...pathsIn(words, cwd).flatMap(foldersOf)].filter((one) => !hidesImage(one));
+  const folders = [...new Set(named.flatMap(surroundingsOf))].filter((one) => !hidesImage(one));
   return folders
     .filter((one) => !folders.some((other) => other !== one && isWithin(one, other)))
     .map((target) => ({ source: realpathSync(target), target }));
