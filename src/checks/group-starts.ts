@@ -54,7 +54,8 @@ export class GroupStarts {
       if (group === undefined) return;
       const of = this.#of(group, reset);
       const why = from < 0 ? missingOffset(of) : `offset ${from} was out of range`;
-      const description = `${member} was reset to the ${strategy} offset, ${offset}: ${why}`;
+      const which = reset.isByTime ? "offset" : `the ${strategy} offset,`;
+      const description = `${member} was reset to ${which} ${offset}: ${why}`;
       of.starts.push({ at, member, offset, description });
     });
     this.#watchCommits(observers);

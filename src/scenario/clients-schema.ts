@@ -1,6 +1,5 @@
 /** `clients:`, which runs the workloads on a real client library instead of the model's clients. */
 import { z } from "zod";
-import { suggestion } from "../util/nearest.ts";
 import { type Fields, isFields } from "./fields.ts";
 
 export const CLIENT_LIBRARIES = ["java", "librdkafka", "franz-go"] as const;
@@ -18,10 +17,7 @@ const texts = z.record(
 
 const fields = z.strictObject({
   library: z
-    .enum(CLIENT_LIBRARIES, {
-      error: ({ input }) =>
-        `expected ${NAMES.join(", ")}, or the path of a driver.${suggestion(String(input), NAMES)}`,
-    })
+    .enum(CLIENT_LIBRARIES, { error: `expected ${NAMES.join(", ")} or the path of a driver` })
     .optional(),
   version: z
     .string({ error: "expected a version such as 2.8.0" })

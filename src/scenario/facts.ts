@@ -43,6 +43,7 @@ export function clusterFacts(scenario: Scenario): ClusterFacts & ConfiguredLimit
   return {
     topics: scenario.topics.map((topic) => weakest(topic, scenario, broker)),
     producers,
+    ...(scenario.clients && { hasRealClients: true }),
     ...transactionFacts(scenario),
     ...configuredLimits(scenario, each, writersOf(scenario), (one, { config }) =>
       topicConfig(one, stringify(config)),

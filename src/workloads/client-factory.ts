@@ -4,7 +4,13 @@ import { type ConsumerOptions, createConsumer } from "../model/clients/consumer/
 import { createProducer, type ProducerOptions } from "../model/clients/producer/producer.ts";
 import type { Flow } from "../sim/index.ts";
 
-export type WorkloadProducer = Omit<Producer<string, string>, "sendOffsetsToTransaction" | "leave">;
+export type WorkloadProducer = Omit<
+  Producer<string, string>,
+  "sendOffsetsToTransaction" | "leave"
+> & {
+  /** How many of a topic's partitions a real library can send to, if it may lack those that were added. */
+  partitionsKnown?(topic: string): number | undefined;
+};
 
 export type WorkloadConsumer = Pick<
   Consumer<string | null, string | null>,

@@ -261,10 +261,12 @@ class ProduceProcess {
     const given = this.#given();
     const key =
       given.key ?? (options.keys > 0 ? `k${this.#context.random.below(options.keys)}` : null);
+    const known = this.#producer.partitionsKnown?.(topic.name) ?? topic.partitions;
+    const count = Math.min(known, topic.partitions);
     const partition =
       key === null
-        ? Math.floor(this.#turn / options.topics.length) % topic.partitions
-        : partitionForKey(key, topic.partitions);
+        ? Math.floor(this.#turn / options.topics.length) % count
+        : partitionForKey(key, count);
     this.#send(topic.name, partition, key, given);
   }
 

@@ -168,8 +168,8 @@ clients: { library: franz-go, consumer: { isolation.level: read_uncommitted } }`
   },
 );
 
-it.skipIf(lacks("python3"))("lets an option decide where a consumer without a group starts", () => {
-  const { history } = run(
+it.skipIf(lacks("python3"))("finds a consumer that an option makes start at the log end", () => {
+  const { violations } = run(
     `duration: 3s
 producers: [{ rate: 5 }]
 consumers: [{}]
@@ -177,10 +177,24 @@ faults: [{ kill: c1, at: 0s, for: 2s }]
 clients: { library: librdkafka, consumer: { auto.offset.reset: largest } }`,
     1,
   );
-  const [first] = history.flatMap(({ f, value }) =>
-    f === "poll" ? (value[0]?.records ?? []) : [],
+  const observed = expect.stringMatching(/^c1 started to read orders-0 at offset [1-9].* above 0$/);
+  expect(violations).toMatchObject([{ check: "poll-start", observed }]);
+});
+
+it.skipIf(lacks("go"))("sends only to partitions that a library knows, and names its reset", () => {
+  const { outcome, counts, outside } = run(
+    `duration: 5s
+producers: [{ rate: 5 }]
+consumers: [{ config: { auto.offset.reset: latest } }]
+faults: [{ pause: c1, at: 1s, for: 3s }]
+admin:
+  - { at: 3s, delete-records: orders-0, before: 12 }
+  - { at: 3s, add-partitions: orders, count: 3 }
+clients: franz-go`,
+    1,
   );
-  expect(first?.offset).toBeGreaterThan(0);
+  expect([outcome.lost, counts.failed + counts.indeterminate]).toEqual([0, 0]);
+  expect(JSON.stringify(outside)).not.toContain("latest offset 12");
 });
 
 it.skipIf(lacks("go"))("translates compression and a reset by duration for franz-go", () => {

@@ -36,6 +36,8 @@ export function findLostWrites(evidence: Evidence, collector: FindingCollector):
         const describe = () => {
           const writer = history.ops.indexAt(position);
           const offset = order.offsets[index]!;
+          const reached =
+            reachOffset === offset ? "another record there" : `the later offset ${reachOffset}`;
           return {
             key,
             ops: [writer, reader],
@@ -44,7 +46,7 @@ export function findLostWrites(evidence: Evidence, collector: FindingCollector):
             observed:
               `${key}: "${values.textOf(value)}" at offset ${offset}, sent by op ${writer}` +
               ` (${history.outcome[position] === OK ? "acknowledged" : "proven committed"}), was never` +
-              ` polled, but op ${reader} polled the later offset ${reachOffset}`,
+              ` polled, but op ${reader} polled ${reached}`,
           };
         };
         collector.report("lost-write", describe, weakAcks(history, position));

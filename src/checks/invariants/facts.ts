@@ -59,6 +59,8 @@ export interface StreamFacts {
 }
 
 export interface ClusterFacts {
+  /** Set if the workloads run on a real client library. */
+  readonly hasRealClients?: boolean;
   /** In a story, `topics` and `producers` grow while the cluster runs. Do not copy them at startup. */
   readonly topics: readonly TopicFacts[];
   readonly producers: readonly ProducerFacts[];

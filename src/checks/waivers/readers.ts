@@ -123,7 +123,8 @@ class Moves {
     this.#removedStarts = trackRemovedStarts(observers, shadow);
     observers.on<ConsumerReset>("ConsumerReset", (o, _node, at) => {
       const { consumer, from, to } = o;
-      const cause = `consumer ${consumer} was reset to the ${o.strategy} offset ${to} at ${time(at)}`;
+      const which = o.isByTime ? "" : `the ${o.strategy} `;
+      const cause = `consumer ${consumer} was reset to ${which}offset ${to} at ${time(at)}`;
       const partition = shadow.partition(o.topic, o.partition);
       if (from >= 0) this.#moved({ consumer, partition, at, from, to, cause });
     });

@@ -36,6 +36,8 @@ interface Waiting {
 
 /** Observes a client's requests and responses in the model's form. */
 export interface ExchangeListener {
+  /** Real brokers' responses to Metadata, ListOffsets and OffsetFetch are decoded only if this is set. */
+  readonly needsLookups?: true;
   asked(exchange: Exchange, request: RequestBody[ApiName]): void;
   /** Called in request order, and never for a request that expects no response. */
   answered(exchange: Exchange, responses: readonly ResponseBody[ApiName][]): void;

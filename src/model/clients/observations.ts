@@ -114,6 +114,8 @@ export interface ConsumerReset {
   readonly topic: string;
   readonly partition: number;
   readonly strategy: ResetStrategy;
+  /** Set if a real library has looked up neither end of the log, whatever `strategy` says. */
+  readonly isByTime?: true;
   /** The previous position, or -1. */
   readonly from: number;
   readonly to: number;

@@ -27,6 +27,7 @@ type Read = any;
  * `src/protocol` reads.
  */
 const NEWEST = { Produce: 13, Fetch: 18, Metadata: 13, EndTxn: 5, SyncGroup: 5, OffsetCommit: 9 };
+const WITH_LOOKUPS = { ...NEWEST, ListOffsets: 11, OffsetFetch: 10 };
 /** The heartbeats of consumer, share and streams groups. Only their error codes are read. */
 const GROUP_HEARTBEAT = /^\w+GroupHeartbeat$/;
 const LENGTH = 4;
@@ -69,16 +70,19 @@ export class ApplicationTap {
     if (GROUP_HEARTBEAT.test(name)) {
       this.#track(correlationId, "ConsumerGroupHeartbeat", {}, readHeartbeat);
     }
-    const known = name as keyof typeof NEWEST;
-    if (!(sent <= NEWEST[known])) return;
+    const { needsLookups = false } = this.#listener;
+    const known = name as keyof typeof WITH_LOOKUPS;
+    if (!(sent <= WITH_LOOKUPS[known] && (needsLookups || known in NEWEST))) return;
     const api = WIRE_APIS[known] as AnyApi;
     const version = Math.min(sent, api.versions[1]);
     // Skip the client id and the empty tagged fields.
     reader.skip(Math.max(0, reader.int16()) + (version >= api.flexible ? 1 : 0));
     const request = this.#toModelRequest(known, api.request.read(reader, version));
     this.#track(correlationId, known, request, (bytes) => {
-      if (known === "Metadata") return {};
+      if (known === "Metadata" && !needsLookups) return {};
       const body: Read = readResponseBody(api, version, bytes);
+      if (known === "OffsetFetch")
+        return { topics: (body.groups[0] ?? body).topics.map((one: Read) => this.#named(one)) };
       const response = { ...body, responses: body.responses?.map((one: Read) => this.#named(one)) };
       return known === "Fetch" ? modelResponse(known, response, request) : response;
     });

@@ -193,9 +193,11 @@ function explain(
   if (open !== null) return open;
   const other = bestChain(otherBrokers(node, awaited ?? [], state, recorder));
   if (other !== null) return chained(subject, other, false);
+  const backoff = facts.hasRealClients ? ", perhaps because of its library's backoff" : "";
   if (of === "writes" && watch.awaitsProducerId(node, at)) {
-    const waits = [wait("producer-id", [], "waited for a producer ID from the controller")];
     const root = controlFault(state, brokerName(partition.leader));
+    const source = root === null && backoff !== "" ? backoff : " from the controller";
+    const waits = [wait("producer-id", [], `waited for a producer ID${source}`)];
     return chained(subject, { waits, root }, false);
   }
   // A member that waits for a commit polls nothing.
@@ -208,7 +210,7 @@ function explain(
   if (stale !== null) return chained(subject, stale, false);
   const leader = brokerName(partition.leader);
   return stated(
-    `cause unknown: no fault was found on the way to the leader ${leader}`,
+    `cause unknown: no fault was found on the way to the leader ${leader}${backoff && `. The client waited${backoff}`}`,
     error,
     false,
   );

@@ -188,7 +188,8 @@ export class Drivers implements ClientFactory {
         if (unmet.length > 0) broken(`cannot apply ${unmet.join(", ")}, which the checks rely on`);
       });
     };
-    this.#sessions.set(context, { context, link, traffic, open, report: this.#report });
+    const { library } = this.#clients;
+    this.#sessions.set(context, { context, library, link, traffic, open, report: this.#report });
     context.after(CONNECTS_WITHIN, () => {
       if (!link.hasGreeted) broken("did not connect to TRIAL_ADDRESS and send its first message");
     });

@@ -1,5 +1,5 @@
 /** A consumer of a real client library. Each call is a request to its driver. */
-import { POLL_UNASSIGNED } from "../../../checks/unassigned-polls.ts";
+import { POLL_START, POLL_UNASSIGNED } from "../../../checks/library-polls.ts";
 import type {
   ConsumerRecord,
   RebalanceListener,
@@ -133,11 +133,15 @@ export class RemoteConsumer implements WorkloadConsumer, ConsumerTraffic {
     const name = partitionName(topic, partition);
     const [from, position] = [this.#fetchOffsets.get(name), this.#positions.get(name)];
     this.#fetchOffsets.set(name, to);
+    if (from === undefined || (wasRejected && from !== to))
+      this.#checkStart({ topic, partition, offset: to });
     if (from === undefined || from === to) return;
     const place = { consumer: context.name, topic, partition };
     if (wasRejected) {
-      const strategy = this.#config["auto.offset.reset"] as ResetStrategy;
-      observe(context, { kind: "ConsumerReset", ...place, strategy, from, to });
+      const end = this.#session.traffic.offsets.endAt(name, to);
+      const strategy = end ?? (this.#config["auto.offset.reset"] as ResetStrategy);
+      const choice = end === null && { isByTime: true as const };
+      observe(context, { kind: "ConsumerReset", ...place, strategy, from, to, ...choice });
     } else if (position !== undefined && to < Math.min(from, position)) {
       const offsets = { position: from, offsetEpoch: -1, divergentOffset: to };
       observe(context, { kind: "TruncationDetected", ...place, ...offsets });
@@ -156,6 +160,17 @@ export class RemoteConsumer implements WorkloadConsumer, ConsumerTraffic {
     if (idle < maxPollIntervalMs * MILLISECOND) return;
     const consumer = context.name;
     observe(context, { kind: "PollIntervalExceeded", consumer, group, maxPollIntervalMs });
+  }
+
+  /** Checks the first fetch offset after an assignment or a reset. The history has no earlier position. */
+  #checkStart(start: Offset): void {
+    const { context, traffic, report } = this.#session;
+    const name = nameOf(start);
+    const furthest = traffic.offsets.furthestStart(name);
+    if (this.#config["auto.offset.reset"] !== "earliest") return;
+    if (furthest === null || start.offset <= furthest) return;
+    const observed = `${context.name} started to read ${name} at offset ${start.offset}, although no committed offset or log start was above ${furthest}`;
+    report({ ...POLL_START, ...start, at: context.kernel.now, observed });
   }
 
   /** Call it before the poll's rebalances are applied: a partition may be owned for only part of a poll. */

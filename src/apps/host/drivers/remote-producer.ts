@@ -34,6 +34,13 @@ export class RemoteProducer implements WorkloadProducer {
     session.open("producer", { ...given, ...promised });
   }
 
+  /** Java's producer waits for the metadata of a partition that it does not know, but the others reject it. */
+  partitionsKnown(topic: string): number | undefined {
+    return this.#session.library === "java"
+      ? undefined
+      : this.#session.traffic.partitionCounts.get(topic) || undefined;
+  }
+
   send(record: TextRecord): Completion<RecordMetadata> {
     const result = new Completion<RecordMetadata>();
     const begun = this.#begun;

@@ -2,6 +2,7 @@
 import type { Finding } from "../../../checks/finding.ts";
 import { KafkaClientError } from "../../../model/clients/api.ts";
 import { FatalClientError } from "../../../model/clients/errors.ts";
+import type { ClientLibrary } from "../../../scenario/clients-schema.ts";
 import type { ProcessContext } from "../../../sim/index.ts";
 import type { DriverLink } from "./link.ts";
 import type { DriverError } from "./messages.ts";
@@ -9,6 +10,8 @@ import type { ClientTraffic } from "./traffic.ts";
 
 export interface DriverSession {
   readonly context: ProcessContext;
+  /** Undefined for a user's driver. */
+  readonly library: ClientLibrary | undefined;
   readonly link: DriverLink;
   readonly traffic: ClientTraffic;
   /** Reports a violation that only the driver's messages show. */

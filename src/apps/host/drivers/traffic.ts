@@ -16,6 +16,7 @@ import type {
 } from "../../../protocol/messages/data.ts";
 import type { ProcessContext } from "../../../sim/index.ts";
 import { partitionName } from "../../../workloads/history-recorder.ts";
+import { KnownOffsets } from "./known-offsets.ts";
 
 export type Offset = TopicPartition & { readonly offset: number };
 
@@ -37,6 +38,9 @@ export class ClientTraffic {
   generation = -1;
   producerId = -1;
   consumer: ConsumerTraffic | null = null;
+  readonly offsets = new KnownOffsets();
+  /** The most partitions that a Metadata response has had for each topic. */
+  readonly partitionCounts = new Map<string, number>();
   readonly #context: ProcessContext;
   #producerEpoch = -1;
   /** How often each record has been sent, by partition and value. */
@@ -51,25 +55,32 @@ export class ClientTraffic {
   listen(): ExchangeListener & { lost(): void } {
     const requests = new Map<Exchange, RequestBody[ApiName]>();
     return {
+      needsLookups: true,
       asked: (exchange, request) => {
         const { api } = exchange;
         if (api === "Produce") this.#produces(request as ProduceRequest);
         else if (api === "Fetch") this.#fetches(request as FetchRequest);
-        else if (api === "OffsetCommit") requests.set(exchange, request);
+        else if (api === "OffsetCommit" || api === "ListOffsets") requests.set(exchange, request);
         else if (isLeave(api, request)) this.consumer?.leaves();
         else if (api === "SyncGroup")
           this.generation = (request as RequestBody["SyncGroup"]).generationId;
       },
       answered: (exchange, [response]) => {
-        const commit = requests.get(exchange) as RequestBody["OffsetCommit"] | undefined;
+        const { api } = exchange;
+        const request = requests.get(exchange);
         requests.delete(exchange);
         if (response === undefined) return;
-        if (exchange.api === "Fetch") this.#fetched(response as FetchResponse);
-        if (exchange.api === "ConsumerGroupHeartbeat") {
-          const { errorCode, memberEpoch } = response as ResponseBody["ConsumerGroupHeartbeat"];
-          if (errorCode === ErrorCode.NONE && memberEpoch > 0) this.generation = memberEpoch;
-        }
-        if (commit !== undefined) this.#committed(commit, response as ResponseBody["OffsetCommit"]);
+        if (api === "Fetch") this.#fetched(response as FetchResponse);
+        else if (api === "Metadata") this.#described(response as ResponseBody[typeof api]);
+        else if (api === "OffsetFetch")
+          this.offsets.committed(response as ResponseBody[typeof api]);
+        else if (api === "ListOffsets")
+          this.offsets.listed(
+            request as RequestBody[typeof api],
+            response as ResponseBody[typeof api],
+          );
+        else if (api === "OffsetCommit")
+          this.#committed(request as RequestBody[typeof api], response as ResponseBody[typeof api]);
       },
       lost: () => {},
     };
@@ -112,8 +123,15 @@ export class ClientTraffic {
     }
   }
 
-  #fetched({ responses }: FetchResponse): void {
-    for (const { topic, partitions } of responses) {
+  #described({ topics }: ResponseBody["Metadata"]): void {
+    const counts = this.partitionCounts;
+    for (const { name, partitions } of topics)
+      counts.set(name, Math.max(counts.get(name) ?? 0, partitions.length));
+  }
+
+  #fetched(response: FetchResponse): void {
+    this.offsets.fetched(response);
+    for (const { topic, partitions } of response.responses) {
       for (const { partitionIndex, errorCode } of partitions) {
         if (errorCode === ErrorCode.OFFSET_OUT_OF_RANGE)
           this.#outOfRange.add(partitionName(topic, partitionIndex));

@@ -90,7 +90,7 @@ export function transitionOf(observation: Observation, { view }: Board): Transit
         : ofPartition(
             "o",
             fact,
-            `${fact.consumer} reset to ${fact.strategy}: ${fact.from} -> ${fact.to}`,
+            `${fact.consumer} reset ${fact.isByTime ? "by time" : `to ${fact.strategy}`}: ${fact.from} -> ${fact.to}`,
           );
     default: {
       const group = describeGroupEvent(fact as GroupObservation | ClientObservation);

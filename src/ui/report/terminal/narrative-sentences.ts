@@ -243,7 +243,7 @@ export class Narrator {
       case "ConsumerReset":
         return fact.from < 0
           ? null
-          : `${name} resets from offset ${fact.from} to ${fact.to} (${fact.strategy})`;
+          : `${name} resets from offset ${fact.from} to ${fact.to} (${fact.isByTime ? "by time" : fact.strategy})`;
       case "TruncationDetected":
         return `${name}, at position ${fact.position}, detects that the log was truncated at ${fact.divergentOffset}`;
       default:

@@ -1,0 +1,82 @@
+/** What a real consumer has learned from the brokers about where it may start to read each partition. */
+import type { RequestBody, ResponseBody } from "../../../protocol/apis.ts";
+import { ErrorCode } from "../../../protocol/errors.ts";
+import type { FetchResponse } from "../../../protocol/messages/data.ts";
+import { partitionName } from "../../../workloads/history-recorder.ts";
+
+const [LATEST, EARLIEST] = [-1, -2];
+
+interface Known {
+  /** The highest of the committed offsets, log starts and ends of fetched batches. */
+  furthest: number;
+  /** The last result of ListOffsets for each timestamp. */
+  readonly listed: Map<number, number>;
+  hasLookedUp: boolean;
+}
+
+export class KnownOffsets {
+  readonly #partitions = new Map<string, Known>();
+
+  /**
+   * The highest offset at which the consumer can start without skipping a record, or null if it has looked
+   * none up.
+   */
+  furthestStart(name: string): number | null {
+    const { furthest, hasLookedUp } = this.#of(name);
+    return hasLookedUp ? furthest : null;
+  }
+
+  /** Which end of the log an offset was when the consumer last asked, or null if it was neither. */
+  endAt(name: string, offset: number): "earliest" | "latest" | null {
+    const { listed } = this.#of(name);
+    if (listed.get(LATEST) === offset) return "latest";
+    return listed.get(EARLIEST) === offset ? "earliest" : null;
+  }
+
+  listed(request: RequestBody["ListOffsets"], { topics }: ResponseBody["ListOffsets"]): void {
+    for (const { name, partitions } of topics) {
+      const asked = request.topics
+        .filter((one) => one.name === name)
+        .flatMap((one) => one.partitions);
+      for (const { partitionIndex, errorCode, offset } of partitions) {
+        const timestamp = asked.find((one) => one.partitionIndex === partitionIndex)?.timestamp;
+        if (timestamp === undefined || errorCode !== ErrorCode.NONE) continue;
+        const known = this.#of(partitionName(name, partitionIndex));
+        known.listed.set(timestamp, offset);
+        known.hasLookedUp = true;
+        // After a position has gone out of range, franz-go looks for the time of the last record that it read.
+        if (timestamp !== LATEST) known.furthest = Math.max(known.furthest, offset);
+      }
+    }
+  }
+
+  committed({ topics }: ResponseBody["OffsetFetch"]): void {
+    for (const { name, partitions } of topics) {
+      for (const { partitionIndex, committedOffset } of partitions) {
+        const known = this.#of(partitionName(name, partitionIndex));
+        known.hasLookedUp ||= committedOffset >= 0;
+        known.furthest = Math.max(known.furthest, committedOffset);
+      }
+    }
+  }
+
+  fetched({ responses }: FetchResponse): void {
+    for (const { topic, partitions } of responses) {
+      for (const { partitionIndex, records, logStartOffset } of partitions) {
+        const last = records.at(-1);
+        const end = last === undefined ? 0 : last.baseOffset + last.lastOffsetDelta + 1;
+        const known = this.#of(partitionName(topic, partitionIndex));
+        known.furthest = Math.max(known.furthest, end, logStartOffset);
+      }
+    }
+  }
+
+  #of(name: string): Known {
+    let known = this.#partitions.get(name);
+    if (known === undefined) {
+      known = { furthest: 0, listed: new Map(), hasLookedUp: false };
+      this.#partitions.set(name, known);
+    }
+    return known;
+  }
+}
