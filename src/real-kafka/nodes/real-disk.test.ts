@@ -10,7 +10,10 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, describe, expect, it } from "vitest";
+import { writeBatches } from "../../protocol/record-batch.ts";
+import { newBatch, stampBatch } from "../../protocol/records.ts";
 import { type ProcessContext, World } from "../../sim/index.ts";
+import { readStoredBatches } from "../decode/stored-batches.ts";
 import { RealDisk } from "./real-disk.ts";
 
 const folders: string[] = [];
@@ -86,4 +89,21 @@ describe("the disk of a JVM", () => {
     expect(disk.changedState()).toEqual({ writes: 0, state: "f" });
     expect(disk.changedState()).toBeNull();
   });
+});
+
+it("never lets bit rot pass for an intact batch with another offset or epoch", () => {
+  const { disk, file } = machine();
+  const records = [{ timestamp: 1, key: null, value: "v", headers: [] }];
+  const log = writeBatches([0, 1].map((offset) => stampBatch(newBatch({ records }), offset, 7)));
+  const random = new World({ seed: "1" }).random.stream("rot");
+  for (let i = 0; i < 100; i++) {
+    writeFileSync(`${file}.log`, log);
+    expect(disk.rot(random, "")).toBe("state.log");
+    const rotten = readFileSync(`${file}.log`);
+    expect(rotten.equals(log)).toBe(false);
+    const { batches } = readStoredBatches(rotten, { skipsDamaged: true });
+    for (const { baseOffset, partitionLeaderEpoch } of batches) {
+      expect(["0/7", "1/7"]).toContain(`${baseOffset}/${partitionLeaderEpoch}`);
+    }
+  }
 });

@@ -4,12 +4,14 @@ import {
   existsSync,
   openSync,
   readdirSync,
+  readFileSync,
   readSync,
   rmSync,
   statSync,
   writeSync,
 } from "node:fs";
 import { join, relative } from "node:path";
+import { splitBatches } from "../../protocol/record-batch.ts";
 import { type DiskOfJvm, JvmDisk } from "../../runtime/jvm/index.ts";
 import { Disk, type PowerLoss, type ProcessContext, type RandomStream } from "../../sim/index.ts";
 
@@ -112,7 +114,7 @@ export class RealDisk extends Disk implements DiskOfJvm {
     });
     const file = files[random.below(files.length)];
     if (file === undefined) return null;
-    const [at, byte] = [random.below(file.length), Buffer.alloc(1)];
+    const [at, byte] = [detectable(file.path, random.below(file.length)), Buffer.alloc(1)];
     const open = openSync(file.path, "r+");
     readSync(open, byte, 0, 1, at);
     byte[0] = (byte[0] as number) ^ (1 << random.below(8));
@@ -123,6 +125,21 @@ export class RealDisk extends Disk implements DiskOfJvm {
 }
 
 const BATCH_OVERHEAD = 12;
+const CHECKSUMMED_FROM = 21;
+
+/**
+ * Moves a position from a batch's base offset or leader epoch into its checksummed bytes. Kafka takes those
+ * two fields on trust [LOG-1], whereas the checks assume that a corrupt batch can be recognized.
+ */
+function detectable(path: string, position: number): number {
+  let within = position;
+  for (const { length } of splitBatches(readFileSync(path))) {
+    const isTrusted = within < 8 || (within >= BATCH_OVERHEAD && within < BATCH_OVERHEAD + 4);
+    if (within < length) return isTrusted ? position + CHECKSUMMED_FROM : position;
+    within -= length;
+  }
+  return position;
+}
 
 /** For a log segment, the end of the last complete batch within `kept`. */
 function lastBatchEnd(path: string, kept: number): number | null {
