@@ -172,5 +172,5 @@ function invalidController(
   if (Number(name.slice(3)) > controllers)
     return `no ${name}: there are ${controllers} controllers`;
   if (config["kraft.version"] === 1) return null;
-  return "changing voters requires `kraft.version: 1` in cluster.config. It works only on the model, because a trial on real Kafka has static voters";
+  return "changing voters requires `kraft.version: 1` in cluster.config";
 }

@@ -5,12 +5,12 @@ import { FOLLOWER_STEPS } from "../../checks/invariants/steps/follower.ts";
 import { STEP_RULES } from "../../checks/invariants/steps/index.ts";
 import { LOG_STATE } from "../../checks/invariants/steps/log-state.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
+import { hasDynamicVoters } from "../nodes/broker-settings.ts";
 
 /** Invariants that would run on real Kafka, but on data that cannot show a violation or is incomplete. */
 export const UNOBSERVABLE: ReadonlyMap<string, string> = new Map([
   ["TornBatchesCut", "a torn batch cannot be told from other damage in a real log"],
   ["OneOwnerPerPartition", "a real coordinator does not show which members are in a generation"],
-  ["OnlyVotersStand", "on real Kafka, all controllers are voters"],
   [
     "ZabTotalOrder",
     "the order in which a real server applies transactions is inferred from its log",
@@ -24,10 +24,13 @@ export function seesFollowers({ cluster }: Scenario, version: string): boolean {
 }
 
 export function unobservableIn(scenario: Scenario, version: string): ReadonlyMap<string, string> {
-  if (seesFollowers(scenario, version)) return UNOBSERVABLE;
+  const skipped = new Map(UNOBSERVABLE);
+  if (!hasDynamicVoters(scenario))
+    skipped.set("OnlyVotersStand", "in a static quorum, all controllers are voters");
+  if (seesFollowers(scenario, version)) return skipped;
   const reason = "the responses that a follower applies are derived only since Kafka 3.9";
   const ofFollowers = Object.keys(FOLLOWER_STEPS.guarantees).map((one) => [one, reason] as const);
-  return new Map([...UNOBSERVABLE, ...ofFollowers]);
+  return new Map([...skipped, ...ofFollowers]);
 }
 
 /** The step rules that the probe, the files and the wire give enough data for. */

@@ -61,6 +61,8 @@ export class LogFile {
   #hasRolled = false;
   #isStale = true;
   #activePath = "";
+  /** Called when the first segment has a new base offset, before its batches are read. */
+  onNewStart: (offset: number) => void = () => {};
 
   /**
    * `peers` returns the other replicas. They know the original contents of compacted batches that
@@ -131,6 +133,12 @@ export class LogFile {
     this.#truncationOffset = 0;
   }
 
+  /** Called when a snapshot has replaced the log. It stands for the batches of `source` below `offset`. */
+  restartAt(offset: number, source: LogFile): void {
+    this.#known = source.#known.flatMap((one) => (endOf(one.batch) <= offset ? { ...one } : []));
+    this.#endOffset = offset;
+  }
+
   /** Returns the changes at the end of the log since the last call, or null if there are none. */
   read(): LogChanges | null {
     const active = this.#active;
@@ -149,9 +157,10 @@ export class LogFile {
 
   /** Like `read`, but examines all segments. */
   readAll(): LogChanges | null {
-    const before = this.#endOffset;
     const bases = segmentsIn(this.#folder);
     if (bases.length === 0) return this.#gone();
+    if (bases[0] !== this.#firstBase) this.onNewStart(bases[0] as number);
+    const before = this.#endOffset;
     const found = bases.flatMap((base) => this.#open(base));
     this.#firstBase = bases[0] as number;
     const storedEnd = Math.max(bases.at(-1) as number, ...found.slice(-1).map(endOf));

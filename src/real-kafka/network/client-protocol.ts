@@ -2,6 +2,7 @@
  * Translates between the built-in clients' messages and the protocol versions that every release
  * from 3.9 on supports. Only the fields that differ are handled here.
  */
+import { controllerName } from "../../observe/state/roles.ts";
 import {
   type AnyApi,
   type ApiName,
@@ -12,8 +13,10 @@ import {
 } from "../../protocol/apis.ts";
 import type { AbortedRange } from "../../protocol/messages/data.ts";
 import { writeBatches } from "../../protocol/record-batch.ts";
+import { NO_UUID } from "../../protocol/schema.ts";
 import { raisesEpochs, VERSION_2_SINCE } from "../../protocol/transaction-version.ts";
 import { readStoredBatches } from "../decode/stored-batches.ts";
+import { controllerEndpoint } from "../nodes/broker-settings.ts";
 
 /** The newest versions that use topic names instead of ids. Transaction version 2 replaces three of them. */
 const VERSIONS: { readonly [A in ApiName & WireApiName]?: number } = {
@@ -34,7 +37,10 @@ const VERSIONS: { readonly [A in ApiName & WireApiName]?: number } = {
   ElectLeaders: 2,
   AlterPartitionReassignments: 0,
   ListPartitionReassignments: 0,
-  DescribeQuorum: 0,
+  DescribeQuorum: 2,
+  AddRaftVoter: 0,
+  RemoveRaftVoter: 0,
+  UnregisterBroker: 0,
   FindCoordinator: 3,
   JoinGroup: 9,
   SyncGroup: 5,
@@ -45,16 +51,23 @@ const VERSIONS: { readonly [A in ApiName & WireApiName]?: number } = {
   OffsetCommit: 8,
   OffsetFetch: 7,
   ListGroups: 4,
+  DescribeGroups: 5,
   DeleteGroups: 2,
   OffsetDelete: 0,
   AddPartitionsToTxn: 3,
   AddOffsetsToTxn: 3,
   EndTxn: 3,
   TxnOffsetCommit: 3,
+  ListTransactions: 1,
+  DescribeTransactions: 0,
+  DescribeProducers: 0,
 };
 
 /** The version of OffsetCommit and OffsetFetch for members on the consumer protocol (KIP-848). */
 const WITH_MEMBER_EPOCH = 9;
+
+/** The default of Kafka's admin client. */
+const ADD_VOTER_TIMEOUT_MS = 30_000;
 
 const REQUESTS: { readonly [A in ApiName]?: (request: RequestBody[A]) => object } = {
   Produce: ({ topicData, ...request }) => ({
@@ -73,6 +86,12 @@ const REQUESTS: { readonly [A in ApiName]?: (request: RequestBody[A]) => object 
   DescribeQuorum: () => {
     return { topics: [{ topicName: "__cluster_metadata", partitions: [{ partitionIndex: 0 }] }] };
   },
+  AddRaftVoter: (voter) => ({
+    ...voterOf(voter),
+    timeoutMs: ADD_VOTER_TIMEOUT_MS,
+    listeners: [controllerEndpoint(controllerName(voter.voterId))],
+  }),
+  RemoveRaftVoter: voterOf,
   AddPartitionsToTxn: ({ transactions: [own] }) => ({
     v3AndBelowTransactionalId: own?.transactionalId,
     v3AndBelowProducerId: own?.producerId,
@@ -80,6 +99,11 @@ const REQUESTS: { readonly [A in ApiName]?: (request: RequestBody[A]) => object 
     v3AndBelowTopics: own?.topics,
   }),
 };
+
+/** An operator that has not found a controller in the quorum has no directory id for it. */
+function voterOf({ voterId, voterDirectoryId }: RequestBody["RemoveRaftVoter"]): object {
+  return { clusterId: null, voterId, voterDirectoryId: voterDirectoryId || NO_UUID };
+}
 
 // biome-ignore lint/suspicious/noExplicitAny: the bytes have more fields than the simulation's messages
 type Read = any;
@@ -115,8 +139,20 @@ const RESPONSES: { readonly [A in ApiName]?: (response: Read, request: Read) => 
   ListOffsets: (response, request) => inRequestOrder(response, request),
   OffsetForLeaderEpoch: (response, request) => inRequestOrder(response, request),
   DescribeQuorum: ({ errorCode, topics }) => {
-    return { currentVoters: [], observers: [], ...topics[0]?.partitions[0], errorCode };
+    const quorum = topics[0]?.partitions[0];
+    return {
+      currentVoters: [],
+      observers: [],
+      ...quorum,
+      errorCode: errorCode || quorum.errorCode,
+    };
   },
+  // DescribeGroups calls a group on the consumer protocol dead.
+  DescribeGroups: ({ groups }) => ({
+    groups: groups.map((group: Read) =>
+      group.groupState === "Dead" ? { ...group, isConsumerGroup: true } : group,
+    ),
+  }),
   AddPartitionsToTxn: ({ resultsByTopicV3AndBelow: topicResults }) => ({
     resultsByTransaction: [{ transactionalId: "", topicResults }],
   }),

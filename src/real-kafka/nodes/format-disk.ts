@@ -1,8 +1,9 @@
 /** Formats a node's disk like Kafka's storage tool does, but with ids derived from the seed. */
-import { cpSync, existsSync, mkdirSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { NO_UUID, wholeUuid } from "../../protocol/schema.ts";
 import type { RandomStream } from "../../sim/index.ts";
+import { type FirstVoter, writeFirstVoters } from "./first-voters.ts";
 
 /** The cluster id of disks that belong to no trial. */
 export const TEMPLATE_CLUSTER_ID = "a2Fma2EtdHJpYWwtMDAwMQ";
@@ -23,17 +24,29 @@ interface Formatted {
   /** The value of `log.dirs`. */
   readonly directories: readonly string[];
   readonly random: RandomStream;
+  /** The first voters of a dynamic quorum. They only affect a node that is among them. */
+  readonly firstVoters?: readonly FirstVoter[];
 }
 
 export function formatDisk(disk: string, formatted: Formatted): void {
-  const { nodeId, clusterId, template, directories, random } = formatted;
+  const { nodeId, clusterId, template, directories, random, firstVoters = [] } = formatted;
   for (const [i, directory] of directories.entries()) {
     const path = join(disk, directory);
     mkdirSync(path, { recursive: true });
     if (i === 0 && existsSync(template)) cpSync(template, path, { recursive: true });
+    const voter = i === 0 ? firstVoters.find(({ id }) => id === nodeId) : undefined;
+    if (voter !== undefined) writeFirstVoters(path, firstVoters);
+    const directoryId = voter?.directoryId ?? randomUuid(random);
     writeFileSync(
       join(path, "meta.properties"),
-      `version=1\nnode.id=${nodeId}\ncluster.id=${clusterId}\ndirectory.id=${randomUuid(random)}\n`,
+      `version=1\nnode.id=${nodeId}\ncluster.id=${clusterId}\ndirectory.id=${directoryId}\n`,
     );
   }
+}
+
+/** Returns an empty string if the log directory is not formatted. */
+export function directoryIdOf(directory: string): string {
+  const file = join(directory, "meta.properties");
+  const text = existsSync(file) ? readFileSync(file, "utf8") : "";
+  return /^directory\.id=(.*)$/m.exec(text)?.[1] ?? "";
 }

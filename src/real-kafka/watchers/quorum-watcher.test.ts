@@ -1,4 +1,12 @@
-import { appendFileSync, mkdirSync, mkdtempSync, rmSync, statSync, truncateSync } from "node:fs";
+import {
+  appendFileSync,
+  mkdirSync,
+  mkdtempSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
@@ -11,6 +19,7 @@ import { bytesToText } from "../../protocol/bytes.ts";
 import { writeBatches } from "../../protocol/record-batch.ts";
 import { newBatch, stampBatch } from "../../protocol/records.ts";
 import { type ProcessContext, World } from "../../sim/index.ts";
+import { segmentPath } from "../decode/log-file.ts";
 import { readReport } from "../decode/probe-reports.ts";
 import { QuorumWatcher } from "./quorum-watcher.ts";
 
@@ -20,22 +29,28 @@ afterAll(() => rmSync(root, { recursive: true }));
 const NO_OP = bytesToText(Uint8Array.of(1, 20, 0, 0));
 
 /** Fake controllers that consist of files and reports of the probe. */
-function quorumOf(count: number) {
+function quorumOf(count: number, firstVoters = []) {
   const world = new World({ seed: "1" });
   const view = new QuorumView(world.observers);
   const folder = mkdtempSync(join(root, "quorum-"));
   const voters = Array.from({ length: count }, (_, id) => {
-    return { id, name: `ctl${id}`, log: join(folder, String(id)) };
+    return { id, name: `ctl${id}`, log: join(folder, String(id), "log") };
   });
-  const quorum = new QuorumWatcher(world, voters, {
-    before() {},
-    after() {},
-    incarnationName: String,
-  });
+  const quorum = new QuorumWatcher(
+    world,
+    voters,
+    {
+      before() {},
+      after() {},
+      incarnationName: String,
+    },
+    firstVoters,
+  );
   const controllers = voters.map(({ id, log }) => {
     const watcher = quorum.watcher(id);
-    const file = join(log, "00000000000000000000.log");
-    mkdirSync(log);
+    let file = segmentPath(log, 0);
+    mkdirSync(log, { recursive: true });
+    writeFileSync(join(log, "..", "meta.properties"), `directory.id=disk${id}\n`);
     appendFileSync(file, "");
     const says = (role: string, epoch: number, highWatermark = -1, vote = -1) =>
       watcher.reported(readReport(`voter ${role}State ${epoch} -1 ${vote} ${highWatermark} 0 -1`));
@@ -57,7 +72,14 @@ function quorumOf(count: number) {
       truncateSync(file, bytes);
       watcher.filesChanged?.();
     };
-    return { says, start, write, keeps };
+    const restartsAt = (offset: number) => {
+      rmSync(file);
+      file = segmentPath(log, offset);
+      appendFileSync(file, "");
+      watcher.filesChanged?.();
+      watcher.turnEnded();
+    };
+    return { says, start, write, keeps, restartsAt };
   });
   const committed = () => view.committed.map(({ baseOffset, epoch }) => `${baseOffset}/${epoch}`);
   return {
@@ -117,4 +139,31 @@ test("records that the only voter lacks after a restart are lost and replaced", 
   of(0).write(1, 2);
   of(0).says("Leader", 2, 2);
   expect(committed()).toEqual(["0/1", "1/2"]);
+});
+
+test.each([
+  ["is short", [[0, 1]]],
+  ["has diverged", [0, 1, 2, 3].map((offset) => [offset, 1])],
+])("a snapshot replaces a log that %s with the committed records", (_, own) => {
+  const { world, view, of } = quorumOf(3);
+  const seen: string[] = [];
+  for (const kind of ["MetadataSnapshotFetched", "MetadataTruncated"]) {
+    world.observers.on(kind, () => seen.push(kind));
+  }
+  for (const [offset, epoch] of own) of(2).write(offset, epoch);
+  of(0).says("Leader", 2);
+  for (const [offset, epoch] of [1, 2, 2, 2].entries()) of(0).write(offset, epoch);
+  of(0).says("Leader", 2, 4);
+  of(2).restartsAt(3);
+  of(2).write(3, 2);
+  expect(seen).toEqual(["MetadataSnapshotFetched"]);
+  expect(view.voter(2).log).toEqual(view.committed);
+});
+
+test("in a dynamic quorum, only a listed controller with the listed disk has a vote", () => {
+  const { view } = quorumOf(3, [
+    { id: 0, directoryId: "disk0" },
+    { id: 1, directoryId: "former" },
+  ]);
+  expect([0, 1, 2].map((id) => view.voter(id).hasVote)).toEqual([true, false, false]);
 });

@@ -3,6 +3,7 @@
  * the probe, and metadata from their files.
  */
 
+import { dirname } from "node:path";
 import type { KafkaObservation } from "../../model/kafka/observations.ts";
 import type {
   ElectionWon,
@@ -13,17 +14,23 @@ import {
   endOfBatch,
   type MetadataBatch,
   type MetadataRecord,
+  type VoterKey,
 } from "../../model/protocol/metadata-records.ts";
 import { finish, mix, mixLong, type World } from "../../sim/index.ts";
 import { type Appended, LogFile } from "../decode/log-file.ts";
 import { readControlRecord, readMetadataRecord } from "../decode/metadata-records.ts";
 import type { VoterState } from "../decode/probe-reports.ts";
+import type { FirstVoter } from "../nodes/first-voters.ts";
+import { directoryIdOf } from "../nodes/format-disk.ts";
 import type { Watcher } from "../nodes/real-machine.ts";
 
 interface Voter {
   readonly id: number;
   readonly name: string;
   readonly file: LogFile;
+  /** The log directory that holds its metadata log. */
+  readonly directory: string;
+  directoryId: string;
   node: number;
   /** Null until its process has recovered its log and taken a role. */
   state: VoterState | null;
@@ -50,15 +57,18 @@ interface Hooks {
 export class QuorumWatcher {
   readonly #world: World;
   readonly #voters: readonly Voter[];
+  readonly #firstVoters: readonly VoterKey[];
   readonly #hooks: Hooks;
   readonly #committed: MetadataBatch[] = [];
   /** The end of each candidate's log, by its id and epoch. */
   readonly #candidacies = new Map<string, VoteCast["ownLog"] | null>();
 
+  /** Without `firstVoters`, the quorum is static, and all controllers vote with any disk. */
   constructor(
     world: World,
     voters: readonly (Pick<Voter, "id" | "name"> & { log: string })[],
     hooks: Hooks,
+    firstVoters: readonly FirstVoter[] = [],
   ) {
     this.#world = world;
     this.#hooks = hooks;
@@ -66,12 +76,20 @@ export class QuorumWatcher {
       id,
       name,
       file: new LogFile(log),
+      directory: dirname(log),
+      directoryId: "",
       node: NONE,
       state: null,
       known: 0,
       flushed: 0,
       log: [],
     }));
+    const first = firstVoters.length > 0 ? firstVoters : this.#voters;
+    this.#firstVoters = first.map((one) => ({
+      voterId: one.id,
+      voterDirectoryId: one.directoryId,
+    }));
+    for (const voter of this.#voters) voter.file.onNewStart = (at) => this.#restart(voter, at);
   }
 
   watcher(id: number): Watcher {
@@ -79,6 +97,7 @@ export class QuorumWatcher {
     return {
       started: (context) => {
         voter.node = context.node;
+        voter.directoryId = directoryIdOf(voter.directory);
         voter.state = null;
         voter.known = 0;
       },
@@ -134,6 +153,7 @@ export class QuorumWatcher {
         logEndOffset: voter.file.endOffset,
         lastEpoch: voter.log.at(-1)?.epoch ?? 0,
         prefixHash: voter.file.prefixHash,
+        ...(this.#hasVote(voter) ? {} : { isObserver: true }),
       });
     }
     if (vote !== NONE && (vote !== before?.vote || epoch !== before.epoch)) {
@@ -180,6 +200,25 @@ export class QuorumWatcher {
     if (appended.length > 0) this.#flushed(voter, file.endOffset);
   }
 
+  /**
+   * A log that begins beyond the committed records that it had was replaced by the leader's snapshot
+   * [KRA-25]. The controller then counts as having the records that the snapshot stands for.
+   */
+  #restart(voter: Voter, endOffset: number): void {
+    const place = this.#committed.findLastIndex((batch) => endOfBatch(batch) === endOffset);
+    const last = this.#committed[place];
+    if (last === undefined) return;
+    const hasRecords = ({ log }: Voter) => log[place]?.prefixHash === last.prefixHash;
+    const sources = this.#voters.filter(hasRecords);
+    const source = sources.find(({ id }) => id === voter.state?.leader) ?? sources[0];
+    if (source === undefined || hasRecords(voter)) return;
+    voter.file.restartAt(endOffset, source.file);
+    voter.log.splice(0, Number.POSITIVE_INFINITY, ...source.log.slice(0, place + 1));
+    voter.flushed = endOffset;
+    const snapshot = { leader: source.id, endOffset, epoch: last.epoch };
+    this.#state(voter, { kind: "MetadataSnapshotFetched", controller: voter.id, ...snapshot });
+  }
+
   #read(voter: Voter): void {
     const { state, file } = voter;
     if (state === null || !file.isStale) return;
@@ -202,8 +241,9 @@ export class QuorumWatcher {
 
   #append(voter: Voter, appended: readonly Appended[], epoch: number): void {
     if (appended.length === 0) return;
-    const batches = appended.flatMap((one) => this.#batchesOf(one, voter));
-    voter.log.push(...batches);
+    const from = voter.log.length;
+    for (const one of appended) voter.log.push(...this.#batchesOf(one, voter));
+    const batches = voter.log.slice(from);
     this.#state(voter, { kind: "MetadataAppended", controller: voter.id, batches, epoch });
   }
 
@@ -235,7 +275,14 @@ export class QuorumWatcher {
 
   /** The latest voter set in a controller's log, committed or not. A static quorum has none there. */
   #votersKnownTo({ log }: Voter): number[] {
-    return latestVoters(log) ?? this.#voters.map(({ id }) => id);
+    return idsOf(latestVoters(log) ?? this.#firstVoters);
+  }
+
+  /** A controller with a new disk is another voter [KRA-27]. */
+  #hasVote({ id, directoryId, log }: Voter): boolean {
+    return (latestVoters(log) ?? this.#firstVoters).some(
+      (one) => one.voterId === id && ["", directoryId].includes(one.voterDirectoryId),
+    );
   }
 
   #named(record: MetadataRecord): MetadataRecord {
@@ -266,15 +313,22 @@ export class QuorumWatcher {
     });
     const voters = latestVoters(batches);
     if (voters !== undefined) {
-      this.#state(leader, { kind: "QuorumVotersChanged", controller: leader.id, voters });
+      this.#state(leader, {
+        kind: "QuorumVotersChanged",
+        controller: leader.id,
+        voters: idsOf(voters),
+      });
     }
     this.#hooks.after(batches);
   }
 }
 
-function latestVoters(batches: readonly MetadataBatch[]): number[] | undefined {
-  const record = batches.flatMap(({ records }) => records).findLast((one) => one.type === "Voters");
-  return record?.voters.map(({ voterId }) => voterId);
+function latestVoters(batches: readonly MetadataBatch[]): readonly VoterKey[] | undefined {
+  return batches.flatMap(({ records }) => records).findLast((one) => one.type === "Voters")?.voters;
+}
+
+function idsOf(voters: readonly VoterKey[]): number[] {
+  return voters.map(({ voterId }) => voterId);
 }
 
 function cut(voter: Voter, offset: number): void {

@@ -186,7 +186,9 @@ function driverOf(
   // The clients need a JVM too.
   requireMemory(brokers + zookeeper + controllers + 1);
   const protocol = version.protocol && { "inter.broker.protocol.version": version.protocol };
-  const cluster = { ...spec.cluster, config: { ...spec.cluster.config, ...protocol } };
+  // The driver upgrades a static quorum, after it has seen which controller is elected.
+  const config = { ...spec.cluster.config, ...protocol, "kraft.version": 0 };
+  const cluster = { ...spec.cluster, config };
   return new RealDriver({ ...spec, cluster }, { seed, code, logs, hasDynamicVoters });
 }
 
