@@ -1,8 +1,13 @@
 name: kafka-search
 description: >-
-  The search for Kafka's maintainers: run it with --real on your build. Every trial has three
-  controllers, a group on each rebalance protocol, transactions and operator actions. It breaks one
-  part of Kafka on purpose, and adds random faults.
+  The search for Kafka's maintainers: run it with --real on your build. Most trials have three
+  controllers, a group on each rebalance protocol, transactions and operator actions. They break one
+  part of Kafka on purpose, and add random faults. The others are focused on one subsystem.
+fit: real
+# Nine seeds in twenty are focused, and the rest of this file describes the others.
+focus:
+  pick: [replication, log, log, quorum, quorum, groups, transactions, transactions, producer,
+    none, none, none, none, none, none, none, none, none, none, none]
 mode: kraft
 timeouts: fast
 # A trial on real Kafka costs CPU time for every message, so trials are short and the load is light.

@@ -13,6 +13,7 @@ import { CampaignSummary } from "../campaign/summary.ts";
 import { type BatchRunner, isFailure, type TrialSummary } from "../campaign/task.ts";
 import { TOOL } from "../campaign/version.ts";
 import { type RealKafka, realKafkaOf } from "../cluster/backend.ts";
+import { isFitReal } from "../scenario/fit.ts";
 import { type CampaignTrial, campaignTrial } from "../ui/report/files/campaign-report.ts";
 import { campaignJson } from "../ui/report/files/json.ts";
 import { commandLines, overrideArguments } from "../ui/report/terminal/commands.ts";
@@ -370,7 +371,9 @@ function titleOf({ plan, options }: Session): string {
     overrideArguments(changeOverrides(header)).join(" "),
     realKafkaOf(header)?.jvmStart === "cold" ? "cold JVMs" : "",
     ...new Set(scenarios.flatMap(({ engines = [] }) => engines.map(formatEngine))),
-    overrideArguments(overrides).join(" "),
+    overrideArguments(overrides.filter((one) => header.real === undefined || !isFitReal(one))).join(
+      " ",
+    ),
     resumed === null || options.runs === false ? "" : `resumed after ${plural(done, "trial")}`,
     build === TOOL.build ? "" : `started by build ${build}`,
   ]

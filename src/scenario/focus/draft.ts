@@ -16,6 +16,8 @@ export interface Focus {
   readonly mode?: Mode;
   /** Sets up the cluster and its clients, and returns the situations that are possible with them. */
   prepare(trial: Draft): Situations;
+  /** The names of situations, one of which is played in the last round. */
+  readonly finales?: readonly string[];
 }
 
 /** What has been decided before a trial is generated. */

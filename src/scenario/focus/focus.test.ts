@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { resolveScenario } from "../scenario.ts";
 import { parseScenarioFile } from "../scenario-file.ts";
+import { FINALES } from "./real.ts";
 
 const shipped = (name) => readFileSync(`scenarios/${name}.yaml`, "utf8");
 const FOCUSED = shipped("focused");
@@ -111,5 +112,25 @@ describe("fit: real", () => {
     for (const seed of SEEDS.slice(0, 5)) {
       expect(resolve(swarm, seed, real)).toEqual(resolve(swarm, seed, { "kraft.version": "0" }));
     }
+  });
+});
+
+describe("kafka-search", () => {
+  const search = shipped("kafka-search");
+  const real = { mode: "kraft", kafka: "4.4", fit: "real" };
+
+  it("focuses nine seeds in twenty on real Kafka, and leaves the other trials as they are", () => {
+    const plain = search.replace(/^focus:\n( .*\n)+/m, "");
+    const trials = SEEDS.slice(0, 20).map((seed) => [seed, resolve(search, seed, real)]);
+    const unfocused = trials.filter(([, trial]) => focusOf(trial) === "none");
+    expect(unfocused).toHaveLength(11);
+    for (const [seed, trial] of unfocused) expect(trial).toEqual(resolve(plain, seed, real));
+  });
+
+  it.each(Object.entries(FINALES))("ends its %s trials with each finale", (focus, finales) => {
+    const lastOf = (seed) =>
+      resolve(search, seed, { ...real, focus }).drawn.findLast(({ path }) => path === "situation");
+    const seen = new Set(SEEDS.slice(0, 20).map((seed) => lastOf(seed).value));
+    expect(seen).toEqual(new Set(finales));
   });
 });

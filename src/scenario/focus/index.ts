@@ -22,7 +22,7 @@ import { LOG } from "./log.ts";
 import { FOCUS_NAMES, type FocusName } from "./names.ts";
 import { PRODUCER } from "./producer.ts";
 import { QUORUM } from "./quorum.ts";
-import { forRealKafka, REAL_ROUNDS } from "./real.ts";
+import { forRealKafka, REAL_ROUNDS, withFinale } from "./real.ts";
 import { REPLICATION } from "./replication.ts";
 import { TRANSACTIONS } from "./transactions.ts";
 import { ZOOKEEPER } from "./zookeeper.ts";
@@ -106,7 +106,7 @@ export function withFocus(
   draw.drawn.push({ path: "focus", value: name });
   const random = draw.streams.stream("configure/focus/setting");
   const isReal = fitsReal(own, others);
-  const focus = isReal ? forRealKafka(FOCUSES[name]) : FOCUSES[name];
+  const focus = isReal ? forRealKafka(name, FOCUSES[name]) : FOCUSES[name];
   const mode = focus.mode ?? (isReal && modes.includes("kraft") ? "kraft" : random.pick(modes));
   const kafka = release?.name ?? (isReal ? newestIn(mode) : drawRelease(random, mode, users));
   const setting = { mode, users, release: kafka, isReal };
@@ -161,7 +161,9 @@ function generate(focus: Focus, setting: Setting, { streams, drawn }: Draw): Fie
   const trial = new Draft(streams.stream("configure/focus/trial"), setting);
   const possible = Object.entries(focus.prepare(trial));
   const rounds = setting.isReal ? REAL_ROUNDS : ROUNDS;
-  const chosen = trial.random.sample(possible, Math.min(rounds, trial.pick(2, 3, 5, 5, ROUNDS)));
+  const chosen = setting.isReal
+    ? withFinale(trial, possible, focus.finales ?? [])
+    : trial.random.sample(possible, trial.pick(2, 3, 5, 5, ROUNDS));
   for (const [value] of chosen) drawn.push({ path: "situation", value });
   for (let round = 0; round < rounds; round++) {
     trial.now = trial.start + round * trial.period;
