@@ -14,6 +14,9 @@ const EVENTS_PER_NODE_SECOND = 200;
 /** Real Kafka and applications have their own event rates, so the rate so far may grow by this factor. */
 const GROWTH = 3;
 
+/** Enough to read the partitions that work. */
+const AFTER_STALL = 3 * SECOND;
+
 export class LivelockGuard {
   /** Says that the trial was cut short. Empty if it was not. */
   readonly warnings: string[] = [];
@@ -44,10 +47,23 @@ export class LivelockGuard {
       tokens = Math.min(BURST, tokens + ofClients + (rate * (world.now - time)) / SECOND) - 1;
       [time, operations] = [world.now, this.#operations()];
       if (tokens >= 0) return;
-      this.warnings.push(
-        `the trial was cut short at ${formatTime(world.now)}, because its nodes were in a loop after the violation`,
-      );
-      throw new LimitReached("maxEvents", world.events);
+      this.#cutShort("its nodes were in a loop after the violation");
     };
+  }
+
+  /**
+   * Called when real Kafka has violated `Convergence`. The remaining phases would wait for the same thing for
+   * several more minutes, which costs thirty times as much as an ordinary trial.
+   */
+  stalled(): void {
+    this.#world.at(this.#world.now + AFTER_STALL, () =>
+      this.#cutShort("the cluster did not recover"),
+    );
+  }
+
+  #cutShort(reason: string): never {
+    const { now, events } = this.#world;
+    this.warnings.push(`the trial was cut short at ${formatTime(now)}, because ${reason}`);
+    throw new LimitReached("maxEvents", events);
   }
 }

@@ -6,9 +6,11 @@
  * the CPU time of one more trial: that of the whole process tree between two journal entries, after the
  * first trials have warmed up Node. Peak memory is sampled, and counts shared pages once.
  *
- * `npm run bench -- real --baseline FOLDER` adds the `--real` of another built checkout, and `--only warm`
- * selects rows. `npm run bench -- real --repeatable` runs the checks in repeatable.ts instead.
+ * `npm run bench -- real --baseline FOLDER` adds the warm JVMs of another built checkout, `--patch CLASSES` adds
+ * a patched Kafka, and `--only warm` selects rows.
+ * `npm run bench -- real --repeatable` runs the checks in repeatable.ts instead.
  */
+import { resolve } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { type CampaignOptions, RunningCampaign } from "./campaign.ts";
@@ -55,14 +57,20 @@ async function measure(row: Row): Promise<{ readonly seconds: number; readonly p
   }
 }
 
-async function benchmark(baseline: string | undefined, only: readonly string[] | undefined) {
-  const cold = { skipped: 1, measured: 1 };
+interface Options {
+  readonly baseline?: string;
+  readonly patch?: string;
+  readonly only?: readonly string[];
+}
+
+async function benchmark({ baseline, patch, only }: Options): Promise<void> {
+  const warm = { flags: ["--real"], skipped: 8, measured: 12 };
+  const patched = patch && { ...warm, flags: ["--real", "--patch", resolve(patch)] };
   const rows: Row[] = [
-    ...(baseline === undefined
-      ? []
-      : [{ name: "baseline", checkout: baseline, flags: ["--real"], ...cold }]),
-    { name: "cold", flags: ["--real", "--cold"], ...cold },
-    { name: "warm", flags: ["--real"], skipped: 8, measured: 12 },
+    ...(baseline === undefined ? [] : [{ name: "baseline", checkout: baseline, ...warm }]),
+    { name: "warm", ...warm },
+    ...(patched ? [{ name: "patched", ...patched }] : []),
+    { name: "cold", flags: ["--real", "--cold"], skipped: 1, measured: 1 },
     { name: "model", flags: ["--kafka", "4.4", "--mode", "kraft"], skipped: 40, measured: 80 },
   ].filter(({ name }) => only?.includes(name) ?? true);
   console.log("          CPU s per trial   ratio   peak MB");
@@ -78,9 +86,10 @@ async function benchmark(baseline: string | undefined, only: readonly string[] |
 const { values } = parseArgs({
   options: {
     baseline: { type: "string" },
+    patch: { type: "string" },
     only: { type: "string", multiple: true },
     repeatable: { type: "boolean" },
   },
 });
 if (values.repeatable === true) process.exitCode = (await checkRepeatable()) ? 0 : 1;
-else await benchmark(values.baseline, values.only);
+else await benchmark(values);
