@@ -12,6 +12,7 @@ const SCENARIOS = [
   "coordinator-failover",
   "paused-member",
   "transfers-coordinator-crash",
+  "lab/bench/clients/dropped-response.yaml",
 ];
 
 function measuresOf({ outcome, history }: TrialResult): Map<string, number> {
