@@ -74,6 +74,17 @@ it("runs a campaign on a worker thread and explains a claim", () => {
   expect(trial("explain C-8")).toMatch(/unclean/i);
 });
 
+it("loads every module of the command without any optional peer dependency", () => {
+  const bundle = readFileSync(join(installed, "dist/trial.cjs"), "utf8");
+  const loaded = Object.keys(manifest.peerDependencies).filter((name) =>
+    bundle.includes(`__toESM(require("${name}")`),
+  );
+  expect(loaded).toEqual([]);
+  const trial = (line: string) => node(join(installed, "bin/trial.js"), ...line.split(" "));
+  trial("run healthy --seed 1 --set duration=1s --out trial.json --report trial.html");
+  expect(trial("replay trial.json")).toContain("PASSED");
+});
+
 it("loads the main entries without any optional peer dependency, and shares classes between them", () => {
   const script = `const { ScenarioError } = require("kafka-trial");
     try { require("kafka-trial/testing").expectTrial("healthy", { set: { duration: "x" } }).toHold(); }

@@ -3,7 +3,16 @@ import { TOPIC_KEYS } from "../../model/kafka/config.ts";
 import { meaningOf } from "../../scenario/settings/spelling.ts";
 import type { GeneratedTrial } from "./generated-scenario.ts";
 import type { KafkaSettings } from "./generators.ts";
-import { withAutoCommit } from "./workloads.ts";
+import { withDefaultCommit } from "./origins.ts";
+import type { Workload } from "./workloads.ts";
+
+/** Makes the groups commit automatically, unless the user chose how they commit. */
+function withAutoCommit(workload: Workload): Workload {
+  const consumers = workload.consumers?.map((consumer) =>
+    withDefaultCommit.has(consumer) ? { ...consumer, commit: "auto" as const } : consumer,
+  );
+  return consumers === undefined ? workload : { ...workload, consumers };
+}
 
 /** Returns Kafka's name for a setting in any spelling. A topic's setting has the name of the broker's default. */
 export function kafkaNameOf(name: string): string {

@@ -28,3 +28,6 @@ export function withOrigin<Entry extends object>(entry: Entry, origin: Origin): 
 export function originOf(entry: object): Origin | undefined {
   return origins.get(entry);
 }
+
+/** The generated consumers for which the user did not choose how they commit. */
+export const withDefaultCommit = new WeakSet<object>();

@@ -5,7 +5,7 @@ import { formatDuration } from "../../sim/index.ts";
 import { COMMIT_POLICIES } from "../../workloads/consume-in-group.ts";
 import { type Choice, choose } from "./choices.ts";
 import { checkNames, checkOptions, isArbitrary, readDuration } from "./options.ts";
-import { originOf, withOrigin } from "./origins.ts";
+import { originOf, withDefaultCommit, withOrigin } from "./origins.ts";
 import { shorterTimes } from "./shrink-plan.ts";
 
 /** The clients of a scenario, and how long they run. */
@@ -82,16 +82,6 @@ export function workloads(choices: WorkloadChoices = {}): fc.Arbitrary<Workload>
       };
     });
   return new Workloads(generated, choices);
-}
-
-const withDefaultCommit = new WeakSet<object>();
-
-/** Makes the groups commit automatically, unless the user chose how they commit. */
-export function withAutoCommit(workload: Workload): Workload {
-  const consumers = workload.consumers?.map((consumer) =>
-    withDefaultCommit.has(consumer) ? { ...consumer, commit: "auto" as const } : consumer,
-  );
-  return consumers === undefined ? workload : { ...workload, consumers };
 }
 
 const reduced = new WeakSet<Workload>();

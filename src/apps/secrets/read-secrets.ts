@@ -1,7 +1,6 @@
 /** Reads the values that a scenario refers to, from the user's files and shell. */
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { isInContainer } from "../../runtime/platform.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import {
   formatReference,
@@ -30,7 +29,7 @@ function valuesIn(path: string): NamedValue[] {
   }
 }
 
-export const variableOf = ({ name }: SecretReference): string => name.replace(/\W/g, "_");
+const variableOf = ({ name }: SecretReference): string => name.replace(/\W/g, "_");
 
 /** The shell supplies what the file lacks, as on a machine that has only the failure file. */
 function secretValue(reference: SecretReference): string | undefined {
@@ -45,9 +44,7 @@ export function lackOfSecrets(scenario: Parameters<typeof referencesIn>[0]): str
   const lacking = referencesIn(scenario).filter((one) => secretValue(one) === undefined);
   if (lacking.length === 0) return null;
   const names = lacking.map(({ name, file }) => (file === null ? name : `${name} in ${file}`));
-  const variables = [...new Set(lacking.map(variableOf))];
-  const passed = isInContainer() ? [`KAFKA_TRIAL_ENV=${variables.join()}`] : [];
-  const example = [...variables.map((name) => `${name}=...`), ...passed].join(" ");
+  const example = [...new Set(lacking.map((one) => `${variableOf(one)}=...`))].join(" ");
   return `no value for ${names.join(", ")}. Secrets are not stored with a scenario: restore them, or put ${example} before the command`;
 }
 
