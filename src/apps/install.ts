@@ -1,5 +1,7 @@
 /** Installs the application runtime for trials in this process. */
 
+import { platformObstacle } from "../runtime/platform.ts";
+import { ScenarioError } from "../scenario/scenario-error.ts";
 import { driverOf } from "./clients/libraries.ts";
 import { requirePlatformFor } from "./clients/platform.ts";
 import { decompress } from "./compression.ts";
@@ -29,6 +31,10 @@ const isExternal = ({ module, command }: DriverProgram): boolean =>
 
 function obstacleOf(program: DriverProgram, isBrief: boolean): string | null {
   const { module, command } = program;
+  const kind = command === undefined ? "a Java application" : "an application with a command";
+  // Another machine would run this trial, so it is refused rather than inconclusive.
+  const refusal = command !== undefined || isJava(module) ? platformObstacle(kind) : null;
+  if (refusal !== null) throw new ScenarioError("apps", null, "", refusal);
   if (command !== undefined) return obstacleOfCommand({ ...program, command });
   return isJava(module) ? obstacleOfJava(module, isBrief) : null;
 }

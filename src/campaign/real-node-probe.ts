@@ -3,7 +3,9 @@ import { isJava } from "../apps/jvm/application.ts";
 import { obstacleOfCommand } from "../apps/native/application.ts";
 import { commandOfModule, mayNeedRealNode } from "../apps/native/real-node.ts";
 import { type Feature, withMissedFeatures } from "../apps/node/missed-features.ts";
+import { platformObstacle } from "../runtime/platform.ts";
 import type { ScenarioFile } from "../scenario/scenario-file.ts";
+import { UsageError } from "../util/usage-error.ts";
 import { probeStartup } from "./application-probe.ts";
 
 /** A valid entry of `apps`, before its defaults are filled in. */
@@ -18,7 +20,7 @@ const OFTEN_OPTIONAL: readonly Feature[] = ["a native add-on", "child processes"
 const isCandidate = ({ module, command }: Written): boolean =>
   command === undefined && !isJava(module) && mayNeedRealNode(module);
 
-/** Turns each module that needs the real `node` into a command. The scenario must be valid. */
+/** Turns each module that needs the real `node` into a command. The scenario must be valid. Throws UsageError. */
 export function withRealNode(file: ScenarioFile): ScenarioFile {
   const apps = file.value["apps"] as readonly Written[];
   if (!apps.some(isCandidate)) return file;
@@ -30,6 +32,9 @@ export function withRealNode(file: ScenarioFile): ScenarioFile {
         (one) => !OFTEN_OPTIONAL.includes(one) || failure !== null || !worked,
       ),
     );
+    const refusal =
+      feature && platformObstacle(`${name} uses ${feature}, so it runs on the real node, which`);
+    if (refusal) throw new UsageError(refusal);
     const real = feature === undefined ? null : commandOfModule(app.module);
     if (real === null || obstacleOfCommand({ ...real, args: [], env: {} }) !== null) return app;
     return { ...app, ...real, name, note: `runs on the real node, because it uses ${feature}` };

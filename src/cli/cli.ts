@@ -25,7 +25,7 @@ installInference();
 
 /** `argv` excludes the Node executable and the script. Never throws. */
 export async function runCli(argv: readonly string[], given: Io): Promise<ExitCode> {
-  const io = isInContainer() ? inContainer(given) : given;
+  const { io, finish } = isInContainer() ? inContainer(given) : { io: given, finish: () => {} };
   let code: ExitCode = ExitCode.HELD;
   const program = buildProgram(io, (result) => {
     code = result;
@@ -39,6 +39,8 @@ export async function runCli(argv: readonly string[], given: Io): Promise<ExitCo
     return code;
   } catch (error) {
     return report(error, argv, io);
+  } finally {
+    finish();
   }
 }
 

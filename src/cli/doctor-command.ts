@@ -23,7 +23,7 @@ export interface DoctorOptions {
 type Feature = readonly [name: string, check: () => unknown];
 
 const FEATURES: readonly Feature[] = [
-  ["The model, audits, serve and JavaScript services", () => null],
+  ["The model, audits, serve and services in plain JavaScript", () => null],
   ["Java services", () => void installation()],
   ["Real Kafka (--real and compare)", () => void [checkTools(), installation()]],
   ["Python, Go and other programs (command:)", () => void kernelPath()],

@@ -62,10 +62,12 @@ export function goModules(files: ProjectFiles): RunnableModule[] {
 export function buildGo(
   root: string,
   { folder, command = [], goPackage }: RunnableModule,
+  announce: () => void,
 ): string | null {
   if (goPackage === undefined) return null;
   const obstacle = platformObstacle("a Go program");
   if (obstacle !== null) throw new UsageError(obstacle);
+  announce();
   ownFolder(root);
   // Without the commit in it, a binary stays the same until its sources change.
   const args = ["build", "-buildvcs=false", "-o", command[0] as string, goPackage];

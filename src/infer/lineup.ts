@@ -57,8 +57,8 @@ export function lineupOf(
       applications.find((one) => runsBinaryOf(one, entry));
     if (found === undefined) return { entry, folder: ".", origin: null, obstacle: null };
     const { module, origin } = found;
-    if (module.goPackage !== undefined) progress(`building ${entry.name} with go build`);
-    const obstacle = module.obstacle ?? buildGo(files.root, module);
+    const announce = (): void => progress(`building ${entry.name} with go build`);
+    const obstacle = module.obstacle ?? buildGo(files.root, module, announce);
     return { entry, folder: module.folder, origin: isListed ? null : origin, obstacle };
   });
 }

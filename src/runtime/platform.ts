@@ -7,7 +7,7 @@ export type Architecture = (typeof ARCHITECTURES)[number];
 export const USE_CONTAINER =
   "Run it in a Linux container, with trial --container (for tests, trial --container exec)";
 
-/** `--container` sets this variable. */
+/** `--container` sets this variable to the folders that it has mounted. */
 export const IN_CONTAINER = "KAFKA_TRIAL_IN_CONTAINER";
 
 export const isInContainer = (): boolean => IN_CONTAINER in process.env;

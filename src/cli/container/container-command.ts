@@ -9,15 +9,13 @@ import { ExitCode } from "../exit-code.ts";
 import type { Io } from "../io.ts";
 import { findEngine, runEngine } from "./engine.ts";
 import { ensureImage } from "./image.ts";
-import { mountOption, mountsFor, pathsIn } from "./mounts.ts";
+import { mountOption, mountsFor } from "./mounts.ts";
 import { ON_LOOPBACK } from "./printed-commands.ts";
 import { variablesFor } from "./variables.ts";
 
 /** The Containerfile puts the home folder and all caches below this. */
 const CACHE = "/cache";
 const LOOPBACK_URL = /^(--queue=)?rediss?:\/\/([^/]*@)?(localhost|127\.[\d.]+|\[::1\])([:/]|$)/;
-/** A path in a scenario can lead outside the mounts, and then the file is missing. */
-const MAY_LACK_FILES: readonly number[] = [ExitCode.USAGE, ExitCode.UNKNOWN];
 
 /** `words` excludes `--container`. Resolves to the exit code of the command. Throws UsageError. */
 export async function containerCommandLine(words: readonly string[], io: Io): Promise<ExitCode> {
@@ -58,15 +56,10 @@ export async function containerCommandLine(words: readonly string[], io: Io): Pr
     ...[...mounts, { source: realpathSync(cache), target: CACHE }].map(mountOption),
     `--workdir=${io.cwd}`,
     // The engine reads each value from its own environment, so no secret is on a command line.
-    ...variablesFor(rest, pathsIn(rest, io.cwd)).map((name) => `--env=${name}`),
-    `--env=${IN_CONTAINER}=1`,
+    ...variablesFor(mounts).map((name) => `--env=${name}`),
+    `--env=${IN_CONTAINER}=${mounts.map(({ target }) => target).join(", ")}`,
   ];
   const program = isExec ? rest : ["trial", ...words];
   const run = ["run", ...options, image, ...program];
-  const code = await runEngine(engine, run, { stdio: "inherit", hasTerminal }, io);
-  if (!isExec && MAY_LACK_FILES.includes(code)) {
-    const folders = mounts.map(({ target }) => `  ${target}\n`).join("");
-    io.err(`\nThe container saw only these folders. KAFKA_TRIAL_MOUNT adds others.\n${folders}`);
-  }
-  return code as ExitCode;
+  return (await runEngine(engine, run, { stdio: "inherit", hasTerminal }, io)) as ExitCode;
 }

@@ -9,7 +9,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
-import { afterAll, afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from "vitest";
 import { programOf } from "../../apps/native/command.ts";
 import { TestFolder } from "../testing/captured.ts";
 import { mountOption, mountsFor } from "./mounts.ts";
@@ -52,7 +52,6 @@ afterAll(() => folder.remove());
 describe("--container", () => {
   it("builds the image once, and passes on the arguments and the exit code", async () => {
     vi.stubEnv("KAFKA_TRIAL_IMAGE", "");
-    vi.stubEnv("PASSWORD", "secret");
     engine("docker", { run: "exit 1" });
     const first = await folder.trial("run", "a b.yaml", "--container");
     expect(first).toMatchObject({ code: 1, err: expect.stringContaining("building the image") });
@@ -69,7 +68,7 @@ describe("--container", () => {
         `--mount=type=bind,source=${at("cache/kafka-trial/container")},target=/cache`,
       ]),
     );
-    expect(words.join(" ")).not.toMatch(/privileged|seccomp|cap-add|PASSWORD|--tty/);
+    expect(words.join(" ")).not.toMatch(/privileged|seccomp|cap-add|--tty/);
     expect(await folder.trial("--container", "list")).toMatchObject({ code: 1, err: "" });
   });
 
@@ -118,23 +117,30 @@ describe("--container", () => {
     expect(await folder.trial("--container", ...command.split(" "))).toMatchObject(refusal);
   });
 
-  it("passes on the variables that the named files refer to, without their values", async () => {
-    for (const name of ["API_KEY", "REPLICAS", "LISTED", "OTHER"]) vi.stubEnv(name, "private");
-    vi.stubEnv("KAFKA_TRIAL_ENV", "LISTED");
-    folder.write("secret.yaml", "apps: [{ env: { A: '{{secret API_KEY}}', B: $HOME } }]");
-    folder.write("compose.yaml", "replicas: $REPLICAS");
+  it("passes on the shell's variables without their values, except those of the host", async () => {
+    const passed = { API_KEY: "private", MIN_ISR: "1", DATA: folder.path, JAVA_OPTS: "-ea" };
+    const kept = { JAVA_HOME: "/jdk", CERTIFICATES: "/etc", HTTPS_PROXY: "localhost:3128" };
+    for (const [name, value] of Object.entries({ ...passed, ...kept })) vi.stubEnv(name, value);
+    vi.stubEnv("KAFKA_TRIAL_ENV", "JAVA_OPTS");
     engine("docker");
-    await folder.trial("--container", "run", "secret.yaml", "--config=broker=compose.yaml");
-    const passed = wordsOf("docker-run").join(" ");
-    for (const name of ["API_KEY", "REPLICAS", "LISTED"])
-      expect(passed).toContain(`--env=${name} `);
-    expect(passed).not.toMatch(/OTHER|--env=HOME|private/);
+    await folder.trial("--container", "list");
+    const words = wordsOf("docker-run");
+    for (const name of Object.keys(passed)) expect(words).toContain(`--env=${name}`);
+    for (const name of [...Object.keys(kept), "HOME"]) expect(words).not.toContain(`--env=${name}`);
+    expect(words.join()).not.toContain("private");
   });
 
-  it("names its mounts if a file may have been missing", async () => {
-    engine("docker", { run: "exit 64" });
-    const { err } = await folder.trial("--container", "run", "s.yaml");
-    expect(err).toMatch(/saw only these folders. KAFKA_TRIAL_MOUNT adds others/);
+  it("names its mounts if a file is missing", async () => {
+    vi.stubEnv("KAFKA_TRIAL_IN_CONTAINER", "/project");
+    const { err } = await folder.trial("run", "../none.yaml");
+    expect(err).toContain("The container sees only /project. KAFKA_TRIAL_MOUNT adds");
+  });
+
+  it("mounts the repository that a worktree belongs to", () => {
+    for (const name of ["main/.git/worktrees/fix", "fix"]) mkdirSync(at(name), { recursive: true });
+    folder.write("fix/.git", `gitdir: ${at("main/.git/worktrees/fix")}\n`);
+    const targets = mountsFor(at("fix"), []).map(({ target }) => target);
+    expect(targets.slice(0, 2)).toEqual([at("fix"), at("main/.git")]);
   });
 
   it("prints commands that run in the container again", async () => {
@@ -184,6 +190,13 @@ describe("on a Mac", () => {
   const { platform, arch } = process;
   const pretend = (platform: string, arch: string) =>
     Object.defineProperties(process, { platform: { value: platform }, arch: { value: arch } });
+  beforeAll(async () => {
+    scenario("producers: [{ rate: 5 }]");
+    await folder.trial("run", "s.yaml", "--out", "linux.json");
+    const text = readFileSync(at("linux.json"), "utf8");
+    const app = '"apps": [{ "name": "a", "module": ".", "command": ["true"] }]';
+    folder.write("linux.json", text.replace(/"apps": ?\[\]/, app));
+  });
   beforeEach(() => void pretend("darwin", "arm64"));
   afterEach(() => void pretend(platform, arch));
 
@@ -197,12 +210,20 @@ describe("on a Mac", () => {
     ["librdkafka 2.16.2", "clients: librdkafka", "campaign s.yaml --seeds 1..2"],
     ["librdkafka 2.16.2", "", "campaign healthy --seeds 1 --with clients=model,librdkafka"],
     ["franz-go 1.22.4", "", "audit server.properties --clients franz-go"],
+    [
+      "so it runs on the real node, which",
+      `apps: [{ module: ${at("threads.cjs")} }]`,
+      "run s.yaml",
+    ],
+    ["an application with a command", "", "replay linux.json"],
+    ["an application with a command", "", "view linux.json"],
     ["a Go program", "", "run ./goproject"],
     ["an application with a command", "apps: [{ command: [python3, a.py] }]", "campaign s.yaml"],
     ["real Postgres", "services: [{ postgres: 15, engine: real }]", "run s.yaml"],
   ])("%s is refused with the command that works (%#)", async (feature, text, line) => {
     scenario(text);
     folder.write("service.jar", "");
+    folder.write("threads.cjs", 'new (require("node:worker_threads").Worker)(__filename);');
     folder.write("server.properties", "min.insync.replicas=2\n");
     mkdirSync(at("goproject"), { recursive: true });
     folder.write("goproject/go.mod", "module shop\n");

@@ -1,5 +1,5 @@
 /** Chooses the folders that the container sees. They keep their paths, so results need no translation. */
-import { existsSync, realpathSync, statSync } from "node:fs";
+import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { homedir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { UsageError } from "../../util/usage-error.ts";
@@ -25,7 +25,8 @@ const OF_PROJECT = [
 /** The options that name a file or folder to write. */
 const WRITES = /^--(out|logs|report|history|junit|write|store|html|perfetto)$/;
 
-const isWithin = (path: string, folder: string): boolean => `${path}/`.startsWith(`${folder}/`);
+export const isWithin = (path: string, folder: string): boolean =>
+  `${path}/`.startsWith(`${folder}/`);
 
 const hidesImage = (folder: string): boolean =>
   folder === "/" || OF_IMAGE.some((own) => isWithin(own, folder) || isWithin(folder, own));
@@ -33,6 +34,18 @@ const hidesImage = (folder: string): boolean =>
 /** The folder and those above it, innermost first. */
 function ancestorsOf(folder: string): string[] {
   return folder === dirname(folder) ? [folder] : [folder, ...ancestorsOf(dirname(folder))];
+}
+
+/** In a worktree or a submodule, `.git` is a file that leads into the folder of another repository. */
+function repositoryAt(folder: string): string[] {
+  const path = join(folder, ".git");
+  const [, linked] = statSync(path).isFile()
+    ? (/^gitdir: (.*)/.exec(readFileSync(path, "utf8")) ?? [])
+    : [];
+  if (linked === undefined) return [folder];
+  const own = resolve(folder, linked);
+  const common = ancestorsOf(own).find((at) => at.endsWith(".git")) ?? own;
+  return existsSync(common) ? [folder, common] : [folder];
 }
 
 /**
@@ -47,14 +60,14 @@ function surroundingsOf(folder: string): string[] {
   return [
     ...(repository === undefined
       ? OF_PROJECT.flatMap((name) => own.filter(has(name)))
-      : [repository]),
+      : repositoryAt(repository)),
     folder,
     ...above.filter(has("node_modules")).map((at) => join(at, "node_modules")),
   ];
 }
 
 /** Returns the paths that the arguments may name, such as both in `--with clients=./a.js,../b.js`. */
-export function pathsIn(words: readonly string[], cwd: string): string[] {
+function pathsIn(words: readonly string[], cwd: string): string[] {
   const texts = words.flatMap((word) => [word, word.replace(/^[^=]*=/, ""), ...word.split(/[=,]/)]);
   return [...new Set(texts.filter(Boolean).map((text) => resolve(cwd, text)))];
 }
@@ -83,6 +96,9 @@ export function mountsFor(cwd: string, words: readonly string[]): Mount[] {
   if (hidesImage(cwd)) {
     throw new UsageError(`--container cannot mount ${cwd}. Run it in your project's folder`);
   }
+  const pipe = words.find((word) => /(^|=)\/dev\/fd\//.test(word));
+  if (pipe !== undefined)
+    throw new UsageError(`${pipe}: --container cannot pass on a pipe. Use a file`);
   requireKeptOutputs(words, cwd);
   const named = [cwd, ...pathsIn(words, cwd).flatMap(foldersOf)].filter((one) => !hidesImage(one));
   const folders = [...new Set(named.flatMap(surroundingsOf))].filter((one) => !hidesImage(one));

@@ -1,6 +1,6 @@
-/** Makes the commands on a screen work for a user who needs `--container`. */
+/** Makes the commands and the advice on a screen work for a user who needs `--container`. */
 import { shellWord } from "../../campaign/shell-word.ts";
-import { USE_CONTAINER } from "../../runtime/platform.ts";
+import { IN_CONTAINER, USE_CONTAINER } from "../../runtime/platform.ts";
 import type { Io } from "../io.ts";
 
 export const CONTAINER = "--container";
@@ -12,10 +12,39 @@ export const ON_LOOPBACK = ["serve", "fault", "rest", "kafka"];
 const RUNS_TRIALS =
   /\bnpx trial (?=(run|campaign|replay|shrink|view|explain|odds|compare|worker) )/g;
 
-/** Adds the flag to the commands that are printed in the container, because the user types them outside. */
-export function inContainer(io: Io): Io {
-  const withFlag = (text: string): string => text.replace(RUNS_TRIALS, `npx trial ${CONTAINER} `);
-  return { ...io, out: (text) => io.out(withFlag(text)), err: (text) => io.err(withFlag(text)) };
+/** What a screen can show only because of the container, and what to do about it. */
+const HINTS: readonly (readonly [symptom: RegExp, hint: () => string])[] = [
+  [
+    /no such (scenario )?file|no (file|folder) |cannot find module|is not read|ENOENT/i,
+    () =>
+      `The container sees only ${process.env[IN_CONTAINER]}. KAFKA_TRIAL_MOUNT adds other folders.`,
+  ],
+  [
+    /invalid ELF header/,
+    () => "If node_modules was installed for macOS, run: npx trial --container exec npm ci",
+  ],
+  [
+    /ModuleNotFoundError/,
+    () =>
+      "An environment for macOS does not work here. Make one with: npx trial --container exec sh -c 'python3 -m venv .venv-linux && .venv-linux/bin/pip install -r requirements.txt'",
+  ],
+];
+
+/**
+ * For a command in the container. The user types the printed commands outside it, so they get the flag. Call
+ * `finish` at the end, to print the hints that apply.
+ */
+export function inContainer(given: Io): { readonly io: Io; finish(): void } {
+  const hints = new Set<string>();
+  const adapt = (text: string): string => {
+    const line = text.replace(/\s+/g, " ");
+    for (const [symptom, hint] of HINTS) if (symptom.test(line)) hints.add(`\n${hint()}\n`);
+    return text.replace(RUNS_TRIALS, `npx trial ${CONTAINER} `);
+  };
+  return {
+    io: { ...given, out: (text) => given.out(adapt(text)), err: (text) => given.err(adapt(text)) },
+    finish: () => given.err([...hints].join("")),
+  };
 }
 
 /** Completes an error message that refers to the container with what to run instead. */

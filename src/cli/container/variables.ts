@@ -1,42 +1,28 @@
-/** Chooses the shell's variables that reach the container. The others may be secret, or describe the host. */
-import { readdirSync, readFileSync, statSync } from "node:fs";
-import { join } from "node:path";
-import { variableOf } from "../../apps/secrets/read-secrets.ts";
-import { replaceReferences } from "../../scenario/secret-references.ts";
+/**
+ * Chooses the shell's variables that reach the container. Scenarios and Compose files can read any of them, so
+ * all are passed on, apart from those that describe the host and its tools.
+ */
+import { existsSync } from "node:fs";
+import { isAbsolute } from "node:path";
+import { isWithin, type Mount } from "./mounts.ts";
 
-const ALWAYS =
-  /^(NO_COLOR|FORCE_COLOR|TERM|GITHUB_(ACTIONS|WORKSPACE)|COMPOSE_\w+|KAFKA_TRIAL_CALLS)$/;
-/** The image has its own values for these. */
-const OF_IMAGE = ["PATH", "HOME", "TMPDIR", "LANG", "XDG_CACHE_HOME"];
-const SETTINGS_FILE = /\.(ya?ml|json|properties|env)$/;
-const LARGEST_FILE = 50e6;
-const INTERPOLATED = /\$\{?([A-Za-z_]\w*)/g;
+const OF_HOST = [
+  /^(_|PATH|HOME|TMPDIR|LANG|PWD|OLDPWD|SHELL|SHLVL|HOSTNAME|CC|CXX|(C|CPP|CXX|LD)FLAGS)$/,
+  /^(LC|XDG|LD|DYLD|NODE|npm|_?JAVA|JDK|MAVEN|GRADLE|CGO|DOCKER|CONDA)_|^(PYTHON|VIRTUAL_ENV)/,
+  /^GO(ROOT|PATH|OS|ARCH|BIN|CACHE|MODCACHE)$/,
+  // The engine has its own settings for proxies, whose addresses differ in a container.
+  /^(https?|all|no)_proxy$/i,
+  /^KAFKA_TRIAL_(ENGINE|IMAGE)$/,
+];
 
-/** The text of a scenario, a failure file or a settings file, or of those in a folder. */
-function textsAt(path: string, isNamed = true): string[] {
-  try {
-    const found = statSync(path);
-    if (found.isDirectory())
-      return isNamed ? readdirSync(path).flatMap((name) => textsAt(join(path, name), false)) : [];
-    return SETTINGS_FILE.test(path) && found.size < LARGEST_FILE
-      ? [readFileSync(path, "utf8")]
-      : [];
-  } catch {
-    return [];
-  }
-}
-
-/** `paths` are those that the arguments may name. Returns only variables that are set. */
-export function variablesFor(words: readonly string[], paths: readonly string[]): string[] {
-  const texts = [...words, ...paths.flatMap((path) => textsAt(path))];
-  const named = new Set(process.env["KAFKA_TRIAL_ENV"]?.split(","));
-  replaceReferences(texts, (reference) => {
-    named.add(variableOf(reference));
-    return "";
-  });
-  for (const text of texts)
-    for (const [, name = ""] of text.matchAll(INTERPOLATED)) named.add(name);
+/** `KAFKA_TRIAL_ENV` lists variables to pass on regardless. */
+export function variablesFor(mounts: readonly Mount[]): string[] {
+  const listed = process.env["KAFKA_TRIAL_ENV"]?.split(",") ?? [];
+  const isOutside = (value: string): boolean =>
+    isAbsolute(value) && existsSync(value) && !mounts.some(({ target }) => isWithin(value, target));
+  const isPortable = (name: string, value = ""): boolean =>
+    /^\w+$/.test(name) && !OF_HOST.some((names) => names.test(name)) && !isOutside(value);
   return Object.keys(process.env).filter(
-    (name) => ALWAYS.test(name) || (named.has(name) && !OF_IMAGE.includes(name)),
+    (name) => listed.includes(name) || isPortable(name, process.env[name]),
   );
 }

@@ -194,12 +194,9 @@ function explain(
   const other = bestChain(otherBrokers(node, awaited ?? [], state, recorder));
   if (other !== null) return chained(subject, other, false);
   const backoff = facts.hasRealClients ? ", perhaps because of its library's backoff" : "";
-  if (of === "writes" && watch.awaitsProducerId(node, at)) {
-    const root = controlFault(state, brokerName(partition.leader));
-    const source = root === null && backoff !== "" ? backoff : " from the controller";
-    const waits = [wait("producer-id", [], `waited for a producer ID${source}`)];
-    return chained(subject, { waits, root }, false);
-  }
+  const leader = brokerName(partition.leader);
+  if (of === "writes" && watch.awaitsProducerId(node, at))
+    return chained(subject, producerIdChain(controlFault(state, leader), backoff), false);
   // A member that waits for a commit polls nothing.
   const coordinator = claim && coordinatorChain({ group: name, members: [node] }, state, watch);
   if (coordinator != null) return chained(subject, coordinator, false);
@@ -208,12 +205,14 @@ function explain(
   if (delay !== undefined) return stated(delay, null, false);
   const stale = of === "reads" ? isolatedLeader(stall, at, circumstances) : null;
   if (stale !== null) return chained(subject, stale, false);
-  const leader = brokerName(partition.leader);
-  return stated(
-    `cause unknown: no fault was found on the way to the leader ${leader}${backoff && `. The client waited${backoff}`}`,
-    error,
-    false,
-  );
+  const unknown = `cause unknown: no fault was found on the way to the leader ${leader}`;
+  return stated(backoff === "" ? unknown : `${unknown}. The client waited${backoff}`, error, false);
+}
+
+/** `backoff` is empty for the model's clients. */
+function producerIdChain(root: WaitChain["root"], backoff: string): WaitChain {
+  const source = root === null && backoff !== "" ? backoff : " from the controller";
+  return { waits: [wait("producer-id", [], `waited for a producer ID${source}`)], root };
 }
 
 /** A former leader that is cut off from the controller still answers fetches, so no response is overdue. */

@@ -44,7 +44,7 @@ export class KnownOffsets {
         const known = this.#of(partitionName(name, partitionIndex));
         known.listed.set(timestamp, offset);
         known.hasLookedUp = true;
-        // After a position has gone out of range, franz-go looks for the time of the last record that it read.
+        // When a position is out of range, franz-go looks up the time of the last record that it read.
         if (timestamp !== LATEST) known.furthest = Math.max(known.furthest, offset);
       }
     }
