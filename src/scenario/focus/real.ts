@@ -57,7 +57,7 @@ function replaceVoter(trial: Draft): void {
 function writeLate(trial: Draft): void {
   const client = "streams" in trial.workloads ? "s1" : "t1";
   const delay = { type: "Produce.request", by: trial.ms(1_200, 2_200), for: "700ms" };
-  trial.fault(0, { "delay-messages": client, ...delay });
+  trial.fault(0, { "delay-messages": "brokers", peers: client, ...delay });
   trial.fault(700, { kill: client, for: trial.ms(50, 200) });
 }
 
