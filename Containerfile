@@ -1,5 +1,5 @@
-# Two images, for amd64 and arm64. The default one runs `trial serve` (docs/your-clients.md). The target `full`
-# runs every command, and `trial --container` builds it (docs/platforms.md).
+# Two images, for amd64 and arm64. The default one runs `trial serve` (docs/reference/your-clients.md).
+# The target `full` runs every command, and `trial --container` builds it (docs/reference/platforms.md).
 FROM docker.io/library/node:20.20.2-bookworm-slim AS build
 WORKDIR /build
 # The context is either a checkout, or the built package that `trial --container` passes.

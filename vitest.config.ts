@@ -11,7 +11,7 @@ const PROJECTS = {
   properties: [
     "properties/**/*.test.ts",
     "src/validate/recount/*.test.ts",
-    // The samples of the README and docs/properties.md.
+    // The samples of the README and docs/reference/properties.md.
     "examples/{property,property-statistics,simulated-cluster}.test.ts",
   ],
   // One end-to-end test of each command.

@@ -79,8 +79,11 @@ describe("scenarios", () => {
   });
 });
 
-describe("docs/faults.md", () => {
-  const document = readFileSync(join(import.meta.dirname, "..", "docs", "faults.md"), "utf8");
+describe("docs/reference/faults.md", () => {
+  const document = readFileSync(
+    join(import.meta.dirname, "..", "docs/reference/faults.md"),
+    "utf8",
+  );
   const { faults } = documentedFaults(document);
 
   it("has an example of each kind", () => {

@@ -171,7 +171,7 @@ nemesis:
   clients: { pick: [false, false, false, false, true], with: transactions }
   # Faults are dense in a short trial anyway, and a cluster that is always down does no work.
   intensity: { pick: [low, low, medium, high, low, low, medium, high, low, low, medium, high], with: danger }
-  # Faults that react to dangerous events find more bugs per seed. See docs/faults.md.
+  # Faults that react to dangerous events find more bugs per seed. See docs/reference/faults.md.
   reactive: eager
   # Most trials stay where Kafka guarantees something. Of 16 trials, 6 have no power loss, 6 have it and flush
   # every record, and 3 can lose unflushed records. Only one also has disks that ignore fsync and clocks that

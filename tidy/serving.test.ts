@@ -46,7 +46,7 @@ function serve(words: readonly string[]) {
 
 /** The lines of a document's code blocks, with continuation lines joined. */
 function lines(file: string, begin: string): string[] {
-  const text = readFileSync(join(ROOT, "docs", file), "utf8");
+  const text = readFileSync(join(ROOT, "docs/reference", file), "utf8");
   return [...text.matchAll(/```text\n([\s\S]*?)```/g)]
     .flatMap(([, block = ""]) => block.replaceAll("\\\n", " ").split("\n"))
     .filter((line) => line.startsWith(begin));

@@ -46,22 +46,23 @@ const KINDS: { readonly [section: string]: string } = {
 /** The suggested next step for each section. */
 const NEXT: { readonly [section: string]: (name: string) => string } = {
   scenarios: (name) => `npx trial run ${name}`,
-  workloads: () => "docs/scenarios.md",
-  faults: () => "docs/faults.md",
-  moments: () => "docs/faults.md",
-  invariants: () => "docs/guarantees.md",
+  workloads: () => "docs/reference/scenarios.md",
+  faults: () => "docs/reference/faults.md",
+  moments: () => "docs/reference/faults.md",
+  invariants: () => "docs/reference/guarantees.md",
   goals: () => "npx trial list goals",
-  statuses: () => "docs/results.md",
+  statuses: () => "docs/reference/results.md",
   bugs: () => "docs/finds.md",
   "retired bugs": () => "docs/finds.md",
-  observations: () => "docs/your-tests.md",
+  observations: () => "docs/reference/your-tests.md",
   variants: (name) => `npx trial run swarm --variant ${name}`,
-  clauses: () => "docs/guarantees.md",
+  clauses: () => "docs/reference/guarantees.md",
   claims: (name) => `npx trial claims ${name}`,
   rules: (name) => `search the source for [${name}]`,
   settings: (name) => `npx trial run leader-crash --seed 1 --set ${name}=...`,
   errors: () => "npx trial list rules",
-  words: (name) => (name in SEEN_IN ? `npx trial play ${SEEN_IN[name]}` : "docs/start.md"),
+  words: (name) =>
+    name in SEEN_IN ? `npx trial play ${SEEN_IN[name]}` : "docs/guides/first-lost-write.md",
 };
 
 interface Entry {

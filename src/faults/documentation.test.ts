@@ -3,9 +3,9 @@ import { describe, expect, it } from "vitest";
 import { documentedFaults, yamlBlocks } from "./documentation.ts";
 import { FAULT_KINDS } from "./plan.ts";
 
-const document = readFileSync(new URL("../../docs/faults.md", import.meta.url), "utf8");
+const document = readFileSync(new URL("../../docs/reference/faults.md", import.meta.url), "utf8");
 
-describe("docs/faults.md", () => {
+describe("docs/reference/faults.md", () => {
   it("shows only valid faults", () => {
     expect(documentedFaults(document).problems).toEqual([]);
   });

@@ -183,7 +183,7 @@ function reasonOf(account: InstanceAccount, surroundings: Surroundings): string 
     const load = `producers: [{ topics: [${first}] }]`;
     return (
       `${name} is waiting for records, but nothing writes to ${silent.join(", ")}: add ` +
-      `${load} to the scenario, or one of your applications with "load: true" (docs/your-app.md)`
+      `${load} to the scenario, or one of your applications with "load: true" (docs/reference/your-app.md)`
     );
   }
   const missing = missingNeighbor(refused.values());
@@ -193,7 +193,8 @@ function reasonOf(account: InstanceAccount, surroundings: Surroundings): string 
   if (port !== undefined) {
     return (
       `${name} is waiting for requests on port ${port}, but nothing sends any: add ` +
-      `http: { requests: [{ post: /orders, body: { id: "{{id}}" } }] } to the scenario (docs/your-app.md)`
+      `http: { requests: [{ post: /orders, body: { id: "{{id}}" } }] } to the scenario ` +
+      "(docs/reference/your-app.md)"
     );
   }
   const printed = account.lastError;

@@ -1,6 +1,6 @@
 /**
  * Tests unmodified third-party clients: each produces while the leader is killed, then consumes
- * everything in a group. Also checks the versions listed in docs/your-clients.md.
+ * everything in a group. Also checks the versions listed in docs/reference/your-clients.md.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -12,7 +12,10 @@ import { ServedCluster } from "./served-cluster.ts";
 import { CLIENTS, linesOf } from "./testing/outside-client.ts";
 
 const RECORDS = 12;
-const DOCUMENT = readFileSync(join(import.meta.dirname, "../../../docs/your-clients.md"), "utf8");
+const DOCUMENT = readFileSync(
+  join(import.meta.dirname, "../../../docs/reference/your-clients.md"),
+  "utf8",
+);
 
 let cluster: ServedCluster;
 

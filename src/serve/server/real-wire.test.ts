@@ -16,7 +16,7 @@ type Creation = ResponseOf<typeof WIRE_APIS.CreateTopics>;
 
 const SETTINGS = { "offsets.topic.num.partitions": "1", "offsets.topic.replication.factor": "1" };
 
-/** The keys of the APIs that only real Kafka offers, as listed in docs/your-clients.md. */
+/** The keys of the APIs that only real Kafka offers, as listed in docs/reference/your-clients.md. */
 const NOT_OFFERED = Object.values({
   WriteTxnMarkers: [27],
   acls: [29, 30, 31],

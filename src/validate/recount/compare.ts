@@ -102,7 +102,7 @@ function inputOf(result: TrialResult, trace: Trace, joining: number): RecountInp
   };
 }
 
-/** The ranges of process numbers are those in docs/your-tests.md. */
+/** The ranges of process numbers are those in docs/reference/your-tests.md. */
 function clientOf(
   process: number,
   consumers: readonly Client[],

@@ -1,4 +1,4 @@
-/** Recounts what happened to the records, from the definitions in docs/results.md. */
+/** Recounts what happened to the records, from the definitions in docs/reference/results.md. */
 import {
   groupBy,
   type Position,

@@ -1,4 +1,4 @@
-/** Recounts lag and the time without writes or reads, from the definitions in docs/results.md. */
+/** Recounts lag and the time without writes or reads, from the definitions in docs/reference/results.md. */
 import type { Op } from "../../observe/history/history.ts";
 import { groupBy, type RecountInput, type Send, type Span, topicOf } from "./facts.ts";
 import type { Records, State } from "./records.ts";

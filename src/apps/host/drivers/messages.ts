@@ -1,4 +1,4 @@
-/** The messages of the driver protocol, which docs/client-drivers.md describes. */
+/** The messages of the driver protocol, which docs/reference/client-drivers.md describes. */
 import { z } from "zod";
 import type { TopicPartition } from "../../../model/clients/api.ts";
 

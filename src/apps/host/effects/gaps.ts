@@ -5,7 +5,9 @@ import { type Item, idsIn, isInResponse, isSerial } from "./items.ts";
 import { FEWEST_EXAMPLES, MOST_REPEATS } from "./learn.ts";
 import type { Trail } from "./trails.ts";
 
-export const NO_EFFECTS = "no input could be followed to an effect (docs/your-project.md)";
+const PAGE = "docs/reference/your-project.md";
+
+export const NO_EFFECTS = `no input could be followed to an effect (${PAGE})`;
 
 /** The random IDs that only a few of these items have. Those in responses are left out. */
 function uniqueIds(items: readonly Item[]): Set<string> {
@@ -37,8 +39,8 @@ export function whyNothing(baseline: Baseline): string {
   if (load.length < FEWEST_EXAMPLES)
     return `${start}: that takes at least ${FEWEST_EXAMPLES} requests or records, and the scenario sends ${load.length}`;
   return uniqueIds(load).size === 0
-    ? `${start}, because the inputs have no unique ID. Give them a field with {{id}}, or write a check (docs/your-project.md)`
-    : `${start}: no record, row or call has the ID of each one. Write a check (docs/your-project.md)`;
+    ? `${start}, because the inputs have no unique ID. Give them a field with {{id}}, or write a check (${PAGE})`
+    : `${start}: no record, row or call has the ID of each one. Write a check (${PAGE})`;
 }
 
 export function onlySome(input: string, place: string, trails: readonly Trail[]): string {

@@ -1,4 +1,4 @@
-// The driver for franz-go. docs/client-drivers.md describes the protocol.
+// The driver for franz-go. docs/reference/client-drivers.md describes the protocol.
 package main
 
 import (

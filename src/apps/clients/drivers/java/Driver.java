@@ -33,7 +33,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** The driver for Kafka's Java client. docs/client-drivers.md describes the protocol. */
+/** The driver for Kafka's Java client. docs/reference/client-drivers.md describes the protocol. */
 public final class Driver {
   private static final Map<String, String> ASSIGNORS =
       Map.of(

@@ -1,4 +1,4 @@
-"""The driver for librdkafka, through confluent-kafka. docs/client-drivers.md describes the protocol."""
+"""The driver for librdkafka, through confluent-kafka. docs/reference/client-drivers.md has the protocol."""
 
 import json
 import os
