@@ -62,7 +62,7 @@ const NEXT: { readonly [section: string]: (name: string) => string } = {
   settings: (name) => `npx trial run leader-crash --seed 1 --set ${name}=...`,
   errors: () => "npx trial list rules",
   words: (name) =>
-    name in SEEN_IN ? `npx trial play ${SEEN_IN[name]}` : "docs/guides/first-lost-write.md",
+    name in SEEN_IN ? `npx trial play ${SEEN_IN[name]}` : "docs/reference/glossary.md",
 };
 
 interface Entry {
