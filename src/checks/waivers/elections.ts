@@ -15,6 +15,24 @@ interface Election {
   readonly from: number;
 }
 
+/**
+ * Opens the waivers for an election outside the ISR, if the settings or the rules for the last
+ * known leader allow it. Take an unclean election:
+ *
+ * 1. Offsets 0 to 149 are committed in epoch 4, and every ISR member has them. Broker 3 has only 0
+ *    to 99, and is elected in epoch 5.
+ * 2. The first waiver covers the election itself, and closes in the same instant. The next election
+ *    outside the ISR needs its own.
+ * 3. The second covers missing records from offset 100 on, but only those of epochs up to 4. Broker
+ *    3 reuses offset 100 in epoch 5, and that record is guaranteed like any other.
+ * 4. The former leader returns with its old log and truncates it. The second waiver closes when all
+ *    replicas are in sync again, because until then a replica may still disagree about those
+ *    offsets.
+ *
+ * The limits by offset, epoch and time prevent one permitted election from hiding any other loss in
+ * the partition. See story `10-unclean-election`. The variant `unclean-election-always` elects
+ * without permission, and opens nothing.
+ */
 export function watchElections(
   observers: Observers,
   facts: ClusterFacts,

@@ -14,8 +14,19 @@ const STALLS: readonly string[] = STALLED.filter((check) => !UNREAD.includes(che
 const UNTIL_MARKED: readonly string[] = ["DecisionsCarriedOut", "NoHangingTransactions"];
 
 /**
- * The producer's next marker ends the transaction and releases the partition's consumers. It may have the
- * wrong outcome, so the records up to that marker stay waived.
+ * Opens the waivers for a transaction that no coordinator will end. Its effects end at different
+ * times:
+ *
+ * 1. A producer's record at offset 10 is left without a marker. The last stable offset stays at 10,
+ *    and read_committed consumers stall. Stalls are waived only while that batch is open.
+ * 2. The producer's next transaction writes offset 20, and its marker at 21 ends both. Consumers
+ *    continue. Once that marker is committed, a missing marker is a violation again.
+ * 3. The marker has the outcome of the second transaction, which may be the wrong one for offset
+ *    10. The checkers see that only at the end, so the offsets up to 21 stay waived.
+ *
+ * Ending each waiver with its own effect prevents one hanging transaction from excusing the
+ * partition for the rest of the trial. See stories `49-hanging-transaction` and
+ * `107-taken-for-deleted`.
  */
 export function waiveHanging(
   registry: WaiverRegistry,

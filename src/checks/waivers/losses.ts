@@ -99,6 +99,19 @@ export class Losses {
     return isCovered;
   }
 
+  /**
+   * Waives what clients will see of a loss that `cause` covers. They may see it long after that
+   * waiver has closed:
+   *
+   * 1. `x` is acknowledged at offset 120, and an unclean election replaces it with `y`.
+   * 2. The replicas catch up, and `unclean-election` closes.
+   * 3. At the end of the trial, the checkers find that `x` was never read, and that two records
+   *    were acknowledged at offset 120.
+   *
+   * So the waivers here are opened at the moment of the loss, and do not close. They name the lost
+   * values and the replaced offsets instead. If a bug loses `y` later, no waiver lists that value,
+   * which prevents the first loss from excusing the second.
+   */
   #waive(
     partition: PartitionShadow,
     { cause: { id, bug }, because, loss }: { cause: Waiver; because: string; loss: Loss },

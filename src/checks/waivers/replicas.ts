@@ -258,6 +258,21 @@ export class ReplicaFacts {
     }
   }
 
+  /**
+   * Updates the waivers after a write of the partition's state, and closes those that last until
+   * all replicas are in sync. A loss on one disk goes through these stages:
+   *
+   * 1. Broker 2 loses power, and restarts without offsets 90 to 99. The controller still has it in
+   *    the ISR, so `disk-lost-records` opens, for that broker and those offsets only.
+   * 2. The controller removes it from the ISR, which closes that waiver. From now on the broker
+   *    must catch up like any other, so rejoining without the records is a violation.
+   * 3. It rejoins. If all replicas are now in the ISR and agree with the leader, the partition's
+   *    other waivers close too, and its losses are forgotten.
+   *
+   * A full ISR alone does not end step 3. A member may be down with a loss that will show only when
+   * it loads its log, or may have joined on the strength of fetches from before its crash. Waiting
+   * in those cases prevents a waiver from closing just before the damage that it explains.
+   */
   #written(partition: PartitionShadow, write: StateWrite): void {
     const { state, before, at } = write;
     const trouble = this.#trouble(partition);
@@ -348,8 +363,20 @@ export class ReplicaFacts {
   }
 
   /**
-   * The broker may continue in its leader epoch, in which other replicas hold different records at the same
-   * offsets. They keep them even in the ISR, and cannot fetch while their logs differ.
+   * Opens the waivers for a broker that lost records in a restart that no controller noticed. It
+   * may continue in its leader epoch, in which other replicas hold different records at the same
+   * offsets:
+   *
+   * 1. Broker 1 leads in epoch 3, and broker 2 has copied offsets 0 to 99.
+   * 2. Broker 1 loses 90 to 99 in a power loss, and is back before a controller has seen it go.
+   * 3. It appends new records at 90 to 99, again in epoch 3.
+   * 4. Broker 2 fetches at 100 after epoch 3, which looks consistent. It keeps the old records.
+   *
+   * Truncation by epoch cannot repair that, so the waiver for missing and differing records does
+   * not close. It is limited to offsets from 90 on and to epochs up to 3 instead, which prevents it
+   * from covering what later leaders write. The waiver for stalls applies only while some log
+   * differs from the leader's, and closes when all replicas are in sync. See story
+   * `42-restart-unnoticed`.
    */
   #unnoticed(id: WaiverId, extent: OffsetsReached): Waiver {
     const { partition } = extent;

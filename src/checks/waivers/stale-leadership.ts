@@ -39,6 +39,20 @@ function watchFailedLoads(
   });
 }
 
+/**
+ * Opens `stale-leadership` when a broker that has lost records leads in an old epoch, or writes
+ * before it has registered:
+ *
+ * 1. Broker 1 leads a partition of `__consumer_offsets` in epoch 3. Broker 2 has offsets 0 to 99.
+ * 2. Broker 1 loses 90 to 99 in a power loss. It restarts, replays metadata in which it still
+ *    leads, and its coordinator appends a record at offset 90 in epoch 3.
+ * 3. It learns that broker 2 leads in epoch 4, and fetches at 91 after epoch 3. That looks
+ *    consistent, so it keeps its own offset 90.
+ *
+ * The logs can differ for good, so the waiver does not close. It covers only offsets from 90 on, in
+ * epochs up to 3. Requiring a recorded disk failure at that offset prevents it from excusing a
+ * broker that leads in an old epoch for any other reason.
+ */
 export function watchStaleLeadership(
   observers: Observers,
   {

@@ -13,6 +13,8 @@ import {
 import type { WaiverRows } from "./row.ts";
 
 const UNTIL_IN_SYNC = "the lost records, until all replicas are in sync again";
+const WITHIN_EPOCH =
+  "the partition from the first lost offset, in leader epochs up to the current one; stalls while the replicas' logs differ";
 
 export const REPLICATION_WAIVERS = {
   "unclean-election": {
@@ -71,7 +73,7 @@ export const REPLICATION_WAIVERS = {
     clause: "C-1d",
     reason: "the only replica lost records that Kafka had not flushed",
     fact: "the only replica of a partition lost records and continued in its leader epoch, because no controller noticed that it had been down",
-    reach: UNTIL_IN_SYNC,
+    reach: WITHIN_EPOCH,
     waives: [...LACKS, ...LOGS_DIFFER, ...STALLED],
   },
   "restart-unnoticed": {
@@ -80,7 +82,7 @@ export const REPLICATION_WAIVERS = {
     clause: "C-1d",
     reason: "the controller missed a broker's restart",
     fact: "a broker lost records and registered again before any controller noticed that it had been down",
-    reach: UNTIL_IN_SYNC,
+    reach: WITHIN_EPOCH,
     waives: [...LACKS, ...LOGS_DIFFER, ...STALLED],
   },
   "disk-lost-records": {

@@ -16,6 +16,20 @@ export interface KnownEpochs {
 /**
  * Returns NONE or the error with which a broker rejects a control request. A deposed controller is
  * accepted until the broker hears from its successor (known weakness) [CTL-5].
+ *
+ * The controller epoch fences the sender, and the broker epoch fences the receiver (KIP-380). The
+ * controller retries a request until it gets a response, so one can outlive the incarnation that it
+ * was meant for:
+ *
+ * 1. A reassignment removes broker 3, whose broker epoch is 40. The controller's StopReplica
+ *    request, with the delete flag, is delayed.
+ * 2. Broker 3 restarts and registers with epoch 55. The replica is moved back to it, catches up,
+ *    and joins the ISR.
+ * 3. The old request arrives, addressed to epoch 40.
+ *
+ * STALE_BROKER_EPOCH prevents an ISR member from deleting its log (story `06-kip-380`). A higher
+ * epoch is accepted, because the controller may see a registration before the broker has the
+ * response to it (variant `newer-broker-epoch-refused`).
  */
 export function refuseControl(request: ControlHeader, known: KnownEpochs): number {
   const { brokerEpoch, controllerEpoch } = request;

@@ -103,7 +103,22 @@ export class OffsetRequests {
     return null;
   }
 
-  /** Returns NONE or the error that rejects the commit. The order of the checks matters [GRP-50]. */
+  /**
+   * Returns NONE or the error that rejects the commit. The order of the checks matters [GRP-50].
+   *
+   * The coordinator does not check who owns a partition in a classic group. The member ID and the
+   * generation stand in for that:
+   *
+   * 1. Member A owns a partition in generation 4. It has processed offsets up to 100, and is paused
+   *    before it commits.
+   * 2. A's session expires. In generation 5, member B takes the partition and commits 180.
+   * 3. A resumes and commits 100.
+   *
+   * Rejecting an unknown member or an old generation prevents the committed offset from moving
+   * back, after which the next owner would process 80 records again (variant
+   * `offset-commit-unfenced`). Between JoinGroup and SyncGroup, a member has the new generation but
+   * not yet its new partitions, so its commits are rejected then too.
+   */
   #invalid(group: Group, request: OffsetCommitRequest): number {
     const { generationIdOrMemberEpoch: generation, memberId, groupInstanceId } = request;
     if (group.is("Dead")) return ErrorCode.COORDINATOR_NOT_AVAILABLE;

@@ -188,6 +188,17 @@ export class OffsetsTopic {
   /**
    * Reads the whole log, including unreplicated records [GRP-60]. Stops at a corrupt batch (known
    * weakness) [GRP-63].
+   *
+   * A new leader's high watermark can be below what its predecessor has acknowledged:
+   *
+   * 1. Coordinator 1 appends a commit of offset 180 at position 20 of this log. Broker 2 copies it,
+   *    and the member is told that the commit succeeded.
+   * 2. Broker 1 dies before broker 2 learns that the high watermark is 21.
+   * 3. Broker 2 becomes the coordinator, with high watermark 20 and log end 21.
+   *
+   * A leader does not truncate, so the rest of its log will be committed unless it fails too.
+   * Reading to the log end prevents the group from falling back to an older commit. The variant
+   * `offsets-loaded-to-high-watermark` stops at 20.
    */
   *read(partition: number): Generator<StoredAt> {
     const log = this.#replicas.partition(OFFSETS_TOPIC, partition)?.log;

@@ -122,6 +122,18 @@ export function checkTransactional(
 /**
  * Coordinator writes are validated only by epoch [PID-6, TXN-24]. `coordinatorEpoch` is -1 unless
  * the batch is a marker.
+ *
+ * A marker can be delayed until its producer is in the next transaction:
+ *
+ * 1. Coordinator 1 sends the commit marker for offset 10, and the request is delayed.
+ * 2. Coordinator 2 takes over, sends the marker again, and completes the transaction. That marker
+ *    is at offset 11, and the partition remembers its coordinator epoch.
+ * 3. The producer writes offset 12 in its next transaction, and the first marker arrives.
+ *
+ * The comparison of coordinator epochs prevents it from committing offset 12. That does not help if
+ * one coordinator sent both markers, as it does after a timeout. With transaction version 2, each
+ * marker bumps the producer epoch, so a marker for an open transaction must have a higher epoch
+ * than that transaction's records. The late one has the same, and is rejected.
  */
 export function checkCoordinator(
   state: ProducerView | undefined,

@@ -38,7 +38,21 @@ export class UnstableTransactions {
     if (firstOffset < this.firstOffset) this.firstOffset = firstOffset;
   }
 
-  /** The marker is in the log but not yet replicated. */
+  /**
+   * Ends a transaction whose marker is in the log but not yet replicated. It keeps holding back
+   * `firstOffset` until the high watermark has passed the marker:
+   *
+   * 1. A transaction's record is at offset 5, and the high watermark is 6. Broker 1 appends the
+   *    marker at 6.
+   * 2. If the transaction were stable now, the last stable offset would be 6, and read_committed
+   *    consumers would move past offset 5.
+   * 3. Broker 1 dies. Broker 2 is elected without the marker, so the transaction is open again, and
+   *    the last stable offset is 5.
+   *
+   * Waiting prevents consumers from acting on a marker that an election can remove (variant
+   * `markers-count-before-replication`). Producer snapshots omit these transactions, so a restart
+   * can release one early (story `106-end-forgotten`).
+   */
   end(producerId: number, ended: EndedTransaction): void {
     this.#open.delete(producerId);
     this.#ended = [...this.#ended, ended];

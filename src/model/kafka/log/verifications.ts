@@ -57,6 +57,23 @@ export class Verifications {
     return known.guard;
   }
 
+  /**
+   * True if `guard` belongs to the producer's current verification.
+   *
+   * Verification keeps a late batch from opening a transaction that its coordinator has already
+   * ended. The coordinator's response takes time, though, and can be stale when it arrives:
+   *
+   * 1. A batch reaches the leader, which creates a guard and asks the coordinator. The transaction
+   *    is still open, so the coordinator confirms it.
+   * 2. The producer aborts. The marker overtakes the confirmation and is appended at offset 10,
+   *    which removes the guard (`passed`).
+   * 3. The confirmation arrives, and the batch would be appended at offset 11.
+   *
+   * No marker would follow it, and the last stable offset would stay at 11. Checking the guard at
+   * the append prevents that hanging transaction. Story `49-hanging-transaction` and the variant
+   * `partitions-not-verified` show one without any verification. Story `50-late-record` shows what
+   * verification misses.
+   */
   isValid(producerId: number, guard: VerificationGuard | null): boolean {
     return guard !== null && this.#byProducer.get(producerId)?.guard === guard;
   }

@@ -107,7 +107,23 @@ export class BrokerControl {
 
   // --- registration -----------------------------------------------------------------------------------
 
-  /** Rejected while another incarnation with the same id has a live session [BRK-3]. */
+  /**
+   * Rejected while another incarnation with the same id has a live session [BRK-3].
+   *
+   * The controller never compares logs, so a registration is its only chance to learn that a
+   * replica may have shrunk. A broker that shut down cleanly has flushed its logs, and proves that
+   * by naming its previous broker epoch [ELR-6]:
+   *
+   * 1. Brokers 1 and 2 are both down, and both are eligible leader replicas with offsets 0 to 9.
+   * 2. Broker 1 had lost power. It restarts with offsets 0 to 6, and registers without a previous
+   *    epoch.
+   * 3. Its heartbeats get it unfenced before broker 2 is back.
+   *
+   * If it were still eligible, it would now be elected, and broker 2 would truncate three committed
+   * records. Removing it from the ISRs and ELRs in the same batch as its registration prevents
+   * that: the partition waits for broker 2. See the variants `lossy-replica-stays-eligible` and
+   * `new-life-stays-in-isr`.
+   */
   register(request: BrokerRegistrationRequest): BrokerRegistrationResponse {
     const { image, config, decisions } = this.#runtime;
     const { brokerId, incarnationId, rack } = request;
@@ -323,7 +339,20 @@ export class BrokerControl {
 
   // --- sessions ---------------------------------------------------------------------------------------
 
-  /** Fences one broker at a time, so each decision sees the previous one [BRK-10]. */
+  /**
+   * Fences one broker at a time, so each decision sees the previous one [BRK-10].
+   *
+   * A partition change is computed from the current image, and lists only the fields that differ.
+   * Two changes from the same image therefore do not add up:
+   *
+   * 1. Broker 1 leads with the ISR [1, 2], and both sessions expire together.
+   * 2. Fencing broker 1 gives "leader 2, ISR [2]".
+   * 3. Fencing broker 2, from the same image, gives "ISR [1]" and leaves the leader alone.
+   * 4. Applied in that order, they make the fenced broker 2 the leader, outside its own ISR.
+   *
+   * Writing the first change before computing the second prevents that, and leaves the partition
+   * without a leader. The variant `expired-brokers-fenced-together` decides for all at once.
+   */
   #fenceStale(): void {
     const { image, decisions } = this.#runtime;
     const stale = this.#byContact().filter((id) => this.#deadline(id) <= this.#now);

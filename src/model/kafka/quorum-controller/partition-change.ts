@@ -109,7 +109,23 @@ function endReassignment(target: Target, decisions: QuorumControllerDecisions): 
   target.removingReplicas = [];
 }
 
-/** Computes the ELR: replicas that left the ISR while it was below min ISR [ELR-3]. */
+/**
+ * Computes the eligible leader replicas (ELR): those that left the ISR while it was below min ISR
+ * [ELR-3].
+ *
+ * Nothing is committed while the ISR is that small, so such a replica still has every committed
+ * record (KIP-966). With `min.insync.replicas=2` and offsets 0 to 9 committed:
+ *
+ * 1. Broker 3 leaves the ISR [1, 2, 3]. Brokers 1 and 2 keep committing, so it is not eligible.
+ * 2. Broker 2 leaves too. The high watermark stops, and broker 2 becomes eligible.
+ * 3. Broker 1 loses power and its unflushed records. Without the ELR it would stay in the ISR as
+ *    the last member, be elected with a shorter log, and make the others truncate.
+ * 4. With the ELR, the ISR becomes empty, and broker 2 is elected when it is back.
+ *
+ * The set is cleared as soon as the ISR is large enough again, because the high watermark then
+ * moves on without its members. That prevents the election of a replica that was complete only in
+ * the past. See story `64-eligible-replicas` and the variant `eligible-replicas-stay`.
+ */
 function eligibleFor(
   { partition, lossy }: ProposedChange,
   { isr, replicas }: Target,

@@ -233,6 +233,24 @@ export class PartitionControl {
     return { errorCode: moved ? ErrorCode.NEW_LEADER_ELECTED : ErrorCode.NONE, partition: after };
   }
 
+  /**
+   * Returns NONE or the error that rejects an ISR proposal [QCT-38].
+   *
+   * The leader and partition epochs show that the proposal is based on the current state. They
+   * cannot show that a new member still has what it fetched, so each member also comes with the
+   * broker epoch of its last fetch (KIP-903):
+   *
+   * 1. Broker 3 has broker epoch 40, and catches up to offset 10. Broker 1 proposes the ISR [1, 3],
+   *    and the request is delayed.
+   * 2. Broker 3 loses its disk, restarts, and registers with broker epoch 55. It was not in the
+   *    ISR, so the partition's epochs do not change.
+   * 3. The request arrives. Broker 3 is active, but was proposed with epoch 40.
+   *
+   * INELIGIBLE_REPLICA prevents an empty replica from entering the ISR (variant
+   * `isr-joins-in-any-life`). An epoch of -1 is not checked, which leaves the race open for a
+   * follower that fetched before it had registered (story `77-follower-without-broker-epoch`).
+   * Story `08-kip-903` shows it with ZooKeeper, where proposals have no such epochs.
+   */
   #rejectionOf(
     broker: number,
     partition: PartitionImage,

@@ -55,6 +55,19 @@ export function cutAt(diverging: EpochEndOffset, own: Ends): number {
 /**
  * The leader's high watermark: the offset that a majority has reached, if it is above `epochStart`,
  * otherwise null [KRA-19]. An unknown end offset is -1.
+ *
+ * A record of an earlier epoch is not safe merely because a majority has it. Elections compare the
+ * last epoch first, so a shorter log can still win:
+ *
+ * 1. Controller 1 leads in epoch 1 and appends offset 10, which no one copies.
+ * 2. Controller 3 wins epoch 2, appends its own offset 10, and is cut off before anyone copies it.
+ * 3. Controller 1 wins epoch 3, with `epochStart` 11. Controller 2 copies offset 10, and fetches at
+ *    11. A majority now has the record of epoch 1.
+ * 4. Controller 1 dies. Controller 3's log ends in epoch 2 and controller 2's in epoch 1, so
+ *    controller 3 wins, and controller 2 truncates offset 10.
+ *
+ * Once a majority has a record of epoch 3, step 4 is impossible. Waiting for that prevents a
+ * committed record from being replaced. The variant `former-epochs-are-counted` commits in step 3.
  */
 export function committedEnd(ends: readonly number[], epochStart: number): number | null {
   const sorted = [...ends].sort((a, b) => b - a);

@@ -297,7 +297,21 @@ export class Replication {
     return this.#quorum.options.config["controller.quorum.fetch.timeout.ms"];
   }
 
-  /** Controllers flush before the next fetch, because that fetch acknowledges the records [KRA-3]. */
+  /**
+   * Controllers flush before the next fetch, because that fetch acknowledges the records [KRA-3].
+   *
+   * A data partition does without this flush, because a broker that crashes leaves the ISR. The
+   * quorum has no such list, so a restarted voter counts as much as any other:
+   *
+   * 1. Controller 1 appends offset 10. Controller 2 copies it into its page cache and fetches at
+   *    11, so the record is committed, and brokers act on it.
+   * 2. Controller 2 loses power, and restarts with a log that ends at 10.
+   * 3. Controller 1 is cut off. Controllers 2 and 3 elect a leader without the record.
+   *
+   * The flush prevents one power loss from undoing a commit (variant
+   * `metadata-fetched-is-not-flushed`). Observer controllers flush too, because their last fetch
+   * offset counts as soon as they become voters (variant `joining-controller-does-not-flush`).
+   */
   #write({ records, highWatermark }: FetchMetadataResponse): void {
     const { isController, isVoter, options, epoch } = this.#quorum;
     for (const batch of records) this.#appendBatch(batch);

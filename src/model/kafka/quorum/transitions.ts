@@ -15,7 +15,20 @@ export interface FirstRole extends QuorumVote {
   readonly role: "unattached" | "candidate" | "follower" | "resigned";
 }
 
-/** The role at startup [KRA-6]. `lastEpoch` is the epoch of the last record in the log. */
+/**
+ * The role at startup [KRA-6]. `lastEpoch` is the epoch of the last record in the log.
+ *
+ * A former leader starts as `resigned`, although its stored state says that it won the epoch. A
+ * leader serves records before it has flushed them, so its followers can be ahead of its disk:
+ *
+ * 1. Controller 1 leads in epoch 4 and appends `x` at offset 10. Controller 2 copies it.
+ * 2. Controller 1 loses power before the flush, and restarts with a log that ends at 10.
+ * 3. If it led again, it would append `y` at offset 10, also in epoch 4.
+ *
+ * Logs are compared by epoch and offset alone, so no fetch would ever reveal the difference.
+ * Resigning prevents two records from sharing both. The variant `restarted-leader-goes-on` resumes
+ * the epoch.
+ */
 export function firstRole(
   { epoch, leaderId, votedFor }: QuorumVote,
   node: {

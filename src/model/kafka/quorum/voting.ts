@@ -27,6 +27,18 @@ export interface Voting {
 /**
  * A leader or follower denies the vote. A voter that has voted grants it again only to the same
  * candidate.
+ *
+ * A voter also denies a candidate whose log is behind its own. Nothing else protects committed
+ * metadata, because a new leader never fetches from the others:
+ *
+ * 1. Controller 1 leads in epoch 3 and appends offset 10. Controller 2 copies it, so it is
+ *    committed. Controller 3's log still ends at 10.
+ * 2. Controller 1 dies. Controller 3 times out first, and stands in epoch 4.
+ * 3. It needs the vote of controller 2, whose log is longer in the same epoch, and is denied.
+ *
+ * Any majority of votes includes a voter that has the record, so the comparison prevents the
+ * election of a leader without it (variant `quorum-ignores-logs`). Any two majorities also share a
+ * voter, so the single vote prevents two leaders in one epoch (variant `voter-votes-twice`).
  */
 export function grantsVote(voter: Voting, candidate: number, end: LogEnd): boolean {
   const isOpen = voter.role === "unattached" || voter.role === "prospective";
@@ -38,6 +50,18 @@ export function grantsVote(voter: Voting, candidate: number, end: LogEnd): boole
 /**
  * Whether to grant a pre-vote (KIP-996). It is requested before the epoch is bumped and is not
  * persisted.
+ *
+ * A real Vote request makes its receiver adopt the higher epoch even if it denies the vote. Without
+ * a pre-vote, a voter that cannot win can therefore still depose the leader:
+ *
+ * 1. Controller 1 leads in epoch 3. Controller 3 is cut off, and stands in epochs 4, 5 and 6.
+ * 2. The network heals, and its request for epoch 6 reaches controller 1, which steps down.
+ * 3. Controller 3's log is behind, so it loses. There is no active controller until the next
+ *    election.
+ *
+ * With a pre-vote it stays in epoch 3. The leader denies it, and so does every follower that has
+ * fetched from the leader, which prevents the needless failover. The model asks for pre-votes only
+ * with `feature.preVote`, as Kafka does since 4.0.
  */
 export function grantsPreVote(voter: Voting, end: LogEnd): boolean {
   if (voter.role === "leader" || (voter.role === "follower" && voter.hasFetched)) return false;

@@ -79,7 +79,21 @@ export class DelayedProduce implements DelayedOperation {
   }
 }
 
-/** Settles the statuses that can complete now, and returns true if all are final [REP-34]. */
+/**
+ * Settles the statuses that can complete now, and returns true if all are final [REP-34].
+ *
+ * A waiting write knows only its offset, and the high watermark says nothing about which record is
+ * there. That is why the role is checked first:
+ *
+ * 1. Broker 1 leads, appends `x` at offset 5, and parks the request.
+ * 2. Broker 2 is elected without `x`, and commits `y` at offset 5.
+ * 3. Broker 1 becomes a follower, truncates `x` and copies `y`. Its high watermark moves to 6.
+ *
+ * Failing the request as soon as the broker stops leading prevents it from acknowledging `x` in
+ * step 3. The error does not mean that the record is gone: with another winner in step 2, `x` would
+ * have survived, and a retry without idempotence would duplicate it. The variant
+ * `leader-change-answered-as-success` responds without the error.
+ */
 export function settleStatuses(
   statuses: readonly ProduceStatus[],
   handler: ProduceCompletion,

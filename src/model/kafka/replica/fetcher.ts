@@ -70,7 +70,24 @@ export class ReplicaFetcher implements FollowerOperations {
 
   // --- partitions --------------------------------------------------------------------------------
 
-  /** Starts following a partition, at an offset determined by its log [REP-25, REP-89, REP-90]. */
+  /**
+   * Starts following a partition, at an offset determined by its log [REP-25, REP-89, REP-90].
+   *
+   * A new follower keeps its whole log until the leader says where the two logs diverge (KIP-101).
+   * Its own high watermark would be the wrong place to cut, because it trails the leader's by a
+   * fetch:
+   *
+   * 1. Broker 1 leads. Brokers 2 and 3 copy offset 5, so broker 1 moves its high watermark to 6 and
+   *    acknowledges the record. The followers' high watermarks are still 5.
+   * 2. Broker 1 dies, and broker 2 is elected. Broker 3 becomes its follower and cuts its log at 5.
+   *    It is still in the ISR.
+   * 3. Broker 2 dies before broker 3 has fetched, and broker 3 is elected without offset 5.
+   *
+   * Truncating by epoch removes only what the leader lacks, which prevents an ISR member from
+   * dropping a committed record. Only a log without epochs still falls back to its high watermark.
+   * The `highWatermark` branch is Kafka before 0.11, and the variant `truncate-to-high-watermark`.
+   * Story `02-kip-101-loss` runs both.
+   */
   add(partition: Partition): void {
     const { log, leaderEpoch } = partition;
     const truncation = this.options.decisions.truncation();
@@ -308,7 +325,24 @@ export class ReplicaFetcher implements FollowerOperations {
     } else this.#afterResponse(outOfRange);
   };
 
-  /** True unless the partition was re-added or truncated while its fetch was in flight [REP-81]. */
+  /**
+   * True unless the partition was re-added or truncated while its fetch was in flight [REP-81].
+   *
+   * Comparing offsets is not enough, because a replica can come back to the same leader at the same
+   * offset while one response is on its way:
+   *
+   * 1. Broker 4 follows broker 2 in epoch 1 and fetches at offset 3. The response carries the
+   *    uncommitted record `x`, and is delayed.
+   * 2. Broker 4 leads in epoch 2, so broker 2 truncates `x`.
+   * 3. Broker 4 follows broker 2 again in epoch 3. Its log still ends at 3, and the response
+   *    arrives.
+   *
+   * If it appended `x`, it would have a record that its leader lacks. The batch of epoch 1 would
+   * also evict later entries from its leader epoch cache, so the next truncation could go back too
+   * far and remove committed records. Comparing the request's epoch with the current one prevents
+   * both. Kafka does so since 3.9.1. See story `41-answer-of-an-older-epoch` and the variant
+   * `fetch-answer-of-older-epoch`.
+   */
   #awaits(state: FollowerState): boolean {
     if (state.requestedOffset !== state.fetchOffset) return false;
     return this.options.decisions.isOfCurrentEpoch(state.requestedEpoch, state.leaderEpoch);

@@ -105,7 +105,22 @@ export function membersToRemove(
   });
 }
 
-/** True if a replica outside the ISR has caught up enough to join. Does not check liveness [REP-53]. */
+/**
+ * True if a replica outside the ISR has caught up enough to join. Does not check liveness [REP-53].
+ *
+ * Reaching the high watermark is not enough, because a new leader's may be lower than its
+ * predecessor's:
+ *
+ * 1. Broker 1 leads with the ISR [1, 2], and commits offsets 0 to 9. Broker 2 has them all, but the
+ *    last high watermark that it received is 7. Broker 3 is catching up, and its log ends at 8.
+ * 2. Broker 1 dies. Broker 2 is elected, and its epoch starts at 10. Its high watermark stays at 7,
+ *    because it is alone in the ISR and `min.insync.replicas` is 2.
+ * 3. Broker 3 fetches at 8, which is above the high watermark.
+ *
+ * If it joined now and broker 2 died, it would be elected without offsets 8 and 9. Everything that
+ * earlier leaders committed is below the start of this epoch, so the second condition prevents
+ * that. The variant `expand-isr-without-epoch-start` leaves it out.
+ */
 export function mayJoin(
   replica: Readonly<ReplicaProgress>,
   highWatermark: number,

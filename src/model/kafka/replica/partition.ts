@@ -178,6 +178,18 @@ export class Partition implements HighWatermarkQuestion {
    * Applies another state of the current epoch, or returns false if the epoch or leader differs
    * [MET-5]. Even an already known state makes a leader forget its pending proposal (known
    * weakness) [MET-6].
+   *
+   * In KRaft, the result of a proposal reaches the leader twice: in the response, and later in the
+   * metadata log. The second copy can fall into the next proposal:
+   *
+   * 1. Broker 1 proposes the ISR [1, 2], and the response confirms it.
+   * 2. It proposes [1, 2, 3] and starts to wait for broker 3. The controller commits that, and its
+   *    response is delayed.
+   * 3. The metadata log delivers [1, 2]. Broker 1 applies it and stops waiting for broker 3.
+   * 4. It commits offset 1 with broker 2 alone, and dies. Broker 3 is elected without the record.
+   *
+   * Ignoring a state with a known partition epoch would prevent the loss. No release does that, so
+   * the model does it only with `feature.knownStateIsNoNews`. See story `59-proposal-forgotten`.
    */
   refresh(state: LeaderAndIsrPartitionState): boolean {
     if (state.leaderEpoch !== this.leaderEpoch || state.leader !== this.leaderId) return false;
@@ -223,6 +235,23 @@ export class Partition implements HighWatermarkQuestion {
     this.replicas = brokerIds.map((id) => this.replica(id) ?? newReplicaProgress(id));
   }
 
+  /**
+   * Resets the leader's view of a follower for a new leader epoch [REP-20].
+   *
+   * A new leader forgets its followers' log ends, because they may have truncated under another
+   * leader. A broker that was the leader already keeps them. In KRaft that can be wrong, because a
+   * broker applies all the metadata that it has missed at once:
+   *
+   * 1. Broker 2 leads in epoch 1. Broker 3 has copied offset 1, and broker 1 has not.
+   * 2. Broker 2 is paused. Broker 1 leads in epoch 2, so broker 3 truncates offset 1.
+   * 3. Broker 1 shuts down, and broker 2 is elected in epoch 3 with the ISR [2, 3].
+   * 4. Broker 2 resumes and sees only that it still leads. It counts broker 3's former copy, and
+   *    acknowledges offset 1.
+   *
+   * Treating a jump of more than one epoch as a new leadership would prevent that. No release does,
+   * so `wasLeader` is true here unless `feature.missedElectionsCount` is set. See story
+   * `57-missed-deposition`.
+   */
   #resetReplica(replica: ReplicaProgress, wasLeader: boolean, now: number): void {
     replica.lastCaughtUpTime = replica.inIsr ? now : 0;
     if (wasLeader) {
@@ -283,7 +312,22 @@ export class Partition implements HighWatermarkQuestion {
     return decisions.isEligible(metadata.mayJoin(brokerId, brokerEpoch));
   }
 
-  /** Tries to advance the high watermark of a leader [REP-40, REP-41]; true if it moved. */
+  /**
+   * Tries to advance the high watermark of a leader [REP-40, REP-41]; true if it moved.
+   *
+   * Since Kafka 3.7, it does not move while the ISR is below `min.insync.replicas`. Rejecting
+   * writes with acks=all is not enough, because other records still arrive. With a minimum of 2:
+   *
+   * 1. Broker 1 leads with the ISR [1, 2] and high watermark 10. Broker 2 drops out.
+   * 2. Broker 1 appends offset 10 with acks=1. It is the whole ISR, so `candidate` would be 11, and
+   *    consumers would read the record.
+   * 3. Broker 1 loses power before it has flushed, and the record is gone.
+   *
+   * `mayAdvance` prevents a record from being committed with fewer copies than the minimum. It also
+   * means that broker 2 still has every committed record after step 1, which is why the controller
+   * may elect it (see `eligibleFor` in partition-change.ts). The scenario `min-isr-before-3-7` runs
+   * without the rule.
+   */
   advanceHighWatermark(now: number): boolean {
     // A produce request may wait for a flush while the replica is deleted.
     if (!this.isLeader || this.deleted || this.isUnregistered) return false;
@@ -303,6 +347,19 @@ export class Partition implements HighWatermarkQuestion {
   /**
    * Proposes to remove lagging members [REP-52]. The leader never removes itself, even if its
    * session expired [REP-56].
+   *
+   * Until the controller has committed the smaller ISR, the leader keeps waiting for the members
+   * that it wants to remove. From the leader's side, a follower that lags looks the same as a
+   * follower that has moved on to a new leader:
+   *
+   * 1. Broker 1 leads with the ISR [1, 2, 3] and is cut off from broker 3 and the controller. It
+   *    appends offset 10, and only broker 2 copies it.
+   * 2. It proposes [1, 2], but the request does not arrive.
+   * 3. The controller takes broker 1 for dead and elects broker 3, whose log ends at 10.
+   *
+   * Had broker 1 stopped waiting in step 2, it would have acknowledged offset 10. Keeping the old
+   * ISR as the maximal one prevents a deposed leader from committing anything that its successor
+   * lacks. See story `11-zombie-leader` and the variant `shrink-before-commit`.
    */
   maybeShrink(now: number): void {
     if (!this.isLeader || this.pending !== null || this.isUnregistered) return;
@@ -379,7 +436,21 @@ export class Partition implements HighWatermarkQuestion {
     this.#setIsr(this.isr, null);
   }
 
-  /** Handles the controller's response by applying, dropping or resending the proposal [ISR-6]. */
+  /**
+   * Handles the controller's response by applying, dropping or resending the proposal [ISR-6].
+   *
+   * Only two errors make the leader go back to its committed ISR. Most others do not prove that the
+   * proposal had no effect:
+   *
+   * 1. Broker 1 proposes to grow the ISR from [1, 2] to [1, 2, 3], at partition epoch 4.
+   * 2. The KRaft controller commits that as partition epoch 5, and the response is lost.
+   * 3. Broker 1 retries. Epoch 4 is stale by now, so it gets INVALID_UPDATE_VERSION.
+   *
+   * If it dropped the proposal, it would commit records without broker 3, which the controller may
+   * elect. Staying pending until the real state arrives prevents that, at the price of no further
+   * ISR change in the meantime. A response to a proposal that is no longer pending is ignored, so
+   * that it cannot overwrite a newer state (variant `isr-answer-of-old-epoch-applied`).
+   */
   #onResponse(pending: PendingIsr, response: IsrResponse): void {
     if (this.deleted || this.offline) return;
     const isAwaited = this.pending === pending;

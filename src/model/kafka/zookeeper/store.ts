@@ -77,6 +77,22 @@ export class ClusterStore {
     return response.children;
   }
 
+  /**
+   * Sends a controller's writes. Each is a `multi` that first checks the version of
+   * `/controller_epoch` from the controller's election [ZK-4].
+   *
+   * Losing the session does not stop a controller, because it finds out late and its client retries
+   * in the next session:
+   *
+   * 1. Broker 1 is the controller in epoch 1. It decides on a write, and is paused.
+   * 2. Its session expires. Broker 2 is elected, which sets `/controller_epoch` to 2.
+   * 3. Broker 1 resumes, gets a new session, and sends the write. If broker 2 has not changed that
+   *    znode, the znode's own version still matches.
+   *
+   * The check fails in the same transaction as the write, which prevents a deposed controller from
+   * changing state behind the cache of its successor. See story `12-zombie-controller` and the
+   * variant `unfenced-controller`.
+   */
   *fenced(ops: readonly MultiOp[], epochVersion: number): Flow<ZkResponse[]> {
     const unfenced = epochVersion < 0 || !this.#decisions.fencesWrites();
     const requests = ops.map((op): ZkRequest => (unfenced ? op : withCheck(op, epochVersion)));

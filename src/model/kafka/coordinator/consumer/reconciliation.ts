@@ -20,7 +20,22 @@ function mayOwn(held: Held, { owned }: Reconciling): boolean {
   return owned === null ? held.size > 0 : owned.some((key) => held.has(key));
 }
 
-/** A member must revoke what it loses before it enters the new epoch and receives anything. */
+/**
+ * A member must revoke what it loses before it enters the new epoch and receives anything.
+ *
+ * Members of a consumer group do not wait for each other in a rebalance, so each partition is
+ * handed over on its own (KIP-848):
+ *
+ * 1. Member A has partitions 0 and 1 in epoch 4. Member B joins, and the target of epoch 5 gives it
+ *    partition 1.
+ * 2. B's heartbeat comes first. It enters epoch 5 without the partition, which is still taken.
+ * 3. A is asked to revoke partition 1. It stays in epoch 4, so it can still commit its last offsets.
+ * 4. A reports that it owns only partition 0, and enters epoch 5. B's next heartbeat gets partition
+ *    1.
+ *
+ * Counting a partition as taken until step 4 prevents two members from consuming it at once. See
+ * story `80-slow-revocation` and the variant `revocation-not-awaited`.
+ */
 function towardTarget(member: CurrentAssignment, step: Reconciling): CurrentAssignment {
   const { assignmentEpoch, isTaken, isSubscribed } = step;
   const target = new Set(step.target.filter(isSubscribed));

@@ -209,6 +209,20 @@ export class MarkerSender {
   /**
    * Logs the completion once all markers are written. The id's next transaction can start after
    * that [TXN-23].
+   *
+   * A marker names a producer, not a transaction. It ends whatever that producer has open in the
+   * partition, so it must be there for good before the producer continues:
+   *
+   * 1. A producer aborts a transaction that wrote offset 10. Broker 1 appends the marker at 11, and
+   *    dies before any follower has copied it.
+   * 2. Suppose that the coordinator completed the abort anyway. The producer's next transaction
+   *    writes offset 11 on broker 2, where the first one is still open.
+   * 3. The commit marker of the second transaction commits both records.
+   *
+   * A partition leaves `topics` when its leader has acknowledged the marker with acks=all. Waiting
+   * for an empty list therefore prevents two transactions from merging (variants
+   * `complete-without-markers` and `markers-acknowledged-before-replication`). The other way out of
+   * the list is `#takeForDeleted`, which is how story `107-taken-for-deleted` loses a marker.
    */
   #maybeComplete(ending: Ending): void {
     const { transaction } = ending;

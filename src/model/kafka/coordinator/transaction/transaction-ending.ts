@@ -78,6 +78,18 @@ export class TransactionEnding {
   /**
    * Bumps the epoch of an open transaction and aborts it. The producer is fenced even if the write
    * fails. `done` receives NONE once the abort is logged.
+   *
+   * The abort markers carry the bumped epoch, which is how the partitions learn of it:
+   *
+   * 1. Producer A has epoch 5, writes offset 10 in a transaction, and is paused.
+   * 2. Producer B starts with the same transactional ID. The coordinator aborts with epoch 6, and
+   *    the marker lands at offset 11. B retries InitProducerId and gets epoch 7.
+   * 3. A resumes. The leader rejects its next batch, and the coordinator rejects its EndTxn,
+   *    because both know a higher epoch than 5.
+   *
+   * Aborting under a new epoch prevents A from committing the rest of a transaction whose start was
+   * aborted, and B from committing A's records as its own. See story `35-zombie-fenced` and the
+   * variant `open-transaction-inherited`.
    */
   fence(home: OwnedPartition, transaction: Transaction, done: Respond): void {
     const transactionVersion = this.#parts.config["transaction.version"];
@@ -98,6 +110,24 @@ export class TransactionEnding {
     });
   }
 
+  /**
+   * Logs the outcome. Once that record is replicated, responds and starts to write the markers
+   * [TXN-21].
+   *
+   * Markers reach the partitions one by one, and the coordinator can fail between any two. Only its
+   * log tells the successor how to finish. Suppose that the markers did not wait for it:
+   *
+   * 1. A transaction has written to `accounts` and `payments`. Coordinator 1 appends PrepareCommit,
+   *    and sends the commit marker to `payments`.
+   * 2. Coordinator 1 dies before any follower has copied its record.
+   * 3. Coordinator 2 loads the transaction as Ongoing. It times out, and `accounts` gets an abort
+   *    marker.
+   *
+   * Waiting for the append prevents a transaction from ending both ways. For the same reason the
+   * producer need not wait for the markers: any successor will write them (`resume`). See stories
+   * `51-late-markers` and `52-transaction-coordinator-dies`, and the variant
+   * `decisions-answered-before-replication`.
+   */
   #decide(
     home: OwnedPartition,
     transaction: Transaction,
