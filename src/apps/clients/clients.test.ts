@@ -11,8 +11,8 @@ import type { TrialResult } from "../../trial/result.ts";
 import { runTrial } from "../../trial/trial.ts";
 import { driverOf } from "./libraries.ts";
 
-function run(fields: string, partitions = 2) {
-  const text = `name: a\ndescription: b\ntimeouts: fast\ntopics: [{ name: orders, partitions: ${partitions} }]\n${fields}`;
+function run(fields: string, partitions = 2, topic = "") {
+  const text = `name: a\ndescription: b\ntimeouts: fast\ntopics: [{ name: orders, partitions: ${partitions}, ${topic} }]\n${fields}`;
   const file = parseSource({ argument: "a", file: join(import.meta.dirname, "a.yaml"), text });
   return runTrial({ scenario: resolveScenario(file, "1"), seed: "1" });
 }
@@ -210,6 +210,33 @@ clients: franz-go`);
   expect(verdict).toBe("held");
   expect(notes.join()).not.toContain("compression.type");
   expect(groups?.[0]?.processed).toBeGreaterThan(0);
+});
+
+describe.each([
+  ["franz-go", "go"],
+  ["java", "mvn"],
+])("%s", (library, tool) => {
+  it.skipIf(lacks(tool))(
+    "may start below a committed offset that an unclean leader lacks",
+    () => {
+      const { violations, outcome } = run(
+        `kafka: 4.4
+duration: 14s
+producers: [{ rate: 5 }]
+consumers: [{ group: billing, commit: after }]
+faults:
+  - { kill: followers(orders-0), at: 3s, for: 6s }
+  - { kill: c1, at: 8s, for: 5s }
+  - { kill: leader(orders-0), at: 8s, for: 20s }
+clients: ${library}`,
+        1,
+        "replicationFactor: 2, config: { min.insync.replicas: 1, unclean.leader.election.enable: true }",
+      );
+      expect(violations).toEqual([]);
+      expect(outcome.lost).toBeGreaterThan(0);
+    },
+    600_000,
+  );
 });
 
 it.skipIf(lacks("go"))("runs a property on a library", () => {

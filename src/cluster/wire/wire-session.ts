@@ -36,7 +36,7 @@ interface Waiting {
 
 /** Observes a client's requests and responses in the model's form. */
 export interface ExchangeListener {
-  /** Real brokers' responses to Metadata, ListOffsets and OffsetFetch are decoded only if this is set. */
+  /** Real brokers' responses to lookups of metadata, offsets and epochs are decoded only if this is set. */
   readonly needsLookups?: true;
   asked(exchange: Exchange, request: RequestBody[ApiName]): void;
   /** Called in request order, and never for a request that expects no response. */

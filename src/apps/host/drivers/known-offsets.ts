@@ -12,6 +12,10 @@ interface Known {
   /** The last result of ListOffsets for each timestamp. */
   readonly listed: Map<number, number>;
   hasLookedUp: boolean;
+  /** The group's committed offset when the consumer last asked for it, or -1. */
+  committed: number;
+  /** Where the leader ended the epoch of the consumer's position, until the next fetch. -1 is undefined. */
+  epochEnd: number | null;
 }
 
 export class KnownOffsets {
@@ -31,6 +35,30 @@ export class KnownOffsets {
     const { listed } = this.#of(name);
     if (listed.get(LATEST) === offset) return "latest";
     return listed.get(EARLIEST) === offset ? "earliest" : null;
+  }
+
+  /**
+   * Call it for each fetch. If the consumer has validated its position since the previous fetch, and the
+   * leader lacks that position, this returns the position and the offset at which the logs diverge. Before
+   * the first fetch, the position is the committed offset.
+   */
+  takeDivergence(
+    name: string,
+    previousFetch: number | undefined,
+  ): { readonly position: number; readonly end: number } | null {
+    const known = this.#of(name);
+    const [position, end] = [previousFetch ?? known.committed, known.epochEnd];
+    known.epochEnd = null;
+    return end !== null && end < position ? { position, end } : null;
+  }
+
+  validated({ topics }: ResponseBody["OffsetForLeaderEpoch"]): void {
+    for (const { topic, partitions } of topics) {
+      for (const { partition, errorCode, endOffset } of partitions) {
+        if (errorCode === ErrorCode.NONE)
+          this.#of(partitionName(topic, partition)).epochEnd = endOffset;
+      }
+    }
   }
 
   listed(request: RequestBody["ListOffsets"], { topics }: ResponseBody["ListOffsets"]): void {
@@ -54,6 +82,7 @@ export class KnownOffsets {
     for (const { name, partitions } of topics) {
       for (const { partitionIndex, committedOffset } of partitions) {
         const known = this.#of(partitionName(name, partitionIndex));
+        known.committed = committedOffset;
         known.hasLookedUp ||= committedOffset >= 0;
         known.furthest = Math.max(known.furthest, committedOffset);
       }
@@ -74,7 +103,7 @@ export class KnownOffsets {
   #of(name: string): Known {
     let known = this.#partitions.get(name);
     if (known === undefined) {
-      known = { furthest: 0, listed: new Map(), hasLookedUp: false };
+      known = { furthest: 0, listed: new Map(), hasLookedUp: false, committed: -1, epochEnd: null };
       this.#partitions.set(name, known);
     }
     return known;

@@ -129,20 +129,27 @@ export class RemoteConsumer implements WorkloadConsumer, ConsumerTraffic {
   }
 
   fetches({ topic, partition, offset: to }: Offset, wasRejected: boolean): void {
-    const { context } = this.#session;
+    const { context, traffic } = this.#session;
     const name = partitionName(topic, partition);
-    const [from, position] = [this.#fetchOffsets.get(name), this.#positions.get(name)];
+    const [previous, position] = [this.#fetchOffsets.get(name), this.#positions.get(name)];
     this.#fetchOffsets.set(name, to);
-    if (from === undefined || (wasRejected && from !== to))
+    const divergence = traffic.offsets.takeDivergence(name, previous);
+    const from = divergence?.position ?? previous;
+    // A consumer resets its position if the leader does not know the position's epoch at all.
+    const isReset = wasRejected || divergence?.end === -1;
+    if (previous === undefined || (isReset && from !== to))
       this.#checkStart({ topic, partition, offset: to });
     if (from === undefined || from === to) return;
     const place = { consumer: context.name, topic, partition };
-    if (wasRejected) {
-      const end = this.#session.traffic.offsets.endAt(name, to);
+    if (isReset) {
+      const end = traffic.offsets.endAt(name, to);
       const strategy = end ?? (this.#config["auto.offset.reset"] as ResetStrategy);
       const choice = end === null && { isByTime: true as const };
       observe(context, { kind: "ConsumerReset", ...place, strategy, from, to, ...choice });
-    } else if (position !== undefined && to < Math.min(from, position)) {
+    } else if (
+      to === divergence?.end ||
+      (position !== undefined && to < Math.min(from, position))
+    ) {
       const offsets = { position: from, offsetEpoch: -1, divergentOffset: to };
       observe(context, { kind: "TruncationDetected", ...place, ...offsets });
     } else return;

@@ -74,6 +74,8 @@ export class ClientTraffic {
         else if (api === "Metadata") this.#described(response as ResponseBody[typeof api]);
         else if (api === "OffsetFetch")
           this.offsets.committed(response as ResponseBody[typeof api]);
+        else if (api === "OffsetForLeaderEpoch")
+          this.offsets.validated(response as ResponseBody[typeof api]);
         else if (api === "ListOffsets")
           this.offsets.listed(
             request as RequestBody[typeof api],
