@@ -171,7 +171,8 @@ function checkSettings(
   } catch (error) {
     if (!(error instanceof ScenarioError)) throw error;
     const words = settings.map(({ key, value }) => `--with ${key}=${value}`).join(" ");
-    if (error.file === "--set") throw ScenarioError.of("--with", error.problems);
+    if (["--set", "--clients"].includes(error.file))
+      throw ScenarioError.of("--with", error.problems);
     const problems = error.problems.map((one) => ({
       ...one,
       message: `${one.message} (${words})`,

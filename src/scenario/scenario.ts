@@ -115,7 +115,8 @@ export function resolveScenario(
       const owner = Array.isArray(list) ? list[Number(path[1])] : undefined;
       const given = overrideAt(path, changes, owner?.name);
       if (given !== null) {
-        const { key, from = "--set", line = null, name = key } = given;
+        const flag = given.key === "clients" ? "--clients" : "--set";
+        const { key, from = flag, line = null, name = key } = given;
         return { file: from, line, field: name, message };
       }
       const written = settled.written(path);
