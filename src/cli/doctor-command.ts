@@ -58,7 +58,8 @@ export function doctorCommandLine({ json, prebuild }: DoctorOptions, io: Io): Ex
     return { name, available: obstacle === null, obstacle };
   });
   if (features.some(({ obstacle }) => obstacle?.includes(USE_CONTAINER))) {
-    say("\nTo see what runs in the container: npx trial --container doctor\n");
+    const when = features.at(-1)?.available ? "To" : "Once Docker or Podman is running, to";
+    say(`\n${when} see what runs in the container: npx trial --container doctor\n`);
   }
   const { platform, arch } = process;
   if (json === true) io.out(`${JSON.stringify({ platform, arch, features })}\n`);

@@ -2,6 +2,7 @@
 import { stringify } from "yaml";
 import type { ApplicationActivity } from "../apps/host/application-activity.ts";
 import { missingNeighbor } from "../apps/host/missing-neighbors.ts";
+import { isInContainer } from "../runtime/platform.ts";
 import { type Json, jsonOf, objectOf } from "./project-files.ts";
 import { plausibleValue } from "./samples/plausible-value.ts";
 
@@ -14,10 +15,13 @@ const MISSING_FIELD = [
   /(\w+)\\?["']? (?:is required|should not be empty|must not be (?:null|blank|empty))/g,
 ];
 
-const REMEDIES: readonly (readonly [RegExp, string])[] = [
+const remedies = (): readonly (readonly [RegExp, string])[] => [
   [
     /ModuleNotFoundError/,
-    ". Install the project's requirements in .venv, and start its command with .venv/bin/python",
+    // The container has advice of its own.
+    isInContainer()
+      ? ""
+      : ". Install the project's requirements in .venv, and start its command with .venv/bin/python",
   ],
   [
     /unknown.?topic.?or.?part/i,
@@ -98,6 +102,6 @@ export function neighborAdvice(applications: readonly ApplicationActivity[]): st
 /** Adds the file and line of the application's failure, and the remedy for a missing Python package or topic. */
 export function withCause(sentence: string, application: ApplicationActivity | undefined): string {
   const place = application?.instances.find(({ failedAt }) => failedAt !== null)?.failedAt;
-  const [, remedy = ""] = REMEDIES.find(([symptom]) => symptom.test(sentence)) ?? [];
+  const [, remedy = ""] = remedies().find(([symptom]) => symptom.test(sentence)) ?? [];
   return `${sentence}${place ? ` (at ${place})` : ""}${remedy}`;
 }

@@ -1,7 +1,7 @@
 /** Finds a project's Python programs, from its Dockerfiles and its imports. */
 import { existsSync } from "node:fs";
 import { join, posix } from "node:path";
-import { isInContainer } from "../runtime/platform.ts";
+import { isInContainer, LINUX_ENVIRONMENT } from "../runtime/platform.ts";
 import { dockerCommand } from "./dockerfile.ts";
 import type { ProjectFiles } from "./project-files.ts";
 import { NOT_A_SERVICE, nameOfEntry, type RunnableModule } from "./runnable-module.ts";
@@ -20,7 +20,7 @@ const SERVERS = /^(uvicorn|gunicorn|hypercorn|flask|faust|faststream|fastapi)$/;
 /** The nearest virtual environment at or above the folder, or else the system's Python. */
 function interpreterOf(files: ProjectFiles, folder: string): string {
   for (let above = folder; ; above = posix.dirname(above)) {
-    const found = [...(isInContainer() ? [".venv-linux"] : []), ".venv", "venv", "env"]
+    const found = [...(isInContainer() ? [LINUX_ENVIRONMENT] : []), ".venv", "venv", "env"]
       .map((name) => posix.join(above, name, "bin/python"))
       .find((path) => existsSync(join(files.root, path)));
     if (found !== undefined) return posix.relative(folder, found);

@@ -12,6 +12,9 @@ export const IN_CONTAINER = "KAFKA_TRIAL_IN_CONTAINER";
 
 export const isInContainer = (): boolean => IN_CONTAINER in process.env;
 
+/** The Python environment that the container prefers, because a project's usual one may be for macOS. */
+export const LINUX_ENVIRONMENT = ".venv-linux";
+
 const SYSTEMS: { readonly [platform: string]: string } = {
   darwin: "macOS",
   linux: "Linux",
@@ -28,5 +31,6 @@ export function platformObstacle(feature: string, isInImage = true): string | nu
   if (process.platform === "linux") return null;
   const reason = `${feature} needs Linux, and this is ${systemName()}`;
   if (process.platform === "win32") return `${reason}. Run kafka-trial in WSL 2`;
-  return `${reason}. ${isInImage ? USE_CONTAINER : "The image of --container does not include it"}`;
+  if (isInImage) return `${reason}. ${USE_CONTAINER}`;
+  return `${reason}. The image of --container does not include it, so use a Linux machine`;
 }

@@ -3,6 +3,7 @@ import {
   accessSync,
   closeSync,
   constants,
+  existsSync,
   lstatSync,
   openSync,
   readdirSync,
@@ -14,6 +15,7 @@ import {
 import { delimiter, dirname, isAbsolute, join, resolve } from "node:path";
 import { CannotRun } from "../../runtime/native/kernel-installation.ts";
 import type { Program } from "../../runtime/native/kernel-process.ts";
+import { isInContainer, LINUX_ENVIRONMENT } from "../../runtime/platform.ts";
 
 type Env = { readonly [name: string]: string };
 
@@ -35,6 +37,8 @@ const DEFAULT_ENV = {
 /** The first bytes of a macOS program for one architecture, and for several. */
 const MACH_O = ["cffaedfe", "cafebabe"];
 const REINSTALL = "build or install it for Linux, for example with trial --container exec";
+
+const IN_PYTHON_ENVIRONMENT = /(?:^|\/)(?:\.?venv|env)\/bin\/([^/]+)$/;
 
 const SOURCE_FILE = /\.(py|rb|php|[cm]?[jt]s)$/;
 
@@ -94,15 +98,27 @@ function resultsFolder(): string {
   return isFolder && readdirSync(folder).some((name) => SOURCE_FILE.test(name)) ? "" : folder;
 }
 
+/** In the container, the `bin` of the nearest Python environment for Linux at or above a folder. */
+function linuxEnvironmentAt(folder: string): string | null {
+  if (!isInContainer()) return null;
+  const bin = join(folder, LINUX_ENVIRONMENT, "bin");
+  if (existsSync(bin)) return bin;
+  return folder === dirname(folder) ? null : linuxEnvironmentAt(dirname(folder));
+}
+
 /** Throws CannotRun. */
 export function programOf({ module, command, args, env: own }: Command): Program {
   if (statSync(module, { throwIfNoEntry: false })?.isDirectory() !== true)
     throw new CannotRun(`no folder ${module}. With a command, module is the working directory`);
   const folder = realpathSync(module);
-  const env = { ...DEFAULT_ENV, PATH: hostPath(), ...own };
   const words = [...command, ...args];
+  const linux = linuxEnvironmentAt(folder);
+  const PATH = linux === null ? hostPath() : `${linux}${delimiter}${hostPath()}`;
+  const env = { ...DEFAULT_ENV, PATH, ...own };
+  const [, tool] = IN_PYTHON_ENVIRONMENT.exec(words[0] as string) ?? [];
+  if (linux !== null && tool !== undefined) words[0] = join(linux, tool);
   if ([...words, ...Object.entries(env).flat()].some((text) => text.includes("\0")))
     throw new CannotRun("an argument or a variable contains a null character");
-  const executable = findExecutable(folder, command[0] as string, env.PATH);
+  const executable = findExecutable(folder, words[0] as string, env.PATH);
   return { executable, words, env, folder, hidden: resultsFolder() };
 }

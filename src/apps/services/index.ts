@@ -66,7 +66,7 @@ function platformObstacleOf(kind: ServiceKind): string | null {
   const feature = `real ${ENGINES[kind].real.title}`;
   const isPortable = PORTABLE.includes(kind);
   return !isPortable && process.arch === "arm64"
-    ? `${feature} needs Linux on x86-64, and this is ${systemName()} on arm64`
+    ? `${feature} needs Linux on x86-64, and this is ${systemName()} on arm64. Run it on such a machine`
     : platformObstacle(feature, isPortable);
 }
 

@@ -10,7 +10,7 @@ import type { Io } from "../io.ts";
 import { findEngine, runEngine } from "./engine.ts";
 import { ensureImage } from "./image.ts";
 import { mountOption, mountsFor } from "./mounts.ts";
-import { ON_LOOPBACK } from "./printed-commands.ts";
+import { indexOfCommand, ON_LOOPBACK } from "./printed-commands.ts";
 import { variablesFor } from "./variables.ts";
 
 /** The Containerfile puts the home folder and all caches below this. */
@@ -19,7 +19,7 @@ const LOOPBACK_URL = /^(--queue=)?rediss?:\/\/([^/]*@)?(localhost|127\.[\d.]+|\[
 
 /** `words` excludes `--container`. Resolves to the exit code of the command. Throws UsageError. */
 export async function containerCommandLine(words: readonly string[], io: Io): Promise<ExitCode> {
-  const [command = "", ...rest] = words;
+  const [command = "", ...rest] = words.slice(Math.max(0, indexOfCommand(words)));
   if (process.platform === "win32") throw new UsageError("on Windows, run kafka-trial in WSL 2");
   if (ON_LOOPBACK.includes(command)) {
     throw new UsageError(

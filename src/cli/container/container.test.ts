@@ -8,6 +8,7 @@ import {
   symlinkSync,
   writeFileSync,
 } from "node:fs";
+import { homedir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from "vitest";
 import { programOf } from "../../apps/native/command.ts";
@@ -109,6 +110,7 @@ describe("--container", () => {
 
   it.each([
     ["serve", "Leave out --container"],
+    ["--no-color serve", "Leave out --container"],
     ["exec", "expected a program"],
     ["campaign --queue redis://127.0.0.1:6379", "host.docker.internal"],
     ["run healthy --logs /no-such-folder/logs", "cannot mount /"],
@@ -118,7 +120,13 @@ describe("--container", () => {
   });
 
   it("passes on the shell's variables without their values, except those of the host", async () => {
-    const passed = { API_KEY: "private", MIN_ISR: "1", DATA: folder.path, JAVA_OPTS: "-ea" };
+    const passed = {
+      API_KEY: "private",
+      MIN_ISR: "1",
+      DATA: folder.path,
+      JAVA_OPTS: "-ea",
+      NODE_ENV: "test",
+    };
     const kept = { JAVA_HOME: "/jdk", CERTIFICATES: "/etc", HTTPS_PROXY: "localhost:3128" };
     for (const [name, value] of Object.entries({ ...passed, ...kept })) vi.stubEnv(name, value);
     vi.stubEnv("KAFKA_TRIAL_ENV", "JAVA_OPTS");
@@ -153,6 +161,8 @@ describe("--container", () => {
     ["a symbolic link", ["link.yaml"], ["far"]],
     ["a folder that does not exist yet", ["--logs", "../../logs/new/run"], ["logs"]],
     ["one of several values", ["--with", "clients=java,../../far/driver.js"], ["far"]],
+    ["a JVM option", ["--jvm-option", "-javaagent:../../far/s.yaml"], ["far"]],
+    ["a device", ["--history", "/dev/stdout"], []],
     ["no path", ["--set", "http.requests.0.get=/orders"], []],
   ])("mounts the project, and what %s leads to", (_, words, more) => {
     for (const name of ["app/node_modules", "app/test", "far", "logs"])
@@ -162,6 +172,11 @@ describe("--container", () => {
       symlinkSync("../../far/s.yaml", at("app/test/link.yaml"));
     const targets = mountsFor(at("app/test"), words).map(({ target }) => target);
     expect(targets.filter((one) => one.startsWith(at("")))).toEqual(["app", ...more].map(at));
+  });
+
+  it("does not mount the home folder for a file that is not there", () => {
+    const mounts = mountsFor(at(""), [join(homedir(), "mistyped.yaml")]);
+    expect(mounts.map(({ target }) => target)).not.toContain(homedir());
   });
 
   it("mounts the repository and the folders that arguments name, but none of the image's", () => {
@@ -185,6 +200,20 @@ it("names a program that was built for macOS", () => {
   const command = { module: at(""), command: ["./service"], args: [], env: {} };
   expect(() => programOf(command)).toThrow(/is a program for macOS.*--container exec/);
 });
+
+it.each([".venv/bin/python3", "../venv/bin/python3", "python3"])(
+  "runs %s from the environment for Linux, in the container only",
+  (program) => {
+    for (const name of ["py/app/.venv/bin", "py/venv/bin", "py/.venv-linux/bin", "bin"]) {
+      mkdirSync(at(name), { recursive: true });
+      writeFileSync(at(`${name}/python3`), "#!/bin/sh\n", { mode: 0o755 });
+    }
+    const command = { module: at("py/app"), command: [program], args: [], env: {} };
+    expect(programOf(command).executable).not.toContain(".venv-linux");
+    vi.stubEnv("KAFKA_TRIAL_IN_CONTAINER", "1");
+    expect(programOf(command).executable).toBe(at("py/.venv-linux/bin/python3"));
+  },
+);
 
 describe("on a Mac", () => {
   const { platform, arch } = process;

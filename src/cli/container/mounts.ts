@@ -66,26 +66,39 @@ function surroundingsOf(folder: string): string[] {
   ];
 }
 
-/** Returns the paths that the arguments may name, such as both in `--with clients=./a.js,../b.js`. */
+/** Returns the paths that the arguments may name, as in `clients=./a.js,../b.js` or `-javaagent:/c.jar`. */
 function pathsIn(words: readonly string[], cwd: string): string[] {
-  const texts = words.flatMap((word) => [word, word.replace(/^[^=]*=/, ""), ...word.split(/[=,]/)]);
+  const texts = words.flatMap((word) => [
+    word,
+    word.replace(/^[^=]*=/, ""),
+    ...word.split(/[=,:]/),
+  ]);
   return [...new Set(texts.filter(Boolean).map((text) => resolve(cwd, text)))];
 }
 
 /** The folder that has a path or will get it, and the one to which a symbolic link there leads. */
 function foldersOf(path: string): string[] {
+  // The container has devices of its own, and /dev/stdout may lead to a pipe, which has no path.
+  if (isWithin(path, "/dev")) return ["/dev"];
   const existing = ancestorsOf(path).find(existsSync) as string;
   return [existing, realpathSync(existing)].map((one) =>
     statSync(one).isDirectory() ? one : dirname(one),
   );
 }
 
+/** The paths that follow an option which writes, each with that option. */
+function outputsIn(words: readonly string[]): { option: string; path: string }[] {
+  const split = words.flatMap((word) => /^(--\w+)=(.*)/s.exec(word)?.slice(1) ?? word);
+  return split.flatMap((option, i) => {
+    const path = split[i + 1];
+    return WRITES.test(option) && path !== undefined ? [{ option, path }] : [];
+  });
+}
+
 /** What is written outside the mounts would be deleted with the container. Throws UsageError. */
 function requireKeptOutputs(words: readonly string[], cwd: string): void {
-  const split = words.flatMap((word) => /^(--\w+)=(.*)/s.exec(word)?.slice(1) ?? word);
-  for (const [i, option] of split.entries()) {
-    const path = WRITES.test(option) ? split[i + 1] : undefined;
-    const folder = path === undefined ? undefined : foldersOf(resolve(cwd, path)).find(hidesImage);
+  for (const { option, path } of outputsIn(words)) {
+    const folder = foldersOf(resolve(cwd, path)).find(hidesImage);
     if (folder === undefined || isWithin(folder, "/dev")) continue;
     throw new UsageError(`${option} ${path}: --container cannot mount ${folder}. Write elsewhere`);
   }
@@ -100,7 +113,12 @@ export function mountsFor(cwd: string, words: readonly string[]): Mount[] {
   if (pipe !== undefined)
     throw new UsageError(`${pipe}: --container cannot pass on a pipe. Use a file`);
   requireKeptOutputs(words, cwd);
-  const named = [cwd, ...pathsIn(words, cwd).flatMap(foldersOf)].filter((one) => !hidesImage(one));
+  // The folder above a mistyped input may be the home folder, which only an output justifies.
+  const isMistyped = (path: string): boolean =>
+    !existsSync(path) && foldersOf(path).some((folder) => isWithin(homedir(), folder));
+  const outputs = outputsIn(words).map(({ path }) => resolve(cwd, path));
+  const paths = [...pathsIn(words, cwd).filter((one) => !isMistyped(one)), ...outputs];
+  const named = [cwd, ...paths.flatMap(foldersOf)].filter((one) => !hidesImage(one));
   const folders = [...new Set(named.flatMap(surroundingsOf))].filter((one) => !hidesImage(one));
   return folders
     .filter((one) => !folders.some((other) => other !== one && isWithin(one, other)))

@@ -1,12 +1,16 @@
 /** Makes the commands and the advice on a screen work for a user who needs `--container`. */
 import { shellWord } from "../../campaign/shell-word.ts";
-import { IN_CONTAINER, USE_CONTAINER } from "../../runtime/platform.ts";
+import { IN_CONTAINER, LINUX_ENVIRONMENT, USE_CONTAINER } from "../../runtime/platform.ts";
 import type { Io } from "../io.ts";
 
 export const CONTAINER = "--container";
 
 /** These talk to clients or to a served cluster on this machine's loopback interface. */
 export const ON_LOOPBACK = ["serve", "fault", "rest", "kafka"];
+
+/** The position of the command, or -1. Options that come before a command take no value. */
+export const indexOfCommand = (words: readonly string[]): number =>
+  words.findIndex((word) => !word.startsWith("-"));
 
 /** The commands that run trials. */
 const RUNS_TRIALS =
@@ -24,9 +28,11 @@ const HINTS: readonly (readonly [symptom: RegExp, hint: () => string])[] = [
     () => "If node_modules was installed for macOS, run: npx trial --container exec npm ci",
   ],
   [
-    /ModuleNotFoundError/,
+    /ModuleNotFoundError|bin\/python[\d.]* is a broken link|env\/bin\/\S+ is a program for macOS/,
     () =>
-      "An environment for macOS does not work here. Make one with: npx trial --container exec sh -c 'python3 -m venv .venv-linux && .venv-linux/bin/pip install -r requirements.txt'",
+      `The container uses the Python environment ${LINUX_ENVIRONMENT} in or above the application's folder. ` +
+      "Install the requirements there: npx trial --container exec sh -c " +
+      `'python3 -m venv ${LINUX_ENVIRONMENT} && ${LINUX_ENVIRONMENT}/bin/pip install -r requirements.txt'`,
   ],
 ];
 
@@ -50,7 +56,7 @@ export function inContainer(given: Io): { readonly io: Io; finish(): void } {
 /** Completes an error message that refers to the container with what to run instead. */
 export function withWayOut(message: string, argv: readonly string[]): string {
   if (!message.includes(USE_CONTAINER)) return message;
-  if (!ON_LOOPBACK.includes(argv[0] ?? ""))
+  if (!ON_LOOPBACK.includes(argv[indexOfCommand(argv)] ?? ""))
     return `${message}\n\n  npx trial ${[CONTAINER, ...argv].map(shellWord).join(" ")}`;
   const wayOut = "Serve a scenario without it, and run your program yourself against that cluster";
   return `${message.replace(USE_CONTAINER, wayOut)}\n\n  npx trial serve`;

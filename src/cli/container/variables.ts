@@ -15,6 +15,9 @@ const OF_HOST = [
   /^KAFKA_TRIAL_(ENGINE|IMAGE)$/,
 ];
 
+/** These have the names of a tool's variables, but describe the project or its registry. */
+const OF_PROJECT = /^(NODE_(ENV|AUTH_TOKEN)|npm_config_registry)$/;
+
 /** `KAFKA_TRIAL_ENV` lists variables to pass on regardless. */
 export function variablesFor(mounts: readonly Mount[]): string[] {
   const listed = process.env["KAFKA_TRIAL_ENV"]?.split(",") ?? [];
@@ -23,6 +26,6 @@ export function variablesFor(mounts: readonly Mount[]): string[] {
   const isPortable = (name: string, value = ""): boolean =>
     /^\w+$/.test(name) && !OF_HOST.some((names) => names.test(name)) && !isOutside(value);
   return Object.keys(process.env).filter(
-    (name) => listed.includes(name) || isPortable(name, process.env[name]),
+    (name) => listed.includes(name) || OF_PROJECT.test(name) || isPortable(name, process.env[name]),
   );
 }
