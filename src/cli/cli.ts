@@ -10,6 +10,7 @@ import { isInContainer } from "../runtime/platform.ts";
 import { ScenarioError } from "../scenario/scenario-error.ts";
 import { formatTool } from "../ui/report/terminal/setup-lines.ts";
 import { UsageError } from "../util/usage-error.ts";
+import { withDetails } from "./command-details.ts";
 import { CONTAINER, inContainer, withWayOut } from "./container/printed-commands.ts";
 import type { DoctorOptions } from "./doctor-command.ts";
 import { EXIT_CODES_HELP, ExitCode } from "./exit-code.ts";
@@ -52,7 +53,7 @@ function withAttachedJvmOptions(argv: readonly string[]): string[] {
   return words;
 }
 
-function buildProgram(io: Io, end: (code: ExitCode) => void): Command {
+export function buildProgram(io: Io, end: (code: ExitCode) => void): Command {
   const program = new Command("trial");
   program
     .description(
@@ -69,9 +70,7 @@ function buildProgram(io: Io, end: (code: ExitCode) => void): Command {
     .addHelpText("after", `\n${EXIT_CODES_HELP}\n`);
 
   const command = (usage: string, description: string, lines: readonly string[]): Command =>
-    program
-      .command(usage)
-      .description(description)
+    withDetails(program.command(usage), description)
       .helpOption("-h, --help", "print help")
       .addHelpText("before", examplesText(lines));
 

@@ -71,7 +71,7 @@ function completed(command: Command, words: Words): CompletedCommand {
   const name = command.name();
   return {
     name,
-    description: command.description(),
+    description: command.summary(),
     options,
     words: words[argument?.name() ?? ""] ?? [],
   };

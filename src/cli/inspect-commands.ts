@@ -22,7 +22,7 @@ export function registerLooking({ command, end, io }: Registrar): void {
     "trial play second-broker --out play.html",
     "trial play --list",
   ])
-    .option("--out <file>", "output file (default: play.html)")
+    .option("--out <file>", "the file to write (default: play.html)")
     .option("--reports", "also write the reports that the lessons link to")
     .option("--list", "list the lessons")
     .option("--json", "print JSON to stdout")
@@ -44,7 +44,7 @@ export function registerLooking({ command, end, io }: Registrar): void {
     .option("--variant <name>", VARIANT_HELP)
     .option("--real [folder]", REAL_HELP)
     .option("--cold", COLD_HELP)
-    .option("--out <file>", "output file (default: named after the scenario and seed)")
+    .option("--out <file>", "the file to write (default: named after the scenario and seed)")
     .option("--compare <other>", "compare with another failure file or seed")
     .option("--perfetto", "write a trace for ui.perfetto.dev instead")
     .option("--json", "print JSON to stdout")
@@ -64,9 +64,9 @@ export function registerLooking({ command, end, io }: Registrar): void {
       "trial explain store/latest/failure.json --record orders-0@17",
     ],
   )
-    .option("--record <record>", "topic-partition@offset, as in orders-0@17")
-    .option("--at <time>", "a virtual time, such as 12.3s")
-    .option("--group <name>", "a consumer group, to show its generations and assignments")
+    .option("--record <record>", "trace the record at topic-partition@offset, as in orders-0@17")
+    .option("--at <time>", "show the cluster at this virtual time, such as 12.3s")
+    .option("--group <name>", "show the generations and assignments of this consumer group")
     .option("--seed <seed>", "the seed, if <what> is a scenario")
     .option("--kafka <release>", KAFKA_HELP)
     .option("--mode <mode>", MODE_HELP)

@@ -11,14 +11,14 @@ export interface Registrar {
   readonly io: Io;
 }
 
-export const KAFKA_HELP = "Kafka release, such as 4.4 or 3.9, with its default settings";
+export const KAFKA_HELP = "use the behavior and defaults of this Kafka release, such as 4.4 or 3.9";
 export const COLD_HELP = "start fresh JVMs for Kafka instead of restoring a warm one";
-export const REAL_HELP = "run real Kafka: a release, or a folder of jars";
+export const REAL_HELP = "run real Kafka instead of the model, optionally from a folder of jars";
 export const JSON_HELP = "print JSON to stdout, and the text output to stderr";
 export const SET_HELP = "override a scenario field or Kafka setting; may be repeated";
 export const CONFIG_HELP = "apply a settings file: server.properties, Compose or Spring";
 export const VARIANT_HELP = "plant a known bug in the model (see trial list variants)";
-export const MODE_HELP = "kraft or zookeeper; overrides the scenario";
+export const MODE_HELP = "use kraft or zookeeper, whatever the scenario says";
 
 /** Creates a repeatable option whose value is a list. `without` describes the default in the help. */
 export function repeated(flags: string, description: string, without = "none"): Option {

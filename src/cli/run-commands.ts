@@ -70,10 +70,10 @@ export function registerAudit({ command, end, io }: Registrar): void {
     .addOption(repeated("--set <key=value>", SET_HELP))
     .option(
       "--client <library>",
-      "the clients' defaults: librdkafka, kafkajs, kafka-python-2, aiokafka or sarama",
+      "give the model's clients the defaults of librdkafka, kafkajs, kafka-python-2, aiokafka or sarama",
     )
     .option("--seeds <range>", "the seeds to run for each incident", "1..3")
-    .option("--workers <count>", "worker threads (default: one per core)")
+    .option("--workers <count>", "the number of worker threads (default: one per core)")
     .option("--write <folder>", "save the scenarios here instead of in the store")
     .option("--report [file]", "write an HTML report")
     .addOption(repeated("--fail-on <what>", FAIL_ON_HELP))
@@ -107,7 +107,10 @@ export function registerRunning({ command, end, io }: Registrar): void {
       "trial run ./my-scenario.yaml --variant no-truncation --json",
     ],
   )
-    .option("--seed <seed>", "a number or any text, such as a commit id (default: random)")
+    .option(
+      "--seed <seed>",
+      "the seed, which is a number or any text, such as a commit ID (default: random)",
+    )
     .option("--kafka <release>", KAFKA_HELP)
     .option("--mode <mode>", MODE_HELP)
     .option("--clients <library>", CLIENTS_HELP)
@@ -115,7 +118,7 @@ export function registerRunning({ command, end, io }: Registrar): void {
     .addOption(repeated("--config <file>", CONFIG_HELP))
     .option("--variant <name>", VARIANT_HELP)
     .option("--fingerprint <hex>", "say so if the trial differs from the one with this fingerprint")
-    .option("--log [form]", "short: one line per state transition; full: every observation")
+    .option("--log [form]", "print each state transition (short) or every observation (full)")
     .option("--verbose", "show every setting, fault, finding and check")
     .option("--verify", "run twice and report the first event that differs")
     .option("--json", JSON_HELP)
@@ -150,15 +153,24 @@ export function registerRunning({ command, end, io }: Registrar): void {
       "trial campaign --resume                     continue after a crash or Ctrl-C",
     ],
   )
-    .option("--seeds <range>", "A..B, one seed, or A.. with a budget (default: a random start)")
-    .option("--budget <duration>", "time limit, such as 60s or 10m (default: 60s without --seeds)")
+    .option(
+      "--seeds <range>",
+      "the seeds to run: A..B, one seed, or A.. with a budget (default: a random start)",
+    )
+    .option(
+      "--budget <duration>",
+      "stop after this much real time, such as 60s or 10m (default: 60s without --seeds)",
+    )
     .option("--brief", "reduce the load, so that every scenario runs within the budget")
     .option(
       "--workers <count>",
-      "worker threads, or 0 to use the main thread (default: one per core)",
+      "the number of worker threads, or 0 to use the main thread (default: one per core)",
     )
     .option("--shard <part>", "run one shard of the seeds, such as 3/10 (see trial merge)")
-    .option("--queue <url>", "Redis URL for distributing trials to workers (see trial worker)")
+    .option(
+      "--queue <url>",
+      "distribute the trials to workers through this Redis URL (see trial worker)",
+    )
     .option("--real [folder]", REAL_HELP)
     .option("--cold", COLD_HELP);
   withChanges(campaign)
@@ -220,7 +232,7 @@ export function registerRunning({ command, end, io }: Registrar): void {
     "trial worker --queue redis://127.0.0.1:6379",
   ])
     .requiredOption("--queue <url>", "the campaign's Redis or Valkey URL")
-    .option("--workers <count>", "worker threads (default: one per core)")
+    .option("--workers <count>", "the number of worker threads (default: one per core)")
     .action(async (options: WorkerCommandOptions) => {
       const { workerCommandLine } = await import("./worker-command.ts");
       end(await workerCommandLine(options, io));
@@ -235,9 +247,12 @@ export function registerRunning({ command, end, io }: Registrar): void {
   )
     .option("--seed <seed>", "a failing seed, if <what> is a scenario")
     .option("--check <name>", "the check to look for (default: the first that failed)")
-    .option("--seeds <range>", "seeds to try (default: from 1 until the budget runs out)")
-    .option("--budget <duration>", "time limit, such as 30s (default: 60s, or 10m on real Kafka)")
-    .option("--workers <count>", "worker threads (default: one per core)")
+    .option("--seeds <range>", "the seeds to try (default: from 1 until the budget runs out)")
+    .option(
+      "--budget <duration>",
+      "stop after this much real time, such as 30s (default: 60s, or 10m on real Kafka)",
+    )
+    .option("--workers <count>", "the number of worker threads (default: one per core)")
     .option("--json", JSON_HELP)
     .action(async (what: string, options: OddsOptions) => {
       const { oddsCommandLine } = await import("./odds-command.ts");
@@ -250,13 +265,17 @@ export function registerRunning({ command, end, io }: Registrar): void {
   ])
     .requiredOption("--good <revision>", "a revision without the failure")
     .option("--bad <revision>", "a revision with the failure", "HEAD")
-    .option("--seeds <count>", "seeds to try per commit, starting at the failure's seed", "20")
+    .option(
+      "--seeds <count>",
+      "how many seeds to try per commit, starting at the failure's seed",
+      "20",
+    )
     .option(
       "--prepare <command>",
-      "command that builds a checked-out commit",
+      "the command that builds a checked-out commit",
       "npm ci && npm run build --if-present",
     )
-    .option("--trial <command>", "command that runs trial in the checkout", "npx trial")
+    .option("--trial <command>", "the command that runs trial in the checkout", "npx trial")
     .action(async (failure: string, options: BisectOptions) => {
       const { bisectCommandLine } = await import("./bisect-command.ts");
       end(await bisectCommandLine(failure, options, io));
@@ -269,7 +288,7 @@ export function registerRunning({ command, end, io }: Registrar): void {
   ])
     .option("--confirm", "try to reproduce a failure of the model on real Kafka")
     .option("--attempts <count>", "with --confirm: the most trials on real Kafka (default: 10)")
-    .option("--log [form]", "short: one line per state transition; full: every observation")
+    .option("--log [form]", "print each state transition (short) or every observation (full)")
     .option("--verbose", "show every setting, fault, finding and check")
     .option("--json", JSON_HELP)
     .action(async (file: string, options: ReplayOptions) => {
@@ -290,7 +309,10 @@ export function registerRunning({ command, end, io }: Registrar): void {
       "--clause <claim>",
       "minimize a waived finding instead, such as unclean-election or C-8",
     )
-    .option("--budget <duration>", "time limit (default: 60s, or 10m on real Kafka)")
+    .option(
+      "--budget <duration>",
+      "stop after this much real time (default: 60s, or 10m on real Kafka)",
+    )
     .option("--json", JSON_HELP)
     .action(async (argument: string, options: ShrinkCommandOptions) => {
       const { shrinkCommandLine } = await import("./shrink-command.ts");

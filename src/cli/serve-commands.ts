@@ -18,20 +18,20 @@ export function registerServing({ command, end, io }: Registrar): void {
     "trial serve leader-crash --seed 7",
     "trial serve --config server.properties --port 0",
   ])
-    .option("--seed <seed>", "a number or any text (default: random)")
+    .option("--seed <seed>", "the seed, which is a number or any text (default: random)")
     .option("--kafka <release>", KAFKA_HELP)
     .option("--mode <mode>", MODE_HELP)
     .addOption(repeated("--set <key=value>", SET_HELP))
     .addOption(repeated("--config <file>", CONFIG_HELP))
     .option("--variant <name>", VARIANT_HELP)
-    .option("--host <address>", "address to listen on", "127.0.0.1")
+    .option("--host <address>", "the address to listen on", "127.0.0.1")
     .option(
       "--advertised-host <name>",
-      "address that clients connect to (default: the value of --host)",
+      "the address that clients connect to (default: the value of --host)",
     )
     .option(
       "--port <numbers>",
-      "first broker's port, or one per broker (9092,9095), or 0 for free ports",
+      "the first broker's port, or one per broker (9092,9095), or 0 for free ports",
       "9092",
     )
     .addOption(
@@ -43,7 +43,7 @@ export function registerServing({ command, end, io }: Registrar): void {
     .option("--sasl-port <numbers>", "require SASL on these ports only, and leave --port open")
     .option(
       "--control-port <number>",
-      "port of the control API that trial fault uses",
+      "the port of the control API that trial fault uses",
       CONTROL_PORT,
     )
     .action(async (scenario: string | undefined, options: ServeCommandOptions) => {
@@ -55,10 +55,10 @@ export function registerServing({ command, end, io }: Registrar): void {
     'trial fault "kill leader(orders-0)" --for 10s',
     'trial fault "partition b1" --for 5s',
   ])
-    .option("--for <duration>", "duration of the fault (default: depends on the kind)")
+    .option("--for <duration>", "how long the fault lasts (default: depends on the kind)")
     .option(
       "--control <url>",
-      "URL of the cluster's control API",
+      "the URL of the cluster's control API",
       `http://127.0.0.1:${CONTROL_PORT}`,
     )
     .action(async (fault: string, options: FaultCommandOptions) => {

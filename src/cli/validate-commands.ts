@@ -15,10 +15,10 @@ export function registerJudging({ command, end, io }: Registrar): void {
     "trial claims --seeds 20 --json",
   ])
     .option("--kafka <release>", "Kafka release, such as 3.9 (default: the newest)")
-    .option("--seeds <count>", "trials per search (default: 10)")
+    .option("--seeds <count>", "the number of trials per search (default: 10)")
     .option(
       "--workers <count>",
-      "worker threads, or 0 to use the main thread (default: one per core)",
+      "the number of worker threads, or 0 to use the main thread (default: one per core)",
     )
     .option("--matrix", "show which settings survive which failure; --seeds measures it again")
     .option("--planes", "show the same table for ZooKeeper, KRaft and KRaft with ELR")
@@ -35,16 +35,25 @@ export function registerJudging({ command, end, io }: Registrar): void {
     "trial variants --search swarm --search blind --bases 5 --json",
   ])
     .addOption(repeated("--id <variant>", "test only this variant; may be repeated", "all"))
-    .option("--budget <duration>", "time limit, such as 60s or 10m (default: none)")
-    .option("--seeds <count>", "maximum trials per hunt (default: depends on the tier)")
-    .option("--bases <count>", "hunts per variant, each from a different first seed (default: 3)")
+    .option(
+      "--budget <duration>",
+      "stop after this much real time, such as 60s or 10m (default: none)",
+    )
+    .option(
+      "--seeds <count>",
+      "the most trials in one hunt for a variant (default: depends on the tier)",
+    )
+    .option(
+      "--bases <count>",
+      "the number of hunts per variant, each from a different first seed (default: 3)",
+    )
     .addOption(
       repeated("--search <name>", "search strategy: swarm or blind; may be repeated", "swarm"),
     )
     .option("--scenario <name>", "scenario to search: a shipped name or a path", "swarm")
     .option(
       "--workers <count>",
-      "worker threads, or 0 to use the main thread (default: one per core)",
+      "the number of worker threads, or 0 to use the main thread (default: one per core)",
     )
     .option("--write <file>", "write the results as a Markdown table")
     .option("--json", JSON_HELP)
@@ -66,7 +75,7 @@ export function registerJudging({ command, end, io }: Registrar): void {
   )
     .option(
       "--sizes <n,n,n,n>",
-      "replicas, log size, records, highest leader epoch (default: 2,2,2,2); differs for KRaft",
+      "the replicas, log size, records and highest leader epoch; KRaft protocols have other sizes (default: 2,2,2,2)",
     )
     .option(
       "--by <source>",
@@ -94,7 +103,7 @@ export function registerJudging({ command, end, io }: Registrar): void {
   )
     .option(
       "--kafka <version>",
-      "4.4.0, 3.9.2, 3.6.2 or 2.8.2 (default: 3.9.2; without stories, all of them)",
+      "the release of real Kafka: 4.4.0, 3.9.2, 3.6.2 or 2.8.2 (default: 3.9.2; without stories, all of them)",
     )
     .option("--mode <mode>", "metadata mode: zookeeper or kraft (default: the story's)")
     .option("--protocol <version>", "inter-broker protocol version: 2.6 or 0.11.0-IV0")
@@ -130,7 +139,11 @@ export function registerJudging({ command, end, io }: Registrar): void {
     ],
   )
     .option("--sub-via <way>", "how consumers got their partitions: assign or subscribe", "assign")
-    .option("--isolation <level>", "read_committed or read_uncommitted", "read_committed")
+    .option(
+      "--isolation <level>",
+      "the isolation level of the consumers: read_committed or read_uncommitted",
+      "read_committed",
+    )
     .option("--no-idempotence", "producers were not idempotent, and may have retried")
     .option("--no-final-phase", "the history does not end with reads of everything")
     .option("--no-transactions", "operations with several sends did not use transactions")

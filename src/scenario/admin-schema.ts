@@ -45,77 +45,98 @@ const controller = z.string().regex(/^ctl\d+$/, "expected a controller such as c
 const groupName = z.string().min(1);
 
 const shape = {
-  at: durationSchema().describe("Time since the start of the workload"),
-  reassign: partitionName.optional().describe("Reassign a partition's replicas (KIP-455)"),
+  at: durationSchema().describe("The time from the start of the load until the operation starts"),
+  reassign: partitionName
+    .optional()
+    .describe(
+      "Moves the replicas of this partition, such as `orders-0`, to other brokers (KIP-455)",
+    ),
   to: z
     .array(z.int().min(0))
     .min(1)
     .optional()
-    .describe("The target brokers, preferred leader first"),
+    .describe("The IDs of the brokers that get the partition, with the preferred leader first"),
   "cancel-reassignment": partitionName
     .optional()
-    .describe("Cancel a partition's reassignment and restore its previous replicas"),
+    .describe("Cancels this partition's reassignment, and restores its previous replicas"),
   elect: z
     .enum(["preferred", "unclean"])
     .optional()
-    .describe("Elect leaders: the preferred replica, or any live replica (unclean)"),
+    .describe(
+      "Elects leaders. `preferred` elects the preferred replica, and `unclean` any live replica",
+    ),
   of: z
     .array(partitionName)
     .min(1)
     .optional()
-    .describe("The partitions to act on; by default, all that apply"),
-  "create-topic": topicName.optional().describe("Create a topic"),
+    .describe("The partitions to act on. The default is all that apply"),
+  "create-topic": topicName.optional().describe("Creates a topic with this name"),
   partitions: z
     .int()
     .min(1)
     .max(10_000)
     .optional()
-    .describe("Partition count of the new topic; default 1"),
+    .describe("The number of partitions of the new topic. The default is 1"),
   replicationFactor: z
     .int()
     .min(1)
     .optional()
-    .describe("Replication factor of the new topic; default 3"),
-  config: settings.optional().describe("Configuration of the new topic"),
-  "delete-topic": topicName.optional().describe("Delete a topic with all its records"),
-  "add-partitions": topicName.optional().describe("Add partitions to a topic"),
+    .describe("The replication factor of the new topic. The default is 3"),
+  config: settings.optional().describe("The settings of the new topic"),
+  "delete-topic": topicName.optional().describe("Deletes this topic with all its records"),
+  "add-partitions": topicName.optional().describe("Adds partitions to this topic"),
   count: z.int().min(2).max(10_000).optional().describe("The new total number of partitions"),
-  configure: topicName.optional().describe("Change a topic's configuration at runtime"),
-  set: settings.optional().describe("Settings to change, by their Kafka names"),
-  unset: z.array(z.string()).optional().describe("Settings to remove"),
-  "delete-records": partitionName.optional().describe("Delete a partition's oldest records"),
+  configure: topicName.optional().describe("Changes this topic's settings while the cluster runs"),
+  set: settings.optional().describe("The settings to change, under Kafka's names"),
+  unset: z.array(z.string()).optional().describe("The names of the settings to remove"),
+  "delete-records": partitionName.optional().describe("Deletes this partition's oldest records"),
   before: z
     .int()
     .min(-1)
     .optional()
-    .describe("The first offset to keep; the default, -1, is the high watermark"),
-  "delete-group": groupName.optional().describe("Delete a consumer group that has no members"),
-  "delete-offsets": groupName.optional().describe("Delete a group's committed offsets"),
+    .describe("The first offset to keep. The default is -1, which stands for the high watermark"),
+  "delete-group": groupName
+    .optional()
+    .describe("Deletes this consumer group, which must have no members"),
+  "delete-offsets": groupName.optional().describe("Deletes this group's committed offsets"),
   "reset-offsets": groupName
     .optional()
-    .describe("Reset the offsets of a group that has no members"),
+    .describe(
+      "Resets this group's offsets, which is rejected while it has members. It needs exactly one of `position`, `shift` and `ago`",
+    ),
   position: z
     .union([z.enum(["earliest", "latest"]), z.int().min(0)])
     .optional()
-    .describe("Reset to earliest, latest or a specific offset"),
-  shift: z.int().optional().describe("Reset by this many records relative to the committed offset"),
-  ago: durationSchema().optional().describe("Reset to the records written this long ago"),
+    .describe("Resets to the earliest offset, the latest one, or the one that you give"),
+  shift: z
+    .int()
+    .optional()
+    .describe("Moves the committed offset by this many records. A negative number moves it back"),
+  ago: durationSchema()
+    .optional()
+    .describe("Resets to the records that were written this long ago"),
   reconfigure: z
     .string()
     .regex(/^b\d+$/, "expected a broker such as b1")
     .optional()
-    .describe("Change a broker's configuration file; takes effect at its next start"),
-  "add-voter": controller.optional().describe("KRaft: add a controller to the voters (KIP-853)"),
-  "remove-voter": controller.optional().describe("KRaft: remove a controller from the voters"),
+    .describe(
+      "Changes the configuration file of this broker, such as `b2`. The change takes effect at its next start",
+    ),
+  "add-voter": controller
+    .optional()
+    .describe("Adds this controller, such as `ctl4`, to KRaft's voters (KIP-853)"),
+  "remove-voter": controller.optional().describe("Removes this controller from KRaft's voters"),
   unregister: z
     .string()
     .regex(/^b\d+$/, "expected a broker such as b1")
     .optional()
-    .describe("KRaft: unregister a broker that is permanently gone"),
+    .describe("Unregisters this broker from a KRaft cluster, because it is permanently gone"),
   describe: z
     .enum(DESCRIBED)
     .optional()
-    .describe("Read the state of all topics, groups or transactions, or of the cluster"),
+    .describe(
+      "Sends the read-only requests with which Kafka's tools describe these, and discards the results",
+    ),
 };
 
 export const adminSchema = z.strictObject(shape).superRefine((value, context) => {
@@ -173,7 +194,7 @@ export function maintenanceSchema(wrap: <T extends z.ZodType>(schema: T) => T) {
   return z.strictObject({
     operations: wrap(z.tuple([z.int().min(0), z.int().min(0)]))
       .default([1, 4])
-      .describe("Minimum and maximum number of operations"),
+      .describe("The minimum and the maximum number of operations"),
     kinds: z
       .array(
         z.enum([
@@ -188,6 +209,8 @@ export function maintenanceSchema(wrap: <T extends z.ZodType>(schema: T) => T) {
         ]),
       )
       .optional()
-      .describe("Restrict to these kinds"),
+      .describe(
+        "The kinds of operation to choose from. `reassign` moves a partition, `rebuild` reduces it to one replica and grows it again, and `cancel` starts a reassignment and cancels it. `elect` elects the preferred leaders, `grow` adds partitions, and `recreate` deletes a topic and creates it again. `configure` changes `min.insync.replicas`, and `bounce` restarts a broker gracefully",
+      ),
   });
 }

@@ -12,47 +12,58 @@ export function appsSchema(wrap: <T extends z.ZodType>(schema: T) => T) {
           .string()
           .min(1)
           .describe(
-            "The application's entry point, relative to this file: JavaScript, TypeScript, a jar, a .args file, or a Maven or Gradle folder. With a command, its working directory",
+            "The application's entry point, relative to the scenario: a JavaScript or TypeScript file, a jar, a `.args` file, or a Maven or Gradle folder. With a `command`, it is the working directory and can be left out",
           ),
         command: z
           .array(z.string())
           .min(1)
           .optional()
           .describe(
-            "Any Linux program and its arguments, such as [python3, service.py]. It needs no module, and then starts in this file's folder",
+            "Any Linux program and its arguments, such as `[python3, service.py]`. A name without a slash is looked up on your `PATH`. Without a `module`, it starts in the scenario's folder",
           ),
         name: z
           .string()
           .regex(WORD, "expected lowercase letters, digits and hyphens, ending in a letter")
           .optional()
-          .describe("Name prefix of its machines, which are numbered; defaults to the file name"),
-        note: z.string().optional().describe("Text that every result shows after its name"),
-        count: wrap(z.int().min(1).max(100)).default(1).describe("Instances"),
+          .describe(
+            "The name of the application. With `service`, its instances are `service1`, `service2` and so on, which faults can target. The default is the name of the module, of a command's first argument that looks like a file, or else of its program",
+          ),
+        note: z
+          .string()
+          .optional()
+          .describe("Text that every result shows after the application's name"),
+        count: wrap(z.int().min(1).max(100))
+          .default(1)
+          .describe("The number of instances, each on a machine of its own"),
         env: z
           .record(z.string(), z.union([z.string(), z.number(), z.boolean()]).transform(String))
           .default({})
-          .describe("Environment variables, in addition to KAFKA_BROKERS, HOSTNAME and NODE_ENV"),
-        args: z.array(z.string()).default([]).describe("Command-line arguments"),
+          .describe(
+            "The application's environment variables. It also gets `KAFKA_BROKERS`, `HOSTNAME` and `NODE_ENV=production`, and a command gets your `PATH`",
+          ),
+        args: z.array(z.string()).default([]).describe("The application's command-line arguments"),
         restart: wrap(durationSchema())
           .default("1s")
-          .describe("Delay before the supervisor restarts it after a failure"),
+          .describe(
+            "The delay before a failed instance is restarted. Three equal failures without a fault count as a crash loop",
+          ),
         maxRestart: wrap(durationSchema())
           .default("30s")
-          .describe("The delay doubles with each failure in a row, up to this limit"),
+          .describe("The `restart` delay doubles with each failure in a row, up to this limit"),
         ready: wrap(durationSchema())
           .default("2m")
           .describe(
-            "How long load and faults wait for it to listen and join its groups; with 0s they do not wait",
+            "The load and the faults wait up to this long until the application listens and its consumers have positions. With `0s`, everything starts together",
           ),
         idle: wrap(durationSchema())
           .optional()
           .describe(
-            "How long it may be idle after the load before it is stopped, such as 10m for a consumer that delays records",
+            "After the load, the applications are stopped once they have been idle for this long. Set it above the longest time for which this one delays a record",
           ),
         load: wrap(z.boolean())
           .default(false)
           .describe(
-            "Marks a load generator, which is stopped when the workload ends while other applications keep running",
+            "Marks an application that generates the load. It gets SIGTERM when the load ends, while the others run until they are idle",
           ),
       }),
     )
@@ -66,7 +77,7 @@ export function checksSchema() {
     .array(z.string().min(1))
     .default([])
     .describe(
-      "Modules that export a function, which receives all records by topic and throws if they are wrong",
+      "The paths of your own checks. Each is a module that exports a function, which receives all records by topic at the end and throws if they are wrong",
     );
 }
 

@@ -18,30 +18,39 @@ const texts = z.record(
 const fields = z.strictObject({
   library: z
     .enum(CLIENT_LIBRARIES, { error: `expected ${NAMES.join(", ")} or the path of a driver` })
-    .optional(),
+    .optional()
+    .describe(
+      "The client library. Give either this, or the `module` or `command` of your own driver",
+    ),
   version: z
     .string({ error: "expected a version such as 2.8.0" })
     .regex(/^\d+\.\d+\.\d+$/, "expected a version such as 2.8.0")
     .optional()
-    .describe("The library's version; java defaults to the scenario's Kafka release"),
+    .describe(
+      "The library's version, such as 2.8.0. For `java`, the default is the scenario's Kafka release",
+    ),
   patch: z
     .string()
     .min(1)
     .optional()
-    .describe("For java: a folder or jar whose classes replace those of kafka-clients"),
+    .describe(
+      "A folder or jar whose classes replace those of `kafka-clients`. It applies only to `java`",
+    ),
   cold: z
     .boolean()
     .optional()
-    .describe("For java: start fresh JVMs instead of restoring a warm one, like `--cold`"),
+    .describe(
+      "Starts fresh JVMs instead of restoring a warm one, like `--cold`. It applies only to `java`",
+    ),
   module: z
     .string()
     .min(1)
     .optional()
     .describe(
-      "Your own driver, like an application's module. With a command, its working directory",
+      "The entry point of your own driver, like an application's `module`. With a `command`, it is the working directory",
     ),
   command: z.array(z.string()).min(1).optional().describe("The command that runs your own driver"),
-  env: texts.optional().describe("Environment variables for the driver"),
+  env: texts.optional().describe("The driver's environment variables"),
   producer: texts
     .optional()
     .describe("The library's own producer options, which are not translated"),
@@ -70,7 +79,7 @@ export function clientsSchema(forFile: boolean): z.ZodOptional<typeof checked> {
   return schema
     .optional()
     .describe(
-      "The client library that runs the workloads, like `--clients`: java, librdkafka or franz-go, optionally with @VERSION, or the path of your own driver",
+      "Runs the producers, consumers and transfers on a real client library, like `--clients`. Instead of a map, you can write `java`, `librdkafka` or `franz-go`, optionally followed by `@VERSION`, or the path of your own driver",
     );
 }
 

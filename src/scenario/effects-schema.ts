@@ -11,15 +11,19 @@ const counts = () => z.record(z.string(), z.int().min(1)).default({});
 const lists = () => z.record(z.string(), z.array(z.string())).default({});
 
 const rulesSchema = z.strictObject({
-  ids: lists().describe("By place: the fields whose IDs connect an input with its effects"),
+  ids: lists().describe("For each place, the fields whose IDs connect an input with its effects"),
   fanOut: z
     .record(z.string(), z.array(z.string()))
     .optional()
-    .describe("By place: the fields in which several effects name the one input that caused them"),
+    .describe(
+      "For each place, the fields in which several effects name the one input that caused them",
+    ),
   seeded: z
     .record(z.string(), z.int().min(1))
     .optional()
-    .describe("By table: the number of rows that no input causes, such as those of an init script"),
+    .describe(
+      "For each table, the number of rows that no input causes, such as those of an init script",
+    ),
   flows: z
     .array(
       z.strictObject({
@@ -33,12 +37,14 @@ const rulesSchema = z.strictObject({
         causes: counts().describe(
           "The places that each input must reach, and how often it usually does",
         ),
-        atMost: counts().describe("By table or outgoing call: the most effects of one input"),
+        atMost: counts().describe(
+          "For each table or outgoing call, the most effects that one input may have",
+        ),
       }),
     )
     .optional()
     .describe("What each kind of input causes. Leave it out to check only the `readers`"),
-  readers: lists().describe("By application: the topics that it reads to the end"),
+  readers: lists().describe("For each application, the topics that it must read to the end"),
 });
 
 type Rules = z.output<typeof rulesSchema>;
@@ -49,5 +55,7 @@ export function effectsSchema() {
   return z
     .union([z.literal("learn"), rulesSchema])
     .optional()
-    .describe("What each input must cause. With `learn`, a run without faults determines that");
+    .describe(
+      "What each input of your applications must cause. With `learn`, a run without faults determines that. A place is where an input or an effect shows, such as `POST /orders`, `topic orders`, `table orders`, `column orders.paid`, `Redis INCR order:*` or `output of billing`",
+    );
 }

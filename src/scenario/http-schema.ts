@@ -15,43 +15,60 @@ const body = () =>
     .union([z.string(), z.record(z.string(), z.unknown()), z.array(z.unknown())])
     .optional()
     .describe(
-      "A string, or data to send as JSON; may contain {{id}}, {{uuid}}, {{integer}}, {{number}} or {{any red green}}",
+      "The body, either a string or data to send as JSON. It may contain the placeholders `{{id}}`, `{{uuid}}`, `{{integer}}`, `{{number}}` and `{{any red green}}`",
     );
 
 const headers = () =>
-  z.record(z.string(), z.string()).default({}).describe("Additional HTTP headers");
+  z.record(z.string(), z.string()).default({}).describe("Additional HTTP headers, by name");
 
 const path = () => z.string().startsWith("/", "expected a path such as /orders").optional();
 
 function requestSchema(wrap: Wrap) {
-  const methods = Object.fromEntries(METHODS.map((method) => [method, path()])) as {
+  const methods = Object.fromEntries(
+    METHODS.map((method) => [
+      method,
+      path().describe(`Sends a ${method.toUpperCase()} request to this path`),
+    ]),
+  ) as {
     [method in (typeof METHODS)[number]]: ReturnType<typeof path>;
   };
   return z
     .strictObject({
       ...methods,
-      to: z.string().optional().describe("The application to call; defaults to the first"),
+      to: z
+        .string()
+        .optional()
+        .describe("The name of the application to call. The default is the first one"),
       port: z
         .int()
         .min(1)
         .max(65_535)
         .optional()
-        .describe("Defaults to the first port that the application listens on"),
+        .describe("The port to call. The default is the first one that the application listens on"),
       name: z
         .string()
         .regex(/^[\w-]+$/, "expected letters, digits and hyphens")
         .optional()
-        .describe("Lets later requests use a field of its response, as in {{from login.token}}"),
-      once: z.boolean().optional().describe("Send it only until it has succeeded, like a login"),
+        .describe(
+          "A name with which later requests can use a field of this one's response, as in `{{from login.token}}`",
+        ),
+      once: z
+        .boolean()
+        .optional()
+        .describe("Sends the request only until it has succeeded once, like a login"),
       body: body(),
       headers: headers(),
-      rate: wrap(z.number().positive().max(1_000)).default(1).describe("Requests per second"),
+      rate: wrap(z.number().positive().max(1_000))
+        .default(1)
+        .describe("How many of these requests are sent per second"),
       timeout: wrap(durationSchema())
         .default("30s")
         .describe("How long the caller waits for a response"),
       retries: wrap(z.int().min(0).max(100))
         .default(0)
-        .describe("How many times to retry with the same body after no response or a 5xx status"),
+        .describe(
+          "How many times the caller retries after no response or a 5xx status. A retry has the same body and IDs",
+        ),
     })
     .refine((one) => METHODS.filter((method) => one[method] !== undefined).length === 1, {
       error: `expected one of ${METHODS.join(", ")} with its path, as in { post: /orders }`,
@@ -62,12 +79,17 @@ function requestSchema(wrap: Wrap) {
 const SHORT = /^([2-5]\d\d)(?:\s+([\s\S]*))?$/;
 
 const longResponse = z.strictObject({
-  status: z.int().min(200).max(599).default(200),
+  status: z.int().min(200).max(599).default(200).describe("The response's status code"),
   body: body(),
   headers: headers(),
-  after: durationSchema().default("50ms").describe("Delay before the response"),
-  lost: z.int().min(0).max(100).default(0).describe("Percentage of responses that are lost"),
-  errors: z.int().min(0).max(100).default(0).describe("Percentage of requests that fail with 503"),
+  after: durationSchema().default("50ms").describe("How long the service takes to respond"),
+  lost: z.int().min(0).max(100).default(0).describe("The percentage of responses that are lost"),
+  errors: z
+    .int()
+    .min(0)
+    .max(100)
+    .default(0)
+    .describe("The percentage of requests that fail with the status 503"),
 });
 
 const answerSchema = z
@@ -95,7 +117,9 @@ export function httpSchema(wrap: Wrap) {
       requests: z
         .array(requestSchema(wrap))
         .default([])
-        .describe("Requests sent to the applications"),
+        .describe(
+          "The requests that are sent to the applications. Each has exactly one method with its path, as in `{ post: /orders }`. If no request succeeds, the trial is inconclusive",
+        ),
       answers: z
         .record(
           z
@@ -104,14 +128,16 @@ export function httpSchema(wrap: Wrap) {
           answerSchema,
         )
         .default({})
-        .describe("Mock responses to the applications' outgoing requests, by method and URL"),
+        .describe(
+          "Mock responses to the applications' outgoing requests. A key is a method or `ANY`, and a URL in whose path `*` is a wildcard. A value is either a map, or a string with a status and a body",
+        ),
       schemaRegistry: z
         .int()
         .min(1)
         .max(65_535)
         .optional()
         .describe(
-          "The port of a schema registry for Confluent's and Apicurio's serializers, usually 8081",
+          "The port of a schema registry for Confluent's and Apicurio's serializers, usually 8081. It does not check compatibility",
         ),
     })
     .optional()

@@ -14,6 +14,7 @@ export interface ScenarioFile {
   readonly file: string;
   /** True for a scenario that comes with kafka-trial. Settings files override its values. */
   readonly isShipped?: boolean | undefined;
+  /** The file's contents, before validation. */
   readonly value: { readonly [key: string]: unknown };
   /** Returns the line of the value at `path`, or of its nearest existing parent. */
   lineOf(path: readonly PropertyKey[]): number | null;

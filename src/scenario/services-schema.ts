@@ -19,7 +19,7 @@ const version = (kind: ServiceKind) =>
   text()
     .optional()
     .describe(
-      `${SERVICES[kind].title}. The value is the version, such as ${SERVICES[kind].version}`,
+      `Runs ${SERVICES[kind].title}. The value is the version, such as ${SERVICES[kind].version}`,
     );
 
 const FIELDS = {
@@ -32,9 +32,14 @@ const FIELDS = {
     .enum(["real", "embedded"])
     .optional()
     .describe(
-      "The installed server or the built-in stand-in; by default, the server if it is installed",
+      "Chooses between the installed server (`real`) and the built-in stand-in (`embedded`). The default is the server, if it is installed",
     ),
-  port: z.int().min(1).max(65_535).optional().describe("Defaults to the service's standard port"),
+  port: z
+    .int()
+    .min(1)
+    .max(65_535)
+    .optional()
+    .describe("The port that it listens on. The default is the service's standard port"),
   init: z
     .array(z.string().min(1))
     .optional()
@@ -47,18 +52,22 @@ const FIELDS = {
   password: text()
     .pipe(z.string().min(1))
     .optional()
-    .describe("The password of that user. If it is set, the server checks every login"),
+    .describe(
+      "The password of `user`. If it is set, the server checks every login, and otherwise any login works",
+    ),
   database: z
     .string()
     .min(1)
     .optional()
     .describe(
-      "The database in which init scripts run. If it is set, no others are created on first use",
+      "The database in which the `init` scripts run. Without it, databases are created on first use, in Postgres as copies of what `init` made",
     ),
   config: z
     .record(z.string().regex(/^\w[\w.-]*$/), z.union([z.string(), z.number(), z.boolean()]))
     .optional()
-    .describe("Settings of the real server, such as synchronous_commit or appendfsync"),
+    .describe(
+      "The real server's settings, such as `synchronous_commit` or `appendfsync`, or MongoDB's parameters",
+    ),
   name: z
     .string()
     .regex(
@@ -67,7 +76,7 @@ const FIELDS = {
     )
     .optional()
     .describe(
-      "The host name that applications use; defaults to the kind of service. Its machine is this name followed by 1",
+      "The host name that applications use, which defaults to the kind of service. A second database of the same kind needs one. Faults target its machine by this name followed by 1, as in `postgres1`",
     ),
 };
 
@@ -97,7 +106,9 @@ export function servicesSchema() {
         }),
     )
     .default([])
-    .describe("Databases that run next to the applications");
+    .describe(
+      "The databases that run next to the applications. Each names exactly one kind with its version, as in `{ postgres: 17 }`",
+    );
 }
 
 type Written = { readonly [field in ServiceKind | "name"]?: string | undefined };

@@ -11,14 +11,18 @@ export function zonesSchema() {
         .describe(
           "Each kind of node is spread over these zones round-robin, starting with the first",
         ),
-      latency: durationSchema().default("1ms").describe("Added to each message between two zones"),
+      latency: durationSchema()
+        .default("1ms")
+        .describe("The delay that is added to each message between two zones"),
       nodes: z
         .record(z.string(), z.string())
         .default({})
         .describe("The zones of individual nodes, such as `{ p1: a }`"),
     })
     .optional()
-    .describe("Places servers and clients in zones, which faults can target as `zone(a)`");
+    .describe(
+      "Places servers and clients in availability zones, which faults can target as `zone(a)`. Kafka does not know about zones, only about `cluster.racks`",
+    );
 }
 
 export type Zones = NonNullable<z.output<ReturnType<typeof zonesSchema>>>;

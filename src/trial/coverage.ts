@@ -4,6 +4,7 @@ import { ANOMALY_NAMES } from "../checks/checkers/index.ts";
 import { INVARIANTS, type InvariantSet } from "../checks/invariants/index.ts";
 import type { Exposure } from "../checks/waivers/exposure.ts";
 
+/** A check that a trial did not evaluate, with the reason. */
 export interface SkippedCheck {
   readonly check: string;
   readonly reason: string;

@@ -38,10 +38,15 @@ export interface OwnWorkload {
   readonly main: (client: WorkloadClient) => Flow<void>;
 }
 
+/** What a custom workload can use: its process, Kafka clients, and the history. */
 export interface WorkloadClient {
+  /** The workload's process, with its clock, timers and random numbers. */
   readonly context: ProcessContext;
+  /** Creates a producer with these settings. */
   producer(config?: Partial<ProducerConfig>): Producer<string | null, string | null>;
+  /** Creates a consumer with these settings. */
   consumer(config?: Partial<ConsumerConfig>): Consumer<string | null, string | null>;
+  /** Returns an admin client. */
   admin(): Admin;
   /** True once all faults have healed. The workload should then finish. */
   readonly stopped: boolean;
@@ -55,6 +60,7 @@ export interface WorkloadClient {
 
 /** A custom invariant. Its findings are always violations, because no waiver applies to it. */
 export interface OwnCheck {
+  /** The name under which results report its findings. */
   readonly name: string;
   /** What must hold, in one sentence. */
   readonly description?: string;
@@ -80,9 +86,13 @@ export interface OwnFault {
   readonly apply: (world: World, roles: Roles) => void;
 }
 
+/** Your own additions to a trial. */
 export interface OwnParts {
+  /** Workloads that run on client machines, next to those of the scenario. */
   readonly workloads?: readonly OwnWorkload[];
+  /** Checks that are evaluated along with the built-in ones. */
   readonly checks?: readonly OwnCheck[];
+  /** Faults that act directly on the simulated world. */
   readonly faults?: readonly OwnFault[];
 }
 

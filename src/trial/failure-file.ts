@@ -29,23 +29,34 @@ export const FAILURE_FORMAT_VERSION = 1;
 /** The format version of files that include the input of external clients. */
 const WITH_INPUTS = 2;
 
+/** Identifies a build of kafka-trial. */
 export interface ToolVersion {
   readonly version: string;
   /** The commit that the tool was built from, or `unknown`. */
   readonly build: string;
 }
 
+/** The contents of `failure.json`: everything that is needed to repeat a trial. */
 export interface FailureFile extends KafkaChanges {
+  /** Identifies the file as a failure file. */
   readonly format: typeof FAILURE_FORMAT;
+  /** 2 if the file has the input of external clients, and otherwise 1. */
   readonly formatVersion: typeof FAILURE_FORMAT_VERSION | typeof WITH_INPUTS;
+  /** The build of kafka-trial that wrote the file. */
   readonly tool: ToolVersion;
+  /** The seed, from which all random choices follow. */
   readonly seed: string;
+  /** The name of the bug that was planted in the model, or null. */
   readonly variant: string | null;
+  /** The trial's verdict. */
   readonly verdict: Verdict;
   /** Why the verdict is `unknown`. */
   readonly why: string | null;
+  /** A digest of every event, with which a replay is compared. */
   readonly fingerprint: string;
+  /** The number of events that were simulated. */
   readonly events: number;
+  /** The findings that no waiver covers. */
   readonly violations: readonly ReportedFinding[];
   /** `withKind` restores the fields that follow from the name of the waiver. */
   readonly outside: readonly Omit<OutsideFinding, "kind" | "reason" | "bug">[];
@@ -53,9 +64,11 @@ export interface FailureFile extends KafkaChanges {
   readonly warnings?: readonly string[];
   /** The `--set` options of the original run. The scenario already includes them. */
   readonly overrides: readonly Override[];
+  /** The values that the seed chose for the scenario. */
   readonly drawn: readonly Drawn[];
   /** The faults that were injected, with node names and absolute times. */
   readonly plan: FaultPlan;
+  /** The scenario, with its defaults and random choices filled in. */
   readonly scenario: Scenario;
   /** What external clients sent. Only format version 2 has it. */
   readonly inputs?: readonly OutsideInput[];
@@ -262,6 +275,7 @@ export function mapScenarioPaths(scenario: Scenario, change: (path: string) => s
   };
 }
 
+/** Returns the text of a failure file, which `parseFailureFile` reads. */
 export function formatFailureFile(file: FailureFile): string {
   return [...failureFileParts(file)].join("");
 }

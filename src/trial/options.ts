@@ -9,12 +9,17 @@ import type { OwnParts } from "./extensions.ts";
 import type { OutsideClients } from "./outside-clients.ts";
 
 export interface OptionsOf<Trial> {
+  /** The scenario to run, from `resolveScenario`. */
   readonly scenario: ResolvedScenario;
+  /** The seed, from which all random choices follow. */
   readonly seed: string;
+  /** The name of a bug to plant in the model. */
   readonly variant?: string | null;
   /** Faults at absolute times, replacing the scenario's faults and nemesis. Replays use this. */
   readonly plan?: FaultPlan | null;
+  /** Freezes each message when it is sent, to catch code that changes it later. This is slower. */
   readonly checked?: boolean;
+  /** Overrides the simulator's limits, such as the number of events. */
   readonly limits?: Partial<Limits>;
   /** Wall-clock time at the start of the trial, in milliseconds since 1970. Defaults to 0. */
   readonly startDate?: number;

@@ -31,6 +31,7 @@ export type ReportedFinding = WithFormerNames<Finding>;
 /** A finding that a waiver covers, with the waiver and the event that opened it. */
 export interface OutsideFinding extends ReportedFinding, Outside {}
 
+/** One phase of a trial, with its start and end. The load and the faults run during `chaos`. */
 export interface TrialPhase {
   readonly name: "boot" | "chaos" | "heal" | "converge" | "final reads";
   readonly from: Micros;
@@ -52,12 +53,20 @@ export interface TimelineEvent {
 
 /** Everything that one trial found. Times are virtual microseconds since the cluster started booting. */
 export interface TrialResult extends KafkaChanges, Partial<RealEvidence> {
+  /** The scenario, with its defaults and random choices filled in. */
   readonly scenario: Scenario;
+  /** The seed, from which all random choices follow. */
   readonly seed: string;
+  /** The name of the bug that was planted in the model, or null. */
   readonly variant: string | null;
+  /** The values that the seed chose for the scenario. */
   readonly drawn: readonly Drawn[];
   /** The result in one word. Prefer it to `verdict`, which does not distinguish a known bug from a pass. */
   readonly status: Status;
+  /**
+   * `violated` if a check failed and no waiver covers it, `unknown` if the trial proves nothing, or
+   * else `held`.
+   */
   readonly verdict: Verdict;
   /** Which checks were evaluated, and how much of the run was exempt from them. */
   readonly coverage: Coverage;
@@ -69,17 +78,23 @@ export interface TrialResult extends KafkaChanges, Partial<RealEvidence> {
   readonly why: string | null;
   /** Remarks from the cluster backend and from applications. Absent if there are none. */
   readonly notes?: readonly string[];
+  /** The findings that no waiver covers. */
   readonly violations: readonly ReportedFinding[];
+  /** The findings that a waiver covers, because Kafka documents that behavior or has a known bug. */
   readonly outside: readonly OutsideFinding[];
   /** Total number of findings per check, including those that are not listed. */
   readonly findings: { readonly [check: string]: number };
+  /** A digest of every event. Two runs with the same fingerprint were identical. */
   readonly fingerprint: string;
+  /** The number of events that were simulated. */
   readonly events: number;
+  /** The virtual time at which the trial ended. */
   readonly virtualMicros: Micros;
   /** Names of the coverage goals that the trial reached. */
   readonly goals: readonly string[];
   /** The faults that were injected, with resolved targets and absolute times. */
   readonly plan: FaultPlan;
+  /** When each phase of the trial started and ended. */
   readonly phases: readonly TrialPhase[];
   /** The input from external clients. Absent in results from earlier releases. */
   readonly inputs?: readonly OutsideInput[];
@@ -93,6 +108,7 @@ export interface TrialResult extends KafkaChanges, Partial<RealEvidence> {
   readonly services?: readonly ServiceEngine[];
   /** What the scenario's commands depended on. Absent if it has none. */
   readonly dependencies?: Dependencies;
+  /** How many records the clients sent and polled, by result. */
   readonly counts: TrialCounts;
   /** HTTP requests to and from applications. Absent if there were none. */
   readonly http?: HttpSeen;
@@ -110,5 +126,6 @@ export interface TrialResult extends KafkaChanges, Partial<RealEvidence> {
   readonly streams?: StreamAccount;
   /** The account of the transfers workload. Absent if there is none. */
   readonly transfers?: TransferAccount;
+  /** Every operation of the clients, in order. */
   readonly history: readonly Op[];
 }

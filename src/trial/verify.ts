@@ -16,6 +16,7 @@ export interface Difference {
   readonly second: string;
 }
 
+/** The result of `verifyTrial`. */
 export interface Verification {
   /** The result of the first run. */
   readonly result: TrialResult;
@@ -50,6 +51,7 @@ class Lanes {
 /** Thrown to abort a run. */
 class Stop extends Error {}
 
+/** Runs a trial twice to test that it is deterministic, and reports the first event that differs. */
 export function verifyTrial(options: TrialOptions): Verification {
   let runs = 0;
   return verifyRuns((onWorld) => {

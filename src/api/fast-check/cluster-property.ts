@@ -5,6 +5,7 @@ import { folderFor } from "./counterexample.ts";
 import { checkOptions, firstLineOf, isArbitrary, isPass } from "./options.ts";
 import { SimulatedCluster, type SimulatedClusterOptions } from "./simulated-cluster.ts";
 
+/** What `clusterProperty` generates for each run. */
 export interface ClusterArbitraries<Commands> {
   /** The options of the cluster, or a generator such as `clusters()`. */
   readonly cluster?: SimulatedClusterOptions | fc.Arbitrary<SimulatedClusterOptions>;

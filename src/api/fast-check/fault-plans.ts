@@ -21,6 +21,7 @@ import { originOf, type WorkloadRole, withOrigin } from "./origins.ts";
 import { simplerPlans } from "./shrink-plan.ts";
 import type { Workload } from "./workloads.ts";
 
+/** The options of `faultPlans`. */
 export interface FaultPlanOptions {
   /** The kinds to generate, or `"all"`. The default is every kind that cannot destroy data on a disk. */
   readonly kinds?: readonly FaultKind[] | "all";

@@ -15,14 +15,19 @@ import { clientSettingsOf, type Workload } from "./workloads.ts";
 export interface ClusterShape {
   /** A Kafka release, such as `"4.4"`. */
   readonly kafka: string;
+  /** Whether the cluster uses KRaft or ZooKeeper. */
   readonly mode: Mode;
+  /** The number of brokers. */
   readonly brokers: number;
   /** The number of KRaft controllers or ZooKeeper servers. */
   readonly quorum: number;
+  /** The number of partitions of the topic `orders`. */
   readonly partitions: number;
+  /** The number of replicas of each partition. */
   readonly replicationFactor: number;
 }
 
+/** The options of `clusters`: a choice for any field of the cluster. */
 export type ClusterChoices = {
   readonly [Field in keyof ClusterShape]?: Choice<ClusterShape[Field]>;
 };
@@ -100,6 +105,7 @@ type AllSettings = BrokerConfig & TopicConfig & Omit<ProducerConfig, "acks"> & C
 /** Broker, topic, producer and consumer settings by their Kafka names. Each is applied where it belongs. */
 export type KafkaSettings = Partial<AllSettings & { acks: "all" | "1" | "0" | -1 | 1 | 0 }>;
 
+/** The options of `settings`: a choice for any of Kafka's settings. */
 export type SettingChoices = {
   readonly [Name in keyof KafkaSettings]?: Choice<NonNullable<KafkaSettings[Name]>>;
 };
@@ -166,6 +172,7 @@ const ACTIONS = {
   "delete-records": () => fc.constant({ "delete-records": "orders-0" }),
 } satisfies { [Operation in keyof AdminEntry]?: unknown };
 
+/** The options of `operatorActions`. */
 export interface OperatorActionOptions {
   /** Defaults to `elect`, `reassign` and `cancel-reassignment`. The others can delete records, reorder a key or change a setting. */
   readonly kinds?: readonly (keyof typeof ACTIONS)[];

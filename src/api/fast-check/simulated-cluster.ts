@@ -12,7 +12,9 @@ import type { ClusterShape, KafkaSettings } from "./generators.ts";
 import { checkOptions, firstLineOf, readDuration } from "./options.ts";
 import { unmetBySetting, unmetByVariant } from "./unused-settings.ts";
 
+/** The options of a `SimulatedCluster`. */
 export interface SimulatedClusterOptions extends Partial<ClusterShape> {
+  /** Settings of the brokers, the topic and the clients, under Kafka's names. */
   readonly settings?: KafkaSettings;
   /** Decides network delays and other timing. Defaults to 1. */
   readonly seed?: string | number;
@@ -26,6 +28,7 @@ export type ProduceResult =
   | { readonly status: "failed"; readonly error: string }
   | { readonly status: "pending" };
 
+/** A record that `SimulatedCluster.consume` has read. */
 export interface ConsumedRecord {
   readonly offset: number;
   readonly key: string | null;

@@ -28,6 +28,7 @@ export type { TrialArbitraries };
 // biome-ignore lint/suspicious/noConfusingVoidType: assertion functions such as `expect` return void.
 export type TrialPredicate = (result: TrialResult, trial: GeneratedTrial) => boolean | void;
 
+/** The options of `trialProperty`. */
 export interface TrialPropertyOptions {
   /** Run on real Kafka instead of the model: true for each cluster's release, or a folder of jars. */
   readonly real?: boolean | string;

@@ -11,6 +11,7 @@ import { shorterTimes } from "./shrink-plan.ts";
 /** The clients of a scenario, and how long they run. */
 export type Workload = Pick<ScenarioInput, "duration" | "producers" | "consumers" | "transfers">;
 
+/** The options of `workloads`. */
 export interface WorkloadChoices {
   /**
    * `records` (the default) has producers and a consumer of all but added partitions. `group` reads with
@@ -19,7 +20,9 @@ export interface WorkloadChoices {
   readonly kind?: Choice<"records" | "group" | "transactions">;
   /** When a group commits its offsets. Defaults to `after` processing, or to `auto` with `enable.auto.commit=true`. */
   readonly commit?: Choice<(typeof COMMIT_POLICIES)[number]>;
+  /** The number of producers, or of clients that make transfers. */
   readonly producers?: Choice<number>;
+  /** The number of consumers. */
   readonly consumers?: Choice<number>;
   /** Records or transfers per second, for each producer. */
   readonly rate?: Choice<number>;

@@ -46,12 +46,16 @@ export interface NodeContext<Message> {
   log<Entry>(name: string): DurableLog<Entry>;
 }
 
+/** Handles each message that a node receives. `from` is the sender's name. */
 export type MessageHandler<Message> = (message: Message, from: string) => void;
 
+/** An invariant that failed in a `Simulation`. */
 export interface Violation {
+  /** The invariant's name. */
   readonly invariant: string;
   /** Simulated milliseconds since the start. */
   readonly at: number;
+  /** What was wrong. */
   readonly message: string;
 }
 

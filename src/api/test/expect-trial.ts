@@ -24,6 +24,7 @@ import { UsageError } from "../../util/usage-error.ts";
 import { checkName } from "../assert-checks.ts";
 import { checkVariant, type TestPlan, withPlan } from "../test-options.ts";
 
+/** The options of `expectTrial`. */
 export interface ExpectedTrialOptions extends OwnParts {
   /** A list of seeds, or a count n for the seeds 1 to n. Defaults to 1. */
   readonly seeds?: number | readonly (string | number)[];
@@ -76,7 +77,9 @@ export interface JudgedTopics {
 
 /** Thrown by a failed expectation. The message explains the trial and how to reproduce it. */
 export class TrialExpectationError extends Error {
+  /** The seed of the trial that the message describes. */
   readonly seed: string;
+  /** The result of that trial. */
   declare readonly result: TrialResult;
 
   constructor(message: string, result: TrialResult) {

@@ -46,11 +46,13 @@ interface Classified {
 }
 
 export interface HistoryVerdict {
+  /** False if the history has an anomaly that is not allowed, and `unknown` if it proves nothing. */
   readonly valid: true | false | "unknown";
   /** A summary of the reason for the verdict. */
   readonly reason: string;
   /** Violations first, then allowed anomalies. */
   readonly anomalies: readonly JudgedAnomaly[];
+  /** Counts of what the history contains. */
   readonly statistics: HistoryAnalysis["statistics"];
 }
 

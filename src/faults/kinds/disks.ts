@@ -88,7 +88,7 @@ export const DISK_STALL = nodeFault({
 
 export const DISK_FULL = nodeFault({
   kind: "disk-full",
-  description: "Writes fail: no space left",
+  description: "Writes fail because the disk has no space left",
   duration: UNTIL_HEAL,
   fields: {},
   obstacle: { of: "machine", subject: "the disk", state: "full", isMild: true },
@@ -106,7 +106,7 @@ export const DISK_FULL = nodeFault({
 
 export const IO_ERROR = nodeFault({
   kind: "io-error",
-  description: "Writes fail: I/O error",
+  description: "Writes fail with an I/O error",
   duration: UNTIL_HEAL,
   fields: {
     directory: text(

@@ -51,8 +51,10 @@ const ALL = [
   WIPE_DISK,
 ];
 
+/** One fault as a plan stores it: its kind, target, times in microseconds, and the fields of its kind. */
 export type Fault = NonNullable<(typeof ALL)[number]["fault"]>;
 
+/** The name of a kind of fault, such as `kill` or `partition`. */
 export type FaultKind = Fault["kind"];
 
 export const FAULT_KINDS: readonly FaultKind[] = ALL.map(({ kind }) => kind);

@@ -8,7 +8,7 @@ import { type FaultOf, nodeFault, seriesFault, UNTIL_HEAL } from "./kind.ts";
 export const KILL = nodeFault({
   kind: "kill",
   description:
-    "SIGKILL: memory is lost but the page cache survives. The process restarts when the fault ends",
+    "The process gets SIGKILL, so its memory is lost but the page cache survives. It restarts when the fault ends",
   duration: UNTIL_HEAL,
   fields: {},
   usual: true,
@@ -18,7 +18,8 @@ export const KILL = nodeFault({
 
 export const STOP = nodeFault({
   kind: "stop",
-  description: "SIGTERM: a graceful shutdown, which may take a while",
+  description:
+    "The process gets SIGTERM and shuts down gracefully, which may take a while. It restarts when the fault ends",
   duration: UNTIL_HEAL,
   fields: {},
   obstacle: { of: "machine", subject: "a shutdown", state: "requested", isMild: true },
@@ -46,7 +47,7 @@ export const ROLLING_RESTART = seriesFault({
 
 export const FAST_RESTART = nodeFault({
   kind: "fast-restart",
-  description: "A kill and a restart before ZooKeeper's session expires",
+  description: "The process is killed, and restarts before its session has expired",
   duration: { rule: "default", duration: 20 * MILLISECOND },
   fields: {},
   usual: true,
@@ -56,7 +57,8 @@ export const FAST_RESTART = nodeFault({
 
 export const PAUSE = nodeFault({
   kind: "pause",
-  description: "SIGSTOP: the process freezes, as in a long GC pause, and its connections stay open",
+  description:
+    "The process freezes, as in a long GC pause or after SIGSTOP, and its connections stay open",
   duration: UNTIL_HEAL,
   fields: {},
   usual: true,

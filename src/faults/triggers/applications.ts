@@ -115,7 +115,8 @@ export const APP_GETS_RESPONSE = afterIt(
   {
     watch: watchResponses,
     does: "is answered",
-    description: "A record that it sent is written, and the broker's response is on its way",
+    description:
+      "A record that the application sent is written, and the broker's response is on its way",
   },
   {
     name: "app-answered",
@@ -130,7 +131,7 @@ export const APP_COMMITS = afterIt(
     watch: watchFacts("ApplicationCommitted"),
     does: "commits",
     description:
-      "Its group has committed offsets, so it will not get those records again, processed or not",
+      "The application's group has committed offsets, so it will not get those records again, processed or not",
   },
   {
     name: "app-commits",
@@ -144,7 +145,7 @@ export const APP_WRITES = afterIt(
     watch: watchFacts("ServiceWritten"),
     does: "writes a row",
     description:
-      "A database has committed its write, and it has neither seen the response nor sent an event",
+      "A database has committed the application's write, and the application has neither seen the response nor sent an event",
   },
   {
     name: "app-writes",
@@ -159,7 +160,7 @@ export const APP_CALLS = afterIt(
     watch: watchFacts("OutsideAsked"),
     does: "calls out",
     description:
-      "An external service has carried out its request, and it has not received the response",
+      "An external service has carried out the application's request, and the application has not received the response",
   },
   {
     name: "app-calls",

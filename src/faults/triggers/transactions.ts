@@ -45,7 +45,7 @@ export const TRANSACTION_DECIDED = defineTrigger<TransactionChanged>({
   watch: watchStates(["PrepareCommit", "PrepareAbort"]),
   when: {
     form: "transaction(t1) is decided",
-    description: "Its commit or abort is replicated, and the markers are in flight",
+    description: "The transaction's commit or abort is replicated, and the markers are in flight",
     pattern: /^transaction\((.+)\) is decided$/,
     is: isOf,
   },

@@ -13,9 +13,12 @@ export interface ClusterAddresses {
   readonly bootstrap: readonly number[];
 }
 
+/** Converts a key or a value to bytes. */
 export type Serializer<T> = (value: T, topic: string) => Bytes | null;
+/** Converts bytes to a key or a value. */
 export type Deserializer<T> = (bytes: Bytes | null, topic: string) => T;
 
+/** A record to send. */
 export interface ProducerRecord<K, V> {
   readonly topic: string;
   /** If absent, the partitioner chooses [PRD-20]. */
@@ -27,6 +30,7 @@ export interface ProducerRecord<K, V> {
   readonly headers?: readonly (readonly [name: string, value: Bytes])[];
 }
 
+/** Where an acknowledged record was written. */
 export interface RecordMetadata {
   readonly topic: string;
   readonly partition: number;
@@ -63,6 +67,7 @@ function placeOf({ topic, partition }: TopicPartition): TopicPartition {
   return { topic, partition };
 }
 
+/** A simulated producer, modeled on Java's `KafkaProducer`. */
 export interface Producer<K, V> {
   /** Settles when the record is acknowledged (acks=0: written to the socket) or has failed. */
   send(record: ProducerRecord<K, V>): Completion<RecordMetadata>;
@@ -91,10 +96,12 @@ export interface Producer<K, V> {
   close(): void;
 }
 
+/** Identifies one partition of a topic. */
 export interface TopicPartition {
   readonly topic: string;
   readonly partition: number;
 }
+/** A record that a consumer has polled. */
 export interface ConsumerRecord<K, V> {
   readonly topic: string;
   readonly partition: number;
@@ -128,6 +135,7 @@ export interface RebalanceListener {
   /** Another member may already own the partitions. Defaults to `onPartitionsRevoked`. */
   readonly onPartitionsLost?: (partitions: readonly TopicPartition[]) => Flow<void>;
 }
+/** A simulated consumer, modeled on Java's `KafkaConsumer`. */
 export interface Consumer<K, V> {
   /** Replaces the assignment; positions of kept partitions are kept. */
   assign(partitions: readonly TopicPartition[]): void;
@@ -171,6 +179,7 @@ export interface Consumer<K, V> {
   close(): void;
 }
 
+/** A topic to create. */
 export interface NewTopic {
   readonly name: string;
   readonly numPartitions: number;
@@ -179,6 +188,7 @@ export interface NewTopic {
   readonly assignments?: readonly (readonly number[])[];
   readonly configs?: { readonly [key: string]: string };
 }
+/** A topic and the state of its partitions. */
 export interface TopicDescription {
   readonly name: string;
   readonly topicId: string;
@@ -196,6 +206,7 @@ export interface PartitionReassignment extends TopicPartition {
   readonly addingReplicas: readonly number[];
   readonly removingReplicas: readonly number[];
 }
+/** The result of a requested leader election for one partition. */
 export interface ElectionResult extends TopicPartition {
   /** The error name, or null on success. */
   readonly error: string | null;
@@ -207,6 +218,7 @@ export interface ClusterDescription {
   readonly controller: number;
   readonly brokers: readonly { readonly id: number; readonly rack: string | null }[];
 }
+/** An offset that was looked up by its timestamp, or as the earliest or latest one. */
 export interface ListedOffset {
   readonly offset: number;
   /** In milliseconds. -1 for the earliest and latest offsets. */
@@ -219,6 +231,7 @@ export interface GroupListing {
   readonly protocolType: string;
   readonly state: string;
 }
+/** A consumer group and its members. */
 export interface GroupDescription {
   readonly group: string;
   /** `Dead` if the group does not exist. */
@@ -234,6 +247,7 @@ export interface GroupDescription {
   }[];
 }
 
+/** The admin client's operations on consumer groups. */
 export interface GroupAdmin {
   /** Queries all live brokers. */
   list(): Flow<readonly GroupListing[]>;
@@ -247,12 +261,14 @@ export interface GroupAdmin {
   /** Fails with UNKNOWN_MEMBER_ID if the group has members. */
   commit(group: string, offsets: readonly OffsetAndMetadata[]): Flow<void>;
 }
+/** One entry in the list of transactions. */
 export interface TransactionListing {
   readonly transactionalId: string;
   readonly producerId: number;
   /** `Ongoing`, `CompleteCommit` and so on. */
   readonly state: string;
 }
+/** The state of one transactional ID, as its coordinator reports it. */
 export interface TransactionDescription extends TransactionListing {
   readonly producerEpoch: number;
   readonly coordinator: number;
@@ -271,6 +287,7 @@ export interface ActiveProducer {
   /** The first offset of the producer's open transaction, or -1. */
   readonly currentTxnStartOffset: number;
 }
+/** The admin client's operations on transactions. */
 export interface TransactionAdmin {
   /** Queries all live brokers. */
   list(): Flow<readonly TransactionListing[]>;
@@ -290,6 +307,7 @@ export interface QuorumVoter {
   readonly directoryId: string;
 }
 
+/** The state of the KRaft quorum. */
 export interface QuorumDescription {
   readonly leader: number;
   readonly epoch: number;
@@ -298,6 +316,7 @@ export interface QuorumDescription {
   readonly observers: readonly QuorumVoter[];
 }
 
+/** A simulated admin client, modeled on Java's `Admin`. */
 export interface Admin {
   /** Consumer groups and their committed offsets. */
   readonly groups: GroupAdmin;

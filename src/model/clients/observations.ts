@@ -8,6 +8,7 @@
 import type { Bytes, Record } from "../../protocol/records.ts";
 import type { ResetStrategy } from "./consumer/reset-strategy.ts";
 
+/** Any observation that a simulated client emits. */
 export type ClientObservation =
   | ProducerIdAssigned
   | TransactionCalled

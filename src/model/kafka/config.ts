@@ -134,13 +134,19 @@ export const BROKER_DEFAULTS = {
   "transaction.version": 0,
   /** Since 3.6 (KIP-890, part 1) [TXN-50]. */
   "transaction.partition.verification.enable": true,
-  /** `epoch` since 0.11, `hw` before. */
+  /** A follower truncates by leader epoch (`epoch`, since 0.11), or to its high watermark (`hw`). */
   "feature.truncation": "epoch",
+  /** Since 2.7: a follower learns from a fetch response that its log has diverged. */
   "feature.truncationOnFetch": true,
+  /** Since 2.7 (KIP-497): a leader asks the controller to change the ISR. */
   "feature.alterPartition": true,
+  /** Since 3.7 (KAFKA-15583): the high watermark does not advance below `min.insync.replicas`. */
   "feature.hwGatedByMinIsr": true,
+  /** Since 3.7: `min.insync.replicas` is capped at the number of replicas. */
   "feature.effectiveMinIsrCapped": true,
+  /** Since 3.3 (KIP-841): a replica cannot join the ISR while its broker is down. */
   "feature.isrEligibilityByLiveness": true,
+  /** A leader rejects a fetch from a broker that is not one of the partition's replicas. */
   "feature.nonAssignedFetchRejected": true,
   /** Since 3.7 (KIP-951): a broker that rejects a Produce or Fetch request names the current leader. */
   "feature.leaderHints": true,

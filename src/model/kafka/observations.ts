@@ -11,6 +11,7 @@ import type { GroupObservation } from "./coordinator/observations.ts";
 import type { TransactionObservation } from "./coordinator/transaction/observations.ts";
 import type { QuorumObservation } from "./quorum/observations.ts";
 
+/** Any observation that a broker or controller emits. */
 export type KafkaObservation =
   // --- broker lifecycle --------------------------------------------------------------------------
   | {
@@ -197,6 +198,7 @@ export interface LogLoaded extends OfReplica {
   /** Ranges [from, to) that are missing or torn below the log end. Kafka does not detect them. */
   readonly holes?: readonly LogHole[];
 }
+/** A broker became the leader of a partition. */
 export interface BecameLeader extends OfReplica {
   readonly kind: "BecameLeader";
   /** Distinguishes the topic from a deleted one with the same name [CTL-76]. */
@@ -210,6 +212,7 @@ export interface BecameLeader extends OfReplica {
   readonly highWatermark: number;
   readonly prefixHash: number;
 }
+/** A broker became a follower of a partition. */
 export interface BecameFollower extends OfReplica {
   readonly kind: "BecameFollower";
   readonly leader: number;
@@ -217,6 +220,7 @@ export interface BecameFollower extends OfReplica {
   readonly partitionEpoch: number;
   readonly logEndOffset: number;
 }
+/** A broker stopped one of its replicas, and may have deleted its log. */
 export interface ReplicaStopped extends OfReplica {
   readonly kind: "ReplicaStopped";
   readonly deleted: boolean;
@@ -273,6 +277,7 @@ export interface LogAppended extends OfReplica {
   readonly prefixHashBefore: number;
   readonly prefixHash: number;
 }
+/** A replica truncated its log, whose end offset went from `from` to `to`. */
 export interface LogTruncated extends OfReplica {
   readonly kind: "LogTruncated";
   readonly from: number;
@@ -282,6 +287,7 @@ export interface LogTruncated extends OfReplica {
   readonly leaderEpoch: number;
   readonly reason: "divergence" | "highWatermark" | "outOfRange" | "reset";
 }
+/** A replica's log start offset changed. */
 export interface LogStartMoved extends OfReplica {
   readonly kind: "LogStartMoved";
   readonly logStartOffset: number;

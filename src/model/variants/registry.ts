@@ -33,6 +33,7 @@ export const VARIANTS = {
   ...CONSUMER_GROUPS_VARIANTS,
 };
 
+/** The name of a bug that can be planted in the model, as `trial list variants` prints it. */
 export type VariantId = keyof typeof VARIANTS;
 
 /** All variant ids, in listing order. */

@@ -7,6 +7,7 @@ import { type Micros, SECOND } from "../../sim/index.ts";
 import type { RootCause } from "./root-causes.ts";
 import type { Wait } from "./wait-for.ts";
 
+/** What happened to the clients' records in a trial, whether or not Kafka guarantees otherwise. */
 export interface Outcome {
   /** Records whose write was acknowledged to the client. */
   readonly acknowledged: number;
@@ -48,6 +49,7 @@ export interface Outcome {
   readonly partitions: readonly PartitionOutcome[];
   /** Outages in order of their start. If there are very many, only the longest are listed. */
   readonly outages: readonly Outage[];
+  /** The length of the longest outage, or 0 if there was none. */
   readonly longestOutage: Micros;
   /**
    * The time in which any client could not write or read. A partition without a running leader counts
@@ -69,17 +71,23 @@ export interface Outcome {
   readonly latency: Latency;
 }
 
+/** The part of a trial's outcome that concerns one partition. */
 export interface PartitionOutcome {
   /** The partition's name, such as `orders-0`. */
   readonly partition: string;
+  /** Acknowledged records that are missing at the end and were not deleted on purpose. */
   readonly lost: number;
   /** First and last lost offset, or null if the client never learned the offsets. */
   readonly lostOffsets: readonly [first: number, last: number] | null;
   /** When the first and last lost records were acknowledged. */
   readonly lostSpan: readonly [from: Micros, to: Micros] | null;
+  /** Acknowledged records that could not be checked, because the partition could not be read to the end. */
   readonly unreadable: number;
+  /** Records that were seen at more than one offset. */
   readonly duplicated: number;
+  /** Records that were stored or read out of order. */
   readonly outOfOrder: number;
+  /** Records that a consumer or group moved past and never processed. */
   readonly skipped: number;
 }
 
@@ -128,6 +136,7 @@ export interface Outage {
   readonly causes: readonly Cause[];
 }
 
+/** Why a client made no progress during one part of an outage. */
 export interface Cause {
   readonly from: Micros;
   readonly to: Micros;
@@ -141,6 +150,7 @@ export interface Cause {
   readonly waits?: readonly Wait[];
 }
 
+/** A distribution of latencies: their number, percentiles and maximum. */
 export interface Latency {
   readonly count: number;
   readonly p50: Micros;

@@ -33,13 +33,17 @@ export type { ShrinkTarget } from "./attempt.ts";
 
 /** The failing trial to shrink, and the finding to preserve. */
 export interface ShrinkRequest {
+  /** The scenario of the failing trial. */
   readonly scenario: ResolvedScenario;
+  /** The seed of the failing trial. */
   readonly seed: string;
+  /** The name of the bug that was planted in the model, or null. */
   readonly variant: string | null;
   /** Explicit faults at absolute times, as in a failure file, or null to use the scenario's. */
   readonly plan: FaultPlan | null;
   /** The finding that must still occur. */
   readonly target: ShrinkTarget;
+  /** Limits on the work that shrinking may do. */
   readonly budget?: ShrinkBudget;
   /** Leaves all settings and replication factors as they are, because they are the premises of a claim. */
   readonly keepSettings?: boolean;
@@ -60,16 +64,23 @@ export interface ShrinkBudget {
  * Progress so far: trials and events used, and the current size of the case next to the original's.
  */
 export interface ShrinkProgress {
+  /** The number of trials that have run so far. */
   readonly attempts: number;
+  /** The number of events that those trials simulated. */
   readonly events: number;
+  /** The number of faults in the original trial. */
   readonly faultsBefore: number;
+  /** The number of faults in the smallest failing trial so far. */
   readonly faultsNow: number;
+  /** The number of client operations in the original trial. */
   readonly operationsBefore: number;
+  /** The number of client operations in the smallest failing trial so far. */
   readonly operationsNow: number;
 }
 
 /** The smallest failing trial found, with statistics about the search. */
 export interface ShrinkResult {
+  /** The finding that was kept, as in the request. */
   readonly target: ShrinkTarget;
   /**
    * The shrunk, resolved scenario. It has no nemesis, and fault times are relative to the start of
@@ -80,6 +91,7 @@ export interface ShrinkResult {
   readonly plan: FaultPlan;
   /** A seed with which the shrunk trial fails. It may differ from the original seed. */
   readonly seed: string;
+  /** The name of the bug that was planted in the model, or null. */
   readonly variant: string | null;
   /** The shrunk trial's finding. Use `stopAt` to end the trial there. */
   readonly finding: Finding;
@@ -87,12 +99,17 @@ export interface ShrinkResult {
   readonly necessary: readonly Fault[];
   /** The original faults that were not needed, with times relative to the start of the load. */
   readonly irrelevant: readonly Fault[];
+  /** The number of faults in the original trial. */
   readonly faultsBefore: number;
+  /** The number of faults in the shrunk trial. */
   readonly faultsAfter: number;
   /** Records sent plus nonempty polls before the finding. */
   readonly opsBefore: number;
+  /** The same count as `opsBefore`, for the shrunk trial. */
   readonly opsAfter: number;
+  /** The number of trials that shrinking ran. */
   readonly attempts: number;
+  /** The number of events that those trials simulated. */
   readonly events: number;
   /** False if the search stopped before it ran out of reductions to try. */
   readonly complete: boolean;

@@ -1,0 +1,192 @@
+/** What `trial COMMAND --help` and the reference say about each command, beyond its one-line summary. */
+import type { Command } from "commander";
+
+export interface CommandDetails {
+  /** What the command does, in full sentences. */
+  readonly details: string;
+  /** The descriptions of its arguments, in order. */
+  readonly takes?: readonly string[];
+  /** The page that says more, relative to docs/reference. */
+  readonly page?: string;
+}
+
+export const COMMAND_DETAILS: { readonly [command: string]: CommandDetails } = {
+  audit: {
+    details:
+      "Reads the files that configure your cluster, topics and clients, and runs common incidents against a model of that system. It reports what each incident loses and how long it stops your clients, and recommends one configuration.",
+    takes: [
+      "Settings files, such as server.properties, Compose files or Helm values, or folders to search for them",
+    ],
+    page: "audit.md",
+  },
+  init: {
+    details:
+      "Looks at a Maven, Gradle, npm, Python or Go project, and writes a trial.yaml with its applications, their databases and some faults. It builds and runs nothing.",
+    takes: ["The project's folder. The default is the current one"],
+    page: "your-project.md",
+  },
+  run: {
+    details:
+      "Runs one trial, which is one scenario with one seed, and prints its result. The same scenario, seed and build always give the same result. A failing trial leaves a failure file in the folder store.",
+    takes: [
+      "The name of a shipped scenario, or the path of a scenario file, a program or a project's folder",
+    ],
+    page: "results.md",
+  },
+  campaign: {
+    details:
+      "Runs many seeds of one or more scenarios on all cores, and sums up their results. Each finished trial is written to a journal, so an interrupted campaign can be resumed.",
+    takes: [
+      "Scenarios, as for trial run, or patterns such as 'jepsen*'. The default is all shipped scenarios",
+    ],
+    page: "campaigns.md",
+  },
+  merge: {
+    details:
+      "Combines the journals of a campaign that was split with --shard, and prints one result. It rejects journals with different seeds, settings or builds, and reports missing shards.",
+    takes: ["The journal of each shard"],
+    page: "campaigns.md",
+  },
+  worker: {
+    details:
+      "Takes trials from a Redis or Valkey server and runs them, for campaigns that were started with --queue. A worker must have the same build as the campaign.",
+    page: "campaigns.md",
+  },
+  odds: {
+    details:
+      "Measures how often a failure occurs, and how many seeds must pass after a fix before you can trust it. Given a journal, it estimates the chance that another hour finds something new.",
+    takes: ["A failure file, a scenario with --seed, or a campaign's journal"],
+    page: "campaigns.md",
+  },
+  bisect: {
+    details:
+      "Searches the history of your Git repository for the commit that introduced a failure. It builds each commit that it tries, and runs several seeds on it.",
+    takes: ["The failure file"],
+    page: "campaigns.md",
+  },
+  replay: {
+    details:
+      "Runs the trial in a failure file again, with the same scenario, seed and faults. The file contains the whole scenario, so the original scenario file is not needed.",
+    takes: ["A failure file, such as store/latest/failure.json"],
+    page: "campaigns.md",
+  },
+  shrink: {
+    details:
+      "Removes faults, nodes and records from a failing trial for as long as the same check fails. It explains what is left, and writes a small scenario that you can keep as a regression test.",
+    takes: ["A failure file, or a scenario with --seed"],
+    page: "campaigns.md",
+  },
+  serve: {
+    details:
+      "Starts a simulated cluster that speaks Kafka's protocol, with one port per broker, so that your own clients can connect to it. Ctrl-C heals the cluster and checks it like any other trial.",
+    takes: [
+      "The name of a shipped scenario, or the path of a scenario file. The default is three healthy brokers",
+    ],
+    page: "your-clients.md",
+  },
+  fault: {
+    details: "Injects one fault into a cluster that trial serve is running.",
+    takes: ["A kind of fault and its target, or a fault in the YAML notation of scenarios"],
+    page: "your-clients.md",
+  },
+  kafka: {
+    details:
+      "Runs one of Kafka's command-line tools, without Java, against any cluster that accepts PLAINTEXT. The tools have the flags, output and exit codes of Kafka 3.9. Run trial kafka --help to list them.",
+    takes: [
+      "A tool's name without its prefix, such as topics, or install to install all tools under their usual names",
+      "The tool's own arguments",
+    ],
+    page: "your-clients.md",
+  },
+  rest: {
+    details:
+      "Serves the v2 and v3 APIs of Confluent's REST Proxy, without schemas, in front of a served or real cluster.",
+    page: "your-clients.md",
+  },
+  play: {
+    details:
+      "Writes the playground, an HTML page that works offline. Its lessons let you break a simulated cluster and see what Kafka does.",
+    takes: ["The name of the lesson that the page opens with"],
+    page: "playground.md",
+  },
+  view: {
+    details:
+      "Runs a trial and writes an HTML report that works offline. The report shows clients, faults, leaders and logs over time.",
+    takes: ["A failure file, or a scenario with --seed"],
+    page: "results.md",
+  },
+  explain: {
+    details:
+      "Defines any name or code that a result shows. With --record, --group or --at, it instead runs a trial again, and shows what happened to one record or consumer group, or the whole cluster at one time.",
+    takes: ["A name or code to define, or the failure file or scenario of a trial"],
+    page: "results.md",
+  },
+  stories: {
+    details:
+      "Runs stories on the model. A story is a text file with commands that step through one part of Kafka's protocol, and the output that they must print.",
+    takes: ["The names of shipped stories, or paths. The default is all shipped stories"],
+  },
+  list: {
+    details:
+      "Lists the things that you can name in a command or a scenario, each with a description.",
+    takes: [
+      "The list to print, such as scenarios, faults, invariants or variants. Without it, you get an overview of all lists",
+    ],
+  },
+  schema: {
+    details: "Prints a JSON Schema, with which an editor can complete and validate scenario files.",
+    page: "scenarios.md",
+  },
+  claims: {
+    details:
+      "Tests things that people commonly say about Kafka, by searching for counterexamples and running the scenarios that show each known exception.",
+    takes: [
+      "The codes of the claims to test, as trial list claims prints them. The default is all claims",
+    ],
+    page: "guarantees.md",
+  },
+  variants: {
+    details:
+      "Tests the checks themselves. It plants each variant, which is a known bug, in the model, and then hunts for it by running seeds until a check catches it.",
+    page: "../trust.md",
+  },
+  explore: {
+    details:
+      "Visits every state of a small model of the replication protocol or of KRaft, and reports a sequence of steps for each property that can be violated.",
+    takes: ["The protocols to explore, such as Kip101, Kip320 or Quorum. The default is Kip320"],
+    page: "../trust.md",
+  },
+  compare: {
+    details:
+      "Runs stories on both the model and real Kafka, and shows where their output differs. With --random, it instead sends random requests to Kafka's own classes and to the model.",
+    takes: ["The names of shipped stories, or paths"],
+    page: "../trust.md",
+  },
+  check: {
+    details:
+      "Checks a history, which is a record of what clients sent and received, for anomalies such as lost, duplicated and reordered records. The history can come from any Kafka cluster.",
+    takes: [
+      "A history in NDJSON or Jepsen's EDN, or the logs of Kafka's verifiable producer and consumer",
+    ],
+    page: "your-tests.md",
+  },
+  doctor: {
+    details:
+      "Lists which kinds of trial this machine can run, and what you would have to install for the others.",
+    page: "platforms.md",
+  },
+  completion: {
+    details:
+      "Prints a script that makes your shell complete the commands, flags and names of trial.",
+    takes: ["The shell: bash, zsh or fish"],
+  },
+};
+
+/** Adds a command's details to its help. The list of all commands keeps the one-line summary. */
+export function withDetails(command: Command, summary: string): Command {
+  const { details = summary, takes = [] } = COMMAND_DETAILS[command.name()] ?? {};
+  for (const [i, argument] of command.registeredArguments.entries()) {
+    argument.description = takes[i] ?? "";
+  }
+  return command.summary(summary).description(details);
+}

@@ -1,0 +1,42 @@
+/**
+ * The generated pages of docs/reference must match the definitions, and every entry must have a
+ * description. `REWRITE=1` generates the pages again.
+ */
+import { readFileSync, writeFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { describe, expect, it } from "vitest";
+import { checksPage } from "./reference/checks.ts";
+import { commandsPage } from "./reference/commands.ts";
+import { exportsPages } from "./reference/exports.ts";
+import { faultKindsPage } from "./reference/fault-kinds.ts";
+import { anchorOf } from "./reference/markdown.ts";
+import { scenarioFieldsPage } from "./reference/scenario-fields.ts";
+
+const ROOT = resolve(import.meta.dirname, "..");
+const FOLDER = join(ROOT, "docs", "reference");
+
+const { exports, supporting } = exportsPages(ROOT);
+const PAGES = {
+  "commands.md": commandsPage(),
+  "scenario-fields.md": scenarioFieldsPage(),
+  "fault-kinds.md": faultKindsPage(readFileSync(join(FOLDER, "faults.md"), "utf8")),
+  "checks.md": checksPage(),
+  "exports.md": exports,
+  "supporting-types.md": supporting,
+};
+
+describe.each(Object.entries(PAGES))("docs/reference/%s", (file, { text, undescribed }) => {
+  it("is current (to update it: REWRITE=1 npx vitest run tidy/reference.test.ts)", () => {
+    if (process.env["REWRITE"]) writeFileSync(join(FOLDER, file), text);
+    expect(readFileSync(join(FOLDER, file), "utf8")).toBe(text);
+  });
+
+  it("has a description of every entry", () => {
+    expect(undescribed).toEqual([]);
+  });
+
+  it("gives every entry an anchor of its own", () => {
+    const anchors = [...text.matchAll(/^#+ (.*)$/gm)].map(([, heading = ""]) => anchorOf(heading));
+    expect(anchors.filter((anchor, i) => anchors.indexOf(anchor) !== i)).toEqual([]);
+  });
+});

@@ -1,0 +1,191 @@
+/** docs/reference/exports.md and supporting-types.md, generated from the package's entry points. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { type Declaration, moduleAt } from "./declarations.ts";
+import * as md from "./markdown.ts";
+import { type Member, shapeOf } from "./signatures.ts";
+
+const EXPORTS_TEXT = `This page lists everything that the package exports, by entry point. [Supporting types](supporting-types.md) lists the types that appear in
+these signatures but cannot be imported by name. All times are virtual, and a value of type \`Micros\` is an integer number of microseconds. Fields are shown
+without \`readonly\`.`;
+
+const SUPPORTING_TEXT = `These types appear in the signatures of the package's [exports](exports.md), but cannot be imported by name. The simulator's internal classes,
+which \`Trial\` and \`World\` also expose, are left out.`;
+
+/** Declarations that another page explains better than their source does. */
+const ELSEWHERE: { readonly [name: string]: string } = {
+  ALL: "fault-kinds.md",
+  AdminEntry: "scenario-fields.md#admin",
+  AllSettings: "scenario-fields.md#kafka-settings",
+  AnomalyName: "checks.md#history-checkers",
+  ConsumerConfig: "scenario-fields.md#consumer-settings",
+  ParsedScenario: "scenario-fields.md",
+  ProducerConfig: "scenario-fields.md#producer-settings",
+  ScenarioInput: "scenario-fields.md",
+  WrittenFields: "fault-kinds.md",
+};
+
+/** The classes that are not exported, but that a user's code has to call. */
+const USED_CLASSES = ["RandomStream", "Timer", "NodeClock"];
+
+/** Interfaces and constants that only the simulator's own code uses. */
+// biome-ignore format: a table
+const INTERNAL = [
+  "Acceptor", "AttemptOptions", "BUGS", "CLAUSES", "ClusterBackend", "ClusterFacts", "Connection",
+  "ConnectionEnd", "ConnectionHandler", "Decisions", "IndexedHistory", "InvariantSet", "Kernel", "Liveness",
+  "Machine", "NemesisDraw", "NodeOptions", "OutsideClients", "Process", "ProcessFactory", "Replaced",
+  "ReplacedByVariant", "Service", "Task", "TimerOwner", "Txn", "VARIANTS", "WorldOptions",
+];
+
+/** Options and results, whose fields must all have a description. */
+const WITH_FIELDS = /(Options|OptionsOf|Choices|Request|Result|Outcome|Progress|Verdict|File)$/;
+
+interface Place {
+  readonly page: "exports.md" | "supporting-types.md";
+  readonly heading: string;
+}
+
+type Places = ReadonlyMap<Declaration, Place>;
+
+export function exportsPages(root: string): { exports: md.Page; supporting: md.Page } {
+  const entryPoints = entryPointsOf(root);
+  const places = placesOf(entryPoints.flatMap(({ exports }) => exports));
+  const shown = new Set<Declaration>();
+  const sections = entryPoints.flatMap(({ name, comment, exports }) => {
+    const own = exports.map(([, one]) => one).filter((one) => !shown.has(one));
+    for (const one of own) shown.add(one);
+    return [
+      `## ${md.code(name)}`,
+      comment,
+      exports.map(([, one]) => linkTo(one, places, "exports.md")).join(", "),
+      ...own.flatMap((one) => entryOf(one, places)),
+    ];
+  });
+  const others = [...places.keys()].filter((one) => !shown.has(one)).sort(byName);
+  const index = md.bullets(entryPoints.map(({ name }) => md.link(name)));
+  return {
+    exports: {
+      text: md.pageText("Exports", [EXPORTS_TEXT, index, ...sections]),
+      undescribed: [...shown].flatMap((one) => undescribedIn(one, true)),
+    },
+    supporting: {
+      text: md.pageText("Supporting types", [
+        SUPPORTING_TEXT,
+        ...others.flatMap((one) => entryOf(one, places)),
+      ]),
+      undescribed: others.flatMap((one) => undescribedIn(one, false)),
+    },
+  };
+}
+
+function byName(a: Declaration, b: Declaration): number {
+  return a.name.localeCompare(b.name, "en");
+}
+
+function isType({ node }: Declaration): boolean {
+  return node.type.startsWith("TS");
+}
+
+/** The entry point that exports the most comes last, and values come before types. */
+function entryPointsOf(root: string) {
+  const { exports } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
+  const [main = ".", ...others] = Object.keys(exports).filter((key) => !key.endsWith(".json"));
+  return [...others, main].map((key) => {
+    const module = moduleAt(join(root, "src", `${key.slice(2) || "index"}.ts`));
+    const named = module.exportedNames().map((name): [string, Declaration] => {
+      const declaration = module.exported(name);
+      if (declaration === undefined) throw new Error(`${module.path}: cannot find ${name}`);
+      return [name, declaration];
+    });
+    named.sort(
+      ([a, x], [b, y]) => Number(isType(x)) - Number(isType(y)) || a.localeCompare(b, "en"),
+    );
+    return { name: `kafka-trial${key.slice(1)}`, comment: module.comment, exports: named };
+  });
+}
+
+/** Gives a heading with an anchor of its own to each export, and to each type that an export leads to. */
+function placesOf(exports: readonly (readonly [string, Declaration])[]): Places {
+  const places = new Map<Declaration, Place>();
+  const taken = new Set<string>();
+  const add = (name: string, declaration: Declaration, page: Place["page"], user = "") => {
+    if (places.has(declaration)) return;
+    const isTaken = taken.has(`${page}#${md.anchorOf(name)}`);
+    const heading = `${md.code(name)}${isTaken ? ` (${user ? `of ${user}` : "type"})` : ""}`;
+    taken.add(`${page}#${md.anchorOf(heading)}`);
+    places.set(declaration, { page, heading });
+  };
+  for (const [name, declaration] of exports) add(name, declaration, "exports.md");
+  for (const user of places.keys()) {
+    for (const used of shapeOf(user).uses.filter(isWorthShowing)) {
+      add(used.name, used, "supporting-types.md", user.name);
+    }
+  }
+  return places;
+}
+
+function isWorthShowing({ name, node }: Declaration): boolean {
+  if (node.type === "ClassDeclaration") return USED_CLASSES.includes(name);
+  return !(name in ELSEWHERE) && !INTERNAL.includes(name);
+}
+
+function linkTo(declaration: Declaration, places: Places, from: Place["page"]): string {
+  const place = places.get(declaration);
+  const { name } = declaration;
+  if (place === undefined) return name in ELSEWHERE ? `[${md.code(name)}](${ELSEWHERE[name]})` : "";
+  const exported = place.heading.replace(/ \(.*/, "");
+  const label = exported === md.code(name) ? exported : `${exported} (${md.code(name)})`;
+  return `[${label}](${place.page === from ? "" : place.page}#${md.anchorOf(place.heading)})`;
+}
+
+function entryOf(declaration: Declaration, places: Places): string[] {
+  const { page, heading } = places.get(declaration) as Place;
+  const { signature, members, uses } = shapeOf(declaration);
+  const links = uses
+    .filter((used) => used !== declaration)
+    .map((used) => linkTo(used, places, page));
+  return [
+    `### ${heading}`,
+    md.fenced("typescript", signature),
+    ...commentBlocks(declaration.comment),
+    md.bullets(members.map(memberText)),
+    md.labeled("See", links.filter(Boolean).join(", ")),
+  ];
+}
+
+function memberText({ signature, comment }: Member): string {
+  const text = commentBlocks(comment)
+    .join("\n\n")
+    .replace(/\n(?=.)/g, "\n  ");
+  return text === "" ? md.code(signature) : `${md.code(signature)}\\\n  ${text}`;
+}
+
+/** Converts a doc comment to Markdown. Its tags become a list, and its examples code blocks. */
+function commentBlocks(comment: string): string[] {
+  const [text = "", ...tags] = md
+    .withoutCitations(comment)
+    .replace(/\{@link ([^}]+)\}/g, "`$1`")
+    .replaceAll("```ts\n", "```typescript\n")
+    .split(/\s*(?<=^|\s)@(?=param|returns|throws|example|deprecated)/);
+  const examples = tags
+    .filter((tag) => tag.startsWith("example"))
+    .map((tag) => tag.slice(7).trim());
+  const notes = tags
+    .filter((tag) => !tag.startsWith("example"))
+    .map((tag) => {
+      const [name = "", first = "", ...rest] = tag.split(/\s+/);
+      if (name === "param") return `${md.code(first)}: ${rest.join(" ")}`;
+      return md.labeled(md.sentence(name).slice(0, -1), [first, ...rest].join(" "));
+    });
+  const blocks = examples.map((one) => (one.includes("```") ? one : md.fenced("typescript", one)));
+  return [text, md.bullets(notes), ...blocks].filter((block) => block !== "");
+}
+
+function undescribedIn(declaration: Declaration, isExport: boolean): string[] {
+  const { name, comment, module } = declaration;
+  const members = WITH_FIELDS.test(name) ? shapeOf(declaration).members : [];
+  return [
+    ...(isExport && comment === "" ? [name] : []),
+    ...members.filter((member) => member.comment === "").map((member) => `${name}.${member.name}`),
+  ].map((entry) => `${module.path.replace(/.*\/src\//, "src/")} ${entry}`);
+}
