@@ -1,11 +1,12 @@
 /**
  * The generated pages of docs/reference must match the definitions, and every entry must have a
- * description. `REWRITE=1` generates the pages again.
+ * description. `REWRITE=1` generates the pages again. No page of the manual may use a code without its name.
  */
-import { readFileSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { describe, expect, it } from "vitest";
 import { checksPage } from "./reference/checks.ts";
+import { unnamedCodes } from "./reference/clause-names.ts";
 import { commandsPage } from "./reference/commands.ts";
 import { exportsPages } from "./reference/exports.ts";
 import { faultKindsPage } from "./reference/fault-kinds.ts";
@@ -38,5 +39,23 @@ describe.each(Object.entries(PAGES))("docs/reference/%s", (file, { text, undescr
   it("gives every entry an anchor of its own", () => {
     const anchors = [...text.matchAll(/^#+ (.*)$/gm)].map(([, heading = ""]) => anchorOf(heading));
     expect(anchors.filter((anchor, i) => anchors.indexOf(anchor) !== i)).toEqual([]);
+  });
+});
+
+describe("codes such as C-8", () => {
+  const files = ["docs", "docs/guides", "docs/reference", "docs/design"].flatMap((folder) =>
+    readdirSync(join(ROOT, folder))
+      .filter((name) => name.endsWith(".md"))
+      .map((name) => `${folder}/${name}`),
+  );
+
+  it.each(["README.md", ...files])("%s has each next to its waiver's name or its claim", (file) => {
+    expect(unnamedCodes(readFileSync(join(ROOT, file), "utf8"))).toEqual([]);
+  });
+
+  it("are not named by another paragraph, row or code", () => {
+    expect(unnamedCodes("See `unclean-election`\n(C-8).\n\nC-8 again.")).toEqual([]);
+    expect(unnamedCodes("See `unclean-election`.\n\nRecords are lost (C-8).")).toEqual(["C-8"]);
+    expect(unnamedCodes("| unclean-election | C-1a |\n| acks-1 | C-8 |")).toEqual(["C-1a", "C-8"]);
   });
 });

@@ -307,7 +307,7 @@ export function registerRunning({ command, end, io }: Registrar): void {
     .option("--check <name>", "the check that must keep failing (default: the first that failed)")
     .option(
       "--clause <claim>",
-      "minimize a waived finding instead, such as unclean-election or C-8",
+      "minimize a waived finding instead, by its waiver or clause, such as unclean-election (C-8)",
     )
     .option(
       "--budget <duration>",

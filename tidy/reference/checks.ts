@@ -135,7 +135,7 @@ function waiverEntry([name, row]: [string, WaiverRow]): string[] {
   });
   return [
     `### ${md.code(name)}`,
-    `The waiver ${md.code(name)} (${row.clause}) opens when ${md.withoutCitations(row.fact)}.`,
+    `The waiver ${md.code(name)} (${row.clause}) has this cause: ${md.withoutCitations(row.fact)}.`,
     md.bullets([
       md.labeled("Covers", md.sentence(row.reach)),
       md.labeled("Checks", row.waives.map((check) => md.link(check)).join(", ")),

@@ -1,4 +1,5 @@
 /** The building blocks of the generated pages. */
+import { namesOf, unnamedCodes } from "./clause-names.ts";
 
 export interface Page {
   readonly text: string;
@@ -11,7 +12,14 @@ const NOTICE =
 
 /** Joins blocks such as headings, paragraphs and tables, and leaves out the empty ones. */
 export function pageText(title: string, blocks: readonly string[]): string {
-  return `${[`# ${title}`, NOTICE, ...blocks].filter((block) => block !== "").join("\n\n")}\n`;
+  const text = [`# ${title}`, NOTICE, ...blocks].filter((block) => block !== "").join("\n\n");
+  // Examples and doc comments may cite a clause by its code alone.
+  const codes = unnamedCodes(text).map(
+    (one) => `${one} is the [clause](checks.md#clauses) of the claim "${namesOf(one).at(-1)}".`,
+  );
+  return codes.length === 0
+    ? `${text}\n`
+    : `${text}\n\n## Codes on this page\n\n${bullets(codes)}\n`;
 }
 
 /** The anchor that GitHub generates for a heading. */
