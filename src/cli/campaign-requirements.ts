@@ -7,6 +7,7 @@ import type { ScenarioSource } from "../campaign/library.ts";
 import { compareSeeds } from "../campaign/summary.ts";
 import type { TrialSummary } from "../campaign/task.ts";
 import { causeName } from "../checks/waivers/outside.ts";
+import { isUnder } from "../checks/waivers/table.ts";
 import type { Override } from "../scenario/overrides.ts";
 import type { Expected } from "../scenario/scenario.ts";
 import { brokenBy, type FailOn, unexpected } from "../trial/outcome/requirements.ts";
@@ -40,7 +41,7 @@ export class CampaignRequirements {
   readonly #variant: string | null;
   readonly #failOn: readonly FailOn[];
   readonly #scenarios: readonly ScenarioRequirements[];
-  /** The clauses that occurred, by scenario. */
+  /** The expected waivers and clauses that occurred, by scenario. */
   readonly #clauses = new Map<string, Set<string>>();
   readonly #asExpected = new Map<Verdict, number>();
 
@@ -70,7 +71,9 @@ export class CampaignRequirements {
     const { expected, source, overrides = [] } = required;
     const clauses = this.#clauses.get(scenario) ?? new Set();
     this.#clauses.set(scenario, clauses);
-    for (const { clause } of trial.outside) clauses.add(clause);
+    for (const code of expected.outside ?? []) {
+      if (trial.outside.some((finding) => isUnder(finding, code))) clauses.add(code);
+    }
     if (expected.verdict === verdict) {
       this.#asExpected.set(verdict, (this.#asExpected.get(verdict) ?? 0) + 1);
     }

@@ -94,3 +94,14 @@ test.each([
   });
   expect(junit()).toContain('type="known-bug"');
 });
+
+test.each([
+  ["unclean-election", 0],
+  ["acks-0", 1],
+])("expect.outside takes a waiver's name: %s exits with %i", async (waiver, code) => {
+  const shipped = new URL("../../scenarios/jepsen-2013.yaml", import.meta.url);
+  folder.write("named.yaml", readFileSync(shipped, "utf8").replace("[C-8]", `[${waiver}]`));
+  const run = await folder.trial("run", "named.yaml", "--seed", "1");
+  const campaign = await folder.trial("campaign", "named.yaml", "--seeds", "1", "--workers", "0");
+  expect([run.code, campaign.code]).toEqual([code, code]);
+});

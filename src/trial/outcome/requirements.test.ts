@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { waiversOf } from "../../checks/waivers/table.ts";
 import type { OutsideFinding } from "../result.ts";
 import { brokenBy, parseFailOn, unexpected } from "./requirements.ts";
 import { fakeOutcome } from "./testing/fake-outcome.ts";
@@ -55,7 +56,9 @@ test("expect checks only its given fields: listed clauses must occur, others may
   const seen = (...clauses: string[]) => ({
     verdict: "held" as const,
     why: null,
-    outside: clauses.map((clause) => ({ clause }) as OutsideFinding),
+    outside: clauses.map(
+      (clause) => ({ clause, waiver: waiversOf(clause)[0]?.id }) as OutsideFinding,
+    ),
   });
   expect(unexpected({}, seen("C-8"))).toEqual([]);
   expect(unexpected({ verdict: "held", outside: ["C-8"] }, seen("C-8", "C-46"))).toEqual([]);

@@ -1,4 +1,5 @@
 /** The user's requirements for a trial, from `expect:` in the scenario and from `--fail-on`. */
+import { isUnder } from "../../checks/waivers/table.ts";
 import type { Expected } from "../../scenario/scenario.ts";
 import { formatTime, type Micros, parseDuration } from "../../sim/index.ts";
 import { plural } from "../../util/numbers.ts";
@@ -83,13 +84,13 @@ export function brokenBy(failOn: FailOn, trial: FailOnInput): string | null {
 type Seen = Pick<TrialResult, "verdict" | "why" | "outside">;
 
 /**
- * Lists the unmet expectations. Every expected clause must occur, and others may. An empty list
+ * Lists the unmet expectations. Every expected waiver or clause must occur, and others may. An empty list
  * allows none.
  */
 export function unexpected(expected: Expected, seen: Seen): string[] {
   const { verdict, outside } = expected;
   const clauses = [...new Set(seen.outside.map(({ clause }) => clause))];
-  const missing = (outside ?? []).filter((clause) => !clauses.includes(clause));
+  const missing = (outside ?? []).filter((code) => !seen.outside.some((one) => isUnder(one, code)));
   return [
     ...(verdict === undefined || verdict === seen.verdict
       ? []
