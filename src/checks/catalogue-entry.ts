@@ -23,6 +23,7 @@ export interface Guarantee<Code extends string = Clause> {
   readonly modelOnly?: string;
 }
 
+/** The documentation of a check, with the variants that it must catch. */
 export interface Description extends Guarantee<string> {
   /** The variants that this check must catch, which list it in `caughtBy`. */
   readonly breaks: readonly VariantId[];

@@ -16,4 +16,5 @@ export const CLAUSES = [
   "K-31", "K-32", "K-33", "K-34", "K-35", "K-36", "K-37", "K-38", "K-39",
 ] as const;
 
+/** The code of a claim about Kafka, or of an exception to one. */
 export type Clause = (typeof CLAUSES)[number];

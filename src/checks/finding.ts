@@ -5,6 +5,7 @@
  */
 import type { Micros } from "../sim/index.ts";
 
+/** One failure of a check. */
 export interface Finding {
   /** The check's name in the catalog. */
   readonly check: string;
@@ -14,7 +15,9 @@ export interface Finding {
   readonly description: string;
   /** One sentence that describes the violation. */
   readonly observed: string;
+  /** The affected topic. */
   readonly topic?: string;
+  /** The affected partition. */
   readonly partition?: number;
   /** The first affected offset. */
   readonly offset?: number;

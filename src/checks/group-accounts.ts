@@ -31,6 +31,7 @@ export interface Idle {
   readonly partitions: number;
 }
 
+/** Members that fenced each other, because they share a `group.instance.id`. */
 export interface Twins {
   readonly groupInstanceId: string;
   /** The client IDs of the members that were fenced. */
@@ -39,8 +40,11 @@ export interface Twins {
   readonly times: number;
 }
 
+/** What one consumer group processed, reprocessed and skipped. */
 export interface GroupAccount {
+  /** The group's ID. */
   readonly group: string;
+  /** The number of rebalances. */
   readonly rebalances: number;
   /** The number of records processed at least once. */
   readonly processed: number;
@@ -57,6 +61,7 @@ export interface GroupAccount {
   } | null;
   /** The largest reprocessed ranges. `gaps` has the largest skipped ranges. */
   readonly repeats: readonly Episode[];
+  /** The largest skipped ranges. */
   readonly gaps: readonly Episode[];
   /** Members that exceeded `max.poll.interval.ms`, longest first. Absent if there are none. */
   readonly late?: readonly LatePolls[];

@@ -9,6 +9,7 @@ import type {
 } from "../model/clients/observations.ts";
 import { MILLISECOND, type Micros, type Observers } from "../sim/index.ts";
 
+/** A member that did not call `poll()` within `max.poll.interval.ms`. */
 export interface LatePolls {
   /** Client id. */
   readonly member: string;

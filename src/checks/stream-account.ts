@@ -27,8 +27,11 @@ export interface WrongWindow {
   readonly right: number;
 }
 
+/** How often the input records of a stream application took effect. */
 export interface StreamAccount {
+  /** The input topic. */
   readonly from: string;
+  /** The output topic. */
   readonly to: string;
   /** The window length in milliseconds, or null for a stateless application. */
   readonly window: number | null;
@@ -39,13 +42,17 @@ export interface StreamAccount {
   readonly formerResults?: number;
   /** The number of records that took effect. */
   readonly records: number;
+  /** The number of records that took effect more than once. */
   readonly twice: number;
+  /** The number of records that never took effect. */
   readonly missed: number;
+  /** The number of records that arrived after their window had closed. */
   readonly late: number;
   /** The number of records that were reprocessed but took effect once. */
   readonly again: number;
   /** The first few incorrect counts, worst first. */
   readonly wrong: readonly WrongWindow[];
+  /** The number of incorrect counts, including those that `wrong` leaves out. */
   readonly wrongCount: number;
   /** Sorted by record count, descending. */
   readonly episodes: readonly StreamEpisode[];

@@ -13,6 +13,7 @@ export interface TransferEpisode {
   readonly description: string;
 }
 
+/** How many transfers took effect once, never, partly or twice. */
 export interface TransferAccount {
   readonly topic: string;
   /**

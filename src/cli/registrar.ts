@@ -18,7 +18,7 @@ export const JSON_HELP = "print JSON to stdout, and the text output to stderr";
 export const SET_HELP = "override a scenario field or Kafka setting; may be repeated";
 export const CONFIG_HELP = "apply a settings file: server.properties, Compose or Spring";
 export const VARIANT_HELP = "plant a known bug in the model (see trial list variants)";
-export const MODE_HELP = "use kraft or zookeeper, whatever the scenario says";
+export const MODE_HELP = "use kraft or zookeeper instead of the scenario's mode";
 
 /** Creates a repeatable option whose value is a list. `without` describes the default in the help. */
 export function repeated(flags: string, description: string, without = "none"): Option {

@@ -1,6 +1,7 @@
 /** What real Kafka adds to the result of a trial. */
 import type { Micros } from "../sim/index.ts";
 
+/** What a trial on real Kafka adds to its result. */
 export interface RealEvidence {
   /** The kinds of error that the nodes logged, with unexpected exceptions first. */
   readonly serverErrors: readonly ServerError[];
@@ -46,6 +47,7 @@ export interface ChangedCode {
   readonly methods: readonly ChangedMethod[];
 }
 
+/** A method that differs from the base, with its lines and branches. */
 export interface ChangedMethod {
   readonly class: string;
   readonly name: string;

@@ -16,6 +16,7 @@ type WrittenFields<F> = {
     : Name]?: WrittenValue<F[Name]>;
 };
 
+/** The fields of a written fault that say when it starts and how long it lasts. */
 interface WrittenTiming {
   /** When it starts, such as `"2s"`, counted from the start of the load. */
   readonly at?: string;

@@ -4,6 +4,7 @@
  * `isRetriable` and `refreshesMetadata` follow the 3.9 Java client.
  */
 
+/** Kafka's error codes, by names such as `NOT_ENOUGH_REPLICAS`. */
 export const ErrorCode = {
   NONE: 0,
   UNKNOWN_SERVER_ERROR: -1,

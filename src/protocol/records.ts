@@ -13,6 +13,7 @@ export type Bytes = string;
 /** A partition's name in messages and histories, such as `orders-0`. */
 export type PartitionName = string;
 
+/** One record in a batch. */
 export interface Record {
   /** Milliseconds of the producer's wall clock (CreateTime), or of the broker's (LogAppendTime). */
   readonly timestamp: number;
@@ -35,6 +36,7 @@ export interface Cleaned {
   readonly deleteHorizonMs: number;
 }
 
+/** A batch of records, with the fields of Kafka's log format. */
 export interface RecordBatch {
   /** Assigned by the leader; 0 in a produce request. Not covered by the checksum. */
   readonly baseOffset: number;

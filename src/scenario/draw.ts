@@ -13,6 +13,7 @@ import { isFields } from "./fields.ts";
 /** Kafka's "no limit", 2^63 - 1, as the nearest JavaScript number. */
 const LONGEST = (NO_LIMIT + 1) * 1024;
 
+/** A value that the seed chose for one field of a scenario. */
 export interface Drawn {
   /** Path of the value in the scenario, such as `cluster.brokers`. */
   readonly path: string;

@@ -12,6 +12,7 @@ import { ScenarioError } from "./scenario-error.ts";
 import { kraftSettings } from "./settings/control-plane.ts";
 
 export const MODES = CONTROL_PLANES;
+/** Whether a cluster uses ZooKeeper or KRaft, like `--mode`. */
 export type Mode = ControlPlane;
 
 /** Overrides from a settings file that apply only to KRaft. */

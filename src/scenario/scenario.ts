@@ -54,6 +54,7 @@ export interface ResolvedScenario {
   readonly isShipped?: boolean | undefined;
 }
 
+/** The fields of `expect:` that a scenario file sets. */
 export type Expected = Partial<Scenario["expect"]>;
 
 /**

@@ -9,6 +9,7 @@ import { MILLISECOND, type Micros } from "./time.ts";
 
 const PPM = 1_000_000;
 
+/** A node's monotonic clock and wall clock, which can drift and jump. */
 export class NodeClock {
   /** The correct wall time at virtual time 0, in milliseconds since 1970. */
   readonly #startDate: number;

@@ -3,6 +3,7 @@
  * verdict `unknown`.
  */
 
+/** The bounds of a simulation. A trial that reaches one is inconclusive. */
 export interface Limits {
   /** Events dispatched in one trial. */
   readonly maxEvents: number;

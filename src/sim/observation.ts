@@ -8,6 +8,7 @@
 import { hashString } from "./hash.ts";
 import type { Micros } from "./time.ts";
 
+/** An event that a process emits when its state changes. `kind` names its type. */
 export interface Observation {
   readonly kind: string;
 }

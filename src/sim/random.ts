@@ -23,6 +23,7 @@ interface Generator {
   int32(): number;
 }
 
+/** A named sequence of random values that follows from the seed. */
 export class RandomStream {
   readonly name: string;
   readonly #generator: Generator;

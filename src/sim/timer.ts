@@ -17,6 +17,7 @@ export interface TimerOwner {
   dispatch(task: Task, arg: number, data: unknown): void;
 }
 
+/** A process's timer, which can be set again and canceled. */
 export class Timer implements Task {
   readonly #owner: TimerOwner;
   readonly #callback: () => void;

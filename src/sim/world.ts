@@ -123,6 +123,7 @@ export interface ControlAction {
   readonly action: () => void;
 }
 
+/** Why the world stopped running: its time was up, its condition was met, or no event was left. */
 export type RunOutcome = "time" | "condition" | "idle";
 
 /**

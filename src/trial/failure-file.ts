@@ -24,7 +24,9 @@ import type { OutsideInput } from "./outside-clients.ts";
 import type { PropertyFailure } from "./property-failure.ts";
 import type { OutsideFinding, ReportedFinding, TrialResult, Verdict } from "./result.ts";
 
+/** The value of `format` in every failure file. */
 export const FAILURE_FORMAT = "kafka-trial failure";
+/** The format version of failure files that have no input from external clients. */
 export const FAILURE_FORMAT_VERSION = 1;
 /** The format version of files that include the input of external clients. */
 const WITH_INPUTS = 2;

@@ -2,6 +2,7 @@
 import type { Micros } from "../sim/index.ts";
 import type { Status } from "./status.ts";
 
+/** The records that one cause lost. */
 export interface Loss {
   /** The name of a violated check, a known bug or a waiver. */
   readonly cause: string;

@@ -8,6 +8,7 @@ import type { Limits, World } from "../sim/index.ts";
 import type { OwnParts } from "./extensions.ts";
 import type { OutsideClients } from "./outside-clients.ts";
 
+/** The options of a trial. Only the scenario and the seed are required. */
 export interface OptionsOf<Trial> {
   /** The scenario to run, from `resolveScenario`. */
   readonly scenario: ResolvedScenario;

@@ -6,6 +6,7 @@ import type { Finding } from "../checks/finding.ts";
 import { formatTime } from "../sim/index.ts";
 import type { Summary } from "./summary/summary.ts";
 
+/** Why a property failed, as a failure file records it. */
 export interface PropertyFailure {
   /** One sentence, such as `The predicate returned false.` */
   readonly message: string;

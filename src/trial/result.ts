@@ -38,6 +38,7 @@ export interface TrialPhase {
   readonly to: Micros;
 }
 
+/** How many records the clients sent and polled, by result. */
 export interface TrialCounts {
   readonly acknowledged: number;
   readonly failed: number;

@@ -1,8 +1,10 @@
 /** Backward compatibility for renamed fields. Inputs may use either name, and outputs include both. */
 const FORMER_NAMES = { description: "says", observed: "saw" } as const;
 
+/** Maps the names of fields to those that they had in earlier releases. */
 type FormerNames = typeof FORMER_NAMES;
 
+/** Adds the names that the fields of `T` had in earlier releases. */
 export type WithFormerNames<T> = T & {
   readonly [K in keyof T & keyof FormerNames as FormerNames[K]]: T[K];
 };

@@ -20,6 +20,7 @@ import { PolledRecords } from "./polled-records.ts";
 import { Positions } from "./positions.ts";
 import type { Processing } from "./processing.ts";
 
+/** The values of a consumer's `commit` field. */
 export const COMMIT_POLICIES = ["auto", "after", "before", "never", "async"] as const;
 export type CommitPolicy = (typeof COMMIT_POLICIES)[number];
 

@@ -5,10 +5,11 @@ import type { Argument, Command, Option } from "commander";
 import { buildProgram } from "../../src/cli/cli.ts";
 import { COMMAND_DETAILS } from "../../src/cli/command-details.ts";
 import type { Io } from "../../src/cli/io.ts";
+import { TOOLS } from "../../src/serve/tools/index.ts";
 import { FAIL_ON_FORMS } from "../../src/trial/outcome/requirements.ts";
 import { code, fenced, link, type Page, pageText, sentence, table } from "./markdown.ts";
 
-const INTRODUCTION = `Run a command as \`npx trial COMMAND\`, and add \`--help\` to see its flags in the terminal. An argument in angle brackets is required,
+const INTRODUCTION = `Run a command as \`npx trial COMMAND\`, and add \`--help\` to see its flags in the terminal, or run \`npx trial help COMMAND\`. An argument in angle brackets is required,
 one in square brackets is optional, and \`...\` means that you can give several. [Reading a result](results.md) explains the exit codes, and the
 [glossary](glossary.md) defines terms such as trial, seed and variant. Other pages say more about the flags that many commands share:
 [\`--set\` and \`--config\`](scenarios.md#your-own-settings), [\`--fail-on\`](scenarios.md#the-expected-result), [\`--kafka\`, \`--mode\` and \`--real\`](kafka-versions.md),
@@ -57,9 +58,15 @@ function entryOf(command: Command): string[] {
       command.registeredArguments.map((one) => [code(usageOf(one)), prose(one.description)]),
     ),
     flagTable(command),
+    command.name() === "kafka" ? toolTable() : "",
     "Examples:",
     fenced("text", examplesOf(command)),
   ];
+}
+
+function toolTable(): string {
+  const rows = TOOLS.map(({ name, description }) => [code(name), prose(description)]);
+  return table(["Tool", "Purpose"], rows);
 }
 
 function titleOf(page: string): string {

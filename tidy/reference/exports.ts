@@ -9,8 +9,8 @@ const EXPORTS_TEXT = `This page lists everything that the package exports, by en
 these signatures but cannot be imported by name. All times are virtual, and a value of type \`Micros\` is an integer number of microseconds. Fields are shown
 without \`readonly\`.`;
 
-const SUPPORTING_TEXT = `These types appear in the signatures of the package's [exports](exports.md), but cannot be imported by name. The simulator's internal classes,
-which \`Trial\` and \`World\` also expose, are left out.`;
+const SUPPORTING_TEXT = `These types appear in the signatures of the package's [exports](exports.md), but cannot be imported by name. The simulator's internals,
+which \`Trial\`, \`World\` and some observations also expose, are left out.`;
 
 /** Declarations that another page explains better than their source does. */
 const ELSEWHERE: { readonly [name: string]: string } = {
@@ -31,10 +31,11 @@ const USED_CLASSES = ["RandomStream", "Timer", "NodeClock"];
 /** Interfaces and constants that only the simulator's own code uses. */
 // biome-ignore format: a table
 const INTERNAL = [
-  "Acceptor", "AttemptOptions", "BUGS", "CLAUSES", "ClusterBackend", "ClusterFacts", "Connection",
-  "ConnectionEnd", "ConnectionHandler", "Decisions", "IndexedHistory", "InvariantSet", "Kernel", "Liveness",
-  "Machine", "NemesisDraw", "NodeOptions", "OutsideClients", "Process", "ProcessFactory", "Replaced",
-  "ReplacedByVariant", "Service", "Task", "TimerOwner", "Txn", "VARIANTS", "WorldOptions",
+  "Acceptor", "AddPartitionsToTxnRequest", "AttemptOptions", "BUGS", "CLAUSES", "ClusterBackend",
+  "ClusterFacts", "Connection", "ConnectionEnd", "ConnectionHandler", "Decisions", "Evidence",
+  "IndexedHistory", "InvariantSet", "Kernel", "Liveness", "Machine", "MetadataRecord", "NemesisDraw",
+  "NodeOptions", "OutsideClients", "Process", "ProcessFactory", "Replaced", "ReplacedByVariant", "Service",
+  "Task", "TimerOwner", "Txn", "VARIANTS", "WaiverRow", "WorldOptions",
 ];
 
 /** Options and results, whose fields must all have a description. */
@@ -66,14 +67,14 @@ export function exportsPages(root: string): { exports: md.Page; supporting: md.P
   return {
     exports: {
       text: md.pageText("Exports", [EXPORTS_TEXT, index, ...sections]),
-      undescribed: [...shown].flatMap((one) => undescribedIn(one, true)),
+      undescribed: [...shown].flatMap(undescribedIn),
     },
     supporting: {
       text: md.pageText("Supporting types", [
         SUPPORTING_TEXT,
         ...others.flatMap((one) => entryOf(one, places)),
       ]),
-      undescribed: others.flatMap((one) => undescribedIn(one, false)),
+      undescribed: others.flatMap(undescribedIn),
     },
   };
 }
@@ -181,11 +182,11 @@ function commentBlocks(comment: string): string[] {
   return [text, md.bullets(notes), ...blocks].filter((block) => block !== "");
 }
 
-function undescribedIn(declaration: Declaration, isExport: boolean): string[] {
+function undescribedIn(declaration: Declaration): string[] {
   const { name, comment, module } = declaration;
   const members = WITH_FIELDS.test(name) ? shapeOf(declaration).members : [];
   return [
-    ...(isExport && comment === "" ? [name] : []),
+    ...(comment === "" ? [name] : []),
     ...members.filter((member) => member.comment === "").map((member) => `${name}.${member.name}`),
   ].map((entry) => `${module.path.replace(/.*\/src\//, "src/")} ${entry}`);
 }

@@ -10,6 +10,7 @@ import { formatPath, ScenarioError } from "../../scenario/scenario-error.ts";
 import { formatTime, type Micros } from "../../sim/index.ts";
 
 const FORMAT = "kafka-trial calls";
+/** The names of the methods whose calls are recorded. */
 const METHODS = [
   "produce",
   "consume",
@@ -25,6 +26,7 @@ const METHODS = [
   "finish",
 ] as const;
 
+/** A method of `SimulatedCluster` whose calls are recorded. */
 export type Method = (typeof METHODS)[number];
 
 /** One call of a `SimulatedCluster` method. */

@@ -63,6 +63,7 @@ const BUGS = {
   ...STANDALONE_BUGS,
 } as const satisfies BugEntries;
 
+/** The name of a known bug, as `trial list bugs` prints it. */
 export type BugName = keyof typeof BUGS;
 
 export function isBugName(name: string): name is BugName {

@@ -1,6 +1,7 @@
 /** The shape of one entry in the catalog of known bugs. */
 import type { ClusterFacts } from "../invariants/facts.ts";
 
+/** The fields that every known bug has. */
 interface Description {
   /** One sentence. */
   readonly summary: string;
@@ -42,6 +43,7 @@ interface Suspected {
   readonly command?: string;
 }
 
+/** A known bug in the catalog, with the evidence for it. */
 export type BugEntry = Description & (Upstream | Reproduced | Suspected);
 
 export type BugEntries = { readonly [name: string]: BugEntry };

@@ -25,6 +25,7 @@ import { findReadsAheadOfTime, findWritesAheadOfTime } from "./time-cycles.ts";
 import { findUnseen } from "./unseen.ts";
 import { inferVersionOrders } from "./version-order.ts";
 
+/** The options that decide which anomalies are looked for in a history. */
 export interface AnalysisOptions {
   /**
    * Whether each op is atomic, as transactions and single-record sends are. Set it to false if an
@@ -40,6 +41,7 @@ export interface AnalysisOptions {
   readonly findingsAtMost?: number;
 }
 
+/** The size of a history. */
 export interface HistoryStatistics {
   readonly ops: number;
   readonly keys: number;
@@ -50,6 +52,7 @@ export interface HistoryStatistics {
   readonly polled: number;
 }
 
+/** The anomalies that were found in a history, before they are judged. */
 export interface HistoryAnalysis {
   /** Only the anomalies that were found. */
   readonly findings: ReadonlyMap<AnomalyName, FindingList>;

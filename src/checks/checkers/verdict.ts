@@ -12,6 +12,7 @@ import { type AnalysisOptions, analysis, type HistoryAnalysis } from "./analysis
 import { ANOMALIES, ANOMALY_NAMES, type AnomalyName } from "./anomaly.ts";
 import { type Finding, READS_UNCOMMITTED } from "./findings.ts";
 
+/** The options of `checkHistory`, which describe how the history was recorded. */
 export interface CheckOptions extends AnalysisOptions {
   /** How consumers get their partitions. With "subscribe", a rebalance may move any position. */
   readonly subVia: readonly ("assign" | "subscribe")[];
@@ -28,8 +29,10 @@ export interface CheckOptions extends AnalysisOptions {
   readonly allow?: Readonly<Partial<Record<AnomalyName, string>>>;
 }
 
+/** An anomaly in the result of `checkHistory`. */
 export type JudgedAnomaly = WithFormerNames<Classified>;
 
+/** An anomaly that a history has, with its findings and whether it is allowed. */
 interface Classified {
   readonly name: AnomalyName;
   /** The property that the anomaly violates. */
@@ -45,6 +48,7 @@ interface Classified {
   readonly findings: readonly WithFormerNames<Finding>[];
 }
 
+/** The result of `checkHistory`. */
 export interface HistoryVerdict {
   /** False if the history has an anomaly that is not allowed, and `unknown` if it proves nothing. */
   readonly valid: true | false | "unknown";

@@ -18,6 +18,7 @@ export interface Share {
   readonly total: number;
 }
 
+/** How much of a trial was exempt, because an open waiver would have covered a finding. */
 export interface Exposure {
   /** Partition-time in which the loss of the newest committed record would have been waived. */
   readonly loss: Share;

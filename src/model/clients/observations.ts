@@ -58,6 +58,7 @@ export interface TransactionCalled {
   readonly call: "begin" | "commit" | "abort";
 }
 
+/** The fields that identify a record in an observation. */
 interface OfRecord {
   readonly producer: string;
   readonly topic: string;

@@ -173,6 +173,7 @@ export interface TopicConfigApplied {
   readonly uncleanLeaderElection: boolean;
 }
 
+/** The fields that identify a replica in an observation. */
 interface OfReplica {
   readonly broker: number;
   readonly topic: string;

@@ -11,6 +11,7 @@ import { finish, mix, mixLong } from "../../sim/index.ts";
 export interface TracedBatch extends RecordBatch {
   readonly cleaned: TracedCleaning | null;
 }
+/** What the log cleaner did to a batch. */
 export interface TracedCleaning extends Cleaned {
   /** The whole batches that compaction removed just before this one. */
   readonly removedBefore: readonly RecordBatch[];

@@ -21,6 +21,7 @@ export type VariantTier = 1 | 2 | 3;
 /** Kinds of client that only some seeds have. */
 export type Users = "group" | "consumer protocol" | "transactions" | "streams";
 
+/** A bug that can be planted in the model, and the checks that must catch it. */
 export interface VariantEntry {
   /** The bug, in one sentence. */
   readonly description: string;

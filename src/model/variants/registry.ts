@@ -52,7 +52,9 @@ export function replacedBy(variant: string | null): ReplacedByVariant {
   return entry.replaces;
 }
 
+/** The ways in which a cluster can keep its metadata. */
 export const CONTROL_PLANES = ["zookeeper", "kraft"] as const;
+/** Whether a cluster uses ZooKeeper or KRaft. */
 export type ControlPlane = (typeof CONTROL_PLANES)[number];
 
 /** The control plane on which a variant has an effect; null for both. */

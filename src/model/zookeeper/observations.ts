@@ -7,6 +7,7 @@
  */
 import type { Txn } from "./txn.ts";
 
+/** Any observation about ZooKeeper's servers and clients. */
 export type ZooKeeperObservation =
   | {
       readonly kind: "ZkStateChanged";

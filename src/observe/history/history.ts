@@ -9,6 +9,7 @@
 
 /** The order matters: HistoryTable stores each type as its index in this list. */
 export const OP_TYPES = ["invoke", "ok", "fail", "info"] as const;
+/** The kinds of operation in a history. */
 export const OP_FUNCTIONS = [
   "send",
   "poll",
@@ -35,6 +36,7 @@ export type OpType = (typeof OP_TYPES)[number];
  */
 export type OpFunction = (typeof OP_FUNCTIONS)[number];
 
+/** A record in a poll of a history. Its `key` is the partition, such as `orders-0`. */
 export interface PolledRecord {
   readonly key: string;
   readonly offset: number;
@@ -47,6 +49,7 @@ export interface NextOffset {
   readonly offset: number;
 }
 
+/** One send or poll within an operation of a history. */
 export type MicroOp =
   | {
       readonly f: "send";

@@ -7,6 +7,7 @@ import { javaHash, OFFSETS_TOPIC } from "../../model/protocol/internal-topics.ts
 import type { SimNode, World } from "../../sim/index.ts";
 import { ClusterView } from "./cluster-view.ts";
 
+/** Identifies one partition of a topic. */
 export interface PartitionName {
   readonly topic: string;
   readonly partition: number;

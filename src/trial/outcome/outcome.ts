@@ -108,6 +108,7 @@ export interface Backlog extends Omit<Lag, "partition"> {
   readonly left: number;
 }
 
+/** A reader that read nothing at all, although records waited. */
 export interface SilentReader {
   /** The consumer's name, or its group's name if it has one. */
   readonly client: string;
@@ -115,6 +116,7 @@ export interface SilentReader {
   readonly records: number;
 }
 
+/** A member that its group did not admit because of a setting. */
 export interface LockedOut {
   readonly client: string;
   readonly group: string;

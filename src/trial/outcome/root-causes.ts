@@ -1,5 +1,6 @@
 /** The faulty nodes and links at the end of a wait-for chain, and how to choose between several. */
 
+/** The fault at the start of the chain that a client waited for. */
 export interface RootCause {
   /** `machine` is a fault that leaves the process running, such as a slow disk. */
   readonly kind: "down" | "paused" | "machine" | "network" | "quorum" | "setting";

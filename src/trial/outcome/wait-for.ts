@@ -51,6 +51,7 @@ export interface Waiter {
   readonly awaited: readonly string[] | null;
 }
 
+/** One step in the chain that a client waited for. */
 export interface Wait {
   readonly on:
     | "election"

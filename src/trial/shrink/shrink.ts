@@ -53,6 +53,7 @@ export interface ShrinkRequest {
   readonly isUnsupported?: (error: unknown) => boolean;
 }
 
+/** Limits on the work that shrinking may do. */
 export interface ShrinkBudget {
   /** Maximum number of trials. Defaults to 1,000. */
   readonly attempts?: number;

@@ -1,6 +1,7 @@
 /** What a pass of `effects` rests on, in numbers and in words. */
 import { plural } from "../../../util/numbers.ts";
 
+/** The inputs of one kind that were followed, and the places that they reached. */
 export interface FollowedInputs {
   /** The place where they arrive. */
   readonly input: string;
@@ -9,6 +10,7 @@ export interface FollowedInputs {
   readonly effects: readonly string[];
 }
 
+/** The inputs whose effects a trial followed through the applications. */
 export interface Followed {
   readonly inputs: readonly FollowedInputs[];
   /** The number of faults that hit an application. */

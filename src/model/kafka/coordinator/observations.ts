@@ -1,5 +1,6 @@
 /** Observations emitted by group coordinators. Types only. */
 
+/** Any observation that a group coordinator emits. */
 export type GroupObservation =
   | CoordinatorLoaded
   | CoordinatorUnloaded
@@ -35,6 +36,7 @@ export interface CoordinatorUnloaded {
   readonly groups: readonly string[];
 }
 
+/** The fields that identify a group and its coordinator in an observation. */
 interface OfGroup {
   /** The coordinator. */
   readonly broker: number;
@@ -71,6 +73,7 @@ export interface RebalanceBegan extends OfGroup {
   /** The client id of the member that triggered it, or null. */
   readonly client: string | null;
 }
+/** Identifies a member of a consumer group. */
 export interface GroupMemberInfo {
   readonly memberId: string;
   readonly groupInstanceId: string | null;
@@ -111,6 +114,7 @@ export interface AssignmentSkipped {
   readonly group: string;
   readonly groupInstanceId: string;
 }
+/** The coordinator removed a member from its group. */
 export interface MemberRemoved extends OfGroup {
   readonly kind: "MemberRemoved";
   readonly member: GroupMemberInfo;

@@ -4,6 +4,7 @@
  */
 import type { MetadataBatch } from "../../protocol/metadata-records.ts";
 
+/** A node's role in the KRaft quorum. */
 export type QuorumRole =
   | "unattached"
   | "prospective"
@@ -12,6 +13,7 @@ export type QuorumRole =
   | "leader"
   | "resigned";
 
+/** Any observation about the KRaft quorum, its metadata log and the fencing of brokers. */
 export type QuorumObservation =
   | QuorumRoleChanged
   | QuorumVotersChanged
@@ -31,6 +33,7 @@ export type QuorumObservation =
   | ShutdownDelayed
   | HeartbeatExpired;
 
+/** A node took a new role in the KRaft quorum. */
 export interface QuorumRoleChanged {
   readonly kind: "QuorumRoleChanged";
   readonly controller: number;
@@ -50,6 +53,7 @@ export interface QuorumVotersChanged {
   readonly controller: number;
   readonly voters: readonly number[];
 }
+/** A voter granted its vote to a candidate. */
 export interface QuorumVoteGranted {
   readonly kind: "QuorumVoteGranted";
   readonly controller: number;
@@ -63,6 +67,7 @@ export interface MetadataAppended {
   readonly batches: readonly MetadataBatch[];
   readonly epoch: number;
 }
+/** A node truncated its copy of the metadata log. */
 export interface MetadataTruncated {
   readonly kind: "MetadataTruncated";
   /** -1 for a broker. */
@@ -160,6 +165,7 @@ export interface HeartbeatExpired {
   readonly kind: "HeartbeatExpired";
   readonly broker: number;
 }
+/** The controller unfenced a broker, which may now lead partitions and join ISRs. */
 export interface BrokerUnfenced {
   readonly kind: "BrokerUnfenced";
   readonly broker: number;

@@ -2,6 +2,7 @@
 import type { TopicPartitions } from "../../../../protocol/messages/transactions.ts";
 import type { TransactionState } from "./transaction-state.ts";
 
+/** Any observation that a transaction coordinator emits. */
 export type TransactionObservation =
   | TransactionChanged
   | PartitionTakenForDeleted
@@ -59,6 +60,7 @@ export interface TransactionsLoaded {
     readonly topics: readonly TopicPartitions[];
   }[];
 }
+/** A broker stopped coordinating the transactions of one partition of `__transaction_state`. */
 export interface TransactionsUnloaded {
   readonly kind: "TransactionsUnloaded";
   readonly broker: number;

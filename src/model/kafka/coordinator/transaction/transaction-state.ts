@@ -3,6 +3,7 @@
 import type { TopicPartitions } from "../../../../protocol/messages/transactions.ts";
 import { AssertionFailed } from "../../../../sim/index.ts";
 
+/** The state of a transaction at its coordinator. */
 export type TransactionState =
   | "Empty"
   | "Ongoing"
