@@ -5,8 +5,8 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import { build, type Plugin } from "esbuild";
 import type { runSeed } from "./swarm.ts";
 
-/** Variants are wrong on purpose, and no trial of the unmodified model runs them. */
-const MODEL = /\/src\/model\/(?!variants\/).*\.ts$/;
+/** Leaves out the variants, which the unmodified model never runs, and the assertions, which never fail. */
+const MODEL = /\/src\/model\/(?!variants\/|.*\/assertions\.ts$).*\.ts$/;
 
 export type Instrument = (source: string, path: string) => string;
 

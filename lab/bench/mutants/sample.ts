@@ -20,8 +20,8 @@ const FOLDERS = [
   ),
   ...["zookeeper", "clients/producer", "clients/consumer"],
 ].map((name) => join("src/model", name));
-/** These files declare data, and decide nothing. */
-const NOT_DECISIONS = /\.test\.ts$|testing\/|(config|messages|observations|steps)\.ts$/;
+/** These files declare data or check it, and decide nothing. */
+const NOT_DECISIONS = /\.test\.ts$|testing\/|(assertions|config|messages|observations|steps)\.ts$/;
 /** These mutators mostly change messages and empty out values that the code then trips over. */
 const EXCLUDED = [
   "StringLiteral",

@@ -25,6 +25,7 @@ import { brokerError, ClientErrorCode } from "../errors.ts";
 import type { MetadataUpdater } from "../network/metadata-updater.ts";
 import type { NetworkClient } from "../network/network-client.ts";
 import { observe } from "../observe.ts";
+import { assertDrained, assertMayBuffer, assertMayFetch } from "./assertions.ts";
 import { CommittedReads } from "./committed-reads.ts";
 import type { ConsumerDecisions } from "./decisions.ts";
 import type { PositionKeeper } from "./position-keeper.ts";
@@ -114,6 +115,7 @@ export class Fetcher implements ResponseListener<"Fetch"> {
       if (assigned.retryAt > now && assigned.retryAt < next) next = assigned.retryAt;
       if (fetchable && assigned.buffered === null) {
         assigned.attended = false;
+        assertMayFetch(this.#context, assigned);
         if (assigned.fetchedFrom !== assigned.leaderId) this.#leave(assigned);
         assigned.fetchedFrom = assigned.leaderId;
         const { topic } = assigned;
@@ -160,6 +162,7 @@ export class Fetcher implements ResponseListener<"Fetch"> {
     const request = fetches.session.build();
     if (request === null) return;
     const config = this.#config;
+    this.#context.assert(!fetches.inFlight, "a consumer has one fetch in flight for each leader");
     fetches.inFlight = true;
     const body = {
       replicaState: CONSUMER,
@@ -214,6 +217,7 @@ export class Fetcher implements ResponseListener<"Fetch"> {
         aborted === null || aborted.length === 0
           ? null
           : new CommittedReads(aborted, this.#decisions);
+      assertMayBuffer(this.#context, assigned);
       assigned.buffered = { batches, highWatermark, committed, batch: 0, record: 0 };
       this.#buffers.push(assigned);
       assigned.attend();
@@ -281,7 +285,9 @@ export class Fetcher implements ResponseListener<"Fetch"> {
       }
       const offsets: number[] = [];
       const records: Record[] = [];
+      const { position } = assigned;
       this.#drain(assigned, maxRecords - result.length, offsets, records);
+      assertDrained(this.#context, assigned, position, offsets);
       if (records.length === 0) continue;
       const { topic, partition } = assigned;
       for (let j = 0; j < records.length; j++) {
@@ -308,6 +314,7 @@ export class Fetcher implements ResponseListener<"Fetch"> {
         readCommitted: this.#isolationLevel === 1,
       });
     }
+    this.#context.assert(result.length <= maxRecords, "a poll returns at most max.poll.records");
     return result;
   }
 

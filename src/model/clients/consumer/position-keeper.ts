@@ -16,6 +16,7 @@ import type { MetadataUpdater } from "../network/metadata-updater.ts";
 import type { NetworkClient } from "../network/network-client.ts";
 import { observe } from "../observe.ts";
 import type { PositionValidated } from "../steps.ts";
+import { assertMayLookUp, assertValidated } from "./assertions.ts";
 import type { ConsumerDecisions } from "./decisions.ts";
 import { type ResetStrategy, resetPolicy, timestampOf } from "./reset-strategy.ts";
 import { type AssignedPartition, Phase } from "./subscription.ts";
@@ -58,7 +59,9 @@ export class PositionKeeper {
         const result = response?.topics[t]?.partitions[p];
         if (result === undefined) throw new Error("incomplete OffsetForLeaderEpoch response");
         if (result.errorCode === ErrorCode.NONE) {
+          const { position } = assigned;
           this.#validated(assigned, result.leaderEpoch, result.endOffset);
+          assertValidated(this.#context, assigned, position, result.endOffset);
           this.#reportValidation(assigned, result.endOffset);
         } else this.#failed(assigned, result.errorCode);
       }),
@@ -131,6 +134,7 @@ export class PositionKeeper {
   #request(assigned: AssignedPartition): void {
     const { phase, topic, leaderId, generation } = assigned;
     if (phase === Phase.Unset || !this.#network.ready(leaderId)) return;
+    assertMayLookUp(this.#context, assigned);
     assigned.pending = true;
     const question: Question = { assigned, generation, strategy: assigned.resetStrategy };
     const validating = phase === Phase.Validating;
@@ -222,6 +226,10 @@ export class PositionKeeper {
 
   #found(question: Question, offset: number): void {
     const { assigned, strategy } = question;
+    this.#context.assert(
+      assigned.phase === Phase.Resetting,
+      "only a pending reset sets a position",
+    );
     if (offset < 0) {
       // No record is that recent. Like Java, retry after the request timeout instead of seeking to
       // the end [CL4-5].
@@ -254,6 +262,7 @@ export class PositionKeeper {
 
   /** If the log has diverged from the consumed records, rewinds to the divergence point [CON-5]. */
   #validated(assigned: AssignedPartition, epoch: number, endOffset: number): void {
+    this.#context.assert(assigned.phase === Phase.Validating, "only a pending validation ends");
     const undefinedEpoch = epoch < 0 || endOffset < 0;
     if (!undefinedEpoch && this.#decisions.isWithinEpoch(assigned.position, endOffset)) {
       assigned.phase = Phase.Fetching;

@@ -8,6 +8,7 @@
 import { ErrorCode, isRetriable } from "../../../protocol/errors.ts";
 import type { ProcessContext } from "../../../sim/index.ts";
 import { observe } from "../observe.ts";
+import { assertSequenced } from "./assertions.ts";
 import { PRODUCER, type ProducerDecisions } from "./decisions.ts";
 import type { PartitionQueue, ProducerBatch } from "./partition-queue.ts";
 
@@ -96,8 +97,10 @@ export class ProducerIdentity {
   }
 
   #markResolved(partition: PartitionQueue): void {
+    const place = this.#unresolved.indexOf(partition);
+    this.#context.assert(place >= 0, "only unresolved sequences are resolved");
     partition.unresolvedBefore = -1;
-    this.#unresolved.splice(this.#unresolved.indexOf(partition), 1);
+    this.#unresolved.splice(place, 1);
   }
 
   #markUnresolved(batch: ProducerBatch): void {
@@ -138,6 +141,7 @@ export class ProducerIdentity {
     batch.setSequence(this.producerId, this.producerEpoch, partition.nextSequence);
     partition.nextSequence = (partition.nextSequence + batch.records.length) & 0x7fffffff;
     partition.addSequenced(batch);
+    assertSequenced(this.#context, batch);
   }
 
   /** The broker has appended the batch, even if it was already reported as failed. */

@@ -11,6 +11,7 @@ import { KafkaClientError, type RecordMetadata } from "../api.ts";
 import type { PartitionMetadata } from "../network/metadata.ts";
 import { observe } from "../observe.ts";
 import type { BatchEnded } from "../steps.ts";
+import { assertAppended, assertSplit } from "./assertions.ts";
 import { PartitionQueue, ProducerBatch, remove } from "./partition-queue.ts";
 import { StickyPartition } from "./partitioners.ts";
 
@@ -81,7 +82,10 @@ export class RecordAccumulator {
     const { waiting } = queue;
     if (waiting.length > 0) {
       const last = waiting[waiting.length - 1] as ProducerBatch;
-      if (last.tryAppend(record, completion)) return last.closed ? "filled" : "appended";
+      if (last.tryAppend(record, completion)) {
+        assertAppended(this.#context, last);
+        return last.closed ? "filled" : "appended";
+      }
     }
     this.#context.assert(
       this.#memoryUsed === 0 || this.incomplete.length > 0 || this.partitions.some(isSending),
@@ -104,6 +108,7 @@ export class RecordAccumulator {
   /** Replaces a batch with its halves. The caller queues them. */
   halve(batch: ProducerBatch): ProducerBatch[] {
     const parts = batch.halves();
+    assertSplit(this.#context, batch, parts);
     batch.done = true;
     this.#context.observeStep<BatchEnded>({ kind: "BatchEnded", batch });
     this.incomplete.splice(this.incomplete.indexOf(batch), 1, ...parts);
@@ -114,6 +119,7 @@ export class RecordAccumulator {
   /** Reports success to the application, unless an outcome was already reported. */
   complete(batch: ProducerBatch, baseOffset: number, logAppendTimeMs: number): void {
     if (!this.#finish(batch)) return;
+    this.#context.assert(batch.sends > 0, "only a batch that has been sent is acknowledged");
     const { records, completions } = batch;
     const { topic, partition } = batch.partition;
     const { clientId: producer, acks } = this.#options;
@@ -144,6 +150,7 @@ export class RecordAccumulator {
     const definite = batch.certainlyAbsent;
     if (!this.#finish(batch)) return;
     const { topic, partition } = batch.partition;
+    this.#context.assert(!definite || batch.sends <= 1, "the failure of a retry is not definite");
     const error = new KafkaClientError(code, `${topic}-${partition}: ${message}`, definite);
     for (let i = 0; i < batch.records.length; i++) {
       const record = batch.records[i] as Record;
@@ -199,6 +206,10 @@ export class RecordAccumulator {
 
   /** Releases the memory of a batch that is done and no longer in flight. */
   release(batch: ProducerBatch): void {
+    this.#context.assert(
+      batch.done && !batch.inFlight,
+      "a batch keeps its memory while it is in use",
+    );
     this.#memoryUsed -= batch.memory;
     this.#context.assert(this.#memoryUsed >= 0, "a batch's memory is released once");
     this.exhausted = false;

@@ -14,6 +14,7 @@ import { ExponentialBackoff } from "../network/backoff.ts";
 import { MetadataUpdater } from "../network/metadata-updater.ts";
 import { NetworkClient, type NetworkUser } from "../network/network-client.ts";
 import type { BatchSent, LeaderHintTaken } from "../steps.ts";
+import { assertMayRetry, assertMaySend, assertMaySettle } from "./assertions.ts";
 import type { ProducerDecisions } from "./decisions.ts";
 import { IdentityRequest } from "./identity-request.ts";
 import { type PartitionQueue, type ProducerBatch, remove } from "./partition-queue.ts";
@@ -264,6 +265,7 @@ export class Sender implements NetworkUser, ResponseListener<"Produce"> {
       if (identity !== null && !identity.mayDrain(partition, head)) break;
       partition.waiting.shift();
       if (identity !== null && head.baseSequence < 0) identity.sequence(head);
+      assertMaySend(this.#context, head, identity !== null, this.#strictOrder);
       head.closed = true;
       head.sends++;
       head.sentAt = now;
@@ -325,6 +327,7 @@ export class Sender implements NetworkUser, ResponseListener<"Produce"> {
 
   #leaveFlight(batch: ProducerBatch): void {
     const { partition } = batch;
+    assertMaySettle(this.#context, batch);
     batch.inFlight = false;
     remove(partition.inFlight, batch);
     partition.muted = false;
@@ -413,6 +416,7 @@ export class Sender implements NetworkUser, ResponseListener<"Produce"> {
 
   #putBack(batch: ProducerBatch): void {
     const { partition } = batch;
+    assertMayRetry(this.#context, batch);
     if (this.#identity === null) partition.waiting.unshift(batch);
     else if (this.#decisions.keepsSequence()) partition.insertInSequence(batch);
     else {

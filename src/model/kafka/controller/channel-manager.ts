@@ -56,6 +56,7 @@ class ControlChannel {
     this.#busy = true;
     this.#channel.send(request.api, request.body, this.#timeoutMs, (response) => {
       if (this.#closed) return;
+      this.#context.assert(this.#queue[0] === request, "control requests complete in order");
       // Resend after any failure or timeout. The request may then be executed twice.
       if (response === null && this.#decisions.repeatsRequests()) {
         this.#retry.set(RETRY_DELAY);

@@ -90,10 +90,9 @@ export class Controller {
     const adminStore = new AdminStore(store);
     const observe = (fact: KafkaObservation) => process.observe(fact);
     const shared = { brokerId, config, decisions, context, store, adminStore, batch, observe };
-    const parts: ControllerParts = shared;
+    const parts: ControllerParts = { process, ...shared };
     this.#runtime = {
       ...parts,
-      process,
       channels,
       partitions: new PartitionStateMachine(parts),
       replicas: new ReplicaStateMachine(parts),

@@ -13,6 +13,7 @@ import type { Flow } from "../../../sim/index.ts";
 import { ZkCode } from "../../zookeeper/txn.ts";
 import { ISR_CHANGES } from "../zookeeper/paths.ts";
 import { decodeIsrChange, type Leadership } from "../zookeeper/znodes.ts";
+import { assertProposalAccepted } from "./assertions.ts";
 import type { BrokerChanges } from "./broker-changes.ts";
 import type { PartitionRecord } from "./context.ts";
 import { readStates } from "./partition-state-machine.ts";
@@ -124,6 +125,7 @@ export class IsrChanges {
 
   #proposed(record: PartitionRecord, proposal: PartitionProposal): Leadership {
     const current = record.leadership as Leadership;
+    assertProposalAccepted(this.#runtime, current, proposal);
     return {
       leader: current.leader,
       leaderEpoch: current.leaderEpoch,

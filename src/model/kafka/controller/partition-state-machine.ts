@@ -2,11 +2,13 @@
  * The controller's partition states [CTL-20] and the elections that bring partitions Online
  * [CTL-40..43].
  */
+
 import type { Flow } from "../../../sim/index.ts";
 import { ZkCode } from "../../zookeeper/txn.ts";
 import { topicConfig } from "../config.ts";
 import { ZooKeeperFailure } from "../zookeeper/failures.ts";
 import type { Leadership } from "../zookeeper/znodes.ts";
+import { assertElected, assertFirstState } from "./assertions.ts";
 import type { PartitionRecord } from "./context.ts";
 import {
   type Candidates,
@@ -116,6 +118,7 @@ export class PartitionStateMachine {
     for (const record of records) {
       const elected = electFirst(record.replicas, (id) => context.isReplicaOnline(id, record));
       if (elected === null) continue;
+      assertFirstState(this.#parts, record, elected);
       candidates.push(record);
       states.push({
         leader: elected.leader,
@@ -173,6 +176,7 @@ export class PartitionStateMachine {
     for (const [index, { record, state }] of reads.entries()) {
       const elected = this.#choose(record, state, strategy, unclean[index] as boolean);
       if (elected === null) continue;
+      assertElected(this.#parts, record, state, elected, unclean[index] as boolean);
       candidates.push(record);
       elections.push(elected);
       states.push({

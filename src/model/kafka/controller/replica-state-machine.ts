@@ -8,6 +8,7 @@ import type { Flow } from "../../../sim/index.ts";
 import { ZkCode } from "../../zookeeper/txn.ts";
 import { ZooKeeperFailure } from "../zookeeper/failures.ts";
 import type { Leadership } from "../zookeeper/znodes.ts";
+import { assertRemoved } from "./assertions.ts";
 import type { PartitionRecord, ReplicaRef } from "./context.ts";
 import { replicasOf } from "./context.ts";
 import { readStates } from "./partition-state-machine.ts";
@@ -140,14 +141,16 @@ export class ReplicaStateMachine {
           continue;
         }
         members.push(record);
-        states.push({
+        const after = {
           leader: state.leader === broker ? NO_LEADER : state.leader,
           leaderEpoch: state.leaderEpoch + 1,
           isr: decisions.isrWithout(broker, state.isr),
           leaderRecoveryState: state.leaderRecoveryState,
           controllerEpoch: context.epoch,
           partitionEpoch: state.partitionEpoch,
-        });
+        };
+        assertRemoved(this.#parts, broker, state, after);
+        states.push(after);
       }
       const results = yield* store.writePartitionStates(members, states, context.epochVersion);
       const retry: PartitionRecord[] = [];

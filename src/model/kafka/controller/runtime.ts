@@ -1,12 +1,11 @@
 /** What the controller's event handlers share: its parts and state machines. Types only. */
-import type { Flow, ProcessContext } from "../../../sim/index.ts";
+import type { Flow } from "../../../sim/index.ts";
 import type { ControllerChannelManager } from "./channel-manager.ts";
 import type { PartitionStateMachine } from "./partition-state-machine.ts";
 import type { ControllerParts } from "./parts.ts";
 import type { ReplicaStateMachine } from "./replica-state-machine.ts";
 
 export interface ControllerRuntime extends ControllerParts {
-  readonly process: ProcessContext;
   readonly channels: ControllerChannelManager;
   readonly partitions: PartitionStateMachine;
   readonly replicas: ReplicaStateMachine;

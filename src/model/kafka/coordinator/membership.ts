@@ -1,4 +1,5 @@
 /** JoinGroup, SyncGroup, Heartbeat and LeaveGroup at the coordinator [GRP-30..47]. */
+
 import { ErrorCode } from "../../../protocol/errors.ts";
 import type {
   HeartbeatRequest,
@@ -12,6 +13,7 @@ import type {
 } from "../../../protocol/messages/groups.ts";
 import type { Bytes } from "../../../protocol/records.ts";
 import type { BrokerConfig } from "../config.ts";
+import { assertMayAdd, assertMemberAccepted } from "./assertions.ts";
 import type { Group } from "./group.ts";
 import { type Caller, type JoinCallback, Member, type SyncCallback } from "./group-member.ts";
 import { type CoordinatorParts, type GroupTable, memberInfo } from "./group-table.ts";
@@ -117,6 +119,7 @@ export class Membership {
     caller: Caller,
     respond: JoinCallback,
   ): void {
+    assertMayAdd(this.#parts.context, group, memberId);
     const member = new Member(memberId, caller, request);
     member.isNew = true;
     member.respondToJoin = respond;
@@ -243,6 +246,7 @@ export class Membership {
     if (group === undefined) return failedSync(ErrorCode.UNKNOWN_MEMBER_ID);
     const invalid = this.#syncError(group, request);
     if (invalid !== ErrorCode.NONE) return failedSync(invalid);
+    assertMemberAccepted(this.#parts.context, group, memberId, generationId);
     this.#table.reportAccepted(group, "SyncGroup", memberId, generationId);
     const member = group.member(memberId);
     group.pendingSync.delete(memberId);
@@ -306,6 +310,7 @@ export class Membership {
     if (invalid !== ErrorCode.NONE) return invalid;
     if (generationId !== group.generation) return ErrorCode.ILLEGAL_GENERATION;
     if (group.is("Empty")) return ErrorCode.UNKNOWN_MEMBER_ID;
+    assertMemberAccepted(this.#parts.context, group, memberId, generationId);
     this.#table.reportAccepted(group, "Heartbeat", memberId, generationId);
     this.#rebalances.renewSession(group, group.member(memberId));
     return group.is("PreparingRebalance") ? ErrorCode.REBALANCE_IN_PROGRESS : ErrorCode.NONE;

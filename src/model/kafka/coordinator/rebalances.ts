@@ -6,6 +6,7 @@
 import { ErrorCode } from "../../../protocol/errors.ts";
 import type { JoinGroupResponse } from "../../../protocol/messages/groups.ts";
 import { MILLISECOND, type Timer } from "../../../sim/index.ts";
+import { assertGenerationBegan, assertRemoved } from "./assertions.ts";
 import { assignedPartitions } from "./assigned-partitions.ts";
 import type { Group } from "./group.ts";
 import type { Member } from "./group-member.ts";
@@ -112,6 +113,7 @@ export class Rebalances {
   #remove(group: Group, member: Member, reason: MemberRemoved["reason"]): void {
     this.#table.state(group, { kind: "MemberRemoved", member: memberInfo(member), reason });
     group.remove(member.memberId);
+    assertRemoved(this.#parts.context, group, member);
   }
 
   // --- joining ------------------------------------------------------------------------------------
@@ -190,7 +192,10 @@ export class Rebalances {
       return;
     }
     if (!group.is("PreparingRebalance")) return;
-    group.beginGeneration(this.#parts.context.wallMillis());
+    const { context } = this.#parts;
+    const { generation } = group;
+    group.beginGeneration(context.wallMillis());
+    assertGenerationBegan(context, group, generation);
     const members = [...group.members.values()].map(memberInfo);
     const { protocolName: protocol, leaderId: leader } = group;
     this.#table.state(group, { kind: "GenerationBegan", protocol, leader, members });

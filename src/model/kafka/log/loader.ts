@@ -9,6 +9,7 @@
 import type { TracedBatch } from "../../protocol/traced.ts";
 import type { LogLoaded } from "../observations.ts";
 import type { SegmentsRecovered } from "../steps.ts";
+import { assertRebuilt } from "./assertions.ts";
 import { completeSwaps } from "./cleaner.ts";
 import { type EpochEntry, LeaderEpochCache } from "./leader-epoch-cache.ts";
 import { Log } from "./log.ts";
@@ -78,6 +79,7 @@ export function loadLog(identity: LogIdentity, from: Checkpointed, clean: boolea
     droppedBatches: dropped,
     ...holesIn(segments),
   });
+  assertRebuilt(log);
   reportLogState(log, "load");
   reportRecoveryPoint(log, log.flusher.recoveryPoint);
   return log;

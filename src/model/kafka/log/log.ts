@@ -15,6 +15,17 @@ import type { TopicConfigs } from "../contracts.ts";
 import type { KafkaObservation, LogStartMoved, LogTruncated } from "../observations.ts";
 import { type AppendOutcome, appended, rejected } from "./append-outcome.ts";
 import { CLIENT } from "./appender.ts";
+import {
+  assertAppended,
+  assertChecked,
+  assertMayDelete,
+  assertMayRoll,
+  assertOffsets,
+  assertProducerUpdated,
+  assertStamped,
+  assertStartAdvanced,
+  assertTruncated,
+} from "./assertions.ts";
 import { stampAsLeader, validateBatch } from "./batch-validation.ts";
 import type { LogDecisions } from "./decisions.ts";
 import { LogFlusher } from "./flusher.ts";
@@ -138,6 +149,7 @@ export class Log {
     const decisions = this.#decisions;
     if (decisions.checksSequence(batch)) {
       const found = this.producers.check(batch, appender, decisions);
+      assertChecked(this, batch, found);
       if (found.kind !== "append") {
         // Kafka assigns the epoch and rolls the segment before it checks the producer state.
         this.epochs.assign(leaderEpoch, this.#logEndOffset);
@@ -149,6 +161,7 @@ export class Log {
       if (found.kind === "reject") return rejected(found.errorCode);
     }
     const stamped = stampAsLeader(batch, this.#logEndOffset, leaderEpoch, config, now);
+    assertStamped(this, stamped, leaderEpoch);
     this.#write(stamped, true, leaderEpoch, config);
     if (!decisions.endsBehindWritten(this.#context.random)) {
       this.#logEndOffset = stamped.baseOffset;
@@ -192,10 +205,13 @@ export class Log {
     this.#active.append(batch, hash);
     this.#logEndOffset = lastOffset(batch) + 1;
     this.#prefixHash = hash;
+    const openedAt = this.producers.transactions.startOf(batch.producerId);
     if (batch.producerId >= 0 && decisions.notesProducer(asLeader)) {
       const notesOpen = decisions.notesOpenTransaction(asLeader);
       this.producers.update(batch, notesOpen, decisions.notesAbortedTransaction(asLeader));
     }
+    if (batch.producerId >= 0) assertProducerUpdated(this, batch, openedAt);
+    assertAppended(this, batch, config["segment.bytes"]);
     this.state({
       kind: "LogAppended",
       broker: this.#broker,
@@ -213,6 +229,7 @@ export class Log {
 
   /** Starts a new active segment at the log end [LOG-21]. */
   roll(): void {
+    assertMayRoll(this);
     const base = this.#logEndOffset;
     const segment = LogSegment.create(this.disk, this.identity.directory, base, this.#prefixHash);
     this.producers.takeSnapshot(base);
@@ -305,8 +322,8 @@ export class Log {
     if (to < this.#logStartOffset) to = this.#logStartOffset;
     const from = this.#highWatermark;
     if (to === from) return false;
-    this.#context.assert(to <= this.#logEndOffset, "the high watermark is within the log");
     this.#highWatermark = to;
+    assertOffsets(this);
     this.producers.transactions.highWatermarkMoved(to);
     this.state({
       kind: "HighWatermarkMoved",
@@ -337,6 +354,7 @@ export class Log {
     if (offset <= this.#logStartOffset || offset > this.deletionBound) return false;
     this.epochs.truncateFromStart(offset);
     this.#startAt(offset, reason);
+    assertStartAdvanced(this);
     return true;
   }
 
@@ -354,7 +372,7 @@ export class Log {
 
   /** Deletes the oldest `count` segments, never the active one, and advances the log start [LOG-41]. */
   deleteOldest(count: number): void {
-    this.#context.assert(count < this.#segments.length, "the active segment is not deleted");
+    assertMayDelete(this, count);
     for (const segment of this.#segments.splice(0, count)) {
       segment.delete(this.disk);
       this.producers.removeSnapshot(segment.baseOffset);
@@ -409,6 +427,7 @@ export class Log {
       this.producers.transactions.highWatermarkMoved(this.#highWatermark);
     }
     this.#stateTruncated(from, reason, leaderEpoch, Math.min(this.#logStartOffset, offset));
+    assertTruncated(this, offset);
   }
 
   /**
@@ -427,6 +446,7 @@ export class Log {
     this.producers.clear();
     this.flusher.truncated(offset);
     this.#stateTruncated(from, "reset", leaderEpoch, offset);
+    assertTruncated(this, offset);
   }
 
   /** Reports a truncation to the current log end, and clamps the log start and high watermark. */

@@ -223,6 +223,7 @@ export class ActiveController {
   #write(records: readonly MetadataRecord[], facts: readonly KafkaObservation[] = []): void {
     if (records.length === 0) return;
     const { raft, epoch, context } = this.#term;
+    context.assert(!this.#over, "a controller writes nothing after it has resigned");
     if (!raft.append(epoch, records)) throw new NotLeading();
     for (const record of records) this.#image.apply(record);
     if (facts.length === 0) return;

@@ -18,6 +18,7 @@ import type {
 import type { BrokerImage } from "../metadata/image.ts";
 import type { KafkaObservation } from "../observations.ts";
 import type { HeartbeatAccepted } from "../quorum/steps.ts";
+import { assertHeartbeatHandled, assertRegistered } from "./assertions.ts";
 import { Changes, type PartitionControl } from "./partition-control.ts";
 import { ControllerFault, type QuorumControllerRuntime } from "./runtime.ts";
 
@@ -152,6 +153,7 @@ export class BrokerControl {
     this.#sessions.set(brokerId, this.#session(lastContactAt));
     this.#partitions.offline.delete(brokerId);
     this.#armCheck();
+    assertRegistered(this.#runtime, brokerId, known, brokerEpoch);
     return { errorCode: ErrorCode.NONE, brokerEpoch };
   }
 
@@ -215,7 +217,9 @@ export class BrokerControl {
     this.#armCheck();
     const isFenced = this.#runtime.image.brokers.get(broker.id)?.fenced ?? true;
     const isCaughtUp = request.currentMetadataOffset >= broker.registeredAt;
-    return { errorCode: ErrorCode.NONE, isCaughtUp, isFenced, shouldShutDown };
+    const response = { errorCode: ErrorCode.NONE, isCaughtUp, isFenced, shouldShutDown };
+    assertHeartbeatHandled(this.#runtime, broker, request, response);
+    return response;
   }
 
   /**

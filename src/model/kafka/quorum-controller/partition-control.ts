@@ -20,6 +20,7 @@ import { changed, type PartitionImage } from "../metadata/image.ts";
 import type { KafkaObservation, PartitionLeaderElected } from "../observations.ts";
 import type { IsrProposalAccepted } from "../quorum/steps.ts";
 import { effectiveMinIsr } from "../replica/isr.ts";
+import { assertChanged, assertProposalAccepted } from "./assertions.ts";
 import { changePartition, type ProposedChange } from "./partition-change.ts";
 import { ControllerFault, isActive, type QuorumControllerRuntime } from "./runtime.ts";
 
@@ -82,8 +83,10 @@ export class PartitionControl {
     strategy: Strategy = "offline",
   ): { readonly records: readonly PartitionChangeRecord[]; readonly facts: KafkaObservation[] } {
     const { decisions } = this.#runtime;
-    const record = changePartition({ ...this.#wish(partition), ...wish }, decisions);
+    const proposed = { ...this.#wish(partition), ...wish };
+    const record = changePartition(proposed, decisions);
     if (record === null) return { records: [], facts: [] };
+    assertChanged(this.#runtime, proposed, changed(partition, record));
     return { records: [record], facts: this.#factsOf(partition, record, strategy) };
   }
 
@@ -213,6 +216,7 @@ export class PartitionControl {
     if (partition === undefined) return { errorCode: ErrorCode.UNKNOWN_TOPIC_ID };
     const errorCode = this.#rejectionOf(broker, partition, requested);
     if (errorCode !== ErrorCode.NONE) return { errorCode };
+    assertProposalAccepted(this.#runtime, partition, broker, requested);
     const { newIsr: isr, leaderRecoveryState } = requested;
     this.#runtime.context.observeStep<IsrProposalAccepted>({
       kind: "IsrProposalAccepted",

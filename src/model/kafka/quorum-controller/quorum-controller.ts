@@ -120,12 +120,15 @@ export class QuorumController implements Process, QuorumListener, SharedQuorumNo
 
   /** Never called on an active controller, because a leader's log is complete. */
   loaded(snapshot: MetadataSnapshot): void {
+    this.#context.assert(this.#active === null, "an active controller loads no snapshot");
     this.#committed = imageOf(snapshot);
     this.#snapshots.reset();
     this.#broker?.loaded(snapshot);
   }
 
   elected(epoch: number): void {
+    this.#context.assert(epoch > this.#epoch, "a controller becomes active once in an epoch");
+    this.#context.assert(this.raft.role === "leader", "only the quorum leader becomes active");
     this.#renounce();
     this.#epoch = epoch;
     const { id: broker } = this.#options;

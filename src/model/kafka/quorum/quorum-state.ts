@@ -9,6 +9,7 @@ import type { EpochEndOffset } from "../../../protocol/messages/data.ts";
 import type { Cell, ProcessContext } from "../../../sim/index.ts";
 import type { QuorumResponse } from "../../protocol/quorum-messages.ts";
 import type { BrokerConfig } from "../config.ts";
+import { assertBecame, assertMayGrant } from "./assertions.ts";
 import type { QuorumDecisions } from "./decisions.ts";
 import { formatted } from "./formatting.ts";
 import { LeaderState } from "./leader-state.ts";
@@ -244,6 +245,7 @@ export class QuorumState {
     const { context } = this.options;
     context.assert(this.votedFor < 0, "a voter has one vote in an epoch");
     context.assert(this.leaderId < 0, "a voter that knows a leader grants no vote");
+    assertMayGrant(this);
     this.votedFor = candidate;
     this.#stored.write({ epoch, leaderId: -1, votedFor: candidate });
     const election = new WallTimer(this.now, this.#electionTimeout());
@@ -284,7 +286,9 @@ export class QuorumState {
   }
 
   win(): void {
-    if (this.role.name === "prospective") this.standForElection();
+    const { role, options } = this;
+    options.context.assert("ballot" in role && role.ballot.isWon, "an election takes a majority");
+    if (role.name === "prospective") this.standForElection();
     else this.#lead(this.epoch);
   }
 
@@ -324,10 +328,12 @@ export class QuorumState {
       epoch > this.epoch || leaderId < 0 || this.leaderId < 0 || leaderId === this.leaderId,
       "an epoch of the quorum has one leader",
     );
+    const before = { epoch: this.epoch, role: this.role };
     this.#stored.write(stored);
     this.role = role;
     this.epoch = stored.epoch;
     this.votedFor = stored.votedFor;
+    assertBecame(this, before);
     this.#state();
     this.onChange();
   }

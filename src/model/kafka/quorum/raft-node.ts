@@ -22,6 +22,7 @@ import {
   type MetadataSnapshot,
   type VoterKey,
 } from "../../protocol/metadata-records.ts";
+import { assertMayDeliver } from "./assertions.ts";
 import { Elections } from "./elections.ts";
 import { metadataBatch } from "./metadata-log.ts";
 import { overNetwork, Peers } from "./peers.ts";
@@ -234,8 +235,10 @@ export class RaftNode {
   }
 
   #flush(done: () => void): void {
+    const { context } = this.#quorum.options;
+    context.assert(!this.#flushing, "the Raft thread does nothing while it flushes");
     this.#flushing = true;
-    this.#quorum.options.context.sync(this.#quorum.log.file, () => {
+    context.sync(this.#quorum.log.file, () => {
       this.#flushing = false;
       const { options, log } = this.#quorum;
       const { endOffset: logEndOffset } = log;
@@ -354,6 +357,7 @@ export class RaftNode {
     const batches = this.#replication.committedFrom(this.#delivered);
     const last = batches[batches.length - 1];
     if (last !== undefined) {
+      assertMayDeliver(this.#quorum, batches, this.#delivered, this.#replication.highWatermark);
       this.#delivered = endOfBatch(last);
       this.#listener.committed(batches);
     }

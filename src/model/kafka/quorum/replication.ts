@@ -9,6 +9,14 @@ import type {
   FetchSnapshotResponse,
 } from "../../protocol/quorum-messages.ts";
 import type { QuorumLeaderHeard } from "../duty-steps.ts";
+import {
+  assertAppended,
+  assertMayAppend,
+  assertMayCommit,
+  assertMayCount,
+  assertSnapshotLoaded,
+  assertTruncated,
+} from "./assertions.ts";
 import type { Elections } from "./elections.ts";
 import type { LeaderState } from "./leader-state.ts";
 import { ParkedFetches } from "./parked-fetches.ts";
@@ -65,6 +73,7 @@ export class Replication {
   append(state: LeaderState, batches: readonly MetadataBatch[], done: () => void): void {
     const { log, options, epoch } = this.#quorum;
     const { offset: votersBefore } = log.voters;
+    assertMayAppend(this.#quorum, state, batches);
     for (const batch of batches) this.#appendBatch(batch);
     this.#quorum.observe({ kind: "MetadataAppended", controller: options.id, batches, epoch });
     if (log.voters.offset > votersBefore) {
@@ -89,6 +98,7 @@ export class Replication {
       prefixHashBefore: log.prefixHash,
     });
     log.append(batch);
+    assertAppended(this.#quorum, batch);
   }
 
   #advance(state: LeaderState): void {
@@ -96,6 +106,7 @@ export class Replication {
     const from = options.decisions.commitsBehind(state.epochStart);
     const candidate = state.highWatermark(this.highWatermark, from);
     if (candidate === null) return;
+    assertMayCommit(this.#quorum, state, this.highWatermark, candidate);
     this.highWatermark = candidate;
     if (this.#tellsCommitted) {
       this.#parked.release((request, respond) => this.fetched(request, respond));
@@ -153,6 +164,7 @@ export class Replication {
     if (replicaId >= 0) state.fetchedBy(replicaId, fetchOffset, log.endOffset, this.#quorum.now);
     if (replicaId !== options.id && log.voters.has(replicaId, replicaDirectoryId)) {
       this.#quorum.reportAccepted("Fetch", request.currentLeaderEpoch);
+      assertMayCount(this.#quorum, request.currentLeaderEpoch, fetchOffset);
       state.ends.set(replicaId, fetchOffset);
       state.recordFetch(replicaId, this.#quorum.now);
       this.#advance(state);
@@ -232,7 +244,8 @@ export class Replication {
   }
 
   #fetch(voter: number): void {
-    const { epoch, log, self, role } = this.#quorum;
+    const { epoch, log, self, role, options } = this.#quorum;
+    options.context.assert(!this.#peers.waits, "a node has one metadata fetch in flight at a time");
     if (role.name === "follower" && role.snapshot !== null && role.leader === voter) {
       const request = { ...self, currentLeaderEpoch: epoch, snapshotId: role.snapshot };
       this.#peers.ask(voter, "FetchSnapshot", request, (response) => this.#loaded(response));
@@ -284,6 +297,7 @@ export class Replication {
       this.#quorum.halt(`a snapshot up to ${snapshot.endOffset} is not beyond its metadata log`);
       return "served";
     }
+    assertSnapshotLoaded(this.#quorum);
     const { endOffset, epoch } = snapshot;
     this.highWatermark = endOffset;
     this.#known = Math.max(this.#known, endOffset);
@@ -357,6 +371,7 @@ export class Replication {
       return;
     }
     log.truncateTo(to);
+    assertTruncated(this.#quorum, from);
     const known = this.#known;
     this.#known = Math.min(known, to);
     this.highWatermark = Math.min(this.highWatermark, to);

@@ -9,6 +9,7 @@ import { ErrorCode } from "../../../protocol/errors.ts";
 import { MILLISECOND, type Timer } from "../../../sim/index.ts";
 import type { VoterApi } from "../../protocol/controller-service.ts";
 import type { MetadataRecord, VoterKey } from "../../protocol/metadata-records.ts";
+import { assertVoterChange } from "./assertions.ts";
 import type { LeaderState } from "./leader-state.ts";
 import type { Peers } from "./peers.ts";
 import type { QuorumState } from "./quorum-state.ts";
@@ -144,6 +145,7 @@ export class VoterChanges {
   }
 
   #write(voters: readonly VoterKey[]): void {
+    assertVoterChange(this.#parts.quorum, voters.length);
     const end = this.#parts.write([{ type: "Voters", voters }]);
     if (this.#requests !== null) this.#requests.end = end;
   }

@@ -21,6 +21,7 @@ import { withItem } from "../../protocol/with-item.ts";
 import type { Log } from "../log/log.ts";
 import { NO_BATCHES } from "../log/segment.ts";
 import type { FetchServed } from "../observations.ts";
+import { assertDivergence, assertRead } from "./assertions.ts";
 import { READ_COMMITTED, type ReplicaDecisions } from "./decisions.ts";
 import { DelayedFetch, type FetchCompletion, type FetchRespond } from "./delayed-fetch.ts";
 import type { ReplicaManagerOptions } from "./environment.ts";
@@ -235,6 +236,7 @@ export class FetchHandler implements FetchCompletion {
         return ErrorCode.OFFSET_OUT_OF_RANGE;
       }
       if (found !== "consistent") {
+        assertDivergence(log, found, lastFetchedEpoch);
         into.diverging = found;
         return ErrorCode.NONE;
       }
@@ -252,6 +254,7 @@ export class FetchHandler implements FetchCompletion {
       ? log.read(fetchOffset, end, budget, atLeastOne, true)
       : log.serve(fetchOffset, end, budget, atLeastOne);
     if (records === null) return ErrorCode.CORRUPT_MESSAGE;
+    assertRead(log, records, fetchOffset, end);
     into.records = records;
     let bytes = 0;
     for (let i = 0; i < records.length; i++) bytes += (records[i] as RecordBatch).sizeInBytes;

@@ -22,6 +22,7 @@ import type { LeaderRequested } from "../duty-steps.ts";
 import { flushAll } from "../log/flusher.ts";
 import type { Log } from "../log/log.ts";
 import type { FetchRefused, FollowerFailed, LogTruncated } from "../observations.ts";
+import { assertApplied, assertFollowing, assertMayApply, assertMayTruncate } from "./assertions.ts";
 import type { ReplicaManagerOptions } from "./environment.ts";
 import { reportFetchResponse } from "./fetch-steps.ts";
 import { findRangeAgain } from "./fetcher-range.ts";
@@ -98,7 +99,9 @@ export class ReplicaFetcher implements FollowerOperations {
     const truncates = truncation === "onFetch" || truncation === "beforeFetch";
     const truncating = truncates && !(knowsEpochs && truncation === "onFetch");
     const offset = truncates && !knowsEpochs ? log.highWatermark : log.logEndOffset;
-    this.#insert(new FollowerState(this, partition, leaderEpoch, offset, truncating));
+    const state = new FollowerState(this, partition, leaderEpoch, offset, truncating);
+    assertFollowing(state, this.leaderId);
+    this.#insert(state);
     if (!this.#busy) this.#wakeUp.set(0);
   }
 
@@ -229,6 +232,7 @@ export class ReplicaFetcher implements FollowerOperations {
 
   #reportRequest(isDone: boolean): void {
     const { context } = this.options;
+    context.assert(this.#isInFlight === isDone, "a fetcher has one request in flight at a time");
     this.#isInFlight = !isDone;
     context.observeStep<LeaderRequested>({
       kind: "LeaderRequested",
@@ -390,6 +394,7 @@ export class ReplicaFetcher implements FollowerOperations {
     const { log } = partition;
     const { decisions } = this.options;
     const { divergingEpoch, records } = response;
+    assertMayApply(state);
     state.lastError = ErrorCode.NONE;
     const request = this.#session.sent(partition.topic, partition.index);
     if (request !== null) reportFetchResponse(log, this, request, response);
@@ -406,7 +411,6 @@ export class ReplicaFetcher implements FollowerOperations {
       this.truncate(state, point.offset, "divergence");
       return;
     }
-    this.options.context.assert(!partition.isLeader, "a leader does not append fetched records");
     if (records.length > 0) {
       // All batches are validated first, so a corrupt one also discards the good ones before it
       // [LOG-16].
@@ -435,10 +439,12 @@ export class ReplicaFetcher implements FollowerOperations {
       partition.waiters.followerMoved();
     }
     log.advanceLogStart(response.logStartOffset, "leader");
+    assertApplied(state, response.highWatermark);
   }
 
   truncate(state: FollowerState, offset: number, reason: LogTruncated["reason"]): void {
     const { log, leaderEpoch } = state.partition;
+    assertMayTruncate(state, offset);
     log.truncateTo(offset, reason, leaderEpoch);
     state.fetchOffset = log.logEndOffset;
     state.changed();

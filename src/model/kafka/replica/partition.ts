@@ -17,6 +17,15 @@ import type { AppendOutcome } from "../log/append-outcome.ts";
 import type { Appender } from "../log/appender.ts";
 import type { Log } from "../log/log.ts";
 import { reportLogState } from "../log/log-steps.ts";
+import {
+  assertAdvanced,
+  assertEpochBegan,
+  assertMayAppend,
+  assertMayExpand,
+  assertMayShrink,
+  assertProgress,
+  assertRole,
+} from "./assertions.ts";
 import type { ReplicaManagerOptions } from "./environment.ts";
 import type { HighWatermarkQuestion } from "./high-watermark.ts";
 import { newReplicaProgress, noteFetch, type ReplicaProgress } from "./isr.ts";
@@ -124,6 +133,7 @@ export class Partition implements HighWatermarkQuestion {
     const missed = decisions.missedElection(state.leaderEpoch, this.leaderEpoch);
     const wasLeader = this.isLeader && !missed;
     const newEpoch = state.leaderEpoch !== this.leaderEpoch;
+    const endBefore = this.log.logEndOffset;
     this.#adopt(state);
     this.isLeader = true;
     if (newEpoch) {
@@ -138,7 +148,9 @@ export class Partition implements HighWatermarkQuestion {
     this.#setIsr(state.isr, null);
     if (newEpoch) {
       for (const replica of this.replicas) this.#resetReplica(replica, wasLeader, now);
+      assertEpochBegan(this, endBefore, wasLeader);
     }
+    assertRole(this);
     if (!this.isUnregistered) this.#beginServing(wasLeader);
     return true;
   }
@@ -170,6 +182,7 @@ export class Partition implements HighWatermarkQuestion {
     this.leaderEpochStartOffset = -1;
     this.#setReplicas([]);
     this.#setIsr([], null);
+    assertRole(this);
     this.log.state(followerFact(this, this.#options.brokerId));
     return true;
   }
@@ -202,6 +215,7 @@ export class Partition implements HighWatermarkQuestion {
     this.#setReplicas(state.replicas.filter((id) => id !== this.#options.brokerId));
     if (this.isUnregistered) this.#setIsr(state.isr, null);
     else if (isNews) this.#committed(state);
+    assertRole(this);
     return true;
   }
 
@@ -223,6 +237,10 @@ export class Partition implements HighWatermarkQuestion {
   #adopt(state: LeaderAndIsrPartitionState): void {
     const { context } = this.#options;
     context.assert(state.leaderEpoch >= this.leaderEpoch, "the leader epoch never decreases");
+    context.assert(
+      state.partitionEpoch >= this.partitionEpoch,
+      "the partition epoch never decreases",
+    );
     this.controllerEpoch = state.controllerEpoch;
     this.leaderId = state.leader;
     this.leaderEpoch = state.leaderEpoch;
@@ -277,6 +295,7 @@ export class Partition implements HighWatermarkQuestion {
       }
       return ErrorCode.NOT_ENOUGH_REPLICAS;
     }
+    assertMayAppend(this, acks);
     if (!this.isUnregistered) reportWrite(this.log, acks);
     const outcome = this.log.appendAsLeader(batch, this.leaderEpoch, appender);
     if (outcome.written) this.waiters.recordsAppended();
@@ -299,6 +318,7 @@ export class Partition implements HighWatermarkQuestion {
       this.waiters.logStartMoved();
     }
     noteFetch(replica, fetchOffset, logStartOffset, this.log.logEndOffset, now);
+    assertProgress(this, replica, now);
     if (!replica.inMaximalIsr && this.pending === null) this.#maybeExpand(replica);
     // A stale request arrived late. The next one in the follower's session must correct it.
     if (fetchOffset < before) this.waiters.touch();
@@ -336,8 +356,10 @@ export class Partition implements HighWatermarkQuestion {
     const { log } = this;
     this.now = now;
     const candidate = decisions.highWatermarkCandidate(this);
-    if (!decisions.movesHighWatermark(candidate, log.highWatermark)) return false;
+    const before = log.highWatermark;
+    if (!decisions.movesHighWatermark(candidate, before)) return false;
     if (!log.setHighWatermark(candidate, true, this.leaderEpoch)) return false;
+    assertAdvanced(this, before);
     this.waiters.highWatermarkMoved();
     return true;
   }
@@ -368,6 +390,7 @@ export class Partition implements HighWatermarkQuestion {
     const leaving = decisions.membersToRemove(others, this, now);
     reportFollowers(this, "lag check", leaving, now);
     if (leaving.length === 0) return;
+    assertMayShrink(this, leaving);
     const remaining = this.isr.filter((id) => !leaving.includes(id));
     this.#propose(remaining, decisions.maximalIsrWhileShrinking(this.isr, remaining));
   }
@@ -376,6 +399,7 @@ export class Partition implements HighWatermarkQuestion {
     const { decisions } = this.#options;
     if (!decisions.mayJoin(replica, this.log.highWatermark, this.leaderEpochStartOffset)) return;
     if (!this.isEligible(replica)) return;
+    assertMayExpand(this, replica);
     const expanded = [...this.isr, replica.brokerId];
     this.#propose(expanded, expanded);
   }
@@ -408,6 +432,7 @@ export class Partition implements HighWatermarkQuestion {
     };
     const pending: PendingIsr = { proposal, maximalIsr };
     this.#setIsr(this.isr, pending);
+    assertRole(this);
     const withoutEpoch = newIsr.filter((_, i) => proposal.isrEpochs?.[i] === -1);
     this.log.state({
       kind: "IsrProposed",
@@ -479,6 +504,12 @@ export class Partition implements HighWatermarkQuestion {
   }
 
   #committed(response: Pick<IsrResponse, "isr" | "partitionEpoch">): void {
+    const { context, decisions } = this.#options;
+    context.assert(this.isLeader, "only a leader applies a committed ISR");
+    context.assert(
+      response.partitionEpoch >= this.partitionEpoch,
+      "a committed ISR is not older than the known one",
+    );
     this.partitionEpoch = response.partitionEpoch;
     this.#setIsr(response.isr, null);
     this.log.state({
@@ -490,7 +521,6 @@ export class Partition implements HighWatermarkQuestion {
       leaderEpoch: this.leaderEpoch,
       partitionEpoch: this.partitionEpoch,
     });
-    const { context, decisions } = this.#options;
     if (decisions.advancesAfterIsrChange()) this.advanceHighWatermark(context.now());
     if (this.isLeader) reportFollowers(this, "ISR change", [], context.now());
     this.waiters.run();

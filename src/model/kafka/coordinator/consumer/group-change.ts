@@ -2,8 +2,10 @@
  * The records that one request or timeout writes for a consumer group, and the state that they lead
  * to [CGP-11..16]. Nothing takes effect until `ConsumerGroups` appends the change.
  */
+
 import { javaBucket } from "../../../protocol/internal-topics.ts";
 import { type PartitionKey, sameItems, topicIdIn } from "../../../protocol/partition-keys.ts";
+import { assertMembersRemoved, assertReconciled } from "../assertions.ts";
 import type { CoordinatorParts } from "../group-table.ts";
 import type { MemberRemoved, RebalanceReason } from "../observations.ts";
 import { ASSIGNORS, assignorNames } from "./assignors.ts";
@@ -185,20 +187,24 @@ export class GroupChange {
       isSubscribed: (key: PartitionKey) => subscribed.has(topicIdIn(key)),
       isTaken: (key: PartitionKey) => isTaken(group, key),
     };
-    const record = assignmentRecord(memberId, reconcile(member, step, hasChanged));
+    const next = reconcile(member, step, hasChanged);
+    const record = assignmentRecord(memberId, next);
     if (isSame(record, assignmentRecord(memberId, member))) return false;
+    assertReconciled(this.#parts.context, group, step.target, member, next);
     this.write(record);
     return true;
   }
 
   /** Removes members, which frees their partitions at once [CGP-14, CGP-15]. */
   remove(members: readonly ConsumerMember[], reason: MemberRemoved["reason"], cause: Cause): void {
+    const before = this.group;
     for (const member of members) {
       this.write(...memberTombstones(member.memberId));
       this.removed.push({ member, reason });
     }
     this.#forgetUnusedPatterns();
     this.checkTopics(cause);
+    assertMembersRemoved(this.#parts.context, before, this.group, members);
     if (this.group.members.size > 0) return;
     const value = { assignmentEpoch: this.group.epoch, assignmentTimestamp: 0 };
     this.write({ kind: "targetEpoch", name: "", value });

@@ -12,6 +12,7 @@ import type { WritableTxnMarker } from "../../../../protocol/messages/control.ts
 import type { TopicPartitions } from "../../../../protocol/messages/transactions.ts";
 import { MILLISECOND } from "../../../../sim/index.ts";
 import type { BrokerChannel } from "../../contracts.ts";
+import { assertMayWriteMarkers } from "./assertions.ts";
 import type { PartitionTakenForDeleted } from "./observations.ts";
 import type { TransactionLog } from "./transaction-log.ts";
 import type { Transaction, TransactionRecord } from "./transaction-state.ts";
@@ -61,6 +62,7 @@ export class MarkerSender {
     const { producerId, producerEpoch, topics } = transaction.current;
     const committed = next.state === "CompleteCommit";
     const ending: Ending = { home, transaction, next, producerId, producerEpoch, committed };
+    assertMayWriteMarkers(this.#parts.context, transaction, committed);
     this.#endings.set(transaction.id, ending);
     this.#enqueue({ ending, topics });
   }

@@ -6,6 +6,7 @@
 import { ErrorCode } from "../../../../protocol/errors.ts";
 import type { EndTxnRequest, EndTxnResponse } from "../../../../protocol/messages/transactions.ts";
 import { raisesEpochs } from "../../../../protocol/transaction-version.ts";
+import { assertMayFence } from "./assertions.ts";
 import { outcomeOfEnd } from "./end-request.ts";
 import type { MarkerSender } from "./marker-sender.ts";
 import type { TransactionLog } from "./transaction-log.ts";
@@ -92,6 +93,7 @@ export class TransactionEnding {
    * variant `open-transaction-inherited`.
    */
   fence(home: OwnedPartition, transaction: Transaction, done: Respond): void {
+    assertMayFence(this.#parts.context, transaction);
     const transactionVersion = this.#parts.config["transaction.version"];
     if (!this.#parts.decisions.bumpsBeforeAbort(raisesEpochs(transactionVersion))) {
       // The abort bumps the epoch, and only if it is written [TV2-13].

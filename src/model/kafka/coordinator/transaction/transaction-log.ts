@@ -7,6 +7,7 @@ import { ErrorCode } from "../../../../protocol/errors.ts";
 import { type Bytes, newBatch, type Record, recordAt } from "../../../../protocol/records.ts";
 import { TRANSACTIONS_TOPIC } from "../../../protocol/internal-topics.ts";
 import { reportStep } from "../../replica/replica-steps.ts";
+import { assertMayWrite } from "./assertions.ts";
 import type { TransactionChanged } from "./observations.ts";
 import { transactionKey, transactionValue } from "./transaction-records.ts";
 import type { Transaction, TransactionRecord } from "./transaction-state.ts";
@@ -43,6 +44,7 @@ export class TransactionLog {
       done(ErrorCode.NOT_COORDINATOR);
       return;
     }
+    assertMayWrite(this.#parts.context, transaction, next);
     const entry = {
       key: transactionKey(transaction.id),
       value: transactionValue(next, this.#format),

@@ -1,0 +1,64 @@
+/** What must be true of a consumer's positions. These hold whatever the brokers respond. */
+import type { ProcessContext } from "../../../sim/index.ts";
+import { type AssignedPartition, Phase } from "./subscription.ts";
+
+export function assertMayFetch(context: ProcessContext, assigned: AssignedPartition): void {
+  context.assert(
+    assigned.phase === Phase.Fetching,
+    "a partition is fetched only from a valid position",
+  );
+  context.assert(assigned.leaderId >= 0, "a partition is fetched only from a known leader");
+  context.assert(!assigned.pending, "a partition is not fetched while its position is looked up");
+}
+
+/** A response for the partition is about to be buffered. */
+export function assertMayBuffer(context: ProcessContext, assigned: AssignedPartition): void {
+  context.assert(
+    assigned.assigned && assigned.phase === Phase.Fetching,
+    "only an assigned partition with a valid position buffers records",
+  );
+  context.assert(assigned.buffered === null, "a response does not replace buffered records");
+}
+
+/** `poll` takes the records at `offsets`. `before` was the position until then. */
+export function assertDrained(
+  context: ProcessContext,
+  { position }: AssignedPartition,
+  before: number,
+  offsets: readonly number[],
+): void {
+  context.assert(position >= before, "returning records does not move the position back");
+  if (offsets.length === 0) return;
+  context.assert((offsets[0] as number) >= before, "no record below the position is returned");
+  context.assert(
+    (offsets[offsets.length - 1] as number) < position,
+    "the position is above every returned record",
+  );
+}
+
+export function assertMayLookUp(context: ProcessContext, assigned: AssignedPartition): void {
+  const { phase, offsetEpoch } = assigned;
+  context.assert(!assigned.pending, "a position has one current lookup at a time");
+  context.assert(
+    phase === Phase.Resetting || phase === Phase.Validating,
+    "only a missing or doubtful position is looked up",
+  );
+  context.assert(
+    phase !== Phase.Validating || offsetEpoch >= 0,
+    "a position is validated only with the epoch of its last record",
+  );
+}
+
+/** A validation has ended. `before` was the position, and the leader's epoch ends at `endOffset`. */
+export function assertValidated(
+  context: ProcessContext,
+  { phase, position }: AssignedPartition,
+  before: number,
+  endOffset: number,
+): void {
+  if (phase !== Phase.Fetching) return;
+  context.assert(
+    position === Math.min(before, endOffset),
+    "a validation moves the position only back to the end of its epoch",
+  );
+}

@@ -1,0 +1,92 @@
+/** What must be true of a producer's batches. These hold whatever the brokers respond. */
+import type { ProcessContext } from "../../../sim/index.ts";
+import type { ProducerBatch } from "./partition-queue.ts";
+
+/** A record has been added to a batch that existed already. */
+export function assertAppended(context: ProcessContext, batch: ProducerBatch): void {
+  context.assert(batch.sends === 0 && !batch.done, "a batch takes records only until it is sent");
+  context.assert(batch.baseSequence < 0, "a batch with a sequence takes no more records");
+}
+
+/** A batch has been given its sequence for the first time. */
+export function assertSequenced(context: ProcessContext, batch: ProducerBatch): void {
+  const { nextSequence, producerEpoch, unresolvedBefore, sequenced } = batch.partition;
+  context.assert(
+    batch.producerId >= 0 && batch.producerEpoch >= 0,
+    "a sequence needs a producer ID and epoch",
+  );
+  context.assert(
+    batch.producerEpoch === producerEpoch,
+    "a new batch has its partition's producer epoch",
+  );
+  context.assert(
+    nextSequence === ((batch.lastSequence + 1) & 0x7fffffff),
+    "the next sequence follows the newest batch",
+  );
+  context.assert(
+    unresolvedBefore === -1,
+    "no batch gets a sequence while earlier ones are unresolved",
+  );
+  context.assert(
+    sequenced[0]?.producerEpoch === producerEpoch,
+    "a partition's batches are in one epoch at a time",
+  );
+}
+
+/** A batch has left its queue, and is about to be sent. */
+export function assertMaySend(
+  context: ProcessContext,
+  batch: ProducerBatch,
+  isIdempotent: boolean,
+  isStrict: boolean,
+): void {
+  const { inFlight, sequenced } = batch.partition;
+  context.assert(!batch.done, "a batch is not sent after its outcome has been reported");
+  context.assert(!batch.inFlight, "a batch is in one request at a time");
+  context.assert(
+    batch.records.length === batch.completions.length,
+    "each record has one outcome to report",
+  );
+  context.assert(
+    isIdempotent === batch.baseSequence >= 0,
+    "a batch has a sequence exactly if its producer is idempotent",
+  );
+  context.assert(
+    !isStrict || inFlight.length === 0,
+    "with one request in flight, a partition sends one batch at a time",
+  );
+  context.assert(
+    !isIdempotent || batch.attempts === 0 || sequenced[0] === batch,
+    "an idempotent producer retries its oldest batch first",
+  );
+}
+
+export function assertMaySettle(context: ProcessContext, batch: ProducerBatch): void {
+  context.assert(batch.inFlight, "each attempt of a batch has one outcome");
+  context.assert(batch.attempts < batch.sends, "a batch is retried only after it has been sent");
+}
+
+export function assertMayRetry(context: ProcessContext, batch: ProducerBatch): void {
+  context.assert(
+    !batch.done && !batch.inFlight,
+    "only an unfinished batch goes back into its queue",
+  );
+  context.assert(batch.closed, "a batch that has been sent stays closed");
+}
+
+export function assertSplit(
+  context: ProcessContext,
+  batch: ProducerBatch,
+  parts: readonly ProducerBatch[],
+): void {
+  const sum = (of: (part: ProducerBatch) => number) => parts.reduce((n, part) => n + of(part), 0);
+  context.assert(
+    sum(({ records }) => records.length) === batch.records.length,
+    "a split keeps every record",
+  );
+  context.assert(sum(({ memory }) => memory) === batch.memory, "a split keeps the batch's memory");
+  context.assert(
+    batch.baseSequence < 0 || parts.at(-1)?.lastSequence === batch.lastSequence,
+    "a split keeps the batch's sequences",
+  );
+}

@@ -1,0 +1,136 @@
+/**
+ * What must be true of a group at its coordinator. A group may have been loaded from a log with
+ * holes, and its members may send anything, so these describe only what the coordinator itself does.
+ */
+import type { ProcessContext } from "../../../sim/index.ts";
+import type { PartitionKey } from "../../protocol/partition-keys.ts";
+import { type ConsumerGroup, type CurrentAssignment, isTaken } from "./consumer/consumer-group.ts";
+import type { Group } from "./group.ts";
+import type { Member } from "./group-member.ts";
+
+// --- classic groups -------------------------------------------------------------------------------
+
+/** The join phase has ended, and no member has its response yet. */
+export function assertGenerationBegan(context: ProcessContext, group: Group, before: number): void {
+  const { members, leaderId } = group;
+  context.assert(group.generation === before + 1, "a rebalance bumps the generation once");
+  context.assert(
+    group.is("Empty") === (members.size === 0),
+    "a generation is Empty exactly if it has no members",
+  );
+  context.assert(
+    (group.protocolName === null) === (members.size === 0),
+    "a generation with members has a protocol",
+  );
+  context.assert(
+    members.size === 0 || Boolean(members.get(leaderId ?? "")?.respondToJoin),
+    "a generation's leader is a member that has joined it",
+  );
+  for (const [memberId, member] of members) {
+    context.assert(member.memberId === memberId, "a member is listed under its own ID");
+    context.assert(
+      member.isStatic || member.respondToJoin !== null,
+      "only a static member enters a generation without joining",
+    );
+    context.assert(
+      !group.pendingMembers.has(memberId),
+      "a member that has joined is no longer pending",
+    );
+  }
+  for (const memberId of group.staticMembers.values()) {
+    context.assert(members.has(memberId), "each instance ID belongs to a member");
+  }
+}
+
+export function assertMayAdd(context: ProcessContext, group: Group, memberId: string): void {
+  context.assert(!group.is("Dead"), "a dead group takes no member");
+  context.assert(!group.members.has(memberId), "a member is added once");
+}
+
+export function assertRemoved(context: ProcessContext, group: Group, member: Member): void {
+  context.assert(
+    !group.members.has(member.memberId) && !group.pendingSync.has(member.memberId),
+    "a group does not wait for a member that it has removed",
+  );
+  context.assert(member.session?.armed !== true, "a removed member has no session timer");
+  context.assert(group.leaderId !== member.memberId, "a removed member does not lead its group");
+}
+
+/** The coordinator has accepted a member's Heartbeat or SyncGroup request. */
+export function assertMemberAccepted(
+  context: ProcessContext,
+  group: Group,
+  memberId: string,
+  generation: number,
+): void {
+  context.assert(
+    !group.is("Empty", "Dead"),
+    "a group without a generation accepts no member's request",
+  );
+  context.assert(group.members.has(memberId), "an accepted request comes from a member");
+  context.assert(
+    generation === group.generation,
+    "an accepted request names the current generation",
+  );
+}
+
+// --- consumer groups (KIP-848) --------------------------------------------------------------------
+
+/** A member moves from `before` to `after`. `group` is the state before that. */
+export function assertReconciled(
+  context: ProcessContext,
+  group: ConsumerGroup,
+  target: readonly PartitionKey[],
+  before: CurrentAssignment,
+  after: CurrentAssignment,
+): void {
+  const { epoch, state, assigned, revoking } = after;
+  context.assert(
+    after.previousEpoch === before.epoch,
+    "a member's previous epoch is the one that it last had",
+  );
+  context.assert(
+    epoch === before.epoch || epoch === group.assignmentEpoch,
+    "a member enters only the epoch of the target assignment",
+  );
+  context.assert(
+    epoch === before.epoch || revoking.size === 0,
+    "a member enters an epoch with nothing left to revoke",
+  );
+  context.assert(
+    state !== "UnrevokedPartitions" || revoking.size > 0,
+    "a member waits only for partitions that it must revoke",
+  );
+  for (const key of revoking.keys()) {
+    context.assert(
+      !assigned.has(key),
+      "a partition is not both assigned to a member and revoked from it",
+    );
+    context.assert(
+      before.assigned.has(key) || before.revoking.has(key),
+      "a member revokes only partitions that it has",
+    );
+  }
+  for (const [key, since] of assigned) {
+    if (before.assigned.has(key)) continue;
+    context.assert(target.includes(key), "a member gets only partitions of its target");
+    context.assert(
+      before.revoking.has(key) || !isTaken(group, key),
+      "a member gets only partitions that no other member has",
+    );
+    context.assert(since === epoch, "a partition is assigned in its member's epoch");
+  }
+}
+
+export function assertMembersRemoved(
+  context: ProcessContext,
+  before: ConsumerGroup,
+  after: ConsumerGroup,
+  members: readonly { readonly memberId: string }[],
+): void {
+  context.assert(after.epoch === before.epoch + 1, "removing members bumps the group epoch once");
+  context.assert(
+    members.every(({ memberId: id }) => !after.members.has(id) && !after.targets.has(id)),
+    "a removed member keeps neither partitions nor a target",
+  );
+}
