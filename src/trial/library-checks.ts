@@ -9,5 +9,6 @@ export const INFERRED_CHECKS: readonly string[] = ["TruncationIsReal", "ReadsFro
 export const CHECKS_OF_MODEL_CLIENTS: readonly string[] = [
   ...INFERRED_CHECKS,
   "FencedByReplacement",
+  "MembersKeepHeartbeating",
   ...[CONSUMER_STEPS, CLIENT_METADATA_STEPS].flatMap(({ guarantees }) => Object.keys(guarantees)),
 ];

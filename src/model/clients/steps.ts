@@ -76,8 +76,23 @@ export interface BatchEnded {
   readonly batch: object;
 }
 
+/** A coordinator has accepted a member's heartbeat. */
+export interface MemberHeartbeatAccepted {
+  readonly kind: "MemberHeartbeatAccepted";
+  readonly consumer: string;
+  readonly intervalMs: number;
+}
+
+/** A member sends a heartbeat, or cannot because it has no generation or no connection. */
+export interface MemberHeartbeatTried {
+  readonly kind: "MemberHeartbeatTried";
+  readonly consumer: string;
+}
+
 /** Every step of a producer or consumer. */
 export type ClientStep =
+  | MemberHeartbeatAccepted
+  | MemberHeartbeatTried
   | BatchSent
   | BatchEnded
   | PositionValidated

@@ -2,7 +2,9 @@
  * Steps that say what a node has received or sent, before it decides anything. The invariants derive the
  * node's duties from them. Types only.
  */
+
 import type { RequestFrame } from "../protocol/frame.ts";
+import type { MetadataRecord } from "../protocol/metadata-records.ts";
 import type { BrokerConfig } from "./config.ts";
 import type { ReplicaStep } from "./steps.ts";
 
@@ -45,7 +47,76 @@ export interface QuorumLeaderHeard {
   readonly fetchTimeoutMs: number;
 }
 
+/** A KRaft controller's process has started with this configuration. */
+export interface ControllerConfigured {
+  readonly kind: "ControllerConfigured";
+  readonly controller: number;
+  readonly config: BrokerConfig;
+}
+
+/** A KRaft controller has become active, with metadata in which these brokers are not fenced. */
+export interface ControllerActivated {
+  readonly kind: "ControllerActivated";
+  readonly unfenced: readonly number[];
+}
+
+/** The active KRaft controller has handed records to the quorum. They are not committed yet. */
+export interface MetadataDecided {
+  readonly kind: "MetadataDecided";
+  readonly records: readonly MetadataRecord[];
+}
+
+/** A periodic task of the active KRaft controller has failed, and the controller stays active. */
+export interface ControllerTaskFailed {
+  readonly kind: "ControllerTaskFailed";
+}
+
+/** A KRaft broker has a new heartbeat for the active controller, whether or not it knows one. */
+export interface BrokerHeartbeatStarted {
+  readonly kind: "BrokerHeartbeatStarted";
+}
+
+/** A broker has sent its ISR proposals, or their request has failed as a whole. */
+export interface IsrProposalsSent {
+  readonly kind: "IsrProposalsSent";
+  readonly hasFailed: boolean;
+}
+
+/** A broker has received a watch event for the children of a znode. */
+export interface ChildWatchReceived {
+  readonly kind: "ChildWatchReceived";
+  readonly path: string;
+}
+
+/** Some part of a broker starts or stops waiting for a response from ZooKeeper, or for a connection. */
+export interface ZooKeeperAwaited {
+  readonly kind: "ZooKeeperAwaited";
+  readonly isDone: boolean;
+}
+
+/** What has happened to the markers of a decided transaction. */
+export interface MarkersProgressed {
+  readonly kind: "MarkersProgressed";
+  readonly transactionalId: string;
+  readonly event: "sent" | "no leader" | "fenced" | "all written";
+}
+
+/** A transaction coordinator has looked for transactions that have timed out. */
+export interface TransactionsScanned {
+  readonly kind: "TransactionsScanned";
+}
+
 export type DutyStep =
+  | BrokerHeartbeatStarted
+  | ChildWatchReceived
+  | ControllerActivated
+  | ControllerConfigured
+  | ControllerTaskFailed
+  | IsrProposalsSent
+  | MarkersProgressed
+  | MetadataDecided
+  | TransactionsScanned
+  | ZooKeeperAwaited
   | BrokerConfigured
   | RequestHandled
   | RoleReceived

@@ -205,7 +205,7 @@ export const HIGH_WATERMARK_VARIANTS = {
   "isr-proposal-not-repeated": {
     description: "An ISR proposal whose response was lost is not retried",
     source: "[ISR-6]",
-    caughtBy: ["Convergence"],
+    caughtBy: ["IsrProposalsRepeated", "Convergence"],
     tier: 2,
     needs: ["partition"],
     replaces: { replica: { repeatsProposals: () => false } },

@@ -320,7 +320,7 @@ export const QUORUM_VARIANTS = {
   "dead-broker-unnoticed-at-failover": {
     description: "A broker that dies with the controller is never fenced by the next one",
     source: "KAFKA-18138 [BRK-11]",
-    caughtBy: ["WritesProceed"],
+    caughtBy: ["SilentBrokersFenced", "WritesProceed"],
     tier: 2,
     needs: ["kill"],
     replaces: { quorumController: { restartsSessions: () => false } },

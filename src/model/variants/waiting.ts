@@ -1,5 +1,7 @@
 /** Variants that make a group member, a transactional id or a client wait forever. */
+
 import { ErrorCode } from "../../protocol/errors.ts";
+import { DELETE_TOPICS } from "../kafka/zookeeper/paths.ts";
 import type { VariantEntry } from "./entry.ts";
 
 export const WAITING_VARIANTS = {
@@ -62,7 +64,7 @@ export const WAITING_VARIANTS = {
   "silent-leader-waited-for": {
     description: "The group waits forever for members that never send SyncGroup",
     source: "KAFKA-12890 [GRP-42]",
-    caughtBy: ["Convergence"],
+    caughtBy: ["RebalancesEnd", "Convergence"],
     tier: 2,
     needs: ["drop-messages"],
     concerns: "group",
@@ -99,7 +101,7 @@ export const WAITING_VARIANTS = {
   "refused-marker-forgotten": {
     description: "A marker is not retried after a partition temporarily rejects it",
     source: "KAFKA-9749, KAFKA-16352 [TXN-22]",
-    caughtBy: ["EverybodyGoesOn", "DecisionsCarriedOut"],
+    caughtBy: ["MarkersSent", "EverybodyGoesOn", "DecisionsCarriedOut"],
     tier: 1,
     needs: ["kill"],
     concerns: "transactions",
@@ -266,5 +268,55 @@ export const WAITING_VARIANTS = {
     tier: 3,
     needs: ["partition"],
     replaces: { producer: { expiresBatches: () => false } },
+  },
+  "lag-checked-too-rarely": {
+    description: "A leader looks for lagging followers only after twice replica.lag.time.max.ms",
+    source: "[REP-52]",
+    caughtBy: ["LeadersWatchForLag"],
+    tier: 1,
+    needs: [],
+    replaces: { replica: { lagCheckPeriodMs: (lagTimeMaxMs) => 2 * lagTimeMaxMs } },
+  },
+  "broker-backs-off-too-long": {
+    description: "After a heartbeat has failed, a broker waits ten intervals before the next one",
+    source: "[BRK-7]",
+    caughtBy: ["BrokersKeepHeartbeating"],
+    tier: 1,
+    needs: ["partition"],
+    replaces: { quorumController: { heartbeatBackoff: (interval) => 10 * interval } },
+  },
+  "candidate-backs-off-too-long": {
+    description: "A candidate that has lost an election waits ten times the longest backoff",
+    source: "[KRA-7]",
+    caughtBy: ["ElectionsRepeated"],
+    tier: 1,
+    needs: ["partition"],
+    replaces: { quorum: { pauseAfterLoss: (_attempt, longestMs) => 10 * longestMs } },
+  },
+  "deletion-requests-unhandled": {
+    description: "A controller ignores the watch event for a topic that is to be deleted",
+    source: "[CTL-10]",
+    caughtBy: ["ControllerFollowsWatches"],
+    tier: 1,
+    needs: [],
+    replaces: { controller: { handlesWatch: (path) => path !== DELETE_TOPICS } },
+  },
+  "timeouts-checked-once": {
+    description: "A coordinator looks for timed-out transactions once, and never again",
+    source: "[TXN-30]",
+    caughtBy: ["TransactionTimeoutsWatched"],
+    tier: 1,
+    needs: [],
+    concerns: "transactions",
+    replaces: { transactions: { checksTimeoutsAgain: () => false } },
+  },
+  "heartbeats-too-rare": {
+    description: "A member of a group sends a heartbeat only in every third interval",
+    source: "[GRP-82], [CGP-40]",
+    caughtBy: ["MembersKeepHeartbeating"],
+    tier: 1,
+    needs: [],
+    concerns: "group",
+    replaces: { consumer: { heartbeatDelayMs: (intervalMs) => 3 * intervalMs } },
   },
 } as const satisfies { readonly [id: string]: VariantEntry };

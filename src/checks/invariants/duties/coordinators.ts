@@ -22,14 +22,15 @@ export const COORDINATOR_DUTIES = {
       `${UNHINDERED}, its log directories are healthy, and ${METADATA_KEPT}`,
     ),
     SilentMembersRemoved: stepRule(
-      "The coordinator of a classic group removes a member that has sent nothing for its session timeout since its last heartbeat.",
-      "[GRP-46], [GRP-47]",
+      "A group coordinator removes a member that has sent nothing for its session timeout since its last heartbeat.",
+      "[GRP-46], [GRP-47], [CGP-14]",
       UNHINDERED,
     ),
   },
   watch(context) {
     watchLoading(context);
     watchSessions(context);
+    watchConsumerSessions(context);
   },
 } satisfies Invariants;
 
@@ -127,4 +128,36 @@ function watchSessions(context: CheckContext): void {
     observers.on(kind, (_, node, at) => deadlines.endAll(node, at));
   }
   observers.onStep("ConsumerGroupUpdated", (_, node, at) => deadlines.endAll(node, at));
+}
+
+/** The same for members on the consumer protocol (KIP-848), whose timeout the broker sets. */
+function watchConsumerSessions(context: CheckContext): void {
+  const { observers } = context;
+  const deadlines = new Deadlines<string>(context, "SilentMembersRemoved");
+  const brokers = trackBrokers(context, deadlines, (broker) => broker);
+  /** The member whose heartbeat is being handled right now. */
+  let sender: string | null = null;
+
+  function renew(group: string, memberId: string, node: number, since: Micros): void {
+    const state = brokers.get(node);
+    if (state === undefined) return;
+    const within = state.config["group.consumer.session.timeout.ms"] * MILLISECOND;
+    const omission = () =>
+      `broker ${state.broker} has not removed ${memberId} from ${group}, which has been silent`;
+    deadlines.begin(node, memberId, { since, within, omission });
+  }
+
+  observers.onStep("RequestHandled", ({ frame, isDone }, node, at) => {
+    if (isDone || frame.api !== "ConsumerGroupHeartbeat") return;
+    sender = frame.body.memberId;
+    if (deadlines.has(node, sender)) renew(frame.body.groupId, sender, node, at);
+  });
+  observers.on("MemberReconciled", ({ group, member: { memberId } }, node, at) => {
+    if (memberId === sender && !deadlines.has(node, memberId)) renew(group, memberId, node, at);
+  });
+  observers.on("MemberRemoved", ({ member }, node, at) => deadlines.end(node, member.memberId, at));
+  // Loading a group renews all its sessions [CRT-6].
+  for (const kind of ["CoordinatorLoaded", "CoordinatorUnloaded"] as const) {
+    observers.on(kind, (_, node, at) => deadlines.endAll(node, at));
+  }
 }

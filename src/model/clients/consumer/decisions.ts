@@ -53,6 +53,9 @@ export const CONSUMER = {
   /** True if a new owner starts at the group's committed offset [CON-1]. */
   beginsAtCommitted: (): boolean => true,
 
+  /** The time from one heartbeat to the next [GRP-82, CGP-40]. */
+  heartbeatDelayMs: (intervalMs: number): number => intervalMs,
+
   /** True if the member retries a failed JoinGroup [GRP-86]. */
   joinsAgain: (): boolean => true,
 

@@ -10,6 +10,7 @@ import type {
 } from "../../../protocol/messages/control.ts";
 import { MILLISECOND, type ProcessContext, type Timer } from "../../../sim/index.ts";
 import type { IsrChanger, IsrProposal, IsrResponse } from "../contracts.ts";
+import type { IsrProposalsSent } from "../duty-steps.ts";
 import type { ReplicaDecisions } from "../replica/decisions.ts";
 import type { ControllerRequests } from "./control-plane.ts";
 
@@ -27,6 +28,7 @@ interface Pending {
 }
 
 export class AlterPartitionManager implements IsrChanger {
+  readonly #context: ProcessContext;
   readonly #brokerId: number;
   readonly #brokerEpoch: () => number;
   readonly #controller: ControllerRequests;
@@ -45,6 +47,7 @@ export class AlterPartitionManager implements IsrChanger {
     controller: ControllerRequests,
     decisions: ReplicaDecisions,
   ) {
+    this.#context = context;
     this.#decisions = decisions;
     this.#brokerId = brokerId;
     this.#brokerEpoch = brokerEpoch;
@@ -70,8 +73,10 @@ export class AlterPartitionManager implements IsrChanger {
       brokerEpoch: this.#brokerEpoch(),
       topics: groupByTopic(sent),
     };
+    this.#report(false);
     this.#controller.send("AlterPartition", request, (response) => {
       this.#inFlight = false;
+      if (response?.errorCode !== ErrorCode.NONE) this.#report(true);
       if (response === null && !this.#decisions.repeatsProposals()) return;
       if (response === null || response.errorCode !== ErrorCode.NONE) {
         // Resend everything to the controller at that time.
@@ -81,6 +86,10 @@ export class AlterPartitionManager implements IsrChanger {
       this.#deliver(response);
       if (!this.#retry.armed) this.#send();
     });
+  }
+
+  #report(hasFailed: boolean): void {
+    this.#context.observeStep<IsrProposalsSent>({ kind: "IsrProposalsSent", hasFailed });
   }
 
   #deliver(response: AlterPartitionResponse): void {

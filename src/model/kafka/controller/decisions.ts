@@ -61,6 +61,9 @@ export const CONTROLLER = {
    */
   sendsAllRoles: (): boolean => true,
 
+  /** True if a change to the children of this znode is queued as an event [CTL-10]. */
+  handlesWatch: (_path: string): boolean => true,
+
   /** True if a request to a broker is retried until it gets a response. */
   repeatsRequests: (): boolean => true,
   refuseControl,

@@ -44,7 +44,9 @@ export function* takeOver(runtime: ControllerRuntime, events: ControllerEvents):
   // 2: the reads below set the watches
   const { access } = store;
   const on = (path: string, event: string, run: () => Flow<void>) =>
-    access.registerChildHandler(path, () => runtime.enqueue(event, run));
+    access.registerChildHandler(path, () => {
+      if (runtime.decisions.handlesWatch(path)) runtime.enqueue(event, run);
+    });
   on(paths.BROKER_IDS, "BrokerChange", () => brokers.changed());
   on(paths.TOPICS, "TopicChange", () => topics.changed());
   on(paths.ISR_CHANGES, "IsrChangeNotification", () => isr.notified());

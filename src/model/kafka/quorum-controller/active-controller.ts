@@ -19,6 +19,7 @@ import type {
 } from "../../protocol/controller-service.ts";
 import type { MetadataRecord } from "../../protocol/metadata-records.ts";
 import { ALL_BROKERS } from "../broker-settings.ts";
+import type { ControllerActivated, ControllerTaskFailed, MetadataDecided } from "../duty-steps.ts";
 import type { MetadataImage } from "../metadata/image.ts";
 import type { KafkaObservation } from "../observations.ts";
 import type { RaftNode } from "../quorum/raft-node.ts";
@@ -93,6 +94,9 @@ export class ActiveController {
 
   /** Writes the metadata version first, unless a previous controller committed it [QCT-11]. */
   start(): void {
+    const brokers = [...this.#image.brokers.values()];
+    const unfenced = brokers.filter(({ fenced }) => !fenced).map(({ id }) => id);
+    this.#term.context.observeStep<ControllerActivated>({ kind: "ControllerActivated", unfenced });
     this.#event(() => {
       if (!this.#image.features.has("metadata.version")) this.#write(this.#firstRecords());
     });
@@ -204,7 +208,10 @@ export class ActiveController {
       this.#armElections();
     } catch (error) {
       if (error instanceof ControllerFault) {
-        if (caller === undefined && !this.#term.decisions.isDeposedByOwnFaults()) return;
+        if (caller === undefined && !this.#term.decisions.isDeposedByOwnFaults()) {
+          this.#term.context.observeStep<ControllerTaskFailed>({ kind: "ControllerTaskFailed" });
+          return;
+        }
         this.#isFaulty = true;
         const { id: broker, context } = this.#term;
         const reason = error.message;
@@ -226,6 +233,7 @@ export class ActiveController {
     context.assert(!this.#over, "a controller writes nothing after it has resigned");
     if (!raft.append(epoch, records)) throw new NotLeading();
     for (const record of records) this.#image.apply(record);
+    context.observeStep<MetadataDecided>({ kind: "MetadataDecided", records });
     if (facts.length === 0) return;
     const notify = () => {
       for (const fact of facts) context.observe(fact);

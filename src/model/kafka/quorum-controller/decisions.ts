@@ -49,6 +49,9 @@ export const QUORUM_CONTROLLER = {
   /** True if a heartbeat renews the session even if it waited too long in the queue [QCT-6]. */
   countsHeartbeat: (_isExpired: boolean): boolean => true,
 
+  /** How long a broker waits after a heartbeat that failed [BRK-7]. */
+  heartbeatBackoff: (interval: Micros): Micros => interval,
+
   /** The offset that a broker must reach to be unfenced: its own registration [BRK-8]. */
   offsetToUnfence: (registeredAt: number, _committed: number): number => registeredAt,
 

@@ -10,6 +10,7 @@ import type { ControllerRequest } from "../../protocol/controller-service.ts";
 import type { MetadataBatch, MetadataSnapshot } from "../../protocol/metadata-records.ts";
 import type { BrokerConfig } from "../config.ts";
 import type { KafkaDecisions } from "../decisions.ts";
+import type { ControllerConfigured } from "../duty-steps.ts";
 import { MetadataImage } from "../metadata/image.ts";
 import { imageOf } from "../metadata/snapshot.ts";
 import { SnapshotGenerator } from "../metadata/snapshot-generator.ts";
@@ -60,6 +61,8 @@ export class QuorumController implements Process, QuorumListener, SharedQuorumNo
   constructor(context: ProcessContext, options: ControllerOptions) {
     this.#context = context;
     this.#options = options;
+    const { id: controller, config } = options;
+    context.observeStep<ControllerConfigured>({ kind: "ControllerConfigured", controller, config });
     this.#decisions = kafkaDecisions(options.config, options.replaced);
     this.raft = new RaftNode({ ...options, context, decisions: this.#decisions.quorum }, this);
     this.#snapshots = new SnapshotGenerator(context, options.config, (snapshot) =>

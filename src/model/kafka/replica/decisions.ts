@@ -101,6 +101,9 @@ export const REPLICA = {
   movesHighWatermark: (candidate: number, highWatermark: number): boolean =>
     candidate > highWatermark,
 
+  /** How often a leader looks for followers that lag [REP-52]. */
+  lagCheckPeriodMs: (lagTimeMaxMs: number): number => lagTimeMaxMs / 2,
+
   membersToRemove,
   mayJoin,
 

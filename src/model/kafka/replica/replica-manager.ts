@@ -364,7 +364,8 @@ export class ReplicaManager implements DataPlane {
   // --- periodic tasks, shutdown and failure ------------------------------------------------------
 
   #armIsrTimer(): void {
-    this.#isrTimer.set(this.#options.config["replica.lag.time.max.ms"] * 500);
+    const { config, decisions } = this.#options;
+    this.#isrTimer.set(decisions.lagCheckPeriodMs(config["replica.lag.time.max.ms"]) * 1000);
   }
 
   /** Shrinks the ISRs of the partitions that this broker leads [REP-52]. */

@@ -16,6 +16,7 @@ import type {
   ZooKeeperClient,
 } from "../../zookeeper/client-api.ts";
 import { ZkCode } from "../../zookeeper/txn.ts";
+import type { ChildWatchReceived, ZooKeeperAwaited } from "../duty-steps.ts";
 
 export type ZkRequest =
   | MultiOp
@@ -190,7 +191,14 @@ export class ZooKeeperAccess {
   }
 
   *#reconnected(): Flow<boolean> {
-    return (yield* this.#session.whenConnected()) === "connected";
+    this.#reportWait(false);
+    const state = yield* this.#session.whenConnected();
+    this.#reportWait(true);
+    return state === "connected";
+  }
+
+  #reportWait(isDone: boolean): void {
+    this.#context.observeStep<ZooKeeperAwaited>({ kind: "ZooKeeperAwaited", isDone });
   }
 
   /** Waits for an in-flight slot, first come first served. */
@@ -200,7 +208,9 @@ export class ZooKeeperAccess {
       this.#waiting.push(turn);
       yield* turn.wait();
     } else this.#inFlight++;
+    this.#reportWait(false);
     const response = yield* this.#execute(request);
+    this.#reportWait(true);
     const next = this.#waiting.shift();
     if (next !== undefined) next.resolve();
     else this.#inFlight--;
@@ -257,6 +267,10 @@ export class ZooKeeperAccess {
 
   #notify(event: WatchEvent): void {
     if (event.type === "NodeChildrenChanged") {
+      this.#context.observeStep<ChildWatchReceived>({
+        kind: "ChildWatchReceived",
+        path: event.path,
+      });
       this.#childHandlers.get(event.path)?.();
       return;
     }

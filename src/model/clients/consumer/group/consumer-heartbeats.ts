@@ -2,6 +2,7 @@
  * The background thread of a member on the consumer protocol (KIP-848). Its heartbeats join the
  * group, receive assignments, acknowledge them, and leave [CGP-40..42, CGP-47].
  */
+
 import { LEAVE_EPOCH, NO_GENERATION, STATIC_LEAVE_EPOCH } from "../../../../protocol/constants.ts";
 import { ErrorCode, errorName, isRetriable } from "../../../../protocol/errors.ts";
 import type {
@@ -20,6 +21,7 @@ import type { KafkaClientError } from "../../api.ts";
 import { brokerError } from "../../errors.ts";
 import { observe } from "../../observe.ts";
 import type { CoordinatorLink } from "./coordinator-link.ts";
+import { reportAccepted, reportTried } from "./heartbeat-steps.ts";
 import { commitFailed, type Generation, type Membership } from "./member-state.ts";
 import type { GroupClientParts } from "./starts.ts";
 import type { Topics } from "./topics.ts";
@@ -98,6 +100,7 @@ export class ConsumerHeartbeats implements Membership {
     const maxPollIntervalMs = config["max.poll.interval.ms"];
     const pollDeadline = this.#lastPollAt + maxPollIntervalMs * MILLISECOND;
     const isDue = now >= pollDeadline || (now >= this.#sendAt && !this.#isInFlight);
+    if (isDue) reportTried(network.context, consumer);
     this.#awaitsLink = isDue && !this.#link.ready();
     if (this.#awaitsLink) {
       this.#timer.set(this.#backoff);
@@ -156,15 +159,18 @@ export class ConsumerHeartbeats implements Membership {
   }
 
   #accepted({ memberEpoch, heartbeatIntervalMs, assignment }: Response, sentAt: Micros): void {
+    const { network, clientId, decisions } = this.#parts;
+    reportAccepted(network.context, clientId, heartbeatIntervalMs);
     this.phase = "member";
     if (memberEpoch !== this.generation.id)
       this.generation = { ...this.generation, id: memberEpoch };
-    if (!this.#sendsOwned) this.#sendAt = sentAt + heartbeatIntervalMs * MILLISECOND;
+    if (!this.#sendsOwned)
+      this.#sendAt = sentAt + decisions.heartbeatDelayMs(heartbeatIntervalMs) * MILLISECOND;
     if (assignment === null) return;
     const target = partitionKeys(assignment.topicPartitions);
     if (this.target !== null && sameItems(target, this.target)) return;
     this.target = target;
-    if (!this.#parts.decisions.revokesBeforeAcknowledging()) {
+    if (!decisions.revokesBeforeAcknowledging()) {
       this.owned = target;
       this.#sendsOwned = true;
       this.#sendAt = 0;
@@ -192,6 +198,7 @@ export class ConsumerHeartbeats implements Membership {
   }
 
   #drop(): void {
+    reportTried(this.#parts.network.context, this.#parts.clientId);
     this.phase = "out";
     this.term++;
     this.generation = { ...this.generation, id: NO_GENERATION };

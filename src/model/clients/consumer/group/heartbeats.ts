@@ -14,6 +14,7 @@ import type { ConsumerConfig } from "../../config.ts";
 import { observe } from "../../observe.ts";
 import type { ConsumerDecisions } from "../decisions.ts";
 import type { CoordinatorLink } from "./coordinator-link.ts";
+import { reportAccepted, reportTried } from "./heartbeat-steps.ts";
 import type { MemberState } from "./member-state.ts";
 
 interface HeartbeatParts {
@@ -69,16 +70,18 @@ export class Heartbeats {
   start(): void {
     const now = this.#context.now();
     this.#lastSignAt = now;
-    this.#sendAt = now + this.#config["heartbeat.interval.ms"] * MILLISECOND;
+    this.#sendAt = now + this.#interval;
+    reportTried(this.#context, this.#clientId);
     this.#run();
   }
 
   /** Does the work that is due and sleeps until the next deadline. Also called on network events. */
   #run(): void {
     this.#timer.cancel();
-    if (!this.#running) return;
     const now = this.#context.now();
     const pollDeadline = this.#lastPollAt + this.#config["max.poll.interval.ms"] * MILLISECOND;
+    if (!this.#running || now >= pollDeadline) reportTried(this.#context, this.#clientId);
+    if (!this.#running) return;
     if (now >= pollDeadline) {
       // Java's thread finds a coordinator before it checks the poll timeout, so LeaveGroup can be
       // sent.
@@ -103,11 +106,16 @@ export class Heartbeats {
     }
     const sessionDeadline = this.#lastSignAt + session;
     if (now >= this.#sendAt && !this.#inFlight) {
+      reportTried(this.#context, this.#clientId);
       if (this.#link.ready()) this.#send(now);
       else this.#sendAt = now + this.#retryBackoff;
     }
     const next = this.#inFlight ? sessionDeadline : Math.min(this.#sendAt, sessionDeadline);
     this.#timer.set(Math.max(Math.min(next, pollDeadline) - now, MILLISECOND));
+  }
+
+  get #interval(): Micros {
+    return this.#decisions.heartbeatDelayMs(this.#config["heartbeat.interval.ms"]) * MILLISECOND;
   }
 
   get #retryBackoff(): Micros {
@@ -117,7 +125,7 @@ export class Heartbeats {
   #send(now: Micros): void {
     const requested = this.#state.generation;
     this.#inFlight = true;
-    this.#sendAt = now + this.#config["heartbeat.interval.ms"] * MILLISECOND;
+    this.#sendAt = now + this.#interval;
     const body = this.#state.identity(this.#config["group.id"], this.#instanceId);
     this.#link.request("Heartbeat", body, (response) => {
       this.#inFlight = false;
@@ -138,6 +146,7 @@ export class Heartbeats {
         this.#lastSignAt = this.#context.now();
         return;
       case ErrorCode.NONE:
+        reportAccepted(this.#context, this.#clientId, this.#config["heartbeat.interval.ms"]);
         this.#lastSignAt = this.#context.now();
         return;
       case ErrorCode.ILLEGAL_GENERATION:
@@ -177,6 +186,7 @@ export class Heartbeats {
   }
 
   close(): void {
+    reportTried(this.#context, this.#clientId);
     this.#timer.cancel();
   }
 }

@@ -14,6 +14,7 @@ import {
   type Timer,
 } from "../../../../sim/index.ts";
 import type { BrokerHeartbeatResponse } from "../../../protocol/quorum-messages.ts";
+import type { BrokerHeartbeatStarted } from "../../duty-steps.ts";
 import type { LogHome } from "../../log/log-identity.ts";
 import type { KafkaObservation } from "../../observations.ts";
 import type { ControlPlaneParts } from "../control-plane.ts";
@@ -142,13 +143,15 @@ export class BrokerLifecycle {
       wantShutDown: this.#stops,
       offlineReplicas: offlineReplicas(),
     };
+    this.#context.observeStep<BrokerHeartbeatStarted>({ kind: "BrokerHeartbeatStarted" });
     const reported = [...this.#unreported];
     forwarder.send("BrokerHeartbeat", request, this.#limitMs, (response) => {
       this.#isRequesting = false;
       if (response === null || response.errorCode !== ErrorCode.NONE) {
         // Even if another broker took over its id, it keeps retrying and never registers again
         // (known weakness) [BRK-7].
-        this.#heartbeat.set(this.#interval);
+        const { heartbeatBackoff } = this.#parts.decisions.quorumController;
+        this.#heartbeat.set(heartbeatBackoff(this.#interval));
         return;
       }
       for (const directory of reported) this.#unreported.delete(directory);

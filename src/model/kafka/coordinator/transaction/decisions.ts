@@ -25,6 +25,9 @@ export const TRANSACTIONS = {
   /** True if timed-out transactions are aborted [TXN-30]. */
   abortsOverdue: (): boolean => true,
 
+  /** True if the check for timed-out transactions is periodic [TXN-30]. */
+  checksTimeoutsAgain: (): boolean => true,
+
   // --- markers ------------------------------------------------------------------------------------
 
   acksOfMarker: (): number => ALL,

@@ -12,6 +12,7 @@ import type { WritableTxnMarker } from "../../../../protocol/messages/control.ts
 import type { TopicPartitions } from "../../../../protocol/messages/transactions.ts";
 import { MILLISECOND } from "../../../../sim/index.ts";
 import type { BrokerChannel } from "../../contracts.ts";
+import type { MarkersProgressed } from "../../duty-steps.ts";
 import { assertMayWriteMarkers } from "./assertions.ts";
 import type { PartitionTakenForDeleted } from "./observations.ts";
 import type { TransactionLog } from "./transaction-log.ts";
@@ -85,6 +86,11 @@ export class MarkerSender {
     for (const { channel } of this.#destinations.values()) channel.close();
   }
 
+  #report({ transaction }: Ending, event: MarkersProgressed["event"]): void {
+    const step = { transactionalId: transaction.id, event };
+    this.#parts.context.observeStep<MarkersProgressed>({ kind: "MarkersProgressed", ...step });
+  }
+
   #isLive(ending: Ending): boolean {
     return this.#endings.get(ending.transaction.id) === ending;
   }
@@ -117,8 +123,10 @@ export class MarkerSender {
         ending,
         topics: [...of].map(([name, partitions]) => ({ name, partitions })),
       };
-      if (broker === LEADERLESS) this.#leaderless.push(marker);
-      else {
+      if (broker === LEADERLESS) {
+        this.#leaderless.push(marker);
+        this.#report(ending, "no leader");
+      } else {
         const destination = this.#destination(broker);
         destination.waiting.push(marker);
         this.#send(destination);
@@ -163,6 +171,7 @@ export class MarkerSender {
     destination.waiting = [];
     if (sent.length === 0) return;
     destination.inFlight = true;
+    for (const { ending } of sent) this.#report(ending, "sent");
     const timeoutMs = this.#parts.config["request.timeout.ms"];
     const body = { markers: sent.map(writable) };
     destination.channel.send("WriteTxnMarkers", body, timeoutMs, (response) => {
@@ -191,6 +200,7 @@ export class MarkerSender {
         else if (isFenced(errorCode)) {
           // Fenced by a newer epoch. The id stays pending until its partition gets another
           // coordinator (known weakness).
+          this.#report(ending, "fenced");
           this.#endings.delete(ending.transaction.id);
           return;
         } else if (decisions.repeatsMarker(errorCode))
@@ -230,6 +240,7 @@ export class MarkerSender {
     const { transaction } = ending;
     if (!this.#isLive(ending) || transaction.current.topics.length > 0) return;
     this.#endings.delete(transaction.id);
+    this.#report(ending, "all written");
     this.#complete(ending);
   }
 

@@ -2,6 +2,7 @@
 
 import { ErrorCode } from "../../../../protocol/errors.ts";
 import type { Timer } from "../../../../sim/index.ts";
+import type { TransactionsScanned } from "../../duty-steps.ts";
 import type { TransactionTimeoutChecked } from "../steps.ts";
 import type { TransactionEnding } from "./transaction-ending.ts";
 import type { TransactionLog } from "./transaction-log.ts";
@@ -71,7 +72,8 @@ export class TransactionExpiry {
       });
       if (isAborted) this.#ending.fence(home, transaction, () => {});
     }
-    this.#armTimeouts();
+    context.observeStep<TransactionsScanned>({ kind: "TransactionsScanned" });
+    if (decisions.checksTimeoutsAgain()) this.#armTimeouts();
   }
 
   #removeExpired(): void {
