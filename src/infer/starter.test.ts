@@ -42,6 +42,14 @@ it("starts Python programs as their Dockerfile or their framework does", () => {
   ]);
 });
 
+it("renames an application whose folder has a name that other machines use", () => {
+  const files = {
+    "http/Dockerfile": 'FROM python\nCMD ["python", "work.py"]',
+    "http/work.py": "from kafka import KafkaConsumer",
+  };
+  expect(scenarioOf(starter(files)).apps.map(({ name }) => name)).toEqual(["http-app"]);
+});
+
 it("leaves out a benchmark with a Dockerfile, and a script that resets the database", () => {
   const files = {
     "benchmark/Dockerfile": 'FROM python\nCMD ["python", "run.py"]',

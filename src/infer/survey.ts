@@ -1,6 +1,6 @@
 /** Surveys a project's files, before anything is built or run. */
 import { basename, posix } from "node:path";
-import { nameOfModule } from "../scenario/apps-schema.ts";
+import { nameOfModule, RESERVED_NAME } from "../scenario/apps-schema.ts";
 import {
   type ComposeService,
   composeServices,
@@ -86,7 +86,8 @@ function applicationsOf(
     const service =
       serviceOfModule(compose, isAlone ? folder : path, plain) ??
       compose.find(({ name, folders }) => name === word && folders.includes(folder));
-    const wanted = service === undefined ? plain : nameOfModule(service.name);
+    const found = service === undefined ? plain : nameOfModule(service.name);
+    const wanted = RESERVED_NAME.test(found) ? `${found}-app` : found;
     const name = names.includes(wanted)
       ? `${wanted}-${String.fromCharCode(97 + (names.length % 26))}`
       : wanted;

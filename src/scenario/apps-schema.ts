@@ -81,6 +81,9 @@ export function checksSchema() {
     );
 }
 
+/** Application names whose instances would have the names of other machines, such as `b1` or `p1`. */
+export const RESERVED_NAME = /^(b|zk|ctl|p|c|t|s|check|http|internet)$/;
+
 /** Derives a valid machine name from the first argument that looks like a file, or else from the program. */
 export function nameOfCommand(command: readonly string[]): string {
   const script = command.slice(1).find((word) => /^[\w./][\w./-]*\.[a-z]+$/.test(word));
