@@ -37,7 +37,7 @@ const PROJECTS = {
     "src/campaign/{queue,runners,worker}.test.ts",
     "src/real-kafka/install/{changed-classes,installation,keeper}.test.ts",
     "src/**/*.browser.test.ts",
-    "tidy/{docs,package,serving}.test.ts",
+    "tidy/{docs,guides,package,serving}.test.ts",
   ],
   unit: ["{src,scenarios,tidy}/**/*.test.ts"],
 };

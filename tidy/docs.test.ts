@@ -23,6 +23,8 @@ const FILES = [
       .map((name) => join(folder, name)),
   ),
 ];
+/** guides.test.ts runs what the guides show. */
+const WITHOUT_GUIDES = FILES.filter((file) => !file.startsWith("docs/guides/"));
 
 function blocks(file: string, language: string): string[] {
   const text = readFileSync(join(ROOT, file), "utf8");
@@ -33,7 +35,7 @@ function blocks(file: string, language: string): string[] {
 
 /** The scenario files that the documentation shows, written to the folder in which its commands run. */
 const folder = new TestFolder();
-const scenarios = FILES.flatMap((file) =>
+const scenarios = WITHOUT_GUIDES.flatMap((file) =>
   blocks(file, "yaml")
     .filter((text) => text.startsWith("name:"))
     .map((text) => {
@@ -60,11 +62,11 @@ describe("scenarios in the documents", () => {
 });
 
 describe("commands in the documents", () => {
-  const outputs = FILES.flatMap((file) =>
+  const outputs = WITHOUT_GUIDES.flatMap((file) =>
     shownIn(readFileSync(join(ROOT, file), "utf8")).map((one) => ({ file, ...one })),
   );
   const isShown = (line: string) => outputs.some(({ command }) => command === `npx trial ${line}`);
-  const commands = FILES.flatMap((file) =>
+  const commands = WITHOUT_GUIDES.flatMap((file) =>
     blocks(file, "sh").flatMap((block) =>
       [...block.matchAll(/^npx trial (.*)$/gm)]
         .map((match) => ({ file, line: (match[1] as string).trim() }))
@@ -76,7 +78,7 @@ describe("commands in the documents", () => {
     await checkDocumentedCommand(folder, line);
   });
 
-  const hunts = FILES.flatMap((file) =>
+  const hunts = WITHOUT_GUIDES.flatMap((file) =>
     [
       ...readFileSync(join(ROOT, file), "utf8").matchAll(
         /npx trial (run swarm [^`\n]*--variant [^`\n]+)/g,
@@ -138,7 +140,9 @@ describe("TypeScript in the documents", () => {
   const ofLibrary = examples.filter(
     (text) => !/["`]examples\/(go|lock|orders|outbox|payments|postgres|python)\//.test(text),
   );
-  const typescript = FILES.flatMap((file) => blocks(file, "ts").map((text) => ({ file, text })));
+  const typescript = WITHOUT_GUIDES.flatMap((file) =>
+    blocks(file, "ts").map((text) => ({ file, text })),
+  );
 
   it.each(typescript)("an example of $file is a file of examples/, which is run", ({ text }) => {
     expect(examples).toContain(text);

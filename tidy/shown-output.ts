@@ -38,22 +38,29 @@ export function missingLine(shown: string, printed: string): string | null {
 export function rewritten(document: string, print: ReadonlyMap<string, string>): string {
   return document.replace(BLOCKS, (whole, command: string, text: string) => {
     const printed = print.get(command);
-    if (printed === undefined || missingLine(text, printed) === null) return whole;
-    const lines = linesOf(printed);
-    let at = 0;
-    const parts = partsOf(text).map((part) => {
-      // A part starts at the first line that resembles its previous first line.
-      const found = lines.findIndex((line, i) => i >= at && alike(line, part[0] as string));
-      if (found < 0) throw new Error(`${command} prints nothing like "${part[0]}"`);
-      at = found + part.length;
-      return lines.slice(found, at).join("\n");
-    });
-    const [first = "", last = ""] = [linesOf(text)[0], linesOf(text).at(-1)];
-    const body = parts.join("\n...\n");
-    const before = LEFT_OUT.test(first) ? "...\n" : "";
-    const after = LEFT_OUT.test(last) ? "\n..." : "";
-    return whole.replace(text, () => `${before}${body}${after}\n`);
+    if (printed === undefined) return whole;
+    return whole.replace(text, () => refreshed(text, printed, command));
   });
+}
+
+/** Updates one excerpt with what its command has printed, keeping its length. */
+export function refreshed(shown: string, printed: string, command: string): string {
+  if (missingLine(shown, printed) === null) return shown;
+  const lines = linesOf(printed);
+  let at = 0;
+  const parts = partsOf(shown).map((part) => {
+    // A part starts at its previous first line, or else at the first line that resembles it.
+    const same = lines.indexOf(part[0] as string, at);
+    const found =
+      same >= 0 ? same : lines.findIndex((line, i) => i >= at && alike(line, part[0] as string));
+    if (found < 0) throw new Error(`${command} prints nothing like "${part[0]}"`);
+    at = found + part.length;
+    return lines.slice(found, at).join("\n");
+  });
+  const [first = "", last = ""] = [linesOf(shown)[0], linesOf(shown).at(-1)];
+  const before = LEFT_OUT.test(first) ? "...\n" : "";
+  const after = LEFT_OUT.test(last) ? "\n..." : "";
+  return `${before}${parts.join("\n...\n")}${after}\n`;
 }
 
 function alike(line: string, former: string): boolean {
