@@ -22,6 +22,7 @@ import type { QuorumControllerRuntime } from "../../../model/kafka/quorum-contro
 import { kafkaDecisions } from "../../../model/kafka/releases.ts";
 import { replacedBy, type VariantId } from "../../../model/variants/registry.ts";
 import { RECOVERED } from "../../../protocol/constants.ts";
+import { AssertionFailed, type ProcessContext } from "../../../sim/index.ts";
 import type { Machine } from "../machine.ts";
 
 export interface PartitionSizes {
@@ -155,6 +156,14 @@ function stepsOf(
 ): Machine<PartitionState>["steps"] {
   const variant = replacedBy(options.variant ?? null);
   const { quorumController: decisions } = kafkaDecisions(config, variant);
+  // These decisions use neither time nor randomness, and no check watches their steps.
+  const context: Pick<ProcessContext, "observeStep" | "assert"> = {
+    observeStep() {},
+    assert(holds, sentence) {
+      // As in a trial, a planted bug is left to the checks.
+      if (!holds && options.variant == null) throw new AssertionFailed(sentence);
+    },
+  };
   /** Runs a controller decision and applies the resulting records immediately. */
   function decide(
     state: PartitionState,
@@ -165,8 +174,7 @@ function stepsOf(
     image.topicIds.set(TOPIC, TOPIC);
     for (const broker of state.brokers) image.brokers.set(broker.id, broker);
     const runtime: QuorumControllerRuntime = {
-      // These decisions use neither time nor randomness, and no check watches their steps.
-      context: { observeStep() {} } as never,
+      context: context as ProcessContext,
       id: -1,
       config,
       decisions,
