@@ -150,7 +150,8 @@ function linesAround(title: string, measured: MeasuredCells, table: Table.Table)
     `  ${"ok".padEnd(6)}no acknowledged record was lost in ${plural(measured.seeds, "seed")}`,
     "  A code means that records were lost, and gives the reason:",
     ...clausesOf(measured).map(([clause, reason]) => `  ${clause.padEnd(6)}${reason}`),
-    "  --json has the seed and command for each loss. See docs/reference/guarantees.md.",
+    "  --json has the seed and command for each loss.",
+    "  docs/reference/guarantees.md explains the codes.",
   ];
 }
 
