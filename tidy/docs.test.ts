@@ -115,7 +115,7 @@ describe("links in the documents", () => {
     [...readFileSync(path, "utf8").matchAll(/^#+ (.*)$/gm)].map(([, text]) => anchorOf(text ?? ""));
 
   it.each(FILES)("%s", (file) => {
-    const text = readFileSync(join(ROOT, file), "utf8");
+    const text = readFileSync(join(ROOT, file), "utf8").replace(/^```[\s\S]*?^```/gm, "");
     for (const [, target = "", anchor] of text.matchAll(/\]\(([^)#]*)(?:#([^)]+))?\)/g)) {
       if (/^https?:/.test(target)) continue;
       const path = target === "" ? join(ROOT, file) : resolve(ROOT, dirname(file), target);

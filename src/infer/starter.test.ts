@@ -44,8 +44,8 @@ it("starts Python programs as their Dockerfile or their framework does", () => {
 
 it("renames an application whose folder has a name that other machines use", () => {
   const files = {
-    "http/Dockerfile": 'FROM python\nCMD ["python", "work.py"]',
-    "http/work.py": "from kafka import KafkaConsumer",
+    "http/Dockerfile": 'FROM python\nCMD ["python", "main.py"]',
+    "http/main.py": "from kafka import KafkaConsumer",
   };
   expect(scenarioOf(starter(files)).apps.map(({ name }) => name)).toEqual(["http-app"]);
 });
