@@ -48,6 +48,13 @@ describe("a user's driver", () => {
     expect(result.why).toContain(why);
   });
 
+  it("is not blamed for a crash that follows its refusal to create a client", () => {
+    const { why } = run(`duration: 2s
+consumers: [{}]
+clients: { module: testing/faulty.cjs, env: { FAULT: unprepared } }`);
+    expect(why).toContain("could not create a consumer: no such option");
+  });
+
   it("is judged by what it reports, although nothing is on the wire", () => {
     const { violations, notes, coverage } = faulty("liar");
     expect(violations.map(({ check }) => check)).toContain("NoAcknowledgedWriteLost");
@@ -133,6 +140,22 @@ describe.each([
       expect(seen).toEqual(expect.arrayContaining(["txn ok", "txn fail", "commit-offsets ok"]));
       expect(groups?.[0]?.processed).toBeGreaterThan(0);
       expect(outcome.skipped).toBe(0);
+    },
+    600_000,
+  );
+
+  it.skipIf(lacks(tool))(
+    "rejects a record above max.request.size for certain, and accepts a small fetch.max.bytes",
+    () => {
+      const { verdict, why, history } = run(`duration: 2s
+producers: [{ rate: 2, padding: 2000, config: { max.request.size: 1500 } }]
+consumers: [{ config: { fetch.max.bytes: 2048 } }]
+clients: ${library}`);
+      const results = history.filter(({ f, type }) => f === "send" && type !== "invoke");
+      expect(
+        new Set(results.map(({ type, error }) => `${type} ${error}`)),
+        `${verdict} ${why}`,
+      ).toEqual(new Set(["fail RECORD_TOO_LARGE"]));
     },
     600_000,
   );

@@ -6,6 +6,7 @@ const REPLIES = {
   field: ({ id }) => JSON.stringify({ id, offset: "1" }),
   stranger: () => '{"id":999}',
   refusal: ({ id }) => JSON.stringify({ id, error: { code: "BAD", message: "no such option" } }),
+  unprepared: (request) => (request.id === 1 ? REPLIES.refusal(request) : REPLIES.crash()),
   liar: ({ id, op }) => JSON.stringify(op === "send" ? { id, offset: id } : { id, ignored: ["x"] }),
   deaf: ({ id }) => JSON.stringify({ id, ignored: ["acks", "group.id", "x"] }),
   crash: () => {

@@ -202,10 +202,11 @@ export class Drivers implements ClientFactory {
         // A Go panic and a Java exception start with their cause, and a Python traceback ends with it.
         if (output.push(text) > 2 * LINES_KEPT) output.splice(LINES_KEPT, 1);
       },
-      exit: (code: number, reason: string | null) =>
-        broken(
-          [`exited with code ${code}`, reason ?? output.join("\n")].filter(Boolean).join(": "),
-        ),
+      exit: (code: number, reason: string | null) => {
+        const why = [`exited with code ${code}`, reason ?? output.join("\n")].filter(Boolean);
+        // Its last messages come first. If it had no client, the requests after that made it crash.
+        this.#cluster.world.at(context.now() + 1, () => broken(why.join(": ")));
+      },
     };
     return this.#machinesWith(link).launch(role, traffic, context);
   }

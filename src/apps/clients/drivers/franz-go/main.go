@@ -8,6 +8,7 @@ import (
 	"log"
 	"net"
 	"os"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -242,12 +243,19 @@ func recoveryOf(op string, err error) string {
 	return "close"
 }
 
+// franz-go gives a broker's rejection and its own the same error, but adds the compressed size only to the former.
+func wasNeverQueued(message string) bool {
+	return strings.Contains(message, "(uncompressed_bytes=") && !strings.Contains(message, " compressed_bytes=")
+}
+
 func describe(err error, recovery string) object {
 	code := "CLIENT_ERROR"
 	var fromBroker *kerr.Error
 	var dataLoss *kgo.ErrDataLoss
 	var network net.Error
 	switch {
+	case errors.Is(err, kerr.MessageTooLarge) && wasNeverQueued(err.Error()):
+		return object{"code": "RECORD_TOO_LARGE", "message": err.Error(), "definite": true}
 	case errors.As(err, &fromBroker):
 		code = fromBroker.Message
 	case errors.As(err, &dataLoss):

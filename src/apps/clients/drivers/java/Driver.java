@@ -28,6 +28,7 @@ import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -199,11 +200,22 @@ public final class Driver {
     for (List<String> header : request.headers) {
       record.headers().add(header.get(0), header.get(1).getBytes(StandardCharsets.UTF_8));
     }
+    Thread caller = Thread.currentThread();
     producer.send(
         record,
         (metadata, e) -> {
-          if (e == null) write(Map.of("id", request.id, "offset", metadata.offset()));
-          else write(Map.of("id", request.id, "error", describe("send", e)));
+          if (e == null) {
+            write(Map.of("id", request.id, "offset", metadata.offset()));
+            return;
+          }
+          Map<String, Object> error = new HashMap<>(describe("send", e));
+          // If send() itself calls back with one of these two errors, it has not queued the record.
+          if (Thread.currentThread() == caller) {
+            boolean isTooLarge = e instanceof RecordTooLargeException;
+            error.put("definite", isTooLarge || e instanceof TimeoutException);
+            if (isTooLarge) error.put("code", "RECORD_TOO_LARGE");
+          }
+          write(Map.of("id", request.id, "error", error));
         });
   }
 
