@@ -34,6 +34,8 @@ export class DiskError extends Error {
 /** What power loss does to unsynced entries: keep a random prefix, lose all, or keep all. */
 export type UnsyncedOutcome = "random" | "lost" | "kept";
 
+type Damage = "rot" | "torn";
+
 /** The effect of a power loss on one file. */
 export interface PowerLoss {
   readonly path: string;
@@ -47,8 +49,8 @@ export class AppendFile<T> {
   readonly #disk: Disk;
   #entries: T[] = [];
   #sizes: number[] = [];
-  /** Indexes of entries whose checksum no longer fits. Nearly always empty. */
-  #damaged: Set<number> | null = null;
+  /** The entries whose checksum no longer fits, by index. Nearly always empty. */
+  #damaged: Map<number, Damage> | null = null;
   #bytes = 0;
   /** The number of entries guaranteed to survive power loss, from 0 to `length`. */
   #durable = 0;
@@ -97,10 +99,15 @@ export class AppendFile<T> {
     return this.#damaged === null || !this.#damaged.has(index);
   }
 
+  /** True if a power loss left only a part of the entry. */
+  isTorn(index: number): boolean {
+    return this.#damaged?.get(index) === "torn";
+  }
+
   /** The length of the intact prefix. */
   get intactLength(): number {
     if (this.#damaged === null) return this.#entries.length;
-    return Math.min(this.#entries.length, ...this.#damaged);
+    return Math.min(this.#entries.length, ...this.#damaged.keys());
   }
 
   /** Drops the entries from `length` on. This is durable immediately. */
@@ -112,7 +119,7 @@ export class AppendFile<T> {
     if (this.#durable > length) this.#durable = length;
     if (this.#claimed > length) this.#claimed = length;
     if (this.#damaged !== null) {
-      for (const index of this.#damaged) if (index >= length) this.#damaged.delete(index);
+      for (const index of this.#damaged.keys()) if (index >= length) this.#damaged.delete(index);
     }
   }
 
@@ -136,7 +143,7 @@ export class AppendFile<T> {
     const length = this.#durable + kept;
     const torn = kept < unsynced && random.chance(tearPerMille, 1000);
     this.truncate(torn ? length + 1 : length);
-    if (torn) this.damage(length);
+    if (torn) this.damage(length, "torn");
     // Everything that survives a reboot is on disk.
     this.#durable = this.#entries.length;
     this.#claimed = this.#durable;
@@ -144,9 +151,9 @@ export class AppendFile<T> {
   }
 
   /** Marks an entry as damaged by bit rot or a torn write. */
-  damage(index: number): void {
-    this.#damaged ??= new Set();
-    this.#damaged.add(index);
+  damage(index: number, how: Damage = "rot"): void {
+    this.#damaged ??= new Map();
+    if (!this.isTorn(index)) this.#damaged.set(index, how);
   }
 }
 

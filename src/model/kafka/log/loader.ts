@@ -99,10 +99,13 @@ function holesIn(segments: readonly LogSegment[]): Pick<LogLoaded, "holes"> {
   return holes.length === 0 ? {} : { holes };
 }
 
-/** A torn batch outside the scanned range survives. This happens if the disk lied about fsync. */
+/**
+ * A torn batch outside the scanned range survives. This happens if the disk lied about fsync. A batch that
+ * has rotted is no hole, wherever it is in its segment.
+ */
 function readableEnd(segment: LogSegment): number {
   const last = segment.length - 1;
-  if (last < 0 || segment.file.intact(last)) return segment.nextOffset;
+  if (last < 0 || !segment.file.isTorn(last)) return segment.nextOffset;
   return segment.batch(last).baseOffset;
 }
 

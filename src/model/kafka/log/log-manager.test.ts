@@ -72,6 +72,9 @@ describe("loading", () => {
     expect(world.read(0)).toBe("!");
     world.log.segments[0]!.file.damage(2);
     world.restart();
+    expect(loaded(world).holes).toBeUndefined();
+    world.log.segments[0]!.file.damage(2, "torn");
+    world.restart();
     expect(loaded(world)).toMatchObject({
       logEndOffset: 3,
       holes: [{ from: 2, to: 3, torn: true }],
