@@ -70,6 +70,18 @@ describe("a real follower", () => {
     expect(found()).toBe(finding);
   });
 
+  it("need not apply a response once it has started its own epoch as the leader", () => {
+    const { followers, request, respond, found } = follower();
+    request({});
+    const epochs = [
+      { epoch: 0, startOffset: 0 },
+      { epoch: 2, startOffset: 3 },
+    ];
+    followers.derived({ name: NAME, logEndOffset: 3, epochs });
+    respond(RECORDS);
+    expect(found()).toBe("");
+  });
+
   it.each([RECORDS, DIVERGES])("must not keep fetching without that truncation (%#)", (next) => {
     const { request, respond, found } = follower();
     request({});

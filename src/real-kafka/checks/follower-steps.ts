@@ -103,7 +103,12 @@ export class FollowerSteps {
   #fetched(state: ReplicaState, response: Response): void {
     const { currentLeaderEpoch, fetchOffset } = response.requested;
     const follower = this.#followerOf(nameOf(state));
+    // A new leader starts its epoch in the log and syncs that, before the probe reports its role.
+    const newest = follower.derived?.epochs.at(-1);
+    const isTakingOver =
+      newest?.startOffset === state.logEndOffset && newest.epoch > state.leaderEpoch;
     const isCurrent =
+      !isTakingOver &&
       response.leader === state.leader &&
       currentLeaderEpoch === state.leaderEpoch &&
       fetchOffset === state.logEndOffset;
