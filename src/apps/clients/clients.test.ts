@@ -145,11 +145,10 @@ describe.each([
   );
 
   it.skipIf(lacks(tool))(
-    "rejects a record above max.request.size for certain, and accepts a small fetch.max.bytes",
+    "rejects a record above max.request.size for certain",
     () => {
       const { verdict, why, history } = run(`duration: 2s
 producers: [{ rate: 2, padding: 2000, config: { max.request.size: 1500 } }]
-consumers: [{ config: { fetch.max.bytes: 2048 } }]
 clients: ${library}`);
       const results = history.filter(({ f, type }) => f === "send" && type !== "invoke");
       expect(
@@ -190,6 +189,13 @@ clients: { library: franz-go, consumer: { isolation.level: read_uncommitted } }`
     expect(second.fingerprint).toBe(first.fingerprint);
   },
 );
+
+it.skipIf(lacks("python3"))("names the setting that librdkafka rejects", () => {
+  const { why } = run(`duration: 2s
+consumers: [{ config: { fetch.max.bytes: 2048 } }]
+clients: librdkafka`);
+  expect(why).toMatch(/could not create a consumer: .*fetch\.max\.bytes/);
+});
 
 it.skipIf(lacks("python3"))("finds a consumer that an option makes start at the log end", () => {
   const { violations } = run(

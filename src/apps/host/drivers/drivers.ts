@@ -179,8 +179,8 @@ export class Drivers implements ClientFactory {
       const request = { op, config: this.#settingsOf(config, context), options };
       const reply = link.request(topics === undefined ? request : { ...request, topics });
       reply.onSettled(() => {
-        const { error, ignored } = reply.value ?? {};
-        if (error != null) broken(`could not create a ${op}: ${error.message ?? error.code}`);
+        const { ignored } = reply.value ?? {};
+        if (link.refusal !== null) broken(link.refusal);
         for (const setting of ignored ?? []) this.#ignored.add(setting);
         const unmet = Object.entries(request.config)
           .filter(([name]) => REQUIRED_SETTINGS.includes(name) && ignored?.includes(name))
@@ -204,8 +204,7 @@ export class Drivers implements ClientFactory {
       },
       exit: (code: number, reason: string | null) => {
         const why = [`exited with code ${code}`, reason ?? output.join("\n")].filter(Boolean);
-        // Its last messages come first. If it had no client, the requests after that made it crash.
-        this.#cluster.world.at(context.now() + 1, () => broken(why.join(": ")));
+        broken(link.refusal ?? why.join(": "));
       },
     };
     return this.#machinesWith(link).launch(role, traffic, context);

@@ -11,6 +11,9 @@ export class DriverLink {
   /** The current consumer's listener. */
   onRebalance: (event: Rebalance) => void = () => {};
   hasGreeted = false;
+  /** Why the driver has no client. It is known as soon as it is written, because a crash often follows. */
+  refusal: string | null = null;
+  #opening: { readonly id: number; readonly op: string } | null = null;
   readonly #context: ProcessContext;
   readonly #broken: (why: string) => void;
   readonly #waiting = new Map<number, Completion<Reply>>();
@@ -39,6 +42,8 @@ export class DriverLink {
     const id = this.#nextId++;
     const reply = new Completion<Reply>();
     this.#waiting.set(id, reply);
+    const { op } = request;
+    if (op === "producer" || op === "consumer") this.#opening = { id, op };
     if (this.#unsent === "" && this.hasGreeted) this.#context.after(0, () => this.#flush());
     this.#unsent += `${JSON.stringify({ id, ...request })}\n`;
     return reply;
@@ -54,7 +59,20 @@ export class DriverLink {
   #read(bytes: Uint8Array): void {
     const lines = (this.#unread + textOfBytes(bytes)).split("\n");
     this.#unread = lines.pop() as string;
-    for (const line of lines) this.#context.after(0, () => this.#handle(decodeUtf8(line)));
+    for (const line of lines.map((one) => decodeUtf8(one))) {
+      this.#noteRefusal(line);
+      this.#context.after(0, () => this.#handle(line));
+    }
+  }
+
+  #noteRefusal(line: string): void {
+    if (this.#opening === null) return;
+    const { id, op } = this.#opening;
+    const message = readMessage(line, false);
+    if (typeof message === "string" || !("id" in message) || message.id !== id) return;
+    this.#opening = null;
+    const { error } = message;
+    if (error != null) this.refusal = `could not create a ${op}: ${error.message ?? error.code}`;
   }
 
   #handle(line: string): void {

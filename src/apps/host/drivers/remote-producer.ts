@@ -56,7 +56,7 @@ export class RemoteProducer implements WorkloadProducer {
   }
 
   #send(record: TextRecord, result: Completion<RecordMetadata>): void {
-    const { context, link } = this.#session;
+    const { context, link, library } = this.#session;
     const { topic, partition = 0, key, value } = record;
     const headers = (record.headers ?? []).map(
       ([name, bytes]) => [name, decodeUtf8(bytes)] as const,
@@ -68,8 +68,11 @@ export class RemoteProducer implements WorkloadProducer {
       const sent = { producer: context.name, topic, partition, ...bytes };
       if (error != null) {
         const definite = error.definite === true;
-        observe(context, { kind: "RecordFailed", ...sent, code: error.code, definite });
-        result.reject(clientErrorOf(error));
+        // librdkafka has one code for its own rejection and a broker's, and only its own is definite.
+        const isOwn = library === "librdkafka" && definite && error.code === "MESSAGE_TOO_LARGE";
+        const code = isOwn ? "RECORD_TOO_LARGE" : error.code;
+        observe(context, { kind: "RecordFailed", ...sent, code, definite });
+        result.reject(clientErrorOf({ ...error, code }));
         return;
       }
       // Without a response, some libraries report an offset that they have counted themselves.

@@ -14,7 +14,7 @@ SAME_NAME = """
     batch.size linger.ms delivery.timeout.ms retry.backoff.ms retry.backoff.max.ms reconnect.backoff.ms
     reconnect.backoff.max.ms metadata.recovery.strategy metadata.recovery.rebootstrap.trigger.ms
     socket.connection.setup.timeout.ms transactional.id transaction.timeout.ms isolation.level
-    fetch.min.bytes max.partition.fetch.bytes allow.auto.create.topics group.id
+    fetch.min.bytes fetch.max.bytes max.partition.fetch.bytes allow.auto.create.topics group.id
     group.protocol group.remote.assignor group.instance.id session.timeout.ms heartbeat.interval.ms
     max.poll.interval.ms enable.auto.commit auto.commit.interval.ms compression.type client.rack
     check.crcs connections.max.idle.ms enable.metrics.push
@@ -74,9 +74,6 @@ def equivalent(name, value, config):
         return {name: value} if is_known else None
     if name == "auto.offset.reset":
         return {name: RESETS[value]} if value in RESETS else None
-    if name == "fetch.max.bytes":
-        # librdkafka wants it to be at least message.max.bytes, which is 1,000,000 by default and 1,000 at least.
-        return {name: value, "message.max.bytes": min(int(value), 1000000)} if int(value) >= 1000 else None
     if name == "buffer.memory":
         return {"queue.buffering.max.kbytes": max(1, int(value) // 1024)}
     if name == "request.timeout.ms" and "acks" in config:
@@ -143,10 +140,7 @@ class Producer:
         except (KafkaException, BufferError) as exception:
             is_full = isinstance(exception, BufferError)
             error = KafkaError(KafkaError._QUEUE_FULL) if is_full else exception.args[0]
-            rejection = {**describe(error), "definite": True}
-            if error.code() == KafkaError.MSG_SIZE_TOO_LARGE:
-                rejection["code"] = "RECORD_TOO_LARGE"
-            write({"id": request["id"], "error": rejection})
+            write({"id": request["id"], "error": {**describe(error), "definite": True}})
 
     def flush(self, _):
         self.client.flush()
