@@ -243,7 +243,7 @@ func recoveryOf(op string, err error) string {
 	return "close"
 }
 
-// franz-go gives a broker's rejection and its own the same error, but adds the compressed size only to the former.
+// franz-go uses one error for both kinds of rejection, but adds the compressed size only to a broker's.
 func wasNeverQueued(message string) bool {
 	return strings.Contains(message, "(uncompressed_bytes=") && !strings.Contains(message, " compressed_bytes=")
 }
