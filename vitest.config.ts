@@ -1,11 +1,16 @@
 /**
  * The test projects, by cost. `npm test` runs the first three, which need only Node. `npm run test:slow` runs
- * the other two. Every test file belongs to exactly one project: the first whose patterns match it, with
+ * the others. Every test file belongs to exactly one project: the first whose patterns match it, with
  * `unit` taking the rest.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import v8 from "node:v8";
 import { defineConfig } from "vitest/config";
+import "./bin/v8-flags.js";
+
+// The young generation of a campaign's workers (src/campaign/runners.ts), for the threads that run tests.
+v8.setFlagsFromString("--max-semi-space-size=64");
 
 const PROJECTS = {
   properties: [
@@ -27,23 +32,31 @@ const PROJECTS = {
     "src/api/fast-check/trial-property.test.ts",
     "src/ui/playground/lessons/lessons.test.ts",
   ],
-  // Subprocesses, sockets, the built package, and external tools such as a browser, Java or Redis.
-  integration: [
-    "{examples,lab}/**/*.test.ts",
-    "src/{cli,serve}/**/*.test.ts",
+  // Applications and external tools, such as a browser, Java or Redis, and tests that change the environment.
+  tools: [
+    "examples/**/*.test.ts",
+    "src/cli/**/{compare,container,play,project,secrets,view}.test.ts",
     "src/apps/{clients,jvm,native,node,services}/**/*.test.ts",
     "src/runtime/**/*.test.ts",
     "src/api/test/expect-trial.test.ts",
-    "src/campaign/{queue,runners,worker}.test.ts",
     "src/real-kafka/install/{changed-classes,installation,keeper}.test.ts",
     "src/**/*.browser.test.ts",
+  ],
+  // Subprocesses, sockets and the built package.
+  integration: [
+    "lab/**/*.test.ts",
+    "src/{cli,serve}/**/*.test.ts",
+    "src/campaign/{queue,runners,worker}.test.ts",
     "tidy/{docs,guides,package,serving}.test.ts",
   ],
   unit: ["{src,scenarios,tidy}/**/*.test.ts"],
 };
 
-/** These share one module graph per worker, because importing it again for each file took longer than the tests. */
-const SHARED_MODULES = ["unit", "properties"];
+/**
+ * Each file of this project gets a new worker. The others share their modules, because importing the
+ * simulator and letting V8 optimize it again takes longer than most files' tests.
+ */
+const ISOLATED = "tools";
 
 // Examples import the package by its name, as its users do.
 const { exports } = JSON.parse(readFileSync(join(import.meta.dirname, "package.json"), "utf8"));
@@ -62,7 +75,7 @@ export default defineConfig({
         name,
         include,
         exclude: ["**/node_modules/**", ...Object.values(PROJECTS).slice(0, index).flat()],
-        isolate: !SHARED_MODULES.includes(name),
+        isolate: name === ISOLATED,
         pool: "threads",
         // Cache the compiled TypeScript between runs.
         experimental: { fsModuleCache: true },

@@ -4,9 +4,8 @@
 // and compiles as usual, which costs about a tenth of a second.
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import v8 from "node:v8";
 import vm from "node:vm";
-import { isMainThread } from "node:worker_threads";
+import "./v8-flags.js";
 
 const fileOf = (program, kind) => new URL(`../dist/${program}.${kind}`, import.meta.url);
 /**
@@ -14,14 +13,6 @@ const fileOf = (program, kind) => new URL(`../dist/${program}.${kind}`, import.m
  * a cache from another architecture and then crashes, so each has its own file.
  */
 export const codeCacheOf = (kind) => fileOf(kind, `${process.arch}.cache`);
-
-// Measured on Node 20: trials call many functions only once or twice, so V8 optimizes too early.
-// Tripling the interrupt budget saves a third of the CPU time of a short run. Parallel scavenging
-// does not help when campaign workers already fill the cores. The flags apply to all threads.
-if (isMainThread && process.versions.node.startsWith("20.")) {
-  v8.setFlagsFromString("--interrupt-budget=400000");
-  v8.setFlagsFromString("--no-parallel-scavenge");
-}
 
 function readOptional(url, encoding) {
   try {
