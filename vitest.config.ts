@@ -6,7 +6,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import v8 from "node:v8";
-import { defineConfig } from "vitest/config";
+import { defineConfig, type Plugin } from "vitest/config";
 import "./bin/v8-flags.js";
 
 // The young generation of a campaign's workers (src/campaign/runners.ts), for the threads that run tests.
@@ -58,6 +58,21 @@ const PROJECTS = {
  */
 const ISOLATED = "tools";
 
+/**
+ * Vitest reaches every export through a getter, which V8 does not optimize. No export of ours is ever
+ * reassigned, so each module can replace its getters with values. That takes about 15% off a trial.
+ */
+const plainExports: Plugin = {
+  name: "plain-exports",
+  transform(code, id) {
+    if (!id.startsWith(join(import.meta.dirname, "src/")) || !id.endsWith(".ts")) return null;
+    // Within an import cycle, an export may have no value yet. It keeps its getter.
+    const flatten = `for (const [name, value] of Object.entries(__vite_ssr_exports__))
+      if (value !== undefined) Object.defineProperty(__vite_ssr_exports__, name, { value, writable: true });`;
+    return { code: `${code}\n;${flatten}`, map: null };
+  },
+};
+
 // Examples import the package by its name, as its users do.
 const { exports } = JSON.parse(readFileSync(join(import.meta.dirname, "package.json"), "utf8"));
 const alias = Object.keys(exports)
@@ -71,6 +86,7 @@ export default defineConfig({
   test: {
     projects: Object.entries(PROJECTS).map(([name, include], index) => ({
       resolve: { alias },
+      plugins: [plainExports],
       test: {
         name,
         include,

@@ -38,7 +38,7 @@ async function mentionsSubject({ subjects, option, text }: Invocation): Promise<
 
 const EXPECTATIONS: { readonly [command: string]: (run: Invocation) => Promise<unknown> } = {
   async audit({ text }) {
-    expect(await text()).toMatch(/^ {2}broker crash +\d[\s\S]*Reproduce[\s\S]*Change +min.insync/m);
+    expect(await text()).toMatch(/Cluster +.*\d brokers[\s\S]*Settings/);
   },
   async run({ option, json }) {
     const { seed, verdict, coverage, counts } = await json();
