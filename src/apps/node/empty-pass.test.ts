@@ -5,6 +5,7 @@ import { afterAll, expect, test } from "vitest";
 import { packageRoot, parseSource } from "../../campaign/library.ts";
 import { temporaryFolder } from "../../runtime/temporary-folder.ts";
 import { resolveScenario } from "../../scenario/scenario.ts";
+import { brokenBy, parseFailOn } from "../../trial/outcome/requirements.ts";
 import { headlineOf } from "../../trial/summary/headline.ts";
 import { runTrial } from "../../trial/trial.ts";
 import { isMissing } from "../services/testing/scenarios.ts";
@@ -80,6 +81,22 @@ test.for(["embedded", "real"])(
     expect(scenario.effects.flows[0].atMost).toEqual({ "Redis INCR done:*": 1 });
   },
 );
+
+test("--fail-on counts the inputs that a service relays again after a crash", () => {
+  const result = consume(
+    'await producer.send({ topic: "done", messages: [{ key: id, value: id }] })',
+    {
+      topics: [{ name: "jobs" }, { name: "done" }],
+      faults: [{ kill: "worker1", at: "6s", for: "1s" }],
+    },
+    `const producer = kafka.producer(); producer.connect(); const join = kafka.consumer.bind(kafka);
+    kafka.consumer = (config) => { const own = join(config), run = own.run;
+      return { ...own, run: (options) => run({ ...options, autoCommit: false }) }; }`,
+  );
+  const broken = (text) => brokenBy(parseFailOn(text), result);
+  expect(broken("duplicate")).toMatch(/^\d+ inputs reached a topic more than once$/);
+  expect([broken("reprocessed"), broken("reprocessed>100")]).toEqual([broken("duplicate"), null]);
+});
 
 test("faults hit the service and not the load, and a pass counts them", () => {
   const { plan, followed, status } = consume('console.log("did " + id)', {

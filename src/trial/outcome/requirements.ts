@@ -33,7 +33,7 @@ export function parseFailOn(text: string): FailOn | null {
   return longerThan === null ? null : { of: "unavailable", longerThan };
 }
 
-interface FailOnInput extends Pick<TrialResult, "outside"> {
+interface FailOnInput extends Pick<TrialResult, "outside" | "followed"> {
   readonly outcome: Outcome | null;
 }
 
@@ -53,18 +53,22 @@ export function brokenBy(failOn: FailOn, trial: FailOnInput): string | null {
   const { reprocessed = 0, lag = null } = outcome;
   const some = (count: number, words: string) =>
     count === 0 ? null : `${plural(count, "record")} ${words}`;
+  // An application that handles an input again writes a new record, which the outcome cannot tell from others.
+  const repeated = trial.followed?.repeated ?? 0;
+  const ofApplications = (moreThan: number) =>
+    repeated <= moreThan ? null : `${plural(repeated, "input")} reached a topic more than once`;
   switch (failOn.of) {
     case "loss":
       if (lost === 0) return some(unreadable, "acknowledged but unreadable at the end");
       return `${plural(lost, "acknowledged record")} lost`;
     case "duplicate":
-      return some(duplicated, "duplicated");
+      return some(duplicated, "duplicated") ?? ofApplications(0);
     case "reorder":
       return some(outOfOrder, "out of order");
     case "skip":
       return some(skipped, "skipped by a consumer");
     case "reprocessed":
-      if (reprocessed <= failOn.moreThan) return null;
+      if (reprocessed <= failOn.moreThan) return ofApplications(failOn.moreThan);
       return `${plural(reprocessed, "record")} reprocessed`;
     case "lag": {
       if (lag === null || lag.records <= failOn.moreThan) return null;

@@ -24,6 +24,8 @@ export interface EffectsChecked {
   readonly inputs: number;
   /** The inputs that were accepted and had all of their effects. */
   readonly followed: ReadonlyMap<Flow, readonly Trail[]>;
+  /** The number of inputs that reached a topic more often than without faults. */
+  readonly repeated: number;
   /** The first problem of each kind, with the number of similar ones. */
   readonly problems: readonly EffectProblem[];
   readonly notes: readonly string[];
@@ -67,6 +69,8 @@ class Comparison {
   readonly problems = new Map<string, { readonly problem: EffectProblem; count: number }>();
   /** By topic: the inputs that were written more often than without faults. */
   readonly repeated = new Map<string, number>();
+  /** The same inputs, each once. */
+  readonly repeatedTrails = new Set<Trail>();
   /** By topic: the inputs that ended up in a topic that no run without faults uses. */
   readonly diverted = new Map<string, number>();
   readonly #items: readonly Item[];
@@ -152,8 +156,10 @@ class Comparison {
       const limit = isRecord ? causes[place] : atMost[place];
       if (limit === undefined || items.length <= limit * scale) continue;
       const hasKeys = items.every(({ idempotencyKey }) => idempotencyKey !== undefined);
-      if (isRecord && !(hasKeys && count > limit * scale)) increment(this.repeated, place);
-      else if (count > limit * scale) {
+      if (isRecord && !(hasKeys && count > limit * scale)) {
+        increment(this.repeated, place);
+        this.repeatedTrails.add(trail);
+      } else if (count > limit * scale) {
         const keys = hasKeys && items[0]?.kind !== "row" ? ", with different idempotency keys" : "";
         this.#report(
           "effect-repeated",
@@ -210,5 +216,6 @@ export function checkFlows(
         `${inputsText(count)} ended in ${place} instead of having the usual effects`,
     ),
   ];
-  return { inputs, followed: comparison.followed, problems, notes };
+  const repeated = comparison.repeatedTrails.size;
+  return { inputs, followed: comparison.followed, repeated, problems, notes };
 }

@@ -161,6 +161,7 @@ describe("under faults", () => {
   it("a repeated record and a dead letter are only reported", () => {
     expect(checkFlows(shop({ events: 2 }), rules, always)).toMatchObject({
       problems: [],
+      repeated: 1,
       notes: [expect.stringContaining("1 input reached topic placed more than once")],
     });
     expect(checkFlows(shop({ events: 0, deadLetters: 1 }), rules, always)).toMatchObject({

@@ -28,6 +28,7 @@ export interface EffectsResult {
   /** By check: why it was skipped, or null if it was evaluated. */
   readonly skipped: ReadonlyMap<EffectCheck, string | null>;
   readonly followed: readonly FollowedInputs[];
+  readonly repeated: number;
   /** Why the checks cannot be trusted to fail, or null. */
   readonly doubt: string | null;
 }
@@ -109,7 +110,7 @@ export class Effects {
       ({ kind, place }) => kind !== "key" || places.includes(place),
     );
     const checked = checkFlows(items, rules, this.#isComplete);
-    const { inputs, problems, notes } = checked;
+    const { inputs, repeated, problems, notes } = checked;
     const readers = Object.entries(rules.readers);
     const stopped = readers.flatMap(([name, topics]) => this.#stopped(name, topics));
     const hasRecords = readers.some(([, topics]) =>
@@ -142,7 +143,7 @@ export class Effects {
       findings.length > 0 ? null : unnoticedMistake(items, rules, this.#isComplete, checked);
     const doubt =
       mistake && `the checks do not notice when ${mistake}, so a pass would mean nothing`;
-    return { findings, notes, skipped, followed, doubt };
+    return { findings, notes, skipped, followed, repeated, doubt };
   }
 
   /** A reader that jumps over records has no effect for them, even if none of its effects can be seen. */

@@ -15,6 +15,8 @@ export interface Followed {
   readonly inputs: readonly FollowedInputs[];
   /** The number of faults that hit an application. */
   readonly faults: number;
+  /** The number of inputs that reached a topic more often than without faults. Absent if there are none. */
+  readonly repeated?: number;
 }
 
 export function addFollowed(sum: Followed | undefined, more: Followed): Followed {
@@ -24,7 +26,8 @@ export function addFollowed(sum: Followed | undefined, more: Followed): Followed
     byFlow.set(key, { ...one, count: one.count + (byFlow.get(key)?.count ?? 0) });
   }
   const inputs = [...byFlow].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, one]) => one);
-  return { inputs, faults: (sum?.faults ?? 0) + more.faults };
+  const repeated = (sum?.repeated ?? 0) + (more.repeated ?? 0);
+  return { inputs, faults: (sum?.faults ?? 0) + more.faults, ...(repeated > 0 && { repeated }) };
 }
 
 /** For example, `120 requests to POST /orders, each followed to table orders and topic payments`. */
