@@ -67,9 +67,9 @@ export function causesOf(stall: Stall, circumstances: Circumstances): Cause[] {
     const isClear = why.root === null && !why.isBlocked && reported.length > 1;
     return to - from >= Math.max(least, isClear ? ASKS_AGAIN : 0);
   });
-  const longest = reported.toSorted((a, b) => b.to - b.from - (a.to - a.from)).slice(0, 1);
+  const kept = long.length > 0 ? long : longestOf(reported);
   const causes: { -readonly [K in keyof Cause]: Cause[K] }[] = [];
-  for (const { from: begin, to: end, why } of long.length > 0 ? long : longest) {
+  for (const { from: begin, to: end, why } of [...leadIn(reported, kept[0]), ...kept]) {
     const { error, reason, root, waits } = why;
     const last = causes.at(-1);
     if (last !== undefined && last.error === error && last.reason === reason) last.to = end;
@@ -83,6 +83,22 @@ export function causesOf(stall: Stall, circumstances: Circumstances): Cause[] {
   const end = causes.at(-1);
   if (end !== undefined) end.to = to;
   return causes;
+}
+
+function longestOf(phases: readonly Phase[]): Phase[] {
+  return phases.toSorted((a, b) => b.to - b.from - (a.to - a.from)).slice(0, 1);
+}
+
+/**
+ * The first cause is dated to the outage's start. If its fault began much later, this returns the
+ * omitted phase that explains the start instead.
+ */
+function leadIn(phases: readonly Phase[], first: Phase | undefined): Phase[] {
+  const root = first?.why.root;
+  if (first === undefined || root == null) return [];
+  const onset = phases.findIndex(({ why }) => why.root?.description === root.description);
+  const delay = (phases[onset]?.from ?? 0) - (phases[0]?.from ?? 0);
+  return delay < PHASE_FROM ? [] : longestOf(phases.slice(0, onset));
 }
 
 function phasesOf(stall: Stall, circumstances: Circumstances): Phase[] {

@@ -148,6 +148,7 @@ export class PastState implements ClusterState {
     return {
       ...state,
       minIsr: isCapped ? Math.min(least, state.replicas.length) : least,
+      isGatedByMinIsr: facts.features.hwGatedByMinIsr,
       isLeaderAware: watch.knowsItLeads(name, state, at),
       formerLeaders: [...leaders].filter((id) => id >= 0 && id !== state.leader),
       // A stall can outlast its leader, and the next one does not wait for itself.

@@ -43,6 +43,30 @@ faults: [{ power-off: b2, at: 8s, for: 40s }]`);
     expect(reads?.causes.at(-1)?.reason).toMatch(/^b2 was down: the consumer .*waited .* b2/);
   });
 
+  test("blames min.insync.replicas for reads that stop while acks=1 still writes", () => {
+    const { result } = trial(`kafka: 4.4
+timeouts: fast
+duration: 14s
+${ORDERS}
+producers: [{ rate: 10, config: { acks: 1 } }]
+consumers: [{ count: 1 }]
+faults: [{ partition: b1, peers: "b2, b3", at: 2s, for: 11s }]`);
+    const reads = result.outcome.outages.find(({ of }) => of === "reads");
+    expect(reads?.causes.at(-1)?.reason).toMatch(/b1, which had 1 replica in sync, 2 required$/);
+  });
+
+  test("does not name a fault before it began", () => {
+    const { result } = trial(`kafka: 4.4
+duration: 45s
+${ORDERS}
+producers: [{ rate: 10 }]
+faults: [{ pause: b2, at: 4s, for: 1s }, { pause: b1, at: 5s, for: 35s }]`);
+    const [outage] = result.outcome.outages;
+    const [first, second] = outage.causes;
+    expect([first.root.nodes, second.root.nodes]).toEqual([["b2"], ["b1"]]);
+    expect(second.from - first.from).toBeGreaterThan(800_000);
+  });
+
   test("names a replica outside the ISR that holds back the high watermark", () => {
     const { outage } = trial(`kafka: 4.4
 duration: 12s

@@ -19,6 +19,8 @@ export interface PartitionState {
   readonly replicas: readonly number[];
   /** The smallest ISR that accepts writes with acks=all. */
   readonly minIsr: number;
+  /** The high watermark stops while the ISR is smaller than that, which also holds up reads. */
+  readonly isGatedByMinIsr?: boolean;
   /** False until the elected leader has learned of its election. */
   readonly isLeaderAware: boolean;
   /** The brokers that led the partition earlier in this wait. */
@@ -133,7 +135,9 @@ function* obstacles(
   }
   if (waiter.wants === "append") return;
   const isShort = partition.isr.length < partition.minIsr;
-  if (isShort && (waiter.wants === "commit" || partition.behind?.length === 0)) {
+  const { behind, isGatedByMinIsr } = partition;
+  const holdsReads = behind !== null && (isGatedByMinIsr === true || behind.length === 0);
+  if (isShort && (waiter.wants === "commit" || holdsReads)) {
     yield tooFewInSync(state, partition, first);
   } else yield* followers(state, partition, first);
 }
