@@ -107,6 +107,12 @@ describe.skipIf(!hasTools)("a patch", { timeout: 120_000 }, () => {
     ]);
   });
 
+  test("does not count the line below an inserted one that starts the same way", () => {
+    const source = SOURCE.replace("    if (offset < 0)", "    if (offset > 5) return;\n$&");
+    const { methods } = changeCoverage(patched(source).code, new Set(), "cold");
+    expect(methods).toMatchObject([{ name: "append", changedLines: [7] }]);
+  });
+
   test("counts the branches that each kind of condition took", () => {
     const conditions = [
       ["if (n > 0) n += 0;", 2, 2],

@@ -76,28 +76,67 @@ final class Code {
       for (int i = 0; i < size; i++) changed.set(i, !operands.get(i).equals(base.operands.get(i)));
       return changed;
     }
+    // Whole lines are matched first. Otherwise a new line could claim the instructions that the next one starts with.
+    List<Integer> oldStarts = base == null ? List.of(0) : base.lineStarts();
+    List<Integer> starts = lineStarts();
+    List<int[]> sameLines = matches(split(before, oldStarts), split(operations, starts));
+    sameLines.add(new int[] {oldStarts.size() - 1, starts.size() - 1});
+    int oldLine = 0;
+    int line = 0;
+    for (int[] same : sameLines) {
+      markGap(before.subList(oldStarts.get(oldLine), oldStarts.get(same[0])), starts.get(line), starts.get(same[1]), changed);
+      oldLine = same[0] + 1;
+      line = same[1] + 1;
+    }
+    return changed.get(0, size);
+  }
+
+  /** Marks the changes among the instructions from `start` to `end`, which replace `before`. */
+  private void markGap(List<String> before, int start, int end, BitSet changed) {
+    List<int[]> pairs = matches(before, operations.subList(start, end));
+    pairs.add(new int[] {before.size(), end - start});
+    int i = 0;
+    int j = 0;
+    for (int[] pair : pairs) {
+      if (pair[1] > j) changed.set(start + j, start + pair[1]);
+      else if (pair[0] > i) changed.set(start + j);
+      i = pair[0] + 1;
+      j = pair[1] + 1;
+    }
+  }
+
+  /** Returns the position at which each run of instructions of one source line starts, followed by the end. */
+  private List<Integer> lineStarts() {
+    List<Integer> starts = new ArrayList<>();
+    for (int i = 0; i < lines.size(); i++) {
+      if (i == 0 || !lines.get(i).equals(lines.get(i - 1))) starts.add(i);
+    }
+    starts.add(lines.size());
+    return starts;
+  }
+
+  private static List<List<String>> split(List<String> operations, List<Integer> starts) {
+    List<List<String>> parts = new ArrayList<>();
+    for (int i = 1; i < starts.size(); i++) parts.add(operations.subList(starts.get(i - 1), starts.get(i)));
+    return parts;
+  }
+
+  /** Returns the pairs of positions of a longest common subsequence. */
+  private static <T> List<int[]> matches(List<T> before, List<T> after) {
     // The length of the longest common subsequence of each pair of suffixes.
-    int[][] common = new int[before.size() + 1][size + 1];
+    int[][] common = new int[before.size() + 1][after.size() + 1];
     for (int i = before.size() - 1; i >= 0; i--) {
-      for (int j = size - 1; j >= 0; j--) {
-        common[i][j] = before.get(i).equals(operations.get(j)) ? common[i + 1][j + 1] + 1 : Math.max(common[i + 1][j], common[i][j + 1]);
+      for (int j = after.size() - 1; j >= 0; j--) {
+        common[i][j] = before.get(i).equals(after.get(j)) ? common[i + 1][j + 1] + 1 : Math.max(common[i + 1][j], common[i][j + 1]);
       }
     }
-    boolean isReplaced = false;
-    for (int i = 0, j = 0; j < size; ) {
-      if (i < before.size() && before.get(i).equals(operations.get(j))) {
-        i++;
-        j++;
-        isReplaced = false;
-      } else if (i == before.size() || common[i][j + 1] >= common[i + 1][j]) {
-        changed.set(j++);
-        isReplaced = true;
-      } else {
-        i++;
-        if (!isReplaced) changed.set(j);
-      }
+    List<int[]> pairs = new ArrayList<>();
+    for (int i = 0, j = 0; i < before.size() && j < after.size(); ) {
+      if (before.get(i).equals(after.get(j))) pairs.add(new int[] {i++, j++});
+      else if (common[i][j + 1] >= common[i + 1][j]) j++;
+      else i++;
     }
-    return changed;
+    return pairs;
   }
 
   private String constantOf(AbstractInsnNode node) {
