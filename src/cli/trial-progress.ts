@@ -48,7 +48,7 @@ export class TrialProgress {
     if (at - this.#saidAt < (terminal ? REDRAW_MS : PLAIN_LINE_MS)) return;
     this.#saidAt = at;
     const words =
-      `seed ${seed}: ${formatTime(world.now).replace(/\.\d+s$/, "s")} of ${Math.ceil(load / 1e6)}s virtual, ` +
+      `seed ${seed}: ${formatTime(world.now).replace(/\.\d+s$/, "s")} virtual (${Math.ceil(load / 1e6)}s of load), ` +
       `${compact(world.events)} events in ${wall(at - this.#from)}`;
     err(terminal ? `${ESCAPE}[G${ESCAPE}[K${words.slice(0, 78)}` : `${words}\n`);
     this.#drawn = terminal;

@@ -118,7 +118,7 @@ export class Simulation<Message = unknown> {
   addNode(name: string, start: (node: NodeContext<Message>) => MessageHandler<Message>): void {
     if (!/^[a-z][a-z0-9-]*$/.test(name) || this.#nodes.has(name)) {
       throw new RangeError(
-        `node "${name}": expected a unique name of lowercase letters, digits and hyphens`,
+        `node "${name}": expected a unique name of lowercase letters, digits and hyphens that starts with a letter`,
       );
     }
     const factory = (context: ProcessContext) => {
