@@ -29,6 +29,15 @@ const GENERATED_FILE = /[-.]lock\.(json|yaml)$/;
 /** A larger JSON file is data, such as a dashboard. */
 const JSON_MAX = 100_000;
 const ABOUT_KAFKA = /kafka|msk|replica|acks|bootstrap|broker|PartitionCount|group.id/i;
+/** Settings that only Kafka has. The file of a controller or a client may have none of the words above. */
+const KAFKA_SETTING = new RegExp(
+  `process.roles controller.quorum zookeeper.connect unclean.leader log.flush log.retention enable.idempotence
+  linger.ms max.in.flight transactional.id enable.auto.commit auto.offset.reset max.poll`.replace(
+    /\s+/g,
+    "|",
+  ),
+  "i",
+);
 
 /** A cluster, a module that may be one, and any other resource of Kafka's. A resource's label says nothing. */
 const TERRAFORM_BLOCKS = [
@@ -115,7 +124,9 @@ export function readFolder(paths: readonly string[], disk: Disk): FolderReadings
 function ifRelevant(named: NamedText): FoundFile[] {
   const { file, text } = named;
   const mayMatter =
-    ABOUT_KAFKA.test(text) || /\.tf$|values|override|application/.test(baseName(file));
+    ABOUT_KAFKA.test(text) ||
+    KAFKA_SETTING.test(text) ||
+    /\.tf$|values|override|application/.test(baseName(file));
   const isData = file.endsWith(".json") && text.length > JSON_MAX;
   const isPlainScript = SCRIPT.test(file) && !isYaml(named);
   if (!mayMatter || isPlainScript || isData || isChartTemplate(named)) return [];

@@ -255,3 +255,14 @@ test("only a near miss gets a suggestion", () => {
     "Did you mean min.insync.replicas?",
   ]);
 });
+
+test.each([
+  ["controller.properties", "process.roles=controller\nnode.id=9\ncontroller.quorum.voters=9@c:1"],
+  ["producer.properties", "enable.idempotence=false\nlinger.ms=5"],
+  ["consumer.properties", "enable.auto.commit=true\nauto.offset.reset=latest"],
+])("%s is read although it mentions neither Kafka nor a broker", (file, text) => {
+  const cluster = {
+    "a.properties": "process.roles=broker\nnode.id=1\ncontroller.quorum.voters=9@c:1",
+  };
+  expect(read({ [file]: text }, cluster).files.join()).toContain(file);
+});
