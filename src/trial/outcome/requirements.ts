@@ -53,7 +53,7 @@ export function brokenBy(failOn: FailOn, trial: FailOnInput): string | null {
   const { reprocessed = 0, lag = null } = outcome;
   const some = (count: number, words: string) =>
     count === 0 ? null : `${plural(count, "record")} ${words}`;
-  // An application that handles an input again writes a new record, which the outcome cannot tell from others.
+  // An application that handles an input again writes a new record, which the outcome does not count.
   const repeated = trial.followed?.repeated ?? 0;
   const ofApplications = (moreThan: number) =>
     repeated <= moreThan ? null : `${plural(repeated, "input")} reached a topic more than once`;

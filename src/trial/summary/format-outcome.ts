@@ -139,7 +139,7 @@ export function formatCauses(phases: Outage["causes"]): string {
   const [only] = causes;
   if (only !== undefined && causes.length === 1) return formatCause(only);
   if (causes.length <= CAUSES_IN_ORDER) {
-    return causes.map((cause) => `from ${formatTime(cause.from)} ${formatCause(cause)}`).join("; ");
+    return causes.map(formatWithStart).join("; ");
   }
   const lasted = new Map<string, Micros>();
   for (const cause of causes) {
@@ -152,8 +152,21 @@ export function formatCauses(phases: Outage["causes"]): string {
 
 const CAUSES_IN_ORDER = 2;
 
+interface MergedCause extends Cause {
+  /** When its chain began, which may be after its root did. */
+  readonly chainFrom: Micros;
+}
+
+function formatWithStart(cause: MergedCause): string {
+  const { from, chainFrom, root } = cause;
+  const [words, prefix] = [formatCause(cause), `${root?.description}: `];
+  if (chainFrom === from || !words.startsWith(prefix)) return `from ${formatTime(from)} ${words}`;
+  const chain = words.slice(prefix.length);
+  return `from ${formatTime(from)} ${prefix}from ${formatTime(chainFrom)} ${chain}`;
+}
+
 /** Merges consecutive causes with the same root. The chain that lasted longest stands for them. */
-function byRoot(causes: Outage["causes"]): Cause[] {
+function byRoot(causes: Outage["causes"]): MergedCause[] {
   const runs: Cause[][] = [];
   const rootOf = (cause?: Cause) => cause?.root && `${cause.root.kind} ${cause.root.nodes}`;
   for (const cause of causes) {
@@ -161,11 +174,11 @@ function byRoot(causes: Outage["causes"]): Cause[] {
     if (cause.root != null && rootOf(last?.[0]) === rootOf(cause)) last?.push(cause);
     else runs.push([cause]);
   }
-  return runs.map((run) => ({
-    ...run.reduce((a, b) => (lengthOf(b) > lengthOf(a) ? b : a)),
-    from: (run[0] as Cause).from,
-    to: (run.at(-1) as Cause).to,
-  }));
+  return runs.map((run) => {
+    const longest = run.reduce((a, b) => (lengthOf(b) > lengthOf(a) ? b : a));
+    const [from, to] = [(run[0] as Cause).from, (run.at(-1) as Cause).to];
+    return { ...longest, from, to, chainFrom: longest.from };
+  });
 }
 
 export function formatCause({ error, reason }: Pick<Outage["causes"][number], "error" | "reason">) {
