@@ -76,8 +76,21 @@ final class Code {
       for (int i = 0; i < size; i++) changed.set(i, !operands.get(i).equals(base.operands.get(i)));
       return changed;
     }
-    // Whole lines are matched first. Otherwise a new line could claim the instructions that the next one starts with.
-    List<Integer> oldStarts = base == null ? List.of(0) : base.lineStarts();
+    markGap(before, 0, size, changed);
+    BitSet byInstruction = changed.get(0, size);
+    if (base == null) return byInstruction;
+    // A new line can claim the instructions that the next one starts with. Matching whole lines first prevents
+    // that, but does worse if the lines are broken differently.
+    BitSet byLine = changedByLine(base);
+    return lineCount(byLine) < lineCount(byInstruction) ? byLine : byInstruction;
+  }
+
+  private long lineCount(BitSet positions) { return positions.stream().map(lines::get).distinct().count(); }
+
+  private BitSet changedByLine(Code base) {
+    BitSet changed = new BitSet();
+    List<String> before = base.operations;
+    List<Integer> oldStarts = base.lineStarts();
     List<Integer> starts = lineStarts();
     List<int[]> sameLines = matches(split(before, oldStarts), split(operations, starts));
     sameLines.add(new int[] {oldStarts.size() - 1, starts.size() - 1});
@@ -88,7 +101,7 @@ final class Code {
       oldLine = same[0] + 1;
       line = same[1] + 1;
     }
-    return changed.get(0, size);
+    return changed.get(0, operations.size());
   }
 
   /** Marks the changes among the instructions from `start` to `end`, which replace `before`. */
