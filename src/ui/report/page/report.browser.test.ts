@@ -164,15 +164,17 @@ describe.runIf(present)("the report of a trial", () => {
     const page = await open("bad.html");
     const span = () => text(page, ".span");
     const lanes = page.locator("#lanes");
-    const drawn = await lanes.evaluate((canvas: HTMLCanvasElement) => {
-      const { data } = canvas.getContext("2d")!.getImageData(0, 0, canvas.width, canvas.height);
-      const colors = new Set<number>();
-      for (let i = 0; i < data.length; i += 4) {
-        colors.add((data[i]! << 16) | (data[i + 1]! << 8) | data[i + 2]!);
-      }
-      return colors.size;
-    });
-    expect(drawn).toBeGreaterThan(20);
+    const drawn = () =>
+      lanes.evaluate((canvas: HTMLCanvasElement) => {
+        const { data } = canvas.getContext("2d")!.getImageData(0, 0, canvas.width, canvas.height);
+        const colors = new Set<number>();
+        for (let i = 0; i < data.length; i += 4) {
+          colors.add((data[i]! << 16) | (data[i + 1]! << 8) | data[i + 2]!);
+        }
+        return colors.size;
+      });
+    // The canvas is drawn in a later frame.
+    await expect.poll(drawn, { timeout: 30_000 }).toBeGreaterThan(20);
     const whole = await span();
     await lanes.hover({ position: { x: 700, y: 200 } });
     await page.mouse.wheel(0, 200);
