@@ -32,31 +32,27 @@ const PROJECTS = {
     "src/api/fast-check/trial-property.test.ts",
     "src/ui/playground/lessons/lessons.test.ts",
   ],
-  // Applications and external tools, such as a browser, Java or Redis, and tests that change the environment.
-  tools: [
-    "examples/**/*.test.ts",
+  // Integration tests that change the environment or replace globals.
+  isolated: [
     "src/cli/**/{compare,container,play,project,secrets,view}.test.ts",
-    "src/apps/{clients,jvm,native,node,services}/**/*.test.ts",
-    "src/runtime/**/*.test.ts",
+    "src/apps/{clients/clients,jvm/program}.test.ts",
+    "src/runtime/jvm/image.test.ts",
     "src/api/test/expect-trial.test.ts",
-    "src/real-kafka/install/{changed-classes,installation,keeper}.test.ts",
+    "src/real-kafka/install/{installation,keeper}.test.ts",
     "src/**/*.browser.test.ts",
   ],
-  // Subprocesses, sockets and the built package.
+  // Subprocesses, sockets, the built package, and external tools such as Java or Redis.
   integration: [
-    "lab/**/*.test.ts",
+    "{examples,lab}/**/*.test.ts",
     "src/{cli,serve}/**/*.test.ts",
+    "src/apps/{clients,jvm,native,node,services}/**/*.test.ts",
+    "src/runtime/**/*.test.ts",
     "src/campaign/{queue,runners,worker}.test.ts",
+    "src/real-kafka/install/changed-classes.test.ts",
     "tidy/{docs,guides,package,serving}.test.ts",
   ],
   unit: ["{src,scenarios,tidy}/**/*.test.ts"],
 };
-
-/**
- * Each file of this project gets a new worker. The others share their modules, because importing the
- * simulator and letting V8 optimize it again takes longer than most files' tests.
- */
-const ISOLATED = "tools";
 
 /**
  * Vitest reaches every export through a getter, which V8 does not optimize. No export of ours is ever
@@ -91,7 +87,8 @@ export default defineConfig({
         name,
         include,
         exclude: ["**/node_modules/**", ...Object.values(PROJECTS).slice(0, index).flat()],
-        isolate: name === ISOLATED,
+        // Importing the simulator and letting V8 optimize it again takes longer than most files' tests.
+        isolate: name === "isolated",
         pool: "threads",
         // Cache the compiled TypeScript between runs.
         experimental: { fsModuleCache: true },
