@@ -166,7 +166,11 @@ describe.runIf(present)("the report of a trial", () => {
     const lanes = page.locator("#lanes");
     const drawn = () =>
       lanes.evaluate((canvas: HTMLCanvasElement) => {
-        const { data } = canvas.getContext("2d")!.getImageData(0, 0, canvas.width, canvas.height);
+        // The browser logs a warning if one canvas is read twice.
+        const copy = new OffscreenCanvas(canvas.width, canvas.height).getContext("2d")!;
+        if (canvas.width * canvas.height === 0) return 0;
+        copy.drawImage(canvas, 0, 0);
+        const { data } = copy.getImageData(0, 0, canvas.width, canvas.height);
         const colors = new Set<number>();
         for (let i = 0; i < data.length; i += 4) {
           colors.add((data[i]! << 16) | (data[i + 1]! << 8) | data[i + 2]!);
