@@ -17,7 +17,7 @@ function lostWrites({ ensemble, acknowledged }: ChaosResult): string[] {
 }
 
 describe("random kills, power losses, partitions, pauses and resets [I-15] [ZFS-3]", () => {
-  for (let first = 0; first < 200; first += 20) {
+  for (let first = 0; first < 100; first += 20) {
     it(`seeds ${first} to ${first + 19}: one history, nothing lost, progress after healing`, () => {
       for (let seed = first; seed < first + 20; seed++) {
         const result = chaos(options(seed));

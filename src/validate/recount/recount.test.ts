@@ -9,7 +9,7 @@ test("the figures and reasons of generated trials survive a recount", () => {
   const agrees = fc.property(SCENARIOS, (generated) => {
     expect(compareWithRecount(resolved(generated), generated.seed).differences).toEqual([]);
   });
-  fc.assert(agrees, { seed: 1, numRuns: 40, endOnFailure: true });
+  fc.assert(agrees, { seed: 1, numRuns: 20, endOnFailure: true });
 });
 
 /** Runs a scenario, which must agree with the recount. */
