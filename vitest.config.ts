@@ -24,7 +24,7 @@ const PROJECTS = {
   // Many trials each: the shipped scenarios, claims, mutation and differential tests, the model checker.
   validation: [
     "lab/claims/**/*.test.ts",
-    "scenarios/!(stories).test.ts",
+    "scenarios/!(stories|engines).test.ts",
     "src/validate/**/*.test.ts",
     "src/**/*{chaos,variants,-scenarios}.test.ts",
     "src/trial/shrink/shrink.test.ts",
@@ -44,6 +44,7 @@ const PROJECTS = {
   // Subprocesses, sockets, the built package, and external tools such as Java or Redis.
   integration: [
     "{examples,lab}/**/*.test.ts",
+    "scenarios/engines.test.ts",
     "src/{cli,serve}/**/*.test.ts",
     "src/apps/{clients,jvm,native,node,services}/**/*.test.ts",
     "src/runtime/**/*.test.ts",
