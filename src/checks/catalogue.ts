@@ -11,6 +11,7 @@ import type { CatalogueEntry, Guarantee, Modality } from "./catalogue-entry.ts";
 import { ANOMALIES, type AnomalyName } from "./checkers/anomaly.ts";
 import { GOALS } from "./goal-descriptions.ts";
 import { INVARIANTS, type InvariantName } from "./invariants/index.ts";
+import { LIBRARY_CHECKS, type LibraryCheck } from "./library-polls.ts";
 import { LIVENESS } from "./liveness.ts";
 
 export type { CatalogueEntry, Description, Modality } from "./catalogue-entry.ts";
@@ -20,6 +21,7 @@ export { INVARIANTS } from "./invariants/index.ts";
 export type CheckName =
   | InvariantName
   | AnomalyName
+  | LibraryCheck
   | keyof typeof LIVENESS
   | "protocol-assertion"
   | typeof KAFKA_STAYS_UP.name
@@ -72,6 +74,7 @@ export const CATALOGUE: readonly CatalogueEntry[] = [
   KAFKA_STAYS_UP,
   REPLICA_FILES_INTACT,
   ...Object.entries(ANOMALIES).map(([name, one]) => entry(name, "always", one)),
+  ...Object.entries(LIBRARY_CHECKS).map(([name, one]) => entry(name, "always", one)),
   ...Object.entries(LIVENESS).map(([name, one]) => entry(name, "eventually", one)),
   ...Object.entries(GOALS).map(([name, one]) => entry(name, "sometimes", { ...one, ...SOUGHT })),
 ];

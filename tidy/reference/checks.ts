@@ -2,6 +2,7 @@
 import { findBug } from "../../src/checks/bugs/catalog.ts";
 import { CATALOGUE, type CatalogueEntry, INVARIANTS } from "../../src/checks/catalogue.ts";
 import { ANOMALIES } from "../../src/checks/checkers/anomaly.ts";
+import { LIBRARY_CHECKS } from "../../src/checks/library-polls.ts";
 import { WAIVERS, type WaiverRow } from "../../src/checks/waivers/table.ts";
 import { CLAIMS } from "../../src/validate/claims/catalogue.ts";
 import * as md from "./markdown.ts";
@@ -10,7 +11,8 @@ const INTRODUCTION = `A *check* is a condition that every trial tests. A failed 
 Kafka documents that behavior or has a known bug. [Kafka's guarantees and their limits](guarantees.md) gives an overview, and \`npx trial explain NAME\`
 prints any entry of this page.
 
-- [Invariants](#invariants), [history checkers](#history-checkers), [liveness checks](#liveness-checks) and [checks of processes and files](#checks-of-processes-and-files)
+- [Invariants](#invariants), [history checkers](#history-checkers), [liveness checks](#liveness-checks),
+  [checks of client libraries](#checks-of-client-libraries) and [checks of processes and files](#checks-of-processes-and-files)
 - [Waivers for documented behavior](#waivers-for-documented-behavior) and [for known bugs](#waivers-for-known-bugs)
 - [Clauses](#clauses) and [goals](#goals)
 
@@ -39,6 +41,11 @@ const SECTIONS: readonly Section[] = [
     title: "Liveness checks",
     text: "A liveness check states what must become true after all faults have ended.",
     has: ({ modality }) => modality === "eventually",
+  },
+  {
+    title: "Checks of client libraries",
+    text: "These checks compare what a [real library](client-libraries.md) returns with its rebalance callbacks and its requests.",
+    has: ({ name }) => name in LIBRARY_CHECKS,
   },
   {
     title: "Checks of processes and files",

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import fc from "fast-check";
 import { afterEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { parseSource } from "../../campaign/library.ts";
+import { catalogueEntry } from "../../checks/catalogue.ts";
 import { trialProperty } from "../../fast-check.ts";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import type { TrialResult } from "../../trial/result.ts";
@@ -132,7 +133,7 @@ describe.each([
   it.skipIf(lacks(tool))(
     "commits, aborts and consumes transactions in a group while a leader fails",
     () => {
-      const { verdict, why, history, groups, outcome } = run(
+      const { verdict, why, history, groups, outcome, coverage } = run(
         `${ALL_WORKLOADS}\nclients: ${library}`,
       );
       expect([verdict, why]).toEqual(["held", null]);
@@ -140,6 +141,8 @@ describe.each([
       expect(seen).toEqual(expect.arrayContaining(["txn ok", "txn fail", "commit-offsets ok"]));
       expect(groups?.[0]?.processed).toBeGreaterThan(0);
       expect(outcome.skipped).toBe(0);
+      expect(coverage.evaluated).toEqual(expect.arrayContaining(["poll-start", "poll-unassigned"]));
+      expect(coverage.evaluated.filter((check) => !catalogueEntry(check))).toEqual([]);
     },
     600_000,
   );

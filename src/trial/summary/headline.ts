@@ -2,7 +2,6 @@
 import { formatFollowed } from "../../apps/host/effects/followed.ts";
 import { catalogueEntry } from "../../checks/catalogue.ts";
 import type { Finding } from "../../checks/finding.ts";
-import { LIBRARY_CHECKS } from "../../checks/library-polls.ts";
 import { ORDER } from "../../checks/waivers/groups-of-checks.ts";
 import { clusterFacts } from "../../scenario/facts.ts";
 import { formatTime } from "../../sim/index.ts";
@@ -22,7 +21,7 @@ type FindingsInput = Pick<TrialResult, "violations" | "outside" | "outcome" | "l
 
 /** True for a check that the user supplied. No Kafka guarantee or waiver applies to it. */
 export function isCustomCheck({ check }: Pick<Finding, "check">): boolean {
-  return catalogueEntry(check) === undefined && !LIBRARY_CHECKS.includes(check);
+  return catalogueEntry(check) === undefined;
 }
 
 /** Returns the waived finding that decides the status: known bugs first, and among those, losses. */

@@ -3,7 +3,7 @@
  * application, and the workload's calls become requests to that driver. The workloads, the history and the
  * checks are therefore the same as with the model's clients.
  */
-import type { Finding } from "../../../checks/finding.ts";
+import { LIBRARY_CHECKS, type LibraryCheck } from "../../../checks/library-polls.ts";
 import type { Cluster } from "../../../cluster/cluster.ts";
 import type { RealEvidence } from "../../../cluster/real-evidence.ts";
 import type { Clients } from "../../../scenario/clients-schema.ts";
@@ -25,7 +25,7 @@ import { Secrets } from "../secrets.ts";
 import { DriverLink } from "./link.ts";
 import { RemoteConsumer } from "./remote-consumer.ts";
 import { RemoteProducer } from "./remote-producer.ts";
-import type { DriverSession } from "./session.ts";
+import type { DriverSession, LibraryResults } from "./session.ts";
 import { ClientTraffic } from "./traffic.ts";
 
 const TRIAL = { host: "127.0.0.1", port: 7070 };
@@ -46,14 +46,12 @@ const REQUIRED_SETTINGS: readonly string[] = [
   "enable.auto.commit",
 ];
 
-type Report = (finding: Finding) => void;
-
 export class Drivers implements ClientFactory {
   readonly #cluster: Cluster;
   readonly #scenario: Scenario;
   readonly #clients: Clients;
   readonly #seed: string;
-  readonly #report: Report;
+  readonly #results: LibraryResults;
   /** Null if the driver cannot run. */
   readonly #program: PreparedDriver | null = null;
   readonly #sessions = new WeakMap<ProcessContext, DriverSession>();
@@ -65,9 +63,9 @@ export class Drivers implements ClientFactory {
     cluster: Cluster,
     scenario: Scenario,
     seed: string,
-    report: Report,
+    results: LibraryResults,
   ): Drivers | undefined {
-    return scenario.clients && new Drivers(cluster, scenario, scenario.clients, seed, report);
+    return scenario.clients && new Drivers(cluster, scenario, scenario.clients, seed, results);
   }
 
   private constructor(
@@ -75,13 +73,15 @@ export class Drivers implements ClientFactory {
     scenario: Scenario,
     clients: Clients,
     seed: string,
-    report: Report,
+    results: LibraryResults,
   ) {
     this.#cluster = cluster;
     this.#scenario = scenario;
     this.#clients = clients;
     this.#seed = seed;
-    this.#report = report;
+    this.#results = results;
+    for (const check of Object.keys(LIBRARY_CHECKS) as LibraryCheck[])
+      results.record(check, "nothing in this trial exercised it");
     const runtime = applicationRuntime();
     const isCold = cluster.jvmStart === "cold" && clients.library === "java";
     const wanted = isCold ? { ...clients, cold: true } : clients;
@@ -189,7 +189,7 @@ export class Drivers implements ClientFactory {
       });
     };
     const { library } = this.#clients;
-    this.#sessions.set(context, { context, library, link, traffic, open, report: this.#report });
+    this.#sessions.set(context, { context, library, link, traffic, open, ...this.#results });
     context.after(CONNECTS_WITHIN, () => {
       if (!link.hasGreeted) broken("did not connect to TRIAL_ADDRESS and send its first message");
     });

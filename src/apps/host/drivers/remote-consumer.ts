@@ -1,5 +1,5 @@
 /** A consumer of a real client library. Each call is a request to its driver. */
-import { POLL_START, POLL_UNASSIGNED } from "../../../checks/library-polls.ts";
+import { LIBRARY_CHECKS, type LibraryCheck } from "../../../checks/library-polls.ts";
 import type {
   ConsumerRecord,
   RebalanceListener,
@@ -171,18 +171,20 @@ export class RemoteConsumer implements WorkloadConsumer, ConsumerTraffic {
 
   /** Checks the first fetch offset after an assignment or a reset. The history has no earlier position. */
   #checkStart(start: Offset): void {
-    const { context, traffic, report } = this.#session;
+    const { context, traffic, record } = this.#session;
     const name = nameOf(start);
     const furthest = traffic.offsets.furthestStart(name);
-    if (this.#config["auto.offset.reset"] !== "earliest") return;
-    if (furthest === null || start.offset <= furthest) return;
+    if (this.#config["auto.offset.reset"] !== "earliest" || furthest === null) return;
+    record("poll-start", null);
+    if (start.offset <= furthest) return;
     const observed = `${context.name} started to read ${name} at offset ${start.offset}, although no committed offset or log start was above ${furthest}`;
-    report({ ...POLL_START, ...start, at: context.kernel.now, observed });
+    this.#violates("poll-start", start, observed);
   }
 
   /** Call it before the poll's rebalances are applied: a partition may be owned for only part of a poll. */
   #checkAssigned(records: readonly DriverRecord[]): void {
-    const { context, report } = this.#session;
+    const { context, record } = this.#session;
+    if (records.length > 0) record("poll-unassigned", null);
     const gained = this.#rebalances.flatMap((one) =>
       one.event === "assigned" ? one.partitions : [],
     );
@@ -195,8 +197,14 @@ export class RemoteConsumer implements WorkloadConsumer, ConsumerTraffic {
         own.length === 1 ? `offset ${offset}` : `offsets ${offset} to ${own.at(-1)?.offset}`;
       const why = this.#releases.get(name) ?? "the partition was not assigned to it";
       const observed = `${context.name} returned ${what} of ${name}, although ${why}`;
-      report({ ...POLL_UNASSIGNED, at: context.kernel.now, observed, topic, partition, offset });
+      this.#violates("poll-unassigned", { topic, partition, offset }, observed);
     }
+  }
+
+  #violates(check: LibraryCheck, place: Offset, observed: string): void {
+    const { context, report } = this.#session;
+    const { description } = LIBRARY_CHECKS[check];
+    report({ check, description, ...place, at: context.kernel.now, observed });
   }
 
   #throwHeldError(): void {

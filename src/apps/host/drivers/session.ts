@@ -1,5 +1,6 @@
 /** What a remote producer or consumer needs from the driver process that hosts it. */
 import type { Finding } from "../../../checks/finding.ts";
+import type { LibraryCheck } from "../../../checks/library-polls.ts";
 import { KafkaClientError } from "../../../model/clients/api.ts";
 import { FatalClientError } from "../../../model/clients/errors.ts";
 import type { ClientLibrary } from "../../../scenario/clients-schema.ts";
@@ -8,14 +9,19 @@ import type { DriverLink } from "./link.ts";
 import type { DriverError } from "./messages.ts";
 import type { ClientTraffic } from "./traffic.ts";
 
-export interface DriverSession {
+/** Receives the results of the checks that only a driver's messages allow. */
+export interface LibraryResults {
+  report(finding: Finding): void;
+  /** Records that a check was skipped for `reason`, or that it was evaluated if `reason` is null. */
+  record(check: LibraryCheck, reason: string | null): void;
+}
+
+export interface DriverSession extends LibraryResults {
   readonly context: ProcessContext;
   /** Undefined for a user's driver. */
   readonly library: ClientLibrary | undefined;
   readonly link: DriverLink;
   readonly traffic: ClientTraffic;
-  /** Reports a violation that only the driver's messages show. */
-  report(finding: Finding): void;
   /** Creates the library's client. The trial is inconclusive if that fails. */
   open(op: "producer" | "consumer", config: object, topics?: readonly string[]): void;
 }
