@@ -101,6 +101,15 @@ describe("the kafkajs driver", () => {
     expect(skip?.observed).toMatch(/^orders-0: c1 polled up to offset/);
   });
 
+  it.each([
+    ["drop-messages: p1", "dropped at p1: the producer waited for the leader"],
+    ["delay-messages: p1, by: 2s", "delayed at p1: the producer waited for the leader"],
+  ])("has its outage explained by a fault on its messages: %s", (fault, cause) => {
+    const faults = `faults: [{ ${fault}, type: Produce.response, at: 2s, for: 4s }]`;
+    const { outcome } = tampered("skip", `duration: 8s\nproducers: [{ rate: 5 }]\n${faults}`);
+    expect(outcome.outages[0]?.causes[0]?.reason).toContain(cause);
+  });
+
   it.each(["slow", "failing"])("commits again before its ID is taken over: %s", (fault) => {
     const result = tampered(fault, `${TRANSFERS}\n${NEMESIS}`);
     expect(result.verdict).toBe("held");

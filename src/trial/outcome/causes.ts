@@ -185,10 +185,7 @@ function explain(
     return chained("the group", unassignedChain(place, claim, state, watch), true);
   }
   const node = claim?.member ?? name;
-  const isApplication = recorder.clients.some(
-    (one) => one.application !== undefined && one.name === node,
-  );
-  const awaited = isApplication ? null : watch.awaitedBy(node, at);
+  const awaited = awaitedBy(node, at, circumstances);
   const acks = facts.producers.find((one) => one.name === node)?.acks ?? -1;
   const wants = of === "reads" ? "read" : acks === -1 ? "commit" : "append";
   const error =
@@ -221,8 +218,22 @@ function explain(
   if (delay !== undefined) return stated(delay, null, false);
   const stale = of === "reads" ? isolatedLeader(stall, at, circumstances) : null;
   if (stale !== null) return chained(subject, stale, false);
+  const past = awaited === null ? state.linkFault(node, leader) : null;
+  if (past !== null) {
+    const description = `waited for the leader ${leader}, perhaps until a timeout or a backoff ended`;
+    return chained(subject, { waits: [wait("leader", [leader], description)], root: past }, false);
+  }
   const unknown = `cause unknown: no fault was found on the way to the leader ${leader}`;
   return stated(backoff === "" ? unknown : `${unknown}. The client waited${backoff}`, error, false);
+}
+
+/** Returns null for an application or a real library, because only the model's clients report their waits. */
+function awaitedBy(node: string, at: Micros, circumstances: Circumstances): string[] | null {
+  const { watch, facts, recorder } = circumstances;
+  if (recorder.clients.some((one) => one.application !== undefined && one.name === node))
+    return null;
+  const awaited = watch.awaitedBy(node, at);
+  return facts.hasRealClients && awaited.length === 0 ? null : awaited;
 }
 
 /** `backoff` is empty for the model's clients. */

@@ -55,9 +55,13 @@ function formatTotals({ classes, methods, files }: ChangeCoverage): string {
 
 /** Returns one line, or none if all changes in the file ran. */
 function formatGaps({ name, lines }: FileCoverage): string[] {
-  const missed = lines.filter((one) => !one.executed).map((one) => one.line);
+  const missed = lines.filter((one) => !one.executed);
+  const whole = missed.filter((one) => one.branchesTaken === 0).map((one) => one.line);
   const gaps = [
-    ...(missed.length === 0 ? [] : [`${formatLines(missed)} never ran`]),
+    ...(whole.length === 0 ? [] : [`${formatLines(whole)} never ran`]),
+    ...missed
+      .filter((one) => one.branchesTaken > 0)
+      .map((one) => `line ${one.line} ran, but not its changed code`),
     ...lines
       .filter((one) => one.executed && one.branchesTaken < one.branches)
       .map((one) => `line ${one.line} took ${one.branchesTaken} of ${one.branches} branches`),
