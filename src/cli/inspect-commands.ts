@@ -2,6 +2,7 @@
 import type { ExplainOptions } from "./explain-command.ts";
 import type { PlayOptions } from "./play-command.ts";
 import {
+  CLIENTS_HELP,
   COLD_HELP,
   CONFIG_HELP,
   JSON_HELP,
@@ -39,6 +40,7 @@ export function registerLooking({ command, end, io }: Registrar): void {
     .option("--seed <seed>", "the seed, if <trial> is a scenario")
     .option("--kafka <release>", KAFKA_HELP)
     .option("--mode <mode>", MODE_HELP)
+    .option("--clients <library>", CLIENTS_HELP)
     .addOption(repeated("--set <key=value>", SET_HELP))
     .addOption(repeated("--config <file>", CONFIG_HELP))
     .option("--variant <name>", VARIANT_HELP)
@@ -70,6 +72,7 @@ export function registerLooking({ command, end, io }: Registrar): void {
     .option("--seed <seed>", "the seed, if <what> is a scenario")
     .option("--kafka <release>", KAFKA_HELP)
     .option("--mode <mode>", MODE_HELP)
+    .option("--clients <library>", CLIENTS_HELP)
     .addOption(repeated("--set <key=value>", SET_HELP))
     .addOption(repeated("--config <file>", CONFIG_HELP))
     .option("--variant <name>", VARIANT_HELP)

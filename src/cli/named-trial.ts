@@ -34,7 +34,7 @@ export function readFailureArgument(
   io: Io,
 ): FailureFile | null {
   if (!argument.endsWith(".json")) return null;
-  for (const name of ["seed", "variant", "real", "cold"] as const) {
+  for (const name of ["seed", "variant", "clients", "real", "cold"] as const) {
     if (options[name] === undefined) continue;
     throw new UsageError(
       `--${name}: only applies to a scenario; a failure file already specifies it`,

@@ -12,6 +12,8 @@ export interface Registrar {
 }
 
 export const KAFKA_HELP = "use the behavior and defaults of this Kafka release, such as 4.4 or 3.9";
+export const CLIENTS_HELP =
+  "run the workloads on java, librdkafka or franz-go (optionally @VERSION), or on your driver";
 export const COLD_HELP = "start fresh JVMs for Kafka instead of restoring a warm one";
 export const REAL_HELP = "run real Kafka instead of the model, optionally from a folder of jars";
 export const JSON_HELP = "print JSON to stdout, and the text output to stderr";

@@ -12,6 +12,7 @@ import type { MergeOptions } from "./merge-command.ts";
 import type { OddsOptions } from "./odds-command.ts";
 import { rejectChanges } from "./real-option.ts";
 import {
+  CLIENTS_HELP,
   COLD_HELP,
   CONFIG_HELP,
   JSON_HELP,
@@ -28,8 +29,6 @@ import { type RunOptions, runCommandLine } from "./run-command.ts";
 import type { ShrinkCommandOptions } from "./shrink-command.ts";
 import type { WorkerCommandOptions } from "./worker-command.ts";
 
-const CLIENTS_HELP =
-  "run the workloads on java, librdkafka or franz-go (optionally @VERSION), or on your driver";
 const FAIL_ON_HELP = `also exit with 1 on: ${FAIL_ON_FORMS}`;
 
 /** Adds the options for testing a change to Kafka. */

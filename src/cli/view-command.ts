@@ -143,6 +143,7 @@ function fromFailure(path: string, options: ViewOptions, io: Io): Viewed {
   for (const [option, value] of [
     ["--seed", options.seed],
     ["--variant", options.variant],
+    ["--clients", options.clients],
     ["--real", options.real],
     ["--cold", options.cold],
   ] as const) {
