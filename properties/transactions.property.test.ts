@@ -39,9 +39,9 @@ test("if every broker loses power at once, a transfer can take effect in part", 
       fc.pre(result.coverage.evaluated.includes("SumKept"));
       isAtomic(result);
     },
-    { shrink: false },
   );
   expect(found.error).toContain("SumKept failed");
+  expect(found.faults.length).toBeLessThanOrEqual(2);
 });
 
 test.each(["last-stable-offset-ignored", "aborted-transactions-not-listed"])(

@@ -17,22 +17,20 @@ export const RUNS: { readonly numRuns: number; readonly seed?: number } =
   PROPERTY_RUNS === undefined ? { numRuns: 15, seed: 1 } : { numRuns: Number(PROPERTY_RUNS) };
 
 interface Search {
-  /** Plant this bug in the model. */
+  /** Plant this bug in the model, and do not shrink. */
   readonly variant?: string;
-  /** Shrinking takes dozens of trials. It is on by default, except with a variant. */
-  readonly shrink?: boolean;
 }
 
-/** Returns a counterexample and its error. Throws if fast-check finds none. */
+/** Returns the minimal counterexample and its error. Throws if fast-check finds none. */
 export function counterexample(
   arbitraries: TrialArbitraries,
   predicate: TrialPredicate,
   search: Search = {},
 ): GeneratedTrial & { readonly error: string } {
-  const { shrink = search.variant === undefined, ...planted } = search;
+  const endOnFailure = search.variant !== undefined;
   const details = inTemporaryFolder((cwd) => {
-    const property = trialProperty(arbitraries, predicate, { ...planted, cwd });
-    return fc.check(property, { seed: 1, numRuns: 100, endOnFailure: !shrink });
+    const property = trialProperty(arbitraries, predicate, { ...search, cwd });
+    return fc.check(property, { seed: 1, numRuns: 100, endOnFailure });
   });
   const [trial] = details.counterexample ?? [];
   if (trial === undefined) throw new Error(`no counterexample in ${details.numRuns} runs`);

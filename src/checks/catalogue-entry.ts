@@ -9,6 +9,9 @@ import type { Clause } from "./clauses.ts";
  */
 export type Modality = "always" | "eventually" | "sometimes";
 
+/** Why a check was skipped although it could have run. */
+export const NOT_EXERCISED = "nothing in this trial exercised it";
+
 /** The documentation of a check. */
 export interface Guarantee<Code extends string = Clause> {
   /** What must hold, in one sentence. */

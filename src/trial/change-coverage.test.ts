@@ -45,7 +45,7 @@ describe("the coverage of a change", () => {
       "only part of it ran: 1 of 1 changed line, 1 of 2 branches, 1 of 1 method, 1 of 1 class",
       "Log.java: line 10 took 1 of 2 branches",
     ]);
-    expect(linesOf([0, 3])[1]).toBe("Log.java: line 10 ran, but not its changed code");
+    expect(linesOf([0, 3])[1]).toBe("Log.java: line 10 ran, but not all of its changed code");
     expect(linesOf([0, 1, 2, 3])).toEqual([expect.stringMatching(/^all of it ran/)]);
   });
 

@@ -1,5 +1,6 @@
 /** How much a trial checked: which checks were evaluated, which were not, and how much was exempt. */
 import { KAFKA_STAYS_UP } from "../checks/catalogue.ts";
+import { NOT_EXERCISED } from "../checks/catalogue-entry.ts";
 import { ANOMALY_NAMES } from "../checks/checkers/index.ts";
 import { INVARIANTS, type InvariantSet } from "../checks/invariants/index.ts";
 import type { Exposure } from "../checks/waivers/exposure.ts";
@@ -86,7 +87,7 @@ export class CoverageRecorder {
   recordInvariants(invariants: InvariantSet | null, isRealKafka: boolean): void {
     this.#isRealKafka = isRealKafka;
     const counts = new Map(invariants?.stats.map(({ name, evaluated }) => [name, evaluated]));
-    let reason = "nothing in this trial exercised it";
+    let reason = NOT_EXERCISED;
     if (isRealKafka) reason = "nothing that was observed on real Kafka exercised it";
     if (invariants === null) reason = "invariants were turned off";
     for (const check of Object.keys(INVARIANTS)) {

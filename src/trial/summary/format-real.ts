@@ -61,7 +61,7 @@ function formatGaps({ name, lines }: FileCoverage): string[] {
     ...(whole.length === 0 ? [] : [`${formatLines(whole)} never ran`]),
     ...missed
       .filter((one) => one.branchesTaken > 0)
-      .map((one) => `line ${one.line} ran, but not its changed code`),
+      .map((one) => `line ${one.line} ran, but not all of its changed code`),
     ...lines
       .filter((one) => one.executed && one.branchesTaken < one.branches)
       .map((one) => `line ${one.line} took ${one.branchesTaken} of ${one.branches} branches`),

@@ -3,6 +3,7 @@
  * application, and the workload's calls become requests to that driver. The workloads, the history and the
  * checks are therefore the same as with the model's clients.
  */
+import { NOT_EXERCISED } from "../../../checks/catalogue-entry.ts";
 import { LIBRARY_CHECKS, type LibraryCheck } from "../../../checks/library-polls.ts";
 import type { Cluster } from "../../../cluster/cluster.ts";
 import type { RealEvidence } from "../../../cluster/real-evidence.ts";
@@ -81,7 +82,7 @@ export class Drivers implements ClientFactory {
     this.#seed = seed;
     this.#results = results;
     for (const check of Object.keys(LIBRARY_CHECKS) as LibraryCheck[])
-      results.record(check, "nothing in this trial exercised it");
+      results.record(check, NOT_EXERCISED);
     const runtime = applicationRuntime();
     const isCold = cluster.jvmStart === "cold" && clients.library === "java";
     const wanted = isCold ? { ...clients, cold: true } : clients;
