@@ -1,16 +1,8 @@
 /** The branches of src/model that no generated trial can take, each with the reason. */
 import { readFileSync } from "node:fs";
 import type { Branch } from "./branches.ts";
-
-interface Entry {
-  readonly reason: string;
-  readonly matches: (branch: Branch) => boolean;
-}
-
-/** The branches of a file, or those whose text matches. */
-function inFile(path: string, reason: string, text: RegExp = /^/): Entry {
-  return { reason, matches: (one) => one.path === `src/model/${path}` && text.test(one.text) };
-}
+import { type Entry, inFile, OUTSIDE } from "./entry.ts";
+import { OF_CLIENTS } from "./unreachable-clients.ts";
 
 const TABLES = [
   "clients/consumer",
@@ -42,10 +34,6 @@ function needsVariant({ text }: Branch): boolean {
   return value !== undefined && (not === "" ? value : !value) !== (way === "true");
 }
 
-const OUTSIDE =
-  "only Kafka's tools and users' clients send this, in a served cluster or an application";
-const LIBRARY = "only programs that use the model's clients as a library call this";
-
 const UNREACHABLE: readonly Entry[] = [
   { reason: "only a variant decides this way", matches: needsVariant },
   {
@@ -63,7 +51,7 @@ const UNREACHABLE: readonly Entry[] = [
   inFile("kafka/broker/kraft/kraft-apis.ts", OUTSIDE, /^case "DescribeTopicPartitions"/),
   inFile("kafka/broker/topic-validation.ts", OUTSIDE, /APPEND|SUBTRACT|items|listOf|changed\.join/),
   inFile("kafka/broker-settings.ts", OUTSIDE, /OF_FILES|dynamically|Node id|ALL_BROKERS \|\| /),
-  inFile("clients/serializers.ts", LIBRARY, /integerOf|bytes\.length !== count|32|isSafeInteger/),
+  ...OF_CLIENTS,
 ];
 
 export function isListed(branch: Branch): boolean {
