@@ -76,7 +76,7 @@ export class TargetError extends Error {
 }
 
 /** A numbered server, client or application, one of the trial's own clients, or the external client. */
-const NODE_NAME = /^([a-z]([a-z0-9-]*[a-z])?\d+|admin|final|outside)$/;
+const NODE_NAME = /^([a-z]([a-z0-9-]*[a-z])?\d+|admin|final|operator|outside)$/;
 /** The clients that create the topics and do the final reads. They are not under test. */
 export const OF_THE_TRIAL: readonly string[] = ["admin", "final"];
 /** The clients of the workload. */

@@ -38,3 +38,16 @@ describe("round trip", () => {
     expect(replayed.fingerprint).toBe(result.fingerprint);
   });
 });
+
+test("a fault on all nodes replays, although the operator's name has no number", () => {
+  const text = `${TEXT.replace(/^faults.*\n/m, "")}
+consumers: [{ count: 1 }]
+admin: [{ at: 1s, describe: topics }]
+faults: [{ latency: all, by: 5ms, at: 500ms, for: 1s }]
+`;
+  const scenario = resolveScenario(parseScenarioFile(text, "all.yaml"), "5");
+  const result = runTrial({ scenario, seed: "5" });
+  const { plan } = parseFailureFile(formatFailureFile(failureFile(result, TOOL)), "failure.json");
+  expect(plan.faults[0].target).toContain("operator");
+  expect(runTrial({ scenario, seed: "5", plan }).fingerprint).toBe(result.fingerprint);
+});
