@@ -30,6 +30,8 @@ interface Known extends Logged {
   readonly previous: Logged | null;
   /** The EndTxn requests that arrived in this state. */
   readonly endRequests: { readonly producerEpoch: number; readonly committed: boolean }[];
+  /** True once the coordinator uses the next epoch, which it does even if the abort is never logged [TXN-12]. */
+  isFenced?: true;
 }
 
 function containsAll(all: readonly TopicPartitions[], some: readonly TopicPartitions[]): boolean {
@@ -39,9 +41,11 @@ function containsAll(all: readonly TopicPartitions[], some: readonly TopicPartit
   });
 }
 
-function isResponseAllowed(step: TransactionRequestStep, known: Known): boolean {
+type Response = Exclude<TransactionRequestStep, { step: "fenced" }>;
+
+function isResponseAllowed(step: Response, known: Known): boolean {
   const { state, previous } = known;
-  const epochsAhead = known.producerEpoch - step.producerEpoch;
+  const epochsAhead = known.producerEpoch + (known.isFenced ? 1 : 0) - step.producerEpoch;
   const isSameProducer = known.producerId === step.producerId;
   const isCurrent = isSameProducer && epochsAhead === 0;
   if (step.step === "added") {
@@ -120,7 +124,9 @@ function watchCoordinators({ observers, check }: CheckContext): void {
     watched.add(step.transactionalId);
     const known = transactions.get(`${step.broker} ${step.transactionalId}`);
     if (step.step === "end requested") known?.endRequests.push(step);
-    else if (known !== undefined && isResponseAllowed(step, known)) evaluate(rule, at, null);
+    else if (step.step === "fenced") {
+      if (known !== undefined) known.isFenced = true;
+    } else if (known !== undefined && isResponseAllowed(step, known)) evaluate(rule, at, null);
     else {
       const api = { added: "AddPartitionsToTxn", ended: "EndTxn", initialized: "InitProducerId" }[
         step.step

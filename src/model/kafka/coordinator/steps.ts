@@ -130,7 +130,10 @@ export interface OffsetsLoaded extends ReplicaStep {
   readonly offsets: ReadonlyMap<Bytes, number>;
 }
 
-/** The transaction coordinator received an EndTxn request, or sends a successful response. */
+/**
+ * The transaction coordinator received an EndTxn request, sends a successful response, or has fenced a producer
+ * in memory before logging the abort.
+ */
 export type TransactionRequestStep = {
   readonly kind: "TransactionRequestStep";
   readonly broker: number;
@@ -139,6 +142,7 @@ export type TransactionRequestStep = {
   readonly producerEpoch: number;
 } & (
   | { readonly step: "end requested" | "ended"; readonly committed: boolean }
+  | { readonly step: "fenced" }
   | { readonly step: "added"; readonly topics: readonly TopicPartitions[] }
   | { readonly step: "initialized"; readonly isNewProducer: boolean }
 );

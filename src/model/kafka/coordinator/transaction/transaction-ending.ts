@@ -105,6 +105,8 @@ export class TransactionEnding {
     const epoch = transaction.fenceFailed ? producerEpoch : producerEpoch + 1;
     const lastProducerEpoch = NO_PRODUCER_EPOCH;
     transaction.current = { ...transaction.current, producerEpoch: epoch, lastProducerEpoch };
+    const producer = { ...transaction.current, transactionalId: transaction.id };
+    reportRequest(this.#parts, producer, { step: "fenced" });
     this.#decide(home, transaction, { committed: false, transactionVersion }, (errorCode) => {
       const here = this.#table.still(transaction, home.epoch);
       if (errorCode !== ErrorCode.NONE && here) transaction.fenceFailed = true;

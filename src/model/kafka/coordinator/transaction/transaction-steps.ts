@@ -5,6 +5,7 @@ import type { TransactionParts } from "./transaction-table.ts";
 
 type Details =
   | { readonly step: "end requested" | "ended"; readonly committed: boolean }
+  | { readonly step: "fenced" }
   | { readonly step: "added"; readonly topics: readonly TopicPartitions[] }
   | { readonly step: "initialized"; readonly isNewProducer: boolean };
 
