@@ -23,6 +23,8 @@ export interface Flaw {
   readonly description: string;
   /** The last result produced from it, if any. */
   readonly result: string | null;
+  /** The results that took effect. */
+  readonly effects: readonly string[];
 }
 
 interface Window extends Pick<WrongWindow, "key" | "from" | "to"> {
@@ -96,7 +98,14 @@ export class StreamEffects {
     const window = outcome === "late" ? undefined : this.#windowOf(effects[0] ?? last);
     if (window !== undefined) window.right += outcome === "missed" ? 1 : 1 - effects.length;
     const description = this.#why(outcome, partition, offset, effects);
-    this.flaws.push({ fate: outcome, partition, offset, description, result: last?.value ?? null });
+    this.flaws.push({
+      fate: outcome,
+      partition,
+      offset,
+      description,
+      result: last?.value ?? null,
+      effects: effects.map(({ value }) => value),
+    });
     this.#note(outcome, partition, offset, description);
   }
 
@@ -163,6 +172,8 @@ export class StreamEffects {
     const again = `${second.member} started at the committed offset ${second.first}${state}`;
     const { ended } = first;
     if (ended === null || ended.at > second.began) {
+      if (first.member === second.member)
+        return `${first.member} started over before it had committed their offsets; ${again}`;
       return `${first.member} kept processing after it lost the partition; ${again}`;
     }
     if (at > ended.at) return again;

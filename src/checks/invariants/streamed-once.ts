@@ -43,7 +43,8 @@ function watchStreams(context: CheckContext): void {
     context.effects.streams = effects;
     if (!streams.exactlyOnce) return;
     check.evaluated += effects.account().records;
-    for (const { fate: outcome, partition, offset, description, result } of effects.flaws) {
+    for (const flaw of effects.flaws) {
+      const { fate: outcome, partition, offset, description, result } = flaw;
       if (outcome === "late") continue;
       const came = outcome === "twice" ? "took effect twice" : "had no effect";
       const observed = `offset ${offset} of ${streams.from}-${partition} ${came}: ${description}`;
@@ -52,7 +53,9 @@ function watchStreams(context: CheckContext): void {
         place === undefined
           ? { partition: kafka.partition(streams.from, partition), offset }
           : { partition: kafka.partition(streams.to, place.partition), offset: place.offset };
-      check.fail(at, observed, { ...where, record: result });
+      // Either of two results may be the one that should not have taken effect.
+      const others = flaw.effects.filter((value) => value !== result);
+      check.fail(at, observed, { ...where, record: result, ...(others.length > 0 && { others }) });
     }
   });
 }

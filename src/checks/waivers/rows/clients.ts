@@ -241,7 +241,8 @@ export const CLIENT_WAIVERS = {
     reason: "a delayed request ended the wrong transaction",
     fact: "a delayed EndTxn request or marker ended the producer's next transaction",
     reach: "the records of that transaction",
-    waives: [...TRANSACTIONS, "G1a", "G1b", ...GONE],
+    // A consumer can read the first half of a transaction before the inputs of its second half exist.
+    waives: [...TRANSACTIONS, "G1a", "G1b", "G1c-realtime", ...GONE],
   },
   "hanging-transaction": {
     kind: "known-bug",
