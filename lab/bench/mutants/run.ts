@@ -1,85 +1,142 @@
 /**
- * Tests the swarm and the checks with mutants of the model that Stryker chose. A first pass notes which seeds
- * reach each mutant, and each mutant then runs only those. It ends in one of these ways:
+ * Tests the swarm and the checks with mutants of the model that Stryker chose. Each seed first runs without a
+ * mutant, and then with those that it reaches and that are still alive. A mutant ends in one of these ways:
  *
- * - caught: a check failed.
- * - crashed: the model threw an error, or the trial became inconclusive.
+ * - caught: a check or an assertion failed.
+ * - crashed: the model threw another error, or the trial became inconclusive.
+ * - spinning: a trial needed many times its usual events, and no check had objected by then.
  * - unreached: no seed runs the changed code.
  * - unchanged: it runs, but every trial has its usual fingerprint.
- * - survived: trials differ, and no check objects. Read these to tell the harmless from the missed.
+ * - survived: trials differ, and no check objects.
  *
- * Run `npm run bench -- mutants`. `--mutants` and `--seeds` set the size, and `--sample` draws other mutants.
- * A mutant that is not caught costs up to half a CPU minute.
+ * Read the last four to tell the harmless from the missed. Most mutants change few trials, so those run
+ * together, and their group is halved whenever it changes the fingerprint. Only a mutant that ran alone is
+ * counted as caught.
+ *
+ * Run `npm run bench -- mutants`. `--mutants`, `--seeds` and `--from` set the size and the first seed, and
+ * `--sample` draws other mutants. `--only` takes names from an earlier run, separated by commas.
  */
+import "../../../bin/v8-flags.js";
 import { parseArgs } from "node:util";
+import type { TrialResult } from "../../../src/trial/result.ts";
 import { instrumentedModel } from "../coverage/instrumented-model.ts";
-import { drawSample, formatMutant, type Mutant } from "./sample.ts";
+import { drawSample, type SampledMutant } from "./sample.ts";
+import { Switches, withOwnSwitches } from "./switches.ts";
 
-/** The state that Stryker's switches read and write. */
-interface Switches {
-  activeMutant?: string;
-  currentTestId?: string;
-  mutantCoverage?: { perTest: { [seed: string]: { [mutant: string]: number } } };
-  hitCount?: number;
-  hitLimit?: number;
-}
-
-const OUTCOMES = ["caught", "crashed", "unreached", "unchanged", "survived"] as const;
+const OUTCOMES = ["caught", "crashed", "spinning", "unreached", "unchanged", "survived"] as const;
 type Outcome = (typeof OUTCOMES)[number];
 
 /** A mutant that runs this much more often than the original is taken to loop forever. */
 const MOST_HITS = { times: 1000, plus: 1_000_000 };
+/** A stalled cluster uses up its time to converge, which takes events too. */
+const MOST_EVENTS = { times: 5, plus: 400_000 };
+/** A group grows until this many of its members are expected to change the trial. */
+const EXPECTED_CHANGES = 0.6;
+
+interface Tested extends SampledMutant {
+  reached: number;
+  differing: number;
+  outcome?: Outcome;
+}
+
+interface Baseline {
+  readonly result: TrialResult;
+  readonly hits: Float64Array;
+}
 
 const { values } = parseArgs({
   options: {
     mutants: { type: "string", default: "150" },
     seeds: { type: "string", default: "60" },
+    from: { type: "string", default: "1" },
     sample: { type: "string", default: "1" },
+    only: { type: "string" },
     scenario: { type: "string", default: "scenarios/swarm.yaml" },
   },
 });
 
-const switches: Switches = {};
-Reflect.set(globalThis, "__stryker__", switches);
-const { mutants, population, sources } = await drawSample(Number(values.mutants), values.sample);
-const runSeed = await instrumentedModel((source, path) => sources.get(path) ?? source);
+const sample = await drawSample(Number(values.mutants), values.sample, values.only?.split(","));
+const mutants = sample.mutants.map((one): Tested => ({ ...one, reached: 0, differing: 0 }));
+const switches = new Switches(sample.switches);
+const runSeed = await instrumentedModel((source, path) =>
+  withOwnSwitches(sample.sources.get(path) ?? source),
+);
 
-const fingerprints = new Map<string, string>();
-for (let i = 1; i <= Number(values.seeds); i++) {
-  const seed = String(i);
-  switches.currentTestId = seed;
-  const { verdict, fingerprint } = runSeed(values.scenario, seed);
-  if (verdict === "violated") throw new Error(`seed ${seed} fails without a mutant`);
-  fingerprints.set(seed, fingerprint);
+function settle(mutant: Tested, outcome: Outcome, detail: string): void {
+  mutant.outcome = outcome;
+  console.log(`${outcome.padEnd(10)} ${mutant.name} ${mutant.text}  (${detail})`);
 }
-const hits = structuredClone(switches.mutantCoverage?.perTest ?? {});
 
-function outcomeOf({ id }: Mutant): readonly [Outcome, detail: string] {
-  const reaching = [...fingerprints].filter(([seed]) => hits[seed]?.[id] !== undefined);
-  let differing = 0;
-  for (const [seed, fingerprint] of reaching) {
-    const hitLimit = (hits[seed]?.[id] ?? 0) * MOST_HITS.times + MOST_HITS.plus;
-    Object.assign(switches, { activeMutant: id, hitCount: 0, hitLimit });
-    try {
-      const result = runSeed(values.scenario, seed);
-      const [violation] = result.violations;
-      if (violation !== undefined) return ["caught", `${violation.check}, seed ${seed}`];
-      if (result.fingerprint === fingerprint) continue;
-      if (result.why !== null) return ["crashed", `${result.why.split("\n")[0]}, seed ${seed}`];
-      differing++;
-    } catch (error) {
-      return ["crashed", `${String(error).split("\n")[0]}, seed ${seed}`];
-    }
+function runWith(group: readonly Tested[], { result, hits }: Baseline): readonly [Outcome, string] {
+  const limitOf = (id: number): number => (hits[id] ?? 0) * MOST_HITS.times + MOST_HITS.plus;
+  switches.select(new Map(group.map(({ id }) => [id, limitOf(id)])));
+  const maxEvents = result.events * MOST_EVENTS.times + MOST_EVENTS.plus;
+  try {
+    const { violations, fingerprint, why, events } = runSeed(values.scenario, result.seed, {
+      maxEvents,
+    });
+    if (violations[0] !== undefined) return ["caught", violations[0].check];
+    if (fingerprint === result.fingerprint) return ["unchanged", ""];
+    if (events >= maxEvents) return ["spinning", `${events} events instead of ${result.events}`];
+    return why === null || result.why !== null ? ["survived", ""] : ["crashed", why];
+  } catch (error) {
+    return ["crashed", String(error)];
   }
-  if (reaching.length === 0) return ["unreached", "no seed"];
-  const detail = `${differing} of ${reaching.length} trials differ`;
-  return [differing === 0 ? "unchanged" : "survived", detail];
 }
 
-const outcomes = mutants.map((mutant) => {
-  const [outcome, detail] = outcomeOf(mutant);
-  console.log(`${outcome.padEnd(10)} ${formatMutant(mutant)}  (${detail})`);
-  return outcome;
-});
-const counts = OUTCOMES.map((name) => `${outcomes.filter((one) => one === name).length} ${name}`);
-console.log(`${mutants.length} of ${population} mutants: ${counts.join(", ")}`);
+/** Returns true if the group changes the trial. `mustChange` saves a run whose result is known. */
+function test(group: readonly Tested[], baseline: Baseline, mustChange = false): boolean {
+  const [mutant] = group;
+  if (mutant !== undefined && group.length === 1) {
+    const [outcome, detail] = runWith(group, baseline);
+    if (outcome === "unchanged") return false;
+    if (outcome === "survived") mutant.differing++;
+    else settle(mutant, outcome, `${detail.split("\n")[0]}, seed ${baseline.result.seed}`);
+    return true;
+  }
+  if (!mustChange && runWith(group, baseline)[0] === "unchanged") return false;
+  const half = Math.floor(group.length / 2);
+  const hasChanged = test(group.slice(0, half), baseline);
+  test(group.slice(half), baseline, !hasChanged);
+  return true;
+}
+
+function groupsOf(reached: readonly Tested[]): Tested[][] {
+  const chanceOf = (one: Tested): number => (one.differing + 0.2) / (one.reached + 0.4);
+  const groups: Tested[][] = [];
+  let expected = Number.POSITIVE_INFINITY;
+  for (const mutant of reached.toSorted((a, b) => chanceOf(a) - chanceOf(b))) {
+    expected += chanceOf(mutant);
+    if (expected > EXPECTED_CHANGES) {
+      groups.push([]);
+      expected = chanceOf(mutant);
+    }
+    groups.at(-1)?.push(mutant);
+  }
+  return groups;
+}
+
+const alive = (): Tested[] => mutants.filter(({ outcome }) => outcome === undefined);
+
+for (let i = 0; i < Number(values.seeds) && alive().length > 0; i++) {
+  const seed = String(Number(values.from) + i);
+  switches.select(new Map());
+  const baseline = { result: runSeed(values.scenario, seed), hits: switches.hits };
+  if (baseline.result.verdict === "violated") {
+    console.log(`seed ${seed} is left out, because it fails without a mutant`);
+    process.exitCode = 1;
+    continue;
+  }
+  const reached = alive().filter(({ id }) => baseline.hits[id] !== 0);
+  for (const group of groupsOf(reached)) test(group, baseline);
+  for (const mutant of reached) mutant.reached++;
+  console.error(`seed ${seed}: ${alive().length} mutants are alive`);
+}
+for (const mutant of alive()) {
+  const { reached, differing } = mutant;
+  const outcome = reached === 0 ? "unreached" : differing === 0 ? "unchanged" : "survived";
+  settle(mutant, outcome, `${differing} of ${reached} trials differ`);
+}
+const countOf = (name: Outcome): number => mutants.filter(({ outcome }) => outcome === name).length;
+const counts = OUTCOMES.map((name) => `${countOf(name)} ${name}`);
+console.log(`${mutants.length} of ${sample.population} mutants: ${counts.join(", ")}`);

@@ -1,13 +1,25 @@
 /** Draws a seeded sample of Stryker's mutants from the code that makes Kafka's safety decisions. */
+import { createHash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type File, Instrumenter, type InstrumentResult } from "@stryker-mutator/instrumenter";
-import seedrandom from "seedrandom";
 
-export type Mutant = InstrumentResult["mutants"][number];
+type Mutant = InstrumentResult["mutants"][number];
+
+export interface SampledMutant {
+  /** The number of its switch. */
+  readonly id: number;
+  readonly name: string;
+  /** For example `src/model/kafka/log/log.ts:12  a < b  ->  a <= b`. */
+  readonly text: string;
+}
+
+type Described = Omit<SampledMutant, "id"> & { readonly mutant: Mutant };
 
 export interface Sample {
-  readonly mutants: readonly Mutant[];
+  readonly mutants: readonly SampledMutant[];
+  /** The number of switches, including those for other mutants of the same code. */
+  readonly switches: number;
   /** The number of mutants that it was drawn from. */
   readonly population: number;
   /** The sources that have a switch for each of these mutants, by path. */
@@ -54,32 +66,58 @@ function decisionFiles(): File[] {
 const keyOf = ({ fileName, location, replacement }: Mutant): string =>
   JSON.stringify([fileName, location, replacement]);
 
-export async function drawSample(size: number, seed: string): Promise<Sample> {
-  const files = decisionFiles();
-  const all = (await instrument(files)).mutants.filter(({ status }) => status !== "Ignored");
-  const random = seedrandom(seed);
-  const drawn = all
-    .map((mutant) => ({ mutant, rank: random() }))
-    .sort((a, b) => a.rank - b.rank)
-    .slice(0, size)
-    .map(({ mutant }) => mutant);
-  // A switch for every mutant would make each trial several times slower.
-  const narrowed = files.flatMap((file) => {
-    const own = drawn.filter(({ fileName }) => fileName === file.name);
-    return own.length === 0 ? [] : { ...file, mutate: own.map(({ location }) => location) };
+const SHOWN = 70;
+
+const digestOf = (...parts: readonly unknown[]): string =>
+  createHash("sha256").update(JSON.stringify(parts)).digest("hex");
+
+/** Names mutants by their code and not by their line, so that a name outlasts edits elsewhere in the file. */
+function describeAll(mutants: readonly Mutant[], files: readonly File[]): Described[] {
+  const lines = new Map(files.map(({ name, content }) => [name, content.split("\n")]));
+  const repeats = new Map<string, number>();
+  return mutants.map((mutant) => {
+    const { fileName, replacement, location } = mutant;
+    const { start, end } = location;
+    const line = lines.get(fileName)?.[start.line] ?? "";
+    const original = line.slice(start.column, end.line === start.line ? end.column : undefined);
+    const code = digestOf(fileName, line, original, replacement);
+    repeats.set(code, (repeats.get(code) ?? 0) + 1);
+    const change = [original, replacement].map((one) => one.replace(/\s+/g, " ").slice(0, SHOWN));
+    return {
+      mutant,
+      name: digestOf(code, repeats.get(code)).slice(0, 8),
+      text: `${fileName}:${start.line + 1}  ${change.join("  ->  ")}`,
+    };
   });
-  const switched = await instrument(narrowed);
-  const wanted = new Set(drawn.map(keyOf));
-  return {
-    mutants: switched.mutants.filter((mutant) => wanted.has(keyOf(mutant))),
-    population: all.length,
-    sources: new Map(switched.files.map(({ name, content }) => [name, content])),
-  };
 }
 
-/** For example `src/model/kafka/log/log.ts:12  a < b  ->  a <= b`. */
-export function formatMutant({ fileName, location: { start, end }, replacement }: Mutant): string {
-  const line = readFileSync(fileName, "utf8").split("\n")[start.line] ?? "";
-  const original = line.slice(start.column, end.line === start.line ? end.column : undefined);
-  return `${fileName}:${start.line + 1}  ${original}  ->  ${replacement.replace(/\s+/g, " ")}`;
+/** With `names`, the sample is drawn only from those mutants. */
+export async function drawSample(
+  size: number,
+  seed: string,
+  names?: readonly string[],
+): Promise<Sample> {
+  const files = decisionFiles();
+  const all = (await instrument(files)).mutants.filter(({ status }) => status !== "Ignored");
+  const drawn = describeAll(all, files)
+    .filter(({ name }) => names?.includes(name) ?? true)
+    .map((one) => ({ ...one, rank: digestOf(seed, one.name) }))
+    .sort((a, b) => (a.rank < b.rank ? -1 : 1))
+    .slice(0, size);
+  // A switch for every mutant would make each trial several times slower.
+  const narrowed = files.flatMap((file) => {
+    const own = drawn.filter(({ mutant }) => mutant.fileName === file.name);
+    return own.length === 0 ? [] : { ...file, mutate: own.map(({ mutant }) => mutant.location) };
+  });
+  const switched = await instrument(narrowed);
+  const wanted = new Map(drawn.map((one) => [keyOf(one.mutant), one]));
+  return {
+    mutants: switched.mutants.flatMap((mutant) => {
+      const one = wanted.get(keyOf(mutant));
+      return one === undefined ? [] : { id: Number(mutant.id), name: one.name, text: one.text };
+    }),
+    population: all.length,
+    switches: switched.mutants.length,
+    sources: new Map(switched.files.map(({ name, content }) => [name, content])),
+  };
 }
