@@ -8,7 +8,7 @@ const member = (id: string) => ({ memberId: `${id}-1`, groupInstanceId: id, clie
 /** No member reads orders-0, which was added after orders-1 and orders-2 were assigned. */
 function clause(
   comesBack: string,
-  change: { rebalance?: boolean; known?: boolean; recreated?: boolean } = {},
+  change: { rebalance?: boolean; known?: boolean; recreated?: boolean; deposed?: boolean } = {},
 ) {
   const stream = new Stream().committed("a");
   const members = ["c1", "c2"].map(member);
@@ -29,6 +29,19 @@ function clause(
       { ...member("c2"), partitions: [{ topic, partition: 2 }] },
     ],
   });
+  if (change.deposed) {
+    const emptied = { kind: "GenerationBegan", ...OF_GROUP, leader: null, members: [] };
+    stream.state(emptied);
+    stream.state({
+      kind: "CoordinatorLoaded",
+      broker: 2,
+      partition: 0,
+      leaderEpoch: 1,
+      groups: ["g"],
+      members: [[]],
+    });
+    stream.state(emptied);
+  }
   stream.state({
     kind: "MemberRemoved",
     ...OF_GROUP,
@@ -46,6 +59,7 @@ function clause(
 
 it("a partition that was added before a static leader rejoined stays unassigned [C-52, GRP-33]", () => {
   expect(clause("c1")).toBe("C-52");
+  expect(clause("c1", { deposed: true })).toBe("C-52");
   expect(clause("c2")).toBe(null);
   expect(clause("c1", { known: true })).toBe(null);
   expect(clause("c1", { rebalance: true })).toBe(null);

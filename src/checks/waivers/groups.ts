@@ -64,9 +64,10 @@ class Generations {
   }
 
   /** A new coordinator does not know of a rebalance that was in progress. */
-  load(group: string): void {
+  load(group: string, at: Micros): void {
     const stored = this.#stored.get(group);
-    if (stored === undefined || this.#current.has(group)) return;
+    if (stored === undefined || this.#current.get(group)?.assigned === stored.assigned) return;
+    this.end(group, at);
     this.#current.set(group, { ...stored, waivers: [] });
   }
 
@@ -106,10 +107,15 @@ export function watchGroups(
   registry: WaiverRegistry,
 ): void {
   const generations = new Generations(shadow, registry);
-  observers.on<RebalanceBegan>("RebalanceBegan", ({ group }, _node, at) =>
-    generations.end(group, at),
-  );
-  observers.on<GenerationBegan>("GenerationBegan", ({ group, members, leader }, _node, at) => {
+  /** The epoch of each group's latest coordinator. A deposed one cannot store its rebalances. */
+  const epochs = new Map<string, number>();
+  const isDeposed = (group: string, epoch: number): boolean => epoch < (epochs.get(group) ?? -1);
+  observers.on<RebalanceBegan>("RebalanceBegan", ({ group, coordinatorEpoch }, _node, at) => {
+    if (!isDeposed(group, coordinatorEpoch)) generations.end(group, at);
+  });
+  observers.on<GenerationBegan>("GenerationBegan", (o, _node, at) => {
+    const { group, members, leader, coordinatorEpoch } = o;
+    if (isDeposed(group, coordinatorEpoch)) return;
     generations.begin(
       group,
       members.find(({ memberId }) => memberId === leader)?.groupInstanceId ?? null,
@@ -122,8 +128,11 @@ export function watchGroups(
       members.flatMap(({ partitions }) => partitions ?? []),
     );
   });
-  observers.on<CoordinatorLoaded>("CoordinatorLoaded", ({ groups }) => {
-    for (const group of groups) generations.load(group);
+  observers.on<CoordinatorLoaded>("CoordinatorLoaded", ({ groups, leaderEpoch }, _node, at) => {
+    for (const group of groups.filter((one) => !isDeposed(one, leaderEpoch))) {
+      epochs.set(group, leaderEpoch);
+      generations.load(group, at);
+    }
   });
   observers.on<MemberRemoved>("MemberRemoved", ({ group, member, reason }, _node, at) => {
     const { groupInstanceId } = member;

@@ -141,10 +141,7 @@ export class JoinAttempt {
     state.phase = "completing";
     joined();
     if (response.leader !== memberId) this.#sync([]);
-    else if (response.skipAssignment) {
-      this.assignedBy = this.#counts(response);
-      this.#sync([]);
-    } else this.#lead(response);
+    else this.#lead(response);
   }
 
   // --- as leader ------------------------------------------------------------------------------------
@@ -181,6 +178,10 @@ export class JoinAttempt {
 
   #assign(response: JoinGroupResponse): void {
     this.assignedBy = this.#counts(response);
+    if (response.skipAssignment) {
+      this.#sync([]);
+      return;
+    }
     const counts = new Map([...this.assignedBy].filter(([, count]) => count > 0));
     const members = response.members.map(({ memberId, groupInstanceId, metadata }): GroupMember => {
       return { memberId, groupInstanceId, subscription: decodeSubscription(metadata) };
