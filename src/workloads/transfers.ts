@@ -176,9 +176,10 @@ class TransferProcess {
       observe(this.#context, { kind: "TransferEnded", ...name, how, code });
     };
     const gaveUp = this.#context.random.below(100) < aborts;
+    let sent: readonly Completion<RecordMetadata>[] = [];
     try {
       producer.beginTransaction();
-      const sent = changes.map(({ key, partition, value: text }) =>
+      sent = changes.map(({ key, partition, value: text }) =>
         producer.send({ topic: topic.name, partition, key, value: text }),
       );
       if (gaveUp) {
@@ -196,8 +197,11 @@ class TransferProcess {
         end("unknown", value, error.code);
         return false;
       }
-      // This is a definite failure: only this producer could have committed it, and it did not.
-      end("failed", value, error.code);
+      // Only this producer could have committed it. If it asked to and the response was lost, the
+      // transactional ID may have expired before the retry. Any other failure is definite.
+      const hasAsked = !gaveUp && sent.length > 0 && sent.every((one) => one.value !== undefined);
+      const isUnknown = hasAsked && error.code === "INVALID_PRODUCER_ID_MAPPING";
+      end(isUnknown ? "unknown" : "failed", value, error.code);
       return yield* this.#aborted(producer);
     }
   }

@@ -5,7 +5,7 @@ import type { Observation } from "../../sim/index.ts";
 import { Stream } from "../testing/stream.ts";
 
 /** Two commits are acknowledged, and a member is served the first. */
-function isCaught(first: number, second: number): boolean {
+function isCaught(first: number, second: number, read = {}, highWatermark = 2): boolean {
   const stream = new Stream();
   const emit = (fact: object) =>
     stream.observers.emit(fact as Observation, 11, (stream.at += 1000));
@@ -24,13 +24,27 @@ function isCaught(first: number, second: number): boolean {
   const of = { broker: 1, group: "g", client: "c1", topic: "orders", partition: 0, home: 0 };
   const tell = (kind: string, offset: number, appendedAt: number) => {
     const fact = { kind, ...of, coordinatorEpoch: 0, errorCode: 0, offset, appendedAt };
-    emit({ ...fact, memberGeneration: -1 });
+    emit({ ...fact, memberGeneration: -1, ...read });
   };
   tell("OffsetCommitAnswered", first, 0);
   tell("OffsetCommitAnswered", second, 1);
+  emit({
+    kind: "HighWatermarkMoved",
+    ...home,
+    from: 2,
+    to: highWatermark,
+    isLeader: false,
+    logEndOffset: 2,
+  });
   tell("OffsetsServed", first, 0);
   return stream.caught.includes("CommittedOffsetsKept");
 }
+
+it("a read without requireStable may lack only commits above the high watermark [CRT-2]", () => {
+  expect(isCaught(5, 7, { readsReplicated: true }, 1)).toBe(false);
+  expect(isCaught(5, 7, { readsReplicated: true }, 2)).toBe(true);
+  expect(isCaught(5, 7, {}, 1)).toBe(true);
+});
 
 it("an older commit may be served only if its offset equals the newest", () => {
   expect(isCaught(5, 7)).toBe(true);

@@ -156,6 +156,8 @@ class CommittedOffsets {
       this.#newest.delete(keyOf(o));
       return;
     }
+    // A new coordinator's high watermark may lag behind its predecessor's.
+    if (o.readsReplicated && partition.replica(o.broker).highWatermark <= expected.position) return;
     const returned = { offset: o.offset, position: o.appendedAt };
     this.#checkReturned(
       { ...o, returned, acknowledged: expected },

@@ -95,6 +95,9 @@ function watchRequests({ observers, check }: CheckContext): void {
     group.phase = "stable";
   });
   update("MemberRemoved", (group, { member }) => void group.removed.add(member.memberId));
+  observers.onStep("StaticMemberRestored", (step, node) => {
+    groupOf(node, step)?.removed.delete(step.memberId);
+  });
   observers.onStep("MemberRequestAccepted", (step, node, at) => {
     if (!nodes.has(node)) return;
     const group = step.admittedIn === undefined ? groupOf(node, step) : stableIn(step.admittedIn);

@@ -128,11 +128,15 @@ export class GroupTable {
     return this.all.filter(({ id }) => this.#parts.topic.partitionOf(id) === partition);
   }
 
+  #epochOf(partition: number): number {
+    return this.owned.get(partition) ?? -1;
+  }
+
   state(group: Group, fact: Stated<GroupFact>): void {
     const { brokerId: broker, context, topic } = this.#parts;
     const { id, generation, consumer } = group;
     const home = topic.partitionOf(id);
-    const coordinatorEpoch = this.owned.get(home) ?? -1;
+    const coordinatorEpoch = this.#epochOf(home);
     context.observe({
       ...fact,
       broker,
@@ -153,7 +157,7 @@ export class GroupTable {
       kind: "OffsetInEffect",
       broker,
       home,
-      coordinatorEpoch: this.owned.get(home) ?? -1,
+      coordinatorEpoch: this.#epochOf(home),
       group,
       topic,
       partition,
@@ -170,7 +174,7 @@ export class GroupTable {
   ): void {
     const { brokerId: broker, context } = this.#parts;
     const home = this.#parts.topic.partitionOf(group);
-    const coordinator = { broker, home, coordinatorEpoch: this.owned.get(home) ?? -1 };
+    const coordinator = { broker, home, coordinatorEpoch: this.#epochOf(home) };
     const offset = { group, topic, partition, pendingAt };
     context.observeStep<StableOffsetStep>({ kind: "StableOffsetStep", ...coordinator, ...offset });
   }

@@ -18,6 +18,7 @@ import type { Group } from "./group.ts";
 import { type Caller, type JoinCallback, Member, type SyncCallback } from "./group-member.ts";
 import { type CoordinatorParts, type GroupTable, memberInfo } from "./group-table.ts";
 import { failedJoin, joined, type Rebalances, respondToJoin } from "./rebalances.ts";
+import type { StaticMemberRestored } from "./steps.ts";
 
 const UUID_CHARACTERS = "0123456789abcdef";
 
@@ -178,6 +179,9 @@ export class Membership {
       Object.assign(member, before);
       if (!isCurrent) return;
       this.#rename(group, member, formerId);
+      const { context, topic } = this.#parts;
+      const step = { home: topic.partitionOf(group.id), group: group.id, memberId: formerId };
+      context.observeStep<StaticMemberRestored>({ kind: "StaticMemberRestored", ...step });
       respond({ ...failedJoin("", errorCode), generationId: group.generation });
     };
     if (storesReplaced()) this.#rebalances.store(group, assignments, stored);

@@ -77,16 +77,22 @@ export function groupValue(group: StoredGroup): Bytes {
   }).bytes;
 }
 
+/** For a field that Kafka's schema does not allow to be null. Throws RangeError. */
+export function required(field: Bytes | null): Bytes {
+  if (field === null) throw new RangeError("a required field is null");
+  return field;
+}
+
 /** Throws RangeError on malformed bytes. Returns null for unknown key versions. */
 export function readStored({ key, value }: Record): StoredRecord | null {
-  const reader = new ByteReader(key ?? "");
+  const reader = new ByteReader(required(key));
   const version = reader.int16();
-  const group = reader.string() ?? "";
+  const group = required(reader.string());
   if (version === GROUP_KEY) {
     return { kind: "group", group, value: value === null ? null : readGroup(value) };
   }
   if (version > OFFSET_KEY) return null;
-  const topic = reader.string() ?? "";
+  const topic = required(reader.string());
   const partition = reader.int32();
   const committed = value === null ? null : readOffset(value);
   return { kind: "offset", group, topic, partition, value: committed };
@@ -98,7 +104,7 @@ function readOffset(value: Bytes): CommittedOffset {
   return {
     offset: reader.int64(),
     leaderEpoch: reader.int32(),
-    metadata: reader.string() ?? "",
+    metadata: required(reader.string()),
     commitTimestamp: reader.int64(),
   };
 }
@@ -107,20 +113,20 @@ function readGroup(value: Bytes): StoredGroup {
   const reader = new ByteReader(value);
   reader.int16();
   return {
-    protocolType: reader.string() ?? "",
+    protocolType: required(reader.string()),
     generation: reader.int32(),
     protocol: reader.string(),
     leader: reader.string(),
     currentStateTimestamp: reader.int64(),
     members: reader.array(() => ({
-      memberId: reader.string() ?? "",
+      memberId: required(reader.string()),
       groupInstanceId: reader.string(),
-      clientId: reader.string() ?? "",
-      clientHost: reader.string() ?? "",
+      clientId: required(reader.string()),
+      clientHost: required(reader.string()),
       rebalanceTimeoutMs: reader.int32(),
       sessionTimeoutMs: reader.int32(),
-      subscription: reader.blob() ?? "",
-      assignment: reader.blob() ?? "",
+      subscription: required(reader.blob()),
+      assignment: required(reader.blob()),
     })),
   };
 }

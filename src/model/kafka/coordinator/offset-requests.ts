@@ -278,6 +278,7 @@ export class OffsetRequests {
       partition: partitionIndex,
       offset,
       appendedAt: entry?.appendedAt ?? -1,
+      ...(!requireStable && end !== undefined && { readsReplicated: true }),
     });
     if (entry === null) return { ...none, errorCode: ErrorCode.NONE };
     return {

@@ -11,7 +11,7 @@ import { decodeRecord } from "./consumer/records.ts";
 import { Member } from "./group-member.ts";
 import type { CoordinatorParts, GroupTable } from "./group-table.ts";
 import type { CoordinatorLoaded, CoordinatorUnloaded } from "./observations.ts";
-import { offsetKey, readStored, type StoredGroup } from "./offset-records.ts";
+import { offsetKey, readStored, required, type StoredGroup } from "./offset-records.ts";
 import type { Rebalances } from "./rebalances.ts";
 import { type StoredOffset, StoredTransactions } from "./stored-transactions.ts";
 
@@ -136,6 +136,7 @@ export class PartitionLoader {
     /** Groups that have had an offset since they were last deleted. */
     const committers = new Set<string>();
     const transactions = new StoredTransactions();
+    const replicatedEnd = this.#parts.topic.replicatedEnd(partition);
     try {
       for (const { record, offset: appendedAt, batch } of this.#parts.topic.read(partition)) {
         if (batch.isControl) {
@@ -162,12 +163,14 @@ export class PartitionLoader {
           else committers.delete(group);
           continue;
         }
-        const key = record.key ?? "";
+        const key = required(record.key);
+        // Reads of the replicated state still see the previous commit [CRT-2].
+        const before = appendedAt < replicatedEnd ? undefined : offsets.get(key);
         if (!batch.isTransactional) offsets.delete(key);
         if (stored.value === null || value === null) continue;
         committers.add(group);
         const { topic, partition: of, value: committed } = stored;
-        const entry = { group, key, topic, partition: of, committed, appendedAt };
+        const entry = { group, key, topic, partition: of, committed, appendedAt, before };
         if (batch.isTransactional) transactions.add(batch.producerId, entry);
         else offsets.set(key, entry);
       }

@@ -248,6 +248,7 @@ export type CoordinatorStep =
   | AssignmentStored
   | MemberEpochAssigned
   | MemberEpochAccepted
+  | StaticMemberRestored
   | ClassicJoinEnded
   | ConsumerGroupUpdated
   | CoordinatorWriteCompleted
@@ -263,3 +264,11 @@ export type CoordinatorStep =
   | GroupConversionFailed
   | PositionExchanged
   | CoordinatorLoadFailed;
+
+/** A static member has its former ID again, because its new one could not be stored [GRP-33]. */
+export interface StaticMemberRestored {
+  readonly kind: "StaticMemberRestored";
+  readonly home: number;
+  readonly group: string;
+  readonly memberId: string;
+}

@@ -2,6 +2,7 @@
  * The records in `__consumer_offsets` that hold a consumer group's state, with Kafka's record types
  * and fields [CGP-1, CGP-2].
  */
+
 import { bytesToText, textToBytes } from "../../../../protocol/bytes.ts";
 import { Reader, WireError } from "../../../../protocol/reader.ts";
 import type { Bytes, Record } from "../../../../protocol/records.ts";
@@ -19,6 +20,7 @@ import {
 } from "../../../../protocol/schema.ts";
 import { Writer } from "../../../../protocol/writer.ts";
 import { ByteReader, ByteWriter } from "../../../protocol/byte-format.ts";
+import { required } from "../offset-records.ts";
 
 const heldPartitions = array(
   struct({ topicId: uuid, partitions: array(int32), assignmentEpochs: array(int32).tagged(0) }),
@@ -104,12 +106,12 @@ export function encodeRecord(group: string, { kind, name, value }: GroupRecord):
 
 /** Returns null for a record of another type. Throws RangeError on malformed bytes. */
 export function decodeRecord({ key, value }: Record): [group: string, GroupRecord] | null {
-  const keyReader = new ByteReader(key ?? "");
+  const keyReader = new ByteReader(required(key));
   const type = keyReader.int16();
   const kind = (Object.keys(TYPES) as Kind[]).find((one) => TYPES[one].type === type);
   if (kind === undefined) return null;
-  const group = keyReader.string() ?? "";
-  const name = TYPES[kind].named ? (keyReader.string() ?? "") : "";
+  const group = required(keyReader.string());
+  const name = TYPES[kind].named ? required(keyReader.string()) : "";
   if (value === null) return [group, { kind, name, value }];
   try {
     const reader = new Reader(textToBytes(value));

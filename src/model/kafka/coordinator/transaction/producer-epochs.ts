@@ -59,7 +59,8 @@ export class ProducerEpochs {
       return;
     }
     const home = this.#table.home(transactionalId);
-    const transaction = typeof home === "number" ? home : this.#find(home, request);
+    const transaction =
+      typeof home === "number" ? home : this.#find(home, transactionalId, transactionTimeoutMs);
     if (typeof home === "number" || typeof transaction === "number") {
       respond(rejection(transaction as number));
       return;
@@ -77,8 +78,7 @@ export class ProducerEpochs {
   }
 
   /** An unknown id is added to the cache before anything is logged. */
-  #find(home: OwnedPartition, request: InitProducerIdRequest): Transaction | number {
-    const id = request.transactionalId ?? "";
+  #find(home: OwnedPartition, id: string, timeoutMs: number): Transaction | number {
     const known = home.transactions.get(id);
     if (known !== undefined) return known;
     const producerId = this.#parts.nextProducerId();
@@ -91,7 +91,7 @@ export class ProducerEpochs {
       lastProducerEpoch: NO_PRODUCER_EPOCH,
       nextProducerId: NO_PRODUCER_ID,
       transactionVersion: 0,
-      timeoutMs: request.transactionTimeoutMs,
+      timeoutMs,
       topics: [],
       startTimestamp: -1,
       lastUpdateTimestamp: this.#parts.context.wallMillis(),
