@@ -32,6 +32,7 @@ export function impossibleMember(consumer: Consumer, scenario: Scenario): FieldP
     return { field: "group", message };
   }
   if (consumer.config["group.protocol"] === "consumer") return protocolConflict(consumer, scenario);
+  if (consumer.migrates) return { field: "migrates", message: "needs group.protocol=consumer" };
   if (consumer.config["group.remote.assignor"]) {
     return { field: "config", message: "group.remote.assignor needs group.protocol=consumer" };
   }
@@ -67,6 +68,9 @@ function withoutGroup({
   static: isStatic,
   assignor,
   subscribe,
+  resubscribeEvery,
+  migrates,
+  seeks,
   commit,
   processing,
 }: Consumer): FieldProblem | null {
@@ -74,6 +78,9 @@ function withoutGroup({
     static: isStatic,
     assignor,
     subscribe,
+    resubscribeEvery,
+    migrates,
+    seeks,
     commit: commit !== "auto",
     processing: processing !== "0ms",
   };

@@ -1,6 +1,7 @@
 /** Derives the group name and the changelog topic from `streams:`, and validates that section. */
 import { MILLISECOND, parseDuration } from "../sim/index.ts";
 import { suggestion } from "../util/nearest.ts";
+import { CLASSIC_ONLY } from "./group-protocol.ts";
 import type { ParsedScenario as Scenario } from "./scenario-schema.ts";
 
 /** The `application.id`, which is also the consumer group's name. */
@@ -48,6 +49,13 @@ export function impossibleStreams(scenario: Scenario): readonly [field: string, 
   }
   if (from === to)
     found.push(["to", "must differ from `from`, or the application would read its own results"]);
+  if (streams.protocol === "consumer") {
+    if (scenario.cluster.config["group.version"] !== 1) {
+      found.push(["protocol", "consumer needs Kafka 4.0 or later, with group.version=1"]);
+    }
+    const key = CLASSIC_ONLY.find((one) => one in streams.config);
+    if (key !== undefined) found.push(["config", `${key} cannot be set with protocol: consumer`]);
+  }
   if (window === undefined) {
     if (parseDuration(grace) !== 0) found.push(["grace", "applies only with a `window`"]);
     return found;

@@ -97,7 +97,11 @@ function optionsOf(parts: StreamParts, exactlyOnce: boolean): Common {
       interval === undefined
         ? (COMMIT_INTERVAL[config["processing.guarantee"]] as number)
         : interval * MILLISECOND,
-    consumer: { ...consumer, ...settingsAmong(FOR_CONSUMERS, config) } as Partial<ConsumerConfig>,
+    consumer: {
+      ...consumer,
+      ...settingsAmong(FOR_CONSUMERS, config),
+      "group.protocol": streams.protocol ?? "classic",
+    } as Partial<ConsumerConfig>,
     producer: {
       ...producer,
       ...STREAMS_PRODUCER,

@@ -35,7 +35,11 @@ export const UNUSED_BY_PRODUCERS = [
 ];
 
 export function unusedProducerSettings({ producers }: Scenario): string[] {
-  const keys = UNUSED_BY_PRODUCERS.filter((key) => producers.some(({ config }) => config[key]));
+  const keys = UNUSED_BY_PRODUCERS.filter((key) =>
+    producers.some(
+      ({ config, partitioner }) => config[key] && !(partitioner && key.startsWith("partitioner.")),
+    ),
+  );
   if (keys.length === 0) return [];
   const why = "a scenario's producers choose their partitions and use no transactions";
   return [`not simulated, but could matter: ${keys.join(", ")} (${why})`];

@@ -1,6 +1,7 @@
 /** Creates the clients of the workloads, which are the model's unless a scenario has `clients:`. */
 import type { Consumer, Producer, RebalanceListener } from "../model/clients/api.ts";
 import { type ConsumerOptions, createConsumer } from "../model/clients/consumer/consumer.ts";
+import type { WantedTopics } from "../model/clients/consumer/group/topics.ts";
 import { createProducer, type ProducerOptions } from "../model/clients/producer/producer.ts";
 import type { Flow } from "../sim/index.ts";
 
@@ -24,11 +25,11 @@ export type WorkloadConsumer = Pick<
   | "knownBrokers"
 > & {
   /** Only the model's consumer gets a pattern. */
-  subscribe(topics: readonly string[] | RegExp, listener: Required<RebalanceListener>): void;
+  subscribe(topics: WantedTopics, listener: Required<RebalanceListener>): void;
   commitSync(): Flow<void>;
   /** Only the model's consumer has this. */
   commitAsync?(): void;
-  /** Only the final reader seeks, and it is always the model's. */
+  /** Only the model's consumer seeks. */
   seekToBeginning?: Consumer<unknown, unknown>["seekToBeginning"];
 };
 

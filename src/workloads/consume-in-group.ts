@@ -6,13 +6,25 @@
  * Kafka's default, in which a poll commits the records returned by earlier polls. `async` is like
  * `after`, but does not wait for the response.
  */
-import type { ClusterAddresses, ConsumerRecord, TopicPartition } from "../model/clients/api.ts";
+import type {
+  ClusterAddresses,
+  Consumer,
+  ConsumerRecord,
+  TopicPartition,
+} from "../model/clients/api.ts";
 import { KafkaClientError } from "../model/clients/api.ts";
 import type { ConsumerConfig } from "../model/clients/config.ts";
+import type { WantedTopics } from "../model/clients/consumer/group/topics.ts";
 import type { RecordsProcessed } from "../model/clients/observations.ts";
 import { stringDeserializer } from "../model/clients/serializers.ts";
 import type { ReplacedByVariant } from "../model/variants/registry.ts";
-import type { Flow, Micros, ProcessContext, ProcessFactory } from "../sim/index.ts";
+import {
+  type Flow,
+  type Micros,
+  type ProcessContext,
+  type ProcessFactory,
+  parseDuration,
+} from "../sim/index.ts";
 import { type ClientFactory, MODEL_CLIENTS, type WorkloadConsumer } from "./client-factory.ts";
 import { WORKLOAD_CONSUMER } from "./consume.ts";
 import { type HistoryRecorder, partitionName } from "./history-recorder.ts";
@@ -24,14 +36,25 @@ import type { Processing } from "./processing.ts";
 export const COMMIT_POLICIES = ["auto", "after", "before", "never", "async"] as const;
 export type CommitPolicy = (typeof COMMIT_POLICIES)[number];
 
+/** The values of a consumer's `subscribe` field. */
+export const SUBSCRIPTIONS = ["names", "pattern", "regex"] as const;
+
+/** The scenario schema describes these fields. */
+export interface MemberBehavior {
+  readonly subscribe?: (typeof SUBSCRIPTIONS)[number] | undefined;
+  readonly resubscribeEvery?: string | undefined;
+  readonly migrates?: boolean | undefined;
+  readonly seeks?: boolean | undefined;
+}
+
 export interface GroupConsumeOptions {
   readonly name: string;
   /** Logical process of the first incarnation; a restarted member is a new process. */
   readonly firstProcess: number;
   readonly group: string;
   readonly topics: readonly string[];
-  /** With `pattern`, the member subscribes to a regular expression that matches just these topics. */
-  readonly subscribe: "names" | "pattern";
+  /** Empty for a real client library, whose driver supports none of this. */
+  readonly behavior: MemberBehavior;
   readonly commit: CommitPolicy;
   /** Processing time per record. */
   readonly processing: Micros;
@@ -46,6 +69,8 @@ export interface GroupConsumeOptions {
   readonly recorder: HistoryRecorder;
   readonly work: Processing;
   readonly control: { stopped: boolean };
+  /** The load stops before the members do. */
+  readonly load: { readonly stopped: boolean };
 }
 
 type Polled = ConsumerRecord<string | null, string | null>;
@@ -76,6 +101,7 @@ class MemberProcess {
   /** The start time recorded for the current poll. It is never before the last assignment change. */
   #began: Micros = 0;
   #stopping = false;
+  #resubscribeAt: Micros = Number.POSITIVE_INFINITY;
 
   constructor(context: ProcessContext, options: GroupConsumeOptions) {
     this.#context = context;
@@ -84,6 +110,12 @@ class MemberProcess {
     this.#polled = new PolledRecords(options.recorder, this.#process, false);
     this.#positions = new Positions(options.recorder, this.#process);
     this.#consumer = this.#create();
+  }
+
+  get #protocol(): string {
+    const { config, behavior } = this.#options;
+    const isRolledBack = behavior.migrates === true && this.#context.incarnation % 2 === 0;
+    return isRolledBack ? "classic" : (config["group.protocol"] ?? "classic");
   }
 
   #create(): WorkloadConsumer {
@@ -95,6 +127,7 @@ class MemberProcess {
       config: {
         ...WORKLOAD_CONSUMER,
         ...options.config,
+        ...(options.behavior.migrates && { "group.protocol": this.#protocol }),
         "group.id": options.group,
         "enable.auto.commit": options.commit === "auto",
       },
@@ -114,6 +147,7 @@ class MemberProcess {
     while (!control.stopped && !this.#stopping) {
       yield* this.#round();
       if (this.#consumer.hasFailed) yield* this.#startOver();
+      else this.#resubscribeIfDue();
     }
     yield* this.#consumer.leave();
     if (this.#stopping) this.#context.exit();
@@ -127,16 +161,58 @@ class MemberProcess {
     this.#subscribe();
   }
 
-  #subscribe(): void {
+  /** Returns to all topics when the load has stopped, so that the group must read everything. */
+  #resubscribeIfDue(): void {
+    if (this.#resubscribeAt === Number.POSITIVE_INFINITY) return;
+    const { topics, load } = this.#options;
+    const { random, kernel } = this.#context;
+    if (load.stopped) this.#subscribe();
+    else if (kernel.now >= this.#resubscribeAt) {
+      this.#subscribe(random.sample(topics, random.between(1, topics.length)));
+    }
+  }
+
+  #wanted(topics: readonly string[]): WantedTopics {
+    const { subscribe = "names" } = this.#options.behavior;
+    if (subscribe === "names") return topics;
+    const regex = `^(${topics.join("|").replaceAll(".", "\\.")})$`;
+    return subscribe === "regex" && this.#protocol === "consumer" ? { regex } : new RegExp(regex);
+  }
+
+  #subscribe(topics: readonly string[] = this.#options.topics): void {
     const without = (gone: readonly TopicPartition[]) => this.#assigned(gone);
-    const { topics, subscribe, clients = MODEL_CLIENTS } = this.#options;
-    const usesPattern = subscribe === "pattern" && clients === MODEL_CLIENTS;
-    const pattern = () => new RegExp(`^(${topics.join("|").replaceAll(".", "\\.")})$`);
-    this.#consumer.subscribe(usesPattern ? pattern() : topics, {
-      onPartitionsAssigned: () => this.#assigned([]),
+    const { behavior, load } = this.#options;
+    const interval = load.stopped ? null : parseDuration(behavior.resubscribeEvery ?? "");
+    this.#resubscribeAt = this.#context.kernel.now + (interval ?? Number.POSITIVE_INFINITY);
+    this.#consumer.subscribe(this.#wanted(topics), {
+      onPartitionsAssigned: (added) => this.#takeOver(added),
       onPartitionsRevoked: without,
       onPartitionsLost: without,
     });
+  }
+
+  *#takeOver(added: readonly TopicPartition[]): Flow<void> {
+    yield* this.#assigned([]);
+    if (!this.#options.behavior.seeks || added.length === 0) return;
+    // Only the model's consumer has a `behavior`.
+    const consumer = this.#consumer as Consumer<string | null, string | null>;
+    try {
+      for (const found of yield* consumer.committed(added)) {
+        if (found !== null) consumer.seek(found, found.offset);
+      }
+    } catch (error) {
+      // The client then looks the offsets up itself.
+      if (!(error instanceof KafkaClientError)) throw error;
+    }
+  }
+
+  /** Handles the error of a partition without a valid position, unless it has been revoked since. */
+  *#rewind({ topic, partition }: TopicPartition): Flow<void> {
+    const all = this.#consumer.assignment();
+    const own = all.filter((one) => one.topic === topic && one.partition === partition);
+    yield* this.#assigned(own);
+    this.#consumer.seekToBeginning?.(own);
+    yield* this.#assigned([]);
   }
 
   /** Records an assignment change, so that the checkers know that positions may jump from here on. */
@@ -153,7 +229,7 @@ class MemberProcess {
   }
 
   *#round(): Flow<void> {
-    const { commit, pollTimeoutMs } = this.#options;
+    const { commit, pollTimeoutMs, behavior } = this.#options;
     this.#began = this.#context.kernel.now;
     let isPolling = true;
     try {
@@ -171,6 +247,7 @@ class MemberProcess {
     } catch (error) {
       if (!(error instanceof KafkaClientError)) throw error;
       if (isPolling) this.#polled.failed(error.code, this.#began, this.#context.kernel.now);
+      if (behavior.seeks && error.partition !== null) yield* this.#rewind(error.partition);
       yield* this.#context.sleep(PAUSE_AFTER_ERROR);
     }
   }

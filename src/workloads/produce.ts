@@ -9,7 +9,7 @@
 import type { ClusterAddresses, RecordMetadata } from "../model/clients/api.ts";
 import { KafkaClientError } from "../model/clients/api.ts";
 import type { ProducerConfig } from "../model/clients/config.ts";
-import { partitionForKey } from "../model/clients/producer/partitioners.ts";
+import { partitionForKey, RoundRobinPartitioner } from "../model/clients/producer/partitioners.ts";
 import { encodeUtf8, stringSerializer } from "../model/clients/serializers.ts";
 import type { ReplacedByVariant } from "../model/variants/registry.ts";
 import type { Completion, Micros, ProcessContext, ProcessFactory } from "../sim/index.ts";
@@ -17,6 +17,9 @@ import { type ClientFactory, MODEL_CLIENTS, type WorkloadProducer } from "./clie
 import type { FinalWrites } from "./final-writes.ts";
 import { type HistoryRecorder, PartitionNames } from "./history-recorder.ts";
 import { filled, textOfTemplate } from "./template.ts";
+
+/** The values of a producer's `partitioner` field. */
+export const PARTITIONERS = ["default", "round-robin"] as const;
 
 /** One record of an explicit schedule. */
 export interface PlannedSend {
@@ -51,6 +54,8 @@ type GivenParts = {
   readonly headers?: { readonly [name: string]: string };
 };
 
+type PlacedRecord = Omit<PlannedSend, "at"> & { readonly value: string };
+
 export interface ProduceOptions {
   /** Name of the producer, such as `p1`; first part of every value. */
   readonly name: string;
@@ -66,6 +71,8 @@ export interface ProduceOptions {
   readonly start: { readonly delay: Micros; at: Micros | null };
   /** The number of distinct keys. 0 sends records without keys, round-robin. */
   readonly keys: number;
+  /** If set, the client chooses each record's partition. Only the model's producer reports its choice. */
+  readonly partitioner?: (typeof PARTITIONERS)[number] | undefined;
   readonly maxOpen: number;
   /** Added to every value, in bytes. */
   readonly padding: number;
@@ -186,6 +193,7 @@ class ProduceProcess {
       keySerializer: stringSerializer,
       valueSerializer: stringSerializer,
       replaced: options.replaced,
+      ...(options.partitioner === "round-robin" && { partitioner: new RoundRobinPartitioner() }),
     });
     this.#padding = "x".repeat(options.padding);
     const { key, value, headers } = options.template ?? {};
@@ -278,9 +286,9 @@ class ProduceProcess {
   }
 
   /**
-   * Sets the partition explicitly. The client's own choice depends on the partition count in its
-   * metadata, which changes with the topic and can be stale if it came from a broker that just
-   * started.
+   * Sets the partition explicitly, unless there is a `partitioner`. The client's own choice depends on
+   * the partition count in its metadata, which changes with the topic and can be stale if it came from
+   * a broker that just started. The history then shows the send from when the client has chosen.
    */
   #send(topic: string, partition: number, key: string | null, given: GivenParts): void {
     const lane = this.#free.pop();
@@ -292,17 +300,7 @@ class ProduceProcess {
     const options = this.#options;
     const number = options.counter.next++;
     const value = (given.value ?? `${options.name}:${key ?? "-"}:${number}`) + this.#padding;
-    const name = this.#names.of(topic, partition);
     const { now } = this.#context.kernel;
-    send.sent = options.recorder.invokeSend(
-      send.process,
-      now,
-      name,
-      value,
-      this.#acks,
-      key ?? undefined,
-    );
-    options.open.add(send);
     const { knownBrokers } = this.#producer;
     if (knownBrokers !== this.#knownBrokers) {
       this.#knownBrokers = knownBrokers;
@@ -312,9 +310,34 @@ class ProduceProcess {
     const headers = Object.entries(given.headers ?? {}).map(
       ([name, text]) => [name, encodeUtf8(text)] as const,
     );
-    const completion = this.#producer.send(headers.length === 0 ? record : { ...record, headers });
-    send.completion = completion;
-    completion.onSettled(send.onSettled);
+    const whole = headers.length === 0 ? record : { ...record, headers };
+    if (options.partitioner === undefined || options.schedule !== null) {
+      this.#invoke(send, record);
+      send.completion = this.#producer.send(whole);
+    } else send.completion = this.#sendAnywhere(send, whole);
+    send.completion.onSettled(send.onSettled);
+  }
+
+  /** A record that fails before the client has chosen is recorded for the workload's own choice. */
+  #sendAnywhere(send: OpenSend, record: PlacedRecord): Completion<RecordMetadata> {
+    const { partition: _, ...unplaced } = record;
+    let isBuffered = false;
+    const completion = this.#producer.send(unplaced, (partition) => {
+      isBuffered = true;
+      this.#invoke(send, { ...record, partition });
+    });
+    completion.onSettled(() => {
+      if (!isBuffered) this.#invoke(send, record);
+    });
+    return completion;
+  }
+
+  #invoke(send: OpenSend, { topic, partition, key, value }: PlacedRecord): void {
+    const { recorder, open } = this.#options;
+    const name = this.#names.of(topic, partition);
+    const { now } = this.#context.kernel;
+    send.sent = recorder.invokeSend(send.process, now, name, value, this.#acks, key ?? undefined);
+    open.add(send);
   }
 
   #newLane(lane: number): OpenSend {

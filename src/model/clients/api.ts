@@ -69,8 +69,14 @@ function placeOf({ topic, partition }: TopicPartition): TopicPartition {
 
 /** A simulated producer, modeled on Java's `KafkaProducer`. */
 export interface Producer<K, V> {
-  /** Settles when the record is acknowledged (acks=0: written to the socket) or has failed. */
-  send(record: ProducerRecord<K, V>): Completion<RecordMetadata>;
+  /**
+   * Settles when the record is acknowledged (acks=0: written to the socket) or has failed. `onBuffered`
+   * gets the record's partition when it enters the buffer, before it is sent.
+   */
+  send(
+    record: ProducerRecord<K, V>,
+    onBuffered?: (partition: number) => void,
+  ): Completion<RecordMetadata>;
   /** Waits until everything sent so far has settled. */
   flush(): Flow<void>;
   /**
@@ -139,8 +145,14 @@ export interface RebalanceListener {
 export interface Consumer<K, V> {
   /** Replaces the assignment; positions of kept partitions are kept. */
   assign(partitions: readonly TopicPartition[]): void;
-  /** Subscribes by topic names or pattern. The next poll joins the group. */
-  subscribe(topics: readonly string[] | RegExp, listener?: RebalanceListener): void;
+  /**
+   * Subscribes by topic names or pattern. The next poll joins the group. The client matches a `RegExp`.
+   * The coordinator matches a `regex`, like Java's `SubscriptionPattern`, which needs `group.protocol=consumer`.
+   */
+  subscribe(
+    topics: readonly string[] | RegExp | { readonly regex: string },
+    listener?: RebalanceListener,
+  ): void;
   /** The current assignment, whether manual or from the group. */
   assignment(): readonly TopicPartition[];
   /** Defaults to all current positions. Retries until `default.api.timeout.ms`, then throws. */

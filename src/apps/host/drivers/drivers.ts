@@ -100,15 +100,20 @@ export class Drivers implements ClientFactory {
   /** Notes to show next to the verdict. */
   get notes(): readonly string[] {
     const name = formatClients(this.#clients);
-    const ignored = [...this.#ignored].sort().join(", ");
     const { streams, producers, consumers, transfers } = this.#scenario;
+    const fields = ["partitioner", "resubscribeEvery", "migrates", "seeks"].filter((field) =>
+      [...producers, ...consumers].some((client) => Reflect.get(client, field)),
+    );
+    const ignored = [...this.#ignored, ...fields].sort().join(", ");
     const isUsed = producers.length + consumers.length > 0 || transfers !== undefined;
     return [
       ...(ignored === ""
         ? []
         : [`Without effect, because the driver of ${name} does not translate: ${ignored}`]),
       ...(streams === undefined ? [] : [`streams ran on the model's clients, not on ${name}`]),
-      ...(consumers.some(({ subscribe, commit }) => subscribe === "pattern" || commit === "async")
+      ...(consumers.some(
+        ({ subscribe = "names", commit }) => subscribe !== "names" || commit === "async",
+      )
         ? [
             `${name} subscribed by name and committed synchronously, because its driver does no more`,
           ]

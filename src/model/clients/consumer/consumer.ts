@@ -36,6 +36,7 @@ import { Fetcher } from "./fetcher.ts";
 import { ConsumerGroupClient } from "./group/consumer-group-client.ts";
 import { GroupClient } from "./group/group-client.ts";
 import { NO_MEMBERSHIP } from "./group/member-state.ts";
+import type { WantedTopics } from "./group/topics.ts";
 import { PositionKeeper } from "./position-keeper.ts";
 import { type AssignedPartition, Phase, Subscription } from "./subscription.ts";
 
@@ -132,7 +133,7 @@ class KafkaConsumer<K, V> implements Consumer<K, V>, NetworkUser {
     }
   }
 
-  subscribe(topics: readonly string[] | RegExp, listener: RebalanceListener = {}): void {
+  subscribe(topics: WantedTopics, listener: RebalanceListener = {}): void {
     this.#member.subscribe(topics, listener);
   }
 

@@ -105,18 +105,14 @@ export class StickyPartition {
     ) {
       return (among[this.#random.below(among.length)] as PartitionMetadata).partition;
     }
-    let longest = 0;
-    for (const { partition } of among) {
-      longest = Math.max(longest, queues[partition]?.waiting.length ?? 0);
-    }
-    let total = 0;
-    for (const { partition } of among) {
-      total += longest + 1 - (queues[partition]?.waiting.length ?? 0);
-    }
+    const lengthOf = ({ partition }: PartitionMetadata): number =>
+      (queues[partition] as PartitionQueue).waiting.length;
+    const longest = Math.max(...among.map(lengthOf));
+    const total = among.reduce((sum, one) => sum + longest + 1 - lengthOf(one), 0);
     let draw = among.length === 1 ? 0 : this.#random.below(total);
-    for (const { partition } of among) {
-      draw -= longest + 1 - (queues[partition]?.waiting.length ?? 0);
-      if (draw < 0) return partition;
+    for (const one of among) {
+      draw -= longest + 1 - lengthOf(one);
+      if (draw < 0) return one.partition;
     }
     throw new Error("weights do not add up");
   }

@@ -55,12 +55,15 @@ export function createProducer<K, V>(options: ProducerOptions<K, V>): Producer<K
 
 const NO_HEADERS: Record["headers"] = Object.freeze([]);
 
+type OnBuffered = (partition: number) => void;
+
 interface BlockedSend {
   readonly topic: string;
   /** -1 while the partition is not chosen. */
   partition: number;
   readonly record: Record;
   readonly completion: Completion<RecordMetadata>;
+  readonly onBuffered: OnBuffered | undefined;
 }
 
 class KafkaProducer<K, V> implements Producer<K, V> {
@@ -112,7 +115,7 @@ class KafkaProducer<K, V> implements Producer<K, V> {
     this.#transactions = this.#sender.transactions;
   }
 
-  send(record: ProducerRecord<K, V>): Completion<RecordMetadata> {
+  send(record: ProducerRecord<K, V>, onBuffered?: OnBuffered): Completion<RecordMetadata> {
     const { topic } = record;
     const completion = new Completion<RecordMetadata>();
     const { key, value } = record;
@@ -137,12 +140,12 @@ class KafkaProducer<K, V> implements Producer<K, V> {
         const metadata = this.#metadata(topic, partition);
         if (metadata !== null) {
           const chosen = partition >= 0 ? partition : this.#choose(metadata, wire);
-          if (this.#append(metadata, chosen, wire, completion)) return completion;
-          this.#block({ topic, partition: chosen, record: wire, completion });
+          if (this.#append(metadata, chosen, wire, completion, onBuffered)) return completion;
+          this.#block({ topic, partition: chosen, record: wire, completion, onBuffered });
           return completion;
         }
       }
-      this.#block({ topic, partition, record: wire, completion });
+      this.#block({ topic, partition, record: wire, completion, onBuffered });
     }
     return completion;
   }
@@ -311,6 +314,7 @@ class KafkaProducer<K, V> implements Producer<K, V> {
     wanted: number,
     record: Record,
     completion: Completion<RecordMetadata>,
+    onBuffered: OnBuffered | undefined,
   ): boolean {
     const topic = this.#accumulator.topic(name);
     const { sticky, queues } = topic;
@@ -322,6 +326,7 @@ class KafkaProducer<K, V> implements Producer<K, V> {
       this.#sender.wake();
       return false;
     }
+    onBuffered?.(partition);
     if (wanted < 0) {
       const size = recordSize(record.key, record.value);
       sticky.appended(partitions, queues, result === "newBatch" ? size + BATCH_BYTES : size);
@@ -345,7 +350,8 @@ class KafkaProducer<K, V> implements Producer<K, V> {
       const metadata = this.#metadata(head.topic, head.partition);
       if (metadata === null) break;
       if (head.partition < 0) head.partition = this.#choose(metadata, head.record);
-      if (!this.#append(metadata, head.partition, head.record, head.completion)) break;
+      const { partition, record, completion, onBuffered } = head;
+      if (!this.#append(metadata, partition, record, completion, onBuffered)) break;
       this.#blocked.shift();
       moved = true;
       head = this.#blocked[0];
@@ -357,8 +363,7 @@ class KafkaProducer<K, V> implements Producer<K, V> {
   }
 
   #blockedTooLong(): void {
-    const head = this.#blocked.shift();
-    if (head === undefined) return;
+    const head = this.#blocked.shift() as BlockedSend;
     const { topic, partition, record, completion } = head;
     const message = "no metadata or no memory within max.block.ms";
     this.#accumulator.reject(

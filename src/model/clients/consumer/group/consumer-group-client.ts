@@ -19,7 +19,7 @@ import { commitOnClose, LastCommit } from "./last-commit.ts";
 import type { Generation } from "./member-state.ts";
 import { Ownership, without } from "./ownership.ts";
 import { type GroupClientParts, Starts } from "./starts.ts";
-import { Topics } from "./topics.ts";
+import { Topics, type WantedTopics } from "./topics.ts";
 
 /** One assignment that the member is taking over. Newer ones wait until it is done. */
 interface Reconciliation {
@@ -78,7 +78,7 @@ export class ConsumerGroupClient {
     return this.#heartbeats.failure !== null;
   }
 
-  subscribe(topics: readonly string[] | RegExp, listener: RebalanceListener): void {
+  subscribe(topics: WantedTopics, listener: RebalanceListener): void {
     this.#topics.subscribe(topics);
     this.#ownership.listener = listener;
   }

@@ -51,6 +51,7 @@ export class ConsumerHeartbeats implements Membership {
   /** Fields are sent only when they change, and again after an error [CGP-10]. */
   #sendsAll = true;
   #sendsOwned = false;
+  #sentRegex = "";
 
   constructor(parts: GroupClientParts, link: CoordinatorLink, topics: Topics) {
     const { context } = parts.network;
@@ -128,6 +129,9 @@ export class ConsumerHeartbeats implements Membership {
   #request(memberEpoch: number): Request {
     const { config } = this.#parts;
     const all = this.#sendsAll && memberEpoch >= 0;
+    const { regex } = this.#topics;
+    const sendsRegex = regex !== (all ? "" : this.#sentRegex);
+    this.#sentRegex = regex;
     return {
       groupId: config["group.id"],
       memberId: this.generation.memberId,
@@ -136,7 +140,7 @@ export class ConsumerHeartbeats implements Membership {
       rackId: null,
       rebalanceTimeoutMs: all ? config["max.poll.interval.ms"] : -1,
       subscribedTopicNames: all || this.#topics.changed ? this.#topics.take() : null,
-      subscribedTopicRegex: null,
+      subscribedTopicRegex: sendsRegex ? regex : null,
       serverAssignor: (all && config["group.remote.assignor"]) || null,
       topicPartitions: all || this.#sendsOwned ? byTopicId(this.owned ?? []) : null,
     };

@@ -18,7 +18,7 @@ import { type Generation, MemberState, NO_MEMBERSHIP } from "./member-state.ts";
 import { Ownership, without } from "./ownership.ts";
 import { type GroupClientParts, Starts } from "./starts.ts";
 import { isCooperative, type StrategyName, strategiesOf } from "./strategies.ts";
-import { Topics } from "./topics.ts";
+import { Topics, type WantedTopics } from "./topics.ts";
 
 export class GroupClient {
   readonly #parts: GroupClientParts;
@@ -85,7 +85,8 @@ export class GroupClient {
     return this.#joined;
   }
 
-  subscribe(topics: readonly string[] | RegExp, listener: RebalanceListener): void {
+  subscribe(topics: WantedTopics, listener: RebalanceListener): void {
+    if ("regex" in topics) throw new Error("a regex needs group.protocol=consumer");
     this.#topics.subscribe(topics);
     this.#ownership.listener = listener;
   }

@@ -1,10 +1,16 @@
 /** A member's subscription: a list of topics, or a pattern matched against the current metadata. */
 import { isInternal } from "../../../protocol/internal-topics.ts";
+import type { Consumer } from "../../api.ts";
 import type { MetadataUpdater } from "../../network/metadata-updater.ts";
 
+export type WantedTopics = Parameters<Consumer<unknown, unknown>["subscribe"]>[0];
+
 export class Topics {
+  subscribed = false;
+  /** The pattern that the coordinator matches, or empty if there is none [CGP-16]. */
+  regex = "";
   readonly #updater: MetadataUpdater;
-  #wanted: readonly string[] | RegExp | null = null;
+  #wanted: readonly string[] | RegExp = [];
   /** The topics sent in the last JoinGroup. */
   #joined: readonly string[] | null = null;
   /** The state of the metadata refresh before the next JoinGroup. */
@@ -14,13 +20,11 @@ export class Topics {
     this.#updater = updater;
   }
 
-  get subscribed(): boolean {
-    return this.#wanted !== null;
-  }
-
-  subscribe(wanted: readonly string[] | RegExp): void {
-    this.#wanted = wanted;
-    if (wanted instanceof RegExp) this.#updater.watchAll();
+  subscribe(wanted: WantedTopics): void {
+    this.subscribed = true;
+    this.regex = "regex" in wanted ? wanted.regex : "";
+    this.#wanted = "regex" in wanted ? [] : wanted;
+    if (wanted instanceof RegExp || "regex" in wanted) this.#updater.watchAll();
     else for (const topic of wanted) this.#updater.addTopic(topic);
   }
 
@@ -48,7 +52,7 @@ export class Topics {
   }
 
   #current(): readonly string[] {
-    const wanted = this.#wanted ?? [];
+    const wanted = this.#wanted;
     if (!(wanted instanceof RegExp)) return wanted;
     // As with `exclude.internal.topics`, which is Kafka's default.
     const names = this.#updater.metadata.topicNames().filter((name) => !isInternal(name));
