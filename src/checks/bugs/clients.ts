@@ -22,4 +22,14 @@ export const CLIENT_BUGS = {
     command:
       "trial compare hint-of-deleted-topic --kafka 4.4 && trial run hint-of-deleted-topic --seed 7 --real",
   },
+  "sequence-reused-after-abort": {
+    summary:
+      "A producer whose batch times out during a commit reuses its sequence numbers, so the next transaction's records are acknowledged without being written.",
+    versions: "3.9",
+    harm: "loses acknowledged records",
+    scenario: "docs/finds/sequence-reused-after-abort.yaml",
+    evidence: "real",
+    command: "trial run sequence-reused-after-abort --seed 1 --real --kafka 3.9 --clients java",
+    affects: (facts) => facts.features.transactionsV2 !== true,
+  },
 } as const satisfies BugEntries;

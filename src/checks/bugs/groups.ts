@@ -30,6 +30,15 @@ export const GROUP_BUGS = {
     command:
       "trial compare added-unnoticed --kafka 4.4 && trial run added-unnoticed --seed 1 --real",
   },
+  "added-before-conversion": {
+    summary:
+      "A static member that converts its group to the consumer protocol causes no rebalance, so a partition that was just added stays unassigned.",
+    versions: "4.4",
+    harm: "leaves partitions unread",
+    scenario: "docs/finds/added-before-conversion.yaml",
+    evidence: "real",
+    command: "trial run added-before-conversion --seed 1 --real",
+  },
   "conversion-before-first-generation": {
     summary:
       "A consumer-protocol member that joins a classic group during its first rebalance gets UNKNOWN_SERVER_ERROR.",

@@ -19,6 +19,7 @@ import {
 import type { ClusterFacts } from "../invariants/facts.ts";
 import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
 import type { PartitionShadow } from "../invariants/partition-shadow.ts";
+import { lastSequenceOf } from "../invariants/producer-sequence.ts";
 import type { WaiverRegistry } from "./registry.ts";
 
 /** How long a client may keep writing to a stale leader [CLI-4]. */
@@ -68,6 +69,10 @@ interface Parts {
   readonly shadow: KafkaShadow;
   readonly registry: WaiverRegistry;
   readonly facts: Pick<ClusterFacts, "producerIdExpirationMs" | "startDate">;
+}
+
+function follows({ producerEpoch, baseSequence }: RecordBatch, last: RecordBatch): boolean {
+  return baseSequence === (producerEpoch === last.producerEpoch ? lastSequenceOf(last) + 1 : 0);
 }
 
 export class Renumberings {
@@ -177,7 +182,8 @@ export class Renumberings {
       // Earlier batches that are still in flight now arrive out of sequence.
       if (baseSequence > 0) this.#causes.set(partition, cause);
       const checks = ["SequenceContinuity"];
-      if (isExpired && (isRepeated || isGap))
+      // This leader may lack batches that a deposed one has appended.
+      if (isExpired && (isRepeated || isGap || !follows(batch, last)))
         this.#registry.open(id, { at, because, partition, checks, until: at });
     }
     known.highestSequence = Math.max(known.highestSequence, baseSequence + batch.lastOffsetDelta);

@@ -244,6 +244,16 @@ export const CLIENT_WAIVERS = {
     // A consumer can read the first half of a transaction before the inputs of its second half exist.
     waives: [...TRANSACTIONS, "G1a", "G1b", "G1c-realtime", ...GONE],
   },
+  "sequence-reused-after-abort": {
+    kind: "known-bug",
+    bugs: ["sequence-reused-after-abort"],
+    clause: "C-59",
+    reason: "a producer reused the sequence numbers of a failed batch",
+    fact: "a producer sent a record with the epoch and sequence number of one that had failed during a commit",
+    reach: "that record, and the sum of its transfer",
+    // The record is acknowledged with the failed one's offset, which is older than the record itself.
+    waives: ["SumKept", "NoAcknowledgedWriteLost", "G1b", ...GONE],
+  },
   "hanging-transaction": {
     kind: "known-bug",
     bugs: ["hanging-transaction"],
@@ -289,6 +299,15 @@ export const CLIENT_WAIVERS = {
     reason: "a group missed that partitions are unassigned",
     fact: "a static group leader rejoined without a rebalance and assumed that all partitions were assigned",
     reach: "those partitions, until the next rebalance",
+    waives: ["Convergence", "unseen"],
+  },
+  "added-before-conversion": {
+    kind: "known-bug",
+    bugs: ["added-before-conversion"],
+    clause: "C-52",
+    reason: "a group was converted while partitions were unassigned",
+    fact: "a static member converted a classic group to a consumer group without a rebalance, while some partitions had no owner",
+    reach: "those partitions, until the next group epoch or until a member gets them",
     waives: ["Convergence", "unseen"],
   },
   "conversion-before-first-generation": {

@@ -1,8 +1,10 @@
 /** For each waiver in rows/clients.ts: the same situation with and without its premise. */
 
+import { encodeRecord } from "../../../model/kafka/coordinator/consumer/records.ts";
 import { groupKey, offsetKey } from "../../../model/kafka/coordinator/offset-records.ts";
 import { markerBatch } from "../../../model/protocol/transaction-marker.ts";
 import { newBatch, stampBatch } from "../../../protocol/records.ts";
+import { wholeUuid } from "../../../protocol/schema.ts";
 import { resolveScenario } from "../../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../../scenario/scenario-file.ts";
 import { runTrial } from "../../../trial/trial.ts";
@@ -68,6 +70,31 @@ const changed = (stream: Stream, to: string, startTimestamp = 0, from = "Ongoing
     topics: ORDERS,
     startTimestamp,
   });
+/** A record fails after a call, and the next transaction's record gets its sequence number. */
+function resent(call: string, producerEpoch: number): string | null {
+  const stream = called(called(cluster(), "begin"), call);
+  const record = { producer: "t1", producerId: 5, sequence: 0, attempt: 1 };
+  emit(stream, "RecordSent", { ...record, value: "w", producerEpoch: 0 });
+  emit(stream, "RecordFailed", { ...record, value: "w", definite: false });
+  emit(called(stream, "begin"), "RecordSent", { ...record, value: "x", producerEpoch });
+  return waiverOf(stream, "lost-write", X);
+}
+/** A static member with one partition of orders converts its group, which writes these epochs. */
+function converted(partition: number, epochs: readonly number[]): string | null {
+  const stream = cluster();
+  emit(stream, "AssignmentChanged", { ...GROUP, ...MEMBER, consumer: "c1", change: "assigned" });
+  const topicPartitions = [{ topicId: wholeUuid(stream.topicId ?? ""), partitions: [partition] }];
+  const records = [
+    { key: groupKey("g"), value: null },
+    encodeRecord("g", { kind: "target", name: "old", value: null }),
+    encodeRecord("g", { kind: "target", name: "new", value: { topicPartitions } }),
+    ...epochs.map((epoch) =>
+      encodeRecord("g", { kind: "epoch", name: "", value: { epoch, metadataHash: 0 } }),
+    ),
+  ].map((entry) => ({ ...entry, timestamp: 0, headers: [] }));
+  const batch = stampBatch(newBatch({ records }), 0, 0);
+  return stall(emit(stream, "LogAppended", { ...OFFSETS, broker: 1, asLeader: true, batch }));
+}
 /** The coordinator skips the marker for offset 1. The producer's next marker is at offset 2. */
 function markedLater(highWatermark: number): Stream {
   const stream = emit(transactional(cluster()), "PartitionTakenForDeleted", { broker: 2, ...T1 });
@@ -305,6 +332,16 @@ faults: [{ clog: b1, peers: c1, at: 1s, for: 3s }]`),
       waiverOf((premise ? producing() : idempotent()).sent("p1", "x", 2), "duplicate", X),
   },
   "producer-expired": {
+    "the state has expired on a leader that lacks its predecessor's last batch": (premise) => {
+      const stream = new Stream({ producerIdExpirationMs: premise ? 5_000 : 500_000 });
+      stream
+        .committed("a")
+        .write(1, "w", { sequence: 0 })
+        .fetch(2, 1)
+        .write(1, "x", { sequence: 1 });
+      stream.isr(2, 1, [2, 3]).lead(2, 1).wait(10).write(2, "y", { sequence: 2 });
+      return waiverOf(stream, "SequenceContinuity");
+    },
     "the producer was idle for that long": (premise) => {
       const stream = new Stream({ producerIdExpirationMs: premise ? 5_000 : 500_000 });
       stream.committed("a").write(1, "x", { sequence: 0 }).wait(10);
@@ -538,6 +575,14 @@ faults: [{ clog: b1, peers: c1, at: 1s, for: 3s }]`),
         }),
       );
     },
+  },
+  "added-before-conversion": {
+    "no member has the partition": (premise) => converted(premise ? 1 : 0, [1]),
+    "no rebalance follows": (premise) => converted(1, premise ? [1] : [1, 2]),
+  },
+  "sequence-reused-after-abort": {
+    "the record failed during a commit": (premise) => resent(premise ? "commit" : "abort", 0),
+    "the epoch is the same": (premise) => resent("commit", premise ? 0 : 1),
   },
   "conversion-before-first-generation": {
     "the finding is about that exception": (premise) => {
