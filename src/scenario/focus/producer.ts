@@ -1,6 +1,10 @@
 /** Focused trials of the producer's batching, retries and idempotence. */
+import { PARTITIONERS } from "../../workloads/produce.ts";
 import type { Fields } from "../fields.ts";
 import type { Draft, Focus, Situations } from "./draft.ts";
+
+const PRODUCERS = "p1, p2, p3";
+const IN_FLIGHT = "max.in.flight.requests.per.connection";
 
 const SITUATIONS: Situations = {
   "writes or their responses are late": (trial) => {
@@ -12,39 +16,64 @@ const SITUATIONS: Situations = {
     trial.disrupt(trial.random.between(100, 600), leader);
   },
   "batches expire": (trial) => {
-    const target = trial.pick("p1", `leader(${trial.partition()})`, "brokers");
-    const peers = target === "p1" ? "brokers" : "clients";
+    const target = trial.pick(PRODUCERS, `leader(${trial.partition()})`, "brokers");
+    const peers = target === PRODUCERS ? "brokers" : "clients";
     trial.fault(0, { partition: target, peers, for: trial.ms(800, 2_400) });
   },
   "too few replicas are in sync": (trial) => {
     trial.disrupt(0, `followers(${trial.partition()})`);
   },
   "the producer's records are deleted while it is away": (trial) => {
-    trial.fault(0, { pause: "p1", for: trial.ms(800, 2_000) });
+    trial.fault(0, { pause: PRODUCERS, for: trial.ms(800, 2_000) });
     trial.operate(300, { "delete-records": trial.partition() });
     if (trial.oneIn(2)) trial.fault(400, { stop: "any(brokers)", for: "300ms" });
   },
   "the producer restarts with stale or missing metadata": (trial) => {
     trial.disturb("all", "Metadata.response", "InitProducerId.response");
-    trial.fault(0, { [trial.pick("kill", "stop")]: "p1", for: trial.ms(50, 300) });
+    trial.fault(0, { [trial.pick("kill", "stop")]: PRODUCERS, for: trial.ms(50, 300) });
     trial.disrupt(trial.random.between(0, 500), "any(brokers)");
   },
+  "partitions have no leader": (trial) => {
+    trial.fault(0, { stop: "b1", for: "1200ms" });
+    trial.fault(300, { stop: "b2, b3", for: trial.ms(1_800, 2_400) });
+  },
   "the producer's link is narrow": (trial) => {
-    trial.throttle("p1");
+    trial.throttle(PRODUCERS);
   },
 };
 
-function guarantees(trial: Draft): Fields {
-  const idempotent = { acks: "all", "enable.idempotence": true };
+function idempotent(trial: Draft): Fields {
+  const limit = trial.pick<Fields>({}, {}, { retries: trial.pick(1, 2) }, { [IN_FLIGHT]: 1 });
+  return { acks: "all", "enable.idempotence": true, ...limit };
+}
+
+function unprotected(trial: Draft): Fields {
   return trial.pick<Fields>(
-    idempotent,
-    idempotent,
-    { ...idempotent, retries: 2 },
-    { ...idempotent, "max.in.flight.requests.per.connection": 1 },
     { acks: "all", retries: 0 },
-    { acks: "all", "max.in.flight.requests.per.connection": 8 },
-    { acks: trial.pick("0", "1") },
+    { acks: "all", [IN_FLIGHT]: 8 },
+    { acks: "0" },
+    { acks: "1" },
   );
+}
+
+function producer(trial: Draft, rate: number, guarantees: Fields, fields: Fields): Fields {
+  const config = {
+    ...guarantees,
+    "linger.ms": trial.pick(0, 5, 100),
+    "batch.size": trial.pick(200, 2_000),
+    "request.timeout.ms": trial.pick(400, 1_000),
+    "delivery.timeout.ms": trial.pick(1_200, 12_000),
+    ...trial.sometimes(3, { "buffer.memory": 4_000, "max.block.ms": trial.pick(50, 500) }),
+    ...trial.sometimes(3, { "max.request.size": 500 }),
+    ...trial.sometimes(4, { "reconnect.backoff.ms": 100 }),
+    ...("partitioner" in fields && trial.sometimes(3, { "partitioner.ignore.keys": true })),
+    ...trial.sometimes(3, {
+      "metadata.recovery.strategy": "rebootstrap",
+      "metadata.recovery.rebootstrap.trigger.ms": 500,
+    }),
+  };
+  const value = trial.pick<Fields>({}, { padding: 50 }, { value: "{{uuid}} für 5 € 🚚" });
+  return { rate, keys: trial.pick(0, 0, 5, 200), ...value, ...fields, config };
 }
 
 export const PRODUCER: Focus = {
@@ -56,27 +85,15 @@ export const PRODUCER: Focus = {
     }
     // Before 4.2, a batch that is split within batch.size stays too large and is retried until it expires.
     const isSplit = trial.setting.release >= "4.2" && trial.oneIn(2);
-    trial.topic("orders", trial.pick(1, 3), {
+    trial.topic("orders", trial.pick(1, 3, 4), {
       "segment.bytes": 4_000,
       ...(isSplit && { "max.message.bytes": 400 }),
     });
-    const config = {
-      ...guarantees(trial),
-      "linger.ms": trial.pick(0, 5, 100),
-      "batch.size": trial.pick(200, 2_000),
-      "request.timeout.ms": trial.pick(400, 1_000),
-      "delivery.timeout.ms": trial.pick(1_200, 12_000),
-      ...trial.sometimes(3, { "buffer.memory": 4_000, "max.block.ms": 500 }),
-      ...trial.sometimes(4, { "max.request.size": 500 }),
-      ...trial.sometimes(4, { "partitioner.ignore.keys": true }),
-      ...trial.sometimes(4, { "metadata.recovery.rebootstrap.trigger.ms": 1_000 }),
-    };
-    trial.producers.push({
-      rate: 30,
-      keys: trial.pick(0, 5, 200),
-      ...trial.pick<Fields>({}, { padding: 50 }, { value: "{{id}} für 5 € 🚚" }),
-      config,
-    });
+    trial.producers.push(
+      producer(trial, 15, idempotent(trial), trial.sometimes(2, { partitioner: "default" })),
+      producer(trial, 10, idempotent(trial), { partitioner: trial.pick(...PARTITIONERS) }),
+      producer(trial, 8, unprotected(trial), { partitioner: trial.pick(...PARTITIONERS) }),
+    );
     trial.consumers.push({ count: 1 });
     return SITUATIONS;
   },

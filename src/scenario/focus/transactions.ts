@@ -1,5 +1,6 @@
 /** Focused trials of transactions, their coordinator and their markers. */
 import type { Draft, Focus, Situations } from "./draft.ts";
+import { inEveryRound } from "./every-round.ts";
 
 const COORDINATOR = "leader(__transaction_state-0)";
 
@@ -7,7 +8,16 @@ function situations(clients: readonly string[]): Situations {
   const client = (trial: Draft): string => trial.pick(...clients);
   const moment = (trial: Draft): string =>
     `transaction(${client(trial)}) ${trial.pick("grows", "is decided")}`;
-  return {
+  /** Whatever the situation, some requests arrive twice, at once or in a later transaction. */
+  const repeat = (trial: Draft): void => {
+    const api = trial.pick("EndTxn", "EndTxn", "InitProducerId", "AddPartitionsToTxn");
+    const rule = {
+      type: `${api}.request`,
+      by: trial.pick(trial.ms(1, 8), trial.ms(10, 400), trial.ms(400, 5_000)),
+    };
+    trial.fault(0, { "duplicate-messages": "brokers", ...rule, times: 3, for: "2s" });
+  };
+  const all: Situations = {
     "a client fails in a transaction": (trial) => {
       trial.disrupt(0, client(trial));
       trial.operate(trial.random.between(0, 2_000), { describe: "transactions" });
@@ -34,7 +44,34 @@ function situations(clients: readonly string[]): Situations {
     "all brokers restart": (trial) => {
       trial.fault(0, { [trial.pick("kill", "stop")]: "brokers", for: trial.ms(100, 600) });
     },
+    "a client or its coordinator is replaced while markers are late": (trial) => {
+      const delay = { type: "WriteTxnMarkers.request", by: trial.ms(800, 2_400), for: "600ms" };
+      trial.fault(0, { "delay-messages": "brokers", ...delay });
+      trial.fault(0, {
+        "drop-messages": "clients",
+        type: "EndTxn.response",
+        times: 2,
+        for: "600ms",
+      });
+      trial.fault(500, { kill: client(trial), for: trial.ms(50, 300) });
+      if (trial.oneIn(2)) trial.disrupt(550, COORDINATOR);
+    },
+    "an operator looks for transactions while they move or expire": (trial) => {
+      const delay = { type: "DescribeTransactions.request", by: "2s", for: "500ms" };
+      trial.fault(0, { "delay-messages": "brokers", ...delay });
+      trial.fault(0, { pause: clients.join(", "), for: "2400ms" });
+      trial.operate(100, { describe: "transactions" });
+      trial.operate(600, { elect: "preferred" });
+    },
+    "a client returns after its transaction has timed out": (trial) => {
+      const type = `${trial.pick("EndTxn", "Produce", clients[0] === "s1" ? "TxnOffsetCommit" : "EndTxn")}.request`;
+      const delay = { type, by: trial.ms(1_500, 2_800), for: "600ms" };
+      const name = client(trial);
+      trial.fault(0, { "delay-messages": "brokers", peers: name, ...delay });
+      trial.fault(400, { pause: name, for: trial.ms(1_500, 2_400) });
+    },
   };
+  return inEveryRound(all, repeat);
 }
 
 export const TRANSACTIONS: Focus = {
@@ -44,10 +81,11 @@ export const TRANSACTIONS: Focus = {
       "transaction.state.log.num.partitions": 1,
       "transaction.abort.timed.out.transaction.cleanup.interval.ms": 300,
       "transaction.remove.expired.transaction.cleanup.interval.ms": 500,
+      "group.consumer.session.timeout.ms": 1_500,
       "replica.lag.time.max.ms": 1_000,
       "log.cleaner.backoff.ms": 500,
       ...trial.sometimes(6, { "transaction.partition.verification.enable": false }),
-      ...trial.sometimes(4, { "transactional.id.expiration.ms": 1_000 }),
+      ...trial.sometimes(3, { "transactional.id.expiration.ms": 1_000 }),
       ...trial.sometimes(3, { "transaction.state.log.segment.bytes": 2_000 }),
     });
     trial.topic("orders", 2, trial.sometimes(2, { "segment.bytes": 2_000 }));
@@ -55,14 +93,28 @@ export const TRANSACTIONS: Focus = {
     if (trial.setting.users === "streams" || trial.oneIn(3)) {
       trial.topic("payments", 2);
       trial.producers.push({ rate: 5, topics: ["payments"] });
-      const config = { "producer.batch.size": 500, "commit.interval.ms": 200 };
+      const protocol = trial.isKafka4 && !trial.oneIn(3) ? "consumer" : "classic";
+      const config = {
+        "producer.batch.size": 500,
+        "commit.interval.ms": 200,
+        ...(protocol === "classic" && { "session.timeout.ms": 1_500 }),
+      };
       const window = trial.sometimes(3, { window: "2s" });
-      trial.workloads["streams"] = { count: 2, from: "payments", to: "orders", ...window, config };
+      trial.workloads["streams"] = {
+        count: 2,
+        from: "payments",
+        to: "orders",
+        ...window,
+        protocol,
+        config,
+      };
       return situations(["s1", "s2"]);
     }
     const config = {
       "transaction.timeout.ms": trial.pick(700, 2_000, 60_000),
       ...trial.sometimes(2, { "request.timeout.ms": 500, "delivery.timeout.ms": 1_200 }),
+      ...trial.sometimes(3, { "max.block.ms": 400 }),
+      ...trial.sometimes(3, { retries: 1 }),
     };
     trial.workloads["transfers"] = { count: 2, rate: 4, aborts: 30, config };
     return situations(["t1", "t2"]);
