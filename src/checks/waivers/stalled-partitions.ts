@@ -21,6 +21,7 @@ import type { ZooKeeperObservation } from "../../model/zookeeper/observations.ts
 import { type Micros, type Observers, formatTime as time } from "../../sim/index.ts";
 import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
 import type { PartitionShadow } from "../invariants/partition-shadow.ts";
+import { type ExtendStall, watchBlockedTransactions } from "./blocked-transactions.ts";
 import { LACKS, STALLED } from "./groups-of-checks.ts";
 import type { Cause, Extent, Waiver, WaiverRegistry } from "./registry.ts";
 import type { WaiverId } from "./table.ts";
@@ -342,6 +343,7 @@ interface Proposed {
  */
 class LostResponses {
   readonly #registry: WaiverRegistry;
+  readonly #extend: ExtendStall;
   readonly #proposed = new Map<PartitionShadow, Proposed>();
   /** The controller's node, when its ZooKeeper connection last broke, and when it was elected. */
   #controller = -1;
@@ -350,6 +352,7 @@ class LostResponses {
 
   constructor(observers: Observers, shadow: KafkaShadow, registry: WaiverRegistry) {
     this.#registry = registry;
+    this.#extend = watchBlockedTransactions(observers, shadow, registry);
     observers.on<IsrProposed>("IsrProposed", (proposal, _node, at) => {
       const partition = shadow.partition(proposal.topic, proposal.partition);
       // A stale leader's proposal cannot succeed, and must not hide that of the current leader.
@@ -414,7 +417,8 @@ class LostResponses {
     known.lostResponse?.close(at);
     const epochs = proposal.leaderEpoch;
     known.lostResponse = this.#registry.open("isr-write-unanswered", {
-      ...{ at, because, partition, epochs },
+      ...{ at, because, partition, epochs, checks: STALLED },
     });
+    this.#extend(known.lostResponse, proposal);
   }
 }

@@ -302,8 +302,8 @@ export const REPLICATION_WAIVERS = {
     reason: "a successful ISR update was reported as failed",
     fact: "the controller lost the response to an ISR update and reported the update as failed, so the leader waits for a new epoch",
     reach:
-      "the partition, until an ISR update succeeds or the leader epoch is bumped, which during a reassignment takes another controller",
-    waives: STALLED,
+      "the partition, until an ISR update succeeds or the leader epoch is bumped, which during a reassignment takes another controller; if it is a transaction log with too small an ISR, also its open transactions and the unread records behind them",
+    waives: [...STALLED, "NoHangingTransactions"],
   },
   "zookeeper-kept-uncommitted": {
     kind: "known-bug",
