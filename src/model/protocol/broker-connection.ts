@@ -24,9 +24,6 @@ export interface ResponseListener<A extends ApiName = ApiName> {
   completed(response: ResponseBody[A] | null, token: unknown, timedOut: boolean): void;
 }
 
-/** What happens when a response does not match the oldest request. */
-export type Disorder = "answers its request" | "breaks the connection";
-
 export interface ConnectionUser {
   /** The handshake is done. */
   opened(): void;
@@ -46,7 +43,6 @@ interface InFlight {
 export class BrokerConnection implements ConnectionHandler<Frame> {
   readonly #context: ProcessContext;
   readonly #clientId: string;
-  readonly #disorder: Disorder;
   readonly #user: ConnectionUser;
   readonly #clock: Timer;
   #connection: Connection<Frame> | null = null;
@@ -56,10 +52,9 @@ export class BrokerConnection implements ConnectionHandler<Frame> {
   #inFlight: InFlight[] = [];
   #nextCorrelationId = 0;
 
-  constructor(context: ProcessContext, clientId: string, disorder: Disorder, user: ConnectionUser) {
+  constructor(context: ProcessContext, clientId: string, user: ConnectionUser) {
     this.#context = context;
     this.#clientId = clientId;
-    this.#disorder = disorder;
     this.#user = user;
     this.#clock = context.timer(() => this.#checkDeadlines());
   }
@@ -127,25 +122,14 @@ export class BrokerConnection implements ConnectionHandler<Frame> {
 
   onMessage(connection: Connection<Frame>, frame: Frame): void {
     if (connection !== this.#connection || !frame.response) return;
-    let request = this.#inFlight[0];
-    if (request?.correlationId === frame.correlationId) this.#inFlight.shift();
-    else {
-      request = this.#disordered(frame.correlationId);
-      if (request === undefined) return;
+    const request = this.#inFlight[0];
+    if (request?.correlationId !== frame.correlationId) {
+      this.abandon();
+      return;
     }
+    this.#inFlight.shift();
     request.listener.completed(frame.body, request.token, false);
     this.#user.onResponse();
-  }
-
-  /** Message faults can duplicate and delay responses. */
-  #disordered(correlationId: number): InFlight | undefined {
-    const place = this.#inFlight.findIndex((request) => request.correlationId === correlationId);
-    if (this.#disorder === "answers its request") {
-      return place < 0 ? undefined : this.#inFlight.splice(place, 1)[0];
-    }
-    const oldest = this.#inFlight[0];
-    if (oldest !== undefined && correlationId > oldest.correlationId) this.abandon();
-    return undefined;
   }
 
   onClose(connection: Connection<Frame>): void {

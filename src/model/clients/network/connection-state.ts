@@ -53,7 +53,7 @@ export class ConnectionState implements ConnectionUser {
     this.#owner = owner;
     this.broker = broker;
     this.#node = node;
-    this.#connection = new BrokerConnection(context, clientId, "breaks the connection", this);
+    this.#connection = new BrokerConnection(context, clientId, this);
     this.#timer = context.timer(() => this.#expired());
   }
 

@@ -29,7 +29,7 @@ export class InterBrokerChannel implements BrokerChannel, ConnectionUser {
     this.#context = context;
     this.#addresses = addresses;
     this.#broker = broker;
-    this.#connection = new BrokerConnection(context, clientId, "answers its request", this);
+    this.#connection = new BrokerConnection(context, clientId, this);
   }
 
   get isConnected(): boolean {
