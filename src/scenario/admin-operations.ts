@@ -9,6 +9,11 @@ import { unknownBroker } from "./broker-ids.ts";
 import { stringify } from "./facts.ts";
 import type { ParsedScenario as Scenario } from "./scenario-schema.ts";
 
+interface Problem {
+  readonly field: string;
+  readonly message: string;
+}
+
 function partitionOf(name: string): { topic: string; partition: number } {
   const dash = name.lastIndexOf("-");
   return { topic: name.slice(0, dash), partition: Number(name.slice(dash + 1)) };
@@ -22,14 +27,17 @@ export function adminOperations(entries: readonly AdminEntry[]): AdminOperation[
 function operationOf(entry: AdminEntry): AdminOperation {
   const at = parseDuration(entry.at) as number;
   if (entry.reassign !== undefined) {
-    return { at, kind: "reassign", of: partitionOf(entry.reassign), to: entry.to ?? [] };
+    const kind = entry.via === undefined ? "reassign" : "reassign-by-znode";
+    return { at, kind, of: partitionOf(entry.reassign), to: entry.to ?? [] };
   }
   const cancelled = entry["cancel-reassignment"];
   if (cancelled !== undefined) {
     return { at, kind: "cancel-reassignment", of: partitionOf(cancelled) };
   }
   if (entry.elect !== undefined) {
-    return { at, kind: "elect", type: entry.elect, of: entry.of?.map(partitionOf) ?? null };
+    const of = entry.of?.map(partitionOf) ?? null;
+    if (entry.via !== undefined && of !== null) return { at, kind: "elect-by-znode", of };
+    return { at, kind: "elect", type: entry.elect, of };
   }
   if (entry["create-topic"] !== undefined) {
     return {
@@ -69,6 +77,8 @@ function operationOf(entry: AdminEntry): AdminOperation {
     return { at, kind: "unregister", broker: Number(entry.unregister.slice(1)) };
   }
   if (entry.describe !== undefined) return { at, kind: "describe", what: entry.describe };
+  if (entry.probe !== undefined) return { at, kind: "probe", what: entry.probe };
+  if (entry.depose !== undefined) return { at, kind: "depose-by-znode" };
   const aboutGroup = groupOperation(entry, at);
   if (aboutGroup !== null) return aboutGroup;
   const broker = Number((entry.reconfigure as string).slice(1));
@@ -100,7 +110,7 @@ function groupOperation(entry: AdminEntry, at: Micros): AdminOperation | null {
 export function impossibleOperation(
   entry: AdminEntry,
   scenario: Pick<Scenario, "topics" | "cluster" | "admin" | "consumers">,
-): { readonly field: string; readonly message: string } | null {
+): Problem | null {
   const topics = [
     ...scenario.topics.map(({ name }) => name),
     ...scenario.admin.flatMap((other) => other["create-topic"] ?? []),
@@ -149,17 +159,25 @@ export function impossibleOperation(
     const message = unknownBroker(scenario.cluster, Number(broker.slice(1)));
     if (message !== null) return { field, message };
   }
-  if (entry.unregister !== undefined && (scenario.cluster.controllers ?? 0) === 0) {
-    return {
-      field: "unregister",
-      message: "unregistering a broker requires KRaft: set `mode: kraft`",
-    };
-  }
   for (const id of entry.to ?? []) {
     const message = unknownBroker(scenario.cluster, id);
     if (message !== null) return { field: "to", message };
   }
-  return null;
+  return wrongMode(entry, (scenario.cluster.controllers ?? 0) > 0);
+}
+
+function wrongMode(
+  { unregister, via, depose, probe }: AdminEntry,
+  isKRaft: boolean,
+): Problem | null {
+  if (!isKRaft) {
+    const message = "unregistering a broker requires KRaft: set `mode: kraft`";
+    return unregister === undefined ? null : { field: "unregister", message };
+  }
+  const message = "this requires ZooKeeper: set `mode: zookeeper`";
+  if (via !== undefined) return { field: "via", message };
+  if (depose !== undefined) return { field: "depose", message };
+  return probe === "znodes" ? { field: "probe", message } : null;
 }
 
 function invalidController(

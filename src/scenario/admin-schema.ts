@@ -7,6 +7,7 @@
 import { z } from "zod";
 import { suggestion } from "../util/nearest.ts";
 import { DESCRIBED } from "../workloads/describe.ts";
+import { PROBED } from "../workloads/probes/index.ts";
 import { durationSchema } from "./duration-schema.ts";
 import { BROKER_SETTINGS, TOPIC_SETTINGS } from "./setting-schema.ts";
 import { topicName } from "./topic-name.ts";
@@ -18,9 +19,9 @@ export const ADMIN_OPERATIONS: {
     readonly may: readonly string[];
   };
 } = {
-  reassign: { needs: ["to"], may: [] },
+  reassign: { needs: ["to"], may: ["via"] },
   "cancel-reassignment": { needs: [], may: [] },
-  elect: { needs: [], may: ["of"] },
+  elect: { needs: [], may: ["of", "via"] },
   "create-topic": { needs: [], may: ["partitions", "replicationFactor", "config"] },
   "delete-topic": { needs: [], may: [] },
   "add-partitions": { needs: ["count"], may: [] },
@@ -34,6 +35,8 @@ export const ADMIN_OPERATIONS: {
   "remove-voter": { needs: [], may: [] },
   unregister: { needs: [], may: [] },
   describe: { needs: [], may: [] },
+  depose: { needs: [], may: [] },
+  probe: { needs: [], may: [] },
 };
 
 const partitionName = z
@@ -70,6 +73,12 @@ const shape = {
     .min(1)
     .optional()
     .describe("The partitions to act on. The default is all that apply"),
+  via: z
+    .enum(["zookeeper"])
+    .optional()
+    .describe(
+      "Requests the reassignment or the preferred election through a znode under `/admin`, as Kafka's tools could before 3.0. It works only on the model",
+    ),
   "create-topic": topicName.optional().describe("Creates a topic with this name"),
   partitions: z
     .int()
@@ -137,6 +146,18 @@ const shape = {
     .describe(
       "Sends the read-only requests with which Kafka's tools describe these, and discards the results",
     ),
+  depose: z
+    .enum(["controller"])
+    .optional()
+    .describe(
+      "Deletes the znode `/controller`, so that the brokers elect a controller while the old one still runs. It works only on the model",
+    ),
+  probe: z
+    .enum(PROBED)
+    .optional()
+    .describe(
+      "Sends invalid requests and dry runs about these, whose outcomes `RequestsValidated` checks. Most use a temporary topic. `settings` also overrides `log.cleaner.max.compaction.lag.ms` and `log.index.interval.bytes` on brokers. `znodes` works only on the model",
+    ),
 };
 
 export const adminSchema = z.strictObject(shape).superRefine((value, context) => {
@@ -168,6 +189,9 @@ export const adminSchema = z.strictObject(shape).superRefine((value, context) =>
   if (operation === "reset-offsets" && targets.length !== 1) {
     const found = targets.length === 0 ? "none" : targets.join(" and ");
     complain([], `"reset-offsets" needs one of position, shift, ago; found ${found}.`);
+  }
+  if (operation === "elect" && value.via && (value.elect === "unclean" || !value.of)) {
+    complain(["via"], 'an election via ZooKeeper must be preferred, and needs the field "of".');
   }
   const known = operation === "reconfigure" ? BROKER_SETTINGS : TOPIC_SETTINGS;
   const check = (field: string, key: string, own?: unknown) => {

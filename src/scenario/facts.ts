@@ -41,7 +41,7 @@ export function clusterFacts(scenario: Scenario): ClusterFacts & ConfiguredLimit
     producers.push({ name, acks: -1, idempotent: true, maxInFlight: 5 });
   }
   return {
-    topics: scenario.topics.map((topic) => weakest(topic, scenario, broker)),
+    topics: allTopics(scenario).map((topic) => weakest(topic, scenario, broker)),
     producers,
     ...(scenario.clients && { hasRealClients: true }),
     ...transactionFacts(scenario),
@@ -143,9 +143,29 @@ function requestsUncleanElection({ admin }: Scenario): boolean {
   return admin.some(({ elect }) => elect === "unclean");
 }
 
+type Topic = Pick<
+  Scenario["topics"][number],
+  "name" | "partitions" | "replicationFactor" | "config"
+>;
+
+/** Includes the topics that the operator creates. */
+function allTopics({ topics, admin }: Scenario): Topic[] {
+  const all: Topic[] = [...topics];
+  for (const {
+    "create-topic": name,
+    partitions = 1,
+    replicationFactor = 3,
+    config = {},
+  } of admin) {
+    if (name === undefined || all.some((one) => one.name === name)) continue;
+    all.push({ name, partitions, replicationFactor, config });
+  }
+  return all;
+}
+
 /** Returns a topic with the weakest settings that it has at any point in the trial. */
 function weakest(
-  topic: Scenario["topics"][number],
+  topic: Topic,
   scenario: Scenario,
   broker: BrokerConfig,
 ): ClusterFacts["topics"][number] {

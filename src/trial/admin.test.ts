@@ -1,5 +1,6 @@
 /** Tests operator actions in scenarios: parsing, generated maintenance, and checking. */
 import { describe, expect, test } from "vitest";
+import { clusterFacts } from "../scenario/facts.ts";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";
 import { parseDuration } from "../sim/index.ts";
@@ -38,6 +39,7 @@ describe("admin: in a file", () => {
     ["- { at: 1s, elect: preferred, delete-topic: orders }", /elect and delete-topic/],
     ["- { at: 1s, configure: orders, set: { min.insync.replica: 1 } }", /"min.insync.replicas"/],
     ["- { at: 1s, reconfigure: b9, set: { log.dirs.count: 1 } }", /unknown key|no broker/],
+    ["- { at: 1s, elect: preferred, via: zookeeper }", /needs the field "of"/],
     ["- { at: 1s, unregister: b9 }", /no broker/],
     ["- { at: 1s, unregister: b1 }", /unregistering a broker requires KRaft/],
     ["- { at: 1s, reconfigure: b1, set: { feature.alterPartition: 1 } }", /true or false, found 1/],
@@ -146,4 +148,10 @@ faults:
   const { status, outcome } = runTrial({ scenario, seed: "1" });
   expect(status).not.toBe("violated");
   expect(outcome).toMatchObject({ lost: 0 });
+});
+
+test("the checks know the settings of a topic that the operator creates", () => {
+  const entry = "{ at: 1s, create-topic: n, config: { unclean.leader.election.enable: true } }";
+  const { topics } = clusterFacts(resolve(`admin: [${entry}]`).scenario);
+  expect(topics.map((one) => one.uncleanLeaderElection)).toEqual([false, true]);
 });

@@ -171,6 +171,8 @@ export function addOperator(
       operations: adminOperations(scenario.admin),
       topics: scenario.topics.map(({ name }) => name),
       addresses: cluster.addresses,
+      isKRaft: cluster.controllers.length > 0,
+      zooKeepers: cluster.real === undefined ? cluster.zooKeepers.map(({ id }) => id) : [],
       config: {},
       control,
       running,

@@ -11,7 +11,6 @@ import { createAdmin } from "../model/clients/admin/admin.ts";
 import { type ResetTarget, resetOffsets } from "../model/clients/admin/reset-offsets.ts";
 import {
   type Admin,
-  type ClusterAddresses,
   KafkaClientError,
   type QuorumVoter,
   type TopicPartition,
@@ -28,6 +27,8 @@ import {
   SECOND,
 } from "../sim/index.ts";
 import { type Described, describe } from "./describe.ts";
+import { type Probed, type ProbedCluster, probe } from "./probes/index.ts";
+import { requestByZnode, type ZnodeRequest } from "./zookeeper-tools.ts";
 
 /** The delay between retries. */
 const RETRY_PAUSE = SECOND;
@@ -38,6 +39,8 @@ type Settings = { readonly [key: string]: string };
 /** An administrative operation. `at` is relative to the start of the workload. */
 export type AdminOperation = { readonly at: Micros } & (
   | { readonly kind: "reassign"; readonly of: TopicPartition; readonly to: readonly number[] }
+  | ZnodeRequest
+  | { readonly kind: "probe"; readonly what: Probed }
   | { readonly kind: "cancel-reassignment"; readonly of: TopicPartition }
   | {
       readonly kind: "elect";
@@ -95,11 +98,10 @@ export type AdminObservation =
       readonly error: string | null;
     };
 
-export interface AdminWorkloadOptions {
+export interface AdminWorkloadOptions extends ProbedCluster {
   readonly operations: readonly AdminOperation[];
   /** The scenario's topics. */
   readonly topics: readonly string[];
-  readonly addresses: ClusterAddresses;
   readonly config: Partial<AdminConfig>;
   /** Shared with the trial. No operation starts once `stopped` is set. */
   readonly control: { stopped: boolean };
@@ -266,14 +268,9 @@ function* act(
       yield* admin.groups.deleteOffsets(group, of ?? (yield* admin.groups.committed(group)));
       return null;
     }
-    case "reset-offsets": {
-      const { group, of, to } = operation;
-      const before = (time: Micros) => context.wallMillis() - Math.floor(time / MILLISECOND);
-      const target: ResetTarget =
-        to.kind === "ago" ? { kind: "timestamp", timestamp: before(to.time) } : to;
-      yield* resetOffsets(admin, group, of, target);
+    case "reset-offsets":
+      yield* resetOffsets(admin, operation.group, operation.of, resetTarget(context, operation.to));
       return null;
-    }
     case "add-voter":
       yield* admin.addVoter(yield* observerOf(context, admin, operation.controller));
       return null;
@@ -289,7 +286,19 @@ function* act(
     case "reconfigure":
       options.reconfigure(operation.broker, operation.settings);
       return null;
+    case "probe":
+      return yield* probe(context, admin, operation.what, options);
+    default:
+      return yield* requestByZnode(context, options.zooKeepers, operation);
   }
+}
+
+function resetTarget(
+  context: ProcessContext,
+  to: Extract<AdminOperation, { kind: "reset-offsets" }>["to"],
+): ResetTarget {
+  if (to.kind !== "ago") return to;
+  return { kind: "timestamp", timestamp: context.wallMillis() - Math.floor(to.time / MILLISECOND) };
 }
 
 function* voterOf(admin: Admin, id: number): Flow<QuorumVoter> {
@@ -345,7 +354,14 @@ export function describeOperation(operation: AdminOperation): string {
     case "add-voter":
       return `add ${controllerName(operation.controller)} to the voters`;
     case "describe":
-      return `describe ${operation.what}`;
+    case "probe":
+      return `${operation.kind} ${operation.what}`;
+    case "depose-by-znode":
+      return "depose the controller";
+    case "reassign-by-znode":
+      return `${describeOperation({ ...operation, kind: "reassign" })} via ZooKeeper`;
+    case "elect-by-znode":
+      return `${describeOperation({ ...operation, kind: "elect", type: "preferred" })} via ZooKeeper`;
     case "unregister":
       return `unregister b${operation.broker}`;
     case "remove-voter":

@@ -50,6 +50,7 @@ import { TRANSFERS } from "./sum-of-transfers.ts";
 import { TRANSACTION_STEPS } from "./transaction-steps.ts";
 import { COMMITTED_READS } from "./transactions.ts";
 import { TRUNCATIONS } from "./truncations.ts";
+import { VALIDATION } from "./validation.ts";
 import { ZAB_DURABILITY, ZAB_LEADERS, ZAB_ORDER, ZOOKEEPER_READS } from "./zab.ts";
 import { ZOOKEEPER_AGREEMENT } from "./zab-agreement.ts";
 import { ZOOKEEPER_SESSIONS } from "./zookeeper-sessions.ts";
@@ -75,6 +76,7 @@ const ALL = [
   PROGRESS,
   REASSIGNMENTS,
   TRUNCATIONS,
+  VALIDATION,
   CONTROLLERS,
   BROKER_EPOCHS,
   PRODUCER_SEQUENCES,

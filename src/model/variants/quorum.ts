@@ -325,6 +325,14 @@ export const QUORUM_VARIANTS = {
     needs: ["kill"],
     replaces: { quorumController: { restartsSessions: () => false } },
   },
+  "dry-run-carried-out": {
+    description: "The controller carries out a request that it should only validate",
+    source: "KIP-108, KIP-339",
+    caughtBy: ["RequestsValidated"],
+    tier: 1,
+    needs: [],
+    replaces: { quorumController: { carriesOut: () => true } },
+  },
   "producer-id-blocks-overlap": {
     description:
       "The controller starts each block of producer ids at the last id of the previous block",

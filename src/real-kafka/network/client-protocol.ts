@@ -25,6 +25,8 @@ const VERSIONS: { readonly [A in ApiName & WireApiName]?: number } = {
   ListOffsets: 7,
   OffsetForLeaderEpoch: 4,
   DeleteRecords: 2,
+  DescribeLogDirs: 2,
+  AlterReplicaLogDirs: 2,
   InitProducerId: 4,
   Metadata: 12,
   DescribeCluster: 0,

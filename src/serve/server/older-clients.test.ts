@@ -225,7 +225,7 @@ describe.each(["zookeeper", "kraft"] as const)("with %s", (mode) => {
       return answer.results[0]?.partitions[0]?.errorCode;
     };
     expect(await placed("/logs", 0)).toBe(ErrorCode.NONE);
-    expect(await placed("/logs", 7)).toBe(ErrorCode.REPLICA_NOT_AVAILABLE);
+    expect(await placed("/logs", 7)).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
     expect(await placed("/elsewhere", 0)).toBe(ErrorCode.LOG_DIR_NOT_FOUND);
   });
 

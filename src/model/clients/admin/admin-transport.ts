@@ -207,6 +207,11 @@ export class AdminTransport implements NetworkUser, ResponseListener {
   }
 }
 
+/** The result of a single-item request. */
+export function only(responses: readonly ResponseError[] | undefined): ResponseError {
+  return responses?.[0] ?? { errorCode: ErrorCode.UNKNOWN_SERVER_ERROR };
+}
+
 function timedOut(uncertain: boolean): KafkaClientError {
   const message = "default.api.timeout.ms passed";
   return new KafkaClientError(ClientErrorCode.TIMEOUT, message, !uncertain);

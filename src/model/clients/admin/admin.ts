@@ -36,7 +36,7 @@ import {
   type TopicPartition,
   type TransactionAdmin,
 } from "../api.ts";
-import { type AdminOptions, AdminTransport, type ResponseError } from "./admin-transport.ts";
+import { type AdminOptions, AdminTransport, only, type ResponseError } from "./admin-transport.ts";
 import { KafkaGroupAdmin } from "./group-admin.ts";
 import { KafkaTransactionAdmin } from "./transaction-admin.ts";
 
@@ -189,7 +189,7 @@ class KafkaAdmin implements Admin {
         topics: [{ name: topic, partitions: [{ partitionIndex: partition, replicas }] }],
       },
       ({ errorCode, responses }) =>
-        errorCode === ErrorCode.NONE ? only(responses[0]?.partitions ?? []) : { errorCode },
+        errorCode === ErrorCode.NONE ? only(responses[0]?.partitions) : { errorCode },
     );
   }
 
@@ -297,7 +297,7 @@ class KafkaAdmin implements Admin {
       { topic, partition },
       "DeleteRecords",
       { topics: [{ name: topic, partitions }], timeoutMs },
-      (response) => only(response.topics[0]?.partitions ?? []),
+      (response) => only(response.topics[0]?.partitions),
     );
     return topics[0]?.partitions[0]?.lowWatermark ?? -1;
   }
@@ -312,7 +312,7 @@ class KafkaAdmin implements Admin {
       { topic, partition },
       "ListOffsets",
       { replicaId: -1, isolationLevel: 0, topics: [{ name: topic, partitions: [requested] }] },
-      (response) => only(response.topics[0]?.partitions ?? []),
+      (response) => only(response.topics[0]?.partitions),
     );
     const result = topics[0]?.partitions[0];
     if (result === undefined || result.offset < 0) return null;
@@ -359,11 +359,6 @@ const SPECIAL_TIMESTAMPS = {
   latest: LATEST_TIMESTAMP,
   "max-timestamp": MAX_TIMESTAMP,
 } as const;
-
-/** The result of a single-item request. */
-function only(responses: readonly ResponseError[]): ResponseError {
-  return responses[0] ?? { errorCode: ErrorCode.UNKNOWN_SERVER_ERROR };
-}
 
 function createBody(topics: readonly NewTopic[], timeoutMs: number): RequestBody["CreateTopics"] {
   return {

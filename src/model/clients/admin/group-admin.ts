@@ -21,7 +21,7 @@ import {
   type OffsetAndMetadata,
   type TopicPartition,
 } from "../api.ts";
-import type { AdminTransport } from "./admin-transport.ts";
+import { type AdminTransport, only } from "./admin-transport.ts";
 
 export class KafkaGroupAdmin implements GroupAdmin {
   readonly #transport: AdminTransport;
@@ -56,7 +56,7 @@ export class KafkaGroupAdmin implements GroupAdmin {
       group,
       "DescribeGroups",
       { groups: [group] },
-      ({ groups }) => groups[0]?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR,
+      ({ groups }) => only(groups).errorCode,
     );
     const {
       groupState: state,
@@ -106,7 +106,7 @@ export class KafkaGroupAdmin implements GroupAdmin {
       group,
       "DeleteGroups",
       { groupsNames: [group] },
-      ({ results }) => results[0]?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR,
+      ({ results }) => only(results).errorCode,
     );
   }
 

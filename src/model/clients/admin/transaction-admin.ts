@@ -14,7 +14,7 @@ import {
   type TransactionDescription,
   type TransactionListing,
 } from "../api.ts";
-import type { AdminTransport } from "./admin-transport.ts";
+import { type AdminTransport, only } from "./admin-transport.ts";
 
 export class KafkaTransactionAdmin implements TransactionAdmin {
   readonly #transport: AdminTransport;
@@ -79,7 +79,7 @@ export class KafkaTransactionAdmin implements TransactionAdmin {
       leader,
       "DescribeProducers",
       { topics: [{ name: topic, partitionIndexes: [partition] }] },
-      (response) => response.topics[0]?.partitions[0] ?? { errorCode: ErrorCode.NONE },
+      (response) => only(response.topics[0]?.partitions),
     );
     return topics[0]?.partitions[0]?.activeProducers ?? [];
   }
@@ -101,7 +101,7 @@ export class KafkaTransactionAdmin implements TransactionAdmin {
       leader,
       "WriteTxnMarkers",
       { markers: [marker] },
-      ({ markers }) => markers[0]?.topics[0]?.partitions[0] ?? { errorCode: ErrorCode.NONE },
+      ({ markers }) => only(markers[0]?.topics[0]?.partitions),
     );
   }
 
@@ -110,7 +110,7 @@ export class KafkaTransactionAdmin implements TransactionAdmin {
       "any",
       "Metadata",
       { topics: [{ name: topic }], allowAutoTopicCreation: false },
-      (response) => response.topics[0] ?? { errorCode: ErrorCode.NONE },
+      (response) => only(response.topics),
     );
     const of = topics[0]?.partitions.find(({ partitionIndex }) => partitionIndex === partition);
     if (of !== undefined && of.leaderId >= 0) return of.leaderId;

@@ -106,7 +106,7 @@ export class KafkaApis {
     const names = request.topics === null ? null : request.topics.map(({ name }) => name);
     const described = metadata.describe(names, this.#unknownTopic);
     const creates = request.allowAutoTopicCreation && config["auto.create.topics.enable"];
-    const missing = creates ? (names ?? []).filter((name) => !metadata.containsTopic(name)) : [];
+    const missing = creates && names ? names.filter((name) => !metadata.containsTopic(name)) : [];
     if (missing.length === 0) connection.reply(described);
     else context.spawn("automatic creation", this.#create(missing, described, connection));
   }

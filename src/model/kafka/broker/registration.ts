@@ -51,8 +51,8 @@ export class Registration {
       });
       const code = multiCode(response);
       if (code === ZkCode.OK) {
-        const stat = response.results[1]?.stat ?? response.results[0]?.stat ?? null;
-        if (stat === null) throw new Error("a successful registration has a stat");
+        const stat = response.results[1]?.stat;
+        if (stat == null) throw new Error("a successful registration has a stat");
         this.#registered(stat.czxid);
         return true;
       }

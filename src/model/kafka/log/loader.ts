@@ -127,7 +127,7 @@ function loadSegments(identity: LogIdentity, scanFrom: number): LoadedSegments {
   let cut = false;
   let scannedFrom = Number.POSITIVE_INFINITY;
   let validEnd = Number.POSITIVE_INFINITY;
-  let hash = offsets.length === 0 ? 0 : LogSegment.keptBaseHash(disk, directory, offsets[0] ?? 0);
+  let hash = offsets[0] === undefined ? 0 : LogSegment.keptBaseHash(disk, directory, offsets[0]);
   for (const [position, baseOffset] of offsets.entries()) {
     const file = disk.appendFile<TracedBatch>(segmentPath(directory, baseOffset));
     const segment = new LogSegment(file, baseOffset, hash);

@@ -9,6 +9,9 @@ export const QUORUM_CONTROLLER = {
   /** True if a response waits until all earlier records are committed [QCT-2]. */
   awaitsCommit: (): boolean => true,
 
+  /** True if the records of a valid request about topics or settings are written. */
+  carriesOut: (validateOnly: boolean): boolean => !validateOnly,
+
   // --- brokers ------------------------------------------------------------------------------------
 
   /** True if a registering broker keeps its broker epoch. Only the same incarnation does [BRK-4]. */

@@ -81,7 +81,7 @@ export class TopicControl {
       records.push(...made.records);
       return { name, topicId: made.topicId, errorCode: ErrorCode.NONE, errorMessage: null };
     });
-    if (!request.validateOnly) this.#runtime.write(records);
+    if (this.#runtime.decisions.carriesOut(request.validateOnly)) this.#runtime.write(records);
     return { topics };
   }
 
@@ -183,7 +183,7 @@ export class TopicControl {
       records.push(...added);
       return { name, errorCode: ErrorCode.NONE, errorMessage: null };
     });
-    if (!request.validateOnly) this.#runtime.write(records);
+    if (this.#runtime.decisions.carriesOut(request.validateOnly)) this.#runtime.write(records);
     return { results };
   }
 
@@ -254,7 +254,7 @@ export class TopicControl {
         : { errorCode: ErrorCode.NONE, message: null };
       return { errorCode, errorMessage: message, resourceType, resourceName };
     });
-    if (!request.validateOnly) this.#runtime.write(records);
+    if (this.#runtime.decisions.carriesOut(request.validateOnly)) this.#runtime.write(records);
     return { responses };
   }
 

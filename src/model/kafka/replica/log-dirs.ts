@@ -34,6 +34,7 @@ export function describeLogDirs(
  */
 export function alterReplicaLogDirs(
   logs: Pick<LogManager, "directories" | "get">,
+  metadata: { contains(topic: string, partition: number): boolean },
   { dirs }: AlterReplicaLogDirsRequest,
 ): AlterReplicaLogDirsResponse {
   const errorOf = (path: string, topic: string, partition: number): number => {
@@ -41,7 +42,10 @@ export function alterReplicaLogDirs(
     if (directory === undefined) return ErrorCode.LOG_DIR_NOT_FOUND;
     if (directory.offline) return ErrorCode.KAFKA_STORAGE_ERROR;
     const log = logs.get(topic, partition);
-    if (log === undefined) return ErrorCode.REPLICA_NOT_AVAILABLE;
+    if (log === undefined) {
+      const exists = metadata.contains(topic, partition);
+      return exists ? ErrorCode.REPLICA_NOT_AVAILABLE : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+    }
     return directory.logs.includes(log) ? ErrorCode.NONE : ErrorCode.UNSUPPORTED_VERSION;
   };
   const results = dirs.flatMap(({ path, topics }) =>

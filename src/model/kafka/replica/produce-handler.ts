@@ -188,12 +188,12 @@ export class ProduceHandler implements ProduceCompletion {
     const lastOffset = partition.log.logEndOffset - 1;
     const errorCode = ErrorCode.NONE;
     const written = { baseOffset: lastOffset, lastOffset, logAppendTimeMs: -1 };
-    const statuses: ProduceStatus[] = [{ partition, errorCode, ...written, waiting: true }];
+    const status: ProduceStatus = { partition, errorCode, ...written, waiting: true };
     const nothing = { acks: -1, timeoutMs, topicData: [], transactionalId: null };
     this.#appended(
       { ...nothing, transactionVersion: 0 },
-      statuses,
-      () => done(statuses[0]?.errorCode ?? errorCode),
+      [status],
+      () => done(status.errorCode),
       () => {},
     );
   }

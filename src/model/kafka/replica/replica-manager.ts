@@ -339,7 +339,7 @@ export class ReplicaManager implements DataPlane {
   }
 
   alterReplicaLogDirs(request: AlterReplicaLogDirsRequest): AlterReplicaLogDirsResponse {
-    return alterReplicaLogDirs(this.#options.logs, request);
+    return alterReplicaLogDirs(this.#options.logs, this.#options.metadata, request);
   }
 
   describeLogDirs(request: DescribeLogDirsRequest): DescribeLogDirsResponse {

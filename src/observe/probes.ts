@@ -1,0 +1,10 @@
+/** The step with which the operator reports a probe, which is a request whose outcome is known in advance. */
+export interface ProbeAnswered {
+  readonly kind: "ProbeAnswered";
+  /** Such as `CreateTopics with no partitions`. */
+  readonly request: string;
+  /** The name of an error, or the value that was read. */
+  readonly outcome: string;
+  /** The correct outcomes. */
+  readonly expected: readonly string[];
+}

@@ -1,0 +1,62 @@
+/** The outcomes that the probes expect of Kafka are those of Kafka 3.9.2 and 4.4.0. */
+import { expect, it } from "vitest";
+import { resolveScenario } from "../scenario/scenario.ts";
+import { parseScenarioFile } from "../scenario/scenario-file.ts";
+import { PROBED } from "../workloads/probes/index.ts";
+import { runTrial } from "./trial.ts";
+
+function scenarioOf(mode: string, operations: object[]) {
+  const config = { "offsets.topic.num.partitions": 1, "transaction.state.log.num.partitions": 1 };
+  const text = JSON.stringify({
+    ...{ name: "t", description: "A test.", mode, timeouts: "fast", duration: "2s" },
+    cluster: { config },
+    topics: [{ name: "orders", replicas: [[1, 2, 3]] }],
+    producers: [{ rate: 2 }],
+    admin: operations.map((one, i) => ({ at: `${100 + 200 * i}ms`, ...one })),
+  });
+  return resolveScenario(parseScenarioFile(text, "t.yaml"), "1");
+}
+
+it.each(["zookeeper", "kraft"])(
+  "without faults, no probe gets even a transient error (%s)",
+  (mode) => {
+    const subjects = PROBED.filter((one) => mode === "zookeeper" || one !== "znodes");
+    const scenario = scenarioOf(
+      mode,
+      subjects.map((probe) => ({ probe })),
+    );
+    const answers = [];
+    const { violations } = runTrial({
+      scenario,
+      seed: "1",
+      onWorld: ({ world }) => world.observers.onStep("ProbeAnswered", (one) => answers.push(one)),
+    });
+    expect(violations).toEqual([]);
+    expect(answers.length).toBeGreaterThan(70);
+    expect(answers.filter(({ outcome, expected }) => !expected.includes(outcome))).toEqual([]);
+  },
+);
+
+it.each(["topics", "settings"])("probing %s notices a dry run that takes effect", (probe) => {
+  const scenario = scenarioOf("kraft", [{ probe }]);
+  const { violations } = runTrial({ scenario, seed: "1", variant: "dry-run-carried-out" });
+  expect(violations[0]?.check).toBe("RequestsValidated");
+});
+
+it("moves a partition and its leadership through ZooKeeper, which KRaft lacks", () => {
+  const operations = [
+    { reassign: "orders-0", to: [3, 1], via: "zookeeper" },
+    { elect: "preferred", of: ["orders-0"], via: "zookeeper" },
+  ];
+  let last = null;
+  runTrial({
+    scenario: scenarioOf("zookeeper", operations),
+    seed: "1",
+    onWorld: ({ world }) =>
+      world.observers.on("BecameLeader", (one) => {
+        last = one;
+      }),
+  });
+  expect([last.broker, last.isr.toSorted()]).toEqual([3, [1, 3]]);
+  expect(() => scenarioOf("kraft", operations)).toThrow("requires ZooKeeper");
+});

@@ -1,0 +1,63 @@
+/** Sends probes to brokers, and reports their outcomes to the check RequestsValidated. */
+import type { AdminTransport, Target } from "../../model/clients/admin/admin-transport.ts";
+import type { ProbeAnswered } from "../../observe/probes.ts";
+import type { ApiName, RequestBody, ResponseBody } from "../../protocol/apis.ts";
+import { ErrorCode, errorName } from "../../protocol/errors.ts";
+import type { Flow, ProcessContext } from "../../sim/index.ts";
+
+export type ErrorName = keyof typeof ErrorCode;
+export type Expected = ErrorName | readonly ErrorName[];
+/** What is special about a request, the fields that make it so, and the error that it must get. */
+export type Case<Fields> = readonly [what: string, fields: Fields, expected: Expected];
+
+/** No broker or controller has this ID. */
+export const NO_SUCH_NODE = 2_000_000;
+export const NO_SUCH_TOPIC = "probe-absent";
+/** The `timeoutMs` of requests. */
+export const TIMEOUT_MS = 500;
+
+export function report(
+  context: ProcessContext,
+  request: string,
+  outcome: string,
+  expected: readonly string[],
+): void {
+  context.observeStep<ProbeAnswered>({ kind: "ProbeAnswered", request, outcome, expected });
+}
+
+export class Prober {
+  readonly context: ProcessContext;
+  readonly #transport: AdminTransport;
+  readonly isKRaft: boolean;
+  /** A topic that nobody else uses. It has one partition and no records. */
+  readonly topic: string;
+  /** The topic's only replica. */
+  readonly broker: number;
+
+  constructor(
+    context: ProcessContext,
+    transport: AdminTransport,
+    { isKRaft, topic, broker }: Pick<Prober, "isKRaft" | "topic" | "broker">,
+  ) {
+    this.context = context;
+    this.#transport = transport;
+    this.isKRaft = isKRaft;
+    this.topic = topic;
+    this.broker = broker;
+  }
+
+  /** Retries after a lost response, so the request may run twice. Throws KafkaClientError on a timeout. */
+  send<A extends ApiName>(to: Target, api: A, body: RequestBody[A]): Flow<ResponseBody[A]> {
+    return this.#transport.perform(to, api, body, () => ({ errorCode: ErrorCode.NONE }));
+  }
+
+  expectError(request: string, result: { errorCode: number } | undefined, error: Expected): void {
+    if (result?.errorCode === ErrorCode.NOT_CONTROLLER) this.#transport.forgetController();
+    const outcome = result === undefined ? "no result" : errorName(result.errorCode);
+    report(this.context, request, outcome, [error].flat());
+  }
+
+  expectValue(request: string, value: unknown, ...expected: readonly unknown[]): void {
+    report(this.context, request, String(value), expected.map(String));
+  }
+}
