@@ -1,8 +1,9 @@
 /** The branches of src/model that no generated trial can take, each with the reason. */
 import { readFileSync } from "node:fs";
 import type { Branch } from "./branches.ts";
-import { type Entry, inFile, OUTSIDE } from "./entry.ts";
+import type { Entry } from "./entry.ts";
 import { OF_CLIENTS } from "./unreachable-clients.ts";
+import { OF_SERVERS } from "./unreachable-servers.ts";
 
 const TABLES = [
   "clients/consumer",
@@ -45,12 +46,7 @@ const UNREACHABLE: readonly Entry[] = [
     matches: ({ text }) =>
       /^if \(!\(\w+ instanceof (KafkaClient|Range)Error\)\) throw \w+; +\(never true\)$/.test(text),
   },
-  inFile("kafka/replica/log-dirs.ts", OUTSIDE),
-  inFile("kafka/broker/kafka-apis.ts", OUTSIDE, /^case "\w+LogDirs"/),
-  inFile("kafka/broker/admin-apis.ts", OUTSIDE, /^case "DescribeTopicPartitions"/),
-  inFile("kafka/broker/kraft/kraft-apis.ts", OUTSIDE, /^case "DescribeTopicPartitions"/),
-  inFile("kafka/broker/topic-validation.ts", OUTSIDE, /APPEND|SUBTRACT|items|listOf|changed\.join/),
-  inFile("kafka/broker-settings.ts", OUTSIDE, /OF_FILES|dynamically|Node id|ALL_BROKERS \|\| /),
+  ...OF_SERVERS,
   ...OF_CLIENTS,
 ];
 

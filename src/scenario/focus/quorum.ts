@@ -1,6 +1,6 @@
 /** Focused trials of KRaft's metadata quorum and its active controller. */
 import type { Draft, Focus, Situations } from "./draft.ts";
-import { REASSIGNMENTS, TOPIC_CHANGES } from "./operators.ts";
+import { probe, probeMeanwhile, REASSIGNMENTS, TOPIC_CHANGES } from "./operators.ts";
 
 const LEADER = "controller-leader";
 const FOLLOWER = `any(except(controllers, ${LEADER}))`;
@@ -26,6 +26,7 @@ const ELECTIONS: Situations = {
     });
     restartBroker(trial, 20);
     trial.operate(300, { describe: "cluster" });
+    probe(trial, 300, "cluster");
   },
   "votes are late": (trial) => {
     const types = ["Vote.request", "Vote.response", "BeginQuorumEpoch.request"];
@@ -50,8 +51,17 @@ const ELECTIONS: Situations = {
     trial.operate(200, { configure: "orders", set: { "retention.ms": 600_000 + trial.now } });
   },
   "heartbeats are late": (trial) => {
-    trial.disturb("servers", "BrokerHeartbeat.request", "BrokerRegistration.request");
+    trial.disturb(
+      "servers",
+      "BrokerHeartbeat.request",
+      "BrokerRegistration.request",
+      "AlterPartition.request",
+    );
     trial.disrupt(50, "any(brokers)");
+  },
+  "requests wait in the controller's queue": (trial) => {
+    restartBroker(trial, 0);
+    trial.fault(100, { slow: LEADER, by: trial.ms(15, 50), for: trial.ms(1_000, 2_000) });
   },
   "a broker returns with an empty disk over a narrow link": (trial) => {
     trial.throttle(LEADER);
@@ -62,6 +72,13 @@ const ELECTIONS: Situations = {
   "a controller's disk fails": (trial) => {
     trial.fault(0, { [trial.pick("disk-full", "io-error")]: "any(controllers)", for: "800ms" });
     restartBroker(trial, 100);
+  },
+  "an ISR proposal outlives its broker": (trial) => {
+    const partition = trial.partition();
+    const delay = { type: "AlterPartition.request", by: trial.ms(1_200, 2_000), for: "1s" };
+    trial.fault(0, { "delay-messages": "controllers", ...delay });
+    trial.fault(0, { stop: `any(followers(${partition}))`, for: "300ms" });
+    trial.fault(900, { stop: `leader(${partition})`, for: "300ms" });
   },
   "a stopped broker is unregistered": (trial) => {
     const broker = `b${trial.brokers}`;
@@ -77,7 +94,48 @@ const VOTER_CHANGES: Situations = {
     trial.operate(1_800, { "add-voter": voter });
     if (trial.oneIn(2)) trial.disrupt(trial.pick(110, 1_810), LEADER, { for: trial.ms(200, 900) });
   },
+  "voter changes overlap on a leader that cannot commit them": (trial) => {
+    const voters = trial.random.sample([1, 2, 3], 2).map((id) => `ctl${id}`);
+    const cut = trial.pick(95, 1_795);
+    trial.fault(cut, { partition: LEADER, peers: "controllers", for: trial.ms(200, 1_200) });
+    for (const voter of voters) {
+      trial.operate(100, { "remove-voter": voter });
+      for (const offset of [1_800, 2_800]) trial.operate(offset, { "add-voter": voter });
+    }
+  },
 };
+
+/**
+ * Controllers delete old metadata a minute after they start. A broker and a controller are cut off at
+ * that time, and learn of the changes from a snapshot. The rounds start as they fetch it.
+ */
+function fallBehindLogStart(trial: Draft): void {
+  trial.config["metadata.log.max.record.bytes.between.snapshots"] = 300;
+  trial.config[trial.pick("metadata.max.retention.bytes", "metadata.max.retention.ms")] = 1;
+  trial.operate(55_000, { "create-topic": "former" });
+  trial.fault(56_500, {
+    [trial.pick("pause", "partition")]: `${FOLLOWER}, any(brokers)`,
+    for: "3600ms",
+  });
+  trial.operate(58_200, { "delete-topic": "former" });
+  trial.operate(58_400, { "create-topic": trial.pick("former", "latter") });
+  probe(trial, 55_000, "settings");
+  const delay = { type: "FetchSnapshot.request", by: trial.ms(1, 400), for: "2s" };
+  trial.fault(60_000, { "delay-messages": "controllers", ...delay });
+  if (trial.oneIn(2))
+    trial.fault(trial.random.between(60_100, 60_500), { stop: LEADER, for: "300ms" });
+  trial.start = trial.random.between(60_200, 61_000);
+}
+
+/** The other voters ask the new disk for its vote. The rounds start once it has replaced the old one. */
+function replaceDisk(trial: Draft): void {
+  const voter = `ctl${trial.random.between(1, 3)}`;
+  trial.fault(0, { "wipe-disk": voter, for: "100ms" });
+  trial.fault(200, { stop: LEADER, for: "100ms" });
+  trial.operate(1_500, { "remove-voter": voter });
+  trial.operate(2_500, { "add-voter": voter });
+  trial.start = 3_000;
+}
 
 export const QUORUM: Focus = {
   mode: "kraft",
@@ -85,8 +143,12 @@ export const QUORUM: Focus = {
     trial.servers = trial.pick(3, 3, 3, 5);
     if (trial.servers === 3 && trial.oneIn(4)) trial.cluster["combined"] = true;
     const isDynamic = trial.oneIn(2);
+    // The other controllers are observers until they are added.
+    if (isDynamic && trial.servers === 5 && !trial.setting.isReal) trial.cluster["voters"] = 3;
     Object.assign(trial.config, {
       "kraft.version": isDynamic ? 1 : 0,
+      "auto.create.topics.enable": trial.oneIn(2),
+      "delete.topic.enable": !trial.oneIn(8),
       "metadata.log.max.record.bytes.between.snapshots": trial.pick(300, 2_000),
       ...trial.pick<Draft["config"]>(
         { "metadata.max.retention.bytes": 1 },
@@ -95,9 +157,12 @@ export const QUORUM: Focus = {
       ),
     });
     trial.topic("orders", trial.pick(1, 3));
-    // Old metadata is deleted once a minute, so some trials have their rounds around that time.
-    if (trial.oneIn(4) && !trial.setting.isReal) trial.start = 54_500;
-    trial.producers.push({ rate: 3, start: `${trial.start - 1_500}ms` });
+    if (!trial.setting.isReal) {
+      if (trial.oneIn(4)) fallBehindLogStart(trial);
+      else if (isDynamic && !trial.cluster["combined"] && trial.oneIn(2)) replaceDisk(trial);
+    }
+    trial.producers.push({ rate: 3, start: `${Math.max(0, trial.start - 6_000)}ms` });
+    probeMeanwhile(trial, "topics", "settings", "cluster");
     return { ...ELECTIONS, ...(isDynamic && VOTER_CHANGES), ...REASSIGNMENTS, ...TOPIC_CHANGES };
   },
 };

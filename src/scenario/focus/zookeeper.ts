@@ -1,11 +1,19 @@
 /** Focused trials of the ZooKeeper ensemble and the controller that depends on it. */
+import type { Fields } from "../fields.ts";
 import type { Draft, Focus, Situations } from "./draft.ts";
-import { REASSIGNMENTS, TOPIC_CHANGES } from "./operators.ts";
+import { probe, probeMeanwhile, REASSIGNMENTS, TOPIC_CHANGES } from "./operators.ts";
 
 /** Makes the ensemble log transactions that matter. */
 function write(trial: Draft, offset: number): void {
+  if (trial.oneIn(2)) probe(trial, Math.max(0, offset - 30), "znodes");
   if (trial.oneIn(2)) trial.fault(offset, { stop: "any(brokers)", for: trial.ms(100, 600) });
   else trial.operate(offset, { configure: "orders", set: { "retention.ms": 600_000 + trial.now } });
+}
+
+/** Breaks the connection of a write, so that its client sends it again. */
+function repeatWrite(trial: Draft, offset: number, op: string): void {
+  const rule = { type: `${op}.request`, rate: "60%", times: 1, for: "600ms" };
+  trial.fault(offset, { "duplicate-messages": "zookeeper", ...rule });
 }
 
 const ENSEMBLE: Situations = {
@@ -56,6 +64,24 @@ const CONTROLLER: Situations = {
     trial.fault(0, { "session-expiry": trial.pick("controller", "any(brokers)") });
     trial.disrupt(0, "any(brokers)", { when: "session expires", for: trial.ms(100, 800) });
   },
+  "a controller is replaced in the middle of its work": (trial) => {
+    const name = `busy${trial.now}`;
+    trial.operate(0, { "create-topic": name, partitions: 2 });
+    trial.fault(100, { latency: "controller", peers: "zookeeper", by: "20ms", for: "600ms" });
+    write(trial, 200);
+    const work = trial.pick<Fields>(
+      { "add-partitions": name, count: 3 },
+      { "delete-topic": name },
+      { describe: "topics" },
+    );
+    trial.operate(200, work);
+    const outage = trial.pick<Fields>(
+      { pause: "controller" },
+      { partition: "controller", peers: "zookeeper" },
+    );
+    trial.fault(trial.random.between(190, 400), { ...outage, for: "2200ms" });
+    trial.operate(2_900, { "delete-topic": name });
+  },
   "responses from ZooKeeper are lost": (trial) => {
     write(trial, 100);
     const link = { peers: "zookeeper" };
@@ -64,15 +90,57 @@ const CONTROLLER: Situations = {
   },
 };
 
+/** Real ZooKeeper's messages have no types, and the operator cannot connect to it. */
+const MODEL_ONLY: Situations = {
+  "a deposed controller keeps writing": (trial) => {
+    const link = { peers: "zookeeper", direction: "in" };
+    trial.fault(0, { clog: "controller", ...link, for: trial.ms(400, 800) });
+    trial.operate(20, { depose: "controller" });
+    if (trial.oneIn(2)) trial.fault(100, { stop: "any(brokers)", for: trial.ms(100, 600) });
+    else
+      trial.operate(100, {
+        reassign: trial.partition(),
+        to: trial.random.sample(trial.brokerIds, 3),
+      });
+  },
+  "writes to ZooKeeper are carried out twice": (trial) => {
+    const name = `new${trial.now}`;
+    trial.fault(0, { stop: trial.pick("controller", "any(brokers)"), for: "500ms" });
+    trial.operate(1_500, { "create-topic": name, replicationFactor: 2 });
+    trial.operate(2_900, { "delete-topic": name });
+    // These hit a controller's election, a broker's registration, and a partition's first state.
+    for (const offset of [trial.pick(5, 20, 500), 1_500]) repeatWrite(trial, offset, "multi");
+  },
+  "a ZooKeeper leader returns with proposals that only it has": (trial) => {
+    trial.fault(0, { "drop-messages": "zk-followers", type: "proposal", for: "200ms" });
+    for (const offset of [0, 5, 10, 15]) probe(trial, offset, "znodes");
+    write(trial, 10);
+    // It is back before the next leader has committed anything.
+    trial.fault(200, { kill: "zk-leader", for: trial.ms(220, 400) });
+    trial.fault(200, { clog: "zookeeper", peers: "brokers, clients", for: "700ms" });
+  },
+};
+
 export const ZOOKEEPER: Focus = {
   mode: "zookeeper",
   prepare(trial) {
     trial.servers = trial.pick(3, 3, 3, 5);
     trial.cluster["zookeeperConfig"] = { snapCount: trial.pick(6, 30, 100_000) };
+    trial.config["auto.create.topics.enable"] = trial.oneIn(2);
+    trial.config["delete.topic.enable"] = !trial.oneIn(6);
     trial.config["leader.imbalance.check.interval.seconds"] = trial.pick(1, 300);
     if (trial.oneIn(3)) trial.config["feature.alterPartition"] = false;
     trial.topic("orders", trial.pick(1, 3));
     trial.producers.push({ rate: 3 });
-    return { ...ENSEMBLE, ...CONTROLLER, ...REASSIGNMENTS, ...TOPIC_CHANGES };
+    // The first write reserves a block of producer IDs.
+    if (trial.oneIn(2) && !trial.setting.isReal) repeatWrite(trial, 0, "setData");
+    probeMeanwhile(trial, "topics", "settings", "znodes");
+    return {
+      ...ENSEMBLE,
+      ...CONTROLLER,
+      ...(!trial.setting.isReal && MODEL_ONLY),
+      ...REASSIGNMENTS,
+      ...TOPIC_CHANGES,
+    };
   },
 };
