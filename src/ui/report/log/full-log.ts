@@ -63,7 +63,8 @@ function shown(value: unknown): string {
     return clipped(/^[\x21-\x7e]+$/.test(value) ? value : JSON.stringify(value));
   if (Array.isArray(value) && value.every((item) => typeof item !== "object"))
     return value.join(",");
-  if (typeof value === "object" && value !== null) return clipped(JSON.stringify(value));
+  if (typeof value === "object" && value !== null)
+    return clipped(JSON.stringify(value, withoutRemoved));
   return String(value);
 }
 
@@ -96,4 +97,9 @@ function formatTxn(txn: Txn): string {
     default:
       return `error ${txn.code}`;
   }
+}
+
+/** A compacted batch refers to the batches removed before it, and each of those to its own. */
+function withoutRemoved(key: string, value: unknown): unknown {
+  return key === "removedBefore" ? undefined : value;
 }
