@@ -115,6 +115,10 @@ const SITUATIONS: Situations = {
     trial.operate(100, { "add-partitions": "orders", count });
     disruptMember(trial, trial.random.between(0, 1_000));
   },
+};
+
+/** Healing sets the clocks back. On KRaft, `quorum-clock-set-back` then waives the recovery of the groups. */
+const RETENTION: Situations = {
   "a stopped group's offsets reach their retention": (trial) => {
     trial.fault(0, { stop: trial.pick("c1", EVERYONE), for: "2500ms" });
     trial.fault(1_000, { "clock-jump": "brokers", by: "+2m" });
@@ -157,6 +161,7 @@ export const GROUPS: Focus = {
     trial.topic("payments", trial.pick(2, 3));
     trial.producers.push({ rate: 6, config: { "metadata.max.age.ms": 1_000 } });
     addMembers(trial, GROUP, AUDIT);
-    return inEveryRound(SITUATIONS, unsettle);
+    const jumps = !trial.isKRaft || trial.oneIn(3);
+    return inEveryRound({ ...SITUATIONS, ...(jumps && RETENTION) }, unsettle);
   },
 };
