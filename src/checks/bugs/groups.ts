@@ -48,6 +48,15 @@ export const GROUP_BUGS = {
     evidence: "real",
     command: "trial run conversion-before-first-generation --seed 1 --real",
   },
+  "late-join-releases": {
+    summary:
+      "A classic member's delayed JoinGroup request makes a consumer group give away partitions that the member still reads.",
+    versions: "4.4",
+    harm: "gives a partition two owners",
+    scenario: "docs/finds/late-join-releases.yaml",
+    evidence: "model",
+    command: "trial run late-join-releases --seed 1",
+  },
   "member-without-session": {
     summary:
       "A classic member whose join to a consumer group times out stays in the group without a session. If it then dies, its partitions are not reassigned.",

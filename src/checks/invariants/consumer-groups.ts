@@ -147,8 +147,13 @@ export function watchConsumerGroupOwners({ observers, kafka, check: checkOf }: C
     const { broker, group, members, isNew } = state;
     const last = isNew ? undefined : states.get(`${broker} ${group}`);
     states.set(`${broker} ${group}`, { state, at });
-    const fail = ({ topic, partition }: { topic: string; partition: number }, what: string) =>
+    const fail = (
+      { topic, partition }: { topic: string; partition: number },
+      what: string,
+      more: { excusedAs?: string } = {},
+    ) =>
       check.fail(at, `${group}: b${broker} ${what}`, {
+        ...more,
         partition: kafka.partition(topic, partition),
         brokers: [broker],
       });
@@ -168,8 +173,16 @@ export function watchConsumerGroupOwners({ observers, kafka, check: checkOf }: C
         const place = `${name.topic}-${name.partition}`;
         // A member can take a partition over while an older heartbeat of its own is in flight.
         const since = readers.get(clientId)?.get(place) ?? Infinity;
-        if (since < (last?.at ?? 0)) fail(name, `released ${place}, which ${clientId} still reads`);
+        if (since >= (last?.at ?? 0)) continue;
+        fail(name, `released ${place}, which ${clientId} still reads`, {
+          excusedAs: releasedBy(memberId),
+        });
       }
     }
   });
+}
+
+/** The `excusedAs` of a finding about a partition that the coordinator took from this member too early. */
+export function releasedBy(memberId: string): string {
+  return `release by ${memberId}`;
 }

@@ -16,6 +16,7 @@ import { watchElections } from "./elections.ts";
 import { type Exposure, ExposureMeter } from "./exposure.ts";
 import { watchForgottenBegins } from "./forgotten-begins.ts";
 import { watchGroups } from "./groups.ts";
+import { watchLateJoins } from "./late-joins.ts";
 import { watchLeaderHints } from "./leader-hints.ts";
 import { watchLogStartCheckpoints } from "./log-start-checkpoints.ts";
 import { Losses } from "./losses.ts";
@@ -82,6 +83,7 @@ export class Waivers {
     watchConversions(observers, registry);
     watchConvertedGroups(observers, shadow, registry);
     watchReusedSequences(observers, registry);
+    watchLateJoins(observers, registry);
     watchRot(observers, shadow, registry);
     watchTransactions(observers, shadow, registry, facts);
     watchForgottenBegins(observers, shadow, registry);

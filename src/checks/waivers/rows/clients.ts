@@ -319,6 +319,15 @@ export const CLIENT_WAIVERS = {
     reach: "the response to that heartbeat",
     waives: ["KafkaStaysUp"],
   },
+  "late-join-releases": {
+    kind: "known-bug",
+    bugs: ["late-join-releases"],
+    clause: "C-48",
+    reason: "a consumer group trusted a stale JoinGroup request",
+    fact: "a consumer group accepted a classic member's JoinGroup request from a generation before the member's epoch",
+    reach: "the partitions that this request releases",
+    waives: ["OneOwnerPerPartition"],
+  },
   "member-without-session": {
     kind: "known-bug",
     bugs: ["member-without-session"],

@@ -595,6 +595,14 @@ faults: [{ clog: b1, peers: c1, at: 1s, for: 3s }]`),
       });
     },
   },
+  "late-join-releases": {
+    "the request is from an earlier generation": (premise) => {
+      const stream = cluster();
+      const step = { ...GROUP, ...MEMBER, kind: "ClassicJoinAdmitted", epoch: premise ? 2 : 1 };
+      stream.observers.emitStep(step, 0, stream.at);
+      return waiverOf(stream, "OneOwnerPerPartition", { excusedAs: "release by c1-1" });
+    },
+  },
   "member-without-session": {
     "the member has no session": (lacksSession) => {
       const stream = cluster();

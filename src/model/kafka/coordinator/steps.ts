@@ -249,6 +249,7 @@ export type CoordinatorStep =
   | MemberEpochAssigned
   | MemberEpochAccepted
   | StaticMemberRestored
+  | ClassicJoinAdmitted
   | ClassicJoinEnded
   | ConsumerGroupUpdated
   | CoordinatorWriteCompleted
@@ -271,4 +272,16 @@ export interface StaticMemberRestored {
   readonly home: number;
   readonly group: string;
   readonly memberId: string;
+}
+
+/** A consumer group is about to apply a classic member's JoinGroup request [CGP-61]. */
+export interface ClassicJoinAdmitted {
+  readonly kind: "ClassicJoinAdmitted";
+  readonly broker: number;
+  readonly memberId: string;
+  readonly clientId: string;
+  /** The generation in the request's subscription. */
+  readonly generation: number;
+  /** The member's epoch before the request. */
+  readonly epoch: number;
 }

@@ -25,6 +25,7 @@ import type { Caller, JoinCallback, SyncCallback } from "../group-member.ts";
 import type { CoordinatorParts } from "../group-table.ts";
 import { failedSync } from "../membership.ts";
 import { failedJoin } from "../rebalances.ts";
+import type { ClassicJoinAdmitted } from "../steps.ts";
 import {
   type ConsumerGroup,
   type ConsumerMember,
@@ -109,7 +110,15 @@ export class ClassicMembers {
     } else if (old !== undefined) change.replace(old, memberId);
     const subscription = subscriptionOf(request);
     if (subscription === null) return inconsistent;
-    const { metadata } = change.member(memberId);
+    const { metadata, epoch } = change.member(memberId);
+    context.observeStep<ClassicJoinAdmitted>({
+      kind: "ClassicJoinAdmitted",
+      broker: this.#parts.brokerId,
+      memberId,
+      clientId: caller.clientId,
+      generation: subscription.generationId,
+      epoch,
+    });
     const { hasChanged } = change.subscribe(memberId, {
       ...metadata,
       ...caller,
