@@ -18,8 +18,8 @@ import org.pitest.mutationtest.engine.gregor.config.Mutator;
 
 /**
  * Draws a seeded sample of PIT's mutants. The arguments are CLASS_PATH FOLDER PATTERN SIZE SEED, where PATTERN matches
- * the paths of class files. Mutant N goes into FOLDER/N/classes, and FOLDER/sample.tsv has the size of the population,
- * followed by the class, method, line and description of each mutant.
+ * the paths of class files. FOLDER/N gets mutant N alone, and FOLDER/all gets all of them, each behind a switch.
+ * FOLDER/sample.tsv has the size of the population, followed by the probe and description of each mutant.
  */
 public final class Sample {
   /** PIT's other default mutators empty out values that the code then trips over. */
@@ -28,6 +28,8 @@ public final class Sample {
   /** These methods, and calls of loggers and metrics, decide nothing. */
   private static final Pattern NO_DECISION = Pattern.compile("<clinit>|toString|hashCode|equals|product.*|canEqual");
   private static final Pattern LOGGING = Pattern.compile("::(trace|debug|info|warn|error|mark)$|Metrics::|Sensor::");
+  /** Share groups and streams groups are in the same classes as consumer groups, but kafka-search has neither. */
+  private static final Pattern OTHER_GROUPS = Pattern.compile("[sS]hare(Group|Partition)|[sS]treams|Topology");
 
   private Sample() {}
 
@@ -41,18 +43,26 @@ public final class Sample {
       if (wanted.matcher(name).lookingAt()) all.addAll(mutater.findMutations(ClassName.fromString(name)));
     }
     all.removeIf(mutant -> LOGGING.matcher(mutant.getDescription()).find());
+    all.removeIf(mutant -> OTHER_GROUPS.matcher(mutant.getMethod() + mutant.getId().getLocation().getMethodDesc()).find());
     Collections.shuffle(all, new Random(arguments[4].hashCode()));
 
     StringBuilder table = new StringBuilder(all.size() + "\n");
-    for (int i = 0; i < Integer.parseInt(arguments[3]); i++) {
-      MutationDetails mutant = all.get(i);
-      Path file = Path.of(arguments[1], Integer.toString(i), "classes", mutant.getClassName().asInternalName() + ".class");
-      Files.createDirectories(file.getParent());
-      Files.write(file, mutater.getMutation(mutant.getId()).getBytes());
-      table.append(String.join("\t", mutant.getClassName().asJavaName(), mutant.getMethod(),
-          Integer.toString(mutant.getLineNumber()), mutant.getDescription())).append('\n');
+    Map<String, SwitchedClass> switched = new TreeMap<>();
+    for (int number = 1; number <= Integer.parseInt(arguments[3]); number++) {
+      MutationDetails mutant = all.get(number - 1);
+      String name = mutant.getClassName().asInternalName();
+      byte[] mutated = mutater.getMutation(mutant.getId()).getBytes();
+      write(Path.of(arguments[1], Integer.toString(number), name + ".class"), mutated);
+      int probe = switched.computeIfAbsent(name, key -> new SwitchedClass(classes.get(key))).add(number, mutant, mutated);
+      table.append("%d\t%s.%s:%d %s\n".formatted(probe, name, mutant.getMethod(), mutant.getLineNumber(), mutant.getDescription()));
     }
+    for (String name : switched.keySet()) write(Path.of(arguments[1], "all", name + ".class"), switched.get(name).toBytes());
     Files.writeString(Path.of(arguments[1], "sample.tsv"), table);
+  }
+
+  private static void write(Path file, byte[] bytes) throws IOException {
+    Files.createDirectories(file.getParent());
+    Files.write(file, bytes);
   }
 
   /** PIT also asks for the JDK's classes, to compute stack map frames. */

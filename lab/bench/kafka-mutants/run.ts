@@ -1,71 +1,75 @@
 /**
- * Tests `kafka-search` and the checks with mutants of Kafka's classes that PIT chose. A first pass notes which
- * seeds run each mutant's line, and each mutant then runs only those. It is caught, survives or is unreached.
- * Read the survivors to tell the harmless from the missed.
+ * Tests `kafka-search` and the checks with mutants of Kafka's classes that PIT chose:
+ * `npm run bench -- kafka-mutants`. `--mutants` and `--seeds` set the size, and `--sample` draws other mutants.
  *
- * Run `npm run build`, then `npm run bench -- kafka-mutants`. `--mutants` and `--seeds` set the size, and
- * `--sample` draws other mutants. A survivor costs up to five CPU seconds for each seed.
+ * One warm image has all mutants, each behind a switch. A first pass without any notes the seeds in which
+ * each would act differently from Kafka, and a mutant then runs only those. Its trial is the same as that
+ * of the first pass until it acts, so equal fingerprints mean that it changed no event.
+ *
+ * Read the survivors to tell the harmless from the missed. They take most of the time, so start with
+ * `--trials 4`, which limits each mutant, and finish those that could do harm with `--only 3,17`. No trial
+ * runs twice while the sources stay the same.
  */
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { mkdirSync, readFileSync, rmSync } from "node:fs";
+import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { classPathOf, fetchKafka } from "../../../src/real-kafka/install/kafka-jars.ts";
-import { DECISIONS, probedSearch } from "../kafka-coverage/probed-search.ts";
+import { DECISIONS } from "../kafka-coverage/probed-search.ts";
 import { javaTool } from "../mutations/java-tool.ts";
 import { RELEASE } from "../mutations/mutations.ts";
-import { firstViolated, type Search } from "../mutations/search.ts";
+import { OUTCOMES, outcomeOf } from "./outcome.ts";
+import { NO_MUTANT, trialRunner } from "./trials.ts";
 
-const OUTCOMES = ["caught", "survived", "unreached"] as const;
-type Outcome = (typeof OUTCOMES)[number];
+const PIT = "org.pitest:pitest:1.30.2";
 
 const { values } = parseArgs({
   options: {
     mutants: { type: "string", default: "30" },
     seeds: { type: "string", default: "1..30" },
     sample: { type: "string", default: "1" },
-    workers: { type: "string", default: "1" },
+    trials: { type: "string", default: "Infinity" },
+    only: { type: "string" },
   },
 });
+const [from = 1, to = from] = values.seeds.split("..").map(Number);
 
-function seedsReaching(owner: string, line: number, { code, trials }: Search): string[] {
-  const probes = code.methods
-    .filter((method) => method.class === owner && method.lines.includes(line))
-    .map(({ probe, lines }) => probe + 1 + lines.indexOf(line));
-  return trials
-    .filter(({ executed }) => probes.some((probe) => executed?.probes.includes(probe)))
-    .map(({ seed }) => seed);
-}
+const folder = resolve("store", "kafka-mutants");
+rmSync(folder, { recursive: true, force: true });
+mkdirSync(folder, { recursive: true });
+const draw = await javaTool("lab/bench/kafka-mutants/Sample.java", PIT, folder);
+const jars = classPathOf(await fetchKafka(RELEASE, console.error));
+await draw([jars, folder, DECISIONS, values.mutants, values.sample]);
+console.error(`to run mutant N alone, use --patch ${join(folder, "N")}`);
+const [population, ...rows] = readFileSync(join(folder, "sample.tsv"), "utf8").trim().split("\n");
 
-function outcomeOf(cwd: string, seeds: readonly string[]): readonly [Outcome, detail: string] {
-  if (seeds.length === 0) return ["unreached", "no seed"];
-  const trial = firstViolated(cwd, { seeds: seeds.join(), workers: values.workers });
-  if (trial === undefined) return ["survived", `${seeds.length} seeds`];
-  return ["caught", `${trial.violations?.[0]?.check}, seed ${trial.seed}`];
-}
+const run = await trialRunner(join(folder, "all"));
+const controls = Array.from({ length: to - from + 1 }, (_, i) => String(from + i)).flatMap(
+  (seed) => {
+    const trial = run(NO_MUTANT, seed);
+    if (trial.verdict === "held") return [trial];
+    const reason = trial.violations[0]?.observed ?? trial.why;
+    console.log(
+      `seed ${seed} is left out, because it is ${trial.status} without a mutant: ${reason}`,
+    );
+    process.exitCode = 1;
+    return [];
+  },
+);
 
-const folder = mkdtempSync(join(tmpdir(), "kafka-mutants-"));
-try {
-  const draw = await javaTool(
-    "lab/bench/kafka-mutants/Sample.java",
-    "org.pitest:pitest:1.30.2",
-    folder,
-  );
-  const jars = classPathOf(await fetchKafka(RELEASE, console.error));
-  await draw([jars, folder, DECISIONS, values.mutants, values.sample]);
-  const [population, ...rows] = readFileSync(join(folder, "sample.tsv"), "utf8").trim().split("\n");
-  const reach = await probedSearch(["--seeds", values.seeds, "--workers", values.workers], folder);
-  const failed = reach.trials.find(({ verdict }) => verdict === "violated");
-  if (failed !== undefined) throw new Error(`seed ${failed.seed} fails without a mutant`);
-  const outcomes = rows.map((row, i) => {
-    const [owner = "", method, line, description] = row.split("\t");
-    const seeds = seedsReaching(owner, Number(line), reach);
-    const [outcome, detail] = outcomeOf(join(folder, String(i)), seeds);
-    console.log(`${outcome.padEnd(10)} ${owner}.${method}:${line}  ${description}  (${detail})`);
-    return outcome;
+const outcomes = rows.flatMap((row, i) => {
+  const number = i + 1;
+  if (values.only?.split(",").includes(String(number)) === false) return [];
+  const [probe, description] = row.split("\t");
+  const [outcome, detail] = outcomeOf({
+    probe: Number(probe),
+    controls,
+    maxTrials: Number(values.trials),
+    run: (seed) => run(number, seed),
   });
-  const counts = OUTCOMES.map((name) => `${outcomes.filter((one) => one === name).length} ${name}`);
-  console.log(`${rows.length} of ${population} mutants: ${counts.join(", ")}`);
-} finally {
-  rmSync(folder, { recursive: true });
-}
+  console.log(
+    `${String(number).padStart(3)} ${outcome.padEnd(12)} ${description}\n      ${detail}`,
+  );
+  return [outcome];
+});
+const counts = OUTCOMES.map((name) => `${outcomes.filter((one) => one === name).length} ${name}`);
+console.log(`${outcomes.length} of ${population} mutants: ${counts.join(", ")}`);

@@ -1,6 +1,6 @@
 /** Compiles a benchmark's Java program against a library from Maven Central. */
 import { existsSync } from "node:fs";
-import { basename, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { classPathOf, fetchJars, runTool } from "../../../src/real-kafka/install/kafka-jars.ts";
 import { cacheFolder } from "../../../src/runtime/cache-folder.ts";
 import { findJava } from "../../../src/runtime/jvm/installation.ts";
@@ -16,7 +16,14 @@ export async function javaTool(
   if (!existsSync(jars)) await fetchJars(jars, [library]);
   const main = basename(source, ".java");
   const jar = join(folder, `${main}.jar`);
-  const options = ["-cp", classPathOf(jars), "-Xlint:all", "-Werror"];
+  const options = [
+    "-cp",
+    classPathOf(jars),
+    "-sourcepath",
+    dirname(source),
+    "-Xlint:all",
+    "-Werror",
+  ];
   compileJar(findJava().home, { what: main, files: [source], options }, jar);
   const flags = ["-cp", `${classPathOf(jars)}:${jar}`, "-XX:TieredStopAtLevel=1"];
   return (args) => runTool("java", [...flags, main, ...args], ".");

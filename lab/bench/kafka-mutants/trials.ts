@@ -1,0 +1,52 @@
+/** Runs trials of `kafka-search` in this process, with one mutant switched on, and keeps their results. */
+import { existsSync, readFileSync, renameSync, symlinkSync, writeFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { findScenario } from "../../../src/campaign/library.ts";
+import { onRealKafka } from "../../../src/campaign/real-trial.ts";
+import { runBatch } from "../../../src/campaign/run-batch.ts";
+import type { TrialSummary } from "../../../src/campaign/task.ts";
+import { installKafka } from "../../../src/real-kafka/install/installation.ts";
+import { withProbe } from "../../../src/real-kafka/install/probe.ts";
+import { progressLines } from "../../../src/real-kafka/install/progress-lines.ts";
+import { cached } from "../../../src/runtime/jvm/cache.ts";
+import { RELEASE } from "../mutations/mutations.ts";
+
+/** Mutants are numbered from 1. */
+export const NO_MUTANT = 0;
+
+/** `patch` is the folder with all mutants. */
+export async function trialRunner(
+  patch: string,
+): Promise<(mutant: number, seed: string) => TrialSummary> {
+  // The probe and the warm-up look for their sources next to the bundle.
+  symlinkSync(resolve("src/real-kafka/java"), join(import.meta.dirname, "java"));
+  const kafka = await installKafka(RELEASE, {
+    start: "warm",
+    isRequired: true,
+    changes: { patch },
+    say: console.error,
+    progress: progressLines(console.error),
+  });
+  const source = findScenario("kafka-search", ".");
+  const overrides = [{ key: "kafka", value: RELEASE }];
+  const batch = { scenario: 0, source, overrides, variant: null, verdictOnly: true };
+  const bundle = readFileSync(import.meta.filename, "utf8");
+  const results = cached(
+    "mutant-trials",
+    [bundle, source.text, `${kafka.image?.folder}`, withProbe(kafka).jars],
+    () => {},
+  );
+  console.error(`results are kept in ${results}`);
+  return (mutant, seed) => {
+    const file = join(results, `${mutant}-${seed}.json`);
+    if (!existsSync(file)) {
+      // Unlike `jvmOptions`, these options reach a restored JVM.
+      const logging = [...kafka.logging, `-Dmutant=${mutant}`];
+      const seeds = [{ seed, verify: false, known: false }];
+      const [trial] = runBatch({ ...batch, seeds }, onRealKafka({ ...kafka, logging }));
+      writeFileSync(`${file}.${process.pid}`, JSON.stringify(trial));
+      renameSync(`${file}.${process.pid}`, file);
+    }
+    return JSON.parse(readFileSync(file, "utf8"));
+  };
+}
