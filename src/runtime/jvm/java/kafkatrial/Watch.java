@@ -7,8 +7,11 @@ import java.util.ArrayList;
 /**
  * Reads a program's fields for an {@link Observer}. It remembers the values that it has read, and reads
  * again only after one of them has changed, so a turn without changes costs one comparison per field.
+ *
+ * <p>This class must not be abstract. The JIT would assume that the warm-up's subclass is the only one, and each
+ * restored JVM would discard the compiled code when it loads another.
  */
-public abstract class Watch {
+public class Watch {
   private final ArrayList<Watch> children = new ArrayList<>();
   private final ArrayList<Seen> seen = new ArrayList<>();
   /** How many entries of `seen` are in use. */
@@ -22,7 +25,7 @@ public abstract class Watch {
   }
 
   /** Reads the fields through {@link #object}, {@link #number} and {@link #element}. */
-  protected abstract void read();
+  protected void read() {}
 
   /** Calls {@link #read} if necessary, and then refreshes the children in the order in which they were added. */
   public final void refresh() {
