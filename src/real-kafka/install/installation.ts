@@ -124,7 +124,7 @@ export async function imageOf(
   try {
     const progressOf = (percent: number): void => progress?.(task, percent);
     const image = await warmImage(installation, { say, progress: progressOf });
-    return redefined === undefined ? image : redefinedImage(image, redefined, say);
+    return redefined === undefined ? image : redefinedImage(installation, image, redefined, say);
   } catch (error) {
     if (!(error instanceof NoImage)) throw error;
     if (isRequired === true) {

@@ -65,28 +65,49 @@ const BROKER_SETTINGS: Settings = {
 
 /** Returns the image for this installation, building it if necessary. Throws NoImage. */
 export async function warmImage(kafka: Installation, reporter: ImageReporter): Promise<JvmImage> {
-  const major = Number.parseInt(kafka.version, 10);
-  const modes = major < 4 ? [KRAFT, ZOOKEEPER] : [KRAFT];
-  const classPath = `${kafka.jars}:${compileWarmUp(kafka, modes.includes(ZOOKEEPER))}`;
+  const { words, prepare } = clustersOf(kafka);
+  const classPath = `${kafka.jars}:${compileWarmUp(kafka, words.includes(ZOOKEEPER))}`;
   const options = [...kafka.logging, ...OPTIONS, ...ZOOKEEPER_OPTIONS];
   options.push(...(kafka.jvmOptions ?? []), "-cp", classPath);
-  const prepare = (disk: string) => {
+  return cachedImage({ options, command: ["WarmUp", ...words], prepare }, reporter);
+}
+
+/**
+ * Returns a copy of an image in which the jar's classes have been redefined. A redefinition visits all loaded
+ * classes, which would cost each node more than its startup. It also discards their compiled code, so for
+ * several classes a short warm-up pays off. Throws NoImage.
+ */
+export function redefinedImage(
+  kafka: Installation,
+  parent: JvmImage,
+  jar: string,
+  say: ImageReporter["say"],
+): JvmImage {
+  const reporter = { say, progress: () => {} };
+  const redefinition = { parent, options: ["-cp", jar], command: [REDEFINER, jar] };
+  if (kafka.changedCode?.classes.length === 1) return cachedSmallImage(redefinition, reporter);
+  const { words, prepare } = clustersOf(kafka);
+  const command = ["Recompile", ...redefinition.command, ...words];
+  try {
+    return cachedSmallImage({ ...redefinition, command, prepare }, reporter);
+  } catch (error) {
+    if (!(error instanceof NoImage)) throw error;
+    say(`the changed classes will not be compiled, because ${error.message}`);
+    return cachedSmallImage(redefinition, reporter);
+  }
+}
+
+/** Returns a warm-up's arguments, and the function that writes the files of its clusters. */
+function clustersOf(kafka: Installation): { words: string[]; prepare: (disk: string) => void } {
+  const major = Number.parseInt(kafka.version, 10);
+  const modes = major < 4 ? [KRAFT, ZOOKEEPER] : [KRAFT];
+  const prepare = (disk: string): void => {
     for (const round of ROUNDS) {
       prepareKRaft(disk, `${round}/${KRAFT}`, kafka.formatted);
       if (modes.includes(ZOOKEEPER)) prepareZooKeeper(disk, `${round}/${ZOOKEEPER}`);
     }
   };
-  const command = ["WarmUp", String(major), smallSegmentKey(kafka.version), ...modes];
-  return cachedImage({ options, command, prepare }, reporter);
-}
-
-/**
- * Returns a copy of an image in which the jar's classes have been redefined. A redefinition visits all loaded
- * classes, which would cost each node more than its startup. Throws NoImage.
- */
-export function redefinedImage(parent: JvmImage, jar: string, say: ImageReporter["say"]): JvmImage {
-  const redefinition = { parent, options: ["-cp", jar], command: [REDEFINER, jar] };
-  return cachedSmallImage(redefinition, { say, progress: () => {} });
+  return { words: [String(major), smallSegmentKey(kafka.version), ...modes], prepare };
 }
 
 /** Returns the path of the warm-up's jar. Throws NoImage if it does not compile against these jars. */

@@ -97,7 +97,7 @@ public final class WarmUp {
   }
 
   /** ZooKeeper leaks threads when a server shuts down. They would keep every restored JVM from exiting. */
-  private static void stopLeakedThreads() throws InterruptedException {
+  static void stopLeakedThreads() throws InterruptedException {
     List<Thread> threads = new ArrayList<>(Thread.getAllStackTraces().keySet());
     threads.sort(Comparator.comparing(Thread::getName));
     for (Thread thread : threads) {
@@ -109,7 +109,7 @@ public final class WarmUp {
   }
 
   /** Empties the registries that all servers in a JVM share. */
-  private static void forgetMetrics() throws Exception {
+  static void forgetMetrics() throws Exception {
     var registry = KafkaYammerMetrics.defaultRegistry();
     for (var name : new ArrayList<>(registry.allMetrics().keySet())) registry.removeMetric(name);
     MBeanServer beans = ManagementFactory.getPlatformMBeanServer();

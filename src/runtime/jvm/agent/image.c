@@ -100,8 +100,8 @@ JNIEXPORT void JNICALL Java_kafkatrial_Image_redefine(JNIEnv *env, jclass class,
 JNIEXPORT jobjectArray JNICALL Java_kafkatrial_Image_save(JNIEnv *env, jclass class) {
   char *usesCompiler = flagNamed("UseCompiler");
   saveImage();
-  /* From here on, this is a restored process. It ends too soon for more compilation to pay off. */
-  *usesCompiler = 0;
+  /* From here on, this is a restored process. Unless it is saved again, it ends too soon for compilation to pay off. */
+  *usesCompiler = options.savesImage != 0;
   forgetSockets();
   resumeThreads();
   int count;

@@ -58,6 +58,7 @@ public final class Image {
   public static void stopProfiling() {
     awaitCompiler();
     setFlag("TieredStopAtLevel", 1);
+    setFlag("Tier0InvokeNotifyFreqLog", 2);
     setFlag("Tier3InvocationThreshold", 4);
     setFlag("Tier3MinInvocationThreshold", 2);
     setFlag("Tier3CompileThreshold", 200);
@@ -71,6 +72,8 @@ public final class Image {
       setFlag("Tier3" + counter + "Threshold", Integer.MAX_VALUE);
       setFlag("Tier4" + counter + "Threshold", Integer.MAX_VALUE);
     }
+    // A class that is loaded or redefined later stays interpreted, so it need not ask for the compiler.
+    setFlag("Tier0InvokeNotifyFreqLog", 20);
     awaitCompiler();
   }
 
