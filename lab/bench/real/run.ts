@@ -7,7 +7,7 @@
  * first trials have warmed up Node. Peak memory is sampled, and counts shared pages once.
  *
  * `npm run bench -- real --baseline FOLDER` adds the warm JVMs of another built checkout, `--patch CLASSES` adds
- * a patched Kafka, and `--only warm` selects rows.
+ * a patched Kafka, and `--only warm` selects among the other rows.
  * `npm run bench -- real --repeatable` runs the checks in repeatable.ts instead.
  */
 import { resolve } from "node:path";
@@ -27,7 +27,13 @@ interface Row extends Pick<CampaignOptions, "checkout" | "flags"> {
   readonly measured: number;
 }
 
-async function measure(row: Row): Promise<{ readonly seconds: number; readonly peak: number }> {
+interface Cost {
+  readonly seconds: number;
+  readonly peak: number;
+}
+
+/** Yields after each trial, and keeps the campaign stopped meanwhile. */
+async function* measure(row: Row): AsyncGenerator<void, Cost | undefined> {
   const { name, skipped, measured, flags } = row;
   // Spare seeds keep the process alive for the last sample.
   const seeds = 2 * (skipped + measured);
@@ -35,6 +41,7 @@ async function measure(row: Row): Promise<{ readonly seconds: number; readonly p
   const pid = campaign.child.pid as number;
   let first: { readonly trials: number; readonly cpu: number } | null = null;
   let peak = 0;
+  let seen = 0;
   try {
     for (let polls = 0; campaign.isRunning; polls++) {
       const trials = campaign.trials();
@@ -49,11 +56,31 @@ async function measure(row: Row): Promise<{ readonly seconds: number; readonly p
       }
       if (first !== null && polls % POLLS_PER_MEMORY_SAMPLE === 0)
         peak = Math.max(peak, megabytesOf(pid));
+      if (trials.length > seen) {
+        seen = trials.length;
+        campaign.child.kill("SIGSTOP");
+        yield;
+        campaign.child.kill("SIGCONT");
+      }
       await setTimeout(POLL_MS);
     }
     throw new Error(`${name}: the campaign ended early`);
   } finally {
     campaign.close();
+  }
+}
+
+/** The rows take turns, so that a change in the host's load affects them alike. */
+async function measureAll(rows: readonly Row[]): Promise<Cost[]> {
+  const runs = rows.map(measure);
+  const costs: (Cost | undefined)[] = rows.map(() => undefined);
+  try {
+    while (costs.includes(undefined)) {
+      for (const [i, run] of runs.entries()) costs[i] ??= (await run.next()).value ?? undefined;
+    }
+    return costs as Cost[];
+  } finally {
+    for (const run of runs) await run.return(undefined);
   }
 }
 
@@ -72,11 +99,12 @@ async function benchmark({ baseline, patch, only }: Options): Promise<void> {
     ...(patched ? [{ name: "patched", ...patched }] : []),
     { name: "cold", flags: ["--real", "--cold"], skipped: 1, measured: 1 },
     { name: "model", flags: ["--kafka", "4.4", "--mode", "kraft"], skipped: 40, measured: 80 },
-  ].filter(({ name }) => only?.includes(name) ?? true);
+  ].filter(({ name }) => ["baseline", "patched"].includes(name) || (only?.includes(name) ?? true));
+  const costs = await measureAll(rows);
   console.log("          CPU s per trial   ratio   peak MB");
   let reference: number | null = null;
-  for (const row of rows) {
-    const { seconds, peak } = await measure(row);
+  for (const [i, row] of rows.entries()) {
+    const { seconds, peak } = costs[i] as Cost;
     reference ??= seconds;
     const columns = [seconds.toFixed(2).padStart(15), (seconds / reference).toFixed(3).padStart(7)];
     console.log([row.name.padEnd(9), ...columns, peak.toFixed(0).padStart(9)].join(" "));
