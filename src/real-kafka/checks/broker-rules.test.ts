@@ -19,7 +19,11 @@ afterAll(() => folder.remove());
 function leader({ topic = "orders", isr = "[1,2,3]", pending = "false -1", producerId = 7 } = {}) {
   const { steps, observe, take } = sharedRules();
   const world = { now: 0, observeStep: observe };
-  const disk = { isSyncing: false, isUnsynced: (path) => path.endsWith("10.log") };
+  const disk = {
+    isSyncing: false,
+    syncedAt: () => 0,
+    isUnsynced: (path) => path.endsWith("10.log"),
+  };
   const batches = [0, 10].map((baseOffset) => ({
     baseOffset,
     maxTimestamp: baseOffset,
@@ -27,7 +31,7 @@ function leader({ topic = "orders", isr = "[1,2,3]", pending = "false -1", produ
   }));
   const log = { batches, batchAt: () => ({ producerId }) };
   const rules = new BrokerRules({
-    ...{ id: 1, world, checkIntervalMs: 500 },
+    ...{ id: 1, world, checkIntervalMs: 500, syncsDirectories: true },
     node: { disk, context: { wallMillis: () => 1000 + world.now / 1000 } },
     shadow: { partition: () => ({ replica: () => ({ log }) }) },
     folderOf: (name) => join(folder.path, name),
@@ -41,9 +45,13 @@ function leader({ topic = "orders", isr = "[1,2,3]", pending = "false -1", produ
   };
   const limits = (minIsr = 2) =>
     report(`limits ${topic}-0 2,3, ${pending} ${minIsr} 1000 true 4000 -1`);
-  const offsets = (highWatermark, end, { start = 0, recoveryPoint = 0, epoch = 4 } = {}) =>
+  const offsets = (
+    highWatermark,
+    end,
+    { start = 0, recoveryPoint = 0, epoch = 4, active = 0 } = {},
+  ) =>
     report(
-      `replica ${topic}-0 ${TOPIC_ID} 1 ${epoch} 9 ${isr} 1 ${start} ${highWatermark} ${end} 0 ${recoveryPoint}`,
+      `replica ${topic}-0 ${TOPIC_ID} 1 ${epoch} 9 ${isr} 1 ${start} ${highWatermark} ${end} ${active} ${recoveryPoint}`,
     );
   /** Sends a follower's Fetch, and returns the function that responds to it. */
   const fetch = (replicaId, fetchOffset, currentLeaderEpoch = 4) => {
@@ -163,6 +171,18 @@ describe("a real log", () => {
       { recoveryPoint: 10, syncedEnd: 10 },
       { recoveryPoint: 20, syncedEnd: 15 },
     ]);
+  });
+
+  it("does not count a segment that is newer than the last sync of its directory", () => {
+    const { offsets, stepsOf, work } = leader({ topic: "payments" });
+    mkdirSync(join(folder.path, "payments-0"));
+    for (const active of [20, 30, 40]) {
+      writeFileSync(segmentPath(join(folder.path, "payments-0"), active), "");
+      offsets(0, 0, { active });
+      work(100);
+    }
+    offsets(0, 0, { active: 40, recoveryPoint: 40 });
+    expect(stepsOf("RecoveryPointSet")).toMatchObject([{ recoveryPoint: 40, syncedEnd: 30 }]);
   });
 });
 

@@ -12,6 +12,7 @@ import {
   type SimNode,
   type World,
 } from "../../sim/index.ts";
+import { segmentPath } from "../decode/log-file.ts";
 import type { ReplicaLimits, ReplicaState, Report } from "../decode/probe-reports.ts";
 import type { Message } from "../network/broker-traffic.ts";
 import type { RealDisk } from "../nodes/real-disk.ts";
@@ -34,6 +35,8 @@ export interface BrokerParts extends Pick<TransactionSources, "checkIntervalMs" 
   readonly fencesResponses: boolean;
   /** False if the followers truncate in a way that the steps are not derived for. */
   readonly seesFollowers: boolean;
+  /** False for Kafka 2.8, whose flush leaves out the log's directory. */
+  readonly syncsDirectories: boolean;
   folderOf(name: string): string;
   /** True if the batches of a topic may have been removed or rewritten. */
   mayBeCompacted(topic: string): boolean;
@@ -47,6 +50,8 @@ export class BrokerRules {
   readonly #replicas = new Map<string, ReplicaState>();
   readonly #limits = new Map<string, ReplicaLimits>();
   readonly #leaders = new Map<string, LeaderSteps>();
+  /** When each segment was rolled, by path. */
+  readonly #rolledAt = new Map<string, Micros>();
   readonly #fetches: FetchSteps;
   readonly #transactions: TransactionRules;
   readonly #leaderSources: LeaderSources;
@@ -135,14 +140,11 @@ export class BrokerRules {
 
   #changed(state: ReplicaState): void {
     if (state.leader === null) return;
-    const { id: broker, node, folderOf } = this.#parts;
+    const broker = this.#parts.id;
     const name = `${state.topic}-${state.partition}`;
     const [before, limits] = [this.#replicas.get(name), this.#limits.get(name)];
     this.#replicas.set(name, state);
-    if (before !== undefined && state.recoveryPoint > before.recoveryPoint) {
-      const isUnsynced = (path: string): boolean => (node.disk as RealDisk).isUnsynced(path);
-      this.#observe(recoveryPointStep({ broker, before, state }, folderOf(name), isUnsynced));
-    }
+    if (before !== undefined) this.#followFlushes(name, { broker, before, state });
     if (state.leader !== broker || limits === undefined) {
       this.#leaders.delete(name);
     } else if (this.#leaders.get(name)?.advance({ ...state, limits }) !== true) {
@@ -150,6 +152,20 @@ export class BrokerRules {
     } else if (before !== undefined && state.logStartOffset > before.logStartOffset) {
       this.#expired({ broker, before, state }, limits);
     }
+  }
+
+  /** A new segment can vanish in a power loss until its directory has been synced too. */
+  #followFlushes(name: string, change: LogChange): void {
+    const { before, state } = change;
+    const { world, node, folderOf, syncsDirectories } = this.#parts;
+    const hasRolled = state.activeSegment > before.activeSegment;
+    if (syncsDirectories && hasRolled && state.activeSegment >= state.recoveryPoint)
+      this.#rolledAt.set(segmentPath(folderOf(name), state.activeSegment), world.now);
+    if (state.recoveryPoint <= before.recoveryPoint) return;
+    const [disk, folder] = [node.disk as RealDisk, folderOf(name)];
+    const isUnsynced = (path: string): boolean =>
+      disk.isUnsynced(path) || disk.syncedAt(folder) < (this.#rolledAt.get(path) ?? -1);
+    this.#observe(recoveryPointStep(change, folder, isUnsynced));
   }
 
   /** The share coordinator deletes records without a request. */

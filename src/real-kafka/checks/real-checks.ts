@@ -108,6 +108,7 @@ export class RealChecks {
       ...{ id, node, world, shadow, ...brokers.sourcesOf(id) },
       fencesResponses: !WITHOUT_FENCED_RESPONSES.test(version),
       seesFollowers: seesFollowers(scenario, version),
+      syncsDirectories: !version.startsWith("2."),
       checkIntervalMs: configOf(id)["transaction.abort.timed.out.transaction.cleanup.interval.ms"],
       mayBeCompacted: (topic) => mayBeCompacted(scenario, topic),
     });

@@ -13,7 +13,13 @@ import {
 import { join, relative } from "node:path";
 import { splitBatches } from "../../protocol/record-batch.ts";
 import { type DiskOfJvm, JvmDisk } from "../../runtime/jvm/index.ts";
-import { Disk, type PowerLoss, type ProcessContext, type RandomStream } from "../../sim/index.ts";
+import {
+  Disk,
+  type Micros,
+  type PowerLoss,
+  type ProcessContext,
+  type RandomStream,
+} from "../../sim/index.ts";
 
 const HEALTHY = "-";
 
@@ -25,6 +31,8 @@ export function isIndex(path: string): boolean {
 export class RealDisk extends Disk implements DiskOfJvm {
   readonly #folder: string;
   readonly #files: JvmDisk;
+  /** When each inode was last synced. */
+  readonly #syncedAt = new Map<number, Micros>();
   #context: ProcessContext | null = null;
   #reported = HEALTHY;
   #syncs = 0;
@@ -60,6 +68,11 @@ export class RealDisk extends Disk implements DiskOfJvm {
     return !this.#hasLied && this.#files.syncedLength(ino) < size;
   }
 
+  /** When the last sync of a file or directory ended, or -1 if there was none. */
+  syncedAt(path: string): Micros {
+    return this.#syncedAt.get(statSync(path).ino) ?? -1;
+  }
+
   sync(inode: number, length: number, done: () => void): void {
     const context = this.#context as ProcessContext;
     const { lying } = this;
@@ -67,6 +80,7 @@ export class RealDisk extends Disk implements DiskOfJvm {
     this.#syncs++;
     context.after(this.syncDelay(context.kernel.now), () => {
       this.#syncs--;
+      this.#syncedAt.set(inode, context.kernel.now);
       if (!lying && length > 0) this.#files.synced(inode, length);
       if (this.tripwire !== null) this.step("sync");
       this.onSynced(inode, length);
