@@ -73,6 +73,7 @@ consumers:
   - count: 2
     group: shipping
     protocol: consumer
+    static: { pick: [false, true] }
     config:
       metadata.max.age.ms: 5000
       auto.commit.interval.ms: 700
@@ -126,6 +127,7 @@ faults:
       - { kill: leader(orders-0), at: 6s, for: 200ms }
     # Clients outlive their sessions and transactions, and their requests arrive late.
     - - { delay-messages: brokers, type: OffsetCommit.request, by: 1s, at: 1s, for: 1s }
+      - { duplicate-messages: brokers, type: ConsumerGroupHeartbeat.request, by: 4s, at: 100ms, for: 2s }
       - { pause: half(clients), at: 1500ms, for: 2800ms }
       - { delay-messages: brokers, type: EndTxn.request, by: 1s, at: 5s, for: 1s }
       - { kill: half(clients), at: 5500ms, for: 200ms }

@@ -22,10 +22,7 @@ export const FINALES: { readonly [Name in FocusName]?: readonly string[] } = {
 };
 
 const ADDITIONS: { readonly [Name in FocusName]?: (trial: Draft) => Situations } = {
-  quorum: ({ config }) => ({
-    [SNAPSHOT]: needSnapshot,
-    ...(config["kraft.version"] === 1 && { [NEW_DISK]: replaceVoter }),
-  }),
+  quorum: () => ({ [SNAPSHOT]: needSnapshot, [NEW_DISK]: replaceVoter }),
   transactions: () => ({ [LATE_WRITE]: writeLate }),
 };
 
@@ -67,6 +64,8 @@ export function forRealKafka(name: FocusName, focus: Focus): Focus {
     finales: FINALES[name] ?? [],
     prepare(trial) {
       const situations = focus.prepare(trial);
+      // All other trials have static voters.
+      if (name === "quorum") trial.config["kraft.version"] = 1;
       delete trial.cluster["combined"];
       trial.servers = Math.min(trial.servers, 3);
       for (const key of Object.keys(trial.config)) {
@@ -79,14 +78,14 @@ export function forRealKafka(name: FocusName, focus: Focus): Focus {
 
 type Named = [name: string, situation: Situation];
 
-/** Chooses a situation for each round. The last is one of the `finales`, if any is possible. */
+/** Chooses a situation for each round. The last ones are half of the `finales`, as far as they are possible. */
 export function withFinale(
   { random }: Draft,
   possible: readonly Named[],
   finales: readonly string[],
 ): Named[] {
   const favored = possible.filter(([name]) => finales.includes(name));
-  const last = random.pick(favored.length > 0 ? favored : possible);
-  const others = possible.filter((one) => one !== last);
-  return [...random.sample(others, REAL_ROUNDS - 1), last];
+  const last = random.sample(favored, Math.min(favored.length, Math.ceil(finales.length / 2)));
+  const others = possible.filter((one) => !last.includes(one));
+  return [...random.sample(others, REAL_ROUNDS - last.length), ...last];
 }
