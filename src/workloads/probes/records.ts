@@ -23,7 +23,13 @@ export function* probeRecords(prober: Prober): Flow<void> {
   const deletions: Case<string>[] = [
     ["beyond the high watermark", topic, "OFFSET_OUT_OF_RANGE"],
     ["in an unknown topic", NO_SUCH_TOPIC, "UNKNOWN_TOPIC_OR_PARTITION"],
-    ["in an internal topic", "__consumer_offsets", "INVALID_TOPIC_EXCEPTION"],
+    ["in an unknown topic with underscores", `__${NO_SUCH_TOPIC}`, "UNKNOWN_TOPIC_OR_PARTITION"],
+    // It exists only once a group has been used.
+    [
+      "in an internal topic",
+      "__consumer_offsets",
+      ["INVALID_TOPIC_EXCEPTION", "UNKNOWN_TOPIC_OR_PARTITION"],
+    ],
   ];
   for (const [where, name, expected] of deletions) {
     const topics = [{ name, partitions: [{ partitionIndex: 0, offset: 1 }] }];

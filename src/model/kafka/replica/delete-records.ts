@@ -70,7 +70,9 @@ export class DeleteRecordsHandler {
       const waiting = errorCode === ErrorCode.NONE;
       return { topic, index, partition, requiredOffset, errorCode, lowWatermark: -1, waiting };
     };
-    if (topic.startsWith("__")) return status(ErrorCode.INVALID_TOPIC_EXCEPTION);
+    if (topic.startsWith("__") && this.#options.metadata.contains(topic, index)) {
+      return status(ErrorCode.INVALID_TOPIC_EXCEPTION);
+    }
     if (partition === null) return status(this.#table.missing(topic, index));
     if (partition.offline) return status(ErrorCode.KAFKA_STORAGE_ERROR);
     try {
