@@ -84,6 +84,8 @@ const ELECTIONS: Situations = {
     const broker = `b${trial.brokers}`;
     trial.fault(0, { kill: broker, for: trial.ms(1_200, 2_400) });
     trial.operate(300, { unregister: broker });
+    // A late request unregisters the broker after it has returned, and only a restart registers it again.
+    trial.fault(trial.period - 100, { kill: broker, for: "100ms" });
   },
 };
 
