@@ -31,6 +31,11 @@ export const GROUP_OWNERS = {
   },
 } satisfies Invariants;
 
+/** The `excusedAs` of a finding about a partition that a client still holds in a new generation. */
+export function heldIn(generation: number, client: string): string {
+  return `held by ${client} in generation ${generation}`;
+}
+
 function watchGroupOwners({ observers, kafka, check: checkOf }: CheckContext): void {
   const check = checkOf("OneOwnerPerPartition");
   /** Each client's partitions and node, by client id. */
@@ -94,7 +99,8 @@ function watchGroupOwners({ observers, kafka, check: checkOf }: CheckContext): v
         const observed =
           `${group}: ${consumer} started reading ${name} in generation ${generation}, ` +
           `but member ${other} had not released it`;
-        check.fail(at, observed, { partition: kafka.partition(topic, partition) });
+        const excusedAs = heldIn(generation, other);
+        check.fail(at, observed, { partition: kafka.partition(topic, partition), excusedAs });
       }
     }
   });

@@ -97,6 +97,14 @@ export type ClientStep =
   | BatchEnded
   | PositionValidated
   | CommitOffsetChosen
+  | JoinRequestEnded
   | PartitionCountsReviewed
   | OlderEpochReceived
   | LeaderHintTaken;
+
+/** A member has a response to its JoinGroup request, or has given up on it [GRP-83]. */
+export interface JoinRequestEnded {
+  readonly kind: "JoinRequestEnded";
+  /** The request's own array, which identifies it. */
+  readonly protocols: readonly object[];
+}

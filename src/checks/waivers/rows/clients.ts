@@ -323,9 +323,9 @@ export const CLIENT_WAIVERS = {
     kind: "known-bug",
     bugs: ["late-join-releases"],
     clause: "C-48",
-    reason: "a consumer group trusted a stale JoinGroup request",
-    fact: "a consumer group accepted a classic member's JoinGroup request from a generation before the member's epoch",
-    reach: "the partitions that this request releases",
+    reason: "a coordinator trusted a stale JoinGroup request",
+    fact: "a classic group accepted a JoinGroup request for which the member no longer waited, or a consumer group one from before the member's epoch",
+    reach: "the partitions that this request releases, or that member's in the next generation",
     waives: ["OneOwnerPerPartition"],
   },
   "member-without-session": {

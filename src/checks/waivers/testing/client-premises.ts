@@ -596,6 +596,13 @@ faults: [{ clog: b1, peers: c1, at: 1s, for: 3s }]`),
     },
   },
   "late-join-releases": {
+    "the member no longer waits for that request": (premise) => {
+      const stream = cluster();
+      const step = { ...MEMBER, kind: "MemberRejoined", nextGeneration: 2, protocols: [] };
+      const ended = { kind: "JoinRequestEnded", protocols: premise ? step.protocols : [] };
+      for (const one of [ended, step]) stream.observers.emitStep(one, 0, stream.at);
+      return waiverOf(stream, "OneOwnerPerPartition", { excusedAs: "held by c1 in generation 2" });
+    },
     "the request is from an earlier generation": (premise) => {
       const stream = cluster();
       const step = { ...GROUP, ...MEMBER, kind: "ClassicJoinAdmitted", epoch: premise ? 2 : 1 };

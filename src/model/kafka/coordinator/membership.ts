@@ -18,7 +18,7 @@ import type { Group } from "./group.ts";
 import { type Caller, type JoinCallback, Member, type SyncCallback } from "./group-member.ts";
 import { type CoordinatorParts, type GroupTable, memberInfo } from "./group-table.ts";
 import { failedJoin, joined, type Rebalances, respondToJoin } from "./rebalances.ts";
-import type { StaticMemberRestored } from "./steps.ts";
+import type { MemberRejoined, StaticMemberRestored } from "./steps.ts";
 
 const UUID_CHARACTERS = "0123456789abcdef";
 
@@ -232,6 +232,8 @@ export class Membership {
     if (group.is("CompletingRebalance") && same) return joined(group, member);
     if (group.is("Stable") && same && !leads) return joined(group, member, false);
     this.#update(member, request, respond);
+    const step = { clientId: member.clientId, nextGeneration: group.generation + 1, protocols };
+    this.#parts.context.observeStep<MemberRejoined>({ kind: "MemberRejoined", ...step });
     this.#rebalances.prepare(group, "member joined again", member.clientId);
     return null;
   }

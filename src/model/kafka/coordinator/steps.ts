@@ -250,6 +250,7 @@ export type CoordinatorStep =
   | MemberEpochAccepted
   | StaticMemberRestored
   | ClassicJoinAdmitted
+  | MemberRejoined
   | ClassicJoinEnded
   | ConsumerGroupUpdated
   | CoordinatorWriteCompleted
@@ -284,4 +285,13 @@ export interface ClassicJoinAdmitted {
   readonly generation: number;
   /** The member's epoch before the request. */
   readonly epoch: number;
+}
+
+/** A classic group counts a JoinGroup request of a known member toward its next generation [GRP-34]. */
+export interface MemberRejoined {
+  readonly kind: "MemberRejoined";
+  readonly clientId: string;
+  readonly nextGeneration: number;
+  /** The request's own array, which identifies it. */
+  readonly protocols: readonly object[];
 }

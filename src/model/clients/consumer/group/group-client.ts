@@ -153,6 +153,7 @@ export class GroupClient {
   #begin(): JoinAttempt {
     const { config, updater } = this.#parts;
     const parts = {
+      context: this.#parts.network.context,
       link: this.#link,
       state: this.#state,
       updater,

@@ -6,6 +6,7 @@
 import { ErrorCode } from "../../../../protocol/errors.ts";
 import type { GroupProtocol, JoinGroupResponse } from "../../../../protocol/messages/groups.ts";
 import type { Bytes } from "../../../../protocol/records.ts";
+import type { ProcessContext } from "../../../../sim/index.ts";
 import {
   CONSUMER_PROTOCOL,
   decodeAssignment,
@@ -16,6 +17,7 @@ import {
 import type { TopicPartition } from "../../api.ts";
 import type { ConsumerConfig } from "../../config.ts";
 import type { MetadataUpdater } from "../../network/metadata-updater.ts";
+import type { JoinRequestEnded } from "../../steps.ts";
 import type { ConsumerDecisions } from "../decisions.ts";
 import type { GroupAssignment, GroupMember } from "./assignors.ts";
 import type { CoordinatorLink } from "./coordinator-link.ts";
@@ -27,6 +29,7 @@ import type { StrategyName } from "./strategies.ts";
 const JOIN_GRACE_MS = 5_000;
 
 export interface JoinParts {
+  readonly context: ProcessContext;
   readonly link: CoordinatorLink;
   readonly state: MemberState;
   readonly updater: MetadataUpdater;
@@ -77,7 +80,7 @@ export class JoinAttempt {
   }
 
   send(): void {
-    const { link, state, config } = this.#parts;
+    const { context, link, state, config } = this.#parts;
     state.phase = "preparing";
     const requested = state.generation;
     const rebalanceTimeoutMs = config["max.poll.interval.ms"];
@@ -91,6 +94,10 @@ export class JoinAttempt {
       protocols: this.#protocols(),
     };
     const take = (response: JoinGroupResponse | null) => {
+      context.observeStep<JoinRequestEnded>({
+        kind: "JoinRequestEnded",
+        protocols: body.protocols,
+      });
       if (response === null) this.#end(ErrorCode.NETWORK_EXCEPTION);
       else if (response.errorCode === ErrorCode.NONE) this.#joined(response);
       else this.#rejected(response.errorCode, response.memberId, state.generation === requested);
