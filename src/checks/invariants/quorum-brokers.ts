@@ -103,15 +103,15 @@ function watchStaying({ observers, facts, check }: CheckContext): void {
   const comeAndGo = check("BrokersComeAndGo");
   // Clocks may run slightly fast.
   const session = 0.9 * facts.patience.session;
-  /** Each broker's last heartbeat that expired in the queue. It still counts as contact. */
-  const heard = new Map<number, Micros>();
-  observers.on("HeartbeatExpired", ({ broker }, _node, at) => {
-    heard.set(broker, at);
+  /** Each broker's last heartbeat that expired in a controller's queue. It still counts as contact there. */
+  const heard = new Map<string, Micros>();
+  observers.on("HeartbeatExpired", ({ broker }, node, at) => {
+    heard.set(`${broker} ${node}`, at);
   });
-  observers.on("BrokerFenced", ({ broker, reason }, _node, at) => {
+  observers.on("BrokerFenced", ({ broker, reason }, node, at) => {
     if (reason !== "session") return;
     comeAndGo.evaluated++;
-    const last = heard.get(broker) ?? Number.NEGATIVE_INFINITY;
+    const last = heard.get(`${broker} ${node}`) ?? Number.NEGATIVE_INFINITY;
     if (at - last >= session) return;
     const observed = `broker ${broker} was fenced for an expired session, although its heartbeat arrived at ${time(last)}`;
     comeAndGo.fail(at, observed, { brokers: [broker] });
