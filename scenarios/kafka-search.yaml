@@ -70,14 +70,16 @@ consumers:
       auto.commit.interval.ms: 700
       session.timeout.ms: 2000
       heartbeat.interval.ms: 400
-  - count: 2
-    group: shipping
+  - group: shipping
     protocol: consumer
-    static: { pick: [false, true] }
-    config:
+    config: &shipping
       metadata.max.age.ms: 5000
       auto.commit.interval.ms: 700
       isolation.level: read_committed
+  - group: shipping
+    protocol: consumer
+    static: true
+    config: *shipping
 # Two trials in three transfer money, and the others process a stream.
 transfers:
   count: { pick: [1, 1, 1, 1, 0, 0], with: transactions }
