@@ -30,7 +30,7 @@ interface Known extends Logged {
   readonly previous: Logged | null;
   /** The EndTxn requests that arrived in this state. */
   readonly endRequests: { readonly producerEpoch: number; readonly committed: boolean }[];
-  /** True once the coordinator uses the next epoch, which it does even if the abort is never logged [TXN-12]. */
+  /** True once the coordinator uses the next epoch, even if it never logs the abort [TXN-12]. */
   isFenced?: true;
 }
 

@@ -131,8 +131,8 @@ export interface OffsetsLoaded extends ReplicaStep {
 }
 
 /**
- * The transaction coordinator received an EndTxn request, sends a successful response, or has fenced a producer
- * in memory before logging the abort.
+ * The transaction coordinator received an EndTxn request, sends a successful response, or has
+ * fenced a producer in memory before logging the abort.
  */
 export type TransactionRequestStep = {
   readonly kind: "TransactionRequestStep";
