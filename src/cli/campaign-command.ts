@@ -17,7 +17,6 @@ import { isFitReal } from "../scenario/fit.ts";
 import { type CampaignTrial, campaignTrial } from "../ui/report/files/campaign-report.ts";
 import { campaignJson } from "../ui/report/files/json.ts";
 import { commandLines, overrideArguments } from "../ui/report/terminal/commands.ts";
-
 import { formatEngine } from "../ui/report/terminal/setup-lines.ts";
 import { plural, screenWidth, wrap } from "../ui/report/terminal/text.ts";
 import { UsageError } from "../util/usage-error.ts";
@@ -34,6 +33,7 @@ import { jsonLine } from "./json.ts";
 import { readCount, readWorkers } from "./options.ts";
 import { type Output, outputOf, warnAboutStore } from "./output.ts";
 import { Progress } from "./progress.ts";
+import { quit } from "./quit.ts";
 import {
   changeOverrides,
   forRealCode,
@@ -328,7 +328,7 @@ export async function conduct(
   const release = io.onInterrupt(() => {
     if (interruptedAt !== null) {
       // npm forwards a Ctrl-C that the terminal has already delivered, so ignore that echo.
-      if (io.now() - interruptedAt > ECHO_MS) process.exit(ExitCode.INTERRUPTED);
+      if (io.now() - interruptedAt > ECHO_MS) quit();
       return;
     }
     interruptedAt = io.now();
@@ -336,7 +336,7 @@ export async function conduct(
     campaign.interrupt();
     patience = setTimeout(() => {
       io.err("stopped without waiting any longer. The finished trials are in the journal.\n");
-      process.exit(ExitCode.INTERRUPTED);
+      quit();
     }, PATIENCE_MS);
   });
   try {
