@@ -326,7 +326,8 @@ class KafkaProducer<K, V> implements Producer<K, V> {
       this.#sender.wake();
       return false;
     }
-    onBuffered?.(partition);
+    // A program that passes `send` to `map` supplies an index here.
+    if (typeof onBuffered === "function") onBuffered(partition);
     if (wanted < 0) {
       const size = recordSize(record.key, record.value);
       sticky.appended(partitions, queues, result === "newBatch" ? size + BATCH_BYTES : size);
