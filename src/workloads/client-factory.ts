@@ -31,6 +31,7 @@ export type WorkloadConsumer = Pick<
   commitAsync?(): void;
   /** Only the model's consumer seeks. */
   seekToBeginning?: Consumer<unknown, unknown>["seekToBeginning"];
+  seek?: Consumer<unknown, unknown>["seek"];
 };
 
 export interface ClientFactory {

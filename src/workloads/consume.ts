@@ -11,7 +11,7 @@ import { KafkaClientError } from "../model/clients/api.ts";
 import type { ConsumerConfig } from "../model/clients/config.ts";
 import { anyDeserializer } from "../model/clients/serializers.ts";
 import type { ReplacedByVariant } from "../model/variants/registry.ts";
-import type { Flow, ProcessContext, ProcessFactory } from "../sim/index.ts";
+import { type Flow, type ProcessContext, type ProcessFactory, SECOND } from "../sim/index.ts";
 import { type ClientFactory, MODEL_CLIENTS, type WorkloadConsumer } from "./client-factory.ts";
 import { type HistoryRecorder, partitionName } from "./history-recorder.ts";
 import { PolledRecords } from "./polled-records.ts";
@@ -22,6 +22,8 @@ import { Positions } from "./positions.ts";
  * with `latest` every trial would begin by skipping records.
  */
 export const WORKLOAD_CONSUMER = { "auto.offset.reset": "earliest" } as const;
+
+const RETRY_UNREADABLE_AFTER = 10 * SECOND;
 
 export interface ConsumeOptions {
   readonly name: string;
@@ -68,6 +70,8 @@ class ConsumeProcess {
   #reassignAt = 0;
   /** The partitions that the final reader can still read. */
   #left: readonly TopicPartition[];
+  /** When the final reader tries the other partitions again. */
+  #retryAt = Number.POSITIVE_INFINITY;
 
   constructor(context: ProcessContext, options: ConsumeOptions) {
     this.#context = context;
@@ -110,6 +114,7 @@ class ConsumeProcess {
         const count = context.random.between(1, options.partitions.length);
         this.#assign(context.random.sample(options.partitions, count), false);
       }
+      if (context.now() >= this.#retryAt) this.#retryUnreadable();
       yield* this.#poll();
     }
   }
@@ -148,9 +153,23 @@ class ConsumeProcess {
 
   /** Drops an unreadable partition, so that it does not block the final reads of the others. */
   #leaveOut({ topic, partition }: TopicPartition): void {
+    this.#retryAt = Math.min(this.#retryAt, this.#context.now() + RETRY_UNREADABLE_AFTER);
     const rest = this.#left.filter((at) => at.topic !== topic || at.partition !== partition);
     if (rest.length === 0 || rest.length === this.#left.length) return;
     this.#left = rest;
     this.#assign(rest, false);
+  }
+
+  /** A partition with a corrupt batch becomes readable if a healthy replica takes over. */
+  #retryUnreadable(): void {
+    const { partitions, progress } = this.#options;
+    this.#retryAt = Number.POSITIVE_INFINITY;
+    this.#left = partitions;
+    this.#assign(partitions, false);
+    for (const at of partitions) {
+      const next = progress.get(partitionName(at.topic, at.partition));
+      if (next === undefined) this.#consumer.seekToBeginning?.([at]);
+      else this.#consumer.seek?.(at, next);
+    }
   }
 }
