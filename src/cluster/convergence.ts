@@ -1,7 +1,7 @@
 /** Waits for a healed cluster to converge. */
 import type { Finding } from "../checks/finding.ts";
 import { type Micros, parseDuration, type World } from "../sim/index.ts";
-import type { Liveness, Pending } from "./liveness.ts";
+import type { Liveness, LogEnds, Pending } from "./liveness.ts";
 
 /**
  * Returns a finding if something is still pending after `limit`, and otherwise null. The limit is
@@ -15,7 +15,13 @@ export function convergence(
 ): Finding | null {
   const { now: healed } = world;
   const until = healed + (parseDuration(limit) as Micros);
-  const done = () => stopped() || liveness.pending() === null;
+  // If replication is slower than the members' commits, one commit is always in flight.
+  const lastQuarter = until - (until - healed) / 4;
+  let ends: LogEnds | undefined;
+  const done = (): boolean => {
+    if (world.now >= lastQuarter) ends ??= liveness.offsetsTopicEnds();
+    return stopped() || liveness.pending() === null;
+  };
   world.runUntilCondition(every(100, done), until);
   const { blockedFor, heldUpUntil } = liveness;
   // A clock that is still behind is reported as a cause in its own right, so it earns no extension.
@@ -23,7 +29,8 @@ export function convergence(
   const more = done() ? 0 : Math.max(blockedFor, heldUpFor);
   if (more > 0) world.runUntilCondition(every(100, done), until + more);
   const pending =
-    liveness.pending(liveness.held) ?? hangingTransaction(world, liveness, until - healed, stopped);
+    liveness.pending(liveness.held, ends) ??
+    hangingTransaction(world, liveness, until - healed, stopped);
   return pending === null ? null : notConverged(pending, world.now, limit);
 }
 

@@ -187,3 +187,44 @@ test("a stream member that starts over rereads from its committed offsets", () =
   expect(result.violations).toEqual([]);
   expect(result.outcome.reprocessed).toBeGreaterThan(0);
 });
+
+test("the final reads return to a corrupt partition once a healthy replica leads it", () => {
+  const text = `
+name: corrupt-leader
+description: The broker with a corrupt batch leads when the final reads start, until a preferred election.
+timeouts: fast
+kafka: "3.6"
+duration: 8s
+cluster: { zookeeper: 1 }
+topics: [{ name: orders, partitions: 2, replicationFactor: 2, replicas: [[2, 3], [3, 1]] }]
+producers: [{ sends: [{ at: 0ms, to: orders-0 }] }]
+faults:
+  - { bit-rot: b3, at: 3s }
+  - { partition: b2, at: 4s, for: 2s, peers: "zk1, b1, b3" }
+  - { kill: b1, at: 6s, for: 1s }
+`;
+  const scenario = resolveScenario(parseScenarioFile(text, "corrupt-leader.yaml"), "2");
+  const { violations, outside, phases } = runTrial({ scenario, seed: "2" });
+  expect([...violations, ...outside]).toEqual([]);
+  const { from, to } = phases.at(-1);
+  expect(to - from).toBeGreaterThan(4_000_000);
+});
+
+test("a cluster converges although an offset commit is always in flight, as real Kafka does", () => {
+  const text = `
+name: batched-fetches
+description: No faults; followers batch their fetches.
+kafka: 4.4
+timeouts: fast
+duration: 6s
+converge: 20s
+cluster:
+  controllers: 1
+  config: { replica.fetch.min.bytes: 10000, replica.fetch.wait.max.ms: 500, offsets.topic.num.partitions: 1 }
+topics: [{ name: orders, partitions: 2 }]
+producers: [{ rate: 8 }]
+consumers: [{ count: 2, group: g }]
+`;
+  const scenario = resolveScenario(parseScenarioFile(text, "batched-fetches.yaml"), "1");
+  expect(runTrial({ scenario, seed: "1" }).violations).toEqual([]);
+});
