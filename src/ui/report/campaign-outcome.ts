@@ -131,11 +131,15 @@ function rowsOf(summary: CampaignSummary): SummaryRow[] {
   ];
   const checked = coverage.trials === 0 ? "not recorded" : formatCoverage(coverage.coverage());
   const hasRecords = sum.acknowledged > 0;
+  const uncounted = summary.trials - sum.trials;
+  const scope = uncounted > 0 ? `; not counted for ${plural(uncounted, "trial")}` : "";
   return [
     { label: "Trials", lines: [`${counts.join(", ")}${internal}`] },
     {
       label: "Records",
-      lines: hasRecords ? [`${grouped(sum.acknowledged)} acknowledged: ${damage.join(", ")}`] : [],
+      lines: hasRecords
+        ? [`${grouped(sum.acknowledged)} acknowledged: ${damage.join(", ")}${scope}`]
+        : [],
     },
     { label: "Failed sends", lines: [formatFailedSends(sum)] },
     { label: "Load", lines: [formatUnsent(sum)] },
