@@ -4,7 +4,7 @@ import { ClusterView } from "../observe/state/cluster-view.ts";
 import { type Observation, SECOND, World } from "../sim/index.ts";
 import { HistoryRecorder } from "../workloads/history-recorder.ts";
 import { convergence } from "./convergence.ts";
-import { Liveness } from "./liveness.ts";
+import { Liveness, pendingServers } from "./liveness.ts";
 
 type Txn = { readonly type: string; readonly [field: string]: unknown };
 
@@ -43,7 +43,13 @@ test("a transaction that stays open after its timeout does not converge [TXN-30]
   const { world } = liveness();
   const held = new Set([{ id: "t", sends: [1], abortDueAt: 100 * SECOND }]);
   const pending = (except?: unknown) => (except ? null : { reason: "1 send has no outcome" });
-  const onlyHeld = { held, pending, blockedFor: 0, heldUpUntil: 0 } as never;
+  const onlyHeld = {
+    held,
+    pending,
+    offsetsTopicEnds: () => new Map(),
+    blockedFor: 0,
+    heldUpUntil: 0,
+  } as never;
   expect(convergence(world, onlyHeld, "1m", () => false)).toMatchObject({
     at: 160 * SECOND,
     observed: expect.stringMatching(/^the transaction of t timed out and is still open/),
@@ -121,3 +127,27 @@ test("a group may wait up to the poll interval for a member whose topic was dele
   }
   expect(own.blockedFor).toBe(300 * SECOND);
 });
+
+test.each([
+  ["is stuck below", 10, false],
+  ["has only reached", 11, false],
+  ["has passed", 12, true],
+])(
+  "a partition with a high watermark that %s an earlier log end",
+  (_, highWatermark, converges) => {
+    const partition = {
+      state: { leader: 1, isr: [1] },
+      assignment: { replicas: [1], addingReplicas: [], removingReplicas: [] },
+      newestLeader: { broker: 1, highWatermark, logEndOffset: 20 },
+    };
+    const view = {
+      ensemble: { leader: 1 },
+      controller: 1,
+      activeController: 1,
+      deletions: [],
+      topics: new Map([["a", [partition]]]),
+    };
+    expect(pendingServers([], view, new Map([[partition, 11]])) === null).toBe(converges);
+    expect(pendingServers([], view)?.reason).toContain("is below the log end offset 20");
+  },
+);

@@ -137,7 +137,7 @@ test("failures come first, then known bugs, losses, totals and commands", () => 
       Campaign     seeds 1..
       Trials       2 violated, 1 inconclusive, 1 with a known bug, 2 with expected
                    damage, 5 passed (1 internal error)
-      Records      800 acknowledged: 87 lost
+      Records      800 acknowledged: 87 lost; not counted for 3 trials
       Available    writes 100%, reads 100% of the time; longest outage 2.5s
       Latency      p50 2.0ms, p99 2.0ms, max 2.0ms, from send to acknowledgment
       Checked      not recorded
