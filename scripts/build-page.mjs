@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { deflateRawSync } from "node:zlib";
 import { build as bundle } from "esbuild";
-import { build } from "vite";
+import { build, minifySync } from "vite";
 import { viteSingleFile } from "vite-plugin-singlefile";
 import { root } from "./entries.mjs";
 
@@ -41,7 +41,10 @@ async function workerOf(entry) {
     plugins: [englishOnly],
     logLevel: "warning",
   });
-  return outputFiles[0].text;
+  // Vite's minifier chooses names that compress better than esbuild's.
+  const { code, errors } = minifySync("worker.js", outputFiles[0].text, { compress: false });
+  if (errors.length > 0) throw new Error(`${entry} could not be minified: ${errors[0].message}`);
+  return code;
 }
 
 /** Builds the page in a folder, with its scripts and styles inlined. */
