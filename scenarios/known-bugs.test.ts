@@ -10,8 +10,8 @@ const RUNS = KNOWN_BUGS.flatMap(({ name, command = "", scenario, versions, evide
   if (waiversOf(name)[0]?.waives.every((check) => check === "KafkaStaysUp")) return [];
   const [, own] = /trial (run .*)$/.exec(command) ?? [];
   if (own === undefined && scenario === undefined) return [];
-  const words = (own ?? `run ${name} --seed 1`).replace(" --real", "");
-  if (evidence !== "real") return { name, words };
+  const words = (own ?? `run ${name} --seed 1`).replace(/ --real| --clients java/g, "");
+  if (evidence !== "real") return { name, words, isSuspected: evidence === "model" };
   const stated = versions.match(/\b(3\.9|4\.\d)\b/g);
   return stated.map((one) => ({
     name,
@@ -19,10 +19,10 @@ const RUNS = KNOWN_BUGS.flatMap(({ name, command = "", scenario, versions, evide
   }));
 });
 
-it.each(RUNS)("the model shows $name: $words", async ({ name, words }) => {
+it.each(RUNS)("the model shows $name: $words", async ({ name, words, isSuspected }) => {
   const folder = new TestFolder();
   const { code, out } = await folder.trial(...words.split(" ")).finally(() => folder.remove());
   expect(code).toBe(0);
-  expect(out).toMatch(/^KNOWN KAFKA BUG/);
+  expect(out).toMatch(isSuspected ? /^SUSPECTED KAFKA BUG/ : /^KNOWN KAFKA BUG/);
   expect(out).toMatch(new RegExp(`^  (Cause +${name} |Also waived +${name} \\(known bug)`, "m"));
 });
