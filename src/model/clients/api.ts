@@ -69,14 +69,13 @@ function placeOf({ topic, partition }: TopicPartition): TopicPartition {
 
 /** A simulated producer, modeled on Java's `KafkaProducer`. */
 export interface Producer<K, V> {
-  /**
-   * Settles when the record is acknowledged (acks=0: written to the socket) or has failed. `onBuffered`
-   * gets the record's partition when it enters the buffer, before it is sent.
-   */
+  /** Sends a record, and passes its partition to `onBuffered` when it enters the buffer. */
   send(
     record: ProducerRecord<K, V>,
-    onBuffered?: (partition: number) => void,
+    onBuffered: (partition: number) => void,
   ): Completion<RecordMetadata>;
+  /** Settles when the record is acknowledged (acks=0: written to the socket) or has failed. */
+  send(record: ProducerRecord<K, V>): Completion<RecordMetadata>;
   /** Waits until everything sent so far has settled. */
   flush(): Flow<void>;
   /**
