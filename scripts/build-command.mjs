@@ -4,7 +4,6 @@ import { execFileSync } from "node:child_process";
 import { cpSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { build } from "esbuild";
-import { englishOnly } from "./build-page.mjs";
 import { EXTERNAL, manifest, root } from "./entries.mjs";
 import { sharedShapes } from "./shared-shapes.mjs";
 
@@ -31,7 +30,7 @@ export const common = {
   platform: "node",
   target: "node20",
   minifySyntax: true,
-  plugins: [englishOnly, sharedShapes],
+  plugins: [sharedShapes],
   external: EXTERNAL,
   define: {
     __TRIAL_VERSION__: JSON.stringify(manifest.version),

@@ -1,29 +1,12 @@
 // Builds the two single-file pages: the report, which embeds the simulator, and the playground.
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { deflateRawSync } from "node:zlib";
 import { build as bundle } from "esbuild";
 import { build, minifySync } from "vite";
 import { viteSingleFile } from "vite-plugin-singlefile";
 import { root } from "./entries.mjs";
-
-/** Keeps only zod's English messages. Its fifty locales are half of its size. */
-export const englishOnly = {
-  name: "english-only",
-  setup(building) {
-    building.onResolve({ filter: /locales\/index\.js$/ }, ({ importer, path, resolveDir }) =>
-      // The path appears in the bundle, so it must not name a folder of this machine.
-      importer.includes("zod")
-        ? { path, namespace: "english", pluginData: dirname(join(resolveDir, path)) }
-        : null,
-    );
-    building.onLoad({ filter: /.*/, namespace: "english" }, ({ pluginData }) => ({
-      contents: 'export { default as en } from "./en.js";',
-      resolveDir: pluginData,
-    }));
-  },
-};
 
 /** Bundles a web worker with all its dependencies. */
 async function workerOf(entry) {
@@ -38,7 +21,6 @@ async function workerOf(entry) {
     write: false,
     // seedrandom requires Node's crypto module but does not need it.
     external: ["crypto"],
-    plugins: [englishOnly],
     logLevel: "warning",
   });
   // Vite's minifier chooses names that compress better than esbuild's.

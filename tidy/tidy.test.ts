@@ -328,6 +328,11 @@ describe("style", () => {
     expect(wrong).toEqual([]);
   });
 
+  it("imports zod as a namespace, from which a bundler can drop what is unused", () => {
+    const wrong = ALL.filter(({ text }) => /^import \{ z \}/m.test(text)).map(({ path }) => path);
+    expect(wrong).toEqual([]);
+  });
+
   it("has no markers of unfinished work", () => {
     const word = new RegExp(["TO" + "DO", "FIX" + "ME", "X" + "XX", "HA" + "CK"].join("|"));
     const wrong = ALL.filter(({ text }) => word.test(text)).map(({ path }) => path);

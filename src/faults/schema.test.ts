@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { z } from "zod";
+import * as z from "zod";
 import type { Field } from "./kinds/kind.ts";
 import { FAULT_KINDS, type Fault, type FaultKind, KINDS } from "./plan.ts";
 import { faultFileSchema, formatFault, planFromJson, planToJson, readFault } from "./schema.ts";

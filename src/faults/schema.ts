@@ -8,7 +8,7 @@
  * In YAML the kind is the key of the target, durations have units, and rates are percentages. JSON
  * holds the `Fault` itself and round-trips exactly. The `kind` field tells the two apart.
  */
-import { z } from "zod";
+import * as z from "zod";
 import { type Micros, parseDuration } from "../sim/index.ts";
 import { suggestion } from "../util/nearest.ts";
 import { integer } from "./kinds/fields.ts";

@@ -4,7 +4,7 @@
  * An operation is named by its key, like a fault: `{ at: 5s, reassign: orders-0, to: [4, 5] }`. The
  * parsed form has the same shape as the file, so it round-trips through failure files.
  */
-import { z } from "zod";
+import * as z from "zod";
 import { suggestion } from "../util/nearest.ts";
 import { DESCRIBED } from "../workloads/describe.ts";
 import { PROBED } from "../workloads/probes/index.ts";

@@ -1,5 +1,5 @@
 /** The schema of `apps:` and `checks:`, which run the user's own unmodified code. */
-import { z } from "zod";
+import * as z from "zod";
 import { durationSchema } from "./duration-schema.ts";
 
 const WORD = /^[a-z]([a-z0-9-]*[a-z])?$/;

@@ -1,5 +1,5 @@
 /** `clients:`, which runs the workloads on a real client library instead of the model's clients. */
-import { z } from "zod";
+import * as z from "zod";
 import { type Fields, isFields } from "./fields.ts";
 
 export const CLIENT_LIBRARIES = ["java", "librdkafka", "franz-go"] as const;

@@ -1,5 +1,5 @@
 /** The schema of a duration in a scenario file, such as `10s`. */
-import { z } from "zod";
+import * as z from "zod";
 import { parseDuration } from "../sim/index.ts";
 
 const EXPECTED = "expected a duration such as 500ms, 10s or 2m";

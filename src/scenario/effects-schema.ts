@@ -5,7 +5,7 @@
  * `column orders.paid`, `POST https://api.example.com/charges`, `Redis INCR order:*` or
  * `output of billing`.
  */
-import { z } from "zod";
+import * as z from "zod";
 
 const counts = () => z.record(z.string(), z.int().min(1)).default({});
 const lists = () => z.record(z.string(), z.array(z.string())).default({});

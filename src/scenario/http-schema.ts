@@ -2,7 +2,7 @@
  * The schema of `http:`: incoming requests to applications, and mock responses to their outgoing
  * requests.
  */
-import { z } from "zod";
+import * as z from "zod";
 import { PLACEHOLDER } from "../workloads/template.ts";
 import { durationSchema } from "./duration-schema.ts";
 

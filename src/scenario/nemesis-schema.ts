@@ -1,5 +1,5 @@
 /** The schema of `nemesis:`, which generates faults from the seed. */
-import { z } from "zod";
+import * as z from "zod";
 import { FAULT_KINDS } from "../faults/plan.ts";
 import { durationSchema } from "./duration-schema.ts";
 

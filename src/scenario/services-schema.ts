@@ -1,5 +1,5 @@
 /** The schema of `services:`, the databases that run next to a scenario's applications. */
-import { z } from "zod";
+import * as z from "zod";
 
 /** Each service's default port, a typical version, and what it supports. */
 export const SERVICES = {

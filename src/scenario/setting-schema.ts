@@ -1,5 +1,5 @@
 /** Schemas for Kafka settings in a scenario file, which check the type, range or allowed values. */
-import { z } from "zod";
+import * as z from "zod";
 import { STRATEGY_NAMES } from "../model/clients/consumer/group/strategies.ts";
 import { BY_DURATION } from "../model/clients/consumer/reset-strategy.ts";
 import { BROKER_DEFAULTS, TOPIC_KEYS } from "../model/kafka/config.ts";

@@ -1,5 +1,5 @@
 /** The schema of a topic's name. */
-import { z } from "zod";
+import * as z from "zod";
 import { illegalTopicName } from "../model/protocol/topic-name.ts";
 
 export const topicName = z.string().superRefine((name, context) => {

@@ -1,5 +1,5 @@
 /** Availability zones: the `zones:` field, and the zone of each node. */
-import { z } from "zod";
+import * as z from "zod";
 import { durationSchema } from "./duration-schema.ts";
 
 export function zonesSchema() {

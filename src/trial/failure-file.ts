@@ -5,7 +5,7 @@
  * scenario file nor the nemesis. This module only converts to and from text. The caller does the
  * I/O.
  */
-import { z } from "zod";
+import * as z from "zod";
 import type { Dependencies } from "../apps/host/application-runtime.ts";
 import type { ServiceEngine } from "../apps/host/neighbors/service-host.ts";
 import { type JvmStart, type KafkaChanges, realKafkaOf } from "../cluster/backend.ts";

@@ -1,7 +1,7 @@
 /** The failure file of a test that operates a `SimulatedCluster`. It lists the calls that led to the failure. */
 import { existsSync, statSync } from "node:fs";
 import { resolve } from "node:path";
-import { z } from "zod";
+import * as z from "zod";
 import { readText } from "../../campaign/library.ts";
 import { shellWord } from "../../campaign/shell-word.ts";
 import { Store } from "../../campaign/store.ts";

@@ -1,6 +1,6 @@
 /** REST v3: clusters, brokers, topics and partitions. Every resource links to itself. */
 import { type Context, Hono } from "hono";
-import { z } from "zod";
+import * as z from "zod";
 import type { KafkaClient, Metadata } from "../client/client.ts";
 import {
   addPartitions,

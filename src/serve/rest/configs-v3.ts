@@ -1,6 +1,6 @@
 /** REST v3: topic and broker configs, which share the same endpoints. */
 import { type Context, Hono } from "hono";
-import { z } from "zod";
+import * as z from "zod";
 import type { KafkaClient } from "../client/client.ts";
 import { alterConfigs, BROKER, describeConfigs, describeTopic, TOPIC } from "../client/topics.ts";
 import { brokerOf, clusterOf, list, resource } from "./clusters-v3.ts";

@@ -1,7 +1,7 @@
 /** REST v2: consumer instances that run in the proxy and are polled over HTTP. */
 import { randomUUID } from "node:crypto";
 import { type Context, Hono } from "hono";
-import { z } from "zod";
+import * as z from "zod";
 import { KafkaClient } from "../client/client.ts";
 import { GroupConsumer } from "../client/consumer.ts";
 import { commitOffsets, committedOffsets } from "../client/groups.ts";

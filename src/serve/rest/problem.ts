@@ -1,6 +1,6 @@
 /** Errors in the format of Confluent's REST Proxy: an HTTP status, an error code and a message. */
 import type { Context } from "hono";
-import { z } from "zod";
+import * as z from "zod";
 import { ErrorCode } from "../../protocol/errors.ts";
 import { KafkaError, NetworkError } from "../client/errors.ts";
 

@@ -1,6 +1,6 @@
 /** REST v3: produces records, streamed or as a batch, with a delivery report for each. */
 import { type Context, Hono } from "hono";
-import { z } from "zod";
+import * as z from "zod";
 import type { Bytes } from "../../protocol/records.ts";
 import type { KafkaClient } from "../client/client.ts";
 import type { Producer } from "../client/producer.ts";

@@ -1,6 +1,6 @@
 /** REST v2: topics, partitions and producing. */
 import { type Context, Hono } from "hono";
-import { z } from "zod";
+import * as z from "zod";
 import type { KafkaClient } from "../client/client.ts";
 import { KafkaError } from "../client/errors.ts";
 import { EARLIEST, LATEST, listOffsets } from "../client/partitions.ts";

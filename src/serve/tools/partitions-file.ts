@@ -1,5 +1,5 @@
 /** Parses the JSON files that list partitions for the tools. */
-import { z } from "zod";
+import * as z from "zod";
 import type { TopicPartition } from "../client/partitions.ts";
 import { readText, ToolError } from "./tool.ts";
 

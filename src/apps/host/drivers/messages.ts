@@ -1,5 +1,5 @@
 /** The messages of the driver protocol, which docs/reference/client-drivers.md describes. */
-import { z } from "zod";
+import * as z from "zod";
 import type { TopicPartition } from "../../../model/clients/api.ts";
 
 export const PROTOCOL_VERSION = 1;
