@@ -6,7 +6,7 @@ import { build, type Plugin } from "esbuild";
 import type { runSeed } from "./swarm.ts";
 
 /** Leaves out the variants, which the unmodified model never runs, and the assertions, which never fail. */
-const MODEL = /\/src\/model\/(?!variants\/|.*\/assertions\.ts$).*\.ts$/;
+const MODEL = /\/src\/model\/(?!variants\/|.*assertions\.ts$).*\.ts$/;
 
 export type Instrument = (source: string, path: string) => string;
 

@@ -3,8 +3,8 @@
  *
  * A record may be removed only if it was aborted, or if a later record with its key was below the
  * high watermark when cleaning started [LOG-50]. A marker may be removed only after all records of
- * its transaction. A producer's last batch stays, even if empty. Not checked: tombstone retention
- * [LOG-52] and the removal of records without a key.
+ * its transaction. A producer's last batch stays, even if empty. Only the model's assertions cover
+ * tombstone retention [LOG-52] and the removal of records without a key.
  */
 import type {
   HighWatermarkMoved,

@@ -14,6 +14,7 @@ import {
   type ProcessFactory,
 } from "../../sim/index.ts";
 import { withReplaced } from "../decisions.ts";
+import { assertNegotiated } from "./assertions.ts";
 import { ClientConnection, type ClientRegistry } from "./client-connection.ts";
 import { CLIENT_SERVICE, type ClientMessage } from "./client-messages.ts";
 import type { ZooKeeperConfig } from "./config.ts";
@@ -192,7 +193,9 @@ export class ZooKeeperServer implements Process, QuorumPeer, LocalClients, Clien
   negotiate(timeoutMs: number): number {
     const { tickTime, minSessionTimeoutTicks, maxSessionTimeoutTicks } = this.config;
     const most = Math.min(timeoutMs, maxSessionTimeoutTicks * tickTime);
-    return Math.max(most, minSessionTimeoutTicks * tickTime);
+    const granted = Math.max(most, minSessionTimeoutTicks * tickTime);
+    assertNegotiated(this.context, this.config, timeoutMs, granted);
+    return granted;
   }
 
   bind(session: number, connection: ClientConnection): void {

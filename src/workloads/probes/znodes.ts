@@ -31,6 +31,8 @@ export function* probeZnodes(
       client.create(`${child}/a`, "", "persistent"),
       "NOCHILDRENFOREPHEMERALS",
     ],
+    // It is left for the end of the session to delete.
+    ["create of a second ephemeral znode", client.create(`${root}-own`, "", "ephemeral"), "OK"],
     ["setData", client.setData(child, "a", 0), "OK"],
     ["setData with a stale version", client.setData(child, "b", 0), "BADVERSION"],
     ["multi with a stale version", client.multi([create, check(child, 0)]), "BADVERSION"],

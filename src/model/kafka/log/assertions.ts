@@ -4,6 +4,7 @@
  * These hold whatever a disk has lost and whatever a client sends. They compare a log only with
  * itself, and leave the comparison of replicas to the checks, whose findings can be waived.
  */
+import { ErrorCode } from "../../../protocol/errors.ts";
 import { isRemoved, lastOffset, type RecordBatch } from "../../../protocol/records.ts";
 import type { ProcessContext } from "../../../sim/index.ts";
 import type { LeaderEpochCache } from "./leader-epoch-cache.ts";
@@ -62,7 +63,25 @@ export function assertChecked(log: Log, batch: RecordBatch, decision: SequenceDe
       firstOffset < log.logEndOffset,
       "the original of a duplicate is below the log end",
     );
-  }
+  } else assertRejected(log, batch, decision.errorCode);
+}
+
+/** A producer recovers from most wrong rejections with a new epoch, so no check would notice them. */
+function assertRejected(log: Log, batch: RecordBatch, errorCode: number): void {
+  const { context } = log.identity;
+  const { producerId, producerEpoch, baseSequence, isTransactional, isControl } = batch;
+  const { epoch = -1, batches = [] } = log.producers.view(producerId) ?? {};
+  context.assert(
+    errorCode !== ErrorCode.INVALID_PRODUCER_EPOCH || producerEpoch < epoch + (isControl ? 1 : 0),
+    "only an old producer epoch is fenced",
+  );
+  if (errorCode !== ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER) return;
+  context.assert(isTransactional || epoch >= 0, "an unknown producer may start at any sequence");
+  const next = producerEpoch === epoch ? (batches.at(-1)?.lastSequence ?? -1) + 1 : 0;
+  context.assert(
+    baseSequence !== next || baseSequence > log.producers.verifications.lowestSequence(producerId),
+    "the next sequence is not out of order",
+  );
 }
 
 /** A batch has been written. `segmentBytes` is the topic's `segment.bytes`. */

@@ -14,6 +14,12 @@ import type { TracedBatch } from "../../protocol/traced.ts";
 
 import { type BrokerConfig, isCompacted } from "../config.ts";
 import type { LogCleaned } from "../observations.ts";
+import {
+  assertCleaned,
+  assertCompacted,
+  assertFiles,
+  assertOvertaken,
+} from "./cleanup-assertions.ts";
 import { type CleaningRules, cleanSegments, latestOffsets } from "./compaction.ts";
 import type { LogDecisions } from "./decisions.ts";
 import type { Log } from "./log.ts";
@@ -176,6 +182,7 @@ export class LogCleaner {
       const group = groups.shift();
       if (group !== undefined) this.#cleanGroup({ log, active }, group, rules, nextGroup);
       else {
+        assertCompacted(log, from, to);
         this.#host.guard(log, () => {
           this.#host.noteCleaned(log, to);
           producers.aborted.keep(({ lastOffset: marker }) => !transactions.emptied.has(marker));
@@ -199,7 +206,9 @@ export class LogCleaner {
     done: () => void,
   ): void {
     const lengths = group.map(({ length }) => length);
-    const { batches, removed, changed } = cleanSegments(group, rules);
+    const cleaned = cleanSegments(group, rules);
+    assertCleaned(log, cleaned, rules);
+    const { batches, removed, changed } = cleaned;
     if (!changed) {
       done();
       return;
@@ -217,6 +226,7 @@ export class LogCleaner {
       const same = isWhole && group.every((segment, i) => segment.length === lengths[i]);
       const swapped = same && this.#swap(log, group, new LogSegment(file, baseOffset, baseHash));
       if (!swapped) {
+        if (same && this.#host.isLive(log)) assertOvertaken(log, group);
         // The log was truncated, deleted or taken offline in the meantime. Retry later.
         disk.remove(path);
         this.#rest();
@@ -244,6 +254,7 @@ export class LogCleaner {
         }
       }
       disk.rename(`${path}${SUFFIX_SWAPPING}`, path);
+      assertFiles(log);
     });
   }
 

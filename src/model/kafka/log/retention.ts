@@ -5,6 +5,7 @@
  * immediately, because Kafka's one-minute delay is not observable.
  */
 import type { SegmentExpired } from "../steps.ts";
+import { assertFiles, assertRetained } from "./cleanup-assertions.ts";
 import type { Log } from "./log.ts";
 import type { LogSegment } from "./segment.ts";
 
@@ -25,6 +26,7 @@ export function applyRetention(log: Log, nowMillis: number): void {
   const ageLimit = config["retention.ms"];
   const { retainedSince } = log.identity.decisions;
   if (ageLimit >= 0) deleteWhile(log, (segment) => nowMillis - retainedSince(segment) > ageLimit);
+  assertRetained(log, nowMillis);
 }
 
 function deleteWhile(
@@ -45,6 +47,7 @@ function deleteWhile(
   if (count === segments.length) log.roll();
   reportExpired(log, count);
   log.deleteOldest(count);
+  assertFiles(log);
 }
 
 function reportExpired(log: Log, count: number): void {
