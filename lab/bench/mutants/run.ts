@@ -30,12 +30,15 @@ type Outcome = (typeof OUTCOMES)[number];
 const MOST_HITS = { times: 1000, plus: 1_000_000 };
 /** A stalled cluster uses up its time to converge, which takes events too. */
 const MOST_EVENTS = { times: 5, plus: 400_000 };
+/** A check may object in a later seed, but each of these trials is expensive. */
+const MOST_SPINS = 4;
 /** A group grows until this many of its members are expected to change the trial. */
 const EXPECTED_CHANGES = 0.6;
 
 interface Tested extends SampledMutant {
   reached: number;
   differing: number;
+  spins: number;
   outcome?: Outcome;
 }
 
@@ -56,7 +59,9 @@ const { values } = parseArgs({
 });
 
 const sample = await drawSample(Number(values.mutants), values.sample, values.only?.split(","));
-const mutants = sample.mutants.map((one): Tested => ({ ...one, reached: 0, differing: 0 }));
+const mutants = sample.mutants.map(
+  (one): Tested => ({ ...one, reached: 0, differing: 0, spins: 0 }),
+);
 const switches = new Switches(sample.switches);
 const runSeed = await instrumentedModel((source, path) =>
   withOwnSwitches(sample.sources.get(path) ?? source),
@@ -90,7 +95,9 @@ function test(group: readonly Tested[], baseline: Baseline, mustChange = false):
   if (mutant !== undefined && group.length === 1) {
     const [outcome, detail] = runWith(group, baseline);
     if (outcome === "unchanged") return false;
-    if (outcome === "survived") mutant.differing++;
+    if (outcome === "spinning") mutant.spins++;
+    const goesOn = outcome === "survived" || (outcome === "spinning" && mutant.spins < MOST_SPINS);
+    if (goesOn) mutant.differing++;
     else settle(mutant, outcome, `${detail.split("\n")[0]}, seed ${baseline.result.seed}`);
     return true;
   }
@@ -135,7 +142,11 @@ for (let i = 0; i < Number(values.seeds) && alive().length > 0; i++) {
 for (const mutant of alive()) {
   const { reached, differing } = mutant;
   const outcome = reached === 0 ? "unreached" : differing === 0 ? "unchanged" : "survived";
-  settle(mutant, outcome, `${differing} of ${reached} trials differ`);
+  settle(
+    mutant,
+    mutant.spins > 0 ? "spinning" : outcome,
+    `${differing} of ${reached} trials differ`,
+  );
 }
 const countOf = (name: Outcome): number => mutants.filter(({ outcome }) => outcome === name).length;
 const counts = OUTCOMES.map((name) => `${countOf(name)} ${name}`);
