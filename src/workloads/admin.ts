@@ -16,6 +16,7 @@ import {
   type TopicPartition,
 } from "../model/clients/api.ts";
 import type { AdminConfig } from "../model/clients/config.ts";
+import type { MetadataOperation, OperationAttempted } from "../observe/operations.ts";
 import { controllerName } from "../observe/state/roles.ts";
 import {
   type Flow,
@@ -34,37 +35,17 @@ import { requestByZnode, type ZnodeRequest } from "./zookeeper-tools.ts";
 const RETRY_PAUSE = SECOND;
 const PATIENCE = 180 * SECOND;
 
-type Settings = { readonly [key: string]: string };
-
 /** An administrative operation. `at` is relative to the start of the workload. */
 export type AdminOperation = { readonly at: Micros } & (
-  | { readonly kind: "reassign"; readonly of: TopicPartition; readonly to: readonly number[] }
+  | MetadataOperation
   | ZnodeRequest
   | { readonly kind: "probe"; readonly what: Probed }
-  | { readonly kind: "cancel-reassignment"; readonly of: TopicPartition }
-  | {
-      readonly kind: "elect";
-      readonly type: "preferred" | "unclean";
-      /** Null selects all partitions that need an election. */
-      readonly of: readonly TopicPartition[] | null;
-    }
-  | {
-      readonly kind: "create-topic";
-      readonly topic: string;
-      readonly partitions: number;
-      readonly replicationFactor: number;
-      readonly settings: Settings;
-    }
-  | { readonly kind: "delete-topic"; readonly topic: string }
-  | { readonly kind: "add-partitions"; readonly topic: string; readonly count: number }
   | {
       readonly kind: "configure";
       readonly topic: string;
       /** A null value removes the topic's override. */
       readonly settings: { readonly [key: string]: string | null };
     }
-  /** `controller` is a node ID in the quorum. */
-  | { readonly kind: "add-voter" | "remove-voter"; readonly controller: number }
   | { readonly kind: "describe"; readonly what: Described }
   | { readonly kind: "unregister"; readonly broker: number }
   | { readonly kind: "delete-records"; readonly of: TopicPartition; readonly before: number }
@@ -171,14 +152,24 @@ function* persist(
   options: AdminWorkloadOptions,
 ): Flow<string | null> {
   const deadline = context.now() + PATIENCE;
+  const attempt = {
+    kind: "OperationAttempted",
+    operation,
+    description: describeOperation(operation),
+  } as const;
+  const report = (outcome: string | null): void =>
+    context.observeStep<OperationAttempted>({ ...attempt, outcome });
   for (;;) {
     try {
+      report(null);
       const error = yield* act(context, admin, operation, options);
+      report(error ?? "NONE");
       if (operation.kind === "delete-topic") options.deleted.add(operation.topic);
       if (operation.kind === "create-topic") options.deleted.delete(operation.topic);
       return error;
     } catch (failure) {
       if (!(failure instanceof KafkaClientError)) throw failure;
+      report(failure.code);
       if (operation.kind === "create-topic" && hasCreated(operation.topic, failure, options)) {
         options.deleted.delete(operation.topic);
         options.resized(operation.topic, operation.partitions);

@@ -32,9 +32,10 @@ function* describeTopics(admin: Admin, names: readonly string[]): Flow<void> {
   for (const { name: topic, partitions } of yield* admin.describeTopics(names)) {
     yield* admin.describeTopicConfig(topic);
     for (const { partition } of partitions) {
-      for (const at of ["earliest", "latest", "max-timestamp"] as const) {
-        yield* admin.listOffset({ topic, partition }, at);
-      }
+      const place = { topic, partition };
+      for (const at of ["earliest", "latest"] as const) yield* admin.listOffset(place, at);
+      const newest = yield* admin.listOffset(place, "max-timestamp");
+      if (newest !== null) yield* admin.listOffset(place, Math.max(0, newest.timestamp - 1_000));
     }
   }
 }

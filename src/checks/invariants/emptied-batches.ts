@@ -12,8 +12,11 @@ import type { RecordBatch } from "../../protocol/records.ts";
 export class EmptiedBatches {
   /** Their base offsets. */
   readonly #offsets = new Set<number>();
+  /** True once compaction has changed any batch, even if it has not emptied it. */
+  wasCompacted = false;
 
   cleaned(removed: LogCleaned["removed"]): void {
+    this.wasCompacted = true;
     for (const { batch, positions } of removed) {
       const had = batch.cleaned?.kept.length ?? batch.records.length;
       if (positions.length === had) this.#offsets.add(batch.baseOffset);
@@ -24,6 +27,7 @@ export class EmptiedBatches {
   appended({ baseOffset, cleaned }: TracedBatch): void {
     if (this.#offsets.size > 0) this.#offsets.delete(baseOffset);
     if (cleaned === null) return;
+    this.wasCompacted = true;
     for (const removed of cleaned.removedBefore) this.#offsets.add(removed.baseOffset);
     if (cleaned.kept.length === 0) this.#offsets.add(baseOffset);
   }

@@ -31,6 +31,7 @@ import { ISR_PREFIX } from "./isr-prefix.ts";
 import { KafkaShadow } from "./kafka-shadow.ts";
 import { LEADERSHIP } from "./leadership.ts";
 import { LOG_MATCHING } from "./log-matching.ts";
+import { OPERATIONS } from "./operations.ts";
 import { PRODUCER_ORDER } from "./producer-order.ts";
 import { PRODUCER_SEQUENCES } from "./producer-sequence.ts";
 import { REJECTIONS } from "./producers-move-on.ts";
@@ -77,6 +78,7 @@ const ALL = [
   REASSIGNMENTS,
   TRUNCATIONS,
   VALIDATION,
+  OPERATIONS,
   CONTROLLERS,
   BROKER_EPOCHS,
   PRODUCER_SEQUENCES,

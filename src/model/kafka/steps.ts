@@ -161,6 +161,8 @@ export interface OffsetListed extends ReplicaStep {
   readonly currentLeaderEpoch: number;
   readonly reader: "follower" | "uncommitted" | "committed";
   readonly wanted: "earliest" | "latest" | "timestamp";
+  /** The value in the request. */
+  readonly timestamp: number;
   readonly offset: number;
   readonly lastStableOffset: number;
 }

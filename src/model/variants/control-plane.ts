@@ -216,4 +216,13 @@ export const CONTROL_PLANE_VARIANTS = {
     needs: ["kill"],
     replaces: { controller: { resumesDeletions: () => false } },
   },
+  "reassignment-loses-order": {
+    description:
+      "A reassignment sorts its target replicas, and so prefers another leader than requested",
+    source: "KIP-455 [CTL-80]",
+    caughtBy: ["OperationsTakeEffect"],
+    tier: 1,
+    needs: [],
+    replaces: { controller: { targetOf: (requested) => [...requested].sort((a, b) => a - b) } },
+  },
 } as const satisfies { readonly [id: string]: VariantEntry };

@@ -108,7 +108,7 @@ export function withFocus(
   const isReal = fitsReal(own, others);
   const focus = isReal ? forRealKafka(name, FOCUSES[name]) : FOCUSES[name];
   const mode = focus.mode ?? (isReal && modes.includes("kraft") ? "kraft" : random.pick(modes));
-  const kafka = release?.name ?? (isReal ? newestIn(mode) : drawRelease(random, mode, users));
+  const kafka = release?.name ?? (isReal ? newestIn(mode) : drawRelease(random, mode, name));
   const setting = { mode, users, release: kafka, isReal };
   const kept = Object.entries(own).filter(([field]) => KEPT.includes(field));
   const value = { ...Object.fromEntries(kept), ...generate(focus, setting, draw) };
@@ -148,8 +148,9 @@ function steered(names: FocusName[], modes: readonly Mode[], users: Users | null
   });
 }
 
-function drawRelease(random: RandomStream, mode: Mode, users: Users | null): string {
-  const needs4 = users === "consumer protocol" && mode === "kraft";
+/** Kafka 4 has other protocols for groups and transactions. Trials with ZooKeeper cover the older ones. */
+function drawRelease(random: RandomStream, mode: Mode, focus: FocusName): string {
+  const needs4 = mode === "kraft" && (focus === "groups" || focus === "transactions");
   return random.pick(RELEASES[mode].filter((name) => !needs4 || name.startsWith("4")));
 }
 

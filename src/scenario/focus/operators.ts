@@ -21,6 +21,19 @@ export function anyRoute(trial: Draft): Fields {
   return trial.isKRaft || trial.setting.isReal ? {} : trial.sometimes(3, { via: "zookeeper" });
 }
 
+/** Takes a topic through its life before the first fault, while a valid request must not be rejected. */
+export function operateCalmly(trial: Draft): void {
+  const [topic, partition] = ["calm", "calm-0"];
+  const operations: Draft["admin"] = [
+    { "create-topic": topic, replicationFactor: trial.pick(2, 3) },
+    { reassign: partition, to: trial.random.sample(trial.brokerIds, trial.pick(2, 3)) },
+    { elect: "preferred", of: [partition] },
+    { "add-partitions": topic, count: 2 },
+    { "delete-topic": topic },
+  ];
+  for (const [i, operation] of operations.entries()) trial.operate(100 + 250 * i, operation);
+}
+
 function reassign(trial: Draft, offset: number, partition: string): void {
   const to = trial.random.sample(trial.brokerIds, trial.pick(2, 3, 3));
   trial.operate(offset, { reassign: partition, to, ...anyRoute(trial) });

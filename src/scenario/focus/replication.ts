@@ -2,6 +2,7 @@
 import type { Focus, Situations } from "./draft.ts";
 import {
   anyRoute,
+  operateCalmly,
   probe,
   probeMeanwhile,
   REASSIGNMENTS,
@@ -121,6 +122,7 @@ export const REPLICATION: Focus = {
     // Records that need no replication make logs diverge.
     if (trial.oneIn(2)) trial.producers.push({ rate: 10, config: { acks: "1" } });
     trial.consumers.push({ count: 1 });
+    operateCalmly(trial);
     probeMeanwhile(trial, trial.pick("topics", "settings"));
     return { ...LEADER_CHANGES, ...ISR_CHANGES, ...REASSIGNMENTS, ...RECREATION, ...TOPIC_CHANGES };
   },

@@ -103,6 +103,13 @@ const MODEL_ONLY: Situations = {
         to: trial.random.sample(trial.brokerIds, 3),
       });
   },
+  "watched znodes change while a broker reconnects": (trial) => {
+    const broker = `b${trial.pick(...trial.brokerIds)}`;
+    trial.fault(0, { clog: broker, peers: "zookeeper", direction: "in", for: "300ms" });
+    trial.operate(20, { depose: "controller" });
+    write(trial, 20);
+    trial.fault(250, { reset: broker, peers: "zookeeper" });
+  },
   "writes to ZooKeeper are carried out twice": (trial) => {
     const name = `new${trial.now}`;
     trial.fault(0, { stop: trial.pick("controller", "any(brokers)"), for: "500ms" });

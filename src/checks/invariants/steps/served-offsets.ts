@@ -3,6 +3,7 @@ import type { EpochEnd, FetchRead, OffsetListed } from "../../../model/kafka/ste
 import type { CheckContext, Invariants } from "../invariant.ts";
 import type { ReplicaShadow } from "../partition-shadow.ts";
 import { epochEnd, replicaOf, replicaRule, stepRule } from "./step-rule.ts";
+import { lookupProblem } from "./timestamp-lookups.ts";
 
 export const SERVED_OFFSETS = {
   guarantees: {
@@ -100,11 +101,7 @@ function listingProblem(step: OffsetListed, replica: ReplicaShadow): string | nu
   const { reader, wanted, offset } = step;
   const visible = reader === "committed" ? step.lastStableOffset : replica.highWatermark;
   const end = reader === "follower" ? replica.log.end : visible;
-  if (wanted === "timestamp") {
-    return offset < end
-      ? null
-      : `listed offset ${offset}, but the reader may see only offsets below ${end}`;
-  }
+  if (wanted === "timestamp") return lookupProblem(step, replica, end);
   const expected = wanted === "earliest" ? replica.logStartOffset : end;
   return offset === expected
     ? null

@@ -129,6 +129,9 @@ export const CONTROLLER = {
   isrWithout: (broker: number, isr: readonly number[]): readonly number[] =>
     isr.length === 1 ? isr : isr.filter((id) => id !== broker),
 
+  /** The replicas that a reassignment moves to. Their order decides the preferred leader [CTL-80]. */
+  targetOf: (requested: readonly number[]): readonly number[] => requested,
+
   /** True if a reassignment waits until its target is in sync [CTL-83]. */
   awaitsTarget: (): boolean => true,
 };

@@ -11,6 +11,7 @@ import type {
 } from "../../../protocol/messages/control.ts";
 import type { Flow } from "../../../sim/index.ts";
 import { ZkCode } from "../../zookeeper/txn.ts";
+import type { IsrProposalAccepted } from "../quorum/steps.ts";
 import { ISR_CHANGES } from "../zookeeper/paths.ts";
 import { decodeIsrChange, type Leadership } from "../zookeeper/znodes.ts";
 import { assertProposalAccepted } from "./assertions.ts";
@@ -52,6 +53,7 @@ export class IsrChanges {
           const record = topic?.partitions[proposal.partitionIndex];
           const response = this.#judge(record, proposal, topic === undefined);
           if (response === null && record !== undefined) {
+            this.#reportAccepted(record, request);
             writes.push({ record, state: this.#proposed(record, proposal) });
           }
           return response;
@@ -89,6 +91,19 @@ export class IsrChanges {
       }
     }
     return { errorCode: ErrorCode.NONE, topics };
+  }
+
+  /** With ZooKeeper, only the sender's broker epoch is checked. */
+  #reportAccepted({ topic, partition }: PartitionRecord, request: AlterPartitionRequest): void {
+    const { brokerId: broker, brokerEpoch: proposedEpoch } = request;
+    const registeredEpoch = this.#runtime.context.broker(broker)?.epoch ?? -1;
+    const members = [{ broker, proposedEpoch, registeredEpoch }];
+    this.#runtime.process.observeStep<IsrProposalAccepted>({
+      kind: "IsrProposalAccepted",
+      topic,
+      partition,
+      members,
+    });
   }
 
   /** Validates a proposal against the cached state. Returns null if it should be written [ISR-3]. */

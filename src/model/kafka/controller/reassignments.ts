@@ -86,7 +86,8 @@ export class Reassignments {
       return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
     }
     try {
-      yield* this.#onReassignment(record, reassignTo(record.assignment, target));
+      const replicas = this.#runtime.decisions.targetOf(target);
+      yield* this.#onReassignment(record, reassignTo(record.assignment, replicas));
       return ErrorCode.NONE;
     } catch (error) {
       if (error instanceof ZooKeeperFailure) return ErrorCode.UNKNOWN_SERVER_ERROR;

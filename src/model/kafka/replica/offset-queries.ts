@@ -62,6 +62,7 @@ export class OffsetQueries {
             reportStep(log, {
               kind: "OffsetListed",
               ...listed,
+              timestamp,
               lastStableOffset: log.lastStableOffset,
             });
           }
