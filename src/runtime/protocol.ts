@@ -17,6 +17,7 @@
  * | `X` close | socket | not empty for a reset |
  * | `K` set timeouts | socket | keepalive idle and interval in s, probes, user timeout in ms (4 each) |
  * | `P` print | 1 for stdout, 2 for stderr | text |
+ * | `P` reached a probe; the only message that does not wait for the turn's end | 9 | the probe (4, big-endian) |
  * | `F` start a sync and block the thread | inode | file length (8), ticket (8) |
  * | `M` modified files in this turn; precedes the turn's other messages | | |
  * | `V` a report on its state at the end of this turn; precedes all but `M` | | text |

@@ -13,7 +13,7 @@ const folder = mkdtempSync(join(tmpdir(), "trial-jvm-"));
 
 type RunOptions = { seed?: string } & Pick<
   JvmOptions,
-  "slack" | "shuffles" | "synced" | "observed" | "redirectsWrites"
+  "slack" | "shuffles" | "synced" | "observed" | "probed" | "redirectsWrites"
 >;
 
 /** Runs a program until it exits, and returns its output. */
@@ -46,8 +46,11 @@ function run(
       }),
   });
   world.start(node);
-  world.runUntilCondition(() => !node.running, 100 * SECOND);
-  world.close();
+  try {
+    world.runUntilCondition(() => !node.running, 100 * SECOND);
+  } finally {
+    world.close();
+  }
   return output;
 }
 
@@ -101,6 +104,7 @@ describe.skipIf(missing !== "")(`a JVM in a world${missing && `: ${missing}`}`, 
     const sources = [
       "Absolute",
       "Echo",
+      "Endless",
       "Interfaces",
       "Observed",
       "Replace",
@@ -194,6 +198,13 @@ describe.skipIf(missing !== "")(`a JVM in a world${missing && `: ${missing}`}`, 
     });
     expect(output).toEqual(["timeout value is negative", "exit 0"]);
     expect([...lengths.values()]).toEqual([1, 2, 3, 4, 5]);
+  });
+
+  it("reports a probe from a turn that never ends", () => {
+    const probed = (probe: number): never => {
+      throw new Error(`reached probe ${probe}`);
+    };
+    expect(() => run("endless", ["Endless"], { probed })).toThrow("reached probe 7");
   });
 
   it("schedules a spinning thread less and less often", () => {

@@ -86,6 +86,8 @@ void openPipe(void);
 void sendMessage(char kind, int64_t number, const void *bytes, uint32_t length);
 /* Puts a message before the others of this turn. */
 void sendMessageFirst(char kind, const void *bytes, uint32_t length);
+/* Does not wait for the end of the turn, so the message must not affect the simulation. */
+void sendMessageNow(char kind, int64_t number, const void *bytes, uint32_t length);
 void flushPipe(void);
 /* Sends "idle until", then reads input until the simulator sends the time. */
 void awaitInput(int64_t until);

@@ -64,10 +64,14 @@ void receiveSocketMessage(char kind, int64_t number, uint32_t length) {
   wakeNetwork(s->selector);
 }
 
+/* The stream that reports which code has run. That code may never let its turn end. */
+enum { PROBES = 9 };
+
 static void sayBytes(JNIEnv *env, char kind, int64_t number, jbyteArray from, jint length) {
   jbyte *bytes = (*env)->GetByteArrayElements(env, from, NULL);
   pthread_mutex_lock(&lock);
-  sendMessage(kind, number, bytes, (uint32_t)length);
+  if (kind == 'P' && number == PROBES) sendMessageNow(kind, number, bytes, (uint32_t)length);
+  else sendMessage(kind, number, bytes, (uint32_t)length);
   pthread_mutex_unlock(&lock);
   (*env)->ReleaseByteArrayElements(env, from, bytes, JNI_ABORT);
 }

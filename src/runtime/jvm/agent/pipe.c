@@ -45,18 +45,28 @@ void sendMessageFirst(char kind, const void *bytes, uint32_t length) {
   filled += others;
 }
 
-void flushPipe(void) {
-  /* "Files modified" comes first, because the simulator may read files while it handles the rest. */
-  if (hasChangedFiles) sendMessageFirst('M', NULL, 0);
-  hasChangedFiles = 0;
-  size_t at = 0;
+static void flushFrom(size_t start) {
+  size_t at = start;
   while (at < filled) {
     ssize_t n = write(OUT, buffer + at, filled - at);
     if (n < 0 && errno == EINTR) continue;
     if (n <= 0) _exit(0); /* the simulator is gone */
     at += (size_t)n;
   }
-  filled = 0;
+  filled = start;
+}
+
+void sendMessageNow(char kind, int64_t number, const void *bytes, uint32_t length) {
+  size_t others = filled;
+  sendMessage(kind, number, bytes, length);
+  flushFrom(others);
+}
+
+void flushPipe(void) {
+  /* "Files modified" comes first, because the simulator may read files while it handles the rest. */
+  if (hasChangedFiles) sendMessageFirst('M', NULL, 0);
+  hasChangedFiles = 0;
+  flushFrom(0);
 }
 
 void take(void *into, size_t length) {
