@@ -33,7 +33,7 @@ import { jsonLine } from "./json.ts";
 import { readCount, readWorkers } from "./options.ts";
 import { type Output, outputOf, warnAboutStore } from "./output.ts";
 import { Progress } from "./progress.ts";
-import { quit } from "./quit.ts";
+import { closeRunner, quit } from "./quit.ts";
 import {
   changeOverrides,
   forRealCode,
@@ -347,7 +347,7 @@ export async function conduct(
     clearTimeout(patience);
     release();
     progress.stop();
-    await runner.close();
+    await closeRunner(runner);
   }
 }
 

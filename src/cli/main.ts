@@ -3,6 +3,7 @@ import { setScreenWidth } from "../ui/report/terminal/text.ts";
 import { runCli } from "./cli.ts";
 import { ExitCode } from "./exit-code.ts";
 import { processIo } from "./io.ts";
+import { releaseWorkers } from "./quit.ts";
 
 export { runCli } from "./cli.ts";
 
@@ -19,5 +20,5 @@ export function main(): Promise<ExitCode> {
   // A failure to write progress or warnings does not affect the result.
   process.stderr.on("error", () => {});
   if (process.stdout.isTTY) setScreenWidth(process.stdout.columns);
-  return runCli(process.argv.slice(2), processIo());
+  return runCli(process.argv.slice(2), processIo()).finally(releaseWorkers);
 }

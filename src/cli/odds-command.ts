@@ -30,6 +30,7 @@ import {
 } from "./named-trial.ts";
 import { readBudget, readWorkers } from "./options.ts";
 import { printerOf } from "./output.ts";
+import { closeRunner } from "./quit.ts";
 import { forRealCode, type RealOptions, realOverrides } from "./real-option.ts";
 import { readSettingsOptions } from "./settings-option.ts";
 
@@ -139,7 +140,7 @@ async function measure(
     return { rate: rateOf(shown, seeds), wallMs, reason };
   } finally {
     release();
-    await runner.close();
+    await closeRunner(runner);
   }
 }
 

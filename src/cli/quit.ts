@@ -1,16 +1,37 @@
-/** Ends an interrupted command without waiting for its trials. */
+/**
+ * Ends a command without waiting for its trials. Node waits for its worker threads before it exits.
+ * A worker cannot stop while it waits for a JVM that is in an endless loop, so the simulated processes
+ * are killed first.
+ */
 import { readdirSync, readFileSync } from "node:fs";
+import type { BatchRunner } from "../campaign/task.ts";
 import { ExitCode } from "./exit-code.ts";
 
-/**
- * Node waits for its worker threads before it exits. A worker cannot stop while it waits for a JVM that is in
- * an endless loop, so the simulated processes are killed first.
- */
+const CLOSE_MS = 1_000;
+
+/** The number of runners that were asked to close and have not. */
+let closing = 0;
+
 export function quit(): never {
-  if (process.platform === "linux") {
-    for (const pid of readdirSync("/proc").map(Number).filter(Number.isInteger)) killIfOwn(pid);
-  }
+  killChildren();
   process.exit(ExitCode.INTERRUPTED);
+}
+
+/** Closes the runner, but leaves a blocked worker to `releaseWorkers`. */
+export async function closeRunner(runner: Pick<BatchRunner, "close">): Promise<void> {
+  closing++;
+  const closed = runner.close().finally(() => closing--);
+  await Promise.race([closed, new Promise((resume) => setTimeout(resume, CLOSE_MS).unref())]);
+}
+
+/** Call this only when the process is about to exit, because it may kill any child process. */
+export function releaseWorkers(): void {
+  if (closing > 0) killChildren();
+}
+
+function killChildren(): void {
+  if (process.platform !== "linux") return;
+  for (const pid of readdirSync("/proc").map(Number).filter(Number.isInteger)) killIfOwn(pid);
 }
 
 function killIfOwn(pid: number): void {
