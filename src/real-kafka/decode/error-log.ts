@@ -26,6 +26,12 @@ export class ErrorLog {
   /** The most recent entry of any level that has a stack trace. */
   lastWithTrace: LoggedError | null = null;
   #open: LoggedError | null = null;
+  readonly #levels: readonly string[];
+
+  /** Entries at these levels count as errors. */
+  constructor(levels: readonly string[] = ["ERROR", "FATAL"]) {
+    this.#levels = levels;
+  }
 
   /** Returns the error that this line starts, if any. Later lines add to its trace. */
   add(line: string): LoggedError | null {
@@ -40,7 +46,7 @@ export class ErrorLog {
     }
     // A failed assertion is an error at any log level.
     const isError =
-      thread !== undefined || level === "ERROR" || level === "FATAL" || ASSERTION.test(line);
+      thread !== undefined || this.#levels.includes(level ?? "") || ASSERTION.test(line);
     if (!isError || this.last === this.#open) return null;
     this.last = this.#open;
     return this.last;

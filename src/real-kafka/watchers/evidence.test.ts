@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { World } from "../../sim/index.ts";
-import { unexpectedErrorWarnings } from "../../trial/summary/format-real.ts";
+import { serverErrorLines, unexpectedErrorWarnings } from "../../trial/summary/format-real.ts";
 import { Evidence } from "./evidence.ts";
 
 const KAFKA = { release: "4.4.0", version: "4.4.0", jars: "", formatted: "", logging: [] };
@@ -24,6 +24,24 @@ test("logged errors are grouped by cause, with unexpected exceptions first", () 
     { exception: "java.lang.NullPointerException", frames: [FRAME], count: 2, isUnexpected: true },
     { node: "b1", logger: "Fetcher", message: "Fetch failed", count: 1, isUnexpected: false },
   ]);
+});
+
+test("a warning is shown only if it has an unexpected exception", () => {
+  const evidence = new Evidence(new World({ seed: "1" }), KAFKA);
+  const exceptions = [
+    "java.lang.NullPointerException",
+    "java.io.IOException: Connection to 2 was disconnected",
+    "org.apache.kafka.storage.internals.log.CorruptIndexException",
+  ];
+  for (const [i, exception] of exceptions.entries()) {
+    const lines = ["WARN Partition Failed", exception, `\t${FRAME}`, "WARN Partition Retrying"];
+    for (const line of lines) evidence.logged(`b${i}`, line);
+  }
+  const { serverErrors } = evidence.collect();
+  expect(serverErrors.map((one) => serverErrorLines(one).slice(1, 3))).toEqual([
+    ["WARN Partition Failed", "java.lang.NullPointerException"],
+  ]);
+  expect(unexpectedErrorWarnings(serverErrors)).toHaveLength(1);
 });
 
 test("a metadata fault is unexpected whatever its exception, and a campaign warns of it", () => {

@@ -1,4 +1,4 @@
-/** Collects the errors that a trial's real nodes log, and the changed code that they run. */
+/** Collects the errors and unexpected exceptions that a trial's real nodes log, and the changed code that they run. */
 import type { KafkaChanges } from "../../cluster/backend.ts";
 import type { InstrumentedKafka, RealEvidence, ServerError } from "../../cluster/real-evidence.ts";
 import { type Micros, SECOND, type World } from "../../sim/index.ts";
@@ -17,12 +17,16 @@ const ROUTINE = [
   /^(java\.(io|net|nio)|org\.apache\.kafka\.common\.errors|org\.apache\.zookeeper|kafka\.zookeeper)\./,
   /^[\w.]+\.(Timeout|Interrupted|Cancellation|RejectedExecution)Exception/,
 ];
+/** Kafka warns of its own exceptions where it expects and handles them, as with a corrupt index. */
+const OWN_EXCEPTION = /^(org\.apache\.)?kafka\./;
+const LEVELS = ["WARN", "ERROR", "FATAL"];
 /** Logs a fault in loading or publishing metadata, after which the node goes on. */
 const METADATA_FAULTS = "LoggingFaultHandler";
 
 interface Entry {
   readonly at: Micros;
   readonly error: LoggedError;
+  readonly isWarning: boolean;
   readonly before: readonly string[];
 }
 
@@ -54,14 +58,14 @@ export class Evidence {
   }
 
   logged(node: string, line: string): void {
-    const log = this.#logs.get(node) ?? { errors: new ErrorLog(), recent: [], open: null };
+    const log = this.#logs.get(node) ?? { errors: new ErrorLog(LEVELS), recent: [], open: null };
     this.#logs.set(node, log);
     const at = this.#world.now;
     const error = log.errors.add(line);
     if (error !== null) {
       this.#count(node, log);
       const before = log.recent.filter((one) => at - one.at <= CONTEXT_AGE).map((one) => one.line);
-      log.open = { at, error, before };
+      log.open = { at, error, isWarning: line.startsWith("WARN "), before };
     }
     if (LOG_ENTRY.test(line) && log.recent.push({ at, line: shortened(line) }) > CONTEXT) {
       log.recent.shift();
@@ -80,7 +84,7 @@ export class Evidence {
 
   #count(node: string, log: NodeLog): void {
     if (log.open === null) return;
-    const { at, error, before } = log.open;
+    const { at, error, isWarning, before } = log.open;
     log.open = null;
     const { exception, frames } = rootCauseOf(error);
     const message = shortened(error.message);
@@ -89,12 +93,24 @@ export class Evidence {
     const isUnexpected =
       error.logger === METADATA_FAULTS ||
       (exception !== "" && !ROUTINE.some((one) => one.test(exception)));
+    if (isWarning && (!isUnexpected || OWN_EXCEPTION.test(exception))) return;
+    const level = isWarning && { level: "WARN" };
     const known = this.#kinds.get(kind);
     if (known === undefined && !isUnexpected && this.#kinds.size >= MAX_KINDS) return;
     const first =
       known !== undefined && known.at <= at
         ? known
-        : { at, node, logger: error.logger, message, exception, frames, before, isUnexpected };
+        : {
+            at,
+            node,
+            ...level,
+            logger: error.logger,
+            message,
+            exception,
+            frames,
+            before,
+            isUnexpected,
+          };
     this.#kinds.set(kind, { ...first, count: (known?.count ?? 0) + 1 });
   }
 }
