@@ -36,6 +36,7 @@ import { UsageError } from "../util/usage-error.ts";
 import type { Io } from "./io.ts";
 import { generateSeed, readBudget, readVariant } from "./options.ts";
 import { readSettingsOptions, type SettingsOptions } from "./settings-option.ts";
+import { unusedReleaseNotes } from "./unused-release.ts";
 
 export interface PlanOptions extends SettingsOptions {
   readonly seeds?: string;
@@ -126,7 +127,10 @@ export function planCampaign(
   const loaded = load(sources, { range, variant, overrides, isTour, store: known });
   const warnings = settingWarnings(notes);
   const ordered = names.length === 0 ? inOrderOfWorth(loaded) : loaded;
-  const scenarios = ordered.map((one) => ({ ...one, warnings }));
+  const scenarios = ordered.map((one) => {
+    const unused = unusedReleaseNotes(parseOnce(one.source), overrides, options);
+    return { ...one, warnings: [...settingWarnings(unused), ...warnings] };
+  });
   const plan = {
     scenarios,
     range,

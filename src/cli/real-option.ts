@@ -103,9 +103,13 @@ function defaultRelease(mode: string | undefined): string {
 }
 
 /** Real Kafka defaults to KRaft. */
-export function forRealCode<O extends SettingsOptions>(options: O): O {
+export function forRealCode<O extends SettingsOptions & RealOptions>(options: O): O {
   const { mode = "kraft", kafka = defaultRelease(mode) } = options;
-  return { ...options, mode, kafka, set: ["fit=real", ...(options.set ?? [])] };
+  const implied = {
+    ...(options.kafka === undefined && typeof options.real !== "string" && { kafka }),
+    ...(options.mode === undefined && { mode }),
+  };
+  return { ...options, mode, kafka, implied, set: ["fit=real", ...(options.set ?? [])] };
 }
 
 /** Returns the `--mode` and `--kafka` that select a recorded trial's cluster. */

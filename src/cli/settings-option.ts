@@ -20,6 +20,8 @@ export interface SettingsOptions {
   readonly clients?: string;
   readonly patch?: string;
   readonly cold?: boolean;
+  /** The values of `kafka` and `mode` that are defaults of `--real`. */
+  readonly implied?: { readonly kafka?: string; readonly mode?: string };
 }
 
 export interface GivenSettings {

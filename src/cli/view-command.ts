@@ -32,6 +32,7 @@ import { readSeed, readVariant } from "./options.ts";
 import { forRealCode, type RealOptions, realOverrides, wantedKafka } from "./real-option.ts";
 import { viewCallFile } from "./replay-calls.ts";
 import { readSettingsOptions } from "./settings-option.ts";
+import { unusedReleaseNotes } from "./unused-release.ts";
 
 export interface ViewOptions extends RealOptions {
   readonly seed?: string;
@@ -130,9 +131,10 @@ function find(argument: string, options: ViewOptions, io: Io): Viewed {
     overrides: [...readSettingsOptions(options, io.cwd).overrides, ...realOverrides(code)],
   };
   const file = parseSource(source);
+  const notes = unusedReleaseNotes(file, overrides, settings);
   return {
     ...(code === null ? {} : { code }),
-    options: { scenario: resolveScenario(file, seed, overrides, [], variant), seed, variant },
+    options: { scenario: resolveScenario(file, seed, overrides, notes, variant), seed, variant },
     overrides,
     source: file.value,
     commands: (fingerprint) => trialCommands({ ...name, fingerprint }, null),

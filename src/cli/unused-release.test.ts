@@ -1,0 +1,30 @@
+import { expect, test } from "vitest";
+import { resolveScenario } from "../scenario/scenario.ts";
+import { parseScenarioFile } from "../scenario/scenario-file.ts";
+import { unusedFeatureLevels } from "../trial/feature-levels.ts";
+import { forRealCode } from "./real-option.ts";
+import { readSettingsOptions, type SettingsOptions } from "./settings-option.ts";
+import { unusedReleaseNotes } from "./unused-release.ts";
+
+test.each<[string, SettingsOptions, RegExp]>([
+  ["kafka: 3.9", {}, /^kafka: 3.9 from a.yaml is not used: .* unless you pass --kafka$/],
+  ["kafka: 3.9", { kafka: "4.1" }, /^$/],
+  ["kafka: 3.9", { mode: "zookeeper" }, /^$/],
+  ["mode: zookeeper", {}, /^mode: zookeeper from a.yaml is not used/],
+  ["", { set: ["kafka=4.1"] }, /^kafka: 4.1 from --set is not used/],
+  ["", { set: ["transaction.version=0"] }, /^transaction.version=0 only selects .* 2$/],
+  ["", { set: ["transaction.version=2"] }, /^$/],
+  ["", { set: ["group.version=0"] }, /^group.version=0 is not used/],
+])("--real says what it does not use of %j with %j", (line, given, expected) => {
+  const file = parseScenarioFile(
+    `name: a\ndescription: a\ntopics: [{ name: orders }]\n${line}`,
+    "a.yaml",
+  );
+  const options = forRealCode(given);
+  const { overrides } = readSettingsOptions(options, ".");
+  const warnings = [
+    ...unusedReleaseNotes(file, overrides, options).map(({ warning }) => warning),
+    ...unusedFeatureLevels(resolveScenario(file, "1", overrides), options.kafka),
+  ];
+  expect(warnings.join("\n")).toMatch(expected);
+});
