@@ -145,13 +145,14 @@ faults:
       - { clog: b3, peers: brokers, at: 5500ms, for: 2s }
     - []
     - []
-  with: danger
+  # This name also seeds the choice. With it, seeds 1 to 30 play every entry.
+  with: trouble
 # The sequences above get mostly network faults on top. Once too many replicas have failed, Kafka
 # guarantees little, and a bug would be excused. For the same reason, no disk lies and no clock is set back.
 nemesis:
   clients: true
   intensity: low
-  reactive: { pick: [true, true, true, true, true, true, true, true, true, true, eager], with: danger }
+  reactive: { pick: [true, true, true, true, true, true, true, true, true, true, eager], with: trouble }
   kinds:
     pick:
       - &network [clog, latency, loss, reset, delay-messages, slow-disk]
@@ -165,7 +166,7 @@ nemesis:
       - *network
       - [kill, stop, power-off, pause, partition, clog, reset, delay-messages, slow-disk]
       - [kill, stop, pause, fast-restart, partition, clog, latency, reset, delay-messages]
-    with: danger
+    with: trouble
 maintenance:
   operations: [1, 2]
   # Rebuilding followers mostly finds the known bug former-replica-eligible.

@@ -20,3 +20,21 @@ it("a transactions trial ends with a write from an old producer epoch", () => {
   };
   expect(["1", "2", "3", "4", "5", "6"].filter(isFenced).length).toBeGreaterThanOrEqual(3);
 });
+
+it("seeds 1 to 30 play every fault sequence", () => {
+  const drawn = Array.from({ length: 30 }, (_, i) => resolveScenario(file, `${i + 1}`).drawn);
+  const played = drawn.flat().flatMap(({ path, value }) => (path === "faults" ? [value] : []));
+  expect(played).toEqual(expect.arrayContaining((file.value["faults"] as { pick: [] }).pick));
+});
+
+it("a quorum trial removes and adds a voter before its first fault", () => {
+  const scenario = resolveScenario(file, "1", [{ key: "focus", value: "quorum" }]);
+  const ended: { at: number; text: string }[] = [];
+  const onWorld = ({ world }) =>
+    world.observers.on("AdminEnded", ({ operation, error }, _node, at) => {
+      if (error === null) ended.push({ at, text: operation });
+    });
+  const { plan } = runTrial({ scenario, seed: "1", onWorld });
+  const calm = ended.filter(({ at }) => plan.faults.every((fault) => at < fault.at));
+  expect(calm.map(({ text }) => text).join()).toMatch(/^remove .*voter.*,add .*voter/);
+});

@@ -50,6 +50,15 @@ function replaceVoter(trial: Draft): void {
   trial.operate(1_800, { "add-voter": voter });
 }
 
+/** Changes the voters before the first fault, so that nothing excuses a change that fails. */
+function changeVotersFirst(trial: Draft): void {
+  trial.config["kraft.version"] = 1;
+  const voter = `ctl${trial.random.between(1, trial.servers)}`;
+  trial.operate(100, { "remove-voter": voter });
+  trial.operate(1_500, { "add-voter": voter });
+  trial.start = 4_000;
+}
+
 /** The client's next process, or the transaction's timeout, raises the epoch while the write is under way. */
 function writeLate(trial: Draft): void {
   const client = "streams" in trial.workloads ? "s1" : "t1";
@@ -64,10 +73,10 @@ export function forRealKafka(name: FocusName, focus: Focus): Focus {
     finales: FINALES[name] ?? [],
     prepare(trial) {
       const situations = focus.prepare(trial);
-      // All other trials have static voters.
-      if (name === "quorum") trial.config["kraft.version"] = 1;
       delete trial.cluster["combined"];
       trial.servers = Math.min(trial.servers, 3);
+      // All other trials have static voters.
+      if (name === "quorum") changeVotersFirst(trial);
       for (const key of Object.keys(trial.config)) {
         if (MODEL_SETTINGS.test(key)) delete trial.config[key];
       }
