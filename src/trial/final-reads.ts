@@ -4,6 +4,7 @@ import type { Applications } from "../apps/host/applications.ts";
 import { every } from "../cluster/convergence.ts";
 import type { Liveness } from "../cluster/liveness.ts";
 import type { ConsumerRecord, TopicPartition } from "../model/clients/api.ts";
+import { clusterFacts } from "../scenario/facts.ts";
 import { SECOND, type SimNode, type World } from "../sim/index.ts";
 import { addFinalReader, type ClientParts } from "./clients.ts";
 import type { Members } from "./group-liveness.ts";
@@ -12,8 +13,24 @@ import { finishStreams } from "./streams.ts";
 /** How long to wait without progress. A log with small segments needs many fetches. */
 const PATIENCE = 120 * SECOND;
 
+/**
+ * Returns the partitions that can never have a leader again. They have no ISR, no eligible replica and no
+ * last known leader, and the scenario has no unclean election.
+ */
+export function unelectable({
+  cluster,
+  scenario,
+}: Pick<ClientParts, "cluster" | "scenario">): TopicPartition[] {
+  const offline = [...cluster.view.topics.values()]
+    .flat()
+    .filter(({ state }) => state?.isr.length === 0 && state.eligible === undefined);
+  const facts = clusterFacts(scenario);
+  return [facts, ...facts.topics].some((one) => one.uncleanLeaderElection) ? [] : offline;
+}
+
 export class FinalReads {
   readonly reader: SimNode;
+  readonly #parts: ClientParts;
   readonly #liveness: Liveness;
   readonly #applications: Applications;
   /** Group members keep running until the final reads start. */
@@ -33,6 +50,7 @@ export class FinalReads {
     liveness: Liveness,
     applications: Applications,
   ) {
+    this.#parts = parts;
     this.#liveness = liveness;
     this.#applications = applications;
     this.#members = parts.members;
@@ -56,7 +74,14 @@ export class FinalReads {
     this.#begun = true;
     this.#partitions.push(...this.#liveness.partitions());
     if (this.#partitions.length > 0) world.start(this.reader);
-    const isDone = () => isStopped() || this.complete;
+    // On real Kafka, waiting for these would cost as much as several trials.
+    const offline = this.#parts.cluster.real === undefined ? [] : unelectable(this.#parts);
+    const awaited = this.#partitions.filter(
+      (one) =>
+        !offline.some(({ topic, partition }) => topic === one.topic && partition === one.partition),
+    );
+    const isDone = () =>
+      isStopped() || awaited.every((one) => this.hasRead(one.topic, one.partition));
     let before: number;
     do {
       before = this.#position();
