@@ -1,5 +1,6 @@
 /** What must be true of a producer's batches. These hold whatever the brokers respond. */
-import type { ProcessContext } from "../../../sim/index.ts";
+import { isRetriable } from "../../../protocol/errors.ts";
+import type { Micros, ProcessContext } from "../../../sim/index.ts";
 import type { ProducerBatch } from "./partition-queue.ts";
 
 /** A record has been added to a batch that existed already. */
@@ -43,6 +44,12 @@ export function assertMaySend(
   const { inFlight, sequenced } = batch.partition;
   context.assert(!batch.done, "a batch is not sent after its outcome has been reported");
   context.assert(!batch.inFlight, "a batch is in one request at a time");
+  context.assert(
+    context.now() >= batch.retryAt ||
+      batch.isSplit ||
+      batch.partition.metadata.leaderEpoch > batch.leaderEpoch,
+    "a retry waits for its backoff unless the leader has changed",
+  );
   context.assert(
     batch.records.length === batch.completions.length,
     "each record has one outcome to report",
@@ -88,5 +95,59 @@ export function assertSplit(
   context.assert(
     batch.baseSequence < 0 || parts.at(-1)?.lastSequence === batch.lastSequence,
     "a split keeps the batch's sequences",
+  );
+}
+
+/** A new batch needs `wanted` bytes while `used` of `buffer.memory` are taken [PRD-1]. */
+export function assertMemoryGranted(
+  context: ProcessContext,
+  used: number,
+  wanted: number,
+  bufferMemory: number,
+  isGranted: boolean,
+): void {
+  context.assert(
+    isGranted === (used === 0 || wanted <= bufferMemory - used),
+    "a send waits for memory exactly if buffer.memory is used up",
+  );
+}
+
+export function assertRequestSize(
+  context: ProcessContext,
+  batches: readonly ProducerBatch[],
+  limit: number,
+): void {
+  context.assert(
+    batches.length === 1 || batches.reduce((sum, one) => sum + one.sizeInBytes, 0) <= limit,
+    "a request with several batches fits in max.request.size",
+  );
+}
+
+/** A batch is about to fail. `errorCode` is null if it has expired [PRD-7, PRD-9]. */
+export function assertMayFail(
+  context: ProcessContext,
+  batch: ProducerBatch,
+  errorCode: number | null,
+  retries: number,
+  deliveryTimeout: Micros,
+): void {
+  const isFinal = errorCode !== null && (!isRetriable(errorCode) || batch.attempts >= retries);
+  context.assert(
+    isFinal || context.now() - batch.createdAt >= deliveryTimeout,
+    "a batch that can be retried fails only after delivery.timeout.ms",
+  );
+}
+
+export function assertFlushed(context: ProcessContext, batches: readonly ProducerBatch[]): void {
+  context.assert(
+    batches.every(({ done }) => done),
+    "a flush waits for every earlier batch",
+  );
+}
+
+export function assertClosed(context: ProcessContext, incomplete: readonly ProducerBatch[]): void {
+  context.assert(
+    incomplete.length === 0,
+    "a closed producer has reported the outcome of every batch",
   );
 }

@@ -27,6 +27,7 @@ import {
 import type { ProducerConfig } from "../config.ts";
 import { ClientErrorCode } from "../errors.ts";
 import type { TopicMetadata } from "../network/metadata.ts";
+import { assertClosed, assertFlushed } from "./assertions.ts";
 import type { ReplacedInProducer } from "./decisions.ts";
 import { PRODUCER } from "./decisions.ts";
 import { type Partitioner, partitionForKey } from "./partitioners.ts";
@@ -153,7 +154,8 @@ class KafkaProducer<K, V> implements Producer<K, V> {
   *flush(): Flow<void> {
     this.#sender.beginFlush();
     const waits: Completion<unknown>[] = this.#blocked.map((blocked) => blocked.completion);
-    for (const batch of this.#accumulator.incomplete) {
+    const batches = [...this.#accumulator.incomplete];
+    for (const batch of batches) {
       for (const completion of batch.completions) waits.push(completion);
     }
     for (const completion of waits) {
@@ -162,6 +164,7 @@ class KafkaProducer<K, V> implements Producer<K, V> {
       completion.onSettled(() => settled.resolve());
       yield* settled.wait();
     }
+    assertFlushed(this.#context, batches);
     this.#sender.endFlush();
   }
 
@@ -274,6 +277,7 @@ class KafkaProducer<K, V> implements Producer<K, V> {
     }
     this.#noteUnblocked();
     this.#sender.close();
+    assertClosed(this.#context, this.#accumulator.incomplete);
   }
 
   /**

@@ -11,7 +11,7 @@ import { KafkaClientError, type RecordMetadata } from "../api.ts";
 import type { PartitionMetadata } from "../network/metadata.ts";
 import { observe } from "../observe.ts";
 import type { BatchEnded } from "../steps.ts";
-import { assertAppended, assertSplit } from "./assertions.ts";
+import { assertAppended, assertMemoryGranted, assertSplit } from "./assertions.ts";
 import { PartitionQueue, ProducerBatch, remove } from "./partition-queue.ts";
 import { StickyPartition } from "./partitioners.ts";
 
@@ -94,9 +94,11 @@ export class RecordAccumulator {
     const { batchSize, bufferMemory } = this.#options;
     const memory = Math.max(batchSize, recordSize(record.key, record.value));
     if (this.#memoryUsed + memory > bufferMemory && this.#memoryUsed > 0) {
+      assertMemoryGranted(this.#context, this.#memoryUsed, memory, bufferMemory, false);
       this.exhausted = true;
       return "full";
     }
+    assertMemoryGranted(this.#context, this.#memoryUsed, memory, bufferMemory, true);
     this.#memoryUsed += memory;
     const now = this.#context.now();
     const batch = new ProducerBatch(queue, batchSize, memory, now, record, completion);

@@ -14,7 +14,13 @@ import { ExponentialBackoff } from "../network/backoff.ts";
 import { MetadataUpdater } from "../network/metadata-updater.ts";
 import { NetworkClient, type NetworkUser } from "../network/network-client.ts";
 import type { BatchSent, LeaderHintTaken } from "../steps.ts";
-import { assertMayRetry, assertMaySend, assertMaySettle } from "./assertions.ts";
+import {
+  assertMayFail,
+  assertMayRetry,
+  assertMaySend,
+  assertMaySettle,
+  assertRequestSize,
+} from "./assertions.ts";
 import type { ProducerDecisions } from "./decisions.ts";
 import { IdentityRequest } from "./identity-request.ts";
 import { type PartitionQueue, type ProducerBatch, remove } from "./partition-queue.ts";
@@ -281,6 +287,7 @@ export class Sender implements NetworkUser, ResponseListener<"Produce"> {
     }
     this.#drainStart.set(leader, last);
     if (batches === null) return false;
+    assertRequestSize(this.#context, batches, this.#maxRequestSize);
     this.#send(leader, batches);
     return true;
   }
@@ -367,6 +374,7 @@ export class Sender implements NetworkUser, ResponseListener<"Produce"> {
     if (errorCode === ErrorCode.MESSAGE_TOO_LARGE && batch.records.length > 1) this.#split(batch);
     else if (this.#mayRetry(batch, errorCode, response)) this.#requeue(batch);
     else {
+      assertMayFail(this.#context, batch, errorCode, this.#retries, this.#deliveryTimeout);
       this.#identity?.rejected(batch, errorCode, batch.attempts < this.#retries);
       batch.assumedAbsent = this.#decisions.assumesNotWritten();
       const name = errorName(errorCode);
@@ -437,6 +445,7 @@ export class Sender implements NetworkUser, ResponseListener<"Produce"> {
     }
     const now = this.#context.now();
     for (const batch of this.#accumulator.takeExpired(now, this.#deliveryTimeout)) {
+      assertMayFail(this.#context, batch, null, this.#retries, this.#deliveryTimeout);
       this.#identity?.expired(batch);
       batch.assumedAbsent = this.#decisions.assumesNotWritten();
       this.#accumulator.fail(batch, ClientErrorCode.TIMEOUT, "delivery.timeout.ms passed");

@@ -2,8 +2,11 @@
  * What must be true of each transition that a transaction coordinator writes. `Transaction` itself
  * asserts which states may follow each other.
  */
+import { ErrorCode } from "../../../../protocol/errors.ts";
+import type { EndTxnRequest } from "../../../../protocol/messages/transactions.ts";
 import { raisesEpochs } from "../../../../protocol/transaction-version.ts";
 import type { ProcessContext } from "../../../../sim/index.ts";
+import type { EndOutcome } from "./end-request.ts";
 import { isExhausted, type Transaction, type TransactionRecord } from "./transaction-state.ts";
 
 export function assertMayWrite(
@@ -85,5 +88,66 @@ export function assertMayWriteMarkers(
   context.assert(
     transaction.pending === (committed ? "CompleteCommit" : "CompleteAbort"),
     "no other transition starts while markers are written",
+  );
+}
+
+/** Most errors of EndTxn are fatal, so the current producer and its retries must not get one [TXN-20]. */
+export function assertEndOutcome(
+  context: ProcessContext,
+  { current, pending }: Transaction,
+  { producerId, producerEpoch, committed, transactionVersion }: EndTxnRequest,
+  outcome: EndOutcome,
+): void {
+  const behind = current.producerId === producerId ? current.producerEpoch - producerEpoch : null;
+  const bump = raisesEpochs(transactionVersion) ? 1 : 0;
+  const isDecided = current.state.startsWith("Prepare");
+  const mayEnd =
+    behind === 0 && (current.state === "Ongoing" || (bump > 0 && !committed && !isDecided));
+  const isRetry = behind === bump && current.state.endsWith(committed ? "Commit" : "Abort");
+  if (!mayEnd && !isRetry) {
+    context.assert(outcome !== "end", "only the current producer ends a transaction");
+    context.assert(
+      outcome !== ErrorCode.NONE || isExhausted(producerEpoch),
+      "EndTxn succeeds without a write only if it is a retry",
+    );
+  } else if (pending !== null || isDecided) {
+    context.assert(
+      outcome === ErrorCode.CONCURRENT_TRANSACTIONS,
+      "a valid EndTxn waits for the transition in progress",
+    );
+  } else context.assert(outcome === (mayEnd ? "end" : ErrorCode.NONE), "a valid EndTxn succeeds");
+}
+
+/** `held` is the epoch that the producer sent, and `next` is its new identity or an error [TXN-11]. */
+export function assertInitialized(
+  context: ProcessContext,
+  current: TransactionRecord,
+  held: number | undefined,
+  next: Pick<TransactionRecord, "producerEpoch" | "lastProducerEpoch"> | number,
+): void {
+  const isOwner = held === undefined || held === current.producerEpoch || current.producerEpoch < 0;
+  context.assert(
+    (next === ErrorCode.PRODUCER_FENCED) === (!isOwner && held !== current.lastProducerEpoch),
+    "InitProducerId fences exactly the epochs other than the current one and that of a retry",
+  );
+  if (typeof next === "number") return;
+  context.assert(
+    isOwner === (next.producerEpoch !== current.producerEpoch),
+    "InitProducerId changes the epoch unless it is a retry",
+  );
+  context.assert(
+    current.producerEpoch < 0 || next.lastProducerEpoch === (held ?? -1),
+    "only the producer that asked for an epoch can repeat its request",
+  );
+}
+
+export function assertMayExpire(
+  context: ProcessContext,
+  { current }: Transaction,
+  expirationMs: number,
+): void {
+  context.assert(
+    context.wallMillis() - current.lastUpdateTimestamp >= expirationMs,
+    "a transactional ID expires only after transactional.id.expiration.ms",
   );
 }

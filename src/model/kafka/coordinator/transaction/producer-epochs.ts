@@ -8,6 +8,7 @@ import type {
   InitProducerIdRequest,
   InitProducerIdResponse,
 } from "../../../../protocol/messages/transactions.ts";
+import { assertInitialized } from "./assertions.ts";
 import type { TransactionEnding } from "./transaction-ending.ts";
 import type { TransactionLog } from "./transaction-log.ts";
 import {
@@ -108,6 +109,7 @@ export class ProducerEpochs {
     respond: Respond,
   ): void {
     const identity = this.#next(transaction.current, expected);
+    assertInitialized(this.#parts.context, transaction.current, expected?.producerEpoch, identity);
     if (typeof identity === "number") {
       respond(rejection(identity));
       return;

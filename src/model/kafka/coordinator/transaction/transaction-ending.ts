@@ -6,7 +6,7 @@
 import { ErrorCode } from "../../../../protocol/errors.ts";
 import type { EndTxnRequest, EndTxnResponse } from "../../../../protocol/messages/transactions.ts";
 import { raisesEpochs } from "../../../../protocol/transaction-version.ts";
-import { assertMayFence } from "./assertions.ts";
+import { assertEndOutcome, assertMayFence } from "./assertions.ts";
 import { outcomeOfEnd } from "./end-request.ts";
 import type { MarkerSender } from "./marker-sender.ts";
 import type { TransactionLog } from "./transaction-log.ts";
@@ -71,6 +71,7 @@ export class TransactionEnding {
     else {
       const fenced = this.#parts.decisions.errorOfFencedEnd();
       const outcome = outcomeOfEnd(transaction, request, fenced);
+      assertEndOutcome(this.#parts.context, transaction, request, outcome);
       if (outcome !== "end") reported(outcome, transaction.current);
       else this.#decide(home, transaction, { committed, transactionVersion }, reported);
     }

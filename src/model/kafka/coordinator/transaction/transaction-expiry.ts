@@ -4,6 +4,7 @@ import { ErrorCode } from "../../../../protocol/errors.ts";
 import type { Timer } from "../../../../sim/index.ts";
 import type { TransactionsScanned } from "../../duty-steps.ts";
 import type { TransactionTimeoutChecked } from "../steps.ts";
+import { assertMayExpire } from "./assertions.ts";
 import type { TransactionEnding } from "./transaction-ending.ts";
 import type { TransactionLog } from "./transaction-log.ts";
 import type { Transaction } from "./transaction-state.ts";
@@ -83,6 +84,7 @@ export class TransactionExpiry {
       if (!transaction.is("Empty", "CompleteCommit", "CompleteAbort")) continue;
       const { lastUpdateTimestamp } = transaction.current;
       if (transaction.pending !== null || lastUpdateTimestamp + expiration > now) continue;
+      assertMayExpire(this.#parts.context, transaction, expiration);
       this.#remove(home, transaction);
     }
     this.#armExpiry();
