@@ -4,6 +4,7 @@ import type { ResponseOverdue } from "./clients/observations.ts";
 import type { ClientStep } from "./clients/steps.ts";
 import type { ControllerStep } from "./kafka/controller/steps.ts";
 import type { AssignmentReceived, AssignmentSkipped } from "./kafka/coordinator/observations.ts";
+import type { GroupRequestAnswered } from "./kafka/coordinator/request-steps.ts";
 import type { CoordinatorStep } from "./kafka/coordinator/steps.ts";
 import type { DutyStep } from "./kafka/duty-steps.ts";
 import type { QuorumStep } from "./kafka/quorum/steps.ts";
@@ -18,6 +19,7 @@ export type KnownStep =
   | ControllerStep
   | CoordinatorStep
   | DutyStep
+  | GroupRequestAnswered
   | PartitionStep
   | QuorumStep
   | ResponseOverdue

@@ -24,6 +24,13 @@ export interface CommitOffsetChosen {
   readonly position: number;
 }
 
+/** A member on the consumer protocol starts to give up partitions, before its last commit. */
+export interface RevocationBegan {
+  readonly kind: "RevocationBegan";
+  readonly consumer: string;
+  readonly partitions: readonly { readonly topic: string; readonly partition: number }[];
+}
+
 /** The leader of a stable classic group found new metadata in `poll`. */
 export interface PartitionCountsReviewed {
   readonly kind: "PartitionCountsReviewed";
@@ -93,6 +100,7 @@ export interface MemberHeartbeatTried {
 export type ClientStep =
   | MemberHeartbeatAccepted
   | MemberHeartbeatTried
+  | RevocationBegan
   | BatchSent
   | BatchEnded
   | PositionValidated

@@ -43,7 +43,7 @@ export const CONSUMER_GROUPS_VARIANTS = {
     description:
       "A member in the current epoch never gets the partitions that others release later",
     source: "KIP-848 [CGP-13]",
-    caughtBy: ["Convergence"],
+    caughtBy: ["Convergence", "GroupRequestsApplied"],
     tier: 1,
     needs: [],
     concerns: "consumer protocol",

@@ -76,7 +76,7 @@ export const GROUPS_VARIANTS = {
     description:
       "A partition is assigned to its new owner in the same rebalance that revokes it from the old one",
     source: "KAFKA-13406, KAFKA-14639 [GRP-73]",
-    caughtBy: ["OneOwnerPerPartition"],
+    caughtBy: ["OneOwnerPerPartition", "AssignmentsValid"],
     tier: 1,
     needs: ["kill"],
     replaces: {
@@ -89,7 +89,7 @@ export const GROUPS_VARIANTS = {
   "ranges-overlap": {
     description: "The range assignor ignores the extra partitions of earlier members",
     source: "[GRP-70]",
-    caughtBy: ["OneOwnerPerPartition"],
+    caughtBy: ["OneOwnerPerPartition", "AssignmentsValid"],
     tier: 1,
     needs: [],
     replaces: {

@@ -4,9 +4,11 @@ import type {
   OffsetInEffect,
 } from "../../../model/kafka/coordinator/steps.ts";
 import type { OFFSETS_TOPIC as OffsetsTopic } from "../../../model/protocol/internal-topics.ts";
+import { ErrorCode } from "../../../protocol/errors.ts";
 import type { ObservationOf } from "../../../sim/index.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import { commits, markerAfter } from "../transactions.ts";
+import { responseProblem } from "./group-responses.ts";
 import { evaluate, replicaOf, replicaRule, stepRule } from "./step-rule.ts";
 
 type ClassicGroupKind = "RebalanceBegan" | "GenerationBegan" | "GroupAssigned" | "MemberRemoved";
@@ -17,24 +19,25 @@ export const GROUP_COORDINATOR_STEPS = {
   guarantees: {
     GroupRequestsFenced: {
       ...stepRule(
-        "A group coordinator accepts heartbeats, assignments and commits only from current members, in the current generation, for groups that it has loaded.",
+        "A group coordinator accepts heartbeats, assignments and commits only from current members, in the current generation, for groups that it has loaded, and fences no valid request.",
         "[GRP-40], [GRP-45], [GRP-50], [TXN-67], KIP-447",
       ),
       modelOnly:
-        "for removed members, future generations, unfinished rebalances and groups that are not loaded",
+        "for removed members, future generations, unfinished rebalances, groups that are not loaded and requests that are rejected",
     },
     OffsetsWaitForCommitMarker: {
       ...stepRule(
-        "An offset that was committed in a transaction takes effect only after the commit marker, and the partition has no stable offset until then.",
+        "An offset that was committed in a transaction takes effect with the commit marker, and the partition has no stable offset until then.",
         "[TXN-25], [TXN-62]",
       ),
-      modelOnly: "that the offset of an open or aborted transaction does not take effect",
+      modelOnly: "that an offset takes effect exactly if its transaction has committed",
     },
   },
   watch(context) {
     watchRequests(context);
     watchTransactionalOffsets(context);
     watchStableOffsets(context);
+    watchAcknowledgedOffsets(context);
   },
 } satisfies Invariants;
 
@@ -95,6 +98,10 @@ function watchRequests({ observers, check }: CheckContext): void {
     group.phase = "stable";
   });
   update("MemberRemoved", (group, { member }) => void group.removed.add(member.memberId));
+  observers.onStep("GroupRequestAnswered", (step, _node, at) => {
+    const problem = responseProblem(step);
+    evaluate(rule, at, problem && `${step.group}: broker ${step.broker} ${problem}`);
+  });
   observers.onStep("StaticMemberRestored", (step, node) => {
     groupOf(node, step)?.removed.delete(step.memberId);
   });
@@ -156,4 +163,44 @@ function watchTransactionalOffsets({ observers, kafka, check }: CheckContext): v
   observers.on("OffsetsServed", inspect);
   observers.on("OffsetsCommittedByTransaction", inspect);
   observers.onStep("OffsetInEffect", inspect);
+}
+
+/** A commit marker applies the last TxnOffsetCommit request before it, if that one succeeded. */
+function watchAcknowledgedOffsets({ observers, check }: CheckContext): void {
+  const rule = check("OffsetsWaitForCommitMarker");
+  /** By node and producer ID. `due` names the acknowledged partitions that have not taken effect. */
+  const open = new Map<string, { home: number; request: object; due: Set<string> }>();
+  // Pending offsets go with their group.
+  observers.on("BrokerStarting", () => open.clear());
+  observers.on("CoordinatorUnloaded", () => open.clear());
+  observers.onStep("GroupRequestAnswered", (step, node) => {
+    if (step.api !== "TxnOffsetCommit") return;
+    const key = `${node} ${step.body.producerId}`;
+    const last = open.get(key);
+    if (last?.request !== step.body || step.after === null) return void open.delete(key);
+    for (const { name, partitions } of step.response.topics) {
+      for (const { partitionIndex, errorCode } of partitions) {
+        if (errorCode === ErrorCode.NONE)
+          last.due.add(`${name}-${partitionIndex} for ${step.group}`);
+      }
+    }
+  });
+  observers.onStep("RequestHandled", ({ frame }) => {
+    // A classic join can replace an empty consumer group.
+    if (frame.api === "DeleteGroups" || frame.api === "JoinGroup") open.clear();
+  });
+  observers.on("OffsetsCommittedByTransaction", (o, node) => {
+    open.get(`${node} ${o.producerId}`)?.due.delete(`${o.topic}-${o.partition} for ${o.group}`);
+  });
+  observers.onStep("PendingOffsetsStep", (step, node, at) => {
+    const { producerId } = "request" in step ? step.request : step.marker;
+    const key = `${node} ${producerId}`;
+    if ("request" in step) return void open.set(key, { ...step, due: new Set() });
+    const last = open.get(key);
+    if (last?.home !== step.home) return;
+    open.delete(key);
+    const [lost] = step.marker.committed ? last.due : [];
+    const problem = `producer ${producerId} committed its transaction, but its acknowledged offset of ${lost} did not take effect`;
+    evaluate(rule, at, lost === undefined ? null : problem);
+  });
 }

@@ -5,6 +5,7 @@
 
 import { DUTIES } from "../duties/index.ts";
 import type { Invariants } from "../invariant.ts";
+import { ASSIGNMENT_STEPS } from "./assignments.ts";
 import { BROKER_EPOCH_STEPS } from "./broker-epochs.ts";
 import { CLIENT_METADATA_STEPS } from "./client-metadata.ts";
 import { CONSUMER_STEPS } from "./consumer.ts";
@@ -12,6 +13,7 @@ import { CONTROL_FENCING_STEPS } from "./control-fencing.ts";
 import { COORDINATOR_LOG_STEPS } from "./coordinator-logs.ts";
 import { FOLLOWER_STEPS } from "./follower.ts";
 import { GROUP_COORDINATOR_STEPS } from "./group-coordinator.ts";
+import { GROUP_EFFECT_STEPS } from "./group-effects.ts";
 import { ISR_UPKEEP_STEPS } from "./isr-upkeep.ts";
 import { LEADER_STEPS } from "./leader.ts";
 import { LOG_RECOVERY } from "./log-recovery.ts";
@@ -44,6 +46,8 @@ export const STEP_RULES = [
   QUORUM_CONTROLLER_STEPS,
   BROKER_EPOCH_STEPS,
   GROUP_COORDINATOR_STEPS,
+  GROUP_EFFECT_STEPS,
+  ASSIGNMENT_STEPS,
   COORDINATOR_LOG_STEPS,
   TRANSACTION_COORDINATOR_STEPS,
   TRANSACTION_TIMEOUT_STEPS,

@@ -4,9 +4,17 @@
  */
 import type { ProcessContext } from "../../../sim/index.ts";
 import type { PartitionKey } from "../../protocol/partition-keys.ts";
-import { type ConsumerGroup, type CurrentAssignment, isTaken } from "./consumer/consumer-group.ts";
+import type { BrokerConfig } from "../config.ts";
+import {
+  type ConsumerGroup,
+  type CurrentAssignment,
+  isTaken,
+  subscribedTopics,
+} from "./consumer/consumer-group.ts";
 import type { Group } from "./group.ts";
 import type { Member } from "./group-member.ts";
+import type { OffsetsRemoved } from "./observations.ts";
+import type { OffsetEntry } from "./offset-entry.ts";
 
 // --- classic groups -------------------------------------------------------------------------------
 
@@ -74,6 +82,39 @@ export function assertMemberAccepted(
   );
 }
 
+// --- offsets --------------------------------------------------------------------------------------
+
+export function assertApplied(context: ProcessContext, group: Group, entry: OffsetEntry): void {
+  const current = group.offsets.get(entry.topic, entry.partition);
+  context.assert(
+    current !== null && current.appendedAt >= entry.appendedAt,
+    "only a later commit hides a transaction's offset",
+  );
+}
+
+/** An offset has expired, or an operator has deleted it [GRP-54, GRP-55]. */
+export function assertMayRemove(
+  { context, config }: { readonly context: ProcessContext; readonly config: BrokerConfig },
+  group: Group,
+  { topic, committed }: OffsetEntry,
+  reason: OffsetsRemoved["reason"],
+): void {
+  if (reason === "topic deleted") return;
+  const { consumer, members, protocolType, stateSince } = group;
+  const isRead =
+    consumer === null
+      ? members.size > 0 && protocolType !== null && group.subscribedTopics?.has(topic) !== false
+      : subscribedTopics(consumer).has(topic);
+  context.assert(!isRead, "a group keeps the offsets of the topics that it subscribes to");
+  const emptySince =
+    consumer === null && protocolType !== null && group.is("Empty") ? stateSince : null;
+  const ageMs = context.wallMillis() - (emptySince ?? committed.commitTimestamp);
+  context.assert(
+    reason === "deleted" || ageMs >= config["offsets.retention.minutes"] * 60_000,
+    "an offset expires only after offsets.retention.minutes",
+  );
+}
+
 // --- consumer groups (KIP-848) --------------------------------------------------------------------
 
 /** A member moves from `before` to `after`. `group` is the state before that. */
@@ -132,5 +173,20 @@ export function assertMembersRemoved(
   context.assert(
     members.every(({ memberId: id }) => !after.members.has(id) && !after.targets.has(id)),
     "a removed member keeps neither partitions nor a target",
+  );
+}
+
+/** Members have left, and `group` is what remains [CGP-60]. */
+export function assertDowngrade(
+  { context, config }: { readonly context: ProcessContext; readonly config: BrokerConfig },
+  { members }: ConsumerGroup,
+  isDowngraded: boolean,
+): void {
+  const classic = [...members.values()].filter(({ metadata }) => metadata.classic !== null).length;
+  const isAllowed = /^(downgrade|bidirectional)$/i.test(config["group.consumer.migration.policy"]);
+  const fits = classic > 0 && classic <= config["group.max.size"];
+  context.assert(
+    isDowngraded === (isAllowed && fits && classic === members.size),
+    "a group is downgraded exactly if only classic members remain and the settings allow it",
   );
 }

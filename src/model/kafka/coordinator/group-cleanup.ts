@@ -9,6 +9,7 @@ import type {
 } from "../../../protocol/messages/groups.ts";
 import { MILLISECOND, type Timer } from "../../../sim/index.ts";
 import { CONSUMER_PROTOCOL } from "../../protocol/consumer-protocol.ts";
+import { assertMayRemove } from "./assertions.ts";
 import { groupTombstones, subscribedTopics as topicsOf } from "./consumer/consumer-group.ts";
 import { encodeRecord } from "./consumer/records.ts";
 import type { Group } from "./group.ts";
@@ -77,7 +78,9 @@ export class GroupCleanup {
   ): void {
     const { topic: log, context, decisions } = this.#parts;
     const removed = group.offsets.remove(which);
-    for (const { topic, partition, committed } of removed) {
+    for (const entry of removed) {
+      assertMayRemove(this.#parts, group, entry, reason);
+      const { topic, partition, committed } = entry;
       const { offset } = committed;
       this.#table.state(group, { kind: "OffsetsRemoved", topic, partition, offset, reason });
     }

@@ -39,6 +39,7 @@ import { OffsetRequests } from "./offset-requests.ts";
 import { OffsetsTopic } from "./offsets-topic.ts";
 import { PartitionLoader } from "./partition-loader.ts";
 import { Rebalances } from "./rebalances.ts";
+import { RequestSteps } from "./request-steps.ts";
 import { TransactionalCommits } from "./transactional-commits.ts";
 
 export interface GroupCoordinatorOptions {
@@ -64,6 +65,7 @@ export class GroupCoordinator {
   readonly #offsets: OffsetRequests;
   readonly #cleanup: GroupCleanup;
   readonly #loader: PartitionLoader;
+  readonly #steps: RequestSteps;
   readonly #transactions: TransactionalCommits;
 
   constructor(options: GroupCoordinatorOptions) {
@@ -84,7 +86,8 @@ export class GroupCoordinator {
     this.#offsets = new OffsetRequests(parts, this.#table, rebalances);
     this.#cleanup = new GroupCleanup(parts, this.#table);
     this.#loader = new PartitionLoader(parts, this.#table, rebalances, consumerGroups);
-    this.#transactions = new TransactionalCommits(parts, this.#table, replicas);
+    this.#steps = new RequestSteps(parts, this.#table);
+    this.#transactions = new TransactionalCommits(parts, this.#table, replicas, this.#steps);
   }
 
   // --- notifications from the broker -------------------------------------------------------------
@@ -103,6 +106,7 @@ export class GroupCoordinator {
 
   /** These topics were created, changed or deleted. */
   topicsChanged(names: readonly string[]): void {
+    this.#steps.topicsChanged();
     this.#consumerGroups.topicsChanged(names);
   }
 
@@ -144,8 +148,10 @@ export class GroupCoordinator {
 
   /** Responds immediately, or later if the request waits for other members or replication. */
   handle(frame: RequestFrame<GroupApi>, caller: Caller, respond: Respond): void {
-    const response = this.#respond(frame, caller, respond);
-    if (response !== null) respond(response);
+    this.#steps.around(frame, respond, (reply) => {
+      const response = this.#respond(frame, caller, reply);
+      if (response !== null) reply(response);
+    });
   }
 
   /** Returns null if the response is sent later through `respond`. */

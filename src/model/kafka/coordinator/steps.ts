@@ -1,7 +1,11 @@
 /** Steps of the group and transaction coordinators. See ../steps.ts. Types only. */
-import type { TopicPartitions } from "../../../protocol/messages/transactions.ts";
+import type {
+  TopicPartitions,
+  TxnOffsetCommitRequest,
+} from "../../../protocol/messages/transactions.ts";
 import type { Bytes } from "../../../protocol/records.ts";
 import type { Micros } from "../../../sim/index.ts";
+import type { AssignmentComputed } from "../../protocol/assignment-steps.ts";
 import type { ReplicaStep } from "../steps.ts";
 
 /** A member's request passed the group coordinator's checks. */
@@ -205,6 +209,12 @@ export interface StableOffsetStep extends Omit<OffsetInEffect, "kind" | "offset"
   readonly pendingAt: number | null;
 }
 
+/** A group coordinator starts on a verified TxnOffsetCommit request, or has applied a marker. */
+export type PendingOffsetsStep = { readonly kind: "PendingOffsetsStep"; readonly home: number } & (
+  | { readonly request: TxnOffsetCommitRequest }
+  | { readonly marker: { readonly producerId: number; readonly committed: boolean } }
+);
+
 /** A real group coordinator could not replay its partition, and serves none of its groups in this epoch. */
 export interface CoordinatorLoadFailed extends ReplicaStep {
   readonly kind: "CoordinatorLoadFailed";
@@ -244,6 +254,8 @@ export interface GroupConversionFailed {
 /** Every step of a group or transaction coordinator. */
 export type CoordinatorStep =
   | MemberRequestAccepted
+  | AssignmentComputed
+  | PendingOffsetsStep
   | GroupRequestServed
   | AssignmentStored
   | MemberEpochAssigned

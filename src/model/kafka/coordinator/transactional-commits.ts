@@ -10,12 +10,15 @@ import type {
 import { OFFSETS_TOPIC } from "../../protocol/internal-topics.ts";
 import type { Appender } from "../log/appender.ts";
 import type { ReplicaManager } from "../replica/replica-manager.ts";
+import { assertApplied } from "./assertions.ts";
 import { commitError } from "./consumer/commits.ts";
 import type { Group } from "./group.ts";
 import type { CoordinatorParts, GroupTable } from "./group-table.ts";
 import { memberError } from "./membership.ts";
 import { offsetKey, offsetValue } from "./offset-records.ts";
 import { type Accepted, accept, responseOf, unfit } from "./offset-requests.ts";
+import type { RequestSteps } from "./request-steps.ts";
+import type { PendingOffsetsStep } from "./steps.ts";
 
 type Respond = (response: TxnOffsetCommitResponse) => void;
 type Partition = TxnOffsetCommitRequest["topics"][number]["partitions"][number];
@@ -24,11 +27,18 @@ export class TransactionalCommits {
   readonly #parts: CoordinatorParts;
   readonly #table: GroupTable;
   readonly #replicas: ReplicaManager;
+  readonly #steps: RequestSteps;
 
-  constructor(parts: CoordinatorParts, table: GroupTable, replicas: ReplicaManager) {
+  constructor(
+    parts: CoordinatorParts,
+    table: GroupTable,
+    replicas: ReplicaManager,
+    steps: RequestSteps,
+  ) {
     this.#parts = parts;
     this.#table = table;
     this.#replicas = replicas;
+    this.#steps = steps;
   }
 
   commit(request: TxnOffsetCommitRequest, respond: Respond): void {
@@ -45,7 +55,11 @@ export class TransactionalCommits {
       if (typeof appender === "number") {
         const errorCode = this.#parts.decisions.errorOfCommit(appender);
         respond(responseOf(request, () => errorCode));
-      } else this.#verified(this.#successor(group), request, appender, respond);
+        return;
+      }
+      const current = this.#successor(group);
+      const handle = (reply: Respond) => this.#verified(current, request, appender, reply);
+      this.#steps.around({ api: "TxnOffsetCommit", body: request }, respond, handle, current);
     });
   }
 
@@ -61,6 +75,12 @@ export class TransactionalCommits {
     appender: Appender,
     respond: Respond,
   ): void {
+    const home = this.#parts.topic.partitionOf(group.id);
+    this.#parts.context.observeStep<PendingOffsetsStep>({
+      kind: "PendingOffsetsStep",
+      home,
+      request,
+    });
     const invalid = this.#invalid(group, request);
     const errors = new Map<Partition, number>();
     const accepted: Accepted[] = [];
@@ -140,6 +160,7 @@ export class TransactionalCommits {
       if (!this.#parts.decisions.countsAfterMarker(committed)) continue;
       for (const entry of offsets) {
         group.offsets.apply(entry);
+        assertApplied(this.#parts.context, group, entry);
         this.#table.state(group, {
           kind: "OffsetsCommittedByTransaction",
           producerId,
@@ -150,5 +171,11 @@ export class TransactionalCommits {
         });
       }
     }
+    const marker = { producerId, committed };
+    this.#parts.context.observeStep<PendingOffsetsStep>({
+      kind: "PendingOffsetsStep",
+      home: partition,
+      marker,
+    });
   }
 }

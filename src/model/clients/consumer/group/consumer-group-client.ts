@@ -12,6 +12,7 @@ import {
   topicIdIn,
 } from "../../../protocol/partition-keys.ts";
 import type { RebalanceListener, TopicPartition } from "../../api.ts";
+import type { RevocationBegan } from "../../steps.ts";
 import { Committer } from "./committer.ts";
 import { ConsumerHeartbeats } from "./consumer-heartbeats.ts";
 import { CoordinatorLink } from "./coordinator-link.ts";
@@ -142,7 +143,7 @@ export class ConsumerGroupClient {
   #begin(): Reconciliation | null {
     const { target, term } = this.#heartbeats;
     if (target === null || target === this.#reconciled) return null;
-    const { updater, subscription } = this.#parts;
+    const { network, updater, subscription, clientId: consumer } = this.#parts;
     for (const name of updater.metadata.topicNames()) {
       this.#names.set(wholeUuid(updater.metadata.topic(name)?.topicId ?? ""), name);
     }
@@ -158,7 +159,13 @@ export class ConsumerGroupClient {
       topic: this.#names.get(topicIdIn(key)) ?? "",
       partition: partitionIn(key),
     }));
-    for (const leaving of without(subscription.partitions, partitions)) {
+    const lost = without(subscription.partitions, partitions);
+    network.context.observeStep<RevocationBegan>({
+      kind: "RevocationBegan",
+      consumer,
+      partitions: lost,
+    });
+    for (const leaving of lost) {
       leaving.isRevoking = true;
       leaving.attend();
     }

@@ -19,6 +19,7 @@ import type { ConsumerConfig } from "../../config.ts";
 import type { MetadataUpdater } from "../../network/metadata-updater.ts";
 import type { JoinRequestEnded } from "../../steps.ts";
 import type { ConsumerDecisions } from "../decisions.ts";
+import { assignmentStep } from "./assignment-steps.ts";
 import type { GroupAssignment, GroupMember } from "./assignors.ts";
 import type { CoordinatorLink } from "./coordinator-link.ts";
 import type { MemberState } from "./member-state.ts";
@@ -83,6 +84,8 @@ export class JoinAttempt {
     const { context, link, state, config } = this.#parts;
     state.phase = "preparing";
     const requested = state.generation;
+    // A join without an ID can be fenced too, and that says nothing about an earlier ID.
+    if (requested.memberId === "") state.formerId = "";
     const rebalanceTimeoutMs = config["max.poll.interval.ms"];
     const body = {
       groupId: config["group.id"],
@@ -193,7 +196,9 @@ export class JoinAttempt {
     const members = response.members.map(({ memberId, groupInstanceId, metadata }): GroupMember => {
       return { memberId, groupInstanceId, subscription: decodeSubscription(metadata) };
     });
-    const assign = this.#parts.decisions.assignorOf(response.protocolName as StrategyName);
+    const { context, config, decisions } = this.#parts;
+    const strategy = response.protocolName as StrategyName;
+    const assign = decisions.assignorOf(strategy);
     let assignment: GroupAssignment;
     try {
       assignment = assign(counts, members);
@@ -203,6 +208,7 @@ export class JoinAttempt {
       this.#end(ErrorCode.UNKNOWN_SERVER_ERROR);
       return;
     }
+    context.observeStep(assignmentStep(config["group.id"], strategy, counts, members, assignment));
     const assignments = [...assignment].map(([memberId, partitions]) => {
       return { memberId, assignment: encodeAssignment(partitions) };
     });

@@ -35,7 +35,7 @@ export function encodeHeld({ partitions, generation }: Held): Bytes {
   return writer.int32(generation).bytes;
 }
 
-function decodeHeld(userData: Bytes | null): Held {
+export function decodeHeld(userData: Bytes | null): Held {
   if (userData === null) return { partitions: [], generation: -1 };
   const reader = new ByteReader(userData);
   const partitions = reader.array(() => {

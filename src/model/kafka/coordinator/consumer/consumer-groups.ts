@@ -7,6 +7,7 @@
 import { ErrorCode } from "../../../../protocol/errors.ts";
 import { MILLISECOND, type Timer } from "../../../../sim/index.ts";
 import { sameItems } from "../../../protocol/partition-keys.ts";
+import { assertDowngrade } from "../assertions.ts";
 import type { Group } from "../group.ts";
 import type { CoordinatorParts, GroupTable } from "../group-table.ts";
 import type { MemberRemoved, RebalanceReason } from "../observations.ts";
@@ -182,7 +183,9 @@ export class ConsumerGroups {
     }
     const cause = { reason: REMOVALS[why], client: first.metadata.clientId };
     change.remove(members, why, cause);
-    if (downgrades([...change.group.members.values()], this.#parts.config)) {
+    const isDowngraded = downgrades([...change.group.members.values()], this.#parts.config);
+    assertDowngrade(this.#parts, change.group, isDowngraded);
+    if (isDowngraded) {
       this.downgrade(change, cause, done);
       return;
     }

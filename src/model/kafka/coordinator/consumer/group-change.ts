@@ -8,6 +8,7 @@ import { type PartitionKey, sameItems, topicIdIn } from "../../../protocol/parti
 import { assertMembersRemoved, assertReconciled } from "../assertions.ts";
 import type { CoordinatorParts } from "../group-table.ts";
 import type { MemberRemoved, RebalanceReason } from "../observations.ts";
+import { reportTarget } from "./assignment-steps.ts";
 import { ASSIGNORS, assignorNames } from "./assignors.ts";
 import {
   assignmentRecord,
@@ -169,6 +170,7 @@ export class GroupChange {
       const old = group.targets.get(memberId);
       if (old === undefined || !sameItems(old, target)) this.write(targetRecord(memberId, target));
     }
+    reportTarget(this.#parts, this, this.assignor, subscribers, homogeneous);
     const value = { assignmentEpoch: group.epoch, assignmentTimestamp: now };
     this.write({ kind: "targetEpoch", name: "", value });
   }
