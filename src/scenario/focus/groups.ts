@@ -127,8 +127,9 @@ const RETENTION: Situations = {
 
 /** Whatever the situation, a member restarts while one kind of request is late or repeated. */
 function unsettle(trial: Draft): void {
-  const offset = trial.random.below(1_200);
-  const name = trial.pick(...MEMBERS, ...AUDITORS);
+  const offset = trial.random.between(300, 1_200);
+  // Each restart of c5 may convert its group to the other protocol.
+  const name = trial.pick(...MEMBERS, ...AUDITORS, "c5");
   const kind = trial.pick(
     "delay-messages",
     "duplicate-messages",
@@ -141,6 +142,16 @@ function unsettle(trial: Draft): void {
   };
   trial.fault(offset, { [kind]: "brokers", ...rule, times: 4, for: "1200ms" });
   trial.fault(offset + 50, { [trial.pick("stop", "kill")]: name, for: trial.ms(50, 600) });
+  if (trial.oneIn(2)) {
+    // A request of the former process reaches the coordinator after its successor has joined.
+    const type = `${trial.pick("Heartbeat", "OffsetCommit")}.request`;
+    const late = { peers: name, type, by: trial.ms(800, 2_000), for: "350ms" };
+    trial.fault(offset - 300, { "delay-messages": "brokers", ...late });
+  } else {
+    // The others' commits straddle the rebalance.
+    const type = `OffsetCommit.${trial.pick("request", "response")}`;
+    trial.fault(offset, { "delay-messages": "all", type, by: trial.ms(200, 700), for: "1500ms" });
+  }
 }
 
 export const GROUPS: Focus = {
@@ -151,15 +162,17 @@ export const GROUPS: Focus = {
       "offsets.retention.check.interval.ms": 1_000,
       "group.consumer.regex.refresh.interval.ms": 10_000,
       "group.consumer.session.timeout.ms": 1_500,
+      "group.consumer.heartbeat.interval.ms": 400,
       ...trial.sometimes(2, { "min.insync.replicas": 2, "replica.lag.time.max.ms": 1_000 }),
       ...trial.sometimes(3, {
         "offsets.topic.segment.bytes": 2_000,
         "log.cleaner.backoff.ms": 500,
       }),
     });
-    trial.topic("orders", 3);
+    trial.topic("orders", 2);
+    trial.operate(trial.random.between(2_000, 9_000), { "add-partitions": "orders", count: 3 });
     trial.topic("payments", trial.pick(2, 3));
-    trial.producers.push({ rate: 6, config: { "metadata.max.age.ms": 1_000 } });
+    trial.producers.push({ rate: 4, config: { "metadata.max.age.ms": 1_000 } });
     addMembers(trial, GROUP, AUDIT);
     const jumps = !trial.isKRaft || trial.oneIn(3);
     return inEveryRound({ ...SITUATIONS, ...(jumps && RETENTION) }, unsettle);

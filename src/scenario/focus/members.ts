@@ -17,14 +17,19 @@ function member(trial: Draft, protocol: Protocol, assignor: string): Fields {
     seeks,
   };
   const config = {
-    "metadata.max.age.ms": 1_000,
+    "metadata.max.age.ms": 2_000,
     "max.poll.interval.ms": trial.pick(1_500, 5_000),
+    "auto.commit.interval.ms": trial.pick(400, 1_200),
     "max.poll.records": 20,
     "auto.offset.reset": trial.pick(...resets),
     ...trial.sometimes(3, { "default.api.timeout.ms": 700 }),
   };
   if (protocol === "classic") {
-    const own = { "session.timeout.ms": 1_500, "partition.assignment.strategy": assignor };
+    const own = {
+      "session.timeout.ms": 1_500,
+      "heartbeat.interval.ms": 400,
+      "partition.assignment.strategy": assignor,
+    };
     return { ...fields, config: { ...config, ...own } };
   }
   const remote = trial.sometimes(4, { "group.remote.assignor": "range" });
@@ -44,7 +49,7 @@ function addGroup(
     : trial.pick(...STRATEGY_NAMES);
   const usual = trial.pick("names", "regex");
   // Whichever members a group admits must read all of its topics.
-  const isUneven = !isLimited && !trial.oneIn(3);
+  const isUneven = !isLimited && trial.oneIn(2);
   for (const [i, protocol] of protocols.entries()) {
     const subscribe = isUneven ? trial.pick("names", "pattern", "regex") : usual;
     const own = member(trial, protocol, isLimited ? trial.pick(assignor, "roundrobin") : assignor);
@@ -72,7 +77,7 @@ export function addMembers(trial: Draft, large: string, small: string): void {
   if (isLimited) limitGroups(trial);
   addGroup(trial, large, [any(), any(), drawn("consumer")], isLimited);
   addGroup(trial, small, ["classic", drawn("classic", "migrating", "migrating")], isLimited);
-  if (trial.oneIn(2)) return;
+  if (!trial.oneIn(3)) return;
   const protocol = drawn("classic", "consumer");
   const config = { "group.id": trial.pick(small, "export"), "group.protocol": protocol };
   trial.consumers.push({ topics: ["payments"], config });

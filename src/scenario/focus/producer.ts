@@ -63,7 +63,7 @@ function producer(trial: Draft, rate: number, guarantees: Fields, fields: Fields
     "batch.size": trial.pick(200, 2_000),
     "request.timeout.ms": trial.pick(400, 1_000),
     "delivery.timeout.ms": trial.pick(1_200, 12_000),
-    ...trial.sometimes(3, { "buffer.memory": 4_000, "max.block.ms": trial.pick(50, 500) }),
+    ...trial.sometimes(2, { "buffer.memory": 2_000, "max.block.ms": trial.pick(50, 500) }),
     ...trial.sometimes(3, { "max.request.size": 500 }),
     ...trial.sometimes(4, { "reconnect.backoff.ms": 100 }),
     ...("partitioner" in fields && trial.sometimes(3, { "partitioner.ignore.keys": true })),
@@ -91,8 +91,8 @@ export const PRODUCER: Focus = {
     });
     trial.producers.push(
       producer(trial, 15, idempotent(trial), trial.sometimes(2, { partitioner: "default" })),
-      producer(trial, 10, idempotent(trial), { partitioner: trial.pick(...PARTITIONERS) }),
-      producer(trial, 8, unprotected(trial), { partitioner: trial.pick(...PARTITIONERS) }),
+      producer(trial, 6, idempotent(trial), { partitioner: trial.pick(...PARTITIONERS) }),
+      producer(trial, 5, unprotected(trial), { partitioner: trial.pick(...PARTITIONERS) }),
     );
     trial.consumers.push({ count: 1 });
     return SITUATIONS;

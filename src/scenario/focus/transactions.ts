@@ -4,6 +4,16 @@ import { inEveryRound } from "./every-round.ts";
 
 const COORDINATOR = "leader(__transaction_state-0)";
 
+/** The commit passes verification only while a later transaction waits for its end. */
+function commitInFormerGeneration(trial: Draft): void {
+  const [peers, other] = trial.pick(["s1", "s2"], ["s2", "s1"]);
+  const commit = { type: "TxnOffsetCommit.request", by: trial.ms(2_000, 2_500), times: 2 };
+  trial.fault(0, { kill: other, for: "2800ms" });
+  trial.fault(0, { "duplicate-messages": "brokers", peers, ...commit, for: "1s" });
+  const end = { type: "EndTxn.request", by: "1s", times: 1 };
+  trial.fault(1_700, { "delay-messages": "brokers", peers, ...end, for: "800ms" });
+}
+
 function situations(clients: readonly string[]): Situations {
   const client = (trial: Draft): string => trial.pick(...clients);
   const moment = (trial: Draft): string =>
@@ -16,6 +26,7 @@ function situations(clients: readonly string[]): Situations {
       by: trial.pick(trial.ms(1, 8), trial.ms(10, 400), trial.ms(400, 5_000)),
     };
     trial.fault(0, { "duplicate-messages": "brokers", ...rule, times: 3, for: "2s" });
+    if (clients[0] === "s1" && trial.oneIn(3)) commitInFormerGeneration(trial);
   };
   const all: Situations = {
     "a client fails in a transaction": (trial) => {
@@ -90,9 +101,9 @@ export const TRANSACTIONS: Focus = {
     });
     trial.topic("orders", 2, trial.sometimes(2, { "segment.bytes": 2_000 }));
     trial.consumers.push({ topics: ["orders"], config: { "isolation.level": "read_committed" } });
-    if (trial.setting.users === "streams" || trial.oneIn(3)) {
+    if (trial.setting.users === "streams" || trial.oneIn(2)) {
       trial.topic("payments", 2);
-      trial.producers.push({ rate: 5, topics: ["payments"] });
+      trial.producers.push({ rate: 4, topics: ["payments"] });
       const protocol = trial.isKafka4 && !trial.oneIn(3) ? "consumer" : "classic";
       const config = {
         "producer.batch.size": 500,
@@ -116,7 +127,7 @@ export const TRANSACTIONS: Focus = {
       ...trial.sometimes(3, { "max.block.ms": 400 }),
       ...trial.sometimes(3, { retries: 1 }),
     };
-    trial.workloads["transfers"] = { count: 2, rate: 4, aborts: 30, config };
+    trial.workloads["transfers"] = { count: 2, rate: 3, aborts: 30, config };
     return situations(["t1", "t2"]);
   },
 };
