@@ -3,7 +3,7 @@
  * the leader finds out only at its next start [LOG-16].
  */
 import type { LogLoaded } from "../../model/kafka/observations.ts";
-import { type Observers, formatTime as time } from "../../sim/index.ts";
+import { type Micros, type Observers, formatTime as time } from "../../sim/index.ts";
 import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
 import type { ReplicaShadow } from "../invariants/partition-shadow.ts";
 import type { FaultFact } from "./disks.ts";
@@ -15,11 +15,17 @@ export function watchRot(
   registry: WaiverRegistry,
 ): void {
   const open = new Map<ReplicaShadow, Waiver[]>();
-  // Recovery that drops the corrupt batches repairs the log, and so does starting over with an empty one.
-  observers.on<LogLoaded>("LogLoaded", (o, _node, at) => {
-    if (o.droppedBatches === 0 && o.logEndOffset > 0) return;
+  const repaired = (o: Pick<LogLoaded, "topic" | "partition" | "broker">, at: Micros): void => {
+    if (open.size === 0) return;
     const replica = shadow.partition(o.topic, o.partition).replica(o.broker);
     for (const waiver of open.get(replica) ?? []) waiver.close(at);
+  };
+  // Recovery scans only the unflushed segments, so it can drop one corrupt batch and keep another.
+  observers.onStep("SegmentsRecovered", (step, _node, at) => {
+    if (step.isIntact) repaired(step, at);
+  });
+  observers.on("LogLoaded", (o, _node, at) => {
+    if (o.logEndOffset === 0) repaired(o, at);
   });
   observers.on<FaultFact>("FaultStarted", ({ fault, targets }, _node, at) => {
     if (fault.kind !== "bit-rot") return;

@@ -64,6 +64,8 @@ export interface CheckpointsTruncated extends ReplicaStep {
 /** Log recovery finished validating the segments. */
 export interface SegmentsRecovered extends ReplicaStep {
   readonly kind: "SegmentsRecovered";
+  /** False if a corrupt batch is left, which the broker does not know. */
+  readonly isIntact: boolean;
   /** The base offset of the oldest segment on disk. */
   readonly firstOffset: number;
   /** Base offset of the first validated segment. Infinite if none was validated. */

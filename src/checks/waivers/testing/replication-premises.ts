@@ -197,6 +197,13 @@ export const REPLICATION_PREMISES: PremiseCases<typeof REPLICATION_WAIVERS> = {
   "unreadable-batch": {
     "the corrupt disk is the leader's": (premise) =>
       stall(cluster().fault("bit-rot", premise ? "b1" : "b2")),
+    "recovery has left a corrupt batch, whatever else it dropped": (premise) => {
+      const stream = cluster().fault("bit-rot", "b1");
+      const log = { ...PLACE, broker: 1, logStartOffset: 0, logEndOffset: 2, highWatermark: 2 };
+      const step = { kind: "SegmentsRecovered", ...log, isIntact: !premise };
+      stream.observers.emitStep(step, 0, stream.at);
+      return stall(emit(stream, "LogLoaded", { ...log, droppedBatches: 1 }));
+    },
     "the log has not been replaced": (premise) =>
       stall(
         cluster()

@@ -155,7 +155,8 @@ function loadSegments(identity: LogIdentity, scanFrom: number): LoadedSegments {
   const logEndOffset = (segments.at(-1) as LogSegment).nextOffset;
   const firstOffset = offsets[0] ?? 0;
   const recovered = { broker, topic, partition, firstOffset, scannedFrom, validEnd, logEndOffset };
-  context.observeStep<SegmentsRecovered>({ kind: "SegmentsRecovered", ...recovered });
+  const isIntact = segments.every(({ file }) => file.intactLength === file.length);
+  context.observeStep<SegmentsRecovered>({ kind: "SegmentsRecovered", ...recovered, isIntact });
   return { segments, dropped };
 }
 
