@@ -135,6 +135,16 @@ function watchRemovedDisks(
   });
 }
 
+/** True if the batch that is being applied sets `min.insync.replicas` for the topic or for all brokers. */
+function changesMinIsr({ view }: KafkaShadow, { topic }: PartitionShadow): boolean {
+  return (view.quorum.committed.at(-1)?.records ?? []).some(
+    (record) =>
+      record.type === "Config" &&
+      record.name === "min.insync.replicas" &&
+      (record.resourceName === topic || record.resourceName === ""),
+  );
+}
+
 /**
  * A partition with no leader, an empty ISR and no eligible replica needs an unclean election
  * [ELR-5, ELR-7].
@@ -145,7 +155,8 @@ function watchNoEligibleReplica(shadow: KafkaShadow, registry: WaiverRegistry): 
     const { isr, leader, eligible } = state;
     const known = open.get(partition);
     const isForgotten =
-      eligible === undefined && (known !== undefined || before?.eligible !== undefined);
+      eligible === undefined &&
+      (known !== undefined || (before?.eligible !== undefined && changesMinIsr(shadow, partition)));
     const areStrangers =
       eligible !== undefined &&
       eligible.length > 0 &&
@@ -156,7 +167,7 @@ function watchNoEligibleReplica(shadow: KafkaShadow, registry: WaiverRegistry): 
     } else if (known === undefined) {
       const who =
         eligible === undefined
-          ? "its eligible leader replicas were cleared"
+          ? "a change of min.insync.replicas cleared its eligible leader replicas"
           : `the eligible brokers [${eligible.join(", ")}] are no longer replicas`;
       const because = `at ${time(at)} the ISR of ${partition.name} was empty and ${who}, so no leader can be elected`;
       const bug = areStrangers ? "only-former-replicas-eligible" : "eligible-replicas-cleared";

@@ -62,7 +62,7 @@ export const KRAFT_WAIVERS = {
     bugs: ["only-former-replicas-eligible", "eligible-replicas-cleared"],
     clause: "K-31",
     reason: "no replica is eligible for leadership",
-    fact: "the ISR is empty and the eligible leader replicas were cleared or are no longer replicas, so no leader can be elected",
+    fact: "the ISR is empty and the eligible leader replicas were cleared by a change of min.insync.replicas or are no longer replicas, so no leader can be elected",
     reach: "the partition, until it has a leader",
     waives: [...STALLED, "IsrWithinReplicas"],
   },

@@ -36,6 +36,13 @@ function lostMetadata(record: MetadataRecord, losesPower: boolean): Stream {
   });
 }
 
+/** A setting changes while orders-0 has no leader, and the controller clears its eligible replicas. */
+function clearedAfter(resourceName: string, name: string): string | null {
+  const story = cluster().change({ leader: -1, isr: [], eligibleLeaderReplicas: [2] });
+  const setting = { type: "Config", resourceName, name, value: "1" } as const;
+  return stall(story.commit(setting, { type: "ClearElr", topicName: "orders" }).stream);
+}
+
 /** Broker 2 is eligible while the partition is reduced to `replicas`, and is elected after it grows again. */
 function rebuilt(story: KRaftStory, replicas: number[]): string | null {
   story.change({ replicas, isr: [1], eligibleLeaderReplicas: [2] }).stream.delete(2);
@@ -116,6 +123,10 @@ export const KRAFT_PREMISES: PremiseCases<typeof KRAFT_WAIVERS> = {
     },
   },
   "nobody-eligible": {
+    "min.insync.replicas has changed": (premise) =>
+      clearedAfter("orders", premise ? "min.insync.replicas" : "retention.ms"),
+    "the change applies to this topic": (premise) =>
+      clearedAfter(premise ? "" : "payments", "min.insync.replicas"),
     "no eligible broker is a replica": (premise) => {
       const replicas = premise ? [1] : [1, 2];
       return stall(
