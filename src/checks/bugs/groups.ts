@@ -50,7 +50,7 @@ export const GROUP_BUGS = {
   },
   "late-join-releases": {
     summary:
-      "A classic member's delayed JoinGroup request makes its group give away partitions that the member still reads.",
+      "A member's delayed JoinGroup request or heartbeat makes its group give away partitions that the member still reads.",
     versions: "4.4",
     harm: "gives a partition two owners",
     scenario: "docs/finds/late-join-releases.yaml",

@@ -603,6 +603,16 @@ faults: [{ clog: b1, peers: c1, at: 1s, for: 3s }]`),
       for (const one of [ended, step]) stream.observers.emitStep(one, 0, stream.at);
       return waiverOf(stream, "OneOwnerPerPartition", { excusedAs: "held by c1 in generation 2" });
     },
+    "a newer heartbeat has arrived first": (premise) => {
+      const stream = cluster();
+      const body = { memberId: "c1-1", memberEpoch: 0, topicPartitions: [] };
+      for (const correlationId of premise ? [2, 1] : [1, 2]) {
+        const frame = { api: "ConsumerGroupHeartbeat", clientId: "c1", correlationId, body };
+        const step = { kind: "RequestHandled", frame, isDone: false };
+        stream.observers.emitStep(step, 0, stream.at);
+      }
+      return waiverOf(stream, "OneOwnerPerPartition", { excusedAs: "release by c1-1" });
+    },
     "the request is from an earlier generation": (premise) => {
       const stream = cluster();
       const step = { ...GROUP, ...MEMBER, kind: "ClassicJoinAdmitted", epoch: premise ? 2 : 1 };
