@@ -1,5 +1,7 @@
 /** RequestsValidated: each of the operator's probes has the outcome that the protocol prescribes. */
-import type { Invariants } from "./invariant.ts";
+import type { Micros } from "../../sim/index.ts";
+import type { CheckContext, Invariants } from "./invariant.ts";
+import { QuietPeriod } from "./quiet-period.ts";
 
 /** After a fault, any request can get these from a server that is deposed, cut off or behind. */
 const TRANSIENT: readonly string[] = [
@@ -7,7 +9,6 @@ const TRANSIENT: readonly string[] = [
   "NOT_LEADER_OR_FOLLOWER",
   "UNKNOWN_TOPIC_OR_PARTITION",
   "REQUEST_TIMED_OUT",
-  "KAFKA_STORAGE_ERROR",
   "UNKNOWN_SERVER_ERROR",
 ];
 
@@ -17,18 +18,59 @@ export const VALIDATION = {
       description:
         "An invalid request is rejected with the right error, and neither it nor a dry run changes anything.",
       source: "KIP-4, KIP-195, KIP-226, KIP-339, KIP-455, [LOG-10], [ZOP-2]",
-      promisedWhen: "ZooKeeper has lost no committed transaction",
+      promisedWhen:
+        "ZooKeeper has lost no committed transaction; near a fault or a failover, a request may get a transient error instead",
       clauses: [],
       modelOnly: "for requests to ZooKeeper",
     },
   },
-  watch({ observers, zooKeeper, check }) {
+  watch(context) {
+    const { observers, zooKeeper, check } = context;
+    const isExplained = watchDisturbances(context);
     const validated = check("RequestsValidated");
     observers.onStep("ProbeAnswered", ({ request, outcome, expected }, _node, at) => {
-      if (zooKeeper.forgotten.length > 0 || TRANSIENT.includes(outcome)) return;
+      if (zooKeeper.forgotten.length > 0 || isExplained(outcome, at)) return;
       validated.evaluated++;
       if (expected.includes(outcome)) return;
-      validated.fail(at, `${request} returned ${outcome} instead of ${expected.join(" or ")}`);
+      const observed = `${request} returned ${outcome} instead of ${expected.join(" or ")}`;
+      // Whatever keeps the whole cluster from recovering also makes a transient error last.
+      validated.fail(at, observed, TRANSIENT.includes(outcome) ? { excusedAs: "Convergence" } : {});
     });
   },
 } satisfies Invariants;
+
+/** Returns a test of whether something has happened recently that can cause an error. */
+function watchDisturbances({
+  observers,
+  kafka,
+  facts,
+}: CheckContext): (error: string, at: Micros) => boolean {
+  const recovery = Math.max(facts.patience.commit, facts.patience.election);
+  const quiet = new QuietPeriod(observers);
+  /** A log directory stays offline until its node restarts. */
+  const offline = new Set<number>();
+  let hasDiskFailed = false;
+  let changedAt: Micros = 0;
+  observers.on("FaultStarted", ({ fault }) => {
+    hasDiskFailed ||= fault.kind === "io-error" || fault.kind === "disk-full";
+  });
+  observers.on("LogDirectoryFailed", (_, node) => {
+    hasDiskFailed = true;
+    offline.add(node);
+  });
+  observers.on("NodeStarted", (_, node, at) => {
+    if (offline.delete(node)) changedAt = at;
+  });
+  // An operator can cause these without any fault.
+  observers.on("ControllerResigned", (_, _node, at) => {
+    changedAt = at;
+  });
+  kafka.view.onRegistration((_broker, isLive, at) => {
+    if (!isLive) changedAt = at;
+  });
+  return (error, at) => {
+    const since = Math.max(quiet.since, changedAt);
+    const isNear = offline.size > 0 || (since > 0 && at - since < recovery);
+    return isNear && (error === "KAFKA_STORAGE_ERROR" ? hasDiskFailed : TRANSIENT.includes(error));
+  };
+}
