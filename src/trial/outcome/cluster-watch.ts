@@ -162,6 +162,13 @@ export class ClusterWatch {
     else runs.push({ error, from: at, to: at });
   }
 
+  /** True if any partition's state changed in the span, or any topic's settings before its end. */
+  isReconfiguredWithin(from: Micros, to: Micros): boolean {
+    const has = (lists: Iterable<readonly { at: Micros }[]>, since: Micros): boolean =>
+      [...lists].some((list) => list.some(({ at }) => at >= since && at <= to));
+    return has(this.#states.values(), from) || has(this.#minIsr.values(), 0);
+  }
+
   /** Returns the partition's states in chronological order. */
   statesOf(partition: string): readonly RecordedState[] {
     return this.#states.get(partition) ?? [];

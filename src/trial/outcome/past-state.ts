@@ -2,6 +2,7 @@
 import type { ClusterFacts } from "../../checks/invariants/index.ts";
 import type { AppliedFault } from "../../faults/injector.ts";
 import { KINDS } from "../../faults/plan.ts";
+import { NO_LIMIT } from "../../model/kafka/config.ts";
 import { type Micros, SECOND } from "../../sim/index.ts";
 import { topicOfKey } from "../topic-incarnations.ts";
 import type { ClusterWatch } from "./cluster-watch.ts";
@@ -59,13 +60,27 @@ export class PastState implements ClusterState {
     const state = watch.machineAt(node, this.at);
     if (state !== "running") return stoppedNodes(state, [node]);
     const before = watch.lastStop(node, this.#since, this.at);
-    const own = this.#faults.filter(
-      ({ kind, targets }) => KINDS[kind].obstacle?.of === "machine" && targets.includes(node),
-    );
+    const own = this.#faults
+      .filter(
+        ({ kind, targets }) => KINDS[kind].obstacle?.of === "machine" && targets.includes(node),
+      )
+      .filter((fault) => this.#canHoldUp(fault, node));
     return joinRoots([
       before === null ? null : stoppedNodes(before, [node], true),
       ...own.map((fault) => this.#rootOf(fault, [node])),
     ]);
+  }
+
+  /** A broker writes to the page cache. It waits for an fsync only to flush, or when its roles change. */
+  #canHoldUp({ kind, at, end }: AppliedFault, node: string): boolean {
+    if (kind !== "slow-disk" && kind !== "disk-stall") return true;
+    const { watch, facts } = this.#recorded;
+    return (
+      !/^b\d+$/.test(node) ||
+      this.voters.includes(node) ||
+      facts.topics.some(({ flushMessages }) => flushMessages < NO_LIMIT) ||
+      watch.isReconfiguredWithin(at, end ?? Infinity)
+    );
   }
 
   linkFault(one: string, other: string): RootCause | null {
@@ -151,6 +166,7 @@ export class PastState implements ClusterState {
       isGatedByMinIsr: facts.features.hwGatedByMinIsr,
       isLeaderAware: watch.knowsItLeads(name, state, at),
       formerLeaders: [...leaders].filter((id) => id >= 0 && id !== state.leader),
+      awaitsMinBytes: stall?.awaitsMinBytes === true,
       // A stall can outlast its leader, and the next one does not wait for itself.
       behind: stall?.behind.includes(state.leader) ? null : (stall?.behind ?? null),
     };

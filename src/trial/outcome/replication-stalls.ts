@@ -1,7 +1,7 @@
 /** Records when a leader's high watermark was stuck below its log end, and which followers were behind. */
 import type { LogAppended } from "../../model/kafka/observations.ts";
 import type { ClusterView, PartitionView } from "../../observe/state/cluster-view.ts";
-import type { Micros, Observers } from "../../sim/index.ts";
+import { MILLISECOND, type Micros, type Observers } from "../../sim/index.ts";
 import { listOf } from "./lists.ts";
 
 export interface ReplicationStall {
@@ -9,10 +9,14 @@ export interface ReplicationStall {
   to: Micros;
   /** The followers whose logs end at or below the high watermark. */
   readonly behind: readonly number[];
+  /** The leader was holding their fetches until it had `replica.fetch.min.bytes`. */
+  readonly awaitsMinBytes: boolean;
 }
 
 /** A record that waits for less than this is just being replicated. */
 const STUCK_FROM: Micros = 250_000;
+const ROUND_TRIP: Micros = 10_000;
+const SMALLEST_BATCH = 61;
 
 /** A leader with uncommitted records. */
 interface Pending {
@@ -27,8 +31,14 @@ interface Pending {
 export class ReplicationStalls {
   readonly #pending = new Map<PartitionView, Pending>();
   readonly #stalls = new Map<string, ReplicationStall[]>();
+  /** By follower: how long its fetch may wait although the leader has records. */
+  readonly #fetchWaits = new Map<number, Micros>();
 
   constructor(observers: Observers, view: ClusterView) {
+    observers.onStep("BrokerConfigured", ({ broker, config }) => {
+      const wait = config["replica.fetch.wait.max.ms"] * MILLISECOND + ROUND_TRIP;
+      this.#fetchWaits.set(broker, config["replica.fetch.min.bytes"] > SMALLEST_BATCH ? wait : 0);
+    });
     observers.on("LogAppended", (o, _node, at) => {
       const partition = view.partition(o.topic, o.partition);
       const pending = this.#of(partition);
@@ -77,8 +87,11 @@ export class ReplicationStalls {
     pending.recordedTo = at;
     const stalls = listOf(this.#stalls, partition.name);
     const last = stalls.at(-1);
-    if (last?.to === from && last.behind.join() === behind.join()) last.to = at;
-    else if (at > from) stalls.push({ from, to: at, behind });
+    const awaitsMinBytes =
+      behind.length > 0 && behind.every((id) => at - since <= (this.#fetchWaits.get(id) ?? 0));
+    const isAlike = last?.behind.join() === behind.join() && last.awaitsMinBytes === awaitsMinBytes;
+    if (isAlike && last.to === from) last.to = at;
+    else if (at > from) stalls.push({ from, to: at, behind, awaitsMinBytes });
   }
 
   /** Records the stalls that are still in progress. Call it before `of`. */

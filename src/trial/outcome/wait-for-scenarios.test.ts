@@ -55,6 +55,21 @@ faults: [{ partition: b1, peers: "b2, b3", at: 2s, for: 11s }]`);
     expect(reads?.causes.at(-1)?.reason).toMatch(/b1, which had 1 replica in sync, 2 required$/);
   });
 
+  test.each([
+    ["replica.fetch.min.bytes: 100000", "disk-stall: b1", /^replica.fetch.min.bytes was not/],
+    ["replica.fetch.min.bytes: 100000", "slow: b2, by: 1ms", /^replica.fetch.min.bytes was not/],
+    ["log.flush.interval.messages: 1", "disk-stall: b1", /^the disk was stalled at b1/],
+  ])("with %s blames %s only if that held up the writes", (setting, fault, cause) => {
+    const { result } = trial(`kafka: 4.4
+duration: 8s
+cluster: { controllers: 1, config: { replica.fetch.wait.max.ms: 1500, ${setting} } }
+${ORDERS}
+producers: [{ rate: 5 }]
+faults: [{ ${fault}, at: 3s, for: 4s }]`);
+    const causes = result.outcome.outages.flatMap((one) => one.causes);
+    expect(causes.find(({ to }) => to > 5_500_000).reason).toMatch(cause);
+  });
+
   test("does not name a fault before it began", () => {
     const { result } = trial(`kafka: 4.4
 duration: 45s

@@ -27,6 +27,8 @@ export interface PartitionState {
   readonly formerLeaders: readonly number[];
   /** The followers that lack the record at the high watermark. Null if the high watermark is not stuck. */
   readonly behind: readonly number[] | null;
+  /** They are no later than `replica.fetch.min.bytes` makes them without any fault. */
+  readonly awaitsMinBytes?: boolean;
 }
 
 export interface ClusterState {
@@ -120,6 +122,8 @@ function* obstacles(
     return;
   }
   yield* formerLeaders(state, partition, waiter);
+  if (partition.awaitsMinBytes === true && waiter.wants !== "append")
+    yield heldFetches(partition, first);
   const isAwaited = waiter.awaited?.includes(leader);
   const link = waiter.node === null ? null : state.linkFault(waiter.node, leader);
   for (const root of [link, own]) {
@@ -140,6 +144,17 @@ function* obstacles(
   if (isShort && (waiter.wants === "commit" || holdsReads)) {
     yield tooFewInSync(state, partition, first);
   } else yield* followers(state, partition, first);
+}
+
+/** The root is mild, so it goes before the mild faults that coincide with it, but after any other. */
+function heldFetches({ behind }: PartitionState, first: Wait): WaitChain {
+  const nodes = (behind ?? []).map(brokerName);
+  const held = `held the fetches of ${nodes.join(", ")} (replica.fetch.wait.max.ms)`;
+  const description = "replica.fetch.min.bytes was not reached";
+  return {
+    waits: [first, wait("isr", nodes, held)],
+    root: { kind: "setting", nodes: [], description, isMild: true },
+  };
 }
 
 function election(state: ClusterState, partition: PartitionState): WaitChain {
