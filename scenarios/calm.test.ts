@@ -1,6 +1,6 @@
 /**
- * Without its faults and operator actions, no shipped scenario may disturb its own cluster. Timeouts that do
- * not fit together would cause failovers that look like the work of a fault, or like a bug in Kafka.
+ * Without its faults and operator actions, no shipped scenario may disturb its own cluster or damage records.
+ * Timeouts that do not fit together would cause failovers that look like the work of a fault, or like a bug.
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -18,6 +18,8 @@ const SIGNS = [
   "ZkSessionExpiring",
   "PollIntervalExceeded",
 ];
+
+const DAMAGE = ["lost", "duplicated", "outOfOrder", "skipped"];
 
 /** Kafka's leader holds an idle fetch of the metadata log this long. The model's holds it for less. */
 const FETCH_WAIT_MS = 500;
@@ -38,8 +40,8 @@ function disturbances(scenario) {
     for (const kind of SIGNS) observers.on(kind, () => seen.push(kind));
   };
   const calm = { ...rest, faults: [], admin: [], duration: "10s" };
-  runTrial({ scenario: { scenario: calm, drawn: [] }, seed: "1", onWorld });
-  return seen;
+  const { outcome } = runTrial({ scenario: { scenario: calm, drawn: [] }, seed: "1", onWorld });
+  return [...seen, ...DAMAGE.filter((kind) => outcome[kind] !== 0)];
 }
 
 const names = readdirSync(import.meta.dirname).filter((name) => name.endsWith(".yaml"));

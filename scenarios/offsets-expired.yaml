@@ -9,7 +9,7 @@ cluster:
 topics:
   - { name: orders, partitions: 2 }
 producers:
-  - rate: 10
+  - { rate: 10, start: 3s }
 consumers:
   - { count: 2, group: billing, config: { auto.offset.reset: latest } }
 faults:

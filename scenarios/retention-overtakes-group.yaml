@@ -13,7 +13,7 @@ cluster:
 topics:
   - { name: orders, partitions: 2 }
 producers:
-  - rate: 60
+  - { rate: 60, start: 3s }
 consumers:
   - { count: 1, group: billing, commit: after, config: { auto.offset.reset: latest } }
 faults:
