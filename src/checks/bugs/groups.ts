@@ -66,4 +66,13 @@ export const GROUP_BUGS = {
     evidence: "real",
     command: "trial run member-without-session --seed 1 --real",
   },
+  "sticky-group": {
+    summary:
+      "The sticky assignors throw on every rebalance after a topic is recreated with fewer partitions.",
+    versions: "3.9 and 4.4",
+    harm: "stops a consumer group",
+    scenario: "docs/finds/sticky-group.yaml",
+    evidence: "real",
+    command: "trial run sticky-group --seed 1 --real",
+  },
 } as const satisfies BugEntries;

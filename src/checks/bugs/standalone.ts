@@ -22,14 +22,6 @@ export const STANDALONE_BUGS = {
     evidence: "real",
     command: program("FailedDisk"),
   },
-  "sticky-group": {
-    summary:
-      "The sticky assignors throw on every rebalance after a topic is recreated with fewer partitions.",
-    versions: "3.9 and 4.4",
-    harm: "stops a consumer group",
-    evidence: "real",
-    command: program("StickyGroup"),
-  },
   "former-topic": {
     summary:
       "A producer goes back to a deleted topic's ID when a lagging broker reports it, and its acknowledged records are lost.",

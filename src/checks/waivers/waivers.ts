@@ -12,6 +12,7 @@ import { watchClocks } from "./clocks.ts";
 import { watchConversions } from "./conversions.ts";
 import { watchConvertedGroups } from "./converted-groups.ts";
 import { Disks } from "./disks.ts";
+import { watchDuplicateLogs } from "./duplicate-logs.ts";
 import { watchElections } from "./elections.ts";
 import { type Exposure, ExposureMeter } from "./exposure.ts";
 import { watchForgottenBegins } from "./forgotten-begins.ts";
@@ -32,12 +33,14 @@ import { watchQuorum } from "./quorum.ts";
 import { watchReaders } from "./readers.ts";
 import { type Waiver, WaiverRegistry } from "./registry.ts";
 import { ReplicaFacts } from "./replicas.ts";
+import { Resets } from "./resets.ts";
 import { watchReusedSequences } from "./reused-sequences.ts";
 import { watchRot } from "./rot.ts";
 import { watchSessionlessMembers } from "./sessionless-members.ts";
 import { watchStaleFetches } from "./stale-fetches.ts";
 import { watchStaleLeadership } from "./stale-leadership.ts";
 import { watchStalledPartitions } from "./stalled-partitions.ts";
+import { watchStickyGroups } from "./sticky-groups.ts";
 import { WAIVERS, type WaiverId } from "./table.ts";
 import { watchTopicConfigs } from "./topic-configs.ts";
 import { watchTransactions } from "./transactions.ts";
@@ -47,6 +50,7 @@ export type { Outside } from "./outside.ts";
 
 export class Waivers {
   readonly #registry: WaiverRegistry;
+  readonly #resets: Resets;
   readonly #meter: ExposureMeter;
   readonly #misconfigurations: Misconfigurations;
 
@@ -75,7 +79,9 @@ export class Waivers {
     new Losses(observers, facts, { shadow, registry, replicas });
     watchProducers(observers, facts, { shadow, registry, replicas });
     watchReaders(observers, shadow, registry);
+    this.#resets = new Resets(observers, shadow);
     watchGroups(observers, shadow, registry);
+    watchStickyGroups(observers, shadow, registry);
     watchLeaderHints(observers, shadow, registry);
     watchStalledPartitions(observers, shadow, registry);
     watchMemberIds(observers, shadow, registry);
@@ -85,6 +91,7 @@ export class Waivers {
     watchReusedSequences(observers, registry);
     watchLateJoins(observers, registry);
     watchRot(observers, shadow, registry);
+    watchDuplicateLogs(observers, registry, disks);
     watchTransactions(observers, shadow, registry, facts);
     watchForgottenBegins(observers, shadow, registry);
     this.#misconfigurations = new Misconfigurations(observers, facts, registry);
@@ -116,12 +123,12 @@ export class Waivers {
 
   /** Why a finding is waived, or null if it is a violation. */
   outside(finding: Finding): Outside | null {
-    return outsideOf(this.#registry.find(finding), finding);
+    return outsideOf(this.#resets.rootOf(this.#registry.find(finding), finding), finding);
   }
 
   /** Like `outside`, but prefers the waiver that opened first. */
   earliest(finding: Finding): Outside | null {
-    return outsideOf(this.#registry.earliest(finding), finding);
+    return outsideOf(this.#resets.rootOf(this.#registry.earliest(finding), finding), finding);
   }
 
   /** True if the finding's waiver lists its record by value, and does not merely cover its offset. */

@@ -65,7 +65,7 @@ const RECOVERY: Situations = {
     trial.fault(100, { stop: broker, for: "600ms" });
     trial.operate(400, { "delete-records": trial.partition() });
     // A broker that starts without one directory can create a replica again in another. Kafka then
-    // refuses its next start, which is not modeled, so the directory never fails across a start.
+    // refuses to start (`duplicate-log`), which waives recovery, so no directory fails across a start.
     trial.fault(trial.pick(100, 710), { "io-error": broker, directory, for: "500ms" });
     probe(trial, 1_200, "cluster");
     trial.fault(2_000, { stop: broker, for: "300ms" });

@@ -158,6 +158,14 @@ export const CLIENT_WAIVERS = {
     reach: "offsets below the new log start offset, and consumers that were positioned there",
     waives: [...GONE, ...MISSED, ...SKIPS, ...REPEATS],
   },
+  "skipped-by-reset": {
+    kind: "by-design",
+    clause: "C-49",
+    reason: "auto.offset.reset skipped the records",
+    fact: "a consumer without a position was reset past records, which retention, DeleteRecords or compaction removed later",
+    reach: "those records",
+    waives: GONE,
+  },
   "log-replaced": {
     kind: "by-design",
     clause: "C-46",
@@ -327,6 +335,15 @@ export const CLIENT_WAIVERS = {
     fact: "a classic group accepted a JoinGroup request for which the member no longer waited, or a consumer group one from before the member's epoch, or a heartbeat that a newer one had overtaken",
     reach: "the partitions that this request releases, or that member's in the next generation",
     waives: ["OneOwnerPerPartition"],
+  },
+  "sticky-group": {
+    kind: "known-bug",
+    bugs: ["sticky-group"],
+    clause: "C-28",
+    reason: "a sticky assignor keeps partitions that no longer exist",
+    fact: "a group with a sticky assignor rebalanced while a member claimed a partition that its recreated topic no longer has",
+    reach: "groups that do not get their partitions, for as long as a member has such a claim",
+    waives: ["Convergence"],
   },
   "member-without-session": {
     kind: "known-bug",

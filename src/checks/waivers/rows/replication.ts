@@ -109,6 +109,14 @@ export const REPLICATION_WAIVERS = {
     reach: "the partitions that the broker leads, until it has recovered or replaced their logs",
     waives: STALLED,
   },
+  "duplicate-log": {
+    kind: "by-design",
+    clause: "C-1",
+    reason: "a broker does not start with a partition in two log directories",
+    fact: "a log directory that had failed or been removed is back, and the broker refuses to start because another one has the same partition",
+    reach: "the cluster, until that broker runs a replica again",
+    waives: STALLED,
+  },
   "stale-fetch-response": {
     kind: "known-bug",
     bugs: ["stale-fetch-response"],

@@ -245,6 +245,15 @@ producers:
 faults: [{ drop-messages: p1, type: Produce.response, at: 1900ms, for: 500ms }]
 cluster: { config: { log.segment.bytes: 200, log.cleaner.backoff.ms: 500 } }`;
 
+/** A member that was assigned one partition of orders joins a generation that gets no assignment. */
+function rebalanced(protocol: string, partition: number): string | null {
+  const partitions = [{ topic: "orders", partition }];
+  const assigned = { ...GROUP, consumer: "c1", change: "assigned", partitions };
+  const stream = emit(cluster(), "AssignmentChanged", assigned);
+  emit(stream, "GenerationBegan", { ...GROUP, protocol, members: [] });
+  return waiverOf(stream, "Convergence", { excusedAs: "unformed-group" });
+}
+
 export const CLIENT_PREMISES: PremiseCases<typeof CLIENT_WAIVERS> = {
   misconfigured: {
     "the record is larger than the limit": (premise) => {
@@ -386,6 +395,17 @@ faults: [{ clog: b1, peers: c1, at: 1s, for: 3s }]`),
   "deleted-unread": {
     "the record is below the log start": (premise) =>
       waiverOf(retention(cluster(), 1), "lost-write", { offset: premise ? 0 : 1 }),
+  },
+  "skipped-by-reset": {
+    "the record has been removed since": (premise) => {
+      const reset = { consumer: "c1", strategy: "latest", from: -1, to: 2 };
+      const stream = retention(emit(cluster(), "ConsumerReset", reset), 1);
+      return waiverOf(stream, "lost-write", { offset: premise ? 0 : 1 });
+    },
+  },
+  "sticky-group": {
+    "the claimed partition does not exist": (premise) => rebalanced("sticky", premise ? 1 : 0),
+    "the assignor is sticky": (premise) => rebalanced(premise ? "cooperative-sticky" : "range", 1),
   },
   "log-replaced": {
     "the leader no longer has what the consumer read": (premise) => {

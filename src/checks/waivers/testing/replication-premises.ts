@@ -211,6 +211,14 @@ export const REPLICATION_PREMISES: PremiseCases<typeof REPLICATION_WAIVERS> = {
           .restart(1, premise ? 2 : 0),
       ),
   },
+  "duplicate-log": {
+    "a directory of that broker had failed": (premise) => {
+      const failure = { broker: premise ? 1 : 2, directory: "data1", remaining: 1 };
+      const stream = emit(cluster(), "LogDirectoryFailed", failure, 10 + failure.broker);
+      const reason = "Duplicate log directories for orders-0";
+      return stall(emit(stream, "QuorumNodeHalted", { name: "b1", reason }, 11));
+    },
+  },
   "stale-fetch-response": {
     "the release has the bug": (premise) => fetchedLate(premise, true),
     "the follower had led in between": (premise) => fetchedLate(true, premise),

@@ -113,6 +113,8 @@ class Broker implements Process {
       dataPlaneFailed(home);
       if (!logs.offline) control.directoryFailed(home);
     };
+    // With KRaft this waits for the metadata, which tells the stray logs from the others.
+    if (options.quorum === undefined && !logs.loadDuplicates(() => false)) return;
     context.spawn(
       "broker start",
       control.start(() => this.#serve()),

@@ -122,10 +122,13 @@ export class LogDirectory implements LogHome {
   /** Removes the log and its files, then its lines in the checkpoints [CTL-76]. Throws DiskError. */
   delete(log: Log): void {
     this.logs.splice(this.logs.indexOf(log), 1);
-    const directory = this.pathOf(log.topic, log.partition);
-    for (const path of this.#disk.list(directory)) this.#disk.remove(path);
+    this.removeFiles(log.topic, log.partition);
     this.checkpointAll();
     this.cleaner.forget(log);
+  }
+
+  removeFiles(topic: string, partition: number): void {
+    for (const path of this.#disk.list(this.pathOf(topic, partition))) this.#disk.remove(path);
   }
 
   checkpointAll(): void {

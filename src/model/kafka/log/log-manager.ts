@@ -10,13 +10,18 @@ import { DiskError, type ProcessContext, type Timer } from "../../../sim/index.t
 import { type BrokerConfig, isCompacted, NO_LIMIT } from "../config.ts";
 import type { TopicConfigs } from "../contracts.ts";
 import type { LogDirectoryFailed } from "../observations.ts";
+import type { QuorumNodeHalted } from "../quorum/observations.ts";
 import { LogCleaner } from "./cleaner.ts";
 import type { LogDecisions } from "./decisions.ts";
 import { type Checkpointed, loadLog, nothingCheckpointed } from "./loader.ts";
 import type { Log } from "./log.ts";
-import { LogDirectory } from "./log-directory.ts";
+import { type FoundLog, LogDirectory } from "./log-directory.ts";
 import type { LogHome, LogIdentity } from "./log-identity.ts";
 import { applyRetention } from "./retention.ts";
+
+interface Copy extends FoundLog {
+  readonly directory: LogDirectory;
+}
 
 export class LogManager {
   readonly #context: ProcessContext;
@@ -28,6 +33,8 @@ export class LogManager {
   /** In the order of `log.dirs`; at least one. */
   readonly #directories: readonly LogDirectory[];
   readonly #tasks: Timer[] = [];
+  /** The copies of each partition that is in several directories, until `loadDuplicates`. */
+  readonly #duplicates: Copy[][] = [];
   #cleaner: LogCleaner | null = null;
   /** Called when a log directory goes offline. Its logs must no longer be used. */
   onDirectoryFailed: (home: LogHome) => void = () => {};
@@ -48,7 +55,7 @@ export class LogManager {
     this.#directories = names.map((name) => new LogDirectory(context.disk, name.trim()));
   }
 
-  /** Loads every log on disk, emitting LogLoaded for each, and starts the background tasks. */
+  /** Loads every log but the duplicates, emitting LogLoaded for each, and starts the background tasks. */
   static open(
     context: ProcessContext,
     brokerId: number,
@@ -57,16 +64,46 @@ export class LogManager {
     decisions: LogDecisions,
   ): LogManager {
     const manager = new LogManager(context, brokerId, config, topicConfigs, decisions);
-    for (const directory of manager.#directories) {
-      manager.#guard(directory, () => {
-        directory.lock();
-        for (const { topic, partition, topicId, checkpointed } of directory.find()) {
-          manager.#open(directory, { topic, partition, topicId }, checkpointed);
-        }
-      });
+    const found = new Map<string, Copy[]>();
+    manager.#each((directory) => {
+      directory.lock();
+      for (const log of directory.find()) {
+        const name = `${log.topic}-${log.partition}`;
+        found.set(name, [...(found.get(name) ?? []), { ...log, directory }]);
+      }
+    });
+    for (const copies of found.values()) {
+      if (copies.length > 1) manager.#duplicates.push(copies);
+      else manager.#load(copies[0] as Copy);
     }
     manager.#startTasks();
     return manager;
+  }
+
+  /**
+   * Loads the partitions that are in several directories, after discarding their stray copies. If two copies
+   * remain, it ends the process, as Kafka's `LogManager.loadLog` does, and returns false.
+   */
+  loadDuplicates(isStray: (log: FoundLog) => boolean): boolean {
+    for (const copies of this.#duplicates.splice(0)) {
+      const [kept = copies[0] as Copy, other] = copies.filter((copy) => !isStray(copy));
+      const { topic, partition } = kept;
+      if (other !== undefined) {
+        const reason = `Duplicate log directories for ${topic}-${partition} in ${kept.directory.root} and ${other.directory.root}`;
+        const context = this.#context;
+        const halted: QuorumNodeHalted = { kind: "QuorumNodeHalted", name: context.name, reason };
+        context.observe(halted);
+        context.after(0, () => context.exit());
+        return false;
+      }
+      for (const copy of copies) if (copy !== kept) copy.directory.removeFiles(topic, partition);
+      this.#load(kept);
+    }
+    return true;
+  }
+
+  #load(copy: Copy): void {
+    this.#guard(copy.directory, () => this.#open(copy.directory, copy, copy.checkpointed));
   }
 
   get directories(): readonly LogDirectory[] {

@@ -50,6 +50,7 @@ export class MetadataPublisher {
     }
     const isFirst = this.#isFirst;
     this.#isFirst = false;
+    if (isFirst && !this.#parts.logs.loadDuplicates((log) => this.#isStray(log))) return;
     const removesFirst = this.#parts.decisions.quorumController.removesStraysFirst();
     if (isFirst && removesFirst) this.#removeStrays();
     if (delta.isEmpty) return;
@@ -196,12 +197,15 @@ export class MetadataPublisher {
 
   /** Deletes logs whose topics were deleted or reassigned while the broker was down [MET-11]. */
   #removeStrays(): void {
-    const { logs, brokerId } = this.#parts;
-    for (const { topic, partition, identity } of [...logs.logs]) {
-      const now = this.image.topicNamed(topic)?.partitions[partition];
-      const isOwn = now?.topicId === identity.topicId && now.replicas.includes(brokerId);
-      if (!isOwn) this.#driven.replicas.deleteReplica(topic, partition, identity.topicId);
+    for (const { topic, partition, identity } of [...this.#parts.logs.logs]) {
+      if (this.#isStray(identity))
+        this.#driven.replicas.deleteReplica(topic, partition, identity.topicId);
     }
+  }
+
+  #isStray(log: { topic: string; partition: number; topicId: string }): boolean {
+    const now = this.image.topicNamed(log.topic)?.partitions[log.partition];
+    return now?.topicId !== log.topicId || !now.replicas.includes(this.#parts.brokerId);
   }
 
   // --- settings ---------------------------------------------------------------------------------------
