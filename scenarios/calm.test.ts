@@ -25,8 +25,11 @@ const DAMAGE = ["lost", "duplicated", "outOfOrder", "skipped"];
 const FETCH_WAIT_MS = 500;
 
 function resolved(name, seed, overrides = []) {
-  const file = parseScenarioFile(readFileSync(join(import.meta.dirname, name), "utf8"), name);
-  return resolveScenario(file, seed, [{ key: "load", value: "0.1" }, ...overrides]).scenario;
+  const text = readFileSync(join(import.meta.dirname, name), "utf8");
+  const file = parseScenarioFile(text, name);
+  // Under a light load, a consumer's first reset may have nothing to skip.
+  const load = text.includes("auto.offset.reset: latest") ? "1" : "0.1";
+  return resolveScenario(file, seed, [{ key: "load", value: load }, ...overrides]).scenario;
 }
 
 function disturbances(scenario) {
