@@ -5,7 +5,7 @@ description: >-
   assignor then throws on every rebalance.
 kafka: 4.4
 timeouts: fast
-duration: 6s
+duration: 8s
 converge: 5s
 cluster: { config: { auto.create.topics.enable: false, offsets.topic.num.partitions: 1 } }
 topics: [{ name: orders, partitions: 6 }, { name: payments, partitions: 2 }]
@@ -13,7 +13,7 @@ producers: [{ rate: 5, topics: [payments] }]
 consumers:
   - group: billing
     commit: after
-    config: { partition.assignment.strategy: cooperative-sticky, default.api.timeout.ms: 500, metadata.max.age.ms: 500 }
+    config: { partition.assignment.strategy: sticky, default.api.timeout.ms: 500, metadata.max.age.ms: 500 }
 admin:
   - { at: 3s, delete-topic: orders }
   - { at: 3100ms, create-topic: orders, partitions: 1, replicationFactor: 3 }

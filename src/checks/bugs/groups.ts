@@ -1,5 +1,6 @@
 /** Bugs in consumer groups and their coordinators. */
 import type { BugEntries } from "./entry.ts";
+import { program } from "./standalone.ts";
 
 export const GROUP_BUGS = {
   "member-id-not-stored": {
@@ -73,6 +74,6 @@ export const GROUP_BUGS = {
     harm: "stops a consumer group",
     scenario: "docs/finds/sticky-group.yaml",
     evidence: "real",
-    command: "trial run sticky-group --seed 1 --real",
+    command: program("StickyGroup"),
   },
 } as const satisfies BugEntries;

@@ -1,7 +1,7 @@
 /** Bugs that have no waiver of their own, so that no trial prints their names. A Java program shows each. */
 import type { BugEntries } from "./entry.ts";
 
-function program(name: string): string {
+export function program(name: string): string {
   return `java -cp "$KAFKA_HOME/libs/*" docs/finds/${name}.java`;
 }
 
