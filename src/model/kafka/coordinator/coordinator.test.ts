@@ -262,3 +262,20 @@ describe("offsets", () => {
     cluster.until(() => cluster.of("CoordinatorLoaded").at(-1)?.groups.includes("g") ?? false, 60);
   });
 });
+
+test("[CGP-60] a request behind a join that an upgrade interrupts applies to the upgraded group", () => {
+  const cluster = new GroupCluster({ config: { "group.version": 1 } });
+  const [a, b, c] = [cluster.member("a"), cluster.member("b"), cluster.member("c")];
+  formGroup(cluster, [a, b]);
+  const join = a.join();
+  const members = [{ memberId: a.memberId, groupInstanceId: null }];
+  a.send("LeaveGroup", { groupId: "g", members });
+  cluster.run(0.1);
+  c.ask("ConsumerGroupHeartbeat", {
+    ...{ groupId: "g", memberId: "c", memberEpoch: 0, rebalanceTimeoutMs: 30_000 },
+    ...{ instanceId: null, rackId: null, subscribedTopicRegex: null, serverAssignor: null },
+    ...{ subscribedTopicNames: ["t"], topicPartitions: [] },
+  });
+  expect(a.heartbeat()).toBe(ErrorCode.UNKNOWN_MEMBER_ID);
+  expect(join.response?.errorCode).toBe(ErrorCode.REBALANCE_IN_PROGRESS);
+});

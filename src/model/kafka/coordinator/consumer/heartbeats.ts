@@ -96,17 +96,20 @@ export class ConsumerHeartbeats {
   handle(request: Request, caller: Caller, reply: Respond): Response | null {
     const { config } = this.#parts;
     if (config["group.version"] < 1) return failed(ErrorCode.UNSUPPORTED_VERSION);
+    const converted: Group[] = [];
     const errorCode =
       requestError(request, config) ||
       this.#table.admit(request.groupId) ||
       (request.memberEpoch < 0
         ? this.#leave(request, reply)
-        : this.#heartbeat(request, caller, reply));
+        : this.#heartbeat(request, caller, reply, converted));
+    // A response admits the next request of its connection, which must not find a half-converted group.
+    for (const classic of converted) this.#rebalances.interrupt(classic);
     return errorCode === ErrorCode.NONE ? null : failed(errorCode);
   }
 
-  /** Starts a change, which for a joining member may create or convert the group. */
-  #open({ groupId, memberEpoch }: Request): GroupChange | number {
+  /** Starts a change, which for a joining member may create the group, or convert it and add it to `converted`. */
+  #open({ groupId, memberEpoch }: Request, converted: Group[]): GroupChange | number {
     const existing = this.#groups.change(groupId);
     if (existing !== null) return existing;
     if (memberEpoch !== 0) return ErrorCode.GROUP_ID_NOT_FOUND;
@@ -114,13 +117,14 @@ export class ConsumerHeartbeats {
     const classic = this.#table.get(groupId);
     if (classic === undefined) return change;
     change.entries.push({ key: groupKey(groupId), value: null });
-    return classic.is("Empty") ? change : this.#upgrade(classic, change);
+    if (classic.is("Empty")) return change;
+    if (!mayUpgrade(classic, this.#parts.config)) return ErrorCode.GROUP_ID_NOT_FOUND;
+    converted.push(classic);
+    return this.#upgrade(classic, change);
   }
 
   #upgrade(classic: Group, conversion: GroupChange): GroupChange | number {
-    if (!mayUpgrade(classic, this.#parts.config)) return ErrorCode.GROUP_ID_NOT_FOUND;
     const errorCode = upgrade(classic, conversion);
-    this.#rebalances.interrupt(classic);
     if (errorCode !== ErrorCode.NONE) return errorCode;
     for (const { memberId, sessionTimeoutMs } of classic.members.values()) {
       this.#groups.renewSession(classic.id, memberId, sessionTimeoutMs);
@@ -154,9 +158,9 @@ export class ConsumerHeartbeats {
     return isCurrent ? ErrorCode.NONE : ErrorCode.FENCED_MEMBER_EPOCH;
   }
 
-  #heartbeat(request: Request, caller: Caller, reply: Respond): number {
+  #heartbeat(request: Request, caller: Caller, reply: Respond, converted: Group[]): number {
     const { groupId, topicPartitions, subscribedTopicRegex: pattern } = request;
-    const change = this.#open(request);
+    const change = this.#open(request, converted);
     if (typeof change === "number") return change;
     // Only version 0 leaves the ID to the coordinator.
     const memberId = request.memberId || newUuid(this.#parts.context.random);
