@@ -128,6 +128,11 @@ function watchReaders(observers: Observers): ReadonlyMap<string, ReadonlyMap<str
       else own.delete(`${topic}-${partition}`);
     }
   });
+  observers.onStep("AssignedCallbackStep", ({ consumer, partitions, hasReturned }, _node, at) => {
+    for (const { topic, partition } of partitions) {
+      readers.get(consumer)?.set(`${topic}-${partition}`, hasReturned ? at : Infinity);
+    }
+  });
   const gone = (_: Observation, node: number) => void readers.delete(clients.get(node) ?? "");
   for (const kind of ["NodeKilled", "NodeExited", "NodePoweredOff"] as const)
     observers.on(kind, gone);

@@ -50,3 +50,20 @@ it("an older commit may be served only if its offset equals the newest", () => {
   expect(isCaught(5, 7)).toBe(true);
   expect(isCaught(7, 7)).toBe(false);
 });
+
+it("a consumer that was reset starts at a served offset only in a new assignment", () => {
+  const place = { consumer: "c1", client: "c1", group: "g", topic: "orders", partition: 0 };
+  const fails = (...between: object[]) => {
+    const stream = new Stream();
+    for (const fact of [
+      { kind: "ConsumerReset", strategy: "earliest", from: 9, to: 0 },
+      ...between,
+      { kind: "OffsetsServed", broker: 1, home: 0, offset: 9 },
+      { kind: "RecordsPolled", firstOffset: 0, lastOffset: 0, offsets: [], records: [] },
+    ])
+      stream.observers.emit({ ...place, ...fact }, 11, ++stream.at);
+    return stream.caught.includes("CommitsFollowReading");
+  };
+  expect(fails()).toBe(false);
+  expect(fails({ kind: "AssignmentChanged", change: "assigned", partitions: [place] })).toBe(true);
+});

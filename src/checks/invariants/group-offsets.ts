@@ -207,25 +207,30 @@ function watchCommitsFollowReading(context: CheckContext): void {
   const committed = new Map<string, Map<string, number>>();
   const forget = (o: { consumer: string; topic: string; partition: number }) =>
     committed.get(o.consumer)?.delete(`${o.topic}-${o.partition}`);
-
-  observers.on("AssignmentChanged", ({ consumer, partitions }) => {
-    for (const { topic, partition } of partitions) forget({ consumer, topic, partition });
-  });
   /**
    * Positions of consumers that were moved back. An earlier commit of a higher offset may still
    * complete.
    */
   const sentBack = new Map<string, number>();
+  /** The keys of `sentBack` whose partitions have been revoked or assigned since. */
+  const reassigned = new Set<string>();
+  observers.on("AssignmentChanged", ({ consumer, partitions }) => {
+    for (const { topic, partition } of partitions) {
+      forget({ consumer, topic, partition });
+      if (sentBack.size > 0) reassigned.add(`${consumer} ${topic}-${partition}`);
+    }
+  });
+  const sendBack = (o: Parameters<typeof forget>[0], offset: number): void => {
+    const place = `${o.consumer} ${o.topic}-${o.partition}`;
+    forget(o);
+    sentBack.set(place, offset);
+    reassigned.delete(place);
+  };
   observers.on("ConsumerReset", (o) => {
     // Without a position, the reset policy applies only if nothing is committed.
-    if (o.from < 0) return;
-    forget(o);
-    sentBack.set(`${o.consumer} ${o.topic}-${o.partition}`, o.to);
+    if (o.from >= 0) sendBack(o, o.to);
   });
-  observers.on("TruncationDetected", (o) => {
-    forget(o);
-    sentBack.set(`${o.consumer} ${o.topic}-${o.partition}`, o.divergentOffset);
-  });
+  observers.on("TruncationDetected", (o) => sendBack(o, o.divergentOffset));
   const reached = (consumer: string, topic: string, partition: number, offset: number) => {
     let own = committed.get(consumer);
     if (own === undefined) {
@@ -235,6 +240,9 @@ function watchCommitsFollowReading(context: CheckContext): void {
     own.set(`${topic}-${partition}`, offset);
   };
   observers.on("OffsetsServed", ({ client, topic, partition, offset }) => {
+    // A consumer that has a position ignores the response to a late or repeated OffsetFetch request.
+    const place = `${client} ${topic}-${partition}`;
+    if (!reassigned.has(place) && offset > (sentBack.get(place) ?? offset)) return;
     reached(client, topic, partition, offset);
   });
   observers.on("OffsetsCommitted", ({ consumer, by, offsets, error }) => {

@@ -31,6 +31,12 @@ export interface RevocationBegan {
   readonly partitions: readonly { readonly topic: string; readonly partition: number }[];
 }
 
+/** A member enters or leaves `onPartitionsAssigned`. Until it leaves, it neither reads nor reports the partitions. */
+export interface AssignedCallbackStep extends Omit<RevocationBegan, "kind"> {
+  readonly kind: "AssignedCallbackStep";
+  readonly hasReturned: boolean;
+}
+
 /** The leader of a stable classic group found new metadata in `poll`. */
 export interface PartitionCountsReviewed {
   readonly kind: "PartitionCountsReviewed";
@@ -101,6 +107,7 @@ export type ClientStep =
   | MemberHeartbeatAccepted
   | MemberHeartbeatTried
   | RevocationBegan
+  | AssignedCallbackStep
   | BatchSent
   | BatchEnded
   | PositionValidated

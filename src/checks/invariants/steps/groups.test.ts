@@ -65,3 +65,19 @@ it("an acknowledged offset is not dropped by a commit marker", () => {
   expect(dropped("NONE", true)).toEqual(["OffsetsWaitForCommitMarker"]);
   expect([dropped("NONE", false), dropped("REQUEST_TIMED_OUT", true)]).toEqual([[], []]);
 });
+
+it.each([
+  [false, []],
+  [true, ["OneOwnerPerPartition"]],
+])("a member reads a partition once onPartitionsAssigned has returned: %s", (hasReturned, due) => {
+  const stream = new Stream();
+  const name = { topic: "orders", partition: 0 };
+  const own = { consumer: "c1", group: "g", partitions: [name] };
+  stream.observers.emit({ kind: "AssignmentChanged", change: "assigned", ...own }, 11, 1);
+  stream.observers.emitStep({ kind: "AssignedCallbackStep", hasReturned, ...own }, 11, 1);
+  for (const partitions of [[{ key: "id/0", name }], []]) {
+    const members = [{ memberId: "m", clientId: "c1", epoch: 2, partitions }];
+    stream.observers.emitStep({ kind: "ConsumerGroupUpdated", broker: 1, members }, 0, 2);
+  }
+  expect(stream.caught).toEqual(due);
+});

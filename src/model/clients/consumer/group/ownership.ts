@@ -2,6 +2,7 @@
 import type { Flow } from "../../../../sim/index.ts";
 import type { RebalanceListener, TopicPartition } from "../../api.ts";
 import { observe } from "../../observe.ts";
+import type { AssignedCallbackStep } from "../../steps.ts";
 import type { Membership } from "./member-state.ts";
 import type { GroupClientParts } from "./starts.ts";
 
@@ -45,13 +46,17 @@ export class Ownership {
 
   /** Replaces the assignment. The listener is called even if nothing was added. */
   *take(assigned: readonly TopicPartition[]): Flow<void> {
-    const { subscription, updater } = this.#parts;
+    const { subscription, updater, network, clientId: consumer } = this.#parts;
     const added = without(assigned, this.owned);
     for (const { topic } of assigned) updater.addTopic(topic);
     subscription.assign(assigned);
     this.#report("assigned", added);
     const { onPartitionsAssigned } = this.listener;
-    if (onPartitionsAssigned !== undefined) yield* onPartitionsAssigned(added);
+    if (onPartitionsAssigned === undefined) return;
+    const step = { kind: "AssignedCallbackStep", consumer, partitions: added } as const;
+    network.context.observeStep<AssignedCallbackStep>({ ...step, hasReturned: false });
+    yield* onPartitionsAssigned(added);
+    network.context.observeStep<AssignedCallbackStep>({ ...step, hasReturned: true });
   }
 
   #report(change: "assigned" | "revoked" | "lost", partitions: readonly TopicPartition[]): void {
