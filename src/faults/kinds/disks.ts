@@ -110,7 +110,7 @@ export const IO_ERROR = nodeFault({
   duration: UNTIL_HEAL,
   fields: {
     directory: text(
-      "Limits the fault to one directory of log.dirs; by default the whole disk fails",
+      "Limits the fault to one directory of log.dirs; by default the whole disk fails. The directory stays offline until its broker restarts, at the latest when the cluster is healed",
     ),
   },
   obstacle: { of: "machine", subject: "the disk", state: "failing", isMild: true },
