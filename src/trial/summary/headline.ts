@@ -3,6 +3,7 @@ import { formatFollowed } from "../../apps/host/effects/followed.ts";
 import { catalogueEntry } from "../../checks/catalogue.ts";
 import type { Finding } from "../../checks/finding.ts";
 import { ORDER } from "../../checks/waivers/groups-of-checks.ts";
+import { waiversOf } from "../../checks/waivers/table.ts";
 import { clusterFacts } from "../../scenario/facts.ts";
 import { formatTime } from "../../sim/index.ts";
 import { grouped, plural } from "../../util/numbers.ts";
@@ -28,16 +29,23 @@ export function isCustomCheck({ check }: Pick<Finding, "check">): boolean {
 export function mainWaivedFinding(result: FindingsInput): OutsideFinding | undefined {
   const { outside, outcome } = result;
   const bugs = outside.filter(({ bug }) => bug !== undefined);
-  const hasMissing = outcome.lost + outcome.skipped + outcome.unreadable > 0;
+  const hasMissing = outcome.lost + outcome.skipped > 0;
+  const isUnreadable = (one: OutsideFinding): boolean => outcome.unreadable > 0 && blocksReads(one);
   // The acknowledged copy of a duplicate can be out of order, although its first copy is not.
   const hasOnlyDuplicates = outcome.duplicated > 0 && outcome.outOfOrder === 0;
   const isFelt = (one: OutsideFinding): boolean =>
-    (hasMissing || !isGap(one)) &&
+    (hasMissing || !isGap(one) || isUnreadable(one)) &&
     !(hasOnlyDuplicates && ORDER.some((check) => check === one.check));
   const candidates = bugs.length > 0 ? bugs : outside.filter(isFelt);
   const culprits = lossesOf(result).map(({ cause }) => cause);
   const loss = candidates.find((one) => isLoss(one) && culprits.includes(causeOf(one).cause));
-  return loss ?? candidates.find(isMisconfigured) ?? candidates.find(isStall) ?? candidates[0];
+  return (
+    loss ??
+    candidates.find(isMisconfigured) ??
+    candidates.find(isStall) ??
+    candidates.find(isUnreadable) ??
+    candidates[0]
+  );
 }
 
 /** Returns the finding that a summary is about, if there is one. */
@@ -47,6 +55,12 @@ export function mainFinding(result: FindingsInput): Finding | undefined {
 
 function isMisconfigured({ waiver }: OutsideFinding): boolean {
   return waiver === "misconfigured";
+}
+
+/** True if the cause keeps consumers from reading records. Compaction and retention only remove them. */
+function blocksReads({ check, waiver }: OutsideFinding): boolean {
+  const waives = waiversOf(waiver)[0]?.waives ?? [];
+  return check === "unseen" && (waives.includes("Convergence") || !waives.includes("lost-write"));
 }
 
 function isStall({ check }: Finding): boolean {
