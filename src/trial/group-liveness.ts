@@ -64,6 +64,8 @@ class GroupLiveness {
   readonly #groups = new Map<string, GroupState>();
   /** Offset fetches that the coordinator has rejected as unstable, by group and partition. */
   readonly #withheld = new Map<string, OffsetsWithheld & { readonly at: Micros }>();
+  /** By node: how many of its JoinGroup requests have ended since its assignment was last updated. */
+  readonly #joins = new Map<number, number>();
   readonly #world: World;
   readonly #liveness: Liveness;
   readonly #accounts: GroupAccounts;
@@ -108,7 +110,11 @@ class GroupLiveness {
     }
     this.#accounts = new GroupAccounts(observers, [...this.#groups.keys()]);
     this.#states = new GroupStates(observers);
+    observers.onStep("JoinRequestEnded", (_, node) => {
+      this.#joins.set(node, (this.#joins.get(node) ?? 0) + 1);
+    });
     observers.on<AssignmentChanged>("AssignmentChanged", (o, node) => {
+      this.#joins.delete(node);
       const read = this.#groups.get(o.group)?.read;
       const own = read?.get(node) ?? new Set<string>();
       read?.set(node, own);
@@ -127,7 +133,7 @@ class GroupLiveness {
   }
 
   get rebalancesFor(): Micros {
-    const waiting = [...this.#groups].filter(([group]) => this.#states.rebalances(group));
+    const waiting = [...this.#groups].filter(([group]) => this.#rebalances(group));
     if (waiting.length === 0) return 0;
     const longest = Math.max(...waiting.map(([, { maxPollIntervalMs }]) => maxPollIntervalMs));
     return longest * MILLISECOND + TO_SETTLE;
@@ -154,7 +160,7 @@ class GroupLiveness {
   pending(): (Pending & Pick<Finding, "excusedAs">) | null {
     if (!this.#load.stopped) return null;
     for (const [group, { topics, members, read }] of this.#groups) {
-      if (this.#states.rebalances(group)) {
+      if (this.#rebalances(group)) {
         return { reason: `group ${group} is rebalancing`, excusedAs: UNFORMED_GROUP };
       }
       const all = new Set([...read.values()].flatMap((own) => [...own]));
@@ -172,6 +178,18 @@ class GroupLiveness {
         return { reason: `${missing} is running but is not a member of ${group}` };
     }
     return this.#waitsForOffsets();
+  }
+
+  /**
+   * Real coordinators do not report a rebalance that never completes, and cooperative members keep their
+   * partitions during it. It shows only in members that join repeatedly without getting an assignment.
+   */
+  #rebalances(group: string): boolean {
+    if (this.#states.rebalances(group)) return true;
+    return [...(this.#groups.get(group)?.read ?? [])].some(
+      ([node, own]) =>
+        own.size > 0 && (this.#joins.get(node) ?? 0) > 1 && this.#world.node(node).running,
+    );
   }
 
   /**
