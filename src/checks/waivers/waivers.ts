@@ -91,7 +91,7 @@ export class Waivers {
     watchReusedSequences(observers, registry);
     watchLateJoins(observers, registry);
     watchRot(observers, shadow, registry);
-    watchDuplicateLogs(observers, registry, disks);
+    watchDuplicateLogs(observers, registry);
     watchTransactions(observers, shadow, registry, facts);
     watchForgottenBegins(observers, shadow, registry);
     this.#misconfigurations = new Misconfigurations(observers, facts, registry);

@@ -113,9 +113,9 @@ export const REPLICATION_WAIVERS = {
     kind: "by-design",
     clause: "C-1",
     reason: "a broker does not start with a partition in two log directories",
-    fact: "a log directory that had failed or been removed is back, and the broker refuses to start because another one has the same partition",
-    reach: "the cluster, until that broker runs a replica again",
-    waives: STALLED,
+    fact: "a broker created a log while one of its directories was offline or removed, and refuses to start because that directory is back with the same partition",
+    reach: "that refusal, and stalls in the cluster until that broker runs a replica again",
+    waives: [...STALLED, "KafkaStaysUp"],
   },
   "stale-fetch-response": {
     kind: "known-bug",

@@ -1,8 +1,10 @@
 /** For each waiver in rows/replication.ts: the same situation with and without its premise. */
+
 import { newBatch, stampBatch } from "../../../protocol/records.ts";
 import type { StreamOptions } from "../../testing/cluster-stream.ts";
 import { PLACE } from "../../testing/cluster-stream.ts";
 import { Stream } from "../../testing/stream.ts";
+import { duplicateLogExcuse } from "../duplicate-logs.ts";
 import type { REPLICATION_WAIVERS } from "../rows/replication.ts";
 import {
   crash,
@@ -94,6 +96,17 @@ const untilNotified = (kind: string) => ({
 /** ZooKeeper loses leader epoch 1 of orders-0 and nothing else, and then commits again. */
 const stateRolledBack = (): Stream =>
   cluster().isr(1, 1, [1, 2]).fault("wipe-disk", "zk2").zooKeeperForgets(2, 5).register(4).wait();
+
+const DUPLICATE = "Duplicate log directories for orders-0 are found in both data1 and data2";
+
+/** A directory of `broker` fails. Broker 1 creates a log for `partition`, and then halts over orders-0. */
+function refusedToStart(broker: number, partition: number): Stream {
+  const failure = { broker, directory: "data1", remaining: 1 };
+  const stream = emit(cluster(), "LogDirectoryFailed", failure, 10 + broker);
+  const empty = { logStartOffset: 0, logEndOffset: 0, highWatermark: 0, droppedBatches: 0 };
+  emit(stream, "LogLoaded", { broker: 1, partition, ...empty }, 11);
+  return emit(stream, "QuorumNodeHalted", { name: "b1", reason: DUPLICATE }, 11);
+}
 
 export const REPLICATION_PREMISES: PremiseCases<typeof REPLICATION_WAIVERS> = {
   "unclean-election": {
@@ -212,12 +225,12 @@ export const REPLICATION_PREMISES: PremiseCases<typeof REPLICATION_WAIVERS> = {
       ),
   },
   "duplicate-log": {
-    "a directory of that broker had failed": (premise) => {
-      const failure = { broker: premise ? 1 : 2, directory: "data1", remaining: 1 };
-      const stream = emit(cluster(), "LogDirectoryFailed", failure, 10 + failure.broker);
-      const reason = "Duplicate log directories for orders-0";
-      return stall(emit(stream, "QuorumNodeHalted", { name: "b1", reason }, 11));
-    },
+    "a directory of that broker had failed": (premise) => stall(refusedToStart(premise ? 1 : 2, 0)),
+    "the broker has created that log since": (premise) => stall(refusedToStart(1, premise ? 0 : 1)),
+    "the broker exits because of that log": (premise) =>
+      waiverOf(refusedToStart(1, 0), "KafkaStaysUp", {
+        excusedAs: duplicateLogExcuse(11, premise ? DUPLICATE : "Invalid checkpoint") ?? "",
+      }),
   },
   "stale-fetch-response": {
     "the release has the bug": (premise) => fetchedLate(premise, true),
