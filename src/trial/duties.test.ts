@@ -91,6 +91,12 @@ describe.each([
     "{ pause: c1, at: 1s, for: 5s }",
     CONSUMER_GROUP,
   ],
+  [
+    "ZooKeeperServersRejoin",
+    "zookeeper-server-stays-out",
+    "zookeeper",
+    "{ kill: zk1, at: 1s, for: 1s }",
+  ],
   ["MarkersSent", "refused-marker-forgotten", "zookeeper", LATE_MARKER, TRANSACTIONS],
   ["TransactionTimeoutsWatched", "timeouts-checked-once", "kraft", "", TRANSACTIONS],
 ])("%s", (check, variant, mode, faults, workload = GROUP) => {

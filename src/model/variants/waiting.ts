@@ -293,6 +293,15 @@ export const WAITING_VARIANTS = {
     needs: ["partition"],
     replaces: { quorum: { pauseAfterLoss: (_attempt, longestMs) => 10 * longestMs } },
   },
+  "zookeeper-server-stays-out": {
+    description:
+      "A ZooKeeper server that is looking for a leader ignores the servers that have one",
+    source: "[FLE-5]",
+    caughtBy: ["ZooKeeperServersRejoin"],
+    tier: 1,
+    needs: ["kill"],
+    replaces: { zookeeper: { joinsRunningEnsemble: () => false } },
+  },
   "deletion-requests-unhandled": {
     description: "A controller ignores the watch event for a topic that is to be deleted",
     source: "[CTL-10]",

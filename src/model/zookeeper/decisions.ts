@@ -19,6 +19,9 @@ export const ZOOKEEPER = {
 
   betterVote,
 
+  /** True if the notifications of servers that already have a leader count [FLE-5]. */
+  joinsRunningEnsemble: (): boolean => true,
+
   /** True if a follower is ahead of the elected leader, which then drops it [ZAB-12]. */
   isAhead: (follower: History, leader: History): boolean =>
     follower.epoch > leader.epoch ||

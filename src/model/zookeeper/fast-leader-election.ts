@@ -8,6 +8,7 @@ import { MILLISECOND, type ProcessContext, type Timer } from "../../sim/index.ts
 import type { ZooKeeperConfig } from "./config.ts";
 import type { Notification, PeerState, Vote } from "./election-messages.ts";
 import { ElectionPeers, type EnsembleMember } from "./election-peers.ts";
+import type { ZkNotified } from "./steps.ts";
 
 /** A vote received from a server. */
 interface ReceivedVote extends Vote {
@@ -21,6 +22,7 @@ export interface ElectionOptions {
   readonly config: ZooKeeperConfig;
   /** True when `a` beats `b` [FLE-1]. */
   readonly betterVote: (a: Vote, b: Vote) => boolean;
+  readonly joinsRunningEnsemble: () => boolean;
   /** Called with the winner when the election ends. */
   readonly elected: (leader: number) => void;
   /** Called each time this server sends its vote to the others. */
@@ -35,6 +37,7 @@ function agree(a: ReceivedVote, b: ReceivedVote): boolean {
 }
 
 export class FastLeaderElection {
+  readonly #context: ProcessContext;
   readonly #options: ElectionOptions;
   readonly #peers: ElectionPeers;
   readonly #timer: Timer;
@@ -53,6 +56,7 @@ export class FastLeaderElection {
   #looking = false;
 
   constructor(context: ProcessContext, options: ElectionOptions) {
+    this.#context = context;
     this.#options = options;
     this.#vote = { leader: options.self, zxid: 0, peerEpoch: 0 };
     this.#initial = this.#vote;
@@ -136,8 +140,11 @@ export class FastLeaderElection {
       this.#finalizeTimer.cancel();
     }
     this.#timer.set(this.#timeoutMs * MILLISECOND);
+    const { self: server, ensemble } = this.#options;
+    const step = { server, ensembleSize: ensemble.length, from, notification };
+    this.#context.observeStep<ZkNotified>({ kind: "ZkNotified", ...step });
     if (notification.state === "LOOKING") this.#receiveLooking(from, notification);
-    else this.#receiveSettled(from, notification);
+    else if (this.#options.joinsRunningEnsemble()) this.#receiveSettled(from, notification);
   }
 
   #receiveLooking(from: number, { vote, electionEpoch }: Notification): void {

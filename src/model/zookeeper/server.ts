@@ -82,6 +82,7 @@ export class ZooKeeperServer implements Process, QuorumPeer, LocalClients, Clien
       self: options.id,
       config: options.config,
       betterVote: this.decisions.betterVote,
+      joinsRunningEnsemble: this.decisions.joinsRunningEnsemble,
       elected: (leader) => this.#elected(leader),
       voted: (vote, round) =>
         context.observeStep<ZkVoted>({ kind: "ZkVoted", state: this.database.state, vote, round }),

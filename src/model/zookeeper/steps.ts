@@ -5,7 +5,7 @@
 import type { WatchEvent } from "./client-api.ts";
 import type { WriteOperation } from "./client-messages.ts";
 import type { WatchKind } from "./client-watchers.ts";
-import type { Vote } from "./election-messages.ts";
+import type { Notification, Vote } from "./election-messages.ts";
 import type { QuorumMessage } from "./quorum-messages.ts";
 import type { Txn, Zxid } from "./txn.ts";
 
@@ -92,12 +92,22 @@ export interface ZkSilenceChecked {
   readonly givesUp: boolean;
 }
 
+/** A server that is looking for a leader has received a notification, and is about to count it. */
+export interface ZkNotified {
+  readonly kind: "ZkNotified";
+  readonly server: number;
+  readonly ensembleSize: number;
+  readonly from: number;
+  readonly notification: Notification;
+}
+
 /** Every step of a ZooKeeper server or client. */
 export type ZooKeeperStep =
   | ZkMessageStep
   | ZkEpochStored
   | ZkCommitting
   | ZkVoted
+  | ZkNotified
   | ZkTxnPrepared
   | ZkClientAccepted
   | ZkWatchSet

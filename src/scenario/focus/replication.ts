@@ -1,4 +1,5 @@
 /** Focused trials of leader changes, truncation and the ISR. */
+import type { Fields } from "../fields.ts";
 import type { Focus, Situations } from "./draft.ts";
 import {
   anyRoute,
@@ -121,7 +122,12 @@ export const REPLICATION: Focus = {
     trial.producers.push({ rate: 10, config: { acks: "all" } });
     // Records that need no replication make logs diverge.
     if (trial.oneIn(2)) trial.producers.push({ rate: 10, config: { acks: "1" } });
-    trial.consumers.push({ count: 1 });
+    const fetches = trial.pick<Fields>(
+      {},
+      { "fetch.min.bytes": 400, "fetch.max.wait.ms": 400 },
+      { "fetch.max.bytes": 300, "max.partition.fetch.bytes": 200 },
+    );
+    trial.consumers.push({ count: 1, config: fetches });
     operateCalmly(trial);
     probeMeanwhile(trial, trial.pick("topics", "settings"));
     return { ...LEADER_CHANGES, ...ISR_CHANGES, ...REASSIGNMENTS, ...RECREATION, ...TOPIC_CHANGES };

@@ -13,6 +13,7 @@ import { SEND_DUTIES } from "./sends.ts";
 import { TRANSACTION_DUTIES } from "./transactions.ts";
 import { VOTER_DUTIES } from "./voters.ts";
 import { WATCH_DUTIES } from "./watches.ts";
+import { ZOOKEEPER_SERVER_DUTIES } from "./zookeeper-servers.ts";
 
 export const DUTIES = [
   ROLE_DUTIES,
@@ -27,4 +28,5 @@ export const DUTIES = [
   REBALANCE_DUTIES,
   TRANSACTION_DUTIES,
   MEMBER_DUTIES,
+  ZOOKEEPER_SERVER_DUTIES,
 ] satisfies readonly Invariants[];

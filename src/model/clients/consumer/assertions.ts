@@ -1,5 +1,7 @@
 /** What must be true of a consumer's positions. These hold whatever the brokers respond. */
+import type { ResponseBody } from "../../../protocol/apis.ts";
 import type { ProcessContext } from "../../../sim/index.ts";
+import type { KafkaClientError } from "../api.ts";
 import { type AssignedPartition, Phase } from "./subscription.ts";
 
 export function assertMayFetch(context: ProcessContext, assigned: AssignedPartition): void {
@@ -60,5 +62,32 @@ export function assertValidated(
   context.assert(
     position === Math.min(before, endOffset),
     "a validation moves the position only back to the end of its epoch",
+  );
+}
+
+export function assertLeaderChanged(context: ProcessContext, assigned: AssignedPartition): void {
+  const { phase, offsetEpoch, leaderEpoch } = assigned;
+  context.assert(
+    phase !== Phase.Fetching || offsetEpoch === -1 || leaderEpoch === -1,
+    "a position that has an epoch is validated with each new leader",
+  );
+}
+
+/** The application is about to get `error`. `response` is null if the connection was lost. */
+export function assertCommitReported(
+  context: ProcessContext,
+  response: ResponseBody["OffsetCommit"] | null,
+  error: KafkaClientError | null,
+): void {
+  const isAccepted = response?.topics.every(({ partitions }) =>
+    partitions.every((one) => !one.errorCode),
+  );
+  context.assert(
+    (error === null) === (isAccepted === true),
+    "a commit succeeds exactly if the coordinator has accepted all its offsets",
+  );
+  context.assert(
+    response !== null || error?.definite === false,
+    "a commit without a response may be written",
   );
 }

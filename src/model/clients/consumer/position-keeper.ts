@@ -16,7 +16,7 @@ import type { MetadataUpdater } from "../network/metadata-updater.ts";
 import type { NetworkClient } from "../network/network-client.ts";
 import { observe } from "../observe.ts";
 import type { PositionValidated } from "../steps.ts";
-import { assertMayLookUp, assertValidated } from "./assertions.ts";
+import { assertLeaderChanged, assertMayLookUp, assertValidated } from "./assertions.ts";
 import type { ConsumerDecisions } from "./decisions.ts";
 import { type ResetStrategy, resetPolicy, timestampOf } from "./reset-strategy.ts";
 import { type AssignedPartition, Phase } from "./subscription.ts";
@@ -105,6 +105,7 @@ export class PositionKeeper {
     }
     if (metadata.leaderEpoch !== assigned.leaderEpoch || metadata.leaderId !== assigned.leaderId) {
       this.#leaderChanged(assigned, metadata.leaderId, metadata.leaderEpoch);
+      assertLeaderChanged(this.#context, assigned);
     }
     if (assigned.phase === Phase.Fetching) return now >= assigned.retryAt;
     if (!assigned.pending && now >= assigned.retryAt) this.#request(assigned);

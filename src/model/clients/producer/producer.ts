@@ -346,6 +346,7 @@ class KafkaProducer<K, V> implements Producer<K, V> {
   #block(send: BlockedSend): void {
     this.#blocked.push(send);
     if (this.#blocked.length === 1) this.#blockTimer.set(this.#maxBlockMs * MILLISECOND);
+    this.#context.assert(this.#blockTimer.armed, "max.block.ms limits a blocked send");
   }
 
   #unblock(): void {

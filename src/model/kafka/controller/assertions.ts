@@ -3,7 +3,7 @@
  * before it may be damaged by a known bug or by a loss in ZooKeeper, so these describe only the change.
  */
 import { NO_LEADER, RECOVERING } from "../../../protocol/constants.ts";
-import type { Leadership } from "../zookeeper/znodes.ts";
+import type { Leadership, ReplicaAssignment } from "../zookeeper/znodes.ts";
 import type { PartitionRecord } from "./context.ts";
 import type { Elected } from "./elections.ts";
 import type { ControllerParts } from "./parts.ts";
@@ -96,5 +96,32 @@ export function assertProposalAccepted(
   context.assert(
     proposal.partitionEpoch === current.partitionEpoch,
     "a proposal is written only over the state that it is based on",
+  );
+}
+
+/** A broker exits as soon as it is told that no partition remains [CTL-96]. */
+export function assertHandedOver(
+  { process: context, context: cache }: ControllerParts,
+  broker: number,
+  remaining: readonly PartitionRecord[],
+): void {
+  for (const { record } of cache.replicasOn(broker)) {
+    if (record.replicas.length === 1 || cache.isQueuedForDeletion(record.topic)) continue;
+    context.assert(
+      remaining.includes(record) === (record.leadership?.leader === broker),
+      "a controlled shutdown reports exactly the partitions that the broker still leads",
+    );
+  }
+}
+
+export function assertAssigned(
+  { process: context }: ControllerParts,
+  { assignment }: PartitionRecord,
+  wanted: ReplicaAssignment,
+): void {
+  const lists = ["replicas", "addingReplicas", "removingReplicas"] as const;
+  context.assert(
+    lists.every((list) => assignment[list].join() === wanted[list].join()),
+    "a reassignment starts by recording its replicas",
   );
 }

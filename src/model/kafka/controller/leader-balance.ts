@@ -9,6 +9,7 @@ import type {
   ControlledShutdownResponse,
 } from "../../../protocol/messages/control.ts";
 import type { Flow } from "../../../sim/index.ts";
+import { assertHandedOver } from "./assertions.ts";
 import type { PartitionRecord } from "./context.ts";
 import type { ControllerRuntime } from "./runtime.ts";
 
@@ -70,6 +71,7 @@ export function* shutDownBroker(
     "OfflineReplica",
   );
   const left = movable.filter(({ leadership }) => leadership?.leader === brokerId);
+  assertHandedOver(runtime, brokerId, left);
   runtime.observe({
     kind: "ControlledShutdownServed",
     broker: runtime.brokerId,

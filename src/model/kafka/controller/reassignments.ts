@@ -13,6 +13,7 @@ import { ZkCode } from "../../zookeeper/txn.ts";
 import { ZooKeeperFailure } from "../zookeeper/failures.ts";
 import { partitionStatePath, REASSIGN_PARTITIONS } from "../zookeeper/paths.ts";
 import type { ReplicaAssignment } from "../zookeeper/znodes.ts";
+import { assertAssigned } from "./assertions.ts";
 import type { PartitionRecord } from "./context.ts";
 import { readStates } from "./partition-state-machine.ts";
 import {
@@ -217,6 +218,7 @@ export class Reassignments {
       const unneeded = current.replicas.filter((id) => !assignment.replicas.includes(id));
       yield* this.#takeDown(record, unneeded);
     }
+    assertAssigned(this.#runtime, record, assignment);
     if (!decisions.asksControllerForIsr()) this.#watch(record);
     context.partitionsBeingReassigned.add(record);
   }

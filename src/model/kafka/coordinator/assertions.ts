@@ -2,6 +2,7 @@
  * What must be true of a group at its coordinator. A group may have been loaded from a log with
  * holes, and its members may send anything, so these describe only what the coordinator itself does.
  */
+import type { DescribedGroup } from "../../../protocol/messages/groups.ts";
 import type { ProcessContext } from "../../../sim/index.ts";
 import type { PartitionKey } from "../../protocol/partition-keys.ts";
 import type { BrokerConfig } from "../config.ts";
@@ -112,6 +113,47 @@ export function assertMayRemove(
   context.assert(
     reason === "deleted" || ageMs >= config["offsets.retention.minutes"] * 60_000,
     "an offset expires only after offsets.retention.minutes",
+  );
+}
+
+/** `before` is the group's offsets until the partitions in `deleted` were deleted. */
+export function assertTopicForgotten(
+  context: ProcessContext,
+  { offsets }: Group,
+  before: readonly OffsetEntry[],
+  deleted: readonly Pick<OffsetEntry, "topic" | "partition">[],
+): void {
+  const names = new Set(deleted.map(({ topic, partition }) => `${topic}-${partition}`));
+  for (const { topic, partition } of before) {
+    context.assert(
+      names.has(`${topic}-${partition}`) === (offsets.get(topic, partition) === null),
+      "deleting a topic removes exactly its offsets",
+    );
+  }
+}
+
+/** `groups` are left after a check for expired offsets [GRP-54]. */
+export function assertGroupsExpired(context: ProcessContext, groups: readonly Group[]): void {
+  context.assert(
+    !groups.some((group) => group.isEmpty && group.offsets.isEmpty),
+    "a group without members and offsets expires",
+  );
+}
+
+export function assertDescribed(
+  context: ProcessContext,
+  group: Group | undefined,
+  { errorCode, groupState, members }: DescribedGroup,
+): void {
+  if (errorCode !== 0 || group?.consumer !== null) return;
+  context.assert(
+    groupState === group.state && members.length === group.members.size,
+    "a classic group is described with its state and members",
+  );
+  context.assert(
+    groupState !== "Stable" ||
+      members.every((one) => one.memberAssignment === group.members.get(one.memberId)?.assignment),
+    "a stable group is described with its assignment",
   );
 }
 

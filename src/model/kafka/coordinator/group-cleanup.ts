@@ -9,7 +9,7 @@ import type {
 } from "../../../protocol/messages/groups.ts";
 import { MILLISECOND, type Timer } from "../../../sim/index.ts";
 import { CONSUMER_PROTOCOL } from "../../protocol/consumer-protocol.ts";
-import { assertMayRemove } from "./assertions.ts";
+import { assertGroupsExpired, assertMayRemove, assertTopicForgotten } from "./assertions.ts";
 import { groupTombstones, subscribedTopics as topicsOf } from "./consumer/consumer-group.ts";
 import { encodeRecord } from "./consumer/records.ts";
 import type { Group } from "./group.ts";
@@ -30,6 +30,7 @@ export class GroupCleanup {
     this.#table = table;
     this.#timer = parts.context.timer(() => {
       for (const group of table.all) this.#clean(group, this.#expired(group), "expired");
+      assertGroupsExpired(parts.context, table.all);
       this.start();
     });
   }
@@ -105,7 +106,11 @@ export class GroupCleanup {
       partitions.some(({ topic, partition }) => {
         return topic === entry.topic && partition === entry.partition;
       });
-    for (const group of this.#table.all) this.#clean(group, gone, "topic deleted");
+    for (const group of this.#table.all) {
+      const before = [...group.offsets.entries];
+      this.#clean(group, gone, "topic deleted");
+      assertTopicForgotten(this.#parts.context, group, before, partitions);
+    }
   }
 
   // --- requests -------------------------------------------------------------------------------------

@@ -23,6 +23,7 @@ import { OFFSETS_TOPIC } from "../../protocol/internal-topics.ts";
 import type { BrokerConfig } from "../config.ts";
 import type { MetadataView } from "../contracts.ts";
 import type { ReplicaManager } from "../replica/replica-manager.ts";
+import { assertDescribed } from "./assertions.ts";
 import { ClassicMembers } from "./consumer/classic-members.ts";
 import { stateOf } from "./consumer/consumer-group.ts";
 import { ConsumerGroups } from "./consumer/consumer-groups.ts";
@@ -247,7 +248,7 @@ export class GroupCoordinator {
     const { describesPreviousAssignment } = this.#parts.decisions;
     const showsAssignment = group?.is("Stable") || describesPreviousAssignment();
     const groupState = errorCode === ErrorCode.NONE ? (group?.state ?? "Dead") : "";
-    return {
+    const described: DescribedGroup = {
       errorCode,
       groupId,
       groupState,
@@ -263,5 +264,7 @@ export class GroupCoordinator {
         memberAssignment: showsAssignment ? member.assignment : "",
       })),
     };
+    assertDescribed(this.#parts.context, this.#table.get(groupId), described);
+    return described;
   }
 }

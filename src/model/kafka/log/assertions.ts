@@ -197,6 +197,19 @@ export function assertTruncated(log: Log, offset: number): void {
   assertRebuilt(log);
 }
 
+export function assertStartedOver(log: Log, offset: number): void {
+  const { identity, epochs, producers } = log;
+  identity.context.assert(
+    epochs.entries.length === 0,
+    "a log that starts over has no leader epochs",
+  );
+  identity.context.assert(
+    producers.active.length === 0 && producers.aborted.all.length === 0,
+    "a log that starts over has no producers and no transactions",
+  );
+  assertTruncated(log, offset);
+}
+
 /** Examines all state that is derived from the batches, after a load or a truncation. */
 export function assertRebuilt(log: Log): void {
   const { context } = log.identity;

@@ -24,6 +24,7 @@ import {
   assertProducerUpdated,
   assertStamped,
   assertStartAdvanced,
+  assertStartedOver,
   assertTruncated,
 } from "./assertions.ts";
 import { stampAsLeader, validateBatch } from "./batch-validation.ts";
@@ -446,7 +447,7 @@ export class Log {
     this.producers.clear();
     this.flusher.truncated(offset);
     this.#stateTruncated(from, "reset", leaderEpoch, offset);
-    assertTruncated(this, offset);
+    assertStartedOver(this, offset);
   }
 
   /** Reports a truncation to the current log end, and clamps the log start and high watermark. */

@@ -143,6 +143,10 @@ export class ActiveController {
   }
 
   handle(request: ControllerRequest<DecidedApi>, respond: Respond): void {
+    this.#term.context.assert(
+      this.#over || this.#noOp.armed || this.#term.config["metadata.max.idle.interval.ms"] <= 0,
+      "an active controller has its next no-op record scheduled",
+    );
     const caller = "brokerId" in request.body ? request.body.brokerId : -1;
     this.#event(() => {
       const response = this.#respond(request);

@@ -3,11 +3,14 @@
  * never assume that two logs agree or that an epoch had only one leader.
  */
 
+import { ErrorCode } from "../../../protocol/errors.ts";
 import type { ProcessContext } from "../../../sim/index.ts";
 import { endOfBatch, type MetadataBatch } from "../../protocol/metadata-records.ts";
+import type { VoteResponse } from "../../protocol/quorum-messages.ts";
 import type { LeaderState } from "./leader-state.ts";
-import type { MetadataLog } from "./metadata-log.ts";
+import type { MetadataLog, MetadataRetention } from "./metadata-log.ts";
 import type { QuorumRole } from "./observations.ts";
+import type { Ballot } from "./voting.ts";
 
 /** The parts of a `QuorumState` that the assertions read. */
 interface Node {
@@ -47,6 +50,28 @@ export function assertBecame(node: Node, before: Pick<Node, "epoch" | "role">): 
   context.assert(
     before.role.name !== "leader" || epoch > before.epoch,
     "a leader takes no other role in its epoch, except by resigning",
+  );
+}
+
+/** A restart that bumped the epoch would depose a healthy leader [KRA-6]. */
+export function assertRestored({ options, log, epoch }: Node, storedEpoch: number): void {
+  options.context.assert(
+    log.voters.ids.length === 1 || epoch === Math.max(storedEpoch, log.lastEpoch),
+    "only a sole voter starts in a new epoch",
+  );
+}
+
+/** A candidate has handled a Vote response of its own epoch. */
+export function assertVoteCounted(
+  { options: { context } }: Node,
+  ballot: Ballot,
+  voter: number,
+  { errorCode, voteGranted }: VoteResponse,
+): void {
+  context.assert(
+    errorCode !== ErrorCode.NONE ||
+      (voteGranted ? ballot.granted.has(voter) : ballot.hasResponded(voter)),
+    "a ballot counts each response",
   );
 }
 
@@ -153,6 +178,21 @@ export function assertSnapshotLoaded({ options: { context }, log }: Node): void 
   context.assert(
     log.snapshots.oldest?.endOffset === log.startOffset,
     "the metadata log starts at its oldest snapshot",
+  );
+}
+
+/** Retention has run [KRA-24]. */
+export function assertSnapshotsCleaned(
+  { options: { context }, log }: Node,
+  { bytes, ms }: MetadataRetention,
+): void {
+  const { count, oldest } = log.snapshots;
+  const isOld = ms >= 0 && context.wallMillis() - (oldest?.timestamp ?? 0) > ms;
+  const isLarge = bytes >= 0 && log.file.bytes > bytes;
+  context.assert(count > 0, "retention keeps the latest snapshot");
+  context.assert(
+    count === 1 || !(isOld || isLarge),
+    "no other snapshot outlasts the metadata retention",
   );
 }
 

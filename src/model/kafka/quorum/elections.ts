@@ -8,6 +8,7 @@ import type {
   VoteRequest,
   VoteResponse,
 } from "../../protocol/quorum-messages.ts";
+import { assertVoteCounted } from "./assertions.ts";
 import type { Peers, ResponseOutcome } from "./peers.ts";
 import type { Candidacy, QuorumState, Role } from "./quorum-state.ts";
 import type { VoteCast } from "./steps.ts";
@@ -172,9 +173,12 @@ export class Elections {
     const known = this.takeIn(response);
     if (known !== null) return known;
     const { role } = this.#quorum;
-    if (!("ballot" in role) || response.errorCode !== ErrorCode.NONE) return "served";
-    role.ballot.record(voter, response.voteGranted);
-    if (role.ballot.isWon) this.#quorum.win();
+    if (!("ballot" in role)) return "served";
+    if (response.errorCode === ErrorCode.NONE) {
+      role.ballot.record(voter, response.voteGranted);
+      if (role.ballot.isWon) this.#quorum.win();
+    }
+    assertVoteCounted(this.#quorum, role.ballot, voter, response);
     return "served";
   }
 

@@ -9,7 +9,7 @@ import type { EpochEndOffset } from "../../../protocol/messages/data.ts";
 import type { Cell, ProcessContext } from "../../../sim/index.ts";
 import type { QuorumResponse } from "../../protocol/quorum-messages.ts";
 import type { BrokerConfig } from "../config.ts";
-import { assertBecame, assertMayGrant } from "./assertions.ts";
+import { assertBecame, assertMayGrant, assertRestored } from "./assertions.ts";
 import type { QuorumDecisions } from "./decisions.ts";
 import { formatted } from "./formatting.ts";
 import { LeaderState } from "./leader-state.ts";
@@ -186,6 +186,7 @@ export class QuorumState {
       this.epoch = epoch;
       this.#resign([]);
     } else this.#lead(epoch);
+    assertRestored(this, stored.epoch);
   }
 
   /** Handles an epoch, and possibly its leader, seen in a message [KRA-9, KRA-10]. */

@@ -1,6 +1,7 @@
 /** Writes a node's snapshots and deletes old ones every minute [KRA-24]. */
 import { DiskError, type Micros, SECOND, type Timer } from "../../../sim/index.ts";
 import type { MetadataSnapshot } from "../../protocol/metadata-records.ts";
+import { assertSnapshotsCleaned } from "./assertions.ts";
 import type { QuorumState } from "./quorum-state.ts";
 
 const CLEANING_PERIOD = 60 * SECOND;
@@ -45,7 +46,9 @@ export class SnapshotKeeper {
     const { log, options, now } = this.#quorum;
     const { config } = options;
     const bytes = config["metadata.max.retention.bytes"];
-    log.clean({ bytes, ms: config["metadata.max.retention.ms"] }, now);
+    const retention = { bytes, ms: config["metadata.max.retention.ms"] };
+    log.clean(retention, now);
+    assertSnapshotsCleaned(this.#quorum, retention);
     this.#arm();
   }
 }

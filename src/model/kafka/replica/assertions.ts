@@ -116,8 +116,13 @@ export function assertMayAppend(partition: Partition, acks: number): void {
   );
 }
 
-/** The leader has recorded a follower's fetch. */
-export function assertProgress({ log }: Partition, replica: ReplicaProgress, now: number): void {
+/** The leader has recorded a follower's fetch. `heardAt` is the latest time that it had recorded until then. */
+export function assertProgress(
+  { log }: Partition,
+  replica: ReplicaProgress,
+  heardAt: number,
+  now: number,
+): void {
   const { context } = log.identity;
   const { logEndOffset, lastCaughtUpTime } = replica;
   context.assert(
@@ -128,6 +133,22 @@ export function assertProgress({ log }: Partition, replica: ReplicaProgress, now
   context.assert(
     logEndOffset < log.logEndOffset || lastCaughtUpTime === now,
     "a follower at the log end is caught up",
+  );
+  context.assert(
+    logEndOffset === log.logEndOffset || lastCaughtUpTime <= heardAt,
+    "a follower below the log end was caught up at its previous fetch at best",
+  );
+}
+
+/** A proposal that completes a reassignment also loses the replicas that were being removed. */
+export function assertAccepted(
+  { log }: Partition,
+  { newIsr }: IsrProposal,
+  isr: readonly number[],
+): void {
+  log.identity.context.assert(
+    isr.every((id) => newIsr.includes(id)),
+    "an accepted proposal leaves no other member in the ISR",
   );
 }
 

@@ -17,7 +17,7 @@ export interface FetchCompletion {
   /** The read limit for a consumer. */
   visibleEnd(partition: Partition, isolationLevel: number): number;
   /** Reads again, sends the response and returns the object to the pool. */
-  completed(operation: DelayedFetch): void;
+  completed(operation: DelayedFetch, hasExpired: boolean): void;
 }
 
 export class DelayedFetch implements DelayedOperation {
@@ -29,7 +29,7 @@ export class DelayedFetch implements DelayedOperation {
 
   constructor(context: ProcessContext, handler: FetchCompletion) {
     this.#handler = handler;
-    this.#timer = context.timer(() => this.#complete());
+    this.#timer = context.timer(() => this.#complete(true));
   }
 
   /** Waits on the session's partitions for at most the request's maxWaitMs. */
@@ -43,7 +43,7 @@ export class DelayedFetch implements DelayedOperation {
 
   tryComplete(): boolean {
     if (!this.#ready()) return false;
-    this.#complete();
+    this.#complete(false);
     return true;
   }
 
@@ -74,9 +74,9 @@ export class DelayedFetch implements DelayedOperation {
     return false;
   }
 
-  #complete(): void {
+  #complete(hasExpired: boolean): void {
     this.#timer.cancel();
     (this.session as FetchSession).parked = null;
-    this.#handler.completed(this);
+    this.#handler.completed(this, hasExpired);
   }
 }

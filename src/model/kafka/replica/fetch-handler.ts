@@ -25,6 +25,7 @@ import { assertDivergence, assertRead } from "./assertions.ts";
 import { READ_COMMITTED, type ReplicaDecisions } from "./decisions.ts";
 import { DelayedFetch, type FetchCompletion, type FetchRespond } from "./delayed-fetch.ts";
 import type { ReplicaManagerOptions } from "./environment.ts";
+import { assertWaited, assertWithinLimits } from "./fetch-assertions.ts";
 import type { FetchSession, SessionPartition } from "./fetch-session.ts";
 import { FetchSessionCache } from "./fetch-session-cache.ts";
 import { reportFetchRead } from "./fetch-steps.ts";
@@ -97,7 +98,7 @@ export class FetchHandler implements FetchCompletion {
     this.#queue.run();
   }
 
-  completed(operation: DelayedFetch): void {
+  completed(operation: DelayedFetch, hasExpired: boolean): void {
     const { session, request, respond } = operation;
     operation.session = null;
     operation.request = null;
@@ -106,6 +107,7 @@ export class FetchHandler implements FetchCompletion {
     if (session === null || request === null || respond === null) return;
     // Read again, without recording progress [REP-65].
     this.#readDue(session, request, false);
+    if (!this.#urgent) assertWaited(this.#options.context, session, request, hasExpired);
     const response = this.#build(session);
     this.#onResponse(session);
     respond(response);
@@ -165,6 +167,7 @@ export class FetchHandler implements FetchCompletion {
       this.#bytes += read.bytes;
       reportFetchRead(read, replicaId, isArrival);
     }
+    assertWithinLimits(this.#options.context, session, request);
   }
 
   /** Reads one partition into `into`. Returns NONE or an error code. */

@@ -18,6 +18,7 @@ import type { Appender } from "../log/appender.ts";
 import type { Log } from "../log/log.ts";
 import { reportLogState } from "../log/log-steps.ts";
 import {
+  assertAccepted,
   assertAdvanced,
   assertEpochBegan,
   assertMayAppend,
@@ -317,8 +318,9 @@ export class Partition implements HighWatermarkQuestion {
     if (replica.logStartOffset !== logStartOffset && this.waiters.deletions.length > 0) {
       this.waiters.logStartMoved();
     }
+    const heardAt = Math.max(replica.lastCaughtUpTime, replica.lastFetchTime);
     noteFetch(replica, fetchOffset, logStartOffset, this.log.logEndOffset, now);
-    assertProgress(this, replica, now);
+    assertProgress(this, replica, heardAt, now);
     if (!replica.inMaximalIsr && this.pending === null) this.#maybeExpand(replica);
     // A stale request arrived late. The next one in the follower's session must correct it.
     if (fetchOffset < before) this.waiters.touch();
@@ -480,6 +482,7 @@ export class Partition implements HighWatermarkQuestion {
     if (this.deleted || this.offline) return;
     const isAwaited = this.pending === pending;
     if (response.errorCode === ErrorCode.NONE) {
+      assertAccepted(this, pending.proposal, response.isr);
       if (this.#options.decisions.appliesIsr(isAwaited, response, this)) this.#committed(response);
       return;
     }

@@ -11,6 +11,7 @@ import type { ConsumerConfig } from "../../config.ts";
 import { brokerError, ClientErrorCode, isRetriableError } from "../../errors.ts";
 import { observe } from "../../observe.ts";
 import type { CommitOffsetChosen } from "../../steps.ts";
+import { assertCommitReported } from "../assertions.ts";
 import type { ConsumerDecisions } from "../decisions.ts";
 import { Phase, type Subscription } from "../subscription.ts";
 import type { CoordinatorLink } from "./coordinator-link.ts";
@@ -137,9 +138,10 @@ export class Committer {
         partitions.map(({ errorCode }) => errorCode),
       ) ?? [ErrorCode.NETWORK_EXCEPTION];
       const failed = codes.find((code) => code !== ErrorCode.NONE);
-      settle(
-        failed === undefined ? null : this.#handleError(failed, state.generation === requested),
-      );
+      const error =
+        failed === undefined ? null : this.#handleError(failed, state.generation === requested);
+      assertCommitReported(this.#parts.context, response, error);
+      settle(error);
       // Wake a `leave` that is waiting for the last commit.
       if (this.pending === 0) link.changed();
     });

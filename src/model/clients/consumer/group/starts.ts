@@ -48,6 +48,10 @@ export class Starts {
     const now = network.context.now();
     if (now < this.#retryAt) return this.#retryAt;
     if (!this.#link.ready()) return 0;
+    network.context.assert(
+      !this.#isRequesting,
+      "committed offsets are fetched one request at a time",
+    );
     this.#isRequesting = true;
     const generations = unset.map(({ generation }) => generation);
     this.#committer.fetch(unset, (found) => {

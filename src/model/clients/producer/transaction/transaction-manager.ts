@@ -256,6 +256,7 @@ export class TransactionManager {
 
   #addPartitions(): void {
     const adding = [...this.#fresh.entries()];
+    this.#context.assert(adding.length > 0, "AddPartitionsToTxn names a partition");
     this.#fresh = new Map();
     const topics: TopicPartitions[] = [];
     for (const [, { topic, partition }] of adding) {
