@@ -2,9 +2,19 @@
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { type File, Instrumenter, type InstrumentResult } from "@stryker-mutator/instrumenter";
+import {
+  type File,
+  Instrumenter,
+  type InstrumenterOptions,
+  type InstrumentResult,
+} from "@stryker-mutator/instrumenter";
 
 type Mutant = InstrumentResult["mutants"][number];
+
+interface Call {
+  readonly type: string;
+  readonly callee: { readonly name?: string; readonly property?: { readonly name?: string } };
+}
 
 export interface SampledMutant {
   /** The number of its switch. */
@@ -44,13 +54,22 @@ const EXCLUDED = [
   "Regex",
 ];
 
+/** A change to what the model asserts or reports would be caught without doing any harm. */
+const REPORTS: InstrumenterOptions["ignorers"][number] = {
+  shouldIgnore(path) {
+    const { type, callee } = (path as { node: Call }).node;
+    const name = type === "CallExpression" ? (callee.name ?? callee.property?.name ?? "") : "";
+    return /^(assert|observe|reportStep)/.test(name) ? "decides nothing" : undefined;
+  },
+};
+
 function instrument(files: readonly File[]): Promise<InstrumentResult> {
   const silent = new Proxy({}, { get: () => () => false });
   const instrumenter = new Instrumenter(silent as ConstructorParameters<typeof Instrumenter>[0]);
   return instrumenter.instrument(files, {
     plugins: null,
     excludedMutations: EXCLUDED,
-    ignorers: [],
+    ignorers: [REPORTS],
   });
 }
 
