@@ -4,10 +4,11 @@ description: >-
   controllers, a group on each rebalance protocol, transactions and operator actions. They break one
   part of Kafka on purpose, and add random faults. The others are focused on one subsystem.
 fit: real
-# Nine seeds in twenty are focused, and the rest of this file describes the others.
+# Nearly half of the seeds are focused, and the rest of this file describes the others.
 focus:
-  pick: [replication, log, log, quorum, quorum, groups, transactions, transactions, producer,
-    none, none, none, none, none, none, none, none, none, none, none]
+  pick: [producer, none, replication, none, transactions, groups, transactions, log, none, none,
+    none, none, none, none, quorum, none, log, none, none, quorum,
+    none, log, none, none, none, log, none, quorum, transactions, groups]
 mode: kraft
 timeouts: fast
 # A trial on real Kafka costs CPU time for every message, so trials are short and the load is light.

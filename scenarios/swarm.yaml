@@ -4,8 +4,8 @@ description: >-
   different cluster in a different way. Use this scenario to search for bugs.
 # Three trials in five are generated for one subsystem. The rest of this file describes the others.
 focus:
-  pick: [none, none, none, none, none, none, none, none, replication, replication, log, log, quorum, quorum,
-         zookeeper, groups, groups, transactions, transactions, producer]
+  pick: [replication, none, transactions, groups, none, quorum, log, zookeeper, none, replication,
+         transactions, none, groups, producer, none, quorum, log, none, none, none]
 mode: { pick: [zookeeper, kraft] }
 # Many short trials find more bugs than a few long ones. Trials with longer timeouts run for longer.
 timeouts: { pick: [fast, fast, fast, fast, fast, fast, medium, default], with: pace }

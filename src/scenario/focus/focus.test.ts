@@ -73,6 +73,17 @@ describe("the swarm", () => {
     for (const seed of unfocused) expect(resolve(swarm, seed)).toEqual(resolve(plain, seed));
   });
 
+  it.each(["replication", "log", "groups", "transactions"])(
+    "runs %s in both modes within twenty seeds",
+    (focus) => {
+      const trials = deck.map((seed) => resolve(swarm, `${Number(seed) + 4711}`));
+      const modes = trials
+        .filter((one) => focusOf(one) === focus)
+        .map(({ scenario }) => (scenario.cluster.controllers > 0 ? "kraft" : "zookeeper"));
+      expect(modes.sort()).toEqual(["kraft", "zookeeper"]);
+    },
+  );
+
   it("has no focus if --set changes the trial that the file describes", () => {
     const set = { "consumers[1].count": "3" };
     for (const seed of deck) expect(resolve(swarm, seed, set)).toEqual(resolve(plain, seed, set));

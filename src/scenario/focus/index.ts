@@ -6,7 +6,7 @@
  * the same trials as one without the field.
  */
 import { concernedBy, controlPlaneOf, type Users } from "../../model/variants/registry.ts";
-import { RandomStream, type RandomStreams } from "../../sim/index.ts";
+import type { RandomStream, RandomStreams } from "../../sim/index.ts";
 import { suggestion } from "../../util/nearest.ts";
 import { type Drawn, drawValues, isPick } from "../draw.ts";
 import type { Fields } from "../fields.ts";
@@ -53,6 +53,11 @@ const RELEASES: { readonly [Plane in Mode]: readonly string[] } = {
 const KEPT = ["name", "description", "says", "focus", "fit", "expect"];
 const ROUNDS = 10;
 
+interface Deal {
+  readonly name: FocusName;
+  readonly turn?: number;
+}
+
 interface Draw {
   readonly streams: RandomStreams;
   readonly drawn: Drawn[];
@@ -98,16 +103,17 @@ export function withFocus(
   const pick = steered(candidates, modes, users);
   if (pick.length === 0) refuse("focus", `${candidates[0]} does not exist in ${modes[0]} mode`);
   const label = isPick(written) ? written.with : undefined;
-  const name =
+  const { name, turn }: Deal =
     label === undefined
       ? dealt(pick, draw.streams)
-      : (drawValues({ pick, with: label }, draw.streams, []) as FocusName);
+      : { name: drawValues({ pick, with: label }, draw.streams, []) as FocusName };
   if (name === "none") return { value: own, overrides: others };
   draw.drawn.push({ path: "focus", value: name });
   const random = draw.streams.stream("configure/focus/setting");
   const isReal = fitsReal(own, others);
   const focus = isReal ? forRealKafka(name, FOCUSES[name]) : FOCUSES[name];
-  const mode = focus.mode ?? (isReal && modes.includes("kraft") ? "kraft" : random.pick(modes));
+  const inTurn = modes[(turn ?? random.below(modes.length)) % modes.length] as Mode;
+  const mode = focus.mode ?? (isReal && modes.includes("kraft") ? "kraft" : inTurn);
   const kafka = release?.name ?? (isReal ? newestIn(mode) : drawRelease(random, mode, name));
   const setting = { mode, users, release: kafka, isReal };
   const kept = Object.entries(own).filter(([field]) => KEPT.includes(field));
@@ -116,14 +122,17 @@ export function withFocus(
 }
 
 /**
- * Deals the names to consecutive seeds from a shuffled deck, so that a short campaign leaves no subsystem
- * out by chance.
+ * Deals the names to consecutive seeds in their written order, so that a short campaign leaves no subsystem
+ * out by chance. `turn` goes up by one each time that a name is dealt.
  */
-function dealt(names: readonly FocusName[], streams: RandomStreams): FocusName {
-  if (!/^[1-9]\d{0,14}$/.test(streams.seed)) return streams.stream("configure/focus").pick(names);
-  const place = Number(streams.seed) - 1;
-  const random = new RandomStream("configure/focus", `deck ${Math.floor(place / names.length)}`);
-  return random.sample(names, names.length)[place % names.length] as FocusName;
+function dealt(names: readonly FocusName[], streams: RandomStreams): Deal {
+  if (!/^[1-9]\d{0,14}$/.test(streams.seed))
+    return { name: streams.stream("configure/focus").pick(names) };
+  const place = (Number(streams.seed) - 1) % names.length;
+  const round = Math.floor((Number(streams.seed) - 1) / names.length);
+  const name = names[place] as FocusName;
+  const places = [...names.keys()].filter((i) => names[i] === name);
+  return { name, turn: names.indexOf(name) + round * places.length + places.indexOf(place) };
 }
 
 function possibleModes(
