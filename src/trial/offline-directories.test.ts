@@ -3,12 +3,12 @@ import { resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";
 import { runTrial, Trial, type TrialOptions } from "./trial.ts";
 
-function withTwoDisks(fields: string): TrialOptions {
+function withTwoDisks(fields: string, duration = "2s"): TrialOptions {
   const text = `
 name: two-disks
 description: Each broker has two log directories.
 timeouts: fast
-duration: 2s
+duration: ${duration}
 converge: 10s
 cluster: { config: { log.dirs: "data1,data2" } }
 topics: [{ name: orders, partitions: 2 }]
@@ -43,4 +43,16 @@ test("healing does not hide a directory that failed without a fault", () => {
   trial.advance(trial.world.now + 1_000_000);
   disk.failingPrefixes = [];
   expect(trial.finish().violations.map(({ check }) => check)).toContain("Convergence");
+});
+
+test("a broker that starts without a directory and is paused need not host its replicas", () => {
+  const options = withTwoDisks(
+    `mode: kraft
+faults:
+  - { stop: b1, at: 0s, for: 1s }
+  - { io-error: b1, directory: data1, at: 900ms }
+  - { pause: b1, at: 1001ms, for: 100ms }`,
+    "5s",
+  );
+  expect(runTrial(options).violations).toEqual([]);
 });

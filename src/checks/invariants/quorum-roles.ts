@@ -31,7 +31,13 @@ function watchRoles({ observers, kafka, check }: CheckContext): void {
   /** End offset of the last record that assigned each partition's replicas, by `topic id/partition`. */
   const assigned = new Map<string, number>();
 
-  observers.on("NodeStarted", (_o, node) => forget(node));
+  /** The nodes whose current process has an offline log directory. */
+  const damaged = new Set<number>();
+
+  observers.on("NodeStarted", (_o, node) => {
+    damaged.delete(node);
+    forget(node);
+  });
   for (const kind of [
     "NodeKilled",
     "NodePoweredOff",
@@ -41,13 +47,13 @@ function watchRoles({ observers, kafka, check }: CheckContext): void {
   ] as const) {
     observers.on(kind, (_o, node) => forget(node));
   }
-  observers.on("LogDirectoryFailed", ({ broker }) => {
+  observers.on("LogDirectoryFailed", ({ broker }, node) => {
     begun.delete(broker);
     // The directory may fail before the broker has any metadata.
-    known.add(broker);
+    damaged.add(node);
   });
-  observers.on("MetadataApplied", ({ broker, offset }, _node, at) => {
-    if (known.has(broker)) return;
+  observers.on("MetadataApplied", ({ broker, offset }, node, at) => {
+    if (known.has(broker) || damaged.has(node)) return;
     known.add(broker);
     begun.set(broker, { offset, at });
   });
