@@ -45,7 +45,11 @@ export function wantedKafka(options: RealOptions, io: Pick<Io, "cwd">): RealKafk
   const { real, cold } = options;
   if (real !== undefined) {
     const changes = readChanges(options, io);
-    return { real: codeOf(real, options, io), jvmStart: readJvmStart(options), ...changes };
+    return {
+      real: codeOf(real, withSetRelease(options), io),
+      jvmStart: readJvmStart(options),
+      ...changes,
+    };
   }
   const { patch: _patch, ...ofBrokers } = options;
   rejectChanges(
@@ -97,13 +101,20 @@ function codeOf(
   throw new UsageError(`--real ${real}: no such folder. Omit the folder to run a Kafka release`);
 }
 
+/** Printed commands write `--set kafka=4.1` as `--kafka 4.1`, so both must select the same jars. */
+function withSetRelease<O extends Pick<SettingsOptions, "kafka" | "set">>(options: O): O {
+  const kafka = options.set?.findLast((one) => one.startsWith("kafka="))?.split("=")[1];
+  return kafka !== undefined && isForTrials(kafka) ? { ...options, kafka } : options;
+}
+
 /** Returns the newest release that supports the metadata mode. */
 function defaultRelease(mode: string | undefined): string {
   return mode === "zookeeper" ? "3.9" : NEWEST_KAFKA.name;
 }
 
 /** Real Kafka defaults to KRaft. */
-export function forRealCode<O extends SettingsOptions & RealOptions>(options: O): O {
+export function forRealCode<O extends SettingsOptions & RealOptions>(given: O): O {
+  const options = withSetRelease(given);
   const { mode = "kraft", kafka = defaultRelease(mode) } = options;
   const implied = {
     ...(options.kafka === undefined && typeof options.real !== "string" && { kafka }),

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";
 import { unusedFeatureLevels } from "../trial/feature-levels.ts";
-import { forRealCode } from "./real-option.ts";
+import { forRealCode, wantedKafka } from "./real-option.ts";
 import { readSettingsOptions, type SettingsOptions } from "./settings-option.ts";
 import { unusedReleaseNotes } from "./unused-release.ts";
 
@@ -11,7 +11,8 @@ test.each<[string, SettingsOptions, RegExp]>([
   ["kafka: 3.9", { kafka: "4.1" }, /^$/],
   ["kafka: 3.9", { mode: "zookeeper" }, /^$/],
   ["mode: zookeeper", {}, /^mode: zookeeper from a.yaml is not used/],
-  ["", { set: ["kafka=4.1"] }, /^kafka: 4.1 from --set is not used/],
+  ["", { set: ["kafka=4.1"] }, /^$/],
+  ["", { mode: "zookeeper", set: ["kafka=3.6"] }, /^kafka: 3.6 from --set is not used/],
   ["", { set: ["transaction.version=0"] }, /^transaction.version=0 only selects .* 2$/],
   ["", { set: ["transaction.version=2"] }, /^$/],
   ["", { set: ["group.version=0"] }, /^group.version=0 is not used/],
@@ -27,4 +28,9 @@ test.each<[string, SettingsOptions, RegExp]>([
     ...unusedFeatureLevels(resolveScenario(file, "1", overrides), options.kafka),
   ];
   expect(warnings.join("\n")).toMatch(expected);
+});
+
+test("--set kafka selects the jars that the printed --kafka does", () => {
+  const options = { real: true as const, set: ["kafka=4.1"] };
+  expect(wantedKafka(options, { cwd: "." })?.real).toMatch(/^4\.1\./);
 });

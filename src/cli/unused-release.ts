@@ -18,7 +18,7 @@ export function unusedReleaseNotes(
       { value: isFields(own) ? own["version"] : own, from: file },
       ...overrides.filter((one) => one.key === key && one.isDefault !== true),
     ];
-    // `--set mode` takes effect, whereas `--set kafka` does not choose the jars.
+    // `--set mode` takes effect, whereas `--set kafka` may name a release that cannot run.
     if (key === "mode" && written.at(-1)?.value !== used) return [];
     const nameOf = (word: string): string => findRelease(word)?.name ?? word;
     const other = written.findLast(
