@@ -56,3 +56,22 @@ faults:
   );
   expect(runTrial(options).violations).toEqual([]);
 });
+
+test("a KRaft broker with an offline directory creates a replica that is reassigned to it", () => {
+  const options = withTwoDisks(
+    `mode: kraft
+faults: [{ io-error: b1, directory: data2, at: 1s }]
+admin:
+  - { at: 100ms, reassign: orders-0, to: [2, 3] }
+  - { at: 3s, reassign: orders-0, to: [2, 3, 1] }`,
+    "5s",
+  );
+  const events: string[] = [];
+  const onWorld = ({ world: { observers } }) => {
+    observers.on("LogDirectoryFailed", () => events.push("failed"));
+    observers.on("NodeStopping", () => events.push("restarted"));
+    observers.on("LogLoaded", (o) => o.broker === 1 && o.partition === 0 && events.push("opened"));
+  };
+  runTrial({ ...options, onWorld });
+  expect(events.join()).toContain("failed,opened,restarted");
+});

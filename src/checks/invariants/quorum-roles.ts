@@ -21,6 +21,14 @@ export const ROLES = {
   watch: watchRoles,
 } satisfies Invariants;
 
+const INTERRUPTIONS = [
+  "NodeKilled",
+  "NodePoweredOff",
+  "NodeExited",
+  "NodeStopping",
+  "NodePaused",
+] as const;
+
 function watchRoles({ observers, kafka, check }: CheckContext): void {
   const roles = check("BrokersTakeTheirRoles");
   /** The first metadata offset that each broker applied, and when. Removed once checked. */
@@ -38,13 +46,7 @@ function watchRoles({ observers, kafka, check }: CheckContext): void {
     damaged.delete(node);
     forget(node);
   });
-  for (const kind of [
-    "NodeKilled",
-    "NodePoweredOff",
-    "NodeExited",
-    "NodeStopping",
-    "NodePaused",
-  ] as const) {
+  for (const kind of INTERRUPTIONS) {
     observers.on(kind, (_o, node) => forget(node));
   }
   observers.on("LogDirectoryFailed", ({ broker }, node) => {

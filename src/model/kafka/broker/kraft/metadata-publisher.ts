@@ -162,7 +162,7 @@ export class MetadataPublisher {
     }
     const roles: MetadataRole[] = [];
     for (const [topicId, changed] of delta.partitions) {
-      for (const partition of changed.keys()) {
+      for (const [partition, before] of changed) {
         const now = this.image.partition(topicId, partition);
         if (now === undefined) continue;
         const { brokerId } = this.#parts;
@@ -170,14 +170,14 @@ export class MetadataPublisher {
           this.#toLead.push(now);
           if (now.topic === OFFSETS_TOPIC)
             roles.push({ ...this.#roleIn(now), isUnregistered: true });
-        } else if (now.replicas.includes(brokerId)) roles.push(this.#roleIn(now));
+        } else if (now.replicas.includes(brokerId)) roles.push(this.#roleIn(now, before));
         else if (givesUpReassigned()) replicas.deleteReplica(now.topic, partition, topicId);
       }
     }
     replicas.applyMetadata(roles);
   }
 
-  #roleIn(partition: PartitionImage): MetadataRole {
+  #roleIn(partition: PartitionImage, before: PartitionImage | null = null): MetadataRole {
     const { topic, topicId } = partition;
     const state: LeaderAndIsrPartitionState = {
       partitionIndex: partition.partition,
@@ -189,7 +189,9 @@ export class MetadataPublisher {
       replicas: partition.replicas,
       addingReplicas: partition.addingReplicas,
       removingReplicas: partition.removingReplicas,
-      isNew: partition.partitionEpoch === 0,
+      // A replica that has no directory assigned yet cannot be in an offline one.
+      isNew:
+        partition.partitionEpoch === 0 || before?.replicas.includes(this.#parts.brokerId) === false,
       leaderRecoveryState: partition.leaderRecoveryState,
     };
     return { topic, topicId, state };
