@@ -146,6 +146,8 @@ function watchReaders(observers: Observers): ReadonlyMap<string, ReadonlyMap<str
 export function watchConsumerGroupOwners({ observers, kafka, check: checkOf }: CheckContext): void {
   const check = checkOf("OneOwnerPerPartition");
   const readers = watchReaders(observers);
+  const deletedAt = new Map<string, Micros>();
+  observers.on("TopicDeleted", ({ topic }, _node, at) => void deletedAt.set(topic, at));
   /** By broker and group. */
   const states = new Map<string, { readonly state: ConsumerGroupUpdated; readonly at: Micros }>();
   observers.onStep("ConsumerGroupUpdated", (state, _node, at) => {
@@ -179,6 +181,8 @@ export function watchConsumerGroupOwners({ observers, kafka, check: checkOf }: C
         // A member can take a partition over while an older heartbeat of its own is in flight.
         const since = readers.get(clientId)?.get(place) ?? Infinity;
         if (since >= (last?.at ?? 0)) continue;
+        // A classic member reports its partitions by name, so those of a deleted topic count as released.
+        if (since <= (deletedAt.get(name.topic) ?? -1)) continue;
         fail(name, `released ${place}, which ${clientId} still reads`, {
           excusedAs: releasedBy(memberId),
         });

@@ -67,14 +67,16 @@ it("an acknowledged offset is not dropped by a commit marker", () => {
 });
 
 it.each([
-  [false, []],
-  [true, ["OneOwnerPerPartition"]],
-])("a member reads a partition once onPartitionsAssigned has returned: %s", (hasReturned, due) => {
+  ["during onPartitionsAssigned is allowed", false, "other", []],
+  ["after onPartitionsAssigned is not allowed", true, "other", ["OneOwnerPerPartition"]],
+  ["of a deleted topic is allowed", true, "orders", []],
+])("taking back a partition %s", (_, hasReturned, topic, due) => {
   const stream = new Stream();
   const name = { topic: "orders", partition: 0 };
   const own = { consumer: "c1", group: "g", partitions: [name] };
   stream.observers.emit({ kind: "AssignmentChanged", change: "assigned", ...own }, 11, 1);
   stream.observers.emitStep({ kind: "AssignedCallbackStep", hasReturned, ...own }, 11, 1);
+  stream.observers.emit({ kind: "TopicDeleted", broker: 1, topic }, 0, 2);
   for (const partitions of [[{ key: "id/0", name }], []]) {
     const members = [{ memberId: "m", clientId: "c1", epoch: 2, partitions }];
     stream.observers.emitStep({ kind: "ConsumerGroupUpdated", broker: 1, members }, 0, 2);
