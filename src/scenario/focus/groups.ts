@@ -3,6 +3,7 @@ import type { Fields } from "../fields.ts";
 import type { Draft, Focus, Situations } from "./draft.ts";
 import { inEveryRound } from "./every-round.ts";
 import { addMembers } from "./members.ts";
+import { addRollout } from "./rollout.ts";
 
 const GROUP = "billing";
 const COORDINATOR = `coordinator(${GROUP})`;
@@ -175,6 +176,7 @@ export const GROUPS: Focus = {
     trial.producers.push({ rate: 4, config: { "metadata.max.age.ms": 1_000 } });
     addMembers(trial, GROUP, AUDIT);
     const jumps = !trial.isKRaft || trial.oneIn(3);
+    addRollout(trial, { expires: !jumps });
     return inEveryRound({ ...SITUATIONS, ...(jumps && RETENTION) }, unsettle);
   },
 };

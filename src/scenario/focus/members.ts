@@ -6,7 +6,7 @@ import type { Draft } from "./draft.ts";
 
 type Protocol = "classic" | "consumer" | "migrating";
 
-function member(trial: Draft, protocol: Protocol, assignor: string): Fields {
+export function member(trial: Draft, protocol: Protocol, assignor: string): Fields {
   const seeks = trial.oneIn(3);
   const resets = ["earliest", seeks ? "none" : "earliest", "latest"];
   if (trial.isKafka4) resets.push("by_duration:PT2S");
@@ -73,7 +73,7 @@ export function addMembers(trial: Draft, large: string, small: string): void {
   const drawn = (...choices: Protocol[]): Protocol =>
     trial.isKafka4 ? trial.pick(...choices) : "classic";
   const any = (): Protocol => drawn("classic", "consumer", "consumer", "migrating");
-  const isLimited = trial.oneIn(4);
+  const isLimited = trial.oneIn(trial.setting.isReal ? 10 : 4);
   if (isLimited) limitGroups(trial);
   addGroup(trial, large, [any(), any(), drawn("consumer")], isLimited);
   addGroup(trial, small, ["classic", drawn("classic", "migrating", "migrating")], isLimited);

@@ -1,6 +1,7 @@
 /** Focused trials of transactions, their coordinator and their markers. */
 import type { Draft, Focus, Situations } from "./draft.ts";
 import { inEveryRound } from "./every-round.ts";
+import { addRollout } from "./rollout.ts";
 
 const COORDINATOR = "leader(__transaction_state-0)";
 
@@ -101,6 +102,7 @@ export const TRANSACTIONS: Focus = {
     });
     trial.topic("orders", 2, trial.sometimes(2, { "segment.bytes": 2_000 }));
     trial.consumers.push({ topics: ["orders"], config: { "isolation.level": "read_committed" } });
+    addRollout(trial);
     if (trial.setting.users === "streams" || trial.oneIn(2)) {
       trial.topic("payments", 2);
       trial.producers.push({ rate: 4, topics: ["payments"] });
