@@ -18,7 +18,10 @@ import {
 } from "../../sim/index.ts";
 import { DiskDamage } from "../nodes/disk-damage.ts";
 import type { BrokerWatcher } from "../watchers/broker-watcher.ts";
+import { GroupLogs } from "../watchers/group-logs.ts";
+import { GroupRequests } from "../watchers/group-requests.ts";
 import { type GroupCoordinators, GroupWatcher } from "../watchers/group-watcher.ts";
+import { watchKnownTopics } from "../watchers/known-topics.ts";
 import { type Coordinators, OffsetsWatcher } from "../watchers/offsets-watcher.ts";
 import { watchResignations } from "../watchers/resignations.ts";
 import { SkippedMarkers } from "../watchers/skipped-markers.ts";
@@ -29,7 +32,12 @@ import { FailureWatcher } from "./failure-watcher.ts";
 import { KnownFailures } from "./known-failures.ts";
 import { awaitOpenTransactions } from "./open-transactions.ts";
 import { verifyFiles } from "./replica-files.ts";
-import { MODEL_ONLY, seesFollowers, WITHOUT_REPLICATED_TRANSACTIONS } from "./unobservable.ts";
+import {
+  MODEL_ONLY,
+  seesFollowers,
+  seesGroups,
+  WITHOUT_REPLICATED_TRANSACTIONS,
+} from "./unobservable.ts";
 
 interface Parts {
   readonly world: World;
@@ -52,7 +60,7 @@ export class RealChecks {
   readonly known: KnownFailures;
   readonly markers: SkippedMarkers;
   /** Derive steps from the requests of groups. */
-  readonly ofGroups: readonly [OffsetsWatcher, GroupWatcher];
+  readonly ofGroups: readonly (OffsetsWatcher | GroupWatcher | GroupRequests)[];
   /** Derive from JoinGroup requests what the waivers of known bugs need. */
   readonly ofJoins: readonly [StaticMembers, TimedOutJoins];
   readonly #parts: Parts;
@@ -76,7 +84,10 @@ export class RealChecks {
     const observe = (step: Observation & { readonly broker: number }): void =>
       world.observeStep(step, parts.shadow.nodes.get(step.broker) ?? -1);
     const groups = new GroupWatcher(coordinators, observe);
-    this.ofGroups = [new OffsetsWatcher(coordinators, observe), groups];
+    const ofLogs = seesGroups(parts.scenario, parts.version)
+      ? [watchGroupLogs(parts, coordinators, observe)]
+      : [];
+    this.ofGroups = [new OffsetsWatcher(coordinators, observe), groups, ...ofLogs];
     const writeTimeout = parts.configOf(-1)["offsets.commit.timeout.ms"] * MILLISECOND;
     this.ofJoins = [
       new StaticMembers(coordinators.homeOf, observe),
@@ -160,6 +171,20 @@ export class RealChecks {
 function mayBeCompacted({ topics, cluster, admin, faults }: Scenario, name: string): boolean {
   const topic = topics.find((one) => one.name === name);
   return topic === undefined || COMPACTS.test(JSON.stringify([topic, cluster, admin, faults]));
+}
+
+function watchGroupLogs(
+  { world, shadow, configOf }: Parts,
+  { homeOf }: Coordinators,
+  observe: (step: Observation & { readonly broker: number }) => void,
+): GroupRequests {
+  const { observers } = world;
+  const shared = { observers, configOf, observe, topicsSince: watchKnownTopics(observers) };
+  const logs = new GroupLogs({
+    ...shared,
+    batchesOf: (broker, home) => shadow.partition(OFFSETS_TOPIC, home).replica(broker).log.batches,
+  });
+  return new GroupRequests({ ...shared, logs, homeOf, now: () => world.now });
 }
 
 function coordinatorsOf({

@@ -23,7 +23,7 @@ export const GROUP_COORDINATOR_STEPS = {
         "[GRP-40], [GRP-45], [GRP-50], [TXN-67], KIP-447",
       ),
       modelOnly:
-        "for removed members, future generations, unfinished rebalances, groups that are not loaded and requests that are rejected",
+        "for groups that are not loaded and, while a group changes or before Kafka 4.4, for removed members, future generations and rejected requests",
     },
     OffsetsWaitForCommitMarker: {
       ...stepRule(

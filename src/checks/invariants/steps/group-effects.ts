@@ -11,15 +11,19 @@ import type {
 import { LEAVE_EPOCH } from "../../../protocol/constants.ts";
 import { ErrorCode } from "../../../protocol/errors.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
+import { recordsProblem } from "./group-records.ts";
 import { awaitedBy, hasMember, holderOf, keysOf } from "./group-responses.ts";
 import { evaluate, stepRule } from "./step-rule.ts";
 
 export const GROUP_EFFECT_STEPS = {
   guarantees: {
-    GroupRequestsApplied: stepRule(
-      "A coordinator rebalances a group when its members, subscriptions or topics change, and moves each member that it hears from as far toward its assignment as the others allow.",
-      "KIP-345, KIP-848, [GRP-33], [GRP-34], [GRP-47], [CGP-12], [CGP-13], [CGP-16]",
-    ),
+    GroupRequestsApplied: {
+      ...stepRule(
+        "A coordinator rebalances a group exactly when its members, subscriptions or topics change, and moves each member that it hears from as far toward its assignment as the others allow.",
+        "KIP-345, KIP-848, [GRP-33], [GRP-34], [GRP-47], [CGP-12], [CGP-13], [CGP-16]",
+      ),
+      modelOnly: "for joins and leaves in classic groups, and for requests that overlap",
+    },
   },
   watch(context) {
     watchEffects(context);
@@ -173,6 +177,10 @@ function watchEffects({ observers, check }: CheckContext): void {
       return;
     const problem = effectProblem(step, after);
     evaluate(rule, at, problem && `broker ${broker} accepted ${api} for ${group}, but ${problem}`);
+  });
+  observers.onStep("ConsumerGroupWritten", (step, _node, at) => {
+    const problem = recordsProblem(step);
+    evaluate(rule, at, problem && `${step.group}: broker ${step.broker} ${problem}`);
   });
 }
 

@@ -7,6 +7,7 @@ import type { Bytes } from "../../../protocol/records.ts";
 import type { Micros } from "../../../sim/index.ts";
 import type { AssignmentComputed } from "../../protocol/assignment-steps.ts";
 import type { ReplicaStep } from "../steps.ts";
+import type { ConsumerGroup } from "./consumer/consumer-group.ts";
 
 /** A member's request passed the group coordinator's checks. */
 export interface MemberRequestAccepted {
@@ -113,6 +114,17 @@ export interface ConsumerGroupUpdated {
       readonly name: { readonly topic: string; readonly partition: number } | null;
     }[];
   }[];
+}
+
+/** A coordinator appended one batch of records for an existing consumer group. */
+export interface ConsumerGroupWritten {
+  readonly kind: "ConsumerGroupWritten";
+  readonly broker: number;
+  readonly group: string;
+  readonly before: ConsumerGroup;
+  readonly after: ConsumerGroup;
+  /** True if a real coordinator deleted the group. `after` then has what got no tombstone. */
+  readonly isDeleted?: boolean;
 }
 
 /** A coordinator treats the record at `offset` as replicated. */
@@ -265,6 +277,7 @@ export type CoordinatorStep =
   | MemberRejoined
   | ClassicJoinEnded
   | ConsumerGroupUpdated
+  | ConsumerGroupWritten
   | CoordinatorWriteCompleted
   | CoordinatorLogRead
   | OffsetsLoaded

@@ -1,25 +1,21 @@
-/** Reports a coordinator's target assignment to the step rules. */
+/** Describes a coordinator's target assignment to the step rules. */
 import type { AssignmentComputed } from "../../../protocol/assignment-steps.ts";
 import type { GroupPartition } from "../../../protocol/consumer-protocol.ts";
 import { type PartitionKey, partitionIn, topicIdIn } from "../../../protocol/partition-keys.ts";
-import type { CoordinatorParts } from "../group-table.ts";
 import type { Subscriber } from "./assignors.ts";
-import { type ConsumerGroup, isHomogeneous } from "./consumer-group.ts";
+import type { ConsumerGroup } from "./consumer-group.ts";
 
 function partitionsOf(keys: readonly PartitionKey[] = []): GroupPartition[] {
   return keys.map((key) => ({ topic: topicIdIn(key), partition: partitionIn(key) }));
 }
 
-export function reportTarget(
-  { context }: CoordinatorParts,
+export function targetStep(
   { groupId, group }: { readonly groupId: string; readonly group: ConsumerGroup },
   assignor: string,
   subscribers: readonly Subscriber[],
   mayBeHomogeneous: boolean,
-): void {
-  // Kafka may still take the subscriptions for equal while a new pattern is unresolved.
-  if (mayBeHomogeneous && !isHomogeneous(group)) return;
-  context.observeStep<AssignmentComputed>({
+): AssignmentComputed {
+  return {
     kind: "AssignmentComputed",
     group: groupId,
     assignor,
@@ -31,5 +27,5 @@ export function reportTarget(
       previous: partitionsOf(target),
       assigned: partitionsOf(group.targets.get(memberId)),
     })),
-  });
+  };
 }

@@ -8,7 +8,7 @@ import { type PartitionKey, sameItems, topicIdIn } from "../../../protocol/parti
 import { assertMembersRemoved, assertReconciled } from "../assertions.ts";
 import type { CoordinatorParts } from "../group-table.ts";
 import type { MemberRemoved, RebalanceReason } from "../observations.ts";
-import { reportTarget } from "./assignment-steps.ts";
+import { targetStep } from "./assignment-steps.ts";
 import { ASSIGNORS, assignorNames } from "./assignors.ts";
 import {
   assignmentRecord,
@@ -52,7 +52,7 @@ const isSame = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.s
  */
 export function preferredAssignor(
   group: ConsumerGroup,
-  { config }: CoordinatorParts,
+  { config }: Pick<CoordinatorParts, "config">,
   sender = "",
 ): string {
   const wishes = [...group.members.values()].map(({ metadata }) => metadata.serverAssignor);
@@ -170,7 +170,10 @@ export class GroupChange {
       const old = group.targets.get(memberId);
       if (old === undefined || !sameItems(old, target)) this.write(targetRecord(memberId, target));
     }
-    reportTarget(this.#parts, this, this.assignor, subscribers, homogeneous);
+    // Kafka may still take the subscriptions for equal while a new pattern is unresolved.
+    if (!homogeneous || isHomogeneous(group)) {
+      context.observeStep(targetStep(this, this.assignor, subscribers, homogeneous));
+    }
     const value = { assignmentEpoch: group.epoch, assignmentTimestamp: now };
     this.write({ kind: "targetEpoch", name: "", value });
   }

@@ -15,6 +15,7 @@ import {
   optional,
   string,
   struct,
+  Type,
   uuid,
   type ValueOf,
 } from "../../../../protocol/schema.ts";
@@ -30,6 +31,12 @@ const classicMember = struct({
   sessionTimeoutMs: int32,
   supportedProtocols: array(struct({ name: string, metadata: bytes })),
 });
+
+/** In a tagged field, Kafka marks a null struct with 0 instead of -1. */
+const maybeClassicMember = new Type<ValueOf<typeof classicMember> | null>({
+  ...optional(classicMember).codec,
+  read: (reader, at) => (reader.int8() > 0 ? classicMember.codec.read(reader, at) : null),
+}).nullable();
 
 /** `named` is true if the key has a member ID or a pattern after the group ID. */
 const TYPES = {
@@ -47,7 +54,7 @@ const TYPES = {
       rebalanceTimeoutMs: int32,
       serverAssignor: string.nullable(),
       /** Null unless the member uses the classic protocol [CGP-60]. */
-      classic: optional(classicMember).tagged(0),
+      classic: maybeClassicMember.tagged(0),
     }),
   },
   targetEpoch: {

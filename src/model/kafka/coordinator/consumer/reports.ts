@@ -6,7 +6,7 @@
 import type { Group } from "../group.ts";
 import type { CoordinatorParts, GroupTable } from "../group-table.ts";
 import type { GroupMemberInfo } from "../observations.ts";
-import type { ConsumerGroupUpdated } from "../steps.ts";
+import type { ConsumerGroupUpdated, ConsumerGroupWritten } from "../steps.ts";
 import { type ConsumerGroup, type ConsumerMember, stateOf } from "./consumer-group.ts";
 import type { GroupChange } from "./group-change.ts";
 import { TopicDirectory } from "./topic-directory.ts";
@@ -61,6 +61,10 @@ export class GroupReports {
       this.#table.state(group, { kind: "GroupAssigned", members: assigned });
     }
     this.updated(group, after, isNew);
+    if (isNew) return;
+    const { context, brokerId: broker } = this.#parts;
+    const written = { broker, group: group.id, before, after };
+    context.observeStep<ConsumerGroupWritten>({ kind: "ConsumerGroupWritten", ...written });
   }
 
   /** Reports the whole state to the invariants. */

@@ -1,0 +1,54 @@
+/**
+ * Tells when a real classic group must be as its last record describes it. The log does not show the start of
+ * a rebalance, so each cause is ruled out: a join, a leave, a missing SyncGroup and an expired session.
+ */
+import type { StoredGroup } from "../../model/kafka/coordinator/offset-records.ts";
+import type { GroupSnapshot } from "../../model/kafka/coordinator/request-steps.ts";
+import type { RequestFrame } from "../../model/protocol/frame.ts";
+import { MILLISECOND, type Micros } from "../../sim/index.ts";
+
+/** The share of a session that is certain to last. Kafka's timers round, and clocks drift. */
+const CERTAIN_SHARE = 0.9;
+
+export class StableGroups {
+  /** When each member that has synced was last heard from, or null if a join or leave has followed. */
+  readonly #heard = new WeakMap<StoredGroup, Map<string, Micros | null>>();
+  #trustsClocks = true;
+
+  distrustClocks(): void {
+    this.#trustsClocks = false;
+  }
+
+  /** A member asks to join or to leave. */
+  disturbed(group: StoredGroup): void {
+    const heard = this.#heard.get(group);
+    for (const memberId of heard?.keys() ?? []) heard?.set(memberId, null);
+  }
+
+  /** `arrivedAt` is null if a join or a leave overlapped with the request. */
+  accepted(
+    group: StoredGroup,
+    { api, body }: RequestFrame<"SyncGroup" | "Heartbeat">,
+    arrivedAt: Micros | null,
+  ): void {
+    if (body.generationId !== group.generation) return;
+    const heard = this.#heard.get(group) ?? new Map<string, Micros | null>();
+    this.#heard.set(group, heard);
+    if (api === "SyncGroup" || heard.has(body.memberId)) heard.set(body.memberId, arrivedAt);
+  }
+
+  /** Returns null if the group may have begun to rebalance by this time. */
+  snapshot(group: StoredGroup, at: Micros): GroupSnapshot | null {
+    const heard = this.#heard.get(group);
+    if (heard === undefined || !this.#trustsClocks) return null;
+    for (const { memberId, sessionTimeoutMs } of group.members) {
+      const silence = at - (heard.get(memberId) ?? -Infinity);
+      if (silence > sessionTimeoutMs * MILLISECOND * CERTAIN_SHARE) return null;
+    }
+    const members = group.members.map(({ memberId, groupInstanceId: instanceId, assignment }) => {
+      return { memberId, instanceId, assignment, protocols: [] };
+    });
+    const { generation, leader: leaderId } = group;
+    return { state: "Stable", generation, leaderId, pending: [], members, consumer: null };
+  }
+}
