@@ -23,6 +23,8 @@ export function seesFollowers({ cluster }: Scenario, version: string): boolean {
   return !isOld && cluster.config["inter.broker.protocol.version"] === undefined;
 }
 
+const FROM_GROUP_LOGS = ["GroupRequestsApplied", "SilentMembersRemoved"];
+
 /** Older coordinators write other records, and one that lingers is ahead of its log. */
 export function seesGroups({ cluster }: Scenario, version: string): boolean {
   const isOld = /^([23]\.|4\.[0-3]\.)/.test(version);
@@ -33,11 +35,8 @@ export function unobservableIn(scenario: Scenario, version: string): ReadonlyMap
   const skipped = new Map(UNOBSERVABLE);
   if (!hasDynamicVoters(scenario))
     skipped.set("OnlyVotersStand", "in a static quorum, all controllers are voters");
-  if (!seesGroups(scenario, version))
-    skipped.set(
-      "GroupRequestsApplied",
-      "a group's state is derived only since Kafka 4.4, without an append linger",
-    );
+  for (const check of seesGroups(scenario, version) ? [] : FROM_GROUP_LOGS)
+    skipped.set(check, "a group's state is derived only since Kafka 4.4, without an append linger");
   if (seesFollowers(scenario, version)) return skipped;
   const reason = "the responses that a follower applies are derived only since Kafka 3.9";
   const ofFollowers = Object.keys(FOLLOWER_STEPS.guarantees).map((one) => [one, reason] as const);
@@ -55,7 +54,7 @@ const OBSERVED_STEPS = [
   ...["RetentionAsConfigured", "TransactionsFenced", "OverdueTransactionsAborted"],
   ...["HighWatermarkFromFetches", "WritesNeedLeaderAndIsr", "LaggingFollowersLeave"],
   ...["RequestsFencedByEpoch", "OffsetsWaitForCommitMarker"],
-  ...["GroupRequestsApplied", "AssignmentsValid"],
+  ...[...FROM_GROUP_LOGS, "AssignmentsValid"],
 ];
 
 type Skipped = readonly [check: string, reason: string][];

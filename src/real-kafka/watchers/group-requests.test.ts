@@ -104,16 +104,20 @@ it.each([
   expect(stream.caught).toEqual(due);
 });
 
-it("a classic group rebalances only after a join or a silence", () => {
+function classicGroup(...ids: string[]) {
   const texts = {
-    memberId: "m",
     groupInstanceId: null,
     clientId: "",
     clientHost: "",
     subscription: "",
     assignment: "",
   };
-  const members = [{ ...texts, rebalanceTimeoutMs: 1000, sessionTimeoutMs: 1000 }];
+  const members = ids.map((memberId) => ({
+    ...texts,
+    memberId,
+    rebalanceTimeoutMs: 1000,
+    sessionTimeoutMs: 1000,
+  }));
   const group = {
     protocolType: "consumer",
     protocol: "range",
@@ -122,9 +126,22 @@ it("a classic group rebalances only after a join or a silence", () => {
     currentStateTimestamp: 0,
     members,
   };
+  const loaded = coordinator([{ key: groupKey("g"), value: groupValue(group) }]);
+  for (const memberId of ids) loaded.ask("SyncGroup", { memberId, generationId: 1 }, "NONE");
+  return loaded;
+}
+
+it("a classic group does not stay stable with a silent member", () => {
+  const { stream, ask } = classicGroup("m", "silent");
+  ask("Heartbeat", { generationId: 1 }, "NONE", 800);
+  expect(stream.caught).toEqual([]);
+  ask("Heartbeat", { generationId: 1 }, "NONE", 800);
+  expect(stream.caught).toEqual(["SilentMembersRemoved"]);
+});
+
+it("a classic group rebalances only after a join or a silence", () => {
   const caught = (silenceMs: number, joins: boolean) => {
-    const { stream, ask } = coordinator([{ key: groupKey("g"), value: groupValue(group) }]);
-    ask("SyncGroup", { generationId: 1 }, "NONE");
+    const { stream, ask } = classicGroup("m");
     if (joins) ask("JoinGroup", {}, "NONE");
     ask("Heartbeat", { generationId: 1 }, "REBALANCE_IN_PROGRESS", silenceMs);
     return stream.caught;

@@ -9,6 +9,7 @@ import type {
   GroupRequestAnswered,
   GroupSnapshot,
 } from "../../model/kafka/coordinator/request-steps.ts";
+import type { MemberKept } from "../../model/kafka/coordinator/steps.ts";
 import type { RequestFrame } from "../../model/protocol/frame.ts";
 import type { ApiName, ResponseBody } from "../../protocol/apis.ts";
 import { LEAVE_EPOCH } from "../../protocol/constants.ts";
@@ -62,12 +63,13 @@ interface Parts extends Pick<GroupLogParts, "observers" | "topicsSince" | "confi
   readonly logs: GroupLogs;
   readonly now: () => Micros;
   readonly homeOf: (group: string) => number;
-  readonly observe: (step: GroupRequestAnswered) => void;
+  readonly observe: (step: GroupRequestAnswered | MemberKept) => void;
 }
 
 const isGroupRequest = (frame: RequestFrame): frame is Request =>
   APIS.some((api) => api === frame.api);
 const isWriter = (request: Request): boolean => WRITERS.some((api) => api === request.api);
+const senderOf = ({ body }: Request): string => ("memberId" in body && body.memberId) || "";
 
 function isAccepted(response: Response): boolean {
   const results: object[] = [response];
@@ -140,6 +142,7 @@ export class GroupRequests {
       exchange.hasRival ||= isWriter(other.request);
     }
     this.#open.push(exchange);
+    this.#stable.contacted(senderOf(request), 1, now());
     if (version?.classic && isWriter(request)) this.#stable.disturbed(version.classic);
   }
 
@@ -149,6 +152,7 @@ export class GroupRequests {
       (one) => one.request === request && one.broker === broker,
     );
     if (exchange === undefined) return;
+    this.#stable.contacted(senderOf(exchange.request), -1, this.#parts.now());
     const lostBefore = exchange.arrivedAt - LOST_AFTER;
     this.#open = this.#open.filter(
       (one) =>
@@ -214,7 +218,7 @@ export class GroupRequests {
   }
 
   #ofClassicGroup(
-    { request, version, arrivedAt, hasRival }: Exchange,
+    { broker, request, version, arrivedAt, hasRival }: Exchange,
     response: Response,
   ): States | null {
     if (version === undefined || isWriter(request)) return null;
@@ -224,6 +228,12 @@ export class GroupRequests {
       last === version && !hasRival ? this.#stable.snapshot(last.classic, this.#answeredAt) : null;
     if ((request.api === "SyncGroup" || request.api === "Heartbeat") && isAccepted(response)) {
       this.#stable.accepted(last.classic, request, hasRival ? null : arrivedAt);
+      const { groupId: group, generationId } = request.body;
+      const kept =
+        generationId === last.classic.generation ? this.#stable.sessions(last.classic) : [];
+      for (const one of kept) {
+        this.#parts.observe({ kind: "MemberKept", broker, group, until: arrivedAt, ...one });
+      }
     }
     return before && { before, after: before };
   }

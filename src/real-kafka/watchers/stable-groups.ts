@@ -4,6 +4,7 @@
  */
 import type { StoredGroup } from "../../model/kafka/coordinator/offset-records.ts";
 import type { GroupSnapshot } from "../../model/kafka/coordinator/request-steps.ts";
+import type { MemberKept } from "../../model/kafka/coordinator/steps.ts";
 import type { RequestFrame } from "../../model/protocol/frame.ts";
 import { MILLISECOND, type Micros } from "../../sim/index.ts";
 
@@ -13,10 +14,26 @@ const CERTAIN_SHARE = 0.9;
 export class StableGroups {
   /** When each member that has synced was last heard from, or null if a join or leave has followed. */
   readonly #heard = new WeakMap<StoredGroup, Map<string, Micros | null>>();
+  /** By member ID: how many of its requests are open, and when that last changed. */
+  readonly #contacts = new Map<string, { readonly open: number; readonly at: Micros }>();
   #trustsClocks = true;
 
   distrustClocks(): void {
     this.#trustsClocks = false;
+  }
+
+  /** A request of this member has arrived (1) or has been answered (-1). */
+  contacted(memberId: string, change: 1 | -1, at: Micros): void {
+    this.#contacts.set(memberId, { open: (this.#contacts.get(memberId)?.open ?? 0) + change, at });
+  }
+
+  /** The members whose sessions run, each with the latest time at which it can have been renewed. */
+  sessions(group: StoredGroup): Pick<MemberKept, "memberId" | "since" | "sessionTimeoutMs">[] {
+    return group.members.flatMap(({ memberId, sessionTimeoutMs }) => {
+      const contact = this.#contacts.get(memberId);
+      const runs = contact?.open === 0 && this.#heard.get(group)?.get(memberId) != null;
+      return runs ? [{ memberId, sessionTimeoutMs, since: contact.at }] : [];
+    });
   }
 
   /** A member asks to join or to leave. */

@@ -43,9 +43,10 @@ function addGroup(
   protocols: readonly Protocol[],
   isLimited: boolean,
 ): void {
-  // On the classic protocol, a migrating member supports only Kafka's default assignors.
+  // On the classic protocol, a migrating member supports only Kafka's default assignors. Real Kafka
+  // throws if it upgrades a group while a member joins that lacks the group's current one.
   const assignor = protocols.includes("migrating")
-    ? trial.pick("range", "cooperative-sticky")
+    ? trial.pick("range", trial.setting.isReal ? "range" : "cooperative-sticky")
     : trial.pick(...STRATEGY_NAMES);
   const usual = trial.pick("names", "regex");
   // Whichever members a group admits must read all of its topics.

@@ -1,5 +1,5 @@
 /**
- * Takes two groups through their whole life, next to whatever else a trial does. A campaign on real Kafka has
+ * Takes groups through their whole life, next to whatever else a trial does. A campaign on real Kafka has
  * too few rounds to get there by chance.
  */
 import type { Draft } from "./draft.ts";
@@ -23,7 +23,16 @@ function expireOffsets(trial: Draft): void {
   trial.fault(20, { "clock-offset": "brokers", by: "-2m", for: `${EMPTY_AT}ms` });
 }
 
-/** The mixed group is downgraded and upgraded again. Both groups end empty, and are deleted or expire. */
+/** One member of a classic group outlives its session, and then the static one restarts. */
+function addClassicGroup(trial: Draft, assignor: string): void {
+  const [dynamic, fixed] = [false, true].map((isStatic) =>
+    add(trial, { ...member(trial, "classic", assignor), group: "legacy", static: isStatic }),
+  );
+  trial.fault(trial.random.between(2_000, 3_500), { pause: dynamic, for: "2800ms" });
+  trial.fault(trial.random.between(6_000, 9_000), { kill: fixed, for: trial.ms(50, 300) });
+}
+
+/** The mixed group is downgraded and upgraded again. Two groups end empty, and are deleted or expire. */
 export function addRollout(trial: Draft, { expires = false } = {}): void {
   if (!trial.setting.isReal || !trial.isKafka4) return;
   trial.config["group.consumer.heartbeat.interval.ms"] = 400;
@@ -59,5 +68,6 @@ export function addRollout(trial: Draft, { expires = false } = {}): void {
     trial.operate(trial.random.between(2_000, EMPTY_AT), early);
     if (!expires) trial.operate(EMPTY_AT + 200, { "delete-group": group });
   }
+  addClassicGroup(trial, assignor);
   if (expires) expireOffsets(trial);
 }

@@ -1,4 +1,5 @@
 /** The duties of coordinators: to go where their partition's leader is, and to expel silent members. */
+import type { MemberKept } from "../../../model/kafka/coordinator/steps.ts";
 import type {
   OFFSETS_TOPIC as OffsetsTopic,
   TRANSACTIONS_TOPIC as TransactionsTopic,
@@ -21,11 +22,14 @@ export const COORDINATOR_DUTIES = {
       "[GRP-60], [GRP-61], [TXN-32]",
       `${UNHINDERED}, its log directories are healthy, and ${METADATA_KEPT}`,
     ),
-    SilentMembersRemoved: stepRule(
-      "A group coordinator removes a member that has sent nothing for its session timeout since its last heartbeat.",
-      "[GRP-46], [GRP-47], [CGP-14]",
-      UNHINDERED,
-    ),
+    SilentMembersRemoved: {
+      ...stepRule(
+        "A group coordinator removes a member that has sent nothing for its session timeout since its last heartbeat.",
+        "[GRP-46], [GRP-47], [CGP-14]",
+        UNHINDERED,
+      ),
+      modelOnly: "for consumer groups, and during a rebalance",
+    },
   },
   watch(context) {
     watchLoading(context);
@@ -114,13 +118,25 @@ function watchSessions(context: CheckContext): void {
     const { groupId, sessionTimeoutMs } = frame.body;
     sessions.set(groupId, Math.max(sessions.get(groupId) ?? 0, sessionTimeoutMs * MILLISECOND));
   });
-  observers.onStep("MemberRequestAccepted", ({ api, broker, group, memberId }, node, since) => {
+  const begin = (
+    member: Pick<MemberKept, "broker" | "group" | "memberId">,
+    node: number,
+    since: Micros,
+    within: Micros,
+  ): void => {
+    const omission = () =>
+      `broker ${member.broker} has not removed ${member.memberId} from ${member.group}, which has been silent`;
+    deadlines.begin(node, member.memberId, { since, within, omission });
+  };
+  observers.onStep("MemberKept", (step, node) => {
+    begin(step, node, step.since, step.sessionTimeoutMs * MILLISECOND);
+    deadlines.end(node, step.memberId, step.until);
+  });
+  observers.onStep("MemberRequestAccepted", (step, node, since) => {
+    const { api, group, memberId } = step;
     const within = sessions.get(group);
     const renews = api === "Heartbeat" || deadlines.has(node, memberId);
-    if (within === undefined || !renews) return;
-    const omission = () =>
-      `broker ${broker} has not removed ${memberId} from ${group}, which has been silent`;
-    deadlines.begin(node, memberId, { since, within, omission });
+    if (within !== undefined && renews) begin(step, node, since, within);
   });
   observers.on("MemberRemoved", ({ member }, node, at) => deadlines.end(node, member.memberId, at));
   // A new generation renews all sessions, and a group that is unloaded or converted has none.

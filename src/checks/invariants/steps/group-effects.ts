@@ -107,7 +107,11 @@ function heartbeatProblem(
   const { memberId, metadata, assigned, revoking } = member;
   const old = before.consumer?.members.get(memberId);
   if (response.memberEpoch !== member.epoch) return `told ${memberId} an epoch that it is not in`;
-  if (body.memberEpoch < 0) return null;
+  if (body.memberEpoch < 0) {
+    // Its next process may commit them in any epoch [CGP-50].
+    const keeps = [...(old?.assigned.keys() ?? [])].every((key) => assigned.get(key) === 0);
+    return keeps ? null : `did not keep the partitions of ${memberId} for its next process`;
+  }
   // A field that a heartbeat omits keeps its value [CGP-10].
   const kept = body.memberEpoch > 0 && old !== undefined ? old.metadata : metadata;
   const timeoutMs =
@@ -123,9 +127,15 @@ function heartbeatProblem(
     );
   if (!isStored) return `did not store the settings of ${memberId}`;
   const told = response.assignment && keysOf(response.assignment.topicPartitions);
+  // A member sends all fields after it may have missed a response.
+  const isFull =
+    body.rebalanceTimeoutMs !== -1 &&
+    (body.subscribedTopicNames ?? body.subscribedTopicRegex) !== null &&
+    body.topicPartitions !== null;
   const isInformed =
     told === null
       ? body.memberEpoch > 0 &&
+        !isFull &&
         (old === member || isSameSet(old?.assigned.keys() ?? [], assigned.keys()))
       : isSameSet(told, assigned.keys());
   if (!isInformed) return `did not tell ${memberId} its assignment`;

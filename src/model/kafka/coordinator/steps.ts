@@ -35,6 +35,17 @@ export interface GroupRequestServed {
   readonly resignedFor: Micros;
 }
 
+/** A real classic group kept a member that was silent between these times. */
+export interface MemberKept {
+  readonly kind: "MemberKept";
+  readonly broker: number;
+  readonly group: string;
+  readonly memberId: string;
+  readonly since: Micros;
+  readonly until: Micros;
+  readonly sessionTimeoutMs: number;
+}
+
 /** A real coordinator stored the assignment of a classic group. */
 export interface AssignmentStored {
   readonly kind: "AssignmentStored";
@@ -270,6 +281,7 @@ export type CoordinatorStep =
   | PendingOffsetsStep
   | GroupRequestServed
   | AssignmentStored
+  | MemberKept
   | MemberEpochAssigned
   | MemberEpochAccepted
   | StaticMemberRestored
