@@ -33,7 +33,7 @@ import { jsonLine } from "./json.ts";
 import { readCount, readWorkers } from "./options.ts";
 import { type Output, outputOf, warnAboutStore } from "./output.ts";
 import { Progress } from "./progress.ts";
-import { closeRunner, quit } from "./quit.ts";
+import { closeRunner, PATIENCE_MS, quit } from "./quit.ts";
 import {
   changeOverrides,
   forRealCode,
@@ -350,9 +350,6 @@ export async function conduct(
     await closeRunner(runner);
   }
 }
-
-/** How long an interrupted campaign waits for its trials. Docker allows ten seconds after SIGTERM. */
-const PATIENCE_MS = 8_000;
 
 /** A title counts the scenarios instead of naming them if there are more than this. */
 const SCENARIOS_NAMED = 3;

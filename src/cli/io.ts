@@ -14,8 +14,8 @@ export interface Io {
   /** In a GitHub workflow, the folder that annotation paths are relative to. */
   readonly github?: string;
   readonly cwd: string;
-  /** Calls back at each Ctrl-C until the returned function is called. */
-  readonly onInterrupt: (listener: () => void) => () => void;
+  /** Calls back at each Ctrl-C and SIGTERM, or at the given signals, until the returned function is called. */
+  readonly onInterrupt: (listener: () => void, signals?: readonly NodeJS.Signals[]) => () => void;
   /** Monotonic milliseconds. */
   readonly now: () => number;
 }
@@ -33,11 +33,11 @@ export function processIo(): Io {
     color: forced || (!plain && stdout.isTTY === true),
     ...(isGitHub ? { github: env["GITHUB_WORKSPACE"] ?? "." } : {}),
     cwd: process.cwd(),
-    onInterrupt: (listener) => {
-      // Containers and services are stopped with SIGTERM.
-      for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, listener);
+    // Containers and services are stopped with SIGTERM.
+    onInterrupt: (listener, signals = ["SIGINT", "SIGTERM"]) => {
+      for (const signal of signals) process.on(signal, listener);
       return () => {
-        for (const signal of ["SIGINT", "SIGTERM"]) process.off(signal, listener);
+        for (const signal of signals) process.off(signal, listener);
       };
     },
     // Avoid performance.now(), which would load an extra module.

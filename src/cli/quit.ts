@@ -7,6 +7,8 @@ import { readdirSync, readFileSync } from "node:fs";
 import type { BatchRunner } from "../campaign/task.ts";
 import { ExitCode } from "./exit-code.ts";
 
+/** How long an interrupted command waits for its trials. Docker allows ten seconds after SIGTERM. */
+export const PATIENCE_MS = 8_000;
 const CLOSE_MS = 1_000;
 
 /** The number of runners that were asked to close and have not. */

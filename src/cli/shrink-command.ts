@@ -94,7 +94,10 @@ export async function shrinkCommandLine(
     if (!(error instanceof NotReproduced)) throw error;
     return nothing(`${argument}: ${error.message} any more: nothing to shrink`, options, io);
   }
-  const { interrupted, wallMs } = await search(shrinker, budgetMs ?? searchBudgetMs(kafka), io);
+  // A listener cannot run while this thread waits for a JVM, so SIGTERM keeps its default effect.
+  const signals = kafka === null ? undefined : (["SIGINT"] as const);
+  const limitMs = budgetMs ?? searchBudgetMs(kafka);
+  const { interrupted, wallMs } = await search(shrinker, limitMs, io, signals);
   const result = shrinker.result();
   const property = isCounterexample ? thrownByPredicate(formatFailedCheck(result.finding)) : null;
   const shrunk = writeFiles(
@@ -225,11 +228,12 @@ async function search(
   shrinker: Shrinker,
   budgetMs: number,
   io: Io,
+  signals?: readonly NodeJS.Signals[],
 ): Promise<{ readonly interrupted: boolean; readonly wallMs: number }> {
   let interrupted = false;
   const forget = io.onInterrupt(() => {
     interrupted = true;
-  });
+  }, signals);
   const began = io.now();
   const show = progressLine(io);
   let more = true;

@@ -12,6 +12,7 @@ import { backendFor } from "./backend.ts";
 import { ExitCode } from "./exit-code.ts";
 import type { Io } from "./io.ts";
 import { readWorkers } from "./options.ts";
+import { PATIENCE_MS, quit } from "./quit.ts";
 import { fixable } from "./real-option.ts";
 
 export interface WorkerCommandOptions {
@@ -48,7 +49,9 @@ export async function workerCommandLine(
       await Promise.race([worker.refused, interrupted]);
     } finally {
       release();
-      await worker.close();
+      // The queue gives unfinished batches to another worker.
+      const patience = setTimeout(quit, PATIENCE_MS);
+      await worker.close().finally(() => clearTimeout(patience));
     }
   } finally {
     await pool.destroy();

@@ -23,6 +23,8 @@ export interface InstrumentedKafka {
 export interface ServerError {
   readonly at: Micros;
   readonly node: string;
+  /** Absent for an error. */
+  readonly level?: "WARN";
   /** The simple name of the class that logged it, or "" if the JVM printed it. */
   readonly logger: string;
   readonly message: string;

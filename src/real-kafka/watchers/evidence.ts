@@ -12,8 +12,9 @@ const CONTEXT_AGE = 5 * SECOND;
 const MAX_KINDS = 100;
 const MAX_REPORTED = 10;
 const MAX_LINE = 160;
-/** Faults cause these exceptions in a correct Kafka. */
+/** Faults and invalid requests cause these exceptions in a correct Kafka. */
 const ROUTINE = [
+  /^org\.apache\.kafka\.common\.InvalidRecordException/,
   /^(java\.(io|net|nio)|org\.apache\.kafka\.common\.errors|org\.apache\.zookeeper|kafka\.zookeeper)\./,
   /^[\w.]+\.(Timeout|Interrupted|Cancellation|RejectedExecution)Exception/,
 ];
@@ -94,7 +95,7 @@ export class Evidence {
       error.logger === METADATA_FAULTS ||
       (exception !== "" && !ROUTINE.some((one) => one.test(exception)));
     if (isWarning && (!isUnexpected || OWN_EXCEPTION.test(exception))) return;
-    const level = isWarning && { level: "WARN" };
+    const level = isWarning && { level: "WARN" as const };
     const known = this.#kinds.get(kind);
     if (known === undefined && !isUnexpected && this.#kinds.size >= MAX_KINDS) return;
     const first =

@@ -86,10 +86,7 @@ function formatLines(lines: readonly number[]): string {
 }
 
 /** Returns an error as its node logged it, after the entries that preceded it. Omits a trace that `observed` has. */
-export function serverErrorLines(
-  error: ServerError & { readonly level?: string },
-  observed = "",
-): string[] {
+export function serverErrorLines(error: ServerError, observed = ""): string[] {
   const { at, node, count, before, level = "ERROR", logger, message, exception, frames } = error;
   const times = count === 1 ? "" : ` (logged ${grouped(count)} times in the cluster)`;
   const isShown = observed.includes([exception, ...frames].join(" "));

@@ -49,10 +49,11 @@ export function campaignLines(screen: CampaignScreen, colors: Paint): string[] {
   const outcome = campaignOutcome(summary);
   const limit = (list: keyof typeof BRIEF) => (verbose ? Infinity : BRIEF[list]);
   const showsScenarios = summary.scenarios.size > 1 && summary.scenarios.size <= limit("scenarios");
+  const change = summary.trials > 0 ? summary.change?.coverage() : null;
   const blocks = [
     [headlineLine(outcome, colors)],
     tourLines(screen),
-    items("Your change", changeLines(summary.change?.coverage() ?? null, limit("methods"))),
+    items("Your change", changeLines(change ?? null, limit("methods"))),
     [...settingLines(screen.notes), ...warningLines(screen, outcome, limit("warnings"))],
     failureLines(screen, limit("failures"), colors),
     knownBugLines(outcome, limit("bugs")),
