@@ -28,8 +28,6 @@ public final class Sample {
   /** These methods, and calls of loggers and metrics, decide nothing. */
   private static final Pattern NO_DECISION = Pattern.compile("<clinit>|toString|hashCode|equals|product.*|canEqual");
   private static final Pattern LOGGING = Pattern.compile("::(trace|debug|info|warn|error|mark)$|Metrics::|Sensor::");
-  /** Share groups and streams groups are in the same classes as consumer groups, but kafka-search has neither. */
-  private static final Pattern OTHER_GROUPS = Pattern.compile("[sS]hare(Group|Partition)|[sS]treams|Topology");
 
   private Sample() {}
 
@@ -43,7 +41,8 @@ public final class Sample {
       if (wanted.matcher(name).lookingAt()) all.addAll(mutater.findMutations(ClassName.fromString(name)));
     }
     all.removeIf(mutant -> LOGGING.matcher(mutant.getDescription()).find());
-    all.removeIf(mutant -> OTHER_GROUPS.matcher(mutant.getMethod() + mutant.getId().getLocation().getMethodDesc()).find());
+    OtherGroups others = new OtherGroups(classes);
+    all.removeIf(mutant -> others.has(mutant.getClassName().asInternalName(), mutant.getMethod() + mutant.getId().getLocation().getMethodDesc()));
     Collections.shuffle(all, new Random(arguments[4].hashCode()));
 
     StringBuilder table = new StringBuilder(all.size() + "\n");
