@@ -25,6 +25,8 @@ export type CheckName =
   | keyof typeof LIVENESS
   | "protocol-assertion"
   | typeof KAFKA_STAYS_UP.name
+  | typeof NODES_DO_THEIR_CHORES.name
+  | typeof CHANGES_HAVE_CAUSES.name
   | typeof REPLICA_FILES_INTACT.name;
 
 const SOUGHT = { promisedWhen: "not a guarantee: campaigns try to reach it", clauses: [] };
@@ -49,10 +51,30 @@ export const KAFKA_STAYS_UP = entry("KafkaStaysUp", "always", {
 /** Checked by the real Kafka backend at the end of a trial. */
 export const REPLICA_FILES_INTACT = entry("ReplicaFilesIntact", "always", {
   description:
-    "Every replica's segments have valid checksums and no gaps, and in-sync replicas have the same batches.",
+    "Every replica's segments have valid checksums, matching indexes and no gaps, and in-sync replicas have the same batches.",
   source: "Kafka's log format and recovery",
   promisedWhen: "the trial runs on real Kafka, and no disk fault or compaction explains the damage",
   clauses: [],
+});
+
+const ON_HEALTHY_KRAFT = {
+  promisedWhen:
+    "the trial runs on real Kafka in KRaft mode, and the node has had no clock fault, slow CPU or damaged disk",
+  clauses: [],
+};
+
+export const NODES_DO_THEIR_CHORES = entry("NodesDoTheirChores", "always", {
+  description:
+    "Checkpoints, flushes, segment rolls, retention, compaction, metadata loading, advances of the last stable offset, fencing and preferred elections happen within their configured intervals, and a graceful shutdown saves each log's state.",
+  source: "Kafka's broker and topic settings",
+  ...ON_HEALTHY_KRAFT,
+});
+
+export const CHANGES_HAVE_CAUSES = entry("ChangesHaveCauses", "always", {
+  description:
+    "No quorum leader resigns, voter starts an election, broker is fenced, replica leaves an ISR, partition changes its leader, log directory goes offline or node loads a snapshot without a cause.",
+  source: "KIP-595, KIP-630, KIP-631",
+  ...ON_HEALTHY_KRAFT,
 });
 
 function entry<Name extends string>(
@@ -73,6 +95,8 @@ export const CATALOGUE: readonly CatalogueEntry[] = [
   entry("protocol-assertion", "always", ASSERTIONS),
   KAFKA_STAYS_UP,
   REPLICA_FILES_INTACT,
+  NODES_DO_THEIR_CHORES,
+  CHANGES_HAVE_CAUSES,
   ...Object.entries(ANOMALIES).map(([name, one]) => entry(name, "always", one)),
   ...Object.entries(LIBRARY_CHECKS).map(([name, one]) => entry(name, "always", one)),
   ...Object.entries(LIVENESS).map(([name, one]) => entry(name, "eventually", one)),

@@ -207,6 +207,8 @@ export interface FetchResponseApplied extends ReplicaStep {
   readonly fetchOffset: number;
   readonly lastFetchedEpoch: number;
   readonly isDiverging: boolean;
+  /** True after a move between log directories. The previous response may have updated the old log's offsets. */
+  readonly hasLogMoved?: boolean;
   readonly highWatermark: number;
   readonly logStartOffset: number;
   readonly epochs: readonly EpochEntry[];

@@ -20,6 +20,7 @@ import { WorkingTime } from "../watchers/working-time.ts";
 import { FetchSteps } from "./fetch-steps.ts";
 import { FollowerSteps } from "./follower-steps.ts";
 import { type LeaderSources, LeaderSteps } from "./leader-steps.ts";
+import { listedOffsets } from "./listed-offsets.ts";
 import { type LogChange, recoveryPointStep, retentionStep } from "./log-steps.ts";
 import { TransactionRules, type TransactionSources } from "./transaction-rules.ts";
 
@@ -52,6 +53,10 @@ export class BrokerRules {
   readonly #leaders = new Map<string, LeaderSteps>();
   /** When each segment was rolled, by path. */
   readonly #rolledAt = new Map<string, Micros>();
+  /** The replicas as they were when each ListOffsets request arrived. */
+  readonly #listings = new WeakMap<RequestFrame, ReadonlyMap<string, ReplicaState>>();
+  /** The folder of each reported log. During a move, another log directory has one of the same name. */
+  readonly #folders = new Map<string, string>();
   readonly #fetches: FetchSteps;
   readonly #transactions: TransactionRules;
   readonly #leaderSources: LeaderSources;
@@ -81,6 +86,7 @@ export class BrokerRules {
     this.#leaderSources = {
       fetchedBy: (follower, state) => this.#fetches.fetchedBy(follower, state),
       batchAt: (offset, state) => this.#logOf(state).batchAt(offset),
+      isCompactedFrom: (offset, state) => this.#isCompactedFrom(offset, state),
       observe: (step) => this.#observe(step),
     };
   }
@@ -90,11 +96,14 @@ export class BrokerRules {
     if (report.kind === "transactions") this.#transactions.reported(report);
     else if (report.kind === "replica") this.followers?.changing(report);
     else if (report.kind === "derived") this.followers?.derived(report);
+    else if (report.kind === "moved") this.followers?.moved(report.name);
   }
 
   /** Called after that. */
   reported(report: Report): void {
     if (report.kind === "replica") this.#changed(report);
+    else if (report.kind === "moved")
+      this.#folders.set(report.name, this.#parts.folderOf(report.name));
     else if (report.kind === "limits") {
       this.#limits.set(report.name, report);
       this.#leaders.delete(report.name);
@@ -111,12 +120,15 @@ export class BrokerRules {
 
   requested(request: RequestFrame): void {
     if (request.api === "DeleteRecords") this.#hasDeletedRecords = true;
+    else if (request.api === "ListOffsets") this.#listings.set(request, new Map(this.#replicas));
     else if (request.api === "Fetch") this.#fetches.requested(request, request.body.topics);
     else this.#transactions.requested(request);
   }
 
   responded(request: RequestFrame, response: ResponseBody[ApiName]): void {
     if (request.api === "Fetch") this.#fetches.responded(request, response as FetchResponse);
+    else if (request.api === "ListOffsets")
+      this.#listed(request, response as ResponseBody["ListOffsets"]);
     else this.#transactions.responded(request, response);
   }
 
@@ -132,6 +144,18 @@ export class BrokerRules {
     this.#transactions.review(this.time.elapsed, wall);
   }
 
+  #listed(
+    request: RequestFrame & { api: "ListOffsets" },
+    response: ResponseBody["ListOffsets"],
+  ): void {
+    const before = this.#listings.get(request);
+    if ((this.#parts.node.disk as RealDisk).isSyncing) return;
+    const steadyState = (name: string): ReplicaState | undefined =>
+      before?.get(name) === this.#replicas.get(name) ? before?.get(name) : undefined;
+    for (const step of listedOffsets(this.#parts.id, request.body, response, steadyState))
+      this.#observe(step);
+  }
+
   #readWall(): number {
     const wall = this.#parts.node.context?.wallMillis() ?? 0;
     this.#latestWall = Math.max(this.#latestWall, wall);
@@ -144,7 +168,8 @@ export class BrokerRules {
     const name = `${state.topic}-${state.partition}`;
     const [before, limits] = [this.#replicas.get(name), this.#limits.get(name)];
     this.#replicas.set(name, state);
-    if (before !== undefined) this.#followFlushes(name, { broker, before, state });
+    if (before === undefined) this.#folders.set(name, this.#parts.folderOf(name));
+    else this.#followFlushes(name, { broker, before, state });
     if (state.leader !== broker || limits === undefined) {
       this.#leaders.delete(name);
     } else if (this.#leaders.get(name)?.advance({ ...state, limits }) !== true) {
@@ -157,12 +182,12 @@ export class BrokerRules {
   /** A new segment can vanish in a power loss until its directory has been synced too. */
   #followFlushes(name: string, change: LogChange): void {
     const { before, state } = change;
-    const { world, node, folderOf, syncsDirectories } = this.#parts;
+    const { world, node, syncsDirectories } = this.#parts;
+    const [disk, folder] = [node.disk as RealDisk, this.#folders.get(name) as string];
     const hasRolled = state.activeSegment > before.activeSegment;
     if (syncsDirectories && hasRolled && state.activeSegment >= state.recoveryPoint)
-      this.#rolledAt.set(segmentPath(folderOf(name), state.activeSegment), world.now);
+      this.#rolledAt.set(segmentPath(folder, state.activeSegment), world.now);
     if (state.recoveryPoint <= before.recoveryPoint) return;
-    const [disk, folder] = [node.disk as RealDisk, folderOf(name)];
     const isUnsynced = (path: string): boolean =>
       disk.isUnsynced(path) || disk.syncedAt(folder) < (this.#rolledAt.get(path) ?? -1);
     this.#observe(recoveryPointStep(change, folder, isUnsynced));
@@ -184,6 +209,16 @@ export class BrokerRules {
     if (state?.leader !== this.#parts.id || state.leaderEpoch !== epoch) return null;
     const isWritable = limits !== undefined && state.isr.length >= limits.minInsyncReplicas;
     return isWritable && state.highWatermark === state.logEndOffset ? state.logEndOffset : null;
+  }
+
+  #isCompactedFrom(offset: number, { topic, partition, highWatermark }: ReplicaState): boolean {
+    if (!this.#parts.mayBeCompacted(topic)) return false;
+    const { log, emptied } = this.#parts.shadow.partition(topic, partition).replica(this.#parts.id);
+    for (let next = offset; next < highWatermark; next++) {
+      const batch = log.batchAt(next);
+      if (batch === null || !emptied.has(batch)) return false;
+    }
+    return true;
   }
 
   #logOf({ topic, partition }: ReplicaState): ReplicaLog {

@@ -33,6 +33,8 @@ const NOT_REGISTERED = "unable to register with the controller quorum";
 const FAILED_START = "Fatal error during KafkaServer startup";
 /** After a failed start, a ZooKeeper-mode broker closes an acceptor that never opened its socket. */
 const UNOPENED_ACCEPTOR = /^ERROR DataPlaneAcceptor .*Acceptor\.serverChannel\(\)" is null/;
+/** The controller can confirm a move between log directories that has already ended. Kafka only logs that. */
+const ENDED_MOVE = /PromotionState\.withAssignment.*ConcurrentHashMap\.get\(Object\)" is null/;
 
 export interface Circumstances extends Excuse {
   /** The broker that sent the request. */
@@ -192,6 +194,7 @@ function failureOf({ logger, message, trace }: LoggedError, isStopping: boolean)
   const known = FAILURES.get(logger);
   if (known !== undefined) return known;
   if ([message, ...trace].some((line) => ASSERTION.test(line))) return "failed an assertion";
+  if (logger === "AssignmentsManager" && ENDED_MOVE.test(trace[0] ?? "")) return null;
   // A graceful shutdown clears fields that other threads still use.
   return !isStopping && trace.some((line) => BUG.test(line)) ? "had an unexpected exception" : null;
 }

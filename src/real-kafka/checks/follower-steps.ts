@@ -46,6 +46,8 @@ export class FollowerSteps {
   readonly #sources: FollowerSources;
   readonly #connections = new WeakMap<Peer, FetchExchanges>();
   readonly #followers = new Map<string, Follower>();
+  /** The replicas that have changed their log directory since their last response. */
+  readonly #moved = new Set<string>();
   /**
    * Kafka gives its partitions their new roles, and then stops their old fetchers. If it waits for a sync in
    * between, an old fetcher can still apply a response.
@@ -71,6 +73,10 @@ export class FollowerSteps {
       if ("requested" in result) this.#fetched(state, { ...result, leader });
       else this.#listed(state, result);
     }
+  }
+
+  moved(name: string): void {
+    this.#moved.add(name);
   }
 
   derived(state: DerivedState): void {
@@ -123,7 +129,11 @@ export class FollowerSteps {
   #applies(state: ReplicaState, response: Response, isExcused: boolean): void {
     const { broker, fencesResponses, observe } = this.#sources;
     const { leader, highWatermark, logStartOffset, divergingEpoch } = response;
-    const { currentLeaderEpoch, fetchOffset, lastFetchedEpoch } = response.requested;
+    const { currentLeaderEpoch, fetchOffset: requested, lastFetchedEpoch } = response.requested;
+    // A follower rolls at the next batch, which may lie beyond compacted offsets. After a crash, its log
+    // ends at that empty segment, whereas the shadow log skips those offsets only with the batch.
+    const isEmpty = requested === state.activeSegment && requested === state.logEndOffset;
+    const fetchOffset = isEmpty ? Math.min(requested, this.#sources.logOf(state).end) : requested;
     const place = { broker, topic: state.topic, partition: state.partition };
     const epochs = this.#epochsOf(state);
     if (!isExcused) {
@@ -133,6 +143,7 @@ export class FollowerSteps {
         ...{ leader, currentLeaderEpoch, fetchOffset, lastFetchedEpoch },
         ...{ highWatermark, logStartOffset, epochs, fencesResponses },
         isDiverging: divergingEpoch !== null,
+        ...(this.#moved.delete(nameOf(state)) && { hasLogMoved: true }),
       });
     }
     if (divergingEpoch !== null)

@@ -23,6 +23,8 @@ export interface LeaderSources {
   /** The highest offset at which a follower has fetched from this process, or -1. */
   fetchedBy(follower: number, state: ReplicaState): number;
   batchAt(offset: number, state: ReplicaState): RecordBatch | null;
+  /** True if the cleaner has removed all records from this offset up to the high watermark. */
+  isCompactedFrom(offset: number, state: ReplicaState): boolean;
   observe(step: FollowersReviewed | HighWatermarkRaised | WriteAdmitted): void;
 }
 
@@ -55,7 +57,11 @@ export class LeaderSteps {
     if (state.limits !== before.limits || state.isrUpdates !== before.isrUpdates) return false;
     if (state.leader !== before.leader || state.leaderEpoch !== before.leaderEpoch) return false;
     this.#state = state;
-    if (state.highWatermark > before.highWatermark) {
+    // A checkpointed high watermark may be in a compacted range. Its first use moves it to the next batch.
+    if (
+      state.highWatermark > before.highWatermark &&
+      !this.#sources.isCompactedFrom(before.highWatermark, state)
+    ) {
       this.#sources.observe({
         kind: "HighWatermarkRaised",
         ...this.#common(),

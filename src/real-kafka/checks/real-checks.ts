@@ -30,6 +30,7 @@ import { TimedOutJoins } from "../watchers/timed-out-joins.ts";
 import { BrokerRules } from "./broker-rules.ts";
 import { FailureWatcher } from "./failure-watcher.ts";
 import { KnownFailures } from "./known-failures.ts";
+import { KRaftRules } from "./kraft-rules.ts";
 import { awaitOpenTransactions } from "./open-transactions.ts";
 import { verifyFiles } from "./replica-files.ts";
 import {
@@ -58,6 +59,7 @@ const COMPACTS = /cleanup\.policy":"[^"]*compact/;
 export class RealChecks {
   readonly failures: FailureWatcher;
   readonly known: KnownFailures;
+  readonly kraft: KRaftRules;
   readonly markers: SkippedMarkers;
   /** Derive steps from the requests of groups. */
   readonly ofGroups: readonly (OffsetsWatcher | GroupWatcher | GroupRequests)[];
@@ -75,6 +77,7 @@ export class RealChecks {
     const { world, report } = parts;
     this.#parts = parts;
     this.#damage = new DiskDamage(world);
+    this.kraft = new KRaftRules(parts, this.#damage);
     this.known = new KnownFailures(world, parts.shadow);
     this.failures = new FailureWatcher(world, report, this.#damage, this.known);
     this.markers = new SkippedMarkers(parts.shadow, (skipped) => {
@@ -131,6 +134,7 @@ export class RealChecks {
   get coverage(): [string, string | null][] {
     return [
       ...MODEL_ONLY,
+      ...this.kraft.coverage,
       ...(this.#parts.brokers.seesTransactions ? [] : WITHOUT_REPLICATED_TRANSACTIONS),
       [REPLICA_FILES_INTACT.name, this.#filesSkipped],
     ];

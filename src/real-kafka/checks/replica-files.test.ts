@@ -38,6 +38,20 @@ describe("the files of a partition", () => {
     expect(problems([whole(), rolled, replica(3, { 2: [batch(2), batch(3, "b")] })])).toBe("");
   });
 
+  // A batch has 69 (0x45) bytes and the timestamp 1,000 (0x3e8).
+  it.each([
+    ["index", "0000000100000045", /^$/],
+    ["index", "0000000000000045", /puts offset 0 at byte 69/],
+    ["index", "0000000100000044", /puts offset 1 at byte 68/],
+    ["timeindex", "00000000000003e800000000", /^$/],
+    ["timeindex", "00000000000003e700000000", /999 instead of 1000/],
+    ["timeindex", "", /without the largest timestamp/],
+  ])("must agree with the %s %s", (suffix, hex, expected) => {
+    const one = whole();
+    writeFileSync(segmentPath(one.folder, 0).replace(/log$/, suffix), hex, "hex");
+    expect(problems([one])).toMatch(expected);
+  });
+
   it("must have valid checksums, even after a power loss", () => {
     const torn = replica(2, { 0: [batch(0), batch(1).fill(7, -3), batch(2)] });
     expect(problems([whole(), torn], { hasLostData: true })).toMatch(/^broker 2 .* wrong checksum/);

@@ -7,6 +7,7 @@ import { basename, join } from "node:path";
 import { isIntact, readBatchHeader, splitBatches } from "../../protocol/record-batch.ts";
 import { segmentPath, segmentsIn } from "../decode/log-file.ts";
 import { isAsWritten } from "../decode/stored-batches.ts";
+import { type IndexedBatch, offsetIndexProblem, timeIndexProblem } from "./segment-indexes.ts";
 
 export interface StoredReplica {
   readonly broker: number;
@@ -29,9 +30,7 @@ export interface FileProblem {
   readonly brokers: readonly number[];
 }
 
-interface Batch {
-  readonly from: number;
-  readonly to: number;
+interface Batch extends IndexedBatch {
   readonly epoch: number;
   /** Null if the cleaner has rewritten the batch. */
   readonly crc: number | null;
@@ -71,19 +70,21 @@ function readLog(replica: StoredReplica, partition: StoredPartition): Log {
   const topic = existsSync(metadata) ? readFileSync(metadata, "utf8") : "";
   const log: Log = { ...replica, topic, batches: [], problem: null };
   const mayHaveGaps = partition.mayBeCompacted || partition.hasLostData;
-  for (const base of segmentsIn(folder)) {
+  const bases = segmentsIn(folder);
+  for (const base of bases) {
+    const earlier = log.batches.length;
     const path = segmentPath(folder, base);
     const bytes = readFileSync(path);
     let position = 0;
     const end = () => log.batches.at(-1)?.to ?? base;
-    const failed = (what: string): Log => {
-      const where = `at byte ${position} of ${partition.name}/${basename(path)}`;
+    const failed = (what: string, place = `at byte ${position} of`): Log => {
+      const where = `${place} ${partition.name}/${basename(path)}`;
       const observed = `broker ${broker} has ${what} ${where}`;
       return { ...log, problem: { observed, offset: end(), brokers: [broker] } };
     };
     for (const stored of splitBatches(bytes)) {
       if (!isIntact(stored)) return failed("a batch with a wrong checksum");
-      const batch = batchOf(stored);
+      const batch = batchOf(stored, position);
       if (log.batches.length > 0 && batch.from < end()) {
         return failed(`offset ${batch.from} after offset ${end() - 1}`);
       }
@@ -94,14 +95,27 @@ function readLog(replica: StoredReplica, partition: StoredPartition): Log {
       position += stored.length;
     }
     if (position < bytes.length) return failed("bytes that are not a complete batch");
+    const own = log.batches.slice(earlier);
+    if (base === bases.at(-1) || own.length === 0 || partition.hasLostData) continue;
+    const problem =
+      offsetIndexProblem(path, base, own) ??
+      (own.some(({ crc }) => crc === null) ? null : timeIndexProblem(path, base, own));
+    if (problem !== null) return failed(problem, "in");
   }
   return log;
 }
 
-function batchOf(bytes: Uint8Array): Batch {
+function batchOf(bytes: Uint8Array, position: number): Batch {
   const header = readBatchHeader(bytes);
   const { baseOffset: from, lastOffsetDelta, partitionLeaderEpoch: epoch, crc } = header.fields;
-  return { from, to: from + lastOffsetDelta + 1, epoch, crc: isAsWritten(header) ? crc : null };
+  return {
+    position,
+    maxTimestamp: header.fields.maxTimestamp,
+    from,
+    to: from + lastOffsetDelta + 1,
+    epoch,
+    crc: isAsWritten(header) ? crc : null,
+  };
 }
 
 /** Compares the committed offsets that both replicas still have. */

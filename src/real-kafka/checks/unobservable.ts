@@ -49,7 +49,12 @@ const OBSERVED_STEPS = [
     Object.keys(guarantees),
   ),
   ...["IsrChangesAuthorized", "BrokersUseCommittedState", "ProducerIdsUnique"],
-  ...["QuorumElectionsValid", "MetadataFollowsLeader", "GroupRequestsFenced"],
+  ...[
+    "QuorumElectionsValid",
+    "MetadataFollowsLeader",
+    "ServedOffsetsMatchLog",
+    "GroupRequestsFenced",
+  ],
   ...["OnlyActiveBrokersChosen", "FencedLeadersReplaced", "RecoveryPointSynced"],
   ...["RetentionAsConfigured", "TransactionsFenced", "OverdueTransactionsAborted"],
   ...["HighWatermarkFromFetches", "WritesNeedLeaderAndIsr", "LaggingFollowersLeave"],

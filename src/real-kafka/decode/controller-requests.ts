@@ -7,6 +7,9 @@ import type { Message } from "../network/broker-traffic.ts";
 const HEADER = 12;
 /** The length, correlation id, empty tagged fields and throttle time. */
 const RESPONSE_HEADER = 13;
+/** The broker's ID, its epoch and its metadata offset. */
+const HEARTBEAT_START = 20;
+const UNREGISTER_BROKER = 64;
 /** The fields that are read here are the same in all versions. */
 const FLEXIBLE = { number: 0, flexible: true };
 
@@ -51,4 +54,25 @@ export function producerIdsIn(bytes: Uint8Array): { start: number; length: numbe
   const reader = new Reader(bytes, RESPONSE_HEADER);
   if (int16.codec.read(reader, FLEXIBLE) !== 0) return null;
   return { start: int64.codec.read(reader, FLEXIBLE), length: int32.codec.read(reader, FLEXIBLE) };
+}
+
+/** True if a BrokerHeartbeat request has `wantFence` or `wantShutDown`. */
+export function wantsToLeave(bytes: Uint8Array): boolean {
+  const reader = bodyOfRequest(bytes);
+  reader.skip(HEARTBEAT_START);
+  return reader.int16() !== 0;
+}
+
+/** True if a BrokerHeartbeat response has no error, and the broker is not fenced. */
+export function isHeartbeatAccepted(bytes: Uint8Array): boolean {
+  const reader = new Reader(bytes, RESPONSE_HEADER);
+  const [errorCode, _isCaughtUp, isFenced] = [reader.int16(), reader.int8(), reader.int8()];
+  return errorCode === 0 && isFenced === 0;
+}
+
+/** True if an Envelope request forwards UnregisterBroker. */
+export function isUnregistration(bytes: Uint8Array): boolean {
+  const reader = bodyOfRequest(bytes);
+  reader.varuint();
+  return reader.int16() === UNREGISTER_BROKER;
 }

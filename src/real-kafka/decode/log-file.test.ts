@@ -141,6 +141,23 @@ describe("a log of several segments", () => {
     expect([log.findHoles(), log.findHoles()]).toEqual([[{ from: 1, to: 2 }], []]);
   });
 
+  it.each([9, 40])("does not take a batch with a damaged byte %i for compacted", (byte) => {
+    writeFileSync(segment(1), batch(1, "b").fill(7, byte, byte + 1));
+    log.readAll();
+    expect(log.cleaned()).toEqual([]);
+  });
+
+  it("has no hole below the segments that have lost data", () => {
+    rmSync(segment(1));
+    expect([log.findHoles(2), log.cleaned().length]).toEqual([[], 1]);
+  });
+
+  it("looks for a log whose folder has gone", () => {
+    log.moveTo(join(at, "renamed"));
+    log.relocate = () => at;
+    expect([log.read(), log.endOffset]).toEqual([null, 3]);
+  });
+
   it("reports compacted records once, also for a replica that copies the compacted log", () => {
     rmSync(segment(1));
     log.readAll();

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import type { LogCleaned } from "../../model/kafka/observations.ts";
 import { behindRemoved, chainHash, type TracedBatch, traced } from "../../model/protocol/traced.ts";
 import type { RecordBatch } from "../../protocol/records.ts";
-import { readStoredBatches } from "./stored-batches.ts";
+import { damagedOffsets, readStoredBatches } from "./stored-batches.ts";
 
 /** A batch, with the running hash of the log before and after it. */
 export interface Appended {
@@ -54,6 +54,8 @@ export class LogFile {
   readonly #peers: () => readonly LogFile[];
   #active: Segment | null = null;
   #known: Known[] = [];
+  /** The base offsets of the unreadable batches in the files. */
+  readonly #damaged = new Set<number>();
   #firstBase = 0;
   #endOffset = 0;
   /** The target of the last truncation, while the files end below it. Otherwise 0. */
@@ -63,6 +65,8 @@ export class LogFile {
   #activePath = "";
   /** Called when the first segment has a new base offset, before its batches are read. */
   onNewStart: (offset: number) => void = () => {};
+  /** Called when the folder has gone. Returns the one to which the log has moved, or null. */
+  relocate: () => string | null = () => null;
 
   /**
    * `peers` returns the other replicas. They know the original contents of compacted batches that
@@ -157,10 +161,12 @@ export class LogFile {
 
   /** Like `read`, but examines all segments. */
   readAll(): LogChanges | null {
+    if (!existsSync(this.#folder)) this.moveTo(this.relocate() ?? this.#folder);
     const bases = segmentsIn(this.#folder);
     if (bases.length === 0) return this.#gone();
     if (bases[0] !== this.#firstBase) this.onNewStart(bases[0] as number);
     const before = this.#endOffset;
+    this.#damaged.clear();
     const found = bases.flatMap((base) => this.#open(base));
     this.#firstBase = bases[0] as number;
     const storedEnd = Math.max(bases.at(-1) as number, ...found.slice(-1).map(endOf));
@@ -186,8 +192,12 @@ export class LogFile {
    * attributing them to compaction.
    */
   cleaned(): LogCleaned["removed"] {
+    let isUnreadable = false;
     return this.#stored.flatMap((one) => {
       const { batch, kept, reportedKept } = one;
+      // A damaged length also hides the batches that follow.
+      isUnreadable = kept === null && (isUnreadable || this.#damaged.has(batch.baseOffset));
+      if (isUnreadable) return [];
       if (reportedKept === null || kept?.length === reportedKept.length) return [];
       one.reportedKept = kept;
       return {
@@ -199,11 +209,16 @@ export class LogFile {
     });
   }
 
-  /** Reads all segments and reports the batches that are newly missing from the middle as lost. */
-  findHoles(): { from: number; to: number }[] {
+  /**
+   * Reads all segments and reports the batches that are newly missing from the middle as lost. The disk has
+   * lost nothing below `from`, but a pass of the cleaner may have been interrupted there.
+   */
+  findHoles(from = 0): { from: number; to: number }[] {
     const had = new Set(this.#known.filter(({ kept }) => kept !== null));
     this.readAll();
-    const lost = new Set(this.#stored.filter((one) => one.kept === null && had.has(one)));
+    const first = Math.min(from, ...this.#damaged);
+    const exposed = this.#stored.filter(({ batch }) => batch.baseOffset >= first);
+    const lost = new Set(exposed.filter((one) => one.kept === null && had.has(one)));
     this.#known = this.#known.filter((one) => !lost.has(one));
     const holes: { from: number; to: number }[] = [];
     for (const { batch } of lost) {
@@ -252,6 +267,7 @@ export class LogFile {
       at += batch.sizeInBytes;
       segment.ends.push({ at, offset: endOf(batch) });
     }
+    if (at < size) for (const offset of damagedOffsets(bytes)) this.#damaged.add(offset);
     segment.length += length;
     return batches;
   }

@@ -3,8 +3,9 @@ import { CannotRunKafka } from "../limits.ts";
 import { readReport } from "./probe-reports.ts";
 
 test.each(["[3,1]", "Set(3,1)"])("reads a replica whose ISR is printed as %s", (isr) => {
-  expect(readReport(`replica my-orders-12 null 3 4 5 ${isr} 9 6 7 8 2 1`)).toEqual({
+  expect(readReport(`replica my-orders-12 null 3 4 5 ${isr} 9 6 7 8 2 1 6`)).toEqual({
     kind: "replica",
+    lastStableOffset: 6,
     ...{ topic: "my-orders", partition: 12, topicId: "" },
     ...{ leader: 3, leaderEpoch: 4, partitionEpoch: 5, isr: [3, 1], isrUpdates: 9 },
     ...{ logStartOffset: 6, highWatermark: 7, logEndOffset: 8, activeSegment: 2, recoveryPoint: 1 },

@@ -25,6 +25,18 @@ export interface ReplicaState {
   /** The base offset of the active segment. */
   readonly activeSegment: number;
   readonly recoveryPoint: number;
+  readonly lastStableOffset: number;
+}
+
+/** The metadata that a KRaft node has loaded. */
+export interface LoaderState {
+  readonly kind: "loader";
+  readonly endOffset: number;
+  /** The end of the committed metadata in its own log, or -1 if it does not know. */
+  readonly highWatermark: number;
+  /** How many snapshots it has started to load. */
+  readonly snapshots: number;
+  readonly logStartOffset: number;
 }
 
 /** What a Partition must respect when it leads. A ReplicaState always follows in the same turn. */
@@ -89,13 +101,14 @@ export interface DerivedState extends Pick<LogInspected, "logEndOffset" | "epoch
 export type Report =
   | CoordinatorState
   | DerivedState
+  | LoaderState
   | ReplicaLimits
   | ReplicaState
   | VoterState
   /** The probe has found the Kafka server in the process. */
   | { readonly kind: "found" }
-  /** The broker no longer hosts a replica, has compacted it, or has given up fetching it. `name` is like `orders-0`. */
-  | { readonly kind: "stopped" | "cleaned" | "failed"; readonly name: string }
+  /** The broker no longer hosts a replica, has compacted or moved it, or has given up fetching it. `name` is like `orders-0`. */
+  | { readonly kind: "stopped" | "cleaned" | "moved" | "failed"; readonly name: string }
   /** A log directory has failed. */
   | { readonly kind: "offline"; readonly path: string }
   /** The last metadata record that a broker has applied. */
@@ -141,10 +154,13 @@ export function readReport(line: string): Report {
       return { kind };
     case "stopped":
     case "cleaned":
+    case "moved":
     case "failed":
       return { kind, name: first };
     case "applied":
       return { kind, offset: Number(first), epoch: Number(second) };
+    case "loader":
+      return loaderOf(fields);
     case "controller":
       return { kind, broker: Number(first), epoch: Number(second) };
     case "peer":
@@ -158,6 +174,7 @@ export function readReport(line: string): Report {
 
 function replicaOf(fields: readonly string[]): ReplicaState {
   const [name = "", topicId = "", leader, leaderEpoch, partitionEpoch, isr = ""] = fields;
+  const [highWatermark, firstUnstable] = [Number(fields[8]), Number(fields[12])];
   return {
     kind: "replica",
     ...partitionNamed(name),
@@ -168,10 +185,11 @@ function replicaOf(fields: readonly string[]): ReplicaState {
     isr: isr.match(/\d+/g)?.map(Number) ?? [],
     isrUpdates: Number(fields[6]),
     logStartOffset: Number(fields[7]),
-    highWatermark: Number(fields[8]),
+    highWatermark,
     logEndOffset: Number(fields[9]),
     activeSegment: Number(fields[10]),
     recoveryPoint: Number(fields[11]),
+    lastStableOffset: firstUnstable >= 0 ? Math.min(firstUnstable, highWatermark) : highWatermark,
   };
 }
 
@@ -209,6 +227,11 @@ function derivedOf([name = "", end, epochs = "", producers = ""]: readonly strin
       },
     ),
   };
+}
+
+function loaderOf(fields: readonly string[]): LoaderState {
+  const [endOffset = 0, highWatermark = 0, snapshots = 0, logStartOffset = 0] = fields.map(Number);
+  return { kind: "loader", endOffset, highWatermark, snapshots, logStartOffset };
 }
 
 function voterOf(fields: readonly string[]): VoterState {

@@ -23,6 +23,15 @@ export interface StoredBatches {
   readonly length: number;
 }
 
+/** The base offsets of the batches that have a wrong checksum, or whose length leads beyond the bytes. */
+export function damagedOffsets(bytes: Uint8Array): number[] {
+  const all = splitBatches(bytes);
+  const rest = bytes.subarray(all.reduce((sum, { length }) => sum + length, 0));
+  return [...all.filter((one) => !isIntact(one)), rest]
+    .filter(({ length }) => length >= 8)
+    .map((one) => Number(new DataView(one.buffer, one.byteOffset).getBigInt64(0)));
+}
+
 /** With `skipsDamaged`, batches with a wrong checksum are left out. */
 export function readStoredBatches(bytes: Uint8Array, { skipsDamaged = false } = {}): StoredBatches {
   const all = splitBatches(bytes);

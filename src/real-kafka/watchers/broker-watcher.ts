@@ -79,9 +79,9 @@ export class BrokerWatcher {
     this.#producerExpirationMs = config["producer.id.expiration.ms"];
     this.#world = world;
     this.#view = view;
-    world.observers.on("NodePoweredOff", (_, node) => {
+    world.observers.on("NodePoweredOff", ({ losses }, node) => {
       const replicas = this.#brokers.find((broker) => broker.node === node)?.replicas;
-      for (const replica of replicas?.values() ?? []) replica.mayHaveLostData = true;
+      for (const replica of replicas?.values() ?? []) replica.poweredOff(losses);
     });
   }
 
@@ -448,6 +448,7 @@ export class BrokerWatcher {
         return all.sort((a, b) => Number(b.leads) - Number(a.leads)).map((one) => one.file);
       });
       replica = new WatchedReplica(broker.id, view, file, (fact) => this.#state(broker, fact));
+      file.relocate = () => (replica?.reported ? folderOf(broker, view.name) : null);
       broker.replicas.set(view.name, replica);
     }
     return replica;

@@ -1,8 +1,11 @@
 /** One replica on a real broker. It emits the model's observations for the changes to its log. */
 import type { KafkaObservation, LogStartMoved } from "../../model/kafka/observations.ts";
 import type { PartitionView } from "../../observe/state/cluster-view.ts";
+import type { PowerLoss } from "../../sim/index.ts";
 import type { Appended, LogChanges, LogFile } from "../decode/log-file.ts";
 import type { ReplicaState } from "../decode/probe-reports.ts";
+
+const SEGMENT = /([^/]+)\/(\d+)\.log(\.swap)?$/;
 
 export class WatchedReplica {
   readonly place: { readonly broker: number; readonly topic: string; readonly partition: number };
@@ -20,8 +23,8 @@ export class WatchedReplica {
   isr: readonly number[] = [];
   /** False while the process recovers the log, until it assigns the replica a role. */
   loaded = false;
-  /** True if the disk may have lost data since the log was loaded. */
-  mayHaveLostData = false;
+  /** The base offsets of the segments that have lost data since the load, or null without a power loss. */
+  #shortened: number[] | null = null;
   /** True if anything but the end of the active segment may have changed since the last read. */
   isChanged = false;
   #logStartOffset = 0;
@@ -52,10 +55,18 @@ export class WatchedReplica {
     return changes !== null;
   }
 
+  poweredOff(losses: readonly PowerLoss[]): void {
+    this.#shortened ??= [];
+    for (const { path } of losses) {
+      const [, name, base] = SEGMENT.exec(path) ?? [];
+      if (name === this.view.name) this.#shortened.push(Number(base));
+    }
+  }
+
   /** Called when the process has ended, possibly in the middle of a turn. */
   unload(): void {
     this.file.markStale();
-    if (!this.mayHaveLostData) this.read();
+    if (this.#shortened === null) this.read();
     this.loaded = false;
     this.leads = false;
     this.earlyTerm = null;
@@ -113,10 +124,10 @@ export class WatchedReplica {
     const { logStartOffset, highWatermark } = this.reported ?? role;
     file.moveTo(folder);
     file.reloaded();
-    const holes = this.mayHaveLostData ? file.findHoles() : [];
-    if (!this.mayHaveLostData) file.readAll();
+    const holes = this.#shortened === null ? [] : file.findHoles(Math.min(...this.#shortened));
+    if (this.#shortened === null) file.readAll();
     this.loaded = true;
-    this.mayHaveLostData = false;
+    this.#shortened = null;
     const { endOffset: logEndOffset, prefixHash } = file;
     this.#logStartOffset = logStartOffset;
     this.#state({

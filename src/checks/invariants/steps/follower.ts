@@ -132,10 +132,11 @@ function responseProblem(
 /** A follower that has appended the records of a response must also have taken its offsets. */
 function omissionOf(
   previous: FetchResponseApplied | null,
-  { fetchOffset }: FetchResponseApplied,
+  { fetchOffset, hasLogMoved }: FetchResponseApplied,
   { highWatermark, logStartOffset }: ReplicaShadow,
 ): string | null {
   if (previous === null || previous.isDiverging || fetchOffset <= previous.fetchOffset) return null;
+  if (hasLogMoved === true) return null;
   if (highWatermark < Math.min(previous.highWatermark, fetchOffset)) {
     return `left its high watermark at ${highWatermark}, although its leader's was ${previous.highWatermark}`;
   }

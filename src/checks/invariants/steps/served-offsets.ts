@@ -12,13 +12,15 @@ export const SERVED_OFFSETS = {
         "A broker serves a request only in the leader epoch that it names, and serves followers and offset queries only as leader.",
         "[REP-10], [REP-63], KIP-320",
       ),
-      modelOnly:
-        "for ListOffsets and OffsetForLeaderEpoch, and that only a leader serves followers",
+      modelOnly: "for OffsetForLeaderEpoch, and that only a leader serves followers",
     },
-    ServedOffsetsMatchLog: stepRule(
-      "Epoch end offsets, divergence, out-of-range errors and listed offsets follow from the log of the broker that serves them.",
-      "[REP-60], [REP-64], [REP-70], [EPO-3], KIP-207, KIP-279",
-    ),
+    ServedOffsetsMatchLog: {
+      ...stepRule(
+        "Epoch end offsets, divergence, out-of-range errors and listed offsets follow from the log of the broker that serves them.",
+        "[REP-60], [REP-64], [REP-70], [EPO-3], KIP-207, KIP-279",
+      ),
+      modelOnly: "for Fetch and OffsetForLeaderEpoch",
+    },
   },
   watch: watchServedOffsets,
 } satisfies Invariants;

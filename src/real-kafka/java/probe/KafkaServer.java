@@ -21,7 +21,7 @@ final class KafkaServer extends Probe.Server {
   KafkaServer() throws ReflectiveOperationException {
     // ../../checks/failure-watcher.ts recognizes this logger.
     Probe.load("org.apache.kafka.server.util.KafkaScheduler", "kafka.utils.KafkaScheduler");
-    Probe.initialize(AppliedMetadata.class, Cleaner.class, Limits.class, LogState.class, NewKeys.class, Replica.class,
+    Probe.initialize(AppliedMetadata.class, Cleaner.class, Limits.class, Loader.class, LogState.class, NewKeys.class, Replica.class,
         Replica.Offsets.class, Replicas.class, Tables.class, Transactions.class, Transactions.Loaded.class,
         Uncaught.class, Voter.class, Worker.class, ZooKeeperController.class);
   }
@@ -42,7 +42,8 @@ final class KafkaServer extends Probe.Server {
     Object broker = isKRaft ? object(server, BROKER) : server;
     Object controller = isKRaft ? object(server, CONTROLLER) : null;
     if (controller != null) add(new Voter(controller));
-    if (!isKRaft) add(new ZooKeeperController(server));
+    if (isKRaft) add(new Loader(broker == null ? controller : broker));
+    else add(new ZooKeeperController(server));
     if (broker == null) return;
     add(new NewKeys("offline", broker, OFFLINE_DIRECTORIES));
     Replicas replicas = new Replicas(broker);

@@ -19,7 +19,7 @@ final class Replica extends Watch {
       ACTIVE_SEGMENT = new FieldPath("nextOffsetMetadata.segmentBaseOffset"),
       IS_COMPACTED = new FieldPath("config.compact"), SEGMENTS = new FieldPath("segments"),
       SEGMENT_MAP = new FieldPath("segments?"), RECOVERY_POINT = new FieldPath("recoveryPoint"),
-      LOCAL_LOG = new FieldPath("localLog?");
+      LOCAL_LOG = new FieldPath("localLog?"), FIRST_UNSTABLE = new FieldPath("firstUnstableOffsetMetadata.value?.messageOffset");
   private static final long NO_ROLE = -2;
 
   final Object partition;
@@ -56,6 +56,7 @@ final class Replica extends Watch {
       return;
     }
     if (log != before) firstSegment = firstSegment();
+    if (log != before && before != null) Probe.line("moved").append(name);
     Object state = object(partition, STATE), underlying = object(state, COMMITTED_STATE);
     // A rejected proposal restores the same object, and an ISR from the controller makes a new one.
     if (underlying != null) state = underlying;
@@ -94,7 +95,7 @@ final class Replica extends Watch {
       if (log == null) return;
       Probe.line("replica").append(role).append(number(log, START, 0)).append(' ').append(number(log, HIGH_WATERMARK, 0))
           .append(' ').append(number(local, END, 0)).append(' ').append(number(local, ACTIVE_SEGMENT, 0))
-          .append(' ').append(number(local, RECOVERY_POINT, 0));
+          .append(' ').append(number(local, RECOVERY_POINT, 0)).append(' ').append(number(log, FIRST_UNSTABLE, -1));
     }
   }
 }

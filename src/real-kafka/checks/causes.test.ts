@@ -1,0 +1,117 @@
+/** ChangesHaveCauses, with Kafka's default timeouts. */
+import { expect, it } from "vitest";
+import { brokerConfig } from "../../model/kafka/config.ts";
+import { VoterView } from "../../observe/state/quorum-view.ts";
+import { WIRE_APIS } from "../../protocol/apis.ts";
+import { writeRequest, writeResponse } from "../../protocol/frame.ts";
+import { readReport } from "../decode/probe-reports.ts";
+import { ControllerRules } from "./controller-rules.ts";
+import { ElectionCauses } from "./election-causes.ts";
+import { LoaderRules } from "./loader-rules.ts";
+import { PartitionCauses } from "./partition-causes.ts";
+
+/** The first of three voters. `after` ends a turn with a report, and returns the number of problems. */
+function controller(Rules) {
+  const voters = new Map(
+    [1, 2, 3].map((id) => [id, Object.assign(new VoterView(id), { node: id })]),
+  );
+  const quorum = { voters, voterIds: [], voter: (id) => voters.get(id) };
+  const [clock, problems] = [{ now: 0 }, []];
+  const caused = (problem) => problem && problems.push(problem);
+  const rules = new Rules({
+    id: 1,
+    config: brokerConfig(),
+    shadow: { view: { quorum } },
+    clock,
+    caused,
+  });
+  const after = (ms, line) => {
+    clock.now += ms * 1_000;
+    rules.reported(readReport(line));
+    rules.turnEnded?.();
+    return problems.length;
+  };
+  return { rules, after, log: quorum.voter(1).log };
+}
+const LEADS = "voter LeaderState 5 -1 -1 9 0 5";
+
+it.each([
+  ["a voter's fetch", 2, 1_000, 1],
+  ["a voter's old fetch", 2, 3_000, 0],
+  ["an observer's fetch", 7, 1_000, 0],
+])("a leader resigns after %s", (_, replicaId, ms, expected) => {
+  const { rules, after } = controller(ElectionCauses);
+  after(0, LEADS);
+  const body = {
+    topics: [{ partitions: [{ currentLeaderEpoch: 5 }] }],
+    replicaState: { replicaId },
+  };
+  const header = { version: 17, correlationId: 1, clientId: "raft" };
+  const request = {
+    type: "FetchMetadata.request",
+    bytes: writeRequest(WIRE_APIS.Fetch, header, body),
+  };
+  const bytes = writeResponse(WIRE_APIS.Fetch, 17, 1, { responses: [{ partitions: [{}] }] });
+  rules.served(request);
+  rules.served({ type: "FetchMetadata.response", bytes }, request);
+  expect(after(ms, "voter ResignedState 5 -1 -1 -1 0 5")).toBe(expected);
+});
+
+it.each([
+  [1_000, 1],
+  [2_000, 0],
+])("a voter stands %i ms after its leader's response", (ms, expected) => {
+  const { rules, after } = controller(ElectionCauses);
+  after(0, "voter FollowerState 5 2 -1 8 0 -1");
+  rules.heard({ type: "FetchMetadata.response" }, { node: 2 });
+  after(0, "voter FollowerState 5 2 -1 9 0 -1");
+  expect(after(ms, "voter ProspectiveState 5 -1 -1 9 0 -1")).toBe(expected);
+});
+
+it.each([
+  [5_000, 1],
+  [9_000, 0],
+])("a broker is fenced %i ms after its heartbeat", (ms, expected) => {
+  const { rules, after, log } = controller(ControllerRules);
+  after(0, LEADS);
+  const request = { type: "BrokerHeartbeat.request", bytes: new Uint8Array(40) };
+  rules.served(request);
+  rules.served({ ...request, type: "BrokerHeartbeat.response" }, request);
+  log.push({ records: [{ type: "BrokerRegistrationChange", brokerId: 0, fenced: true }] });
+  expect(after(ms, LEADS)).toBe(expected);
+});
+
+it("a node loads one snapshot when its log start has passed it", () => {
+  const { after } = controller(LoaderRules);
+  const lines = ["10 10 1 0", "10 50 1 40", "40 50 2 40", "40 50 3 40"];
+  expect(lines.map((line) => after(0, `loader ${line}`))).toEqual([0, 0, 0, 1]);
+});
+
+it.each([
+  [{ leader: 1 }, [], /^$/],
+  [{ leader: 3 }, [], /chose leader 3/],
+  [{ isr: [1, 2] }, [], /^$/],
+  [{ isr: [2, 3] }, [], /removed the active broker 1/],
+  [{ isr: [2, 3] }, [1], /^$/],
+  [{ isr: [1, 3], leader: 3 }, [2], /over broker 1/],
+])(
+  "leader 2 proposes to remove broker 3, and %j follows while %j are fenced",
+  (change, fenced, expected) => {
+    const causes = new PartitionCauses();
+    const fence = (ids, fenced) =>
+      ids.map((brokerId) => ({ type: "BrokerRegistrationChange", brokerId, fenced }));
+    const [all, place] = [[1, 2, 3], { topicId: "x", partitionId: 0 }];
+    const partition = {
+      type: "Partition",
+      ...place,
+      replicas: all,
+      isr: all,
+      leader: 2,
+      partitionEpoch: 0,
+    };
+    causes.committed([...fence(all, false), { type: "Topic", topicId: "x", name: "a" }, partition]);
+    causes.proposed("a-0", 0, [1, 2]);
+    const records = [{ type: "PartitionChange", ...place, ...change }, ...fence(fenced, true)];
+    expect(causes.committed(records).join()).toMatch(expected);
+  },
+);

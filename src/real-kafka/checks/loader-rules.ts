@@ -1,0 +1,42 @@
+/** A real KRaft node loads the metadata that it knows to be committed, and a snapshot only if it must. */
+import type { LoaderState, Report } from "../decode/probe-reports.ts";
+import type { Chore } from "./chores.ts";
+import type { NodeParts, NodeRules } from "./node-rules.ts";
+
+/** Before 4.0, the loader does not report the control records that begin an epoch. */
+const CONTROL_RECORDS = 3;
+
+export class LoaderRules implements NodeRules {
+  readonly #parts: Pick<NodeParts, "caused" | "config">;
+  #state: LoaderState | null = null;
+  /** It needs a snapshot each time that the start of its log passes what it has loaded. */
+  #neededSnapshots = 0;
+
+  constructor(parts: Pick<NodeParts, "caused" | "config">) {
+    this.#parts = parts;
+  }
+
+  reported(report: Report): void {
+    if (report.kind !== "loader") return;
+    const { snapshots, logStartOffset } = report;
+    const before = this.#state ?? { ...report, logStartOffset: 0 };
+    this.#state = report;
+    if (logStartOffset > Math.max(before.logStartOffset, before.endOffset)) this.#neededSnapshots++;
+    if (snapshots === before.snapshots) return;
+    const left = this.#neededSnapshots - (snapshots - before.snapshots);
+    this.#neededSnapshots = Math.max(0, left);
+    this.#parts.caused(
+      left >= 0
+        ? null
+        : `loaded a metadata snapshot, although its log has the records from offset ${logStartOffset} on`,
+    );
+  }
+
+  *chores(): Iterable<Chore> {
+    const { endOffset = 0, highWatermark = 0 } = this.#state ?? {};
+    if (highWatermark <= endOffset + CONTROL_RECORDS) return;
+    // A broker waits for the fetchers that it stops.
+    const withinMs = this.#parts.config["replica.fetch.backoff.ms"];
+    yield { omission: `loaded the committed metadata from offset ${endOffset}`, withinMs };
+  }
+}
