@@ -99,6 +99,11 @@ streams:
     commit.interval.ms: 300
     # A batch larger than the smallest segment would be rejected forever.
     producer.batch.size: 500
+admin:
+  # Small segments would otherwise have empty indexes.
+  - { at: 1ms, configure: orders, set: { index.interval.bytes: 150 } }
+  # This looks up offsets by timestamp in logs that have been recovered or truncated.
+  - { at: 7900ms, describe: topics }
 # Fifty seeds of random faults would miss most of these situations.
 faults:
   pick:

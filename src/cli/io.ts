@@ -14,7 +14,7 @@ export interface Io {
   /** In a GitHub workflow, the folder that annotation paths are relative to. */
   readonly github?: string;
   readonly cwd: string;
-  /** Calls back at each Ctrl-C and SIGTERM, or at the given signals, until the returned function is called. */
+  /** Calls back at each signal, by default Ctrl-C and SIGTERM, until the returned function is called. */
   readonly onInterrupt: (listener: () => void, signals?: readonly NodeJS.Signals[]) => () => void;
   /** Monotonic milliseconds. */
   readonly now: () => number;

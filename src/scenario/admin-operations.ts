@@ -69,6 +69,8 @@ function operationOf(entry: AdminEntry): AdminOperation {
     const of = partitionOf(entry["delete-records"]);
     return { at, kind: "delete-records", of, before: entry.before ?? -1 };
   }
+  const moved = entry["move-logs"];
+  if (moved !== undefined) return { at, kind: "move-logs", of: partitionOf(moved) };
   for (const kind of ["add-voter", "remove-voter"] as const) {
     const name = entry[kind];
     if (name !== undefined) return { at, kind, controller: controllerId(Number(name.slice(3))) };
@@ -116,7 +118,7 @@ export function impossibleOperation(
     ...scenario.admin.flatMap((other) => other["create-topic"] ?? []),
   ];
   const { brokers } = scenario.cluster;
-  for (const field of ["reassign", "cancel-reassignment", "delete-records"] as const) {
+  for (const field of ["reassign", "cancel-reassignment", "delete-records", "move-logs"] as const) {
     const name = entry[field];
     const topic = name === undefined ? undefined : partitionOf(name).topic;
     if (topic !== undefined && !topics.includes(topic)) {

@@ -9,7 +9,7 @@ import { suggestion } from "../util/nearest.ts";
 import { DESCRIBED } from "../workloads/describe.ts";
 import { PROBED } from "../workloads/probes/index.ts";
 import { durationSchema } from "./duration-schema.ts";
-import { BROKER_SETTINGS, TOPIC_SETTINGS } from "./setting-schema.ts";
+import { BROKER_SETTINGS, type SettingSchemas, TOPIC_SETTINGS } from "./setting-schema.ts";
 import { topicName } from "./topic-name.ts";
 
 /** Each operation's required and optional fields. */
@@ -27,6 +27,7 @@ export const ADMIN_OPERATIONS: {
   "add-partitions": { needs: ["count"], may: [] },
   configure: { needs: [], may: ["set", "unset"] },
   "delete-records": { needs: [], may: ["before"] },
+  "move-logs": { needs: [], may: [] },
   "delete-group": { needs: [], may: [] },
   "delete-offsets": { needs: [], may: ["of"] },
   "reset-offsets": { needs: [], may: ["position", "shift", "ago", "of"] },
@@ -46,6 +47,13 @@ const settings = z.record(z.string(), z.union([z.string(), z.number(), z.boolean
 
 const controller = z.string().regex(/^ctl\d+$/, "expected a controller such as ctl4");
 const groupName = z.string().min(1);
+
+/** The model has no indexes or compression, and deletes files at once. */
+const REAL_TOPIC_SETTINGS = {
+  "compression.type": z.enum(["producer", "uncompressed", "gzip", "snappy", "lz4", "zstd"]),
+  "index.interval.bytes": z.int().min(0),
+};
+const REAL_BROKER_SETTINGS = { "log.segment.delete.delay.ms": z.int().min(0) };
 
 const shape = {
   at: durationSchema().describe("The time from the start of the load until the operation starts"),
@@ -96,7 +104,11 @@ const shape = {
   "add-partitions": topicName.optional().describe("Adds partitions to this topic"),
   count: z.int().min(2).max(10_000).optional().describe("The new total number of partitions"),
   configure: topicName.optional().describe("Changes this topic's settings while the cluster runs"),
-  set: settings.optional().describe("The settings to change, under Kafka's names"),
+  set: settings
+    .optional()
+    .describe(
+      "The settings to change, under Kafka's names. `compression.type`, `index.interval.bytes` and `log.segment.delete.delay.ms` affect only real Kafka",
+    ),
   unset: z.array(z.string()).optional().describe("The names of the settings to remove"),
   "delete-records": partitionName.optional().describe("Deletes this partition's oldest records"),
   before: z
@@ -104,6 +116,11 @@ const shape = {
     .min(-1)
     .optional()
     .describe("The first offset to keep. The default is -1, which stands for the high watermark"),
+  "move-logs": partitionName
+    .optional()
+    .describe(
+      "Moves each replica of this partition to its broker's next log directory (KIP-113). It works only on real Kafka",
+    ),
   "delete-group": groupName
     .optional()
     .describe("Deletes this consumer group, which must have no members"),
@@ -156,7 +173,7 @@ const shape = {
     .enum(PROBED)
     .optional()
     .describe(
-      "Sends invalid requests and dry runs about these, whose outcomes `RequestsValidated` checks. Most use a temporary topic. `settings` also overrides `log.cleaner.max.compaction.lag.ms` and `log.index.interval.bytes` on brokers. `znodes` works only on the model",
+      "Sends invalid requests and dry runs about these, whose outcomes `RequestsValidated` checks. Most use a temporary topic. `log` writes records to it and reads them back, and expects that its broker neither restarts nor expires the producer meanwhile. `settings` also overrides `log.cleaner.max.compaction.lag.ms` and `log.index.interval.bytes` on brokers. `znodes` works only on the model",
     ),
 };
 
@@ -193,7 +210,10 @@ export const adminSchema = z.strictObject(shape).superRefine((value, context) =>
   if (operation === "elect" && value.via && (value.elect === "unclean" || !value.of)) {
     complain(["via"], 'an election via ZooKeeper must be preferred, and needs the field "of".');
   }
-  const known = operation === "reconfigure" ? BROKER_SETTINGS : TOPIC_SETTINGS;
+  const known: SettingSchemas =
+    operation === "reconfigure"
+      ? { ...BROKER_SETTINGS, ...REAL_BROKER_SETTINGS }
+      : { ...TOPIC_SETTINGS, ...REAL_TOPIC_SETTINGS };
   const check = (field: string, key: string, own?: unknown) => {
     const schema = Object.hasOwn(known, key) ? known[key] : undefined;
     if (schema === undefined) {

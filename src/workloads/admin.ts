@@ -28,6 +28,7 @@ import {
   SECOND,
 } from "../sim/index.ts";
 import { type Described, describe } from "./describe.ts";
+import { moveLogs } from "./move-logs.ts";
 import { type Probed, type ProbedCluster, probe } from "./probes/index.ts";
 import { requestByZnode, type ZnodeRequest } from "./zookeeper-tools.ts";
 
@@ -49,6 +50,7 @@ export type AdminOperation = { readonly at: Micros } & (
   | { readonly kind: "describe"; readonly what: Described }
   | { readonly kind: "unregister"; readonly broker: number }
   | { readonly kind: "delete-records"; readonly of: TopicPartition; readonly before: number }
+  | { readonly kind: "move-logs"; readonly of: TopicPartition }
   | { readonly kind: "delete-group"; readonly group: string }
   | {
       readonly kind: "delete-offsets";
@@ -227,10 +229,8 @@ function* act(
     case "cancel-reassignment":
       yield* admin.alterPartitionReassignment(operation.of, null);
       return null;
-    case "elect": {
-      const results = yield* admin.electLeaders(operation.type, operation.of);
-      return results.find(({ error }) => error !== null)?.error ?? null;
-    }
+    case "elect":
+      return firstError(yield* admin.electLeaders(operation.type, operation.of));
     case "create-topic": {
       const { topic, partitions, replicationFactor, settings } = operation;
       const created = { name: topic, numPartitions: partitions, replicationFactor };
@@ -251,6 +251,8 @@ function* act(
     case "delete-records":
       yield* admin.deleteRecords(operation.of, operation.before);
       return null;
+    case "move-logs":
+      return yield* moveLogs(context, options.addresses, operation.of);
     case "delete-group":
       yield* admin.groups.delete(operation.group);
       return null;
@@ -282,6 +284,10 @@ function* act(
     default:
       return yield* requestByZnode(context, options.zooKeepers, operation);
   }
+}
+
+function firstError(results: readonly { readonly error: string | null }[]): string | null {
+  return results.find(({ error }) => error !== null)?.error ?? null;
 }
 
 function resetTarget(
@@ -336,6 +342,8 @@ export function describeOperation(operation: AdminOperation): string {
       return `configure ${operation.topic}: ${settingsText(operation.settings)}`;
     case "delete-records":
       return `delete records of ${nameOf(operation.of)} before ${operation.before}`;
+    case "move-logs":
+      return `move the logs of ${nameOf(operation.of)} to other directories`;
     case "delete-group":
       return `delete group ${operation.group}`;
     case "delete-offsets":

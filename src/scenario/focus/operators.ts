@@ -4,8 +4,8 @@ import type { Fields } from "../fields.ts";
 import type { Draft, Situations } from "./draft.ts";
 
 /**
- * Probes each subject once during the rounds. Real Kafka gets no probes, because it logs an error for
- * many of them.
+ * Probes each subject once during the rounds. On real Kafka, the drills send the probes
+ * before the first fault instead.
  */
 export function probeMeanwhile(trial: Draft, ...subjects: readonly Probed[]): void {
   for (const subject of subjects)

@@ -1,6 +1,7 @@
 /** Fits a focused trial to real Kafka, where every message costs CPU time. */
 import type { Draft, Focus, Situation, Situations } from "./draft.ts";
 import type { FocusName } from "./names.ts";
+import { addDrills } from "./real-drills.ts";
 
 export const REAL_ROUNDS = 3;
 
@@ -77,6 +78,7 @@ export function forRealKafka(name: FocusName, focus: Focus): Focus {
       trial.servers = Math.min(trial.servers, 3);
       // All other trials have static voters.
       if (name === "quorum") changeVotersFirst(trial);
+      addDrills(name, trial);
       for (const key of Object.keys(trial.config)) {
         if (MODEL_SETTINGS.test(key)) delete trial.config[key];
       }

@@ -8,6 +8,7 @@ import { type Flow, MILLISECOND, type ProcessContext } from "../../sim/index.ts"
 import { withZooKeeper } from "../zookeeper-tools.ts";
 import { probeCluster } from "./cluster.ts";
 import { probeCoordinators } from "./coordinators.ts";
+import { logSettings, probeLog } from "./log.ts";
 import { Prober, TIMEOUT_MS } from "./prober.ts";
 import { probeRecords, STRICT_SETTINGS } from "./records.ts";
 import { probeSettings } from "./settings.ts";
@@ -18,6 +19,7 @@ export const PROBED = [
   "topics",
   "settings",
   "records",
+  "log",
   "cluster",
   "coordinators",
   "znodes",
@@ -35,6 +37,7 @@ const WITH_TOPIC = {
   topics: probeTopics,
   settings: probeSettings,
   records: probeRecords,
+  log: probeLog,
   cluster: probeCluster,
 };
 
@@ -49,7 +52,7 @@ export function* probe(
     return yield* withZooKeeper(context, cluster.zooKeepers, (one) => probeZnodes(context, one));
   }
   if (what === "coordinators") yield* probeCoordinators(context, admin);
-  else yield* withTopic(context, cluster, WITH_TOPIC[what]);
+  else yield* withTopic(context, cluster, what);
   return null;
 }
 
@@ -57,7 +60,7 @@ export function* probe(
 function* withTopic(
   context: ProcessContext,
   { addresses, isKRaft }: ProbedCluster,
-  series: (prober: Prober) => Flow<void>,
+  what: keyof typeof WITH_TOPIC,
 ): Flow<void> {
   const config = { "request.timeout.ms": 2_000, "default.api.timeout.ms": 5_000 };
   const transport = new AdminTransport({ context, addresses, config, clientId: "prober" });
@@ -66,13 +69,14 @@ function* withTopic(
     if (brokers.length === 0) throw new KafkaClientError("BROKER_NOT_AVAILABLE", "no broker", true);
     const broker = context.random.pick(brokers);
     const topic = `probe.${context.random.below(1_000_000_000)}`;
-    const configs = Object.entries(STRICT_SETTINGS).map(([name, value]) => ({ name, value }));
+    const settings = what === "log" ? logSettings(context.random) : STRICT_SETTINGS;
+    const configs = Object.entries(settings).map(([name, value]) => ({ name, value }));
     const topics = [{ ...newTopic(topic, [broker]), configs }];
     const creation = { topics, timeoutMs: TIMEOUT_MS, validateOnly: false };
     yield* transport.perform("controller", "CreateTopics", creation, (one) => only(one.topics));
     // KRaft responds before the broker has created the log.
     yield* context.sleep(50 * MILLISECOND);
-    yield* series(new Prober(context, transport, { isKRaft, topic, broker }));
+    yield* WITH_TOPIC[what](new Prober(context, transport, { isKRaft, topic, broker }));
     const deletion = { topics: [{ name: topic }], timeoutMs: TIMEOUT_MS };
     yield* transport.perform("controller", "DeleteTopics", deletion, (one) => only(one.responses));
   } finally {

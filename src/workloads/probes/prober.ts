@@ -3,6 +3,7 @@ import type { AdminTransport, Target } from "../../model/clients/admin/admin-tra
 import type { ProbeAnswered } from "../../observe/probes.ts";
 import type { ApiName, RequestBody, ResponseBody } from "../../protocol/apis.ts";
 import { ErrorCode, errorName } from "../../protocol/errors.ts";
+import type { RecordBatch } from "../../protocol/records.ts";
 import type { Flow, ProcessContext } from "../../sim/index.ts";
 
 export type ErrorName = keyof typeof ErrorCode;
@@ -49,6 +50,20 @@ export class Prober {
   /** Retries after a lost response, so the request may run twice. Throws KafkaClientError on a timeout. */
   send<A extends ApiName>(to: Target, api: A, body: RequestBody[A]): Flow<ResponseBody[A]> {
     return this.#transport.perform(to, api, body, () => ({ errorCode: ErrorCode.NONE }));
+  }
+
+  *produce(
+    acks: number,
+    records: RecordBatch,
+  ): Flow<{ errorCode: number; baseOffset: number } | undefined> {
+    const { responses } = yield* this.send(this.broker, "Produce", {
+      acks,
+      timeoutMs: TIMEOUT_MS,
+      transactionalId: null,
+      transactionVersion: 0,
+      topicData: [{ name: this.topic, partitionData: [{ index: 0, records }] }],
+    });
+    return responses[0]?.partitionResponses[0];
   }
 
   expectError(request: string, result: { errorCode: number } | undefined, error: Expected): void {

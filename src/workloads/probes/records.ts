@@ -4,6 +4,7 @@ import { LATEST_TIMESTAMP } from "../../protocol/constants.ts";
 import { ErrorCode } from "../../protocol/errors.ts";
 import { newBatch, type RecordBatch } from "../../protocol/records.ts";
 import type { Flow } from "../../sim/index.ts";
+import { gzipped } from "./gzip.ts";
 import { type Case, NO_SUCH_TOPIC, type Prober, TIMEOUT_MS } from "./prober.ts";
 
 const DAY_MS = 86_400_000;
@@ -58,6 +59,7 @@ function* probeWrites(prober: Prober): Flow<void> {
     ["a base offset", [1, { ...batch({}), baseOffset: 5 }], "INVALID_RECORD"],
     ["a producer ID but no sequence", [1, unnumbered], "INVALID_RECORD"],
     ["no key for a compacted topic", [1, batch({ key: null })], "INVALID_RECORD"],
+    ["no key in a compressed batch", [1, gzipped(batch({ key: null }))], "INVALID_RECORD"],
     ["too large a batch", [1, batch({ value: "x".repeat(200) })], "MESSAGE_TOO_LARGE"],
     [
       "next year's time",
@@ -66,14 +68,7 @@ function* probeWrites(prober: Prober): Flow<void> {
     ],
   ];
   for (const [what, [acks, records], expected] of cases) {
-    const { responses } = yield* prober.send(prober.broker, "Produce", {
-      acks,
-      timeoutMs: TIMEOUT_MS,
-      transactionalId: null,
-      transactionVersion: 0,
-      topicData: [{ name: prober.topic, partitionData: [{ index: 0, records }] }],
-    });
-    prober.expectError(`Produce with ${what}`, responses[0]?.partitionResponses[0], expected);
+    prober.expectError(`Produce with ${what}`, yield* prober.produce(acks, records), expected);
   }
 }
 
