@@ -2,6 +2,7 @@
 import type { Finding } from "../../checks/finding.ts";
 import type { KafkaShadow } from "../../checks/invariants/kafka-shadow.ts";
 import { FAILED_CONVERSION } from "../../checks/waivers/conversions.ts";
+import { duplicateLogExcuse } from "../../checks/waivers/duplicate-logs.ts";
 import type {
   CoordinatorLoadFailed,
   GroupConversionFailed,
@@ -54,6 +55,8 @@ export class KnownFailures {
   /** `caller` is the broker whose request has failed, or -1. */
   ofError(node: SimNode, error: LoggedError | null, caller: number): Excuse {
     if (error === null) return {};
+    const excusedAs = duplicateLogExcuse(node.id, error.trace.join("\n"));
+    if (excusedAs !== undefined) return { excusedAs };
     if (node.group !== "controller") return this.#ofConversion(node, error);
     const [, reason] =
       [...this.#possible].find(([message]) => error.trace.some((line) => line.includes(message))) ??

@@ -45,7 +45,7 @@ interface BrokerSources {
 interface Broker extends BrokerSources {
   readonly id: number;
   folders: readonly string[];
-  onlineFolders: number;
+  onlineFolders: readonly string[];
   node: number;
   /** The broker epoch of its last registration. */
   epoch: number;
@@ -90,7 +90,7 @@ export class BrokerWatcher {
       ...sources,
       id,
       folders: [],
-      onlineFolders: 0,
+      onlineFolders: [],
       node: -1,
       epoch: -1,
       transactions: null,
@@ -182,7 +182,7 @@ export class BrokerWatcher {
 
   #started(broker: Broker, node: number): void {
     broker.node = node;
-    broker.onlineFolders = broker.folders.length;
+    broker.onlineFolders = broker.folders;
     if (this.seesTransactions) {
       broker.transactions = new TransactionWatcher(broker.id, (fact) => this.#state(broker, fact));
     }
@@ -222,7 +222,9 @@ export class BrokerWatcher {
     else if (report.kind === "applied") this.#applied(broker, report.offset + 1, report.epoch);
     else if (report.kind === "transactions") broker.transactions?.reported(report);
     else if (report.kind === "offline") {
-      const failed = { directory: basename(report.path), remaining: --broker.onlineFolders };
+      const directory = basename(report.path);
+      broker.onlineFolders = broker.onlineFolders.filter((one) => basename(one) !== directory);
+      const failed = { directory, remaining: broker.onlineFolders.length };
       this.#state(broker, { kind: "LogDirectoryFailed", broker: broker.id, ...failed });
     } else if (report.kind === "controller") {
       this.#controls(broker, report.broker === broker.id && report.epoch > 0 ? report.epoch : null);
@@ -510,7 +512,8 @@ function reasonOfLogStart(
   return leads ? "deleteRecords" : "leader";
 }
 
-function folderOf({ folders }: Broker, name: string): string {
-  const places = folders.map((folder) => join(folder, name));
+/** An offline directory may still have an older copy of the log. */
+function folderOf({ folders, onlineFolders }: Broker, name: string): string {
+  const places = [...onlineFolders, ...folders].map((folder) => join(folder, name));
   return places.find(existsSync) ?? (places[0] as string);
 }
