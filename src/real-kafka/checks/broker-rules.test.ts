@@ -16,7 +16,13 @@ const folder = temporaryFolder();
 afterAll(() => folder.remove());
 
 /** Broker 1, which leads partition 0 of a topic in epoch 4, with followers 2 and 3. */
-function leader({ topic = "orders", isr = "[1,2,3]", pending = "false -1", producerId = 7 } = {}) {
+function leader({
+  topic = "orders",
+  isr = "[1,2,3]",
+  pending = "false -1",
+  producerId = 7,
+  compactedBelow = 0,
+} = {}) {
   const { steps, observe, take } = sharedRules();
   const world = { now: 0, observeStep: observe };
   const disk = {
@@ -29,14 +35,15 @@ function leader({ topic = "orders", isr = "[1,2,3]", pending = "false -1", produ
     maxTimestamp: baseOffset,
     sizeInBytes: 50,
   }));
-  const log = { batches, batchAt: () => ({ producerId }) };
+  const log = { batches, batchAt: (baseOffset) => ({ baseOffset, producerId }) };
+  const emptied = { has: ({ baseOffset }) => baseOffset < compactedBelow };
   const rules = new BrokerRules({
     ...{ id: 1, world, checkIntervalMs: 500, syncsDirectories: true },
     node: { disk, context: { wallMillis: () => 1000 + world.now / 1000 } },
-    shadow: { partition: () => ({ replica: () => ({ log }) }) },
+    shadow: { partition: () => ({ replica: () => ({ log, emptied }) }) },
     folderOf: (name) => join(folder.path, name),
     isObserved: () => true,
-    mayBeCompacted: () => false,
+    mayBeCompacted: () => compactedBelow > 0,
   });
   const report = (line) => {
     rules.reporting(readReport(line));
@@ -103,6 +110,14 @@ describe("a real leader", () => {
       /broker 3 is in its proposed ISR and has not fetched yet/,
     );
     expect(outside.offsets(5, 5)).toBe("");
+  });
+
+  it("may move its high watermark over compacted offsets, but no further", () => {
+    const raise = (to) => leader({ isr: "[1]", producerId: -1, compactedBelow: 3 }).offsets(to, 5);
+    expect([raise(3), raise(4)]).toEqual([
+      "",
+      expect.stringContaining("raised its high watermark"),
+    ]);
   });
 
   it("neither commits nor accepts acks=all below min.insync.replicas", () => {

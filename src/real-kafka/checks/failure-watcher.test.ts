@@ -72,6 +72,16 @@ describe("a failure", () => {
     expect(watcher.turnEnded(b2)).toBe(true);
   });
 
+  test("is reported for a directory assignment, unless its move has already ended", () => {
+    const { watcher, log, b1, b2 } = cluster();
+    const error = "ERROR AssignmentsManager handleResponse: unexpected callback exception";
+    const ended =
+      '"PromotionState.withAssignment()" because "ConcurrentHashMap.get(Object)" is null';
+    log(b1, error, "java.lang.NullPointerException: another one");
+    log(b2, error, `java.lang.NullPointerException: Cannot invoke ${ended}`);
+    expect([watcher.turnEnded(b1), watcher.turnEnded(b2)]).toEqual([true, false]);
+  });
+
   test("is reported for a broker that gives up on ZooKeeper, except in its first boot", () => {
     const { world, log, exit, b1, b2 } = cluster();
     const failure = (exception: string) => [

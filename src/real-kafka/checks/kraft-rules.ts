@@ -6,6 +6,7 @@ import type { KafkaShadow } from "../../checks/invariants/kafka-shadow.ts";
 import type { BrokerConfig } from "../../model/kafka/config.ts";
 import { brokerName } from "../../observe/state/roles.ts";
 import { MILLISECOND, type Micros, type SimNode, type World } from "../../sim/index.ts";
+import type { OutboundListener, Peer } from "../network/broker-traffic.ts";
 import type { DiskDamage } from "../nodes/disk-damage.ts";
 import type { RealDisk } from "../nodes/real-disk.ts";
 import { TopicConfigs } from "../watchers/topic-configs.ts";
@@ -112,14 +113,21 @@ export class KRaftRules {
     ];
     const [time, chores] = [new WorkingTime(), new Chores()];
     let reviewedAt: Micros = 0;
+    // A fetcher holds its lock while it waits for ListOffsets, which blocks role changes. After a lost
+    // request, the end of that wait is not visible, so the process has no more deadlines.
+    const listing = new Set<Peer>();
+    const heard: OutboundListener = ({ type }, peer) => {
+      if (type === "ListOffsets.request") listing.add(peer);
+      else listing.delete(peer);
+    };
     const turnEnded = (): void => {
       const { isSyncing } = node.disk as RealDisk;
-      time.turnEnded(clock.now, isSyncing);
+      time.turnEnded(clock.now, isSyncing || listing.size > 0);
       if (isSyncing || time.elapsed - reviewedAt < REVIEW_EVERY || !isTimely()) return;
       reviewedAt = time.elapsed;
       const due = rules.flatMap((one) => [...(one.chores?.(reviewedAt) ?? [])]);
       done(chores.review(due, reviewedAt)[0] ?? null);
     };
-    return [...rules, { turnEnded }];
+    return [...rules, { heard, turnEnded }];
   }
 }
