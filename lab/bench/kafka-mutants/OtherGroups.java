@@ -43,6 +43,8 @@ final class OtherGroups {
   }
 
   boolean has(String owner, String signature) {
+    // The constructor takes the assignors of all kinds of group.
+    if (signature.startsWith("<init>")) return NAMES.matcher(owner).find();
     return NAMES.matcher(signature).find() || helpers.contains(new Method(owner, signature));
   }
 
