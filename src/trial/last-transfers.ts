@@ -8,7 +8,7 @@ import type { RecordFailed, TransferBegan, TransferEnded } from "../model/client
 import { clusterFacts, transferNames } from "../scenario/facts.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import { SECOND, type World } from "../sim/index.ts";
-import { homeOf, PATIENCE, takesWrites, unfulfilled } from "./recovery-probe.ts";
+import { checksRecovery, homeOf, PATIENCE, takesWrites, unfulfilled } from "./recovery-probe.ts";
 
 export class LastTransfers {
   readonly #world: World;
@@ -74,10 +74,9 @@ export class LastTransfers {
 
 type Load = { readonly stopped: boolean };
 
-/** As in the recovery probe, only random faults oblige a client to write again. */
 function mustRecover(scenario: Scenario): boolean {
-  const { nemesis, transfers, topics, admin } = scenario;
+  const { transfers, topics, admin } = scenario;
   const topic = transfers?.topic ?? topics[0]?.name ?? "";
   const isDeleted = admin.some((one) => one["delete-topic"] === topic);
-  return nemesis !== undefined && !isDeleted && takesWrites(clusterFacts(scenario), topic);
+  return checksRecovery(scenario) && !isDeleted && takesWrites(clusterFacts(scenario), topic);
 }

@@ -30,6 +30,10 @@ export interface RecoveryProbeParts extends ClientParts {
   readonly run: (what: (context: ProcessContext) => void) => void;
 }
 
+export function checksRecovery({ checkRecovery, nemesis }: Scenario): boolean {
+  return checkRecovery ?? nemesis !== undefined;
+}
+
 /** Returns one finding for each operation that a client could not complete. */
 export function probeRecovery(parts: RecoveryProbeParts, isStopped: () => boolean): Finding[] {
   const { cluster, scenario, facts, liveness, words, replaced, run } = parts;

@@ -182,5 +182,13 @@ function generate(focus: Focus, setting: Setting, { streams, drawn }: Draw): Fie
   }
   const duration = `${trial.now + trial.period}ms`;
   const { mode, release: kafka } = setting;
-  return { mode, kafka, timeouts: "fast", duration, converge: "1m", ...trial.written() };
+  return {
+    mode,
+    kafka,
+    timeouts: "fast",
+    duration,
+    converge: "1m",
+    checkRecovery: true,
+    ...trial.written(),
+  };
 }

@@ -24,6 +24,7 @@ export function caseOf(outcome: Outcome): Case {
   const { trial } = outcome;
   const scenario: Scenario = { ...trial.scenario, faults };
   delete scenario.nemesis;
+  if (outcome.finding.check === "EverybodyGoesOn") scenario.checkRecovery = true;
   return { scenario, seed: trial.options.seed, origins: faults.map((_, i) => i) };
 }
 
