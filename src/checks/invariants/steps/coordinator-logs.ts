@@ -12,7 +12,7 @@ export const COORDINATOR_LOG_STEPS = {
       "[GRP-4], [TXN-4], [TXN-24]",
     ),
     CoordinatorLoadsWholeLog: stepRule(
-      "A new coordinator reads its partition to the log end, and loads the latest committed offset of every key in it.",
+      "A new coordinator reads its partition to the log end, and loads the latest committed offset of every key and the members of every consumer group in it.",
       "[GRP-60], [TXN-32]",
     ),
   },
@@ -57,10 +57,23 @@ function watchCoordinatorLogs({ observers, kafka, check }: CheckContext): void {
     const text = (offset = -1) => (offset < 0 ? "no commit" : `the commit at log offset ${offset}`);
     const problem =
       wrong === undefined
-        ? null
+        ? membersProblem(batches, step.consumerMembers)
         : `loaded ${text(step.offsets.get(wrong[0]))} where its log has ${text(wrong[1])}`;
     loaded(step, at, problem);
   });
+}
+
+/** Key type 5 is the metadata of a consumer group's member. */
+function membersProblem(batches: readonly RecordBatch[], loaded: number): string | null {
+  const members = new Set<Bytes>();
+  for (const record of batches.flatMap(({ records }) => records)) {
+    if (record?.key?.startsWith("\0\x05") !== true) continue;
+    if (record.value === null) members.delete(record.key);
+    else members.add(record.key);
+  }
+  return loaded >= members.size
+    ? null
+    : `loaded ${loaded} of the ${members.size} consumer group members in its log`;
 }
 
 /** Key versions 0 and 1 are offset commits; version 2 is group metadata. */

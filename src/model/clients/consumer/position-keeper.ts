@@ -107,6 +107,10 @@ export class PositionKeeper {
       this.#leaderChanged(assigned, metadata.leaderId, metadata.leaderEpoch);
       assertLeaderChanged(this.#context, assigned);
     }
+    this.#context.assert(
+      assigned.leaderEpoch === metadata.leaderEpoch,
+      "a consumer uses the leader epoch in its metadata",
+    );
     if (assigned.phase === Phase.Fetching) return now >= assigned.retryAt;
     if (!assigned.pending && now >= assigned.retryAt) this.#request(assigned);
     return false;
@@ -144,6 +148,7 @@ export class PositionKeeper {
       to = { leaderId, validating, topics: [] };
       this.#unsent.push(to);
     }
+    this.#context.assert(to.leaderId === leaderId, "a position is looked up at its own leader");
     const group = to.topics.find((other) => other.topic === topic);
     if (group === undefined) to.topics.push({ topic, questions: [question] });
     else group.questions.push(question);

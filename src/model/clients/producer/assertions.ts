@@ -138,6 +138,20 @@ export function assertMayFail(
   );
 }
 
+/** The broker has accepted a batch at `baseOffset`, which is -1 if it is unknown. */
+export function assertAcknowledged(
+  context: ProcessContext,
+  batch: ProducerBatch,
+  baseOffset: number,
+): void {
+  context.assert(
+    batch.completions.every(
+      ({ value }, i) => value?.offset === (baseOffset === -1 ? -1 : baseOffset + i),
+    ),
+    "each record is acknowledged with the offset that the broker gave it",
+  );
+}
+
 export function assertFlushed(context: ProcessContext, batches: readonly ProducerBatch[]): void {
   context.assert(
     batches.every(({ done }) => done),

@@ -11,7 +11,12 @@ import { KafkaClientError, type RecordMetadata } from "../api.ts";
 import type { PartitionMetadata } from "../network/metadata.ts";
 import { observe } from "../observe.ts";
 import type { BatchEnded } from "../steps.ts";
-import { assertAppended, assertMemoryGranted, assertSplit } from "./assertions.ts";
+import {
+  assertAcknowledged,
+  assertAppended,
+  assertMemoryGranted,
+  assertSplit,
+} from "./assertions.ts";
 import { PartitionQueue, ProducerBatch, remove } from "./partition-queue.ts";
 import { StickyPartition } from "./partitioners.ts";
 
@@ -145,6 +150,7 @@ export class RecordAccumulator {
         timestamp: logAppendTimeMs >= 0 ? logAppendTimeMs : timestamp,
       });
     }
+    assertAcknowledged(this.#context, batch, baseOffset);
   }
 
   /** Reports failure to the application, and whether it is definite [C-14]. */

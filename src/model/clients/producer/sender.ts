@@ -317,6 +317,10 @@ export class Sender implements NetworkUser, ResponseListener<"Produce"> {
       this.#leaveFlight(batch);
       this.#accumulator.complete(batch, -1, -1);
     }
+    this.#context.assert(
+      batches.every(({ done }) => done),
+      "with acks=0, a batch is done once it is sent",
+    );
     this.#progressed();
   }
 

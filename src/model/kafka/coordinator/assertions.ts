@@ -16,6 +16,7 @@ import type { Group } from "./group.ts";
 import type { Member } from "./group-member.ts";
 import type { OffsetsRemoved } from "./observations.ts";
 import type { OffsetEntry } from "./offset-entry.ts";
+import type { StoredGroup } from "./offset-records.ts";
 
 // --- classic groups -------------------------------------------------------------------------------
 
@@ -81,6 +82,22 @@ export function assertMemberAccepted(
     generation === group.generation,
     "an accepted request names the current generation",
   );
+}
+
+/** Members rejoin a coordinator that has lost their state, so no check would notice it. */
+export function assertRestored(context: ProcessContext, group: Group, stored: StoredGroup): void {
+  for (const { memberId, subscription, assignment, sessionTimeoutMs } of stored.members) {
+    const member = group.members.get(memberId);
+    context.assert(
+      member?.assignment === assignment && member.sessionTimeoutMs === sessionTimeoutMs,
+      "a loaded member has its stored assignment and session timeout",
+    );
+    context.assert(
+      member?.protocols[0]?.name === (stored.protocol ?? "") &&
+        member.protocols[0].metadata === subscription,
+      "a loaded member has its group's protocol and its stored subscription",
+    );
+  }
 }
 
 // --- offsets --------------------------------------------------------------------------------------

@@ -218,8 +218,12 @@ export class OffsetsTopic {
     reportStep(log, { kind: "CoordinatorLogRead", endOffset: end });
   }
 
-  reportLoaded(partition: number, offsets: ReadonlyMap<Bytes, number>): void {
+  reportLoaded(
+    partition: number,
+    offsets: ReadonlyMap<Bytes, number>,
+    consumerMembers: number,
+  ): void {
     const log = this.#logOf(partition);
-    if (log !== undefined) reportStep(log, { kind: "OffsetsLoaded", offsets });
+    if (log !== undefined) reportStep(log, { kind: "OffsetsLoaded", offsets, consumerMembers });
   }
 }

@@ -5,6 +5,7 @@
  * log.
  */
 
+import { assertRestored } from "./assertions.ts";
 import { type ConsumerGroup, replay, stateOf } from "./consumer/consumer-group.ts";
 import type { ConsumerGroups } from "./consumer/consumer-groups.ts";
 import { decodeRecord } from "./consumer/records.ts";
@@ -204,7 +205,8 @@ export class PartitionLoader {
         (entry) => [offsetKey(id, entry.topic, entry.partition), entry.appendedAt] as const,
       ),
     );
-    topic.reportLoaded(partition, new Map(offsets));
+    const members = own.reduce((sum, { consumer }) => sum + (consumer?.members.size ?? 0), 0);
+    topic.reportLoaded(partition, new Map(offsets), members);
     const rebalancing = own
       .filter(({ consumer, isEmpty }) => consumer && !isEmpty && stateOf(consumer) !== "Stable")
       .map(({ id }) => id);
@@ -238,6 +240,7 @@ export class PartitionLoader {
     });
     const generation = this.#parts.decisions.generationLoaded(stored.generation);
     group.restore({ ...stored, generation }, members);
+    assertRestored(this.#parts.context, group, stored);
     if (members.length > this.#parts.config["group.max.size"]) {
       this.#rebalances.prepare(group, "above group.max.size", null);
     }

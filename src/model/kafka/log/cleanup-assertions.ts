@@ -93,3 +93,25 @@ export function assertRetained(log: Log, nowMillis: number): void {
     "no segment stays in excess of retention.bytes",
   );
 }
+
+/** A directory's periodic retention check has ended. */
+export function assertAllRetained(
+  logs: readonly Log[],
+  hasConfigs: boolean,
+  nowMillis: number,
+): void {
+  for (const log of hasConfigs ? logs : []) {
+    if (log.config["cleanup.policy"] === "delete") assertRetained(log, nowMillis);
+  }
+}
+
+export function assertProducersExpired(logs: readonly Log[], idleSinceMillis: number): void {
+  for (const { identity, producers } of logs) {
+    identity.context.assert(
+      producers.active.every(
+        (one) => one.lastTimestamp > idleSinceMillis || one.currentTxnStartOffset >= 0,
+      ),
+      "only a producer with an open transaction outlasts producer.id.expiration.ms",
+    );
+  }
+}

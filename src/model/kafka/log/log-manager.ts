@@ -6,12 +6,12 @@
  * the last one fails. Not modeled: moving logs between directories, and delayed file deletion.
  */
 import { DiskError, type ProcessContext, type Timer } from "../../../sim/index.ts";
-
 import { type BrokerConfig, isCompacted, NO_LIMIT } from "../config.ts";
 import type { TopicConfigs } from "../contracts.ts";
 import type { LogDirectoryFailed } from "../observations.ts";
 import type { QuorumNodeHalted } from "../quorum/observations.ts";
 import { LogCleaner } from "./cleaner.ts";
+import { assertAllRetained, assertProducersExpired } from "./cleanup-assertions.ts";
 import type { LogDecisions } from "./decisions.ts";
 import { type Checkpointed, loadLog, nothingCheckpointed } from "./loader.ts";
 import type { Log } from "./log.ts";
@@ -266,10 +266,11 @@ export class LogManager {
     const config = this.#config;
     const first = config["log.initial.task.delay.ms"];
     this.#every(config["log.retention.check.interval.ms"], first, ({ logs }) => {
-      // With the default topic config, the broker would delete records of compacted topics.
-      if (!this.#topicConfigs.areRead) return;
       const now = this.#context.wallMillis();
-      for (const log of logs) if (!isCompacted(log.config)) applyRetention(log, now);
+      // With the default topic config, the broker would delete records of compacted topics.
+      const { areRead } = this.#topicConfigs;
+      for (const log of logs) if (areRead && !isCompacted(log.config)) applyRetention(log, now);
+      assertAllRetained(logs, areRead, now);
     });
     this.#every(config["log.flush.scheduler.interval.ms"], first, ({ logs }) => {
       for (const log of logs) log.flusher.flushIfDue(log.config);
@@ -285,6 +286,7 @@ export class LogManager {
     this.#every(expiry, expiry, ({ logs }) => {
       const now = this.#context.wallMillis();
       for (const { producers } of logs) producers.expire(now, config["producer.id.expiration.ms"]);
+      assertProducersExpired(logs, now - config["producer.id.expiration.ms"]);
     });
   }
 

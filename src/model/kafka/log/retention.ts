@@ -54,8 +54,12 @@ function reportExpired(log: Log, count: number): void {
   const { segments, config, topic, partition, logStartOffset, highWatermark } = log;
   const { context, brokerId: broker } = log.identity;
   let remainingBytes = log.sizeInBytes;
-  for (const [i, { bytes, maxTimestamp }] of segments.slice(0, count).entries()) {
-    remainingBytes -= bytes;
+  for (const [i, segment] of segments.slice(0, count).entries()) {
+    // The rule must not rely on the cached timestamp that retention itself goes by.
+    let maxTimestamp = -1;
+    for (let j = 0; j < segment.length; j++)
+      maxTimestamp = Math.max(maxTimestamp, segment.batch(j).maxTimestamp);
+    remainingBytes -= segment.bytes;
     const endOffset = (segments[i + 1] as LogSegment).baseOffset;
     const ageMs = context.wallMillis() - maxTimestamp;
     context.observeStep<SegmentExpired>({

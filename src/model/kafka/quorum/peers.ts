@@ -93,6 +93,7 @@ export class Peers {
   ): void {
     const { context, enter, requestTimeoutMs, retryBackoffMs, transport } = this.#options;
     const generation = this.#generation;
+    context.assert(!this.#requests.has(voter), "a node has one request to each voter in flight");
     this.#requests.add(voter);
     this.#linkTo(voter).ask(api, body, requestTimeoutMs, (response) =>
       enter(() => {

@@ -78,6 +78,10 @@ export class Replication {
     this.#quorum.observe({ kind: "MetadataAppended", controller: options.id, batches, epoch });
     if (log.voters.offset > votersBefore) {
       state.setVoters(log.voters.latest, log.endOffset);
+      options.context.assert(
+        batches.some(({ records }) => records.some(({ type }) => type === "Voters")),
+        "only a Voters record starts a change of voters",
+      );
       state.openVoters = log.voters.offset;
     }
     if (options.decisions.countsItself(state.ends.has(options.id))) {

@@ -67,6 +67,10 @@ export class DeleteRecordsHandler {
     const hosted = this.#table.get(topic, index);
     const partition = hosted !== undefined && this.#table.isListed(hosted) ? hosted : null;
     const status = (errorCode: number, requiredOffset = -1): DeletionStatus => {
+      this.#options.context.assert(
+        errorCode !== (partition?.isLeader ? ErrorCode.NOT_LEADER_OR_FOLLOWER : ErrorCode.NONE),
+        "DeleteRecords is served exactly by the leader",
+      );
       const waiting = errorCode === ErrorCode.NONE;
       return { topic, index, partition, requiredOffset, errorCode, lowWatermark: -1, waiting };
     };

@@ -151,3 +151,18 @@ export function assertMayExpire(
     "a transactional ID expires only after transactional.id.expiration.ms",
   );
 }
+
+/** `kept` are the IDs that a check for expired ones has left alone. */
+export function assertIdsExpired(
+  context: ProcessContext,
+  kept: Iterable<Transaction>,
+  expirationMs: number,
+): void {
+  for (const { current, pending } of kept) {
+    const isIdle = pending === null && /^(Empty|Complete)/.test(current.state);
+    context.assert(
+      !isIdle || context.wallMillis() - current.lastUpdateTimestamp < expirationMs,
+      "no idle transactional ID outlasts transactional.id.expiration.ms",
+    );
+  }
+}

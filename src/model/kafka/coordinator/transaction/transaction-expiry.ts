@@ -4,7 +4,7 @@ import { ErrorCode } from "../../../../protocol/errors.ts";
 import type { Timer } from "../../../../sim/index.ts";
 import type { TransactionsScanned } from "../../duty-steps.ts";
 import type { TransactionTimeoutChecked } from "../steps.ts";
-import { assertMayExpire } from "./assertions.ts";
+import { assertIdsExpired, assertMayExpire } from "./assertions.ts";
 import type { TransactionEnding } from "./transaction-ending.ts";
 import type { TransactionLog } from "./transaction-log.ts";
 import type { Transaction } from "./transaction-state.ts";
@@ -80,13 +80,16 @@ export class TransactionExpiry {
   #removeExpired(): void {
     const now = this.#parts.context.wallMillis();
     const expiration = this.#parts.config["transactional.id.expiration.ms"];
+    const kept = new Set(this.#table.all.map(({ transaction }) => transaction));
     for (const { home, transaction } of this.#table.all) {
       if (!transaction.is("Empty", "CompleteCommit", "CompleteAbort")) continue;
       const { lastUpdateTimestamp } = transaction.current;
       if (transaction.pending !== null || lastUpdateTimestamp + expiration > now) continue;
       assertMayExpire(this.#parts.context, transaction, expiration);
+      kept.delete(transaction);
       this.#remove(home, transaction);
     }
+    assertIdsExpired(this.#parts.context, kept, expiration);
     this.#armExpiry();
   }
 
