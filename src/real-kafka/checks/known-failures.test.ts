@@ -24,6 +24,22 @@ test("the exception that locks a broker out is excused only after the ELR was cl
   expect(faults).toEqual([3]);
 });
 
+test.each([
+  ["Member does not support protocol range", "ConsumerGroup.fromClassicGroup", "failed-conversion"],
+  ["Member does not support protocol range", "ClassicGroup.currentClassicGroupMembers", undefined],
+  ["something else", "ConsumerGroup.fromClassicGroup", undefined],
+])("the exception '%s' in %s is excused as %s", (message, caller, excusedAs) => {
+  const world = new World({ seed: "1" });
+  const node = world.addNode({ name: "b1", group: "broker", factory: () => ({}) });
+  const shadow = { view: { quorum: { onCommitted: () => {} } }, nodes: new Map([[1, node.id]]) };
+  const trace = [
+    `java.lang.IllegalArgumentException: ${message}`,
+    "at org.apache.kafka.coordinator.group.classic.ClassicGroupMember.metadata(ClassicGroupMember.java:197)",
+    `at ${caller}`,
+  ];
+  expect(new KnownFailures(world, shadow).ofError(node, { trace }, -1).excusedAs).toBe(excusedAs);
+});
+
 test("a failed reassignment is excused only if it adds an eligible former replica while the ISR is empty", () => {
   const excuse = (state, replicas) =>
     cluster({ state, assigned: [2] }).known.ofReassignment(

@@ -20,8 +20,11 @@ export type Excuse = Pick<Finding, "excusedAs" | "topic" | "partition" | "broker
 const LOAD_FAILED =
   /id=(\d+)\] Failed to load metadata from __consumer_offsets-(\d+) .*Replaying record/;
 
-const CONVERSION_FAILED =
-  /NoSuchElementException: No value present[\s\S]*ConsumerGroup\.fromClassicGroup/;
+/** The classic group has no assignor yet, or a joining member lacks it. */
+const CONVERSION_FAILED = [
+  /NoSuchElementException: No value present[\s\S]*ConsumerGroup\.fromClassicGroup/,
+  /IllegalArgumentException: Member does not support protocol[\s\S]*ConsumerGroup\.fromClassicGroup/,
+];
 
 export class KnownFailures {
   readonly #world: World;
@@ -70,7 +73,8 @@ export class KnownFailures {
 
   #ofConversion(node: SimNode, { trace }: LoggedError): Excuse {
     const [broker] = [...this.#shadow.nodes].find(([, id]) => id === node.id) ?? [];
-    if (broker === undefined || !CONVERSION_FAILED.test(trace.join("\n"))) return {};
+    const isKnown = CONVERSION_FAILED.some((pattern) => pattern.test(trace.join("\n")));
+    if (broker === undefined || !isKnown) return {};
     const step: GroupConversionFailed = { kind: "GroupConversionFailed", broker };
     this.#world.observeStep(step, node.id);
     return { excusedAs: FAILED_CONVERSION };
