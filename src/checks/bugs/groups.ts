@@ -40,9 +40,18 @@ export const GROUP_BUGS = {
     evidence: "real",
     command: "trial run added-before-conversion --seed 1 --real",
   },
+  "added-after-downgrade": {
+    summary:
+      "After a static member downgrades its group to the classic protocol without a rebalance, no member knows that it leads, so new partitions stay unassigned.",
+    versions: "4.4",
+    harm: "leaves partitions unread",
+    scenario: "docs/finds/added-after-downgrade.yaml",
+    evidence: "real",
+    command: "trial run added-after-downgrade --seed 1 --real",
+  },
   "conversion-before-first-generation": {
     summary:
-      "A consumer-protocol member that joins a classic group during its first rebalance gets UNKNOWN_SERVER_ERROR.",
+      "A consumer-protocol member that joins a classic group during its first rebalance, or one that changes its assignor, gets UNKNOWN_SERVER_ERROR.",
     versions: "4.4",
     harm: "fails a member's heartbeat",
     scenario: "docs/finds/conversion-before-first-generation.yaml",

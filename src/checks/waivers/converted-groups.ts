@@ -10,23 +10,10 @@ import { array, int32, struct, uuid, wholeUuid } from "../../protocol/schema.ts"
 import { formatTime, type Observers } from "../../sim/index.ts";
 import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
 import type { PartitionShadow } from "../invariants/partition-shadow.ts";
+import { CLASSIC_GROUP, GROUP_EPOCH, groupOf, TARGET, valuesOf } from "./group-records.ts";
 import type { Waiver, WaiverRegistry } from "./registry.ts";
 
-/** The record types, with which their keys start. */
-const CLASSIC_GROUP = "\x00\x02";
-const GROUP_EPOCH = "\x00\x03";
-const TARGET = "\x00\x07";
-
 const TARGET_VALUE = array(struct({ topicId: uuid, partitions: array(int32) }));
-
-function groupOf(key: Bytes): string {
-  return key.slice(4, 4 + key.charCodeAt(2) * 256 + key.charCodeAt(3));
-}
-
-function valuesOf(records: readonly Record[], type: string, group: string): (Bytes | null)[] {
-  const own = records.filter(({ key }) => key?.startsWith(type) && groupOf(key) === group);
-  return own.map(({ value }) => value);
-}
 
 /** A conversion writes one epoch, and a rebalance another. The replaced member's target is removed. */
 function convertsWithoutRebalance(records: readonly Record[], group: string): boolean {

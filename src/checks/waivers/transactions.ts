@@ -23,6 +23,7 @@ import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
 import type { PartitionShadow } from "../invariants/partition-shadow.ts";
 import { endOf } from "../invariants/replica-log.ts";
 import { commits, coordinatorEpochOf, transactionOf } from "../invariants/transactions.ts";
+import { watchDroppedOffsets } from "./dropped-offsets.ts";
 import { waiveHanging } from "./hanging.ts";
 import { topicCreatedAt, type WaiverRegistry } from "./registry.ts";
 
@@ -59,7 +60,14 @@ export function watchTransactions(
   const hidden = new HiddenOffsets(observers, { shadow, registry });
   watchDoubleBumps(observers, registry);
   const areVerified = features.transactionsVerified !== false;
-  const late = new DelayedRequests(observers, { shadow, registry, areVerified, startDate });
+  const writers = new Writers(observers);
+  watchDroppedOffsets(observers, shadow, registry, (id) => writers.ofTransaction(id)?.values);
+  const late = new DelayedRequests(observers, writers, {
+    shadow,
+    registry,
+    areVerified,
+    startDate,
+  });
   observers.on<LogAppended>("LogAppended", (o, _node, at) => {
     const { batch, asLeader } = o;
     if (!asLeader || !batch.isTransactional) return;
@@ -232,13 +240,14 @@ class DelayedRequests {
 
   constructor(
     observers: Observers,
+    writers: Writers,
     parts: Parts & { readonly areVerified: boolean; readonly startDate: number },
   ) {
     this.#startDate = parts.startDate;
     this.#shadow = parts.shadow;
     this.#registry = parts.registry;
     this.#areVerified = parts.areVerified;
-    this.#writers = new Writers(observers);
+    this.#writers = writers;
     onTransactionChanged(observers, (o, at) => {
       this.#reported.set(o.producerId, o);
       if (o.to === "Ongoing") this.#begun(o, at);

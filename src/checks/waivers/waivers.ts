@@ -12,6 +12,7 @@ import { watchClocks } from "./clocks.ts";
 import { watchConversions } from "./conversions.ts";
 import { watchConvertedGroups } from "./converted-groups.ts";
 import { Disks } from "./disks.ts";
+import { watchDowngradedGroups } from "./downgraded-groups.ts";
 import { watchDuplicateLogs } from "./duplicate-logs.ts";
 import { watchElections } from "./elections.ts";
 import { type Exposure, ExposureMeter } from "./exposure.ts";
@@ -88,6 +89,7 @@ export class Waivers {
     watchSessionlessMembers(observers, registry);
     watchConversions(observers, registry);
     watchConvertedGroups(observers, shadow, registry);
+    watchDowngradedGroups(observers, shadow, registry);
     watchReusedSequences(observers, registry);
     watchLateJoins(observers, registry);
     watchRot(observers, shadow, registry);

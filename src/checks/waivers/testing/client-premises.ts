@@ -1,9 +1,13 @@
 /** For each waiver in rows/clients.ts: the same situation with and without its premise. */
 
 import { encodeRecord } from "../../../model/kafka/coordinator/consumer/records.ts";
-import { groupKey, offsetKey } from "../../../model/kafka/coordinator/offset-records.ts";
+import {
+  groupKey,
+  groupValue,
+  offsetKey,
+} from "../../../model/kafka/coordinator/offset-records.ts";
 import { markerBatch } from "../../../model/protocol/transaction-marker.ts";
-import { newBatch, stampBatch } from "../../../protocol/records.ts";
+import { newBatch, type RecordBatch, stampBatch } from "../../../protocol/records.ts";
 import { wholeUuid } from "../../../protocol/schema.ts";
 import { resolveScenario } from "../../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../../scenario/scenario-file.ts";
@@ -94,6 +98,57 @@ function converted(partition: number, epochs: readonly number[]): string | null 
   ].map((entry) => ({ ...entry, timestamp: 0, headers: [] }));
   const batch = stampBatch(newBatch({ records }), 0, 0);
   return stall(emit(stream, "LogAppended", { ...OFFSETS, broker: 1, asLeader: true, batch }));
+}
+/** Stores a classic group. In a downgrade, the same batch removes the consumer group. */
+function classic(stream: Stream, generation: number, leader: string, isDowngrade = false): Stream {
+  const group = { ...GROUP, protocolType: "consumer", currentStateTimestamp: 0, members: [] };
+  const records = [
+    ...(isDowngrade ? [encodeRecord("g", { kind: "epoch", name: "", value: null })] : []),
+    { key: groupKey("g"), value: groupValue({ ...group, generation, leader }) },
+  ].map((entry) => ({ ...entry, timestamp: 0, headers: [] }));
+  const batch = stampBatch(newBatch({ records }), 0, 0);
+  return emit(stream, "LogAppended", { ...OFFSETS, broker: 1, asLeader: true, batch });
+}
+/** A group is stored in generation 1, and a member gets one partition. `recreated` then adds orders-0. */
+function downgraded({
+  isDowngrade = true,
+  generation = 1,
+  topic = "orders",
+  partition = 1,
+} = {}): Stream {
+  const assigned = { consumer: "c1", change: "assigned", partitions: [{ topic, partition }] };
+  const stream = classic(cluster(), 1, "c1-1", isDowngrade);
+  return emit(stream, "AssignmentChanged", { ...GROUP, ...assigned, generation });
+}
+/** The marker for the offsets of a transaction with the result "x" is skipped, and another one follows. */
+function offsetsUnmarked({
+  decision = "PrepareCommit",
+  nextCommits = false,
+  result = "x",
+}): string | null {
+  const stream = leads(
+    cluster({ skipsLeaderlessMarkers: true, transactionsV2: true }),
+    OFFSETS,
+    1,
+    0,
+  );
+  const commit = (batch: RecordBatch): void => {
+    const [at, to] = [{ ...OFFSETS, broker: 1, leaderEpoch: 0 }, batch.baseOffset + 1];
+    emit(stream, "LogAppended", { ...at, asLeader: true, batch });
+    emit(stream, "HighWatermarkMoved", {
+      ...at,
+      from: to - 1,
+      to,
+      isLeader: true,
+      logEndOffset: to,
+    });
+  };
+  changed(called(stream, "begin").sent("t1", "x"), "Ongoing");
+  commit(batchAt(0, "offsets", true));
+  called(changed(stream, decision), "begin").sent("t1", "y");
+  emit(stream, "PartitionTakenForDeleted", { ...OFFSETS, broker: 2, ...T1, isLeaderless: true });
+  commit(stampBatch(markerBatch({ ...T1, committed: nextCommits, coordinatorEpoch: 0 }, 0), 1, 0));
+  return waiverOf(stream, "StreamedOnce", { record: "again", others: [result] });
 }
 /** The coordinator skips the marker for offset 1. The producer's next marker is at offset 2. */
 function markedLater(highWatermark: number): Stream {
@@ -489,6 +544,11 @@ faults: [{ clog: b1, peers: c1, at: 1s, for: 3s }]`),
     "the epoch rose by two": (premise) => abortedInEpoch(premise ? 1 : 2, true),
   },
   "skipped-marker": {
+    "the transaction with the pending offsets was committed": (premise) =>
+      offsetsUnmarked({ decision: premise ? "PrepareCommit" : "PrepareAbort" }),
+    "the next marker aborts those offsets": (premise) => offsetsUnmarked({ nextCommits: !premise }),
+    "the repeated input has a result in that transaction": (premise) =>
+      offsetsUnmarked({ result: premise ? "x" : "y" }),
     "the release skips partitions without a leader": (premise) => {
       const stream = cluster({ skipsLeaderlessMarkers: premise });
       const skipped = { broker: 2, ...T1, isLeaderless: true };
@@ -599,6 +659,22 @@ faults: [{ clog: b1, peers: c1, at: 1s, for: 3s }]`),
   "added-before-conversion": {
     "no member has the partition": (premise) => converted(premise ? 1 : 0, [1]),
     "no rebalance follows": (premise) => converted(1, premise ? [1] : [1, 2]),
+  },
+  "added-after-downgrade": {
+    "the group was a consumer group": (isDowngrade) =>
+      stall(downgraded({ isDowngrade }).recreated()),
+    "no rebalance followed": (premise) =>
+      stall(downgraded({ generation: premise ? 1 : 2 }).recreated()),
+    "the partition was added afterward": (premise) =>
+      stall(premise ? downgraded().recreated() : downgraded()),
+    "the group reads the topic": (premise) =>
+      stall(downgraded({ topic: premise ? "orders" : "other" }).recreated()),
+    "no member has had the partition": (premise) =>
+      stall(downgraded({ partition: premise ? 1 : 0 }).recreated()),
+    "the leader had not restarted": (premise) =>
+      stall(classic(downgraded(), 1, premise ? "c1-1" : "c1-2").recreated()),
+    "the group has no new generation": (premise) =>
+      stall(classic(downgraded().recreated(), premise ? 1 : 2, "c1-2")),
   },
   "sequence-reused-after-abort": {
     "the record failed during a commit": (premise) => resent(premise ? "commit" : "abort", 0),
