@@ -30,7 +30,8 @@ export function withChangelog(scenario: Scenario): Scenario {
   }
   const lasting = [streams?.window, streams?.grace].map((text) => parseDuration(text ?? "") ?? 0);
   const retention = lasting.reduce((sum, time) => sum + time / MILLISECOND, KEPT_LONGER);
-  const config = { "cleanup.policy": "compact,delete", "retention.ms": retention };
+  // In the schema's order, which is the one that a failure file is read back in.
+  const config = { "retention.ms": retention, "cleanup.policy": "compact,delete" };
   const replicationFactor = Math.min(REPLICAS, cluster.brokers);
   const changelog = { name, partitions: counted.partitions, replicationFactor, config };
   return { ...scenario, topics: [...topics, changelog] };
