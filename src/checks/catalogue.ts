@@ -9,8 +9,10 @@ import { VARIANT_IDS, VARIANTS } from "../model/variants/registry.ts";
 import { withFormerNames } from "../util/former-names.ts";
 import type { CatalogueEntry, Guarantee, Modality } from "./catalogue-entry.ts";
 import { ANOMALIES, type AnomalyName } from "./checkers/anomaly.ts";
+import type { Finding } from "./finding.ts";
 import { GOALS } from "./goal-descriptions.ts";
 import { INVARIANTS, type InvariantName } from "./invariants/index.ts";
+import { Check } from "./invariants/invariant.ts";
 import { LIBRARY_CHECKS, type LibraryCheck } from "./library-polls.ts";
 import { LIVENESS } from "./liveness.ts";
 
@@ -25,7 +27,7 @@ export type CheckName =
   | keyof typeof LIVENESS
   | "protocol-assertion"
   | typeof KAFKA_STAYS_UP.name
-  | typeof NODES_DO_THEIR_CHORES.name
+  | typeof BACKGROUND_WORK_DONE.name
   | typeof CHANGES_HAVE_CAUSES.name
   | typeof REPLICA_FILES_INTACT.name;
 
@@ -63,7 +65,7 @@ const ON_HEALTHY_KRAFT = {
   clauses: [],
 };
 
-export const NODES_DO_THEIR_CHORES = entry("NodesDoTheirChores", "always", {
+export const BACKGROUND_WORK_DONE = entry("BackgroundWorkDone", "always", {
   description:
     "Checkpoints, flushes, segment rolls, retention, compaction, metadata loading, advances of the last stable offset, fencing and preferred elections happen within their configured intervals, and a graceful shutdown saves each log's state.",
   source: "Kafka's broker and topic settings",
@@ -76,6 +78,14 @@ export const CHANGES_HAVE_CAUSES = entry("ChangesHaveCauses", "always", {
   source: "KIP-595, KIP-630, KIP-631",
   ...ON_HEALTHY_KRAFT,
 });
+
+/** A backend evaluates only the checks that the model lacks. For an invariant, it derives steps. */
+export function backendCheck(
+  { name, description }: typeof BACKGROUND_WORK_DONE | typeof CHANGES_HAVE_CAUSES,
+  report: (finding: Finding) => void,
+): Check {
+  return new Check(name, description, report);
+}
 
 function entry<Name extends string>(
   name: Name,
@@ -95,7 +105,7 @@ export const CATALOGUE: readonly CatalogueEntry[] = [
   entry("protocol-assertion", "always", ASSERTIONS),
   KAFKA_STAYS_UP,
   REPLICA_FILES_INTACT,
-  NODES_DO_THEIR_CHORES,
+  BACKGROUND_WORK_DONE,
   CHANGES_HAVE_CAUSES,
   ...Object.entries(ANOMALIES).map(([name, one]) => entry(name, "always", one)),
   ...Object.entries(LIBRARY_CHECKS).map(([name, one]) => entry(name, "always", one)),

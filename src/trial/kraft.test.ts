@@ -294,7 +294,14 @@ it("stops a broker that cannot report a failed disk, including the replicas on i
       scenario,
       seed: "1",
       onWorld: ({ world }) => {
-        world.observers.on("BrokerStopped", (_fact, id) => brokers.push(world.node(id).name));
+        // Healing restarts the broker in any case.
+        let isHealing = false;
+        world.observers.on("NodeStopping", () => {
+          isHealing = true;
+        });
+        world.observers.on("BrokerStopped", (_fact, id) => {
+          if (!isHealing) brokers.push(world.node(id).name);
+        });
       },
     });
     return brokers;

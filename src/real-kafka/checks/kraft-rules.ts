@@ -1,7 +1,7 @@
-/** Runs NodesDoTheirChores and ChangesHaveCauses on the processes of a real KRaft cluster. */
-import { CHANGES_HAVE_CAUSES, NODES_DO_THEIR_CHORES } from "../../checks/catalogue.ts";
+/** Runs BackgroundWorkDone and ChangesHaveCauses on the processes of a real KRaft cluster. */
+import { BACKGROUND_WORK_DONE, backendCheck, CHANGES_HAVE_CAUSES } from "../../checks/catalogue.ts";
 import type { Finding } from "../../checks/finding.ts";
-import { Check } from "../../checks/invariants/invariant.ts";
+import type { Check } from "../../checks/invariants/invariant.ts";
 import type { KafkaShadow } from "../../checks/invariants/kafka-shadow.ts";
 import type { BrokerConfig } from "../../model/kafka/config.ts";
 import { brokerName } from "../../observe/state/roles.ts";
@@ -44,8 +44,8 @@ export class KRaftRules {
     const { observers } = world;
     this.#parts = parts;
     this.#damage = damage;
-    this.#done = new Check(NODES_DO_THEIR_CHORES.name, NODES_DO_THEIR_CHORES.description, report);
-    this.#caused = new Check(CHANGES_HAVE_CAUSES.name, CHANGES_HAVE_CAUSES.description, report);
+    this.#done = backendCheck(BACKGROUND_WORK_DONE, report);
+    this.#caused = backendCheck(CHANGES_HAVE_CAUSES, report);
     this.#topics = new TopicConfigs(shadow.view.quorum);
     observers.on("NodeStopping", (_, node) => void this.#stopping.add(node));
     observers.on("FaultStarted", ({ fault: { kind }, targets }) => {

@@ -15,7 +15,7 @@ export interface NodeParts {
   readonly config: BrokerConfig;
   readonly shadow: KafkaShadow;
   readonly clock: { readonly now: Micros };
-  /** NodesDoTheirChores. */
+  /** BackgroundWorkDone. */
   readonly done: Rule;
   /** ChangesHaveCauses. */
   readonly caused: Rule;
