@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";
 import { expectGroups } from "./group-liveness.ts";
-import { Trial } from "./trial.ts";
+import { runTrial, Trial } from "./trial.ts";
 
 const TEXT = `
 name: group
@@ -23,4 +23,23 @@ test("a group whose member keeps rejoining is not stable, although its coordinat
   const join = { kind: "JoinRequestEnded", protocols: [] };
   for (let i = 0; i < 2; i++) world.observeStep(join, world.nodeNamed("c1")?.id ?? -1);
   expect(liveness.groups?.pending()?.reason).toBe("group billing is rebalancing");
+});
+
+test("a member that the migration policy keeps out is reported, and is no violation", () => {
+  const text = `
+name: group
+description: A classic group may not be upgraded.
+kafka: "4.4"
+timeouts: fast
+duration: 3s
+cluster: { config: { offsets.topic.num.partitions: 1, group.consumer.migration.policy: downgrade } }
+topics: [{ name: orders }]
+producers: [{ rate: 2 }]
+consumers: [{ group: billing, protocol: classic }, { group: billing, protocol: consumer }]
+faults: [{ kill: c2, at: 0s, for: 2s }]`;
+  const scenario = resolveScenario(parseScenarioFile(text, "group.yaml"), "1");
+  expect(runTrial({ scenario, seed: "1" })).toMatchObject({
+    verdict: "held",
+    outcome: { lockedOut: [{ client: "c2", error: "GROUP_ID_NOT_FOUND" }] },
+  });
 });

@@ -101,6 +101,7 @@ class GroupLiveness {
         members:
           isLimited ||
           config["group.instance.id"] !== undefined ||
+          mayRejectProtocol(scenario, group) ||
           !shareAnAssignor(scenario, group)
             ? []
             : [...(known?.members ?? []), ...names],
@@ -212,6 +213,15 @@ class GroupLiveness {
     }
     return null;
   }
+}
+
+/** A classic group that may not be upgraded rejects members on the consumer protocol [CGP-60]. */
+function mayRejectProtocol({ cluster, consumers }: Scenario, group: string): boolean {
+  const policy = String(cluster.config["group.consumer.migration.policy"]).toLowerCase();
+  if (policy !== "downgrade" && policy !== "disabled") return false;
+  const own = consumers.filter((one) => one.group === group && one.count > 0);
+  const protocols = new Set(own.map(({ config }) => config["group.protocol"] ?? "classic"));
+  return protocols.size > 1 || own.some(({ migrates }) => migrates);
 }
 
 /** A classic group admits only members that have an assignor in common with the others [GRP-74]. */

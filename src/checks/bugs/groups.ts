@@ -49,6 +49,15 @@ export const GROUP_BUGS = {
     evidence: "real",
     command: "trial run added-after-downgrade --seed 1 --real",
   },
+  "downgrade-rebalance-lost": {
+    summary:
+      "If a coordinator moves between a group's downgrade and its rebalance, the partitions of the member that left stay unassigned.",
+    versions: "4.4",
+    harm: "leaves partitions unread",
+    scenario: "docs/finds/downgrade-rebalance-lost.yaml",
+    evidence: "real",
+    command: "trial run downgrade-rebalance-lost --seed 1 --real",
+  },
   "conversion-before-first-generation": {
     summary:
       "A consumer-protocol member that joins a classic group during its first rebalance, or one that changes its assignor, gets UNKNOWN_SERVER_ERROR.",

@@ -29,6 +29,16 @@ export const TRANSACTION_BUGS = {
     ticket: "KAFKA-14402",
     affects: (facts) => facts.features.transactionsV2 !== true,
   },
+  "late-offsets-of-transaction": {
+    summary:
+      "Without transaction version 2, a delayed TxnOffsetCommit request can overwrite the offsets of a later transaction.",
+    versions: "3.9",
+    harm: "breaks exactly-once processing",
+    scenario: "docs/finds/late-offsets-of-transaction.yaml",
+    evidence: "real",
+    command: "trial run late-offsets-of-transaction --seed 1 --real --kafka 3.9",
+    affects: (facts) => facts.features.transactionsV2 !== true,
+  },
   "hanging-transaction": {
     summary:
       "A Produce request that arrives after its transaction has ended opens a transaction that never ends.",

@@ -17,6 +17,8 @@ const counted = (member: string, offset: number, number: number, before: string 
   ...{ kind: "ResultMade", member, ...TASK, offset, value: `${number}${member}${offset}` },
   count: { key: "a", window: WINDOW, number, before },
 });
+const mapped = (member: string) => ({ ...counted(member, 0, 1, null), count: null });
+const COMMIT = { kind: "TransactionCalled", producer: "s1", call: "commit" };
 const read = (topic: string, values: readonly string[], key: string) => ({
   ...{ kind: "RecordsPolled", consumer: "final", topic, partition: 0, firstOffset: 0 },
   ...{ lastOffset: values.length - 1, offsets: values.map((_, i) => i) },
@@ -64,6 +66,34 @@ it("a crash before the commit makes the next owner count the same records again"
   expect(seen.account().episodes[0]?.description).toBe(
     "s1 was killed at 3.000s, after writing their results and before committing; s2 started at the committed " +
       "offset 1, and its store already included them",
+  );
+});
+
+it.each<[string, Fact[]]>([
+  ["s1 processed them before s2 took over at 5.000s; s2", [[2, 1, mapped("s1")]]],
+  ["s1 kept processing after it lost the partition; s2", [[7, 1, mapped("s1")]]],
+  [
+    "s1 had asked to commit offset 1, but s2",
+    [
+      [2, 1, mapped("s1")],
+      [3, 1, COMMIT],
+      [4, 1, { kind: "NodeKilled" }],
+    ],
+  ],
+])("explains a second stateless result: %s", (expected, own) => {
+  const observers = new Observers();
+  const tracker = new StreamTracker(observers, { ...FACTS, window: null });
+  const facts: Fact[] = [
+    [1, 1, began("s1")],
+    [5, 2, began("s2")],
+    [6, 2, mapped("s2")],
+    [9, 9, read("counts", ["1s10", "1s20"], "a")],
+    ...own,
+  ];
+  facts.sort(([a], [b]) => a - b);
+  for (const [at, node, fact] of facts) observers.emit(fact as Observation, node, at * 1_000_000);
+  expect(new StreamEffects(tracker, true).effectOf(0, 0)?.description).toBe(
+    `${expected} started at the committed offset 0`,
   );
 });
 

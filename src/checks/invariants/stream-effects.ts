@@ -158,7 +158,7 @@ export class StreamEffects {
   // --- explanations ------------------------------------------------------------------------------
 
   #why(outcome: Flawed, partition: number, offset: number, effects: readonly Made[]): string {
-    if (outcome === "twice") return this.#whyTwice(effects[0] as Made, effects[1] as Made);
+    if (outcome === "twice") return this.#whyTwice(effects);
     if (outcome === "missed") return this.#whyMissed(partition, offset);
     const late = this.#tracker.late.get(partition)?.get(offset);
     if (late === undefined) throw new Error(`no late record at offset ${offset}`);
@@ -167,16 +167,25 @@ export class StreamEffects {
     return `they arrived after ${run.member} had closed their window, which ended at ${end}`;
   }
 
-  #whyTwice({ run: first, at }: Made, { run: second }: Made): string {
+  #whyTwice(effects: readonly Made[]): string {
+    const [one, other] = [...effects].sort((a, b) => a.run.began - b.run.began) as [Made, Made];
+    const { run: first, at, offset } = one;
+    const { run: second } = other;
+    if (one === other)
+      return `${first.member} processed them once, but their results were written twice`;
+    if (first === second) return `${first.member} read them twice while it had the partition`;
     const state = this.#plain ? "" : ", and its store already included them";
     const again = `${second.member} started at the committed offset ${second.first}${state}`;
+    if (at > second.began)
+      return `${first.member} kept processing after it lost the partition; ${again}`;
     const { ended } = first;
     if (ended === null || ended.at > second.began) {
-      if (first.member === second.member)
-        return `${first.member} started over before it had committed their offsets; ${again}`;
-      return `${first.member} kept processing after it lost the partition; ${again}`;
+      return `${first.member} processed them before ${second.member} took over at ${formatTime(second.began)}; ${again}`;
     }
-    if (at > ended.at) return again;
+    if (first.committed > offset) {
+      const did = this.#tracker.facts.exactlyOnce ? "asked to commit" : "committed";
+      return `${first.member} had ${did} offset ${first.committed}, but ${again}`;
+    }
     const when = formatTime(ended.at);
     return `${first.member} ${ended.why} at ${when}, after writing their results and before committing; ${again}`;
   }

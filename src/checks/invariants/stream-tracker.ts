@@ -26,6 +26,10 @@ export interface TaskRun {
   readonly assigned: Assigned | null;
   /** The first offset that it processed, or -1. */
   first: number;
+  /** The last offset that it processed, or -1. */
+  last: number;
+  /** The position that it last committed or, in a transaction, asked to commit. -1 if none. */
+  committed: number;
   ended: { readonly at: Micros; readonly why: string } | null;
 }
 
@@ -93,7 +97,13 @@ export class StreamTracker {
     observers.on("TaskBegan", ({ member, topic, partition }, node, began) => {
       const assigned = this.#assigned.get(member) ?? null;
       const task = { member, node, topic, partition, began, assigned };
-      listIn(this.#runs, partition).push({ ...task, first: -1, ended: null });
+      listIn(this.#runs, partition).push({
+        ...task,
+        first: -1,
+        last: -1,
+        committed: -1,
+        ended: null,
+      });
     });
     observers.on("TaskEnded", ({ member, partition, why }, _node, at) => {
       this.#end(({ member: of, partition: its }) => of === member && its === partition, why, at);
@@ -103,6 +113,17 @@ export class StreamTracker {
         this.#end((run) => run.node === node, why, at);
       });
     }
+    observers.on("TransactionCalled", ({ producer, call }) => {
+      if (call !== "commit") return;
+      for (const run of this.#running(producer)) run.committed = run.last + 1;
+    });
+    observers.on("OffsetsCommitted", ({ consumer, offsets, error }) => {
+      if (error !== null) return;
+      for (const run of this.#running(consumer)) {
+        run.committed =
+          offsets.find((one) => one.partition === run.partition)?.offset ?? run.committed;
+      }
+    });
     observers.on("ResultMade", (fact, _node, at) => this.#result(fact, at));
     observers.on("RecordTooLate", (fact) => {
       const run = this.#runOf(fact);
@@ -163,16 +184,23 @@ export class StreamTracker {
     }
   }
 
+  #running(member: string): TaskRun[] {
+    return [...this.#runs.values()].flatMap((runs) =>
+      runs.filter((run) => run.member === member && run.ended === null),
+    );
+  }
+
   #end(which: (run: TaskRun) => boolean, why: string, at: Micros): void {
     for (const runs of this.#runs.values()) {
       for (const run of runs) if (run.ended === null && which(run)) run.ended = { at, why };
     }
   }
 
-  /** Finds the member's current run of the task and records its first offset. */
+  /** Finds the member's current run of the task and records its progress. */
   #runOf({ member, partition, offset }: ResultMade | RecordTooLate): TaskRun | null {
     const run = this.#runs.get(partition)?.findLast((one) => one.member === member) ?? null;
     if (run !== null && run.first < 0) run.first = offset;
+    if (run !== null) run.last = offset;
     return run;
   }
 

@@ -3,38 +3,22 @@
  * member has been told that it leads [CGP-60]. This reads `__consumer_offsets`, so that it also works on
  * real Kafka.
  */
-import { textToBytes } from "../../protocol/bytes.ts";
-import { Reader } from "../../protocol/reader.ts";
 import type { Bytes } from "../../protocol/records.ts";
 import { formatTime, type Micros, type Observers } from "../../sim/index.ts";
 import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
 import { beginsTopic } from "../invariants/partition-shadow.ts";
-import { CLASSIC_GROUP, GROUP_EPOCH, groupOf, valuesOf } from "./group-records.ts";
+import { CLASSIC_GROUP, classicGroupOf, GROUP_EPOCH, groupOf, valuesOf } from "./group-records.ts";
 import type { Waiver, WaiverRegistry } from "./registry.ts";
 
-interface Generation {
+interface Downgrade {
   readonly generation: number;
   readonly leader: string;
-}
-
-interface Downgrade extends Generation {
   readonly at: Micros;
   readonly waivers: Waiver[];
   /** A member has since got its assignment in the same generation, so no rebalance has followed. */
   isStable: boolean;
   /** A static leader that restarts gets a new member ID, and learns that it leads. */
   isLeaderReplaced: boolean;
-}
-
-/** Decodes the start of a classic group: version, protocol type, generation, assignor and leader. */
-function generationOf(value: Bytes): Generation {
-  const reader = new Reader(textToBytes(value));
-  const string = (): string => reader.text(Math.max(0, reader.int16()));
-  reader.int16();
-  string();
-  const generation = reader.int32();
-  string();
-  return { generation, leader: string() };
 }
 
 export function watchDowngradedGroups(
@@ -59,7 +43,7 @@ export function watchDowngradedGroups(
   const stored = (group: string, value: Bytes | null, at: Micros): void => {
     const downgrade = downgrades.get(group);
     if (downgrade === undefined) return;
-    const now = value === null ? null : generationOf(value);
+    const now = value === null ? null : classicGroupOf(value);
     downgrade.isLeaderReplaced = now?.leader !== downgrade.leader;
     if (now?.generation === downgrade.generation) return;
     for (const waiver of downgrade.waivers) waiver.close(at);
@@ -74,7 +58,7 @@ export function watchDowngradedGroups(
       if (value === null || downgrades.has(group)) continue;
       if (!valuesOf(records, GROUP_EPOCH, group).includes(null)) continue;
       const state = { at, waivers: [], isStable: false, isLeaderReplaced: false };
-      downgrades.set(group, { ...generationOf(value), ...state });
+      downgrades.set(group, { ...classicGroupOf(value), ...state });
     }
   });
   shadow.onStateWritten((partition, write) => {

@@ -1,7 +1,10 @@
-/** Finds a group's records in a batch of `__consumer_offsets`. */
+/** Finds and decodes a group's records in a batch of `__consumer_offsets`. */
+import { textToBytes } from "../../protocol/bytes.ts";
+import { Reader } from "../../protocol/reader.ts";
 import type { Bytes, Record } from "../../protocol/records.ts";
 
 /** The record types, with which their keys start. */
+const OFFSET = "\x00\x01";
 export const CLASSIC_GROUP = "\x00\x02";
 export const GROUP_EPOCH = "\x00\x03";
 export const TARGET = "\x00\x07";
@@ -17,4 +20,60 @@ export function valuesOf(
 ): (Bytes | null)[] {
   const own = records.filter(({ key }) => key?.startsWith(type) && groupOf(key) === group);
   return own.map(({ value }) => value);
+}
+
+const readerOf = (bytes: Bytes): Reader => new Reader(textToBytes(bytes));
+const string = (reader: Reader): string => reader.text(Math.max(0, reader.int16()));
+
+/** Decodes a committed offset. `input` is the name of its partition. */
+export function offsetOf({ key, value }: Record): { input: string; offset: number } | null {
+  if (value === null || !key?.startsWith(OFFSET)) return null;
+  const reader = readerOf(key.slice(4 + groupOf(key).length));
+  return { input: `${string(reader)}-${reader.int32()}`, offset: readerOf(value.slice(2)).int64() };
+}
+
+interface Members {
+  /** The topics that they subscribe to, and the names of the partitions that they have. */
+  readonly topics: Set<string>;
+  readonly assigned: Set<string>;
+}
+
+interface ClassicGroup {
+  readonly generation: number;
+  readonly leader: string;
+  /** Only for the record of a downgrade, whose members are known to be consumers. */
+  readMembers(): Members;
+}
+
+/** Decodes the start of a classic group: version, protocol type, generation, assignor and leader. */
+export function classicGroupOf(value: Bytes): ClassicGroup {
+  const reader = readerOf(value);
+  reader.int16();
+  string(reader);
+  const generation = reader.int32();
+  string(reader);
+  const leader = string(reader);
+  // A timestamp precedes the members.
+  return { generation, leader, readMembers: () => membersOf(readerOf(value.slice(reader.at + 8))) };
+}
+
+function membersOf(reader: Reader): Members {
+  const members: Members = { topics: new Set(), assigned: new Set() };
+  /** A subscription and an assignment both start with a version and an array of topics. */
+  const eachTopic = (read: (topic: string, rest: Reader) => void): void => {
+    const inner = new Reader(reader.take(reader.int32()));
+    if (inner.remaining === 0) return;
+    inner.int16();
+    for (let left = inner.int32(); left > 0; left--) read(string(inner), inner);
+  };
+  for (let left = reader.int32(); left > 0; left--) {
+    // Skip the member ID, instance ID, client ID, host and two timeouts.
+    for (let i = 0; i < 4; i++) string(reader);
+    reader.skip(8);
+    eachTopic((topic) => members.topics.add(topic));
+    eachTopic((topic, rest) => {
+      for (let i = rest.int32(); i > 0; i--) members.assigned.add(`${topic}-${rest.int32()}`);
+    });
+  }
+  return members;
 }

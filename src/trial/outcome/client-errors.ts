@@ -14,10 +14,16 @@ export const CAUSED_BY_SETTINGS: { readonly [error: string]: string } = {
   MESSAGE_TOO_LARGE: "the records exceed max.message.bytes",
   INCONSISTENT_GROUP_PROTOCOL: "the members have no partition.assignment.strategy in common",
   GROUP_MAX_SIZE_REACHED: "the group has reached group.max.size or group.consumer.max.size",
+  GROUP_ID_NOT_FOUND:
+    "it is not a consumer group and was not converted to one (see group.consumer.migration.policy)",
 };
 
 /** The errors with which a coordinator turns a member away. */
-const NOT_ADMITTED: readonly string[] = ["INCONSISTENT_GROUP_PROTOCOL", "GROUP_MAX_SIZE_REACHED"];
+const NOT_ADMITTED: readonly string[] = [
+  "INCONSISTENT_GROUP_PROTOCOL",
+  "GROUP_MAX_SIZE_REACHED",
+  "GROUP_ID_NOT_FOUND",
+];
 /** Errors less than this far apart belong to the same run. */
 const REPEATED_WITHIN: Micros = 5_000_000;
 

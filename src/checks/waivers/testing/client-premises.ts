@@ -5,7 +5,10 @@ import {
   groupKey,
   groupValue,
   offsetKey,
+  offsetValue,
+  type StoredMember,
 } from "../../../model/kafka/coordinator/offset-records.ts";
+import { encodeAssignment } from "../../../model/protocol/consumer-protocol.ts";
 import { markerBatch } from "../../../model/protocol/transaction-marker.ts";
 import { newBatch, type RecordBatch, stampBatch } from "../../../protocol/records.ts";
 import { wholeUuid } from "../../../protocol/schema.ts";
@@ -100,8 +103,14 @@ function converted(partition: number, epochs: readonly number[]): string | null 
   return stall(emit(stream, "LogAppended", { ...OFFSETS, broker: 1, asLeader: true, batch }));
 }
 /** Stores a classic group. In a downgrade, the same batch removes the consumer group. */
-function classic(stream: Stream, generation: number, leader: string, isDowngrade = false): Stream {
-  const group = { ...GROUP, protocolType: "consumer", currentStateTimestamp: 0, members: [] };
+function classic(
+  stream: Stream,
+  generation: number,
+  leader: string,
+  isDowngrade = false,
+  members: StoredMember[] = [],
+): Stream {
+  const group = { ...GROUP, protocolType: "consumer", currentStateTimestamp: 0, members };
   const records = [
     ...(isDowngrade ? [encodeRecord("g", { kind: "epoch", name: "", value: null })] : []),
     { key: groupKey("g"), value: groupValue({ ...group, generation, leader }) },
@@ -119,6 +128,45 @@ function downgraded({
   const assigned = { consumer: "c1", change: "assigned", partitions: [{ topic, partition }] };
   const stream = classic(cluster(), 1, "c1-1", isDowngrade);
   return emit(stream, "AssignmentChanged", { ...GROUP, ...assigned, generation });
+}
+/** Broker 1 stores a group whose member has one partition of orders. Then `broker` is elected. */
+function reloaded({ isDowngrade = true, partition = 1, broker = 2, topic = "orders" }): Stream {
+  const member = {
+    ...{ ...MEMBER, clientHost: "", rebalanceTimeoutMs: 0, sessionTimeoutMs: 0 },
+    subscription: `\0\0\0\0\0\x01\0\x06${topic}`,
+    assignment: encodeAssignment([{ topic, partition }]),
+  };
+  return leads(classic(cluster(), 1, "c1-1", isDowngrade, [member]), OFFSETS, broker, 1);
+}
+/** t1 processes offsets 0 and 1 in a transaction each. The second one writes `offsets`, and t2 takes over. */
+function overwritten({
+  offsets = [2, 1],
+  committed = true,
+  epoch = 0,
+  repeated = 1,
+  transactionsV2 = false,
+}): string | null {
+  const stream = emit(called(cluster({ transactionsV2 }), "begin"), "TaskBegan", { member: "t1" });
+  let end = 0;
+  const append = (batch: RecordBatch): Stream =>
+    emit(stream, "LogAppended", {
+      ...OFFSETS,
+      broker: 1,
+      asLeader: true,
+      batch: stampBatch(batch, end++, 0),
+    });
+  for (const [input, own] of [[1], offsets].entries()) {
+    const producer = { producerId: 5, producerEpoch: input * epoch };
+    emit(stream, "ResultMade", { member: "t1", offset: input, value: `r${input}` });
+    for (const offset of own) {
+      const value = offsetValue({ offset, leaderEpoch: 0, metadata: "", commitTimestamp: 0 });
+      const records = [{ key: offsetKey("g", "orders", 0), value, timestamp: 0, headers: [] }];
+      append(newBatch({ ...producer, records, isTransactional: true }));
+    }
+    append(markerBatch({ ...producer, committed, coordinatorEpoch: 0 }, 0));
+  }
+  emit(stream, "ResultMade", { member: "t2", offset: 1, value: "again" });
+  return waiverOf(stream, "StreamedOnce", { record: "again", others: [`r${repeated}`] });
 }
 /** The marker for the offsets of a transaction with the result "x" is skipped, and another one follows. */
 function offsetsUnmarked({
@@ -659,6 +707,23 @@ faults: [{ clog: b1, peers: c1, at: 1s, for: 3s }]`),
   "added-before-conversion": {
     "no member has the partition": (premise) => converted(premise ? 1 : 0, [1]),
     "no rebalance follows": (premise) => converted(1, premise ? [1] : [1, 2]),
+  },
+  "downgrade-rebalance-lost": {
+    "the group was a consumer group": (isDowngrade) => stall(reloaded({ isDowngrade })),
+    "the group reads the topic": (premise) =>
+      stall(reloaded({ topic: premise ? "orders" : "others" })),
+    "no member has the partition": (premise) => stall(reloaded({ partition: premise ? 1 : 0 })),
+    "the coordinator moved": (premise) => stall(reloaded({ broker: premise ? 2 : 1 })),
+    "the group has no new generation": (premise) =>
+      stall(classic(reloaded({}), premise ? 1 : 2, "c1-1")),
+  },
+  "late-offsets-of-transaction": {
+    "transactions have version 1": (premise) => overwritten({ transactionsV2: !premise }),
+    "the old offset is written last": (premise) =>
+      overwritten({ offsets: premise ? [2, 1] : [1, 2] }),
+    "it was written before in that epoch": (premise) => overwritten({ epoch: premise ? 0 : 1 }),
+    "the transaction commits": (committed) => overwritten({ committed }),
+    "the input is not below that offset": (premise) => overwritten({ repeated: premise ? 1 : 0 }),
   },
   "added-after-downgrade": {
     "the group was a consumer group": (isDowngrade) =>

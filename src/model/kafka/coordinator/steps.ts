@@ -270,7 +270,7 @@ export interface PositionExchanged {
   readonly offset: number;
 }
 
-/** A real coordinator threw while it converted a classic group that had no generation yet. */
+/** A real coordinator threw while it converted a classic group that had no generation yet, or a member without the group's assignor. */
 export interface GroupConversionFailed {
   readonly kind: "GroupConversionFailed";
   readonly broker: number;

@@ -1,0 +1,71 @@
+/**
+ * A downgrade stores the classic group with the remaining members' assignments, and starts its rebalance only
+ * in memory [CGP-60]. A coordinator that loads that record takes the group for stable. This reads
+ * `__consumer_offsets`, so that it also works on real Kafka.
+ */
+import { formatTime, type Micros, type Observers } from "../../sim/index.ts";
+import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
+import type { PartitionShadow } from "../invariants/partition-shadow.ts";
+import { CLASSIC_GROUP, classicGroupOf, GROUP_EPOCH, groupOf, valuesOf } from "./group-records.ts";
+import type { Waiver, WaiverRegistry } from "./registry.ts";
+
+interface Downgrade {
+  readonly at: Micros;
+  /** The group's partition of `__consumer_offsets`. */
+  readonly home: number;
+  readonly generation: number;
+  readonly unassigned: readonly PartitionShadow[];
+  /** The broker that wrote the record, or null if it has restarted. */
+  coordinator: number | null;
+  waivers?: readonly Waiver[];
+}
+
+export function watchLostRebalances(
+  observers: Observers,
+  shadow: KafkaShadow,
+  registry: WaiverRegistry,
+): void {
+  /** By group, until its next generation or group epoch. */
+  const downgrades = new Map<string, Downgrade>();
+  const end = (group: string, at: Micros): void => {
+    for (const waiver of downgrades.get(group)?.waivers ?? []) waiver.close(at);
+    downgrades.delete(group);
+  };
+  observers.on("LogAppended", ({ topic, partition: home, broker, asLeader, batch }, _node, at) => {
+    if (!asLeader || topic !== "__consumer_offsets" || batch.isControl) return;
+    for (const { key, value } of batch.records) {
+      if (key?.startsWith(GROUP_EPOCH)) end(groupOf(key), at);
+      if (!key?.startsWith(CLASSIC_GROUP)) continue;
+      const group = groupOf(key);
+      const isDowngrade = valuesOf(batch.records, GROUP_EPOCH, group).includes(null);
+      if (!isDowngrade && !downgrades.has(group)) continue;
+      const stored = value === null ? null : classicGroupOf(value);
+      if (stored?.generation !== downgrades.get(group)?.generation) end(group, at);
+      if (stored === null || !isDowngrade) continue;
+      const { topics, assigned } = stored.readMembers();
+      const unassigned = [...topics]
+        .flatMap((name) => shadow.partitionsOf(name))
+        .flatMap((one) => (one?.assigned == null || assigned.has(one.name) ? [] : one));
+      const { generation } = stored;
+      downgrades.set(group, { at, home, generation, unassigned, coordinator: broker });
+    }
+  });
+  observers.on("LogLoaded", ({ topic, partition, broker }) => {
+    if (topic !== "__consumer_offsets") return;
+    for (const one of downgrades.values()) {
+      if (one.home === partition && one.coordinator === broker) one.coordinator = null;
+    }
+  });
+  observers.on("BecameLeader", ({ topic, partition: home, broker }, _node, at) => {
+    if (topic !== "__consumer_offsets") return;
+    for (const [group, downgrade] of downgrades) {
+      if (downgrade.home !== home || downgrade.coordinator === broker) continue;
+      downgrade.waivers ??= downgrade.unassigned.map((partition) => {
+        const because =
+          `${group} was stored as a classic group at ${formatTime(downgrade.at)} with no owner for ` +
+          `${partition.name}, and broker ${broker} became its coordinator at ${formatTime(at)}, before it had rebalanced`;
+        return registry.open("downgrade-rebalance-lost", { at, because, partition });
+      });
+    }
+  });
+}
