@@ -1,7 +1,7 @@
 /** Explains an outage phase by phase, with the wait-for chain that held in each phase. */
 import { OFFSETS_TOPIC } from "../../model/protocol/internal-topics.ts";
 import { brokerName } from "../../observe/state/roles.ts";
-import type { Micros } from "../../sim/index.ts";
+import { type Micros, SECOND } from "../../sim/index.ts";
 import type { HistoryRecorder } from "../../workloads/history-recorder.ts";
 import { topicOfKey } from "../topic-incarnations.ts";
 import { CAUSED_BY_SETTINGS, type ClientErrors } from "./client-errors.ts";
@@ -14,7 +14,7 @@ import {
   unassignedChain,
 } from "./group-waits.ts";
 import type { Cause } from "./outcome.ts";
-import { PastState, type Recorded } from "./past-state.ts";
+import { delayPassedAt, NOTICED_WITHIN, PastState, type Recorded } from "./past-state.ts";
 import { bestChain, joinRoots, rankOf } from "./root-causes.ts";
 import type { Stall } from "./stall.ts";
 import { controlFault, formatChain, inForce, type WaitChain, wait, waitChain } from "./wait-for.ts";
@@ -41,6 +41,22 @@ const PHASE_SHARE = 0.05;
 const STATE_FROM: Micros = 100_000;
 /** An error response explains the time until the client's next retry. */
 const ASKS_AGAIN: Micros = 1_100_000;
+/** The longest default request timeout among the client libraries. */
+const LIBRARY_TIMEOUT: Micros = 60 * SECOND;
+
+/** Returns how long the cluster and the client may need to recover after a fault has ended. */
+function recoveryTime({ facts, recorder }: Circumstances): Micros {
+  const { commit, election } = facts.patience;
+  const hasLibraries =
+    facts.hasRealClients || recorder.clients.some(({ application }) => application !== undefined);
+  return Math.max(commit, election) + (hasLibraries ? LIBRARY_TIMEOUT : 0);
+}
+
+/** An older fault is no longer a cause, unless a request from its time is still unanswered. */
+function blamedSince({ client, from }: Stall, at: Micros, circumstances: Circumstances): Micros {
+  const sent = circumstances.watch.awaitedSince([client, ...membersOf(client, circumstances)], at);
+  return Math.max(Math.min(at, from), Math.min(sent, at - recoveryTime(circumstances)));
+}
 
 /**
  * Returns when the obstacle appeared. Reading can be impossible before there is anything to read, so this
@@ -67,7 +83,11 @@ export function causesOf(stall: Stall, circumstances: Circumstances): Cause[] {
     const isClear = why.root === null && !why.isBlocked && reported.length > 1;
     return to - from >= Math.max(least, isClear ? ASKS_AGAIN : 0);
   });
-  const kept = long.length > 0 ? long : longestOf(reported);
+  const kept = withGapsFilled(
+    reported,
+    long.length > 0 ? long : longestOf(reported),
+    least + ASKS_AGAIN,
+  );
   const causes: { -readonly [K in keyof Cause]: Cause[K] }[] = [];
   for (const { from: begin, to: end, why } of [...leadIn(reported, kept[0]), ...kept]) {
     const { error, reason, root, waits } = why;
@@ -83,6 +103,19 @@ export function causesOf(stall: Stall, circumstances: Circumstances): Cause[] {
   const end = causes.at(-1);
   if (end !== undefined) end.to = to;
   return causes;
+}
+
+/** Adds the longest phase of each gap of `limit` or more, so that no cause is stretched far beyond its end. */
+function withGapsFilled(phases: readonly Phase[], kept: readonly Phase[], limit: Micros): Phase[] {
+  let start = 0;
+  return [...kept, null].flatMap((phase) => {
+    const end = phase === null ? phases.length : phases.indexOf(phase);
+    const gap = phases.slice(start, end);
+    start = end + 1;
+    const isLong = (gap.at(-1)?.to ?? 0) - (gap[0]?.from ?? 0) >= limit;
+    const added = isLong ? withGapsFilled(gap, longestOf(gap), limit) : [];
+    return phase === null ? added : [...added, phase];
+  });
 }
 
 function longestOf(phases: readonly Phase[]): Phase[] {
@@ -128,15 +161,20 @@ function boundsOf(stall: Stall, circumstances: Circumstances): Micros[] {
     ...watch.transactions.of(partition).flatMap((open) => [open.from, open.to]),
     ...(members.length > 0 ? boundsOfGroup({ group: client, partition, members }, watch) : []),
   ];
+  const blamedFor = recoveryTime(circumstances) + NOTICED_WITHIN + 1;
+  const lapses = [...times.map((at) => at + blamedFor), ...faults.map(delayPassedAt)];
+  return [from, ...lasting(times, stall), ...lasting(lapses, stall)].sort((a, b) => a - b);
+}
+
+/** Skips the states that last too briefly to be reported, unless they are all there is. */
+function lasting(times: readonly Micros[], { from, to }: Stall): Micros[] {
   const within = times.filter((at) => at > from && at < to).sort((a, b) => a - b);
-  // Skip the states that last too briefly to be reported, unless they are all there is.
   let last = from;
-  const lasting = within.filter((at, i) => {
+  return within.filter((at, i) => {
     const isKept = (within[i + 1] ?? to) - at >= STATE_FROM || at - last >= ASKS_AGAIN;
     if (isKept) last = at;
     return isKept;
   });
-  return [from, ...lasting];
 }
 
 /** Returns an empty list if `name` is not a group. */
@@ -168,7 +206,7 @@ function explain(
 ): Explanation {
   const { watch, facts, recorder } = circumstances;
   const { of, client: name } = stall;
-  const state = new PastState(circumstances, at, Math.min(at, stall.from), since);
+  const state = new PastState(circumstances, at, blamedSince(stall, at, circumstances), since);
   const partition = state.partition(stall.partition);
   if (partition === undefined) return stated("the partition had no leader yet", null, true);
   if (watch.isDeleted(stall.partition, at)) return deleted(stall.partition, at, watch);

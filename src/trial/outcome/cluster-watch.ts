@@ -11,6 +11,7 @@ import { ErrorCode, errorName } from "../../protocol/errors.ts";
 import { type Micros, type ObservationKind, SECOND, type World } from "../../sim/index.ts";
 import { OperatorLog } from "../operator-log.ts";
 import { topicOfKey } from "../topic-incarnations.ts";
+import { type Freeze, watchFrozenTimers } from "./frozen-timers.ts";
 import { GroupReaders } from "./group-readers.ts";
 import { listOf } from "./lists.ts";
 import { OpenTransactions } from "./open-transactions.ts";
@@ -83,11 +84,13 @@ export class ClusterWatch {
   readonly operator: OperatorLog;
   readonly transactions: OpenTransactions;
   readonly groups: GroupReaders;
+  readonly freezes: readonly Freeze[];
 
   constructor(world: World, view: ClusterView) {
     const { observers } = world;
     this.transactions = new OpenTransactions(observers);
     this.groups = new GroupReaders(observers);
+    this.freezes = watchFrozenTimers(world);
     this.stalls = new ReplicationStalls(observers, view);
     this.#servers = () => world.nodesOf("zookeeper").map(({ name }) => name);
     view.onState((partition, _before, { at }) => this.#changed(partition, at));
@@ -269,6 +272,12 @@ export class ClusterWatch {
     return waits.filter(({ from, to }) => from <= at && at < to).map(({ node }) => node);
   }
 
+  /** Returns when the oldest overdue request of these clients was sent, or `at` if there is none. */
+  awaitedSince(clients: readonly string[], at: Micros): Micros {
+    const waits = clients.flatMap((name) => this.#waits.get(name) ?? []);
+    return waits.reduce((since, { from, to }) => (at < to ? Math.min(since, from) : since), at);
+  }
+
   /** Returns the size of the ISR that the leader last rejected as too small. */
   rejectedIsr(partition: string, at: Micros): number {
     const run = this.rejectionsOf(partition).findLast(({ from }) => from <= at);
@@ -282,6 +291,7 @@ export class ClusterWatch {
   /** Returns the times at which anything changed that the chains of these partitions and clients use. */
   changesOf(partitions: readonly string[], clients: readonly string[]): Micros[] {
     const spans = [
+      ...this.freezes,
       ...partitions.flatMap((name) => this.stalls.of(name)),
       ...clients.flatMap((name) => this.#waits.get(name) ?? []),
     ];

@@ -14,9 +14,11 @@ export interface Claim {
   readonly reads: boolean;
 }
 
-interface Removal {
+export interface Removal {
   readonly at: Micros;
   readonly member: string;
+  /** When its member ID first appeared in the group. */
+  readonly joinedAt: Micros;
   readonly reason: MemberRemoved["reason"];
 }
 
@@ -63,13 +65,16 @@ export class GroupReaders {
   readonly #protocols = new Map<string, { readonly at: Micros; readonly isConsumer: boolean }[]>();
   /** By member. */
   readonly #withheld = new Map<string, Withheld[]>();
+  /** By member ID. */
+  readonly #joinedAt = new Map<string, Micros>();
 
   constructor(observers: Observers) {
     watchGroupReading(observers, ({ group, consumer, topic, partition, reads }, at) => {
       this.#changed(`${group} ${topic}-${partition}`, consumer, reads, at);
     });
     observers.on("MemberRemoved", ({ group, member, reason }, _node, at) => {
-      listOf(this.#removals, group).push({ at, member: member.clientId, reason });
+      const joinedAt = this.#joinedAt.get(member.memberId) ?? at;
+      listOf(this.#removals, group).push({ at, member: member.clientId, joinedAt, reason });
       this.#holds(group, member, [], at);
     });
     observers.on("MemberReconciled", (o, _node, at) => {
@@ -81,7 +86,9 @@ export class GroupReaders {
       const list = listOf(this.#rebalances, group);
       if (list.at(-1)?.to !== Infinity) list.push({ from: at, to: Infinity, last: null });
     });
-    observers.on("GenerationBegan", ({ group }, _node, at) => {
+    observers.on("GenerationBegan", ({ group, members }, _node, at) => {
+      for (const { memberId } of members)
+        if (!this.#joinedAt.has(memberId)) this.#joinedAt.set(memberId, at);
       const last = this.#rebalances.get(group)?.at(-1);
       if (last?.to === Infinity) last.to = at;
     });

@@ -3,7 +3,7 @@ import { OFFSETS_TOPIC } from "../../model/protocol/internal-topics.ts";
 import { brokerName } from "../../observe/state/roles.ts";
 import { type Micros, SECOND } from "../../sim/index.ts";
 import type { ClusterWatch } from "./cluster-watch.ts";
-import type { Claim } from "./group-readers.ts";
+import type { Claim, Removal } from "./group-readers.ts";
 import type { PastState } from "./past-state.ts";
 import { bestChain, joinRoots, type RootCause, stoppedNodes } from "./root-causes.ts";
 import { type WaitChain, wait, waitChain } from "./wait-for.ts";
@@ -120,9 +120,16 @@ function isReturnedWithoutRebalance(
 }
 
 /** True if the partition was added after the group's last assignment, and no rebalance is under way. */
-function isUnnoticed({ group, partition }: GroupPlace, at: Micros, watch: ClusterWatch): boolean {
+function isUnnoticed(
+  { group, partition, members }: GroupPlace,
+  at: Micros,
+  watch: ClusterWatch,
+): boolean {
   const { groups } = watch;
   if (groups.usesConsumerProtocol(group, at) || at < groups.firstAssignment(group)) return false;
+  // A member that returned without a rebalance may no longer watch for partitions, whatever its metadata's age.
+  const last = groups.rebalancesOf(group).at(-1)?.from ?? 0;
+  if (members.some((member) => watch.lastStop(member, last, at) === "down")) return false;
   const isRebalancing = groups.rebalancesOf(group).some(({ from, to }) => from <= at && at < to);
   return (
     !isRebalancing &&
@@ -140,7 +147,7 @@ function handoverChain(
   const next = holdings.find((one) => one.at > state.at);
   const { member = null, at = 0 } = holdings.findLast((one) => one.at <= state.at) ?? {};
   const owner = member ?? next?.member ?? null;
-  if (owner === null) return ordinary("waited for a rebalance");
+  if (owner === null) return awaitedRebalance({ group, partition }, "a rebalance", state.at, watch);
   const leader = state.partition(watch.homeOf(OFFSETS_TOPIC, group) ?? "")?.leader ?? -1;
   const fault = watch.hasNode(owner) ? state.nodeFault(owner) : null;
   const root = joinRoots([fault, state.linkFault(owner, brokerName(leader))]);
@@ -150,7 +157,11 @@ function handoverChain(
     const last = watch.groups.claimAt(group, partition, state.at);
     const then = last?.member === member ? watch.machineAt(member, last.at) : "running";
     const past = then === "running" ? null : stoppedNodes(then, [member], true);
-    return expiry(member, root ?? past, "group.consumer.session.timeout.ms");
+    return expiry(
+      member,
+      exitOf(removal, state, watch) ?? root ?? past,
+      "group.consumer.session.timeout.ms",
+    );
   }
   const description =
     member === null
@@ -177,16 +188,44 @@ function rebalanceChain(
     const link = state.linkFault(member, brokerName(leader));
     return expiry(
       member,
-      joinRoots([watch.hasNode(member) ? state.nodeFault(member) : null, link]),
+      exitOf(expired, state, watch) ??
+        joinRoots([watch.hasNode(member) ? state.nodeFault(member) : null, link]),
     );
   }
   const now = groups.rebalancesOf(group).findLast(({ from, to }) => from <= at && at < to);
   const last = now?.last ?? null;
   if (now === undefined || last === null || last.at - now.from < SECOND || at >= last.at) {
-    return ordinary(`waited for ${which}`);
+    return awaitedRebalance({ group, partition }, which, at, watch);
   }
   // The member may have been processing records, or retrying its last commit.
   return ordinary(`was rebalancing and waited for ${last.member} to rejoin (max.poll.interval.ms)`);
+}
+
+/** A session outlives its process, and every new coordinator starts its timeout again. */
+function exitOf(
+  { member, joinedAt }: Removal,
+  { at }: PastState,
+  watch: ClusterWatch,
+): RootCause | null {
+  const hasExited = watch
+    .machineChanges(member, joinedAt, at + 1)
+    .some((time) => watch.machineAt(member, time) === "down");
+  return hasExited ? stoppedNodes("down", [member], watch.machineAt(member, at) !== "down") : null;
+}
+
+/** No rebalance is awaited if none is under way or follows, and the partition never gets an owner. */
+function awaitedRebalance(
+  { group, partition }: Omit<GroupPlace, "members">,
+  which: string,
+  at: Micros,
+  { groups }: ClusterWatch,
+): GroupChain {
+  const isAwaited =
+    at < groups.firstAssignment(group) ||
+    groups.rebalancesOf(group).some(({ to }) => to > at) ||
+    groups.claimsOf(group, partition).some((one) => one.at > at);
+  if (isAwaited) return ordinary(`waited for ${which}`);
+  return { root: null, waits: [wait("group", [], "left the partition without an owner")] };
 }
 
 function expiry(

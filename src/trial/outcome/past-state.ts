@@ -17,10 +17,18 @@ export interface Recorded {
 }
 
 /** A client notices a fault only with its next request, so the wait can start this much later. */
-const NOTICED_WITHIN: Micros = 2 * SECOND;
+export const NOTICED_WITHIN: Micros = 2 * SECOND;
 
 /** A lost quorum is looked for before this many recoveries. */
 const RECOVERIES = 4;
+
+/** Returns when the last message that a fault delayed has long arrived, or Infinity for other faults. */
+export function delayPassedAt({ kind, end, fault }: AppliedFault): Micros {
+  const { by } = fault as { readonly by?: unknown };
+  if (KINDS[kind].obstacle?.of !== "network" || typeof by !== "number") return Infinity;
+  // A request and its response can both be delayed.
+  return (end ?? Infinity) + 2 * by + NOTICED_WITHIN;
+}
 
 export class PastState implements ClusterState {
   readonly voters: readonly string[];
@@ -47,7 +55,7 @@ export class PastState implements ClusterState {
     this.controller = watch.controllerAt(at);
     this.#faults = faults
       .filter((one) => one.at <= at && (one.end ?? Infinity) >= this.#since)
-      .filter(({ kind }) => KINDS[kind].obstacle !== undefined)
+      .filter((one) => KINDS[one.kind].obstacle !== undefined && at < delayPassedAt(one))
       .reverse();
   }
 
@@ -60,15 +68,40 @@ export class PastState implements ClusterState {
     const state = watch.machineAt(node, this.at);
     if (state !== "running") return stoppedNodes(state, [node]);
     const before = watch.lastStop(node, this.#since, this.at);
+    const endedAt = watch.machineChanges(node, -1, this.at + 1).at(-1) ?? 0;
     const own = this.#faults
       .filter(
         ({ kind, targets }) => KINDS[kind].obstacle?.of === "machine" && targets.includes(node),
       )
       .filter((fault) => this.#canHoldUp(fault, node));
     return joinRoots([
-      before === null ? null : stoppedNodes(before, [node], true),
+      before === null ? null : { ...stoppedNodes(before, [node], true), endedAt },
       ...own.map((fault) => this.#rootOf(fault, [node])),
     ]);
+  }
+
+  /** A node may get by without its timers, so the root is mild unless it is a broker that stays fenced. */
+  clockFault(node: string): RootCause | null {
+    const { at } = this;
+    const { watch, facts } = this.#recorded;
+    const freeze = watch.freezes.find((one) => one.node === node && one.from <= at && at < one.to);
+    if (freeze === undefined) return null;
+    const later = at + facts.patience.election;
+    const staysFenced =
+      /^b\d+$/.test(node) &&
+      later < freeze.to &&
+      [at, later].every(
+        (time) =>
+          watch.machineAt(node, time) === "running" &&
+          !watch.isRegistered(Number(node.slice(1)), time),
+      );
+    const description = `the clock of ${node} was set back, which froze its KRaft timers`;
+    return {
+      kind: "machine",
+      nodes: [node],
+      description,
+      ...(staysFenced ? {} : { isMild: true }),
+    };
   }
 
   /** A broker writes to the page cache. It waits for an fsync only to flush, or when its roles change. */
@@ -85,8 +118,14 @@ export class PastState implements ClusterState {
 
   linkFault(one: string, other: string): RootCause | null {
     if (one === other) return null;
+    // A duplicate costs only a retry, so any other fault explains a wait better.
+    const worse = this.#faults.filter(({ kind }) => kind !== "duplicate-messages");
+    return this.#between(one, other, worse) ?? this.#between(one, other, this.#faults);
+  }
+
+  #between(one: string, other: string, faults: readonly AppliedFault[]): RootCause | null {
     return joinRoots(
-      this.#faults.map((fault) => {
+      faults.map((fault) => {
         const hit = [
           ...(this.#separates(fault, one, other) ? [one] : []),
           ...(this.#separates(fault, other, one) ? [other] : []),
@@ -101,11 +140,12 @@ export class PastState implements ClusterState {
     return this.#quorum;
   }
 
-  /** Looks at the moments just before the voters' latest recoveries. */
+  /** Looks at the moments just before the voters' latest recoveries. A first start is not one. */
   #lastLostQuorum(): RootCause | null {
     const { at, voters } = this;
+    const stops = voters.flatMap((node) => this.#recorded.watch.stoppedSpans(node));
     const times = new Set([
-      ...voters.flatMap((node) => this.#recorded.watch.machineChanges(node, this.#since, at + 1)),
+      ...stops.map(({ to }) => to).filter((to) => to > this.#since && to <= at),
       ...this.#faults.flatMap(({ end, kind }) => {
         return end !== null && end <= at && KINDS[kind].obstacle?.isMild !== true ? end : [];
       }),
@@ -113,7 +153,7 @@ export class PastState implements ClusterState {
     for (const time of [...times].sort((a, b) => b - a).slice(0, RECOVERIES)) {
       const root = lostQuorum(new PastState(this.#recorded, time - 1, time));
       if (root === null || time <= this.#since) continue;
-      return { ...root, isOver: true, description: `earlier, ${root.description}` };
+      return { ...root, isOver: true, endedAt: time, description: `earlier, ${root.description}` };
     }
     return null;
   }
@@ -138,7 +178,7 @@ export class PastState implements ClusterState {
       kind: obstacle.of === "machine" ? "machine" : "network",
       nodes,
       description: `${subject} ${verb} ${state} at ${nodes.join(", ")}`,
-      ...(isOver ? { isOver } : {}),
+      ...(isOver ? { isOver, endedAt: end } : {}),
       ...(isMild ? { isMild } : {}),
     };
   }

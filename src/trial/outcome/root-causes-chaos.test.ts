@@ -79,7 +79,12 @@ function observed(seed: string) {
         fault.at <= to &&
         (fault.end ?? Infinity) >= from,
     );
-  return { outages, wasFaulty };
+  const hadClockFault = (node: string, before: Micros) =>
+    trial.injector.applied.some(
+      ({ kind, targets, at }) =>
+        /^clock-(jump|offset)$/.test(kind) && targets.includes(node) && at <= before,
+    );
+  return { outages, wasFaulty, hadClockFault };
 }
 
 test(`a root cause was really faulty at the time, in ${SEEDS} swarm seeds`, () => {
@@ -87,12 +92,13 @@ test(`a root cause was really faulty at the time, in ${SEEDS} swarm seeds`, () =
   const time = { all: 0, unknown: 0 };
   let roots = 0;
   for (let seed = 1; seed <= SEEDS; seed++) {
-    const { outages, wasFaulty } = observed(String(seed));
+    const { outages, wasFaulty, hadClockFault } = observed(String(seed));
     const check = ({ from, to, root, reason }: Cause, start: Micros) => {
       time.all += to - from;
       if (reason.startsWith("cause unknown")) time.unknown += to - from;
       if (root == null) return;
       roots++;
+      if (reason.startsWith("the clock of") && hadClockFault(root.nodes[0], to)) return;
       const since = root.isOver ? start : from;
       if (root.nodes.every((node) => wasFaulty(node, root.kind, since, to))) return;
       wronglyBlamed.push(`seed ${seed}, ${from} to ${to}: ${reason}`);

@@ -1,4 +1,5 @@
 /** The faulty nodes and links at the end of a wait-for chain, and how to choose between several. */
+import type { Micros } from "../../sim/index.ts";
 
 /** The fault at the start of the chain that a client waited for. */
 export interface RootCause {
@@ -10,6 +11,8 @@ export interface RootCause {
   readonly description: string;
   /** The fault had ended, but the wait that it caused had not. */
   readonly isOver?: true;
+  /** When it ended, if it is over and the time is known. */
+  readonly endedAt?: Micros;
   /** The fault slows things down but does not stop them. */
   readonly isMild?: true;
 }
@@ -37,7 +40,15 @@ export function joinRoots(roots: readonly (RootCause | null)[]): RootCause | nul
   const alike = roots.filter((one) => one?.kind === best.kind && one.isOver === best.isOver);
   const nodes = [...new Set(alike.flatMap((one) => one?.nodes ?? []))];
   nodes.sort((a, b) => a.length - b.length || (a < b ? -1 : 1));
-  return stoppedNodes(best.kind, nodes, best.isOver);
+  return { ...best, ...stoppedNodes(best.kind, nodes, best.isOver) };
+}
+
+/** Like `joinRoots`, for a recovery that needs every fault to be over. The last one to end held it up. */
+export function latestRoot(roots: readonly (RootCause | null)[]): RootCause | null {
+  // If they ended together, a restart takes longer to recover from than a link.
+  const end = (root: RootCause | null): Micros =>
+    root?.endedAt === undefined ? 0 : root.endedAt - (root.kind === "network" ? 1 : 0);
+  return joinRoots(roots.toSorted((a, b) => end(b) - end(a)));
 }
 
 /** Returns the first of the chains with the most conclusive root, or null if there are none. */

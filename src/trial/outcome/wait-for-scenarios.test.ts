@@ -144,6 +144,64 @@ faults: [{ kill: brokers, at: 2s }]`);
   });
 });
 
+describe("a fault that has ended", () => {
+  const causes = (text: string) =>
+    trial(`kafka: 4.4\ntimeouts: fast\n${text}`).result.outcome.outages.flatMap(
+      (one) => one.causes,
+    );
+  const reasonAt = (seconds: number, text: string) =>
+    causes(text).find(({ from, to }) => from <= seconds * 1e6 && seconds * 1e6 < to)?.reason;
+
+  test("is not blamed for a broker whose clock was set back", () => {
+    const reason = reasonAt(
+      25,
+      `duration: 30s
+cluster: { controllers: 3 }
+topics: [{ name: orders, replicas: [[2, 3]] }]
+producers: [{ rate: 2 }]
+faults: [{ session-expiry: b3, at: 1s, for: 1s }, { clock-jump: b3, by: -35s, at: 1500ms }, { kill: b2, at: 3s }]`,
+    );
+    expect(reason).toMatch(/^the clock of b3 was set back/);
+  });
+
+  test("is not blamed for a later restart", () => {
+    const reason = reasonAt(
+      4,
+      `duration: 7s
+cluster: { controllers: 1 }
+topics: [{ name: orders, replicas: [[3]] }]
+producers: [{ rate: 2 }]
+faults: [{ kill: ctl1, at: 2s, for: 100ms }, { kill: b3, at: 3s, for: 100ms }]`,
+    );
+    expect(reason).toMatch(/^b3.* had been down/);
+  });
+
+  test("is blamed for the session that a member left behind", () => {
+    const reasons = causes(`duration: 16s
+topics: [{ name: orders, partitions: 2 }]
+producers: [{ rate: 4, start: 8s }]
+consumers: [{ count: 2, group: g, config: { session.timeout.ms: 10000 } }]
+faults: [{ kill: c2, at: 3s, for: 100ms }]`).map(({ reason }) => reason);
+    expect([...new Set(reasons)]).toEqual([
+      "c2 had been down: the group waited for the session of c2 to expire (session.timeout.ms)",
+    ]);
+  });
+
+  test("does not explain a partition that is never assigned", () => {
+    const reason = reasonAt(
+      10,
+      `duration: 7s
+converge: 10s
+topics: [{ name: orders }]
+producers: [{ rate: 4, config: { metadata.max.age.ms: 1000 } }]
+consumers: [{ group: g, protocol: consumer, static: true, migrates: true }]
+faults: [{ stop: c1, at: 3s, for: 100ms }]
+admin: [{ add-partitions: orders, count: 2, at: 5s }]`,
+    );
+    expect(reason).toBe("cause unknown: the group left the partition without an owner");
+  });
+});
+
 describe("min.insync.replicas in the brokers' files", () => {
   const stricter = (release: string) =>
     trial(`kafka: "${release}"

@@ -8,7 +8,7 @@
  */
 import { brokerName } from "../../observe/state/roles.ts";
 import { plural } from "../../util/numbers.ts";
-import { bestChain, joinRoots, type RootCause, rankOf } from "./root-causes.ts";
+import { bestChain, joinRoots, latestRoot, type RootCause, rankOf } from "./root-causes.ts";
 
 export interface PartitionState {
   /** Broker id, or -1 if there is no leader. */
@@ -44,6 +44,8 @@ export interface ClusterState {
   linkFault(one: string, other: string): RootCause | null;
   /** The same for the quorum. See `lostQuorum`. */
   quorumFault(): RootCause | null;
+  /** A clock that was set back, for as long as that can freeze the node's KRaft timers. */
+  clockFault?(node: string): RootCause | null;
 }
 
 export interface Waiter {
@@ -134,7 +136,7 @@ function* obstacles(
   }
   if (!partition.isLeaderAware || !state.isRegistered(partition.leader)) {
     const how = partition.isLeaderAware ? "was not registered" : "had not been told to lead";
-    const root = joinRoots([controlFault(state, leader), own]);
+    const root = latestRoot([controlFault(state, leader), own]);
     yield { waits: [first, wait("control-plane", [leader], how)], root };
   }
   if (waiter.wants === "append") return;
@@ -169,7 +171,7 @@ function election(state: ClusterState, partition: PartitionState): WaitChain {
   const running = nodes.filter((node) => !isStopped(state.nodeFault(node)));
   const own = nodes.map((node) => state.nodeFault(node));
   if (running.length === 0) return { waits: [first], root: joinRoots(own) };
-  const root = joinRoots([...running.map((node) => controlFault(state, node)), ...own]);
+  const root = latestRoot([...running.map((node) => controlFault(state, node)), ...own]);
   const isUnelected = root !== null && !root.nodes.some((node) => nodes.includes(node));
   const last = isUnelected ? [wait("control-plane", running, "could not be elected")] : [];
   return { waits: [first, ...last], root };
@@ -228,7 +230,10 @@ function* followers(
   const hasRestarted = direct?.kind === "down" && direct.isOver === true;
   const stuck = `could not ${hasRestarted ? "register again or " : ""}be removed`;
   if (direct !== null || lagging.length > 0) {
-    const indirect = [...suspects, leader].map((node) => controlFault(state, node));
+    // A control plane that has recovered does not outweigh a fault that still affects the follower.
+    const indirect = [...suspects, leader]
+      .map((node) => controlFault(state, node))
+      .map((root) => (inForce(direct) === null ? root : inForce(root)));
     const root = joinRoots([direct, state.nodeFault(leader), ...indirect]);
     yield unlessStuck(state, { waits: [first, step], root }, stuck, leader);
   }
@@ -278,7 +283,8 @@ export function controlFault(state: ClusterState, broker: string): RootCause | n
     if (isKRaft || voters.some((voter) => state.linkFault(node, voter) === null)) return null;
     return joinRoots(voters.map((voter) => state.linkFault(node, voter)));
   });
-  return joinRoots([quorum, ...ofController, ...sessions]);
+  const clocks = [broker, controller ?? broker].map((node) => state.clockFault?.(node) ?? null);
+  return latestRoot([quorum, ...ofController, ...sessions, ...clocks]);
 }
 
 /** Returns the faults in force that leave no voter connected to a majority, or null if one is. */

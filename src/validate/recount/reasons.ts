@@ -93,10 +93,10 @@ const OF_OUTAGES: readonly Rule<Waiting>[] = [
       nodes
         .replace("earlier, ", "")
         .split(", ")
-        .every(
-          (node) =>
-            nodes.startsWith("earlier") ||
-            trace.stopped(node).some((span) => span.from <= to && span.to >= from),
+        .every((node) =>
+          trace
+            .stopped(node)
+            .some((span) => span.from <= to && (nodes.startsWith("earlier") || span.to >= from)),
         ),
   ],
   [
@@ -147,6 +147,23 @@ const OF_OUTAGES: readonly Rule<Waiting>[] = [
       assignments(about).some(({ consumer, at }) => consumer === member && at >= about.from),
   ],
   [/waited for a rebalance|was rebalancing/, isRebalancing],
+  [
+    /left the partition without an owner/,
+    (about) =>
+      !assignments(about).some(
+        ({ at, change, partitions }) =>
+          at >= about.to &&
+          change === "assigned" &&
+          partitions.map(nameOf).includes(about.partition),
+      ),
+  ],
+  [
+    /^the clock of (\w+) was set back/,
+    ({ trace, from, to }, node) =>
+      trace
+        .all("QuorumClockSetBack")
+        .some((one) => one.node === node && one.at <= to && one.at + one.by * 1000 >= from),
+  ],
   [
     /had not noticed the new partition/,
     (about) =>
