@@ -228,9 +228,8 @@ function mayRejectProtocol({ cluster, consumers }: Scenario, group: string): boo
 function shareAnAssignor({ consumers }: Scenario, group: string): boolean {
   const key = "partition.assignment.strategy";
   const lists = consumers
-    .filter(
-      (one) => one.group === group && one.count > 0 && one.config["group.protocol"] !== "consumer",
-    )
+    .filter((one) => one.group === group && one.count > 0)
+    .filter(({ config, migrates }) => migrates || config["group.protocol"] !== "consumer")
     .map(({ assignor, config }) =>
       String(config[key] ?? assignor ?? CONSUMER_DEFAULTS[key]).split(/\s*,\s*/),
     );

@@ -58,6 +58,15 @@ export const GROUP_BUGS = {
     evidence: "real",
     command: "trial run downgrade-rebalance-lost --seed 1 --real",
   },
+  "classic-members-not-told": {
+    summary:
+      "A consumer group that has only classic members and may not be downgraded does not reassign the partitions of a member that leaves.",
+    versions: "4.4",
+    harm: "leaves partitions unread",
+    scenario: "docs/finds/classic-members-not-told.yaml",
+    evidence: "real",
+    command: "trial run classic-members-not-told --seed 1 --real",
+  },
   "conversion-before-first-generation": {
     summary:
       "A consumer-protocol member that joins a classic group during its first rebalance, or one that changes its assignor, gets UNKNOWN_SERVER_ERROR.",

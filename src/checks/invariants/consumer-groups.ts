@@ -139,6 +139,20 @@ function watchReaders(observers: Observers): ReadonlyMap<string, ReadonlyMap<str
   return readers;
 }
 
+/** Returns the partitions that each member has taken over since it sent its last heartbeat, by client ID. */
+function watchUnreported(observers: Observers): ReadonlyMap<string, ReadonlySet<string>> {
+  const unreported = new Map<string, Set<string>>();
+  observers.onStep("MemberHeartbeatTried", ({ consumer }) => void unreported.delete(consumer));
+  // A classic member reports its partitions when it joins.
+  observers.onStep("ClassicJoinAdmitted", ({ clientId }) => void unreported.delete(clientId));
+  observers.onStep("AssignedCallbackStep", ({ consumer, partitions }) => {
+    const own = unreported.get(consumer) ?? new Set<string>();
+    unreported.set(consumer, own);
+    for (const { topic, partition } of partitions) own.add(`${topic}-${partition}`);
+  });
+  return unreported;
+}
+
 /**
  * A coordinator gives a partition to one member at a time, and takes it back from a remaining
  * member only after that member has stopped reading it [CGP-3, CGP-13].
@@ -146,6 +160,7 @@ function watchReaders(observers: Observers): ReadonlyMap<string, ReadonlyMap<str
 export function watchConsumerGroupOwners({ observers, kafka, check: checkOf }: CheckContext): void {
   const check = checkOf("OneOwnerPerPartition");
   const readers = watchReaders(observers);
+  const unreported = watchUnreported(observers);
   const deletedAt = new Map<string, Micros>();
   observers.on("TopicDeleted", ({ topic }, _node, at) => void deletedAt.set(topic, at));
   /** By broker and group. */
@@ -180,7 +195,7 @@ export function watchConsumerGroupOwners({ observers, kafka, check: checkOf }: C
         const place = `${name.topic}-${name.partition}`;
         // A member can take a partition over while an older heartbeat of its own is in flight.
         const since = readers.get(clientId)?.get(place) ?? Infinity;
-        if (since >= (last?.at ?? 0)) continue;
+        if (since >= (last?.at ?? 0) || unreported.get(clientId)?.has(place)) continue;
         // A classic member reports its partitions by name, so those of a deleted topic count as released.
         if (since <= (deletedAt.get(name.topic) ?? -1)) continue;
         fail(name, `released ${place}, which ${clientId} still reads`, {

@@ -7,6 +7,8 @@ import type { Bytes, Record } from "../../protocol/records.ts";
 const OFFSET = "\x00\x01";
 export const CLASSIC_GROUP = "\x00\x02";
 export const GROUP_EPOCH = "\x00\x03";
+export const MEMBER = "\x00\x05";
+export const TARGET_EPOCH = "\x00\x06";
 export const TARGET = "\x00\x07";
 
 export function groupOf(key: Bytes): string {
@@ -76,4 +78,20 @@ function membersOf(reader: Reader): Members {
     });
   }
   return members;
+}
+
+/** True if a consumer group's member has classic metadata, which is the only tagged field of its record. */
+export function isClassicMember(value: Bytes): boolean {
+  const reader = readerOf(value.slice(2));
+  const skipStrings = (count: number): void => {
+    for (let i = 0; i < count; i++) reader.skip(Math.max(0, reader.varuint() - 1));
+  };
+  // Skip three IDs and the host, the topics, the pattern, the rebalance timeout and the assignor.
+  skipStrings(4);
+  skipStrings(reader.varuint() - 1);
+  skipStrings(1);
+  reader.skip(4);
+  skipStrings(1);
+  // The number of tagged fields, the tag and the size follow. A null takes one byte.
+  return reader.varuint() > 0 && reader.varuint() === 0 && reader.varuint() > 1;
 }

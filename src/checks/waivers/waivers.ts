@@ -8,6 +8,7 @@ import type { Micros, Observers } from "../../sim/index.ts";
 import type { Finding } from "../finding.ts";
 import type { ClusterFacts } from "../invariants/facts.ts";
 import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
+import { watchClassicOnlyGroups } from "./classic-only-groups.ts";
 import { watchClocks } from "./clocks.ts";
 import { watchConversions } from "./conversions.ts";
 import { watchConvertedGroups } from "./converted-groups.ts";
@@ -93,6 +94,7 @@ export class Waivers {
     watchConvertedGroups(observers, shadow, registry);
     watchDowngradedGroups(observers, shadow, registry);
     watchLostRebalances(observers, shadow, registry);
+    watchClassicOnlyGroups(observers, registry);
     watchLateOffsets(observers, registry);
     watchReusedSequences(observers, registry);
     watchLateJoins(observers, registry);

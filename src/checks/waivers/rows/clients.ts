@@ -346,6 +346,16 @@ export const CLIENT_WAIVERS = {
     reach: "those partitions, until the group's next generation or conversion",
     waives: ["Convergence", "unseen"],
   },
+  "classic-members-not-told": {
+    kind: "known-bug",
+    bugs: ["classic-members-not-told"],
+    clause: "C-52",
+    reason: "a consumer group did not ask its classic members to rejoin",
+    fact: "a consumer group lost a member, has only classic members left, and was not downgraded",
+    reach:
+      "unfinished rebalances and unassigned partitions, until that group's next target assignment",
+    waives: ["Convergence"],
+  },
   "conversion-before-first-generation": {
     kind: "known-bug",
     bugs: ["conversion-before-first-generation"],

@@ -18,7 +18,7 @@ import { runTrial } from "../../../trial/trial.ts";
 import type { ClusterFacts, ProducerFacts } from "../../invariants/facts.ts";
 import { KafkaShadow } from "../../invariants/kafka-shadow.ts";
 import { Stream } from "../../testing/stream.ts";
-import { Misconfigurations } from "../misconfigurations.ts";
+import { Misconfigurations, UNFORMED_GROUP } from "../misconfigurations.ts";
 import { WaiverRegistry } from "../registry.ts";
 import type { CLIENT_WAIVERS } from "../rows/clients.ts";
 import { crash, emit, type PremiseCases, stall, waiverOf } from "./premises.ts";
@@ -137,6 +137,24 @@ function reloaded({ isDowngrade = true, partition = 1, broker = 2, topic = "orde
     assignment: encodeAssignment([{ topic, partition }]),
   };
   return leads(classic(cluster(), 1, "c1-1", isDowngrade, [member]), OFFSETS, broker, 1);
+}
+/** The epoch of a consumer group rises, and one member remains. */
+function leftAlone({ isClassic = true, hasLeft = true, hasTarget = false }): string | null {
+  const member = {
+    ...{ instanceId: null, rackId: null, clientId: "c1", clientHost: "", serverAssignor: null },
+    ...{ subscribedTopicNames: ["orders"], subscribedTopicRegex: "", rebalanceTimeoutMs: 1 },
+    classic: isClassic ? { sessionTimeoutMs: 1, supportedProtocols: [] } : null,
+  };
+  const target = { assignmentEpoch: 2, assignmentTimestamp: 0 };
+  const records = [
+    encodeRecord("g", { kind: "member", name: "c1", value: member }),
+    encodeRecord("g", { kind: "member", name: "c2", value: hasLeft ? null : member }),
+    encodeRecord("g", { kind: "epoch", name: "", value: { epoch: 2, metadataHash: 0 } }),
+    encodeRecord(hasTarget ? "g" : "other", { kind: "targetEpoch", name: "", value: target }),
+  ].map((entry) => ({ ...entry, timestamp: 0, headers: [] }));
+  const batch = stampBatch(newBatch({ records }), 0, 0);
+  const stream = emit(cluster(), "LogAppended", { ...OFFSETS, broker: 1, asLeader: true, batch });
+  return waiverOf(stream.wait(), "Convergence", { excusedAs: UNFORMED_GROUP });
 }
 /** t1 processes offsets 0 and 1 in a transaction each. The second one writes `offsets`, and t2 takes over. */
 function overwritten({
@@ -724,6 +742,11 @@ faults: [{ clog: b1, peers: c1, at: 1s, for: 3s }]`),
     "it was written before in that epoch": (premise) => overwritten({ epoch: premise ? 0 : 1 }),
     "the transaction commits": (committed) => overwritten({ committed }),
     "the input is not below that offset": (premise) => overwritten({ repeated: premise ? 1 : 0 }),
+  },
+  "classic-members-not-told": {
+    "a member has left": (hasLeft) => leftAlone({ hasLeft }),
+    "the others are classic": (isClassic) => leftAlone({ isClassic }),
+    "the group has no new target": (premise) => leftAlone({ hasTarget: !premise }),
   },
   "added-after-downgrade": {
     "the group was a consumer group": (isDowngrade) =>
