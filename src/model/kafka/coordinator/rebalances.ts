@@ -104,6 +104,10 @@ export class Rebalances {
 
   /** Removes a member and rebalances the rest [GRP-47]. */
   removeMember(group: Group, member: Member, reason: "left" | "session expired"): void {
+    this.#parts.context.assert(
+      reason === "left" || member.isNew || (member.respondToJoin ?? member.respondToSync) === null,
+      "a session does not expire while its member waits for the coordinator",
+    );
     respondToJoin(member, failedJoin("", ErrorCode.UNKNOWN_MEMBER_ID));
     this.#remove(group, member, reason);
     if (group.is("PreparingRebalance")) this.tryComplete(group, reason === "session expired");
