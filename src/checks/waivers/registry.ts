@@ -87,7 +87,7 @@ interface Span {
   /** With `untilInSync`: keeps the waiver open if this is still true when the replicas are in sync. */
   readonly persists?: () => boolean;
   /** True if the cause is in effect right now, for a finding in the given partition. */
-  readonly isReached?: (partition: PartitionShadow | null) => boolean;
+  readonly isReached?: (partition: PartitionShadow | null, finding?: Finding) => boolean;
 }
 
 /** One of several shapes, with the fields of the other shapes forbidden. */
@@ -261,7 +261,7 @@ export class WaiverRegistry {
     const own = partition === null ? [] : (this.#ofPartition.get(partition) ?? []);
     return own.concat(this.#ofCluster).filter((waiver) => {
       const { extent, until } = waiver;
-      if (!waiver.waives(finding) || extent.isReached?.(partition) === false) return false;
+      if (!waiver.waives(finding) || extent.isReached?.(partition, finding) === false) return false;
       if (extent.partition !== undefined && extent.at < born) return false;
       const isKnown = extent.at <= finding.at;
       if (extent.readers === "former") return isKnown && life != null && life.until !== null;

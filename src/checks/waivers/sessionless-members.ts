@@ -7,6 +7,7 @@ import type {
   ConsumerGroupUpdated,
 } from "../../model/kafka/coordinator/steps.ts";
 import type { Observers } from "../../sim/index.ts";
+import type { Finding } from "../finding.ts";
 import type { Waiver, WaiverRegistry } from "./registry.ts";
 
 export function watchSessionlessMembers(observers: Observers, registry: WaiverRegistry): void {
@@ -18,7 +19,10 @@ export function watchSessionlessMembers(observers: Observers, registry: WaiverRe
     open.delete(memberId);
     if (!lacksSession) return;
     const because = `broker ${broker} added ${clientId} to ${group} but failed its join, so the member has no session that could expire`;
-    open.set(memberId, { group, waiver: registry.open("member-without-session", { at, because }) });
+    const isReached = (_: unknown, finding?: Finding): boolean =>
+      finding?.check !== "Convergence" || finding.observed.split(/[\s,;]+/).includes(group);
+    const waiver = registry.open("member-without-session", { at, because, isReached });
+    open.set(memberId, { group, waiver });
   });
   observers.onStep<ConsumerGroupUpdated>("ConsumerGroupUpdated", (state, _node, at) => {
     for (const [id, { group, waiver }] of open) {

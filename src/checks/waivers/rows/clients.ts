@@ -389,7 +389,8 @@ export const CLIENT_WAIVERS = {
     clause: "C-52",
     reason: "a consumer group keeps a member that cannot expire",
     fact: "the join of a classic member to a consumer group was written but timed out, so its session never started",
-    reach: "the cluster, until that member rejoins or is removed, or the group is loaded again",
+    reach:
+      "that group and unread records, until that member rejoins or is removed, or the group is loaded again",
     waives: ["Convergence", "unseen"],
   },
   "position-of-deleted-topic": {

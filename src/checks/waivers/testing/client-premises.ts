@@ -809,7 +809,14 @@ faults: [{ clog: b1, peers: c1, at: 1s, for: 3s }]`),
       const stream = cluster();
       const step = { ...GROUP, ...MEMBER, kind: "ClassicJoinEnded", lacksSession };
       stream.observers.emitStep(step, 0, stream.at);
-      return stall(stream);
+      return waiverOf(stream, "Convergence", { observed: `group ${GROUP.group} is rebalancing` });
+    },
+    "the stall is in its own group": (premise) => {
+      const stream = cluster();
+      const step = { ...GROUP, ...MEMBER, kind: "ClassicJoinEnded", lacksSession: true };
+      stream.observers.emitStep(step, 0, stream.at);
+      const observed = `group ${premise ? GROUP.group : "other"} is rebalancing`;
+      return waiverOf(stream, "Convergence", { observed });
     },
   },
   "hint-of-deleted-topic": {
