@@ -104,7 +104,6 @@ export const OF_SERVERS: readonly Entry[] = [
     "the quorum would first have to violate its own safety",
     ["kafka/quorum/quorum-state.ts", ifTrue('"two leaders"')],
     ["kafka/quorum/transitions.ts", ifTrue("own.leaderId !== leaderId")],
-    ["kafka/quorum/replication.ts", ifTrue("mayTruncate")],
     ["kafka/quorum/metadata-log.ts", ifTrue("batch.baseOffset !== this.#endOffset")],
   ),
   ...because(
