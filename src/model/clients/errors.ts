@@ -35,8 +35,8 @@ export const ClientErrorCode = {
 export class LogTruncationError extends KafkaClientError {
   /** The first divergent offset, or -1 if the leader could not tell. */
   readonly divergentOffset: number;
-  constructor(message: string, divergentOffset: number) {
-    super(ClientErrorCode.LOG_TRUNCATION, message, true);
+  constructor(message: string, divergentOffset: number, partition: TopicPartition) {
+    super(ClientErrorCode.LOG_TRUNCATION, message, true, partition);
     this.name = "LogTruncationError";
     this.divergentOffset = divergentOffset;
   }

@@ -292,6 +292,7 @@ describe("truncation detection (KIP-320) [CON-5]", () => {
     }
     expect(caught).toBeInstanceOf(LogTruncationError);
     expect((caught as LogTruncationError).divergentOffset).toBe(2);
+    expect((caught as LogTruncationError).partition).toEqual(T0);
     client.do(() => consumer.seek(T0, 2));
     expect(values(poll(3000))).toBe("C,D,E");
   });

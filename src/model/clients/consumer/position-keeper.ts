@@ -288,7 +288,9 @@ export class PositionKeeper {
     if (this.policy === null) {
       this.retryLater(assigned);
       const text = `${topic}-${partition}: read up to ${position}, the log differs from`;
-      this.errors.push(new LogTruncationError(`${text} ${divergentOffset}`, divergentOffset));
+      this.errors.push(
+        new LogTruncationError(`${text} ${divergentOffset}`, divergentOffset, { topic, partition }),
+      );
     } else if (undefinedEpoch) assigned.reset(this.policy);
     else {
       assigned.seek(endOffset);
