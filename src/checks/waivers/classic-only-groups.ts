@@ -4,6 +4,7 @@
  * also works on real Kafka.
  */
 import { formatTime, type Observers } from "../../sim/index.ts";
+import type { Finding } from "../finding.ts";
 import {
   GROUP_EPOCH,
   groupOf,
@@ -42,7 +43,8 @@ export function watchClassicOnlyGroups(observers: Observers, registry: WaiverReg
         at,
         because,
         checks: [UNFORMED_GROUP],
-        isReached: () => isClassicOnly(group),
+        isReached: (_: unknown, finding?: Finding) =>
+          isClassicOnly(group) && finding?.observed.includes(`group ${group} `) === true,
       };
       open.get(group)?.close(at);
       open.set(group, registry.open("classic-members-not-told", extent));

@@ -352,8 +352,7 @@ export const CLIENT_WAIVERS = {
     clause: "C-52",
     reason: "a consumer group did not ask its classic members to rejoin",
     fact: "a consumer group lost a member, has only classic members left, and was not downgraded",
-    reach:
-      "unfinished rebalances and unassigned partitions, until that group's next target assignment",
+    reach: "that group's rebalance and unassigned partitions, until its next target assignment",
     waives: ["Convergence"],
   },
   "conversion-before-first-generation": {

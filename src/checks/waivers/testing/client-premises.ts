@@ -139,7 +139,10 @@ function reloaded({ isDowngrade = true, partition = 1, broker = 2, topic = "orde
   return leads(classic(cluster(), 1, "c1-1", isDowngrade, [member]), OFFSETS, broker, 1);
 }
 /** The epoch of a consumer group rises, and one member remains. */
-function leftAlone({ isClassic = true, hasLeft = true, hasTarget = false }): string | null {
+function leftAlone(
+  { isClassic = true, hasLeft = true, hasTarget = false },
+  stalled = "g",
+): string | null {
   const member = {
     ...{ instanceId: null, rackId: null, clientId: "c1", clientHost: "", serverAssignor: null },
     ...{ subscribedTopicNames: ["orders"], subscribedTopicRegex: "", rebalanceTimeoutMs: 1 },
@@ -154,7 +157,10 @@ function leftAlone({ isClassic = true, hasLeft = true, hasTarget = false }): str
   ].map((entry) => ({ ...entry, timestamp: 0, headers: [] }));
   const batch = stampBatch(newBatch({ records }), 0, 0);
   const stream = emit(cluster(), "LogAppended", { ...OFFSETS, broker: 1, asLeader: true, batch });
-  return waiverOf(stream.wait(), "Convergence", { excusedAs: UNFORMED_GROUP });
+  return waiverOf(stream.wait(), "Convergence", {
+    excusedAs: UNFORMED_GROUP,
+    observed: `group ${stalled} is rebalancing`,
+  });
 }
 /** t1 processes offsets 0 and 1 in a transaction each. The second one writes `offsets`, and t2 takes over. */
 function overwritten({
@@ -746,6 +752,7 @@ faults: [{ clog: b1, peers: c1, at: 1s, for: 3s }]`),
   "classic-members-not-told": {
     "a member has left": (hasLeft) => leftAlone({ hasLeft }),
     "the others are classic": (isClassic) => leftAlone({ isClassic }),
+    "the stall is in that group": (premise) => leftAlone({}, premise ? "g" : "other"),
     "the group has no new target": (premise) => leftAlone({ hasTarget: !premise }),
   },
   "added-after-downgrade": {
