@@ -55,6 +55,7 @@ export function clusterFacts(scenario: Scenario): ClusterFacts & ConfiguredLimit
       minIsrCapped: each.every((config) => config["feature.effectiveMinIsrCapped"]),
       reassignmentAwaitsAdded: each.some((config) => config["feature.reassignmentAwaitsAdded"]),
       skipsLeaderlessMarkers: each.some((config) => config["feature.skipsLeaderlessMarkers"]),
+      rejoinAwaitsTarget: each.some((config) => config["feature.assignmentEpochs"]),
       fenceBumpsTwice: each.some((config) => !config["feature.fenceBumpsOnce"]),
       acceptsStaleFetches: each.some((config) => !config["feature.fetchAnswersFenced"]),
       truncation: each.some((config) => config["feature.truncation"] === "hw") ? "hw" : "epoch",

@@ -66,6 +66,7 @@ export const GROUP_BUGS = {
     scenario: "docs/finds/classic-members-not-told.yaml",
     evidence: "real",
     command: "trial run classic-members-not-told --seed 1 --real",
+    affects: (facts) => facts.features.rejoinAwaitsTarget === true,
   },
   "conversion-before-first-generation": {
     summary:

@@ -81,6 +81,8 @@ export interface ClusterFacts {
     readonly reassignmentAwaitsAdded?: boolean;
     /** A coordinator writes no marker to a partition without a leader. */
     readonly skipsLeaderlessMarkers?: boolean;
+    /** A consumer group asks classic members to rejoin only once it has a new target. */
+    readonly rejoinAwaitsTarget?: boolean;
     /** A coordinator bumps the epoch twice when it fences a producer (KAFKA-19367). */
     readonly fenceBumpsTwice?: boolean;
     /** A follower applies a Fetch response from an older leader epoch (KAFKA-18991). */

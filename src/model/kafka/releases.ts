@@ -121,7 +121,13 @@ const DIFFERENCES: { readonly [K in Feature]: Replaced<KafkaDecisions> } = {
   "feature.rejoinWithEpochZero": { groups: { rejoinsWithEpochZero: () => true } },
 
   /** Since 4.3 a member can commit a partition that it keeps while its epoch changes (KIP-1251). */
-  "feature.assignmentEpochs": { groups: { acceptsCommit: acceptsCommitByPartition } },
+  "feature.assignmentEpochs": {
+    groups: {
+      acceptsCommit: acceptsCommitByPartition,
+      // In the same release, classic members began to wait for a new target.
+      epochToRejoin: (group) => group.assignmentEpoch,
+    },
+  },
 
   /**
    * Since 4.3 a reassignment waits for the added replicas, and for the others only if it shrinks

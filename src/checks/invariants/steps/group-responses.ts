@@ -71,6 +71,7 @@ function ofClassic({
   api,
   body,
   before,
+  config,
 }: GroupRequestAnswered<"Heartbeat" | "SyncGroup">): Expected {
   const fenced = ofIdentity(before, body.memberId, body.groupInstanceId);
   if (fenced !== NONE) return fenced;
@@ -85,7 +86,8 @@ function ofClassic({
   // A member learns from SyncGroup what to revoke, and confirms it by joining again.
   if (member.state === "UnrevokedPartitions")
     return api === "SyncGroup" ? NONE : REBALANCE_IN_PROGRESS;
-  if (member.epoch < consumer.assignmentEpoch) return REBALANCE_IN_PROGRESS;
+  const due = config["feature.assignmentEpochs"] ? consumer.assignmentEpoch : consumer.epoch;
+  if (member.epoch < due) return REBALANCE_IN_PROGRESS;
   if (api === "SyncGroup" || member.state === "Stable") return NONE;
   return awaitedBy(consumer, member).length > 0 ? NONE : REBALANCE_IN_PROGRESS;
 }

@@ -140,7 +140,7 @@ function reloaded({ isDowngrade = true, partition = 1, broker = 2, topic = "orde
 }
 /** The epoch of a consumer group rises, and one member remains. */
 function leftAlone(
-  { isClassic = true, hasLeft = true, hasTarget = false },
+  { isClassic = true, hasLeft = true, hasTarget = false, rejoinAwaitsTarget = true },
   stalled = "g",
 ): string | null {
   const member = {
@@ -156,7 +156,12 @@ function leftAlone(
     encodeRecord(hasTarget ? "g" : "other", { kind: "targetEpoch", name: "", value: target }),
   ].map((entry) => ({ ...entry, timestamp: 0, headers: [] }));
   const batch = stampBatch(newBatch({ records }), 0, 0);
-  const stream = emit(cluster(), "LogAppended", { ...OFFSETS, broker: 1, asLeader: true, batch });
+  const stream = emit(cluster({ rejoinAwaitsTarget }), "LogAppended", {
+    ...OFFSETS,
+    broker: 1,
+    asLeader: true,
+    batch,
+  });
   return waiverOf(stream.wait(), "Convergence", {
     excusedAs: UNFORMED_GROUP,
     observed: `group ${stalled} is rebalancing`,
@@ -750,6 +755,7 @@ faults: [{ clog: b1, peers: c1, at: 1s, for: 3s }]`),
     "the input is not below that offset": (premise) => overwritten({ repeated: premise ? 1 : 0 }),
   },
   "classic-members-not-told": {
+    "the release has the bug": (rejoinAwaitsTarget) => leftAlone({ rejoinAwaitsTarget }),
     "a member has left": (hasLeft) => leftAlone({ hasLeft }),
     "the others are classic": (isClassic) => leftAlone({ isClassic }),
     "the stall is in that group": (premise) => leftAlone({}, premise ? "g" : "other"),

@@ -72,6 +72,9 @@ export const GROUPS = {
   /** True if a member that is still in the group can start over with epoch 0 [CGP-11]. */
   rejoinsWithEpochZero: (): boolean => false,
 
+  /** A classic member with a lower epoch than this is asked to rejoin [CGP-61]. */
+  epochToRejoin: (group: { epoch: number; assignmentEpoch: number }): number => group.epoch,
+
   /** True if a member has nothing left to revoke or receive [CGP-13]. */
   isReconciled,
 

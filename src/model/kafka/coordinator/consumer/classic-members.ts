@@ -66,8 +66,8 @@ function current(group: ConsumerGroup, request: HeartbeatRequest): ConsumerMembe
   return member.epoch === request.generationId ? member : ErrorCode.ILLEGAL_GENERATION;
 }
 
-function mustRejoin(group: ConsumerGroup, member: ConsumerMember): boolean {
-  if (member.epoch < group.assignmentEpoch || member.state === "UnrevokedPartitions") return true;
+function mustRejoin(group: ConsumerGroup, member: ConsumerMember, epoch: number): boolean {
+  if (member.epoch < epoch || member.state === "UnrevokedPartitions") return true;
   const target = group.targets.get(member.memberId) ?? [];
   const waits = target.some((key) => !member.assigned.has(key) && isTaken(group, key));
   return member.state === "UnreleasedPartitions" && !waits;
@@ -183,7 +183,10 @@ export class ClassicMembers {
     if (isOther || (protocolName ?? chosen) !== chosen) {
       return failedSync(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
     }
-    if (member.epoch < change.group.assignmentEpoch && member.state !== "UnrevokedPartitions") {
+    if (
+      member.epoch < this.#parts.decisions.epochToRejoin(change.group) &&
+      member.state !== "UnrevokedPartitions"
+    ) {
       this.#awaitJoin(groupId, member);
       return failedSync(ErrorCode.REBALANCE_IN_PROGRESS);
     }
@@ -207,7 +210,7 @@ export class ClassicMembers {
     const member = current(group, request);
     if (typeof member === "number") return { errorCode: member };
     this.#groups.renewSession(groupId, member.memberId, member.metadata.classic?.sessionTimeoutMs);
-    const rejoins = mustRejoin(group, member);
+    const rejoins = mustRejoin(group, member, this.#parts.decisions.epochToRejoin(group));
     if (rejoins) this.#awaitJoin(groupId, member);
     const own = rejoins ? ErrorCode.REBALANCE_IN_PROGRESS : ErrorCode.NONE;
     const done = (errorCode: number) => respond({ errorCode: errorCode || own });
