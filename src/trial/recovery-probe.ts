@@ -15,7 +15,7 @@ import { javaHash, OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../model/protocol/i
 import { streamNames, transferNames } from "../scenario/facts.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import { TIMEOUTS } from "../scenario/timeouts.ts";
-import { type Micros, type ProcessContext, SECOND, type World } from "../sim/index.ts";
+import { MILLISECOND, type Micros, type ProcessContext, SECOND, type World } from "../sim/index.ts";
 import { newcomer, type PendingWrite } from "../workloads/final-writes.ts";
 import type { BusyMembers } from "../workloads/streams/application.ts";
 import type { ClientParts } from "./clients.ts";
@@ -161,7 +161,7 @@ function awaitReaders(
       wishes.set(nameOf(group, place), words.add(wish));
     }
   }
-  const reached = (o: RecordsPolled | ConsumerReset, offset: number) => {
+  const reached = (o: TopicPartition & { readonly consumer: string }, offset: number) => {
     const group = recorder.clients.find(({ name }) => name === o.consumer)?.group;
     if (group === undefined) return;
     const name = nameOf(group, o);
@@ -173,7 +173,14 @@ function awaitReaders(
   const { observers } = cluster.world;
   observers.on<RecordsPolled>("RecordsPolled", (o) => reached(o, o.lastOffset));
   observers.on<ConsumerReset>("ConsumerReset", (o) => reached(o, o.to - 1));
+  // A reset by duration passes over a record that has become too old between two lookups [CL4-5].
+  const acknowledged = new Map<string, { offset: number; at: Micros }>();
+  observers.onStep("ResetFoundNothing", (o, _node, at) => {
+    const record = acknowledged.get(nameOf("", o));
+    if (record !== undefined && at - record.at > o.ageMs * MILLISECOND) reached(o, record.offset);
+  });
   return (place, offset) => {
+    acknowledged.set(nameOf("", place), { offset, at: cluster.world.now });
     for (const { group = "" } of groups) {
       written.set(nameOf(group, place), offset);
       look(nameOf(group, place));
