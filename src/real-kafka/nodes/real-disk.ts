@@ -20,6 +20,7 @@ import {
   type ProcessContext,
   type RandomStream,
 } from "../../sim/index.ts";
+import { logFolderOf } from "./log-folders.ts";
 
 const HEALTHY = "-";
 
@@ -91,7 +92,9 @@ export class RealDisk extends Disk implements DiskOfJvm {
   changedState(): { readonly writes: number; readonly state: string } | null {
     const writes = this.tripwire?.step === "write" ? this.tripwire.left : 0;
     const health = this.failing ? "e" : this.full ? "f" : HEALTHY;
-    const state = health + this.failingPrefixes.map((path) => join(this.#folder, path)).join("\n");
+    const state =
+      health +
+      this.failingPrefixes.map((path) => `${join(this.#folder, logFolderOf(path))}/`).join("\n");
     const now = `${writes} ${state}`;
     if (now === this.#reported) return null;
     this.#reported = now;
