@@ -69,6 +69,8 @@ it.each([
 });
 
 it.each([
+  // The heartbeat has unfenced it again, and both records are appended in one turn.
+  [0, 0],
   [5_000, 1],
   [9_000, 0],
 ])("a broker is fenced %i ms after its heartbeat", (ms, expected) => {
@@ -77,6 +79,7 @@ it.each([
   const request = { type: "BrokerHeartbeat.request", bytes: new Uint8Array(40) };
   rules.served(request);
   rules.served({ ...request, type: "BrokerHeartbeat.response" }, request);
+  if (ms > 0) after(0, LEADS);
   log.push({ records: [{ type: "BrokerRegistrationChange", brokerId: 0, fenced: true }] });
   expect(after(ms, LEADS)).toBe(expected);
 });

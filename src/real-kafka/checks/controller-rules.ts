@@ -17,6 +17,8 @@ export class ControllerRules implements NodeRules {
   /** By broker: when its last request arrived, and its last heartbeat that has left it unfenced. */
   readonly #heard = new Map<number, Micros>();
   readonly #accepted = new Map<number, Micros>();
+  /** Those of this turn. They may answer a fencing that was decided earlier and is appended only now. */
+  readonly #justAccepted = new Map<number, Micros>();
   /** The brokers that have asked to be fenced or to shut down, with the time of the last such request. */
   readonly #leaving = new Map<number, Micros>();
   #activeEpoch = -1;
@@ -36,6 +38,7 @@ export class ControllerRules implements NodeRules {
     if (epoch === this.#activeEpoch) return;
     this.#activeEpoch = epoch;
     this.#accepted.clear();
+    this.#justAccepted.clear();
     this.#examined = this.#parts.shadow.view.quorum.voter(this.#parts.id).log.length;
   }
 
@@ -53,7 +56,7 @@ export class ControllerRules implements NodeRules {
       this.#heard.set(senderOf(message), now);
       if (wantsToLeave(message.bytes)) this.#leaving.set(senderOf(message), now);
     } else if (request?.type === "BrokerHeartbeat.request" && isHeartbeatAccepted(message.bytes)) {
-      this.#accepted.set(senderOf(request), this.#arrivals.get(request) ?? 0);
+      this.#justAccepted.set(senderOf(request), this.#arrivals.get(request) ?? 0);
     }
   }
 
@@ -66,6 +69,8 @@ export class ControllerRules implements NodeRules {
           this.#fenced(record.brokerId);
       }
     }
+    for (const [broker, at] of this.#justAccepted) this.#accepted.set(broker, at);
+    this.#justAccepted.clear();
   }
 
   #fenced(broker: number): void {
