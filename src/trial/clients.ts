@@ -177,7 +177,8 @@ export function addOperator(
       control,
       running,
       deleted: new Set(),
-      isLive: (topic) => view.topics.has(topic) && !view.deletions.has(topic),
+      livePartitions: (topic) =>
+        view.deletions.has(topic) ? 0 : (view.topics.get(topic)?.length ?? 0),
       begun: new Set(),
       clock: { from: null },
       reconfigure: (broker, settings) => cluster.reconfigure(broker, settings),

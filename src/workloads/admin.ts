@@ -92,8 +92,8 @@ export interface AdminWorkloadOptions extends ProbedCluster {
   readonly running: Set<string>;
   /** Topics that the operator deleted and has not created again. */
   readonly deleted: Set<string>;
-  /** True if the topic exists and is not marked for deletion. */
-  readonly isLive: (topic: string) => boolean;
+  /** A topic's partition count, or 0 if it does not exist or is marked for deletion. */
+  readonly livePartitions: (topic: string) => number;
   /** Operations already started by any incarnation of the operator. */
   readonly begun: Set<AdminOperation>;
   /** When the operator first started, or null if it has not. */
@@ -174,7 +174,7 @@ function* persist(
       report(failure.code);
       if (operation.kind === "create-topic" && hasCreated(operation.topic, failure, options)) {
         options.deleted.delete(operation.topic);
-        options.resized(operation.topic, operation.partitions);
+        options.resized(operation.topic, options.livePartitions(operation.topic));
         return failure.code;
       }
       const again = isWorthAnotherTry(operation, failure, options);
@@ -184,13 +184,13 @@ function* persist(
   }
 }
 
-/** True if TOPIC_ALREADY_EXISTS was caused by this same request being executed twice [K-5]. */
+/** True if the topic is new: this request was executed twice [K-5], or a client has had it created. */
 function hasCreated(
   topic: string,
   { code }: KafkaClientError,
-  { deleted, isLive, running }: AdminWorkloadOptions,
+  { deleted, livePartitions, running }: AdminWorkloadOptions,
 ): boolean {
-  if (code !== "TOPIC_ALREADY_EXISTS" || !isLive(topic)) return false;
+  if (code !== "TOPIC_ALREADY_EXISTS" || livePartitions(topic) === 0) return false;
   return deleted.has(topic) && !running.has(`delete ${topic}`);
 }
 
