@@ -96,7 +96,8 @@ export class Deadlines<Key> {
     open.delete(key);
     this.#check.evaluated++;
     if (!this.#isOverdue(node, duty, at)) return;
-    const observed = `${duty.omission()} since ${time(duty.since)}; it had ${time(duty.within)}`;
+    const limit = duty.within === 0 ? "that was due at once" : `it had ${time(duty.within)}`;
+    const observed = `${duty.omission()} since ${time(duty.since)}; ${limit}`;
     this.#check.fail(at, observed, duty.subject);
   }
 
