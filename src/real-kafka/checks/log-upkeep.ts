@@ -91,7 +91,9 @@ export class LogUpkeep implements NodeRules {
       segmentsIn(this.#folderOf(name)).length <= 1;
     if (state.logEndOffset < before.logEndOffset || hasRestarted) replica.surveys = null;
     if (hasRestarted) replica.restartedAt = state.logEndOffset;
-    if (state.activeSegment < before.activeSegment) replica.isTruncated = true;
+    // A move to another directory can also lower the active segment's base offset.
+    if (state.activeSegment < before.activeSegment && state.logEndOffset < before.logEndOffset)
+      replica.isTruncated = true;
     else if (replica.isTruncated && state.logEndOffset > before.logEndOffset) {
       replica.isTruncated = false;
       this.#truncated(name, state);

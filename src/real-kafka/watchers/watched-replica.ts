@@ -112,6 +112,8 @@ export class WatchedReplica {
 
   /** Called when the cleaner has finished a pass. */
   cleaned(): void {
+    // The log keeps its end, even if its last batches have become unreadable.
+    if (this.loaded) this.file.truncatedTo(this.file.endOffset);
     this.isChanged = true;
     this.read();
     const removed = this.loaded ? this.file.cleaned() : [];
