@@ -33,7 +33,7 @@ export function watchDowngradedGroups(
   observers.on("AssignmentChanged", ({ group, generation, change, partitions }) => {
     if (change !== "assigned") return;
     const downgrade = downgrades.get(group);
-    if (downgrade?.generation === generation) downgrade.isStable = true;
+    if (downgrade !== undefined && downgrade.generation === generation) downgrade.isStable = true;
     const topics = assigned.get(group) ?? new Map<string, Set<number>>();
     assigned.set(group, topics);
     for (const { topic, partition } of partitions) {

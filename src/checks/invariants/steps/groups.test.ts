@@ -76,6 +76,7 @@ it.each([
   const own = { consumer: "c1", group: "g", partitions: [name] };
   stream.observers.emit({ kind: "AssignmentChanged", change: "assigned", ...own }, 11, 1);
   stream.observers.emitStep({ kind: "AssignedCallbackStep", hasReturned, ...own }, 11, 1);
+  stream.observers.emitStep({ kind: "MemberHeartbeatTried", ...own }, 11, 1);
   stream.observers.emit({ kind: "TopicDeleted", broker: 1, topic }, 0, 2);
   for (const partitions of [[{ key: "id/0", name }], []]) {
     const members = [{ memberId: "m", clientId: "c1", epoch: 2, partitions }];
