@@ -29,7 +29,7 @@ export function formatFailedSends(counts: Pick<Outcome, "refused" | "indetermina
 /** Describes the records that the load generator left out. Kafka's producer never saw them. */
 export function formatUnsent({ unsent = 0 }: Pick<Outcome, "unsent">): string {
   if (unsent === 0) return "";
-  return `${plural(unsent, "record")} not generated, because maxOpen sends were already waiting`;
+  return `${plural(unsent, "record")} not generated: maxOpen sends were already waiting`;
 }
 
 const DAMAGE = {
