@@ -5,6 +5,7 @@ import { afterAll, afterEach, beforeEach, describe, expect, it } from "vitest";
 import { writeBatches } from "../../protocol/record-batch.ts";
 import { newBatch, stampBatch } from "../../protocol/records.ts";
 import { LogFile } from "./log-file.ts";
+import { readFetched } from "./stored-batches.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "trial-log-"));
 const first = join(folder, "00000000000000000000.log");
@@ -44,6 +45,17 @@ describe("a log in real files", () => {
     truncateSync(first, length + 10);
     expect(log.read()).toMatchObject({ cutFrom: 3, cutTo: 2, appended: [] });
     expect(log.prefixHash).toBe(prefixHash);
+  });
+
+  it.each([
+    [true, undefined],
+    [false, 0],
+  ])("takes a rewritten batch for a corrupt one only after bit rot (%s)", (mayBeCorrupt, cutTo) => {
+    appendFileSync(first, batch(2, "c"));
+    log.read();
+    log.mayBeCorrupt = mayBeCorrupt;
+    writeFileSync(first, Buffer.concat([batch(0, "a", "x"), batch(2, "c")]));
+    expect(log.readAll()?.cutTo).toBe(cutTo);
   });
 
   describe("after a truncation inside a batch", () => {
@@ -170,4 +182,11 @@ describe("a log of several segments", () => {
     expect(last?.batch.cleaned?.removedBefore).toMatchObject([{ baseOffset: 1 }]);
     expect(copy.prefixHash).toBe(log.prefixHash);
   });
+});
+
+it("a consumer reads up to a corrupt batch, and then gets CORRUPT_MESSAGE", () => {
+  const corrupt = batch(1, "b").fill(0xff, -4);
+  const before = readFetched(Buffer.concat([batch(0, "a"), corrupt, batch(2, "c")]));
+  expect(before).toEqual({ records: [expect.objectContaining({ baseOffset: 0 })] });
+  expect(readFetched(corrupt)).toEqual({ records: [], errorCode: 2 });
 });

@@ -63,6 +63,8 @@ export class LogFile {
   #hasRolled = false;
   #isStale = true;
   #activePath = "";
+  /** True once a fault has flipped bits on its disk. */
+  mayBeCorrupt = false;
   /** Called when the first segment has a new base offset, before its batches are read. */
   onNewStart: (offset: number) => void = () => {};
   /** Called when the folder has gone. Returns the one to which the log has moved, or null. */
@@ -167,12 +169,15 @@ export class LogFile {
     if (bases[0] !== this.#firstBase) this.onNewStart(bases[0] as number);
     const before = this.#endOffset;
     this.#damaged.clear();
-    const found = bases.flatMap((base) => this.#open(base));
+    const known = new Map(this.#known.map((one) => [one.batch.baseOffset, one]));
+    const found = this.#withoutCorrupt(
+      bases.flatMap((base) => this.#open(base)),
+      known,
+    );
     this.#firstBase = bases[0] as number;
     const storedEnd = Math.max(bases.at(-1) as number, ...found.slice(-1).map(endOf));
     if (storedEnd >= this.#truncationOffset) this.#truncationOffset = 0;
     const end = Math.max(storedEnd, this.#truncationOffset);
-    const known = new Map(this.#known.map((one) => [one.batch.baseOffset, one]));
     const other = found.find((batch) => !isSame(known.get(batch.baseOffset)?.batch, batch));
     // A follower that has fallen behind the leader's log start offset restarts its log there.
     const hasRestarted = this.#firstBase > before;
@@ -185,6 +190,18 @@ export class LogFile {
     const appended = fresh.map((batch) => this.#append(batch));
     if (cutTo === before && appended.length === 0) return null;
     return { isGone: false, cutFrom: cutTo === before ? null : before, cutTo, appended };
+  }
+
+  /** The cleaner does not verify a batch that it rewrites, so a corrupt one can get a valid checksum. */
+  #withoutCorrupt(stored: RecordBatch[], known: ReadonlyMap<number, Known>): RecordBatch[] {
+    if (!this.mayBeCorrupt) return stored;
+    return stored.filter((batch) => {
+      const original = known.get(batch.baseOffset)?.batch;
+      const isCorrupt =
+        original?.partitionLeaderEpoch === batch.partitionLeaderEpoch && !isSame(original, batch);
+      if (isCorrupt) this.#damaged.add(batch.baseOffset);
+      return !isCorrupt;
+    });
   }
 
   /**

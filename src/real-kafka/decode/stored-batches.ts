@@ -3,6 +3,7 @@
  * validates, these may have gaps left by compaction, and the last one may be incomplete.
  */
 import { decompress } from "../../apps/compression.ts";
+import { ErrorCode } from "../../protocol/errors.ts";
 import { Reader } from "../../protocol/reader.ts";
 import {
   isIntact,
@@ -37,6 +38,17 @@ export function readStoredBatches(bytes: Uint8Array, { skipsDamaged = false } = 
   const all = splitBatches(bytes);
   const batches = (skipsDamaged ? all.filter(isIntact) : all).map(readStoredBatch);
   return { batches, length: all.reduce((sum, { length }) => sum + length, 0) };
+}
+
+/** A consumer verifies checksums. It gets the batches before a corrupt one, and then an error [LOG-16]. */
+export function readFetched(bytes: Uint8Array): {
+  records: readonly RecordBatch[];
+  errorCode?: number;
+} {
+  const all = splitBatches(bytes);
+  const corrupt = all.findIndex((one) => !isIntact(one));
+  const records = (corrupt < 0 ? all : all.slice(0, corrupt)).map(readStoredBatch);
+  return corrupt === 0 ? { records, errorCode: ErrorCode.CORRUPT_MESSAGE } : { records };
 }
 
 /** False if the cleaner has rewritten the batch. */

@@ -15,7 +15,7 @@ import type { AbortedRange } from "../../protocol/messages/data.ts";
 import { writeBatches } from "../../protocol/record-batch.ts";
 import { NO_UUID } from "../../protocol/schema.ts";
 import { raisesEpochs, VERSION_2_SINCE } from "../../protocol/transaction-version.ts";
-import { readStoredBatches } from "../decode/stored-batches.ts";
+import { readFetched } from "../decode/stored-batches.ts";
 import { controllerEndpoint } from "../nodes/broker-settings.ts";
 
 /** The newest versions that use topic names instead of ids. Transaction version 2 replaces three of them. */
@@ -132,7 +132,7 @@ const RESPONSES: { readonly [A in ApiName]?: (response: Read, request: Read) => 
           abortedTransactions: abortedTransactions?.toSorted(byFirstOffset) ?? null,
           divergingEpoch: known(divergingEpoch),
           currentLeader: known(currentLeader),
-          records: readStoredBatches(records ?? new Uint8Array(0)).batches,
+          ...readFetched(records ?? new Uint8Array(0)),
         }),
       ),
     })),

@@ -14,6 +14,7 @@ import type { RequestFrame } from "../../model/protocol/frame.ts";
 import { TRANSACTIONS_TOPIC } from "../../model/protocol/internal-topics.ts";
 import type { ClusterView } from "../../observe/state/cluster-view.ts";
 import type { Registration } from "../../observe/state/registrations.ts";
+import { brokerName } from "../../observe/state/roles.ts";
 import type { ApiName, RequestBody, ResponseBody } from "../../protocol/apis.ts";
 import type { FetchResponse, ProduceResponse } from "../../protocol/messages/data.ts";
 import { MILLISECOND, type Micros, type SimNode, type World } from "../../sim/index.ts";
@@ -82,6 +83,11 @@ export class BrokerWatcher {
     world.observers.on("NodePoweredOff", ({ losses }, node) => {
       const replicas = this.#brokers.find((broker) => broker.node === node)?.replicas;
       for (const replica of replicas?.values() ?? []) replica.poweredOff(losses);
+    });
+    world.observers.on("FaultStarted", ({ fault, targets }) => {
+      if (fault.kind !== "bit-rot") return;
+      for (const { replicas } of this.#brokers.filter(({ id }) => targets.includes(brokerName(id))))
+        for (const { file } of replicas.values()) file.mayBeCorrupt = true;
     });
   }
 
