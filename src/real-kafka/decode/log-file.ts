@@ -233,7 +233,8 @@ export class LogFile {
   findHoles(from = 0): { from: number; to: number }[] {
     const had = new Set(this.#known.filter(({ kept }) => kept !== null));
     this.readAll();
-    const first = Math.min(from, ...this.#damaged);
+    // A batch that has rotted is still on the disk.
+    const first = this.mayBeCorrupt ? from : Math.min(from, ...this.#damaged);
     const exposed = this.#stored.filter(({ batch }) => batch.baseOffset >= first);
     const lost = new Set(exposed.filter((one) => one.kept === null && had.has(one)));
     this.#known = this.#known.filter((one) => !lost.has(one));
