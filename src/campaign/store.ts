@@ -106,6 +106,18 @@ export class Store {
     });
   }
 
+  /** Replaces a file in one step, or removes it if `text` is null. Returns false on a write error. */
+  replace(path: string, text: string | null): boolean {
+    const file = resolve(this.#cwd, path);
+    const isDone = this.#trying(() => {
+      mkdirSync(dirname(file), { recursive: true });
+      if (text === null) rmSync(file, { force: true });
+      else writeAtomically(file, text);
+      return true;
+    });
+    return isDone ?? false;
+  }
+
   /** Writes an auxiliary file. Returns false on a write error. */
   write(path: string, text: string): boolean {
     return this.#trying(() => writeFileSync(path, text) ?? true) ?? false;

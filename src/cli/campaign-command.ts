@@ -33,7 +33,7 @@ import { jsonLine } from "./json.ts";
 import { readCount, readWorkers } from "./options.ts";
 import { type Output, outputOf, warnAboutStore } from "./output.ts";
 import { Progress } from "./progress.ts";
-import { closeRunner, PATIENCE_MS, quit } from "./quit.ts";
+import { closeRunner, stopOrQuit } from "./quit.ts";
 import {
   changeOverrides,
   forRealCode,
@@ -62,8 +62,6 @@ export interface CampaignCommandOptions extends PlanOptions, RealOptions {
 
 /** How often the report is refreshed while the campaign runs. */
 const PAGE_MS = 15_000;
-/** Two interrupts within this time count as one. */
-const ECHO_MS = 400;
 
 /** A campaign's plan, and everything that accumulates its results. */
 interface Session {
@@ -323,28 +321,13 @@ export async function conduct(
   /** Resolves when the background jobs no longer need the workers. */
   settled: () => Promise<void> = async () => {},
 ): Promise<void> {
-  let interruptedAt: number | null = null;
-  let patience: NodeJS.Timeout | undefined;
-  const release = io.onInterrupt(() => {
-    if (interruptedAt !== null) {
-      // npm forwards a Ctrl-C that the terminal has already delivered, so ignore that echo.
-      if (io.now() - interruptedAt > ECHO_MS) quit();
-      return;
-    }
-    interruptedAt = io.now();
-    io.err("\ninterrupted: waiting for running trials (press Ctrl-C again to quit now)\n");
-    campaign.interrupt();
-    patience = setTimeout(() => {
-      io.err("stopped without waiting any longer. The finished trials are in the journal.\n");
-      quit();
-    }, PATIENCE_MS);
-  });
+  const kept = "The finished trials are in the journal.";
+  const release = stopOrQuit(io, () => campaign.interrupt(), kept);
   try {
     await progress.start();
     summary.end = await campaign.run();
     if (summary.end.reason !== "interrupted") await settled();
   } finally {
-    clearTimeout(patience);
     release();
     progress.stop();
     await closeRunner(runner);

@@ -3,8 +3,8 @@
 import { createRunner } from "../campaign/runners.ts";
 import { grouped } from "../ui/report/terminal/text.ts";
 import type { SearchOptions } from "../validate/claims/search.ts";
-import { ExitCode } from "./exit-code.ts";
 import type { Io } from "./io.ts";
+import { stopOrQuit } from "./quit.ts";
 
 const PROGRESS_MS = 10_000;
 
@@ -20,10 +20,8 @@ export async function conducted<Result>(
   let trials = 0;
   const from = io.now();
   let reported = from;
-  const release = io.onInterrupt(() => {
-    if (interrupted) process.exit(ExitCode.INTERRUPTED);
+  const release = stopOrQuit(io, () => {
     interrupted = true;
-    io.err("\ninterrupted: waiting for running trials (press Ctrl-C again to quit now)\n");
   });
   const onTrial = () => {
     trials++;

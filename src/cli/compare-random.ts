@@ -13,6 +13,7 @@ import { type Subject, spell } from "../validate/differential/subject.ts";
 import { SUBJECTS } from "../validate/differential/subjects.ts";
 import { ExitCode } from "./exit-code.ts";
 import type { Io } from "./io.ts";
+import { stopOrQuit } from "./quit.ts";
 
 export interface RandomOptions {
   readonly random?: string | true;
@@ -43,7 +44,7 @@ export async function compareRandomly(options: RandomOptions, io: Io): Promise<E
   const comparisons: Comparison[] = [];
   let close = async () => {};
   let isInterrupted = false;
-  const off = io.onInterrupt(() => {
+  const off = stopOrQuit(io, () => {
     isInterrupted = true;
     void close();
   });

@@ -14,8 +14,11 @@ export interface Io {
   /** In a GitHub workflow, the folder that annotation paths are relative to. */
   readonly github?: string;
   readonly cwd: string;
-  /** Calls back at each signal, by default Ctrl-C and SIGTERM, until the returned function is called. */
-  readonly onInterrupt: (listener: () => void, signals?: readonly NodeJS.Signals[]) => () => void;
+  /**
+   * Calls back at each Ctrl-C and SIGTERM, until the returned function is called. A listener cannot run
+   * during a trial in this thread, so do not listen while a long one runs.
+   */
+  readonly onInterrupt: (listener: () => void) => () => void;
   /** Monotonic milliseconds. */
   readonly now: () => number;
 }
@@ -34,7 +37,8 @@ export function processIo(): Io {
     ...(isGitHub ? { github: env["GITHUB_WORKSPACE"] ?? "." } : {}),
     cwd: process.cwd(),
     // Containers and services are stopped with SIGTERM.
-    onInterrupt: (listener, signals = ["SIGINT", "SIGTERM"]) => {
+    onInterrupt: (listener) => {
+      const signals = ["SIGINT", "SIGTERM"];
       for (const signal of signals) process.on(signal, listener);
       return () => {
         for (const signal of signals) process.off(signal, listener);

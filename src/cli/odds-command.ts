@@ -30,7 +30,7 @@ import {
 } from "./named-trial.ts";
 import { readBudget, readWorkers } from "./options.ts";
 import { printerOf } from "./output.ts";
-import { closeRunner } from "./quit.ts";
+import { closeRunner, stopOrQuit } from "./quit.ts";
 import { forRealCode, type RealOptions, realOverrides } from "./real-option.ts";
 import { readSettingsOptions } from "./settings-option.ts";
 
@@ -134,7 +134,7 @@ async function measure(
     onTrial,
     now,
   });
-  const release = io.onInterrupt(() => campaign.interrupt());
+  const release = stopOrQuit(io, () => campaign.interrupt());
   try {
     const { wallMs, reason } = await campaign.run();
     return { rate: rateOf(shown, seeds), wallMs, reason };

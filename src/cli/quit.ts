@@ -6,10 +6,13 @@
 import { readdirSync, readFileSync } from "node:fs";
 import type { BatchRunner } from "../campaign/task.ts";
 import { ExitCode } from "./exit-code.ts";
+import type { Io } from "./io.ts";
 
 /** How long an interrupted command waits for its trials. Docker allows ten seconds after SIGTERM. */
 export const PATIENCE_MS = 8_000;
 const CLOSE_MS = 1_000;
+/** Two interrupts within this time count as one. */
+const ECHO_MS = 400;
 
 /** The number of runners that were asked to close and have not. */
 let closing = 0;
@@ -17,6 +20,37 @@ let closing = 0;
 export function quit(): never {
   killChildren();
   process.exit(ExitCode.INTERRUPTED);
+}
+
+/**
+ * Calls `stop` at Ctrl-C or SIGTERM. Quits at the next one, or if the returned function has not been
+ * called within `PATIENCE_MS`. `kept` then tells the user what has been saved.
+ */
+export function stopOrQuit(
+  io: Pick<Io, "onInterrupt" | "err" | "now">,
+  stop: () => void,
+  kept: string = "",
+): () => void {
+  let interruptedAt: number | null = null;
+  let patience: NodeJS.Timeout | undefined;
+  const release = io.onInterrupt(() => {
+    if (interruptedAt !== null) {
+      // npm forwards a Ctrl-C that the terminal has already delivered, so ignore that echo.
+      if (io.now() - interruptedAt > ECHO_MS) quit();
+      return;
+    }
+    interruptedAt = io.now();
+    io.err("\ninterrupted: waiting for running trials (press Ctrl-C again to quit now)\n");
+    stop();
+    patience = setTimeout(() => {
+      io.err(`stopped without waiting any longer.${kept && ` ${kept}`}\n`);
+      quit();
+    }, PATIENCE_MS);
+  });
+  return () => {
+    clearTimeout(patience);
+    release();
+  };
 }
 
 /** Closes the runner, but leaves a blocked worker to `releaseWorkers`. */

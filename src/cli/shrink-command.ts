@@ -2,7 +2,7 @@
 
 import { dirname, join, relative, resolve } from "node:path";
 import { readCallFile } from "../api/fast-check/call-file.ts";
-import { Store } from "../campaign/store.ts";
+import { folderName, Store } from "../campaign/store.ts";
 import { TOOL } from "../campaign/version.ts";
 import { CATALOGUE } from "../checks/catalogue.ts";
 import { isUnder, WAIVERS, waiversOf } from "../checks/waivers/table.ts";
@@ -60,6 +60,8 @@ export interface ShrinkCommandOptions extends RealOptions {
 /** The search yields to the event loop this often, so that Ctrl-C works. */
 const TURN_MS = 50;
 const PLAIN_LINE_MS = 2_000;
+/** An interrupted search runs several more trials for its report, if each takes less than this. */
+const QUICK_TRIAL_MS = 1_000;
 
 type Input = Omit<ShrinkRequest, "target" | "budget">;
 
@@ -82,6 +84,7 @@ export async function shrinkCommandLine(
       : `This shrinks the finding of ${target.check} instead, so the result may not refute the property.`;
     say([field("Property", `${formatPropertyFailure(found.property)} ${plan}`), ""]);
   }
+  const began = io.now();
   let shrinker: Shrinker;
   try {
     shrinker = new Shrinker({
@@ -94,10 +97,11 @@ export async function shrinkCommandLine(
     if (!(error instanceof NotReproduced)) throw error;
     return nothing(`${argument}: ${error.message} any more: nothing to shrink`, options, io);
   }
-  // A listener cannot run while this thread waits for a JVM, so SIGTERM keeps its default effect.
-  const signals = kafka === null ? undefined : (["SIGINT"] as const);
+  const isModelOnly = kafka === null && input.scenario.scenario.apps.length === 0;
+  const isQuick = isModelOnly && io.now() - began < QUICK_TRIAL_MS;
+  const draft = isQuick ? null : draftOf(shrinker, input, kafka, io);
   const limitMs = budgetMs ?? searchBudgetMs(kafka);
-  const { interrupted, wallMs } = await search(shrinker, limitMs, io, signals);
+  const { interrupted, wallMs } = await search(shrinker, limitMs, io, draft);
   const result = shrinker.result();
   const property = isCounterexample ? thrownByPredicate(formatFailedCheck(result.finding)) : null;
   const shrunk = writeFiles(
@@ -107,6 +111,7 @@ export async function shrinkCommandLine(
     argument,
     io,
   );
+  if (shrunk.scenarioFile !== null) draft?.remove();
   const colors = paint(io.color && options.json !== true);
   say(shrinkLines({ ...shrunk, result, original: input.scenario.scenario }, colors));
   if (options.json === true) {
@@ -223,28 +228,67 @@ function nothing(message: string, { json }: ShrinkCommandOptions, io: Io): ExitC
   return ExitCode.UNKNOWN;
 }
 
-/** Shrinks until no step helps, the budget runs out or the user presses Ctrl-C. */
+/** A scenario file with the best result so far, which remains if the command is ended. */
+interface Draft {
+  readonly update: () => void;
+  readonly remove: () => void;
+}
+
+function draftOf(
+  shrinker: Shrinker,
+  { seed, variant }: Input,
+  kafka: RealKafka | null,
+  io: Io,
+): Draft {
+  const store = new Store(io.cwd);
+  const path = join(
+    "store",
+    shrinker.smallest.scenario.name,
+    `from-${folderName(seed, variant)}.yaml`,
+  );
+  let saved = JSON.stringify(shrinker.smallest);
+  io.err(`each improvement is saved in ${path}\n`);
+  return {
+    update(): void {
+      const { smallest } = shrinker;
+      if (JSON.stringify(smallest) === saved) return;
+      saved = JSON.stringify(smallest);
+      const text = regressionText(smallest, commandFor(path, { ...smallest, variant }, kafka));
+      const hasWarned = store.problem !== null;
+      if (!store.replace(path, text) && !hasWarned) warnAboutStore(store, io);
+    },
+    remove: () => void store.replace(path, null),
+  };
+}
+
+/**
+ * Shrinks until no step helps, the budget runs out or the user presses Ctrl-C. A listener would have to
+ * wait for the current trial, so a search with a draft lets the signals end the process, and its JVMs with it.
+ */
 async function search(
   shrinker: Shrinker,
   budgetMs: number,
   io: Io,
-  signals?: readonly NodeJS.Signals[],
+  draft: Draft | null,
 ): Promise<{ readonly interrupted: boolean; readonly wallMs: number }> {
   let interrupted = false;
-  const forget = io.onInterrupt(() => {
+  const stop = (): void => {
     interrupted = true;
-  }, signals);
+  };
+  const forget = draft === null ? io.onInterrupt(stop) : null;
   const began = io.now();
   const show = progressLine(io);
   let more = true;
   while (more && !interrupted && io.now() - began < budgetMs) {
     const turn = io.now();
-    while (more && io.now() - turn < TURN_MS) more = shrinker.step();
+    do more = shrinker.step();
+    while (more && draft === null && io.now() - turn < TURN_MS);
+    draft?.update();
     show(formatProgress(shrinker.progress), !more);
     await new Promise<void>((resume) => setImmediate(resume));
   }
   show(formatProgress(shrinker.progress), true);
-  forget();
+  forget?.();
   return { interrupted, wallMs: io.now() - began };
 }
 
@@ -281,9 +325,7 @@ function writeFiles(
   const file = store.writeFailure(scenario.name, seed, variant, text);
   const path = file === null ? null : join(dirname(resolve(io.cwd, file)), "scenario.yaml");
   const named = path === null ? `${scenario.name}.yaml` : relative(io.cwd, path);
-  const cluster = Object.entries(kafka === null ? {} : clusterOptionsOf(scenario));
-  const overrides = [...cluster.map(([key, value]) => ({ key, value })), ...realOverrides(kafka)];
-  const command = runCommand({ scenario: named, seed, variant, overrides });
+  const command = commandFor(named, result, kafka);
   const regression = regressionText(result, command);
   const isKept = path !== null && store.write(path, regression);
   warnAboutStore(store, io);
@@ -294,4 +336,15 @@ function writeFiles(
   const story = storyLines({ trial, finding, clause: target.clause, because });
   const scenarioFile = isKept ? named : null;
   return { argument, file, scenarioFile, text: regression, command, story };
+}
+
+/** The command that runs a shrunk trial from its scenario file. */
+function commandFor(
+  path: string,
+  { scenario, seed, variant }: Pick<ShrinkResult, "scenario" | "seed" | "variant">,
+  kafka: RealKafka | null,
+): string {
+  const cluster = Object.entries(kafka === null ? {} : clusterOptionsOf(scenario));
+  const overrides = [...cluster.map(([key, value]) => ({ key, value })), ...realOverrides(kafka)];
+  return runCommand({ scenario: path, seed, variant, overrides });
 }

@@ -25,6 +25,7 @@ import type { Io } from "./io.ts";
 import { jsonLine } from "./json.ts";
 import { readBudget, readCount, readSearch, readVariant, readWorkers } from "./options.ts";
 import { printerOf } from "./output.ts";
+import { stopOrQuit } from "./quit.ts";
 
 export interface VariantsCommandOptions {
   readonly id: readonly string[];
@@ -61,10 +62,8 @@ export async function variantsCommandLine(
   ]);
   const runner = await createHuntRunner(workers);
   let stopped = false;
-  const release = io.onInterrupt(() => {
-    if (stopped) process.exit(ExitCode.INTERRUPTED);
+  const release = stopOrQuit(io, () => {
     stopped = true;
-    io.err("\ninterrupted: waiting for running hunts (press Ctrl-C again to quit now)\n");
   });
   let table: KillTable;
   try {

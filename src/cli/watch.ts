@@ -40,10 +40,6 @@ async function watched(
     changed = true;
     wake();
   };
-  const forget = io.onInterrupt(() => {
-    interrupted = true;
-    wake();
-  });
   for (const file of files) watchFile(file, { interval: LOOK_EVERY_MS }, onChange);
   try {
     while (!interrupted) {
@@ -53,14 +49,19 @@ async function watched(
         await once(run, io);
         io.err("\nwatching for changes; press Ctrl-C to stop\n");
       }
+      // During a trial, the signals keep their default effect.
+      const forget = io.onInterrupt(() => {
+        interrupted = true;
+        wake();
+      });
       await new Promise<void>((go) => {
         wake = go;
-        if (changed || interrupted) go();
+        if (changed) go();
       });
+      forget();
     }
   } finally {
     for (const file of files) unwatchFile(file, onChange);
-    forget();
   }
   return ExitCode.INTERRUPTED;
 }

@@ -210,6 +210,12 @@ export class Shrinker {
     };
   }
 
+  /** The smallest failing trial so far. Unlike `result`, this runs no trials. */
+  get smallest(): Pick<ShrinkResult, "scenario" | "seed"> {
+    const { case: current, outcome } = this.#best;
+    return { scenario: this.#described(current.scenario, outcome.finding), seed: current.seed };
+  }
+
   /** Runs one trial. Returns false when there is nothing left to try or the budget is exhausted. */
   step(): boolean {
     const candidate = this.#next;
