@@ -19,6 +19,8 @@ export interface Finding {
   readonly topic?: string;
   /** The affected partition. */
   readonly partition?: number;
+  /** The consumer group that did not become stable. */
+  readonly group?: string;
   /** The first affected offset. */
   readonly offset?: number;
   /** Leader epoch in which the record at `offset` was written. */

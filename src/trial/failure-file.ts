@@ -150,6 +150,7 @@ const findingShape = {
   observed: z.string(),
   topic: z.string().optional(),
   partition: z.int().optional(),
+  group: z.string().optional(),
   offset: z.int().optional(),
   brokers: z.array(z.int()).optional(),
   record: z.string().optional(),

@@ -158,17 +158,18 @@ class GroupLiveness {
   }
 
   /** Returns the first reason why a group is not stable, or null. */
-  pending(): (Pending & Pick<Finding, "excusedAs">) | null {
+  pending(): (Pending & Pick<Finding, "excusedAs" | "group">) | null {
     if (!this.#load.stopped) return null;
     for (const [group, { topics, members, read }] of this.#groups) {
       if (this.#rebalances(group)) {
-        return { reason: `group ${group} is rebalancing`, excusedAs: UNFORMED_GROUP };
+        return { reason: `group ${group} is rebalancing`, group, excusedAs: UNFORMED_GROUP };
       }
       const all = new Set([...read.values()].flatMap((own) => [...own]));
       for (const { topic, partition } of this.#liveness.partitions()) {
         if (!topics.has(topic) || all.has(`${topic}-${partition}`)) continue;
         return {
           reason: `no member of group ${group} reads ${topic}-${partition}`,
+          group,
           excusedAs: UNFORMED_GROUP,
           topic,
           partition,
@@ -176,7 +177,7 @@ class GroupLiveness {
       }
       const missing = this.#missing(group, members);
       if (missing !== undefined)
-        return { reason: `${missing} is running but is not a member of ${group}` };
+        return { reason: `${missing} is running but is not a member of ${group}`, group };
     }
     return this.#waitsForOffsets();
   }

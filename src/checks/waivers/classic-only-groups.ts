@@ -44,7 +44,7 @@ export function watchClassicOnlyGroups(observers: Observers, registry: WaiverReg
         because,
         checks: [UNFORMED_GROUP],
         isReached: (_: unknown, finding?: Finding) =>
-          isClassicOnly(group) && finding?.observed.includes(`group ${group} `) === true,
+          isClassicOnly(group) && finding?.group === group,
       };
       open.get(group)?.close(at);
       open.set(group, registry.open("classic-members-not-told", extent));

@@ -20,7 +20,7 @@ export function watchSessionlessMembers(observers: Observers, registry: WaiverRe
     if (!lacksSession) return;
     const because = `broker ${broker} added ${clientId} to ${group} but failed its join, so the member has no session that could expire`;
     const isReached = (_: unknown, finding?: Finding): boolean =>
-      finding?.check !== "Convergence" || finding.observed.split(/[\s,;]+/).includes(group);
+      finding?.check !== "Convergence" || finding.group === group;
     const waiver = registry.open("member-without-session", { at, because, isReached });
     open.set(memberId, { group, waiver });
   });

@@ -164,7 +164,7 @@ function leftAlone(
   });
   return waiverOf(stream.wait(), "Convergence", {
     excusedAs: UNFORMED_GROUP,
-    observed: `group ${stalled} is rebalancing`,
+    group: stalled,
   });
 }
 /** t1 processes offsets 0 and 1 in a transaction each. The second one writes `offsets`, and t2 takes over. */
@@ -822,14 +822,15 @@ faults: [{ clog: b1, peers: c1, at: 1s, for: 3s }]`),
       const stream = cluster();
       const step = { ...GROUP, ...MEMBER, kind: "ClassicJoinEnded", lacksSession };
       stream.observers.emitStep(step, 0, stream.at);
-      return waiverOf(stream, "Convergence", { observed: `group ${GROUP.group} is rebalancing` });
+      return waiverOf(stream, "Convergence", { group: GROUP.group });
     },
     "the stall is in its own group": (premise) => {
       const stream = cluster();
       const step = { ...GROUP, ...MEMBER, kind: "ClassicJoinEnded", lacksSession: true };
       stream.observers.emitStep(step, 0, stream.at);
-      const observed = `group ${premise ? GROUP.group : "other"} is rebalancing`;
-      return waiverOf(stream, "Convergence", { observed });
+      // A client or a topic may have the same name as the group.
+      const observed = `${GROUP.group} is not running`;
+      return waiverOf(stream, "Convergence", { observed, group: premise ? GROUP.group : "other" });
     },
   },
   "hint-of-deleted-topic": {
