@@ -1,0 +1,170 @@
+/** For each waiver about producers: the same situation with and without its premise. */
+
+import { resolveScenario } from "../../../scenario/scenario.ts";
+import { parseScenarioFile } from "../../../scenario/scenario-file.ts";
+import { runTrial } from "../../../trial/trial.ts";
+import type { ClusterFacts } from "../../invariants/facts.ts";
+import { KafkaShadow } from "../../invariants/kafka-shadow.ts";
+import { Stream } from "../../testing/stream.ts";
+import { Misconfigurations } from "../misconfigurations.ts";
+import { WaiverRegistry } from "../registry.ts";
+import type { CLIENT_WAIVERS } from "../rows/clients.ts";
+import { batchAt, cluster, producing, X } from "./client-situations.ts";
+import { emit, type PremiseCases, waiverOf } from "./premises.ts";
+
+const idempotent = (): Stream => producing({ acks: -1, idempotent: true });
+/** "x" is sent twice. The leader that has stored it restarts, and then answers with `errorCode`. */
+function renumbered(errorCode: number, retriedInEpoch: number): string | null {
+  const stream = idempotent().sent("p1", "x", 1, 0).write(1, "x", { sequence: 0 }).restart(1, 2);
+  emit(stream.answer(1, -1, -1, errorCode), "ProducerIdAssigned", {
+    producer: "p1",
+    producerId: 7,
+    producerEpoch: 1,
+  });
+  return waiverOf(stream.sent("p1", "x", 2, retriedInEpoch), "duplicate", X);
+}
+
+/** These waivers take their cause from a trial's history. */
+function waiverOfOrder(fields: string, config: string = "{}"): string | null {
+  const topics = `[{ name: orders, partitions: 2, replicationFactor: 1, replicas: [[1], [2]], config: ${config} }]`;
+  const text = `name: order\ndescription: A case.\ntimeouts: fast\nduration: 8s\ntopics: ${topics}${fields}`;
+  const scenario = resolveScenario(parseScenarioFile(text, "order"), "1");
+  return (
+    runTrial({ scenario, seed: "1" }).outside.find(({ check }) => check === "OrderPerKey")
+      ?.waiver ?? null
+  );
+}
+
+/** The response to a batch of two records is lost. Real Kafka 3.9.2 reorders them in both cases below. */
+const RETRIED_BATCH = `
+producers:
+  - config: { acks: 1, max.in.flight.requests.per.connection: 1, linger.ms: 100 }
+    sends: [{ at: 600ms, to: orders-0, key: a }, { at: 2s, to: orders-0, key: b }, { at: 2001ms, to: orders-0, key: b }]
+faults: [{ drop-messages: p1, type: Produce.response, at: 1900ms, for: 500ms }]
+cluster: { config: { log.segment.bytes: 200, log.cleaner.backoff.ms: 500 } }`;
+
+export const PRODUCER_PREMISES = {
+  misconfigured: {
+    "the record is larger than the limit": (premise) => {
+      const stream = cluster();
+      const because = "orders has max.message.bytes=200";
+      const limit = { topic: "orders", producers: ["p1"], rejects: { largerThan: 200 }, because };
+      const registry = new WaiverRegistry(new KafkaShadow(stream.observers), {} as ClusterFacts);
+      const watcher = new Misconfigurations(stream.observers, { writeLimits: [limit] }, registry);
+      const value = "x".repeat(premise ? 200 : 20);
+      emit(stream, "RecordFailed", { producer: "p1", key: null, value, code: "MESSAGE_TOO_LARGE" });
+      const [finding] = watcher.blockedWrites();
+      return finding === undefined ? null : (registry.find(finding)?.id ?? null);
+    },
+  },
+  "acks-0": {
+    "the leader had changed": (premise) => {
+      const stream = producing({ acks: 0 }).isr(premise ? 2 : 1, 1, [1, 2]);
+      return waiverOf(stream.acknowledged("p1", "x", -1, 0), "lost-write", X);
+    },
+    "a fault was on the way": (premise) => {
+      const stream = producing({ acks: 0 }).acknowledged("p1", "x", -1, 0);
+      return waiverOf(stream.fault("kill", premise ? "b1" : "zk1"), "lost-write", X);
+    },
+  },
+  "acks-1": {
+    "the new leader lacks the record": (premise) => {
+      const stream = producing().write(1, "x").acknowledged("p1", "x", 1, 1);
+      if (!premise) stream.fetch(2, 1);
+      return waiverOf(stream.isr(2, 1, [2, 3]).lead(2, 1), "lost-write", X);
+    },
+    "a fault keeps a former leader from learning of the election": (premise) => {
+      const stream = premise ? producing().fault("partition", "b1") : producing();
+      stream.isr(2, 1, [2, 3]).lead(2, 1).wait(120).write(1, "x").acknowledged("p1", "x", 1, 1);
+      return waiverOf(stream, "lost-write", X);
+    },
+    "the offset is that of a lost record": (premise) => {
+      const stream = producing()
+        .write(1, "x")
+        .acknowledged("p1", "x", 1, 1)
+        .isr(2, 1, [2, 3])
+        .lead(2, 1);
+      return waiverOf(stream, "inconsistent-offsets", { offset: premise ? 1 : 2 });
+    },
+  },
+  "overtaken-retry": {
+    "several requests may be in flight": (premise) =>
+      waiverOf(producing({ maxInFlight: premise ? 5 : 1 }).sent("p1", "x", 2), "OrderPerKey", X),
+  },
+  "first-copy-removed": {
+    "compaction removed the first copy": (premise) =>
+      waiverOfOrder(RETRIED_BATCH, `{ cleanup.policy: ${premise ? "compact" : "delete"} }`),
+    "the log starts inside the first copy": (premise) =>
+      waiverOfOrder(
+        `${RETRIED_BATCH}\nadmin: [{ at: 7s, delete-records: orders-0, before: ${premise ? 2 : 1} }]`,
+      ),
+  },
+  "two-leaders": {
+    "the record was in flight when the leader changed": (premise) => {
+      const stream = producing().sent("p1", "x");
+      if (!premise) stream.write(1, "x").acknowledged("p1", "x", 1, 1);
+      return waiverOf(stream.isr(2, 1, [2, 3]), "OrderPerKey", X);
+    },
+  },
+  "abandoned-send": {
+    "the producer gave up on the record": (premise) =>
+      waiverOfOrder(`
+producers: [{ rate: 5, keys: 1, config: { enable.idempotence: ${!premise}, retries: ${premise ? 0 : 9} } }]
+faults: [{ delay-messages: brokers, type: Produce.request, at: 2s, for: 300ms, by: 4500ms }]`),
+    "the producer did not learn the result": (premise) => {
+      const record = { producer: "p1", topic: "orders", partition: 0, key: null, value: "x" };
+      const failed = { ...record, code: "TIMEOUT", definite: !premise };
+      const stream = emit(producing({ maxInFlight: 1 }), "RecordFailed", failed);
+      return waiverOf(stream, "nonmonotonic-send", X);
+    },
+  },
+  "key-moved": {
+    "the key went to two partitions": (premise) =>
+      waiverOfOrder(`
+producers: [{ sends: [{ at: 2s, to: orders-0, key: a }, { at: 3s, to: orders-1, key: ${premise ? "a" : "b"} }] }]
+consumers: [{}]
+faults: [{ clog: b1, peers: c1, at: 1s, for: 3s }]`),
+  },
+  "sent-again": {
+    "the producer is not idempotent": (premise) =>
+      waiverOf((premise ? producing() : idempotent()).sent("p1", "x", 2), "duplicate", X),
+  },
+  "producer-expired": {
+    "the state has expired on a leader that lacks its predecessor's last batch": (premise) => {
+      const stream = new Stream({ producerIdExpirationMs: premise ? 5_000 : 500_000 });
+      stream
+        .committed("a")
+        .write(1, "w", { sequence: 0 })
+        .fetch(2, 1)
+        .write(1, "x", { sequence: 1 });
+      stream.isr(2, 1, [2, 3]).lead(2, 1).wait(10).write(2, "y", { sequence: 2 });
+      return waiverOf(stream, "SequenceContinuity");
+    },
+    "the producer was idle for that long": (premise) => {
+      const stream = new Stream({ producerIdExpirationMs: premise ? 5_000 : 500_000 });
+      stream.committed("a").write(1, "x", { sequence: 0 }).wait(10);
+      stream.sent("p1", "x", 2, 0).write(1, "x", { sequence: 0 });
+      return waiverOf(stream, "duplicate", X);
+    },
+  },
+  "producer-renumbered": {
+    "the leader rejected a sequence number": (premise) => renumbered(premise ? 45 : 6, 1),
+    "the retry has a new epoch": (premise) => renumbered(45, premise ? 1 : 0),
+    "the leader has no state for this producer": (premise) => {
+      const stream = idempotent().write(1, "x", { sequence: 0 });
+      if (premise) stream.truncate(1, 2, "reset");
+      stream.sent("p1", "x", 2, 0).write(1, "x", { sequence: 0 });
+      // Another producer's first write says nothing about this one.
+      return waiverOf(stream.append(1, batchAt(3, "other"), true), "duplicate", X);
+    },
+  },
+  "hint-of-deleted-topic": {
+    "the topic was recreated": (premise) => {
+      const stream = cluster().isr(2, 1, [2, 3]);
+      if (premise) stream.recreated();
+      const hint = { client: "p1", topic: "orders", partition: 0, leaderEpoch: 1, sentAt: 0 };
+      stream.observers.emitStep({ kind: "LeaderHintTaken", ...hint }, 0, stream.at);
+      return waiverOf(stream, "ProducersMoveOn");
+    },
+  },
+} satisfies Partial<PremiseCases<typeof CLIENT_WAIVERS>>;

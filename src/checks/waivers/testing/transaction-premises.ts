@@ -1,0 +1,281 @@
+import { offsetKey, offsetValue } from "../../../model/kafka/coordinator/offset-records.ts";
+import { markerBatch } from "../../../model/protocol/transaction-marker.ts";
+import { newBatch, type RecordBatch, stampBatch } from "../../../protocol/records.ts";
+import type { Stream } from "../../testing/stream.ts";
+import type { CLIENT_WAIVERS } from "../rows/clients.ts";
+import {
+  batchAt,
+  cluster,
+  ended,
+  internalRecordLost,
+  lastRecordLost,
+  leads,
+  OFFSETS,
+  transactional,
+  X,
+} from "./client-situations.ts";
+import { emit, type PremiseCases, stall, waiverOf } from "./premises.ts";
+
+const TRANSACTION_LOG = { topic: "__transaction_state", partition: 0 };
+const ORDERS = [{ name: "orders", partitions: [0] }];
+const T1 = { transactionalId: "t1", producerId: 5, producerEpoch: -1 };
+const called = (stream: Stream, call: string): Stream =>
+  emit(stream, "TransactionCalled", { producer: "t1", ...T1, call });
+const changed = (stream: Stream, to: string, startTimestamp = 0, from = "Ongoing"): Stream =>
+  emit(stream, "TransactionChanged", {
+    broker: 1,
+    home: 0,
+    coordinatorEpoch: 0,
+    ...T1,
+    from,
+    to,
+    topics: ORDERS,
+    startTimestamp,
+  });
+/** A record fails after a call, and the next transaction's record gets its sequence number. */
+function resent(call: string, producerEpoch: number): string | null {
+  const stream = called(called(cluster(), "begin"), call);
+  const record = { producer: "t1", producerId: 5, sequence: 0, attempt: 1 };
+  emit(stream, "RecordSent", { ...record, value: "w", producerEpoch: 0 });
+  emit(stream, "RecordFailed", { ...record, value: "w", definite: false });
+  emit(called(stream, "begin"), "RecordSent", { ...record, value: "x", producerEpoch });
+  return waiverOf(stream, "lost-write", X);
+}
+/** t1 processes offsets 0 and 1 in a transaction each. The second one writes `offsets`, and t2 takes over. */
+function overwritten({
+  offsets = [2, 1],
+  committed = true,
+  epoch = 0,
+  repeated = 1,
+  transactionsV2 = false,
+}): string | null {
+  const stream = emit(called(cluster({ transactionsV2 }), "begin"), "TaskBegan", { member: "t1" });
+  let end = 0;
+  const append = (batch: RecordBatch): Stream =>
+    emit(stream, "LogAppended", {
+      ...OFFSETS,
+      broker: 1,
+      asLeader: true,
+      batch: stampBatch(batch, end++, 0),
+    });
+  for (const [input, own] of [[1], offsets].entries()) {
+    const producer = { producerId: 5, producerEpoch: input * epoch };
+    emit(stream, "ResultMade", { member: "t1", offset: input, value: `r${input}` });
+    for (const offset of own) {
+      const value = offsetValue({ offset, leaderEpoch: 0, metadata: "", commitTimestamp: 0 });
+      const records = [{ key: offsetKey("g", "orders", 0), value, timestamp: 0, headers: [] }];
+      append(newBatch({ ...producer, records, isTransactional: true }));
+    }
+    append(markerBatch({ ...producer, committed, coordinatorEpoch: 0 }, 0));
+  }
+  emit(stream, "ResultMade", { member: "t2", offset: 1, value: "again" });
+  return waiverOf(stream, "StreamedOnce", { record: "again", others: [`r${repeated}`] });
+}
+/** The marker for the offsets of a transaction with the result "x" is skipped, and another one follows. */
+function offsetsUnmarked({
+  decision = "PrepareCommit",
+  nextCommits = false,
+  result = "x",
+}): string | null {
+  const stream = leads(
+    cluster({ skipsLeaderlessMarkers: true, transactionsV2: true }),
+    OFFSETS,
+    1,
+    0,
+  );
+  const commit = (batch: RecordBatch): void => {
+    const [at, to] = [{ ...OFFSETS, broker: 1, leaderEpoch: 0 }, batch.baseOffset + 1];
+    emit(stream, "LogAppended", { ...at, asLeader: true, batch });
+    emit(stream, "HighWatermarkMoved", {
+      ...at,
+      from: to - 1,
+      to,
+      isLeader: true,
+      logEndOffset: to,
+    });
+  };
+  changed(called(stream, "begin").sent("t1", "x"), "Ongoing");
+  commit(batchAt(0, "offsets", true));
+  called(changed(stream, decision), "begin").sent("t1", "y");
+  emit(stream, "PartitionTakenForDeleted", { ...OFFSETS, broker: 2, ...T1, isLeaderless: true });
+  commit(stampBatch(markerBatch({ ...T1, committed: nextCommits, coordinatorEpoch: 0 }, 0), 1, 0));
+  return waiverOf(stream, "StreamedOnce", { record: "again", others: [result] });
+}
+/** The coordinator skips the marker for offset 1. The producer's next marker is at offset 2. */
+function markedLater(highWatermark: number): Stream {
+  const stream = emit(transactional(cluster()), "PartitionTakenForDeleted", { broker: 2, ...T1 });
+  return ended(stream, false).commit(1, highWatermark);
+}
+/** A transaction that started in epoch -1 is aborted in another one. */
+function abortedInEpoch(producerEpoch: number, fenceBumpsTwice: boolean): string | null {
+  const stream = changed(cluster({ transactionsV2: true, fenceBumpsTwice }), "Ongoing");
+  const abort = { broker: 1, home: 0, coordinatorEpoch: 0, from: "Ongoing", to: "PrepareAbort" };
+  emit(stream, "TransactionChanged", { ...abort, ...T1, producerEpoch, topics: ORDERS });
+  return waiverOf(stream, "TransactionsFenced");
+}
+/** Producer 5 loses its record at offset 1. Then `producerId` writes "y" and commits it at offset 2. */
+function tornAndMarked(producerId: number): Stream {
+  const marker = markerBatch(
+    { producerId, producerEpoch: 0, committed: true, coordinatorEpoch: 0 },
+    0,
+  );
+  const stream = lastRecordLost(transactional(cluster()), true).append(
+    1,
+    batchAt(1, "y", true),
+    true,
+  );
+  return stream.append(1, stampBatch(marker, 2, 2), true).commit(1, 3);
+}
+
+export const TRANSACTION_PREMISES = {
+  "transactions-torn": {
+    "the lost record was transactional": (premise) =>
+      waiverOf(
+        lastRecordLost(cluster().append(1, batchAt(1, "x", premise), true), true),
+        "AbortedNotRead",
+      ),
+    "the finding is in the same partition": (premise) =>
+      waiverOf(lastRecordLost(transactional(cluster()), true), "AbortedNotRead", {
+        partition: premise ? 0 : 1,
+      }),
+    "the producer has no later marker": (premise) =>
+      waiverOf(tornAndMarked(premise ? 6 : 5), "AbortedNotRead", { offset: 3 }),
+    "the record precedes that marker": (premise) =>
+      waiverOf(tornAndMarked(5), "AbortedNotRead", { offset: premise ? 1 : 3 }),
+    "the transfer has a side in a torn transaction": (premise) =>
+      waiverOf(tornAndMarked(5).append(1, batchAt(3, "z", true), true), "SumKept", {
+        partition: 1,
+        offset: 0,
+        others: [premise ? "y" : "z"],
+      }),
+    "the coordinator that lost its state has not committed again": (premise) => {
+      const stream = changed(ended(transactional(cluster()), true).commit(1, 3), "Ongoing");
+      internalRecordLost(stream, TRANSACTION_LOG, "t1", true);
+      changed(stream, "Ongoing", 0, "Empty");
+      changed(stream, premise ? "CompleteAbort" : "CompleteCommit")
+        .write(1, "b")
+        .commit(1, 4);
+      return waiverOf(stream, "AbortedNotRead", { offset: 4 });
+    },
+  },
+  "end-forgotten": {
+    "the marker was not replicated yet": (premise) =>
+      waiverOf(
+        ended(transactional(cluster()), true).load(1, 3, [], premise ? 1 : 3),
+        "OpenTransactionsHidden",
+        { ...X, brokers: [1] },
+      ),
+    "its high watermark is still below the marker": (premise) => {
+      const stream = ended(transactional(cluster()), true).load(1, 3, [], 1).lead(1, 1);
+      stream.commit(1, premise ? 2 : 3);
+      return waiverOf(stream, "OpenTransactionsHidden", { ...X, brokers: [1] });
+    },
+  },
+  "epoch-bumped-twice": {
+    "the release has the bug": (premise) => abortedInEpoch(1, premise),
+    "the epoch rose by two": (premise) => abortedInEpoch(premise ? 1 : 2, true),
+  },
+  "skipped-marker": {
+    "the transaction with the pending offsets was committed": (premise) =>
+      offsetsUnmarked({ decision: premise ? "PrepareCommit" : "PrepareAbort" }),
+    "the next marker aborts those offsets": (premise) => offsetsUnmarked({ nextCommits: !premise }),
+    "the repeated input has a result in that transaction": (premise) =>
+      offsetsUnmarked({ result: premise ? "x" : "y" }),
+    "the release skips partitions without a leader": (premise) => {
+      const stream = cluster({ skipsLeaderlessMarkers: premise });
+      const skipped = { broker: 2, ...T1, isLeaderless: true };
+      return waiverOf(emit(stream, "PartitionTakenForDeleted", skipped), "NoHangingTransactions");
+    },
+  },
+  "taken-for-deleted": {
+    "the producer's next marker is not committed yet": (premise) =>
+      waiverOf(markedLater(premise ? 2 : 3), "DecisionsCarriedOut"),
+    "the record is before that marker": (premise) =>
+      waiverOf(markedLater(3), "AbortedNotRead", { offset: premise ? 1 : 3 }),
+    "the partition exists": (premise) => {
+      const stream = premise ? cluster() : cluster().unassign();
+      return waiverOf(
+        emit(stream, "PartitionTakenForDeleted", { broker: 2, ...T1 }),
+        "NoHangingTransactions",
+      );
+    },
+  },
+  "open-until-time-out": {
+    "the coordinator's clock was ahead": (premise) =>
+      stall(changed(cluster(), "Ongoing", premise ? 60_000 : 0)),
+  },
+  "late-end-of-transaction": {
+    "the producer had not asked for this outcome": (premise) => {
+      const stream = called(cluster(), "begin").sent("t1", "x").acknowledged("t1", "x", 1);
+      return waiverOf(
+        changed(called(stream, premise ? "abort" : "commit"), "PrepareCommit"),
+        "G1a",
+        X,
+      );
+    },
+    "transactions do not bump the epoch": (premise) => {
+      const stream = called(cluster({ transactionsV2: !premise }), "begin").sent("t1", "x");
+      return waiverOf(changed(stream, "PrepareCommit"), "G1a", X);
+    },
+  },
+  "hanging-transaction": {
+    "the producer's next marker is not committed yet": (premise) => {
+      const stream = transactional(cluster({ transactionsVerified: false }));
+      return waiverOf(ended(stream, false).commit(1, premise ? 2 : 3), "NoHangingTransactions");
+    },
+    "the transaction is still open": (premise) => {
+      const stream = transactional(cluster({ transactionsVerified: false }));
+      return stall(premise ? stream : ended(stream, false).commit(1, 3));
+    },
+    "the record is before that marker": (premise) => {
+      const stream = ended(transactional(cluster({ transactionsVerified: false })), false);
+      return waiverOf(stream.commit(1, 3), "AbortedNotRead", { offset: premise ? 1 : 3 });
+    },
+    "leaders do not verify transactions": (premise) =>
+      waiverOf(
+        transactional(cluster({ transactionsVerified: !premise })),
+        "NoHangingTransactions",
+        X,
+      ),
+  },
+  "begin-forgotten": {
+    "the next coordinator lacks the record": (premise) => {
+      const stream = cluster();
+      for (const broker of premise ? [2] : [2, 3]) {
+        emit(stream, "LogAppended", {
+          ...TRANSACTION_LOG,
+          broker,
+          leaderEpoch: 0,
+          batch: batchAt(0, "begin"),
+        });
+      }
+      const begun = { ...T1, state: "Ongoing", topics: ORDERS };
+      emit(stream, "TransactionsLoaded", { broker: 2, leaderEpoch: 1, transactions: [begun] });
+      emit(transactional(stream), "TransactionsLoaded", {
+        broker: 3,
+        leaderEpoch: 2,
+        transactions: [],
+      });
+      return waiverOf(stream, "NoHangingTransactions", X);
+    },
+  },
+  "late-record-of-transaction": {
+    "the record was sent in an earlier transaction": (premise) => {
+      const stream = called(cluster(), "begin").sent("t1", "x");
+      if (premise) called(stream, "begin");
+      return waiverOf(transactional(changed(stream, "Ongoing")), "G1a", X);
+    },
+  },
+  "late-offsets-of-transaction": {
+    "transactions have version 1": (premise) => overwritten({ transactionsV2: !premise }),
+    "the old offset is written last": (premise) =>
+      overwritten({ offsets: premise ? [2, 1] : [1, 2] }),
+    "it was written before in that epoch": (premise) => overwritten({ epoch: premise ? 0 : 1 }),
+    "the transaction commits": (committed) => overwritten({ committed }),
+    "the input is not below that offset": (premise) => overwritten({ repeated: premise ? 1 : 0 }),
+  },
+  "sequence-reused-after-abort": {
+    "the record failed during a commit": (premise) => resent(premise ? "commit" : "abort", 0),
+    "the epoch is the same": (premise) => resent("commit", premise ? 0 : 1),
+  },
+} satisfies Partial<PremiseCases<typeof CLIENT_WAIVERS>>;
