@@ -15,10 +15,11 @@ import { javaHash, OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../model/protocol/i
 import { streamNames, transferNames } from "../scenario/facts.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import { TIMEOUTS } from "../scenario/timeouts.ts";
-import { MILLISECOND, type Micros, type ProcessContext, SECOND, type World } from "../sim/index.ts";
+import { type Micros, type ProcessContext, SECOND, type World } from "../sim/index.ts";
 import { newcomer, type PendingWrite } from "../workloads/final-writes.ts";
 import type { BusyMembers } from "../workloads/streams/application.ts";
 import type { ClientParts } from "./clients.ts";
+import { groupsBeyondProbe, writeRecentRecords } from "./recent-records.ts";
 
 /** Long enough for one send to exceed `delivery.timeout.ms` (2 minutes) and for a second attempt. */
 export const PATIENCE = 250 * SECOND;
@@ -51,7 +52,7 @@ export function probeRecovery(parts: RecoveryProbeParts, isStopped: () => boolea
   const homes = new Map(transactionalIds.map((id) => [id, homeOf(id, scenario)]));
   const config = TIMEOUTS[scenario.timeouts].producer as Partial<ProducerConfig>;
   const { addresses } = cluster;
-  const written = awaitReaders(parts, places);
+  const { written, reads } = awaitReaders(parts, places);
   let requested = false;
   run((context) => {
     for (const request of words.producers.values()) request(places);
@@ -65,6 +66,11 @@ export function probeRecovery(parts: RecoveryProbeParts, isStopped: () => boolea
       transactionalIds: homes,
       written,
     });
+    for (const [group, own] of reads) {
+      const unread = (): TopicPartition[] =>
+        own.filter((one) => words.open.has(one)).map(({ place }) => place);
+      writeRecentRecords(context, parts, group, unread);
+    }
     // Existing producers start their sends slightly later.
     context.after(SECOND / 100, () => {
       requested = true;
@@ -123,14 +129,20 @@ export function unfulfilled(
   };
 }
 
-/**
- * Requires each group to read the probe's records. Returns the callback that reports a written
- * record.
- */
+interface Readers {
+  /** Reports a record that the probe has written. */
+  readonly written: (place: TopicPartition, offset: number) => void;
+  /** What each group has to read. */
+  readonly reads: ReadonlyMap<string, readonly PendingWrite[]>;
+}
+
+/** Requires each group to read the probe's records. */
 function awaitReaders(
   { cluster, scenario, words, liveness, recorder }: RecoveryProbeParts,
   places: readonly TopicPartition[],
-): (place: TopicPartition, offset: number) => void {
+): Readers {
+  const reads = new Map<string, PendingWrite[]>();
+  const skipped = groupsBeyondProbe(scenario);
   const nameOf = (group: string, at: TopicPartition) => `${group} ${at.topic}-${at.partition}`;
   const wishes = new Map<string, PendingWrite>();
   const written = new Map<string, number>();
@@ -146,7 +158,7 @@ function awaitReaders(
   const isRecreated = (topic: string) =>
     scenario.admin.some((one) => one["delete-topic"] === topic);
   for (const { group, count, topics } of groups) {
-    if (group === undefined || count === 0) continue;
+    if (group === undefined || count === 0 || skipped.includes(group)) continue;
     for (const place of places) {
       const { topic, partition } = place;
       if (topics?.includes(topic) === false || isRecreated(topic)) continue;
@@ -158,7 +170,9 @@ function awaitReaders(
           : `it is assigned to ${reader}, which receives nothing`;
       };
       const wish = { who: `group ${group}`, what: `read ${topic}-${partition}`, place, waitsFor };
-      wishes.set(nameOf(group, place), words.add(wish));
+      const pending = words.add(wish);
+      wishes.set(nameOf(group, place), pending);
+      reads.set(group, [...(reads.get(group) ?? []), pending]);
     }
   }
   const reached = (o: TopicPartition & { readonly consumer: string }, offset: number) => {
@@ -173,19 +187,13 @@ function awaitReaders(
   const { observers } = cluster.world;
   observers.on<RecordsPolled>("RecordsPolled", (o) => reached(o, o.lastOffset));
   observers.on<ConsumerReset>("ConsumerReset", (o) => reached(o, o.to - 1));
-  // A reset by duration passes over a record that has become too old between two lookups [CL4-5].
-  const acknowledged = new Map<string, { offset: number; at: Micros }>();
-  observers.onStep("ResetFoundNothing", (o, _node, at) => {
-    const record = acknowledged.get(nameOf("", o));
-    if (record !== undefined && at - record.at > o.ageMs * MILLISECOND) reached(o, record.offset);
-  });
-  return (place, offset) => {
-    acknowledged.set(nameOf("", place), { offset, at: cluster.world.now });
+  const report: Readers["written"] = (place, offset) => {
     for (const { group = "" } of groups) {
       written.set(nameOf(group, place), offset);
       look(nameOf(group, place));
     }
   };
+  return { written: report, reads };
 }
 
 export function homeOf(transactionalId: string, { cluster }: Scenario): TopicPartition {
