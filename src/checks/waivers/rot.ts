@@ -1,24 +1,35 @@
 /**
  * Corruption on a running broker's disk. Followers reject the batch and consumers get an error, but
  * the leader finds out only at its next start [LOG-16].
+ *
+ * No checksum covers a batch's length. If it points beyond the end of the file, `FileLogInputStream` reports the
+ * end of the segment, and `LocalLog.read` continues with the next one. The follower accepts the gap, as it
+ * must for a compacted log. Only real Kafka shows this, because the model's batches have no length field.
  */
 import type { LogLoaded } from "../../model/kafka/observations.ts";
 import { type Micros, type Observers, formatTime as time } from "../../sim/index.ts";
 import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
 import type { ReplicaShadow } from "../invariants/partition-shadow.ts";
 import type { FaultFact } from "./disks.ts";
+import { GONE, MISSED, SKIPS, STALLED } from "./groups-of-checks.ts";
 import type { Waiver, WaiverRegistry } from "./registry.ts";
+
+interface Rot {
+  readonly waiver: Waiver;
+  /** The log end offset when the disk corrupted data. Later batches are intact. */
+  readonly end: number;
+}
 
 export function watchRot(
   observers: Observers,
   shadow: KafkaShadow,
   registry: WaiverRegistry,
 ): void {
-  const open = new Map<ReplicaShadow, Waiver[]>();
+  const open = new Map<ReplicaShadow, Rot[]>();
   const repaired = (o: Pick<LogLoaded, "topic" | "partition" | "broker">, at: Micros): void => {
     if (open.size === 0) return;
     const replica = shadow.partition(o.topic, o.partition).replica(o.broker);
-    for (const waiver of open.get(replica) ?? []) waiver.close(at);
+    for (const { waiver } of open.get(replica) ?? []) waiver.close(at);
   };
   // Recovery scans only the unflushed segments, so it can drop one corrupt batch and keep another.
   observers.onStep("SegmentsRecovered", (step, _node, at) => {
@@ -26,6 +37,23 @@ export function watchRot(
   });
   observers.on("LogLoaded", (o, _node, at) => {
     if (o.logEndOffset === 0) repaired(o, at);
+  });
+  observers.on("LogAppended", ({ topic, partition: index, broker, asLeader, batch }, _node, at) => {
+    if (open.size === 0 || asLeader) return;
+    const partition = shadow.partition(topic, index);
+    const follower = partition.replica(broker);
+    const [from, to] = [follower.endBeforeAppend, batch.baseOffset];
+    const leader = partition.replicas[follower.leader];
+    if (from >= to || leader === undefined) return;
+    const skipped = leader.log.batchAt(from);
+    if (skipped === null || leader.emptied.has(skipped)) return;
+    const rot = open.get(leader)?.findLast(({ waiver, end }) => waiver.until > at && from < end);
+    if (rot === undefined) return;
+    const because =
+      `the disk of broker ${leader.broker} corrupted data at ${time(rot.waiver.extent.at)}, and broker ${broker} ` +
+      `copied its log of ${partition.name} without offsets ${from} to ${to - 1} at ${time(at)}`;
+    const gap = { at, because, partition, from, to };
+    registry.open("unreadable-batch", { ...gap, checks: [...SKIPS, ...GONE, ...MISSED] });
   });
   observers.on<FaultFact>("FaultStarted", ({ fault, targets }, _node, at) => {
     if (fault.kind !== "bit-rot") return;
@@ -38,8 +66,14 @@ export function watchRot(
           `the disk of broker ${broker} corrupted data at ${time(at)}, and that broker leads ` +
           `${partition.name}; records after a corrupt batch cannot be read or replicated`;
         const isReached = () => partition.newestLeader?.broker === broker;
-        const waiver = registry.open("unreadable-batch", { at, because, partition, isReached });
-        open.set(replica, [...(open.get(replica) ?? []), waiver]);
+        const waiver = registry.open("unreadable-batch", {
+          at,
+          because,
+          partition,
+          isReached,
+          checks: STALLED,
+        });
+        open.set(replica, [...(open.get(replica) ?? []), { waiver, end: replica.log.end }]);
       }
     }
   });

@@ -105,9 +105,10 @@ export const REPLICATION_WAIVERS = {
     kind: "by-design",
     clause: "C-1",
     reason: "a batch on the leader's disk is corrupt",
-    fact: "a batch on the leader's disk is corrupt, so the records after it cannot be read or replicated",
-    reach: "the partitions that the broker leads, until it has recovered or replaced their logs",
-    waives: STALLED,
+    fact: "a batch on the leader's disk is corrupt, so the records after it cannot be read or replicated, or a follower skips the rest of its segment",
+    reach:
+      "the partitions that the broker leads, until it has recovered or replaced their logs. A loss is waived only for the offsets that a follower skipped",
+    waives: [...STALLED, ...SKIPS, "lost-write", ...MISSED],
   },
   "duplicate-log": {
     kind: "by-design",

@@ -108,6 +108,26 @@ function refusedToStart(broker: number, partition: number): Stream {
   return emit(stream, "QuorumNodeHalted", { name: "b1", reason: DUPLICATE }, 11);
 }
 
+/** Broker 2 copies offset 3 from broker 1 without offset 2. A consumer then skips from offset 1. */
+function skippedAfterRot({
+  disk = "b1",
+  wereWritten = true,
+  hasGap = true,
+  isCompacted = false,
+  isIntact = false,
+  wentOnAt = 3,
+}): string | null {
+  const stream = cluster();
+  if (wereWritten) stream.write(1, "c").fault("bit-rot", disk);
+  else stream.fault("bit-rot", disk).write(1, "c");
+  const recovery = { kind: "SegmentsRecovered", ...PLACE, broker: 1, isIntact };
+  stream.observers.emitStep(recovery, 0, stream.at);
+  const removed = [{ batch: { baseOffset: 2, records: [{}] }, positions: [0] }];
+  if (isCompacted) emit(stream, "LogCleaned", { broker: 1, removed });
+  if (hasGap) stream.replica(2).end = 3;
+  return waiverOf(stream.write(1, "d").fetch(2, 1), "poll-skip", { offset: 1, wentOnAt });
+}
+
 export const REPLICATION_PREMISES: PremiseCases<typeof REPLICATION_WAIVERS> = {
   "unclean-election": {
     "unclean election is enabled": (premise) => loss(unclean(premise), 2, 2),
@@ -217,6 +237,18 @@ export const REPLICATION_PREMISES: PremiseCases<typeof REPLICATION_WAIVERS> = {
       stream.observers.emitStep(step, 0, stream.at);
       return stall(emit(stream, "LogLoaded", { ...log, droppedBatches: 1 }));
     },
+    "a follower skipped records of the corrupt disk": (premise) =>
+      skippedAfterRot({ disk: premise ? "b1" : "b3" }),
+    "the skipped records were on the disk by then": (wereWritten) =>
+      skippedAfterRot({ wereWritten }),
+    "compaction had not removed them": (premise) => {
+      const waiver = skippedAfterRot({ isCompacted: !premise });
+      return waiver === "compacted" ? null : waiver;
+    },
+    "the follower has a gap": (hasGap) => skippedAfterRot({ hasGap }),
+    "the leader had not repaired its log": (premise) => skippedAfterRot({ isIntact: !premise }),
+    "the consumer skipped only that gap": (premise) =>
+      skippedAfterRot({ wentOnAt: premise ? 3 : 4 }),
     "the log has not been replaced": (premise) =>
       stall(
         cluster()
