@@ -1,10 +1,13 @@
 /** Finds the settings that make a client wait for a second or longer, even if the cluster is healthy. */
+
 import {
   CONSUMER_DEFAULTS,
   type ConsumerConfig,
   type ProducerConfig,
 } from "../model/clients/config.ts";
-import { MILLISECOND } from "../sim/index.ts";
+import type { Scenario } from "../scenario/scenario.ts";
+import { TIMEOUTS } from "../scenario/timeouts.ts";
+import { MILLISECOND, type Micros } from "../sim/index.ts";
 import type { ClientProcesses } from "../workloads/history-recorder.ts";
 import { OUTAGE_FROM } from "./outcome/outcome.ts";
 
@@ -30,4 +33,13 @@ export function consumerDelay(own: Partial<ConsumerConfig>): Delay {
   return {
     delay: wait < timeout ? held : `${held}, and request.timeout.ms=${timeout} ended it first`,
   };
+}
+
+/** The `metadata.max.age.ms` of each consumer, by its name. */
+export function metadataAges({ consumers, timeouts }: Scenario): Map<string, Micros> {
+  const ages = consumers.flatMap(({ count, config }) => {
+    const all = { ...CONSUMER_DEFAULTS, ...TIMEOUTS[timeouts].consumer, ...config };
+    return Array<Micros>(count).fill(Number(all["metadata.max.age.ms"]) * MILLISECOND);
+  });
+  return new Map(ages.map((age, i) => [`c${i + 1}`, age]));
 }

@@ -10,6 +10,7 @@ import {
   boundsOfGroup,
   coordinatorChain,
   type GroupChain,
+  type GroupPlace,
   offsetsWithheld,
   unassignedChain,
 } from "./group-waits.ts";
@@ -22,6 +23,8 @@ import { controlFault, formatChain, inForce, type WaitChain, wait, waitChain } f
 export interface Circumstances extends Recorded {
   readonly recorder: HistoryRecorder;
   readonly errors: ClientErrors;
+  /** `metadata.max.age.ms` by consumer. An application's is unknown. */
+  readonly metadataAges: ReadonlyMap<string, Micros>;
 }
 
 interface Explanation extends Required<Omit<Cause, "from" | "to">> {
@@ -159,10 +162,11 @@ function boundsOf(stall: Stall, circumstances: Circumstances): Micros[] {
     ...errorsOf(stall, circumstances).flatMap((run) => [run.from, run.to + ASKS_AGAIN]),
     ...faults.flatMap(({ at, end }) => [at, end ?? to]),
     ...watch.transactions.of(partition).flatMap((open) => [open.from, open.to]),
-    ...(members.length > 0 ? boundsOfGroup({ group: client, partition, members }, watch) : []),
+    ...(members.length > 0 ? boundsOfGroup(placeOf(stall, circumstances), watch) : []),
   ];
   const blamedFor = recoveryTime(circumstances) + NOTICED_WITHIN + 1;
   const lapses = [...times.map((at) => at + blamedFor), ...faults.map(delayPassedAt)];
+  if (stall.of === "reads") lapses.push(from + placeOf(stall, circumstances).refreshTime);
   return [from, ...lasting(times, stall), ...lasting(lapses, stall)].sort((a, b) => a - b);
 }
 
@@ -180,6 +184,13 @@ function lasting(times: readonly Micros[], { from, to }: Stall): Micros[] {
 /** Returns an empty list if `name` is not a group. */
 function membersOf(name: string, { recorder }: Circumstances): string[] {
   return recorder.clients.filter(({ group }) => group === name).map((client) => client.name);
+}
+
+function placeOf({ client, partition }: Stall, circumstances: Circumstances): GroupPlace {
+  const members = membersOf(client, circumstances);
+  const readers = members.length > 0 ? members : [client];
+  const ages = readers.map((name) => circumstances.metadataAges.get(name) ?? Infinity);
+  return { group: client, partition, members, refreshTime: Math.max(...ages) + ASKS_AGAIN };
 }
 
 function errorsOf({ of, partition, client }: Stall, circumstances: Circumstances) {
@@ -210,11 +221,7 @@ function explain(
   const partition = state.partition(stall.partition);
   if (partition === undefined) return stated("the partition had no leader yet", null, true);
   if (watch.isDeleted(stall.partition, at)) return deleted(stall.partition, at, watch);
-  const place = {
-    group: name,
-    partition: stall.partition,
-    members: membersOf(name, circumstances),
-  };
+  const place = placeOf(stall, circumstances);
   const claim = watch.groups.claimAt(name, stall.partition, at);
   const subject = of === "writes" ? "the producer" : "the consumer";
   if (claim === undefined ? place.members.length > 0 : !claim.reads) {
@@ -284,11 +291,13 @@ function producerIdChain(root: WaitChain["root"], backoff: string): WaitChain {
 function isolatedLeader(stall: Stall, at: Micros, circumstances: Circumstances): WaitChain | null {
   const state = new PastState(circumstances, at, at, stall.lastGood);
   const { formerLeaders = [] } = state.partition(stall.partition) ?? {};
+  const hasRefreshed = at >= stall.from + placeOf(stall, circumstances).refreshTime;
+  const setting = hasRefreshed ? "" : " (metadata.max.age.ms)";
   return bestChain(
     formerLeaders.map(brokerName).flatMap((node) => {
       const root = inForce(controlFault(state, node));
       if (root?.kind !== "network" || !root.nodes.includes(node)) return [];
-      const description = `still fetched from the former leader ${node} (metadata.max.age.ms)`;
+      const description = `still fetched from the former leader ${node}${setting}`;
       return { waits: [wait("former-leader", [node], description)], root };
     }),
   );

@@ -12,6 +12,8 @@ export interface GroupPlace {
   readonly group: string;
   readonly partition: string;
   readonly members: readonly string[];
+  /** The time within which every member refreshes its metadata. */
+  readonly refreshTime: Micros;
 }
 
 /** A chain that ends without a fault, because Kafka or the application works that way. */
@@ -23,12 +25,17 @@ export interface GroupChain extends WaitChain {
 const ASKS_AGAIN: Micros = 1_100_000;
 
 /** Returns the times at which the chain may have changed. */
-export function boundsOfGroup({ group, partition }: GroupPlace, watch: ClusterWatch): Micros[] {
+export function boundsOfGroup(
+  { group, partition, refreshTime }: GroupPlace,
+  watch: ClusterWatch,
+): Micros[] {
   const { groups } = watch;
   const claims = groups.claimsOf(group, partition);
+  const refreshed = addedAt(partition, watch) + refreshTime;
   return [
     ...claims.flatMap((one) => [one.at, groups.removalOf(group, one)?.at ?? one.at]),
     groups.firstAssignment(group),
+    ...(refreshed < (claims[0]?.at ?? Infinity) ? [refreshed] : []),
     ...groups.holdingsOf(group, partition).map(({ at }) => at),
     ...groups.rebalancesOf(group).flatMap(({ from, to }) => [from, to]),
     ...claims.flatMap((one) => groups.withheldFrom(one)).map(({ to }) => to + ASKS_AGAIN),
@@ -37,7 +44,7 @@ export function boundsOfGroup({ group, partition }: GroupPlace, watch: ClusterWa
 
 /** Returns the chain through the group's coordinator, or null if the members can use it. */
 export function coordinatorChain(
-  { group, members }: Omit<GroupPlace, "partition">,
+  { group, members }: Pick<GroupPlace, "group" | "members">,
   state: PastState,
   watch: ClusterWatch,
 ): GroupChain | null {
@@ -119,22 +126,24 @@ function isReturnedWithoutRebalance(
   );
 }
 
-/** True if the partition was added after the group's last assignment, and no rebalance is under way. */
+function addedAt(partition: string, watch: ClusterWatch): Micros {
+  return watch.statesOf(partition)[0]?.at ?? 0;
+}
+
+/** True if the partition was added recently, after the group's last assignment, and no rebalance is under way. */
 function isUnnoticed(
-  { group, partition, members }: GroupPlace,
+  { group, partition, members, refreshTime }: GroupPlace,
   at: Micros,
   watch: ClusterWatch,
 ): boolean {
   const { groups } = watch;
   if (groups.usesConsumerProtocol(group, at) || at < groups.firstAssignment(group)) return false;
+  if (at >= addedAt(partition, watch) + refreshTime) return false;
   // A member that returned without a rebalance may no longer watch for partitions, whatever its metadata's age.
   const last = groups.rebalancesOf(group).at(-1)?.from ?? 0;
   if (members.some((member) => watch.lastStop(member, last, at) === "down")) return false;
   const isRebalancing = groups.rebalancesOf(group).some(({ from, to }) => from <= at && at < to);
-  return (
-    !isRebalancing &&
-    (watch.statesOf(partition)[0]?.at ?? 0) > (groups.rebalancesOf(group)[0]?.from ?? 0)
-  );
+  return !isRebalancing && addedAt(partition, watch) > (groups.rebalancesOf(group)[0]?.from ?? 0);
 }
 
 /** With the consumer protocol, a partition waits only for its own last or next owner [CGP-3]. */
@@ -215,7 +224,7 @@ function exitOf(
 
 /** No rebalance is awaited if none is under way or follows, and the partition never gets an owner. */
 function awaitedRebalance(
-  { group, partition }: Omit<GroupPlace, "members">,
+  { group, partition }: Pick<GroupPlace, "group" | "partition">,
   which: string,
   at: Micros,
   { groups }: ClusterWatch,

@@ -25,7 +25,7 @@ import { covered, longestRun, type Span } from "./spans.ts";
 import type { Stall } from "./stall.ts";
 import { WriteStalls } from "./write-stalls.ts";
 
-export interface TallyParts extends Pick<Circumstances, "watch" | "faults" | "facts" | "recorder"> {
+export interface TallyParts extends Omit<Circumstances, "errors"> {
   readonly ops: HistoryTable;
   readonly phases: readonly TrialPhase[];
   readonly final: Pick<FinalReads, "hasRead">;

@@ -187,6 +187,19 @@ faults: [{ kill: c2, at: 3s, for: 100ms }]`).map(({ reason }) => reason);
     ]);
   });
 
+  test("blames metadata.max.age.ms only for as long as it lasts", () => {
+    const all = causes(`duration: 14s
+topics: [{ name: orders }]
+producers: [{ rate: 4, config: { metadata.max.age.ms: 500 } }]
+consumers: [{ group: g, config: { metadata.max.age.ms: 3000, request.timeout.ms: 20000 } }]
+faults: [{ delay-messages: c1, type: Metadata.response, by: 9s, times: 1, at: 2s, for: 4s }]
+admin: [{ add-partitions: orders, count: 2, at: 2s }]`);
+    const blamed = all.filter(({ reason }) => reason.includes("metadata.max.age.ms"));
+    expect(blamed).toHaveLength(1);
+    // The refresh itself may take a retry.
+    for (const { from, to } of blamed) expect(to - from).toBeLessThan(4_500_000);
+  });
+
   test("does not explain a partition that is never assigned", () => {
     const reason = reasonAt(
       10,
