@@ -9,6 +9,7 @@ import {
   GroupAccounts,
   type GroupProcessing,
 } from "../checks/group-accounts.ts";
+import { joinsWith } from "../checks/waivers/forgotten-assignors.ts";
 import { UNFORMED_GROUP } from "../checks/waivers/misconfigurations.ts";
 import type { Liveness, Pending } from "../cluster/liveness.ts";
 import type { TopicPartition } from "../model/clients/api.ts";
@@ -66,6 +67,8 @@ class GroupLiveness {
   readonly #withheld = new Map<string, OffsetsWithheld & { readonly at: Micros }>();
   /** By node: how many of its JoinGroup requests have ended since its assignment was last updated. */
   readonly #joins = new Map<number, number>();
+  /** By client ID. */
+  readonly #assignors = new Map<string, readonly string[] | null>();
   readonly #world: World;
   readonly #liveness: Liveness;
   readonly #accounts: GroupAccounts;
@@ -86,10 +89,12 @@ class GroupLiveness {
     const limits = ["group.max.size", "group.consumer.max.size"];
     const isLimited = limits.some((key) => key in scenario.cluster.config);
     let clients = 0;
-    for (const { group, count, topics = all, config } of scenario.consumers) {
+    for (const consumer of scenario.consumers) {
+      const { group, count, topics = all, config } = consumer;
       const names = Array.from({ length: count }, (_, i) => `c${clients + i + 1}`);
       clients += count;
       if (group === undefined || count === 0) continue;
+      for (const name of names) this.#assignors.set(name, assignorsOf(consumer));
       const known = this.#groups.get(group);
       const { "max.poll.interval.ms": interval } = {
         ...CONSUMER_DEFAULTS,
@@ -176,8 +181,10 @@ class GroupLiveness {
         };
       }
       const missing = this.#missing(group, members);
-      if (missing !== undefined)
-        return { reason: `${missing} is running but is not a member of ${group}`, group };
+      if (missing === undefined) continue;
+      const assignors = this.#assignors.get(missing);
+      const excuse = assignors && { excusedAs: joinsWith(assignors) };
+      return { reason: `${missing} is running but is not a member of ${group}`, group, ...excuse };
     }
     return this.#waitsForOffsets();
   }
@@ -227,14 +234,22 @@ function mayRejectProtocol({ cluster, consumers }: Scenario, group: string): boo
 
 /** A classic group admits only members that have an assignor in common with the others [GRP-74]. */
 function shareAnAssignor({ consumers }: Scenario, group: string): boolean {
-  const key = "partition.assignment.strategy";
   const lists = consumers
     .filter((one) => one.group === group && one.count > 0)
-    .filter(({ config, migrates }) => migrates || config["group.protocol"] !== "consumer")
-    .map(({ assignor, config }) =>
-      String(config[key] ?? assignor ?? CONSUMER_DEFAULTS[key]).split(/\s*,\s*/),
-    );
+    .map(assignorsOf)
+    .filter((list) => list !== null);
   return lists[0]?.some((name) => lists.every((list) => list.includes(name))) ?? true;
+}
+
+/** Returns null for consumers that never use the classic protocol. */
+function assignorsOf({
+  assignor,
+  config,
+  migrates,
+}: Scenario["consumers"][number]): string[] | null {
+  if (!migrates && config["group.protocol"] === "consumer") return null;
+  const key = "partition.assignment.strategy";
+  return String(config[key] ?? assignor ?? CONSUMER_DEFAULTS[key]).split(/\s*,\s*/);
 }
 
 function keyOf({ group, topic, partition }: OffsetsServed | OffsetsWithheld): string {

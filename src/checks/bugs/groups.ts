@@ -49,6 +49,24 @@ export const GROUP_BUGS = {
     evidence: "real",
     command: "trial run added-after-downgrade --seed 1 --real",
   },
+  "added-without-downgrade": {
+    summary:
+      "A consumer group that has only classic members and may not be downgraded does not assign new partitions.",
+    versions: "4.4",
+    harm: "leaves partitions unread",
+    scenario: "docs/finds/added-without-downgrade.yaml",
+    evidence: "real",
+    command: "trial run added-without-downgrade --seed 1 --real",
+  },
+  "assignors-forgotten": {
+    summary:
+      "A coordinator that has loaded a classic group knows only its current assignor, and rejects a member that shares another one.",
+    versions: "4.4",
+    harm: "locks a member out",
+    scenario: "docs/finds/assignors-forgotten.yaml",
+    evidence: "model",
+    command: "trial run assignors-forgotten --seed 1",
+  },
   "downgrade-rebalance-lost": {
     summary:
       "If a coordinator moves between a group's downgrade and its rebalance, the partitions of the member that left stay unassigned.",

@@ -28,7 +28,7 @@ export function watchDowngradedGroups(
 ): void {
   /** By group, until its next generation. */
   const downgrades = new Map<string, Downgrade>();
-  /** By group and topic: every partition that it has been assigned. */
+  /** By group and topic: the partitions that it had at its last downgrade, or has been assigned since. */
   const assigned = new Map<string, Map<string, Set<number>>>();
   observers.on("AssignmentChanged", ({ group, generation, change, partitions }) => {
     if (change !== "assigned") return;
@@ -58,7 +58,12 @@ export function watchDowngradedGroups(
       if (value === null || downgrades.has(group)) continue;
       if (!valuesOf(records, GROUP_EPOCH, group).includes(null)) continue;
       const state = { at, waivers: [], isStable: false, isLeaderReplaced: false };
-      downgrades.set(group, { ...classicGroupOf(value), ...state });
+      const record = classicGroupOf(value);
+      downgrades.set(group, { ...record, ...state });
+      const kept = record.readMembers().assigned;
+      for (const [name, known] of assigned.get(group) ?? []) {
+        for (const index of known) if (!kept.has(`${name}-${index}`)) known.delete(index);
+      }
     }
   });
   shadow.onStateWritten((partition, write) => {

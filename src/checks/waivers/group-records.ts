@@ -42,6 +42,7 @@ interface Members {
 
 interface ClassicGroup {
   readonly generation: number;
+  readonly assignor: string;
   readonly leader: string;
   /** Only for the record of a downgrade, whose members are known to be consumers. */
   readMembers(): Members;
@@ -53,10 +54,15 @@ export function classicGroupOf(value: Bytes): ClassicGroup {
   reader.int16();
   string(reader);
   const generation = reader.int32();
-  string(reader);
+  const assignor = string(reader);
   const leader = string(reader);
   // A timestamp precedes the members.
-  return { generation, leader, readMembers: () => membersOf(readerOf(value.slice(reader.at + 8))) };
+  return {
+    generation,
+    assignor,
+    leader,
+    readMembers: () => membersOf(readerOf(value.slice(reader.at + 8))),
+  };
 }
 
 function membersOf(reader: Reader): Members {

@@ -17,6 +17,7 @@ import { watchDowngradedGroups } from "./downgraded-groups.ts";
 import { watchDuplicateLogs } from "./duplicate-logs.ts";
 import { watchElections } from "./elections.ts";
 import { type Exposure, ExposureMeter } from "./exposure.ts";
+import { watchForgottenAssignors } from "./forgotten-assignors.ts";
 import { watchForgottenBegins } from "./forgotten-begins.ts";
 import { watchGroups } from "./groups.ts";
 import { watchLateJoins } from "./late-joins.ts";
@@ -94,7 +95,8 @@ export class Waivers {
     watchConvertedGroups(observers, shadow, registry);
     watchDowngradedGroups(observers, shadow, registry);
     watchLostRebalances(observers, shadow, registry);
-    watchClassicOnlyGroups(observers, registry);
+    watchClassicOnlyGroups(observers, shadow, registry);
+    watchForgottenAssignors(observers, registry);
     watchLateOffsets(observers, registry);
     watchReusedSequences(observers, registry);
     watchLateJoins(observers, registry);

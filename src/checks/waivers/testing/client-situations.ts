@@ -53,9 +53,11 @@ export function internalRecordLost(
   key: string,
   isWaived: boolean,
 ): Stream {
+  // Zeros decode as an empty group.
+  const value = "\0".repeat(24);
   const at = { ...place, broker: 1, leaderEpoch: 0 };
   const batch = stampBatch(
-    newBatch({ records: [{ timestamp: 0, key, value: "v", headers: [] }] }),
+    newBatch({ records: [{ timestamp: 0, key, value, headers: [] }] }),
     0,
     0,
   );

@@ -11,6 +11,7 @@ import { encodeAssignment } from "../../../model/protocol/consumer-protocol.ts";
 import { newBatch, stampBatch } from "../../../protocol/records.ts";
 import { wholeUuid } from "../../../protocol/schema.ts";
 import type { Stream } from "../../testing/stream.ts";
+import { joinsWith } from "../forgotten-assignors.ts";
 import { UNFORMED_GROUP } from "../misconfigurations.ts";
 import type { CLIENT_WAIVERS } from "../rows/clients.ts";
 import { cluster, internalRecordLost, leads, OFFSETS } from "./client-situations.ts";
@@ -87,6 +88,7 @@ function reloaded({ isDowngrade = true, partition = 1, broker = 2, topic = "orde
 function leftAlone(
   { isClassic = true, hasLeft = true, hasTarget = false, rejoinAwaitsTarget = true },
   stalled = "g",
+  then: (stream: Stream) => Stream = (stream) => stream,
 ): string | null {
   const member = {
     ...{ instanceId: null, rackId: null, clientId: "c1", clientHost: "", serverAssignor: null },
@@ -107,7 +109,7 @@ function leftAlone(
     asLeader: true,
     batch,
   });
-  return waiverOf(stream.wait(), "Convergence", {
+  return waiverOf(then(stream).wait(), "Convergence", {
     excusedAs: UNFORMED_GROUP,
     group: stalled,
   });
@@ -141,6 +143,35 @@ function rebalanced(protocol: string, partition: number): string | null {
   const stream = emit(cluster(), "AssignmentChanged", assigned);
   emit(stream, "GenerationBegan", { ...GROUP, protocol, members: [] });
   return waiverOf(stream, "Convergence", { excusedAs: "unformed-group" });
+}
+
+/** orders-0 is added to a consumer group that has lost no member. Then `assigned` gets a target. */
+function grown({
+  isClassic = true,
+  isAdded = true,
+  stalled = "g",
+  assigned = "other",
+}): string | null {
+  const value = { assignmentEpoch: 3, assignmentTimestamp: 0 };
+  const target = encodeRecord(assigned, { kind: "targetEpoch", name: "", value });
+  const batch = stampBatch(newBatch({ records: [{ ...target, timestamp: 0, headers: [] }] }), 4, 0);
+  const append = { ...OFFSETS, broker: 1, asLeader: true, batch };
+  return leftAlone({ isClassic, hasLeft: false }, stalled, (stream) =>
+    emit(isAdded ? stream.recreated() : stream, "LogAppended", append),
+  );
+}
+
+/** A group that uses the range assignor is loaded and stored again. A member is then missing. */
+function lockedOut({
+  loaded = "g",
+  group = "g",
+  generation = 1,
+  assignor = "sticky",
+}): string | null {
+  const load = { ...OFFSETS, broker: 2, leaderEpoch: 1, groups: [loaded], members: [[]] };
+  const stream = emit(classic(cluster(), 1, "c1-1"), "CoordinatorLoaded", load);
+  const about = { group, excusedAs: joinsWith(["roundrobin", assignor]) };
+  return waiverOf(classic(stream, generation, "c1-1").wait(), "Convergence", about);
 }
 
 export const GROUP_PREMISES = {
@@ -215,7 +246,26 @@ export const GROUP_PREMISES = {
     "the stall is in that group": (premise) => leftAlone({}, premise ? "g" : "other"),
     "the group has no new target": (premise) => leftAlone({ hasTarget: !premise }),
   },
+  "added-without-downgrade": {
+    "all members are classic": (isClassic) => grown({ isClassic }),
+    "the partition was added afterward": (isAdded) => grown({ isAdded }),
+    "the stall is in that group": (premise) => grown({ stalled: premise ? "g" : "other" }),
+    "the group has no new target": (premise) => grown({ assigned: premise ? "other" : "g" }),
+  },
+  "assignors-forgotten": {
+    "the group was loaded": (premise) => lockedOut({ loaded: premise ? "g" : "other" }),
+    "the member is of that group": (premise) => lockedOut({ group: premise ? "g" : "other" }),
+    "no rebalance followed": (premise) => lockedOut({ generation: premise ? 1 : 2 }),
+    "the member lacks the assignor": (premise) =>
+      lockedOut({ assignor: premise ? "sticky" : "range" }),
+  },
   "added-after-downgrade": {
+    "a recreated partition had no owner since the downgrade": (premise) => {
+      const stream = classic(downgraded({ isDowngrade: false, partition: 0 }), 2, "c1-1", true);
+      const partitions = premise ? [] : [{ topic: "orders", partition: 0 }];
+      const assigned = { ...GROUP, generation: 2, consumer: "c1", change: "assigned", partitions };
+      return stall(emit(stream, "AssignmentChanged", assigned).recreated());
+    },
     "the group was a consumer group": (isDowngrade) =>
       stall(downgraded({ isDowngrade }).recreated()),
     "no rebalance followed": (premise) =>

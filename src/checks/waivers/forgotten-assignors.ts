@@ -1,0 +1,47 @@
+/** A coordinator that loads a classic group takes the selected assignor for the only one that its members support. */
+import { formatTime, type Observers } from "../../sim/index.ts";
+import type { Finding } from "../finding.ts";
+import { CLASSIC_GROUP, classicGroupOf, groupOf } from "./group-records.ts";
+import type { Waiver, WaiverRegistry } from "./registry.ts";
+
+const JOINS_WITH = "joins with ";
+
+/** The `excusedAs` of a finding about a classic member that is not in its group. */
+export function joinsWith(assignors: readonly string[]): string {
+  return JOINS_WITH + assignors.join();
+}
+
+interface StoredGroup {
+  readonly generation: number;
+  readonly assignor: string;
+  waiver?: Waiver;
+}
+
+export function watchForgottenAssignors(observers: Observers, registry: WaiverRegistry): void {
+  /** The classic groups that have members. */
+  const stored = new Map<string, StoredGroup>();
+  observers.on("LogAppended", ({ topic, asLeader, batch }, _node, at) => {
+    if (!asLeader || topic !== "__consumer_offsets" || batch.isControl) return;
+    for (const { key, value } of batch.records) {
+      if (!key?.startsWith(CLASSIC_GROUP)) continue;
+      const group = groupOf(key);
+      const [last, now] = [stored.get(group), value === null ? null : classicGroupOf(value)];
+      if (now?.generation === last?.generation) continue;
+      last?.waiver?.close(at);
+      if (now === null || now.assignor === "") stored.delete(group);
+      else stored.set(group, now);
+    }
+  });
+  observers.on("CoordinatorLoaded", ({ broker, groups }, _node, at) => {
+    for (const group of groups) {
+      const own = stored.get(group);
+      if (own === undefined) continue;
+      const isReached = (_: unknown, finding?: Finding): boolean =>
+        finding?.group === group &&
+        finding.excusedAs?.startsWith(JOINS_WITH) === true &&
+        !finding.excusedAs.slice(JOINS_WITH.length).split(",").includes(own.assignor);
+      const because = `broker ${broker} loaded ${group} at ${formatTime(at)} with only the assignor ${own.assignor}, which the member lacks`;
+      own.waiver ??= registry.open("assignors-forgotten", { at, because, isReached });
+    }
+  });
+}
