@@ -263,7 +263,7 @@ function draftOf(
 
 /**
  * Shrinks until no step helps, the budget runs out or the user presses Ctrl-C. A listener would have to
- * wait for the current trial, so a search with a draft lets the signals end the process, and its JVMs with it.
+ * wait for the current trial, so a search with a draft lets the signals end the process and its JVMs.
  */
 async function search(
   shrinker: Shrinker,

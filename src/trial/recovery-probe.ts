@@ -19,6 +19,7 @@ import { type Micros, type ProcessContext, SECOND, type World } from "../sim/ind
 import { newcomer, type PendingWrite } from "../workloads/final-writes.ts";
 import type { BusyMembers } from "../workloads/streams/application.ts";
 import type { ClientParts } from "./clients.ts";
+import type { CoverageRecorder } from "./coverage.ts";
 import { groupsBeyondProbe, writeRecentRecords } from "./recent-records.ts";
 
 /** Long enough for one send to exceed `delivery.timeout.ms` (2 minutes) and for a second attempt. */
@@ -36,12 +37,19 @@ export function checksRecovery({ checkRecovery, nemesis }: Scenario): boolean {
 }
 
 /** Returns one finding for each operation that a client could not complete. */
-export function probeRecovery(parts: RecoveryProbeParts, isStopped: () => boolean): Finding[] {
+export function probeRecovery(
+  parts: RecoveryProbeParts,
+  coverage: CoverageRecorder,
+  isStopped: () => boolean,
+): Finding[] {
   const { cluster, scenario, facts, liveness, words, replaced, run } = parts;
   const { world } = cluster;
   const all = liveness.partitions();
   const [known] = all;
   if (known === undefined) return [];
+  const skipped = groupsBeyondProbe(scenario).join(", ");
+  if (skipped !== "")
+    coverage.except("EverybodyGoesOn", `for ${skipped}, whose by_duration is too short`);
   const kept = accountedFor(parts);
   const places = all.filter(({ topic }) => !kept.has(topic) && takesWrites(facts, topic));
   const isExactlyOnce = facts.streams?.exactlyOnce === true;

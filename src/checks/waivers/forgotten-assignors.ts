@@ -1,4 +1,4 @@
-/** A coordinator that loads a classic group takes the selected assignor for the only one that its members support. */
+/** A coordinator that loads a classic group knows only the selected assignor of each member. */
 import { formatTime, type Observers } from "../../sim/index.ts";
 import type { Finding } from "../finding.ts";
 import { CLASSIC_GROUP, classicGroupOf, groupOf } from "./group-records.ts";
