@@ -73,7 +73,7 @@ export class KafkaShadow {
     observers.on("ReplicaStopped", (o, _node, at) => this.#stopped(o, at));
     observers.on("ProduceAnswered", (o, _node, at) => this.#onResponse(o, at));
     observers.on("TopicDeletionStarted", ({ topic }) => {
-      for (const partition of this.#topics.get(topic) ?? []) {
+      for (const partition of this.partitionsOf(topic)) {
         // KRaft deletes a topic in one record, which has been applied by now.
         if (partition.assigned === null) continue;
         partition.deleting = true;
@@ -112,8 +112,9 @@ export class KafkaShadow {
     return shadow;
   }
 
+  /** In ascending order. There can be gaps, because a request can name a partition that does not exist. */
   partitionsOf(topic: string): readonly PartitionShadow[] {
-    return this.#topics.get(topic) ?? [];
+    return Object.values(this.#topics.get(topic) ?? []);
   }
 
   #loaded(o: LogLoaded, at: Micros): void {

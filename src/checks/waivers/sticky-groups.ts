@@ -26,7 +26,7 @@ export function watchStickyGroups(
   const members = new Map<number, Member>();
   const open = new Set<Member>();
   const exists = (topic: string, partition: number): boolean =>
-    shadow.partitionsOf(topic)[partition]?.state != null;
+    shadow.partitionsOf(topic).some((one) => one.partition === partition && one.state !== null);
   const isGone = ({ topic, partition }: Place): boolean =>
     exists(topic, 0) && !exists(topic, partition);
   observers.on("NodeStarted", (_, node) => void members.delete(node));
