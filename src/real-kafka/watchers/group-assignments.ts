@@ -1,9 +1,11 @@
 /** Reports the assignments of real classic groups, from the traffic of the built-in clients. */
+
+import { assignedPartitions } from "../../model/kafka/coordinator/assigned-partitions.ts";
 import type {
   AssignmentReceived,
   AssignmentSkipped,
 } from "../../model/kafka/coordinator/observations.ts";
-import { decodeAssignment } from "../../model/protocol/consumer-protocol.ts";
+import { CONSUMER_PROTOCOL } from "../../model/protocol/consumer-protocol.ts";
 import type { RequestFrame } from "../../model/protocol/frame.ts";
 import type { ApiName, ResponseBody } from "../../protocol/apis.ts";
 import { ErrorCode } from "../../protocol/errors.ts";
@@ -23,6 +25,8 @@ export function assignmentStepOf(
   if (request.api !== "SyncGroup" || request.body.assignments.length === 0) return null;
   if ((response as ResponseBody["SyncGroup"]).errorCode !== ErrorCode.NONE) return null;
   const { groupId: group, groupInstanceId: leader, assignments } = request.body;
-  const partitions = assignments.flatMap(({ assignment }) => decodeAssignment(assignment));
+  // Requests before version 5 do not name their protocol.
+  const protocolType = request.body.protocolType ?? CONSUMER_PROTOCOL;
+  const partitions = assignments.flatMap((one) => assignedPartitions({ protocolType }, one) ?? []);
   return { kind: "AssignmentReceived", group, leader, partitions };
 }

@@ -1,4 +1,4 @@
-/** Decodes a member's assignment. Returns null if the group is not a consumer group. */
+/** Decodes a member's assignment. Returns null if it is malformed or belongs to another protocol. */
 import {
   CONSUMER_PROTOCOL,
   decodeAssignment,
@@ -8,10 +8,10 @@ import type { Group } from "./group.ts";
 import type { Member } from "./group-member.ts";
 
 export function assignedPartitions(
-  group: Group,
-  { assignment }: Member,
+  { protocolType }: Pick<Group, "protocolType">,
+  { assignment }: Pick<Member, "assignment">,
 ): readonly GroupPartition[] | null {
-  if (group.protocolType !== CONSUMER_PROTOCOL) return null;
+  if (protocolType !== CONSUMER_PROTOCOL) return null;
   try {
     return decodeAssignment(assignment);
   } catch (error) {
