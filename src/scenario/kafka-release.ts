@@ -68,11 +68,14 @@ const SINCE_4_0 = {
   consumer: REBOOTSTRAP,
 } as const;
 
+const UNTIL_4_1 = { "feature.droppedPatternRebalances": false } as const;
+const IN_4_0 = { ...SINCE_4_0, broker: { ...SINCE_4_0.broker, ...UNTIL_4_1 } } as const;
+
 /** With the bugs that 4.0.1 and 4.1.0 have fixed. */
 const IN_4_0_0 = {
-  ...SINCE_4_0,
+  ...IN_4_0,
   broker: {
-    ...SINCE_4_0.broker,
+    ...IN_4_0.broker,
     "feature.fenceBumpsOnce": false,
     "feature.fetchAnswersFenced": false,
   },
@@ -83,6 +86,8 @@ const SINCE_4_1 = {
   levels: { ...SINCE_4_0.levels, "eligible.leader.replicas.enable": true },
   broker: { ...SINCE_4_0.broker, "feature.tellsCommitted": true, "feature.verifiesByEpoch": true },
 } as const;
+
+const IN_4_1 = { ...SINCE_4_1, broker: { ...SINCE_4_1.broker, ...UNTIL_4_1 } } as const;
 
 const SINCE_4_2 = {
   ...SINCE_4_1,
@@ -108,7 +113,7 @@ export const KAFKA_RELEASES: readonly KafkaRelease[] = [
   { name: "4.4", patch: "4.4.0", modes: KRAFT, ...SINCE_4_3 },
   { name: "4.3", patch: "4.3.1", modes: KRAFT, ...SINCE_4_3 },
   { name: "4.2", patch: "4.2.0", modes: KRAFT, ...SINCE_4_2 },
-  { name: "4.1", patch: "4.1.0", modes: KRAFT, ...SINCE_4_1 },
+  { name: "4.1", patch: "4.1.0", modes: KRAFT, ...IN_4_1 },
   { name: "4.0", patch: "4.0.0", modes: KRAFT, ...IN_4_0_0 },
   {
     name: "3.9",
@@ -148,7 +153,7 @@ export const DEFAULT_KAFKA = KAFKA_RELEASES.find(({ name }) => name === "3.9") a
  * release. A patch release behaves like the one that is listed, except that 4.0.1 has fixed two bugs.
  */
 export function findRelease(word: string): KafkaRelease | undefined {
-  if (/^4\.0\.[1-9]\d*$/.test(word)) return { name: word, patch: word, modes: KRAFT, ...SINCE_4_0 };
+  if (/^4\.0\.[1-9]\d*$/.test(word)) return { name: word, patch: word, modes: KRAFT, ...IN_4_0 };
   const name = /^\d+$/.test(word) ? `${word}.0` : word;
   return KAFKA_RELEASES.find((one) => name === one.name || name.startsWith(`${one.name}.`));
 }

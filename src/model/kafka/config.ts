@@ -186,6 +186,8 @@ export const BROKER_DEFAULTS = {
   "feature.fenceBumpsOnce": true,
   /** Since 4.2 (KAFKA-19233): a member of a consumer group can always rejoin with epoch 0 [CGP-11]. */
   "feature.rejoinWithEpochZero": false,
+  /** Except in 4.0 and 4.1 (KAFKA-19899): a member that drops its regular expression causes a rebalance. */
+  "feature.droppedPatternRebalances": true,
   /** Since 4.3 (KIP-1251): a consumer group fences commits by partition [CGP-30]. */
   "feature.assignmentEpochs": false,
   /** Since 4.3 (KAFKA-19975): a reassignment waits for the replicas that it adds [QCT-40]. */

@@ -120,6 +120,9 @@ const DIFFERENCES: { readonly [K in Feature]: Replaced<KafkaDecisions> } = {
   /** Since 4.2 a fenced member can rejoin before its session has expired (KAFKA-19233). */
   "feature.rejoinWithEpochZero": { groups: { rejoinsWithEpochZero: () => true } },
 
+  /** In 4.0 and 4.1 a member that only drops its regular expression keeps its partitions (KAFKA-19899). */
+  "feature.droppedPatternRebalances": { groups: { noticesDroppedPattern: () => false } },
+
   /** Since 4.3 a member can commit a partition that it keeps while its epoch changes (KIP-1251). */
   "feature.assignmentEpochs": {
     groups: {

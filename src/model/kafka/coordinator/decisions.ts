@@ -72,6 +72,9 @@ export const GROUPS = {
   /** True if a member that is still in the group can start over with epoch 0 [CGP-11]. */
   rejoinsWithEpochZero: (): boolean => false,
 
+  /** True if dropping a regular expression counts as a change of the subscription. */
+  noticesDroppedPattern: (): boolean => true,
+
   /** A classic member with a lower epoch than this is asked to rejoin [CGP-61]. */
   epochToRejoin: (group: { epoch: number; assignmentEpoch: number }): number => group.epoch,
 

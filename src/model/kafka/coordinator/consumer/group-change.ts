@@ -119,7 +119,9 @@ export class GroupChange {
     if (isSame(old, value)) return { hasChanged: false, isKnown: false };
     const pattern = value.subscribedTopicRegex;
     const hasNewNames = !isSame(old.subscribedTopicNames, subscribedTopicNames);
-    const hasNewPattern = old.subscribedTopicRegex !== pattern;
+    const hasNewPattern =
+      old.subscribedTopicRegex !== pattern &&
+      (pattern !== "" || this.#parts.decisions.noticesDroppedPattern());
     const isResolved = pattern === "" || this.group.patterns.has(pattern);
     this.write({ kind: "member", name: memberId, value });
     this.#forgetUnusedPatterns();
