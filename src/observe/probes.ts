@@ -7,4 +7,9 @@ export interface ProbeAnswered {
   readonly outcome: string;
   /** The correct outcomes. */
   readonly expected: readonly string[];
+  /** Set if they are certain only until the first fault or operator action, as in a script. */
+  readonly needsCalm?: true;
 }
+
+/** Starts the names of the probes' topics. Their records are not in the clients' history. */
+export const PROBE_TOPIC_PREFIX = "trial-probe.";

@@ -164,6 +164,8 @@ export function addOperator(
 ): SimNode | null {
   const { cluster, scenario, control, load } = parts;
   if (scenario.admin.length === 0) return null;
+  const isUniform =
+    scenario.zones === undefined && Object.keys(scenario.cluster.brokerConfig).length === 0;
   return cluster.world.addNode({
     name: "operator",
     group: "client",
@@ -172,6 +174,7 @@ export function addOperator(
       topics: scenario.topics.map(({ name }) => name),
       addresses: cluster.addresses,
       isKRaft: cluster.controllers.length > 0,
+      uniformConfig: isUniform ? cluster.config : null,
       zooKeepers: cluster.real === undefined ? cluster.zooKeepers.map(({ id }) => id) : [],
       config: {},
       control,

@@ -5,14 +5,20 @@ import { parseScenarioFile } from "../scenario/scenario-file.ts";
 import { PROBED } from "../workloads/probes/index.ts";
 import { runTrial } from "./trial.ts";
 
-function scenarioOf(mode: string, operations: object[]) {
-  const config = { "offsets.topic.num.partitions": 1, "transaction.state.log.num.partitions": 1 };
+function scenarioOf(mode: string, operations: object[], fields = {}) {
+  const config = {
+    "offsets.commit.timeout.ms": 3_000,
+    "log.cleaner.backoff.ms": 200,
+    "offsets.topic.num.partitions": 1,
+    "transaction.state.log.num.partitions": 1,
+  };
   const text = JSON.stringify({
     ...{ name: "t", description: "A test.", mode, timeouts: "fast", duration: "2s" },
     cluster: { config },
     topics: [{ name: "orders", replicas: [[1, 2, 3]] }],
     producers: [{ rate: 2 }],
     admin: operations.map((one, i) => ({ at: `${100 + 200 * i}ms`, ...one })),
+    ...fields,
   });
   return resolveScenario(parseScenarioFile(text, "t.yaml"), "1");
 }
@@ -24,6 +30,7 @@ it.each(["zookeeper", "kraft"])(
     const scenario = scenarioOf(
       mode,
       subjects.map((probe) => ({ probe })),
+      { duration: "7s", kafka: mode === "kraft" ? "4.4" : "3.9" },
     );
     const answers = [];
     const { violations } = runTrial({
@@ -32,7 +39,7 @@ it.each(["zookeeper", "kraft"])(
       onWorld: ({ world }) => world.observers.onStep("ProbeAnswered", (one) => answers.push(one)),
     });
     expect(violations).toEqual([]);
-    expect(answers.length).toBeGreaterThan(70);
+    expect(answers.length).toBeGreaterThan(500);
     expect(answers.filter(({ outcome, expected }) => !expected.includes(outcome))).toEqual([]);
   },
 );
@@ -41,6 +48,33 @@ it.each(["topics", "settings"])("probing %s notices a dry run that takes effect"
   const scenario = scenarioOf("kraft", [{ probe }]);
   const { violations } = runTrial({ scenario, seed: "1", variant: "dry-run-carried-out" });
   expect(violations[0]?.check).toBe("RequestsValidated");
+});
+
+it("a script notices a wrong response, but not one that a fault can explain", () => {
+  const checksOf = (faults) => {
+    const scenario = scenarioOf("kraft", [{ probe: "classic-groups" }], { faults, duration: "4s" });
+    return runTrial({ scenario, seed: "1", variant: "offset-commit-unfenced" }).violations.map(
+      ({ check }) => check,
+    );
+  };
+  expect(checksOf([])).toContain("RequestsValidated");
+  expect(checksOf([{ pause: "b1", at: "0s", for: "1ms" }])).not.toContain("RequestsValidated");
+});
+
+it("the records of an interrupted script are not taken for garbage", () => {
+  const faults = [{ kill: "brokers", at: "900ms", for: "100ms" }];
+  const scenario = scenarioOf("zookeeper", [{ probe: "replicas" }], { faults });
+  const { violations, warnings } = runTrial({ scenario, seed: "1" });
+  expect([violations, warnings]).toEqual([[], [expect.stringContaining("NETWORK_EXCEPTION")]]);
+});
+
+it("a script says which setting keeps it from running", () => {
+  const scenario = scenarioOf("kraft", [{ probe: "compaction" }], { cluster: {} });
+  const { violations, warnings } = runTrial({ scenario, seed: "1" });
+  expect([violations, warnings]).toEqual([
+    [],
+    [expect.stringContaining("needs log.cleaner.backoff.ms")],
+  ]);
 });
 
 it("moves a partition and its leadership through ZooKeeper, which KRaft lacks", () => {

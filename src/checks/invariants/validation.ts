@@ -16,10 +16,10 @@ export const VALIDATION = {
   guarantees: {
     RequestsValidated: {
       description:
-        "An invalid request is rejected with the right error, and neither it nor a dry run changes anything.",
+        "An invalid request is rejected with the right error, and neither it nor a dry run changes anything. Each request of a script gets the response that follows from the earlier ones.",
       source: "KIP-4, KIP-195, KIP-226, KIP-339, KIP-455, [LOG-10], [ZOP-2]",
       promisedWhen:
-        "ZooKeeper has lost no committed transaction; near a fault or a failover, a request may get a transient error instead",
+        "ZooKeeper has lost no committed transaction; near a fault or a failover, a request may get a transient error instead; scripts are checked until the first fault or operator action",
       clauses: [],
       modelOnly: "for requests to ZooKeeper",
     },
@@ -27,8 +27,10 @@ export const VALIDATION = {
   watch(context) {
     const { observers, zooKeeper, check } = context;
     const isExplained = watchDisturbances(context);
+    const isCalm = watchCalm(context);
     const validated = check("RequestsValidated");
-    observers.onStep("ProbeAnswered", ({ request, outcome, expected }, _node, at) => {
+    observers.onStep("ProbeAnswered", ({ request, outcome, expected, needsCalm }, _node, at) => {
+      if (needsCalm && !isCalm()) return;
       if (zooKeeper.forgotten.length > 0 || isExplained(outcome, at)) return;
       validated.evaluated++;
       if (expected.includes(outcome)) return;
@@ -38,6 +40,18 @@ export const VALIDATION = {
     });
   },
 } satisfies Invariants;
+
+/** Returns a test of whether the trial has had no fault yet, and no operator action that changes anything. */
+function watchCalm({ observers }: CheckContext): () => boolean {
+  let isCalm = true;
+  observers.on("FaultStarted", () => {
+    isCalm = false;
+  });
+  observers.onStep("OperationAttempted", ({ operation: { kind } }) => {
+    isCalm &&= kind === "probe" || kind === "describe";
+  });
+  return () => isCalm;
+}
 
 /** Returns a test of whether something has happened recently that can cause an error. */
 function watchDisturbances({

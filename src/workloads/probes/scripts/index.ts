@@ -1,0 +1,69 @@
+/** Runs a script on a temporary topic, if the cluster is one for which its responses are known. */
+import type { Admin, ClusterAddresses } from "../../../model/clients/api.ts";
+import { BROKER_DEFAULTS, type BrokerConfig } from "../../../model/kafka/config.ts";
+import type { Flow, ProcessContext } from "../../../sim/index.ts";
+import { withTemporaryTopic } from "../temporary-topic.ts";
+import { classicGroups } from "./classic-groups.ts";
+import { COMPACTED, compaction } from "./compaction.ts";
+import { consumerGroups } from "./consumer-groups.ts";
+import { fetches } from "./fetches.ts";
+import { unmetNeed } from "./needs.ts";
+import { replicas } from "./replicas.ts";
+import { Script } from "./script.ts";
+import { PARTITIONS, Topic } from "./topic.ts";
+import { transactions } from "./transactions.ts";
+
+const SCRIPTS = {
+  "classic-groups": classicGroups,
+  "consumer-groups": consumerGroups,
+  transactions,
+  fetches,
+  replicas,
+  compaction,
+};
+export type ScriptName = keyof typeof SCRIPTS;
+export const SCRIPT_NAMES = Object.keys(SCRIPTS) as ScriptName[];
+
+export const isScript = (name: string): name is ScriptName => name in SCRIPTS;
+
+export interface ScriptedCluster {
+  readonly addresses: ClusterAddresses;
+  /** The configuration of all brokers. Null if they differ, or if zones slow down the network. */
+  readonly uniformConfig: BrokerConfig | null;
+}
+
+/** The brokers' defaults must not decide what happens to the script's records. */
+const TOPIC_SETTINGS = {
+  "cleanup.policy": "delete",
+  "compression.type": "producer",
+  "retention.ms": "-1",
+  "retention.bytes": "-1",
+  "segment.bytes": `${BROKER_DEFAULTS["log.segment.bytes"]}`,
+  "segment.ms": "3600000",
+  "min.insync.replicas": "2",
+};
+
+/** Returns what the cluster lacks for the script, or null. Throws KafkaClientError if the script ends early. */
+export function* runScript(
+  context: ProcessContext,
+  admin: Admin,
+  name: ScriptName,
+  { addresses, uniformConfig: config }: ScriptedCluster,
+): Flow<string | null> {
+  if (config === null) return "it needs a cluster without zones or brokerConfig";
+  const need = unmetNeed(name, config);
+  if (need !== null) return `it needs ${need}`;
+  const settings = { ...TOPIC_SETTINGS, ...(name === "compaction" && COMPACTED) };
+  const layout = { partitions: PARTITIONS.length, replicationFactor: 3, settings };
+  const script = new Script(context, addresses, config);
+  try {
+    yield* withTemporaryTopic(context, addresses, layout, function* (created) {
+      const topic = new Topic(script, created.topic, created.replicas as Topic["replicas"]);
+      yield* topic.awaitCreation(created.brokers);
+      yield* SCRIPTS[name](topic, admin);
+    });
+  } finally {
+    script.close();
+  }
+  return null;
+}
