@@ -2,4 +2,4 @@ name: focused
 description: >-
   The seed chooses one subsystem, and a small cluster goes through a few of its dangerous situations
   again and again. The swarm mixes these trials with its own.
-focus: { pick: [replication, log, quorum, zookeeper, groups, transactions, producer] }
+focus: { pick: [replication, log, quorum, zookeeper, groups, transactions, producer, requests] }

@@ -14,6 +14,8 @@ export type Situations = { readonly [name: string]: Situation };
 export interface Focus {
   /** The control plane that the subsystem belongs to, if only one has it. */
   readonly mode?: Mode;
+  /** The number of rounds on the model, if it is not the usual one. */
+  readonly rounds?: number;
   /** Sets up the cluster and its clients, and returns the situations that are possible with them. */
   prepare(trial: Draft): Situations;
   /** The names of situations, one of which is played in the last round. */

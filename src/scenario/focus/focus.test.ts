@@ -18,7 +18,7 @@ const all = (set, variant) => SEEDS.map((seed) => resolve(FOCUSED, seed, set, va
 describe("a focused scenario", () => {
   it("aims at every subsystem, and repeats a few situations", () => {
     const trials = all();
-    expect(new Set(trials.map(focusOf)).size).toBe(7);
+    expect(new Set(trials.map(focusOf)).size).toBe(8);
     for (const { scenario, drawn } of trials) {
       expect(drawn.filter(({ path }) => path === "situation").length).toBeGreaterThanOrEqual(2);
       expect(scenario.faults.length + scenario.admin.length).toBeGreaterThanOrEqual(8);
@@ -67,13 +67,13 @@ describe("the swarm", () => {
 
   it("gives each focus its share of twenty seeds, and leaves the other trials as they are", () => {
     const trials = deck.map((seed) => resolve(swarm, seed));
-    expect(new Set(trials.map(focusOf)).size).toBe(8);
+    expect(new Set(trials.map(focusOf)).size).toBe(9);
     const unfocused = deck.filter((_, i) => focusOf(trials[i]) === "none");
-    expect(unfocused).toHaveLength(8);
+    expect(unfocused).toHaveLength(6);
     for (const seed of unfocused) expect(resolve(swarm, seed)).toEqual(resolve(plain, seed));
   });
 
-  it.each(["replication", "log", "groups", "transactions"])(
+  it.each(["replication", "log", "groups", "transactions", "requests"])(
     "runs %s in both modes within twenty seeds",
     (focus) => {
       const trials = deck.map((seed) => resolve(swarm, `${Number(seed) + 4711}`));
@@ -81,6 +81,22 @@ describe("the swarm", () => {
         .filter((one) => focusOf(one) === focus)
         .map(({ scenario }) => (scenario.cluster.controllers > 0 ? "kraft" : "zookeeper"));
       expect(modes.sort()).toEqual(["kraft", "zookeeper"]);
+    },
+  );
+
+  it.each(["zookeeper", "replication"])(
+    "plays every situation of %s within sixty seeds",
+    (focus) => {
+      const played = (trials) =>
+        new Set(
+          trials.flatMap(({ drawn }) =>
+            drawn.filter(({ path }) => path === "situation").map(({ value }) => value),
+          ),
+        );
+      const short = SEEDS.map((seed) => resolve(swarm, seed)).filter(
+        (one) => focusOf(one) === focus && !one.scenario.cluster.controllers,
+      );
+      expect(played(short)).toEqual(played(all({ focus })));
     },
   );
 

@@ -16,6 +16,7 @@ import { MODES, type Mode } from "../mode.ts";
 import type { Override } from "../overrides.ts";
 import { ScenarioError } from "../scenario-error.ts";
 import type { ScenarioFile } from "../scenario-file.ts";
+import { type Deal, dealFocus, dealSituations } from "./dealing.ts";
 import { Draft, type Focus, type Setting } from "./draft.ts";
 import { GROUPS } from "./groups.ts";
 import { LOG } from "./log.ts";
@@ -24,6 +25,7 @@ import { PRODUCER } from "./producer.ts";
 import { QUORUM } from "./quorum.ts";
 import { forRealKafka, REAL_ROUNDS, withFinale } from "./real.ts";
 import { REPLICATION } from "./replication.ts";
+import { REQUESTS } from "./requests.ts";
 import { TRANSACTIONS } from "./transactions.ts";
 import { ZOOKEEPER } from "./zookeeper.ts";
 
@@ -35,6 +37,7 @@ const FOCUSES: { readonly [Name in Exclude<FocusName, "none">]: Focus } = {
   groups: GROUPS,
   transactions: TRANSACTIONS,
   producer: PRODUCER,
+  requests: REQUESTS,
 };
 
 const FOCUS_OF_USERS: { readonly [Kind in Users]: FocusName } = {
@@ -52,11 +55,6 @@ const RELEASES: { readonly [Plane in Mode]: readonly string[] } = {
 /** The fields of a file that also apply to its focused trials. */
 const KEPT = ["name", "description", "says", "focus", "fit", "expect"];
 const ROUNDS = 10;
-
-interface Deal {
-  readonly name: FocusName;
-  readonly turn?: number;
-}
 
 interface Draw {
   readonly streams: RandomStreams;
@@ -105,7 +103,7 @@ export function withFocus(
   const label = isPick(written) ? written.with : undefined;
   const { name, turn }: Deal =
     label === undefined
-      ? dealt(pick, draw.streams)
+      ? dealFocus(pick, draw.streams)
       : { name: drawValues({ pick, with: label }, draw.streams, []) as FocusName };
   if (name === "none") return { value: own, overrides: others };
   draw.drawn.push({ path: "focus", value: name });
@@ -117,22 +115,8 @@ export function withFocus(
   const kafka = release?.name ?? (isReal ? newestIn(mode) : drawRelease(random, mode, name));
   const setting = { mode, users, release: kafka, isReal };
   const kept = Object.entries(own).filter(([field]) => KEPT.includes(field));
-  const value = { ...Object.fromEntries(kept), ...generate(focus, setting, draw) };
+  const value = { ...Object.fromEntries(kept), ...generate(focus, setting, turn, draw) };
   return { value, overrides: others };
-}
-
-/**
- * Deals the names to consecutive seeds in their written order, so that a short campaign leaves no subsystem
- * out by chance. `turn` goes up by one each time that a name is dealt.
- */
-function dealt(names: readonly FocusName[], streams: RandomStreams): Deal {
-  if (!/^[1-9]\d{0,14}$/.test(streams.seed))
-    return { name: streams.stream("configure/focus").pick(names) };
-  const place = (Number(streams.seed) - 1) % names.length;
-  const round = Math.floor((Number(streams.seed) - 1) / names.length);
-  const name = names[place] as FocusName;
-  const places = [...names.keys()].filter((i) => names[i] === name);
-  return { name, turn: names.indexOf(name) + round * places.length + places.indexOf(place) };
 }
 
 function possibleModes(
@@ -159,7 +143,7 @@ function steered(names: FocusName[], modes: readonly Mode[], users: Users | null
 
 /** Kafka 4 has other protocols for groups and transactions. Trials with ZooKeeper cover the older ones. */
 function drawRelease(random: RandomStream, mode: Mode, focus: FocusName): string {
-  const needs4 = mode === "kraft" && (focus === "groups" || focus === "transactions");
+  const needs4 = mode === "kraft" && ["groups", "transactions", "requests"].includes(focus);
   return random.pick(RELEASES[mode].filter((name) => !needs4 || name.startsWith("4")));
 }
 
@@ -167,13 +151,18 @@ function newestIn(mode: Mode): string {
   return mode === "kraft" ? NEWEST_KAFKA.name : "3.9";
 }
 
-function generate(focus: Focus, setting: Setting, { streams, drawn }: Draw): Fields {
+function generate(
+  focus: Focus,
+  setting: Setting,
+  turn: Deal["turn"],
+  { streams, drawn }: Draw,
+): Fields {
   const trial = new Draft(streams.stream("configure/focus/trial"), setting);
   const possible = Object.entries(focus.prepare(trial));
-  const rounds = setting.isReal ? REAL_ROUNDS : ROUNDS;
+  const rounds = setting.isReal ? REAL_ROUNDS : (focus.rounds ?? ROUNDS);
   const chosen = setting.isReal
     ? withFinale(trial, possible, focus.finales ?? [])
-    : trial.random.sample(possible, trial.pick(2, 3, 5, 5, ROUNDS));
+    : dealSituations(possible, turn, trial.random).slice(0, rounds);
   for (const [value] of chosen) drawn.push({ path: "situation", value });
   for (let round = 0; round < rounds; round++) {
     trial.now = trial.start + round * trial.period;

@@ -7,6 +7,7 @@ export const FOCUS_NAMES = [
   "groups",
   "transactions",
   "producer",
+  "requests",
   "none",
 ] as const;
 export type FocusName = (typeof FOCUS_NAMES)[number];

@@ -139,6 +139,15 @@ function replaceDisk(trial: Draft): void {
   trial.start = 3_000;
 }
 
+/** Changes the voters before the first fault, so that nothing excuses a change that fails. */
+export function changeVotersFirst(trial: Draft): void {
+  trial.config["kraft.version"] = 1;
+  const voter = `ctl${trial.random.between(1, 3)}`;
+  trial.operate(100, { "remove-voter": voter });
+  trial.operate(1_500, { "add-voter": voter });
+  trial.start = 4_000;
+}
+
 export const QUORUM: Focus = {
   mode: "kraft",
   prepare(trial) {
@@ -162,9 +171,10 @@ export const QUORUM: Focus = {
     if (!trial.setting.isReal) {
       if (trial.oneIn(4)) fallBehindLogStart(trial);
       else if (isDynamic && !trial.cluster["combined"] && trial.oneIn(2)) replaceDisk(trial);
+      else if (isDynamic) changeVotersFirst(trial);
     }
     trial.producers.push({ rate: 3, start: `${Math.max(0, trial.start - 6_000)}ms` });
     probeMeanwhile(trial, "topics", "settings", "cluster");
-    return { ...ELECTIONS, ...(isDynamic && VOTER_CHANGES), ...REASSIGNMENTS, ...TOPIC_CHANGES };
+    return { ...ELECTIONS, ...REASSIGNMENTS, ...TOPIC_CHANGES, ...(isDynamic && VOTER_CHANGES) };
   },
 };

@@ -1,6 +1,7 @@
 /** Fits a focused trial to real Kafka, where every message costs CPU time. */
 import type { Draft, Focus, Situation, Situations } from "./draft.ts";
 import type { FocusName } from "./names.ts";
+import { changeVotersFirst } from "./quorum.ts";
 import { addDrills } from "./real-drills.ts";
 
 export const REAL_ROUNDS = 3;
@@ -49,15 +50,6 @@ function replaceVoter(trial: Draft): void {
   trial.fault(0, { "wipe-disk": voter, for: trial.ms(100, 600) });
   trial.operate(trial.random.between(200, 1_200), { "remove-voter": voter });
   trial.operate(1_800, { "add-voter": voter });
-}
-
-/** Changes the voters before the first fault, so that nothing excuses a change that fails. */
-function changeVotersFirst(trial: Draft): void {
-  trial.config["kraft.version"] = 1;
-  const voter = `ctl${trial.random.between(1, trial.servers)}`;
-  trial.operate(100, { "remove-voter": voter });
-  trial.operate(1_500, { "add-voter": voter });
-  trial.start = 4_000;
 }
 
 /** The client's next process, or the transaction's timeout, raises the epoch while the write is under way. */

@@ -1,0 +1,35 @@
+/** Deals focuses and situations to consecutive seeds, so that a short campaign leaves none out by chance. */
+import type { RandomStream, RandomStreams } from "../../sim/index.ts";
+import type { FocusName } from "./names.ts";
+
+export interface Deal {
+  readonly name: FocusName;
+  /** It goes up by one each time that the name is dealt. A seed that is not a number has none. */
+  readonly turn?: number;
+}
+
+/** This many turns play all situations. It is odd, because the modes alternate and each needs them all. */
+const TURNS = 3;
+
+/** Deals the names in their written order. */
+export function dealFocus(names: readonly FocusName[], streams: RandomStreams): Deal {
+  if (!/^[1-9]\d{0,14}$/.test(streams.seed))
+    return { name: streams.stream("configure/focus").pick(names) };
+  const place = (Number(streams.seed) - 1) % names.length;
+  const round = Math.floor((Number(streams.seed) - 1) / names.length);
+  const name = names[place] as FocusName;
+  const places = [...names.keys()].filter((i) => names[i] === name);
+  return { name, turn: names.indexOf(name) + round * places.length + places.indexOf(place) };
+}
+
+/** Returns the turn's share of the situations and one other, in random order. */
+export function dealSituations<T>(
+  all: readonly T[],
+  turn: Deal["turn"],
+  random: RandomStream,
+): T[] {
+  const share = (turn ?? random.below(TURNS)) % TURNS;
+  const due = all.filter((_, i) => i % TURNS === share);
+  const other = random.pick(all.filter((one) => !due.includes(one)));
+  return random.sample([...due, other], due.length + 1);
+}
