@@ -43,3 +43,29 @@ faults: [{ kill: c2, at: 0s, for: 2s }]`;
     outcome: { lockedOut: [{ client: "c2", error: "GROUP_ID_NOT_FOUND" }] },
   });
 });
+
+test("a deposed coordinator's downgrade does not count as a stored generation", () => {
+  const text = `
+name: group
+description: A paused coordinator downgrades a group that it no longer has.
+kafka: "4.4"
+timeouts: fast
+duration: 5s
+checkRecovery: true
+cluster: { zookeeper: 0, controllers: 1, config: { offsets.topic.num.partitions: 2 } }
+topics: [{ name: orders, replicas: [[2, 3, 1]] }, { name: payments, replicas: [[2, 3, 1]] }]
+consumers:
+  - { group: audit, topics: [payments], static: true, subscribe: pattern, migrates: true, protocol: consumer }
+faults: [{ pause: b3, at: 100ms, for: 1.6s }, { stop: c1, at: 700ms, for: 600ms }]`;
+  const seed = "772134";
+  const generations: number[] = [];
+  const { violations } = runTrial({
+    scenario: resolveScenario(parseScenarioFile(text, "group.yaml"), seed),
+    seed,
+    onWorld: ({ world }) =>
+      world.observers.on("GroupAssigned", ({ generation, groupProtocol }) => {
+        if (groupProtocol === undefined) generations.push(generation);
+      }),
+  });
+  expect([generations.slice(0, 2), violations]).toEqual([[2, 1], []]);
+});

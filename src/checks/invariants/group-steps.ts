@@ -46,12 +46,21 @@ function watchGroupSteps({ observers, kafka, check: checkOf }: CheckContext): vo
     // 0. MemberEpochsFenced covers consumer groups (KIP-848).
     if (members.length === 0 || groupProtocol !== undefined) stored.delete(group);
   });
+  /** By group: when a consumer group last lost a member, which may downgrade it. */
+  const removedAt = new Map<string, Micros>();
+  const downgrades = new Set<GroupAssigned>();
+  observers.on("MemberRemoved", ({ group, groupProtocol }, _node, at) => {
+    if (groupProtocol !== undefined) removedAt.set(group, at);
+  });
   observers.on("GroupAssigned", (o, _node, at) => {
     if (o.groupProtocol !== undefined) return;
     const last = stored.get(o.group);
     // A deposed coordinator may learn late that its record was committed.
     if (last !== undefined && o.coordinatorEpoch < last.coordinatorEpoch) return;
     stored.set(o.group, o);
+    if (removedAt.get(o.group) === at) downgrades.add(o);
+    // A downgrade takes effect before it is replicated, so the next coordinator may lack it [CRT-1].
+    if (last && downgrades.has(last) && o.coordinatorEpoch > last.coordinatorEpoch) return;
     checkOrder(o, last, at);
   });
   observers.onStep("AssignmentStored", (step, _node, at) => checkOrder(step, step.previous, at));
