@@ -13,13 +13,6 @@ export interface PositionValidated {
   readonly resumesAt: number | null;
 }
 
-/** A reset by duration found no record that is at most `ageMs` old, so the consumer has no position yet. */
-export interface ResetFoundNothing
-  extends Omit<PositionValidated, "kind" | "endOffset" | "resumesAt"> {
-  readonly kind: "ResetFoundNothing";
-  readonly ageMs: number;
-}
-
 /** A consumer chose the offset to commit for a partition, because the application named none. */
 export interface CommitOffsetChosen {
   readonly kind: "CommitOffsetChosen";
@@ -118,7 +111,6 @@ export type ClientStep =
   | BatchSent
   | BatchEnded
   | PositionValidated
-  | ResetFoundNothing
   | CommitOffsetChosen
   | JoinRequestEnded
   | PartitionCountsReviewed

@@ -15,7 +15,7 @@ import { brokerError, LogTruncationError } from "../errors.ts";
 import type { MetadataUpdater } from "../network/metadata-updater.ts";
 import type { NetworkClient } from "../network/network-client.ts";
 import { observe } from "../observe.ts";
-import type { PositionValidated, ResetFoundNothing } from "../steps.ts";
+import type { PositionValidated } from "../steps.ts";
 import { assertLeaderChanged, assertMayLookUp, assertValidated } from "./assertions.ts";
 import type { ConsumerDecisions } from "./decisions.ts";
 import { type ResetStrategy, resetPolicy, timestampOf } from "./reset-strategy.ts";
@@ -240,14 +240,6 @@ export class PositionKeeper {
       // No record is that recent. Like Java, retry after the request timeout instead of seeking to
       // the end [CL4-5].
       assigned.retryAt = this.#context.now() + this.#requestTimeout;
-      const now = this.#context.wallMillis();
-      this.#context.observeStep<ResetFoundNothing>({
-        kind: "ResetFoundNothing",
-        consumer: this.#clientId,
-        topic: assigned.topic,
-        partition: assigned.partition,
-        ageMs: now - timestampOf(strategy, now),
-      });
       return;
     }
     observe(this.#context, {
