@@ -52,7 +52,7 @@ export const REQUESTS: Focus = {
     Object.assign(trial.config, {
       "offsets.topic.num.partitions": 1,
       "transaction.state.log.num.partitions": 1,
-      "transaction.abort.timed.out.transaction.cleanup.interval.ms": 500,
+      "transaction.abort.timed.out.transaction.cleanup.interval.ms": 300,
       "offsets.commit.timeout.ms": 3_000,
       "log.initial.task.delay.ms": 200,
       "log.cleaner.backoff.ms": 200,

@@ -7,7 +7,7 @@ import { classicGroups } from "./classic-groups.ts";
 import { COMPACTED, compaction } from "./compaction.ts";
 import { consumerGroups } from "./consumer-groups.ts";
 import { fetches } from "./fetches.ts";
-import { unmetNeed } from "./needs.ts";
+import { unmetNeeds } from "./needs.ts";
 import { replicas } from "./replicas.ts";
 import { Script } from "./script.ts";
 import { PARTITIONS, Topic } from "./topic.ts";
@@ -51,8 +51,8 @@ export function* runScript(
   { addresses, uniformConfig: config }: ScriptedCluster,
 ): Flow<string | null> {
   if (config === null) return "it needs a cluster without zones or brokerConfig";
-  const need = unmetNeed(name, config);
-  if (need !== null) return `it needs ${need}`;
+  const needs = unmetNeeds(name, config);
+  if (needs.length > 0) return `it needs ${needs.join(", ")}`;
   const settings = { ...TOPIC_SETTINGS, ...(name === "compaction" && COMPACTED) };
   const layout = { partitions: PARTITIONS.length, replicationFactor: 3, settings };
   const script = new Script(context, addresses, config);

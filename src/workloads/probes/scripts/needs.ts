@@ -42,7 +42,10 @@ const WITH_GROUPS: Bounds = { "offsets.commit.timeout.ms": [3_000, 60_000] };
 
 const OWN_BOUNDS: { readonly [script: string]: Bounds } = {
   "classic-groups": WITH_GROUPS,
-  transactions: WITH_GROUPS,
+  transactions: {
+    ...WITH_GROUPS,
+    "transaction.abort.timed.out.transaction.cleanup.interval.ms": [1, 5_000],
+  },
   "consumer-groups": {
     ...WITH_GROUPS,
     "group.version": [1, 1],
@@ -52,14 +55,14 @@ const OWN_BOUNDS: { readonly [script: string]: Bounds } = {
   compaction: { "log.cleaner.backoff.ms": [1, 1_000] },
 };
 
-/** Describes the first setting that the script needs and the configuration lacks, or returns null. */
-export function unmetNeed(script: string, config: BrokerConfig): string | null {
-  const changed = DEFAULTS.find((key) => config[key] !== BROKER_DEFAULTS[key]);
-  if (changed !== undefined) return `${changed}=${BROKER_DEFAULTS[changed]}`;
+/** Describes the settings that the script needs and the configuration lacks. */
+export function unmetNeeds(script: string, config: BrokerConfig): string[] {
+  const changed = DEFAULTS.filter((key) => config[key] !== BROKER_DEFAULTS[key]);
+  const needs = changed.map((key) => `${key}=${BROKER_DEFAULTS[key]}`);
   for (const [key, [least, most]] of Object.entries({ ...BOUNDS, ...OWN_BOUNDS[script] })) {
     const value = Number(config[key as Key]);
-    if (value < least || value > most)
-      return least === most ? `${key}=${least}` : `${key} between ${least} and ${most}`;
+    if (value >= least && value <= most) continue;
+    needs.push(least === most ? `${key}=${least}` : `${key} between ${least} and ${most}`);
   }
-  return null;
+  return needs;
 }

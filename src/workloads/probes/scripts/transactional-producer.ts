@@ -128,12 +128,12 @@ export class TransactionalProducer {
       );
       this.adopt(next);
     }
-    const state = (): Flow<unknown> => select(this.describe(), (one) => one?.transactionState);
-    yield* this.script.eventually(
-      "describing an ended transaction",
-      state,
-      commits ? "CompleteCommit" : "CompleteAbort",
-    );
+    yield* this.reaches(commits ? "CompleteCommit" : "CompleteAbort");
+  }
+
+  reaches(state: string): Flow<void> {
+    const read = (): Flow<unknown> => select(this.describe(), (one) => one?.transactionState);
+    return this.script.eventually("describing an ended transaction", read, state);
   }
 
   describe(): Flow<DescribedTransaction | undefined> {

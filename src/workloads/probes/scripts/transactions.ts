@@ -19,6 +19,7 @@ export function* transactions(topic: Topic): Flow<void> {
     for (const commits of [true, false]) yield* wholeTransaction(producer, commits);
     yield* offsets(producer, yield* Group.find(topic, `v${version}`));
     yield* fencing(producer);
+    yield* timeout(producer);
   }
 }
 
@@ -217,4 +218,25 @@ function* fencing(producer: TransactionalProducer): Flow<void> {
   );
   yield* script.fails("a fenced producer's commit", producer.end(true, zombie), "PRODUCER_FENCED");
   yield* script.fails("a fenced producer's epoch bump", producer.init(zombie), "PRODUCER_FENCED");
+}
+
+function* timeout(producer: TransactionalProducer): Flow<void> {
+  const { script, topic } = producer;
+  producer.adopt(
+    yield* script.succeeds("shortening the timeout", producer.init({ transactionTimeoutMs: 600 })),
+  );
+  const first = yield* producer.append("slow");
+  yield* producer.reaches("CompleteAbort");
+  yield* script.returns("reading a transaction that timed out", readCommitted(topic, first), [
+    first + 2,
+    [`${first}:slow`],
+    [first],
+  ]);
+  yield* script.fails("a write after a timeout", producer.write("late"), "INVALID_PRODUCER_EPOCH");
+  yield* script.fails(
+    "a commit after a timeout",
+    producer.end(true),
+    "PRODUCER_FENCED",
+    "INVALID_TXN_STATE",
+  );
 }
