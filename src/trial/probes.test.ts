@@ -9,6 +9,7 @@ function scenarioOf(mode: string, operations: object[], fields = {}) {
   const config = {
     "offsets.commit.timeout.ms": 3_000,
     "log.cleaner.backoff.ms": 200,
+    "transaction.abort.timed.out.transaction.cleanup.interval.ms": 300,
     "offsets.topic.num.partitions": 1,
     "transaction.state.log.num.partitions": 1,
   };
@@ -75,6 +76,13 @@ it("a script says which setting keeps it from running", () => {
     [],
     [expect.stringContaining("needs log.cleaner.backoff.ms")],
   ]);
+});
+
+it("a fault can name the operator, as it does in a shrunk scenario", () => {
+  const faults = [{ pause: "operator", at: "0s", for: "1ms" }];
+  const scenario = scenarioOf("kraft", [{ probe: "cluster" }], { faults });
+  expect(runTrial({ scenario, seed: "1" }).status).toBe("passed");
+  expect(() => scenarioOf("kraft", [], { faults })).toThrow('no node "operator"');
 });
 
 it("moves a partition and its leadership through ZooKeeper, which KRaft lacks", () => {
