@@ -1,11 +1,13 @@
-/** Deals focuses and situations to consecutive seeds, so that a short campaign leaves none out by chance. */
-import type { RandomStream, RandomStreams } from "../../sim/index.ts";
+/** Deals focuses, settings and situations to consecutive seeds, so that a short campaign leaves none out by chance. */
+import { type RandomStream, RandomStreams } from "../../sim/index.ts";
 import type { FocusName } from "./names.ts";
 
 export interface Deal {
   readonly name: FocusName;
   /** It goes up by one each time that the name is dealt. A seed that is not a number has none. */
   readonly turn?: number;
+  /** How often the name has been dealt before. */
+  readonly earlier?: number;
 }
 
 /** This many turns play all situations. It is odd, because the modes alternate and each needs them all. */
@@ -19,7 +21,8 @@ export function dealFocus(names: readonly FocusName[], streams: RandomStreams): 
   const round = Math.floor((Number(streams.seed) - 1) / names.length);
   const name = names[place] as FocusName;
   const places = [...names.keys()].filter((i) => names[i] === name);
-  return { name, turn: names.indexOf(name) + round * places.length + places.indexOf(place) };
+  const earlier = round * places.length + places.indexOf(place);
+  return { name, turn: names.indexOf(name) + earlier, earlier };
 }
 
 /** Returns the turn's share of the situations and one other, in random order. */
@@ -32,4 +35,30 @@ export function dealSituations<T>(
   const due = all.filter((_, i) => i % TURNS === share);
   const other = random.pick(all.filter((one) => !due.includes(one)));
   return random.sample([...due, other], due.length + 1);
+}
+
+/**
+ * Deals the settings of one trial in a series. Each list of choices is a deck that is shuffled anew once it is
+ * used up, so `n` trials try all `n` choices, and longer campaigns try all combinations.
+ */
+export class Dealer {
+  readonly #series: string;
+  readonly #place: number;
+  /** A list that a trial uses several times has a deck for each use. */
+  readonly #uses = new Map<string, number>();
+
+  constructor(series: string, place: number) {
+    this.#series = series;
+    this.#place = place;
+  }
+
+  pick<T>(choices: readonly T[]): T {
+    const list = JSON.stringify(choices);
+    const use = this.#uses.get(list) ?? 0;
+    this.#uses.set(list, use + 1);
+    const { length } = choices;
+    const deck = [this.#series, list, use, Math.floor(this.#place / length)].join();
+    const random = new RandomStreams(deck).stream("configure/focus/deck");
+    return random.sample(choices, length)[this.#place % length] as T;
+  }
 }

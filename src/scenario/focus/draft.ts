@@ -3,6 +3,7 @@ import type { Users } from "../../model/variants/registry.ts";
 import type { RandomStream } from "../../sim/index.ts";
 import type { Fields } from "../fields.ts";
 import type { Mode } from "../mode.ts";
+import type { Dealer } from "./dealing.ts";
 
 type Written = { [field: string]: unknown };
 
@@ -36,6 +37,8 @@ export interface Setting {
 export class Draft {
   readonly random: RandomStream;
   readonly setting: Setting;
+  /** While it is set, it makes the choices of `pick` and `oneIn`. */
+  dealer: Dealer | null = null;
   brokers = 3;
   /** The number of ZooKeeper servers or controllers. */
   servers = 1;
@@ -79,11 +82,12 @@ export class Draft {
   }
 
   pick<T>(...choices: readonly T[]): T {
-    return this.random.pick(choices);
+    return (this.dealer ?? this.random).pick(choices);
   }
 
   oneIn(count: number): boolean {
-    return this.random.chance(1, count);
+    if (this.dealer === null) return this.random.chance(1, count);
+    return this.dealer.pick([...Array(count).keys()]) === 0;
   }
 
   /** Returns the fields in one trial of `count`, and none in the others. */

@@ -37,6 +37,15 @@ describe("a focused scenario", () => {
     }
   });
 
+  it("tries both values of a setting in every two trials, and all combinations in the long run", () => {
+    const keys = ["replica.fetch.max.bytes", "num.replica.fetchers"];
+    const trials = all({ focus: "replication", mode: "kraft" }).map(({ scenario }) =>
+      keys.map((key) => scenario.cluster.config[key]),
+    );
+    for (let i = 0; i < trials.length; i += 2) expect(trials[i][0]).not.toBe(trials[i + 1][0]);
+    expect(new Set(trials.map(String)).size).toBe(4);
+  });
+
   it("takes its focus and other values from --set", () => {
     for (const trial of all({ focus: "log", "min.insync.replicas": "1" }).slice(0, 5)) {
       expect(focusOf(trial)).toBe("log");

@@ -16,7 +16,7 @@ import { MODES, type Mode } from "../mode.ts";
 import type { Override } from "../overrides.ts";
 import { ScenarioError } from "../scenario-error.ts";
 import type { ScenarioFile } from "../scenario-file.ts";
-import { type Deal, dealFocus, dealSituations } from "./dealing.ts";
+import { type Deal, Dealer, dealFocus, dealSituations } from "./dealing.ts";
 import { Draft, type Focus, type Setting } from "./draft.ts";
 import { GROUPS } from "./groups.ts";
 import { LOG } from "./log.ts";
@@ -101,7 +101,7 @@ export function withFocus(
   const pick = steered(candidates, modes, users);
   if (pick.length === 0) refuse("focus", `${candidates[0]} does not exist in ${modes[0]} mode`);
   const label = isPick(written) ? written.with : undefined;
-  const { name, turn }: Deal =
+  const { name, turn, earlier }: Deal =
     label === undefined
       ? dealFocus(pick, draw.streams)
       : { name: drawValues({ pick, with: label }, draw.streams, []) as FocusName };
@@ -112,10 +112,19 @@ export function withFocus(
   const focus = isReal ? forRealKafka(name, FOCUSES[name]) : FOCUSES[name];
   const inTurn = modes[(turn ?? random.below(modes.length)) % modes.length] as Mode;
   const mode = focus.mode ?? (isReal && modes.includes("kraft") ? "kraft" : inTurn);
-  const kafka = release?.name ?? (isReal ? newestIn(mode) : drawRelease(random, mode, name));
+  const turnsPerTrial = focus.mode === undefined ? modes.length : 1;
+  const dealer =
+    earlier === undefined || isReal
+      ? null
+      : new Dealer(`${name}/${mode}`, Math.floor(earlier / turnsPerTrial));
+  const kafka =
+    release?.name ?? (isReal ? newestIn(mode) : drawRelease(dealer ?? random, mode, name));
   const setting = { mode, users, release: kafka, isReal };
   const kept = Object.entries(own).filter(([field]) => KEPT.includes(field));
-  const value = { ...Object.fromEntries(kept), ...generate(focus, setting, turn, draw) };
+  const value = {
+    ...Object.fromEntries(kept),
+    ...generate(focus, setting, { turn, dealer }, draw),
+  };
   return { value, overrides: others };
 }
 
@@ -142,7 +151,7 @@ function steered(names: FocusName[], modes: readonly Mode[], users: Users | null
 }
 
 /** Kafka 4 has other protocols for groups and transactions. Trials with ZooKeeper cover the older ones. */
-function drawRelease(random: RandomStream, mode: Mode, focus: FocusName): string {
+function drawRelease(random: RandomStream | Dealer, mode: Mode, focus: FocusName): string {
   const needs4 = mode === "kraft" && ["groups", "transactions", "requests"].includes(focus);
   return random.pick(RELEASES[mode].filter((name) => !needs4 || name.startsWith("4")));
 }
@@ -154,11 +163,13 @@ function newestIn(mode: Mode): string {
 function generate(
   focus: Focus,
   setting: Setting,
-  turn: Deal["turn"],
+  { turn, dealer }: { readonly turn: Deal["turn"]; readonly dealer: Dealer | null },
   { streams, drawn }: Draw,
 ): Fields {
   const trial = new Draft(streams.stream("configure/focus/trial"), setting);
+  trial.dealer = dealer;
   const possible = Object.entries(focus.prepare(trial));
+  trial.dealer = null;
   const rounds = setting.isReal ? REAL_ROUNDS : (focus.rounds ?? ROUNDS);
   const chosen = setting.isReal
     ? withFinale(trial, possible, focus.finales ?? [])

@@ -15,6 +15,24 @@ function commitInFormerGeneration(trial: Draft): void {
   trial.fault(1_700, { "delay-messages": "brokers", peers, ...end, for: "800ms" });
 }
 
+/** A transaction is complete for only a few milliseconds before it ends, so these hold it there. */
+function endings(clients: readonly string[]): Situations {
+  return {
+    "a client dies just before it ends its transaction": (trial) => {
+      const peers = trial.pick(...clients);
+      trial.fault(0, { "drop-messages": "brokers", peers, type: "EndTxn.request", for: "800ms" });
+      trial.fault(700, { kill: peers, for: trial.pick("100ms", "2500ms") });
+    },
+    "markers reach a former leader": (trial) => {
+      const delay = { type: "WriteTxnMarkers.request", by: "1s", for: "800ms" };
+      const partition = trial.partition();
+      trial.fault(0, { "delay-messages": "brokers", ...delay });
+      trial.operate(700, { reassign: partition, to: trial.random.sample(trial.brokerIds, 3) });
+      trial.operate(800, { elect: "preferred", of: [partition] });
+    },
+  };
+}
+
 function situations(clients: readonly string[]): Situations {
   const client = (trial: Draft): string => trial.pick(...clients);
   const moment = (trial: Draft): string =>
@@ -83,7 +101,7 @@ function situations(clients: readonly string[]): Situations {
       trial.fault(400, { pause: name, for: trial.ms(1_500, 2_400) });
     },
   };
-  return inEveryRound(all, repeat);
+  return inEveryRound({ ...endings(clients), ...all }, repeat);
 }
 
 export const TRANSACTIONS: Focus = {
