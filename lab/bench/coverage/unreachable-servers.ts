@@ -58,11 +58,10 @@ export const OF_SERVERS: readonly Entry[] = [
     /^ErrorCode\.(REPLICA_NOT|(NONE : ErrorCode\.)?UNSUPPORTED)|log === undefined.*false\)$/,
   ]),
   ...because(LIBRARY, ["clients/admin/admin-transport.ts", ifTrue("(this.#closed)")]),
-  ...because(
-    "a counter would have to pass 2^31",
-    ["kafka/log/sequence-check.ts", /^(sum -|difference \+) MAX_SEQUENCE/],
-    ["protocol/fetch-session-handler.ts", /^1 : epoch \+ 1/],
-  ),
+  ...because("a counter would have to pass 2^31", [
+    "protocol/fetch-session-handler.ts",
+    /^1 : epoch \+ 1/,
+  ]),
   ...because("a broker keeps its rack for as long as it is registered", [
     "kafka/controller/broker-changes.ts",
     /=== info\.rack.*false\)$|^if \(changed\).*true\)$/,

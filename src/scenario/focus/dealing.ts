@@ -1,4 +1,7 @@
-/** Deals focuses, settings and situations to consecutive seeds, so that a short campaign leaves none out by chance. */
+/**
+ * Deals focuses, settings and situations to consecutive seeds, so that a short campaign leaves none out by
+ * chance.
+ */
 import { type RandomStream, RandomStreams } from "../../sim/index.ts";
 import type { FocusName } from "./names.ts";
 
@@ -38,8 +41,8 @@ export function dealSituations<T>(
 }
 
 /**
- * Deals the settings of one trial in a series. Each list of choices is a deck that is shuffled anew once it is
- * used up, so `n` trials try all `n` choices, and longer campaigns try all combinations.
+ * Deals the settings of one trial in a series. Each list of choices is a deck that is shuffled anew once
+ * it is used up, so `n` trials try all `n` choices, and longer campaigns try all combinations.
  */
 export class Dealer {
   readonly #series: string;

@@ -1,6 +1,7 @@
 /**
- * Focused trials of requests that ordinary clients rarely send. The scripts first run on a calm cluster, where
- * each response is checked. They then run again during faults, where the invariants check what they cause.
+ * Focused trials of requests that ordinary clients rarely send. The scripts first run on a calm cluster,
+ * where each response is checked. They then run again during faults, where the invariants check what they
+ * cause.
  */
 import { SCRIPT_NAMES, type ScriptName } from "../../workloads/probes/scripts/index.ts";
 import type { Draft, Focus, Situation, Situations } from "./draft.ts";

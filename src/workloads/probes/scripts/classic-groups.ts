@@ -1,4 +1,7 @@
-/** Scripts for the classic rebalance protocol and for committed offsets (KIP-62, KIP-345, KIP-394, KIP-496). */
+/**
+ * Scripts for the classic rebalance protocol and for committed offsets (KIP-62, KIP-345, KIP-394,
+ * KIP-496).
+ */
 import type { JoinGroupRequest } from "../../../protocol/messages/groups.ts";
 import type { Flow } from "../../../sim/index.ts";
 import type { ErrorName } from "../prober.ts";

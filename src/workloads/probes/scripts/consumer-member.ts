@@ -1,4 +1,6 @@
-/** A script's member on the consumer protocol (KIP-848). It sends a heartbeat only when the script says so. */
+/**
+ * A script's member on the consumer protocol (KIP-848). It sends a heartbeat only when the script says so.
+ */
 import type {
   ConsumerGroupHeartbeatRequest,
   ConsumerGroupHeartbeatResponse,

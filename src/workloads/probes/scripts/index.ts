@@ -43,7 +43,10 @@ const TOPIC_SETTINGS = {
   "min.insync.replicas": "2",
 };
 
-/** Returns what the cluster lacks for the script, or null. Throws KafkaClientError if the script ends early. */
+/**
+ * Returns what the cluster lacks for the script, or null. Throws KafkaClientError if the script ends
+ * early.
+ */
 export function* runScript(
   context: ProcessContext,
   admin: Admin,

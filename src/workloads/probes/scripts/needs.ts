@@ -1,4 +1,7 @@
-/** The broker settings that the scripts assume. With other values, a correct cluster could respond differently. */
+/**
+ * The broker settings that the scripts assume. With other values, a correct cluster could respond
+ * differently.
+ */
 import { BROKER_DEFAULTS, type BrokerConfig } from "../../../model/kafka/config.ts";
 import { PATIENCE_MS } from "./script.ts";
 

@@ -1,11 +1,14 @@
-/** A script in which a partition loses a replica, rebuilds it, and is then led by it (KIP-107, KIP-320, KIP-455). */
+/**
+ * A script in which a partition loses a replica, rebuilds it, and is then led by it (KIP-107, KIP-320,
+ * KIP-455).
+ */
 import type { Admin } from "../../../model/clients/api.ts";
 import type { Flow } from "../../../sim/index.ts";
 import { errorOf, PATIENCE_MS, select } from "./script.ts";
 import type { Topic } from "./topic.ts";
 
 const PRODUCER = { producerId: 1_000_000_002, producerEpoch: 0 };
-const LAST_SEQUENCE = 2 ** 31 - 1;
+const LAST_SEQUENCE = 2_147_483_647;
 
 export function* replicas(topic: Topic, admin: Admin): Flow<void> {
   const { script } = topic;

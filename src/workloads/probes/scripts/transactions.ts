@@ -1,4 +1,7 @@
-/** Scripts for transactions, in each protocol version that the cluster has (KIP-98, KIP-360, KIP-447, KIP-890). */
+/**
+ * Scripts for transactions, in each protocol version that the cluster has (KIP-98, KIP-360, KIP-447,
+ * KIP-890).
+ */
 import type { RequestBody } from "../../../protocol/apis.ts";
 import { raisesEpochs } from "../../../protocol/transaction-version.ts";
 import type { Flow } from "../../../sim/index.ts";
