@@ -68,6 +68,8 @@ const IMAGE_OPTIONS = [
   // Compile all branches, including those that only a fault reaches, and keep the code.
   ...["-XX:PerMethodTrapLimit=0", "-XX:PerBytecodeTrapLimit=0"],
   ...["-XX:ReservedCodeCacheSize=240m", "-XX:-UseCodeCacheFlushing", "-XX:-ClassUnloading"],
+  // A restored JVM cannot recompile, so a wrong guess about a type would deoptimize every call.
+  "-XX:-UseTypeSpeculation",
   // Otherwise an exception's text would depend on how its thrower was compiled.
   "-XX:-OmitStackTraceInFastThrow",
 ];

@@ -81,7 +81,8 @@ static void mapRegion(const ImageHeader *header, const Region *region, long imag
   long flags = MAP_FIXED | MAP_PRIVATE | MAP_NORESERVE | (fd < 0 ? MAP_ANONYMOUS : 0);
   long address = call6(SYS_mmap, region->address, region->length, region->protection, flags, fd, region->offset);
   require(address == (long)region->address, "", "the kernel refused a memory mapping");
-  if (region->kind == HEAP_ZEROS) call(SYS_madvise, address, region->length, MADV_HUGEPAGE);
+  /* Where the file system supports it, this also reads the image into huge pages, which saves faults. */
+  if (region->kind == HEAP_ZEROS || region->kind == IN_IMAGE) call(SYS_madvise, address, region->length, MADV_HUGEPAGE);
   if (region->kind == IN_FILE) call(SYS_close, fd, 0, 0);
 }
 
