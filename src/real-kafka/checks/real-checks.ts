@@ -67,6 +67,7 @@ export class RealChecks {
   readonly ofJoins: readonly [StaticMembers, TimedOutJoins];
   readonly #parts: Parts;
   readonly #damage: DiskDamage;
+  readonly #mayBeCompacted: (topic: string) => boolean;
   /** By broker, for its last process. */
   readonly #rules = new Map<number, BrokerRules>();
   #hasClockFault = false;
@@ -76,6 +77,7 @@ export class RealChecks {
   constructor(parts: Parts) {
     const { world, report } = parts;
     this.#parts = parts;
+    this.#mayBeCompacted = compactionTest(parts.scenario);
     this.#damage = new DiskDamage(world);
     this.kraft = new KRaftRules(parts, this.#damage);
     this.known = new KnownFailures(world, parts.shadow);
@@ -124,7 +126,7 @@ export class RealChecks {
       seesFollowers: seesFollowers(scenario, version),
       syncsDirectories: !version.startsWith("2."),
       checkIntervalMs: configOf(id)["transaction.abort.timed.out.transaction.cleanup.interval.ms"],
-      mayBeCompacted: (topic) => mayBeCompacted(scenario, topic),
+      mayBeCompacted: this.#mayBeCompacted,
     });
     if (this.#hasClockFault) rules.time.end();
     this.#rules.set(id, rules);
@@ -150,7 +152,7 @@ export class RealChecks {
   }
 
   #verify({ name, topic, partition, state, newestLeader }: PartitionView): void {
-    const { world, brokers, report, scenario } = this.#parts;
+    const { world, brokers, report } = this.#parts;
     if (state === null) return;
     const replicas = brokers
       .loadedReplicas(name)
@@ -160,7 +162,7 @@ export class RealChecks {
       name,
       replicas,
       highWatermark: newestLeader?.highWatermark ?? 0,
-      mayBeCompacted: mayBeCompacted(scenario, topic),
+      mayBeCompacted: this.#mayBeCompacted(topic),
       hasLostData: this.#damage.hasLostData(name),
     });
     if (batches > 0) this.#filesSkipped = null;
@@ -172,9 +174,11 @@ export class RealChecks {
 }
 
 /** Internal topics and those that an application creates are not in the scenario, and may be compacted. */
-function mayBeCompacted({ topics, cluster, admin, faults }: Scenario, name: string): boolean {
-  const topic = topics.find((one) => one.name === name);
-  return topic === undefined || COMPACTS.test(JSON.stringify([topic, cluster, admin, faults]));
+function compactionTest({ topics, cluster, admin, faults }: Scenario): (topic: string) => boolean {
+  const plain = topics.filter(
+    (one) => !COMPACTS.test(JSON.stringify([one, cluster, admin, faults])),
+  );
+  return (topic) => !plain.some(({ name }) => name === topic);
 }
 
 function watchGroupLogs(
