@@ -9,6 +9,7 @@
  */
 import type { ReassignmentStarted } from "../../model/kafka/observations.ts";
 import type { Micros } from "../../sim/index.ts";
+import { watchFinishedReassignments } from "./finished-reassignments.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
 import type { PartitionShadow } from "./partition-shadow.ts";
 import { ALWAYS } from "./premises.ts";
@@ -17,13 +18,16 @@ export const REASSIGNMENTS = {
   guarantees: {
     ReassignmentInSync: {
       description:
-        "A reassignment drops the old replicas only when all the new ones are in the ISR.",
+        "A reassignment drops the old replicas only when all the new ones are in the ISR. With KRaft, it then completes at once.",
       source: "[CTL-83], [CTL-84], KIP-455",
       promisedWhen: ALWAYS,
       clauses: [],
     },
   },
-  watch: watchReassignments,
+  watch(context) {
+    watchReassignments(context);
+    watchFinishedReassignments(context);
+  },
 } satisfies Invariants;
 
 function watchReassignments(context: CheckContext): void {

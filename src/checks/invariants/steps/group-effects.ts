@@ -11,6 +11,7 @@ import type {
 import { LEAVE_EPOCH } from "../../../protocol/constants.ts";
 import { ErrorCode } from "../../../protocol/errors.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
+import { watchDeletedGroups } from "./deleted-groups.ts";
 import { recordsProblem } from "./group-records.ts";
 import { awaitedBy, hasMember, holderOf, keysOf } from "./group-responses.ts";
 import { evaluate, stepRule } from "./step-rule.ts";
@@ -19,7 +20,7 @@ export const GROUP_EFFECT_STEPS = {
   guarantees: {
     GroupRequestsApplied: {
       ...stepRule(
-        "A coordinator rebalances a group exactly when its members, subscriptions or topics change, and moves each member that it hears from as far toward its assignment as the others allow.",
+        "A coordinator rebalances a group exactly when its members, subscriptions or topics change, and moves each member that it hears from as far toward its assignment as the others allow. A deleted group leaves no offsets behind.",
         "KIP-345, KIP-848, [GRP-33], [GRP-34], [GRP-47], [CGP-12], [CGP-13], [CGP-16]",
       ),
       modelOnly: "for joins and leaves in classic groups, and for requests that overlap",
@@ -28,6 +29,7 @@ export const GROUP_EFFECT_STEPS = {
   watch(context) {
     watchEffects(context);
     watchTopics(context);
+    watchDeletedGroups(context);
   },
 } satisfies Invariants;
 
