@@ -52,7 +52,7 @@ export function* checkpointChores(log: SurveyedLog): Iterable<Chore> {
     omission: `replaced the ${what} in the checkpoint of ${name}`,
     withinMs,
   });
-  if (start < state.logStartOffset) {
+  if (start < state.logStartOffset || checkpoints.logStartOffset > state.logStartOffset) {
     yield chore(
       `log start offset ${start}`,
       config["log.flush.start.offset.checkpoint.interval.ms"],
@@ -92,7 +92,7 @@ function* retentionChores(log: SurveyedLog): Iterable<Chore> {
   };
 }
 
-function* cleanerChores(log: SurveyedLog): Iterable<Chore> {
+export function* cleanerChores(log: SurveyedLog): Iterable<Chore> {
   const { name, state, segments, setting, config, checkpoints } = log;
   if (!setting("cleanup.policy").includes("compact") || !config["log.cleaner.enable"]) return;
   const from = Math.max(checkpoints.firstDirtyOffset, state.logStartOffset);

@@ -16,7 +16,7 @@ afterAll(() => root.remove());
 const COMPACT = { "log.cleanup.policy": "compact" };
 
 /** A leader with two segments of three and two records, which all have one key and are 9 s old. */
-function broker(settings = {}) {
+function broker(settings = {}, leftovers = []) {
   const directory = mkdtempSync(join(root.path, "logs"));
   const folder = join(directory, "orders-0");
   const records = [{ timestamp: 1_000, key: "k", value: "v", headers: [] }];
@@ -24,13 +24,15 @@ function broker(settings = {}) {
   mkdirSync(folder);
   for (const base of [0, 3])
     writeFileSync(segmentPath(folder, base), writeBatches(batches.slice(base, base + 3)));
+  for (const name of leftovers) writeFileSync(join(folder, name), "");
+  const disk = { failingPrefixes: [], isUnsynced: () => false };
   const problems = [];
   const rule = (problem) => problem && problems.push(problem);
   const upkeep = new LogUpkeep({
     ...{ id: 1, directories: [directory], done: rule, caused: rule },
     config: brokerConfig({ "log.initial.task.delay.ms": 0, ...settings }),
     node: {
-      disk: { failingPrefixes: [], isUnsynced: () => false },
+      disk,
       context: { wallMillis: () => 10_000 },
     },
     shadow: { partition: () => ({ replica: () => ({ log: { batches } }) }) },
@@ -50,7 +52,7 @@ function broker(settings = {}) {
   upkeep.reported(readReport("applied 9 1"));
   report({ end: 4 });
   due();
-  return { upkeep, checkpoint, report, due, problems };
+  return { upkeep, disk, checkpoint, report, due, problems };
 }
 
 it.each([
@@ -77,6 +79,37 @@ it("the cleaner leaves no key twice, and its checkpoint follows a truncation", (
   for (const end of [1, 2]) report({ end, active: 0 });
   expect(problems.join()).toMatch(/kept offsets 0 and 1.*cleaner's checkpoint at offset 3$/);
 });
+
+it("a cleaner must not repeat its pass without recording any progress", () => {
+  for (const firstDirtyOffset of [0, 3]) {
+    const { upkeep, checkpoint, problems } = broker(COMPACT);
+    checkpoint("cleaner", firstDirtyOffset);
+    for (let pass = 0; pass < 20; pass++) upkeep.reported(readReport("cleaned orders-0"));
+    expect(problems).toHaveLength(firstDirtyOffset === 0 ? 1 : 0);
+  }
+});
+
+it("a checkpoint beyond the log start offset must be replaced", () => {
+  const { checkpoint, due } = broker();
+  checkpoint("log-start", 2);
+  expect(due()).toContain("replaced the log start offset 2 in the checkpoint of orders-0");
+});
+
+it("work in a healthy directory is due again once the faulty one is offline", () => {
+  const { upkeep, disk, due } = broker(COMPACT);
+  disk.failingPrefixes = ["data2/"];
+  upkeep.turnEnded();
+  expect(due()).toEqual([]);
+  upkeep.reported(readReport("offline /data2"));
+  expect(due()).toContain("compacted orders-0 from offset 0");
+});
+
+it.each(["0.log.deleted", "0.log.cleaned", "0.index.swap"])(
+  "%s must not survive a start",
+  (file) => {
+    expect(broker({}, [file]).problems).toEqual([`loaded orders-0 without removing ${file}`]);
+  },
+);
 
 it("only a broker that has finished its startup must shut down cleanly", () => {
   const { upkeep, report, problems } = broker();

@@ -8,11 +8,13 @@ import { segmentPath, segmentsIn } from "../decode/log-file.ts";
 import type { ReplicaState, Report } from "../decode/probe-reports.ts";
 import { readStoredBatches } from "../decode/stored-batches.ts";
 import type { Message } from "../network/broker-traffic.ts";
+import { logFolderOf } from "../nodes/log-folders.ts";
 import type { RealDisk } from "../nodes/real-disk.ts";
 import { deleteDelayMs, type TopicConfigs } from "../watchers/topic-configs.ts";
 import type { Chore } from "./chores.ts";
-import { checkpointChores, choresOf, type SurveyedLog } from "./log-chores.ts";
+import { checkpointChores, choresOf, cleanerChores, type SurveyedLog } from "./log-chores.ts";
 import type { NodeParts, NodeRules } from "./node-rules.ts";
+import { temporaryFilesIn } from "./temporary-files.ts";
 
 export interface UpkeepParts extends NodeParts {
   readonly directories: readonly string[];
@@ -27,29 +29,48 @@ interface Replica {
   /** True from a truncation that removes segments until the next append. */
   isTruncated: boolean;
   restartedAt: SurveyedLog["restartedAt"];
+  /** How many passes of the cleaner in a row have left the same compaction due. */
+  passes?: { readonly omission: string | undefined; readonly count: number };
 }
 
 type CheckpointsByDirectory = ReadonlyMap<string, (name: string) => Checkpoints>;
+
+const WHOLE_DISK = "";
+/** A pass is reported before its checkpoint is written, and a truncation can undo it. */
+const FUTILE_PASSES = 10;
 
 export class LogUpkeep implements NodeRules {
   readonly #parts: UpkeepParts;
   readonly #replicas = new Map<string, Replica>();
   readonly #atStart: CheckpointsByDirectory;
+  readonly #leftoverIn: ReturnType<typeof temporaryFilesIn>;
   readonly #offline = new Set<string>();
+  /** The log directories that have had a fault, or WHOLE_DISK. */
+  readonly #faulty = new Set<string>();
   #applied = -1;
   /** The working time at which it was first seen with metadata, and so with its periodic tasks. */
   #startedAt: Micros | null = null;
-  #hasDiskFailed = false;
   /** The first one lets it finish its startup. Until then, it exits without a shutdown. */
   #unfencedHeartbeats = 0;
 
   constructor(parts: UpkeepParts) {
     this.#parts = parts;
     this.#atStart = this.#checkpoints();
+    this.#leftoverIn = temporaryFilesIn(parts.directories);
+  }
+
+  get #hasDiskFailed(): boolean {
+    return this.#faulty.size > 0;
+  }
+
+  /** A faulty directory can interrupt the tasks of all logs until it is offline. */
+  get #runsTasks(): boolean {
+    return this.#applied >= 0 && [...this.#faulty].every((one) => this.#offline.has(one));
   }
 
   reported(report: Report): void {
     if (report.kind === "replica") this.#changed(report);
+    else if (report.kind === "cleaned") this.#cleaned(report.name);
     else if (report.kind === "stopped") this.#replicas.delete(report.name);
     else if (report.kind === "applied") this.#applied = report.offset;
     else if (report.kind === "offline") this.#failed(basename(report.path));
@@ -72,7 +93,8 @@ export class LogUpkeep implements NodeRules {
 
   turnEnded(): void {
     const { full, failing, failingPrefixes } = this.#parts.node.disk;
-    this.#hasDiskFailed ||= full || failing || failingPrefixes.length > 0;
+    if (full || failing) this.#faulty.add(WHOLE_DISK);
+    for (const prefix of failingPrefixes) this.#faulty.add(logFolderOf(prefix));
   }
 
   #changed(state: ReplicaState): void {
@@ -118,9 +140,28 @@ export class LogUpkeep implements NodeRules {
     );
   }
 
+  /** A cleaner that loses its progress always waits for the disk, so it would miss no deadline. */
+  #cleaned(name: string): void {
+    const replica = this.#replicas.get(name);
+    if (replica === undefined || !this.#runsTasks || this.#lostFolders().includes(name)) return;
+    const log = this.#survey(name, replica, this.#checkpoints());
+    if (log === null || log.changedAt > this.#applied) return;
+    const omission = [...cleanerChores(log)][0]?.omission;
+    const { passes } = replica;
+    const count = omission !== undefined && passes?.omission === omission ? passes.count + 1 : 1;
+    replica.passes = { omission, count };
+    if (count === FUTILE_PASSES)
+      this.#parts.done(
+        `has ${omission} in ${count} passes without advancing the cleaner's checkpoint`,
+      );
+  }
+
   #loaded(name: string, state: ReplicaState): void {
     const folder = this.#folderOf(name);
     this.#replicas.set(name, { state, folder, surveys: null, isTruncated: false, restartedAt: 0 });
+    this.turnEnded();
+    const leftover = this.#hasDiskFailed ? undefined : this.#leftoverIn(folder);
+    if (leftover !== undefined) this.#parts.done(`loaded ${name} without removing ${leftover}`);
     const stored = this.#atStart.get(dirname(folder))?.(name).logStartOffset ?? 0;
     if (this.#applied >= 0 || stored <= state.logStartOffset || stored > state.logEndOffset) return;
     this.#parts.done(
@@ -135,17 +176,18 @@ export class LogUpkeep implements NodeRules {
       if (homes.length > 0 && homes.every((one) => this.#offline.has(basename(one))))
         yield { omission: `stopped ${name} in its failed log directory`, withinMs: 0 };
     }
-    if (this.#applied < 0 || this.#hasDiskFailed || this.#offline.size > 0) return;
+    if (!this.#runsTasks) return;
     this.#startedAt ??= workingTime;
     if (workingTime - this.#startedAt < config["log.initial.task.delay.ms"] * MILLISECOND) return;
     const checkpoints = this.#checkpoints();
-    const folders = directories.flatMap((one) => readdirSync(one).sort());
-    for (const folder of folders.filter((one) => one.endsWith("-delete")))
+    const folders = directories.flatMap(namesIn);
+    const lost = this.#lostFolders();
+    for (const folder of folders.filter((one) => one.endsWith("-delete") && !lost.includes(one)))
       yield { omission: `deleted ${folder}`, withinMs: deleteDelayMs(config) };
     // A move to another directory pauses retention and compaction.
     const moving = folders.filter((one) => one.endsWith("-future"));
     for (const [name, replica] of this.#replicas) {
-      const log = this.#survey(name, replica, checkpoints);
+      const log = lost.includes(name) ? null : this.#survey(name, replica, checkpoints);
       if (log !== null && !moving.some((one) => one.startsWith(`${name}.`)))
         yield* this.#choresOf(replica, log);
       else replica.surveys = null;
@@ -205,6 +247,12 @@ export class LogUpkeep implements NodeRules {
     };
   }
 
+  #lostFolders(): string[] {
+    return this.#parts.directories
+      .filter((one) => this.#offline.has(basename(one)))
+      .flatMap(namesIn);
+  }
+
   #folderOf(name: string): string {
     return this.#parts.directories.map((one) => join(one, name)).find(existsSync) ?? "";
   }
@@ -212,6 +260,10 @@ export class LogUpkeep implements NodeRules {
   #checkpoints(): CheckpointsByDirectory {
     return new Map(this.#parts.directories.map((one) => [one, checkpointsIn(one)]));
   }
+}
+
+function namesIn(directory: string): string[] {
+  return existsSync(directory) ? readdirSync(directory).sort() : [];
 }
 
 /** The cleaner has just passed the offsets from `from` on, so their keys must have no earlier records. */
