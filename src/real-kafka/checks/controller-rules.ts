@@ -17,7 +17,7 @@ export class ControllerRules implements NodeRules {
   /** By broker: when its last request arrived, and its last heartbeat that has left it unfenced. */
   readonly #heard = new Map<number, Micros>();
   readonly #accepted = new Map<number, Micros>();
-  /** Those of this turn. They may answer a fencing that was decided earlier and is appended only now. */
+  /** The heartbeats accepted in this turn. A fencing appended now may have been decided earlier. */
   readonly #justAccepted = new Map<number, Micros>();
   /** The brokers that have asked to be fenced or to shut down, with the time of the last such request. */
   readonly #leaving = new Map<number, Micros>();

@@ -90,7 +90,7 @@ export class FailureWatcher {
     if (line.includes(FAILED_START)) incarnation.hasFailedToStart = true;
     const error = incarnation.errors.add(line);
     if (error === null) return;
-    // The broker goes on with its shutdown, and the exit that follows is checked.
+    // The broker continues its shutdown, and the exit that follows is checked.
     if (incarnation.hasFailedToStart && UNOPENED_ACCEPTOR.test(line)) return;
     if (error.logger === MAIN) incarnation.exitError ??= error;
     incarnation.logged.push(error);

@@ -3,7 +3,7 @@
  *
  * The probe cannot see whether a fetcher applies a response, so there are two cases. A response to a request
  * with the replica's leader, epoch and log end must be applied, and is reported when it arrives. Any other
- * must be discarded, and is reported only if the log then changes as it says.
+ * must be discarded, and is reported only if the log then changes to match the response.
  */
 import type { ReplicaLog } from "../../checks/invariants/replica-log.ts";
 import type { EpochEntry } from "../../model/kafka/log/leader-epoch-cache.ts";

@@ -1,4 +1,4 @@
-/** What the rules for one process of a real KRaft cluster share. */
+/** The types shared by the rules that check one process of a real KRaft cluster. */
 import type { KafkaShadow } from "../../checks/invariants/kafka-shadow.ts";
 import type { BrokerConfig } from "../../model/kafka/config.ts";
 import type { Micros, SimNode } from "../../sim/index.ts";

@@ -18,10 +18,10 @@ const ROUTINE = [
   /^(java\.(io|net|nio)|org\.apache\.kafka\.common\.errors|org\.apache\.zookeeper|kafka\.zookeeper)\./,
   /^[\w.]+\.(Timeout|Interrupted|Cancellation|RejectedExecution)Exception/,
 ];
-/** Kafka warns of its own exceptions where it expects and handles them, as with a corrupt index. */
+/** A warning with one of Kafka's exception classes is about a handled error, such as a corrupt index. */
 const OWN_EXCEPTION = /^(org\.apache\.)?kafka\./;
 const LEVELS = ["WARN", "ERROR", "FATAL"];
-/** Logs a fault in loading or publishing metadata, after which the node goes on. */
+/** The logger for nonfatal faults in loading or publishing metadata. */
 const METADATA_FAULTS = "LoggingFaultHandler";
 
 interface Entry {

@@ -19,7 +19,7 @@ import type { RecordBatch } from "../../protocol/records.ts";
 import type { Micros, Observers } from "../../sim/index.ts";
 import type { TopicsSince } from "./known-topics.ts";
 
-/** A group after one batch. Whoever holds a version can reach the later ones. */
+/** A group's state after one batch. Each version links to the next. */
 export interface GroupVersion {
   readonly at: Micros;
   consumer: ConsumerGroup | null;
@@ -44,7 +44,7 @@ export interface GroupLogParts {
 
 const CLASSIC_GROUP_KEY = "\x00\x02";
 
-/** Applies a batch, and returns the former version of each group that it changed. */
+/** Applies a batch, and returns the previous version of each group that it changed. */
 function apply(term: Term, batch: RecordBatch, at: Micros): Map<string, GroupVersion | undefined> {
   const former = new Map<string, GroupVersion | undefined>();
   const versionOf = (group: string): GroupVersion => {

@@ -86,7 +86,7 @@ it.each([
   ["a missing tombstone", [{ kind: "epoch", value: null }], ["GroupRequestsApplied"]],
   ["an incomplete target", [RESOLVED, epoch(3), ASSIGNED], ["AssignmentsValid"]],
   ["a complete target", [RESOLVED, epoch(3), targetRecord("m", [`${ID}/0`]), ASSIGNED], []],
-])("judges a batch with %s", (_, records, due) => {
+])("checks a batch with %s", (_, records, due) => {
   const { stream, write } = coordinator();
   write(records);
   expect(stream.caught).toEqual(due);

@@ -201,7 +201,7 @@ export class QuorumWatcher {
   }
 
   /**
-   * A log that begins beyond the committed records that it had was replaced by the leader's snapshot
+   * If a log now starts beyond its last committed record, the leader's snapshot has replaced it
    * [KRA-25]. The controller then counts as having the records that the snapshot stands for.
    */
   #restart(voter: Voter, endOffset: number): void {

@@ -1,5 +1,5 @@
 /**
- * Tells when a real classic group must be as its last record describes it. The log does not show the start of
+ * Determines whether a real classic group still matches its last record. The log does not show the start of
  * a rebalance, so each cause is ruled out: a join, a leave, a missing SyncGroup and an expired session.
  */
 import type { StoredGroup } from "../../model/kafka/coordinator/offset-records.ts";
@@ -12,7 +12,7 @@ import { MILLISECOND, type Micros } from "../../sim/index.ts";
 const CERTAIN_SHARE = 0.9;
 
 export class StableGroups {
-  /** When each member that has synced was last heard from, or null if a join or leave has followed. */
+  /** The time of each synced member's last request, or null if a join or leave has followed. */
   readonly #heard = new WeakMap<StoredGroup, Map<string, Micros | null>>();
   /** By member ID: how many of its requests are open, and when that last changed. */
   readonly #contacts = new Map<string, { readonly open: number; readonly at: Micros }>();
@@ -22,7 +22,7 @@ export class StableGroups {
     this.#trustsClocks = false;
   }
 
-  /** A request of this member has arrived (1) or has been answered (-1). */
+  /** Counts a member's requests in flight. `change` is 1 for a request and -1 for a response. */
   contacted(memberId: string, change: 1 | -1, at: Micros): void {
     this.#contacts.set(memberId, { open: (this.#contacts.get(memberId)?.open ?? 0) + change, at });
   }

@@ -18,7 +18,7 @@ const MEMBER_RECORD = "\x00\x05";
 interface Join {
   readonly member: Omit<ClassicJoinEnded, "kind" | "lacksSession">;
   readonly arrivedAt: Micros;
-  /** Where the coordinator wrote the member, once it has. */
+  /** The position of the member's record in `__consumer_offsets`, or null until it is written. */
   written: { readonly home: number; readonly offset: number } | null;
   lacksSession: boolean;
 }
