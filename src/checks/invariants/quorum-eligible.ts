@@ -71,6 +71,10 @@ function watchUncleanRestarts({ kafka, facts, observers, check }: CheckContext):
 function watchDepartures({ kafka, facts, observers, check }: CheckContext): void {
   const rule = check("EligibleReplicasApart");
   let isEnabled = false;
+  // The model writes no record for this feature.
+  observers.onStep("ControllerConfigured", ({ config }) => {
+    isEnabled = config["eligible.leader.replicas.enable"];
+  });
   /** Brokers that may have lost data. One that has registered again is removed when it is unfenced. */
   const suspects = new Map<number, "started" | "registered" | "disk failed">();
   observers.on("BrokerStarting", ({ broker }) => void suspects.set(broker, "started"));
@@ -92,8 +96,6 @@ function watchDepartures({ kafka, facts, observers, check }: CheckContext): void
     const { state, previous, at } = write;
     const { isr, leader, eligible = [] } = state;
     const topic = facts.topics.find(({ name }) => name === partition.topic);
-    // The model writes no record for this feature.
-    isEnabled ||= eligible.length > 0;
     if (!isEnabled || topic === undefined || previous === null || beginsTopic(write)) return;
     const replicas = partition.assigned ?? [];
     const isUnclean = leader >= 0 && !previous.isr.includes(leader);
