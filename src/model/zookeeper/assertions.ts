@@ -15,3 +15,16 @@ export function assertNegotiated(
     "a session gets the timeout that it asks for, or the nearest bound",
   );
 }
+
+/** An election is about to end. Each of the `ballots` has votes by server [FLE-4], [FLE-5]. */
+export function assertMajorityVoted(
+  context: ProcessContext,
+  servers: number,
+  leader: number,
+  ballots: readonly ReadonlyMap<number, { readonly leader: number }>[],
+): void {
+  const counts = ballots.map(
+    (votes) => [...votes.values()].filter((one) => one.leader === leader).length,
+  );
+  context.assert(2 * Math.max(...counts) > servers, "a majority has voted for an elected server");
+}

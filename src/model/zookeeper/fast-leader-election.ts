@@ -5,6 +5,7 @@
  * for one leader. Discovery then confirms whether that server really leads [FLE-8].
  */
 import { MILLISECOND, type ProcessContext, type Timer } from "../../sim/index.ts";
+import { assertMajorityVoted } from "./assertions.ts";
 import type { ZooKeeperConfig } from "./config.ts";
 import type { Notification, PeerState, Vote } from "./election-messages.ts";
 import { ElectionPeers, type EnsembleMember } from "./election-peers.ts";
@@ -214,6 +215,10 @@ export class FastLeaderElection {
   }
 
   #finish(leader: number): void {
+    assertMajorityVoted(this.#context, this.#options.ensemble.length, leader, [
+      this.#received,
+      this.#outOfElection,
+    ]);
     this.#timer.cancel();
     this.#finalizeTimer.cancel();
     this.#looking = false;

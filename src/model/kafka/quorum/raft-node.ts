@@ -22,12 +22,14 @@ import {
   type MetadataSnapshot,
   type VoterKey,
 } from "../../protocol/metadata-records.ts";
+import type { QuorumResponse } from "../../protocol/quorum-messages.ts";
 import { assertMayDeliver } from "./assertions.ts";
 import { Elections } from "./elections.ts";
 import { metadataBatch } from "./metadata-log.ts";
 import { overNetwork, Peers } from "./peers.ts";
 import { type QuorumOptions, QuorumState, type Role } from "./quorum-state.ts";
 import { Replication } from "./replication.ts";
+import { assertElectionAnswered, type ElectionRequest } from "./response-assertions.ts";
 import { SnapshotKeeper } from "./snapshot-keeper.ts";
 import { type RespondAboutVoters, VoterChanges } from "./voter-changes.ts";
 import { BackwardJumps } from "./wall-timer.ts";
@@ -139,9 +141,16 @@ export class RaftNode {
   /** Handles a request from a voter or observer. */
   handle(request: ControllerRequest<QuorumApi>, reply: Reply): void {
     this.#enter(() => {
-      if (request.api === "Vote") reply(this.#elections.vote(request.body));
-      else if (request.api === "BeginQuorumEpoch") reply(this.#elections.begin(request.body));
-      else if (request.api === "EndQuorumEpoch") reply(this.#elections.end(request.body));
+      const { epoch } = this;
+      const answer = (body: ElectionRequest, response: QuorumResponse): void => {
+        assertElectionAnswered(this.#quorum, epoch, body, response);
+        reply(response);
+      };
+      if (request.api === "Vote") answer(request.body, this.#elections.vote(request.body));
+      else if (request.api === "BeginQuorumEpoch")
+        answer(request.body, this.#elections.begin(request.body));
+      else if (request.api === "EndQuorumEpoch")
+        answer(request.body, this.#elections.end(request.body));
       else if (request.api === "FetchMetadata") this.#replication.fetched(request.body, reply);
       else if (request.api === "ApiVersions") reply(this.#quorum.responseWith(ErrorCode.NONE));
       else reply(this.#replication.onFetchSnapshot(request.body));
