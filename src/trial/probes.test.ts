@@ -85,6 +85,13 @@ it("a fault can name the operator, as it does in a shrunk scenario", () => {
   expect(() => scenarioOf("kraft", [], { faults })).toThrow('no node "operator"');
 });
 
+it("the focus requests notices a state that never comes", () => {
+  const file = parseScenarioFile("name: t\ndescription: A test.\nfocus: requests", "t.yaml");
+  const variant = "overdue-transactions-stay-open";
+  const { violations } = runTrial({ scenario: resolveScenario(file, "1"), seed: "1", variant });
+  expect(violations.map(({ check }) => check)).toContain("RequestsValidated");
+});
+
 it("moves a partition and its leadership through ZooKeeper, which KRaft lacks", () => {
   const operations = [
     { reassign: "orders-0", to: [3, 1], via: "zookeeper" },

@@ -51,7 +51,11 @@ export const OF_CLIENTS: readonly Entry[] = [
   coordinator("membership", DEAD, IS_DEAD),
   coordinator("offset-requests", DEAD, IS_DEAD),
   coordinator("membership", EMPTY, /^if \(group\.is\("Empty"\)\).*true\)$/),
-  coordinator("consumer/patterns", OUTSIDE, /NOT_IN_RE2.*true\)$|^pattern\.slice|^"i"|SyntaxError.*false\)$/),
+  coordinator(
+    "consumer/patterns",
+    OUTSIDE,
+    /NOT_IN_RE2.*true\)$|^pattern\.slice|^"i"|SyntaxError.*false\)$/,
+  ),
   coordinator("consumer/classic-members", OUTSIDE, /RangeError|subscription === null.*true\)$/),
   coordinator("consumer/migration", OUTSIDE, /RangeError|hasUserData.*true\)$/),
   coordinator(

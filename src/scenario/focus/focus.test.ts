@@ -123,7 +123,7 @@ describe("fit: real", () => {
   it("makes focused trials short, with controllers on their own nodes", () => {
     for (const trial of all(real)) {
       const { duration, cluster, kafka } = trial.scenario;
-      expect(Number.parseInt(duration, 10)).toBeLessThan(22_000);
+      expect(Number.parseInt(duration, 10)).toBeLessThan(25_000);
       expect(cluster.combined).not.toBe(true);
       expect(kafka).toBe(focusOf(trial) === "zookeeper" ? "3.9" : "4.4");
     }

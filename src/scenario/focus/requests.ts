@@ -4,12 +4,13 @@
  * cause.
  */
 import { SCRIPT_NAMES, type ScriptName } from "../../workloads/probes/scripts/index.ts";
+import { PATIENCE_MS } from "../../workloads/probes/scripts/script.ts";
 import type { Draft, Focus, Situation, Situations } from "./draft.ts";
 
 const GROUP_COORDINATOR = "leader(__consumer_offsets-0)";
 const TRANSACTION_COORDINATOR = "leader(__transaction_state-0)";
-/** The longest script has ended by then. */
-const CALM_MS = 5_000;
+/** The longest script takes five seconds. A response that never comes must count before the first fault. */
+const CALM_MS = 5_000 + PATIENCE_MS;
 
 /** `withinMs` is about the time that the script takes. */
 function interrupted(probe: ScriptName, target: string, withinMs: number): Situation {
@@ -60,7 +61,7 @@ export const REQUESTS: Focus = {
       ...(trial.isKafka4 && { "group.consumer.assignment.interval.ms": 0 }),
     });
     trial.topic("orders", 1);
-    trial.producers.push({ rate: 2 });
+    trial.producers.push({ rate: 1 });
     for (const probe of [...SCRIPT_NAMES, "log", "records", "coordinators"]) {
       if (trial.isKafka4 || probe !== "consumer-groups")
         trial.operate(trial.random.below(300), { probe });

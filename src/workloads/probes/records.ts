@@ -15,6 +15,7 @@ export const STRICT_SETTINGS = {
   "cleanup.policy": "compact,delete",
   "max.message.bytes": "200",
   "message.timestamp.type": "CreateTime",
+  "message.timestamp.before.max.ms": `${DAY_MS}`,
   "message.timestamp.after.max.ms": `${DAY_MS}`,
 };
 
@@ -61,6 +62,11 @@ function* probeWrites(prober: Prober): Flow<void> {
     ["no key for a compacted topic", [1, batch({ key: null })], "INVALID_RECORD"],
     ["no key in a compressed batch", [1, gzipped(batch({ key: null }))], "INVALID_RECORD"],
     ["too large a batch", [1, batch({ value: "x".repeat(200) })], "MESSAGE_TOO_LARGE"],
+    [
+      "last year's time",
+      [1, batch({ timestamp: record.timestamp - YEAR_MS })],
+      "INVALID_TIMESTAMP",
+    ],
     [
       "next year's time",
       [1, batch({ timestamp: record.timestamp + YEAR_MS })],

@@ -1,10 +1,14 @@
 /** Creates a topic for the duration of a probe. */
 import { AdminTransport, only } from "../../model/clients/admin/admin-transport.ts";
 import { type ClusterAddresses, KafkaClientError } from "../../model/clients/api.ts";
-import { PROBE_TOPIC_PREFIX } from "../../observe/probes.ts";
+import { PROBE_TOPIC_PREFIX, type ProbeAnswered } from "../../observe/probes.ts";
+import { errorName } from "../../protocol/errors.ts";
 import { type Flow, MILLISECOND, type ProcessContext } from "../../sim/index.ts";
 import { TIMEOUT_MS } from "./prober.ts";
 import { newTopic } from "./topics.ts";
+
+/** On a slow network, the request can time out or be repeated. */
+const CREATED = ["NONE", "REQUEST_TIMED_OUT", "TOPIC_ALREADY_EXISTS", "NOT_CONTROLLER"];
 
 export interface Layout {
   readonly partitions: number;
@@ -42,7 +46,17 @@ export function* withTemporaryTopic(
       { ...newTopic(topic, ...Array.from({ length: partitions }, () => replicas)), configs },
     ];
     const creation = { topics, timeoutMs: TIMEOUT_MS, validateOnly: false };
-    yield* transport.perform("controller", "CreateTopics", creation, (one) => only(one.topics));
+    yield* transport.perform("controller", "CreateTopics", creation, (response) => {
+      const result = only(response.topics);
+      const step = {
+        request: "creating a probe's topic",
+        outcome: errorName(result.errorCode),
+        expected: CREATED,
+        needsCalm: true,
+      } as const;
+      context.observeStep<ProbeAnswered>({ kind: "ProbeAnswered", ...step });
+      return result;
+    });
     // KRaft responds before the broker has created the log.
     yield* context.sleep(50 * MILLISECOND);
     yield* use({ topic, replicas, brokers, transport });

@@ -40,6 +40,8 @@ const TOPIC_SETTINGS = {
   "retention.bytes": "-1",
   "segment.bytes": `${BROKER_DEFAULTS["log.segment.bytes"]}`,
   "segment.ms": "3600000",
+  "message.timestamp.before.max.ms": "3600000",
+  "message.timestamp.after.max.ms": "3600000",
   "min.insync.replicas": "2",
 };
 

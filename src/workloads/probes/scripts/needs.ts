@@ -14,7 +14,6 @@ const DEFAULTS: readonly Key[] = [
   "feature.fetchSessions",
   "feature.truncation",
   "log.cleaner.enable",
-  "log.message.timestamp.before.max.ms",
   "producer.id.expiration.ms",
   "transactional.id.expiration.ms",
   "transaction.max.timeout.ms",
