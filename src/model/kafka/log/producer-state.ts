@@ -404,7 +404,12 @@ export class ProducerStates {
   #restoreBelow({ logStart, expiredAt }: Rebuilding, end: number): number {
     const outside = this.#snapshots.filter((offset) => offset > end || offset <= logStart);
     for (const offset of outside) this.removeSnapshot(offset);
-    const newest = this.#snapshots.at(-1);
+    let newest = this.#snapshots.at(-1);
+    // A crash during the write leaves a corrupt snapshot, which Kafka deletes.
+    while (newest !== undefined && this.#read(newest) === null) {
+      this.removeSnapshot(newest);
+      newest = this.#snapshots.at(-1);
+    }
     const entries = newest === undefined ? [] : (this.#read(newest) ?? []);
     this.#producers.clear();
     this.#restore(entries.filter((one) => one.transactionStart >= 0 || one.timestamp > expiredAt));

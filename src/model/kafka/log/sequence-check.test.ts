@@ -95,6 +95,19 @@ describe("sequence checks [A.15]", () => {
     expect(producer.send(14, 14)).toBe("appended at 14");
   });
 
+  it("replays the log if a snapshot is corrupt [PID-11]", () => {
+    const producer = withFive();
+    const { world } = producer;
+    world.restart();
+    const snapshots = world.node.disk
+      .list(world.log.identity.directory)
+      .filter((path) => path.endsWith(".snapshot"));
+    expect(snapshots).toHaveLength(1);
+    world.node.disk.cell(snapshots[0]).clear();
+    world.restart();
+    expect(producer.send(13, 13)).toBe("duplicate at 13");
+  });
+
   it("forgets truncated batches [REP-87, PID-11]", () => {
     const producer = withFive();
     producer.world.log.truncateTo(10, "divergence", 1);
