@@ -69,3 +69,21 @@ faults: [{ pause: b3, at: 100ms, for: 1.6s }, { stop: c1, at: 700ms, for: 600ms 
   });
   expect([generations.slice(0, 2), violations]).toEqual([[2, 1], []]);
 });
+
+test("a group is stable although a cooperative member has lost its place in it", () => {
+  const text = `
+name: group
+description: Two members fill the group before the first one has rejoined.
+timeouts: fast
+duration: 8s
+cluster: { config: { offsets.topic.num.partitions: 1, group.max.size: 2 } }
+topics: [{ name: orders }]
+producers: [{ rate: 2 }]
+consumers: [{ count: 3, group: billing, assignor: cooperative-sticky }]
+faults: [{ kill: "c2, c3", at: 0s, for: 2s }]`;
+  const scenario = resolveScenario(parseScenarioFile(text, "group.yaml"), "1");
+  expect(runTrial({ scenario, seed: "1" })).toMatchObject({
+    verdict: "held",
+    outcome: { lockedOut: [{ client: "c1" }] },
+  });
+});

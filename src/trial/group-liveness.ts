@@ -17,6 +17,7 @@ import { CONSUMER_DEFAULTS, type ConsumerConfig } from "../model/clients/config.
 import type { AssignmentChanged } from "../model/clients/observations.ts";
 import type { OffsetsServed, OffsetsWithheld } from "../model/kafka/coordinator/observations.ts";
 import { GroupStates } from "../observe/state/group-states.ts";
+import { ErrorCode } from "../protocol/errors.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import { TIMEOUTS } from "../scenario/timeouts.ts";
 import { MILLISECOND, type Micros, type Observation, SECOND, type World } from "../sim/index.ts";
@@ -67,6 +68,10 @@ class GroupLiveness {
   readonly #withheld = new Map<string, OffsetsWithheld & { readonly at: Micros }>();
   /** By node: how many of its JoinGroup requests have ended since its assignment was last updated. */
   readonly #joins = new Map<number, number>();
+  /**
+   * The nodes that a full group rejects. A cooperative member still has its partitions, but reads nothing.
+   */
+  readonly #keptOut = new Set<number>();
   /** By client ID. */
   readonly #assignors = new Map<string, readonly string[] | null>();
   readonly #world: World;
@@ -116,11 +121,14 @@ class GroupLiveness {
     }
     this.#accounts = new GroupAccounts(observers, [...this.#groups.keys()]);
     this.#states = new GroupStates(observers);
-    observers.onStep("JoinRequestEnded", (_, node) => {
+    observers.onStep("JoinRequestEnded", ({ errorCode }, node) => {
+      if (errorCode === ErrorCode.GROUP_MAX_SIZE_REACHED) this.#keptOut.add(node);
+      else this.#keptOut.delete(node);
       this.#joins.set(node, (this.#joins.get(node) ?? 0) + 1);
     });
     observers.on<AssignmentChanged>("AssignmentChanged", (o, node) => {
       this.#joins.delete(node);
+      this.#keptOut.delete(node);
       const read = this.#groups.get(o.group)?.read;
       const own = read?.get(node) ?? new Set<string>();
       read?.set(node, own);
@@ -165,11 +173,11 @@ class GroupLiveness {
   /** Returns the first reason why a group is not stable, or null. */
   pending(): (Pending & Pick<Finding, "excusedAs" | "group">) | null {
     if (!this.#load.stopped) return null;
-    for (const [group, { topics, members, read }] of this.#groups) {
+    for (const [group, { topics, members }] of this.#groups) {
       if (this.#rebalances(group)) {
         return { reason: `group ${group} is rebalancing`, group, excusedAs: UNFORMED_GROUP };
       }
-      const all = new Set([...read.values()].flatMap((own) => [...own]));
+      const all = new Set(this.#admitted(group).flatMap(([, own]) => [...own]));
       for (const { topic, partition } of this.#liveness.partitions()) {
         if (!topics.has(topic) || all.has(`${topic}-${partition}`)) continue;
         return {
@@ -189,13 +197,18 @@ class GroupLiveness {
     return this.#waitsForOffsets();
   }
 
+  /** The partitions of each node that the group does not keep out. */
+  #admitted(group: string): (readonly [number, ReadonlySet<string>])[] {
+    return [...(this.#groups.get(group)?.read ?? [])].filter(([node]) => !this.#keptOut.has(node));
+  }
+
   /**
    * Real coordinators do not report a rebalance that never completes, and cooperative members keep their
    * partitions during it. It shows only in members that join repeatedly without getting an assignment.
    */
   #rebalances(group: string): boolean {
     if (this.#states.rebalances(group)) return true;
-    return [...(this.#groups.get(group)?.read ?? [])].some(
+    return this.#admitted(group).some(
       ([node, own]) =>
         own.size > 0 && (this.#joins.get(node) ?? 0) > 1 && this.#world.node(node).running,
     );

@@ -120,6 +120,8 @@ export type ClientStep =
 /** A member has a response to its JoinGroup request, or has given up on it [GRP-83]. */
 export interface JoinRequestEnded {
   readonly kind: "JoinRequestEnded";
+  /** Undefined without a response. */
+  readonly errorCode: number | undefined;
   /** The request's own array, which identifies it. */
   readonly protocols: readonly object[];
 }

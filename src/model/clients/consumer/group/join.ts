@@ -99,6 +99,7 @@ export class JoinAttempt {
     const take = (response: JoinGroupResponse | null) => {
       context.observeStep<JoinRequestEnded>({
         kind: "JoinRequestEnded",
+        errorCode: response?.errorCode,
         protocols: body.protocols,
       });
       if (response === null) this.#end(ErrorCode.NETWORK_EXCEPTION);
