@@ -28,6 +28,7 @@ export class WatchedReplica {
   /** True if anything but the end of the active segment may have changed since the last read. */
   isChanged = false;
   #logStartOffset = 0;
+  #wasCleaned = false;
   readonly #state: (observation: KafkaObservation) => void;
 
   constructor(
@@ -116,7 +117,12 @@ export class WatchedReplica {
     if (this.loaded) this.file.truncatedTo(this.file.endOffset);
     this.isChanged = true;
     this.read();
-    const removed = this.loaded ? this.file.cleaned() : [];
+    this.#wasCleaned = true;
+    if (this.loaded) this.#reportCleaned();
+  }
+
+  #reportCleaned(): void {
+    const removed = this.file.cleaned();
     if (removed.length > 0) this.#state({ kind: "LogCleaned", ...this.place, removed });
   }
 
@@ -128,6 +134,8 @@ export class WatchedReplica {
     file.reloaded();
     const holes = this.#shortened === null ? [] : file.findHoles(Math.min(...this.#shortened));
     if (this.#shortened === null) file.readAll();
+    // An interrupted pass relied on the last process's log and high watermark, so it precedes the load.
+    if (this.#wasCleaned) this.#reportCleaned();
     this.loaded = true;
     this.#shortened = null;
     const { endOffset: logEndOffset, prefixHash } = file;
