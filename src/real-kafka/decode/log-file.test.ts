@@ -36,6 +36,16 @@ describe("a log in real files", () => {
     expect(appended?.batch.records[0]).toMatchObject({ value: "c", timestamp: 1_000 });
   });
 
+  it("reads past a damaged length until the log is loaded again", () => {
+    log.mayBeCorrupt = true;
+    writeFileSync(first, batch(0, "a", "b").fill(8, 10, 11));
+    expect(log.readAll()).toBeNull();
+    appendFileSync(first, batch(2, "c"));
+    expect(log.read()?.appended).toHaveLength(1);
+    log.reloaded();
+    expect(log.readAll()).toMatchObject({ cutFrom: 3, cutTo: 0 });
+  });
+
   it("reports a truncation and returns to the earlier hash", () => {
     const { prefixHash } = log;
     const { length } = batch(0, "a", "b");

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import type { LogCleaned } from "../../model/kafka/observations.ts";
 import { behindRemoved, chainHash, type TracedBatch, traced } from "../../model/protocol/traced.ts";
 import type { RecordBatch } from "../../protocol/records.ts";
-import { damagedOffsets, readStoredBatches } from "./stored-batches.ts";
+import { damagedOffsets, readStoredBatches, repairLengths } from "./stored-batches.ts";
 
 /** A batch, with the running hash of the log before and after it. */
 export interface Appended {
@@ -63,6 +63,8 @@ export class LogFile {
   #hasRolled = false;
   #isStale = true;
   #activePath = "";
+  /** True from a load until the files have been read. */
+  #isReloaded = false;
   /** True once a fault has flipped bits on its disk. */
   mayBeCorrupt = false;
   /** Called when the first segment has a new base offset, before its batches are read. */
@@ -136,6 +138,7 @@ export class LogFile {
 
   /** Called when a process loads the log, which then ends where its files do [LOG-30]. */
   reloaded(): void {
+    this.#isReloaded = true;
     this.#truncationOffset = 0;
   }
 
@@ -170,8 +173,11 @@ export class LogFile {
     const before = this.#endOffset;
     this.#damaged.clear();
     const known = new Map(this.#known.map((one) => [one.batch.baseOffset, one]));
+    // A running broker keeps appending after a damaged length, which would hide the new batches.
+    const repaired = this.mayBeCorrupt && !this.#isReloaded ? this.#active?.base : undefined;
+    this.#isReloaded = false;
     const found = this.#withoutCorrupt(
-      bases.flatMap((base) => this.#open(base)),
+      bases.flatMap((base) => this.#open(base, base === repaired ? known : undefined)),
       known,
     );
     this.#firstBase = bases[0] as number;
@@ -266,20 +272,27 @@ export class LogFile {
     return segmentPath(this.#folder, base);
   }
 
-  #open(base: number): readonly RecordBatch[] {
+  /** With `known`, the lengths of those batches are repaired. */
+  #open(base: number, known?: ReadonlyMap<number, Known>): readonly RecordBatch[] {
     this.#activePath = this.#pathOf(base);
     const { ino: inode, size } = statSync(this.#activePath);
     this.#active = { base, inode, length: 0, ends: [] };
-    return this.#readOn(this.#active, size);
+    return this.#readOn(this.#active, size, known);
   }
 
-  #readOn(segment: Segment, size: number): readonly RecordBatch[] {
+  #readOn(
+    segment: Segment,
+    size: number,
+    known?: ReadonlyMap<number, Known>,
+  ): readonly RecordBatch[] {
     if (size === segment.length) return [];
     const bytes = Buffer.allocUnsafe(size - segment.length);
     const file = openSync(this.#activePath, "r");
     const count = readSync(file, bytes, 0, bytes.length, segment.length);
     closeSync(file);
-    const { batches, length } = readStoredBatches(bytes.fill(0, count), { skipsDamaged: true });
+    bytes.fill(0, count);
+    if (known !== undefined) repairLengths(bytes, (offset) => known.get(offset)?.batch.sizeInBytes);
+    const { batches, length } = readStoredBatches(bytes, { skipsDamaged: true });
     let at = segment.length;
     for (const batch of batches) {
       at += batch.sizeInBytes;

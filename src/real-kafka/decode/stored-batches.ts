@@ -15,6 +15,9 @@ import type { Record, RecordBatch } from "../../protocol/records.ts";
 
 /** An attribute of batches that the cleaner has rewritten, even if they still have all their records. */
 const DELETE_HORIZON = 0x40;
+/** A batch starts with its base offset and the length of the rest. */
+const LENGTH_AT = 8;
+const LOG_OVERHEAD = 12;
 /** Stands in for a compacted record, because the model's batches have an entry for every offset. */
 const REMOVED: Record = { timestamp: -1, key: null, value: null, headers: [] };
 
@@ -31,6 +34,19 @@ export function damagedOffsets(bytes: Uint8Array): number[] {
   return [...all.filter((one) => !isIntact(one)), rest]
     .filter(({ length }) => length >= 8)
     .map((one) => Number(new DataView(one.buffer, one.byteOffset).getBigInt64(0)));
+}
+
+/** Restores damaged batch lengths in place, if the checksum confirms the size that `sizeAt` remembers. */
+export function repairLengths(
+  bytes: Buffer,
+  sizeAt: (baseOffset: number) => number | undefined,
+): void {
+  for (let at = 0; at + LOG_OVERHEAD <= bytes.length; ) {
+    const size = sizeAt(Number(bytes.readBigInt64BE(at)));
+    if (size !== undefined && at + size <= bytes.length && isIntact(bytes.subarray(at, at + size)))
+      bytes.writeInt32BE(size - LOG_OVERHEAD, at + LENGTH_AT);
+    at += LOG_OVERHEAD + bytes.readUInt32BE(at + LENGTH_AT);
+  }
 }
 
 /** With `skipsDamaged`, batches with a wrong checksum are left out. */
