@@ -1,4 +1,11 @@
-import { appendFileSync, mkdtempSync, rmSync, truncateSync, writeFileSync } from "node:fs";
+import {
+  appendFileSync,
+  mkdtempSync,
+  renameSync,
+  rmSync,
+  truncateSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeEach, describe, expect, it } from "vitest";
@@ -150,6 +157,13 @@ describe("a log of several segments", () => {
     writeFileSync(segment(3), "");
     for (const base of [0, 1, 2]) rmSync(segment(base));
     expect([log.read(), log.startOffset, log.endOffset, log.cleaned()]).toEqual([null, 3, 3, []]);
+  });
+
+  it("reports batches that retention deleted before they were read", () => {
+    appendFileSync(segment(2), batch(3, "d"));
+    writeFileSync(segment(4), "");
+    for (const base of [0, 1, 2]) renameSync(segment(base), `${segment(base)}.deleted`);
+    expect(log.read()).toMatchObject({ cutFrom: null, appended: [{ batch: { baseOffset: 3 } }] });
   });
 
   it("restarts beyond its previous end", () => {

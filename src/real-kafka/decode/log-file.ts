@@ -153,6 +153,7 @@ export class LogFile {
     const active = this.#active;
     this.#isStale = false;
     const file = active && statSync(this.#activePath, { throwIfNoEntry: false });
+    if (active !== null && !file) return this.#readDeleted(active);
     if (!file || file.ino !== active.inode || file.size < active.length) return this.readAll();
     const cutTo = this.#endOffset;
     const appended = this.#readOn(active, file.size).map((batch) => this.#append(batch));
@@ -162,6 +163,20 @@ export class LogFile {
     }
     this.#hasRolled = false;
     return appended.length === 0 ? null : { isGone: false, cutFrom: null, cutTo, appended };
+  }
+
+  /** A follower can copy expired batches and delete their segment in the same turn. */
+  #readDeleted(active: Segment): LogChanges | null {
+    const path = `${this.#activePath}.deleted`;
+    const file = statSync(path, { throwIfNoEntry: false });
+    if (file?.ino !== active.inode || file.size <= active.length) return this.readAll();
+    const cutTo = this.#endOffset;
+    this.#activePath = path;
+    const appended = this.#readOn(active, file.size).map((batch) => this.#append(batch));
+    const later = this.readAll();
+    if (later !== null && later.cutFrom !== null) return { ...later, cutFrom: cutTo };
+    appended.push(...(later?.appended ?? []));
+    return { isGone: false, cutFrom: null, cutTo, appended };
   }
 
   /** Like `read`, but examines all segments. */
