@@ -153,7 +153,6 @@ export class LogFile {
     const active = this.#active;
     this.#isStale = false;
     const file = active && statSync(this.#activePath, { throwIfNoEntry: false });
-    if (active !== null && !file) return this.#readDeleted(active);
     if (!file || file.ino !== active.inode || file.size < active.length) return this.readAll();
     const cutTo = this.#endOffset;
     const appended = this.#readOn(active, file.size).map((batch) => this.#append(batch));
@@ -165,22 +164,24 @@ export class LogFile {
     return appended.length === 0 ? null : { isGone: false, cutFrom: null, cutTo, appended };
   }
 
-  /** A follower can copy expired batches and delete their segment in the same turn. */
-  #readDeleted(active: Segment): LogChanges | null {
+  /** Like `read`, but examines all segments. */
+  readAll(): LogChanges | null {
+    const active = this.#active;
+    if (active === null || this.#isReloaded) return this.#readSegments();
+    // A follower can copy expired batches and delete their segment in the same turn.
     const path = `${this.#activePath}.deleted`;
     const file = statSync(path, { throwIfNoEntry: false });
-    if (file?.ino !== active.inode || file.size <= active.length) return this.readAll();
+    if (file?.ino !== active.inode || file.size <= active.length) return this.#readSegments();
     const cutTo = this.#endOffset;
     this.#activePath = path;
     const appended = this.#readOn(active, file.size).map((batch) => this.#append(batch));
-    const later = this.readAll();
+    const later = this.#readSegments();
     if (later !== null && later.cutFrom !== null) return { ...later, cutFrom: cutTo };
     appended.push(...(later?.appended ?? []));
     return { isGone: false, cutFrom: null, cutTo, appended };
   }
 
-  /** Like `read`, but examines all segments. */
-  readAll(): LogChanges | null {
+  #readSegments(): LogChanges | null {
     if (!existsSync(this.#folder)) this.moveTo(this.relocate() ?? this.#folder);
     const bases = segmentsIn(this.#folder);
     if (bases.length === 0) return this.#gone();
