@@ -159,11 +159,11 @@ describe("a log of several segments", () => {
     expect([log.read(), log.startOffset, log.endOffset, log.cleaned()]).toEqual([null, 3, 3, []]);
   });
 
-  it("reports batches that retention deleted before they were read", () => {
+  it.each(["read", "readAll"])("%s reports new batches that retention has deleted", (read) => {
     appendFileSync(segment(2), batch(3, "d"));
     writeFileSync(segment(4), "");
     for (const base of [0, 1, 2]) renameSync(segment(base), `${segment(base)}.deleted`);
-    expect(log.read()).toMatchObject({ cutFrom: null, appended: [{ batch: { baseOffset: 3 } }] });
+    expect(log[read]()).toMatchObject({ cutFrom: null, appended: [{ batch: { baseOffset: 3 } }] });
   });
 
   it("restarts beyond its previous end", () => {
