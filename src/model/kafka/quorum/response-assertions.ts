@@ -1,11 +1,11 @@
 /** What a voter's response and new state must be, given only its epoch and the request [KRA-12], [KRA-15]. */
 import { ErrorCode } from "../../../protocol/errors.ts";
-import type { QuorumResponse } from "../../protocol/quorum-messages.ts";
+import type { QuorumResponse, VoteRequest } from "../../protocol/quorum-messages.ts";
 import type { QuorumState } from "./quorum-state.ts";
 
 export type ElectionRequest =
   | { readonly leaderEpoch: number; readonly leaderId: number }
-  | { readonly candidateEpoch: number };
+  | VoteRequest;
 
 /** `before` is the voter's epoch when the request arrived. A Vote request names no leader. */
 export function assertElectionAnswered(
@@ -15,6 +15,18 @@ export function assertElectionAnswered(
   { errorCode, leaderEpoch }: QuorumResponse,
 ): void {
   if (!context.alive || errorCode === ErrorCode.INCONSISTENT_CLUSTER_ID) return;
+  // A voter that lost an election, followed the winner and then restarted stands in that epoch again.
+  if (
+    "preVote" in request &&
+    !request.preVote &&
+    request.lastOffsetEpoch >= request.candidateEpoch
+  ) {
+    context.assert(
+      errorCode === ErrorCode.INVALID_REQUEST,
+      "a voter rejects a candidate whose epoch already has records",
+    );
+    return;
+  }
   const requested = "leaderEpoch" in request ? request.leaderEpoch : request.candidateEpoch;
   context.assert(
     (errorCode === ErrorCode.FENCED_LEADER_EPOCH) === requested < before,
