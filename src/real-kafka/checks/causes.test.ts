@@ -118,3 +118,16 @@ it.each([
     expect(causes.committed(records).join()).toMatch(expected);
   },
 );
+
+it.each([
+  [9, 1_000],
+  [10, 6_000],
+])("with a topic deleted at offset %i, loading offset 10 may take %i ms", (offset, withinMs) => {
+  const rules = new LoaderRules({
+    config: brokerConfig(),
+    caused: () => {},
+    lastDeletion: () => offset,
+  });
+  rules.reported(readReport("loader 10 50 1 0"));
+  expect([...rules.chores()]).toMatchObject([{ withinMs }]);
+});

@@ -38,6 +38,7 @@ export class KRaftRules {
   readonly #stopping = new Set<number>();
   /** The names of the nodes whose timers are unreliable, because of a clock fault or a slow CPU. */
   readonly #untimely = new Set<string>();
+  #lastDeletion = -1;
 
   constructor(parts: Parts, damage: DiskDamage) {
     const { world, shadow, report } = parts;
@@ -51,6 +52,10 @@ export class KRaftRules {
     observers.on("FaultStarted", ({ fault: { kind }, targets }) => {
       if (kind === "slow" || kind.startsWith("clock-"))
         for (const name of targets) this.#untimely.add(name);
+    });
+    shadow.view.quorum.onCommitted(({ baseOffset, records }) => {
+      const last = records.findLastIndex(({ type }) => type === "RemoveTopic");
+      if (last >= 0) this.#lastDeletion = baseOffset + last;
     });
     this.#watchPartitions();
   }
@@ -103,7 +108,7 @@ export class KRaftRules {
     const caused: Rule = (problem) => (isTimely() ? always(problem) : undefined);
     const parts = { id, node, config, shadow, clock, done, caused };
     const rules: NodeRules[] = [
-      new LoaderRules({ config, caused: always }),
+      new LoaderRules({ config, caused: always, lastDeletion: () => this.#lastDeletion }),
       ...(node.group === "controller"
         ? [new ElectionCauses(parts), new ControllerRules(parts)]
         : [

@@ -6,13 +6,18 @@ import type { NodeParts, NodeRules } from "./node-rules.ts";
 /** Before 4.0, the loader does not report the control records that begin an epoch. */
 const CONTROL_RECORDS = 3;
 
+interface LoaderParts extends Pick<NodeParts, "caused" | "config"> {
+  /** The offset of the last committed record that deletes a topic, or -1. */
+  readonly lastDeletion: () => number;
+}
+
 export class LoaderRules implements NodeRules {
-  readonly #parts: Pick<NodeParts, "caused" | "config">;
+  readonly #parts: LoaderParts;
   #state: LoaderState | null = null;
   /** It needs a snapshot each time that the start of its log passes what it has loaded. */
   #neededSnapshots = 0;
 
-  constructor(parts: Pick<NodeParts, "caused" | "config">) {
+  constructor(parts: LoaderParts) {
     this.#parts = parts;
   }
 
@@ -35,8 +40,10 @@ export class LoaderRules implements NodeRules {
   *chores(): Iterable<Chore> {
     const { endOffset = 0, highWatermark = 0 } = this.#state ?? {};
     if (highWatermark <= endOffset + CONTROL_RECORDS) return;
-    // A broker waits for the fetchers that it stops.
-    const withinMs = this.#parts.config["replica.fetch.backoff.ms"];
+    const { config, lastDeletion } = this.#parts;
+    // A broker waits for the fetchers that it stops, and for the tombstones of a deleted topic's offsets.
+    const forTombstones = lastDeletion() >= endOffset ? config["offsets.commit.timeout.ms"] : 0;
+    const withinMs = config["replica.fetch.backoff.ms"] + forTombstones;
     yield { omission: `loaded the committed metadata from offset ${endOffset}`, withinMs };
   }
 }
