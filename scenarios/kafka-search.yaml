@@ -8,7 +8,7 @@ fit: real
 focus:
   pick: [producer, none, replication, none, transactions, groups, transactions, log, none, none,
     none, none, none, none, quorum, none, log, none, none, quorum,
-    none, log, none, none, none, log, none, quorum, transactions, groups]
+    none, log, none, none, none, requests, none, quorum, transactions, groups]
 mode: kraft
 timeouts: fast
 # A trial on real Kafka costs CPU time for every message, so trials are short and the load is light.
