@@ -4,7 +4,7 @@ import type { ResponseBody } from "../../protocol/apis.ts";
 import { EARLIEST_TIMESTAMP, LATEST_TIMESTAMP, MAX_TIMESTAMP } from "../../protocol/constants.ts";
 import { ErrorCode, errorName } from "../../protocol/errors.ts";
 import { newBatch, type RecordBatch } from "../../protocol/records.ts";
-import { type Flow, MILLISECOND, type RandomStream } from "../../sim/index.ts";
+import type { Flow, RandomStream } from "../../sim/index.ts";
 import { gzipped } from "./gzip.ts";
 import { type Prober, TIMEOUT_MS } from "./prober.ts";
 
@@ -36,7 +36,7 @@ export function logSettings(random: RandomStream): { readonly [key: string]: str
 
 export function* probeLog(prober: Prober): Flow<void> {
   const log = new KnownLog(prober);
-  yield* log.awaitLeader();
+  yield* prober.awaitLeader();
   yield* log.write();
   yield* log.read(0);
   yield* log.lookUp(0);
@@ -53,14 +53,6 @@ class KnownLog {
   constructor(prober: Prober) {
     this.#prober = prober;
     this.#origin = prober.context.wallMillis();
-  }
-
-  /** Before 4.1, a broker can take one idle interval of the metadata log to learn of a commit. */
-  *awaitLeader(): Flow<void> {
-    for (let attempt = 0; attempt < 20; attempt++) {
-      if ((yield* this.#fetch(0))?.errorCode === ErrorCode.NONE) return;
-      yield* this.#prober.context.sleep(100 * MILLISECOND);
-    }
   }
 
   *write(): Flow<void> {

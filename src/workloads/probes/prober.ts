@@ -2,9 +2,10 @@
 import type { AdminTransport, Target } from "../../model/clients/admin/admin-transport.ts";
 import type { ProbeAnswered } from "../../observe/probes.ts";
 import type { ApiName, RequestBody, ResponseBody } from "../../protocol/apis.ts";
+import { LATEST_TIMESTAMP } from "../../protocol/constants.ts";
 import { ErrorCode, errorName } from "../../protocol/errors.ts";
 import type { RecordBatch } from "../../protocol/records.ts";
-import type { Flow, ProcessContext } from "../../sim/index.ts";
+import { type Flow, MILLISECOND, type ProcessContext } from "../../sim/index.ts";
 
 export type ErrorName = keyof typeof ErrorCode;
 export type Expected = ErrorName | readonly ErrorName[];
@@ -24,6 +25,16 @@ export function report(
   expected: readonly string[],
 ): void {
   context.observeStep<ProbeAnswered>({ kind: "ProbeAnswered", request, outcome, expected });
+}
+
+/** Asks for the end of a partition. Unlike a Fetch request, this succeeds only at the leader. */
+export function endRequest(
+  name: string,
+  partitionIndex = 0,
+  currentLeaderEpoch = -1,
+): RequestBody["ListOffsets"] {
+  const partitions = [{ partitionIndex, currentLeaderEpoch, timestamp: LATEST_TIMESTAMP }];
+  return { replicaId: -1, isolationLevel: 0, topics: [{ name, partitions }] };
 }
 
 export class Prober {
@@ -50,6 +61,15 @@ export class Prober {
   /** Retries after a lost response, so the request may run twice. Throws KafkaClientError on a timeout. */
   send<A extends ApiName>(to: Target, api: A, body: RequestBody[A]): Flow<ResponseBody[A]> {
     return this.#transport.perform(to, api, body, () => ({ errorCode: ErrorCode.NONE }));
+  }
+
+  /** Before 4.1, a broker can take one idle interval of the metadata log to learn of a commit. */
+  *awaitLeader(): Flow<void> {
+    for (let attempt = 0; attempt < 20; attempt++) {
+      const { topics } = yield* this.send(this.broker, "ListOffsets", endRequest(this.topic));
+      if (topics[0]?.partitions[0]?.errorCode === ErrorCode.NONE) return;
+      yield* this.context.sleep(100 * MILLISECOND);
+    }
   }
 
   *produce(

@@ -1,11 +1,10 @@
 /** Probes of the requests that a partition's leader handles. */
 import type { ResponseBody } from "../../protocol/apis.ts";
-import { LATEST_TIMESTAMP } from "../../protocol/constants.ts";
 import { ErrorCode } from "../../protocol/errors.ts";
 import { newBatch, type RecordBatch } from "../../protocol/records.ts";
 import type { Flow } from "../../sim/index.ts";
 import { gzipped } from "./gzip.ts";
-import { type Case, NO_SUCH_TOPIC, type Prober, TIMEOUT_MS } from "./prober.ts";
+import { type Case, endRequest, NO_SUCH_TOPIC, type Prober, TIMEOUT_MS } from "./prober.ts";
 
 const DAY_MS = 86_400_000;
 const YEAR_MS = 365 * DAY_MS;
@@ -20,6 +19,7 @@ export const STRICT_SETTINGS = {
 };
 
 export function* probeRecords(prober: Prober): Flow<void> {
+  yield* prober.awaitLeader();
   yield* probeWrites(prober);
   const { broker, topic } = prober;
   const deletions: Case<string>[] = [
@@ -79,7 +79,5 @@ function* probeWrites(prober: Prober): Flow<void> {
 }
 
 function listEnd(prober: Prober, currentLeaderEpoch: number): Flow<ResponseBody["ListOffsets"]> {
-  const partitions = [{ partitionIndex: 0, currentLeaderEpoch, timestamp: LATEST_TIMESTAMP }];
-  const topics = [{ name: prober.topic, partitions }];
-  return prober.send(prober.broker, "ListOffsets", { replicaId: -1, isolationLevel: 0, topics });
+  return prober.send(prober.broker, "ListOffsets", endRequest(prober.topic, 0, currentLeaderEpoch));
 }

@@ -82,4 +82,5 @@ function* reassign(topic: Topic, admin: Admin, to: readonly [number, number]): F
     to,
     to.length,
   ]);
+  yield* topic.awaitLeader(0);
 }

@@ -3,6 +3,7 @@ import type { RequestBody, ResponseBody } from "../../../protocol/apis.ts";
 import { isRemoved, type NewBatch, newBatch, type RecordBatch } from "../../../protocol/records.ts";
 import { wholeUuid } from "../../../protocol/schema.ts";
 import type { Flow } from "../../../sim/index.ts";
+import { endRequest } from "../prober.ts";
 import { errorOf, PATIENCE_MS, type Script, select } from "./script.ts";
 
 export type Fetch = RequestBody["Fetch"];
@@ -52,10 +53,17 @@ export class Topic {
       );
     }
     this.id = wholeUuid((yield* this.script.succeeds("Metadata", this.describe())).topicId);
-    for (const partition of PARTITIONS) {
-      const error = (): Flow<string> => select(this.read({ partition }), errorOf);
-      yield* this.script.eventually("Fetch from a new topic", error, "NONE");
-    }
+    for (const partition of PARTITIONS) yield* this.awaitLeader(partition);
+  }
+
+  /** A broker lists itself as the leader a little before it leads. */
+  awaitLeader(partition: number): Flow<void> {
+    const error = (): Flow<string> =>
+      select(
+        this.script.send(this.leader, "ListOffsets", endRequest(this.name, partition)),
+        ({ topics }) => errorOf(topics[0]?.partitions[0]),
+      );
+    return this.script.eventually("ListOffsets at a new leader", error, "NONE");
   }
 
   describe(broker = this.leader): Flow<Described | undefined> {
