@@ -8,6 +8,8 @@ import { TestFolder } from "../src/cli/testing/captured.ts";
 const RUNS = KNOWN_BUGS.flatMap(({ name, command = "", scenario, versions, evidence }) => {
   // The model throws no exceptions, so it cannot show a bug that has no other effect.
   if (waiversOf(name)[0]?.waives.every((check) => check === "KafkaStaysUp")) return [];
+  // The model stores no batch lengths.
+  if (name === "corrupt-length-commits") return [];
   const [, own] = /trial (run .*)$/.exec(command) ?? [];
   if (own === undefined && scenario === undefined) return [];
   const words = (own ?? `run ${name} --seed 1`).replace(/ --real| --clients java/g, "");

@@ -13,6 +13,15 @@ export const LOG_BUGS = {
     command: "trial compare follower-without-broker-epoch --kafka 4.4",
     affects: usesKRaft,
   },
+  "corrupt-length-commits": {
+    summary:
+      "A leader with a corrupt batch length takes its followers to be caught up, and acknowledges writes that only it has.",
+    versions: "4.4",
+    harm: "loses acknowledged records",
+    scenario: "docs/finds/corrupt-length-commits.yaml",
+    evidence: "real",
+    command: "trial run corrupt-length-commits --seed 2 --real",
+  },
   "stale-fetch-response": {
     summary:
       "A follower applies a delayed Fetch response from an older leader epoch, and can then truncate committed records while it is in the ISR.",

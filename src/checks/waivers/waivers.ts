@@ -12,6 +12,7 @@ import { watchClassicOnlyGroups } from "./classic-only-groups.ts";
 import { watchClocks } from "./clocks.ts";
 import { watchConversions } from "./conversions.ts";
 import { watchConvertedGroups } from "./converted-groups.ts";
+import { watchCorruptLengths } from "./corrupt-lengths.ts";
 import { Disks } from "./disks.ts";
 import { watchDowngradedGroups } from "./downgraded-groups.ts";
 import { watchDuplicateLogs } from "./duplicate-logs.ts";
@@ -100,6 +101,7 @@ export class Waivers {
     watchLateOffsets(observers, registry);
     watchReusedSequences(observers, registry);
     watchLateJoins(observers, registry);
+    watchCorruptLengths(observers, shadow, registry);
     watchRot(observers, shadow, registry);
     watchDuplicateLogs(observers, registry);
     watchTransactions(observers, shadow, registry, facts);

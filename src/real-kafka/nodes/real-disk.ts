@@ -10,7 +10,7 @@ import {
   statSync,
   writeSync,
 } from "node:fs";
-import { join, relative } from "node:path";
+import { basename, dirname, join, relative } from "node:path";
 import { splitBatches } from "../../protocol/record-batch.ts";
 import { type DiskOfJvm, JvmDisk } from "../../runtime/jvm/index.ts";
 import {
@@ -40,6 +40,8 @@ export class RealDisk extends Disk implements DiskOfJvm {
   #hasLied = false;
   /** Called when the disk reports a file as synced up to `length`. */
   onSynced: (inode: number, length: number) => void = () => {};
+  /** Called with the name of a log in which `rot` has hit the length of a batch. */
+  onCorruptLength: (log: string) => void = () => {};
 
   /**
    * The folder's current contents count as synced. `isMapped` selects memory-mapped files, which
@@ -131,7 +133,9 @@ export class RealDisk extends Disk implements DiskOfJvm {
     });
     const file = files[random.below(files.length)];
     if (file === undefined) return null;
-    const [at, byte] = [detectable(file.path, random.below(file.length)), Buffer.alloc(1)];
+    const { at, isLength } = detectable(file.path, random.below(file.length));
+    if (isLength) this.onCorruptLength(basename(dirname(file.path)));
+    const byte = Buffer.alloc(1);
     const open = openSync(file.path, "r+");
     readSync(open, byte, 0, 1, at);
     byte[0] = (byte[0] as number) ^ (1 << random.below(8));
@@ -148,14 +152,16 @@ const CHECKSUMMED_FROM = 21;
  * Moves a position from a batch's base offset or leader epoch into its checksummed bytes. Kafka takes those
  * two fields on trust [LOG-1], whereas the checks assume that a corrupt batch can be recognized.
  */
-function detectable(path: string, position: number): number {
+function detectable(path: string, position: number): { at: number; isLength: boolean } {
   let within = position;
   for (const { length } of splitBatches(readFileSync(path))) {
-    const isTrusted = within < 8 || (within >= BATCH_OVERHEAD && within < BATCH_OVERHEAD + 4);
-    if (within < length) return isTrusted ? position + CHECKSUMMED_FROM : position;
+    const isLength = within >= 8 && within < BATCH_OVERHEAD;
+    const isTrusted = !isLength && within < BATCH_OVERHEAD + 4;
+    if (within < length)
+      return { at: isTrusted ? position + CHECKSUMMED_FROM : position, isLength };
     within -= length;
   }
-  return position;
+  return { at: position, isLength: false };
 }
 
 /** For a log segment, the end of the last complete batch within `kept`. */

@@ -110,6 +110,16 @@ export const REPLICATION_WAIVERS = {
       "the partitions that the broker leads, until it has recovered or replaced their logs. A loss is waived only for the offsets that a follower skipped",
     waives: [...STALLED, ...SKIPS, "lost-write", ...MISSED],
   },
+  "corrupt-length-commits": {
+    kind: "known-bug",
+    bugs: ["corrupt-length-commits"],
+    clause: "C-1",
+    reason: "a leader with a corrupt batch length committed records that its followers lacked",
+    fact: "bit rot hit the length of a batch on a real broker, which then raised its high watermark beyond a follower's log",
+    reach:
+      "the offsets between that follower's log end and the high watermark, up to that leader epoch",
+    waives: [...LACKS, "HighWatermarkFromFetches"],
+  },
   "duplicate-log": {
     kind: "by-design",
     clause: "C-1",

@@ -128,6 +128,21 @@ function skippedAfterRot({
   return waiverOf(stream.write(1, "d").fetch(2, 1), "poll-skip", { offset: 1, wentOnAt });
 }
 
+/** Broker 1 commits offset 2 after a batch length was corrupted. Broker 2 is later found to lack `offset`. */
+function committedAfterRot({
+  broker = 1,
+  log = "orders-0",
+  isCopied = false,
+  offset = 2,
+}): string | null {
+  const stream = cluster().write(1, "c");
+  const step = { kind: "BatchLengthCorrupted", log };
+  stream.observers.emitStep(step, 10 + broker, stream.at);
+  if (isCopied) stream.fetch(2, 1).fetch(3, 1);
+  const raise = { broker: 1, from: 2, to: 3, isLeader: true, leaderEpoch: 0, logEndOffset: 3 };
+  return loss(emit(stream, "HighWatermarkMoved", raise), 2, offset);
+}
+
 export const REPLICATION_PREMISES: PremiseCases<typeof REPLICATION_WAIVERS> = {
   "unclean-election": {
     "unclean election is enabled": (premise) => loss(unclean(premise), 2, 2),
@@ -255,6 +270,13 @@ export const REPLICATION_PREMISES: PremiseCases<typeof REPLICATION_WAIVERS> = {
           .fault("bit-rot", "b1")
           .restart(1, premise ? 2 : 0),
       ),
+  },
+  "corrupt-length-commits": {
+    "the length is on the leader's disk": (premise) =>
+      committedAfterRot({ broker: premise ? 1 : 3 }),
+    "it is in that log": (premise) => committedAfterRot({ log: premise ? "orders-0" : "orders-1" }),
+    "a follower was behind": (premise) => committedAfterRot({ isCopied: !premise }),
+    "that follower lacked the record": (premise) => committedAfterRot({ offset: premise ? 2 : 1 }),
   },
   "duplicate-log": {
     "a directory of that broker had failed": (premise) => stall(refusedToStart(premise ? 1 : 2, 0)),
