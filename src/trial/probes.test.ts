@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";
 import { PROBED } from "../workloads/probes/index.ts";
-import { runTrial } from "./trial.ts";
+import { runTrial, Trial } from "./trial.ts";
 
 function scenarioOf(mode: string, operations: object[], fields = {}) {
   const config = {
@@ -90,6 +90,13 @@ it("the focus requests notices a state that never comes", () => {
   const variant = "overdue-transactions-stay-open";
   const { violations } = runTrial({ scenario: resolveScenario(file, "1"), seed: "1", variant });
   expect(violations.map(({ check }) => check)).toContain("RequestsValidated");
+});
+
+it("brokers may still host a probe's topic that is deleted as the trial ends", () => {
+  const scenario = scenarioOf("kraft", [{ probe: "records", at: "7s" }], { duration: "9s" });
+  const trial = new Trial({ scenario, seed: "1" });
+  trial.world.observers.on("TopicDeleted", (_, _node, at) => trial.cluster.invariants.finish(at));
+  expect(trial.run().violations).toEqual([]);
 });
 
 it("moves a partition and its leadership through ZooKeeper, which KRaft lacks", () => {

@@ -2,7 +2,7 @@
  * ReplicasAsAssigned. In KRaft each broker learns its replicas from the metadata log, so at the end
  * of a trial no broker should host a partition that is not assigned to it [MET-5].
  */
-import { SECOND } from "../../sim/index.ts";
+import { type Micros, SECOND } from "../../sim/index.ts";
 import type { CheckContext, Invariants } from "./invariant.ts";
 import { QuietPeriod } from "./quiet-period.ts";
 
@@ -21,15 +21,20 @@ export const ASSIGNED_REPLICAS = {
 
 /** Ample time for all brokers to apply the committed metadata. */
 const PATIENCE = 5 * SECOND;
+/** Before 4.1, a broker learns of a commit only with its next fetch, which takes up to half of this time. */
+const TO_LEARN = SECOND;
 
 function watchAssignedReplicas({ observers, kafka, facts, check, onFinish }: CheckContext): void {
   const assigned = check("ReplicasAsAssigned");
   const calm = new QuietPeriod(observers);
+  const changedAt = new Map<string, Micros>();
+  kafka.view.onAssigned(({ name }, _before, { at }) => void changedAt.set(name, at));
   onFinish((at) => {
     const { view } = kafka;
     if (view.quorum.voters.size === 0 || at - calm.since < facts.patience.session + PATIENCE)
       return;
     for (const partition of kafka.partitions) {
+      if (at - (changedAt.get(partition.name) ?? 0) < TO_LEARN) continue;
       const replicas = partition.assigned ?? [];
       for (const replica of partition.replicas) {
         if (replica === undefined || !view.liveBrokers.has(replica.broker)) continue;

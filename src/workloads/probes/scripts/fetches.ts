@@ -104,7 +104,7 @@ function* session(topic: Topic): Flow<void> {
     fields: Partial<Fetch> = {},
   ): Flow<unknown> =>
     select(topic.fetch(positions, { sessionId, sessionEpoch, ...fields }), summary);
-  yield* script.returns("an incremental Fetch without news", next(1), {});
+  yield* script.returns("an incremental Fetch without new records", next(1), {});
   for (const epoch of [1, 3])
     yield* script.returns(
       "Fetch in a wrong session epoch",
@@ -113,7 +113,7 @@ function* session(topic: Topic): Flow<void> {
     );
   yield* topic.append(topic.batch("e"));
   for (const epoch of [2, 3])
-    yield* script.returns("an incremental Fetch with news", next(epoch), { 0: "4:e" });
+    yield* script.returns("an incremental Fetch with new records", next(epoch), { 0: "4:e" });
   yield* script.returns(
     "an incremental Fetch from new offsets",
     next(4, [{ fetchOffset: 5 }, { partition: 1 }]),
