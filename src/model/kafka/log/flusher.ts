@@ -23,6 +23,8 @@ export class LogFlusher {
   due = false;
   /** Called whenever the recovery point may have changed. */
   onRecoveryPoint: (recoveryPoint: number) => void = () => {};
+  /** The number of flushes for flush.messages that have not finished. */
+  #awaited = 0;
   #truncations = 0;
   readonly #decisions: LogDecisions;
   /** When the last flush started, or when the log was opened. */
@@ -45,6 +47,11 @@ export class LogFlusher {
     return this.#recoveryPoint;
   }
 
+  /** Kafka holds the log's lock during a flush for flush.messages, so even a duplicate has to wait. */
+  get delaysWrites(): boolean {
+    return this.due || this.#awaited > 0;
+  }
+
   /** Called after each append to a topic that sets flush.messages. */
   appended(config: TopicConfig): void {
     const unflushed = this.#log.logEndOffset - this.#recoveryPoint;
@@ -59,6 +66,8 @@ export class LogFlusher {
 
   /** Flushes the log below `offset`, then calls `done`, synchronously if there is nothing to flush. */
   flush(offset: number, done: () => void): void {
+    const awaited = Number(this.due);
+    this.#awaited += awaited;
     this.due = false;
     this.#lastFlush = this.#context.now();
     const truncations = this.#truncations;
@@ -69,6 +78,7 @@ export class LogFlusher {
     this.#recoveryPoint = this.#decisions.recoveryPointDuringFlush(this.#recoveryPoint, offset);
     this.onRecoveryPoint(this.#recoveryPoint);
     const finish = () => {
+      this.#awaited -= awaited;
       if (truncations === this.#truncations && offset > this.#recoveryPoint) {
         this.#recoveryPoint = Math.min(offset, this.#log.logEndOffset);
       }

@@ -89,7 +89,7 @@ export class ProduceHandler implements ProduceCompletion {
         const { index, records } = partitionData[p] as (typeof partitionData)[number];
         const status = this.#append(name, index, records, request, appenders);
         statuses[next++] = status;
-        if (status.partition?.log.flusher.due === true) {
+        if (status.partition?.log.flusher.delaysWrites === true) {
           unflushed ??= [];
           unflushed.push(status.partition.log);
         }
