@@ -36,7 +36,8 @@ async function htmlOf(folder) {
     configFile: false,
     logLevel: "warn",
     plugins: [viteSingleFile({ removeViteModuleLoader: true })],
-    oxc: { jsx: { runtime: "automatic", importSource: "preact" } },
+    // Otherwise NODE_ENV decides whether each element carries its source location.
+    oxc: { jsx: { runtime: "automatic", importSource: "preact", development: false } },
     build: { write: false, target: "es2022", modulePreload: false },
   });
   return (Array.isArray(result) ? result[0] : result).output.find(
