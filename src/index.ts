@@ -40,7 +40,6 @@ export type {
   SimNode,
   World,
 } from "./sim/index.ts";
-export type { Coverage, PartialCheck, SkippedCheck } from "./trial/coverage.ts";
 export type {
   CheckFail,
   OwnCheck,
@@ -49,13 +48,7 @@ export type {
   OwnWorkload,
   WorkloadClient,
 } from "./trial/extensions.ts";
-export {
-  type FailureFile,
-  failureFile,
-  formatFailureFile,
-  parseFailureFile,
-  type ToolVersion,
-} from "./trial/failure-file.ts";
+export type { Coverage, PartialCheck, SkippedCheck } from "./trial/judge/coverage.ts";
 export type { CheckObservers as Observers, KnownObservation } from "./trial/observation-kinds.ts";
 export type {
   Cause,
@@ -64,6 +57,14 @@ export type {
   Outcome,
   PartitionOutcome,
 } from "./trial/outcome/outcome.ts";
+export {
+  type FailureFile,
+  failureFile,
+  formatFailureFile,
+  parseFailureFile,
+  type ToolVersion,
+} from "./trial/replay/failure-file.ts";
+export { type Difference, type Verification, verifyTrial } from "./trial/replay/verify.ts";
 export type {
   OutsideFinding,
   ReportedFinding as Finding,
@@ -82,7 +83,6 @@ export {
 } from "./trial/shrink/shrink.ts";
 export { STATUSES, type Status } from "./trial/status.ts";
 export { runTrial, Trial, type TrialOptions } from "./trial/trial.ts";
-export { type Difference, type Verification, verifyTrial } from "./trial/verify.ts";
 
 /** The known-wrong behaviors that can be planted in the model, by id. */
 export const VARIANTS = Object.fromEntries(

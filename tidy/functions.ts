@@ -61,10 +61,10 @@ export const TOO_LONG: readonly string[] = [
   // src/validate/model-checker
   "src/validate/model-checker/kraft/partition.ts stepsOf",
   // src/cli
-  "src/cli/validate-commands.ts registerJudging",
-  "src/cli/inspect-commands.ts registerLooking",
-  "src/cli/run-commands.ts registerRunning",
-  "src/cli/sweep-command.ts sweepCommandLine",
+  "src/cli/validate/validate-commands.ts registerJudging",
+  "src/cli/inspect/inspect-commands.ts registerLooking",
+  "src/cli/run/run-commands.ts registerRunning",
+  "src/cli/campaign/sweep-command.ts sweepCommandLine",
   // src/ui/report
   "src/ui/report/page/draw-replica.ts drawReplica",
   "src/ui/report/page/timeline.ts walkFacts",

@@ -1,5 +1,5 @@
 /** One setting that a user would change, and where. */
-import { keyIn } from "../scenario/settings/syntax.ts";
+import { keyIn } from "../scenario/settings/text/syntax.ts";
 import { groupBy } from "../util/group-by.ts";
 import { COUNTS, nodePlaces } from "./growth.ts";
 import type { Place } from "./place.ts";

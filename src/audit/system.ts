@@ -4,7 +4,7 @@ import type { Override } from "../scenario/overrides.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import type { Deployment } from "../scenario/settings/deployment.ts";
 import type { SettingNote } from "../scenario/settings/read-settings.ts";
-import type { Syntax } from "../scenario/settings/syntax.ts";
+import type { Syntax } from "../scenario/settings/text/syntax.ts";
 
 export const MIN_ISR = "min.insync.replicas";
 export const UNCLEAN = "unclean.leader.election.enable";

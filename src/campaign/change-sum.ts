@@ -1,7 +1,7 @@
 /** Adds up the changed code that a campaign's trials executed. */
 import type { JvmStart } from "../cluster/backend.ts";
 import type { ChangedCode } from "../cluster/real-evidence.ts";
-import { type ChangeCoverage, changeCoverage } from "../trial/change-coverage.ts";
+import { type ChangeCoverage, changeCoverage } from "../trial/judge/change-coverage.ts";
 import type { TrialSummary } from "./task.ts";
 
 /** The digest includes the probes, so a journal without those for branches is compared by its lines. */

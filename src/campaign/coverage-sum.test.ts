@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { NO_EXPOSURE } from "../trial/coverage.ts";
+import { NO_EXPOSURE } from "../trial/judge/coverage.ts";
 import { CoverageSum } from "./coverage-sum.ts";
 
 test("a check is partial until one trial has evaluated all of it", () => {

@@ -1,6 +1,6 @@
 /** Adds up the coverage of many trials. A check counts as evaluated if any trial evaluated it. */
 import type { Exposure } from "../checks/waivers/exposure.ts";
-import { CHECK_NAMES, type Coverage, exemptShares, NO_EXPOSURE } from "../trial/coverage.ts";
+import { CHECK_NAMES, type Coverage, exemptShares, NO_EXPOSURE } from "../trial/judge/coverage.ts";
 import type { TrialSummary } from "./task.ts";
 
 export class CoverageSum {

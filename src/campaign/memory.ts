@@ -2,7 +2,7 @@
 import { getHeapStatistics } from "node:v8";
 import type { Scenario } from "../scenario/scenario.ts";
 import { ScenarioError } from "../scenario/scenario-error.ts";
-import { sizeOf } from "../trial/size.ts";
+import { sizeOf } from "../trial/assemble/size.ts";
 import { grouped, plural } from "../util/numbers.ts";
 
 /** Throws ScenarioError if the scenario needs more than `limit` bytes. `file` is for the message. */

@@ -5,7 +5,11 @@ import { isModule } from "../apps/node/source.ts";
 import { lackOfSecrets } from "../apps/secrets/read-secrets.ts";
 import { commandFolder } from "../scenario/facts.ts";
 import { mapSecretFiles } from "../scenario/secret-references.ts";
-import { type FailureFile, mapScenarioPaths, parseFailureFile } from "../trial/failure-file.ts";
+import {
+  type FailureFile,
+  mapScenarioPaths,
+  parseFailureFile,
+} from "../trial/replay/failure-file.ts";
 import { UsageError } from "../util/usage-error.ts";
 import { packageRoot, readText } from "./library.ts";
 

@@ -1,5 +1,5 @@
 /** Shrinks a failure in a worker while a campaign runs, to find out which faults it needs. */
-import { parseFailureFile } from "../trial/failure-file.ts";
+import { parseFailureFile } from "../trial/replay/failure-file.ts";
 import { scenarioText } from "../trial/shrink/regression.ts";
 import { NotReproduced, Shrinker } from "../trial/shrink/shrink.ts";
 import type { Needs } from "./known-failures.ts";

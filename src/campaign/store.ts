@@ -23,7 +23,7 @@ import {
 import { dirname, join, relative, resolve } from "node:path";
 import { realKafkaOf } from "../cluster/backend.ts";
 import type { Override } from "../scenario/overrides.ts";
-import type { FailureFile } from "../trial/failure-file.ts";
+import type { FailureFile } from "../trial/replay/failure-file.ts";
 import { type JournalHeader, trialLine } from "./journal.ts";
 import { knownFailures, noteQuiet } from "./known-failures.ts";
 import { thisProcess } from "./running.ts";

@@ -7,8 +7,8 @@
 import type { Followed } from "../apps/host/effects/followed.ts";
 import type { GroupAccount } from "../checks/group-accounts.ts";
 import type { JvmStart, KafkaChanges } from "../cluster/backend.ts";
-import type { Coverage } from "../trial/coverage.ts";
-import type { Loss } from "../trial/losses.ts";
+import type { Coverage } from "../trial/judge/coverage.ts";
+import type { Loss } from "../trial/judge/losses.ts";
 import type { Outcome } from "../trial/outcome/outcome.ts";
 import type { OutsideFinding, ReportedFinding, Verdict } from "../trial/result.ts";
 import type { Status } from "../trial/status.ts";

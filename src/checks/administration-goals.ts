@@ -9,8 +9,8 @@ import type { ClientObservation } from "../model/clients/observations.ts";
 import type { KafkaObservation, ReassignmentStarted } from "../model/kafka/observations.ts";
 import type { Micros, NodeObservation, Observers } from "../sim/index.ts";
 import type { GoalName } from "./goal-descriptions.ts";
-import type { KafkaShadow } from "./invariants/kafka-shadow.ts";
-import type { PartitionShadow } from "./invariants/partition-shadow.ts";
+import type { KafkaShadow } from "./invariants/shadow/kafka-shadow.ts";
+import type { PartitionShadow } from "./invariants/shadow/partition-shadow.ts";
 
 export type Reach = (name: GoalName, at: Micros) => void;
 

@@ -14,8 +14,8 @@ import type { Micros, NodeObservation, Observers } from "../sim/index.ts";
 import { watchAdministration } from "./administration-goals.ts";
 import { GOALS, type GoalName } from "./goal-descriptions.ts";
 import { watchGroupGoals } from "./group-goals.ts";
-import type { KafkaShadow } from "./invariants/kafka-shadow.ts";
-import { isRealLoss, type PartitionShadow } from "./invariants/partition-shadow.ts";
+import type { KafkaShadow } from "./invariants/shadow/kafka-shadow.ts";
+import { isRealLoss, type PartitionShadow } from "./invariants/shadow/partition-shadow.ts";
 
 export { GOALS, type GoalName } from "./goal-descriptions.ts";
 

@@ -10,17 +10,17 @@ import { isInContainer } from "../runtime/platform.ts";
 import { ScenarioError } from "../scenario/scenario-error.ts";
 import { formatTool } from "../ui/report/terminal/setup-lines.ts";
 import { UsageError } from "../util/usage-error.ts";
-import { withDetails } from "./command-details.ts";
 import { CONTAINER, inContainer, withWayOut } from "./container/printed-commands.ts";
-import type { DoctorOptions } from "./doctor-command.ts";
 import { EXIT_CODES_HELP, ExitCode } from "./exit-code.ts";
-import { registerLooking } from "./inspect-commands.ts";
+import { withDetails } from "./help/command-details.ts";
+import type { DoctorOptions } from "./inspect/doctor-command.ts";
+import { registerLooking } from "./inspect/inspect-commands.ts";
 import type { Io } from "./io.ts";
-import { registerKafkaTools } from "./kafka-commands.ts";
 import { examplesText, JSON_HELP } from "./registrar.ts";
-import { registerAudit, registerInit, registerRunning } from "./run-commands.ts";
-import { registerServing } from "./serve-commands.ts";
-import { registerJudging } from "./validate-commands.ts";
+import { registerAudit, registerInit, registerRunning } from "./run/run-commands.ts";
+import { registerKafkaTools } from "./serve/kafka-commands.ts";
+import { registerServing } from "./serve/serve-commands.ts";
+import { registerJudging } from "./validate/validate-commands.ts";
 
 installInference();
 
@@ -93,7 +93,7 @@ export function buildProgram(io: Io, end: (code: ExitCode) => void): Command {
     .option("--json", JSON_HELP)
     .addOption(new Option("--prebuild", "compile the runtimes into the package").hideHelp())
     .action(async (options: DoctorOptions) => {
-      const { doctorCommandLine } = await import("./doctor-command.ts");
+      const { doctorCommandLine } = await import("./inspect/doctor-command.ts");
       end(doctorCommandLine(options, io));
     });
   command("completion <shell>", "print the completion script for bash, zsh or fish", [
@@ -101,7 +101,7 @@ export function buildProgram(io: Io, end: (code: ExitCode) => void): Command {
     "source <(trial completion zsh)             in ~/.zshrc, after compinit",
     "trial completion fish | source             in ~/.config/fish/config.fish",
   ]).action(async (shell: string) => {
-    const { completionCommandLine } = await import("./completion-command.ts");
+    const { completionCommandLine } = await import("./help/completion-command.ts");
     end(completionCommandLine(shell, program, io));
   });
   return program;

@@ -1,6 +1,6 @@
 /** Tests that every screen fits in 80 columns. Only commands to paste and log rows may be wider. */
 import { afterAll, expect, test } from "vitest";
-import { LISTED } from "./names.ts";
+import { LISTED } from "./request/names.ts";
 import { TestFolder } from "./testing/captured.ts";
 
 const folder = new TestFolder();

@@ -1,6 +1,6 @@
 /** The interface between a `Cluster` and its implementation: the model or real Kafka. */
 import type { Finding } from "../checks/finding.ts";
-import type { KafkaShadow } from "../checks/invariants/kafka-shadow.ts";
+import type { KafkaShadow } from "../checks/invariants/shadow/kafka-shadow.ts";
 import type { ClusterAddresses } from "../model/clients/api.ts";
 import { type BrokerConfig, brokerConfig } from "../model/kafka/config.ts";
 import type { Scenario } from "../scenario/scenario.ts";

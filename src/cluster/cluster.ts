@@ -12,7 +12,7 @@ import {
   type ClusterFacts,
   type InvariantSet,
 } from "../checks/invariants/index.ts";
-import { KafkaShadow } from "../checks/invariants/kafka-shadow.ts";
+import { KafkaShadow } from "../checks/invariants/shadow/kafka-shadow.ts";
 import { Waivers } from "../checks/waivers/waivers.ts";
 import type { ClusterAddresses } from "../model/clients/api.ts";
 import type { BrokerConfig } from "../model/kafka/config.ts";

@@ -7,10 +7,10 @@ import {
   isActive,
   overrideFileOf,
   readCompose,
-} from "../scenario/settings/compose-file.ts";
-import { withEnvFile } from "../scenario/settings/env-file.ts";
-import { yamlTrees } from "../scenario/settings/tree.ts";
-import type { Variables } from "../scenario/settings/variables.ts";
+} from "../scenario/settings/containers/compose-file.ts";
+import { withEnvFile } from "../scenario/settings/containers/env-file.ts";
+import { yamlTrees } from "../scenario/settings/text/tree.ts";
+import type { Variables } from "../scenario/settings/text/variables.ts";
 import type { ProjectFiles } from "./project-files.ts";
 
 export type Environment = { readonly [name: string]: string };

@@ -8,9 +8,9 @@ import { expandClients } from "./clients-schema.ts";
 import { isBetween, isPick } from "./draw.ts";
 import { ScenarioError } from "./scenario-error.ts";
 import { DEFAULT_BROKERS, knownKeys } from "./scenario-schema.ts";
+import { FOLLOWED, type Meaning, meaningOf } from "./settings/names/spelling.ts";
 import { placeOf } from "./settings/places.ts";
 import { readSettings, type SettingNote } from "./settings/read-settings.ts";
-import { FOLLOWED, type Meaning, meaningOf } from "./settings/spelling.ts";
 
 /**
  * Replaces one value in a scenario, like `--set key=value`. The key is a path such as

@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import type { Override } from "./overrides.ts";
 import { resolveScenario } from "./scenario.ts";
 import { parseScenarioFile } from "./scenario-file.ts";
-import { settingWarnings } from "./settings/relevance.ts";
+import { settingWarnings } from "./settings/names/relevance.ts";
 import { readSettingsFile } from "./settings/settings-file.ts";
 
 const PLAIN = "topics: [{ name: orders }]\nproducers: [{ rate: 1 }]\nconsumers: [{ group: g }]";

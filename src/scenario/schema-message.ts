@@ -5,8 +5,8 @@
 import { nearest, suggestion } from "../util/nearest.ts";
 import type { Problem } from "./scenario-error.ts";
 import { knownKeys } from "./scenario-schema.ts";
+import { namesAt } from "./settings/names/spelling.ts";
 import { placeOf } from "./settings/places.ts";
-import { namesAt } from "./settings/spelling.ts";
 
 /** The fields of a zod issue that are used here. */
 interface Issue {

@@ -4,8 +4,8 @@ import { STRATEGY_NAMES } from "../model/clients/consumer/group/strategies.ts";
 import { BY_DURATION } from "../model/clients/consumer/reset-strategy.ts";
 import { BROKER_DEFAULTS, TOPIC_KEYS } from "../model/kafka/config.ts";
 import { BROKER_RANGES, type Range, TOPIC_RANGES } from "./setting-ranges.ts";
-import { allowedValues } from "./settings/allowed-values.ts";
-import { ASSIGNORS } from "./settings/assignors.ts";
+import { ASSIGNORS } from "./settings/clients/assignors.ts";
+import { allowedValues } from "./settings/names/allowed-values.ts";
 
 function settingSchema(key: string, byDefault: unknown, range: Range | undefined): z.ZodType {
   const words = allowedValues(key);

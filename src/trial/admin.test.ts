@@ -4,7 +4,7 @@ import { clusterFacts } from "../scenario/facts.ts";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";
 import { parseDuration } from "../sim/index.ts";
-import { failureFile, parseFailureFile } from "./failure-file.ts";
+import { failureFile, parseFailureFile } from "./replay/failure-file.ts";
 import { runTrial } from "./trial.ts";
 
 const BASE = `

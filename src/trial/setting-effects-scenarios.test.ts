@@ -6,10 +6,10 @@ import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";
-import { FOLLOWED } from "../scenario/settings/spelling.ts";
+import { FOLLOWED } from "../scenario/settings/names/spelling.ts";
 import { parseDuration, SECOND } from "../sim/index.ts";
+import { UNUSED_BY_PRODUCERS } from "./judge/warnings.ts";
 import { Trial } from "./trial.ts";
-import { UNUSED_BY_PRODUCERS } from "./warnings.ts";
 
 const common = (mode: string) => `timeouts: fast
 duration: 14s

@@ -6,7 +6,7 @@ import { resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";
 import { recordedTrial } from "../serve/server/recorded-trial.ts";
 import { modelSession } from "../stories/commands/cluster.ts";
-import { failureFile, formatFailureFile, parseFailureFile } from "../trial/failure-file.ts";
+import { failureFile, formatFailureFile, parseFailureFile } from "../trial/replay/failure-file.ts";
 import { runTrial } from "../trial/trial.ts";
 
 const DAY = 86_400_000_000;

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Argument, Command, Option } from "commander";
 import { buildProgram } from "../../src/cli/cli.ts";
-import { COMMAND_DETAILS } from "../../src/cli/command-details.ts";
+import { COMMAND_DETAILS } from "../../src/cli/help/command-details.ts";
 import type { Io } from "../../src/cli/io.ts";
 import { TOOLS } from "../../src/serve/tools/index.ts";
 import { FAIL_ON_FORMS } from "../../src/trial/outcome/requirements.ts";

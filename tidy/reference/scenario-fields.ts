@@ -1,7 +1,7 @@
 /** docs/reference/scenario-fields.md, generated from the schema that validates scenarios. */
 import { join } from "node:path";
 import { z } from "zod";
-import { kafkaSettings } from "../../src/cli/setting-names.ts";
+import { kafkaSettings } from "../../src/cli/help/setting-names.ts";
 import { ZOOKEEPER_DEFAULTS } from "../../src/model/zookeeper/config.ts";
 import { ADMIN_OPERATIONS } from "../../src/scenario/admin-schema.ts";
 import { scenarioSchema } from "../../src/scenario/scenario-schema.ts";

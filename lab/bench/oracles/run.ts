@@ -19,8 +19,8 @@ import fc from "fast-check";
 import { realKafkaFor, realKafkaOverrides } from "../../../src/api/fast-check/real-kafka.ts";
 import { resolveScenario } from "../../../src/scenario/scenario.ts";
 import { parseScenarioFile } from "../../../src/scenario/scenario-file.ts";
+import { missedInputs } from "../../../src/trial/judge/warnings.ts";
 import { Trial } from "../../../src/trial/trial.ts";
-import { missedInputs } from "../../../src/trial/warnings.ts";
 import {
   type Cell,
   crashPointSeries,

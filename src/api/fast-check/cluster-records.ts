@@ -7,11 +7,11 @@ import type { Bytes } from "../../protocol/records.ts";
 import { clusterFacts } from "../../scenario/facts.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { SimNode } from "../../sim/index.ts";
-import { metadataAges } from "../../trial/client-delays.ts";
 import { ClusterWatch } from "../../trial/outcome/cluster-watch.ts";
 import { Deletions } from "../../trial/outcome/deletions.ts";
 import type { Outcome } from "../../trial/outcome/outcome.ts";
 import { Tally } from "../../trial/outcome/tally.ts";
+import { metadataAges } from "../../trial/settle/client-delays.ts";
 import { HistoryRecorder, partitionName } from "../../workloads/history-recorder.ts";
 
 /** What became of the records of a `SimulatedCluster`. The fields mean the same as in a trial's `Outcome`. */

@@ -1,16 +1,16 @@
 /** Verifies that everything a user wrote in a property takes effect. */
 import fc from "fast-check";
 import type { Fault } from "../../faults/plan.ts";
-import { isWarning, settingWarnings } from "../../scenario/settings/relevance.ts";
+import { isWarning, settingWarnings } from "../../scenario/settings/names/relevance.ts";
 import { formatDuration, parseDuration } from "../../sim/index.ts";
-import type { Trial } from "../../trial/trial.ts";
 import {
   formatUnfired,
   ignoredReconfigurations,
   unusedProducerSettings,
   whyNotInjected,
   whyUnfired,
-} from "../../trial/warnings.ts";
+} from "../../trial/judge/warnings.ts";
+import type { Trial } from "../../trial/trial.ts";
 import { type GeneratedTrial, inTimeOrder } from "./generated-scenario.ts";
 import { writtenValue } from "./implied-settings.ts";
 import { hasLongFault, type Origin, originOf } from "./origins.ts";

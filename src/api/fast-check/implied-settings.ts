@@ -1,6 +1,6 @@
 /** Adds what a property's settings need in order to take effect within a load of a few seconds. */
 import { TOPIC_KEYS } from "../../model/kafka/config.ts";
-import { meaningOf } from "../../scenario/settings/spelling.ts";
+import { meaningOf } from "../../scenario/settings/names/spelling.ts";
 import type { GeneratedTrial } from "./generated-scenario.ts";
 import type { KafkaSettings } from "./generators.ts";
 import { withDefaultCommit } from "./origins.ts";

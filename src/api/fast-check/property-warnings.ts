@@ -1,6 +1,6 @@
 /** Warns where a property tests something other than what it appears to say. */
 import type { Scenario } from "../../scenario/scenario.ts";
-import { FOLLOWED } from "../../scenario/settings/spelling.ts";
+import { FOLLOWED } from "../../scenario/settings/names/spelling.ts";
 import { unappliedClientSettings } from "../../scenario/unapplied/client-settings.ts";
 import { unappliedServerSettings } from "../../scenario/unapplied/server-settings.ts";
 import { formatDuration, type Micros, parseDuration } from "../../sim/index.ts";

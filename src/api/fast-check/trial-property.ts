@@ -5,15 +5,15 @@ import { resolveScenario } from "../../scenario/scenario.ts";
 import { ScenarioError } from "../../scenario/scenario-error.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
 import type { OwnCheck } from "../../trial/extensions.ts";
+import { firedFaults } from "../../trial/judge/warnings.ts";
 import {
   FailedCheck,
   type PropertyFailure,
   thrownByPredicate,
-} from "../../trial/property-failure.ts";
+} from "../../trial/replay/property-failure.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import { messageShape, signatureOf } from "../../trial/shrink/signature.ts";
 import { Trial } from "../../trial/trial.ts";
-import { firedFaults } from "../../trial/warnings.ts";
 import { checkVariant } from "../test-options.ts";
 import { folderFor, saveCounterexample } from "./counterexample.ts";
 import { type Attempt, attemptsOf, Effectiveness } from "./effectiveness.ts";

@@ -1,8 +1,8 @@
 /** Finds the settings and variants that a generated trial has no use for. */
 import { concernedBy, controlPlaneOf } from "../../model/variants/registry.ts";
-import { FOLLOWED } from "../../scenario/settings/spelling.ts";
+import { FOLLOWED } from "../../scenario/settings/names/spelling.ts";
 import { MILLISECOND, parseDuration } from "../../sim/index.ts";
-import { UNUSED_BY_PRODUCERS } from "../../trial/warnings.ts";
+import { UNUSED_BY_PRODUCERS } from "../../trial/judge/warnings.ts";
 import type { GeneratedTrial } from "./generated-scenario.ts";
 import { kafkaNameOf, writtenValue } from "./implied-settings.ts";
 

@@ -7,7 +7,7 @@ import { compileJar, javaFilesIn } from "../../runtime/jvm/javac.ts";
 import { missing } from "../../runtime/jvm/testing/missing.ts";
 import { temporaryFolder } from "../../runtime/temporary-folder.ts";
 import { resolveScenario } from "../../scenario/scenario.ts";
-import { changeCoverageOf } from "../../trial/change-coverage.ts";
+import { changeCoverageOf } from "../../trial/judge/change-coverage.ts";
 import { runTrial } from "../../trial/trial.ts";
 import { programOfArguments } from "../jvm/argument-file.ts";
 import { driverOf } from "./libraries.ts";

@@ -4,7 +4,7 @@
  * An application chooses how long a transaction stays open, up to its `transaction.timeout.ms`. It is not
  * told when the coordinator aborts the transaction after that [TXN-30], so this watches the coordinator.
  */
-import { onTransactionChanged } from "../../checks/invariants/coordinator-terms.ts";
+import { onTransactionChanged } from "../../checks/invariants/groups/coordinator-terms.ts";
 import type { HeldTransaction } from "../../cluster/liveness.ts";
 import type { TransactionChanged } from "../../model/kafka/coordinator/transaction/observations.ts";
 import type { Op } from "../../observe/history/history.ts";

@@ -6,8 +6,12 @@ import { parseSource } from "../../campaign/library.ts";
 import { canCompile, compile } from "../../runtime/native/testing/run-program.ts";
 import { temporaryFolder } from "../../runtime/temporary-folder.ts";
 import { resolveScenario } from "../../scenario/scenario.ts";
-import { failureFile, formatFailureFile, parseFailureFile } from "../../trial/failure-file.ts";
-import { checkRepetition } from "../../trial/repetition.ts";
+import {
+  failureFile,
+  formatFailureFile,
+  parseFailureFile,
+} from "../../trial/replay/failure-file.ts";
+import { checkRepetition } from "../../trial/replay/repetition.ts";
 import { shortened } from "../../trial/summary/format-outcome.ts";
 import { runTrial, type Trial } from "../../trial/trial.ts";
 import { changedDependencies } from "./dependencies.ts";

@@ -4,7 +4,11 @@ import { describe, expect, it } from "vitest";
 import { parseSource } from "../../campaign/library.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { resolveScenario } from "../../scenario/scenario.ts";
-import { failureFile, formatFailureFile, parseFailureFile } from "../../trial/failure-file.ts";
+import {
+  failureFile,
+  formatFailureFile,
+  parseFailureFile,
+} from "../../trial/replay/failure-file.ts";
 import { runTrial, type Trial } from "../../trial/trial.ts";
 
 const file = fileURLToPath(new URL("testing/startup.yaml", import.meta.url));

@@ -1,7 +1,7 @@
 /** Finds the named values in a file, and tells which of them are credentials. */
 import { isCredentialName } from "../../scenario/secret-references.ts";
-import { withEnvFile } from "../../scenario/settings/env-file.ts";
-import { interpolate } from "../../scenario/settings/variables.ts";
+import { withEnvFile } from "../../scenario/settings/containers/env-file.ts";
+import { interpolate } from "../../scenario/settings/text/variables.ts";
 
 export interface NamedValue {
   readonly name: string;

@@ -1,6 +1,6 @@
 /** Tests how the files of an audit add up to one system. */
 import { describe, expect, test } from "vitest";
-import { settingWarnings } from "../../scenario/settings/relevance.ts";
+import { settingWarnings } from "../../scenario/settings/names/relevance.ts";
 import { type Files, memoryDisk, systemIn } from "../testing/memory-disk.ts";
 import { readFiles } from "./files.ts";
 

@@ -7,16 +7,16 @@ import type { Override } from "../../scenario/overrides.ts";
 import { resolveScenario, type Scenario } from "../../scenario/scenario.ts";
 import { type Problem, ScenarioError } from "../../scenario/scenario-error.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
-import type { LibraryName } from "../../scenario/settings/client-libraries.ts";
+import type { LibraryName } from "../../scenario/settings/clients/client-libraries.ts";
 import {
   type Deployment,
   RACKS_NOTE,
   STORAGE_NOTE,
   USUAL_ZONES,
 } from "../../scenario/settings/deployment.ts";
+import { settingOf } from "../../scenario/settings/names/spelling.ts";
 import { brokersOf, prevailing } from "../../scenario/settings/node-settings.ts";
 import type { SettingNote } from "../../scenario/settings/read-settings.ts";
-import { settingOf } from "../../scenario/settings/spelling.ts";
 import { formatControlPlane } from "../../trial/summary/format-cluster.ts";
 import { distinctBy, groupBy } from "../../util/group-by.ts";
 import { plural } from "../../util/numbers.ts";

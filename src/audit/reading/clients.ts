@@ -6,7 +6,7 @@ import {
   type LibraryName,
   libraryDefaults,
   librarySyntax,
-} from "../../scenario/settings/client-libraries.ts";
+} from "../../scenario/settings/clients/client-libraries.ts";
 import type { Client } from "../system.ts";
 import type { Reading } from "./readings.ts";
 

@@ -1,10 +1,9 @@
 /** Finds one system among the files of a folder, which may hold several environments and much else. */
 import { ScenarioError } from "../../scenario/scenario-error.ts";
-import { overrideFileOf } from "../../scenario/settings/compose-file.ts";
+import { overrideFileOf } from "../../scenario/settings/containers/compose-file.ts";
 import { baseName, folderOf, type NamedText } from "../../scenario/settings/contents.ts";
 import { type Format, formatOf, isYaml } from "../../scenario/settings/formats.ts";
-import { COMPUTED } from "../../scenario/settings/hcl-values.ts";
-import { SCRIPT } from "../../scenario/settings/here-documents.ts";
+import { SCRIPT } from "../../scenario/settings/kubernetes/here-documents.ts";
 import { type SettingNote, warningNote } from "../../scenario/settings/read-settings.ts";
 import { UnrelatedFileError } from "../../scenario/settings/settings-file.ts";
 import {
@@ -14,7 +13,8 @@ import {
   type Source,
   SPRING_FILE,
 } from "../../scenario/settings/sources.ts";
-import { renderedTemplates } from "../../scenario/settings/terraform.ts";
+import { COMPUTED } from "../../scenario/settings/terraform/hcl-values.ts";
+import { renderedTemplates } from "../../scenario/settings/terraform/terraform.ts";
 import { groupBy } from "../../util/group-by.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import { chooseCluster, filesOf } from "./choice.ts";

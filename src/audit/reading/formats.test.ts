@@ -1,6 +1,6 @@
 /** Tests what an audit reads from deployments: the conventions of images, charts, operators and providers. */
 import { describe, expect, test } from "vitest";
-import { settingWarnings } from "../../scenario/settings/relevance.ts";
+import { settingWarnings } from "../../scenario/settings/names/relevance.ts";
 import { type Files, systemIn } from "../testing/memory-disk.ts";
 
 /** Audits `named`. The files in `others` are only in the same folder. */

@@ -9,7 +9,7 @@ import {
   type Tree,
   textAt,
   yamlTrees,
-} from "../../scenario/settings/tree.ts";
+} from "../../scenario/settings/text/tree.ts";
 import { textOf } from "./leftovers.ts";
 
 const PATCHES = ["patches", "patchesStrategicMerge", "patchesJson6902", "replicas"];

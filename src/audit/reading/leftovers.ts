@@ -1,7 +1,7 @@
 /** Keeps track of the files that are read on behalf of others, and warns about those that nothing reads. */
-import type { LibraryName } from "../../scenario/settings/client-libraries.ts";
+import type { LibraryName } from "../../scenario/settings/clients/client-libraries.ts";
 import { baseName, pathFrom } from "../../scenario/settings/contents.ts";
-import { anyOf } from "../../scenario/settings/patterns.ts";
+import { anyOf } from "../../scenario/settings/names/patterns.ts";
 import { type SettingNote, warningNote } from "../../scenario/settings/read-settings.ts";
 import type { Disk, Source } from "../../scenario/settings/sources.ts";
 import { UsageError } from "../../util/usage-error.ts";

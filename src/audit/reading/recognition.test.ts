@@ -1,6 +1,6 @@
 /** Tests that an audit finds the real cluster and its clients among the other files of a repository. */
 import { describe, expect, test } from "vitest";
-import { settingWarnings } from "../../scenario/settings/relevance.ts";
+import { settingWarnings } from "../../scenario/settings/names/relevance.ts";
 import { memoryDisk, systemIn } from "../testing/memory-disk.ts";
 import { readFiles } from "./files.ts";
 

@@ -1,6 +1,6 @@
 /** Tests whether an audit notices that a broker's logs are not on its volume. */
 import { expect, test } from "vitest";
-import { settingWarnings } from "../../scenario/settings/relevance.ts";
+import { settingWarnings } from "../../scenario/settings/names/relevance.ts";
 import { applyChanges, CHANGES } from "../changes.ts";
 import { systemIn } from "../testing/memory-disk.ts";
 

@@ -3,10 +3,10 @@
  * cluster. Nothing is rendered or run, so only the values that are certain apply.
  */
 import { baseName, type NamedText } from "../../scenario/settings/contents.ts";
+import { isSimulated, settingOf } from "../../scenario/settings/names/spelling.ts";
 import { warningNote } from "../../scenario/settings/read-settings.ts";
-import { expanded, variablesIn } from "../../scenario/settings/shell.ts";
 import { type Disk, readSource, type Source } from "../../scenario/settings/sources.ts";
-import { isSimulated, settingOf } from "../../scenario/settings/spelling.ts";
+import { expanded, variablesIn } from "../../scenario/settings/topics/shell.ts";
 import { groupBy } from "../../util/group-by.ts";
 import { listed, textOf } from "./leftovers.ts";
 import type { Reading } from "./readings.ts";

@@ -1,6 +1,6 @@
 /** Test doubles: fake trial summaries, and a runner that returns them. */
-import { lossesOf } from "../../trial/losses.ts";
-import { statusOf } from "../../trial/status-rules.ts";
+import { lossesOf } from "../../trial/judge/losses.ts";
+import { statusOf } from "../../trial/judge/status-rules.ts";
 import type { Batch, BatchRunner, SeedTask, TrialSummary } from "../task.ts";
 
 export function fakeTrial(

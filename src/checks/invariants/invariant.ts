@@ -11,8 +11,8 @@ import type { Finding } from "../finding.ts";
 import type { StreamsSeen } from "../stream-account.ts";
 import type { TransfersSeen } from "../transfer-account.ts";
 import type { ClusterFacts } from "./facts.ts";
-import type { KafkaShadow } from "./kafka-shadow.ts";
-import type { PartitionShadow } from "./partition-shadow.ts";
+import type { KafkaShadow } from "./shadow/kafka-shadow.ts";
+import type { PartitionShadow } from "./shadow/partition-shadow.ts";
 
 /** One invariant, or several that share their listeners. `index.ts` lists them. */
 export interface Invariants {

@@ -14,7 +14,7 @@ import {
   type Observers,
   SECOND,
 } from "../../sim/index.ts";
-import type { KafkaShadow } from "./kafka-shadow.ts";
+import type { KafkaShadow } from "./shadow/kafka-shadow.ts";
 
 /** Repeats the fault injector's type, which the checks' layer may not import. */
 type FaultFact = ObservationOf<"FaultStarted" | "FaultEnded">;

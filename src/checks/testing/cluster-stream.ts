@@ -10,7 +10,7 @@ import { mix, type NodeObservation, type Observation, Observers, SECOND } from "
 import type { Finding } from "../finding.ts";
 import type { ClusterFacts, ProducerFacts, TopicFacts } from "../invariants/facts.ts";
 import { attachInvariants, type InvariantSet } from "../invariants/index.ts";
-import { KafkaShadow } from "../invariants/kafka-shadow.ts";
+import { KafkaShadow } from "../invariants/shadow/kafka-shadow.ts";
 import { Waivers } from "../waivers/waivers.ts";
 
 export interface StreamOptions {

@@ -6,9 +6,12 @@ import type { TransactionChanged } from "../../model/kafka/coordinator/transacti
 import type { IsrProposed } from "../../model/kafka/observations.ts";
 import type { TRANSACTIONS_TOPIC as TransactionsTopic } from "../../model/protocol/internal-topics.ts";
 import type { Observers } from "../../sim/index.ts";
-import { onTransactionChanged, onTransactionsLoaded } from "../invariants/coordinator-terms.ts";
-import { openBatches } from "../invariants/hanging-transactions.ts";
-import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
+import {
+  onTransactionChanged,
+  onTransactionsLoaded,
+} from "../invariants/groups/coordinator-terms.ts";
+import type { KafkaShadow } from "../invariants/shadow/kafka-shadow.ts";
+import { openBatches } from "../invariants/transactions/hanging-transactions.ts";
 import type { Waiver, WaiverRegistry } from "./registry.ts";
 
 const TRANSACTIONS_TOPIC: typeof TransactionsTopic = "__transaction_state";

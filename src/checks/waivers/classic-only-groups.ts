@@ -5,8 +5,8 @@
  */
 import { formatTime } from "../../sim/index.ts";
 import type { Subject } from "../finding.ts";
-import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
-import { beginsTopic, type PartitionShadow } from "../invariants/partition-shadow.ts";
+import type { KafkaShadow } from "../invariants/shadow/kafka-shadow.ts";
+import { beginsTopic, type PartitionShadow } from "../invariants/shadow/partition-shadow.ts";
 import { UNFORMED_GROUP } from "./misconfigurations.ts";
 import type { Cause, Waiver, WaiverRegistry } from "./registry.ts";
 import type { WaiverId } from "./table.ts";

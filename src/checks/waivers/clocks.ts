@@ -12,8 +12,8 @@ import type {
 import { MILLISECOND, type Micros, type Observers, formatTime as time } from "../../sim/index.ts";
 import type { CheckName } from "../catalogue.ts";
 import type { ClusterFacts } from "../invariants/facts.ts";
-import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
-import type { PartitionShadow } from "../invariants/partition-shadow.ts";
+import type { KafkaShadow } from "../invariants/shadow/kafka-shadow.ts";
+import type { PartitionShadow } from "../invariants/shadow/partition-shadow.ts";
 import type { Extent, Waiver, WaiverRegistry } from "./registry.ts";
 
 const OF_REPLICAS: readonly CheckName[] = [

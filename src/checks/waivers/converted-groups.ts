@@ -4,7 +4,7 @@
  */
 import { wholeUuid } from "../../protocol/schema.ts";
 import { formatTime, type Observers } from "../../sim/index.ts";
-import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
+import type { KafkaShadow } from "../invariants/shadow/kafka-shadow.ts";
 import type { Waiver, WaiverRegistry } from "./registry.ts";
 
 export function watchConvertedGroups(

@@ -4,7 +4,7 @@
  */
 import type { KafkaObservation } from "../../model/kafka/observations.ts";
 import { formatTime, type Micros, type NodeObservation, type Observers } from "../../sim/index.ts";
-import type { Shortening } from "../invariants/partition-shadow.ts";
+import type { Shortening } from "../invariants/shadow/partition-shadow.ts";
 
 type BrokerStarting = Extract<KafkaObservation, { kind: "BrokerStarting" }>;
 type PoweredOff = Extract<NodeObservation, { kind: "NodePoweredOff" }>;

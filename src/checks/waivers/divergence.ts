@@ -1,5 +1,5 @@
 /** Compares the logs of a partition's replicas, to tell whether the cause of a waiver is still in effect. */
-import type { PartitionShadow } from "../invariants/partition-shadow.ts";
+import type { PartitionShadow } from "../invariants/shadow/partition-shadow.ts";
 
 /** True if all replicas are in the ISR, have the committed records, and hold a prefix of the leader's log. */
 export function isInSync(partition: PartitionShadow): boolean {

@@ -3,8 +3,8 @@
  * member has been told that it leads [CGP-60].
  */
 import { formatTime, type Micros, type Observers } from "../../sim/index.ts";
-import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
-import { beginsTopic } from "../invariants/partition-shadow.ts";
+import type { KafkaShadow } from "../invariants/shadow/kafka-shadow.ts";
+import { beginsTopic } from "../invariants/shadow/partition-shadow.ts";
 import type { Waiver, WaiverRegistry } from "./registry.ts";
 
 interface Downgrade {

@@ -4,10 +4,10 @@
  * stream application processes the same input again.
  */
 import { formatTime, type Observers } from "../../sim/index.ts";
-import { onTransactionChanged } from "../invariants/coordinator-terms.ts";
-import { openBatches } from "../invariants/hanging-transactions.ts";
-import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
-import { commits, nextMarker } from "../invariants/transactions.ts";
+import { onTransactionChanged } from "../invariants/groups/coordinator-terms.ts";
+import type { KafkaShadow } from "../invariants/shadow/kafka-shadow.ts";
+import { openBatches } from "../invariants/transactions/hanging-transactions.ts";
+import { commits, nextMarker } from "../invariants/transactions/transactions.ts";
 import type { WaiverRegistry } from "./registry.ts";
 
 /** `sentBy` returns the values of a producer's current transaction. */

@@ -2,8 +2,8 @@
 import { isElectable } from "../../observe/state/partition-view.ts";
 import { type Micros, type Observers, formatTime as time } from "../../sim/index.ts";
 import type { ClusterFacts } from "../invariants/facts.ts";
-import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
-import type { PartitionShadow, StateWrite } from "../invariants/partition-shadow.ts";
+import type { KafkaShadow } from "../invariants/shadow/kafka-shadow.ts";
+import type { PartitionShadow, StateWrite } from "../invariants/shadow/partition-shadow.ts";
 import { LACKS } from "./groups-of-checks.ts";
 import type { WaiverRegistry } from "./registry.ts";
 

@@ -9,8 +9,8 @@ import type { RecordAcknowledged, RecordSent } from "../../model/clients/observa
 import { MILLISECOND, type Micros, type Observers } from "../../sim/index.ts";
 import type { CheckName } from "../catalogue.ts";
 import type { Subject } from "../finding.ts";
-import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
-import type { PartitionShadow } from "../invariants/partition-shadow.ts";
+import type { KafkaShadow } from "../invariants/shadow/kafka-shadow.ts";
+import type { PartitionShadow } from "../invariants/shadow/partition-shadow.ts";
 import type { Waiver, WaiverRegistry } from "./registry.ts";
 
 /** `exempt` of `total` samples would have been waived. Counts, so that a campaign can add them up. */

@@ -3,7 +3,7 @@
 import { formatTime, type Observers } from "../../sim/index.ts";
 import type { Excuse } from "../excuse.ts";
 import type { Subject } from "../finding.ts";
-import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
+import type { KafkaShadow } from "../invariants/shadow/kafka-shadow.ts";
 import type { Waiver, WaiverRegistry } from "./registry.ts";
 
 /** The `excusedAs` of a finding about a classic member that is not in its group. */

@@ -11,9 +11,9 @@ import {
   isIn,
   onTransactionChanged,
   onTransactionsLoaded,
-} from "../invariants/coordinator-terms.ts";
-import { openBatches } from "../invariants/hanging-transactions.ts";
-import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
+} from "../invariants/groups/coordinator-terms.ts";
+import type { KafkaShadow } from "../invariants/shadow/kafka-shadow.ts";
+import { openBatches } from "../invariants/transactions/hanging-transactions.ts";
 import { waiveHanging } from "./hanging.ts";
 import type { WaiverRegistry } from "./registry.ts";
 

@@ -8,8 +8,8 @@ import type { GenerationBegan, GroupAssigned } from "../../model/kafka/coordinat
 import type { Record } from "../../protocol/records.ts";
 import type { Micros, Observers } from "../../sim/index.ts";
 import type { CheckName } from "../catalogue.ts";
-import type { Loss } from "../invariants/committed-log.ts";
-import type { PartitionShadow } from "../invariants/partition-shadow.ts";
+import type { Loss } from "../invariants/replication/committed-log.ts";
+import type { PartitionShadow } from "../invariants/shadow/partition-shadow.ts";
 import type { Cause, WaiverRegistry } from "./registry.ts";
 
 interface Forgotten extends Cause {

@@ -9,8 +9,8 @@ import { NO_LEADER } from "../../protocol/constants.ts";
 import { type Micros, type Observers, formatTime as time } from "../../sim/index.ts";
 import type { CheckName } from "../catalogue.ts";
 import type { ClusterFacts } from "../invariants/facts.ts";
-import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
-import type { PartitionShadow, StateWrite } from "../invariants/partition-shadow.ts";
+import type { KafkaShadow } from "../invariants/shadow/kafka-shadow.ts";
+import type { PartitionShadow, StateWrite } from "../invariants/shadow/partition-shadow.ts";
 import type { Disks } from "./disks.ts";
 import type { Waiver, WaiverRegistry } from "./registry.ts";
 

@@ -12,8 +12,8 @@ import type {
   RebalanceBegan,
 } from "../../model/kafka/coordinator/observations.ts";
 import { type Micros, type Observers, formatTime as time } from "../../sim/index.ts";
-import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
-import { beginsTopic, type PartitionShadow } from "../invariants/partition-shadow.ts";
+import type { KafkaShadow } from "../invariants/shadow/kafka-shadow.ts";
+import { beginsTopic, type PartitionShadow } from "../invariants/shadow/partition-shadow.ts";
 import type { Waiver, WaiverRegistry } from "./registry.ts";
 
 interface Generation {

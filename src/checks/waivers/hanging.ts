@@ -1,9 +1,9 @@
 /** The reach of a transaction that its coordinator left open on a partition. */
 
 import type { CheckName } from "../catalogue.ts";
-import { openBatches } from "../invariants/hanging-transactions.ts";
-import type { PartitionShadow } from "../invariants/partition-shadow.ts";
-import { nextMarker } from "../invariants/transactions.ts";
+import type { PartitionShadow } from "../invariants/shadow/partition-shadow.ts";
+import { openBatches } from "../invariants/transactions/hanging-transactions.ts";
+import { nextMarker } from "../invariants/transactions/transactions.ts";
 import { GONE, STALLED } from "./groups-of-checks.ts";
 import type { OffsetsReached, WaiverRegistry } from "./registry.ts";
 import { WAIVERS, type WaiverId } from "./table.ts";

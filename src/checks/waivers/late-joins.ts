@@ -1,7 +1,7 @@
 /** A coordinator concludes from a request of any age what a member has released [GRP-34, CGP-11, CGP-61]. */
 import { formatTime, type Observers } from "../../sim/index.ts";
-import { releasedBy } from "../invariants/consumer-groups.ts";
-import { heldIn } from "../invariants/group-members.ts";
+import { releasedBy } from "../invariants/groups/consumer-groups.ts";
+import { heldIn } from "../invariants/groups/group-members.ts";
 import type { WaiverRegistry } from "./registry.ts";
 
 export function watchLateJoins(observers: Observers, registry: WaiverRegistry): void {

@@ -6,7 +6,7 @@
 import type { ResultMade } from "../../model/clients/observations.ts";
 import { offsetOf } from "../../observe/state/group-records.ts";
 import { formatTime, type Micros, type Observers } from "../../sim/index.ts";
-import { commits } from "../invariants/transactions.ts";
+import { commits } from "../invariants/transactions/transactions.ts";
 import type { WaiverRegistry } from "./registry.ts";
 
 interface Commit {

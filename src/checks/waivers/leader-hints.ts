@@ -4,8 +4,8 @@
  */
 import type { LeaderHintTaken } from "../../model/clients/steps.ts";
 import { type Micros, type Observers, formatTime as time } from "../../sim/index.ts";
-import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
-import type { PartitionShadow } from "../invariants/partition-shadow.ts";
+import type { KafkaShadow } from "../invariants/shadow/kafka-shadow.ts";
+import type { PartitionShadow } from "../invariants/shadow/partition-shadow.ts";
 import { topicCreatedAt, type WaiverRegistry } from "./registry.ts";
 
 /** NOT_LEADER_OR_FOLLOWER and FENCED_LEADER_EPOCH. */

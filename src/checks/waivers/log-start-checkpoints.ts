@@ -8,8 +8,8 @@
  */
 import type { BecameLeader, LogLoaded, LogStartMoved } from "../../model/kafka/observations.ts";
 import { type Micros, type Observers, formatTime as time } from "../../sim/index.ts";
-import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
-import type { PartitionShadow, ReplicaShadow } from "../invariants/partition-shadow.ts";
+import type { KafkaShadow } from "../invariants/shadow/kafka-shadow.ts";
+import type { PartitionShadow, ReplicaShadow } from "../invariants/shadow/partition-shadow.ts";
 import type { WaiverRegistry } from "./registry.ts";
 
 interface LogStart {

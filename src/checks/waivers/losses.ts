@@ -5,11 +5,11 @@
 import type { BecameLeader, LogLoaded } from "../../model/kafka/observations.ts";
 import { type Micros, type Observers, formatTime as time } from "../../sim/index.ts";
 import type { CheckName } from "../catalogue.ts";
-import { type Loss, lostValue } from "../invariants/committed-log.ts";
 import type { ClusterFacts } from "../invariants/facts.ts";
-import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
-import type { PartitionShadow, Shortening } from "../invariants/partition-shadow.ts";
-import { endOf } from "../invariants/replica-log.ts";
+import { type Loss, lostValue } from "../invariants/replication/committed-log.ts";
+import type { KafkaShadow } from "../invariants/shadow/kafka-shadow.ts";
+import type { PartitionShadow, Shortening } from "../invariants/shadow/partition-shadow.ts";
+import { endOf } from "../invariants/shadow/replica-log.ts";
 import { ForgottenMembers } from "./forgotten-members.ts";
 import { GONE, REWRITTEN, SKIPS } from "./groups-of-checks.ts";
 import type { Waiver, WaiverRegistry } from "./registry.ts";

@@ -4,7 +4,7 @@
  */
 import type { LogLoaded } from "../../model/kafka/observations.ts";
 import type { Observers } from "../../sim/index.ts";
-import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
+import type { KafkaShadow } from "../invariants/shadow/kafka-shadow.ts";
 import { GONE } from "./groups-of-checks.ts";
 import type { WaiverRegistry } from "./registry.ts";
 import type { ReplicaFacts } from "./replicas.ts";

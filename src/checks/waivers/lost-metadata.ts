@@ -9,8 +9,8 @@
 import type { MetadataApplied, MetadataLoaded } from "../../model/kafka/quorum/observations.ts";
 import type { ForgottenMetadata } from "../../observe/state/quorum-view.ts";
 import { type Micros, type Observers, formatTime as time } from "../../sim/index.ts";
-import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
-import { machineOf } from "../invariants/machines.ts";
+import type { KafkaShadow } from "../invariants/shadow/kafka-shadow.ts";
+import { machineOf } from "../invariants/shadow/machines.ts";
 import type { Disks } from "./disks.ts";
 import { isInSync } from "./divergence.ts";
 import { QUORUM, UNFOUNDED } from "./groups-of-checks.ts";

@@ -3,8 +3,8 @@
  * in memory [CGP-60]. A coordinator that loads that record takes the group for stable.
  */
 import { formatTime, type Micros, type Observers } from "../../sim/index.ts";
-import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
-import type { PartitionShadow } from "../invariants/partition-shadow.ts";
+import type { KafkaShadow } from "../invariants/shadow/kafka-shadow.ts";
+import type { PartitionShadow } from "../invariants/shadow/partition-shadow.ts";
 import type { Waiver, WaiverRegistry } from "./registry.ts";
 
 interface Downgrade {

@@ -6,7 +6,7 @@
 import type { InstanceFenced } from "../../model/clients/observations.ts";
 import type { GenerationBegan, GroupAssigned } from "../../model/kafka/coordinator/observations.ts";
 import type { Observers } from "../../sim/index.ts";
-import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
+import type { KafkaShadow } from "../invariants/shadow/kafka-shadow.ts";
 import type { WaiverRegistry } from "./registry.ts";
 
 export function watchMemberIds(

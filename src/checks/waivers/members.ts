@@ -12,8 +12,8 @@ import type {
   ReplicaStopped,
 } from "../../model/kafka/observations.ts";
 import { type Micros, type Observers, formatTime as time } from "../../sim/index.ts";
-import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
-import type { PartitionShadow, StateWrite } from "../invariants/partition-shadow.ts";
+import type { KafkaShadow } from "../invariants/shadow/kafka-shadow.ts";
+import type { PartitionShadow, StateWrite } from "../invariants/shadow/partition-shadow.ts";
 import { STALLED } from "./groups-of-checks.ts";
 import { topicCreatedAt, type Waiver, type WaiverRegistry } from "./registry.ts";
 import { WAIVERS } from "./table.ts";

@@ -9,8 +9,8 @@ import type {
   OffsetsServed,
 } from "../../model/kafka/coordinator/observations.ts";
 import type { Micros, Observers } from "../../sim/index.ts";
-import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
-import type { PartitionShadow } from "../invariants/partition-shadow.ts";
+import type { KafkaShadow } from "../invariants/shadow/kafka-shadow.ts";
+import type { PartitionShadow } from "../invariants/shadow/partition-shadow.ts";
 
 interface Committed {
   readonly offset: number;

@@ -13,8 +13,8 @@ import {
   formatTime as time,
 } from "../../sim/index.ts";
 import type { ClusterFacts } from "../invariants/facts.ts";
-import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
-import type { PartitionShadow } from "../invariants/partition-shadow.ts";
+import type { KafkaShadow } from "../invariants/shadow/kafka-shadow.ts";
+import type { PartitionShadow } from "../invariants/shadow/partition-shadow.ts";
 import type { Disks } from "./disks.ts";
 import { watchFormerReplicas } from "./former-replicas.ts";
 import type { Waiver, WaiverRegistry } from "./registry.ts";

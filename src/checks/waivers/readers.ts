@@ -12,8 +12,8 @@ import type { BecameLeader, LogCleaned, LogStartMoved } from "../../model/kafka/
 import { identityOf } from "../../protocol/records.ts";
 import { type Micros, type Observers, formatTime as time } from "../../sim/index.ts";
 import type { Subject } from "../finding.ts";
-import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
-import type { PartitionShadow, ReplicaShadow } from "../invariants/partition-shadow.ts";
+import type { KafkaShadow } from "../invariants/shadow/kafka-shadow.ts";
+import type { PartitionShadow, ReplicaShadow } from "../invariants/shadow/partition-shadow.ts";
 import { REPEATS } from "./groups-of-checks.ts";
 import { Positions } from "./positions.ts";
 import { topicCreatedAt, type WaiverRegistry } from "./registry.ts";

@@ -10,8 +10,8 @@ import { type CheckName, isCheck } from "../catalogue.ts";
 import { keyOf, type Situation } from "../excuse.ts";
 import type { Subject } from "../finding.ts";
 import type { ClusterFacts } from "../invariants/facts.ts";
-import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
-import { beginsTopic, type PartitionShadow } from "../invariants/partition-shadow.ts";
+import type { KafkaShadow } from "../invariants/shadow/kafka-shadow.ts";
+import { beginsTopic, type PartitionShadow } from "../invariants/shadow/partition-shadow.ts";
 import { aspectOf, GONE, OF_WHOLE_HISTORY } from "./groups-of-checks.ts";
 import { WAIVERS, type WaiverId, type WaiverRow } from "./table.ts";
 

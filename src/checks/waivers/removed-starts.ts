@@ -1,8 +1,8 @@
 /** Remembers the log start offsets of replicas that a reassignment has removed. */
 import type { LogStartMoved, ReplicaStopped } from "../../model/kafka/observations.ts";
 import type { Micros, Observers } from "../../sim/index.ts";
-import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
-import type { PartitionShadow, ReplicaShadow } from "../invariants/partition-shadow.ts";
+import type { KafkaShadow } from "../invariants/shadow/kafka-shadow.ts";
+import type { PartitionShadow, ReplicaShadow } from "../invariants/shadow/partition-shadow.ts";
 
 export interface RemovedStart {
   readonly broker: number;

@@ -18,9 +18,9 @@ import {
 } from "../../sim/index.ts";
 import type { CheckName } from "../catalogue.ts";
 import type { ClusterFacts } from "../invariants/facts.ts";
-import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
-import type { PartitionShadow } from "../invariants/partition-shadow.ts";
-import { lastSequenceOf } from "../invariants/producer-sequence.ts";
+import { lastSequenceOf } from "../invariants/producers/producer-sequence.ts";
+import type { KafkaShadow } from "../invariants/shadow/kafka-shadow.ts";
+import type { PartitionShadow } from "../invariants/shadow/partition-shadow.ts";
 import type { WaiverRegistry } from "./registry.ts";
 
 /** How long a client may keep writing to a stale leader [CLI-4]. */

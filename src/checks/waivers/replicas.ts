@@ -15,9 +15,13 @@ import { hasBug } from "../bugs/catalog.ts";
 import { usesZooKeeper } from "../bugs/entry.ts";
 import type { CheckName } from "../catalogue.ts";
 import type { ClusterFacts, TopicFacts } from "../invariants/facts.ts";
-import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
-import type { PartitionShadow, Shortening, StateWrite } from "../invariants/partition-shadow.ts";
-import { endOf } from "../invariants/replica-log.ts";
+import type { KafkaShadow } from "../invariants/shadow/kafka-shadow.ts";
+import type {
+  PartitionShadow,
+  Shortening,
+  StateWrite,
+} from "../invariants/shadow/partition-shadow.ts";
+import { endOf } from "../invariants/shadow/replica-log.ts";
 import type { Disks } from "./disks.ts";
 import { hasDivergedReplica, isInSync } from "./divergence.ts";
 import { Flushes } from "./flushes.ts";

@@ -4,7 +4,7 @@
  */
 import { formatTime, type Observers } from "../../sim/index.ts";
 import type { Subject } from "../finding.ts";
-import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
+import type { KafkaShadow } from "../invariants/shadow/kafka-shadow.ts";
 import { topicCreatedAt, Waiver } from "./registry.ts";
 
 export class Resets {

@@ -13,7 +13,7 @@ import type {
 } from "../../model/kafka/observations.ts";
 import { brokerIdOf, eachZnodeWrite } from "../../observe/state/znodes.ts";
 import type { Micros, NodeObservation, Observers } from "../../sim/index.ts";
-import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
+import type { KafkaShadow } from "../invariants/shadow/kafka-shadow.ts";
 
 type Kafka<K extends KafkaObservation["kind"]> = Extract<KafkaObservation, { kind: K }>;
 

@@ -8,8 +8,8 @@
  */
 import type { LogLoaded } from "../../model/kafka/observations.ts";
 import { type Micros, type Observers, formatTime as time } from "../../sim/index.ts";
-import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
-import type { ReplicaShadow } from "../invariants/partition-shadow.ts";
+import type { KafkaShadow } from "../invariants/shadow/kafka-shadow.ts";
+import type { ReplicaShadow } from "../invariants/shadow/partition-shadow.ts";
 import type { FaultFact } from "./disks.ts";
 import { GONE, MISSED, SKIPS, STALLED } from "./groups-of-checks.ts";
 import type { Waiver, WaiverRegistry } from "./registry.ts";

@@ -4,8 +4,8 @@
  * ended long ago, and truncates committed records [REP-91].
  */
 import { type Observers, formatTime as time } from "../../sim/index.ts";
-import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
-import type { ReplicaShadow } from "../invariants/partition-shadow.ts";
+import type { KafkaShadow } from "../invariants/shadow/kafka-shadow.ts";
+import type { ReplicaShadow } from "../invariants/shadow/partition-shadow.ts";
 import type { WaiverRegistry } from "./registry.ts";
 
 export function watchStaleFetches(

@@ -13,8 +13,8 @@ import type {
 } from "../../model/kafka/observations.ts";
 import { type Micros, type Observers, formatTime as time } from "../../sim/index.ts";
 import type { CheckName } from "../catalogue.ts";
-import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
-import type { ReplicaShadow } from "../invariants/partition-shadow.ts";
+import type { KafkaShadow } from "../invariants/shadow/kafka-shadow.ts";
+import type { ReplicaShadow } from "../invariants/shadow/partition-shadow.ts";
 import { hasDivergedReplica } from "./divergence.ts";
 import { LACKS, LOGS_DIFFER, STALLED } from "./groups-of-checks.ts";
 import type { WaiverRegistry } from "./registry.ts";

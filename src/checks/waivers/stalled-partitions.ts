@@ -19,8 +19,8 @@ import type {
 } from "../../model/kafka/observations.ts";
 import type { ZooKeeperObservation } from "../../model/zookeeper/observations.ts";
 import { type Micros, type Observers, formatTime as time } from "../../sim/index.ts";
-import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
-import type { PartitionShadow } from "../invariants/partition-shadow.ts";
+import type { KafkaShadow } from "../invariants/shadow/kafka-shadow.ts";
+import type { PartitionShadow } from "../invariants/shadow/partition-shadow.ts";
 import { type ExtendStall, watchBlockedTransactions } from "./blocked-transactions.ts";
 import { LACKS, STALLED } from "./groups-of-checks.ts";
 import type { Cause, Extent, Waiver, WaiverRegistry } from "./registry.ts";

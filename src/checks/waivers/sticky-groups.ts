@@ -2,7 +2,7 @@
 import type { TopicPartition } from "../../model/clients/api.ts";
 import type { MemberView } from "../../observe/state/member-beliefs.ts";
 import { formatTime, type Micros, type Observers } from "../../sim/index.ts";
-import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
+import type { KafkaShadow } from "../invariants/shadow/kafka-shadow.ts";
 import { UNFORMED_GROUP } from "./misconfigurations.ts";
 import type { WaiverRegistry } from "./registry.ts";
 

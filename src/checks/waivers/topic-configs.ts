@@ -6,7 +6,7 @@
 import type { BecameLeader, KafkaObservation } from "../../model/kafka/observations.ts";
 import { type Observers, formatTime as time } from "../../sim/index.ts";
 import type { ClusterFacts } from "../invariants/facts.ts";
-import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
+import type { KafkaShadow } from "../invariants/shadow/kafka-shadow.ts";
 import type { Waiver, WaiverRegistry } from "./registry.ts";
 
 type Of<K extends KafkaObservation["kind"]> = Extract<KafkaObservation, { kind: K }>;

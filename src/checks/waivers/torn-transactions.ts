@@ -10,13 +10,13 @@ import type { TransactionChanged } from "../../model/kafka/coordinator/transacti
 import type { HighWatermarkMoved, LogAppended } from "../../model/kafka/observations.ts";
 import type { RecordBatch } from "../../protocol/records.ts";
 import type { Micros, Observers } from "../../sim/index.ts";
-import type { Loss } from "../invariants/committed-log.ts";
-import { onTransactionChanged } from "../invariants/coordinator-terms.ts";
-import { openBatches } from "../invariants/hanging-transactions.ts";
-import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
-import type { PartitionShadow } from "../invariants/partition-shadow.ts";
-import { endOf } from "../invariants/replica-log.ts";
-import { nextMarker } from "../invariants/transactions.ts";
+import { onTransactionChanged } from "../invariants/groups/coordinator-terms.ts";
+import type { Loss } from "../invariants/replication/committed-log.ts";
+import type { KafkaShadow } from "../invariants/shadow/kafka-shadow.ts";
+import type { PartitionShadow } from "../invariants/shadow/partition-shadow.ts";
+import { endOf } from "../invariants/shadow/replica-log.ts";
+import { openBatches } from "../invariants/transactions/hanging-transactions.ts";
+import { nextMarker } from "../invariants/transactions/transactions.ts";
 import type { Cause, Waiver, WaiverRegistry } from "./registry.ts";
 import { WAIVERS } from "./table.ts";
 

@@ -17,12 +17,16 @@ import type {
 import type { LogAppended, LogLoaded, LogTruncated } from "../../model/kafka/observations.ts";
 import type { RecordBatch } from "../../protocol/records.ts";
 import { type Micros, type Observers, SECOND, formatTime as time } from "../../sim/index.ts";
-import { isIn, onTransactionChanged } from "../invariants/coordinator-terms.ts";
 import type { ClusterFacts } from "../invariants/facts.ts";
-import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
-import type { PartitionShadow } from "../invariants/partition-shadow.ts";
-import { endOf } from "../invariants/replica-log.ts";
-import { commits, coordinatorEpochOf, transactionOf } from "../invariants/transactions.ts";
+import { isIn, onTransactionChanged } from "../invariants/groups/coordinator-terms.ts";
+import type { KafkaShadow } from "../invariants/shadow/kafka-shadow.ts";
+import type { PartitionShadow } from "../invariants/shadow/partition-shadow.ts";
+import { endOf } from "../invariants/shadow/replica-log.ts";
+import {
+  commits,
+  coordinatorEpochOf,
+  transactionOf,
+} from "../invariants/transactions/transactions.ts";
 import { watchDroppedOffsets } from "./dropped-offsets.ts";
 import { waiveHanging } from "./hanging.ts";
 import { topicCreatedAt, type WaiverRegistry } from "./registry.ts";

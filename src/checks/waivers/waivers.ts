@@ -8,7 +8,7 @@ import type { Micros, Observers } from "../../sim/index.ts";
 import type { CheckName } from "../catalogue.ts";
 import type { Finding, Subject } from "../finding.ts";
 import type { ClusterFacts } from "../invariants/facts.ts";
-import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
+import type { KafkaShadow } from "../invariants/shadow/kafka-shadow.ts";
 import { watchClassicOnlyGroups } from "./classic-only-groups.ts";
 import { watchClocks } from "./clocks.ts";
 import { watchConversions } from "./conversions.ts";

@@ -1,7 +1,7 @@
 /** Uncommitted state that a ZooKeeper leader kept in a snapshot [ZAB-24]. */
 import type { ZooKeeperObservation } from "../../model/zookeeper/observations.ts";
 import { type Micros, type Observers, formatTime as time } from "../../sim/index.ts";
-import type { KafkaShadow } from "../invariants/kafka-shadow.ts";
+import type { KafkaShadow } from "../invariants/shadow/kafka-shadow.ts";
 import { isInSync } from "./divergence.ts";
 import type { Waiver, WaiverRegistry } from "./registry.ts";
 

@@ -3,7 +3,7 @@ import { posix } from "node:path";
 import { parseDocument } from "yaml";
 import { isCredential } from "../../apps/secrets/named-values.ts";
 import { unknownPlaceholder } from "../../scenario/http-schema.ts";
-import { withEnvFile } from "../../scenario/settings/env-file.ts";
+import { withEnvFile } from "../../scenario/settings/containers/env-file.ts";
 import { concealedSample } from "../conceal.ts";
 import { jsonOf, objectOf, type ProjectFiles } from "../project-files.ts";
 import { httpFileSamples, postmanSamples } from "./collections.ts";

@@ -1,6 +1,6 @@
 /** Derives the steps of one real broker process from its reports and the requests that it serves. */
-import type { KafkaShadow } from "../../checks/invariants/kafka-shadow.ts";
-import type { ReplicaLog } from "../../checks/invariants/replica-log.ts";
+import type { KafkaShadow } from "../../checks/invariants/shadow/kafka-shadow.ts";
+import type { ReplicaLog } from "../../checks/invariants/shadow/replica-log.ts";
 import type { RequestFrame } from "../../model/protocol/frame.ts";
 import { TRANSACTIONS_TOPIC } from "../../model/protocol/internal-topics.ts";
 import type { ApiName, ResponseBody } from "../../protocol/apis.ts";

@@ -5,7 +5,7 @@
  * with the replica's leader, epoch and log end must be applied, and is reported when it arrives. Any other
  * must be discarded, and is reported only if the log then changes to match the response.
  */
-import type { ReplicaLog } from "../../checks/invariants/replica-log.ts";
+import type { ReplicaLog } from "../../checks/invariants/shadow/replica-log.ts";
 import type { EpochEntry } from "../../model/kafka/log/leader-epoch-cache.ts";
 import type {
   EpochEndReceived,

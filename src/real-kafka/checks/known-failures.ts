@@ -1,6 +1,6 @@
 /** Recognizes the exceptions that known bugs cause in real Kafka, so that their waivers apply. */
 import type { Finding } from "../../checks/finding.ts";
-import type { KafkaShadow } from "../../checks/invariants/kafka-shadow.ts";
+import type { KafkaShadow } from "../../checks/invariants/shadow/kafka-shadow.ts";
 import { FAILED_CONVERSION } from "../../checks/waivers/conversions.ts";
 import { duplicateLogExcuse } from "../../checks/waivers/duplicate-logs.ts";
 import type {

@@ -2,7 +2,7 @@
 import { BACKGROUND_WORK_DONE, backendCheck, CHANGES_HAVE_CAUSES } from "../../checks/catalogue.ts";
 import type { Finding } from "../../checks/finding.ts";
 import type { Check } from "../../checks/invariants/invariant.ts";
-import type { KafkaShadow } from "../../checks/invariants/kafka-shadow.ts";
+import type { KafkaShadow } from "../../checks/invariants/shadow/kafka-shadow.ts";
 import type { BrokerConfig } from "../../model/kafka/config.ts";
 import { brokerName } from "../../observe/state/roles.ts";
 import { MILLISECOND, type Micros, type SimNode, type World } from "../../sim/index.ts";

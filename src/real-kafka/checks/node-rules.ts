@@ -1,5 +1,5 @@
 /** The types shared by the rules that check one process of a real KRaft cluster. */
-import type { KafkaShadow } from "../../checks/invariants/kafka-shadow.ts";
+import type { KafkaShadow } from "../../checks/invariants/shadow/kafka-shadow.ts";
 import type { BrokerConfig } from "../../model/kafka/config.ts";
 import type { Micros, SimNode } from "../../sim/index.ts";
 import type { Watcher } from "../nodes/real-machine.ts";

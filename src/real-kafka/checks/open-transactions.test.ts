@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { PartitionShadow } from "../../checks/invariants/partition-shadow.ts";
+import type { PartitionShadow } from "../../checks/invariants/shadow/partition-shadow.ts";
 import { Stream } from "../../checks/testing/stream.ts";
 import { newBatch, stampBatch } from "../../protocol/records.ts";
 import { SECOND, World } from "../../sim/index.ts";

@@ -2,8 +2,9 @@
  * Lets open transactions end before NoHangingTransactions runs. A coordinator writes the markers only
  * after it has acknowledged the commit.
  */
-import { openBatches } from "../../checks/invariants/hanging-transactions.ts";
-import type { PartitionShadow } from "../../checks/invariants/partition-shadow.ts";
+
+import type { PartitionShadow } from "../../checks/invariants/shadow/partition-shadow.ts";
+import { openBatches } from "../../checks/invariants/transactions/hanging-transactions.ts";
 import { every } from "../../cluster/convergence.ts";
 import type { TransactionOverdue } from "../../model/kafka/coordinator/steps.ts";
 import { SECOND, type World } from "../../sim/index.ts";

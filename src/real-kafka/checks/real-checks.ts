@@ -4,7 +4,7 @@
  */
 import { REPLICA_FILES_INTACT } from "../../checks/catalogue.ts";
 import type { Finding } from "../../checks/finding.ts";
-import type { KafkaShadow } from "../../checks/invariants/kafka-shadow.ts";
+import type { KafkaShadow } from "../../checks/invariants/shadow/kafka-shadow.ts";
 import type { BrokerConfig } from "../../model/kafka/config.ts";
 import { javaHash, OFFSETS_TOPIC } from "../../model/protocol/internal-topics.ts";
 import type { ClusterView, PartitionView } from "../../observe/state/cluster-view.ts";

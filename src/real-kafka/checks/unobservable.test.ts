@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { INVARIANTS } from "../../checks/catalogue.ts";
-import { CoverageRecorder, NO_EXPOSURE } from "../../trial/coverage.ts";
+import { CoverageRecorder, NO_EXPOSURE } from "../../trial/judge/coverage.ts";
 import { MODEL_ONLY, UNOBSERVABLE } from "./unobservable.ts";
 
 test("every invariant that real Kafka skips exists and has one reason", () => {

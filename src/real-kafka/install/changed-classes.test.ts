@@ -9,7 +9,7 @@ import { packJar } from "../../runtime/jvm/jar.ts";
 import { missing } from "../../runtime/jvm/testing/missing.ts";
 import { temporaryFolder } from "../../runtime/temporary-folder.ts";
 import { World } from "../../sim/index.ts";
-import { changeCoverage } from "../../trial/change-coverage.ts";
+import { changeCoverage } from "../../trial/judge/change-coverage.ts";
 import { kafkaNetwork } from "../network/network.ts";
 import { kafkaJvm } from "../nodes/kafka-jvm.ts";
 import { isIndex, RealDisk } from "../nodes/real-disk.ts";

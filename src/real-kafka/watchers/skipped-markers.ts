@@ -2,8 +2,11 @@
  * Notices when a real transaction coordinator gives up on a partition's marker, because its metadata lacks the
  * partition or, since Kafka 4.3, shows no leader.
  */
-import type { KafkaShadow } from "../../checks/invariants/kafka-shadow.ts";
-import { beginsTopic, type PartitionShadow } from "../../checks/invariants/partition-shadow.ts";
+import type { KafkaShadow } from "../../checks/invariants/shadow/kafka-shadow.ts";
+import {
+  beginsTopic,
+  type PartitionShadow,
+} from "../../checks/invariants/shadow/partition-shadow.ts";
 import type { PartitionTakenForDeleted } from "../../model/kafka/coordinator/transaction/observations.ts";
 import type { Report, Transaction } from "../decode/probe-reports.ts";
 import type { Message } from "../network/broker-traffic.ts";

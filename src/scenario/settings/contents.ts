@@ -8,12 +8,12 @@ import {
   STORAGE_NOTE,
   USUAL_ZONES,
 } from "./deployment.ts";
-import type { Placed } from "./owners.ts";
+import type { Placed } from "./names/owners.ts";
 import type { Pool } from "./pools.ts";
 import { type SettingNote, warningNote } from "./read-settings.ts";
-import type { Syntaxes } from "./syntax.ts";
-import type { Tree } from "./tree.ts";
-import type { Variables } from "./variables.ts";
+import type { Syntaxes } from "./text/syntax.ts";
+import type { Tree } from "./text/tree.ts";
+import type { Variables } from "./text/variables.ts";
 
 /** The files that a settings file may refer to. Paths are relative to its folder. */
 export interface Neighbors {

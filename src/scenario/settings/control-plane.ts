@@ -2,7 +2,7 @@
  * Detects KRaft mode from broker settings, which every cluster since 4.0 has. These settings do not
  * configure the simulated brokers. They select the control plane, like `--mode`.
  */
-import { meaningOf } from "./spelling.ts";
+import { meaningOf } from "./names/spelling.ts";
 
 /** Maps each Kafka setting to the option it is interpreted as, for display. */
 export const CHOOSES: { readonly [key: string]: string } = {

@@ -1,6 +1,6 @@
 /** Tests the readers of Helm values and Kubernetes workloads. */
 import { expect, test } from "vitest";
-import { settingWarnings } from "./relevance.ts";
+import { settingWarnings } from "./names/relevance.ts";
 import { readSettingsFile } from "./settings-file.ts";
 
 function read(text: string, file = "values.yaml") {

@@ -1,13 +1,13 @@
 /** Tells which tool a settings file is written for. */
-import { isIniInventory, isYamlInventory } from "./ansible.ts";
-import { canOverride, isCompose } from "./compose-file.ts";
+import { isIniInventory, isYamlInventory } from "./ansible/ansible.ts";
+import { canOverride, isCompose } from "./containers/compose-file.ts";
 import { FileContents, type NamedText, NO_NEIGHBORS } from "./contents.ts";
-import { addHelmValues } from "./helm.ts";
-import { SCRIPT } from "./here-documents.ts";
-import { isOfApplication } from "./owners.ts";
-import { readProperties } from "./properties.ts";
-import { isTopicDescription } from "./topic-description.ts";
-import { leavesOf, textAt, yamlTrees } from "./tree.ts";
+import { addHelmValues } from "./kubernetes/helm.ts";
+import { SCRIPT } from "./kubernetes/here-documents.ts";
+import { isOfApplication } from "./names/owners.ts";
+import { readProperties } from "./text/properties.ts";
+import { leavesOf, textAt, yamlTrees } from "./text/tree.ts";
+import { isTopicDescription } from "./topics/topic-description.ts";
 
 export type Format =
   | "ansible"

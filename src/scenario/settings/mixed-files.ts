@@ -2,10 +2,10 @@
  * Picks Kafka's settings out of a file that may belong to another program. Many programs have a `retries`, a
  * `batch_size` or a `client_id`, so such a name counts only in Kafka's part of a file.
  */
-import { CLIENTS } from "./frameworks.ts";
-import { anyOf } from "./patterns.ts";
-import { type Entry, readProperties } from "./properties.ts";
-import { meaningOf, settingOf } from "./spelling.ts";
+import { CLIENTS } from "./clients/frameworks.ts";
+import { anyOf } from "./names/patterns.ts";
+import { meaningOf, settingOf } from "./names/spelling.ts";
+import { type Entry, readProperties } from "./text/properties.ts";
 
 /** Matches the names that other programs are unlikely to have. */
 export const DISTINCTIVE = anyOf(

@@ -1,8 +1,8 @@
 /** Records the settings and racks of a cluster whose nodes are configured one by one. */
 import type { FileContents } from "./contents.ts";
+import { isSimulated } from "./names/spelling.ts";
 import type { Pool } from "./pools.ts";
-import type { Entry } from "./properties.ts";
-import { isSimulated } from "./spelling.ts";
+import type { Entry } from "./text/properties.ts";
 
 export interface ConfiguredNode extends Pool {
   /** The settings in force, by Kafka's names. */

@@ -1,7 +1,7 @@
 /** Finds the sections of a scenario that hold Kafka settings, and normalizes them. */
 import type { Fields } from "../fields.ts";
-import type { SettingOwner } from "./aliases.ts";
-import { splitLibrarySettings } from "./library-settings.ts";
+import { splitLibrarySettings } from "./clients/library-settings.ts";
+import type { SettingOwner } from "./names/aliases.ts";
 import { type ReadSettings, readSettings, type SettingNote } from "./read-settings.ts";
 
 export interface SettledScenario {

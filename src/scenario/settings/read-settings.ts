@@ -9,11 +9,11 @@ import { CONSUMER_DEFAULTS, PRODUCER_DEFAULTS } from "../../model/clients/config
 import { BROKER_DEFAULTS, TOPIC_KEYS } from "../../model/kafka/config.ts";
 import { ZOOKEEPER_DEFAULTS } from "../../model/zookeeper/config.ts";
 import { isBetween, isPick } from "../draw.ts";
-import type { Alias, SettingOwner } from "./aliases.ts";
-import { allowedValues } from "./allowed-values.ts";
-import { ASSIGNORS, assignorNames } from "./assignors.ts";
+import { ASSIGNORS, assignorNames } from "./clients/assignors.ts";
 import { CHOOSES } from "./control-plane.ts";
-import { meaningOf } from "./spelling.ts";
+import type { Alias, SettingOwner } from "./names/aliases.ts";
+import { allowedValues } from "./names/allowed-values.ts";
+import { meaningOf } from "./names/spelling.ts";
 
 /** Explains how a setting was interpreted, if it was renamed or has no effect. */
 export interface SettingNote {

@@ -9,12 +9,14 @@ import { misspelt, nearest } from "../../util/nearest.ts";
 import { NEWEST_KAFKA } from "../kafka-release.ts";
 import type { Override } from "../overrides.ts";
 import { type Problem, ScenarioError } from "../scenario-error.ts";
-import { addInventory } from "./ansible.ts";
+import { addInventory } from "./ansible/ansible.ts";
 import {
   addLibraryDefaults,
   type LibraryMatch,
   withShortMessageTimeout,
-} from "./client-libraries.ts";
+} from "./clients/client-libraries.ts";
+import { frameworkOptions, misplacedInSpring } from "./clients/frameworks.ts";
+import { addApplication } from "./clients/profiles.ts";
 import {
   FileContents,
   type NamedText,
@@ -26,15 +28,8 @@ import {
 import { kraftSettings } from "./control-plane.ts";
 import type { Deployment } from "./deployment.ts";
 import { formatOf, isYaml } from "./formats.ts";
-import { frameworkOptions, misplacedInSpring } from "./frameworks.ts";
 import { kafkaEntries } from "./mixed-files.ts";
-import { identityOf } from "./node-settings.ts";
-import { ownedBy, type Placed, type SettingsPlace } from "./owners.ts";
-import type { Pool } from "./pools.ts";
-import { addApplication } from "./profiles.ts";
-import { type Entry, readProperties } from "./properties.ts";
-import { readSettings, type SettingNote, warningNote } from "./read-settings.ts";
-import { nearestRelease } from "./release.ts";
+import { ownedBy, type Placed, type SettingsPlace } from "./names/owners.ts";
 import {
   isSimulated,
   isVariable,
@@ -43,15 +38,20 @@ import {
   properName,
   settingOf,
   variableOf,
-} from "./spelling.ts";
-import type { Syntaxes } from "./syntax.ts";
-import { addTerraform } from "./terraform.ts";
-import { addTopicDescription } from "./topic-description.ts";
-import { leavesOf } from "./tree.ts";
-import { interpolate, type Variables } from "./variables.ts";
+} from "./names/spelling.ts";
+import { identityOf } from "./node-settings.ts";
+import type { Pool } from "./pools.ts";
+import { readSettings, type SettingNote, warningNote } from "./read-settings.ts";
+import { nearestRelease } from "./release.ts";
+import { addTerraform } from "./terraform/terraform.ts";
+import { type Entry, readProperties } from "./text/properties.ts";
+import type { Syntaxes } from "./text/syntax.ts";
+import { leavesOf } from "./text/tree.ts";
+import { interpolate, type Variables } from "./text/variables.ts";
+import { addTopicDescription } from "./topics/topic-description.ts";
 import { addYaml, treesOf } from "./yaml-settings.ts";
 
-export type { SettingsPlace } from "./owners.ts";
+export type { SettingsPlace } from "./names/owners.ts";
 
 export interface SettingsFile {
   readonly overrides: readonly Override[];

@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import type { Override } from "../overrides.ts";
 import { resolveScenario } from "../scenario.ts";
 import { parseScenarioFile } from "../scenario-file.ts";
-import type { SettingOwner } from "./aliases.ts";
+import type { SettingOwner } from "./names/aliases.ts";
 import { readSettings, type SettingNote } from "./read-settings.ts";
 import { readSettingsFile } from "./settings-file.ts";
 

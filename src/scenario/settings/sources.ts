@@ -1,11 +1,11 @@
 /** Groups settings files as their tools would read them, and reads each group. */
 import { UsageError } from "../../util/usage-error.ts";
 import { ScenarioError } from "../scenario-error.ts";
-import { overrideFileOf } from "./compose-file.ts";
+import { overrideFileOf } from "./containers/compose-file.ts";
+import { withEnvFile } from "./containers/env-file.ts";
 import { baseName, folderOf, type NamedText, type Neighbors, pathFrom } from "./contents.ts";
-import { withEnvFile } from "./env-file.ts";
 import { type Format, formatOf } from "./formats.ts";
-import { resourcesIn, SCRIPT } from "./here-documents.ts";
+import { resourcesIn, SCRIPT } from "./kubernetes/here-documents.ts";
 import { warningNote } from "./read-settings.ts";
 import {
   readSettingsFile,
@@ -13,8 +13,8 @@ import {
   type SettingsPlace,
   UnrelatedFileError,
 } from "./settings-file.ts";
-import { at, fieldsOf, yamlTrees } from "./tree.ts";
-import type { Variables } from "./variables.ts";
+import { at, fieldsOf, yamlTrees } from "./text/tree.ts";
+import type { Variables } from "./text/variables.ts";
 
 /** The user's files and environment. Paths are as the user wrote them. */
 export interface Disk {

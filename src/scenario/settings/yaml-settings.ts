@@ -2,23 +2,22 @@
  * Reads Kafka settings from YAML: Compose files, Kubernetes resources, Helm values, Ansible inventories, Spring's
  * `application.yaml`, and ConfigMaps that embed settings. A setting's location determines its owner.
  */
-import { addInventory, isYamlInventory } from "./ansible.ts";
-import { libraryOf } from "./client-libraries.ts";
-import { addCompose } from "./compose.ts";
-import { isCompose } from "./compose-file.ts";
+import { addInventory, isYamlInventory } from "./ansible/ansible.ts";
+import { libraryOf } from "./clients/client-libraries.ts";
+import { CLIENTS } from "./clients/frameworks.ts";
+import { addApplication } from "./clients/profiles.ts";
+import { addCompose } from "./containers/compose.ts";
+import { isCompose } from "./containers/compose-file.ts";
+import { isSettingVariable } from "./containers/images.ts";
 import { baseName, type FileContents, type Part } from "./contents.ts";
-import { CLIENTS } from "./frameworks.ts";
-import { addHelmValues } from "./helm.ts";
-import { isSettingVariable } from "./images.ts";
-import { addWorkloads } from "./kubernetes.ts";
+import { addHelmValues } from "./kubernetes/helm.ts";
+import { addWorkloads } from "./kubernetes/kubernetes.ts";
+import { addOperatorResources } from "./kubernetes/operators.ts";
 import { areOfClient, inKafkaSections } from "./mixed-files.ts";
-import { addOperatorResources } from "./operators.ts";
-import { isOfApplication, ownedBy, type Placed, type SettingsPlace } from "./owners.ts";
-import { addApplication } from "./profiles.ts";
-import { type Entry, readProperties } from "./properties.ts";
-import { isRelevantName } from "./relevance.ts";
-import { meaningOf } from "./spelling.ts";
-import { addTopicLists } from "./topic-lists.ts";
+import { isOfApplication, ownedBy, type Placed, type SettingsPlace } from "./names/owners.ts";
+import { isRelevantName } from "./names/relevance.ts";
+import { meaningOf } from "./names/spelling.ts";
+import { type Entry, readProperties } from "./text/properties.ts";
 import {
   at,
   fieldsOf,
@@ -30,7 +29,8 @@ import {
   textAt,
   withLines,
   yamlTrees,
-} from "./tree.ts";
+} from "./text/tree.ts";
+import { addTopicLists } from "./topics/topic-lists.ts";
 
 export function treesOf({ file, text, before }: Part): Tree[] {
   const trees = yamlTrees(text, file);

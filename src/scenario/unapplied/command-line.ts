@@ -3,7 +3,7 @@ import { missingPart, type Override, overrideAt, settled } from "../overrides.ts
 import { topicKeyOf } from "../precedence.ts";
 import { formatPath } from "../scenario-error.ts";
 import type { ParsedScenario } from "../scenario-schema.ts";
-import { isSimulated } from "../settings/spelling.ts";
+import { isSimulated } from "../settings/names/spelling.ts";
 import { type Path, valueAt } from "./unapplied.ts";
 
 /** The fields of a topic that have a default among the brokers' settings. */

@@ -4,7 +4,7 @@ import { findRelease, isBefore, releaseOfScenario } from "../kafka-release.ts";
 import { retargetFault } from "../mode.ts";
 import type { ParsedScenario } from "../scenario-schema.ts";
 import { kraftSettings } from "../settings/control-plane.ts";
-import { settingOf } from "../settings/spelling.ts";
+import { settingOf } from "../settings/names/spelling.ts";
 import { type Path, type Unapplied, valueAt } from "./unapplied.ts";
 
 /** Explains why the other control plane is not in use. */

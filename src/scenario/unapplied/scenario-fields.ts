@@ -2,7 +2,7 @@
 import { KINDS } from "../../faults/kinds/index.ts";
 import { formatDuration, type Micros, parseDuration } from "../../sim/index.ts";
 import type { ParsedScenario } from "../scenario-schema.ts";
-import { ASSIGNORS } from "../settings/assignors.ts";
+import { ASSIGNORS } from "../settings/clients/assignors.ts";
 import { WITHOUT_GROUP } from "./client-settings.ts";
 import { type Path, type Unapplied, valueAt } from "./unapplied.ts";
 

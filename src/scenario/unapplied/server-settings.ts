@@ -5,7 +5,7 @@ import { brokerIds } from "../broker-ids.ts";
 import type { Fields } from "../fields.ts";
 import { releaseOfScenario } from "../kafka-release.ts";
 import type { ParsedScenario } from "../scenario-schema.ts";
-import { FOLLOWED } from "../settings/spelling.ts";
+import { FOLLOWED } from "../settings/names/spelling.ts";
 import { TIMEOUTS } from "../timeouts.ts";
 import { controlPlaneReason } from "./conversions.ts";
 import { missingInRelease } from "./releases.ts";

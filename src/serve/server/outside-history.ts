@@ -7,7 +7,7 @@ import {
 import { ApplicationTransactions } from "../../apps/host/application-transactions.ts";
 import { noteMinIsrRequest } from "../../apps/host/min-isr-requests.ts";
 import { RecordIdentities } from "../../apps/host/record-identities.ts";
-import { onTransactionChanged } from "../../checks/invariants/coordinator-terms.ts";
+import { onTransactionChanged } from "../../checks/invariants/groups/coordinator-terms.ts";
 import type { Exchange } from "../../cluster/wire/index.ts";
 import { isInternal } from "../../model/protocol/internal-topics.ts";
 import { PROBE_TOPIC_PREFIX } from "../../observe/probes.ts";

@@ -3,9 +3,9 @@
 import { decompress } from "../../apps/compression.ts";
 import { wireCluster } from "../../cluster/wire/wire-cluster.ts";
 import { warningNote } from "../../scenario/settings/read-settings.ts";
-import type { FailureFile } from "../../trial/failure-file.ts";
 import type { OutsideInput } from "../../trial/outside-clients.ts";
-import { recordedStartDate } from "../../trial/recorded-date.ts";
+import type { FailureFile } from "../../trial/replay/failure-file.ts";
+import { recordedStartDate } from "../../trial/replay/recorded-date.ts";
 import type { Trial, TrialOptions } from "../../trial/trial.ts";
 import { Outside, type OutsideListener } from "./outside.ts";
 import { type CountingLimits, OutsideHistory } from "./outside-history.ts";

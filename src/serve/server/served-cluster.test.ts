@@ -3,7 +3,11 @@ import { type Consumer, Kafka, logLevel } from "kafkajs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { MODES } from "../../scenario/mode.ts";
 import { resolveScenario } from "../../scenario/scenario.ts";
-import { failureFile, formatFailureFile, parseFailureFile } from "../../trial/failure-file.ts";
+import {
+  failureFile,
+  formatFailureFile,
+  parseFailureFile,
+} from "../../trial/replay/failure-file.ts";
 import { runTrial } from "../../trial/trial.ts";
 import { serveControl } from "./control.ts";
 import { developmentScenario } from "./development.ts";

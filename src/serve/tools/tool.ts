@@ -5,7 +5,7 @@
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { Command, CommanderError, InvalidArgumentError, Option } from "commander";
-import { readProperties as readEntries } from "../../scenario/settings/properties.ts";
+import { readProperties as readEntries } from "../../scenario/settings/text/properties.ts";
 import { KafkaClient } from "../client/client.ts";
 
 /** A tool's environment. */

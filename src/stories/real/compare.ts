@@ -11,7 +11,7 @@ import type { ClusterDriver } from "../../cluster/driver/driver.ts";
 import { type DriverFinding, UnsupportedError } from "../../cluster/driver/types.ts";
 import { isBeforeKafka4, requireMemory } from "../../real-kafka/limits.ts";
 import { formatTime, MILLISECOND, type Micros, SECOND } from "../../sim/index.ts";
-import { type Coverage, CoverageRecorder, NO_EXPOSURE } from "../../trial/coverage.ts";
+import { type Coverage, CoverageRecorder, NO_EXPOSURE } from "../../trial/judge/coverage.ts";
 import { boot, readCluster } from "../commands/cluster.ts";
 import { execute } from "../commands/index.ts";
 import type { ScriptStep } from "../script.ts";

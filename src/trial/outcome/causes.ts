@@ -3,7 +3,7 @@ import { OFFSETS_TOPIC } from "../../model/protocol/internal-topics.ts";
 import { brokerName } from "../../observe/state/roles.ts";
 import { type Micros, SECOND } from "../../sim/index.ts";
 import type { HistoryRecorder } from "../../workloads/history-recorder.ts";
-import { topicOfKey } from "../topic-incarnations.ts";
+import { topicOfKey } from "../judge/topic-incarnations.ts";
 import { CAUSED_BY_SETTINGS, type ClientErrors } from "./client-errors.ts";
 import type { Claim } from "./group-readers.ts";
 import {

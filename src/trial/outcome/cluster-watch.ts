@@ -9,8 +9,8 @@ import type { ClusterView, PartitionView } from "../../observe/state/cluster-vie
 import { brokerName, controllerName } from "../../observe/state/roles.ts";
 import { ErrorCode, errorName } from "../../protocol/errors.ts";
 import { type Micros, type ObservationKind, SECOND, type World } from "../../sim/index.ts";
+import { topicOfKey } from "../judge/topic-incarnations.ts";
 import { OperatorLog } from "../operator-log.ts";
-import { topicOfKey } from "../topic-incarnations.ts";
 import { type Freeze, watchFrozenTimers } from "./frozen-timers.ts";
 import { GroupReaders } from "./group-readers.ts";
 import { listOf } from "./lists.ts";

@@ -1,11 +1,11 @@
 /** Remembers what a topic held when it was deleted, so that the deletion does not hide an earlier loss. */
-import type { KafkaShadow } from "../../checks/invariants/kafka-shadow.ts";
-import type { PartitionShadow } from "../../checks/invariants/partition-shadow.ts";
-import type { ReplicaLog } from "../../checks/invariants/replica-log.ts";
+import type { KafkaShadow } from "../../checks/invariants/shadow/kafka-shadow.ts";
+import type { PartitionShadow } from "../../checks/invariants/shadow/partition-shadow.ts";
+import type { ReplicaLog } from "../../checks/invariants/shadow/replica-log.ts";
 import { textOf } from "../../model/clients/serializers.ts";
 import { identityOf, type RecordBatch } from "../../protocol/records.ts";
 import type { Micros, Observers } from "../../sim/index.ts";
-import { incarnationOfKey, partitionNameOf } from "../topic-incarnations.ts";
+import { incarnationOfKey, partitionNameOf } from "../judge/topic-incarnations.ts";
 import { listOf } from "./lists.ts";
 
 interface LastLeader {

@@ -2,13 +2,13 @@
  * Tells a record that was deleted on purpose from one that was lost. Its offset alone does not: after a
  * loss, another record takes the offset, and retention or compaction later removes that one.
  */
-import type { KafkaShadow } from "../../checks/invariants/kafka-shadow.ts";
-import type { PartitionShadow } from "../../checks/invariants/partition-shadow.ts";
-import type { ReplicaLog } from "../../checks/invariants/replica-log.ts";
+import type { KafkaShadow } from "../../checks/invariants/shadow/kafka-shadow.ts";
+import type { PartitionShadow } from "../../checks/invariants/shadow/partition-shadow.ts";
+import type { ReplicaLog } from "../../checks/invariants/shadow/replica-log.ts";
 import { textOf } from "../../model/clients/serializers.ts";
 import { identityOf } from "../../protocol/records.ts";
 import type { Micros, Observers } from "../../sim/index.ts";
-import { partitionNameOf, partitionOfKey, topicOfKey } from "../topic-incarnations.ts";
+import { partitionNameOf, partitionOfKey, topicOfKey } from "../judge/topic-incarnations.ts";
 import { DeletedTopics, firstOffsets } from "./deleted-topics.ts";
 
 /** An acknowledged or polled record that is not in the final log. */

@@ -2,7 +2,7 @@
 import { describe, expect, test } from "vitest";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
-import { lossesOf } from "../losses.ts";
+import { lossesOf } from "../judge/losses.ts";
 import type { TrialResult } from "../result.ts";
 import { formatCause, formatOutage, groupedOutages } from "../summary/format-outcome.ts";
 import { headlineOf } from "../summary/headline.ts";

@@ -4,7 +4,7 @@ import type { AppliedFault } from "../../faults/injector.ts";
 import { KINDS } from "../../faults/plan.ts";
 import { NO_LIMIT } from "../../model/kafka/config.ts";
 import { type Micros, SECOND } from "../../sim/index.ts";
-import { topicOfKey } from "../topic-incarnations.ts";
+import { topicOfKey } from "../judge/topic-incarnations.ts";
 import type { ClusterWatch } from "./cluster-watch.ts";
 import { joinRoots, type RootCause, stoppedNodes } from "./root-causes.ts";
 import { type ClusterState, lostQuorum, type PartitionState } from "./wait-for.ts";

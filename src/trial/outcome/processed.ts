@@ -13,7 +13,7 @@ import {
   partitionNameOf,
   partitionOfKey,
   topicOfKey,
-} from "../topic-incarnations.ts";
+} from "../judge/topic-incarnations.ts";
 import type { Reader, Readers } from "./readers.ts";
 import { type RecordOutcomes, State } from "./records.ts";
 

@@ -7,7 +7,7 @@
  */
 import { FunctionCode, type HistoryTable, Type } from "../../observe/history/table.ts";
 import type { Micros } from "../../sim/index.ts";
-import { partitionNameOf } from "../topic-incarnations.ts";
+import { partitionNameOf } from "../judge/topic-incarnations.ts";
 import { ApplicationShares } from "./application-shares.ts";
 import { BusySpans } from "./busy-spans.ts";
 import type { ClusterWatch } from "./cluster-watch.ts";

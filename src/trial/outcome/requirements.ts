@@ -3,8 +3,8 @@ import { isUnder } from "../../checks/waivers/table.ts";
 import type { Expected } from "../../scenario/scenario.ts";
 import { formatTime, type Micros, parseDuration } from "../../sim/index.ts";
 import { plural } from "../../util/numbers.ts";
+import { areSuspected, knownBugsOf } from "../judge/status-rules.ts";
 import type { TrialResult } from "../result.ts";
-import { areSuspected, knownBugsOf } from "../status-rules.ts";
 import { briefly } from "../summary/format-outcome.ts";
 import type { Outcome } from "./outcome.ts";
 

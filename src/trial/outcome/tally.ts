@@ -7,9 +7,9 @@
 
 import { FunctionCode, type HistoryTable, Type } from "../../observe/history/table.ts";
 import type { Micros } from "../../sim/index.ts";
-import type { FinalReads } from "../final-reads.ts";
+import { partitionNameOf, partitionOfKey, topicOfKey } from "../judge/topic-incarnations.ts";
 import type { TrialPhase } from "../result.ts";
-import { partitionNameOf, partitionOfKey, topicOfKey } from "../topic-incarnations.ts";
+import type { FinalReads } from "../settle/final-reads.ts";
 import { type Circumstances, causesOf } from "./causes.ts";
 import { ClientErrors } from "./client-errors.ts";
 import type { Deletions } from "./deletions.ts";

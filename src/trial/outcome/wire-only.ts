@@ -2,7 +2,7 @@
 import { FunctionCode, type HistoryTable, Type } from "../../observe/history/table.ts";
 import type { Bytes } from "../../protocol/records.ts";
 import type { HistoryRecorder } from "../../workloads/history-recorder.ts";
-import { topicOfKey } from "../topic-incarnations.ts";
+import { topicOfKey } from "../judge/topic-incarnations.ts";
 import type { Outcome } from "./outcome.ts";
 import { type RecordOutcomes, State } from "./records.ts";
 

@@ -1,6 +1,6 @@
 /** Finds the spans in which a producer's sends to a partition waited or failed, and none was acknowledged. */
 import { type Micros, SECOND } from "../../sim/index.ts";
-import { partitionNameOf } from "../topic-incarnations.ts";
+import { partitionNameOf } from "../judge/topic-incarnations.ts";
 import type { ClusterWatch } from "./cluster-watch.ts";
 import { OUTAGE_FROM } from "./outcome.ts";
 import { outagesWithin, type Stall } from "./stall.ts";

@@ -8,7 +8,7 @@ import { every } from "../../cluster/convergence.ts";
 import { clusterFacts, transferNames } from "../../scenario/facts.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { SECOND, type World } from "../../sim/index.ts";
-import { checksRecovery, homeOf, PATIENCE, takesWrites, unfulfilled } from "../recovery-probe.ts";
+import { checksRecovery, homeOf, PATIENCE, takesWrites, unfulfilled } from "./recovery-probe.ts";
 import { producerPatience, type Unrecovered, whyPermanent, whyUnserved } from "./stuck.ts";
 
 type Load = { readonly stopped: boolean };

@@ -7,7 +7,7 @@ import type { PartitionView } from "../../observe/state/cluster-view.ts";
 import { errorName } from "../../protocol/errors.ts";
 import { producerNames } from "../../scenario/facts.ts";
 import type { FailedSend } from "../../workloads/final-writes.ts";
-import { type RecoveryProbeParts, takesWrites } from "../recovery-probe.ts";
+import { type RecoveryProbeParts, takesWrites } from "./recovery-probe.ts";
 import { NO_PARTITION, producerPatience, type Unrecovered, whyPermanent } from "./stuck.ts";
 
 /** Call it after the history is closed. Returns the producers that still cannot write. */

@@ -8,7 +8,7 @@ import { APPLICATION } from "../../scenario/streams.ts";
 import { TIMEOUTS } from "../../scenario/timeouts.ts";
 import { MILLISECOND, type Micros, parseDuration, SECOND } from "../../sim/index.ts";
 import { type Round, reachedOffset } from "../../workloads/reader-progress.ts";
-import type { ClientParts } from "../clients.ts";
+import type { ClientParts } from "../assemble/clients.ts";
 import {
   CLUSTER_DOWN,
   longestWait,

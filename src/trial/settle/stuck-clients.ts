@@ -3,15 +3,15 @@
  * it is expected damage. So is one whose stall a waiver covers. Any other leaves the trial inconclusive.
  */
 import type { Finding } from "../../checks/finding.ts";
-import { openBatches } from "../../checks/invariants/hanging-transactions.ts";
+import { openBatches } from "../../checks/invariants/transactions/hanging-transactions.ts";
 import type { Cluster } from "../../cluster/cluster.ts";
 import { partitionName } from "../../workloads/history-recorder.ts";
+import type { Reporter } from "../judge/reporter.ts";
 import { listOf } from "../outcome/lists.ts";
 import type { StuckClient } from "../outcome/outcome.ts";
 import type { Tally } from "../outcome/tally.ts";
-import { unfulfilled } from "../recovery-probe.ts";
-import type { Reporter } from "../reporter.ts";
 import { formatStuckState } from "../summary/format-outcome.ts";
+import { unfulfilled } from "./recovery-probe.ts";
 import type { Unrecovered } from "./stuck.ts";
 
 interface Judging {

@@ -1,6 +1,6 @@
 /** Formats the coverage of a trial or campaign. */
 import { plural } from "../../util/numbers.ts";
-import type { Coverage } from "../coverage.ts";
+import type { Coverage } from "../judge/coverage.ts";
 
 /** For example `41 of 110 checks; a loss would have been waived 23% of the time`. */
 export function formatCoverage({ evaluated, partial = [], skipped, exempt }: Coverage): string {

@@ -2,7 +2,7 @@
 import type { ServerError } from "../../cluster/real-evidence.ts";
 import { formatTime } from "../../sim/index.ts";
 import { grouped, plural } from "../../util/numbers.ts";
-import type { ChangeCoverage, FileCoverage, MethodCoverage } from "../change-coverage.ts";
+import type { ChangeCoverage, FileCoverage, MethodCoverage } from "../judge/change-coverage.ts";
 
 const VERDICTS = {
   all: "all of it ran",

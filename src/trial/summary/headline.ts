@@ -7,10 +7,10 @@ import { waiversOf } from "../../checks/waivers/table.ts";
 import { clusterFacts } from "../../scenario/facts.ts";
 import { formatTime } from "../../sim/index.ts";
 import { grouped, plural } from "../../util/numbers.ts";
-import { causeOf, isLoss, type Loss, lossesOf } from "../losses.ts";
+import { causeOf, isLoss, type Loss, lossesOf } from "../judge/losses.ts";
+import { isGap } from "../judge/status-rules.ts";
+import { topicOfKey } from "../judge/topic-incarnations.ts";
 import type { OutsideFinding, TrialResult } from "../result.ts";
-import { isGap } from "../status-rules.ts";
-import { topicOfKey } from "../topic-incarnations.ts";
 import {
   damagePhrases,
   joined,

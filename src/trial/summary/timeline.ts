@@ -2,9 +2,9 @@
 import type { Fault } from "../../faults/plan.ts";
 import { formatTime, type Micros } from "../../sim/index.ts";
 import { plural } from "../../util/numbers.ts";
+import { firedFaults } from "../judge/warnings.ts";
 import type { ClusterWatch } from "../outcome/cluster-watch.ts";
 import type { TimelineEvent, TrialResult } from "../result.ts";
-import { firedFaults } from "../warnings.ts";
 import { describeFault } from "./format-fault.ts";
 import { mainFinding } from "./headline.ts";
 

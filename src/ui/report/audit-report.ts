@@ -12,9 +12,9 @@ import {
 } from "../../audit/impact.ts";
 import type { Incident } from "../../audit/incidents.ts";
 import { CoverageSum } from "../../campaign/coverage-sum.ts";
-import type { ToolVersion } from "../../trial/failure-file.ts";
+import { knownBugsOf } from "../../trial/judge/status-rules.ts";
+import type { ToolVersion } from "../../trial/replay/failure-file.ts";
 import { STATUSES, type Status } from "../../trial/status.ts";
-import { knownBugsOf } from "../../trial/status-rules.ts";
 import { formatCoverage } from "../../trial/summary/format-coverage.ts";
 import { briefly, formatCause, joined, shortened } from "../../trial/summary/format-outcome.ts";
 import { formatBug } from "../../trial/summary/summary.ts";

@@ -5,7 +5,7 @@ import type { Reading, Readings, Skipped } from "../../audit/reading/readings.ts
 import { minIsrOf, type System } from "../../audit/system.ts";
 import { PRODUCER_DEFAULTS } from "../../model/clients/config.ts";
 import type { Override } from "../../scenario/overrides.ts";
-import { settingWarnings } from "../../scenario/settings/relevance.ts";
+import { settingWarnings } from "../../scenario/settings/names/relevance.ts";
 import { formatBackend } from "../../trial/summary/format-cluster.ts";
 import type { SummaryRow } from "../../trial/summary/summary.ts";
 import { groupBy } from "../../util/group-by.ts";

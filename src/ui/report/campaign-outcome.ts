@@ -2,8 +2,8 @@
 import { formatFollowed } from "../../apps/host/effects/followed.ts";
 import type { CampaignSummary, LossTotal, Occurrences } from "../../campaign/summary.ts";
 import type { KnownBug } from "../../checks/bugs/catalog.ts";
+import { areSuspected } from "../../trial/judge/status-rules.ts";
 import { STATUSES, type Status } from "../../trial/status.ts";
-import { areSuspected } from "../../trial/status-rules.ts";
 import { formatCoverage } from "../../trial/summary/format-coverage.ts";
 import {
   briefly,

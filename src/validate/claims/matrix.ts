@@ -3,7 +3,7 @@
  * Each cell is a search that stops at the first lost record.
  */
 
-import { isLoss } from "../../trial/losses.ts";
+import { isLoss } from "../../trial/judge/losses.ts";
 import { claimSource, overridesOf, scenarioPath } from "./exhibit.ts";
 import type { MeasuredCell } from "./measured.ts";
 import { runSearches, type SearchOptions } from "./search.ts";

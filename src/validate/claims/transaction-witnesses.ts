@@ -1,5 +1,5 @@
 /** Witnesses for transaction behavior that is allowed, so no check reports it. */
-import { SIDE } from "../../checks/invariants/transfer-tracker.ts";
+import { SIDE } from "../../checks/invariants/transactions/transfer-tracker.ts";
 import { formatTime } from "../../sim/index.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import type { Witness } from "./witness.ts";

@@ -9,7 +9,7 @@ import type { Fields } from "../../scenario/fields.ts";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
 import { scenarioSchema } from "../../scenario/scenario-schema.ts";
-import { settingWarnings } from "../../scenario/settings/relevance.ts";
+import { settingWarnings } from "../../scenario/settings/names/relevance.ts";
 import { runTrial } from "../../trial/trial.ts";
 
 const BASE: Fields = {

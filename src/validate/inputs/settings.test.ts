@@ -19,14 +19,14 @@ import type { Fields } from "../../scenario/fields.ts";
 import { KAFKA_RELEASES } from "../../scenario/kafka-release.ts";
 import { type ResolvedScenario, resolveScenario } from "../../scenario/scenario.ts";
 import { ScenarioError } from "../../scenario/scenario-error.ts";
-import type { SettingOwner } from "../../scenario/settings/aliases.ts";
-import { allowedValues } from "../../scenario/settings/allowed-values.ts";
-import { settingWarnings } from "../../scenario/settings/relevance.ts";
+import type { SettingOwner } from "../../scenario/settings/names/aliases.ts";
+import { allowedValues } from "../../scenario/settings/names/allowed-values.ts";
+import { settingWarnings } from "../../scenario/settings/names/relevance.ts";
+import { isSimulated } from "../../scenario/settings/names/spelling.ts";
 import { readSettingsFile, type SettingsPlace } from "../../scenario/settings/settings-file.ts";
-import { isSimulated } from "../../scenario/settings/spelling.ts";
 import { TIMEOUTS } from "../../scenario/timeouts.ts";
+import { ignoredReconfigurations, unusedProducerSettings } from "../../trial/judge/warnings.ts";
 import { Trial } from "../../trial/trial.ts";
-import { ignoredReconfigurations, unusedProducerSettings } from "../../trial/warnings.ts";
 import { MODEL_CLIENTS } from "../../workloads/client-factory.ts";
 
 const DEFAULTS: { readonly [owner in SettingOwner]: Fields } = {

@@ -2,7 +2,7 @@
 
 import { SEARCHES, type SearchName } from "../../campaign/searches.ts";
 import { VARIANTS, type VariantEntry } from "../../model/variants/registry.ts";
-import type { ToolVersion } from "../../trial/failure-file.ts";
+import type { ToolVersion } from "../../trial/replay/failure-file.ts";
 import {
   caughtBy,
   faultsBefore,

@@ -1,7 +1,7 @@
 /** What the two shrinkers make of a loss. Both steer toward the smallest trial that seems to have one. */
 import fc from "fast-check";
 import { clusters, faultPlans, trialProperty, workloads } from "../../fast-check.ts";
-import { isLoss } from "../../trial/losses.ts";
+import { isLoss } from "../../trial/judge/losses.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import { shrink } from "../../trial/shrink/shrink.ts";
 import { runTrial, type TrialOptions } from "../../trial/trial.ts";

@@ -1,7 +1,11 @@
 /** Tests real database servers. The tests of a server that is not installed are skipped. */
 import { describe, expect, it } from "vitest";
 import { SERVICE_KINDS, type ServiceKind } from "../../../scenario/services-schema.ts";
-import { failureFile, formatFailureFile, parseFailureFile } from "../../../trial/failure-file.ts";
+import {
+  failureFile,
+  formatFailureFile,
+  parseFailureFile,
+} from "../../../trial/replay/failure-file.ts";
 import { isMissing, runScenario, writersOf } from "../testing/scenarios.ts";
 
 const LOGIN = { user: "app", password: "secret" };

@@ -6,7 +6,7 @@ import type {
 } from "../../../model/protocol/internal-topics.ts";
 import { MILLISECOND, type Micros } from "../../../sim/index.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
-import type { PartitionShadow } from "../partition-shadow.ts";
+import type { PartitionShadow } from "../shadow/partition-shadow.ts";
 import { METADATA_KEPT, trackMetadata } from "../steps/partition-states.ts";
 import { stepRule } from "../steps/step-rule.ts";
 import { Deadlines, UNHINDERED } from "./deadlines.ts";

@@ -2,7 +2,7 @@
 import type { OFFSETS_TOPIC as OffsetsTopic } from "../../../model/protocol/internal-topics.ts";
 import { MILLISECOND, type Micros } from "../../../sim/index.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
-import type { PartitionShadow } from "../partition-shadow.ts";
+import type { PartitionShadow } from "../shadow/partition-shadow.ts";
 import { stepRule } from "../steps/step-rule.ts";
 import { Deadlines, UNHINDERED } from "./deadlines.ts";
 import { trackBrokers } from "./running-brokers.ts";

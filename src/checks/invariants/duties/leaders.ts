@@ -1,7 +1,7 @@
 /** The duties of a partition's leader: to keep looking after its ISR, even if no controller responds. */
 import { MILLISECOND, type Micros } from "../../../sim/index.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
-import type { PartitionShadow } from "../partition-shadow.ts";
+import type { PartitionShadow } from "../shadow/partition-shadow.ts";
 import { stepRule } from "../steps/step-rule.ts";
 import { Deadlines, UNHINDERED } from "./deadlines.ts";
 import { trackBrokers } from "./running-brokers.ts";

@@ -1,7 +1,7 @@
 /** RolesFollowController: a broker takes each role that it receives, whatever it reports about itself. */
 import type { Micros } from "../../../sim/index.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
-import type { PartitionShadow } from "../partition-shadow.ts";
+import type { PartitionShadow } from "../shadow/partition-shadow.ts";
 import { METADATA_KEPT, trackMetadata } from "../steps/partition-states.ts";
 import { stepRule } from "../steps/step-rule.ts";
 import { Deadlines, UNHINDERED } from "./deadlines.ts";

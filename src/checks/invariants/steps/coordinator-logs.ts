@@ -1,8 +1,8 @@
 /** Step rules for how coordinators write and load their logs. */
 import type { Bytes, RecordBatch } from "../../../protocol/records.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
-import type { ReplicaShadow } from "../partition-shadow.ts";
-import { commits } from "../transactions.ts";
+import type { ReplicaShadow } from "../shadow/partition-shadow.ts";
+import { commits } from "../transactions/transactions.ts";
 import { replicaOf, replicaRule, stepRule } from "./step-rule.ts";
 
 export const COORDINATOR_LOG_STEPS = {

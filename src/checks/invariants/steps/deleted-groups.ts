@@ -6,7 +6,7 @@ import { ErrorCode } from "../../../protocol/errors.ts";
 import type { Bytes, RecordBatch } from "../../../protocol/records.ts";
 import type { Micros } from "../../../sim/index.ts";
 import type { CheckContext } from "../invariant.ts";
-import type { ReplicaShadow } from "../partition-shadow.ts";
+import type { ReplicaShadow } from "../shadow/partition-shadow.ts";
 import { replicaOf, replicaRule } from "./step-rule.ts";
 
 const OFFSETS_TOPIC = "__consumer_offsets";

@@ -6,7 +6,7 @@ import type {
   ReplicaStep,
 } from "../../../model/kafka/steps.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
-import type { ReplicaShadow } from "../partition-shadow.ts";
+import type { ReplicaShadow } from "../shadow/partition-shadow.ts";
 import { epochEnd, replicaOf, replicaRule, stepRule, trackStaleResponses } from "./step-rule.ts";
 
 export const FOLLOWER_STEPS = {

@@ -7,7 +7,7 @@ import type { OFFSETS_TOPIC as OffsetsTopic } from "../../../model/protocol/inte
 import { ErrorCode } from "../../../protocol/errors.ts";
 import type { ObservationOf } from "../../../sim/index.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
-import { commits, markerAfter } from "../transactions.ts";
+import { commits, markerAfter } from "../transactions/transactions.ts";
 import { responseProblem } from "./group-responses.ts";
 import { evaluate, replicaOf, replicaRule, stepRule } from "./step-rule.ts";
 

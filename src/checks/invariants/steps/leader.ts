@@ -7,7 +7,7 @@ import type { HighWatermarkMoved, IsrProposed } from "../../../model/kafka/obser
 import type { HighWatermarkRaised, LeaderState, ReplicaStep } from "../../../model/kafka/steps.ts";
 import { ErrorCode } from "../../../protocol/errors.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
-import type { ReplicaShadow } from "../partition-shadow.ts";
+import type { ReplicaShadow } from "../shadow/partition-shadow.ts";
 import { haveSameMembers, list, replicaOf, replicaRule, stepRule } from "./step-rule.ts";
 
 export const LEADER_STEPS = {

@@ -1,7 +1,7 @@
 /** Step rules for flushing and log recovery [LOG-25, LOG-26, LOG-30]. */
 import type { CheckpointsTruncated, SegmentsRecovered } from "../../../model/kafka/steps.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
-import type { ReplicaShadow } from "../partition-shadow.ts";
+import type { ReplicaShadow } from "../shadow/partition-shadow.ts";
 import { replicaOf, replicaRule, stepRule } from "./step-rule.ts";
 
 export const LOG_RECOVERY = {

@@ -6,10 +6,10 @@
 import type { LogInspected, ProducerEntry } from "../../../model/kafka/steps.ts";
 import type { RecordBatch } from "../../../protocol/records.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
-import type { ReplicaShadow } from "../partition-shadow.ts";
-import { lastSequenceOf } from "../producer-sequence.ts";
-import { endOf } from "../replica-log.ts";
-import { commits } from "../transactions.ts";
+import { lastSequenceOf } from "../producers/producer-sequence.ts";
+import type { ReplicaShadow } from "../shadow/partition-shadow.ts";
+import { endOf } from "../shadow/replica-log.ts";
+import { commits } from "../transactions/transactions.ts";
 import { replicaOf, replicaRule, stepRule } from "./step-rule.ts";
 
 export const LOG_STATE = {

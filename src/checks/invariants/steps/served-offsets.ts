@@ -1,7 +1,7 @@
 /** Step rules for a broker's responses to Fetch, ListOffsets and OffsetForLeaderEpoch. */
 import type { EpochEnd, FetchRead, OffsetListed } from "../../../model/kafka/steps.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
-import type { ReplicaShadow } from "../partition-shadow.ts";
+import type { ReplicaShadow } from "../shadow/partition-shadow.ts";
 import { epochEnd, replicaOf, replicaRule, stepRule } from "./step-rule.ts";
 import { lookupProblem } from "./timestamp-lookups.ts";
 

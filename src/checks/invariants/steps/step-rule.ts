@@ -4,9 +4,9 @@ import type { EpochEnd, ReplicaStep } from "../../../model/kafka/steps.ts";
 import type { Micros } from "../../../sim/index.ts";
 import type { Guarantee } from "../../catalogue-entry.ts";
 import type { Check, CheckContext } from "../invariant.ts";
-import type { KafkaShadow } from "../kafka-shadow.ts";
-import type { ReplicaShadow } from "../partition-shadow.ts";
 import { ALWAYS } from "../premises.ts";
+import type { KafkaShadow } from "../shadow/kafka-shadow.ts";
+import type { ReplicaShadow } from "../shadow/partition-shadow.ts";
 
 export function stepRule(description: string, source: string, promisedWhen = ALWAYS): Guarantee {
   return { description, source, promisedWhen, clauses: [] };

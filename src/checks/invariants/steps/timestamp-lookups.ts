@@ -1,7 +1,7 @@
 /** What ListOffsets must return for a timestamp, by a scan of the shadow log [LOG-60]. */
 import type { OffsetListed } from "../../../model/kafka/steps.ts";
 import { MAX_TIMESTAMP } from "../../../protocol/constants.ts";
-import type { ReplicaShadow } from "../partition-shadow.ts";
+import type { ReplicaShadow } from "../shadow/partition-shadow.ts";
 
 /** `end` is the first offset that the reader may not see. */
 export function lookupProblem(

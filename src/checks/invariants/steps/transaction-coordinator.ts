@@ -7,7 +7,7 @@ import type {
 import type { TopicPartitions } from "../../../protocol/messages/transactions.ts";
 import type { RecordBatch } from "../../../protocol/records.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
-import { coordinatorEpochOf } from "../transactions.ts";
+import { coordinatorEpochOf } from "../transactions/transactions.ts";
 import { evaluate, replicaOf, replicaRule, stepRule } from "./step-rule.ts";
 
 export const TRANSACTION_COORDINATOR_STEPS = {

@@ -12,7 +12,7 @@ import type {
 import { epochOf } from "../../../model/zookeeper/txn.ts";
 import type { Micros } from "../../../sim/index.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
-import { zxidText } from "../zab.ts";
+import { zxidText } from "../zookeeper/zab.ts";
 import { stepRule } from "./step-rule.ts";
 
 export const ZAB_STEPS = {

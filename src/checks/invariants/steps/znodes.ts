@@ -3,7 +3,7 @@ import type { MultiOp } from "../../../model/zookeeper/client-api.ts";
 import type { Txn } from "../../../model/zookeeper/txn.ts";
 import { eachZnodeWrite } from "../../../observe/state/znodes.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
-import { zxidText } from "../zab.ts";
+import { zxidText } from "../zookeeper/zab.ts";
 import { evaluate, stepRule } from "./step-rule.ts";
 
 const HISTORY_KEPT = "the ensemble has lost no committed transaction and kept no uncommitted one";

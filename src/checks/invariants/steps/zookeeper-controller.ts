@@ -1,7 +1,7 @@
 /** Step rules for the ZooKeeper-based controller: what it sends to brokers and which leaders it elects. */
 import type { ControlRequestQueued } from "../../../model/kafka/controller/steps.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
-import type { PartitionShadow, StateWrite } from "../partition-shadow.ts";
+import type { PartitionShadow, StateWrite } from "../shadow/partition-shadow.ts";
 import { METADATA_KEPT, trackMetadata, wasCommitted } from "./partition-states.ts";
 import { evaluate, haveSameMembers, list, stepRule } from "./step-rule.ts";
 

@@ -4,7 +4,7 @@ import { resolveScenario } from "../../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../../scenario/scenario-file.ts";
 import { runTrial } from "../../../trial/trial.ts";
 import type { ClusterFacts } from "../../invariants/facts.ts";
-import { KafkaShadow } from "../../invariants/kafka-shadow.ts";
+import { KafkaShadow } from "../../invariants/shadow/kafka-shadow.ts";
 import { Stream } from "../../testing/stream.ts";
 import { Misconfigurations } from "../misconfigurations.ts";
 import { WaiverRegistry } from "../registry.ts";

@@ -3,7 +3,7 @@
 import { shellWord } from "../../../campaign/shell-word.ts";
 import type { CampaignSummary, FailureEntry, FailureNeeds } from "../../../campaign/summary.ts";
 import type { TrialSummary } from "../../../campaign/task.ts";
-import type { ToolVersion } from "../../../trial/failure-file.ts";
+import type { ToolVersion } from "../../../trial/replay/failure-file.ts";
 import type { Status, StatusCounts } from "../../../trial/status.ts";
 import { type CampaignOutcome, campaignOutcome } from "../campaign-outcome.ts";
 

@@ -3,14 +3,14 @@
 import type { CampaignSummary } from "../../../campaign/summary.ts";
 import { realKafkaOf } from "../../../cluster/backend.ts";
 import { planToJson } from "../../../faults/schema.ts";
-import { changeCoverageOf } from "../../../trial/change-coverage.ts";
-import type { ToolVersion } from "../../../trial/failure-file.ts";
-import { lostRecordsOf } from "../../../trial/losses.ts";
+import { changeCoverageOf } from "../../../trial/judge/change-coverage.ts";
+import { lostRecordsOf } from "../../../trial/judge/losses.ts";
+import { knownBugsOf } from "../../../trial/judge/status-rules.ts";
+import type { ToolVersion } from "../../../trial/replay/failure-file.ts";
+import type { Difference } from "../../../trial/replay/verify.ts";
 import type { TrialResult } from "../../../trial/result.ts";
 import { worstStatus } from "../../../trial/status.ts";
-import { knownBugsOf } from "../../../trial/status-rules.ts";
 import { headlineOf } from "../../../trial/summary/headline.ts";
-import type { Difference } from "../../../trial/verify.ts";
 import { campaignOutcome } from "../campaign-outcome.ts";
 
 export interface RunExtras {

@@ -5,10 +5,10 @@
 import type { FaultPlan } from "../../../faults/plan.ts";
 import type { Override } from "../../../scenario/overrides.ts";
 import { type ResolvedScenario, resolveScenario } from "../../../scenario/scenario.ts";
-import type { ToolVersion } from "../../../trial/failure-file.ts";
+import type { ToolVersion } from "../../../trial/replay/failure-file.ts";
+import { type Difference, verifyRuns } from "../../../trial/replay/verify.ts";
 import type { TrialOptions } from "../../../trial/trial.ts";
 import { runTrial } from "../../../trial/trial.ts";
-import { type Difference, verifyRuns } from "../../../trial/verify.ts";
 import type { Moment, Recording, ScenarioSource } from "../recording/format.ts";
 import { recordTrial } from "../recording/recorder.ts";
 import type { WindowLimits } from "../recording/window-limits.ts";

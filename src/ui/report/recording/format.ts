@@ -12,7 +12,7 @@
 import type { Fault } from "../../../faults/plan.ts";
 import type { Txn } from "../../../model/zookeeper/txn.ts";
 import type { Override } from "../../../scenario/overrides.ts";
-import type { ToolVersion } from "../../../trial/failure-file.ts";
+import type { ToolVersion } from "../../../trial/replay/failure-file.ts";
 import type { TrialResult } from "../../../trial/result.ts";
 import type { Summary } from "../../../trial/summary/summary.ts";
 

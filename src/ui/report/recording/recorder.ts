@@ -12,7 +12,7 @@ import type { Txn } from "../../../model/zookeeper/txn.ts";
 import type { LeaderAndIsrRequest } from "../../../protocol/messages/control.ts";
 import type { Override } from "../../../scenario/overrides.ts";
 import type { MessageTap, Service } from "../../../sim/index.ts";
-import type { ToolVersion } from "../../../trial/failure-file.ts";
+import type { ToolVersion } from "../../../trial/replay/failure-file.ts";
 import type { TrialResult } from "../../../trial/result.ts";
 import { describeFault } from "../../../trial/summary/format-fault.ts";
 import { isCustomCheck, mainFinding } from "../../../trial/summary/headline.ts";

@@ -2,8 +2,8 @@
 import { shellWord } from "../../../campaign/shell-word.ts";
 import type { CampaignSummary, FailureEntry, Occurrences } from "../../../campaign/summary.ts";
 import type { Override } from "../../../scenario/overrides.ts";
+import { settingWarnings } from "../../../scenario/settings/names/relevance.ts";
 import type { SettingNote } from "../../../scenario/settings/read-settings.ts";
-import { settingWarnings } from "../../../scenario/settings/relevance.ts";
 import { formatSkipped } from "../../../trial/summary/format-coverage.ts";
 import { changeLines } from "../../../trial/summary/format-real.ts";
 import { formatBug } from "../../../trial/summary/summary.ts";

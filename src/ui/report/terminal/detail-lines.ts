@@ -4,7 +4,7 @@ import type { PublicFinding } from "../../../checks/finding.ts";
 import { causeName } from "../../../checks/waivers/outside.ts";
 import type { NemesisDraw } from "../../../faults/nemesis.ts";
 import { formatTime } from "../../../sim/index.ts";
-import type { ToolVersion } from "../../../trial/failure-file.ts";
+import type { ToolVersion } from "../../../trial/replay/failure-file.ts";
 import type { TrialResult } from "../../../trial/result.ts";
 import { formatSkipped } from "../../../trial/summary/format-coverage.ts";
 import {

@@ -2,10 +2,10 @@
 import { describe, expect, test } from "vitest";
 import { resolveScenario } from "../../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../../scenario/scenario-file.ts";
-import { exemptShares, NO_EXPOSURE } from "../../../trial/coverage.ts";
+import { exemptShares, NO_EXPOSURE } from "../../../trial/judge/coverage.ts";
+import { statusOf } from "../../../trial/judge/status-rules.ts";
 import { fakeOutcome } from "../../../trial/outcome/testing/fake-outcome.ts";
 import type { OutsideFinding, TrialResult } from "../../../trial/result.ts";
-import { statusOf } from "../../../trial/status-rules.ts";
 import { headlineOf } from "../../../trial/summary/headline.ts";
 import { withFormerNames } from "../../../util/former-names.ts";
 import type { Details } from "./detail-lines.ts";

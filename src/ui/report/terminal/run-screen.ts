@@ -1,6 +1,6 @@
 /** The result screen of one trial. It fits in about 30 lines, and `--verbose` appends the details. */
 import { isUnder } from "../../../checks/waivers/table.ts";
-import { isWarning } from "../../../scenario/settings/relevance.ts";
+import { isWarning } from "../../../scenario/settings/names/relevance.ts";
 import type { TrialResult } from "../../../trial/result.ts";
 import { type Summary, summarize } from "../../../trial/summary/summary.ts";
 import { type Details, detailLines } from "./detail-lines.ts";

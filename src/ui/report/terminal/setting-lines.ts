@@ -2,8 +2,9 @@
  * Lists the warnings about settings, the settings that were read under another name, and those that
  * have no effect in the simulation.
  */
+
+import { isWarning, settingWarnings } from "../../../scenario/settings/names/relevance.ts";
 import type { SettingNote } from "../../../scenario/settings/read-settings.ts";
-import { isWarning, settingWarnings } from "../../../scenario/settings/relevance.ts";
 import { field, items, together } from "./fields.ts";
 
 export function settingLines(notes: readonly SettingNote[]): string[] {

@@ -2,7 +2,7 @@
 import type { ServiceEngine } from "../../../apps/host/neighbors/service-host.ts";
 import { historicalRelease } from "../../../scenario/historical.ts";
 import type { ResolvedScenario, Scenario } from "../../../scenario/scenario.ts";
-import type { ToolVersion } from "../../../trial/failure-file.ts";
+import type { ToolVersion } from "../../../trial/replay/failure-file.ts";
 import { formatBackend, formatControlPlane } from "../../../trial/summary/format-cluster.ts";
 import { field, together } from "./fields.ts";
 import { generatedLines } from "./generated-lines.ts";

@@ -10,7 +10,11 @@ import { encodeUtf8 } from "../../../model/clients/serializers.ts";
 import { type ResolvedScenario, resolveScenario } from "../../../scenario/scenario.ts";
 import { recordedTrial } from "../../../serve/server/recorded-trial.ts";
 import { MILLISECOND } from "../../../sim/index.ts";
-import { failureFile, formatFailureFile, parseFailureFile } from "../../../trial/failure-file.ts";
+import {
+  failureFile,
+  formatFailureFile,
+  parseFailureFile,
+} from "../../../trial/replay/failure-file.ts";
 import type { TrialResult } from "../../../trial/result.ts";
 import { runTrial } from "../../../trial/trial.ts";
 import type { Case, CaseFault } from "./cases.ts";

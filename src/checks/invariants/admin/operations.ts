@@ -1,0 +1,135 @@
+/**
+ * OperationsTakeEffect: the outcome of an operator's request agrees with the metadata that was committed at
+ * some moment between the request and the response.
+ *
+ * A deposed controller responds from stale metadata, so a success counts only if there was none. An error can
+ * also come from a stale cache or from another request, so it counts only for a lone request before the
+ * first fault.
+ */
+import type { MetadataOperation } from "../../../observe/operations.ts";
+import { type Micros, SECOND, formatTime as time } from "../../../sim/index.ts";
+import type { CheckContext, Invariants } from "../invariant.ts";
+import { QuietPeriod } from "../quiet-period.ts";
+import { METADATA_KEPT, trackMetadata } from "../steps/partition-states.ts";
+import { evaluate } from "../steps/step-rule.ts";
+import { explainedBy, NEEDED } from "./operation-outcomes.ts";
+
+export const OPERATIONS = {
+  guarantees: {
+    OperationsTakeEffect: {
+      description:
+        "A change of topics, replicas, leaders or voters that succeeds is in the committed metadata. Before the first fault, an error has the reason that it names, and a healthy quorum lets no change of voters time out.",
+      source: "[CTL-82], [CTL-90], [QCT-2], [QCT-40], [KRA-28]",
+      promisedWhen: `one controller is active throughout the request, and ${METADATA_KEPT}`,
+      clauses: [],
+    },
+  },
+  watch: watchOperations,
+} satisfies Invariants;
+
+const SUCCESSES: readonly string[] = ["NONE", "ELECTION_NOT_NEEDED"];
+const NEVER = Number.POSITIVE_INFINITY;
+/** A change of voters takes a few round trips. */
+const VOTER_CHANGE = 15 * SECOND;
+
+interface Attempt {
+  readonly since: Micros;
+  /** By outcome: whether any state so far explains it. */
+  readonly explained: Map<string, boolean>;
+  isAlone: boolean;
+}
+
+function watchOperations(context: CheckContext): void {
+  const { observers } = context;
+  const { view } = context.kafka;
+  const check = context.check("OperationsTakeEffect");
+  const isMetadataKept = trackMetadata(context);
+  const soleControllerSince = trackSoleController(context);
+  const attempts = new Map<object, Attempt>();
+  watchVoterTimeouts(context, () => (isMetadataKept() ? soleControllerSince() : NEVER));
+  let isCalm = true;
+  observers.on("FaultStarted", () => {
+    isCalm = false;
+  });
+
+  function review(): void {
+    for (const [operation, { explained }] of attempts) {
+      for (const [outcome, is] of Object.entries(explainedBy(view, operation as MetadataOperation)))
+        explained.set(outcome, is || explained.get(outcome) === true);
+    }
+  }
+  view.onAssigned(review);
+  view.onState(review);
+  view.onRegistration(review);
+  observers.on("QuorumVotersChanged", review);
+
+  observers.onStep("OperationAttempted", ({ operation, description, outcome }, _node, at) => {
+    if (outcome === null) {
+      attempts.set(operation, { since: at, explained: new Map(), isAlone: true });
+      for (const attempt of attempts.values()) attempt.isAlone &&= attempts.size === 1;
+    }
+    review();
+    if (outcome === null) return;
+    const { since, explained, isAlone } = attempts.get(operation) as Attempt;
+    attempts.delete(operation);
+    if (!explained.has(outcome) || !isMetadataKept() || soleControllerSince() > since) return;
+    if (!SUCCESSES.includes(outcome) && !(isCalm && isAlone)) return;
+    check.evaluated++;
+    const isNeedless = outcome === "NONE" && isCalm && isAlone && explained.get(NEEDED) === false;
+    if (explained.get(outcome) && !isNeedless) return;
+    const result = outcome === "NONE" ? "succeeded" : `returned ${outcome}`;
+    check.fail(
+      at,
+      `"${description}" ${result}, but the committed metadata has contradicted that since the request at ${time(since)}`,
+    );
+  });
+}
+
+/** The client retries a change of voters until it times out, which a healthy quorum must not let happen. */
+function watchVoterTimeouts(
+  { observers, kafka, check }: CheckContext,
+  ledSince: () => Micros,
+): void {
+  const { quorum } = kafka.view;
+  const quiet = new QuietPeriod(observers);
+  let lastStart: Micros = 0;
+  // A request can name a disk that is gone, and the quorum's timers go by the wall clock [KRA-8].
+  let isExcused = false;
+  observers.on("FaultStarted", ({ fault }) => {
+    isExcused ||= fault.kind === "wipe-disk" || fault.kind.startsWith("clock-");
+  });
+  observers.onStep("OperationAttempted", ({ operation, description, outcome }, _node, at) => {
+    if (!operation.kind.endsWith("-voter") || isExcused) return;
+    if (outcome === null) lastStart = at;
+    const healthyFor = at - Math.max(lastStart, quiet.since, ledSince());
+    if (outcome !== "TIMEOUT" || healthyFor < VOTER_CHANGE) return;
+    const { leader, voters } = quorum;
+    const areAllFollowing = [...voters.values()].every(
+      (one) => one.hasRole && one.leader === leader?.id && one.epoch === leader.epoch,
+    );
+    if (!areAllFollowing || leader?.hasVote !== true) return;
+    const problem = `"${description}" timed out, although the quorum had been healthy for ${time(healthyFor)}`;
+    evaluate(check("OperationsTakeEffect"), at, problem);
+  });
+}
+
+/** Returns since when exactly one running node has believed that it is the controller. */
+function trackSoleController({ observers }: CheckContext): () => Micros {
+  const nodes = new Set<number>();
+  let since: Micros = 0;
+  observers.on("ControllerElected", (_, node, at) => {
+    nodes.add(node);
+    since = at;
+  });
+  for (const kind of [
+    "ControllerResigned",
+    "NodeKilled",
+    "NodeExited",
+    "NodePoweredOff",
+  ] as const) {
+    observers.on(kind, (_, node, at) => {
+      if (nodes.delete(node)) since = at;
+    });
+  }
+  return () => (nodes.size === 1 ? since : NEVER);
+}

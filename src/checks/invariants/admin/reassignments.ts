@@ -1,0 +1,73 @@
+/**
+ * ReassignmentInSync: a reassignment removes the old replicas only when all new ones are in sync
+ * [CTL-84].
+ *
+ * Checked on completion against every ISR since the previous reassignment, because the controller
+ * reads the ISR once and members may leave afterwards. A reassignment that only reorders replicas
+ * or cancels another one waits for nothing [CTL-80]. Since 4.3 it waits only for the added
+ * replicas, unless the replica set shrinks [QCT-40].
+ */
+import type { ReassignmentStarted } from "../../../model/kafka/observations.ts";
+import type { Micros } from "../../../sim/index.ts";
+import type { CheckContext, Invariants } from "../invariant.ts";
+import { ALWAYS } from "../premises.ts";
+import type { PartitionShadow } from "../shadow/partition-shadow.ts";
+import { watchFinishedReassignments } from "./finished-reassignments.ts";
+
+export const REASSIGNMENTS = {
+  guarantees: {
+    ReassignmentInSync: {
+      description:
+        "A reassignment drops the old replicas only when all the new ones are in the ISR. With KRaft, it then completes at once.",
+      source: "[CTL-83], [CTL-84], KIP-455",
+      promisedWhen: ALWAYS,
+      clauses: [],
+    },
+  },
+  watch(context) {
+    watchReassignments(context);
+    watchFinishedReassignments(context);
+  },
+} satisfies Invariants;
+
+function watchReassignments(context: CheckContext): void {
+  const { kafka, observers, facts } = context;
+  const check = context.check("ReassignmentInSync");
+  /** When each partition's last reassignment completed. */
+  const completed = new Map<PartitionShadow, Micros>();
+  /** Partitions with an unfinished reassignment that adds or removes replicas. */
+  const moving = new Map<PartitionShadow, ReassignmentStarted>();
+
+  observers.on("ReassignmentStarted", (o) => {
+    const partition = kafka.partition(o.topic, o.partition);
+    if (o.addingReplicas.length + o.removingReplicas.length > 0) moving.set(partition, o);
+    else moving.delete(partition);
+  });
+
+  observers.on("ReassignmentCompleted", (o, _node, at) => {
+    const partition = kafka.partition(o.topic, o.partition);
+    const since = completed.get(partition) ?? 0;
+    completed.set(partition, at);
+    const started = moving.get(partition);
+    if (started === undefined) return;
+    moving.delete(partition);
+    const { addingReplicas: added, removingReplicas: removed } = started;
+    const isAddedEnough = facts.features.reassignmentAwaitsAdded && added.length >= removed.length;
+    const awaited = isAddedEnough ? o.replicas.filter((id) => added.includes(id)) : o.replicas;
+    // The write that added them to the ISR may have been missed.
+    if (kafka.zooKeeper.gaps > 0 || partition.writes.length === 0) return;
+    check.evaluated++;
+    for (let i = partition.writes.length - 1; i >= 0; i--) {
+      const write = partition.writes[i] as (typeof partition.writes)[number];
+      if (awaited.every((id) => write.state.isr.includes(id))) return;
+      // The last write before `since` was the ISR at that time.
+      if (write.at < since) break;
+    }
+    const isr = partition.state?.isr ?? [];
+    const late = awaited.filter((id) => !isr.includes(id));
+    const observed =
+      `${partition.name} was reassigned to [${o.replicas.join(", ")}], but [${awaited.join(", ")}] ` +
+      `were never in the ISR together; the ISR is [${isr.join(", ")}]`;
+    check.fail(at, observed, { partition, brokers: late });
+  });
+}

@@ -1,0 +1,145 @@
+/**
+ * BrokersComeAndGo: the KRaft controller unfences a broker that has caught up, keeps it unfenced
+ * while it sends heartbeats [BRK-10], and lets it shut down once the others know that it leads
+ * nothing [BRK-8].
+ */
+import { MILLISECOND, type Micros, SECOND, formatTime as time } from "../../../sim/index.ts";
+import type { CheckContext, Invariants } from "../invariant.ts";
+import { ServerHealth } from "../server-health.ts";
+import { machineOf } from "../shadow/machines.ts";
+
+/** A broker that has been fenced since it registered. */
+interface Outside {
+  /** The end offset of its registration record. */
+  readonly offset: number;
+  /** When it applied that record. */
+  readySince: Micros;
+  /** Each broker is reported once. */
+  reported: boolean;
+}
+
+const NEVER = Number.POSITIVE_INFINITY;
+
+export const COMING_AND_GOING = {
+  guarantees: {
+    BrokersComeAndGo: {
+      description:
+        "A broker is unfenced once it has caught up, stays unfenced while it sends heartbeats, and may shut down once the others know.",
+      source: "[BRK-8], [BRK-10], KAFKA-13959, KAFKA-14292, KAFKA-15019",
+      promisedWhen: "no fault affects the brokers and controllers involved",
+      clauses: ["K-10", "K-19"],
+    },
+  },
+  watch: watchComingAndGoing,
+} satisfies Invariants;
+
+function watchComingAndGoing(context: CheckContext): void {
+  watchComing(context);
+  watchStaying(context);
+  watchGoing(context);
+}
+
+function watchComing({ observers, kafka, facts, check }: CheckContext): void {
+  const { quorum } = kafka.view;
+  const comeAndGo = check("BrokersComeAndGo");
+  const sound = new ServerHealth(observers, kafka, facts.patience.delay);
+  const { heartbeat, session } = facts.patience;
+  const outside = new Map<number, Outside>();
+  /** When the current controller became active. */
+  let term: Micros = NEVER;
+
+  // Its next incarnation registers again.
+  observers.on("BrokerStarting", ({ broker }) => outside.delete(broker));
+  observers.on("ControllerElected", (_o, _node, at) => {
+    term = at;
+  });
+  const vacant = () => {
+    term = NEVER;
+  };
+  /** When the last clock that was set back catches up. Timers based on it resume then. */
+  let caughtUp: Micros = 0;
+  observers.on("QuorumClockSetBack", ({ by }, _node, at) => {
+    caughtUp = Math.max(caughtUp, at + by * MILLISECOND);
+  });
+  observers.on("ControllerResigned", vacant);
+  // A crashed controller does not resign. The next quorum leader becomes active a little later.
+  observers.on("QuorumRoleChanged", ({ role }) => {
+    if (role === "leader") vacant();
+  });
+  observers.on("MetadataApplied", ({ broker, offset }, _node, at) => {
+    const one = outside.get(broker);
+    if (one !== undefined && offset >= one.offset) one.readySince = Math.min(one.readySince, at);
+  });
+  quorum.onCommitted(({ baseOffset, records }, at) => {
+    for (const [index, record] of records.entries()) {
+      if (record.type === "BrokerRegistrationChange" && record.fenced !== undefined) {
+        outside.delete(record.brokerId);
+      } else if (record.type === "RegisterBroker") {
+        const offset = baseOffset + index + 1;
+        outside.delete(record.brokerId);
+        if (record.fenced) {
+          outside.set(record.brokerId, { offset, readySince: NEVER, reported: false });
+        }
+      }
+    }
+    for (const [broker, one] of outside) evaluate(broker, one, at);
+  });
+
+  /** Fails once all nodes involved have been healthy long enough to retry lost requests. */
+  function evaluate(broker: number, one: Outside, at: Micros): void {
+    if (one.reported || at - one.readySince <= 3 * heartbeat + SECOND) return;
+    comeAndGo.evaluated++;
+    const controllers = [...quorum.voters.keys()].map((id) => sound.since(machineOf(kafka, id)));
+    const calm = Math.max(term, caughtUp, sound.since(`b${broker}`), ...controllers);
+    // A request times out after half a session, and the backoff can last a whole session.
+    if (at - calm <= 1.5 * session) return;
+    one.reported = true;
+    const observed = `broker ${broker} applied its registration at ${time(one.readySince)} and is still fenced`;
+    comeAndGo.fail(at, observed, { brokers: [broker] });
+  }
+}
+
+function watchStaying({ observers, facts, check }: CheckContext): void {
+  const comeAndGo = check("BrokersComeAndGo");
+  // Clocks may run slightly fast.
+  const session = 0.9 * facts.patience.session;
+  /** Each broker's last heartbeat that expired in a controller's queue. It still counts as contact there. */
+  const heard = new Map<string, Micros>();
+  observers.on("HeartbeatExpired", ({ broker }, node, at) => {
+    heard.set(`${broker} ${node}`, at);
+  });
+  observers.on("BrokerFenced", ({ broker, reason }, node, at) => {
+    if (reason !== "session") return;
+    comeAndGo.evaluated++;
+    const last = heard.get(`${broker} ${node}`) ?? Number.NEGATIVE_INFINITY;
+    if (at - last >= session) return;
+    const observed = `broker ${broker} was fenced for an expired session, although its heartbeat arrived at ${time(last)}`;
+    comeAndGo.fail(at, observed, { brokers: [broker] });
+  });
+}
+
+function watchGoing({ observers, kafka, check }: CheckContext): void {
+  const comeAndGo = check("BrokersComeAndGo");
+  /**
+   * For each broker in controlled shutdown, the end offset of the records that moved its
+   * leaderships.
+   */
+  const decided = new Map<number, number>();
+  kafka.view.quorum.onCommitted(({ baseOffset, records }) => {
+    for (const record of records) {
+      if (record.type === "RegisterBroker") decided.delete(record.brokerId);
+      if (record.type !== "BrokerRegistrationChange") continue;
+      if (record.inControlledShutdown) decided.set(record.brokerId, baseOffset + records.length);
+    }
+  });
+  observers.on("ShutdownDelayed", ({ broker, offset }, _node, at) => {
+    const end = decided.get(broker);
+    if (end === undefined) return;
+    comeAndGo.evaluated++;
+    if (offset < end) return;
+    const observed =
+      `broker ${broker} may not stop until the others have applied metadata up to ${offset + 1}; ` +
+      `it has led nothing since offset ${end}`;
+    comeAndGo.fail(at, observed, { brokers: [broker] });
+  });
+}

@@ -1,0 +1,173 @@
+/**
+ * Invariants for what the log cleaner may remove [C-44, LOG-53, LOG-54], checked at each removal.
+ *
+ * A record may be removed only if it was aborted, or if a later record with its key was below the
+ * high watermark when cleaning started [LOG-50]. A marker may be removed only after all records of
+ * its transaction. A producer's last batch stays, even if empty. Only the model's assertions cover
+ * tombstone retention [LOG-52] and the removal of records without a key.
+ */
+import type {
+  HighWatermarkMoved,
+  LogLoaded,
+  LogTruncated,
+} from "../../../model/kafka/observations.ts";
+import type { RecordBatch } from "../../../protocol/records.ts";
+import { type Micros, type Observers, SECOND } from "../../../sim/index.ts";
+import type { CheckContext, Invariants } from "../invariant.ts";
+import { ALWAYS } from "../premises.ts";
+import type { KafkaShadow } from "../shadow/kafka-shadow.ts";
+import type { ReplicaShadow } from "../shadow/partition-shadow.ts";
+import { commits, markerAfter, transactionOf } from "../transactions/transactions.ts";
+
+export const COMPACTION = {
+  guarantees: {
+    CompactionKeepsLatest: {
+      description:
+        "Compaction removes a record with a value only if a later, committed one has its key.",
+      source: "C-44, [LOG-50, LOG-51], KAFKA-13194",
+      promisedWhen: ALWAYS,
+      clauses: ["C-44"],
+    },
+    CompactionKeepsSequences: {
+      description:
+        "Compaction keeps the last batch of each producer, even if empty, to preserve its sequence number.",
+      source: "[LOG-54], KAFKA-5490",
+      promisedWhen: ALWAYS,
+      clauses: [],
+    },
+    MarkersOutliveRecords: {
+      description: "Compaction removes a marker only when no record of its transaction is left.",
+      source: "[LOG-53], KAFKA-8351, KAFKA-14055",
+      promisedWhen: ALWAYS,
+      clauses: ["C-55"],
+    },
+  },
+  watch: watchCompaction,
+} satisfies Invariants;
+
+/** The longest time that cleaning one group of segments takes. */
+const CLEANING = SECOND;
+
+function watchCompaction(context: CheckContext): void {
+  const { kafka, observers } = context;
+  const check = context.check("CompactionKeepsLatest");
+  const sequences = context.check("CompactionKeepsSequences");
+  const markers = context.check("MarkersOutliveRecords");
+  const fallen = watchFalls(observers, kafka);
+  /** Time of each log's last truncation, if it has not been cleaned since. */
+  const cut = new Map<ReplicaShadow, Micros>();
+  observers.on("LogTruncated", (o, _node, at) => {
+    cut.set(kafka.partition(o.topic, o.partition).replica(o.broker), at);
+  });
+
+  observers.on("LogCleaned", (o, _node, at) => {
+    const partition = kafka.partition(o.topic, o.partition);
+    const replica = partition.replica(o.broker);
+    const highWatermark = Math.max(replica.highWatermark, fallen.get(replica) ?? 0);
+    const latest = latestBelow(highWatermark, replica);
+    // Kafka looks up the producers' last batches once per group of segments. Truncating the active
+    // segment in the meantime changes them but does not stop the cleaner [LOG-54].
+    const isOvertaken = at - (cut.get(replica) ?? Number.NEGATIVE_INFINITY) < CLEANING;
+    cut.delete(replica);
+    for (const { batch, positions, whole, aborted = false } of o.removed) {
+      if (batch.producerId >= 0) {
+        sequences.evaluated++;
+        const isLast = replica.sequences.last(batch.producerId)?.baseOffset === batch.baseOffset;
+        if (whole && isLast && !isOvertaken && !isFenced(replica, batch)) {
+          const observed =
+            `broker ${o.broker} removed the batch at offset ${batch.baseOffset} of ` +
+            `${partition.name}, the last one of producer ${batch.producerId}`;
+          sequences.fail(at, observed, {
+            partition,
+            offset: batch.baseOffset,
+            brokers: [o.broker],
+          });
+        }
+      }
+      if (batch.isControl) {
+        markers.evaluated++;
+        const left = transactionOf(replica.log, batch).find((one) => !replica.emptied.has(one));
+        if (positions.length === 0 || left === undefined) continue;
+        const observed =
+          `broker ${o.broker} removed the marker at offset ${batch.baseOffset} of ${partition.name}, and ` +
+          `records of its transaction remain at offset ${left.baseOffset}`;
+        markers.fail(at, observed, { partition, offset: batch.baseOffset, brokers: [o.broker] });
+        continue;
+      }
+      // Aborted records are not part of their key's history.
+      if (aborted && !isCommitted(replica, batch)) continue;
+      for (const position of positions) {
+        const record = batch.records[position];
+        if (record === undefined || record.key === null || record.value === null) continue;
+        check.evaluated++;
+        const offset = batch.baseOffset + position;
+        const newer = latest.get(record.key) ?? -1;
+        if (newer > offset) continue;
+        const observed =
+          `broker ${o.broker} removed "${record.value}" of key "${record.key}" at offset ${offset} ` +
+          `of ${partition.name}, and no record of that key follows below its high watermark ` +
+          `${highWatermark}`;
+        check.fail(at, observed, { partition, offset, brokers: [o.broker], record: record.value });
+      }
+    }
+  });
+}
+
+function isCommitted({ log }: ReplicaShadow, batch: RecordBatch): boolean {
+  const marker = markerAfter(log, batch);
+  return marker !== null && commits(marker);
+}
+
+/**
+ * A marker with a higher epoch resets the producer's sequence, and the cleaner keeps the marker
+ * instead [LOG-54].
+ */
+function isFenced({ log }: ReplicaShadow, { producerId, producerEpoch }: RecordBatch): boolean {
+  return log.batches.some(
+    (one) => one.isControl && one.producerId === producerId && one.producerEpoch > producerEpoch,
+  );
+}
+
+/**
+ * Tracks high watermarks that dropped without a truncation. A follower adopts its new leader's
+ * lower value while a cleaning in progress continues.
+ */
+function watchFalls(observers: Observers, kafka: KafkaShadow): ReadonlyMap<ReplicaShadow, number> {
+  const fallen = new Map<ReplicaShadow, number>();
+  const replicaOf = (o: HighWatermarkMoved | LogTruncated | LogLoaded) =>
+    kafka.partition(o.topic, o.partition).replica(o.broker);
+  observers.on("HighWatermarkMoved", (o) => {
+    if (o.to >= o.from) return;
+    const replica = replicaOf(o);
+    fallen.set(replica, Math.max(o.from, fallen.get(replica) ?? 0));
+  });
+  observers.on("LogTruncated", (o) => {
+    const replica = replicaOf(o);
+    const highest = fallen.get(replica);
+    if (highest !== undefined && highest > o.to) fallen.set(replica, o.to);
+  });
+  observers.on("LogLoaded", (o) => {
+    fallen.delete(replicaOf(o));
+  });
+  return fallen;
+}
+
+/** The highest offset of each key below the high watermark. An aborted record supersedes nothing. */
+function latestBelow(highWatermark: number, { log }: ReplicaShadow): ReadonlyMap<string, number> {
+  const latest = new Map<string, number>();
+  /** The producers whose next marker is an abort. */
+  const aborting = new Set<number>();
+  for (const batch of [...log.batches].reverse()) {
+    const { baseOffset, records, producerId } = batch;
+    if (batch.isControl) {
+      if (records.length === 0 || commits(batch)) aborting.delete(producerId);
+      else aborting.add(producerId);
+    } else if (!batch.isTransactional || !aborting.has(producerId)) {
+      for (let i = Math.min(records.length, highWatermark - baseOffset) - 1; i >= 0; i--) {
+        const key = records[i]?.key ?? null;
+        if (key !== null && !latest.has(key)) latest.set(key, baseOffset + i);
+      }
+    }
+  }
+  return latest;
+}

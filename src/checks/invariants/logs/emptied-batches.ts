@@ -1,0 +1,38 @@
+/**
+ * Tracks the batches of a replica's log that compaction has emptied [LOG-51].
+ *
+ * The shadow log keeps them although they are gone from disk. This matters only if all later
+ * batches are truncated [REP-87]. The log then ends at the truncation offset until the broker
+ * restarts, and at its last remaining batch afterwards (known weakness) [LOG-30].
+ */
+import type { LogCleaned } from "../../../model/kafka/observations.ts";
+import type { TracedBatch } from "../../../model/protocol/traced.ts";
+import type { RecordBatch } from "../../../protocol/records.ts";
+
+export class EmptiedBatches {
+  /** Their base offsets. */
+  readonly #offsets = new Set<number>();
+  /** True once compaction has changed any batch, even if it has not emptied it. */
+  wasCompacted = false;
+
+  cleaned(removed: LogCleaned["removed"]): void {
+    this.wasCompacted = true;
+    for (const { batch, positions } of removed) {
+      const had = batch.cleaned?.kept.length ?? batch.records.length;
+      if (positions.length === had) this.#offsets.add(batch.baseOffset);
+    }
+  }
+
+  /** Batches copied from another replica carry the effects of that replica's compaction. */
+  appended({ baseOffset, cleaned }: TracedBatch): void {
+    if (this.#offsets.size > 0) this.#offsets.delete(baseOffset);
+    if (cleaned === null) return;
+    this.wasCompacted = true;
+    for (const removed of cleaned.removedBefore) this.#offsets.add(removed.baseOffset);
+    if (cleaned.kept.length === 0) this.#offsets.add(baseOffset);
+  }
+
+  has({ baseOffset }: RecordBatch): boolean {
+    return this.#offsets.has(baseOffset);
+  }
+}

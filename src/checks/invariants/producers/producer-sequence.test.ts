@@ -1,0 +1,13 @@
+import { expect, it } from "vitest";
+import { Stream } from "../../testing/stream.ts";
+
+it("a producer's last batch may be stored again if it was lost in a hole", () => {
+  const caught = (from: number) => {
+    const stream = new Stream().committed();
+    stream.write(1, "a", { sequence: 0 }).write(1, "b", { sequence: 1 });
+    stream.powerOff(1).load(1, 2, [{ from, to: from + 1 }]);
+    return stream.lead(1, 0).write(1, "b", { sequence: 1 }).caught;
+  };
+  expect(caught(1)).not.toContain("SequenceContinuity");
+  expect(caught(0)).toContain("SequenceContinuity");
+});

@@ -1,0 +1,110 @@
+/**
+ * SequenceContinuity: in each log, an idempotent producer's sequences have no gaps or repeats
+ * [I-12, PID-2].
+ *
+ * Each log has a stack of producer states, so that a truncation undoes exactly what it removed. A
+ * new producer epoch starts at 0. A producer that the log does not know may start anywhere (known
+ * weakness, [PID-2].5). The waiver `producer-expired` covers a producer whose state has expired [PID-12].
+ */
+import type { LogAppended } from "../../../model/kafka/observations.ts";
+import type { RecordBatch } from "../../../protocol/records.ts";
+import type { Micros } from "../../../sim/index.ts";
+import type { Check, CheckContext, Invariants } from "../invariant.ts";
+import type { PartitionShadow } from "../shadow/partition-shadow.ts";
+import { endOf } from "../shadow/replica-log.ts";
+
+/** Sequences wrap from 2^31 - 1 to 0. */
+const SEQUENCES = 2_147_483_648;
+
+/** Sequence of the last record of a batch. */
+export function lastSequenceOf(batch: RecordBatch): number {
+  return (batch.baseSequence + batch.lastOffsetDelta) % SEQUENCES;
+}
+
+export const PRODUCER_SEQUENCES = {
+  guarantees: {
+    SequenceContinuity: {
+      description: "In each log, a producer's sequence numbers have no gaps or repeats.",
+      source: "KIP-98",
+      promisedWhen: "the producer's state is retained",
+      clauses: ["C-38", "C-40"],
+    },
+  },
+  watch: watchProducerSequences,
+} satisfies Invariants;
+
+function watchProducerSequences(context: CheckContext): void {
+  const { kafka, observers } = context;
+  const check = context.check("SequenceContinuity");
+
+  observers.on("LogAppended", (o, _node, at) => {
+    const { batch } = o;
+    const partition = kafka.partition(o.topic, o.partition);
+    const replica = partition.replica(o.broker);
+    // Offset commits and markers have a producer id but no sequence [PID-6].
+    if (batch.producerId < 0 || batch.isControl || o.topic.startsWith("__")) {
+      if (batch.baseOffset < replica.endBeforeAppend) replica.sequences.truncate(batch.baseOffset);
+      // A follower does not validate, so a marker with an older epoch resets its producer state.
+      const last = replica.sequences.last(batch.producerId);
+      if (!o.asLeader && last !== undefined && batch.producerEpoch < last.producerEpoch) {
+        replica.sequences.forgetBelow(endOf(last), last.baseOffset);
+      }
+      return;
+    }
+    appended(check, partition, o, at);
+  });
+  observers.on("LogTruncated", (o) => {
+    const replica = kafka.partition(o.topic, o.partition).replica(o.broker);
+    // A follower that starts over has an empty log and no producer state [REP-88].
+    replica.sequences.truncate(o.reason === "reset" ? 0 : replica.log.end);
+    // A truncation rebuilds the producer state, as a load does.
+    if (o.to < o.from) replica.sequences.forgetBelow(replica.logStartOffset);
+  });
+  observers.on("LogLoaded", (o) => {
+    const replica = kafka.partition(o.topic, o.partition).replica(o.broker);
+    replica.sequences.truncate(replica.log.end);
+    // Rebuilt from what the log still has [PID-11].
+    replica.sequences.forgetBelow(o.logStartOffset);
+    // A batch lost in a hole is remembered only if a snapshot survived.
+    for (const { from, to } of o.holes ?? []) replica.sequences.forgetBelow(to, from);
+  });
+}
+
+function appended(check: Check, partition: PartitionShadow, o: LogAppended, at: Micros): void {
+  const { batch } = o;
+  const replica = partition.replica(o.broker);
+  const stack = replica.sequences;
+  if (batch.baseOffset < replica.endBeforeAppend) stack.truncate(batch.baseOffset);
+  if (o.asLeader) evaluate(check, partition, o, stack.last(batch.producerId), at);
+  stack.push(batch);
+}
+
+function evaluate(
+  check: Check,
+  partition: PartitionShadow,
+  o: LogAppended,
+  last: RecordBatch | undefined,
+  at: Micros,
+): void {
+  const { batch } = o;
+  check.evaluated++;
+  if (last === undefined) {
+    partition.unfounded.push({ at, broker: o.broker, batch });
+    return;
+  }
+  if (batch.producerEpoch > last.producerEpoch && batch.baseSequence === 0) return;
+  const lastSequence = lastSequenceOf(last);
+  if (batch.producerEpoch === last.producerEpoch) {
+    if (batch.baseSequence === (lastSequence + 1) % SEQUENCES) return;
+  }
+  const observed =
+    `leader ${o.broker} appended sequence ${batch.baseSequence} of producer ` +
+    `${batch.producerId}, epoch ${batch.producerEpoch}, at offset ${batch.baseOffset} of ` +
+    `${partition.name}, after sequence ${lastSequence} of epoch ${last.producerEpoch}`;
+  check.fail(at, observed, {
+    partition,
+    offset: batch.baseOffset,
+    brokers: [o.broker],
+    record: batch.records[0]?.value ?? null,
+  });
+}

@@ -1,0 +1,23 @@
+import { expect, it } from "vitest";
+import { newBatch, type RecordBatch, stampBatch } from "../../../protocol/records.ts";
+import { ReplicaLog } from "../shadow/replica-log.ts";
+import { CommittedLog } from "./committed-log.ts";
+
+function batch(offset: number, ...values: string[]): RecordBatch {
+  const records = values.map((value) => ({ timestamp: 0, key: null, value, headers: [] }));
+  return stampBatch(newBatch({ records }), offset, 0);
+}
+
+it("follows a leader whose log ends at an offset where the committed log no longer has a batch", () => {
+  const committed = new CommittedLog();
+  const log = new ReplicaLog();
+  log.append(batch(0, "a"));
+  log.append(batch(1, "b", "c"));
+  committed.extend(log, 3, 3);
+  // Truncation drops the whole batch but leaves the log end at the requested offset [REP-87].
+  committed.log.truncate(2);
+  log.truncate(1);
+  const who = { at: 1, broker: 1, leaderEpoch: 1, deletedBelow: 0, logStartOffset: 0 };
+  expect(committed.follow(log, who)).toEqual([]);
+  expect(committed.end).toBe(1);
+});

@@ -1,0 +1,247 @@
+/**
+ * FollowerHighWatermark and HighWatermarkRemembered: a follower's high watermark, and what survives
+ * a restart.
+ *
+ * A follower's high watermark may lag its leader's [REP-41], but everything below it must be
+ * committed, because the follower starts from it when elected. Checkpoints are periodic [REP-100],
+ * so a value known one interval before a crash must survive it.
+ */
+import type { HighWatermarkMoved, LogTruncated } from "../../../model/kafka/observations.ts";
+import {
+  MILLISECOND,
+  type Micros,
+  type Observers,
+  formatTime as time,
+} from "../../../sim/index.ts";
+import type { CheckContext, Invariants } from "../invariant.ts";
+import { NO_DATA_LOSS } from "../premises.ts";
+import type { PartitionShadow, ReplicaShadow } from "../shadow/partition-shadow.ts";
+import { lostValue } from "./committed-log.ts";
+
+export const FOLLOWER_HIGH_WATERMARK = {
+  guarantees: {
+    FollowerHighWatermark: {
+      description:
+        "Everything below a follower's high watermark is committed and present in its log.",
+      source: "[REP-41], TLA+ ValidHighWatermark",
+      promisedWhen: NO_DATA_LOSS,
+      clauses: ["C-1", "C-8", "C-9", "C-16"],
+    },
+  },
+  watch(context) {
+    watchFollowerHighWatermark(context);
+    watchRestoredHighWatermark(context);
+  },
+} satisfies Invariants;
+
+function watchFollowerHighWatermark(context: CheckContext): void {
+  const { kafka, observers } = context;
+  const check = context.check("FollowerHighWatermark");
+  observers.on("HighWatermarkMoved", (o, _node, at) => {
+    if (o.isLeader || o.to <= o.from) return;
+    const partition = kafka.partition(o.topic, o.partition);
+    const { committed } = partition;
+    if (partition.deleting || partition.replica(o.broker).stray) return;
+    check.evaluated++;
+    if (partition.has(o.broker, o.to)) return;
+    const { log, leader } = partition.replica(o.broker);
+    // A restarted leader continues from its checkpointed high watermark.
+    const head = partition.newestLeader;
+    const isTold = head !== null && head.broker === leader && head.highWatermark >= o.to;
+    if (isTold && head.log.sharedBelow(o.to, log)) return;
+    const from = partition.sharedEnd(committed.log, log);
+    if (from >= o.to || exposedEnd(partition, leader, from) >= o.to) return;
+    const there =
+      from < committed.end
+        ? "a different record is committed there"
+        : `the committed log ends at offset ${committed.end}`;
+    const observed =
+      `broker ${o.broker}, which follows broker ${leader}, raised its high watermark of ` +
+      `${partition.name} to ${o.to} over offset ${from}; ${there}`;
+    check.fail(at, observed, {
+      partition,
+      offset: from,
+      writtenIn: log.batchAt(from)?.partitionLeaderEpoch,
+      brokers: [o.broker],
+      record: log.valueAt(from),
+    });
+  });
+}
+
+/** A checkpoint can be above a replica's last high watermark if its log was shortened in between. */
+function watchRestoredHighWatermark(context: CheckContext): void {
+  const check = context.check("FollowerHighWatermark");
+  context.observers.on("LogLoaded", (o, _node, at) => {
+    const partition = context.kafka.partition(o.topic, o.partition);
+    const replica = partition.replica(o.broker);
+    const raise = replica.staleRaiseAt(at);
+    if (raise === undefined || partition.deleting || replica.stray) return;
+    check.evaluated++;
+    const { log } = replica;
+    const offset = Math.max(raise.from, partition.sharedEnd(partition.committed.log, log));
+    const record = log.valueAt(offset);
+    // Other checks report records that were committed and then lost.
+    const wasCommitted = partition.losses.some(
+      (loss) => loss.from <= offset && offset < loss.to && lostValue(loss, offset) === record,
+    );
+    if (offset >= raise.to || wasCommitted) return;
+    const observed =
+      `broker ${o.broker} restarted with high watermark ${raise.to} of ${partition.name}, ` +
+      `although its record at offset ${offset} is not committed`;
+    const writtenIn = log.batchAt(offset)?.partitionLeaderEpoch;
+    check.fail(at, observed, { partition, offset, writtenIn, brokers: [o.broker], record });
+  });
+}
+
+/**
+ * The end of the range from `offset` that a deposed leader committed and the newest leader lacks.
+ * Its followers trust it; other checks decide whether the records are lost [REP-121].
+ */
+function exposedEnd({ losses }: PartitionShadow, leader: number, offset: number): number {
+  let end = offset;
+  for (const { deposed, from, to } of losses) {
+    if (deposed === leader && from <= end) end = Math.max(end, to);
+  }
+  return end;
+}
+
+/** A high watermark and the time it was reached. */
+interface Mark {
+  readonly at: Micros;
+  readonly offset: number;
+}
+
+/** Allows for clock drift and write latency. */
+const LATENESS = 100 * MILLISECOND;
+
+export const HIGH_WATERMARK_CHECKPOINTS = {
+  guarantees: {
+    HighWatermarkRemembered: {
+      description: "A restarted broker's high watermarks are at least the checkpointed ones.",
+      source: "[REP-100]",
+      promisedWhen: "the checkpoint writes reached its disk",
+      clauses: [],
+    },
+  },
+  watch: watchHighWatermarkCheckpoints,
+} satisfies Invariants;
+
+/**
+ * A checkpoint counts only once it is synced. Returns a function that gives the last time up to `at` at
+ * which a broker's syncs had been prompt for a whole interval.
+ */
+function watchSlowDisks(
+  observers: Observers,
+  interval: Micros,
+): (broker: number, at: Micros) => Micros {
+  const spans: {
+    readonly targets: readonly string[];
+    readonly from: Micros;
+    readonly to: Micros;
+  }[] = [];
+  observers.on("FaultStarted", ({ fault, targets }, _node, from) => {
+    if (fault.kind !== "slow-disk" && fault.kind !== "disk-stall") return;
+    const lastSync = fault.kind === "slow-disk" ? fault.by : 0;
+    const to = from + (fault.duration ?? Number.POSITIVE_INFINITY) + lastSync;
+    spans.push({ targets, from, to });
+  });
+  return (broker, at) =>
+    spans.reduceRight((last, { targets, from, to }) => {
+      const isSlow = targets.includes(`b${broker}`) && from < last && last - interval < to;
+      return isSlow ? from : last;
+    }, at);
+}
+
+/** Tracks the last time at which each node's process could write. */
+class LastWrites {
+  /** By node, until its next incarnation starts to write. */
+  readonly #ended = new Map<number, Micros>();
+  readonly #pauses = new Map<number, { readonly from: Micros; readonly to: Micros }>();
+  /** When each node started a graceful shutdown, which ends periodic checkpoints. */
+  readonly #stopping = new Map<number, Micros>();
+  /** Nodes without a running process. A power loss changes nothing more for them. */
+  readonly #down = new Set<number>();
+
+  constructor(observers: Observers) {
+    observers.on("NodePaused", (_, node, at) => {
+      this.#pauses.set(node, { from: at, to: Number.POSITIVE_INFINITY });
+    });
+    observers.on("NodeResumed", (_, node, at) => {
+      this.#pauses.set(node, { from: this.#pauses.get(node)?.from ?? at, to: at });
+    });
+    observers.on("NodeStopping", (_, node, at) => void this.#stopping.set(node, at));
+    for (const kind of ["NodeKilled", "NodeExited", "NodePoweredOff"] as const) {
+      observers.on(kind, (_, node, at) => this.#ends(node, at));
+    }
+    // A process that ends before it has a log writes no checkpoint.
+    for (const kind of ["LogLoaded", "BecameLeader", "BecameFollower"] as const) {
+      observers.on(kind, (_, node) => void this.#down.delete(node));
+    }
+  }
+
+  /** Returns undefined if the process has not ended yet. */
+  of(node: number): Micros | undefined {
+    return this.#ended.get(node);
+  }
+
+  #ends(node: number, at: Micros): void {
+    if (this.#down.has(node)) return;
+    this.#down.add(node);
+    const pause = this.#pauses.get(node);
+    const last = pause !== undefined && at <= pause.to + LATENESS ? pause.from : at;
+    this.#ended.set(node, Math.min(last, this.#stopping.get(node) ?? last));
+    this.#stopping.delete(node);
+    this.#pauses.delete(node);
+  }
+}
+
+function watchHighWatermarkCheckpoints(context: CheckContext): void {
+  const { kafka, observers, facts } = context;
+  const check = context.check("HighWatermarkRemembered");
+  const interval = Math.floor(facts.patience.checkpoint * 1.1) + LATENESS;
+  const lastWrites = new LastWrites(observers);
+  const lastPrompt = watchSlowDisks(observers, interval);
+  /** Recent high watermarks of each running replica, going back one checkpoint interval. */
+  const marks = new Map<ReplicaShadow, Mark[]>();
+  // A failed log directory never gets another checkpoint.
+  observers.on("LogDirectoryFailed", ({ broker }) => {
+    for (const replica of marks.keys()) if (replica.broker === broker) marks.delete(replica);
+  });
+  observers.on("ReplicaStopped", (o) => {
+    if (o.deleted) marks.delete(kafka.partition(o.topic, o.partition).replica(o.broker));
+  });
+
+  const note = (o: HighWatermarkMoved | LogTruncated, offset: number, at: Micros) => {
+    const replica = kafka.partition(o.topic, o.partition).replica(o.broker);
+    let known = marks.get(replica);
+    if (known === undefined) {
+      known = [];
+      marks.set(replica, known);
+    }
+    // If it dropped, the next checkpoint overwrites any higher value.
+    while (known.length > 0 && (known[known.length - 1] as Mark).offset >= offset) known.pop();
+    known.push({ at, offset });
+    if (known.length % 64 !== 0) return;
+    const recent = known.findIndex((mark) => mark.at > at - interval);
+    if (recent > 1) known.splice(0, recent - 1);
+  };
+  observers.on("HighWatermarkMoved", (o, _node, at) => note(o, o.to, at));
+  observers.on("LogTruncated", (o, _node, at) => note(o, o.highWatermark, at));
+
+  observers.on("LogLoaded", (o, node, at) => {
+    const partition = kafka.partition(o.topic, o.partition);
+    const replica = partition.replica(o.broker);
+    const known = marks.get(replica) ?? [];
+    marks.delete(replica);
+    const until = lastPrompt(o.broker, lastWrites.of(node) ?? at) - interval;
+    const written = known.findLast((mark) => mark.at <= until);
+    if (written === undefined) return;
+    check.evaluated++;
+    if (o.highWatermark >= Math.min(written.offset, o.logEndOffset)) return;
+    const observed =
+      `broker ${o.broker} restarted with high watermark ${o.highWatermark} of ${partition.name}; it had known ` +
+      `${written.offset} since ${time(written.at)} and checkpoints every ` +
+      `${facts.patience.checkpoint / MILLISECOND} ms`;
+    check.fail(at, observed, { partition, offset: o.highWatermark, brokers: [o.broker] });
+  });
+}

@@ -1,0 +1,84 @@
+/**
+ * TransactionSteps: the state transitions of each transactional id in `__transaction_state`. A new
+ * coordinator continues from its predecessor's last replicated state, or from one more transition
+ * whose response was lost. That transition may exist only in its own log and be missing for the
+ * next coordinator [TXN-32].
+ */
+import type { TransactionChanged } from "../../../model/kafka/coordinator/transaction/observations.ts";
+import type { TRANSACTIONS_TOPIC as TransactionsTopic } from "../../../model/protocol/internal-topics.ts";
+import type { Micros } from "../../../sim/index.ts";
+import { onTransactionChanged, onTransactionsLoaded } from "../groups/coordinator-terms.ts";
+import type { CheckContext, Invariants } from "../invariant.ts";
+
+const TRANSACTIONS_TOPIC: typeof TransactionsTopic = "__transaction_state";
+
+type State = TransactionChanged["to"];
+type Known = Pick<TransactionChanged, "producerId" | "producerEpoch"> & { readonly state: State };
+
+const SETTLED: readonly State[] = ["Empty", "CompleteCommit", "CompleteAbort"];
+/** The valid predecessors of each state [TXN-3]. */
+const BEFORE: { readonly [S in State]: readonly State[] } = {
+  Empty: SETTLED,
+  Ongoing: ["Ongoing", ...SETTLED],
+  PrepareCommit: ["Ongoing"],
+  PrepareAbort: ["Ongoing", ...SETTLED],
+  CompleteCommit: ["PrepareCommit"],
+  CompleteAbort: ["PrepareAbort"],
+  Dead: SETTLED,
+  PrepareEpochFence: [],
+};
+
+export const TRANSACTION_STEPS = {
+  guarantees: {
+    TransactionSteps: {
+      description:
+        "A transactional id makes only valid state transitions, and its epoch never decreases.",
+      source: "[TXN-3], TLA+ ValidPrevTxnStates",
+      promisedWhen: "the log of __transaction_state keeps what was replicated",
+      clauses: ["C-55"],
+    },
+  },
+  watch: watchTransactionSteps,
+} satisfies Invariants;
+
+function watchTransactionSteps({ observers, kafka, check: checkOf }: CheckContext): void {
+  const check = checkOf("TransactionSteps");
+  /** For each id, the last replicated state and the states that coordinators have loaded since. */
+  const known = new Map<string, readonly Known[]>();
+
+  const evaluate = (id: string, home: number, next: Known, loaded: boolean, at: Micros) => {
+    const earlier = known.get(id) ?? [];
+    known.set(id, loaded ? [...earlier, next] : [next]);
+    const last = earlier.at(-1);
+    if (last === undefined) return;
+    check.evaluated++;
+    const fallsFrom = ({ producerId, producerEpoch }: Known) =>
+      producerId === next.producerId && next.producerEpoch < producerEpoch;
+    const follows = (one: Known) =>
+      !fallsFrom(one) &&
+      (BEFORE[next.state].includes(one.state) || (loaded && one.state === next.state));
+    if (loaded ? earlier.some(follows) : follows(last)) return;
+    const what = fallsFrom(last)
+      ? `the epoch of ${id} fell from ${last.producerEpoch} to ${next.producerEpoch}`
+      : `${id} went from ${last.state} to ${next.state}`;
+    const observed = loaded ? `${what} when another coordinator took over` : what;
+    const partition = kafka.partition(TRANSACTIONS_TOPIC, home);
+    // A fault that loses a decision also loses transitions.
+    check.fail(at, observed, { partition, excusedAs: "DecisionsCarriedOut" });
+  };
+
+  onTransactionChanged(observers, (o, at) => {
+    const { transactionalId, home, to: state, producerId, producerEpoch } = o;
+    evaluate(transactionalId, home, { state, producerId, producerEpoch }, false, at);
+  });
+  onTransactionsLoaded(observers, ({ broker, partition, leaderEpoch, transactions }, at) => {
+    // A stale leader with a shortened log decides nothing [K-20]. An epoch bump for the same leader
+    // during the load does not make it stale.
+    const committed = kafka.partition(TRANSACTIONS_TOPIC, partition).state;
+    const { leader = broker, leaderEpoch: present = 0 } = committed ?? {};
+    if (leaderEpoch < present && leader !== broker) return;
+    for (const { transactionalId, state, producerId, producerEpoch } of transactions) {
+      evaluate(transactionalId, partition, { state, producerId, producerEpoch }, true, at);
+    }
+  });
+}

@@ -1,0 +1,190 @@
+/** `trial audit FILES...`: runs common incidents against the cluster that the user's files describe. */
+import { mkdirSync, writeFileSync } from "node:fs";
+import { availableParallelism } from "node:os";
+import { dirname, join, resolve } from "node:path";
+import { requirePlatformFor } from "../../apps/clients/platform.ts";
+import { type Audit, runAudit } from "../../audit/audit.ts";
+import type { Impact } from "../../audit/impact.ts";
+import { attacksOf, INCIDENTS } from "../../audit/incidents.ts";
+import { assemble } from "../../audit/reading/assemble.ts";
+import { readFiles } from "../../audit/reading/files.ts";
+import type { System } from "../../audit/system.ts";
+import { timingOf } from "../../audit/timing.ts";
+import { scenarioText } from "../../audit/trials.ts";
+import { refuseTooLarge } from "../../campaign/memory.ts";
+import { createRunner } from "../../campaign/runners.ts";
+import { textDigest } from "../../campaign/scenario-digest.ts";
+import { formatSeedRange, parseSeedRange } from "../../campaign/seeds.ts";
+import { TOOL } from "../../campaign/version.ts";
+import { resolveScenario } from "../../scenario/scenario.ts";
+import { parseScenarioFile } from "../../scenario/scenario-file.ts";
+import {
+  LIBRARY_NAMES,
+  type LibraryName,
+} from "../../scenario/settings/clients/client-libraries.ts";
+import { isWarning, settingWarnings } from "../../scenario/settings/names/relevance.ts";
+import { brokenBy, type FailOn } from "../../trial/outcome/requirements.ts";
+import { auditReport, type FileOf } from "../../ui/report/audit-report.ts";
+import { auditReading, systemReport } from "../../ui/report/audit-system.ts";
+import { reportHtml, writeReport } from "../../ui/report/files/html-report.ts";
+import { auditLines, readingLines } from "../../ui/report/terminal/audit-lines.ts";
+import { commandLines } from "../../ui/report/terminal/commands.ts";
+import { settingLines } from "../../ui/report/terminal/setting-lines.ts";
+import { paint } from "../../ui/report/terminal/text.ts";
+import { UsageError } from "../../util/usage-error.ts";
+import { failedLines, readFailOn } from "../campaign/ci-output.ts";
+import { ExitCode } from "../exit-code.ts";
+import type { Io } from "../io.ts";
+import { jsonLine } from "../json.ts";
+import { readWorkers } from "../options.ts";
+import { printerOf } from "../output.ts";
+import { readSettingsOptions, type SettingsOptions } from "../request/settings-option.ts";
+import { auditDiskAt } from "./audit-disk.ts";
+
+export interface AuditCommandOptions extends Omit<SettingsOptions, "config"> {
+  readonly seeds: string;
+  readonly client?: string;
+  readonly workers?: string;
+  readonly write?: string;
+  readonly report?: string | true;
+  readonly failOn?: readonly string[];
+  readonly dryRun?: boolean;
+  readonly verbose?: boolean;
+  readonly json?: boolean;
+}
+
+export async function auditCommandLine(
+  files: readonly string[],
+  options: AuditCommandOptions,
+  io: Io,
+): Promise<ExitCode> {
+  const range = parseSeedRange(options.seeds);
+  if (range.to === Number.POSITIVE_INFINITY) {
+    throw new UsageError(`--seeds ${options.seeds}: expected a closed range, such as 1..10`);
+  }
+  const workers = readWorkers(options.workers) ?? availableParallelism();
+  const failOn = readFailOn(options.failOn);
+  const { overrides } = readSettingsOptions(options, io.cwd);
+  const readings = readFiles(files, auditDiskAt(io.cwd));
+  const system = assemble(readings, { overrides, library: readLibrary(options.client) });
+  refuseImpossible(system, files.join(", "));
+  if (options.dryRun === true) {
+    const reading = auditReading(system, readings, overrides);
+    const others = settingLines(
+      system.notes.filter((note) => !isWarning(note) && note.key === null),
+    );
+    if (options.json === true) io.out(jsonLine(reading));
+    else printerOf(io, false)([...readingLines(reading), ...others]);
+    return ExitCode.HELD;
+  }
+  // A folder that cannot be written should not be noticed only after all the trials.
+  write(options.write ?? "store", null, options, io);
+  const runner = await createRunner(workers);
+  const onTrial = () => io.terminal && io.err(".");
+  const audit = await runAudit({
+    system,
+    incidents: INCIDENTS,
+    range,
+    runner,
+    onTrial,
+    now: io.now,
+  }).finally(() => runner.close());
+  if (io.terminal) io.err("\n");
+  const about = {
+    tool: TOOL,
+    files,
+    seeds: formatSeedRange(range),
+    ...systemReport(system, readings),
+  };
+  const report = auditReport(about, audit, writeScenarios(audit, options, io));
+  const json = options.json === true;
+  const [say, colors] = [printerOf(io, json), paint(io.color && !json)];
+  const failures = unmet(failOn, audit);
+  say([...failedLines(failures, colors), ...auditLines(report, colors)]);
+  if (options.verbose === true)
+    say(["", ...settingLines(system.notes.filter((note) => !isWarning(note)))]);
+  const page = options.report === true ? "audit.html" : options.report;
+  if (page !== undefined) {
+    writeReport(
+      resolve(io.cwd, page),
+      page,
+      reportHtml({ title: `audit · ${files.join(", ")}`, audit: report }),
+    );
+    say(["", ...commandLines([["Report", page]])]);
+  }
+  if (json) io.out(jsonLine({ ...report, demandsNotMet: failures, ...(page && { report: page }) }));
+  if (report.status === "violated" || failures.length > 0) return ExitCode.VIOLATED;
+  return report.status === "inconclusive" ? ExitCode.UNKNOWN : ExitCode.HELD;
+}
+
+function readLibrary(name: string | undefined): LibraryName | undefined {
+  const library = LIBRARY_NAMES.find((one) => one === name?.toLowerCase());
+  if (name === undefined || library !== undefined) return library;
+  throw new UsageError(`--client ${name}: expected one of ${LIBRARY_NAMES.join(", ")}`);
+}
+
+/** Throws ScenarioError if the system's trials would be invalid, or cannot run on this machine. */
+function refuseImpossible(system: System, files: string): void {
+  for (const attack of INCIDENTS.slice(0, 1).flatMap((one) =>
+    attacksOf(one, system, timingOf(system)),
+  )) {
+    const { scenario } = resolveScenario(parseScenarioFile(scenarioText(attack), files), "1");
+    refuseTooLarge(scenario, files);
+    requirePlatformFor(scenario.clients);
+  }
+}
+
+/**
+ * Writes the worst scenario of each incident, so that the printed commands work. The default folder is
+ * named after its contents, so a later audit cannot change what an earlier command runs.
+ */
+function writeScenarios(audit: Audit, options: AuditCommandOptions, io: Io): FileOf {
+  const { system, impacts, recommended, tradeOffs } = audit;
+  const comments = [
+    ...(system.assumptions.length > 0 ? [`Assumed: ${system.assumptions.join("; ")}`] : []),
+    ...settingWarnings(system.notes).map((warning) => `Warning: ${warning}`),
+  ].map((line) => `# ${line.replace(/\s+/g, " ")}\n`);
+  const scenarios = [
+    { folder: ".", all: impacts },
+    ...(recommended === null ? [] : [{ folder: "recommended", all: recommended.after }]),
+    ...tradeOffs.map(({ name, after }) => ({ folder: name.replaceAll(" ", "-"), all: after })),
+  ].flatMap(({ folder, all }) =>
+    [...all].map(([{ name }, impact]) => {
+      const text = (folder === "." ? comments.join("") : "") + scenarioText(impact.worst.attack);
+      return { impact, path: join(folder, `${name}.yaml`), text };
+    }),
+  );
+  const digest = textDigest(scenarios.map(({ text }) => text).join("")).slice(0, 6);
+  const root = options.write ?? join("store", `audit-${digest}`);
+  for (const { path, text } of scenarios) write(join(root, path), text, options, io);
+  const files = new Map<Impact, string>(
+    scenarios.map(({ impact, path }) => [impact, join(root, path)]),
+  );
+  return (impact) => files.get(impact) as string;
+}
+
+/** Writes a file, or creates a folder if `text` is null. */
+function write(path: string, text: string | null, options: AuditCommandOptions, io: Io): void {
+  const place = resolve(io.cwd, path);
+  try {
+    mkdirSync(text === null ? place : dirname(place), { recursive: true });
+    if (text !== null) writeFileSync(place, text);
+  } catch (error) {
+    const hint = options.write === undefined ? ". Choose another folder with --write" : "";
+    throw new UsageError(`${path}: cannot be written: ${(error as Error).message}${hint}`);
+  }
+}
+
+/** Describes the worst trial of each incident that meets each `--fail-on` condition. */
+function unmet(failOn: readonly FailOn[], { impacts }: Audit): string[] {
+  return [...impacts].flatMap(([{ title }, { worst, runs }]) =>
+    failOn.flatMap((condition) =>
+      [worst, ...runs]
+        .flatMap(({ trial, attack }) => {
+          const broken = brokenBy(condition, trial);
+          return broken === null ? [] : `${title}: ${broken} (${attack.target})`;
+        })
+        .slice(0, 1),
+    ),
+  );
+}

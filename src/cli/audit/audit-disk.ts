@@ -1,0 +1,35 @@
+/** Gives an audit the user's files, and the files below a folder. */
+import { readdirSync, statSync } from "node:fs";
+import { join, posix } from "node:path";
+import type { AuditDisk } from "../../audit/reading/files.ts";
+import { placeOfFile } from "../../campaign/library.ts";
+import { UsageError } from "../../util/usage-error.ts";
+import { diskAt } from "../request/settings-option.ts";
+
+/** Hidden folders, dependencies, build output and the scenarios of earlier audits. */
+const NOT_SEARCHED = /^(\..*|node_modules|vendor|venv|target|build|dist|store)$/;
+const FILES_MAX = 50_000;
+
+export function auditDiskAt(cwd: string): AuditDisk {
+  return {
+    ...diskAt(cwd),
+    filesIn(path) {
+      const root = placeOfFile(path, cwd);
+      if (statSync(root, { throwIfNoEntry: false })?.isDirectory() !== true) return null;
+      const files: string[] = [];
+      const folders = ["."];
+      for (const folder of folders) {
+        for (const entry of readdirSync(join(root, folder), { withFileTypes: true })) {
+          const own = posix.join(folder, entry.name);
+          const isSearched = !NOT_SEARCHED.test(entry.name) && !/(^|\/)src\/test$/.test(own);
+          if (entry.isDirectory() && isSearched) folders.push(own);
+          else if (entry.isFile() || entry.isSymbolicLink()) files.push(posix.join(path, own));
+        }
+        if (files.length > FILES_MAX) {
+          throw new UsageError(`${path}: has more than ${FILES_MAX} files. Name a smaller folder`);
+        }
+      }
+      return files.sort();
+    },
+  };
+}

@@ -1,0 +1,52 @@
+/** Tests `trial audit` from the files to the commands that it prints. */
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, expect, test } from "vitest";
+import type { AuditReport } from "../../ui/report/audit-report.ts";
+import { TestFolder } from "../testing/captured.ts";
+
+const folder = new TestFolder();
+afterAll(() => folder.remove());
+
+test("finds the loss that min.insync.replicas=1 allows, and its commands reproduce its numbers", async () => {
+  const line =
+    "audit examples/audit/compose.yaml --seeds 1 --set timeouts=fast --workers 0 --write incidents --fail-on loss --json";
+  const { code, out, err } = await folder.trial(...line.split(" "));
+  expect(code).toBe(1);
+  expect(err).toMatch(/^FAILED {2}double failure: \d+ acknowledged records lost/);
+  const { incidents, advice }: AuditReport = JSON.parse(out);
+  expect(readdirSync(join(folder.path, "incidents"))).toEqual(
+    expect.arrayContaining(incidents.map(({ name }) => `${name}.yaml`)),
+  );
+  expect(advice.changes).toMatchObject([
+    { setting: "min.insync.replicas", value: 2, file: "examples/audit/compose.yaml" },
+  ]);
+  const lossy = incidents.filter(({ result }) => result?.measures.lost !== 0);
+  expect(lossy).toMatchObject([
+    { remedies: [{ settings: "min.insync.replicas=2", measures: { lost: 0 } }] },
+  ]);
+  for (const row of [lossy[0]?.result, lossy[0]?.remedies[0]]) {
+    const words = row?.command.split(" ").slice(2) ?? [];
+    const { outcome } = JSON.parse((await folder.trial(...words, "--json")).out);
+    expect(row?.measures).toMatchObject({ lost: outcome.lost, noWrites: outcome.downtime.writes });
+  }
+});
+
+test("--dry-run lists each setting with its origin, and writes no scenarios", async () => {
+  const { code, out } = await folder.trial(
+    ..."audit examples/audit --dry-run --write none".split(" "),
+  );
+  expect(code).toBe(0);
+  expect(out).toMatch(/replication\.factor=3\s+\(examples\/audit\/compose\.yaml:\d+\)/);
+  expect(readdirSync(folder.path)).not.toContain("none");
+});
+
+test.each([
+  ["examples/audit --client java8", "expected one of librdkafka"],
+  ["missing.properties", "missing.properties"],
+  ["examples/audit/compose.yaml --seeds 1..", "expected a closed range"],
+  ["examples/audit/compose.yaml --set ack=1", 'Did you mean "acks"'],
+])("audit %s is rejected before anything runs", async (line, message) => {
+  const { code, err } = await folder.trial("audit", ...line.split(" "));
+  expect({ code, err }).toEqual({ code: 64, err: expect.stringContaining(message) });
+});

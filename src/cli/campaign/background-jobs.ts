@@ -1,0 +1,106 @@
+/** Background jobs that share a campaign's workers: the canary, and shrinking new kinds of failures. */
+import { existsSync, readFileSync } from "node:fs";
+import { dirname, join, relative, resolve } from "node:path";
+import { runCanary } from "../../campaign/canary.ts";
+import { NEEDS_FILE, type Needs } from "../../campaign/known-failures.ts";
+import type { Store } from "../../campaign/store.ts";
+import type { CampaignSummary } from "../../campaign/summary.ts";
+import type { BatchRunner, TrialSummary } from "../../campaign/task.ts";
+import { TOOL } from "../../campaign/version.ts";
+import { runCommand } from "../../ui/report/terminal/commands.ts";
+import type { Io } from "../io.ts";
+
+/** Shrinking gets the time of this many trials, clamped to the limits below. */
+const CUT_TRIALS = 50;
+const CUT_MS_LEAST = 5_000;
+const CUT_MS_MOST = 30_000;
+const CUTS_MOST = 5;
+
+/** The contents of `needs.json`. It is only reused by the same build. */
+interface KeptNeeds extends Needs {
+  readonly seed: string;
+  readonly build: string;
+}
+
+export class BackgroundJobs {
+  readonly #runner: BatchRunner;
+  readonly #summary: CampaignSummary;
+  readonly #store: Store;
+  readonly #io: Io;
+  readonly #kinds = new Set<string>();
+  readonly #work: Promise<unknown>[] = [];
+  /** The number of failures that are being shrunk, or wait for it. */
+  shrinking = 0;
+
+  constructor(runner: BatchRunner, summary: CampaignSummary, store: Store, io: Io) {
+    this.#runner = runner;
+    this.#summary = summary;
+    this.#store = store;
+    this.#io = io;
+  }
+
+  startCanary(): void {
+    const { cwd } = this.#io;
+    const song = runCanary(this.#runner, cwd).then((canary) => {
+      this.#summary.canary = canary;
+    });
+    this.#work.push(song);
+  }
+
+  /**
+   * Shrinks the first failure of each check that has not been shrunk yet. `file` is its failure
+   * file.
+   */
+  found({ scenario, violations, failureFile, wallMs }: TrialSummary, file: string | null): void {
+    const { cut } = this.#runner;
+    if (failureFile === null || file === null || violations.length === 0) return;
+    const folder = dirname(resolve(this.#io.cwd, file));
+    const kept = keptNeeds(folder);
+    if (kept !== null) {
+      this.#tell(file, folder, kept);
+      return;
+    }
+    const kind = `${scenario} ${violations[0]?.check}`;
+    if (cut === undefined || this.#kinds.has(kind) || this.#kinds.size >= CUTS_MOST) return;
+    this.#kinds.add(kind);
+    const budgetMs = Math.min(CUT_MS_MOST, Math.max(CUT_MS_LEAST, wallMs * CUT_TRIALS));
+    const cutting = cut({ failure: failureFile, budgetMs }).then((result) => {
+      if (result === null) return;
+      const needs = { ...result.needs, seed: result.seed, build: TOOL.build };
+      const text = `# ${this.#command(folder, needs.seed)}\n${result.scenario}`;
+      if (!this.#store.write(join(folder, SMALLEST), text)) return;
+      this.#store.write(join(folder, NEEDS_FILE), `${JSON.stringify(needs)}\n`);
+      this.#tell(file, folder, needs);
+    });
+    this.shrinking++;
+    this.#work.push(cutting.finally(() => this.shrinking--));
+  }
+
+  #tell(file: string, folder: string, { faults, seed }: KeptNeeds): void {
+    this.#summary.needs.set(file, { faults, command: this.#command(folder, seed) });
+  }
+
+  #command(folder: string, seed: string): string {
+    const scenario = relative(this.#io.cwd, join(folder, SMALLEST));
+    return runCommand({ scenario, seed, variant: null, overrides: [] });
+  }
+
+  /** Waits for all jobs. Their failures do not affect the campaign's result. */
+  async settled(): Promise<void> {
+    await Promise.allSettled(this.#work);
+  }
+}
+
+/** The shrunk scenario, stored next to the failure file. */
+const SMALLEST = "scenario.yaml";
+
+function keptNeeds(folder: string): KeptNeeds | null {
+  const path = join(folder, NEEDS_FILE);
+  if (!existsSync(path) || !existsSync(join(folder, SMALLEST))) return null;
+  try {
+    const needs = JSON.parse(readFileSync(path, "utf8")) as Partial<KeptNeeds>;
+    return needs.build === TOOL.build ? (needs as KeptNeeds) : null;
+  } catch {
+    return null;
+  }
+}

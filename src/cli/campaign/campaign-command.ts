@@ -1,0 +1,364 @@
+/** `trial campaign`: many seeds of one or more scenarios on worker threads. */
+
+import { availableParallelism } from "node:os";
+import { Campaign } from "../../campaign/campaign.ts";
+import { ChangeSum, isSameChange } from "../../campaign/change-sum.ts";
+import { type JournalTrial, readJournalTrials } from "../../campaign/journal.ts";
+import { createRunner, realRunner } from "../../campaign/runners.ts";
+import { REMOTE_BATCH_MS, Schedule } from "../../campaign/schedule.ts";
+import { describeSeeds } from "../../campaign/seeds.ts";
+import { formatShard } from "../../campaign/shard.ts";
+import { Store } from "../../campaign/store.ts";
+import { CampaignSummary } from "../../campaign/summary.ts";
+import { type BatchRunner, isFailure, type TrialSummary } from "../../campaign/task.ts";
+import { TOOL } from "../../campaign/version.ts";
+import { type RealKafka, realKafkaOf } from "../../cluster/backend.ts";
+import { isFitReal } from "../../scenario/fit.ts";
+import { type CampaignTrial, campaignTrial } from "../../ui/report/files/campaign-report.ts";
+import { campaignJson } from "../../ui/report/files/json.ts";
+import { commandLines, overrideArguments } from "../../ui/report/terminal/commands.ts";
+import { formatEngine } from "../../ui/report/terminal/setup-lines.ts";
+import { plural, screenWidth, wrap } from "../../ui/report/terminal/text.ts";
+import { UsageError } from "../../util/usage-error.ts";
+import { ExitCode } from "../exit-code.ts";
+import type { Io } from "../io.ts";
+import { jsonLine } from "../json.ts";
+import { readCount, readWorkers } from "../options.ts";
+import { type Output, outputOf, warnAboutStore } from "../output.ts";
+import { Progress } from "../progress.ts";
+import { closeRunner, stopOrQuit } from "../quit.ts";
+import { backendFor } from "../request/backend.ts";
+import {
+  changeOverrides,
+  realOverrides,
+  rejectChanges,
+  wantedKafka,
+} from "../request/real-option.ts";
+import { BackgroundJobs } from "./background-jobs.ts";
+import { type CampaignPlan, type PlanOptions, planCampaign } from "./campaign-plan.ts";
+import { CampaignRequirements } from "./campaign-requirements.ts";
+import { failedLines, readFailOn, reportFailures } from "./ci-output.ts";
+import { withClientChanges } from "./client-changes.ts";
+import { Confirmation } from "./confirm.ts";
+
+export interface CampaignCommandOptions extends PlanOptions {
+  readonly workers?: string;
+  readonly bail?: string;
+  readonly verdictOnly?: boolean;
+  /** Redis URL for distributing trials to remote workers. */
+  readonly queue?: string;
+  /** Settings to compare. See sweep-command.ts. */
+  readonly with?: readonly string[];
+  readonly json?: boolean;
+  readonly verbose?: boolean;
+  readonly junit?: string;
+  /** Path of the HTML report, or true to write it next to the journal. */
+  readonly report?: string | true;
+}
+
+/** How often the report is refreshed while the campaign runs. */
+const PAGE_MS = 15_000;
+
+/** A campaign's plan, and everything that accumulates its results. */
+interface Session {
+  readonly plan: CampaignPlan;
+  readonly options: CampaignCommandOptions;
+  readonly store: Store;
+  readonly summary: CampaignSummary;
+  readonly requirements: CampaignRequirements;
+  readonly confirmation: Confirmation | null;
+  /** Only collected for `--report`. */
+  readonly trials: CampaignTrial[];
+}
+
+export async function campaignCommandLine(
+  names: readonly string[],
+  options: CampaignCommandOptions,
+  io: Io,
+): Promise<ExitCode> {
+  const limits = {
+    bail: readCount("--bail", options.bail, 1),
+    workers: readWorkers(options.workers) ?? availableParallelism(),
+  };
+  readFailOn(options.failOn);
+  const store = new Store(io.cwd);
+  checkRealOptions(options);
+  const planned = planCampaign(names, options, store, io);
+  const { plan: provided, kafka } = await provideKafka(planned, options, io);
+  const plan = withClientChanges(provided);
+  const { scenarios, variant, resumed } = plan;
+  const { changedCode, jvmStart } = plan.header;
+  const session: Session = {
+    plan,
+    options,
+    store,
+    summary: new CampaignSummary(scenarios, changedCode && new ChangeSum(changedCode, jvmStart)),
+    requirements: new CampaignRequirements(readFailOn(plan.failOn), scenarios, variant),
+    confirmation: options.confirm === true ? new Confirmation() : null,
+    trials: [],
+  };
+  session.summary.isTour = plan.header.isTour === true;
+  if (resumed !== null) {
+    readJournalTrials(resumed.path, resumed.shown, (trial, at) => count(session, trial, at));
+  }
+  const journal = await runTrials(session, limits, io);
+  await print(session, journal, kafka, outputOf(options, io));
+  return exitCodeOf(session.summary, session.requirements);
+}
+
+function count(session: Session, { trial, file }: JournalTrial, elapsedMs: number): void {
+  if (session.options.report !== undefined) session.trials.push(campaignTrial(trial, elapsedMs));
+  session.summary.add(trial, file);
+  session.requirements.add(trial);
+  session.confirmation?.add(trial);
+}
+
+/** Returns the path of the journal, or null if it could not be written. */
+async function runTrials(
+  session: Session,
+  { bail, workers }: { readonly bail: number | null; readonly workers: number },
+  io: Io,
+): Promise<string | null> {
+  const { plan, options, store, summary } = session;
+  const { scenarios, range, variant, shard, budgetMs, resumed } = plan;
+  const real = realKafkaOf(plan.header);
+  const { queue, runs = true, verdictOnly = false } = options;
+  const batchMs = queue === undefined ? {} : { batchMs: REMOTE_BATCH_MS };
+  const schedule = new Schedule(scenarios, range, variant, {
+    shard,
+    verdictOnly,
+    real,
+    ...batchMs,
+  });
+  const before = resumed?.elapsedMs ?? 0;
+  const began = io.now() - before;
+  const title = titleOf(session);
+  // The result has the title too. It must come first in a log, so only a terminal gets this line.
+  if (io.terminal && runs) io.err(`${wrap(`Running ${title}`, screenWidth(), 2)}\n\n`);
+  const threads = runs ? Math.min(workers, schedule.total ?? workers) : 0;
+  const runner = await (queue !== undefined
+    ? remoteRunner(queue, io)
+    : real !== null
+      ? realRunner(threads)
+      : createRunner(threads, { waits: bail === 1, isWatched: io.terminal }));
+  const journal = resumed?.shown ?? store.beginJournal(plan.header, new Date());
+  if (resumed !== null) store.continueJournal(resumed.path, new Date());
+  const jobs = new BackgroundJobs(runner, summary, store, io);
+  const isUnmodifiedModel = variant === null && real === null;
+  if (runs && isUnmodifiedModel) jobs.startCanary();
+  const onTrial = (trial: TrialSummary) => {
+    const { scenario, seed, failureFile: text } = trial;
+    const file = text === null ? null : store.writeFailure(scenario, seed, variant, text);
+    const elapsedMs = io.now() - began;
+    store.journal(trial, variant, file, elapsedMs);
+    if (trial.known && !isFailure(trial)) store.noteQuiet(scenario, seed, variant, new Date());
+    if (bail === null && isUnmodifiedModel) jobs.found(trial, file);
+    count(session, { trial, file }, elapsedMs);
+  };
+  const { now } = io;
+  const campaign = new Campaign({
+    scenarios,
+    schedule,
+    runner,
+    budgetMs: runs ? budgetMs : 0,
+    bail,
+    onTrial,
+    now,
+  });
+  const progress = new Progress({ io, summary, total: schedule.total, budgetMs, runner, jobs });
+  const writePage = await pageWriter(session, journal, io);
+  const refresh = setInterval(() => writePage(true), PAGE_MS);
+  try {
+    const settled = () => (bail === null ? jobs.settled() : Promise.resolve());
+    await conduct(campaign, summary, progress, runner, io, settled);
+  } finally {
+    clearInterval(refresh);
+  }
+  if (summary.end !== null) summary.end = { ...summary.end, wallMs: summary.end.wallMs + before };
+  store.endJournal({ reason: summary.end?.reason, trials: summary.trials });
+  warnAboutStore(store, io);
+  return journal;
+}
+
+/** Returns a function that writes the `--report` page and returns its path, or null without that option. */
+async function pageWriter(
+  session: Session,
+  journal: string | null,
+  io: Io,
+): Promise<(isRunning: boolean) => string | null> {
+  const { options, summary, trials } = session;
+  const { report } = options;
+  if (report === undefined) return () => null;
+  const { writeCampaignReport } = await import("../run/report-option.ts");
+  const title = titleOf(session);
+  return (runs) => writeCampaignReport(report, { title, summary, trials, journal, runs }, io);
+}
+
+/** `kafka` is the real Kafka that `--confirm` runs on. */
+async function print(
+  session: Session,
+  journal: string | null,
+  kafka: RealKafka | null,
+  output: Output,
+): Promise<void> {
+  const { plan, options, summary, requirements, confirmation } = session;
+  const { scenarios, variant, overrides } = plan;
+  const { io, say, colors, verbose } = output;
+  const { campaignLines } = await import("../../ui/report/terminal/campaign-screen.ts");
+  const failures = requirements.broken();
+  const screen = {
+    summary,
+    variant,
+    overrides: [...overrides, ...realOverrides(realKafkaOf(plan.header))],
+    argumentOf: (name: string) =>
+      scenarios.find((one) => one.name === name)?.source.argument ?? name,
+    historical: scenarios.flatMap(({ name, historical: release, overrides: own = [] }) =>
+      release === undefined ? [] : [{ name, release, overrides: own }],
+    ),
+    title: titleOf(session),
+    notes: plan.notes,
+    journal,
+    verbose,
+  };
+  say([...failedLines(failures, colors), ...campaignLines(screen, colors)]);
+  if (confirmation !== null && kafka !== null && summary.end?.reason !== "interrupted") {
+    const runner = await realRunner(1);
+    await confirmation
+      .run(runner, { scenarios, overrides, kafka }, say)
+      .finally(() => runner.close());
+  }
+  reportFailures(requirements.cases, options.junit, say, io);
+  const report = (await pageWriter(session, journal, io))(false);
+  if (report !== null) say(commandLines([["Report", report]]));
+  if (options.json === true) {
+    const json = { ...campaignJson(summary, TOOL), demandsNotMet: failures };
+    io.out(jsonLine(report === null ? json : { ...json, report }));
+  }
+}
+
+/** Rejects the options that conflict with `--resume` or `--confirm`. Throws UsageError. */
+function checkRealOptions(options: CampaignCommandOptions): void {
+  const { real, confirm = false, resume } = options;
+  if (resume !== undefined) {
+    if (real !== undefined)
+      throw new UsageError("--real: cannot be changed when resuming a campaign");
+    rejectChanges(options, "cannot be changed when resuming a campaign");
+    if (options.cold === true && !confirm) {
+      throw new UsageError("--cold: cannot be changed when resuming a campaign");
+    }
+  }
+  if (confirm) rejectChanges(options, "needs --real, and cannot be combined with --confirm");
+  if (real !== undefined && confirm) {
+    throw new UsageError(
+      "--confirm: reruns the model's losses on real Kafka, so it cannot be combined with --real",
+    );
+  }
+}
+
+/**
+ * Installs the real Kafka that the campaign or `--confirm` runs on, unless remote workers will. The
+ * returned plan records how its JVMs actually start. Throws UsageError.
+ */
+async function provideKafka(
+  plan: CampaignPlan,
+  options: CampaignCommandOptions,
+  io: Io,
+): Promise<{ readonly plan: CampaignPlan; readonly kafka: RealKafka | null }> {
+  const own = realKafkaOf(plan.header);
+  const wanted =
+    own ?? (options.confirm === true ? wantedKafka({ ...options, real: true }, io) : null);
+  if (wanted === null || options.runs === false) return { plan, kafka: wanted };
+  if (own !== null && options.queue !== undefined) {
+    rejectChanges(options, "workers of a --queue only run unchanged releases. Use --shard instead");
+    if (!own.real.includes("/")) return { plan, kafka: own };
+    throw new UsageError(
+      `--queue: workers download a Kafka release and cannot use ${own.real}. Use --shard instead`,
+    );
+  }
+  const { kafka, changedCode } = await backendFor(wanted, io);
+  if (own === null) return { plan, kafka };
+  if (plan.resumed !== null && kafka?.jvmStart !== own.jvmStart) {
+    throw new UsageError(
+      "--resume: the campaign ran on warm JVMs, so it cannot continue on cold ones",
+    );
+  }
+  if (plan.resumed !== null && !isSameChange(plan.header.changedCode, changedCode)) {
+    throw new UsageError("--resume: the changed classes differ from those that the campaign ran");
+  }
+  const header = { ...plan.header, ...kafka, ...(changedCode && { changedCode }) };
+  return { plan: { ...plan, header }, kafka };
+}
+
+/** Imported on demand, because the queue's libraries are slow to load. */
+async function remoteRunner(url: string, io: Io): Promise<BatchRunner> {
+  const { queueRunner } = await import("../../campaign/queue.ts");
+  const runner = await queueRunner(url, io.err);
+  if (runner.threads === 0)
+    io.err(`no workers are connected yet: npx trial worker --queue ${url}\n`);
+  return runner;
+}
+
+/**
+ * Runs the campaign. Ctrl-C stops it and keeps the results so far; a second Ctrl-C exits
+ * immediately.
+ */
+export async function conduct(
+  campaign: Campaign,
+  summary: CampaignSummary,
+  progress: Progress,
+  runner: BatchRunner,
+  io: Io,
+  /** Resolves when the background jobs no longer need the workers. */
+  settled: () => Promise<void> = async () => {},
+): Promise<void> {
+  const kept = "The finished trials are in the journal.";
+  const release = stopOrQuit(io, () => campaign.interrupt(), kept);
+  try {
+    await progress.start();
+    summary.end = await campaign.run();
+    if (summary.end.reason !== "interrupted") await settled();
+  } finally {
+    release();
+    progress.stop();
+    await closeRunner(runner);
+  }
+}
+
+/** A title counts the scenarios instead of naming them if there are more than this. */
+const SCENARIOS_NAMED = 3;
+
+function titleOf({ plan, options }: Session): string {
+  const { scenarios, range, variant, overrides, shard, resumed, header } = plan;
+  const names = scenarios.map(({ name }) => name);
+  const done = scenarios.reduce((sum, one) => sum + (one.done?.seeds.size ?? 0), 0);
+  const build = resumed?.header.tool.build ?? TOOL.build;
+  return [
+    names.length > SCENARIOS_NAMED ? plural(names.length, "scenario") : names.join(", "),
+    describeSeeds(range),
+    shard === null ? "" : `shard ${formatShard(shard)}`,
+    variant === null ? "" : `planted bug ${variant}`,
+    header.real === undefined ? "" : `real Kafka ${header.real}`,
+    overrideArguments(changeOverrides(header)).join(" "),
+    realKafkaOf(header)?.jvmStart === "cold" ? "cold JVMs" : "",
+    ...new Set(scenarios.flatMap(({ engines = [] }) => engines.map(formatEngine))),
+    overrideArguments(overrides.filter((one) => header.real === undefined || !isFitReal(one))).join(
+      " ",
+    ),
+    resumed === null || options.runs === false ? "" : `resumed after ${plural(done, "trial")}`,
+    build === TOOL.build ? "" : `started by build ${build}`,
+  ]
+    .filter((part) => part !== "")
+    .join("; ");
+}
+
+export function exitCodeOf(summary: CampaignSummary, requirements: CampaignRequirements): ExitCode {
+  if (summary.end?.reason === "interrupted") return ExitCode.INTERRUPTED;
+  if (summary.errors > 0 || summary.canary?.caught === false) return ExitCode.INTERNAL;
+  if (summary.nondeterministic > 0) return ExitCode.NOT_DETERMINISTIC;
+  if (requirements.broken().length > 0) return ExitCode.VIOLATED;
+  if (summary.violated > requirements.expected("violated")) return ExitCode.VIOLATED;
+  if (summary.hasMissedChange) return ExitCode.UNKNOWN;
+  return summary.unknown > requirements.expected("unknown") || summary.trials === 0
+    ? ExitCode.UNKNOWN
+    : ExitCode.HELD;
+}

@@ -1,0 +1,343 @@
+/** Builds a campaign's plan from the command line, or from the journal of an interrupted campaign. */
+
+import { relative, resolve } from "node:path";
+import type { ServiceEngine } from "../../apps/host/neighbors/service-host.ts";
+import { engineOf } from "../../apps/services/index.ts";
+import {
+  type JournalHeader,
+  readJournalHeader,
+  readJournalTrials,
+  rejectRunning,
+  unfinishedJournal,
+  type WrittenHeader,
+} from "../../campaign/journal.ts";
+import {
+  findScenarios,
+  parseOnce,
+  type ScenarioSource,
+  shippedScenarios,
+} from "../../campaign/library.ts";
+import { costOf, inOrderOfWorth, loadWithin } from "../../campaign/quick-campaign.ts";
+import { contentDigest, hasChanged, textDigest } from "../../campaign/scenario-digest.ts";
+import type { CampaignScenario } from "../../campaign/schedule.ts";
+import { formatSeedRange, parseSeedRange, type SeedRange } from "../../campaign/seeds.ts";
+import { formatShard, parseShard, type Shard } from "../../campaign/shard.ts";
+import type { Store } from "../../campaign/store.ts";
+import { prepare, type TrialRequest } from "../../campaign/trial-request.ts";
+import { historicalRelease } from "../../scenario/historical.ts";
+import type { Override } from "../../scenario/overrides.ts";
+import { type Expected, resolveScenario, type Scenario } from "../../scenario/scenario.ts";
+import { ScenarioError } from "../../scenario/scenario-error.ts";
+import type { ScenarioFile } from "../../scenario/scenario-file.ts";
+import { settingWarnings } from "../../scenario/settings/names/relevance.ts";
+import { type SettingNote, warningNote } from "../../scenario/settings/read-settings.ts";
+import { UsageError } from "../../util/usage-error.ts";
+import type { Io } from "../io.ts";
+import { generateSeed, readBudget, readVariant } from "../options.ts";
+import { type RequestOptions, readRequest } from "../request/request-options.ts";
+
+export interface PlanOptions extends RequestOptions {
+  readonly seeds?: string;
+  readonly budget?: string;
+  readonly failOn?: readonly string[];
+  /** Reduce the load, so that every scenario runs within the budget. */
+  readonly brief?: boolean;
+  /** The shard to run, such as `3/10`. */
+  readonly shard?: string;
+  /** The journal to resume, or true for the newest unfinished one. */
+  readonly resume?: string | true;
+  /** Rerun the model's losses on real Kafka. */
+  readonly confirm?: boolean;
+  /** If false, the journal is only summarized and no trial runs. */
+  readonly runs?: boolean;
+}
+
+export interface LoadedScenario extends CampaignScenario {
+  /** Estimated cost of one trial. See `costOf`. */
+  readonly cost: number;
+  readonly expectedOutside: readonly string[];
+  readonly expected: Expected;
+  /** In a tour: the older Kafka that it runs as, whatever `--kafka` says. */
+  readonly historical?: string;
+  /** The engines that run its services on this machine. */
+  readonly engines?: readonly ServiceEngine[];
+  readonly clients?: Scenario["clients"];
+}
+
+export interface CampaignPlan {
+  readonly scenarios: readonly LoadedScenario[];
+  readonly range: SeedRange;
+  readonly variant: string | null;
+  readonly overrides: readonly Override[];
+  readonly notes: readonly SettingNote[];
+  readonly failOn: readonly string[];
+  /** Time limit, or null to run until the seeds are exhausted. */
+  readonly budgetMs: number | null;
+  /** Null if the campaign is not sharded. */
+  readonly shard: Shard | null;
+  /** The journal being resumed, if any. */
+  readonly resumed: ResumedJournal | null;
+  /** The plan as the journal records it. */
+  readonly header: JournalHeader;
+}
+
+export interface ResumedJournal {
+  readonly path: string;
+  /** The path to print. */
+  readonly shown: string;
+  readonly header: WrittenHeader;
+  /** Wall time spent on the trials in the journal. */
+  readonly elapsedMs: number;
+}
+
+/** Scenarios with a nemesis get more time, because each seed gives them different faults. */
+const NEMESIS_WEIGHT = 4;
+const DEFAULT_BUDGET_MS = 60_000;
+
+/** Throws UsageError or ScenarioError. */
+export function planCampaign(
+  names: readonly string[],
+  options: PlanOptions,
+  store: Store,
+  io: Io,
+): CampaignPlan {
+  if (options.resume !== undefined) return resumedPlan(names, options, store, io);
+  const { failOn = [], confirm = false } = options;
+  // With `--confirm`, the model runs the trials that real Kafka would.
+  const flags = readRequest(confirm ? { ...options, real: true } : options, io);
+  const { overrides: settings, notes, variant } = flags;
+  const shard = options.shard === undefined ? null : parseShard(options.shard);
+  if (shard !== null && options.seeds === undefined) {
+    throw new UsageError("--shard: needs --seeds, so that all shards use the same range");
+  }
+  const budgetMs = readBudget(options.budget);
+  const seeds = options.seeds ?? `${generateSeed()}..`;
+  const range = parseSeedRange(seeds);
+  const isOpen = range.to === Number.POSITIVE_INFINITY;
+  if (options.seeds !== undefined && isOpen && budgetMs === null) {
+    throw new UsageError(`--seeds ${seeds}: an open range needs --budget`);
+  }
+  const sources = findAll(names.length === 0 ? shippedScenarios() : names, io.cwd);
+  const overrides = options.brief === true ? [loadFor(sources, budgetMs), ...settings] : settings;
+  const code = confirm ? null : flags.kafka;
+  const isTour = names.length === 0 && code === null;
+  const known = code === null ? store : null;
+  const loaded = load(sources, { ...flags, range, overrides, isTour, store: known });
+  const warnings = settingWarnings(notes);
+  const plan = {
+    scenarios: names.length === 0 ? inOrderOfWorth(loaded) : loaded,
+    range,
+    variant,
+    overrides,
+    notes,
+    failOn,
+    shard,
+    budgetMs: budgetMs ?? (isOpen ? DEFAULT_BUDGET_MS : null),
+  };
+  const header = {
+    ...headerOf(plan),
+    ...(warnings.length === 0 ? {} : { warnings }),
+    ...(isTour && { isTour }),
+    ...code,
+  };
+  return { ...plan, resumed: null, header };
+}
+
+function loadFor(sources: readonly ScenarioSource[], budgetMs: number | null): Override {
+  const share = loadWithin(budgetMs ?? DEFAULT_BUDGET_MS, sources.length);
+  return { key: "load", value: String(share) };
+}
+
+function headerOf(plan: Omit<CampaignPlan, "header" | "resumed">): JournalHeader {
+  const { scenarios, range, variant, overrides, failOn, budgetMs, shard } = plan;
+  return {
+    seeds: formatSeedRange(range),
+    variant,
+    scenarios: scenarios.map(({ name }) => name),
+    arguments: scenarios.map(({ source }) => source.argument),
+    texts: scenarios.map(({ source }) => textDigest(source.text)),
+    contents: scenarios.map(({ source }) => contentDigest(source)),
+    expectations: scenarios.map(({ expected }) => expected),
+    overrides,
+    failOn,
+    budgetMs,
+    ...(shard === null ? {} : { shard: formatShard(shard) }),
+  };
+}
+
+/** Removes duplicates, since several arguments may match the same file. */
+function findAll(names: readonly string[], cwd: string): ScenarioSource[] {
+  const found = new Map<string, ScenarioSource>();
+  for (const name of names) {
+    for (const source of findScenarios(name, cwd)) {
+      if (!found.has(source.file)) found.set(source.file, source);
+    }
+  }
+  return [...found.values()];
+}
+
+/** Resolves every file once, so that errors are reported before anything runs. */
+function load(
+  sources: readonly ScenarioSource[],
+  under: Omit<TrialRequest, "source"> &
+    Pick<CampaignPlan, "range" | "overrides"> & {
+      /**
+       * The source of previously failing seeds. Null on real Kafka, where the model's seeds do not
+       * apply.
+       */
+      readonly store: Store | null;
+      readonly isTour: boolean;
+    },
+): LoadedScenario[] {
+  const { range, variant, store } = under;
+  const scenarios: LoadedScenario[] = [];
+  for (const source of sources) {
+    const file = parseOnce(source);
+    const historical = under.isTour ? releaseShownBy(file) : null;
+    const overrides = under.overrides.filter(
+      ({ key }) => historical === null || (key !== "kafka" && key !== "mode"),
+    );
+    const { notes, scenarioFor } = prepare({ ...under, source, overrides }, file);
+    const { scenario, expected = {} } = scenarioFor(String(range.from));
+    const { name, expect, nemesis } = scenario;
+    if (scenarios.some((other) => other.name === name)) {
+      throw new UsageError(`two scenarios are named "${name}": the second is ${source.file}`);
+    }
+    scenarios.push({
+      name,
+      source,
+      cost: costOf(scenario),
+      engines: scenario.services.map(engineOf),
+      clients: scenario.clients,
+      overrides,
+      warnings: settingWarnings(notes),
+      weight: nemesis === undefined ? 1 : NEMESIS_WEIGHT,
+      knownSeeds: store?.knownSeeds(name, variant, overrides) ?? [],
+      expectedOutside: expect.outside,
+      expected,
+      ...(historical !== null && { historical }),
+    });
+  }
+  return scenarios;
+}
+
+/** The older Kafka that a scenario is about, or null. One that varies its features by seed is about none. */
+function releaseShownBy(file: ScenarioFile): string | null {
+  if ("focus" in file.value) return null;
+  const { scenario, drawn } = resolveScenario(file, "1");
+  return drawn.some(({ path }) => path.includes("feature.")) ? null : historicalRelease(scenario);
+}
+
+/** Options that a resumed campaign takes from its journal. */
+const FIXED_OPTIONS = ["seeds", "shard", "variant", "set", "config", "brief", "failOn"] as const;
+
+function resumedPlan(
+  names: readonly string[],
+  options: PlanOptions,
+  store: Store,
+  io: Io,
+): CampaignPlan {
+  for (const name of FIXED_OPTIONS) {
+    const given = options[name];
+    if (given === undefined || (Array.isArray(given) && given.length === 0)) continue;
+    const flag = name === "failOn" ? "fail-on" : name;
+    throw new UsageError(`--${flag}: cannot be changed when resuming a campaign`);
+  }
+  const { resume } = options;
+  const path =
+    typeof resume === "string" ? resolve(io.cwd, resume) : unfinishedJournal(store.journals);
+  if (path === null) {
+    throw new UsageError("--resume: there is no unfinished campaign in store/campaigns");
+  }
+  const shown = typeof resume === "string" ? resume : relative(io.cwd, path);
+  const header = readJournalHeader(path, shown);
+  rejectRunning(path, shown);
+  const range = parseSeedRange(header.seeds);
+  const { overrides = [], failOn = [], warnings = [], isTour = false } = header;
+  const variant = readVariant(header.variant ?? undefined);
+  const known = header.real === undefined ? store : null;
+  const loadAll = (all: readonly string[]) =>
+    load(findAll(all, io.cwd), { range, variant, overrides, isTour, store: known });
+  const loaded =
+    options.runs === false
+      ? summarized(header, loadAll, io)
+      : loadAll(names.length > 0 ? names : (header.arguments ?? header.scenarios));
+  if (options.runs !== false) checkSame(loaded, header, shown);
+  const done = new Map(loaded.map(({ name }) => [name, { seeds: new Set<string>(), wallMs: 0 }]));
+  const elapsedMs = readJournalTrials(path, shown, ({ trial }) => {
+    const of = done.get(trial.scenario);
+    if (of === undefined) return;
+    of.seeds.add(trial.seed);
+    of.wallMs += trial.wallMs;
+  });
+  const isOpen = range.to === Number.POSITIVE_INFINITY;
+  const whole = header.budgetMs ?? (isOpen ? DEFAULT_BUDGET_MS : null);
+  const budgetMs =
+    readBudget(options.budget) ?? (whole === null ? null : Math.max(0, whole - elapsedMs));
+  return {
+    scenarios: loaded.map((one) => ({ ...one, warnings, ...doneOf(done.get(one.name)) })),
+    range,
+    variant,
+    overrides,
+    notes: warnings.map((warning) => warningNote("", warning)),
+    failOn,
+    budgetMs,
+    shard: header.shard ? parseShard(header.shard) : null,
+    resumed: { path, shown, header, elapsedMs },
+    header,
+  };
+}
+
+/**
+ * The scenarios of a journal that is only summarized. Their files may have changed or be missing. Journals
+ * of earlier releases lack the `expect:` blocks, so those are read from the files where that is possible.
+ */
+function summarized(
+  header: WrittenHeader,
+  loadAll: (names: readonly string[]) => LoadedScenario[],
+  io: Io,
+): LoadedScenario[] {
+  return header.scenarios.map((name, i) => {
+    const argument = header.arguments?.[i] ?? name;
+    let expected = header.expectations?.[i];
+    let release: Pick<LoadedScenario, "overrides" | "historical"> = {
+      overrides: header.overrides ?? [],
+    };
+    if (header.isTour === true && shippedScenarios().includes(argument)) {
+      const [{ overrides = [], historical }] = loadAll([argument]) as [LoadedScenario];
+      release = { overrides, ...(historical !== undefined && { historical }) };
+    }
+    try {
+      expected ??= loadAll([argument])[0]?.expected;
+    } catch (error) {
+      if (!(error instanceof UsageError || error instanceof ScenarioError)) throw error;
+      io.err(`warning: ${argument} cannot be loaded, so its expectations are not checked\n`);
+    }
+    const source = { argument, file: argument, text: "" };
+    const unused = { cost: 0, weight: 1, knownSeeds: [] };
+    const expects = { expected: expected ?? {}, expectedOutside: expected?.outside ?? [] };
+    return { name, source, ...release, ...unused, ...expects };
+  });
+}
+
+function doneOf(done: CampaignScenario["done"]): Pick<CampaignScenario, "done"> {
+  return done === undefined ? {} : { done };
+}
+
+/** Rejects added, missing or changed scenarios, to which the results so far would not apply. */
+function checkSame(loaded: readonly LoadedScenario[], header: WrittenHeader, shown: string): void {
+  const missing = header.scenarios.filter((name) => !loaded.some((one) => one.name === name));
+  if (missing.length > 0) {
+    throw new UsageError(
+      `--resume ${shown}: the campaign also includes ${missing.join(", ")}; name all of its scenario files, or none`,
+    );
+  }
+  for (const { name, source } of loaded) {
+    const at = header.scenarios.indexOf(name);
+    if (at < 0) throw new UsageError(`--resume ${shown}: the campaign does not include ${name}`);
+    if (!hasChanged(source, header, at)) continue;
+    throw new UsageError(
+      `--resume ${shown}: ${source.file} has changed since the campaign started. Start a new campaign.`,
+    );
+  }
+}

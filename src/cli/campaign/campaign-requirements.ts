@@ -1,0 +1,137 @@
+/**
+ * Checks a campaign against the scenarios' `expect:` and against `--fail-on`. An expected clause
+ * must occur in at least one trial.
+ */
+
+import type { ScenarioSource } from "../../campaign/library.ts";
+import { compareSeeds } from "../../campaign/summary.ts";
+import type { TrialSummary } from "../../campaign/task.ts";
+import { causeName } from "../../checks/waivers/outside.ts";
+import { isUnder } from "../../checks/waivers/table.ts";
+import type { Override } from "../../scenario/overrides.ts";
+import type { Expected } from "../../scenario/scenario.ts";
+import { brokenBy, type FailOn, unexpected } from "../../trial/outcome/requirements.ts";
+import type { Verdict } from "../../trial/result.ts";
+import { runCommand } from "../../ui/report/terminal/commands.ts";
+import { plural } from "../../util/numbers.ts";
+import type { Case } from "./ci-output.ts";
+
+interface ScenarioRequirements {
+  readonly name: string;
+  readonly source: ScenarioSource;
+  readonly expected: Expected;
+  readonly overrides?: readonly Override[];
+}
+
+/** Maximum number of trials to name. */
+const NAMED = 3;
+
+/** A campaign keeps too little of each trial for a full headline. */
+function describeBriefly(trial: TrialSummary): string {
+  const losses = trial.losses.map(
+    ({ records, cause }) => `${plural(records, "record")} lost (${cause})`,
+  );
+  const causes = trial.outside.map(causeName);
+  const waived = causes.length === 0 ? [] : [`waived: ${[...new Set(causes)].join(", ")}`];
+  return [...losses, ...waived, ...trial.warnings].join("; ");
+}
+
+export class CampaignRequirements {
+  readonly #cases: { readonly scenario: number; readonly seed: string; readonly case: Case }[] = [];
+  readonly #variant: string | null;
+  readonly #failOn: readonly FailOn[];
+  readonly #scenarios: readonly ScenarioRequirements[];
+  /** The expected waivers and clauses that occurred, by scenario. */
+  readonly #clauses = new Map<string, Set<string>>();
+  readonly #asExpected = new Map<Verdict, number>();
+
+  constructor(
+    failOn: readonly FailOn[],
+    scenarios: readonly ScenarioRequirements[],
+    variant: string | null,
+  ) {
+    this.#failOn = failOn;
+    this.#scenarios = scenarios;
+    this.#variant = variant;
+  }
+
+  /** Sorted by scenario and seed, regardless of completion order. */
+  get cases(): Case[] {
+    const sorted = [...this.#cases].sort(
+      (a, b) => a.scenario - b.scenario || compareSeeds(a.seed, b.seed),
+    );
+    return sorted.map((one) => one.case);
+  }
+
+  add(trial: TrialSummary): void {
+    const { scenario, seed, verdict, wallMs } = trial;
+    const position = this.#scenarios.findIndex(({ name }) => name === scenario);
+    const required = this.#scenarios[position];
+    if (required === undefined) return;
+    const { expected, source, overrides = [] } = required;
+    const clauses = this.#clauses.get(scenario) ?? new Set();
+    this.#clauses.set(scenario, clauses);
+    for (const code of expected.outside ?? []) {
+      if (trial.outside.some((finding) => isUnder(finding, code))) clauses.add(code);
+    }
+    if (expected.verdict === verdict) {
+      this.#asExpected.set(verdict, (this.#asExpected.get(verdict) ?? 0) + 1);
+    }
+    const each = { ...expected, ...(expected.outside?.length === 0 ? {} : { outside: undefined }) };
+    const broken = this.#failOn.map((failOn) => brokenBy(failOn, trial));
+    const failures = [
+      ...broken.filter((words) => words !== null),
+      ...unexpected(each as Expected, trial),
+    ];
+    const isExpected = expected.verdict === verdict;
+    // A trial that `--verdict-only` cut short has another fingerprint than a full run.
+    const fingerprint = trial.outcome === null ? undefined : trial.fingerprint;
+    const named = {
+      scenario: source.argument,
+      seed,
+      variant: this.#variant,
+      overrides,
+      fingerprint,
+    };
+    this.#cases.push({
+      scenario: position,
+      seed,
+      case: {
+        name: `${scenario} seed ${seed}`,
+        file: source.file,
+        wallMs,
+        failures,
+        result: {
+          status: trial.status,
+          why: trial.why,
+          violations: trial.violations,
+          // Only known bugs are reported, and a campaign keeps a case for every trial.
+          outside: trial.outside.filter(({ bug }) => bug !== undefined),
+        },
+        summary: describeBriefly(trial),
+        isExpected,
+        command: runCommand(named),
+      },
+    });
+  }
+
+  /** Number of trials that had this verdict and were expected to. */
+  expected(verdict: Verdict): number {
+    return this.#asExpected.get(verdict) ?? 0;
+  }
+
+  /** Describes the unmet requirements, naming the first few trials. */
+  broken(): string[] {
+    const failed = this.cases.filter(({ failures }) => failures.length > 0);
+    const named = failed.slice(0, NAMED).map(({ name, failures }) => `${name}: ${failures[0]}`);
+    const more = failed.length - named.length;
+    const missing = this.#scenarios.flatMap(({ name, expected }) => {
+      const seen = this.#clauses.get(name);
+      const clauses = (expected.outside ?? []).filter((clause) => seen?.has(clause) === false);
+      return clauses.length === 0
+        ? []
+        : [`${name}: expected ${clauses.join(", ")} in some trial, but it never occurred`];
+    });
+    return [...named, ...(more > 0 ? [`and ${more} more trials`] : []), ...missing];
+  }
+}

@@ -1,0 +1,91 @@
+/** Tests the output for CI: GitHub annotations and JUnit XML. */
+import { expect, test } from "vitest";
+import type { Status } from "../../trial/status.ts";
+import { leaving } from "../../ui/report/terminal/safe-output.ts";
+import type { Io } from "../io.ts";
+import { type Case, junitXml, reportFailures } from "./ci-output.ts";
+
+const io: Io = {
+  out: () => {},
+  err: () => {},
+  terminal: false,
+  color: false,
+  github: "/repository",
+  cwd: "/repository/kafka",
+  onInterrupt: () => () => {},
+  now: () => 0,
+};
+
+function caseOf(seed: number, failures: readonly string[], status: Status = "expected"): Case {
+  const command = `npx trial run shop.yaml --seed ${seed}`;
+  const [name, file] = [`shop seed ${seed}`, "shop.yaml"];
+  const result = { status, why: null, violations: [], outside: [] };
+  return {
+    name,
+    file,
+    wallMs: 1500,
+    failures,
+    result,
+    summary: "3 lost",
+    isExpected: false,
+    command,
+  };
+}
+
+function annotations(cases: readonly Case[]): string[] {
+  const printed: string[] = [];
+  reportFailures(cases, undefined, (lines) => printed.push(...lines), io);
+  return printed.map((line) => leaving(line, true));
+}
+
+test("an annotation has the path from the repository root, all failures and the command", () => {
+  const failures = ["44 records lost, 100 % of them", "down for 2s"];
+  expect(annotations([caseOf(1, failures), caseOf(2, [])])).toEqual([
+    "::error file=kafka/shop.yaml,title=shop seed 1::" +
+      "44 records lost, 100 %25 of them%0Adown for 2s%0Anpx trial run shop.yaml --seed 1",
+  ]);
+});
+
+test("failures beyond GitHub's limit are counted", () => {
+  const many = Array.from({ length: 12 }, (_, i) => caseOf(i, ["lost"]));
+  const printed = annotations(many);
+  expect(printed).toHaveLength(11);
+  expect(printed.at(-1)).toBe("::notice title=kafka-trial::2 more trials failed");
+});
+
+test("a known bug is a warning, unless it fails a requirement", () => {
+  const bug = (failures: string[]) => annotations([caseOf(1, failures, "known-bug")]);
+  const rest = "%0Anpx trial run shop.yaml --seed 1";
+  const place = "file=kafka/shop.yaml,title=shop seed 1";
+  expect(bug([])).toEqual([`::warning ${place}::KNOWN KAFKA BUG  3 lost${rest}`]);
+  expect(bug(["known Kafka bug: x"])).toEqual([`::error ${place}::known Kafka bug: x${rest}`]);
+});
+
+test("JUnit XML has each trial's status and command, and a failure only where one failed", () => {
+  expect(
+    junitXml([caseOf(1, ['"a" < b']), caseOf(2, [], "known-bug")]),
+  ).toBe(`<?xml version="1.0" encoding="UTF-8"?>
+<testsuites tests="2" failures="1" time="3.000">
+  <testsuite name="kafka-trial" tests="2" failures="1" time="3.000">
+    <testcase classname="kafka-trial" name="shop seed 1" file="shop.yaml" time="1.500">
+      <properties><property name="status" value="expected"/></properties>
+      <failure message="&quot;a&quot; &lt; b" type="expected">&quot;a&quot; &lt; b
+npx trial run shop.yaml --seed 1</failure>
+      <system-out>EXPECTED  3 lost
+npx trial run shop.yaml --seed 1</system-out>
+    </testcase>
+    <testcase classname="kafka-trial" name="shop seed 2" file="shop.yaml" time="1.500">
+      <properties><property name="status" value="known-bug"/></properties>
+      <system-out>KNOWN KAFKA BUG  3 lost
+npx trial run shop.yaml --seed 2</system-out>
+    </testcase>
+  </testsuite>
+</testsuites>
+`);
+});
+
+test("an inconclusive trial fails in JUnit, unless the scenario expects that verdict", () => {
+  const inconclusive = caseOf(1, [], "inconclusive");
+  expect(junitXml([inconclusive])).toContain('type="inconclusive"');
+  expect(junitXml([{ ...inconclusive, isExpected: true }])).toContain('failures="0"');
+});

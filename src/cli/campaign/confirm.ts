@@ -1,0 +1,94 @@
+/**
+ * `trial campaign --confirm`: reruns the model's losses on real Kafka. For each cause, the first
+ * trial that lost records runs again with the same cluster, load and faults.
+ */
+import type { ScenarioSource } from "../../campaign/library.ts";
+import type { BatchRunner, TrialSummary } from "../../campaign/task.ts";
+import type { CheckName } from "../../checks/catalogue.ts";
+import type { RealKafka } from "../../cluster/backend.ts";
+import type { Override } from "../../scenario/overrides.ts";
+import { runCommand } from "../../ui/report/terminal/commands.ts";
+import { field } from "../../ui/report/terminal/fields.ts";
+import { plural } from "../../ui/report/terminal/text.ts";
+import { realOverrides } from "../request/real-option.ts";
+
+/** Only losses are confirmed, since other findings can have a different cause in every trial. */
+const LOSSES: readonly string[] = [
+  "NoAcknowledgedWriteLost",
+  "lost-write",
+  "unseen",
+] satisfies CheckName[];
+/** Overrides that `--real` implies. */
+const IMPLIED = ["mode=kraft", "fit=real"];
+/** Maximum number of reruns. Each takes as long as many model trials. */
+const MOST = 5;
+
+/** The campaign that the trials came from. */
+interface Origin {
+  readonly scenarios: readonly { readonly name: string; readonly source: ScenarioSource }[];
+  readonly overrides: readonly Override[];
+  readonly kafka: RealKafka;
+}
+
+interface Loss {
+  /** The waiver's clause, or the name of the violated check. */
+  readonly reason: string;
+  readonly trial: TrialSummary;
+}
+
+export class Confirmation {
+  readonly #losses = new Map<string, Loss>();
+
+  add(trial: TrialSummary): void {
+    for (const reason of reasonsOf(trial)) {
+      if (!this.#losses.has(reason)) this.#losses.set(reason, { reason, trial });
+    }
+  }
+
+  /** Runs the trials in sequence, printing each result as it arrives. */
+  async run(
+    runner: BatchRunner,
+    { scenarios, overrides, kafka }: Origin,
+    say: (lines: readonly string[]) => void,
+  ): Promise<void> {
+    const losses = [...this.#losses.values()];
+    say(["", `Rerunning ${plural(losses.length, "cause")} of loss on real Kafka:`]);
+    for (const { reason, trial } of losses.slice(0, MOST)) {
+      const { scenario, seed } = trial;
+      const source = scenarios.find(({ name }) => name === scenario)?.source;
+      if (source === undefined) continue;
+      const seeds = [{ seed, verify: false, known: false }];
+      const batch = { scenario: 0, source, variant: null, overrides, seeds, ...kafka };
+      const [real] = await runner.run(batch);
+      const own = overrides.filter(({ key, value }) => !IMPLIED.includes(`${key}=${value}`));
+      const command = runCommand({
+        scenario: source.argument,
+        seed,
+        variant: null,
+        overrides: [...own, ...realOverrides(kafka)],
+      });
+      say([field(reason, verdictOn(reason, real)), `  ${command}`]);
+    }
+    const left = losses.length - MOST;
+    if (left > 0) say([field("", `${plural(left, "other cause")}, not tried`)]);
+  }
+}
+
+function reasonsOf({ violations, outside }: TrialSummary): string[] {
+  const lost = (check: string) => LOSSES.includes(check);
+  return [
+    ...violations.filter(({ check }) => lost(check)).map(({ check }) => check),
+    ...outside.filter(({ check }) => lost(check)).map(({ clause }) => clause),
+  ];
+}
+
+function verdictOn(reason: string, real: TrialSummary | undefined): string {
+  if (real === undefined) return "not run";
+  const reasons = reasonsOf(real);
+  if (reasons.includes(reason)) return "confirmed: real Kafka lost records for the same reason";
+  if (reasons.length > 0)
+    return `real Kafka lost records for another reason: ${[...new Set(reasons)].join(", ")}`;
+  return real.verdict === "unknown"
+    ? `inconclusive on real Kafka: ${real.why}`
+    : "not reproduced on real Kafka";
+}

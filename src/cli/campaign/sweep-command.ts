@@ -1,0 +1,189 @@
+/**
+ * `trial campaign SCENARIO --with key=value,value`: runs the same seeds under each combination of
+ * settings.
+ */
+import { availableParallelism } from "node:os";
+import { Campaign } from "../../campaign/campaign.ts";
+import { parseOnce } from "../../campaign/library.ts";
+import { createRunner } from "../../campaign/runners.ts";
+import { describeSeeds } from "../../campaign/seeds.ts";
+import { Store } from "../../campaign/store.ts";
+import { CampaignSummary } from "../../campaign/summary.ts";
+import { type Alternative, namedRunner, SweepSchedule, SweepSums } from "../../campaign/sweep.ts";
+import type { TrialSummary } from "../../campaign/task.ts";
+import { prepare, type TrialRequest } from "../../campaign/trial-request.ts";
+import { TOOL } from "../../campaign/version.ts";
+import type { Override } from "../../scenario/overrides.ts";
+import { ScenarioError } from "../../scenario/scenario-error.ts";
+import { isWarning } from "../../scenario/settings/names/relevance.ts";
+import { formatCoverage } from "../../trial/summary/format-coverage.ts";
+import { campaignOutcome } from "../../ui/report/campaign-outcome.ts";
+import { campaignJson } from "../../ui/report/files/json.ts";
+import { sweepTables } from "../../ui/report/sweep-table.ts";
+import { commandLines, overrideArguments } from "../../ui/report/terminal/commands.ts";
+import { field } from "../../ui/report/terminal/fields.ts";
+import { settingLines } from "../../ui/report/terminal/setting-lines.ts";
+import { headlineLine } from "../../ui/report/terminal/summary-lines.ts";
+import { sweepFailureLines, sweepLines } from "../../ui/report/terminal/sweep-lines.ts";
+import { paint } from "../../ui/report/terminal/text.ts";
+import { UsageError } from "../../util/usage-error.ts";
+import type { ExitCode } from "../exit-code.ts";
+import type { Io } from "../io.ts";
+import { jsonLine } from "../json.ts";
+import { readCount, readWorkers } from "../options.ts";
+import { printerOf, warnAboutStore } from "../output.ts";
+import { Progress } from "../progress.ts";
+import { readWith } from "../request/with-option.ts";
+import { type CampaignCommandOptions, conduct, exitCodeOf } from "./campaign-command.ts";
+import { type CampaignPlan, planCampaign } from "./campaign-plan.ts";
+import { CampaignRequirements } from "./campaign-requirements.ts";
+import { failedLines, readFailOn, reportFailures } from "./ci-output.ts";
+
+export async function sweepCommandLine(
+  names: readonly string[],
+  options: CampaignCommandOptions,
+  io: Io,
+): Promise<ExitCode> {
+  const { with: values = [] } = options;
+  const combinations = readWith(values);
+  const bail = readCount("--bail", options.bail, 1);
+  const workers = readWorkers(options.workers) ?? availableParallelism();
+  const failOn = readFailOn(options.failOn);
+  if (names.length === 0) {
+    throw new UsageError("--with: expected a scenario, as in trial campaign leader-crash --with");
+  }
+  if (options.resume !== undefined)
+    throw new UsageError("--resume: cannot be combined with --with");
+  const store = new Store(io.cwd);
+  const plan = planCampaign(names, options, store, io);
+  const { range, variant, budgetMs } = plan;
+  const alternatives = alternativesOf(plan, combinations);
+  const say = printerOf(io, options.json === true);
+  const colors = paint(io.color && options.json !== true);
+  const given = [...overrideArguments(plan.overrides), ...values.map((value) => `--with ${value}`)];
+  const scenarios = plan.scenarios.map(({ name }) => name).join(", ");
+  const title = `${scenarios} ${given.join(" ")}, ${describeSeeds(range)}`;
+  const summary = new CampaignSummary(alternatives);
+  const sums = new SweepSums(alternatives);
+  const requirements = new CampaignRequirements(failOn, alternatives, variant);
+  const scenarioOf = (name: string) => alternatives.find((one) => one.name === name)?.scenario;
+  const onTrial = (trial: TrialSummary) => {
+    const { failureFile: text, seed, scenario: name } = trial;
+    const scenario = scenarioOf(name) ?? name;
+    const file = text === null ? null : store.writeFailure(scenario, seed, variant, text);
+    summary.add(trial, file);
+    sums.add(trial);
+    requirements.add(trial);
+  };
+  const schedule = new SweepSchedule(alternatives, range, variant);
+  const runner = namedRunner(await createRunner(workers), alternatives);
+  const campaign = new Campaign({
+    scenarios: alternatives,
+    schedule,
+    runner,
+    budgetMs,
+    bail,
+    onTrial,
+    now: io.now,
+  });
+  const progress = new Progress({ io, summary, total: schedule.total, budgetMs });
+  await conduct(campaign, summary, progress, runner, io);
+  warnAboutStore(store, io);
+  const tables = sweepTables(alternatives, sums, variant, ({ source, overrides }) =>
+    prepare({ source, overrides, variant }, parseOnce(source)).scenarioFor(String(range.from)),
+  );
+  const failures = requirements.broken();
+  say(failedLines(failures, colors));
+  const outcome = campaignOutcome(summary);
+  const warnings = outcome.warnings.map(({ warning }) => warning);
+  // The only table's headline stands for the campaign, unless a trial outside the table was worse.
+  const isRedundant = tables.length === 1 && tables[0]?.status === outcome.status;
+  const blocks = tables.map((table) => sweepLines(table, warnings, colors));
+  say([
+    ...(isRedundant ? [] : [headlineLine(outcome, colors), ""]),
+    ...blocks.flatMap((lines, i) => (i === 0 ? lines : ["", ...lines])),
+    ...sweepFailureLines(summary, colors),
+    "",
+    ...settingLines(plan.notes.filter((note) => !isWarning(note))),
+    field("Campaign", title),
+    field("Checked", formatCoverage(summary.coverage.coverage())),
+  ]);
+  reportFailures(requirements.cases, options.junit, say, io);
+  let report: string | null = null;
+  if (options.report !== undefined) {
+    const { writeSweepReport } = await import("../run/report-option.ts");
+    report = writeSweepReport(
+      options.report,
+      { title: describeSeeds(range), warnings, tables },
+      io,
+    );
+    say(commandLines([["Report", report]]));
+  }
+  if (options.json === true) {
+    const json = {
+      ...campaignJson(summary, TOOL),
+      demandsNotMet: failures,
+      with: withJson(alternatives, sums),
+    };
+    io.out(jsonLine(report === null ? json : { ...json, report }));
+  }
+  return exitCodeOf(summary, requirements);
+}
+
+/** Validates every combination before anything runs. Throws ScenarioError. */
+function alternativesOf(
+  { scenarios, range, overrides, variant }: CampaignPlan,
+  combinations: readonly (readonly Override[])[],
+) {
+  return scenarios.flatMap(({ name: scenario, source, warnings = [] }) => {
+    return combinations.map((settings) => {
+      const all = [...overrides, ...settings];
+      checkSettings({ source, overrides: all, variant }, String(range.from), settings);
+      const words = settings.map(({ key, value }) => `${key}=${value}`).join(" ");
+      return {
+        name: `${scenario} ${words}`,
+        scenario,
+        source,
+        settings,
+        overrides: all,
+        warnings,
+        weight: 1,
+        knownSeeds: [],
+        // The file's `expect:` only applies to the file's own settings.
+        expectedOutside: [],
+        expected: {},
+      };
+    });
+  });
+}
+
+function checkSettings(request: TrialRequest, seed: string, settings: readonly Override[]): void {
+  try {
+    prepare(request, parseOnce(request.source)).scenarioFor(seed);
+  } catch (error) {
+    if (!(error instanceof ScenarioError)) throw error;
+    const words = settings.map(({ key, value }) => `--with ${key}=${value}`).join(" ");
+    if (["--set", "--clients"].includes(error.file))
+      throw ScenarioError.of("--with", error.problems);
+    const problems = error.problems.map((one) => ({
+      ...one,
+      message: `${one.message} (${words})`,
+    }));
+    throw ScenarioError.of(error.file, problems);
+  }
+}
+
+/** Returns the outcome of each combination. */
+function withJson(alternatives: readonly Alternative[], sums: SweepSums): unknown {
+  return alternatives.map((one) => {
+    const { scenario, settings } = one;
+    const { outcomes, statuses, lossSeed } = sums.of(one);
+    return {
+      scenario,
+      settings: Object.fromEntries(settings.map(({ key, value }) => [key, value])),
+      outcome: outcomes.summary(),
+      statuses,
+      lossSeed,
+    };
+  });
+}

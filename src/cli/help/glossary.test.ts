@@ -1,0 +1,41 @@
+/** Checks that `trial explain` defines everything that the run and campaign screens label. */
+import { readFileSync } from "node:fs";
+import { expect, test } from "vitest";
+import { STATUS_LABELS, STATUSES } from "../../trial/status.ts";
+import { allEntries, entriesNamed } from "./lookup.ts";
+
+const entries = allEntries(".");
+
+/** No single run shows every row, so the labels are read from the sources. */
+const SCREENS = [
+  "cli/run/execute.ts",
+  "trial/summary/summary.ts",
+  "ui/report/campaign-outcome.ts",
+  "ui/report/terminal/campaign-screen.ts",
+  "ui/report/terminal/detail-lines.ts",
+  "ui/report/terminal/generated-lines.ts",
+  "ui/report/terminal/plan-lines.ts",
+  "ui/report/terminal/run-screen.ts",
+  "ui/report/terminal/setup-lines.ts",
+];
+
+function labelsIn(file: string): string[] {
+  const source = readFileSync(new URL(`../../${file}`, import.meta.url), "utf8");
+  // A label is a capitalized string, or a choice between two, where a row starts.
+  const row =
+    /(?:label: |\b(?:field|items)\(\s*)(?:[^"\n?]+\? )?" *([A-Z][^"]*)"(?: : " *([^"]+)")?/g;
+  return [...source.matchAll(row)].flatMap((match) => match.slice(1).filter(Boolean));
+}
+
+test("every row label is explained", () => {
+  const labels = SCREENS.flatMap(labelsIn);
+  expect(labels).toEqual(expect.arrayContaining(["Checked", "Your check", "Known bugs"]));
+  expect(labels.filter((label) => entriesNamed(label, entries).length === 0)).toEqual([]);
+});
+
+test.each(STATUSES)("the status %s is explained by its name and by its label", (name) => {
+  for (const word of [name, STATUS_LABELS[name]]) {
+    const statuses = entriesNamed(word, entries).filter(({ section }) => section === "statuses");
+    expect(statuses).toMatchObject([{ item: { name } }]);
+  }
+});

@@ -1,0 +1,137 @@
+/** `trial explain NAME`: looks up a name or code and suggests where to go next. */
+
+import { presentWaiver } from "../../checks/waivers/table.ts";
+import { SEEN_IN } from "../../ui/playground/lessons/glossary.ts";
+import { paint, screenWidth, wrap } from "../../ui/report/terminal/text.ts";
+import { nearest } from "../../util/nearest.ts";
+import { UsageError } from "../../util/usage-error.ts";
+import { ExitCode } from "../exit-code.ts";
+import type { Io } from "../io.ts";
+import { jsonLine } from "../json.ts";
+import { type Item, NAMED } from "../request/names.ts";
+
+/** The fields to print, with their labels. */
+const FIELD_LABELS: { readonly [field: string]: string } = {
+  clause: "clause",
+  waiverKind: "kind",
+  versions: "versions",
+  harm: "harm",
+  evidence: "evidence",
+  command: "shown by",
+  report: "report",
+  aliases: "also called",
+  fact: "in fact",
+  reach: "reaches",
+  leftOut: "not modeled",
+  clauses: "waived under",
+  breaks: "broken by",
+  caughtBy: "caught by",
+  needs: "needs",
+  source: "source",
+  of: "belongs to",
+  default: "default",
+};
+
+/** Headings for the sections whose name is not self-explanatory. */
+const KINDS: { readonly [section: string]: string } = {
+  clauses: "waiver: an exception to a guarantee",
+  claims: "a common claim about Kafka",
+  settings: "Kafka setting",
+  rules: "Kafka protocol rule",
+  bugs: "known Kafka bug",
+  "retired bugs": "not a bug of Kafka, although earlier releases called it one",
+  errors: "Kafka error code",
+};
+
+/** The suggested next step for each section. */
+const NEXT: { readonly [section: string]: (name: string) => string } = {
+  scenarios: (name) => `npx trial run ${name}`,
+  workloads: () => "docs/reference/scenario-fields.md",
+  faults: () => "docs/reference/fault-kinds.md",
+  moments: () => "docs/reference/fault-kinds.md#triggers",
+  invariants: () => "docs/reference/checks.md",
+  goals: () => "npx trial list goals",
+  statuses: () => "docs/reference/results.md",
+  bugs: () => "docs/finds.md",
+  "retired bugs": () => "docs/finds.md",
+  observations: () => "docs/reference/your-tests.md#a-custom-check",
+  variants: (name) => `npx trial run swarm --variant ${name}`,
+  clauses: () => "docs/reference/guarantees.md",
+  claims: (name) => `npx trial claims ${name}`,
+  rules: (name) => `search the source for [${name}]`,
+  settings: (name) => `npx trial run leader-crash --seed 1 --set ${name}=...`,
+  errors: () => "npx trial list rules",
+  words: (name) =>
+    name in SEEN_IN ? `npx trial play ${SEEN_IN[name]}` : "docs/reference/glossary.md",
+};
+
+interface Entry {
+  readonly section: string;
+  readonly item: Item;
+}
+
+/** Returns everything that has a name. This is slow, because it parses every shipped scenario. */
+export function allEntries(cwd: string): Entry[] {
+  return Object.entries(NAMED).flatMap(([section, items]) =>
+    items(cwd).map((item) => ({ section, item })),
+  );
+}
+
+export function entriesNamed(word: string, known: readonly Entry[]): Entry[] {
+  // Accept `high-watermark` for "high watermark", so that no quotes are needed.
+  const plain = (name: string) => name.toLowerCase().replaceAll("-", " ");
+  const wanted = plain(presentWaiver(word));
+  const named = (is: (name: string) => boolean) =>
+    known.filter(({ item }) => namesOf(item).some((name) => is(plain(name))));
+  const exact = named((name) => name === wanted);
+  // Fall back to the last word, so that `epoch` finds every kind of epoch.
+  return exact.length > 0 ? exact : named((name) => name.endsWith(` ${wanted}`));
+}
+
+export function lookUp(word: string, options: { readonly json?: boolean }, io: Io): ExitCode {
+  const known = allEntries(io.cwd);
+  const found = entriesNamed(word, known);
+  if (found.length === 0) {
+    const near = nearest(word, [...new Set(known.flatMap(({ item }) => namesOf(item)))]);
+    const hint = near === null ? "See: trial list." : `Did you mean "${near}"?`;
+    throw new UsageError(`unknown name "${word}". ${hint}`);
+  }
+  if (options.json === true) {
+    const items = found.map(({ section, item }) => ({ kind: singular(section), ...item }));
+    io.out(jsonLine(items));
+    return ExitCode.HELD;
+  }
+  const colors = paint(io.color);
+  const blocks = found.map(({ section, item }) => [
+    `${colors.bold(item.name)}  ${headingOf(section, item)}`,
+    `  ${wrap(item.description, screenWidth(), 2)}`,
+    ...Object.entries(FIELD_LABELS).flatMap(([field, label]) =>
+      fieldLines(label, item[field], item.name),
+    ),
+    `  ${"see".padEnd(15)}${colors.cyan(NEXT[section]?.(item.name) ?? "")}`,
+  ]);
+  io.out(`${blocks.map((lines) => lines.join("\n")).join("\n\n")}\n`);
+  return ExitCode.HELD;
+}
+
+function headingOf(section: string, item: Item): string {
+  if (item["evidence"] === "model") return "suspected Kafka bug, seen only in the model";
+  return KINDS[section] ?? singular(section);
+}
+
+function namesOf({ name, clause, label, aliases }: Item): string[] {
+  const others: unknown[] = Array.isArray(aliases) ? aliases : [];
+  return [...new Set([name, clause, label, ...others])].filter(
+    (alias) => typeof alias === "string",
+  );
+}
+
+function fieldLines(label: string, value: unknown, name: string): string[] {
+  const text = Array.isArray(value) ? value.join(", ") : String(value ?? "");
+  if (text === "" || text === name) return [];
+  return [`  ${label.padEnd(15)}${wrap(text, screenWidth(), 17)}`];
+}
+
+function singular(section: string): string {
+  return section === "statuses" ? "status" : section.slice(0, -1);
+}

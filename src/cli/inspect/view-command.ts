@@ -1,0 +1,222 @@
+/** `trial view`: writes a trial's report as a self-contained HTML page. */
+import { resolve } from "node:path";
+import { readCallFile } from "../../api/fast-check/call-file.ts";
+import { findScenario, shippedScenarios } from "../../campaign/library.ts";
+import { readFailureFile } from "../../campaign/read-failure.ts";
+import { folderName } from "../../campaign/store.ts";
+import { prepare } from "../../campaign/trial-request.ts";
+import { TOOL } from "../../campaign/version.ts";
+import { realKafkaOf } from "../../cluster/backend.ts";
+import type { Override } from "../../scenario/overrides.ts";
+import { recordedTrial } from "../../serve/server/recorded-trial.ts";
+import type { FailureFile } from "../../trial/replay/failure-file.ts";
+import { repetitionOf, withPropertyFailure } from "../../trial/replay/property-failure.ts";
+import type { TrialResult } from "../../trial/result.ts";
+import type { TrialOptions } from "../../trial/trial.ts";
+import { reportHtml, writeReport } from "../../ui/report/files/html-report.ts";
+import type { Moment, Recording, ScenarioSource } from "../../ui/report/recording/format.ts";
+import { momentOfResult, recordTrial } from "../../ui/report/recording/recorder.ts";
+import { type Commands, replayCommands, trialCommands } from "../../ui/report/terminal/commands.ts";
+import { headlineLine, rowLines } from "../../ui/report/terminal/summary-lines.ts";
+import { grouped, paint, plural } from "../../ui/report/terminal/text.ts";
+import { UsageError } from "../../util/usage-error.ts";
+import { ExitCode } from "../exit-code.ts";
+import type { Io } from "../io.ts";
+import { readSeed } from "../options.ts";
+import { viewCallFile } from "../replay/replay-calls.ts";
+import { type NamingOptions, trialOfFile, trialOfRequest } from "../request/named-trial.ts";
+import { realOverrides } from "../request/real-option.ts";
+import { readRequest } from "../request/request-options.ts";
+
+export interface ViewOptions extends NamingOptions {
+  readonly out?: string;
+  readonly compare?: string;
+  readonly perfetto?: boolean;
+  readonly json?: boolean;
+}
+
+/** A trial to rerun, with the commands to show in its report. */
+interface Viewed {
+  readonly options: TrialOptions;
+  readonly overrides: readonly Override[];
+  /** A function if they need the fingerprint, which is only known once the trial has run. */
+  readonly commands: Commands | ((fingerprint: string) => Commands);
+  /** The scenario's source, if available. */
+  readonly source?: ScenarioSource;
+  /** The failure file, if the trial comes from one. */
+  readonly file?: FailureFile;
+}
+
+export async function viewCommandLine(
+  argument: string,
+  options: ViewOptions,
+  io: Io,
+): Promise<ExitCode> {
+  const calls = readCallFile(argument, io.cwd);
+  if (calls !== null) return viewCallFile(calls, argument, options, io);
+  const recording = record(await find(argument, options, io));
+  const { trial } = recording;
+  const kind = options.perfetto === true ? "perfetto.json" : "html";
+  const name =
+    options.out ?? `${trial.scenario.name}-${folderName(trial.seed, trial.variant)}.${kind}`;
+  const path = resolve(io.cwd, name);
+  let text: string;
+  if (options.perfetto === true) {
+    const { perfettoTrace } = await import("../../ui/report/files/perfetto.ts");
+    text = JSON.stringify(perfettoTrace(recording));
+  } else {
+    const other =
+      options.compare === undefined
+        ? undefined
+        : record(await findOther(argument, options.compare, options, io));
+    text = reportHtml({
+      title: reportTitle(recording),
+      recording,
+      ...(other === undefined ? {} : { other }),
+    });
+  }
+  writeReport(path, name, text);
+  const bytes = Buffer.byteLength(text);
+  if (options.json === true) {
+    const { status, verdict, fingerprint, seed } = trial;
+    io.out(`${JSON.stringify({ file: name, bytes, status, verdict, fingerprint, seed })}\n`);
+  } else {
+    io.err(
+      [
+        headlineLine(recording.summary, paint(false)),
+        ...rowLines(
+          recording.summary.rows.filter(({ label }) => ["Property", "Warning"].includes(label)),
+        ),
+        `  ${trial.scenario.name}, seed ${trial.seed}`,
+        `  ${plural(trial.events, "event")}, fingerprint ${trial.fingerprint}`,
+        `  Open this ${grouped(bytes / 1024)} KiB file ${options.perfetto === true ? "at ui.perfetto.dev" : "in a browser"}:`,
+        "",
+      ].join("\n"),
+    );
+    io.out(`${name}\n`);
+  }
+  return ExitCode.HELD;
+}
+
+/** Resolves a failure file, or a scenario with a seed. */
+async function find(argument: string, options: ViewOptions, io: Io): Promise<Viewed> {
+  if (argument.endsWith(".json")) {
+    const viewed = fromFailure(argument, options, io);
+    return { ...viewed, options: await trialOfFile(viewed.file, io) };
+  }
+  const request = { ...readRequest(options, io), source: findScenario(argument, io.cwd) };
+  if (options.seed === undefined) {
+    throw new UsageError(`view ${argument}: a scenario needs --seed, as in --seed 1`);
+  }
+  const { trial, file, name } = await trialOfRequest(request, readSeed(options.seed).seed, io);
+  return {
+    options: trial,
+    overrides: request.overrides,
+    source: file.value,
+    commands: (fingerprint) => trialCommands({ ...name, fingerprint }, null),
+  };
+}
+
+function fromFailure(path: string, options: ViewOptions, io: Io): Viewed & { file: FailureFile } {
+  for (const [option, value] of [
+    ["--seed", options.seed],
+    ["--variant", options.variant],
+    ["--clients", options.clients],
+    ["--real", options.real],
+    ["--cold", options.cold],
+  ] as const) {
+    if (value !== undefined && options.compare === undefined) {
+      throw new UsageError(
+        `${option} ${value}: only applies to a scenario; the failure file ${path} already specifies it`,
+      );
+    }
+  }
+  const file = readFailureFile(path, io.cwd);
+  const { seed, variant, scenario } = file;
+  const overrides = [...file.overrides, ...realOverrides(realKafkaOf(file))];
+  const shipped = shippedScenarios().includes(scenario.name);
+  const name = { scenario: scenario.name, seed, variant, overrides, fingerprint: file.fingerprint };
+  return {
+    options: recordedTrial(file),
+    overrides: file.overrides,
+    file,
+    commands: shipped ? trialCommands(name, path) : replayCommands(path),
+  };
+}
+
+/** A number selects another seed of the same scenario. Anything else names a separate trial. */
+function findOther(
+  argument: string,
+  compare: string,
+  options: ViewOptions,
+  io: Io,
+): Promise<Viewed> {
+  if (!/^\d+$/.test(compare)) return find(compare, options, io);
+  if (argument.endsWith(".json")) {
+    throw new UsageError(
+      `--compare ${compare}: expected a second failure file to compare with ${argument}`,
+    );
+  }
+  return find(argument, { ...options, seed: compare }, io);
+}
+
+/** Returns the HTML report for a failure file, or null if it needs real Kafka, which is too slow. */
+export function failureReport(path: string, io: Io): string | null {
+  const viewed = fromFailure(path, {}, io);
+  if (realKafkaOf(viewed.file) !== null) return null;
+  const recording = record(viewed);
+  return reportHtml({ title: reportTitle(recording), recording });
+}
+
+function reportTitle({ trial }: Recording): string {
+  return `${trial.status} · ${trial.scenario.name} · seed ${trial.seed}`;
+}
+
+/** Returns the HTML report for a trial that has just run. */
+export function trialReport(viewed: Viewed, result: TrialResult): string {
+  // On real Kafka, skip the extra runs that search for turning points.
+  const recording = record(viewed, result.real === undefined ? undefined : momentOfResult(result));
+  return reportHtml({ title: reportTitle(recording), recording });
+}
+
+function record(viewed: Viewed, known?: Moment): Recording {
+  const { options, overrides, commands, file } = viewed;
+  const source = viewed.source ?? shippedSource(options, overrides);
+  const moment = known === undefined ? {} : { known };
+  const recorded = recordTrial({
+    trial: options,
+    tool: TOOL,
+    overrides,
+    commands: [],
+    source,
+    ...moment,
+  });
+  const recording = {
+    ...recorded,
+    commands: typeof commands === "function" ? commands(recorded.trial.fingerprint) : commands,
+  };
+  if (file?.property === undefined) return recording;
+  const { trial } = recording;
+  const summary = withPropertyFailure(recording.summary, file.property, repetitionOf(file, trial));
+  return { ...recording, summary, trial: { ...trial, status: summary.status } };
+}
+
+/**
+ * Returns the shipped scenario with the trial's name, if it still resolves to the same trial with
+ * this seed.
+ */
+function shippedSource(
+  { scenario, seed, variant = null }: TrialOptions,
+  overrides: readonly Override[],
+): ScenarioSource | null {
+  const { name } = scenario.scenario;
+  if (!shippedScenarios().includes(name)) return null;
+  const { file, scenarioFor } = prepare({ source: findScenario(name, "/"), overrides, variant });
+  try {
+    const same = JSON.stringify(scenarioFor(seed).scenario) === JSON.stringify(scenario.scenario);
+    return same ? file.value : null;
+  } catch {
+    // Overrides recorded by another build may no longer be valid.
+    return null;
+  }
+}

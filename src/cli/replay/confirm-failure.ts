@@ -1,0 +1,149 @@
+/** `trial replay FILE --confirm`: carries a failure of the model over to real Kafka. */
+import { realpathSync } from "node:fs";
+import { dirname, join, relative, resolve } from "node:path";
+import { findScenario } from "../../campaign/library.ts";
+import { readFailureFile } from "../../campaign/read-failure.ts";
+import { Store } from "../../campaign/store.ts";
+import { TOOL } from "../../campaign/version.ts";
+import { CannotRunKafka } from "../../real-kafka/limits.ts";
+import { recordedTrial } from "../../serve/server/recorded-trial.ts";
+import { watchCircumstances } from "../../trial/confirm/circumstances.ts";
+import { type Failure, MATCHES, matchOf } from "../../trial/confirm/match.ts";
+import { makePortable, type Portable } from "../../trial/confirm/portable.ts";
+import type { FailureFile } from "../../trial/replay/failure-file.ts";
+import { type AttemptOptions, attemptInput } from "../../trial/shrink/attempt.ts";
+import type { Case } from "../../trial/shrink/case.ts";
+import { scenarioText } from "../../trial/shrink/regression.ts";
+import { mainFinding } from "../../trial/summary/headline.ts";
+import { runTrial } from "../../trial/trial.ts";
+import { runCommand } from "../../ui/report/terminal/commands.ts";
+import {
+  type Attempt,
+  confirmationJson,
+  confirmationLines,
+} from "../../ui/report/terminal/confirmation-screen.ts";
+import { UsageError } from "../../util/usage-error.ts";
+import { ExitCode } from "../exit-code.ts";
+import type { Io } from "../io.ts";
+import { jsonLine } from "../json.ts";
+import { readCount } from "../options.ts";
+import type { Output } from "../output.ts";
+import { trialOfRequest } from "../request/named-trial.ts";
+import { clusterOptionsOf } from "../request/real-option.ts";
+import { readRequest } from "../request/request-options.ts";
+
+const ATTEMPTS = 10;
+const MAX_EVENTS = 50_000_000;
+
+export async function confirmFailure(
+  path: string,
+  options: { readonly attempts?: string; readonly json?: boolean },
+  { io, say, colors }: Output,
+): Promise<ExitCode> {
+  const limit = readCount("--attempts", options.attempts, 1) ?? ATTEMPTS;
+  const file = readFailureFile(path, io.cwd);
+  const finding = failureToConfirm(file, path);
+  io.err("Expressing the faults in roles and triggers\n");
+  const portable = portableFormOf(file, finding);
+  const forms = [
+    writeScenario(portable.rewritten, "with-roles.yaml", path, io),
+    writeScenario(portable.literal, "as-recorded.yaml", path, io),
+  ];
+  const attempts: Attempt[] = [];
+  for (let i = 0; i < limit && attempts.at(-1)?.match.kind !== "confirmed"; i++) {
+    // The two forms take turns, because a role can also select the wrong node.
+    const [form, seed] = [forms[i % 2] as string, String(1 + Math.floor(i / 2))];
+    io.err(`Running ${form} on real Kafka, seed ${seed}\n`);
+    attempts.push(await attempt(form, seed, file, finding, io));
+    // Lets Ctrl-C through.
+    await new Promise<void>((resume) => setImmediate(resume));
+  }
+  const rank = ({ match }: Attempt): number => MATCHES.indexOf(match.kind);
+  const best = attempts.reduce((a, b) => (rank(b) < rank(a) ? b : a));
+  const confirmation = { finding, seeds: portable.seeds, attempts, best };
+  say(confirmationLines(confirmation, colors));
+  if (options.json === true) io.out(jsonLine({ ...confirmationJson(confirmation), tool: TOOL }));
+  if (attempts.some(({ violated }) => violated.length > 0)) return ExitCode.VIOLATED;
+  return best.match.kind === "confirmed" ? ExitCode.HELD : ExitCode.UNKNOWN;
+}
+
+/** Replays the file, and returns the finding that its screen leads with. Throws UsageError. */
+function failureToConfirm(file: FailureFile, path: string): Failure {
+  const obstacles = [
+    file.real !== undefined && "already ran on real Kafka",
+    file.variant !== null && `has the planted bug ${file.variant}, which real Kafka lacks`,
+    file.inputs !== undefined &&
+      "has the requests of external clients, which only repeat in the model",
+  ];
+  const obstacle = obstacles.find((text) => text !== false);
+  if (obstacle !== undefined) throw new UsageError(`--confirm: ${path} ${obstacle}`);
+  const finding = mainFinding(runTrial(recordedTrial(file)));
+  if (finding !== undefined) return finding;
+  throw new UsageError(`--confirm: no check fails when ${path} is replayed in the model`);
+}
+
+function portableFormOf(file: FailureFile, finding: Failure): Portable {
+  const { scenario, drawn, seed, plan, startDate = 0 } = file;
+  const target = { check: finding.check, clause: "clause" in finding ? finding.clause : null };
+  const options: AttemptOptions = {
+    target,
+    variant: null,
+    backend: { startDate },
+    maxEvents: MAX_EVENTS,
+    lastPhase: "final reads",
+  };
+  const topic = finding.topic ?? scenario.topics[0]?.name;
+  const partitions = topic === undefined ? [] : [`${topic}-${finding.partition ?? 0}`];
+  let circumstances: ReturnType<typeof watchCircumstances> = new Map();
+  const { outcome, events } = attemptInput(
+    { scenario: { scenario, drawn }, seed, plan },
+    options,
+    (trial) => {
+      circumstances = watchCircumstances(trial, partitions);
+    },
+  );
+  if (outcome === null)
+    throw new UsageError(`--confirm: the finding of ${finding.check} cannot be isolated`);
+  const { signature } = outcome;
+  return makePortable(outcome, circumstances, {
+    ...options,
+    signature,
+    maxEvents: 100_000 + 3 * events,
+  });
+}
+
+/** Writes a scenario next to the failure file, and returns its path. Throws UsageError. */
+function writeScenario({ scenario }: Case, name: string, failure: string, { cwd }: Io): string {
+  const path = join(dirname(realpathSync(resolve(cwd, failure))), name);
+  const { expect: _, ...withoutExpectations } = scenario;
+  if (new Store(cwd).write(path, scenarioText(withoutExpectations as Case["scenario"]))) {
+    return relative(realpathSync(cwd), path);
+  }
+  throw new UsageError(`${failure}: its scenario cannot be written to ${path}`);
+}
+
+async function attempt(
+  scenario: string,
+  seed: string,
+  file: FailureFile,
+  finding: Failure,
+  io: Io,
+): Promise<Attempt> {
+  const cluster = clusterOptionsOf(file.scenario);
+  const flags = readRequest({ ...cluster, real: true }, io);
+  const source = findScenario(scenario, io.cwd);
+  const { trial } = await trialOfRequest({ ...flags, source }, seed, io);
+  const overrides = Object.entries({ ...cluster, real: "" }).map(([key, value]) => ({
+    key,
+    value,
+  }));
+  const command = runCommand({ scenario, seed, variant: null, overrides });
+  try {
+    const result = runTrial(trial);
+    const violated = [...new Set(result.violations.map(({ check }) => check))];
+    return { command, match: matchOf(finding, result), violated };
+  } catch (error) {
+    if (!(error instanceof CannotRunKafka)) throw error;
+    throw new UsageError(`--confirm: ${error.message}`);
+  }
+}

@@ -1,0 +1,110 @@
+/** `trial replay` and `trial view` for the failure file of a test that operated a `SimulatedCluster`. */
+import { resolve } from "node:path";
+import { type Call, type CallFile, callLines } from "../../api/fast-check/call-file.ts";
+import { firstLineOf } from "../../api/fast-check/options.ts";
+import { SimulatedCluster } from "../../api/fast-check/simulated-cluster.ts";
+import type { Summary } from "../../trial/summary/summary.ts";
+import { callReportHtml } from "../../ui/report/files/call-report.ts";
+import { writeReport } from "../../ui/report/files/html-report.ts";
+import { headlineLine, rowLines } from "../../ui/report/terminal/summary-lines.ts";
+import { paint } from "../../ui/report/terminal/text.ts";
+import { UsageError } from "../../util/usage-error.ts";
+import { ExitCode } from "../exit-code.ts";
+import type { Io } from "../io.ts";
+import { jsonLine } from "../json.ts";
+import type { Output } from "../output.ts";
+
+interface Replayed {
+  readonly summary: Summary;
+  readonly calls: readonly Call[];
+  readonly fingerprint: string;
+}
+
+export function replayCallFile(
+  file: CallFile,
+  path: string,
+  options: object,
+  output: Output,
+): ExitCode {
+  rejectOptions(options, ["json", "verbose"], path);
+  const { summary, calls, fingerprint } = replay(file, path);
+  const lines = callLines(calls).map((line) => `  ${line}`);
+  output.say([headlineLine(summary, output.colors), "", ...rowLines(summary.rows), "", ...lines]);
+  const sameFingerprint = fingerprint === file.fingerprint;
+  if ("json" in options) {
+    const property = { message: file.message };
+    const replayed = { sameFingerprint, recordedFingerprint: file.fingerprint };
+    output.io.out(
+      jsonLine({ status: summary.status, fingerprint, property, calls, replay: replayed }),
+    );
+  }
+  return summary.status === "violated" ? ExitCode.VIOLATED : ExitCode.UNKNOWN;
+}
+
+export function viewCallFile(
+  file: CallFile,
+  path: string,
+  options: { readonly out?: string; readonly json?: boolean },
+  io: Io,
+): ExitCode {
+  rejectOptions(options, ["json", "out"], path);
+  const { summary, calls, fingerprint } = replay(file, path);
+  const name = options.out ?? `commands-${fingerprint.slice(0, 8)}.html`;
+  const html = callReportHtml(summary, calls);
+  writeReport(resolve(io.cwd, name), name, html);
+  if (options.json === true) {
+    io.out(
+      jsonLine({ file: name, bytes: Buffer.byteLength(html), status: summary.status, fingerprint }),
+    );
+  } else {
+    io.err([headlineLine(summary, paint(false)), ...rowLines(summary.rows), ""].join("\n"));
+    io.out(`${name}\n`);
+  }
+  return ExitCode.HELD;
+}
+
+function rejectOptions(options: object, allowed: readonly string[], path: string): void {
+  for (const [name, value] of Object.entries(options)) {
+    const isUnset = value === undefined || (Array.isArray(value) && value.length === 0);
+    if (isUnset || allowed.includes(name)) continue;
+    throw new UsageError(`--${name}: does not apply to ${path}, which records the calls of a test`);
+  }
+}
+
+function replay(file: CallFile, path: string): Replayed {
+  let cluster: SimulatedCluster;
+  try {
+    cluster = new SimulatedCluster(file.options);
+  } catch (error) {
+    throw new UsageError(`${path}: options: ${firstLineOf(error)}`);
+  }
+  for (const [i, { method, args }] of file.calls.entries()) {
+    try {
+      Reflect.apply(cluster[method], cluster, args);
+    } catch (error) {
+      // The cluster records a call's error, unless the call was malformed.
+      if (cluster.calls.length === i)
+        throw new UsageError(`${path}: calls[${i}]: ${firstLineOf(error)}`);
+    }
+  }
+  const { calls, fingerprint } = cluster;
+  const isSame = fingerprint === file.fingerprint;
+  const isRepeated = calls.some(({ error }) => error === file.message);
+  const note = isRepeated
+    ? "The same call fails again."
+    : "This result is from the recording. The test's own assertions are not run again.";
+  const replayed = isSame
+    ? "identical to the recording"
+    : `differs from the recording, whose fingerprint is ${file.fingerprint}`;
+  const summary: Summary = {
+    status: isSame || isRepeated ? "violated" : "inconclusive",
+    headline: `the test failed${isSame ? "" : " when recorded"}: ${file.message}`,
+    rows: [
+      { label: "Property", lines: [note] },
+      { label: "Cluster", lines: [JSON.stringify(file.options)] },
+      { label: "Fingerprint", lines: [fingerprint] },
+      { label: "Replayed", lines: [replayed] },
+    ],
+  };
+  return { summary, calls, fingerprint };
+}

@@ -1,0 +1,98 @@
+/** `trial replay`: repeats the trial in a failure file, and reports whether it still runs the same way. */
+import { readCallFile } from "../../api/fast-check/call-file.ts";
+import { changedDependencies } from "../../apps/native/dependencies.ts";
+import { readFailureFile } from "../../campaign/read-failure.ts";
+import { TOOL } from "../../campaign/version.ts";
+import { commandFolder } from "../../scenario/facts.ts";
+import type { FailureFile } from "../../trial/replay/failure-file.ts";
+import { repetitionOf, withPropertyFailure } from "../../trial/replay/property-failure.ts";
+import type { TrialResult } from "../../trial/result.ts";
+import { summarize } from "../../trial/summary/summary.ts";
+import { runJson } from "../../ui/report/files/json.ts";
+import { replayCommands } from "../../ui/report/terminal/commands.ts";
+import { field } from "../../ui/report/terminal/fields.ts";
+import { formatTool } from "../../ui/report/terminal/setup-lines.ts";
+import { UsageError } from "../../util/usage-error.ts";
+import { ExitCode } from "../exit-code.ts";
+import type { Io } from "../io.ts";
+import { jsonLine } from "../json.ts";
+import { readLog } from "../options.ts";
+import { outputOf } from "../output.ts";
+import { trialOfFile } from "../request/named-trial.ts";
+import { execute, exitCodeOf, printResult } from "../run/execute.ts";
+import { replayCallFile } from "./replay-calls.ts";
+
+export interface ReplayOptions {
+  readonly confirm?: boolean;
+  readonly attempts?: string;
+  readonly log?: string | true;
+  readonly verbose?: boolean;
+  readonly json?: boolean;
+}
+
+export async function replayCommandLine(
+  path: string,
+  options: ReplayOptions,
+  io: Io,
+): Promise<ExitCode> {
+  const output = outputOf(options, io);
+  const log = readLog(options.log);
+  if (options.confirm === true) {
+    if (log !== null) throw new UsageError("--log: does not apply to --confirm");
+    const { confirmFailure } = await import("./confirm-failure.ts");
+    return confirmFailure(path, options, output);
+  }
+  if (options.attempts !== undefined) throw new UsageError("--attempts: needs --confirm");
+  const calls = readCallFile(path, io.cwd);
+  if (calls !== null) return replayCallFile(calls, path, options, output);
+  const file = readFailureFile(path, io.cwd);
+  const trial = await trialOfFile(file, io);
+  const executed = execute(trial, { log, verify: false }, output);
+  const { result, wallMs } = executed;
+  const { property } = file;
+  const repetition = repetitionOf(file, result);
+  const summary =
+    property && withPropertyFailure(summarize(result, output.verbose), property, repetition);
+  printResult({ ...executed, summary }, trial, replayCommands(path), output);
+  output.say(["", field("Replayed", compareWithRecording(file, result))]);
+  const folder = commandFolder(file.scenario);
+  const differs = result.fingerprint !== file.fingerprint;
+  const changed =
+    folder === null ? null : changedDependencies(file.dependencies ?? {}, folder, differs);
+  if (changed !== null) output.say([field("Changed", changed)]);
+  if (options.json === true) {
+    const replay = {
+      sameFingerprint: result.fingerprint === file.fingerprint,
+      sameVerdict: result.verdict === file.verdict,
+      recordedFingerprint: file.fingerprint,
+      recordedVerdict: file.verdict,
+      recordedBy: file.tool,
+    };
+    const failed = summary && {
+      status: summary.status,
+      verdict: summary.status === "violated" ? "violated" : "unknown",
+      headline: summary.headline,
+      property,
+    };
+    io.out(jsonLine({ ...runJson(result, { tool: TOOL, wallMs, file: path }), ...failed, replay }));
+  }
+  if (summary === undefined) return exitCodeOf(result);
+  return summary.status === "violated" ? ExitCode.VIOLATED : ExitCode.UNKNOWN;
+}
+
+function compareWithRecording(file: FailureFile, result: TrialResult): string {
+  const verdict =
+    file.verdict === result.verdict
+      ? `the verdict is still ${result.verdict}`
+      : `the verdict was ${file.verdict} and is now ${result.verdict}`;
+  if (file.fingerprint === result.fingerprint) {
+    // The recorded verdict includes the property's own invariant, which a replay lacks.
+    if (file.property?.invariant !== undefined) return "identical to the recording";
+    return `identical to the recording${file.verdict === result.verdict ? "" : `, but ${verdict}`}`;
+  }
+  const isSameBuild = formatTool(file.tool) === formatTool(TOOL);
+  const builds = isSameBuild
+    ? ""
+    : ` It was recorded by ${formatTool(file.tool)}, and this is ${formatTool(TOOL)}.`;
+  return `differs from the recording, whose fingerprint is ${file.fingerprint}; ${verdict}.${builds}`;
+}

@@ -1,0 +1,25 @@
+/** Selects the cluster that a command's trials run on: the model or real Kafka. */
+import type { RealKafka } from "../../cluster/backend.ts";
+import type { Io } from "../io.ts";
+import type { Backend } from "./real-option.ts";
+
+export type { Backend };
+
+/**
+ * Installs the wanted real Kafka, if any. `logs` is a folder for keeping the servers' files. Throws
+ * UsageError that names any missing tools.
+ */
+export async function backendFor(
+  wanted: RealKafka | null,
+  io: Pick<Io, "err" | "terminal">,
+  logs: string | null = null,
+): Promise<Backend> {
+  if (wanted === null) return { backend: {}, kafka: null };
+  const { realBackend } = await import("./real-setup.ts");
+  return realBackend(wanted, io, logs);
+}
+
+/** The default time limit of a command that searches through many trials. */
+export function searchBudgetMs(kafka: RealKafka | null): number {
+  return kafka === null ? 60_000 : 600_000;
+}

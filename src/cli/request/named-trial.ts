@@ -1,0 +1,126 @@
+/** Resolves a command's argument to a trial: either a failure file, or a scenario with a seed. */
+import { realpathSync } from "node:fs";
+import { dirname, join, relative, resolve } from "node:path";
+import { findScenario, shippedScenarios } from "../../campaign/library.ts";
+import { readFailureFile } from "../../campaign/read-failure.ts";
+import { Store } from "../../campaign/store.ts";
+import { prepare, type SeededTrial, type TrialRequest } from "../../campaign/trial-request.ts";
+import { realKafkaOf } from "../../cluster/backend.ts";
+import type { Override } from "../../scenario/overrides.ts";
+import type { ScenarioFile } from "../../scenario/scenario-file.ts";
+import { settingWarnings } from "../../scenario/settings/names/relevance.ts";
+import { recordedTrial } from "../../serve/server/recorded-trial.ts";
+import type { FailureFile } from "../../trial/replay/failure-file.ts";
+import { scenarioText } from "../../trial/shrink/regression.ts";
+import type { TrialOptions } from "../../trial/trial.ts";
+import type { TrialName } from "../../ui/report/terminal/commands.ts";
+import { UsageError } from "../../util/usage-error.ts";
+import type { Io } from "../io.ts";
+import { readSeed } from "../options.ts";
+import { type Backend, backendFor } from "./backend.ts";
+import { clusterOptionsOf, forRealCode, realOverrides } from "./real-option.ts";
+import { type RequestFlags, type RequestOptions, readRequest } from "./request-options.ts";
+import { flagOverrides } from "./settings-option.ts";
+
+export interface NamingOptions extends RequestOptions {
+  readonly seed?: string;
+}
+
+/**
+ * Reads the failure file that the argument names, or returns null if it names a scenario. Throws
+ * UsageError.
+ */
+export function readFailureArgument(
+  argument: string,
+  options: NamingOptions,
+  io: Io,
+): FailureFile | null {
+  if (!argument.endsWith(".json")) return null;
+  for (const name of ["seed", "variant", "clients", "real", "cold"] as const) {
+    if (options[name] === undefined) continue;
+    throw new UsageError(
+      `--${name}: only applies to a scenario; a failure file already specifies it`,
+    );
+  }
+  for (const name of ["set", "config"] as const) {
+    if ((options[name] ?? []).length === 0) continue;
+    throw new UsageError(`--${name}: only applies to a scenario; a failure file cannot be changed`);
+  }
+  return readFailureFile(argument, io.cwd);
+}
+
+/**
+ * Returns a failure file's trial, on its original backend. Throws UsageError if that is
+ * unavailable.
+ */
+export async function trialOfFile(file: FailureFile, io: Io): Promise<TrialOptions> {
+  const { backend } = await backendFor(realKafkaOf(file), io);
+  return { ...recordedTrial(file), ...backend };
+}
+
+export interface NamedTrial extends Backend {
+  readonly trial: SeededTrial & Backend["backend"];
+  readonly request: TrialRequest & RequestFlags;
+  readonly file: ScenarioFile;
+  /** Identifies the trial in the commands that are printed. */
+  readonly name: TrialName;
+}
+
+/** Prepares one seed of a request, and then sets up its backend. See `backendFor` for `logs`. */
+export async function trialOfRequest(
+  request: TrialRequest & RequestFlags,
+  seed: string,
+  io: Io,
+  logs: string | null = null,
+): Promise<NamedTrial> {
+  const { file, trialFor } = prepare(request);
+  const trial = trialFor(seed);
+  const { backend, kafka } = await backendFor(request.kafka, io, logs);
+  const overrides = [...request.given, ...realOverrides(kafka)];
+  const name = { scenario: request.source.argument, seed, variant: trial.variant, overrides };
+  return { trial: { ...trial, ...backend }, request, file, name, backend, kafka };
+}
+
+/**
+ * Prepares a trial for a command that shows no result screen, and so prints the warnings about
+ * settings itself. `which` completes the error message for a missing seed. Throws UsageError.
+ */
+export async function readScenarioArgument(
+  argument: string,
+  options: NamingOptions,
+  which: string,
+  io: Io,
+): Promise<NamedTrial> {
+  const request = { ...readRequest(options, io), source: findScenario(argument, io.cwd) };
+  if (options.seed === undefined) {
+    throw new UsageError(`--seed: a scenario needs the seed ${which}, as in --seed 42`);
+  }
+  const named = await trialOfRequest(request, readSeed(options.seed).seed, io);
+  for (const warning of settingWarnings(named.trial.scenario.notes ?? []))
+    io.err(`warning: ${warning}\n`);
+  return named;
+}
+
+/**
+ * Returns a scenario argument for running a failure's scenario with other seeds. If the scenario is
+ * not shipped, it is written next to the failure file. Throws UsageError.
+ */
+export function scenarioOfFailure(
+  file: FailureFile,
+  argument: string,
+  { cwd }: Pick<Io, "cwd">,
+): { readonly scenario: string; readonly overrides: readonly Override[] } {
+  const { scenario } = file;
+  // A trial on real Kafka may not have recorded the settings that `--real` implied.
+  const implied =
+    file.real === undefined ? [] : flagOverrides(forRealCode(clusterOptionsOf(scenario)));
+  if (shippedScenarios().includes(scenario.name)) {
+    const missing = implied.filter(({ key }) => !file.overrides.some((one) => one.key === key));
+    return { scenario: scenario.name, overrides: [...missing, ...file.overrides] };
+  }
+  const path = join(dirname(realpathSync(resolve(cwd, argument))), "whole.yaml");
+  if (new Store(cwd).write(path, scenarioText(scenario))) {
+    return { scenario: relative(realpathSync(cwd), path), overrides: implied };
+  }
+  throw new UsageError(`${argument}: its scenario cannot be written to ${path}`);
+}

@@ -1,0 +1,150 @@
+/** The index of names that `trial list` prints and `trial explain` looks up. */
+import { findScenario, parseSource, shippedScenarios } from "../../campaign/library.ts";
+import { EVIDENCE_DESCRIPTIONS, KNOWN_BUGS } from "../../checks/bugs/catalog.ts";
+import { RETIRED_BUGS } from "../../checks/bugs/retired.ts";
+import { CATALOGUE } from "../../checks/catalogue.ts";
+import { WAIVERS } from "../../checks/waivers/table.ts";
+import { FAULT_KINDS, KINDS } from "../../faults/plan.ts";
+import { TRIGGERS } from "../../faults/triggers/index.ts";
+import { RULES } from "../../model/rules.ts";
+import { VARIANTS } from "../../model/variants/registry.ts";
+import { ErrorCode, isRetriable } from "../../protocol/errors.ts";
+import type { ScenarioFile } from "../../scenario/scenario-file.ts";
+import { OBSERVATION_KINDS } from "../../trial/observation-kinds.ts";
+import { STATUS_DESCRIPTIONS, STATUS_LABELS, STATUSES } from "../../trial/status.ts";
+import en from "../../ui/playground/texts/en.json" with { type: "json" };
+import { CLAIMS } from "../../validate/claims/catalogue.ts";
+import { WORKLOADS } from "../../workloads/catalogue.ts";
+import { GLOSSARY, ROW_LABELS } from "../help/glossary.ts";
+import { kafkaSettings } from "../help/setting-names.ts";
+
+export interface Item {
+  readonly name: string;
+  readonly description: string;
+  readonly [more: string]: unknown;
+}
+
+export type Section = (cwd: string) => Item[];
+
+export const SECTION_DESCRIPTIONS: { readonly [section: string]: string } = {
+  workloads: "what a scenario's clients can do",
+  faults: "the kinds of faults that can be injected",
+  moments: "triggers that a fault can wait for",
+  invariants: "the checks, each with its source",
+  goals: "situations that a campaign should reach",
+  statuses: "the possible results of a trial",
+  bugs: "known Kafka bugs, by their evidence",
+  observations: "events that custom checks can subscribe to",
+  variants: "bugs that can be planted to test the checks",
+  clauses: "waivers: when a failed check is not a violation",
+  claims: "common claims about Kafka, and whether they hold",
+  settings: "the Kafka settings that are simulated",
+  rules: "the protocol rules that the model follows",
+};
+
+/** Sorts a scenario into a group by what it contains. */
+function topicOf(scenario: ScenarioFile["value"]): string {
+  const mentions = (field: string, pattern: RegExp) =>
+    pattern.test(JSON.stringify(scenario[field] ?? ""));
+  if (scenario["nemesis"] !== undefined) return "random faults";
+  if ((scenario["transfers"] ?? scenario["streams"]) !== undefined)
+    return "transactions and streams";
+  if (mentions("consumers", /"group"/)) return "consumer groups";
+  if (scenario["admin"] !== undefined) return "operator actions";
+  if (mentions("faults", /power-off|disk|fsync|bit-rot|io-error|crash-point/))
+    return "disks and power loss";
+  if (mentions("faults", /zk|zookeeper|controller|session-expiry/))
+    return "controllers and ZooKeeper";
+  return "brokers and clients";
+}
+
+export const LISTED: { readonly [section: string]: Section } = {
+  scenarios: (cwd) =>
+    shippedScenarios().map((name) => {
+      const { value } = parseSource(findScenario(name, cwd));
+      return {
+        name,
+        description: String(value["description"] ?? "").trim(),
+        group: topicOf(value),
+      };
+    }),
+  workloads: () => Object.entries(WORKLOADS).map(([name, description]) => ({ name, description })),
+  faults: () => FAULT_KINDS.map((name) => ({ name, description: KINDS[name].description })),
+  moments: () =>
+    TRIGGERS.flatMap(({ when, danger }) => [
+      ...(when === undefined
+        ? []
+        : [{ name: when.form, description: `trigger for a fault's when: ${when.description}` }]),
+      ...(danger === undefined
+        ? []
+        : [{ name: danger.name, description: `nemesis trigger: ${danger.description}` }]),
+    ]),
+  invariants: () => catalogue("always").concat(catalogue("eventually")),
+  goals: () => catalogue("sometimes"),
+  statuses: () =>
+    STATUSES.map((name) => ({
+      name,
+      label: STATUS_LABELS[name],
+      description: STATUS_DESCRIPTIONS[name],
+    })),
+  bugs: () =>
+    KNOWN_BUGS.map(({ summary, ...bug }) => ({
+      ...bug,
+      group: EVIDENCE_DESCRIPTIONS[bug.evidence],
+      description: summary,
+    })),
+  observations: () =>
+    OBSERVATION_KINDS.map((name) => ({
+      name,
+      description: "an event that custom checks can subscribe to",
+    })),
+  variants: () =>
+    Object.entries(VARIANTS).map(([name, { description, source, caughtBy, tier, needs }]) => ({
+      name,
+      description,
+      source,
+      caughtBy: [...caughtBy],
+      tier,
+      needs: [...needs],
+    })),
+  clauses: () =>
+    Object.entries(WAIVERS).map(([name, { clause, kind, fact, reach, waives }]) => ({
+      name,
+      clause,
+      waiverKind: kind,
+      group: kind === "known-bug" ? "known bugs" : "by design",
+      description: `${fact} (${clause})`,
+      reach,
+      waives: [...waives],
+    })),
+  claims: () =>
+    CLAIMS.map(({ id, description, truth, fact }) => ({ name: id, description, truth, fact })),
+  settings: () => kafkaSettings().map((setting) => ({ ...setting })),
+  rules: () =>
+    RULES.map(({ id, description, leftOut }) => ({
+      name: id,
+      description,
+      ...(leftOut === undefined ? {} : { leftOut }),
+    })),
+};
+
+/** Adds the sections that can be looked up but are not worth listing. */
+export const NAMED: { readonly [section: string]: Section } = {
+  ...LISTED,
+  "retired bugs": () =>
+    Object.entries(RETIRED_BUGS).map(([name, description]) => ({ name, description })),
+  errors: () =>
+    Object.entries(ErrorCode).map(([name, code]) => ({
+      name,
+      description: `Kafka's error code ${code}${isRetriable(code) ? ", retriable" : ""}`,
+    })),
+  words: () =>
+    Object.entries({ ...en.words, ...GLOSSARY, ...ROW_LABELS }).map(([name, description]) => ({
+      name,
+      description,
+    })),
+};
+
+function catalogue(modality: string): Item[] {
+  return CATALOGUE.filter((entry) => entry.modality === modality).map((entry) => ({ ...entry }));
+}

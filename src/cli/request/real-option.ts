@@ -1,0 +1,168 @@
+/** Parses `--real`, the options that go with it, and `--kafka`. */
+import { existsSync } from "node:fs";
+import { resolve } from "node:path";
+import type { ImpliedCluster } from "../../campaign/unused-release.ts";
+import {
+  changesOf,
+  type JvmStart,
+  type KafkaChanges,
+  type RealKafka,
+} from "../../cluster/backend.ts";
+import type { ChangedCode } from "../../cluster/real-evidence.ts";
+import { isForTrials, releaseNamed } from "../../real-kafka/install/releases.ts";
+import { CannotRunKafka } from "../../real-kafka/limits.ts";
+import { NEWEST_KAFKA } from "../../scenario/kafka-release.ts";
+import type { Override } from "../../scenario/overrides.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import type { TrialOptions } from "../../trial/trial.ts";
+import { UsageError } from "../../util/usage-error.ts";
+import type { Io } from "../io.ts";
+import { hasJavaClients, patchesClients, type SettingsOptions } from "./settings-option.ts";
+
+export interface RealOptions {
+  /** True to run a Kafka release, or the path of a folder of jars. */
+  readonly real?: string | true;
+  /** Start fresh JVMs instead of restoring a warm one. */
+  readonly cold?: boolean;
+  /** A jar or folder whose classes replace Kafka's. */
+  readonly patch?: string;
+  /** The release or folder of jars to measure changed code against. */
+  readonly base?: string;
+  readonly assertions?: boolean;
+  readonly jvmOption?: readonly string[];
+  /** The Kafka release. */
+  readonly kafka?: string;
+  readonly mode?: string;
+  readonly clients?: string;
+}
+
+/** The cluster that a command's trials run on. */
+export interface Backend {
+  /** The trial options that select the cluster. They are empty for the model. */
+  readonly backend: Pick<TrialOptions, "cluster" | "startDate">;
+  /** Null for the model. Its JVMs start cold if they cannot start warm on this machine. */
+  readonly kafka: RealKafka | null;
+  /** Absent without a patch or a base. */
+  readonly changedCode?: ChangedCode | undefined;
+}
+
+/** Returns the requested real Kafka, or null for the model. Throws UsageError. */
+export function wantedKafka(options: RealOptions, io: Pick<Io, "cwd">): RealKafka | null {
+  const { real, cold } = options;
+  if (real !== undefined) {
+    const changes = readChanges(options, io);
+    return {
+      real: codeOf(real, withSetRelease(options), io),
+      jvmStart: readJvmStart(options),
+      ...changes,
+    };
+  }
+  const { patch: _patch, ...ofBrokers } = options;
+  rejectChanges(
+    patchesClients(options) ? ofBrokers : options,
+    "needs --real, because the model has no JVMs",
+  );
+  if (cold === true && !hasJavaClients(options))
+    throw new UsageError("--cold: needs --real, because the model has no JVMs");
+  return null;
+}
+
+function readChanges(options: RealOptions, { cwd }: Pick<Io, "cwd">): KafkaChanges {
+  const { patch, base, assertions, jvmOption: jvmOptions } = options;
+  if (patch === "") throw new UsageError("--patch: expected a folder of class files, or a jar");
+  return changesOf({
+    patch: patch && resolve(cwd, patch),
+    base: base === undefined ? base : readBase(base, cwd),
+    assertions,
+    jvmOptions,
+  });
+}
+
+/** Any version on Maven Central can be a base, because it does not have to run. */
+function readBase(base: string, cwd: string): string {
+  if (/^\d+\.\d+\.\d+$/.test(base)) return base;
+  if (/^\d+\.\d+$/.test(base)) return isForTrials(base) ? releaseNamed(base) : `${base}.0`;
+  if (base !== "" && existsSync(resolve(cwd, base))) return resolve(cwd, base);
+  throw new UsageError(`--base ${base}: expected a release such as 4.4.0, or a folder of jars`);
+}
+
+/** Throws UsageError with this reason if an option changes real Kafka. */
+export function rejectChanges(options: RealOptions, reason: string): void {
+  const [first] = changeOverrides({ ...options, jvmOptions: options.jvmOption ?? [] });
+  if (first !== undefined) throw new UsageError(`--${first.key}: ${reason}`);
+}
+
+export function readJvmStart({ cold }: Pick<RealOptions, "cold">): JvmStart {
+  return cold === true ? "cold" : "warm";
+}
+
+function codeOf(
+  real: string | true,
+  { kafka, mode }: RealOptions,
+  { cwd }: Pick<Io, "cwd">,
+): string {
+  if (real === true) return fixable(() => releaseNamed(kafka ?? defaultRelease(mode)));
+  const folder = resolve(cwd, real);
+  if (existsSync(folder)) return folder;
+  throw new UsageError(`--real ${real}: no such folder. Omit the folder to run a Kafka release`);
+}
+
+/** Printed commands write `--set kafka=4.1` as `--kafka 4.1`, so both must select the same jars. */
+function withSetRelease<O extends Pick<SettingsOptions, "kafka" | "set">>(options: O): O {
+  const kafka = options.set?.findLast((one) => one.startsWith("kafka="))?.split("=")[1];
+  return kafka !== undefined && isForTrials(kafka) ? { ...options, kafka } : options;
+}
+
+/** Returns the newest release that supports the metadata mode. */
+function defaultRelease(mode: string | undefined): string {
+  return mode === "zookeeper" ? "3.9" : NEWEST_KAFKA.name;
+}
+
+/** Real Kafka defaults to KRaft. */
+export function forRealCode(
+  given: SettingsOptions & RealOptions,
+): SettingsOptions & { readonly implied: ImpliedCluster } {
+  const options = withSetRelease(given);
+  const { mode = "kraft", kafka = defaultRelease(mode) } = options;
+  const implied = {
+    ...(options.kafka === undefined && typeof options.real !== "string" && { kafka }),
+    ...(options.mode === undefined && { mode }),
+  };
+  return { ...options, mode, kafka, implied, set: ["fit=real", ...(options.set ?? [])] };
+}
+
+/** Returns the `--mode` and `--kafka` that select a recorded trial's cluster. */
+export function clusterOptionsOf({ cluster, kafka }: Scenario): { mode: string; kafka: string } {
+  const mode = cluster.zookeeper > 0 ? "zookeeper" : "kraft";
+  return {
+    mode,
+    kafka: (typeof kafka === "object" ? kafka.version : kafka) ?? defaultRelease(mode),
+  };
+}
+
+/** Converts setup errors that the user can fix into UsageError. */
+export function fixable<Result>(action: () => Result): Result {
+  try {
+    return action();
+  } catch (error) {
+    throw error instanceof CannotRunKafka ? new UsageError(error.message) : error;
+  }
+}
+
+/** Returns the overrides that put `--real` and its options into printed commands. */
+export function realOverrides(kafka: RealKafka | null): Override[] {
+  if (kafka === null) return [];
+  const real = { key: "real", value: kafka.real.includes("/") ? kafka.real : "" };
+  const cold = kafka.jvmStart === "cold" ? [{ key: "cold", value: "" }] : [];
+  return [real, ...cold, ...changeOverrides(kafka)];
+}
+
+export function changeOverrides(changes: KafkaChanges): Override[] {
+  const { patch, base, assertions, jvmOptions = [] } = changes;
+  return [
+    ...(patch === undefined ? [] : [{ key: "patch", value: patch }]),
+    ...(base === undefined ? [] : [{ key: "base", value: base }]),
+    ...(assertions === true ? [{ key: "assertions", value: "" }] : []),
+    ...jvmOptions.map((value) => ({ key: "jvm-option", value })),
+  ];
+}

@@ -1,0 +1,48 @@
+/** Sets up real Kafka for a command. This module is only imported when real Kafka is used. */
+
+import { onRealKafka } from "../../campaign/real-trial.ts";
+import { changesOf, type JvmStart, type RealKafka } from "../../cluster/backend.ts";
+import { type InstallOptions, installKafka } from "../../real-kafka/install/installation.ts";
+import { progressLines } from "../../real-kafka/install/progress-lines.ts";
+import { CannotRunKafka } from "../../real-kafka/limits.ts";
+import { jvmStartOf } from "../../real-kafka/nodes/kafka-jvm.ts";
+import { NoJava } from "../../runtime/jvm/index.ts";
+import { ESCAPE } from "../../ui/report/terminal/safe-output.ts";
+import { UsageError } from "../../util/usage-error.ts";
+import type { Io } from "../io.ts";
+import type { Backend } from "./real-option.ts";
+
+const BAR_WIDTH = 20;
+
+/** See `backendFor`. */
+export async function realBackend(
+  wanted: RealKafka,
+  io: Pick<Io, "err" | "terminal">,
+  logs: string | null,
+): Promise<Backend> {
+  try {
+    const installation = await installKafka(wanted.real, {
+      ...installOptions(wanted.jvmStart, io),
+      changes: changesOf(wanted),
+    });
+    const kafka = { ...wanted, jvmStart: jvmStartOf(installation) };
+    return {
+      backend: onRealKafka(installation, { logs }),
+      kafka,
+      changedCode: installation.changedCode,
+    };
+  } catch (error) {
+    const isFixable = error instanceof NoJava || error instanceof CannotRunKafka;
+    throw isFixable ? new UsageError(error.message) : error;
+  }
+}
+
+/** Returns options that report on stderr, with a progress bar if it is a terminal. */
+export function installOptions(start: JvmStart, io: Pick<Io, "err" | "terminal">): InstallOptions {
+  const say = (text: string) => io.err(`${text}\n`);
+  const drawBar = (task: string, percent: number) => {
+    const bar = "█".repeat(Math.floor((percent * BAR_WIDTH) / 100)).padEnd(BAR_WIDTH, "░");
+    io.err(`${ESCAPE}[G${ESCAPE}[K${percent === 100 ? "" : `${bar} ${percent}%  ${task}`}`);
+  };
+  return { start, say, progress: io.terminal ? drawBar : progressLines(say) };
+}

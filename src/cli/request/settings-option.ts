@@ -1,0 +1,104 @@
+/** Parses `--kafka`, `--mode`, `--clients`, `--config` and `--set`. */
+import { readdirSync, statSync } from "node:fs";
+import { basename, dirname, resolve } from "node:path";
+import { placeOfFile, readText } from "../../campaign/library.ts";
+import type { Override } from "../../scenario/overrides.ts";
+import type { Neighbors } from "../../scenario/settings/contents.ts";
+import { brokersOf } from "../../scenario/settings/node-settings.ts";
+import type { SettingNote } from "../../scenario/settings/read-settings.ts";
+import { type Disk, readSource, sourcesOf } from "../../scenario/settings/sources.ts";
+import { UsageError } from "../../util/usage-error.ts";
+
+export interface SettingsOptions {
+  readonly set?: readonly string[];
+  readonly config?: readonly string[];
+  /** A release, such as `4.4`. */
+  readonly kafka?: string;
+  /** `zookeeper` or `kraft`. */
+  readonly mode?: string;
+  /** A client library, such as `franz-go@1.18.1`, or the path of a driver. */
+  readonly clients?: string;
+  readonly patch?: string;
+  readonly cold?: boolean;
+}
+
+export interface GivenSettings {
+  /** Values from files come first, so that the command line takes precedence. */
+  readonly overrides: readonly Override[];
+  readonly notes: readonly SettingNote[];
+  /** The broker ids that the files specify. */
+  readonly brokerIds: readonly number[];
+}
+
+/** Throws UsageError or ScenarioError. */
+export function readSettingsOptions(options: SettingsOptions, cwd: string): GivenSettings {
+  const disk = diskAt(cwd);
+  const files = sourcesOf(options.config ?? [], disk).map((one) => readSource(one, disk, false));
+  return {
+    overrides: [...files.flatMap(({ overrides }) => overrides), ...flagOverrides(options)],
+    notes: files.flatMap(({ notes }) => notes),
+    brokerIds: brokersOf(files.flatMap(({ pools }) => pools)).flatMap(({ id }) => id ?? []),
+  };
+}
+
+/** The overrides of all flags except `--config`. Throws UsageError. */
+export function flagOverrides(options: SettingsOptions): Override[] {
+  const named = (["kafka", "mode", "clients"] as const).flatMap((key) => {
+    const value = options[key];
+    return value === undefined ? [] : [{ key, value }];
+  });
+  return [
+    ...named,
+    ...(patchesClients(options) ? [{ key: "clients.patch", value: options.patch }] : []),
+    ...(options.cold === true && hasJavaClients(options)
+      ? [{ key: "clients.cold", value: "true" }]
+      : []),
+    ...readSets(options.set ?? []),
+  ];
+}
+
+/** True if `--patch` applies to the Java client. With `--real`, it also applies to the brokers. */
+export function patchesClients<O extends Pick<SettingsOptions, "clients" | "patch">>(
+  options: O,
+): options is O & { readonly patch: string } {
+  return options.patch !== undefined && hasJavaClients(options);
+}
+
+export function hasJavaClients({ clients = "" }: Pick<SettingsOptions, "clients">): boolean {
+  return /^java(@|$)/.test(clients);
+}
+
+export function diskAt(cwd: string): Disk {
+  return {
+    read: (file) => readText(placeOfFile(file, cwd), file, "settings file"),
+    neighborsOf: (file) => neighborsOf(placeOfFile(file, cwd)),
+    environment: process.env,
+  };
+}
+
+/** A neighbor that cannot be read counts as missing. `.env`, for example, is often a Python environment. */
+function neighborsOf(file: string): Neighbors {
+  const attempt = <Result>(path: string, read: (path: string) => Result): Result | null => {
+    try {
+      return read(resolve(dirname(file), path));
+    } catch {
+      return null;
+    }
+  };
+  return {
+    read: (path) =>
+      attempt(path, (own) => (statSync(own).isFile() ? readText(own, path, "file") : null)),
+    list: (folder) => attempt(folder, (own) => readdirSync(own).sort()) ?? [],
+    folderName: basename(dirname(file)),
+  };
+}
+
+function readSets(values: readonly string[]): Override[] {
+  return values.map((text) => {
+    const equals = text.indexOf("=");
+    if (equals <= 0) {
+      throw new UsageError(`--set ${text}: expected key=value, as in min.insync.replicas=2`);
+    }
+    return { key: text.slice(0, equals).trim(), value: text.slice(equals + 1).trim() };
+  });
+}

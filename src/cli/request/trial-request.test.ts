@@ -1,0 +1,99 @@
+/** Gives the same request to every command and to the test API. */
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { expectTrial } from "../../api/test/expect-trial.ts";
+import { resolveScenario } from "../../scenario/scenario.ts";
+import { parseScenarioFile } from "../../scenario/scenario-file.ts";
+import { runTrial } from "../../trial/trial.ts";
+import { TestFolder } from "../testing/captured.ts";
+
+const SCENARIO = `name: small
+description: One producer
+duration: 1s
+topics: [{ name: orders, partitions: 1 }]
+producers: [{ rate: 10 }]
+`;
+const UNSIMULATED = "remote.log.storage.system.enable";
+const WITH_UNSIMULATED = `${SCENARIO}cluster: { config: { min.insync.replicas: 2, ${UNSIMULATED}: true } }`;
+const WARNING = `not simulated, but could matter: ${UNSIMULATED}`;
+const FLAGS = "--kafka 4.4 --config server.properties --set acks=1";
+const TOO_LARGE = "records need more than";
+
+const COMMANDS = {
+  run: "run small.yaml --seed 3",
+  watch: "run small.yaml --seed 3 --watch",
+  view: "view small.yaml --seed 3",
+  campaign: "campaign small.yaml --seeds 3 --workers 0",
+  sweep: "campaign small.yaml --seeds 3 --workers 0 --with linger.ms=1",
+  odds: "odds small.yaml --seed 3 --seeds 3 --workers 0 --check LogMatching",
+  explain: "explain small.yaml --seed 3 --at 1s",
+  shrink: "shrink small.yaml --seed 3",
+};
+type Command = keyof typeof COMMANDS;
+
+let folder: TestFolder;
+beforeEach(() => {
+  folder = new TestFolder();
+  folder.write("small.yaml", SCENARIO);
+  folder.write("server.properties", `min.insync.replicas=2\n${UNSIMULATED}=true\n`);
+});
+afterEach(() => folder.remove());
+
+async function ask(command: Command, flags: string): Promise<{ code: number; text: string }> {
+  const words = `${COMMANDS[command]} ${flags}`.split(" ");
+  const { code, out, err } = await folder[command === "watch" ? "interrupted" : "trial"](...words);
+  return { code, text: (out + err).replace(/\s+/g, " ") };
+}
+
+describe.each(Object.keys(COMMANDS) as Command[])("%s", (command) => {
+  test("warns about a setting in a settings file", async () => {
+    expect((await ask(command, FLAGS)).text).toContain(WARNING);
+  });
+
+  test("warns about a setting in the scenario", async () => {
+    folder.write("small.yaml", WITH_UNSIMULATED);
+    expect((await ask(command, "--kafka 4.4")).text).toContain(WARNING);
+  });
+
+  test.each([
+    ["--set duration=10h --set rate=10000", TOO_LARGE],
+    ["--set replicationFactor=9", "replication factor 9 exceeds the number of brokers (3)"],
+    ["--set acks", "--set acks: expected key=value"],
+    ["--config absent.properties", "absent.properties: no such settings file"],
+    ["--variant absent", 'no variant "absent"'],
+    ["--cold", "--cold: needs --real"],
+    [
+      "--real --variant no-truncation",
+      command === "sweep" ? "runs on the model only" : "changes the model, so it cannot run",
+    ],
+  ])("rejects %s", async (flags, message) => {
+    const { code, text } = await ask(command, flags);
+    expect(text).toContain(message);
+    // Watching goes on after an error.
+    if (command !== "watch") expect(code).toBe(64);
+  });
+});
+
+test("whatever reports a fingerprint reports that of the trial written out in full", async () => {
+  const written = `${SCENARIO.replace("rate: 10", "rate: 10, config: { acks: 1 }")}kafka: "4.4"
+cluster: { config: { min.insync.replicas: 2 } }`;
+  const scenario = resolveScenario(parseScenarioFile(written, "small.yaml"), "3");
+  const { fingerprint } = runTrial({ scenario, seed: "3" });
+  for (const command of ["run", "watch", "view"] as const) {
+    expect((await ask(command, FLAGS)).text, command).toContain(fingerprint);
+  }
+  await ask("campaign", FLAGS);
+  const journals = join(folder.path, "store/campaigns");
+  const [journal = ""] = readdirSync(journals);
+  expect(readFileSync(join(journals, journal), "utf8")).toContain(fingerprint);
+  const set = { acks: 1 };
+  expect(expectTrial(WITH_UNSIMULATED, { seeds: [3], kafka: "4.4", set }).toHold()).toMatchObject([
+    { fingerprint, warnings: expect.arrayContaining([WARNING]) },
+  ]);
+});
+
+test("expectTrial rejects a trial that would not fit in memory", () => {
+  const set = { duration: "10h", rate: 10_000 };
+  expect(() => expectTrial(SCENARIO, { set }).toHold()).toThrow(TOO_LARGE);
+});

@@ -1,0 +1,32 @@
+import { expect, test } from "vitest";
+import { prepare } from "../../campaign/trial-request.ts";
+import { unusedFeatureLevels } from "../../trial/assemble/feature-levels.ts";
+import { forRealCode, wantedKafka } from "./real-option.ts";
+import { readRequest } from "./request-options.ts";
+import type { SettingsOptions } from "./settings-option.ts";
+
+test.each<[string, SettingsOptions, RegExp]>([
+  ["kafka: 3.9", {}, /^kafka: 3.9 from a.yaml is not used: .* unless you pass --kafka$/],
+  ["kafka: 3.9", { kafka: "4.1" }, /^$/],
+  ["kafka: 3.9", { mode: "zookeeper" }, /^$/],
+  ["mode: zookeeper", {}, /^mode: zookeeper from a.yaml is not used/],
+  ["", { set: ["kafka=4.1"] }, /^$/],
+  ["", { mode: "zookeeper", set: ["kafka=3.6"] }, /^kafka: 3.6 from --set is not used/],
+  ["", { set: ["transaction.version=0"] }, /^transaction.version=0 only selects .* 2$/],
+  ["", { set: ["transaction.version=2"] }, /^$/],
+  ["", { set: ["group.version=0"] }, /^group.version=0 is not used/],
+])("--real says what it does not use of %j with %j", (line, given, expected) => {
+  const text = `name: a\ndescription: a\ntopics: [{ name: orders }]\n${line}`;
+  const flags = readRequest({ ...given, real: true }, { cwd: "." });
+  const prepared = prepare({ ...flags, source: { argument: "a.yaml", file: "a.yaml", text } });
+  const warnings = [
+    ...prepared.notes.map(({ warning }) => warning),
+    ...unusedFeatureLevels(prepared.scenarioFor("1"), forRealCode(given).kafka),
+  ];
+  expect(warnings.join("\n")).toMatch(expected);
+});
+
+test("--set kafka selects the jars that the printed --kafka does", () => {
+  const options = { real: true as const, set: ["kafka=4.1"] };
+  expect(wantedKafka(options, { cwd: "." })?.real).toMatch(/^4\.1\./);
+});

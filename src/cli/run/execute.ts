@@ -1,0 +1,116 @@
+/** Runs a single trial for `run` and `replay`, with its log or progress, and prints its result. */
+import { TOOL } from "../../campaign/version.ts";
+import type { NemesisDraw } from "../../faults/nemesis.ts";
+import { checkRepetition } from "../../trial/replay/repetition.ts";
+import { type Difference, verifyTrial } from "../../trial/replay/verify.ts";
+import type { TrialResult } from "../../trial/result.ts";
+import type { Summary } from "../../trial/summary/summary.ts";
+import { runTrial, type Trial, type TrialOptions } from "../../trial/trial.ts";
+import { attachFullLog } from "../../ui/report/log/full-log.ts";
+import { ShortLog } from "../../ui/report/log/short-log.ts";
+import { type Commands, commandLines, screenCommands } from "../../ui/report/terminal/commands.ts";
+import { field } from "../../ui/report/terminal/fields.ts";
+import { pictureOf } from "../../ui/report/terminal/replica-table.ts";
+import { runLines } from "../../ui/report/terminal/run-screen.ts";
+import { setupLines } from "../../ui/report/terminal/setup-lines.ts";
+import { type Paint, plural } from "../../ui/report/terminal/text.ts";
+import { ExitCode } from "../exit-code.ts";
+import type { Output } from "../output.ts";
+import { fixable } from "../request/real-option.ts";
+import { TrialProgress } from "./trial-progress.ts";
+
+export interface Executed {
+  readonly result: TrialResult;
+  /** Wall time of one run. */
+  readonly wallMs: number;
+  /** Undefined if the trial was not verified, and null if both runs were identical. */
+  readonly difference: Difference | null | undefined;
+  readonly nemesis: NemesisDraw | null;
+  /** Replaces the result's own summary. */
+  readonly summary?: Summary | undefined;
+}
+
+/** Log lines are written in chunks, because one write per line would cost more than the trial. */
+const LOG_CHUNK = 500;
+
+export function execute(
+  options: TrialOptions,
+  { log, verify }: { readonly log: "short" | "full" | null; readonly verify: boolean },
+  { io, say }: Output,
+): Executed {
+  const progress = new TrialProgress(io);
+  const buffered: string[] = [];
+  const write = (line: string) => {
+    if (buffered.push(line) >= LOG_CHUNK) say(buffered.splice(0));
+  };
+  let started = null as Trial | null;
+  const onWorld = (trial: Trial) => {
+    started = trial;
+    if (log === null) progress.attach(trial);
+    else if (log === "short") new ShortLog(trial, write);
+    else attachFullLog(trial, write);
+  };
+  const from = io.now();
+  try {
+    const { result, difference } = fixable(() =>
+      verify
+        ? verifyTrial({ ...options, onWorld })
+        : { result: runTrial({ ...options, onWorld }), difference: undefined },
+    );
+    const wallMs = (io.now() - from) / (verify ? 2 : 1);
+    if (!verify) checkRepetition(result, options);
+    return { result, wallMs, difference, nemesis: started?.nemesis ?? null };
+  } catch (error) {
+    // The seed may have been random, and it is needed to report the error.
+    const { scenario: resolved, seed, variant = null } = options;
+    buffered.push(
+      ...setupLines({ resolved, seed, variant, real: started?.cluster.real ?? null }, false),
+    );
+    throw error;
+  } finally {
+    progress.clear();
+    say(log === null ? buffered : [...buffered, ""]);
+  }
+}
+
+export function printResult(
+  { result, wallMs, difference, nemesis, summary }: Executed,
+  options: TrialOptions,
+  commands: Commands,
+  { say, colors, verbose }: Output,
+  hasFailed = false,
+): void {
+  const details = verbose
+    ? { tool: TOOL, wallMs, nemesis, replicas: replicasAtViolation(result, options) }
+    : null;
+  if (difference != null) say([...differenceLines(difference, colors), ""]);
+  say(runLines({ result, resolved: options.scenario, details, summary, hasFailed }, colors));
+  if (difference === null) {
+    say([field("Verified", `two runs of ${plural(result.events, "event")} were identical`)]);
+  }
+  say(["", ...commandLines(verbose ? commands : screenCommands(commands))]);
+}
+
+/** Runs the trial once more, which would take too long on real Kafka. */
+function replicasAtViolation(
+  { violations: [first], real }: TrialResult,
+  options: TrialOptions,
+): string[] {
+  if (first === undefined || real !== undefined) return [];
+  return pictureOf(first, (onWorld) => {
+    runTrial({ ...options, onWorld: (trial) => onWorld(trial.world) });
+  });
+}
+
+export function differenceLines({ event, first, second }: Difference, colors: Paint): string[] {
+  return [
+    `${colors.red(colors.bold("NOT DETERMINISTIC"))}  two runs differ from event ${event}`,
+    field("First run", first),
+    field("Second run", second),
+  ];
+}
+
+export function exitCodeOf({ verdict }: TrialResult): ExitCode {
+  if (verdict === "violated") return ExitCode.VIOLATED;
+  return verdict === "unknown" ? ExitCode.UNKNOWN : ExitCode.HELD;
+}

@@ -1,0 +1,193 @@
+/** `trial run`: runs one scenario with one seed, in three steps: parse, run, print. */
+import { writeFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { writeHistoryFile } from "../../campaign/history-file.ts";
+import { findScenario, isFolder, parseText } from "../../campaign/library.ts";
+import { shellWord } from "../../campaign/shell-word.ts";
+import { Store } from "../../campaign/store.ts";
+import { TOOL } from "../../campaign/version.ts";
+import { ProjectFiles } from "../../infer/project-files.ts";
+import { PROJECT_SCENARIO, refuseToOverwrite, writeStarter } from "../../infer/starter.ts";
+import { surveyOf } from "../../infer/survey.ts";
+import type { Override } from "../../scenario/overrides.ts";
+import type { FailOn } from "../../trial/outcome/requirements.ts";
+import { failureFile, formatFailureFile } from "../../trial/replay/failure-file.ts";
+import type { TrialResult } from "../../trial/result.ts";
+import { headlineOf } from "../../trial/summary/headline.ts";
+import { runJson } from "../../ui/report/files/json.ts";
+import { commandLines, runCommand, trialCommands } from "../../ui/report/terminal/commands.ts";
+import { type Paint, screenWidth, wrap } from "../../ui/report/terminal/text.ts";
+import { UsageError } from "../../util/usage-error.ts";
+import {
+  failedLines,
+  readFailOn,
+  reportFailures,
+  unmetRequirements,
+} from "../campaign/ci-output.ts";
+import { ExitCode } from "../exit-code.ts";
+import type { Io } from "../io.ts";
+import { jsonLine } from "../json.ts";
+import { readFingerprint, readLog, readSeed } from "../options.ts";
+import { type Output, outputOf, warnAboutStore } from "../output.ts";
+import { type NamedTrial, type NamingOptions, trialOfRequest } from "../request/named-trial.ts";
+import { readRequest } from "../request/request-options.ts";
+import { type Executed, execute, exitCodeOf, printResult } from "./execute.ts";
+
+export interface RunOptions extends NamingOptions {
+  /** The fingerprint that this command had when it was printed. */
+  readonly fingerprint?: string;
+  readonly log?: string | true;
+  readonly verbose?: boolean;
+  readonly verify?: boolean;
+  readonly json?: boolean;
+  readonly out?: string;
+  readonly history?: string;
+  readonly failOn?: readonly string[];
+  readonly junit?: string;
+  /** Path of the HTML report, or true to write it next to the failure file or in this folder. */
+  readonly report?: string | true;
+  /** With `--real`, the folder in which to keep the servers' files. */
+  readonly logs?: string;
+  /** Save the scenario that is inferred for a project. */
+  readonly write?: boolean;
+}
+
+/** A validated command line. */
+interface ParsedRun extends NamedTrial {
+  readonly log: "short" | "full" | null;
+  readonly failOn: readonly FailOn[];
+  /** The expected fingerprint, or null. */
+  readonly fingerprint: string | null;
+}
+
+export async function runCommandLine(
+  argument: string,
+  options: RunOptions,
+  io: Io,
+): Promise<ExitCode> {
+  const output = outputOf(options, io);
+  const parsed = await parse(argument, options, io);
+  const executed = execute(
+    parsed.trial,
+    { log: parsed.log, verify: options.verify === true },
+    output,
+  );
+  return print(parsed, executed, options, output);
+}
+
+/** Throws UsageError or ScenarioError. */
+async function parse(argument: string, options: RunOptions, io: Io): Promise<ParsedRun> {
+  const flags = readRequest(options, io);
+  if (flags.kafka === null && options.logs !== undefined) {
+    throw new UsageError(`--logs ${options.logs}: needs --real, because the model writes no files`);
+  }
+  const log = readLog(options.log);
+  const { seed } = readSeed(options.seed);
+  const failOn = readFailOn(options.failOn);
+  const fingerprint = readFingerprint(options.fingerprint);
+  const project = options.write === true ? projectToSave(argument, io.cwd) : null;
+  const source = findScenario(argument, io.cwd);
+  if (project !== null) {
+    writeStarter(surveyOf(new ProjectFiles(project)), parseText(source).value);
+    const saved = join(argument, PROJECT_SCENARIO);
+    io.err(`Saved ${saved}. Edit it, and run: npx trial run ${shellWord(argument)}\n`);
+  }
+  const logs = options.logs === undefined ? null : resolve(io.cwd, options.logs);
+  const named = await trialOfRequest({ ...flags, source }, seed, io, logs);
+  return { ...named, log, failOn, fingerprint };
+}
+
+/** Returns the folder for `--write`. Throws UsageError. */
+function projectToSave(folder: string, cwd: string): string {
+  if (!isFolder(resolve(cwd, folder))) {
+    throw new UsageError(
+      `--write: expected a project's folder, such as "trial run . --write", found ${folder}`,
+    );
+  }
+  refuseToOverwrite(resolve(cwd, folder), folder);
+  return resolve(cwd, folder);
+}
+
+async function print(
+  parsed: ParsedRun,
+  executed: Executed,
+  options: RunOptions,
+  output: Output,
+): Promise<ExitCode> {
+  const { io, say, colors } = output;
+  const { trial, fingerprint: wanted } = parsed;
+  const { result, wallMs, difference } = executed;
+  const name = { ...parsed.name, fingerprint: result.fingerprint };
+  const sameTrial = wanted === null ? null : wanted === result.fingerprint;
+  const file = writeFailureFile(result, parsed.request.given, options.out, io);
+  const commands = trialCommands(name, file);
+  const { expected = {} } = trial.scenario;
+  const failures = unmetRequirements(parsed.failOn, expected, result);
+  if (sameTrial === false) say(differentTrialLines(wanted, result.fingerprint, colors));
+  say(failedLines(failures, colors));
+  printResult(executed, trial, commands, output, failures.length > 0);
+  // The result is on the screen before any of these writes can fail.
+  if (options.history !== undefined) writeHistoryFile(options.history, io.cwd, result.history);
+  const testCase = {
+    name: `${result.scenario.name} seed ${name.seed}`,
+    file: parsed.request.source.file,
+    wallMs,
+    failures,
+    result,
+    summary: headlineOf(result),
+    isExpected: expected.verdict === result.verdict,
+    command: runCommand(name),
+  };
+  reportFailures([testCase], options.junit, say, io);
+  let report: string | null = null;
+  if (options.report !== undefined) {
+    const { writeTrialReport } = await import("./report-option.ts");
+    const reported = { options: trial, overrides: name.overrides, commands, file, result };
+    report = writeTrialReport(options.report, reported, io);
+    say(commandLines([["Report", report]]));
+  }
+  if (options.json === true) {
+    const json = {
+      ...runJson(result, { tool: TOOL, wallMs, file, difference }),
+      failures,
+      sameTrial,
+    };
+    io.out(jsonLine(report === null ? json : { ...json, report }));
+  }
+  if (difference != null) return ExitCode.NOT_DETERMINISTIC;
+  if (failures.length > 0) return ExitCode.VIOLATED;
+  return testCase.isExpected ? ExitCode.HELD : exitCodeOf(result);
+}
+
+function differentTrialLines(wanted: string | null, found: string, colors: Paint): string[] {
+  const label = "DIFFERENT TRIAL";
+  const message =
+    `its fingerprint is ${found}, not ${wanted}. The build, the scenario or an application has ` +
+    "changed, so the result below says nothing about the original trial. A failure file keeps the " +
+    "original cluster and faults: see trial replay.";
+  const text = wrap(message, screenWidth(), label.length + 2);
+  return [`${colors.bold(colors.yellow(label))}  ${text}`, ""];
+}
+
+/** Writes the file for `--out`, and stores the failure file of a trial that did not hold. */
+function writeFailureFile(
+  result: TrialResult,
+  overrides: readonly Override[],
+  out: string | undefined,
+  io: Io,
+): string | null {
+  const text = formatFailureFile(failureFile(result, TOOL, overrides, process.cwd()));
+  if (out !== undefined) {
+    try {
+      writeFileSync(resolve(io.cwd, out), text);
+    } catch (error) {
+      throw new UsageError(`--out ${out}: cannot be written: ${(error as Error).message}`);
+    }
+  }
+  if (result.verdict === "held") return out ?? null;
+  const { scenario, seed, variant } = result;
+  const store = new Store(io.cwd);
+  const file = store.writeFailure(scenario.name, seed, variant, text);
+  warnAboutStore(store, io);
+  return file;
+}

@@ -1,0 +1,320 @@
+/**
+ * Registers the commands that run trials. All except `run` are imported on demand, so that `run`
+ * starts quickly.
+ */
+import type { Command } from "commander";
+import { FAIL_ON_FORMS } from "../../trial/outcome/requirements.ts";
+import { UsageError } from "../../util/usage-error.ts";
+import type { AuditCommandOptions } from "../audit/audit-command.ts";
+import type { BisectOptions } from "../campaign/bisect-command.ts";
+import type { CampaignCommandOptions } from "../campaign/campaign-command.ts";
+import type { MergeOptions } from "../campaign/merge-command.ts";
+import type { OddsOptions } from "../campaign/odds-command.ts";
+import type { WorkerCommandOptions } from "../campaign/worker-command.ts";
+import {
+  CLIENTS_HELP,
+  COLD_HELP,
+  CONFIG_HELP,
+  JSON_HELP,
+  KAFKA_HELP,
+  MODE_HELP,
+  REAL_HELP,
+  type Registrar,
+  repeated,
+  SET_HELP,
+  VARIANT_HELP,
+} from "../registrar.ts";
+import type { ReplayOptions } from "../replay/replay-command.ts";
+import type { ShrinkCommandOptions } from "../replay/shrink-command.ts";
+import { rejectChanges } from "../request/real-option.ts";
+import { type RunOptions, runCommandLine } from "./run-command.ts";
+
+const FAIL_ON_HELP = `also exit with 1 on: ${FAIL_ON_FORMS}`;
+
+/** Adds the options for testing a change to Kafka. */
+function withChanges(command: Command): Command {
+  return command
+    .option("--patch <classes>", "with --real or --clients java: classes that replace Kafka's")
+    .option(
+      "--base <release>",
+      "with --real: report which changes since this release or folder ran",
+    )
+    .option("--assertions", "with --real: enable Kafka's Java assertions")
+    .addOption(repeated("--jvm-option <option>", "with --real: a JVM option; may be repeated"));
+}
+
+/** Adds the options that apply to a scenario but not to a failure file. */
+function ofScenario(command: Command): Command {
+  return command
+    .option("--kafka <release>", KAFKA_HELP)
+    .option("--mode <mode>", MODE_HELP)
+    .option("--clients <library>", CLIENTS_HELP)
+    .addOption(repeated("--set <key=value>", SET_HELP))
+    .addOption(repeated("--config <file>", CONFIG_HELP))
+    .option("--variant <name>", VARIANT_HELP)
+    .option("--real [folder]", REAL_HELP)
+    .option("--cold", COLD_HELP);
+}
+
+export function registerAudit({ command, end, io }: Registrar): void {
+  command("audit <file...>", "run common incidents against the cluster that your files describe", [
+    "trial audit server.properties producer.properties",
+    "trial audit docker-compose.yml --report",
+    "trial audit deploy --client kafkajs",
+    "trial audit kafka.yaml topics.txt --set brokers=6 --write incidents",
+  ])
+    .option("--kafka <release>", KAFKA_HELP)
+    .option("--mode <mode>", MODE_HELP)
+    .option("--clients <library>", CLIENTS_HELP)
+    .addOption(repeated("--set <key=value>", SET_HELP))
+    .option(
+      "--client <library>",
+      "give the model's clients the defaults of librdkafka, kafkajs, kafka-python-2, aiokafka or sarama",
+    )
+    .option("--seeds <range>", "the seeds to run for each incident", "1..3")
+    .option("--workers <count>", "the number of worker threads (default: one per core)")
+    .option("--write <folder>", "save the scenarios here instead of in the store")
+    .option("--report [file]", "write an HTML report")
+    .addOption(repeated("--fail-on <what>", FAIL_ON_HELP))
+    .option("--dry-run", "show what was read from the files, and run nothing")
+    .option("--verbose", "also list the settings that were renamed or have no effect")
+    .option("--json", JSON_HELP)
+    .action(async (files: string[], options: AuditCommandOptions) => {
+      const { auditCommandLine } = await import("../audit/audit-command.ts");
+      end(await auditCommandLine(files, options, io));
+    });
+}
+
+export function registerInit({ command, end, io }: Registrar): void {
+  command("init [folder]", "write a commented trial.yaml for the project in a folder", [
+    "trial init",
+    "trial init services/orders",
+  ]).action(async (folder = ".") => {
+    const { initCommandLine } = await import("./init-command.ts");
+    end(initCommandLine(folder, io));
+  });
+}
+
+export function registerRunning({ command, end, io }: Registrar): void {
+  const run = command(
+    "run <scenario>",
+    "run one scenario (a shipped name, a file or a project's folder) with one seed",
+    [
+      "trial run healthy",
+      "trial run jepsen-2013 --seed 7 --set min.insync.replicas=2",
+      "trial run swarm --seed $(git rev-parse HEAD) --verify",
+      "trial run ./my-scenario.yaml --variant no-truncation --json",
+    ],
+  )
+    .option(
+      "--seed <seed>",
+      "the seed, which is a number or any text, such as a commit ID (default: random)",
+    )
+    .option("--kafka <release>", KAFKA_HELP)
+    .option("--mode <mode>", MODE_HELP)
+    .option("--clients <library>", CLIENTS_HELP)
+    .addOption(repeated("--set <key=value>", SET_HELP))
+    .addOption(repeated("--config <file>", CONFIG_HELP))
+    .option("--variant <name>", VARIANT_HELP)
+    .option("--fingerprint <hex>", "say so if the trial differs from the one with this fingerprint")
+    .option("--log [form]", "print each state transition (short) or every observation (full)")
+    .option("--verbose", "show every setting, fault, finding and check")
+    .option("--verify", "run twice and report the first event that differs")
+    .option("--json", JSON_HELP)
+    .option("--out <file>", "write the failure file here, even if the trial passes")
+    .option("--report [file]", "write an HTML report")
+    .option("--history <file>", "write the client history as NDJSON, or as Jepsen's EDN for *.edn")
+    .addOption(repeated("--fail-on <what>", FAIL_ON_HELP))
+    .option("--junit <file>", "write the result as JUnit XML")
+    .option("--write", "for a project's folder: save the inferred scenario in it as trial.yaml")
+    .option("--watch", "rerun whenever the scenario file changes")
+    .option("--real [folder]", REAL_HELP)
+    .option("--cold", COLD_HELP)
+    .option("--logs <folder>", "with --real: keep the servers' logs and files in this folder");
+  withChanges(run).action(
+    async (scenario: string, options: RunOptions & { readonly watch?: boolean }) => {
+      if (options.watch !== true) end(await runCommandLine(scenario, options, io));
+      else {
+        const { watchRun } = await import("./watch.ts");
+        end(await watchRun(scenario, options, io));
+      }
+    },
+  );
+
+  const campaign = command(
+    "campaign [scenario...]",
+    "run many seeds of scenarios or patterns (default: all shipped scenarios)",
+    [
+      "trial campaign --budget 60s",
+      "trial campaign swarm --seeds 1..1000 --bail 1",
+      "trial campaign 'jepsen*' --seeds 1..20 --set min.insync.replicas=2",
+      "trial campaign leader-crash --seeds 1..20 --with min.insync.replicas=1,2",
+      "trial campaign --resume                     continue after a crash or Ctrl-C",
+    ],
+  )
+    .option(
+      "--seeds <range>",
+      "the seeds to run: A..B, one seed, or A.. with a budget (default: a random start)",
+    )
+    .option(
+      "--budget <duration>",
+      "stop after this much real time, such as 60s or 10m (default: 60s without --seeds)",
+    )
+    .option("--brief", "reduce the load, so that every scenario runs within the budget")
+    .option(
+      "--workers <count>",
+      "the number of worker threads, or 0 to use the main thread (default: one per core)",
+    )
+    .option("--shard <part>", "run one shard of the seeds, such as 3/10 (see trial merge)")
+    .option(
+      "--queue <url>",
+      "distribute the trials to workers through this Redis URL (see trial worker)",
+    )
+    .option("--real [folder]", REAL_HELP)
+    .option("--cold", COLD_HELP);
+  withChanges(campaign)
+    .option("--confirm", "rerun one trial on real Kafka for each cause of loss in the model")
+    .option("--bail <count>", "stop after this many failures")
+    .option("--verdict-only", "end each trial at its first violation, and write no failure files")
+    .option("--resume [journal]", "continue an interrupted campaign (default: the newest)")
+    .option("--kafka <release>", KAFKA_HELP)
+    .option("--mode <mode>", MODE_HELP)
+    .option("--clients <library>", CLIENTS_HELP)
+    .addOption(repeated("--set <key=value>", SET_HELP))
+    .addOption(repeated("--config <file>", CONFIG_HELP))
+    .option("--variant <name>", VARIANT_HELP)
+    .option("--verbose", "show every scenario, waiver, check and goal")
+    .addOption(
+      repeated("--with <key=a,b>", "run the same seeds with each value and compare the results"),
+    )
+    .option("--json", JSON_HELP)
+    .option("--report [file]", "write HTML reports for the campaign and its failures")
+    .addOption(repeated("--fail-on <what>", FAIL_ON_HELP))
+    .option("--junit <file>", "write the results as JUnit XML")
+    .action(async (scenarios: string[], options: CampaignCommandOptions) => {
+      if ((options.with?.length ?? 0) > 0) {
+        if (options.resume !== undefined) {
+          throw new UsageError("--resume: a comparison of settings (--with) cannot be resumed");
+        }
+        if (options.verdictOnly === true) {
+          throw new UsageError(
+            "--verdict-only: a comparison of settings (--with) needs complete trials",
+          );
+        }
+        if (options.real !== undefined || options.confirm === true) {
+          throw new UsageError(
+            "--with: a comparison of settings runs on the model only, without --real",
+          );
+        }
+        rejectChanges(options, "needs --real, and cannot be combined with --with");
+        const { sweepCommandLine } = await import("../campaign/sweep-command.ts");
+        end(await sweepCommandLine(scenarios, options, io));
+        return;
+      }
+      const { campaignCommandLine } = await import("../campaign/campaign-command.ts");
+      end(await campaignCommandLine(scenarios, options, io));
+    });
+
+  command("merge <journal...>", "combine the journals of a sharded campaign", [
+    "trial merge parts/*/campaigns/*.ndjson",
+  ])
+    .option("--verbose", "show every scenario, waiver, check and goal")
+    .option("--json", JSON_HELP)
+    .option("--report [file]", "write HTML reports for the campaign and its failures")
+    .option("--junit <file>", "write the results as JUnit XML")
+    .action(async (journals: string[], options: MergeOptions) => {
+      const { mergeCommandLine } = await import("../campaign/merge-command.ts");
+      end(await mergeCommandLine(journals, options, io));
+    });
+
+  command("worker", "run trials for campaigns that were started with --queue", [
+    "trial worker --queue redis://127.0.0.1:6379",
+  ])
+    .requiredOption("--queue <url>", "the campaign's Redis or Valkey URL")
+    .option("--workers <count>", "the number of worker threads (default: one per core)")
+    .action(async (options: WorkerCommandOptions) => {
+      const { workerCommandLine } = await import("../campaign/worker-command.ts");
+      end(await workerCommandLine(options, io));
+    });
+
+  ofScenario(
+    command("odds <what>", "estimate a failure's rate, and the seeds needed to confirm a fix", [
+      "trial odds store/latest/failure.json",
+      "trial odds swarm --seed 2 --variant no-truncation --budget 30s",
+      "trial odds store/campaigns/2026-12-19T18-40-42-728Z.ndjson",
+    ]),
+  )
+    .option("--seed <seed>", "a failing seed, if <what> is a scenario")
+    .option("--check <name>", "the check to look for (default: the first that failed)")
+    .option("--seeds <range>", "the seeds to try (default: from 1 until the budget runs out)")
+    .option(
+      "--budget <duration>",
+      "stop after this much real time, such as 30s (default: 60s, or 10m on real Kafka)",
+    )
+    .option("--workers <count>", "the number of worker threads (default: one per core)")
+    .option("--json", JSON_HELP)
+    .action(async (what: string, options: OddsOptions) => {
+      const { oddsCommandLine } = await import("../campaign/odds-command.ts");
+      end(await oddsCommandLine(what, options, io));
+    });
+
+  command("bisect <failure>", "find the commit that introduced a failure", [
+    "trial bisect store/latest/failure.json --good v1.4.0",
+    'trial bisect store/latest/failure.json --good HEAD~40 --prepare "npm ci"',
+  ])
+    .requiredOption("--good <revision>", "a revision without the failure")
+    .option("--bad <revision>", "a revision with the failure", "HEAD")
+    .option(
+      "--seeds <count>",
+      "how many seeds to try per commit, starting at the failure's seed",
+      "20",
+    )
+    .option(
+      "--prepare <command>",
+      "the command that builds a checked-out commit",
+      "npm ci && npm run build --if-present",
+    )
+    .option("--trial <command>", "the command that runs trial in the checkout", "npx trial")
+    .action(async (failure: string, options: BisectOptions) => {
+      const { bisectCommandLine } = await import("../campaign/bisect-command.ts");
+      end(await bisectCommandLine(failure, options, io));
+    });
+
+  command("replay <file>", "repeat the trial in a failure file", [
+    "trial replay store/latest/failure.json",
+    "trial replay store/swarm/42/failure.json --log full",
+    "trial replay store/swarm-shrunk/42/failure.json --confirm",
+  ])
+    .option("--confirm", "try to reproduce a failure of the model on real Kafka")
+    .option("--attempts <count>", "with --confirm: the most trials on real Kafka (default: 10)")
+    .option("--log [form]", "print each state transition (short) or every observation (full)")
+    .option("--verbose", "show every setting, fault, finding and check")
+    .option("--json", JSON_HELP)
+    .action(async (file: string, options: ReplayOptions) => {
+      const { replayCommandLine } = await import("../replay/replay-command.ts");
+      end(await replayCommandLine(file, options, io));
+    });
+
+  ofScenario(
+    command("shrink <file-or-scenario>", "minimize a failing trial", [
+      "trial shrink store/latest/failure.json",
+      "trial shrink swarm --seed 6 --variant unclean-election-always",
+      "trial shrink jepsen-2013 --seed 1 --clause C-8 --json",
+    ]),
+  )
+    .option("--seed <seed>", "the failing seed, if the argument is a scenario")
+    .option("--check <name>", "the check that must keep failing (default: the first that failed)")
+    .option(
+      "--clause <claim>",
+      "minimize a waived finding instead, by its waiver or clause, such as unclean-election (C-8)",
+    )
+    .option(
+      "--budget <duration>",
+      "stop after this much real time (default: 60s, or 10m on real Kafka)",
+    )
+    .option("--json", JSON_HELP)
+    .action(async (argument: string, options: ShrinkCommandOptions) => {
+      const { shrinkCommandLine } = await import("../replay/shrink-command.ts");
+      end(await shrinkCommandLine(argument, options, io));
+    });
+}

@@ -1,0 +1,39 @@
+/** Runs the searches for `trial claims`, with workers, progress output and Ctrl-C handling. */
+
+import { createRunner } from "../../campaign/runners.ts";
+import { grouped } from "../../ui/report/terminal/text.ts";
+import type { SearchOptions } from "../../validate/claims/search.ts";
+import type { Io } from "../io.ts";
+import { stopOrQuit } from "../quit.ts";
+
+const PROGRESS_MS = 10_000;
+
+/** Ctrl-C ends the search and returns the results so far. */
+export async function conducted<Result>(
+  workers: number,
+  total: number | null,
+  io: Io,
+  run: (options: Omit<SearchOptions, "seeds">) => Promise<Result>,
+): Promise<{ readonly value: Result; readonly interrupted: boolean }> {
+  const runner = await createRunner(workers);
+  let interrupted = false;
+  let trials = 0;
+  const from = io.now();
+  let reported = from;
+  const release = stopOrQuit(io, () => {
+    interrupted = true;
+  });
+  const onTrial = () => {
+    trials++;
+    if (io.now() - reported < PROGRESS_MS) return;
+    reported = io.now();
+    const of = total === null ? "" : ` of ${grouped(total)}`;
+    io.err(`${grouped(trials)}${of} trials, ${Math.round((reported - from) / 1000)} s\n`);
+  };
+  try {
+    return { value: await run({ runner, onTrial, stopped: () => interrupted }), interrupted };
+  } finally {
+    release();
+    await runner.close();
+  }
+}

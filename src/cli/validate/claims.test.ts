@@ -1,0 +1,158 @@
+import { afterAll, describe, expect, it } from "vitest";
+import { TestFolder } from "../testing/captured.ts";
+
+const folder = new TestFolder();
+afterAll(() => folder.remove());
+
+describe("trial claims", () => {
+  it("shows whether a claim holds, and the command for a counterexample", async () => {
+    const { code, out } = await folder.trial("claims", "c-2", "--seeds", "1", "--workers", "0");
+    expect(code).toBe(0);
+    expect(out).toContain("acks=all means that all replicas have the record.");
+    expect(out).toContain("false in general");
+    expect(out).toMatch(/npx trial run scenarios\/claims\/C-2\.yaml --seed \d+/);
+  });
+
+  it("--json is one object with claims and their exceptions", async () => {
+    const args = ["claims", "C-2", "C-12", "--seeds", "1", "--workers", "0", "--json"];
+    const { out } = await folder.trial(...args);
+    const { claims } = JSON.parse(out);
+    expect(claims).toMatchObject([
+      {
+        id: "C-2",
+        verdict: "false",
+        seeds: 0,
+        exceptions: [{ clause: "C-2", scenario: "scenarios/claims/C-2.yaml" }],
+      },
+      { id: "C-12", verdict: "holds", seeds: 1, exceptions: [] },
+    ]);
+  });
+
+  it("uses the newest Kafka, and older releases only for what the newest cannot show", async () => {
+    const args = [
+      "claims",
+      "C-12",
+      "C-44",
+      "C-59",
+      "C-61",
+      "--seeds",
+      "1",
+      "--workers",
+      "0",
+      "--json",
+    ];
+    expect(JSON.parse((await folder.trial(...args)).out)).toMatchObject({
+      kafka: "4.4",
+      claims: [
+        { searches: [{ set: { kafka: "4.4" } }] },
+        { exceptions: [{ kafka: "4.4" }] },
+        { searches: [{ counterexample: null }], exceptions: [{ kafka: null }, { kafka: null }] },
+        { searches: [{ set: { kafka: "3.9" } }, { set: { kafka: "3.9" } }] },
+      ],
+    });
+  });
+
+  it.each(["3.9", "4.4"])("--matrix has Kafka %s", async (kafka) => {
+    const { out } = await folder.trial("claims", "--matrix", "--kafka", kafka, "--json");
+    expect(JSON.parse(out).matrix.at(-1).command).toContain(` --kafka ${kafka} `);
+  });
+
+  it("--matrix says what its clauses mean", async () => {
+    const { out } = await folder.trial("claims", "--matrix");
+    expect(out).toContain("\n  C-8   a replica outside the ISR was elected\n");
+    expect(out).toMatch(/^ {2}ok {4}no acknowledged record was lost in \d+ seeds$/m);
+    expect(out).toMatch(/│C-4 +│/);
+  });
+
+  it("--matrix shows what was measured, with the command of each cell that lost", async () => {
+    const { code, out } = await folder.trial("claims", "--matrix", "--json");
+    expect(code).toBe(0);
+    const { matrix } = JSON.parse(out);
+    expect(matrix.length).toBe(165);
+    for (const { verdict, command } of matrix) {
+      if (verdict === "lost")
+        expect(command).toMatch(/^npx trial run scenarios\/claims\/\S+ --seed /);
+      else expect(command).toBe(null);
+    }
+  });
+
+  it("--planes compares control planes, with the command of each cell that lost", async () => {
+    const { code, out } = await folder.trial("claims", "--planes", "--json");
+    expect(code).toBe(0);
+    const { seeds, planes } = JSON.parse(out);
+    expect(seeds).toBeGreaterThanOrEqual(10);
+    const last = planes.filter((cell: { failure: string; acks: string; unclean: boolean }) => {
+      return cell.failure === "last-power-loss" && cell.acks === "all" && !cell.unclean;
+    });
+    expect(last.map((cell: { clause: string }) => cell.clause)).toEqual([
+      ...["C-9", "C-9", null],
+      ...["C-9", "C-9", "K-31"],
+    ]);
+    expect(last[1].command).toMatch(
+      /^npx trial run scenarios\/claims\/last-power-loss.yaml --seed \d+ --mode kraft --set/,
+    );
+  });
+
+  it.each([
+    [["claims", "C-99"], 'no claim "C-99".'],
+    [["claims", "K-40"], 'no claim "K-40".'],
+    [["claims", "K-1", "--planes"], "--planes: takes no claims"],
+    [["claims", "C-1", "--matrix"], "--matrix: takes no claims"],
+    [["claims", "--kafka", "2.8"], "--kafka 2.8: expected 3.9 or newer"],
+    [["claims", "--kafka", "4.9"], "unknown Kafka release"],
+    [["claims", "--matrix", "--kafka", "4.1"], "no stored measurements; add --seeds"],
+    [["claims", "--seeds", "x"], "--seeds x: expected a whole number, at least 1"],
+    [["claims", "--workers", "-1"], "--workers -1: expected a whole number, at least 0"],
+  ])("%s: 64", async (args, words) => {
+    const { code, err } = await folder.trial(...args);
+    expect(code).toBe(64);
+    expect(err).toContain(words);
+  });
+});
+
+describe("trial explore", () => {
+  it("counts the states that the model's decisions reach", async () => {
+    const { code, out } = await folder.trial("explore", "Kip320");
+    expect(code).toBe(0);
+    expect(out).toContain("5,973 distinct states");
+    expect(out).toMatch(/strongIsr \([^)]*\) holds in all\s+of them/);
+  });
+
+  it("shows how a planted bug breaks the KRaft quorum", async () => {
+    const wrong = ["--variant", "voter-votes-twice", "--property", "oneLeaderPerEpoch"];
+    const { code, out } = await folder.trial("explore", "Quorum", ...wrong);
+    expect(code).toBe(1);
+    expect(out).toContain("is violated after 6 steps:");
+    expect(out).toMatch(/ 6 {2}ctl\d leads epoch 1/);
+  });
+
+  it("prints the shortest violation step by step, and exits with 1", async () => {
+    const { code, out } = await folder.trial("explore", "KafkaTruncateToHighWatermark", "--json");
+    expect(code).toBe(1);
+    const [{ states, violations }] = JSON.parse(out).protocols;
+    expect(states).toBe(10_131);
+    expect(violations[0].steps).toHaveLength(8);
+  });
+
+  it.each([
+    [["explore", "Kip32"], 'no protocol "Kip32" to explore. Did you mean "Kip320"?'],
+    [["explore", "--sizes", "3,2"], "--sizes 3,2: expected replicas"],
+    [["explore", "--by", "me"], "--by me: expected model or module"],
+    [["explore", "Quorum", "--sizes", "3,2"], "--sizes 3,2: Quorum expects controllers (1 to 3)"],
+    [
+      ["explore", "Quorum", "--by", "module"],
+      "Quorum: not available with --by module; use --by model",
+    ],
+    [["explore", "Quorum", "--variant", "voter-votes"], 'Did you mean "voter-votes-twice"?'],
+    [["explore", "Quorum", "--property", "x"], "--property x: Quorum has oneLeaderPerEpoch"],
+    [["explore", "--variant", "voter-votes-twice"], "Kip320 has no variants; only Quorum"],
+    [
+      ["explore", "TRUNC_TO_HW", "--by", "model"],
+      "TRUNC_TO_HW: not available with --by model; use --by module",
+    ],
+  ])("%s: 64", async (args, words) => {
+    const { code, err } = await folder.trial(...args);
+    expect(code).toBe(64);
+    expect(err).toContain(words);
+  });
+});

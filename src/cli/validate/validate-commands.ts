@@ -1,0 +1,157 @@
+/** Registers the validation commands: claims, variants, explore, compare and check. */
+import type { CheckCommandOptions } from "../inspect/check-command.ts";
+import { COLD_HELP, JSON_HELP, type Registrar, repeated } from "../registrar.ts";
+import type { ClaimsCommandOptions } from "./claims-command.ts";
+import type { CompareOptions } from "./compare-command.ts";
+import type { RandomOptions } from "./compare-random.ts";
+import type { ExploreCommandOptions } from "./explore-command.ts";
+import type { VariantsCommandOptions } from "./variants-command.ts";
+
+export function registerJudging({ command, end, io }: Registrar): void {
+  command("claims [claim...]", "test common claims about Kafka (default: all claims)", [
+    "trial claims C-1 C-9 --seeds 100",
+    "trial claims --matrix",
+    "trial claims --planes",
+    "trial claims --seeds 20 --json",
+  ])
+    .option("--kafka <release>", "Kafka release, such as 3.9 (default: the newest)")
+    .option("--seeds <count>", "the number of trials per search (default: 10)")
+    .option(
+      "--workers <count>",
+      "the number of worker threads, or 0 to use the main thread (default: one per core)",
+    )
+    .option("--matrix", "show which settings survive which failure; --seeds measures it again")
+    .option("--planes", "show the same table for ZooKeeper, KRaft and KRaft with ELR")
+    .option("--write", "save the measurements in claims/measured.json")
+    .option("--json", JSON_HELP)
+    .action(async (claims: string[], options: ClaimsCommandOptions) => {
+      const { claimsCommandLine } = await import("./claims-command.ts");
+      end(await claimsCommandLine(claims, options, io));
+    });
+
+  command("variants", "verify that the checks catch planted bugs", [
+    "trial variants --id no-truncation --id unfenced-fetch",
+    "trial variants --budget 10m --write detection.md",
+    "trial variants --search swarm --search blind --bases 5 --json",
+  ])
+    .addOption(repeated("--id <variant>", "test only this variant; may be repeated", "all"))
+    .option(
+      "--budget <duration>",
+      "stop after this much real time, such as 60s or 10m (default: none)",
+    )
+    .option(
+      "--seeds <count>",
+      "the most trials in one hunt for a variant (default: depends on the tier)",
+    )
+    .option(
+      "--bases <count>",
+      "the number of hunts per variant, each from a different first seed (default: 3)",
+    )
+    .addOption(
+      repeated("--search <name>", "search strategy: swarm or blind; may be repeated", "swarm"),
+    )
+    .option("--scenario <name>", "scenario to search: a shipped name or a path", "swarm")
+    .option(
+      "--workers <count>",
+      "the number of worker threads, or 0 to use the main thread (default: one per core)",
+    )
+    .option("--write <file>", "write the results as a Markdown table")
+    .option("--json", JSON_HELP)
+    .action(async (options: VariantsCommandOptions) => {
+      const { variantsCommandLine } = await import("./variants-command.ts");
+      end(await variantsCommandLine(options, io));
+    });
+
+  command(
+    "explore [protocol...]",
+    "explore all states of a small protocol model (default: Kip320)",
+    [
+      "trial explore Kip320 Kip279",
+      "trial explore Kip101 --sizes 3,2,2,2",
+      "trial explore Kip320 --by module --json",
+      "trial explore Quorum PartitionWithElr",
+      "trial explore Quorum --variant voter-votes-twice",
+    ],
+  )
+    .option(
+      "--sizes <n,n,n,n>",
+      "the replicas, log size, records and highest leader epoch; KRaft protocols have other sizes (default: 2,2,2,2)",
+    )
+    .option(
+      "--by <source>",
+      "use the decisions of the model or of the TLA+ module (default: model)",
+    )
+    .option("--variant <name>", "plant a known bug in a KRaft protocol")
+    .option("--property <name>", "check only this property, and stop at its first violation")
+    .option("--json", JSON_HELP)
+    .action(async (protocols: string[], options: ExploreCommandOptions) => {
+      const { exploreCommandLine } = await import("./explore-command.ts");
+      end(exploreCommandLine(protocols, options, io));
+    });
+
+  command(
+    "compare [story...]",
+    "run stories on both the model and real Kafka, and show the differences",
+    [
+      "trial compare high-watermark",
+      "trial compare ./my-story.txt --kafka 3.6 --logs logs",
+      "trial compare kip-101-loss --protocol 0.11.0-IV0",
+      "trial compare missed-deposition --kafka 4.4",
+      "trial compare --random controller --steps 1000000",
+      "trial compare --json",
+    ],
+  )
+    .option(
+      "--kafka <version>",
+      "the release of real Kafka: 4.4.0, 3.9.2, 3.6.2 or 2.8.2 (default: 3.9.2; without stories, all of them)",
+    )
+    .option("--mode <mode>", "metadata mode: zookeeper or kraft (default: the story's)")
+    .option("--protocol <version>", "inter-broker protocol version: 2.6 or 0.11.0-IV0")
+    .option("--logs <folder>", "keep the servers' files in this folder")
+    .option("--cold", COLD_HELP)
+    .option("--write", "save the results in claims/compared.json")
+    .option(
+      "--random [part]",
+      "instead of stories, send random requests to Kafka's classes and to the model: controller, groups, log, assignors, partitioner or quorum (default: all)",
+    )
+    .option("--steps <n>", "with --random: requests per part (default: 100000)")
+    .option("--seed <seed>", "with --random: the seed (default: 1)")
+    .option("--variant <name>", "with --random: plant a known bug in the model")
+    .option("--all", "with --random: continue after a difference, and report one of each kind")
+    .option("--json", JSON_HELP)
+    .action(async (stories: string[], options: CompareOptions & RandomOptions) => {
+      if (options.random !== undefined) {
+        const { compareRandomly } = await import("./compare-random.ts");
+        return end(await compareRandomly(options, io));
+      }
+      const { compareCommandLine } = await import("./compare-command.ts");
+      end(await compareCommandLine(stories, options, io));
+    });
+
+  command(
+    "check <history...>",
+    "check a recorded history: NDJSON, Jepsen's EDN or verifiable client logs",
+    [
+      "trial run jepsen-2013 --seed 7 --history history.ndjson",
+      "trial check history.ndjson",
+      "trial check history.ndjson --allow unseen --no-idempotence --json",
+      "trial check producer.log consumer.log",
+    ],
+  )
+    .option("--sub-via <way>", "how consumers got their partitions: assign or subscribe", "assign")
+    .option(
+      "--isolation <level>",
+      "the isolation level of the consumers: read_committed or read_uncommitted",
+      "read_committed",
+    )
+    .option("--no-idempotence", "producers were not idempotent, and may have retried")
+    .option("--no-final-phase", "the history does not end with reads of everything")
+    .option("--no-transactions", "operations with several sends did not use transactions")
+    .option("--ww-deps", "also look for cycles that involve write order, which Kafka allows")
+    .addOption(repeated("--allow <anomaly>", "ignore this anomaly; may be repeated"))
+    .option("--json", JSON_HELP)
+    .action(async (histories: string[], options: CheckCommandOptions) => {
+      const { checkCommandLine } = await import("../inspect/check-command.ts");
+      end(checkCommandLine(histories, options, io));
+    });
+}

@@ -1,0 +1,121 @@
+/** Derives a cluster's containers from a Compose file, with the settings and scripts that they mount. */
+
+import { type FileContents, pathIn } from "../contents.ts";
+import { brokersOf } from "../node-settings.ts";
+import { type Entry, readProperties } from "../text/properties.ts";
+import { itemsOf, type Tree } from "../text/tree.ts";
+import { type ComposeDefinition, isActive, type Mount, readCompose } from "./compose-file.ts";
+import { addContainers, type Container, rolesOf } from "./containers.ts";
+import { addServiceStorage, type Volume } from "./storage.ts";
+
+interface Service extends Container {
+  readonly profiles: readonly string[];
+  readonly volumes: readonly Volume[];
+}
+
+const REPLICAS_MAX = 1_000;
+const BROKER_FILE = /(server|kafka|broker|controller|kraft)[\w.-]*\.properties$/;
+
+/** Merges the files of one project, like Compose's repeated `-f`. */
+export function addCompose(roots: readonly Tree[], contents: FileContents): void {
+  const { variables, neighbors } = contents;
+  const services = readCompose(roots, {
+    variables,
+    read: (path) => neighbors.read(path),
+    warn: (line, text) => contents.warn(line, text),
+    include: (path, text) => contents.include(path, text),
+    folderName: neighbors.folderName,
+  }).map((one) => serviceOf(one, contents));
+  for (const node of brokersOf(addContainers(started(services, contents), contents)))
+    addServiceStorage(node, node.container.volumes, contents);
+}
+
+/** Leaves out the services of inactive profiles, unless they have the only brokers. */
+function started(services: readonly Service[], contents: FileContents): readonly Service[] {
+  const isStarted = ({ profiles }: Service) => isActive(profiles, contents.variables);
+  const brokers = services.filter((one) => rolesOf(one).includes("broker"));
+  if (!brokers.some(isStarted)) {
+    const text =
+      "no broker is in an active profile, so all profiles are read. Choose with COMPOSE_PROFILES";
+    if (brokers[0] !== undefined) contents.warn(brokers[0].line, text);
+    return services;
+  }
+  for (const one of services.filter((service) => !isStarted(service))) {
+    if (rolesOf(one).length === 0 && !one.command.value.includes("--create")) continue;
+    const text = `${one.name} is left out, because its profile is not active. Set COMPOSE_PROFILES=${one.profiles[0]} to include it`;
+    contents.warn(one.line, text);
+  }
+  return services.filter(isStarted);
+}
+
+function serviceOf(service: ComposeDefinition, contents: FileContents): Service {
+  const { name, line } = service;
+  const unread: string[] = [];
+  const parts = [service.field("entrypoint"), service.field("command")];
+  const typed = parts
+    .flatMap(itemsOf)
+    .map((one) => service.expand(one.text))
+    .join(" ")
+    .trim();
+  const { mounted, scripts } = readMounts(service.mounts, typed, unread, contents);
+  const { entries: environment, missing } = service.environment();
+  const count = Number(service.text("deploy", "replicas") || service.text("scale") || 1);
+  return {
+    name,
+    unit: "service",
+    hosts: [name, service.text("hostname"), service.text("container_name")].filter(Boolean),
+    line,
+    image: service.text("image"),
+    isBuilt: service.build !== null,
+    command: {
+      name: "command",
+      value: [typed, ...scripts].join("\n"),
+      line: parts.findLast(Boolean)?.line ?? line,
+    },
+    replicas: Number.isInteger(count) && count >= 0 ? Math.min(count, REPLICAS_MAX) : 1,
+    environment,
+    mounted,
+    unread: [...unread, ...missing.map((path) => `the env_file ${path}`)],
+    profiles: service.profiles,
+    volumes: service.volumeTargets.map((target) => ({ target, isDurable: true })),
+  };
+}
+
+/** Reads a mounted `server.properties`, and the mounted scripts that the command runs. */
+function readMounts(
+  mounts: readonly Mount[],
+  command: string,
+  unread: string[],
+  contents: FileContents,
+) {
+  const mounted: Entry[] = [];
+  const scripts: string[] = [];
+  const used = command.match(/[\w./-]+\.(sh|properties)\b/g) ?? [];
+  for (const { source: path, target } of mounts) {
+    const inside = used.filter((one) => one.startsWith(`${target.replace(/\/$/, "")}/`));
+    const isConfig = /\/(mnt\/shared\/config|kafka[\w.-]*\/config)\/?$/.test(target);
+    const files = [
+      ...(/\.(sh|properties)$/.test(target) ? [path] : []),
+      ...inside.map((one) => pathIn(path, one.slice(target.length).replace(/^\//, ""))),
+      ...(isConfig ? [pathIn(path, "server.properties")] : []),
+    ];
+    for (const file of files) {
+      const inContainer = file === path ? target : file;
+      const isScript = inContainer.endsWith(".sh");
+      const name = inContainer.replace(/.*\//, "");
+      if (
+        isScript
+          ? !command.includes(name)
+          : !BROKER_FILE.test(name) || /log4j|client|connect|rest/.test(name)
+      )
+        continue;
+      const text = contents.neighbors.read(file);
+      if (text === null) unread.push(`the mounted file ${file.replace(/^(\.\/)+/, "")}`);
+      else if (isScript) {
+        scripts.push(text);
+        contents.include(file, text);
+      } else mounted.push(...readProperties(text, contents.include(file, text) + 1));
+    }
+  }
+  return { mounted, scripts };
+}

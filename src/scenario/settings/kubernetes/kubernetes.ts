@@ -1,0 +1,151 @@
+/** Reads how Kubernetes runs a cluster, from workloads and the ConfigMaps that they use. */
+import { addContainers, type Container } from "../containers/containers.ts";
+import { addPodStorage, type Volume } from "../containers/storage.ts";
+import type { FileContents } from "../contents.ts";
+import { ownedBy } from "../names/owners.ts";
+import { type Entry, readProperties } from "../text/properties.ts";
+import { at, fieldsOf, itemsOf, leavesOf, type Tree, textAt } from "../text/tree.ts";
+
+interface PodContainer extends Container {
+  readonly pod: Tree;
+  readonly isDurable: boolean;
+  readonly volumes: readonly Volume[];
+  /** The entries of ConfigMaps that it reads. */
+  readonly used: readonly Tree[];
+}
+
+type Maps = ReadonlyMap<string | undefined, Tree | undefined>;
+
+const WORKLOADS = [
+  "StatefulSet",
+  "Deployment",
+  "DeploymentConfig",
+  "ReplicationController",
+  "Job",
+  "Pod",
+];
+/** Stands for a value that only the running pod knows. */
+const COMPUTED = "$(computed)";
+
+/** Returns the entries of ConfigMaps that belong to Kafka's containers, and have been read with them. */
+export function addWorkloads(resources: readonly Tree[], contents: FileContents): Tree[] {
+  const ofKind = (...kinds: string[]) =>
+    resources.filter((one) => kinds.includes(textAt(one, "kind") ?? ""));
+  const maps = new Map(
+    ofKind("ConfigMap").map((one) => [textAt(one, "metadata", "name"), at(one, "data")]),
+  );
+  const containers = ofKind(...WORKLOADS).flatMap((one, i) => containersOf(one, i, maps));
+  const nodes = addContainers(containers, contents);
+  for (const node of nodes) {
+    const { container, roles, line } = node;
+    if (roles.includes("broker")) {
+      contents.setGrace(textAt(container.pod, "terminationGracePeriodSeconds"));
+      addPodStorage(node, container.volumes, contents);
+    } else if (!container.isDurable) contents.warnEphemeralQuorum(line);
+  }
+  const servers = contents.shape.find(({ key }) => key === "cluster.zookeeper");
+  const volatile = containers.find(({ line, isDurable }) => line === servers?.line && !isDurable);
+  if (volatile !== undefined) contents.warnEphemeralQuorum(volatile.line);
+  return nodes.flatMap(({ container }) => container.used);
+}
+
+function containersOf(resource: Tree, index: number, maps: Maps): PodContainer[] {
+  const spec = at(resource, "spec");
+  const pod = at(spec, "template", "spec") ?? spec;
+  if (pod === undefined) return [];
+  const workload = textAt(resource, "metadata", "name") ?? `workload ${index + 1}`;
+  const volumes = itemsOf(at(pod, "volumes"));
+  const durable = durableNames(spec, volumes);
+  const files = volumes.flatMap((one) => fieldsOf(maps.get(textAt(one, "configMap", "name"))));
+  const absent = volumes
+    .flatMap((one) => textAt(one, "configMap", "name") ?? [])
+    .filter((name) => !maps.has(name));
+  const replicas = at(spec, "replicas");
+  const count = /^\d+$/.test(replicas?.text ?? "") ? Number(replicas?.text) : 1;
+  const main = itemsOf(at(pod, "containers"));
+  const setup = itemsOf(at(pod, "initContainers")).filter((one) =>
+    leavesOf(one).some(({ value }) => value.includes("--create")),
+  );
+  return [...main, ...setup].map((container, i) => {
+    const parts = [at(container, "command"), at(container, "args")];
+    const typed = parts
+      .flatMap(itemsOf)
+      .map(({ text }) => text)
+      .join(" ");
+    const scripts = files.filter(([name]) => name.endsWith(".sh") && typed.includes(name));
+    const configs = files.filter(([name, { text = "" }]) => isBrokerFile(name, text));
+    const unread = absent
+      .filter((name) => !/jmx|metric|log4j|jaas/.test(name))
+      .map((name) => `the ConfigMap ${name}`);
+    if (replicas !== undefined && `${count}` !== replicas.text)
+      unread.push("the number of replicas");
+    const sources = itemsOf(at(container, "envFrom")).map((one) =>
+      textAt(one, "configMapRef", "name"),
+    );
+    unread.push(
+      ...sources.flatMap((name) =>
+        name === undefined || maps.has(name) ? [] : `the ConfigMap ${name}`,
+      ),
+    );
+    const shared = sources.flatMap((name) => (name === undefined ? [] : fieldsOf(maps.get(name))));
+    return {
+      name: i === 0 ? workload : `${workload}/${textAt(container, "name") ?? i}`,
+      unit: textAt(resource, "kind") === "StatefulSet" ? "StatefulSet" : "Deployment",
+      hosts: [workload],
+      line: replicas?.line ?? resource.line,
+      image: textAt(container, "image") ?? "",
+      command: {
+        name: "command",
+        value: [typed, ...scripts.map(([, { text }]) => text)].join("\n"),
+        line: parts.findLast(Boolean)?.line ?? container.line,
+      },
+      replicas: count,
+      environment: [
+        ...shared.map(([name, { text = "", line }]) => ({ name, value: text, line })),
+        ...itemsOf(at(container, "env")).map((one) => variableOf(one, maps)),
+      ],
+      // A block scalar starts on the line after its key.
+      mounted: configs.flatMap(([, { text = "", line }]) => readProperties(text, line + 1)),
+      unread,
+      pod,
+      isDurable: durable.length > 0,
+      volumes: volumesOf(container, durable),
+      used: [...configs, ...shared].map(([, tree]) => tree),
+    };
+  });
+}
+
+/** Returns the names of the volumes that outlive the pod. */
+function durableNames(spec: Tree | undefined, volumes: readonly Tree[]): (string | undefined)[] {
+  const isDurable = (volume: Tree): boolean =>
+    fieldsOf(volume).some(([key]) =>
+      /^(persistentVolumeClaim|hostPath|nfs|cephfs|rbd|glusterfs|iscsi|azureFile)$|Disk$|Store$/.test(
+        key,
+      ),
+    );
+  return [
+    ...itemsOf(at(spec, "volumeClaimTemplates")).map((one) => textAt(one, "metadata", "name")),
+    ...volumes.filter(isDurable).map((one) => textAt(one, "name")),
+  ];
+}
+
+function volumesOf(container: Tree, durable: readonly (string | undefined)[]): Volume[] {
+  return itemsOf(at(container, "volumeMounts")).map((one) => ({
+    target: textAt(one, "mountPath") ?? "",
+    isDurable: durable.includes(textAt(one, "name")),
+  }));
+}
+
+function isBrokerFile(name: string, text: string): boolean {
+  if (!name.endsWith(".properties") || /log4j|zookeeper|client|connect/.test(name)) return false;
+  return ownedBy(readProperties(text), null)[0]?.place === "broker";
+}
+
+function variableOf(variable: Tree, maps: Maps): Entry {
+  const reference = at(variable, "valueFrom", "configMapKeyRef");
+  const referenced = textAt(maps.get(textAt(reference, "name")), textAt(reference, "key") ?? "");
+  const value = at(variable, "valueFrom")
+    ? (referenced ?? COMPUTED)
+    : (textAt(variable, "value") ?? "");
+  return { name: textAt(variable, "name") ?? "", value, line: variable.line };
+}

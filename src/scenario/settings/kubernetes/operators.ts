@@ -1,0 +1,284 @@
+/** Reads the custom resources of Strimzi and of Confluent for Kubernetes. */
+
+import { releaseOfImage } from "../containers/images.ts";
+import { type FileContents, TOPIC_NAME } from "../contents.ts";
+import type { Placed } from "../names/owners.ts";
+import { isSimulated } from "../names/spelling.ts";
+import { nodesOf, type Pool } from "../pools.ts";
+import { readProperties } from "../text/properties.ts";
+import { at, fieldsOf, itemsOf, leavesOf, type Tree, textAt } from "../text/tree.ts";
+
+const nameOf = (resource: Tree | undefined) => textAt(resource, "metadata", "name");
+const apiOf = (resource: Tree) => textAt(resource, "apiVersion") ?? "";
+const isConfluent = (resource: Tree) => apiOf(resource).startsWith("platform.confluent.io/");
+
+/** The prefixes of the settings that Strimzi drops from `spec.kafka.config`, and their exceptions. */
+const STRIMZI_FORBIDS =
+  `listeners advertised. broker. listener. host.name port log.dir zookeeper.connect
+  node.id process.roles controller.`.split(/\s+/);
+const STRIMZI_ALLOWS = [
+  "zookeeper.connection.timeout.ms",
+  "controller.quorum.election.backoff.max.ms",
+  "controller.quorum.election.timeout.ms",
+  "controller.quorum.fetch.timeout.ms",
+];
+
+const NO_POOLS =
+  "the node pools are in another file. List it too, or their size and storage are assumed";
+
+/** Confluent's resources that stretch one cluster over several sites differ in this annotation. */
+function offsetOf(resource: Tree | undefined): string | undefined {
+  return textAt(resource, "metadata", "annotations", "platform.confluent.io/broker-id-offset");
+}
+
+function clusterOf(resource: Tree): string | undefined {
+  if (textAt(resource, "kind") === "Kafka") return nameOf(resource);
+  return (
+    textAt(resource, "metadata", "labels", "strimzi.io/cluster") ??
+    textAt(resource, "spec", "kafkaClusterRef", "name")
+  );
+}
+
+/** Of several clusters, the first one is read. */
+export function addOperatorResources(all: readonly Tree[], contents: FileContents): void {
+  for (const resource of all) {
+    const kind = textAt(resource, "kind") ?? "";
+    if (apiOf(resource).startsWith("kafka.strimzi.io/") && !/^Kafka([A-Z]\w*)?$/.test(kind)) {
+      contents.warn(
+        resource.line,
+        `"${kind}" is not a kind of Strimzi resource, so it is not read`,
+      );
+    } else if (kind === "KafkaCluster") {
+      contents.warn(resource.line, `the resources of ${apiOf(resource)} are not read`);
+    }
+  }
+  const ofKind = (some: readonly Tree[], kind: string) =>
+    some.filter((one) => textAt(one, "kind") === kind);
+  const [kafka, ...rest] = ofKind(all, "Kafka").filter((one) => at(one, "spec"));
+  const sites = rest.filter((one) => (offsetOf(one) ?? "0") !== (offsetOf(kafka) ?? "0"));
+  const others = rest.filter((one) => !sites.includes(one));
+  const label = (one: Tree | undefined) => {
+    const { file, line } = contents.locate(one?.line ?? 0);
+    return `${nameOf(one)} on line ${line}${file === contents.file ? "" : ` of ${file}`}`;
+  };
+  contents.warnOtherClusters(label(kafka), others.map(label));
+  const namespace = (one: Tree | undefined) => textAt(one, "metadata", "namespace");
+  const isOf = (one: Tree, cluster: Tree | undefined) =>
+    (clusterOf(one) ?? nameOf(cluster)) === nameOf(cluster) &&
+    (namespace(one) ?? namespace(cluster)) === namespace(cluster);
+  const own = all.filter((one) => isOf(one, kafka) || !others.some((other) => isOf(one, other)));
+  if (kafka !== undefined && isConfluent(kafka)) {
+    addConfluentCluster(
+      [kafka, ...sites],
+      [...ofKind(own, "KRaftController"), ...ofKind(own, "Zookeeper")],
+      contents,
+    );
+  } else addStrimziCluster(kafka, ofKind(own, "KafkaNodePool"), contents);
+  for (const resource of ofKind(own, "KafkaTopic")) addTopic(resource, contents);
+}
+
+function addSettings(
+  map: Tree | undefined,
+  owner: Pick<Placed, "place" | "topic">,
+  contents: FileContents,
+): void {
+  for (const { name, value, line } of leavesOf(map)) {
+    contents.entries.push({ name, value, line, ...owner, isVerbatim: true });
+  }
+  // `{{ .Values.x }}` is a map in YAML.
+  for (const [name, { fields, line }] of fieldsOf(map))
+    if (fields?.size === 0) contents.warnComputed(line, name);
+}
+
+function addTopic(resource: Tree, contents: FileContents): void {
+  const spec = at(resource, "spec");
+  const topic = textAt(spec, "topicName") ?? textAt(spec, "name") ?? nameOf(resource);
+  if (topic === undefined) {
+    addSettings(at(spec, "config"), { place: "topic" }, contents);
+    return;
+  }
+  if (!TOPIC_NAME.test(topic)) {
+    contents.warnComputed(resource.line, "the topic's name");
+    return;
+  }
+  const partitions = at(spec, "partitions") ?? at(spec, "partitionCount");
+  contents.addTopic(
+    topic,
+    resource.line,
+    partitions,
+    at(spec, "replicas") ?? at(spec, "replicationFactor"),
+  );
+  addSettings(at(spec, "config") ?? at(spec, "configs"), { place: "topic", topic }, contents);
+}
+
+function addStrimziCluster(
+  resource: Tree | undefined,
+  poolResources: readonly Tree[],
+  contents: FileContents,
+): void {
+  const [kafka, zookeeper] = [at(resource, "spec", "kafka"), at(resource, "spec", "zookeeper")];
+  const annotation = (name: string) =>
+    textAt(resource, "metadata", "annotations", `strimzi.io/${name}`);
+  // A cluster without a zookeeper section is implicitly in KRaft mode.
+  const isKRaft = annotation("kraft") === "enabled" || zookeeper === undefined;
+  const usesPools = isKRaft || annotation("node-pools") === "enabled";
+  const specs = (usesPools ? poolResources : []).flatMap((one, i) => {
+    const spec = at(one, "spec");
+    const count = at(spec, "replicas");
+    const replicas = contents.count(count, "spec.replicas");
+    const roles = (textAt(spec, "roles")?.split(",") ?? []).filter(
+      (role) => isKRaft || role === "broker",
+    );
+    if (!replicas || roles.length === 0) return [];
+    const pool: Pool = {
+      name: nameOf(one) ?? `${i}`,
+      replicas,
+      roles,
+      from: contents.file,
+      line: count?.line ?? 1,
+    };
+    return { pool, spec };
+  });
+  const { shape, notes } = nodesOf(specs.map(({ pool }) => pool));
+  contents.pools.push(...specs.map(({ pool }) => pool));
+  contents.shape.push(...shape);
+  contents.notes.push(...notes);
+  const ofBrokers = specs
+    .filter(({ pool }) => pool.roles.includes("broker"))
+    .map(({ spec }) => spec);
+  const ofQuorum = specs.map(({ spec }) => spec).filter((spec) => !ofBrokers.includes(spec));
+  // Node pools replace the Kafka resource's own size and storage.
+  const isOwnSize = specs.length === 0 && annotation("node-pools") !== "enabled";
+  if (isOwnSize) contents.setCount("cluster.brokers", at(kafka, "replicas"), "spec.kafka.replicas");
+  addStorage(isOwnSize ? [kafka] : ofBrokers, isKRaft ? ofQuorum : [zookeeper], contents);
+  for (const spec of [kafka, ...ofBrokers])
+    contents.setGrace(textAt(spec, "template", "pod", "terminationGracePeriodSeconds"));
+  if (specs.some(({ pool }) => pool.roles.includes("controller")))
+    contents.set("mode", "kraft", "spec.roles");
+  if (kafka !== undefined || specs.length > 0)
+    contents.deployment = { ...contents.deployment, isStrimzi: true };
+  if (kafka === undefined) return;
+  if (usesPools && poolResources.length === 0 && !(isOwnSize && at(kafka, "replicas")))
+    contents.warn(kafka.line, NO_POOLS);
+  addSettings(allowedByStrimzi(at(kafka, "config"), contents), { place: "broker" }, contents);
+  if (isKRaft)
+    contents.entries.push({
+      name: "process.roles",
+      value: "broker",
+      line: kafka.line,
+      place: "broker",
+    });
+  else {
+    contents.set("mode", "zookeeper", "spec.zookeeper");
+    contents.setCount("cluster.zookeeper", at(zookeeper, "replicas"), "spec.zookeeper.replicas");
+  }
+  contents.syntax.broker = {
+    file: contents.locate(kafka.line).file,
+    section: "spec.kafka.config",
+    keys: { racks: "spec.kafka.rack.topologyKey", storage: "storage.type: persistent-claim" },
+  };
+  addKafkaFeatures(kafka, contents);
+}
+
+function allowedByStrimzi(config: Tree | undefined, contents: FileContents): Tree | undefined {
+  const allowed = fieldsOf(config).filter(([name, { line }]) => {
+    const isForbidden = STRIMZI_FORBIDS.some((prefix) => name.startsWith(prefix));
+    if (!isForbidden || STRIMZI_ALLOWS.includes(name)) return true;
+    if (name === "broker.rack" || isSimulated(name, "broker")) {
+      contents.warn(line, `Strimzi ignores ${name} in config, and so does this trial`, name);
+    }
+    return false;
+  });
+  return config && { line: config.line, fields: new Map(allowed) };
+}
+
+function addKafkaFeatures(kafka: Tree, contents: FileContents): void {
+  const [rack, tiered, metadata] = ["rack", "tieredStorage", "metadataVersion"].map((key) =>
+    at(kafka, key),
+  );
+  if (rack?.fields !== undefined) contents.setRackAware(rack.line);
+  if (tiered !== undefined) contents.warn(tiered.line, "tiered storage is not simulated");
+  const version = textAt(kafka, "version") ?? releaseOfImage(textAt(kafka, "image") ?? "");
+  contents.version ??= version;
+  if (metadata?.text !== undefined && !version?.startsWith(metadata.text.replace(/-.*/, ""))) {
+    contents.warn(
+      metadata.line,
+      `metadataVersion ${metadata.text} is not simulated. The release's own features are enabled`,
+    );
+  }
+}
+
+/** Each argument lists the specifications that have a `storage`. */
+export function addStorage(
+  brokers: readonly (Tree | undefined)[],
+  quorum: readonly (Tree | undefined)[],
+  contents: FileContents,
+): void {
+  const volumesOf = (spec: Tree | undefined) =>
+    itemsOf(at(spec, "storage", "volumes") ?? at(spec, "storage"));
+  const isVolatile = (volume: Tree) => textAt(volume, "type") === "ephemeral";
+  const volumes = brokers.flatMap(volumesOf);
+  const [volatile, lost] = [volumes.find(isVolatile), quorum.flatMap(volumesOf).find(isVolatile)];
+  if (volatile !== undefined) contents.setEphemeral(at(volatile, "type")?.line ?? volatile.line);
+  if (volatile !== undefined && !volumes.every(isVolatile)) {
+    contents.warn(
+      volatile.line,
+      "only some volumes are ephemeral, but an audit treats all of them that way",
+    );
+  }
+  if (lost !== undefined) contents.warnEphemeralQuorum(at(lost, "type")?.line ?? lost.line);
+  const own = volumesOf(brokers[0]);
+  if (own.length < 2) return;
+  const folders = own.map((_, i) => `/var/lib/kafka/data-${i}`).join(",");
+  contents.set("cluster.config.log.dirs", folders, "storage.volumes", own[0]?.line);
+}
+
+function addConfluentCluster(
+  sites: readonly [Tree, ...Tree[]],
+  quorums: readonly Tree[],
+  contents: FileContents,
+): void {
+  const [resource] = sites;
+  const spec = at(resource, "spec");
+  const setTotal = (key: string, resources: readonly Tree[]): void => {
+    const sizes = resources.map((one) => at(one, "spec", "replicas"));
+    const total = sizes.reduce((sum, one) => sum + (contents.count(one, "spec.replicas") ?? 0), 0);
+    if (total > 0) contents.set(key, total, "spec.replicas", sizes[0]?.line);
+  };
+  setTotal("cluster.brokers", sites);
+  if (sites.length > 1) {
+    const text = `${sites.length} Kafka resources form one cluster, which gets the settings of the first`;
+    contents.warn(resource.line, text);
+  }
+  contents.version ??= releaseOfImage(textAt(spec, "image", "application") ?? "");
+  const uses = (name: string) => at(spec, "dependencies", name) !== undefined;
+  const fallback = uses("zookeeper") ? "Zookeeper" : textAt(quorums[0], "kind");
+  const kind = uses("kRaftController") ? "KRaftController" : fallback;
+  if (kind !== undefined)
+    contents.set("mode", kind === "Zookeeper" ? "zookeeper" : "kraft", "spec.dependencies");
+  setTotal(
+    kind === "Zookeeper" ? "cluster.zookeeper" : "cluster.controllers",
+    quorums.filter((one) => textAt(one, "kind") === kind).slice(0, sites.length),
+  );
+  for (const { text = "", line } of itemsOf(at(spec, "configOverrides", "server"))) {
+    contents.entries.push(
+      ...readProperties(text, line).map((one) => ({
+        ...one,
+        place: "broker" as const,
+        isVerbatim: true,
+      })),
+    );
+  }
+  contents.syntax.broker = {
+    file: contents.locate(resource.line).file,
+    section: "spec.configOverrides.server",
+    keys: { racks: "spec.rackAssignment" },
+  };
+  const racks = at(spec, "rackAssignment");
+  if (racks !== undefined) contents.setRackAware(racks.line);
+  contents.setGrace(textAt(spec, "podTemplate", "terminationGracePeriodSeconds"));
+  contents.warn(
+    resource.line,
+    "the settings that Confluent's operator adds, such as min.insync.replicas, are not read",
+  );
+}

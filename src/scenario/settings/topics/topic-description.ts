@@ -1,0 +1,92 @@
+/** Reads the output of `kafka-topics --describe`. */
+import type { FileContents } from "../contents.ts";
+
+const TOPIC_LINE =
+  /Topic:\s*(\S+)\s.*PartitionCount:\s*(\d+)\s+ReplicationFactor:\s*(\d+)(?:\s+Configs:[ \t]*((?:, |\S)*))?/;
+
+/** Matches a topic's name, or one of its partitions. */
+const TOPIC_OR_PARTITION =
+  /Topic:\s*([\w.-]+)|Partition:\s*(\d+)\s.*?Replicas:\s*([\d,]*\d)(?:.*Adding Replicas: ?([\d,]*))?/g;
+
+/** If more ids than this are unused, the ids are labels such as 11 or 1001, and not positions. */
+const UNUSED_IDS_MAX = 6;
+
+interface Header {
+  readonly partitions: number;
+  readonly factor: number;
+  readonly line: number;
+}
+
+export function isTopicDescription(text: string): boolean {
+  return text.includes("PartitionCount") && text.split("\n").some((line) => TOPIC_LINE.test(line));
+}
+
+export function addTopicDescription(text: string, contents: FileContents): void {
+  const headers = new Map<string, Header>();
+  text.split("\n").forEach((row, i) => {
+    if (!row.includes("PartitionCount")) return;
+    const [, topic, partitions, factor, configs = ""] = TOPIC_LINE.exec(row) ?? [];
+    if (topic === undefined) return;
+    const line = i + 1;
+    headers.set(topic, { partitions: Number(partitions), factor: Number(factor), line });
+    contents.set(`topics[${topic}].partitions`, partitions, "PartitionCount", line);
+    contents.set(`topics[${topic}].replicationFactor`, factor, "ReplicationFactor", line);
+    // A value may contain commas, as in `cleanup.policy=compact,delete`.
+    for (const pair of configs.split(/, ?(?=[a-z][\w.]*=)/)) {
+      const [, name, value = ""] = /^([^=]+)=(.*)$/.exec(pair) ?? [];
+      if (name !== undefined) contents.entries.push({ name, value, line, place: "topic", topic });
+    }
+  });
+  addAssignments(text, headers, contents);
+  const states = [...text.matchAll(/Replicas:\s*([\d,]+)\s+Isr:[ \t]*([\d,]*)/g)];
+  const count = (ids = "") => ids.match(/\d+/g)?.length ?? 0;
+  const behind = states.filter(([, replicas, isr]) => count(isr) < count(replicas)).length;
+  if (behind > 0) {
+    contents.warn(
+      null,
+      `${behind} of the partitions are under-replicated, but this trial starts with all replicas in sync`,
+    );
+  }
+}
+
+/** Records each topic's replicas. A scenario gets them if they are complete, with brokers numbered from 1. */
+function addAssignments(
+  text: string,
+  headers: ReadonlyMap<string, Header>,
+  contents: FileContents,
+): void {
+  const topics = replicasIn(text);
+  const ids = [...new Set([...topics.values()].flat(2))].sort((a, b) => a - b);
+  // In KRaft mode, the first ids often belong to the controllers.
+  const isLabeled = (ids[0] ?? 0) > 3 || (ids.at(-1) ?? 0) - ids.length > UNUSED_IDS_MAX;
+  const position = (id: number) => (isLabeled ? ids.indexOf(id) + 1 : id + (ids[0] === 0 ? 1 : 0));
+  for (const [topic, { partitions, factor, line }] of headers) {
+    const replicas = topics.get(topic);
+    if (replicas === undefined) continue;
+    contents.assignments.set(topic, replicas);
+    const odd = replicas.find(({ length }) => length !== factor);
+    if (odd !== undefined) {
+      const text = `not every partition of ${topic} has ${factor} replicas: one has ${odd.length}. Only an audit takes that into account`;
+      contents.warn(line, text);
+    } else if (replicas.length === partitions) {
+      const value = JSON.stringify(replicas.map((own) => own.map(position)));
+      contents.set(`topics[${topic}].replicas`, value, "Replicas", line);
+    }
+  }
+}
+
+/** Returns the replicas of each topic's partitions, without those that a reassignment is still adding. */
+function replicasIn(text: string): Map<string, number[][]> {
+  const topics = new Map<string, Map<number, number[]>>();
+  let topic = "";
+  for (const [, name, partition, ids, adding] of text.matchAll(TOPIC_OR_PARTITION)) {
+    topic = name ?? topic;
+    if (ids === undefined) continue;
+    const settled = ids.split(",").filter((id) => !adding?.split(",").includes(id));
+    const partitions = topics.get(topic) ?? new Map<number, number[]>();
+    topics.set(topic, partitions.set(Number(partition), settled.map(Number)));
+  }
+  const inOrder = (partitions: Map<number, number[]>): number[][] =>
+    [...partitions].sort(([a], [b]) => a - b).map(([, replicas]) => replicas);
+  return new Map([...topics].map(([name, partitions]) => [name, inOrder(partitions)]));
+}

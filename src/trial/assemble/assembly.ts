@@ -1,0 +1,183 @@
+/** Builds the parts of a trial: its cluster, clients, faults and watchers. Nothing is started. */
+
+import { Applications } from "../../apps/host/applications.ts";
+import { Drivers } from "../../apps/host/drivers/drivers.ts";
+import type { Finding } from "../../checks/finding.ts";
+import { GoalTracker } from "../../checks/goals.ts";
+import type { ClusterFacts } from "../../checks/invariants/index.ts";
+import { Cluster } from "../../cluster/cluster.ts";
+import { Liveness } from "../../cluster/liveness.ts";
+import { modelBackend } from "../../cluster/model-backend.ts";
+import { FaultInjector } from "../../faults/injector.ts";
+import type { NemesisDraw } from "../../faults/nemesis.ts";
+import type { ClusterView } from "../../observe/state/cluster-view.ts";
+import type { Roles } from "../../observe/state/roles.ts";
+import { clusterFacts } from "../../scenario/facts.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import { type Micros, parseDuration, type SimNode, type World } from "../../sim/index.ts";
+import { FinalWrites } from "../../workloads/final-writes.ts";
+import { HistoryRecorder } from "../../workloads/history-recorder.ts";
+import { ReaderProgress } from "../../workloads/reader-progress.ts";
+import { OwnRuntime } from "../extensions.ts";
+import { watchIncarnations } from "../judge/attributed-history.ts";
+import { INFERRED_CHECKS } from "../judge/library-checks.ts";
+import { Reporter } from "../judge/reporter.ts";
+import type { TopicIncarnations } from "../judge/topic-incarnations.ts";
+import type { OptionsOf } from "../options.ts";
+import { ClusterWatch } from "../outcome/cluster-watch.ts";
+import { Deletions } from "../outcome/deletions.ts";
+import type { OutsideClients } from "../outside-clients.ts";
+import type { TrialPhase } from "../result.ts";
+import { FinalReads } from "../settle/final-reads.ts";
+import { expectGroups } from "../settle/group-liveness.ts";
+import { LastTransfers } from "../settle/last-transfers.ts";
+import { NeededRestarts } from "../settle/needed-restarts.ts";
+import { checkPlan } from "./check-plan.ts";
+import {
+  addAdmin,
+  addConsumers,
+  addOperator,
+  addProducers,
+  type ClientParts,
+  topicLoads,
+} from "./clients.ts";
+import { nemesisOf } from "./nemesis.ts";
+import { defaultStartDate } from "./start-date.ts";
+import { placeInZones } from "./zones.ts";
+
+export class Assembly {
+  readonly options: OptionsOf<never>;
+  readonly scenario: Scenario;
+  readonly world: World;
+  readonly cluster: Cluster;
+  readonly view: ClusterView;
+  readonly roles: Roles;
+  readonly injector: FaultInjector;
+  readonly nemesis: NemesisDraw | null;
+  readonly facts: ClusterFacts;
+  readonly recorder = new HistoryRecorder();
+  readonly liveness: Liveness;
+  /** Null if invariants are turned off. */
+  readonly goals: GoalTracker | null;
+  readonly phases: TrialPhase[] = [];
+  readonly reporter: Reporter;
+  readonly watch: ClusterWatch;
+  readonly deletions: Deletions;
+  readonly restarts: NeededRestarts;
+  readonly admin: ReturnType<typeof addAdmin>;
+  readonly clients: ClientParts & { readonly lastTransfers: LastTransfers | undefined };
+  /** The nodes of the built-in producers and consumers. */
+  readonly workloads: readonly SimNode[];
+  readonly final: FinalReads;
+  readonly operatorNode: SimNode | null;
+  readonly own: OwnRuntime;
+  readonly applications: Applications;
+  /** Null if no topic can be deleted in this trial. */
+  readonly incarnations: TopicIncarnations | null;
+  /** They are added last, because they need the whole trial. */
+  outsideClients: OutsideClients | null = null;
+
+  constructor(options: OptionsOf<never>) {
+    this.options = options;
+    if (options.plan != null) checkPlan(options.plan);
+    this.scenario = options.scenario.scenario;
+    const { scenario } = this;
+
+    const startDate = options.startDate ?? defaultStartDate(options);
+    this.facts = { ...clusterFacts(scenario), startDate };
+    const report = (finding: Finding) => {
+      if (scenario.clients !== undefined && INFERRED_CHECKS.includes(finding.check)) return;
+      if (this.cluster.unjudged?.has(finding.check) !== true) this.reporter.report(finding);
+    };
+    this.cluster = new Cluster({
+      seed: options.seed,
+      variant: options.variant,
+      checked: options.checked,
+      limits: options.limits,
+      startDate,
+      backend: (world, replaced) => (options.cluster ?? modelBackend)(world, scenario, replaced),
+      checks: options.invariants === false ? undefined : { facts: this.facts, report },
+    });
+    const { world, view, roles, invariants } = this.cluster;
+    this.world = world;
+    this.reporter = new Reporter(options, this.cluster, this.recorder);
+    this.view = view;
+    this.roles = roles;
+    placeInZones(world, scenario);
+    this.watch = new ClusterWatch(world, view);
+    this.deletions = new Deletions(world.observers, invariants?.shadow ?? null);
+    this.goals = invariants === null ? null : new GoalTracker(world.observers, invariants.shadow);
+    this.liveness = new Liveness(world.nodes, this.view, this.recorder);
+    this.incarnations = watchIncarnations(this);
+    this.injector = new FaultInjector(world, this.roles);
+    this.restarts = new NeededRestarts(world, view, this.injector);
+    const parts = this.#clientParts(report);
+    this.clients = parts;
+    this.admin = addAdmin(parts);
+    this.workloads = [...addProducers(parts).nodes, ...addConsumers(parts).nodes];
+    const { liveness } = this;
+    this.applications = this.#addApplications(report);
+    this.final = new FinalReads(
+      { ...parts, hasOutsiders: options.outside !== undefined },
+      liveness,
+      this.applications,
+    );
+    this.operatorNode = addOperator(parts, this.liveness.operations, this.view);
+    this.own = new OwnRuntime(options.own ?? {}, { ...parts, roles: this.roles, report });
+    this.nemesis = options.plan == null ? this.#sampleNemesis() : null;
+  }
+
+  #clientParts(report: (finding: Finding) => void): Assembly["clients"] {
+    const { cluster, scenario, world, options } = this;
+    const { coverage } = this.reporter;
+    const record = coverage.record.bind(coverage);
+    const control = { stopped: false };
+    return {
+      cluster,
+      scenario,
+      replaced: cluster.replaced,
+      recorder: this.recorder,
+      control,
+      members: expectGroups(cluster, scenario, this.liveness, control),
+      readers: new ReaderProgress(),
+      load: topicLoads(scenario),
+      words: new FinalWrites(),
+      drivers: Drivers.of(cluster, scenario, options.seed, { report, record }),
+      lastTransfers: LastTransfers.of(world, scenario, control),
+    };
+  }
+
+  #addApplications(report: (finding: Finding) => void): Applications {
+    return new Applications({
+      ...this.clients,
+      facts: this.facts,
+      liveness: this.liveness,
+      seed: this.options.seed,
+      report,
+      unknown: (why) => {
+        this.reporter.why ??= why;
+      },
+      hasActiveFault: () => this.injector.inForce.length > 0,
+    });
+  }
+
+  #sampleNemesis(): NemesisDraw | null {
+    const { scenario, world, cluster, applications } = this;
+    const clients = [...this.workloads, ...applications.nodes, ...applications.services];
+    return nemesisOf(scenario, world, cluster, clients, this.duration);
+  }
+
+  /** How long the load runs. */
+  get duration(): Micros {
+    return parseDuration(this.scenario.duration) as Micros;
+  }
+
+  get operator(): ClusterWatch["operator"] {
+    return this.watch.operator;
+  }
+
+  /** Records a phase that ends now. */
+  endPhase(name: TrialPhase["name"], from: Micros): void {
+    this.phases.push({ name, from, to: this.world.now });
+  }
+}

@@ -1,0 +1,438 @@
+/**
+ * Adds a trial's client nodes: an admin client that creates the topics, producers (p1, p2, ...),
+ * consumers (c1, c2, ...) and the final reader.
+ *
+ * When a client is killed, its pending sends are recorded as `info`. After a restart it uses new
+ * logical processes.
+ */
+
+import type { Drivers } from "../../apps/host/drivers/drivers.ts";
+import type { Cluster } from "../../cluster/cluster.ts";
+import { onProcessEnd } from "../../cluster/process-ends.ts";
+import { createAdmin } from "../../model/clients/admin/admin.ts";
+import {
+  type Admin,
+  type ConsumerRecord,
+  KafkaClientError,
+  type TopicPartition,
+} from "../../model/clients/api.ts";
+import type { ConsumerConfig, ProducerConfig } from "../../model/clients/config.ts";
+import type { ReplacedByVariant } from "../../model/variants/registry.ts";
+import type { ClusterView } from "../../observe/state/cluster-view.ts";
+import { adminOperations } from "../../scenario/admin-operations.ts";
+import { producerNames, stringify } from "../../scenario/facts.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import { changelogOf } from "../../scenario/streams.ts";
+import { TIMEOUTS } from "../../scenario/timeouts.ts";
+import {
+  type Flow,
+  type ProcessContext,
+  parseDuration,
+  SECOND,
+  type SimNode,
+} from "../../sim/index.ts";
+import { adminWorkload } from "../../workloads/admin.ts";
+import { consumeWorkload } from "../../workloads/consume.ts";
+import { consumeInGroup } from "../../workloads/consume-in-group.ts";
+import type { FinalWrites } from "../../workloads/final-writes.ts";
+import type { HistoryRecorder } from "../../workloads/history-recorder.ts";
+import { recordOffsetCommits } from "../../workloads/offset-commits.ts";
+import { Processing } from "../../workloads/processing.ts";
+import { OpenSends, produceWorkload, type Schedule } from "../../workloads/produce.ts";
+import type { ReaderProgress } from "../../workloads/reader-progress.ts";
+import { consumerDelay, producerDelay } from "../settle/client-delays.ts";
+import type { Members } from "../settle/group-liveness.ts";
+import { addClientNode } from "./client-node.ts";
+import { addStreams } from "./streams.ts";
+import { addTransfers, type TransferParts } from "./transfers.ts";
+
+export interface ClientParts {
+  readonly cluster: Cluster;
+  readonly scenario: Scenario;
+  readonly replaced: ReplacedByVariant;
+  readonly recorder: HistoryRecorder;
+  readonly control: { stopped: boolean };
+  /** Controls group members, which keep running until the cluster has converged. */
+  readonly members: Members;
+  readonly readers: ReaderProgress;
+  /** The partition counts that the clients use. They grow when an operator adds partitions. */
+  readonly load: readonly TopicLoad[];
+  readonly words: FinalWrites;
+  /** Set if the workloads run on a real client library. */
+  readonly drivers?: Drivers | undefined;
+  readonly lastTransfers?: TransferParts["lastTransfers"];
+}
+
+/** A topic under load; shared by all clients of a trial. */
+export interface TopicLoad {
+  readonly name: string;
+  partitions: number;
+}
+
+export function topicLoads(scenario: Scenario): TopicLoad[] {
+  return scenario.topics.map(({ name, partitions }) => ({ name, partitions }));
+}
+
+export interface ClientGroup {
+  readonly nodes: readonly SimNode[];
+}
+
+/**
+ * Ranges of logical process ids: 100,000 per producer starting at 1,000,000, and 1,000 per consumer
+ * starting at 1.
+ */
+const FIRST_PRODUCER_PROCESS = 1_000_000;
+const PROCESSES_PER_PRODUCER = 100_000;
+const PROCESSES_PER_CONSUMER = 1_000;
+
+export function addAdmin(parts: ClientParts): {
+  readonly node: SimNode;
+  readonly done: () => boolean;
+  /**
+   * Runs `what` on the admin node after a second, which lets stopped consumers finish their last
+   * poll.
+   */
+  readonly then: (what: (context: ProcessContext) => void) => void;
+} {
+  const { cluster, scenario } = parts;
+  let done = false;
+  let machine: ProcessContext | null = null;
+  const node = cluster.world.addNode({
+    name: "admin",
+    group: "client",
+    factory: (context) => {
+      machine = context;
+      const admin = createAdmin({
+        context,
+        clientId: "admin",
+        addresses: cluster.addresses,
+        config: {},
+      });
+      context.spawn(
+        "create topics",
+        (function* (): Flow<void> {
+          // Wait for all brokers, as an operator would. Otherwise late brokers get no replicas.
+          while (!(yield* allUp(admin, scenario.cluster.brokers))) yield* context.sleep(200_000);
+          for (const topic of scenario.topics) {
+            while (!(yield* created(admin, topic))) yield* context.sleep(200_000);
+          }
+          done = true;
+          admin.close();
+        })(),
+      );
+      return {};
+    },
+  });
+  const then = (what: (context: ProcessContext) => void) => {
+    const context = machine;
+    if (context !== null) context.after(SECOND, () => what(context));
+  };
+  return { node, done: () => done, then };
+}
+
+function* allUp(admin: Admin, brokers: number): Flow<boolean> {
+  try {
+    return (yield* admin.describeCluster()).brokers.length === brokers;
+  } catch (error) {
+    if (!(error instanceof KafkaClientError)) throw error;
+    return false;
+  }
+}
+
+/** Returns true if the topic exists, or false if the caller should retry. */
+function* created(admin: Admin, topic: Scenario["topics"][number]): Flow<boolean> {
+  try {
+    yield* admin.createTopics([
+      {
+        name: topic.name,
+        numPartitions: topic.partitions,
+        replicationFactor: topic.replicationFactor,
+        configs: stringify(topic.config),
+        ...(topic.replicas === undefined ? {} : { assignments: topic.replicas }),
+      },
+    ]);
+    return true;
+  } catch (error) {
+    if (!(error instanceof KafkaClientError)) throw error;
+    return error.code === "TOPIC_ALREADY_EXISTS";
+  }
+}
+
+/** Adds the node that performs the scenario's `admin:` operations. Returns null if there are none. */
+export function addOperator(
+  parts: ClientParts,
+  running: Set<string>,
+  view: ClusterView,
+): SimNode | null {
+  const { cluster, scenario, control, load } = parts;
+  if (scenario.admin.length === 0) return null;
+  const isUniform =
+    scenario.zones === undefined && Object.keys(scenario.cluster.brokerConfig).length === 0;
+  return cluster.world.addNode({
+    name: "operator",
+    group: "client",
+    factory: adminWorkload({
+      operations: adminOperations(scenario.admin),
+      topics: scenario.topics.map(({ name }) => name),
+      addresses: cluster.addresses,
+      isKRaft: cluster.controllers.length > 0,
+      uniformConfig: isUniform ? cluster.config : null,
+      zooKeepers: cluster.real === undefined ? cluster.zooKeepers.map(({ id }) => id) : [],
+      config: {},
+      control,
+      running,
+      deleted: new Set(),
+      livePartitions: (topic) =>
+        view.deletions.has(topic) ? 0 : (view.topics.get(topic)?.length ?? 0),
+      begun: new Set(),
+      clock: { from: null },
+      reconfigure: (broker, settings) => cluster.reconfigure(broker, settings),
+      resized: (topic, partitions) => {
+        const known = load.find(({ name }) => name === topic);
+        if (known !== undefined) known.partitions = partitions;
+      },
+    }),
+  });
+}
+
+/** Without an explicit list, clients use every topic except a stream application's changelog. */
+function isMeant(scenario: Scenario, names: readonly string[] | undefined, topic: string): boolean {
+  return names === undefined ? topic !== changelogOf(scenario) : names.includes(topic);
+}
+
+function topicsOf(
+  { load, scenario }: ClientParts,
+  names: readonly string[] | undefined,
+): TopicLoad[] {
+  return load.filter(({ name }) => isMeant(scenario, names, name));
+}
+
+function partitionsOf(scenario: Scenario, names: readonly string[] | undefined) {
+  const topics = scenario.topics.filter(({ name }) => isMeant(scenario, names, name));
+  return topics.flatMap(({ name, partitions }) =>
+    Array.from({ length: partitions }, (_, partition) => ({ topic: name, partition })),
+  );
+}
+
+type Sends = NonNullable<Scenario["producers"][number]["sends"]>;
+
+/** Sorts explicit sends by time, keeping the written order for equal times. */
+function scheduleOf(sends: Sends): Schedule {
+  const planned = sends.map(({ at, to, key }) => {
+    const dash = to.lastIndexOf("-");
+    return {
+      at: parseDuration(at) as number,
+      topic: to.slice(0, dash),
+      partition: Number(to.slice(dash + 1)),
+      key: key ?? null,
+    };
+  });
+  planned.sort((a, b) => a.at - b.at);
+  return { sends: planned, from: null };
+}
+
+export function addProducers(parts: ClientParts): ClientGroup {
+  const { cluster, scenario, replaced, recorder, control } = parts;
+  const nodes: SimNode[] = [];
+  scenario.producers.forEach((group, i) => {
+    for (const name of producerNames(scenario, i)) {
+      const open = new OpenSends(recorder);
+      const first = FIRST_PRODUCER_PROCESS + nodes.length * PROCESSES_PER_PRODUCER;
+      const delay = producerDelay(group.config as Partial<ProducerConfig>);
+      recorder.clients.push({ name, first, count: PROCESSES_PER_PRODUCER, ...delay });
+      const node = addClientNode(
+        parts,
+        name,
+        produceWorkload({
+          clients: parts.drivers,
+          name,
+          firstProcess: first,
+          topics: topicsOf(parts, group.topics),
+          rate: group.rate,
+          start: { delay: parseDuration(group.start ?? "0s") as number, at: null },
+          keys: group.keys,
+          partitioner: parts.drivers === undefined ? group.partitioner : undefined,
+          maxOpen: group.maxOpen,
+          padding: group.padding,
+          template: { key: group.key, value: group.value, headers: group.headers },
+          schedule: group.sends === undefined ? null : scheduleOf(group.sends),
+          config: {
+            ...TIMEOUTS[scenario.timeouts].producer,
+            ...(group.config as Partial<ProducerConfig>),
+            // These producers never begin a transaction. The result has a warning about that.
+            "transactional.id": "",
+          },
+          addresses: cluster.addresses,
+          replaced,
+          recorder,
+          control,
+          counter: { next: 0 },
+          open,
+          words: parts.words,
+        }),
+      );
+      onProcessEnd(cluster.world, node, (at) => open.abandon(at));
+      nodes.push(node);
+    }
+  });
+  nodes.push(...addTransfers(parts), ...addStreams(parts));
+  return { nodes };
+}
+
+export function addConsumers(parts: ClientParts): ClientGroup {
+  const { cluster, scenario, replaced, recorder, control } = parts;
+  const nodes: SimNode[] = [];
+  recordOffsetCommits(cluster.world.observers, recorder);
+  cluster.world.observers.on("OffsetsCommitted", (o, _node, at) => parts.readers.committed(o, at));
+  for (const group of scenario.consumers) {
+    for (let i = 0; i < group.count; i++) {
+      const name = `c${nodes.length + 1}`;
+      if (group.group !== undefined) {
+        nodes.push(addMember(parts, name, nodes.length, { ...group, group: group.group }));
+        continue;
+      }
+      const reassign = group.reassignEvery;
+      const first = 1 + nodes.length * PROCESSES_PER_CONSUMER;
+      const config = {
+        ...TIMEOUTS[scenario.timeouts].consumer,
+        ...(group.config as Partial<ConsumerConfig>),
+      };
+      recorder.clients.push({
+        name,
+        first,
+        count: PROCESSES_PER_CONSUMER,
+        ...consumerDelay(config),
+      });
+      nodes.push(
+        addClientNode(
+          parts,
+          name,
+          consumeWorkload({
+            clients: parts.drivers,
+            name,
+            firstProcess: first,
+            partitions: partitionsOf(scenario, group.topics),
+            pollTimeoutMs: (parseDuration(group.pollTimeout) as number) / 1000,
+            reassignEveryMs:
+              reassign === undefined ? 0 : (parseDuration(reassign) as number) / 1000,
+            final: false,
+            config,
+            ...isolationOf(scenario, group.config),
+            addresses: cluster.addresses,
+            replaced,
+            recorder,
+            control: parts.readers,
+            load: control,
+            readers: parts.readers,
+            progress: new Map(),
+          }),
+        ),
+      );
+    }
+  }
+  return { nodes };
+}
+
+/** In a trial with transactions, the history must record which consumers read uncommitted data. */
+function isolationOf(
+  { transfers, streams }: Scenario,
+  config: Scenario["consumers"][number]["config"],
+): { readonly isolation?: "read_uncommitted" } {
+  const isPlain = transfers === undefined && streams === undefined;
+  const isCommitted = config["isolation.level"] === "read_committed";
+  return isPlain || isCommitted ? {} : { isolation: "read_uncommitted" };
+}
+
+type MemberOf = Scenario["consumers"][number] & { readonly group: string };
+
+function addMember(parts: ClientParts, name: string, index: number, member: MemberOf): SimNode {
+  const { cluster, scenario, replaced, recorder, members: control } = parts;
+  const { assignor } = member;
+  const all = scenario.topics.map((topic) => topic.name);
+  const topics = member.topics ?? all.filter((name) => isMeant(scenario, undefined, name));
+  const first = 1 + index * PROCESSES_PER_CONSUMER;
+  const config = {
+    ...TIMEOUTS[scenario.timeouts].consumer,
+    ...(assignor === undefined ? {} : { "partition.assignment.strategy": assignor }),
+    ...(member.static ? { "group.instance.id": name } : {}),
+    ...(member.config as Partial<ConsumerConfig>),
+  };
+  recorder.clients.push({
+    name,
+    first,
+    count: PROCESSES_PER_CONSUMER,
+    group: member.group,
+    reads: topics,
+    recordsProcessing: true,
+    ...consumerDelay(config),
+    ...(member.config["isolation.level"] === "read_committed" ? { readCommitted: true } : {}),
+  });
+  const work = new Processing(recorder);
+  const node = addClientNode(
+    parts,
+    name,
+    consumeInGroup({
+      clients: parts.drivers,
+      name,
+      firstProcess: first,
+      group: member.group,
+      topics,
+      behavior: parts.drivers === undefined ? member : {},
+      commit: member.commit,
+      processing: parseDuration(member.processing) as number,
+      pollTimeoutMs: (parseDuration(member.pollTimeout) as number) / 1000,
+      config,
+      ...isolationOf(scenario, member.config),
+      addresses: cluster.addresses,
+      replaced,
+      recorder,
+      work,
+      readers: parts.readers,
+      load: parts.control,
+      control,
+    }),
+  );
+  onProcessEnd(cluster.world, node, (at) => work.interrupt(at, "CLIENT_CRASHED"));
+  return node;
+}
+
+/** Adds the consumer that reads everything back. `partitions` is filled in before it starts. */
+export function addFinalReader(
+  parts: ClientParts & {
+    readonly progress: Map<string, number>;
+    readonly partitions: readonly TopicPartition[];
+    readonly keep: ConsumerRecord<string | null, string | null>[];
+    /** True if external clients can connect. They may write transactionally. */
+    readonly hasOutsiders: boolean;
+  },
+): SimNode {
+  const { cluster, scenario, replaced, recorder, control, progress, partitions, keep } = parts;
+  const { transfers, streams, apps, checks } = scenario;
+  const transactions =
+    transfers !== undefined || streams !== undefined || apps.length > 0 || parts.hasOutsiders;
+  return cluster.world.addNode({
+    name: "final",
+    group: "client",
+    factory: consumeWorkload({
+      name: "final",
+      firstProcess: 900_000,
+      partitions,
+      pollTimeoutMs: 500,
+      reassignEveryMs: 0,
+      final: true,
+      config: {
+        ...TIMEOUTS[scenario.timeouts].consumer,
+        ...(transactions ? { "isolation.level": "read_committed" } : {}),
+      },
+      addresses: cluster.addresses,
+      replaced,
+      recorder,
+      control,
+      load: control,
+      readers: parts.readers,
+      progress,
+      ...(checks.length === 0 && scenario.effects === undefined ? {} : { keep }),
+      countsHidden: transactions,
+    }),
+  });
+}

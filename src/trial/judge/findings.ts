@@ -1,0 +1,74 @@
+/** Collects a trial's findings. All are counted, and the first few of each kind are kept. */
+import { onModelOf } from "../../checks/bugs/releases.ts";
+import { isCheck } from "../../checks/catalogue.ts";
+import { type Finding, toPublic } from "../../checks/finding.ts";
+import type { InvariantSet } from "../../checks/invariants/index.ts";
+import type { Outside } from "../../checks/waivers/waivers.ts";
+import { realKafkaOf } from "../../cluster/backend.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import { withFormerNames } from "../../util/former-names.ts";
+import type { OutsideFinding, ReportedFinding, TrialResult } from "../result.ts";
+
+/** Findings kept per check and waiver. */
+const LISTED_PER_CHECK = 5;
+
+export class Found {
+  readonly violations: ReportedFinding[] = [];
+  readonly outside: OutsideFinding[] = [];
+  readonly counts = new Map<string, number>();
+  readonly #places = new Set<string>();
+  readonly #listed = new Map<string, number>();
+
+  /** True if the cluster failed to converge, or took no writes, for a reason that a waiver covers. */
+  get excusesStalling(): boolean {
+    return this.outside.some(
+      ({ check, waiver }) => isCheck(check, "Convergence") || waiver === "misconfigured",
+    );
+  }
+
+  /** True if the check has already failed in the finding's partition. */
+  has({ check, topic, partition }: Finding): boolean {
+    return this.#places.has(`${check} ${topic}-${partition}`);
+  }
+
+  /** True if a finding has been reported under this waiver and bug. */
+  hasCause({ waiver, bug }: Outside): boolean {
+    return this.outside.some((one) => one.waiver === waiver && one.bug?.name === bug?.name);
+  }
+
+  /** `outside` is the waiver that covers the finding, or null for a violation. */
+  add(finding: Finding, outside: Outside | null): void {
+    const { check, topic, partition } = finding;
+    this.#places.add(`${check} ${topic}-${partition}`);
+    this.counts.set(check, (this.counts.get(check) ?? 0) + 1);
+    // Count per waiver, or frequent expected findings could crowd out the only sign of a known bug.
+    const key = `${check} ${outside?.waiver} ${outside?.bug?.name}`;
+    const listed = this.#listed.get(key) ?? 0;
+    if (listed >= LISTED_PER_CHECK) return;
+    this.#listed.set(key, listed + 1);
+    if (outside === null) this.violations.push(withFormerNames(toPublic(finding)));
+    else this.outside.push({ ...withFormerNames(toPublic(finding)), ...outside });
+  }
+}
+
+/** Marks the bugs that the model has shown on a release on which nobody has seen them. */
+export function onReleaseOf(
+  trial: { readonly scenario: Scenario; readonly cluster: Parameters<typeof realKafkaOf>[0] },
+  outside: readonly OutsideFinding[],
+): readonly OutsideFinding[] {
+  const { kafka } = trial.scenario;
+  if (kafka === undefined || realKafkaOf(trial.cluster) !== null) return outside;
+  const release = typeof kafka === "string" ? kafka : kafka.version;
+  return outside.map((one) => (one.bug ? { ...one, bug: onModelOf(release, one.bug) } : one));
+}
+
+/** Returns the accounts of the stream application and the transfers, if the trial has them. */
+export function accountsOf(
+  effects: InvariantSet["effects"] | null,
+): Pick<TrialResult, "streams" | "transfers"> {
+  const { streams = null, transfers = null } = effects ?? {};
+  return {
+    ...(streams === null ? {} : { streams: streams.account() }),
+    ...(transfers === null ? {} : { transfers: transfers.account() }),
+  };
+}

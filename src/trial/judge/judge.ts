@@ -1,0 +1,243 @@
+/** Runs the final checks of a trial that has ended, and puts its result together. */
+
+import { isCheck } from "../../checks/catalogue.ts";
+import { ANOMALY_NAMES } from "../../checks/checkers/index.ts";
+import type { Finding } from "../../checks/finding.ts";
+import { bySignificance } from "../../checks/significance.ts";
+import { realKafkaOf } from "../../cluster/backend.ts";
+import type { HistoryTable } from "../../observe/history/table.ts";
+import type { Assembly } from "../assemble/assembly.ts";
+import { unusedFeatureLevels } from "../assemble/feature-levels.ts";
+import type { Outcome, StuckClient } from "../outcome/outcome.ts";
+import { Tally } from "../outcome/tally.ts";
+import { whyNotCounted } from "../outside-clients.ts";
+import type { TrialResult, Verdict } from "../result.ts";
+import { metadataAges } from "../settle/client-delays.ts";
+import type { Unrecovered } from "../settle/stuck.ts";
+import { judgeStuckClients } from "../settle/stuck-clients.ts";
+import { timelineOf } from "../summary/timeline.ts";
+import { attributedHistory } from "./attributed-history.ts";
+import { reportDuplicates, reportLosses, reportSkips } from "./damage-findings.ts";
+import { finalCoverage } from "./final-coverage.ts";
+import { accountsOf, onReleaseOf } from "./findings.ts";
+import { checkGuarantees, type FinishedTrial } from "./guarantee-findings.ts";
+import { type HistoryFindings, historyFindings } from "./history-findings.ts";
+import { RecordAccount } from "./record-account.ts";
+import { statusOf } from "./status-rules.ts";
+import { warningsOf } from "./warnings.ts";
+
+const NOT_LEARNED =
+  'effects: learn needs the "trial" command, or expectTrial from "kafka-trial/testing"';
+
+export class Judge {
+  readonly #parts: Assembly;
+  readonly #unrecovered: readonly Unrecovered[];
+  #stuck: readonly StuckClient[] = [];
+  #attributed: HistoryTable | null = null;
+  #tallied: Tally | null = null;
+  #accounted: RecordAccount | null = null;
+  #summarized: Outcome | null = null;
+
+  constructor(parts: Assembly, unrecovered: readonly Unrecovered[]) {
+    this.#parts = parts;
+    this.#unrecovered = unrecovered;
+  }
+
+  judge(): TrialResult {
+    const { recorder, world, reporter, applications } = this.#parts;
+    recorder.end(world.now);
+    if (!reporter.stopped) this.#runFinalChecks();
+    reporter.why ??= applications.whyUnfaithful ?? whyNotCounted(recorder.notCounted);
+    return this.#result();
+  }
+
+  #runFinalChecks(): void {
+    const { cluster, world, own, recorder, scenario, reporter } = this.#parts;
+    try {
+      cluster.invariants?.finish(world.now);
+      own.finish();
+      const unknown = this.#checkHistory();
+      if (cluster.invariants !== null) this.#checkGuarantees();
+      const { stuck, doubt } = judgeStuckClients(this.#unrecovered, this.#parts, () =>
+        this.#tally(),
+      );
+      this.#stuck = stuck;
+      // A trial without any write is still conclusive if a waiver explains the stall.
+      if (recorder.acknowledged === 0 && reporter.found.excusesStalling) return;
+      const isIdle = scenario.producers.length > 0 && recorder.acknowledged === 0;
+      reporter.isIdle = reporter.why === null && (unknown?.isIdle ?? isIdle);
+      reporter.why ??=
+        unknown?.why ?? (isIdle ? "nothing happened: no send was acknowledged" : doubt);
+    } catch (error) {
+      // A crashed checker proves nothing, so the trial is inconclusive.
+      reporter.why = `a checker crashed: ${error instanceof Error ? error.stack : String(error)}`;
+    }
+  }
+
+  /** Returns why the history is inconclusive, or null. */
+  #checkHistory(): HistoryFindings["unknown"] {
+    const { reporter, incarnations } = this.#parts;
+    const history = historyFindings(this.#history(), this.#parts, incarnations);
+    // If the trial ended early, a value that was never read may still be in the log.
+    const counts = (check: string): boolean =>
+      reporter.why === null || !isCheck(check, "lost-write");
+    // So may one that the final read never got to. `unseen` reports that.
+    const isUnreadable = ({ check, topic = "", partition = 0, offset = 0 }: Finding): boolean =>
+      isCheck(check, "lost-write") && this.#parts.final.stoppedBefore(topic, partition, offset);
+    for (const finding of history.findings)
+      if (counts(finding.check) && !isUnreadable(finding)) reporter.report(finding);
+    for (const [check, count] of history.counts) {
+      if (counts(check)) reporter.found.counts.set(check, count);
+    }
+    for (const name of ANOMALY_NAMES) {
+      if (counts(name)) reporter.coverage.record(name, history.skipReason(name));
+    }
+    return history.unknown;
+  }
+
+  #finished(): FinishedTrial {
+    const { scenario, facts, world } = this.#parts;
+    const [ops, tally] = [this.#history(), this.#tally()];
+    return { ops, tally, scenario, facts, end: world.now, incarnations: this.#parts.incarnations };
+  }
+
+  #checkGuarantees(): void {
+    const { reporter, cluster } = this.#parts;
+    const [trial, account] = [this.#finished(), this.#account()];
+    const report = reporter.report.bind(reporter);
+    reportLosses(account, trial, reporter.found, report);
+    const { findings, unchecked } = checkGuarantees(trial, reporter.found);
+    for (const [check, part] of Object.entries(unchecked)) reporter.coverage.except(check, part);
+    for (const { finding, cause } of findings) {
+      report(finding, cause && cluster.waivers?.documented(cause.waiver, cause.because));
+    }
+    reportSkips(account, trial, report);
+    reportDuplicates(account, trial, report);
+  }
+
+  #account(): RecordAccount {
+    const { cluster, reporter } = this.#parts;
+    this.#accounted ??= new RecordAccount(
+      this.#finished(),
+      cluster.waivers,
+      reporter.found.violations,
+    );
+    return this.#accounted;
+  }
+
+  #outcome(): Outcome {
+    const stuck = this.#stuck;
+    return (this.#summarized ??= { ...this.#tally().outcome, ...(stuck.length > 0 && { stuck }) });
+  }
+
+  /** Returns the history for the checkers, in which a recreated topic is a separate topic [CTL-76]. */
+  #history(): HistoryTable {
+    return (this.#attributed ??= attributedHistory(this.#parts, this.#parts.incarnations));
+  }
+
+  #tally(): Tally {
+    const { recorder, phases, facts, watch, final, deletions, injector, scenario, world } =
+      this.#parts;
+    return (this.#tallied ??= new Tally({
+      ...{ recorder, phases, facts, watch, final, deletions },
+      ops: this.#history(),
+      faults: injector.applied,
+      metadataAges: metadataAges(scenario),
+      end: world.now,
+    }));
+  }
+
+  #groups(): Pick<TrialResult, "groups"> {
+    const groups = this.#parts.liveness.groups?.accounts((name) => this.#tally().processedBy(name));
+    return groups === undefined ? {} : { groups };
+  }
+
+  #verdict(): Verdict {
+    const { scenario, reporter } = this.#parts;
+    if (scenario.missing !== undefined) reporter.why = scenario.missing.join("; ") || reporter.why;
+    if (scenario.effects === "learn") reporter.why ??= NOT_LEARNED;
+    if (reporter.found.violations.length > 0) return "violated";
+    return reporter.why === null ? "held" : "unknown";
+  }
+
+  #result(): TrialResult {
+    const parts = this.#parts;
+    const { world, recorder, scenario, options, cluster, applications, reporter, watch } = parts;
+    const [history, outcome] = [() => this.#history(), () => this.#outcome()];
+    const verdict = this.#verdict();
+    const sources = [cluster, parts.clients.drivers, applications];
+    const notes = sources.flatMap((source) => source?.notes ?? []);
+    notes.unshift(...unusedFeatureLevels(options.scenario, cluster.real));
+    const ran = { plan: parts.injector.recorded(), phases: parts.phases, virtualMicros: world.now };
+    const { violations } = reporter.found;
+    const outside = bySignificance(onReleaseOf(parts, reporter.found.outside));
+    const hasEndedEarly = reporter.stopped || reporter.why !== null;
+    const accounts = accountsOf(cluster.invariants?.effects ?? null);
+    const account = (): RecordAccount => this.#account();
+    return {
+      scenario,
+      seed: options.seed,
+      variant: options.variant ?? null,
+      drawn: options.scenario.drawn,
+      get status() {
+        // The outcome is computed on demand, and only a trial that held needs it here.
+        const needed = verdict === "held" ? outcome() : null;
+        return statusOf({ verdict, outside, ...accounts, outcome: needed });
+      },
+      verdict,
+      coverage: finalCoverage(
+        reporter.coverage,
+        parts,
+        reporter.found.counts.keys(),
+        hasEndedEarly,
+      ),
+      warnings: warningsOf(parts, [
+        ...notes,
+        ...reporter.livelock.warnings,
+        ...parts.restarts.warnings,
+      ]),
+      get timeline() {
+        return timelineOf({ ...ran, violations, outside, outcome: outcome() }, watch);
+      },
+      why: verdict === "unknown" ? reporter.why : null,
+      ...(notes.length === 0 ? {} : { notes }),
+      violations,
+      outside,
+      findings: Object.fromEntries(reporter.found.counts),
+      fingerprint: world.fingerprint.toString(),
+      events: world.events,
+      ...ran,
+      goals: (parts.goals?.reached() ?? []).map(({ name }) => name),
+      ...whatRan(parts),
+      counts: recorder.counts(),
+      ...applications.inputs(parts.injector.applied),
+      ...this.#groups(),
+      ...accounts,
+      get outcome() {
+        return outcome();
+      },
+      get lostRecords() {
+        return account().lostRecords();
+      },
+      get damagedRecords() {
+        return account().damagedRecords();
+      },
+      get history() {
+        return history().list();
+      },
+    };
+  }
+}
+
+/** The fields of a result that say what the trial ran on, which a replay needs. */
+function whatRan(parts: Assembly): Partial<TrialResult> {
+  const { world, cluster, scenario, applications } = parts;
+  return {
+    inputs: parts.outsideClients?.inputs ?? [],
+    ...(world.startDate === 0 ? {} : { startDate: world.startDate }),
+    ...{ ...realKafkaOf(cluster), ...cluster.evidence?.collect() },
+    ...parts.clients.drivers?.collect(),
+    ...(scenario.services.length === 0 ? {} : { services: applications.engines }),
+    ...applications.dependencies(),
+  };
+}

@@ -1,0 +1,28 @@
+/** Plain-data types that describe lost and damaged records, and their causes. */
+import type { Micros } from "../../sim/index.ts";
+import type { Status } from "../status.ts";
+
+/** The records that one cause lost. */
+export interface Loss {
+  /** The name of a violated check, a known bug or a waiver. */
+  readonly cause: string;
+  readonly status: Exclude<Status, "passed">;
+  /** A short explanation of the cause. */
+  readonly reason: string;
+  readonly records: number;
+}
+
+/** The records of one partition that one cause lost. */
+export interface LostRecords extends Loss {
+  /** The partition's name, such as `orders-0`. */
+  readonly partition: string;
+  /** The first and last offset, or null if the client never learned the offsets. */
+  readonly offsets: readonly [first: number, last: number] | null;
+  /** When the first and last of them were acknowledged. */
+  readonly acknowledged: readonly [from: Micros, to: Micros] | null;
+}
+
+/** The records that one cause made consumers skip, or made brokers store twice. */
+export interface DamagedRecords extends Loss {
+  readonly damage: "skipped" | "duplicated";
+}

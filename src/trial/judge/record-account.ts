@@ -1,0 +1,135 @@
+/**
+ * The account of a trial's damaged records: one row for each record and harm, with its cause. `Tally` says who
+ * sent and read each record and where it is at the end. This adds the waiver or violation that reached it.
+ */
+import type { PublicFinding } from "../../checks/finding.ts";
+import type { DamagedRecord, Outside, Waivers } from "../../checks/waivers/waivers.ts";
+import type { HistoryTable } from "../../observe/history/table.ts";
+import type { Micros } from "../../sim/index.ts";
+import { type RecordOutcomes, State, widened } from "../outcome/records.ts";
+import { causeOf, isLoss } from "./losses.ts";
+import type { DamagedRecords, LostRecords } from "./lost-records.ts";
+import { partitionOfKey, type TopicIncarnations, topicOfKey } from "./topic-incarnations.ts";
+
+export interface AccountSources {
+  readonly ops: HistoryTable;
+  readonly tally: { readonly records: RecordOutcomes };
+  readonly incarnations: TopicIncarnations | null;
+  readonly end: Micros;
+}
+
+export interface Damage extends DamagedRecord {
+  /** The record's value ID in the history. */
+  readonly value: number;
+  /** The partition's name in the history. */
+  readonly key: string;
+  /** The waiver that covers it, the violation that it is part of, or null if neither has been seen. */
+  cause: Outside | PublicFinding | null;
+}
+
+/** Where a record is or was, as findings and waivers name it. */
+export function placeOfRecord(value: number, trial: AccountSources): DamagedRecord["place"] {
+  const { ops, tally, incarnations, end } = trial;
+  const key = keyOf(value, trial);
+  const offset = tally.records.offset[value] as number;
+  const life = incarnations?.incarnationOf(key) ?? null;
+  return {
+    at: end,
+    topic: topicOfKey(key),
+    partition: partitionOfKey(key),
+    ...(offset < 0 ? {} : { offset }),
+    record: ops.values.textOf(value),
+    ...(life === null ? {} : { life }),
+  };
+}
+
+function keyOf(value: number, { ops }: Pick<AccountSources, "ops">): string {
+  return ops.keys[ops.values.keys[value] as number] as string;
+}
+
+export class RecordAccount {
+  readonly #trial: AccountSources;
+  readonly #waivers: Waivers | null;
+  readonly #violations: readonly PublicFinding[];
+  /** Filled in on demand, because most trials of a campaign never show them. */
+  readonly #rows: { [Harm in Damage["harm"]]?: readonly Damage[] } = {};
+
+  constructor(
+    trial: AccountSources,
+    waivers: Waivers | null,
+    violations: readonly PublicFinding[],
+  ) {
+    this.#trial = trial;
+    this.#waivers = waivers;
+    this.#violations = violations;
+  }
+
+  /** The records that came to one kind of harm. Only an acknowledged record can be lost. */
+  rows(harm: Damage["harm"]): readonly Damage[] {
+    return (this.#rows[harm] ??= this.#valuesOf(harm).map((value) => this.#rowOf(value, harm)));
+  }
+
+  #valuesOf(harm: Damage["harm"]): number[] {
+    const { records } = this.#trial.tally;
+    if (harm === "duplicated") return [...records.lastCopies.keys()];
+    const isLost = (value: number): boolean =>
+      records.state[value] === State.Lost && records.isAcknowledged(value);
+    const all = [...records.state.keys()];
+    return all.filter(harm === "lost" ? isLost : (value) => records.isSkipped(value));
+  }
+
+  #rowOf(value: number, harm: Damage["harm"]): Damage {
+    const { records } = this.#trial.tally;
+    const copy = harm === "duplicated" && { offset: records.lastCopies.get(value) as number };
+    const damage = { harm, place: { ...placeOfRecord(value, this.#trial), ...copy } };
+    const violation = harm === "lost" ? this.#violationOf(damage, value) : undefined;
+    // A later loss may reuse the offsets of an earlier one, so a waiver's range does not outweigh a violation.
+    const cause = this.#waivers?.causeOf(damage, { byValue: violation !== undefined });
+    return { ...damage, value, key: keyOf(value, this.#trial), cause: cause ?? violation ?? null };
+  }
+
+  /** The violation in which the record's part of the log went missing. */
+  #violationOf({ place }: DamagedRecord, value: number): PublicFinding | undefined {
+    return this.#violations.find(
+      (one) =>
+        isLoss(one) &&
+        one.topic === place.topic &&
+        one.partition === place.partition &&
+        one.at >= (this.#trial.tally.records.sentAt[value] as number) &&
+        (one.offset ?? 0) <= (place.offset ?? Infinity),
+    );
+  }
+
+  /** Counts the lost records by partition and cause. */
+  lostRecords(): LostRecords[] {
+    const { endedAt } = this.#trial.tally.records;
+    const all = new Map<string, LostRecords>();
+    for (const { key: partition, place, value, cause: found } of this.rows("lost")) {
+      const cause = causeOf(found ?? undefined);
+      const name = `${partition} ${cause.cause}`;
+      const { records = 0, offsets = null, acknowledged = null } = all.get(name) ?? {};
+      all.set(name, {
+        ...cause,
+        partition,
+        records: records + 1,
+        offsets: place.offset === undefined ? offsets : widened(offsets, place.offset),
+        acknowledged: widened(acknowledged, endedAt[value] as number),
+      });
+    }
+    return [...all.values()];
+  }
+
+  /** Counts the skipped and duplicated records that have a cause, by that cause. */
+  damagedRecords(): DamagedRecords[] {
+    const all = new Map<string, DamagedRecords>();
+    for (const damage of ["skipped", "duplicated"] as const) {
+      for (const row of this.rows(damage)) {
+        if (row.cause === null) continue;
+        const cause = causeOf(row.cause);
+        const name = `${damage} ${cause.cause}`;
+        all.set(name, { ...cause, damage, records: (all.get(name)?.records ?? 0) + 1 });
+      }
+    }
+    return [...all.values()];
+  }
+}

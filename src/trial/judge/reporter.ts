@@ -1,0 +1,45 @@
+/** Takes the findings of a running trial, asks the waivers about each, and knows when the trial must end. */
+
+import { isCheck } from "../../checks/catalogue.ts";
+import { type Finding, toPublic } from "../../checks/finding.ts";
+import type { Outside } from "../../checks/waivers/waivers.ts";
+import type { Cluster } from "../../cluster/cluster.ts";
+import type { HistoryRecorder } from "../../workloads/history-recorder.ts";
+import { LivelockGuard } from "../livelock.ts";
+import type { OptionsOf } from "../options.ts";
+import { CoverageRecorder } from "./coverage.ts";
+import { Found } from "./findings.ts";
+
+export class Reporter {
+  readonly found = new Found();
+  readonly coverage = new CoverageRecorder();
+  readonly livelock: LivelockGuard;
+  /** Why the trial is inconclusive, or null. */
+  why: string | null = null;
+  /** True if the reason is that the clients wrote or read nothing. */
+  isIdle = false;
+  /** Set when a finding ends the trial early, because of `stopAt` or `verdictOnly`. */
+  stopped = false;
+  readonly isStopped = (): boolean => this.stopped;
+  readonly #options: OptionsOf<never>;
+  readonly #cluster: Cluster;
+
+  constructor(options: OptionsOf<never>, cluster: Cluster, recorder: HistoryRecorder) {
+    this.#options = options;
+    this.#cluster = cluster;
+    this.livelock = new LivelockGuard(cluster.world, () => recorder.ops.length);
+  }
+
+  /** Pass `waiver` if the cause is already known. */
+  report(finding: Finding, waiver?: Outside | null): void {
+    if (this.#options.judges?.(finding.check) === false) return;
+    const outside = waiver ?? this.#cluster.waivers?.outside(finding) ?? null;
+    const { stopAt, verdictOnly = false } = this.#options;
+    if (outside === null) this.livelock.arm();
+    const isStall = outside === null && isCheck(finding.check, "Convergence");
+    if (isStall && this.#cluster.real !== undefined) this.livelock.stalled();
+    if (verdictOnly && outside === null) this.stopped = true;
+    if (stopAt?.(toPublic(finding), outside?.clause ?? null, outside?.waiver)) this.stopped = true;
+    this.found.add(finding, outside);
+  }
+}

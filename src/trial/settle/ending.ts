@@ -1,0 +1,142 @@
+/** The phases after the load: heal all faults, wait until the trial has settled, and read it all back. */
+import { convergence, every } from "../../cluster/convergence.ts";
+import { hasFollowerAhead, pendingServers } from "../../cluster/liveness.ts";
+import { SECOND } from "../../sim/index.ts";
+import type { Assembly } from "../assemble/assembly.ts";
+import { finishStreams } from "../assemble/streams.ts";
+import { withStallCause } from "../judge/stall-cause.ts";
+import { retryFailedProducers } from "./producers.ts";
+import { CatchingUp } from "./readers.ts";
+import { checksRecovery, probeRecovery, stalledStreams } from "./recovery-probe.ts";
+import { CLUSTER_DOWN, longestWait, type Unrecovered } from "./stuck.ts";
+
+/** If the nemesis blocked every write, the load continues this long after healing. */
+const LATE_LOAD_LIMIT = 300 * SECOND;
+
+export class Ending {
+  /** The clients that had not recovered when their waits ended. */
+  readonly unrecovered: Unrecovered[] = [];
+  readonly #parts: Assembly;
+  #hasConverged = false;
+
+  constructor(parts: Assembly) {
+    this.#parts = parts;
+  }
+
+  run(): void {
+    const parts = this.#parts;
+    const phases = [
+      ["heal", () => this.#heal()],
+      ["converge", () => this.#converge()],
+      ["final reads", () => this.#finalReads()],
+    ] as const;
+    for (const [name, run] of phases) {
+      if (parts.reporter.stopped) return;
+      const from = parts.world.now;
+      run();
+      parts.endPhase(name, from);
+    }
+    if (!parts.reporter.stopped) parts.cluster.backendChecks?.finish();
+  }
+
+  #heal(): void {
+    const { world, applications, final, admin, reporter, recorder, scenario } = this.#parts;
+    this.#parts.nemesis?.reactive?.detach();
+    this.#parts.injector.healAll();
+    for (const node of world.nodes) {
+      const used = node !== final.reader && node !== admin.node;
+      if (used && !node.running && !applications.isDone(node)) world.start(node);
+    }
+    const until = world.now + LATE_LOAD_LIMIT;
+    const written = (): boolean => reporter.stopped || recorder.acknowledged > 0;
+    const { nemesis, producers, transfers } = scenario;
+    const hasLoad = nemesis !== undefined && (producers.length > 0 || transfers !== undefined);
+    // Restarts take time, which is not part of the load's duration.
+    this.#parts.clients.control.stopped = !hasLoad || written();
+    this.#parts.restarts.restartBrokers();
+    if (hasLoad && !written()) world.runUntilCondition(every(20, written), until);
+    this.#parts.clients.control.stopped = true;
+    applications.stopLoad();
+  }
+
+  #converge(): void {
+    const { world, liveness, scenario, reporter, watch, facts, injector, options } = this.#parts;
+    this.#parts.outsideClients?.settle(reporter.isStopped);
+    const missed = convergence(world, liveness, scenario.converge, reporter.isStopped);
+    if (reporter.stopped) return;
+    reporter.coverage.evaluated("Convergence");
+    this.#hasConverged = missed === null;
+    if (missed !== null)
+      reporter.report(withStallCause(missed, liveness, { watch, facts, faults: injector.applied }));
+    if (reporter.stopped) return;
+    this.#awaitWriters();
+    this.#awaitTruncations();
+    this.#awaitReaders();
+    const { idleBeforeFinalReads: idle } = options;
+    if (idle !== undefined) world.runUntilCondition(reporter.isStopped, world.now + idle);
+  }
+
+  /** TCP may still deliver a request long after its producer has given up on it, or has not waited for it. */
+  #awaitWriters(): void {
+    const { world, view, clients, reporter, scenario } = this.#parts;
+    const transfers = clients.lastTransfers?.finish(this.#hasConverged, reporter.isStopped);
+    for (const finding of transfers?.findings ?? []) reporter.report(finding);
+    this.unrecovered.push(...(transfers?.unrecovered ?? []));
+    const hasArrived = (): boolean =>
+      reporter.stopped || !world.network.isInTransit("Produce.request");
+    if (!this.#hasConverged || hasArrived()) return;
+    const until = world.now + longestWait(scenario);
+    world.runUntilCondition(every(100, hasArrived), until);
+    const ends = this.#parts.liveness.offsetsTopicEnds();
+    const isReplicated = (): boolean =>
+      reporter.stopped || pendingServers(world.nodes, view, ends) === null;
+    world.runUntilCondition(every(100, isReplicated), until);
+  }
+
+  /** A follower may not notice that its leader has lost records until an old fetch times out. */
+  #awaitTruncations(): void {
+    const { world, view, reporter, scenario } = this.#parts;
+    const isDone = (): boolean => reporter.stopped || !hasFollowerAhead(view);
+    if (this.#hasConverged && !isDone())
+      world.runUntilCondition(every(20, isDone), world.now + longestWait(scenario));
+  }
+
+  /** Stream applications and users' applications write what they read, so the readers are awaited twice. */
+  #awaitReaders(): void {
+    const { world, clients, reporter, scenario, applications } = this.#parts;
+    const { isStopped } = reporter;
+    const { busy } = clients.members;
+    const readers = new CatchingUp(clients, this.#hasConverged);
+    readers.wait(isStopped);
+    finishStreams(world, busy, isStopped);
+    if (checksRecovery(scenario) && this.#hasConverged) {
+      for (const finding of stalledStreams(world, busy, isStopped)) reporter.report(finding);
+    }
+    const reason = this.#hasConverged ? null : CLUSTER_DOWN;
+    for (const unread of applications.finish(isStopped))
+      this.unrecovered.push({ ...unread, of: "reads", error: null, reason });
+    if (scenario.streams !== undefined || scenario.apps.length > 0) readers.wait(isStopped);
+    this.unrecovered.push(...readers.unrecovered());
+  }
+
+  #finalReads(): void {
+    const { world, scenario, reporter, final, facts, liveness, recorder, clients, admin } =
+      this.#parts;
+    const { coverage, isStopped } = reporter;
+    const mayAsk = checksRecovery(scenario);
+    final.run(world, isStopped, mayAsk && scenario.streams === undefined);
+    const isUp = !reporter.stopped && this.#hasConverged;
+    // Random faults can leave a client blocked in ways that convergence does not reveal.
+    const probes = mayAsk && isUp && final.complete;
+    const skipReason = mayAsk ? CLUSTER_DOWN : "checkRecovery is not set";
+    coverage.record("EverybodyGoesOn", probes ? null : skipReason);
+    if (!isUp) return;
+    recorder.end(world.now);
+    recorder.closed = true;
+    liveness.groups?.settle();
+    const parts = { ...clients, facts, liveness, run: admin.then };
+    this.unrecovered.push(...retryFailedProducers(parts, isStopped));
+    if (!probes) return;
+    for (const finding of probeRecovery(parts, coverage, isStopped)) reporter.report(finding);
+  }
+}

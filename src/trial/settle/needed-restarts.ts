@@ -1,0 +1,57 @@
+/** Restarts the brokers that Kafka does not bring back by itself, as an operator would. */
+import type { FaultInjector } from "../../faults/injector.ts";
+import type { ClusterView } from "../../observe/state/cluster-view.ts";
+import { formatTime, SECOND, type World } from "../../sim/index.ts";
+
+/** A broker is killed if its graceful shutdown takes longer than this. */
+const GRACE_PERIOD = 30 * SECOND;
+
+export class NeededRestarts {
+  /** Describes each restart, because the cluster would not have recovered without it. */
+  readonly warnings: string[] = [];
+  readonly #world: World;
+  /** By node: why its current process cannot recover. */
+  readonly #reasons = new Map<number, string>();
+
+  constructor(world: World, view: ClusterView, injector: Pick<FaultInjector, "applied">) {
+    this.#world = world;
+    world.observers.on("NodeStarted", (_, id) => void this.#reasons.delete(id));
+    world.observers.on("LogDirectoryFailed", ({ directory }, id) => {
+      // A directory that fails on a healthy disk is a bug, which a restart would hide.
+      const isInjected = injector.applied.some(
+        ({ kind, targets }) =>
+          (kind === "io-error" || kind === "disk-full") && targets.includes(world.node(id).name),
+      );
+      if (isInjected)
+        this.#reasons.set(
+          id,
+          `Kafka keeps the failed log directory ${directory} offline until a restart`,
+        );
+    });
+    view.quorum.onCommitted(({ records }) => {
+      for (const record of records) {
+        const broker =
+          record.type === "UnregisterBroker" ? view.brokers[record.brokerId] : undefined;
+        if (broker?.registered)
+          this.#reasons.set(
+            broker.node,
+            "it was unregistered, and a broker registers only when it starts",
+          );
+      }
+    });
+  }
+
+  /** Restarts the affected brokers one after another, which takes virtual time. */
+  restartBrokers(): void {
+    const world = this.#world;
+    for (const node of world.nodes) {
+      const reason = this.#reasons.get(node.id);
+      if (reason === undefined) continue;
+      this.warnings.push(`healing restarted ${node.name} at ${formatTime(world.now)}: ${reason}`);
+      world.stop(node);
+      world.runUntilCondition(() => !node.running, world.now + GRACE_PERIOD);
+      world.kill(node);
+      world.start(node);
+    }
+  }
+}

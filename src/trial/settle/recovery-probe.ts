@@ -1,0 +1,238 @@
+/**
+ * The recovery probe at the end of a trial: after healing, every producer must be able to write and
+ * every group must be able to read.
+ */
+
+import type { CheckName } from "../../checks/catalogue.ts";
+import type { Finding } from "../../checks/finding.ts";
+import type { ClusterFacts } from "../../checks/invariants/index.ts";
+import { every } from "../../cluster/convergence.ts";
+import type { Liveness } from "../../cluster/liveness.ts";
+import type { TopicPartition } from "../../model/clients/api.ts";
+import type { ProducerConfig } from "../../model/clients/config.ts";
+import type { ConsumerReset, RecordsPolled } from "../../model/clients/observations.ts";
+import { BROKER_DEFAULTS } from "../../model/kafka/config.ts";
+import type { OffsetsWithheld } from "../../model/kafka/coordinator/observations.ts";
+import {
+  javaHash,
+  OFFSETS_TOPIC,
+  TRANSACTIONS_TOPIC,
+} from "../../model/protocol/internal-topics.ts";
+import { streamNames, transferNames } from "../../scenario/facts.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import { TIMEOUTS } from "../../scenario/timeouts.ts";
+import { type Micros, type ProcessContext, SECOND, type World } from "../../sim/index.ts";
+import { newcomer, type PendingWrite } from "../../workloads/final-writes.ts";
+import type { BusyMembers } from "../../workloads/streams/application.ts";
+import type { ClientParts } from "../assemble/clients.ts";
+import type { CoverageRecorder } from "../judge/coverage.ts";
+import { groupsBeyondProbe, writeRecentRecords } from "../judge/recent-records.ts";
+
+/** Long enough for one send to exceed `delivery.timeout.ms` (2 minutes) and for a second attempt. */
+export const PATIENCE = 250 * SECOND;
+
+export interface RecoveryProbeParts extends ClientParts {
+  readonly facts: ClusterFacts;
+  readonly liveness: Liveness;
+  /** Runs a function on the admin node. */
+  readonly run: (what: (context: ProcessContext) => void) => void;
+}
+
+export function checksRecovery({ checkRecovery, nemesis }: Scenario): boolean {
+  return checkRecovery ?? nemesis !== undefined;
+}
+
+/** Returns one finding for each operation that a client could not complete. */
+export function probeRecovery(
+  parts: RecoveryProbeParts,
+  coverage: CoverageRecorder,
+  isStopped: () => boolean,
+): Finding[] {
+  const { cluster, scenario, facts, liveness, words, replaced, run } = parts;
+  const { world } = cluster;
+  const all = liveness.partitions();
+  const [known] = all;
+  if (known === undefined) return [];
+  const skipped = groupsBeyondProbe(scenario).join(", ");
+  if (skipped !== "")
+    coverage.except("EverybodyGoesOn", `for ${skipped}, whose by_duration is too short`);
+  const kept = accountedFor(parts);
+  const places = all.filter(({ topic }) => !kept.has(topic) && takesWrites(facts, topic));
+  const isExactlyOnce = facts.streams?.exactlyOnce === true;
+  const transactionalIds = [
+    ...transferNames(scenario),
+    ...(isExactlyOnce ? streamNames(scenario) : []),
+  ];
+  const homes = new Map(transactionalIds.map((id) => [id, homeOf(id, scenario)]));
+  const config = TIMEOUTS[scenario.timeouts].producer as Partial<ProducerConfig>;
+  const { addresses } = cluster;
+  const { written, reads } = awaitReaders(parts, places);
+  let requested = false;
+  run((context) => {
+    for (const request of words.producers.values()) request(places);
+    newcomer(context, {
+      addresses,
+      config,
+      replaced,
+      words,
+      places,
+      known,
+      transactionalIds: homes,
+      written,
+    });
+    for (const [group, own] of reads) {
+      const unread = (): TopicPartition[] =>
+        own.filter((one) => words.open.has(one)).map(({ place }) => place);
+      writeRecentRecords(context, parts, group, unread);
+    }
+    // Existing producers start their sends slightly later.
+    context.after(SECOND / 100, () => {
+      requested = true;
+    });
+  });
+  const done = () => isStopped() || (requested && words.open.size + words.transacting.size === 0);
+  world.runUntilCondition(every(5, done), world.now + PATIENCE);
+  for (const who of words.transacting) {
+    words.add({ who, what: "end its transaction", place: homeOf(who, scenario) });
+  }
+  return [...words.open].map((wish) => unfulfilled(wish, world.now));
+}
+
+/**
+ * Finds stream application members that cannot start reading a partition. Call it before they are
+ * stopped.
+ */
+export function stalledStreams(
+  world: World,
+  busy: BusyMembers,
+  isStopped: () => boolean,
+): Finding[] {
+  const done = () => isStopped() || [...busy.values()].every((input) => input === null);
+  if (done()) return [];
+  const withheld = new Map<string, OffsetsWithheld>();
+  world.observers.on<OffsetsWithheld>("OffsetsWithheld", (o) => void withheld.set(o.client, o));
+  world.runUntilCondition(every(20, done), world.now + PATIENCE);
+  if (done()) return [];
+  return [...busy].flatMap(([who, input]) => {
+    if (input === null) return [];
+    const what = `read ${input.topic}-${input.partition}`;
+    const refusal = withheld.get(who);
+    if (refusal === undefined) {
+      return unfulfilled({ who, what, place: input, error: "it has no position" }, world.now);
+    }
+    const error = `UNSTABLE_OFFSET_COMMIT, for a transaction of producer ${refusal.producerId}`;
+    const place = { topic: OFFSETS_TOPIC, partition: refusal.home };
+    const finding = unfulfilled({ who, what, place, error }, world.now);
+    return { ...finding, excusedAs: "NoHangingTransactions" };
+  });
+}
+
+export function unfulfilled(
+  { who, what, place, error, waitsFor }: PendingWrite,
+  at: Micros,
+): Finding {
+  return {
+    check: "EverybodyGoesOn" satisfies CheckName,
+    at,
+    description: "Every client can make progress after all faults have healed.",
+    observed: `${who} still cannot ${what} after ${PATIENCE / SECOND}s: ${error ?? waitsFor?.() ?? "no response"}`,
+    ...place,
+    // If a coordinator lost a commit or abort decision, the transactional id may stay blocked for
+    // the same reason.
+    ...(place.topic === TRANSACTIONS_TOPIC && { excusedAs: "DecisionsCarriedOut" }),
+  };
+}
+
+interface Readers {
+  /** Reports a record that the probe has written. */
+  readonly written: (place: TopicPartition, offset: number) => void;
+  /** What each group has to read. */
+  readonly reads: ReadonlyMap<string, readonly PendingWrite[]>;
+}
+
+/** Requires each group to read the probe's records. */
+function awaitReaders(
+  { cluster, scenario, words, liveness, recorder }: RecoveryProbeParts,
+  places: readonly TopicPartition[],
+): Readers {
+  const reads = new Map<string, PendingWrite[]>();
+  const skipped = groupsBeyondProbe(scenario);
+  const nameOf = (group: string, at: TopicPartition) => `${group} ${at.topic}-${at.partition}`;
+  const wishes = new Map<string, PendingWrite>();
+  const written = new Map<string, number>();
+  const read = new Map<string, number>();
+  const look = (name: string) => {
+    const wish = wishes.get(name);
+    const isRead = (read.get(name) ?? -1) >= (written.get(name) ?? Number.POSITIVE_INFINITY);
+    if (wish !== undefined && isRead) words.open.delete(wish);
+  };
+  const groups = scenario.streams === undefined ? scenario.consumers : [];
+  // An offset committed for a deleted topic carries that topic's leader epoch. A consumer of the
+  // recreated topic waits until the epoch catches up, which is a known weakness [CLI-4, C-28].
+  const isRecreated = (topic: string) =>
+    scenario.admin.some((one) => one["delete-topic"] === topic);
+  for (const { group, count, topics } of groups) {
+    if (group === undefined || count === 0 || skipped.includes(group)) continue;
+    for (const place of places) {
+      const { topic, partition } = place;
+      if (topics?.includes(topic) === false || isRecreated(topic)) continue;
+      if (wishes.has(nameOf(group, place))) continue;
+      const waitsFor = () => {
+        const reader = liveness.groups?.readerOf(group, place) ?? null;
+        return reader === null
+          ? "it is not assigned to any member"
+          : `it is assigned to ${reader}, which receives nothing`;
+      };
+      const wish = { who: `group ${group}`, what: `read ${topic}-${partition}`, place, waitsFor };
+      const pending = words.add(wish);
+      wishes.set(nameOf(group, place), pending);
+      reads.set(group, [...(reads.get(group) ?? []), pending]);
+    }
+  }
+  const reached = (o: TopicPartition & { readonly consumer: string }, offset: number) => {
+    const group = recorder.clients.find(({ name }) => name === o.consumer)?.group;
+    if (group === undefined) return;
+    const name = nameOf(group, o);
+    read.set(name, Math.max(read.get(name) ?? -1, offset));
+    look(name);
+  };
+  // A reset also counts as progress: the member dropped records after a failed commit, or retention
+  // deleted them.
+  const { observers } = cluster.world;
+  observers.on<RecordsPolled>("RecordsPolled", (o) => reached(o, o.lastOffset));
+  observers.on<ConsumerReset>("ConsumerReset", (o) => reached(o, o.to - 1));
+  const report: Readers["written"] = (place, offset) => {
+    for (const { group = "" } of groups) {
+      written.set(nameOf(group, place), offset);
+      look(nameOf(group, place));
+    }
+  };
+  return { written: report, reads };
+}
+
+export function homeOf(transactionalId: string, { cluster }: Scenario): TopicPartition {
+  const key = "transaction.state.log.num.partitions";
+  const partitions = Number(cluster.config[key] ?? BROKER_DEFAULTS[key]);
+  return { topic: TRANSACTIONS_TOPIC, partition: javaHash(transactionalId) % partitions };
+}
+
+/**
+ * Topics that the probe must not write to, because an extra record would be counted as a transfer
+ * or as stream input.
+ */
+function accountedFor({ scenario, load, facts }: RecoveryProbeParts): ReadonlySet<string | null> {
+  const { from = null, to = null, changelog = null } = facts.streams ?? {};
+  const transfers =
+    scenario.transfers === undefined ? null : (scenario.transfers.topic ?? load[0]?.name ?? null);
+  return new Set([from, to, changelog, transfers]);
+}
+
+/**
+ * Up to Kafka 3.9, min.insync.replicas can exceed the replication factor, and then all writes are
+ * rejected.
+ */
+export function takesWrites({ topics, features }: ClusterFacts, name: string): boolean {
+  const topic = topics.find((one) => one.name === name);
+  if (topic === undefined || features.minIsrCapped !== false) return true;
+  return (topic.strictestMinIsr ?? topic.minInsyncReplicas) <= topic.replicationFactor;
+}
