@@ -33,6 +33,7 @@ import { jsonLine } from "../json.ts";
 import { readCount, readWorkers } from "../options.ts";
 import { printerOf, warnAboutStore } from "../output.ts";
 import { Progress } from "../progress.ts";
+import { hasJavaClients } from "../request/settings-option.ts";
 import { readWith } from "../request/with-option.ts";
 import { type CampaignCommandOptions, conduct, exitCodeOf } from "./campaign-command.ts";
 import { type CampaignPlan, planCampaign } from "./campaign-plan.ts";
@@ -52,10 +53,11 @@ export async function sweepCommandLine(
   if (names.length === 0) {
     throw new UsageError("--with: expected a scenario, as in trial campaign leader-crash --with");
   }
-  if (options.resume !== undefined)
-    throw new UsageError("--resume: cannot be combined with --with");
+  // The other commands reject this. Here it stays valid, for compatibility.
+  const isColdUnused = options.cold === true && !hasJavaClients(options);
+  if (isColdUnused) io.err("warning: --cold has no effect without --clients java\n");
   const store = new Store(io.cwd);
-  const plan = planCampaign(names, options, store, io);
+  const plan = planCampaign(names, isColdUnused ? { ...options, cold: false } : options, store, io);
   const { range, variant, budgetMs } = plan;
   const alternatives = alternativesOf(plan, combinations);
   const say = printerOf(io, options.json === true);

@@ -8,6 +8,7 @@ import { prepare } from "../../campaign/trial-request.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { realKafkaOf } from "../../cluster/backend.ts";
 import type { Override } from "../../scenario/overrides.ts";
+import { warningNote } from "../../scenario/settings/read-settings.ts";
 import { recordedTrial } from "../../serve/server/recorded-trial.ts";
 import type { FailureFile } from "../../trial/replay/failure-file.ts";
 import { repetitionOf, withPropertyFailure } from "../../trial/replay/property-failure.ts";
@@ -22,10 +23,11 @@ import { grouped, paint, plural } from "../../ui/report/terminal/text.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import { ExitCode } from "../exit-code.ts";
 import type { Io } from "../io.ts";
-import { readSeed } from "../options.ts";
+import { readSeed, readVariant } from "../options.ts";
 import { viewCallFile } from "../replay/replay-calls.ts";
 import { type NamingOptions, trialOfFile, trialOfRequest } from "../request/named-trial.ts";
 import { realOverrides } from "../request/real-option.ts";
+import type { RequestFlags } from "../request/request-options.ts";
 import { readRequest } from "../request/request-options.ts";
 
 export interface ViewOptions extends NamingOptions {
@@ -104,7 +106,7 @@ async function find(argument: string, options: ViewOptions, io: Io): Promise<Vie
     const viewed = fromFailure(argument, options, io);
     return { ...viewed, options: await trialOfFile(viewed.file, io) };
   }
-  const request = { ...readRequest(options, io), source: findScenario(argument, io.cwd) };
+  const request = { ...readFlags(options, io), source: findScenario(argument, io.cwd) };
   if (options.seed === undefined) {
     throw new UsageError(`view ${argument}: a scenario needs --seed, as in --seed 1`);
   }
@@ -115,6 +117,14 @@ async function find(argument: string, options: ViewOptions, io: Io): Promise<Vie
     source: file.value,
     commands: (fingerprint) => trialCommands({ ...name, fingerprint }, null),
   };
+}
+
+/** The other commands reject a variant on real Kafka. Here it stays valid, for compatibility. */
+function readFlags({ variant: name, ...options }: ViewOptions, io: Io): RequestFlags {
+  const flags = { ...readRequest(options, io), variant: readVariant(name) };
+  if (flags.kafka === null || flags.variant === null) return flags;
+  const warning = `--variant ${name} changes only the model, so real Kafka's servers run unchanged`;
+  return { ...flags, notes: [...flags.notes, warningNote("variant", warning)] };
 }
 
 function fromFailure(path: string, options: ViewOptions, io: Io): Viewed & { file: FailureFile } {

@@ -1,12 +1,13 @@
 /** Gives the same request to every command and to the test API. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { expectTrial } from "../../api/test/expect-trial.ts";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
 import { runTrial } from "../../trial/trial.ts";
 import { TestFolder } from "../testing/captured.ts";
+import * as backends from "./backend.ts";
 
 const SCENARIO = `name: small
 description: One producer
@@ -32,13 +33,24 @@ const COMMANDS = {
 };
 type Command = keyof typeof COMMANDS;
 
+/** Released builds ran these, so they get a warning instead of an error. */
+const TOLERATED: Record<string, string> = {
+  "sweep --cold": "warning: --cold has no effect",
+  "view --real --variant no-truncation": "real Kafka's servers run unchanged",
+};
+
 let folder: TestFolder;
 beforeEach(() => {
+  // The model stands in for real Kafka, because only the request is under test.
+  vi.spyOn(backends, "backendFor").mockImplementation(async (kafka) => ({ backend: {}, kafka }));
   folder = new TestFolder();
   folder.write("small.yaml", SCENARIO);
   folder.write("server.properties", `min.insync.replicas=2\n${UNSIMULATED}=true\n`);
 });
-afterEach(() => folder.remove());
+afterEach(() => {
+  vi.restoreAllMocks();
+  folder.remove();
+});
 
 async function ask(command: Command, flags: string): Promise<{ code: number; text: string }> {
   const words = `${COMMANDS[command]} ${flags}`.split(" ");
@@ -67,11 +79,12 @@ describe.each(Object.keys(COMMANDS) as Command[])("%s", (command) => {
       "--real --variant no-truncation",
       command === "sweep" ? "runs on the model only" : "changes the model, so it cannot run",
     ],
-  ])("rejects %s", async (flags, message) => {
+  ])("objects to %s", async (flags, message) => {
     const { code, text } = await ask(command, flags);
-    expect(text).toContain(message);
+    const warning = TOLERATED[`${command} ${flags}`];
+    expect(text).toContain(warning ?? message);
     // Watching goes on after an error.
-    if (command !== "watch") expect(code).toBe(64);
+    if (command !== "watch") expect(code).toBe(warning === undefined ? 64 : 0);
   });
 });
 
