@@ -134,10 +134,12 @@ function notCountedLines({ outcome, why }: SummaryInput): string[] {
 
 function wireOnlyLines({ outcome: { wireOnly } }: SummaryInput): string[] {
   if (wireOnly === undefined) return [];
-  const order = "reordering inside the client library";
-  if (wireOnly.equalRecords === 0) return [order];
-  const duplicates = plural(wireOnly.equalRecords, "possible duplicate");
-  return [`${duplicates} (an equal record may be a retry or deliberate); ${order}`];
+  const { equalRecords, assumedRetries } = wireOnly;
+  const duplicates = `${plural(equalRecords, "possible duplicate")} (an equal record may be a retry or deliberate); `;
+  const retries = `${plural(assumedRetries, "send")} equal to one that had just failed (taken for its retry); `;
+  return [
+    `${equalRecords > 0 ? duplicates : ""}${assumedRetries > 0 ? retries : ""}reordering inside the client library`,
+  ];
 }
 
 /** Without `verbose`, shows one error: the one that the finding names, or else an unexpected exception. */

@@ -3,6 +3,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { ErrorCode } from "../../protocol/errors.ts";
 import { headlineOf } from "../../trial/summary/headline.ts";
+import { summarize } from "../../trial/summary/summary.ts";
 import { VirtualClient } from "./testing/virtual-client.ts";
 import { scenarioWith } from "./testing/ways.ts";
 
@@ -45,6 +46,8 @@ test.each(fc.sample(fc.record({ calls: CALLS }), { numRuns: 25, seed: 1, unbiase
         wireOnly: { equalRecords, assumedRetries: count("rejected") },
       },
     });
+    const shown = JSON.stringify(summarize(result).rows);
+    expect(shown.includes("taken for its retry")).toBe(count("rejected") > 0);
     expect(headlineOf(result)).not.toMatch(equalRecords > 0 ? /duplicated|reordered/ : /reordered/);
   },
 );
