@@ -93,10 +93,14 @@ describe("failure files and histories", () => {
     expect(JSON.parse(reread)).toMatchObject(JSON.parse(text));
   });
 
-  test("a failed predicate replays with its loss, and is never passed", async () => {
+  test("a failed predicate still fails, although the trial now runs longer", async () => {
     const replayed = await json("replay", fixture("c79291e0/predicate.json"));
-    expect(replayed).toMatchObject({ outcome: { lost: 4 }, replay: { sameVerdict: true } });
-    expect(replayed.code).not.toBe(0);
+    expect(replayed).toMatchObject({ code: 1, status: "violated", outcome: { lost: 4 } });
+  });
+
+  test("a predicate that failed on a false loss is inconclusive", async () => {
+    const replayed = await json("replay", fixture("c79291e0/false-loss.json"));
+    expect(replayed).toMatchObject({ status: "inconclusive", outcome: { lost: 0 } });
   });
 
   test("a command sequence replays", async () => {

@@ -38,6 +38,11 @@ export interface OptionsOf<Trial> {
   readonly lastPhase?: "chaos" | "final reads";
   /** Idle time between settling and the final reads, in microseconds. It should change no count. */
   readonly idleBeforeFinalReads?: number;
+  /**
+   * Ends the trial as releases up to c79291e0 did, to repeat a fingerprint that they recorded. Its counts
+   * may be wrong.
+   */
+  readonly endsUnsettled?: boolean;
   /** Replaces the model with another cluster backend. */
   readonly cluster?: (
     world: World,

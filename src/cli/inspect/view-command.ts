@@ -11,7 +11,8 @@ import type { Override } from "../../scenario/overrides.ts";
 import { warningNote } from "../../scenario/settings/read-settings.ts";
 import { recordedTrial } from "../../serve/server/recorded-trial.ts";
 import type { FailureFile } from "../../trial/replay/failure-file.ts";
-import { repetitionOf, withPropertyFailure } from "../../trial/replay/property-failure.ts";
+import { withPropertyFailure } from "../../trial/replay/property-failure.ts";
+import { repetitionOf } from "../../trial/replay/recorded-property.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import type { TrialOptions } from "../../trial/trial.ts";
 import { reportHtml, writeReport } from "../../ui/report/files/html-report.ts";
@@ -207,7 +208,8 @@ function record(viewed: Viewed, known?: Moment): Recording {
   };
   if (file?.property === undefined) return recording;
   const { trial } = recording;
-  const summary = withPropertyFailure(recording.summary, file.property, repetitionOf(file, trial));
+  const repetition = repetitionOf(file, options, trial);
+  const summary = withPropertyFailure(recording.summary, file.property, repetition);
   return { ...recording, summary, trial: { ...trial, status: summary.status } };
 }
 

@@ -5,7 +5,8 @@ import { readFailureFile } from "../../campaign/read-failure.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { commandFolder } from "../../scenario/facts.ts";
 import type { FailureFile } from "../../trial/replay/failure-file.ts";
-import { repetitionOf, withPropertyFailure } from "../../trial/replay/property-failure.ts";
+import { withPropertyFailure } from "../../trial/replay/property-failure.ts";
+import { repetitionOf } from "../../trial/replay/recorded-property.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import { summarize } from "../../trial/summary/summary.ts";
 import { runJson } from "../../ui/report/files/json.ts";
@@ -50,9 +51,13 @@ export async function replayCommandLine(
   const executed = execute(trial, { log, verify: false }, output);
   const { result, wallMs } = executed;
   const { property } = file;
-  const repetition = repetitionOf(file, result);
   const summary =
-    property && withPropertyFailure(summarize(result, output.verbose), property, repetition);
+    property &&
+    withPropertyFailure(
+      summarize(result, output.verbose),
+      property,
+      repetitionOf(file, trial, result),
+    );
   printResult({ ...executed, summary }, trial, replayCommands(path), output);
   output.say(["", field("Replayed", compareWithRecording(file, result))]);
   const folder = commandFolder(file.scenario);

@@ -143,7 +143,10 @@ export class Assembly {
       load: topicLoads(scenario),
       words: new FinalWrites(),
       drivers: Drivers.of(cluster, scenario, options.seed, { report, record }),
-      lastTransfers: LastTransfers.of(world, scenario, control),
+      lastTransfers:
+        options.endsUnsettled && !scenario.clients
+          ? undefined
+          : LastTransfers.of(world, scenario, control),
     };
   }
 

@@ -40,15 +40,11 @@ export function failedCheckOf({ check, message }: PropertyFailure): string | nul
   return check ?? /^The predicate threw: (\S+) failed at \d\S*: /.exec(message)?.[1] ?? null;
 }
 
-/** `live` is the property's own run. A replay is `identical` to it, or `different` after a change. */
-export type Repetition = "live" | "identical" | "different";
-
-export function repetitionOf(
-  recorded: { readonly fingerprint: string },
-  replayed: { readonly fingerprint: string },
-): Repetition {
-  return recorded.fingerprint === replayed.fingerprint ? "identical" : "different";
-}
+/**
+ * `live` is the property's own run. A replay is `identical` to it, `longer` if it only waits longer at the
+ * end, or `different` after a change.
+ */
+export type Repetition = "live" | "identical" | "longer" | "different";
 
 /** Puts the property's failure first, because the built-in checks alone may well have passed. */
 export function withPropertyFailure(
@@ -60,6 +56,9 @@ export function withPropertyFailure(
   const notes = {
     live: [],
     identical: [`This result is from the recording. The ${code} itself is not run again.`],
+    longer: [
+      `This result is from the recording, which ended earlier with the same records. The ${code} itself is not run again.`,
+    ],
     different: [
       `This trial differs from the recording, and the ${code} itself is not run again. Rerun the property to see whether it still fails.`,
     ],

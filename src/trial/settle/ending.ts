@@ -1,6 +1,6 @@
 /** The phases after the load: heal all faults, wait until the trial has settled, and read it all back. */
 import { convergence, every } from "../../cluster/convergence.ts";
-import { hasFollowerAhead, pendingServers } from "../../cluster/liveness.ts";
+import { hasFollowerAhead, pendingMetadata, pendingServers } from "../../cluster/liveness.ts";
 import { SECOND } from "../../sim/index.ts";
 import type { Assembly } from "../assemble/assembly.ts";
 import { finishStreams } from "../assemble/streams.ts";
@@ -17,10 +17,13 @@ export class Ending {
   /** The clients that had not recovered when their waits ended. */
   readonly unrecovered: Unrecovered[] = [];
   readonly #parts: Assembly;
+  readonly #settles: boolean;
   #hasConverged = false;
 
   constructor(parts: Assembly) {
     this.#parts = parts;
+    this.#settles = parts.options.endsUnsettled !== true;
+    if (!this.#settles) parts.liveness.pendingServers = pendingMetadata;
   }
 
   run(): void {
@@ -52,10 +55,11 @@ export class Ending {
     const { nemesis, producers, transfers } = scenario;
     const hasLoad = nemesis !== undefined && (producers.length > 0 || transfers !== undefined);
     // Restarts take time, which is not part of the load's duration.
-    this.#parts.clients.control.stopped = !hasLoad || written();
+    this.#parts.clients.control.stopped = this.#settles && (!hasLoad || written());
     this.#parts.restarts.restartBrokers();
     if (hasLoad && !written()) world.runUntilCondition(every(20, written), until);
     this.#parts.clients.control.stopped = true;
+    this.#parts.clients.readers.stopped = !this.#settles;
     applications.stopLoad();
   }
 
@@ -70,7 +74,7 @@ export class Ending {
       reporter.report(withStallCause(missed, liveness, { watch, facts, faults: injector.applied }));
     if (reporter.stopped) return;
     this.#awaitWriters();
-    this.#awaitTruncations();
+    if (this.#settles) this.#awaitTruncations();
     this.#awaitReaders();
     const { idleBeforeFinalReads: idle } = options;
     if (idle !== undefined) world.runUntilCondition(reporter.isStopped, world.now + idle);
@@ -84,7 +88,7 @@ export class Ending {
     this.unrecovered.push(...(transfers?.unrecovered ?? []));
     const hasArrived = (): boolean =>
       reporter.stopped || !world.network.isInTransit("Produce.request");
-    if (!this.#hasConverged || hasArrived()) return;
+    if (!this.#settles || !this.#hasConverged || hasArrived()) return;
     const until = world.now + longestWait(scenario);
     world.runUntilCondition(every(100, hasArrived), until);
     const ends = this.#parts.liveness.offsetsTopicEnds();
@@ -106,8 +110,8 @@ export class Ending {
     const { world, clients, reporter, scenario, applications } = this.#parts;
     const { isStopped } = reporter;
     const { busy } = clients.members;
-    const readers = new CatchingUp(clients, this.#hasConverged);
-    readers.wait(isStopped);
+    const readers = this.#settles ? new CatchingUp(clients, this.#hasConverged) : null;
+    readers?.wait(isStopped);
     finishStreams(world, busy, isStopped);
     if (checksRecovery(scenario) && this.#hasConverged) {
       for (const finding of stalledStreams(world, busy, isStopped)) reporter.report(finding);
@@ -115,8 +119,8 @@ export class Ending {
     const reason = this.#hasConverged ? null : CLUSTER_DOWN;
     for (const unread of applications.finish(isStopped))
       this.unrecovered.push({ ...unread, of: "reads", error: null, reason });
-    if (scenario.streams !== undefined || scenario.apps.length > 0) readers.wait(isStopped);
-    this.unrecovered.push(...readers.unrecovered());
+    if (scenario.streams !== undefined || scenario.apps.length > 0) readers?.wait(isStopped);
+    this.unrecovered.push(...(readers?.unrecovered() ?? []));
   }
 
   #finalReads(): void {
@@ -135,7 +139,7 @@ export class Ending {
     recorder.closed = true;
     liveness.groups?.settle();
     const parts = { ...clients, facts, liveness, run: admin.then };
-    this.unrecovered.push(...retryFailedProducers(parts, isStopped));
+    if (this.#settles) this.unrecovered.push(...retryFailedProducers(parts, isStopped));
     if (!probes) return;
     for (const finding of probeRecovery(parts, coverage, isStopped)) reporter.report(finding);
   }
