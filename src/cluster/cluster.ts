@@ -97,7 +97,8 @@ export class Cluster implements ClusterBackend {
     this.roles = new Roles(this.world, this.view);
     if (checks === undefined) return;
     const shadow = new KafkaShadow(observers, this.view);
-    const facts = { ...checks.facts, startDate };
+    // The caller may change the facts later, so this must not be a copy.
+    const facts = Object.assign(checks.facts, { startDate });
     this.waivers = new Waivers(observers, facts, shadow);
     const report = (finding: Finding) => {
       if (this.unjudged?.has(finding.check) !== true) checks.report(finding);

@@ -64,7 +64,11 @@ export interface ClusterFacts {
   /** In a story, `topics` and `producers` grow while the cluster runs. Do not copy them at startup. */
   readonly topics: readonly TopicFacts[];
   readonly producers: readonly ProducerFacts[];
-  readonly features: {
+  /**
+   * What the releases, the control plane and the feature levels provide now. It is replaced when one of
+   * them changes, so read it when an event needs it, and keep no copy.
+   */
+  features: {
     /**
      * True if leaders verify that a write belongs to an open transaction [TXN-50]. Defaults to
      * true.
@@ -109,7 +113,7 @@ export interface ClusterFacts {
   readonly patience: Patience;
   /** Number of brokers. */
   readonly brokers: number;
-  /** Ids of the ensemble's servers. */
+  /** Ids of the ensemble's servers. Only `features.kraft` says which control plane is in charge. */
   readonly zookeeperServers: readonly number[];
   /**
    * The correct wall clock time at the start of the trial, in milliseconds since 1970. Defaults to

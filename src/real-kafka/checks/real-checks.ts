@@ -47,8 +47,8 @@ interface Parts {
   readonly shadow: KafkaShadow;
   readonly brokers: BrokerWatcher;
   readonly offsetsRetentionMinutes: number;
-  /** The release that runs, such as `4.4.0`. */
-  readonly version: string;
+  /** The release that a broker runs now, such as `4.4.0`. */
+  readonly versionOf: (broker: number) => string;
   readonly configOf: (broker: number) => BrokerConfig;
   readonly report: (finding: Finding) => void;
 }
@@ -89,10 +89,8 @@ export class RealChecks {
     const observe = (step: Observation & { readonly broker: number }): void =>
       world.observeStep(step, parts.shadow.nodes.get(step.broker) ?? -1);
     const groups = new GroupWatcher(coordinators, observe);
-    const ofLogs = seesGroups(parts.scenario, parts.version)
-      ? [watchGroupLogs(parts, coordinators, observe)]
-      : [];
-    this.ofGroups = [new OffsetsWatcher(coordinators, observe), groups, ...ofLogs];
+    const ofLogs = watchGroupLogs(parts, coordinators, observe);
+    this.ofGroups = [new OffsetsWatcher(coordinators, observe), groups, ofLogs];
     const writeTimeout = parts.configOf(-1)["offsets.commit.timeout.ms"] * MILLISECOND;
     this.ofJoins = [
       new StaticMembers(coordinators.homeOf, observe),
@@ -119,7 +117,8 @@ export class RealChecks {
   }
 
   #started(id: number, node: SimNode): void {
-    const { world, shadow, brokers, scenario, configOf, version } = this.#parts;
+    const { world, shadow, brokers, scenario, configOf, versionOf } = this.#parts;
+    const version = versionOf(id);
     const rules = new BrokerRules({
       ...{ id, node, world, shadow, ...brokers.sourcesOf(id) },
       fencesResponses: !WITHOUT_FENCED_RESPONSES.test(version),
@@ -182,15 +181,20 @@ function compactionTest({ topics, cluster, admin, faults }: Scenario): (topic: s
 }
 
 function watchGroupLogs(
-  { world, shadow, configOf }: Parts,
+  { world, shadow, configOf, scenario, versionOf }: Parts,
   { homeOf }: Coordinators,
-  observe: (step: Observation & { readonly broker: number }) => void,
+  emit: (step: Observation & { readonly broker: number }) => void,
 ): GroupRequests {
   const { observers } = world;
+  const isSeen = (broker: number): boolean => seesGroups(scenario, versionOf(broker));
+  const observe: typeof emit = (step) => {
+    if (isSeen(step.broker)) emit(step);
+  };
   const shared = { observers, configOf, observe, topicsSince: watchKnownTopics(observers) };
   const logs = new GroupLogs({
     ...shared,
-    batchesOf: (broker, home) => shadow.partition(OFFSETS_TOPIC, home).replica(broker).log.batches,
+    batchesOf: (broker, home) =>
+      isSeen(broker) ? shadow.partition(OFFSETS_TOPIC, home).replica(broker).log.batches : null,
   });
   return new GroupRequests({ ...shared, logs, homeOf, now: () => world.now });
 }

@@ -34,7 +34,8 @@ export type Term = Map<string, GroupVersion>;
 
 export interface GroupLogParts {
   readonly observers: Observers;
-  readonly batchesOf: (broker: number, home: number) => readonly RecordBatch[];
+  /** Null if the broker's release writes records that cannot be decoded. */
+  readonly batchesOf: (broker: number, home: number) => readonly RecordBatch[] | null;
   readonly topicsSince: TopicsSince;
   readonly configOf: (broker: number) => BrokerConfig;
   readonly observe: (
@@ -82,9 +83,9 @@ export class GroupLogs {
       if (topic !== OFFSETS_TOPIC) return;
       const [key, batches] = [`${broker}/${partition}`, batchesOf(broker, partition)];
       // The checks keep only the end of a long log.
-      if ((batches[0]?.baseOffset ?? 0) > 0) this.#terms.delete(key);
+      if (batches === null || (batches[0]?.baseOffset ?? 0) > 0) this.#terms.delete(key);
       else this.#terms.set(key, new Map());
-      for (const batch of batches) this.#apply(key, batch, at);
+      for (const batch of batches ?? []) this.#apply(key, batch, at);
     });
     observers.on("BecameFollower", ({ topic, broker, partition }) => {
       if (topic === OFFSETS_TOPIC) this.#terms.delete(`${broker}/${partition}`);

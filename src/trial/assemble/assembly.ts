@@ -84,7 +84,7 @@ export class Assembly {
     const { scenario } = this;
 
     const startDate = options.startDate ?? defaultStartDate(options);
-    this.facts = { ...clusterFacts(scenario), startDate };
+    this.facts = clusterFacts(scenario);
     const report = (finding: Finding) => {
       if (scenario.clients !== undefined && INFERRED_CHECKS.includes(finding.check)) return;
       if (this.cluster.unjudged?.has(finding.check) !== true) this.reporter.report(finding);

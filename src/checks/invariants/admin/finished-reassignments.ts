@@ -6,9 +6,9 @@ import type { CheckContext } from "../invariant.ts";
 import { evaluate, list } from "../steps/step-rule.ts";
 
 export function watchFinishedReassignments({ kafka, facts, check }: CheckContext): void {
-  if (facts.features.kraft !== true) return;
   const rule = check("ReassignmentInSync");
   kafka.onStateWritten(({ name, view: { assignment } }, { state: { isr }, at }) => {
+    if (facts.features.kraft !== true) return;
     // An election can replace the ISR with one replica after the controller has examined the reassignment.
     if (assignment === null || isr.length < 2) return;
     const { replicas, addingReplicas: adding, removingReplicas: removing } = assignment;

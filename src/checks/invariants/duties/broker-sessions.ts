@@ -42,7 +42,9 @@ function watchHeartbeats(context: CheckContext): void {
     deadlines.begin(node, null, { since, within, omission });
   };
   observers.onStep("BrokerHeartbeatStarted", begin);
-  if (context.facts.features.kraft === true) observers.on("BrokerRegistered", begin);
+  observers.on("BrokerRegistered", (registered, node, at) => {
+    if (context.facts.features.kraft === true) begin(registered, node, at);
+  });
 }
 
 interface Controller {

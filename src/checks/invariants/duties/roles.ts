@@ -80,14 +80,15 @@ class Roles {
     observers.on("ReplicaStopped", (o, node) => {
       if (o.deleted) this.#brokers.get(node)?.taken.delete(kafka.partition(o.topic, o.partition));
     });
-    if (context.facts.features.kraft === true) this.#watchMetadata(context);
+    this.#watchMetadata(context);
   }
 
   /** A KRaft broker has received each partition's last state below the offset that it applies. */
-  #watchMetadata({ observers, kafka }: CheckContext): void {
+  #watchMetadata({ observers, kafka, facts }: CheckContext): void {
     const committed: CommittedRole[] = [];
     let stamped = 0;
     kafka.onStateWritten((partition, { state: { leader, leaderEpoch } }) => {
+      if (facts.features.kraft !== true) return;
       const { assigned, view } = partition;
       const replicas = assigned ?? [];
       committed.push({ partition, leader, leaderEpoch, replicas, topicId: view.topicId, end: 0 });

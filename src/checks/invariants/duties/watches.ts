@@ -26,7 +26,6 @@ const WATCHED: ReadonlySet<string> = new Set([
 ]);
 
 function watchWatches(context: CheckContext): void {
-  if (context.facts.features.kraft === true) return;
   const { observers } = context;
   const deadlines = new Deadlines<string>(context, "ControllerFollowsWatches");
   const isMetadataKept = trackMetadata(context);

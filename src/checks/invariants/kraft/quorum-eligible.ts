@@ -45,7 +45,6 @@ export const ELIGIBLE = {
 
 function watchUncleanRestarts({ kafka, facts, observers, check }: CheckContext): void {
   const rule = check("UncleanRestartsNotEligible");
-  if (facts.features.eligibleLeaderReplicas !== true) return;
   /** Whether each incarnation of a broker, by its name such as `b1-2`, started after a clean shutdown. */
   const isClean = new Map<string, boolean>();
   const incarnations = new Map<number, number>();
@@ -60,6 +59,7 @@ function watchUncleanRestarts({ kafka, facts, observers, check }: CheckContext):
       if (record.type !== "RegisterBroker" || isClean.get(record.incarnationId) !== false) continue;
       // The same incarnation may register again, and is not treated as restarted then.
       isClean.delete(record.incarnationId);
+      if (facts.features.eligibleLeaderReplicas !== true) continue;
       const { brokerId: id } = record;
       rule.evaluated++;
       for (const partition of kafka.partitions) {

@@ -139,11 +139,9 @@ function watchElections({ kafka, observers, facts, check }: CheckContext): void 
    * [QCT-32].
    */
   const requested = new Map<PartitionShadow, IsrProposed>();
-  if (facts.zookeeperServers.length === 0) {
-    observers.on("IsrProposed", (o) => {
-      requested.set(kafka.partition(o.topic, o.partition), o);
-    });
-  }
+  observers.on("IsrProposed", (o) => {
+    if (facts.features.kraft === true) requested.set(kafka.partition(o.topic, o.partition), o);
+  });
   kafka.onStateWritten((partition, { state, previous, agreed, at }) => {
     const { leader } = state;
     if (previous === null || leader === NO_LEADER || leader === previous.leader) return;

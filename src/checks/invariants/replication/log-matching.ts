@@ -40,13 +40,13 @@ class LogMatching {
   readonly #matching: Check;
   readonly #immutable: Check;
   readonly #epochs: Check;
-  readonly #epochsKept: boolean;
+  readonly #facts: CheckContext["facts"];
 
   constructor({ kafka, observers, facts, check }: CheckContext) {
     this.#matching = check("LogMatching");
     this.#immutable = check("OffsetImmutability");
     this.#epochs = check("EpochCache");
-    this.#epochsKept = facts.features.truncation === "epoch";
+    this.#facts = facts;
     observers.on("LogAppended", (o, _node, at) => {
       const partition = kafka.partition(o.topic, o.partition);
       const replica = partition.replica(o.broker);
@@ -90,13 +90,14 @@ class LogMatching {
     const before = batches[batches.length - 2] as RecordBatch | undefined;
     const expected = o.asLeader ? o.leaderEpoch : partitionLeaderEpoch;
     // Before KIP-320 a fetch carried no epoch, so the leader may be ahead of the follower.
-    const ahead = partitionLeaderEpoch > o.leaderEpoch && (this.#epochsKept || o.asLeader);
+    const epochsKept = this.#facts.features.truncation === "epoch";
+    const ahead = partitionLeaderEpoch > o.leaderEpoch && (epochsKept || o.asLeader);
     if (partitionLeaderEpoch !== expected || ahead) {
       const observed =
         `broker ${o.broker}, in leader epoch ${o.leaderEpoch} of ${partition.name}, appended a ` +
         `batch of epoch ${partitionLeaderEpoch} at offset ${offset}`;
       this.#epochs.fail(at, observed, { partition, offset, brokers: [o.broker] });
-    } else if (this.#epochsKept && before !== undefined && endOf(before) > replica.logStartOffset) {
+    } else if (epochsKept && before !== undefined && endOf(before) > replica.logStartOffset) {
       if (partitionLeaderEpoch >= before.partitionLeaderEpoch) return;
       const observed =
         `broker ${o.broker} appended a batch of epoch ${partitionLeaderEpoch} at offset ` +

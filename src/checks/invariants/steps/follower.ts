@@ -74,12 +74,12 @@ function watchResponses(context: CheckContext, followerOf: FollowerOf): void {
   const { observers, kafka, check, facts } = context;
   const obeys = replicaRule(kafka, check("FollowerObeysCurrentLeader"));
   const reconciles = replicaRule(kafka, check("FollowerReconcilesFirst"));
-  const usesEpochs = facts.features.truncation === "epoch";
   const exempt = trackStaleResponses(context);
   observers.onStep("FetchResponseApplied", (step, _node, at) => {
     const replica = replicaOf(kafka, step);
     const follower = followerOf(step);
     if (follower === undefined) return;
+    const usesEpochs = facts.features.truncation === "epoch";
     const previous = follower.response;
     follower.response = step;
     obeys(
