@@ -84,7 +84,7 @@ for (const variant of ids) {
   const { cluster } = result.scenario;
   if (values.json) continue;
   console.log(
-    columns([
+    `${columns([
       variant,
       seed,
       `${result.faultsBefore}>${result.faultsAfter}`,
@@ -94,7 +94,7 @@ for (const variant of ids) {
       result.attempts,
       seconds.toFixed(1),
       `${result.otherSeeds.failed}/${result.otherSeeds.tried}${result.complete ? "" : "!"}`,
-    ]) + `  ${check}`,
+    ])}  ${check}`,
   );
   if (values.show) {
     for (const fault of result.plan.faults) console.log(`    ${formatFault(fault)}`);

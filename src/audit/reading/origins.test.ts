@@ -1,3 +1,4 @@
+// biome-ignore-all lint/suspicious/noTemplateCurlyInString: the inputs have variables of Compose and Spring.
 /** Tests that an audit takes each value from the right file, and says which file that is. */
 import { expect, test } from "vitest";
 import { auditReading } from "../../ui/report/audit-system.ts";

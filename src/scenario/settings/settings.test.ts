@@ -1,3 +1,4 @@
+// biome-ignore-all lint/suspicious/noTemplateCurlyInString: the inputs have variables of Compose and Spring.
 /** Tests that every spelling of a setting is converted to Kafka's name, type and unit. */
 import { describe, expect, test } from "vitest";
 import type { Override } from "../overrides.ts";

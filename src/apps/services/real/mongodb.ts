@@ -166,7 +166,6 @@ class MongoGateway implements Gateway {
     return rows;
   }
 
-  // biome-ignore lint/correctness/useYield: this gateway admits a client without waiting.
   *serve(client: Channel, from: string): Flow<void> {
     const { host } = this.#server;
     const server = this.#server.connectAsClient();

@@ -18,7 +18,7 @@ const REFERENCE = /\$(?:\$|([A-Za-z_]\w*)|\{\s*([A-Za-z_][\w.-]*?)\s*(:?[-?+]|:|
 const NESTING_MAX = 100;
 
 /** Private-use characters stand in for the syntax characters of a value, which is not expanded again. */
-const SYNTAX = "${}";
+const SYNTAX = `\${}`;
 const MASKS = "\uE000\uE001\uE002";
 
 function translated(text: string, from: string, to: string): string {
