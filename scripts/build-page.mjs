@@ -71,18 +71,37 @@ export async function buildPlayground(file) {
     htmlOf("src/ui/playground/page"),
   ]);
   const live = fillSlot(html, "text/plain", "engine", packed(script));
-  const reported = fillSlot(live, "text/plain", "stories", packed(JSON.stringify(stories())));
+  const library = JSON.stringify(await stories());
+  const reported = fillSlot(live, "text/plain", "stories", packed(library));
   writeFileSync(file, fillSlot(reported, "application/json", "opening", await openingOf(script)));
 }
 
-/** The text of each shipped story, by name. */
-function stories() {
+/** Evaluates a source file, and returns its exports. */
+async function exportsOf(entry) {
+  const { outputFiles } = await bundle({
+    absWorkingDir: root,
+    entryPoints: [entry],
+    bundle: true,
+    format: "cjs",
+    write: false,
+  });
+  const module = { exports: {} };
+  new Function("module", "exports", outputFiles[0].text)(module, module.exports);
+  return module.exports;
+}
+
+/** The text of each shipped story, by its name and by the aliases of its bug. */
+async function stories() {
   const folder = join(root, "scenarios/stories");
   const nameOf = (file) => file.replace(/^\d+-|\.txt$/g, "");
   const texts = readdirSync(folder)
     .filter((file) => file.endsWith(".txt"))
     .map((file) => [nameOf(file), readFileSync(join(folder, file), "utf8")]);
-  return Object.fromEntries(texts);
+  const { findBug } = await exportsOf("src/checks/bugs/catalog.ts");
+  const aliased = texts.flatMap(([name, text]) =>
+    (findBug(name)?.aliases ?? []).map((alias) => [alias, text]),
+  );
+  return Object.fromEntries([...aliased, ...texts]);
 }
 
 /**
@@ -90,16 +109,7 @@ function stories() {
  * starts.
  */
 async function openingOf(script) {
-  const { outputFiles } = await bundle({
-    absWorkingDir: root,
-    entryPoints: ["src/ui/playground/state/settings.ts"],
-    bundle: true,
-    format: "cjs",
-    write: false,
-  });
-  const settings = { exports: {} };
-  new Function("module", "exports", outputFiles[0].text)(settings, settings.exports);
-  const { sceneOf, USUAL } = settings.exports;
+  const { sceneOf, USUAL } = await exportsOf("src/ui/playground/state/settings.ts");
   const scene = sceneOf(USUAL);
   let answer = null;
   const worker = { postMessage: (reported) => (answer = reported) };

@@ -14,9 +14,9 @@ function rejected(statements, declarations) {
   try {
     const header = [
       'import type { Guarantee } from "../../src/checks/catalogue-entry.ts";',
-      'import type { WaiverReferences, WaiverRow } from "../../src/checks/waivers/table.ts";',
+      'import type { WaiverRow } from "../../src/checks/waivers/table.ts";',
       'import type { Observers } from "../../src/sim/index.ts";',
-      'type Row = WaiverReferences & Pick<WaiverRow, "waives">;',
+      'type Row = Pick<WaiverRow, "clause" | "waives">;',
       "declare const observers: Observers;",
     ];
     writeFileSync(join(folder, "wiring.mts"), [header.join(" "), ...statements].join("\n"));

@@ -1,8 +1,8 @@
 /** Extracts the configuration that the checks need, because it determines which guarantees apply. */
 
+import type { ConfiguredLimits } from "../checks/causes/shared/limits.ts";
 import type { StreamFacts } from "../checks/invariants/facts.ts";
 import type { ClusterFacts } from "../checks/invariants/index.ts";
-import type { ConfiguredLimits } from "../checks/waivers/misconfigurations.ts";
 import { PRODUCER_DEFAULTS, type ProducerConfig } from "../model/clients/config.ts";
 import { type BrokerConfig, brokerConfig, topicConfig } from "../model/kafka/config.ts";
 import { MILLISECOND, parseDuration } from "../sim/index.ts";

@@ -7,7 +7,7 @@ import type {
   ConfiguredLimits,
   UnservedClients,
   WriteLimit,
-} from "../checks/waivers/misconfigurations.ts";
+} from "../checks/causes/shared/limits.ts";
 import {
   CONSUMER_DEFAULTS,
   PRODUCER_DEFAULTS,

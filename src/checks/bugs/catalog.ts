@@ -2,17 +2,10 @@
  * The Kafka bugs that we know of. If a waiver recognizes one, its findings are reported as a known bug,
  * not as expected behavior, and only on clusters that have the bug.
  */
-import type { ClusterFacts } from "../invariants/facts.ts";
-import { CLIENT_BUGS } from "./clients.ts";
-import { ELIGIBLE_REPLICA_BUGS } from "./eligible-replicas.ts";
+import { CAUSES } from "../causes/index.ts";
+import { bugsOf } from "../waivers/description.ts";
 import type { BugEntries, BugEntry, Releases } from "./entry.ts";
-import { GROUP_BUGS } from "./groups.ts";
-import { LOG_BUGS } from "./logs.ts";
-import { QUORUM_BUGS } from "./quorum.ts";
-import { REPLICATION_BUGS } from "./replication.ts";
 import { STANDALONE_BUGS } from "./standalone.ts";
-import { TRANSACTION_BUGS } from "./transactions.ts";
-import { ZOOKEEPER_BUGS } from "./zookeeper.ts";
 
 /** A known bug as results report it. */
 export interface KnownBug {
@@ -51,28 +44,15 @@ export const EVIDENCE_DESCRIPTIONS: { readonly [E in KnownBug["evidence"]]: stri
   model: "suspected Kafka bugs, seen only in the model",
 };
 
-const BUGS = {
-  ...ELIGIBLE_REPLICA_BUGS,
-  ...REPLICATION_BUGS,
-  ...LOG_BUGS,
-  ...GROUP_BUGS,
-  ...TRANSACTION_BUGS,
-  ...CLIENT_BUGS,
-  ...QUORUM_BUGS,
-  ...ZOOKEEPER_BUGS,
-  ...STANDALONE_BUGS,
-} as const satisfies BugEntries;
+const BUGS: BugEntries = { ...Object.fromEntries(CAUSES.flatMap(bugsOf)), ...STANDALONE_BUGS };
 
-/** The name of a known bug, as `trial list bugs` prints it. */
-export type BugName = keyof typeof BUGS;
-
-export function isBugName(name: string): name is BugName {
+export function isBugName(name: string): boolean {
   return Object.hasOwn(BUGS, name);
 }
 
 /** The releases on which we have reproduced a bug, or null if its evidence is of another kind. */
 export function reproducedOn(name: string): Releases | null {
-  const entry: BugEntry | null = isBugName(name) ? BUGS[name] : null;
+  const entry = BUGS[name];
   return entry?.evidence === "real" ? entry.versions : null;
 }
 
@@ -81,8 +61,9 @@ function formatReleases(releases: Releases): string {
   return releases.with === undefined ? list : `${list} with ${releases.with}`;
 }
 
-export function knownBug(name: BugName): KnownBug {
-  const entry: BugEntry = BUGS[name];
+export function knownBug(name: string): KnownBug {
+  const entry = BUGS[name];
+  if (entry === undefined) throw new Error(`unknown bug ${name}`);
   const { summary, evidence } = entry;
   const versions = entry.evidence === "real" ? formatReleases(entry.versions) : entry.versions;
   const report =
@@ -92,8 +73,8 @@ export function knownBug(name: BugName): KnownBug {
   return { name, summary, versions, report, evidence };
 }
 
-function cataloged(name: BugName): CatalogedBug {
-  const { harm, aliases, scenario, command }: BugEntry = BUGS[name];
+function cataloged([name, entry]: [string, BugEntry]): CatalogedBug {
+  const { harm, aliases, scenario, command } = entry;
   return {
     ...knownBug(name),
     harm,
@@ -103,15 +84,9 @@ function cataloged(name: BugName): CatalogedBug {
   };
 }
 
-export const KNOWN_BUGS: readonly CatalogedBug[] = (Object.keys(BUGS) as BugName[]).map(cataloged);
+export const KNOWN_BUGS: readonly CatalogedBug[] = Object.entries(BUGS).map(cataloged);
 
 /** Finds a bug by its name or by one of its aliases. */
 export function findBug(word: string): CatalogedBug | undefined {
   return KNOWN_BUGS.find(({ name, aliases }) => name === word || aliases?.includes(word));
-}
-
-/** True if a cluster's release and settings have the bug. */
-export function hasBug(facts: ClusterFacts, name: BugName): boolean {
-  const { affects }: BugEntry = BUGS[name];
-  return affects?.(facts) ?? true;
 }

@@ -12,6 +12,8 @@ export type Releases = { readonly with?: string } & (
 
 /** The fields that every known bug has. */
 interface Description {
+  /** Defaults to the name of its cause. A bug that several causes share needs its own. */
+  readonly name?: string;
   /** One sentence. */
   readonly summary: string;
   /** The worst consequence, as a short phrase that starts with a verb, such as "skips records". */
@@ -59,6 +61,11 @@ interface Suspected {
 export type BugEntry = Description & (Upstream | Reproduced | Suspected);
 
 export type BugEntries = { readonly [name: string]: BugEntry };
+
+/** False if a cluster's release and settings rule out the bug. */
+export function hasBug(facts: ClusterFacts, bug: BugEntry | undefined): boolean {
+  return bug?.affects?.(facts) ?? true;
+}
 
 export function usesZooKeeper(facts: ClusterFacts): boolean {
   return facts.features.kraft !== true;

@@ -1,7 +1,10 @@
 import { expect, it } from "vitest";
 import { newBatch, stampBatch } from "../../protocol/records.ts";
+import {
+  ISR_WRITE_UNANSWERED,
+  watchBlockedTransactions,
+} from "../causes/zookeeper/isr-write-unanswered.ts";
 import { Stream } from "../testing/stream.ts";
-import { watchBlockedTransactions } from "./blocked-transactions.ts";
 import { WaiverRegistry } from "./registry.ts";
 import { emit } from "./testing/premises.ts";
 
@@ -9,8 +12,9 @@ import { emit } from "./testing/premises.ts";
 function isWaived({ isr = [1], home = 0, producerId = 7, offset = 1, isOver = false }): boolean {
   const stream = new Stream().committed("a");
   const { shadow } = stream.invariants;
-  const registry = new WaiverRegistry(shadow, { features: { kraft: false } });
-  const extend = watchBlockedTransactions(stream.observers, shadow, registry);
+  const registry = new WaiverRegistry(shadow, { features: { kraft: false } }, []);
+  const waive = (extent) => registry.open(ISR_WRITE_UNANSWERED, extent);
+  const extend = watchBlockedTransactions({ observers: stream.observers, shadow, waive });
   const records = [{ timestamp: 0, key: null, value: "b", headers: [] }];
   const batch = newBatch({ records, producerId: 7, producerEpoch: 0, isTransactional: true });
   stream.append(1, stampBatch(batch, 1, 0), true);
@@ -25,7 +29,7 @@ function isWaived({ isr = [1], home = 0, producerId = 7, offset = 1, isOver = fa
     transactions,
   });
   const partition = shadow.partition(log.topic, 0);
-  const stall = registry.open("isr-write-unanswered", { at, because: "", partition });
+  const stall = waive({ at, because: "", partition });
   extend(stall, { ...log, isr });
   if (isOver) stall.close(at);
   return registry.find({ check: "unseen", at, topic: "orders", partition: 0, offset }) !== null;

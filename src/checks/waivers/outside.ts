@@ -1,5 +1,5 @@
 /** How results describe a waived finding. */
-import { type BugName, isBugName, type KnownBug, knownBug } from "../bugs/catalog.ts";
+import { isBugName, type KnownBug, knownBug } from "../bugs/catalog.ts";
 import { type WaiverKind, type WaiverRow, waiversOf } from "./table.ts";
 
 /** Why a finding is not a violation. */
@@ -24,7 +24,7 @@ export function causeName({ bug, waiver }: Pick<Outside, "bug" | "waiver">): str
 
 type Classification = Pick<Outside, "kind" | "reason" | "bug">;
 
-export function classify(row: WaiverRow, bug: BugName | undefined = row.bugs?.[0]): Classification {
+export function classify(row: WaiverRow, bug: string | undefined = row.bugs?.[0]): Classification {
   const { kind, reason } = row;
   return bug === undefined ? { kind, reason } : { kind, reason, bug: knownBug(bug) };
 }

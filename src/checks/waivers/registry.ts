@@ -5,15 +5,16 @@
  * history checker needs one from the same incarnation of the topic.
  */
 import type { Micros } from "../../sim/index.ts";
-import { type BugName, hasBug } from "../bugs/catalog.ts";
+import { getOrCreate } from "../../util/maps.ts";
+import { type BugEntry, hasBug } from "../bugs/entry.ts";
 import { type CheckName, isCheck } from "../catalogue.ts";
 import { keyOf, type Situation } from "../excuse.ts";
 import type { Subject } from "../finding.ts";
 import type { ClusterFacts } from "../invariants/facts.ts";
 import type { KafkaShadow } from "../invariants/shadow/kafka-shadow.ts";
 import { beginsTopic, type PartitionShadow } from "../invariants/shadow/partition-shadow.ts";
+import type { Description } from "./description.ts";
 import { aspectOf, GONE, OF_WHOLE_HISTORY } from "./groups-of-checks.ts";
-import { WAIVERS, type WaiverId, type WaiverRow } from "./table.ts";
 
 /** A cause, what it can affect, and for how long. */
 export type Extent = Fact & OneOf<Everything | Offsets | Scattered | Records> & Span;
@@ -22,7 +23,7 @@ export type Extent = Fact & OneOf<Everything | Offsets | Scattered | Records> & 
 export type OffsetsReached = Fact & Offsets;
 
 /** When a cause happened, and its explanation. */
-export interface Cause {
+export interface Occurrence {
   readonly at: Micros;
   readonly because: string;
 }
@@ -31,10 +32,10 @@ interface Fact {
   readonly at: Micros;
   /** Which nodes did what, and when. A function if the explanation differs from record to record. */
   readonly because: string | ((finding: Subject) => string);
-  /** Restricts the waiver to some of the checks in its row, or to the findings of one situation. */
+  /** Restricts the waiver to some of its cause's checks, or to the findings of one situation. */
   readonly checks?: readonly (CheckName | Situation)[];
-  /** Which of its row's bugs opened it, if not the first. */
-  readonly bug?: BugName | undefined;
+  /** Which of its cause's bugs opened it, if not the first. */
+  readonly bug?: BugEntry | undefined;
   /** True if the bug has been reproduced on Kafka, but not with this cause. */
   readonly isUnconfirmedForm?: boolean;
 }
@@ -98,23 +99,22 @@ type OneOf<U, K extends PropertyKey = U extends unknown ? keyof U : never> = U e
   : never;
 
 export class Waiver {
-  readonly id: WaiverId;
+  readonly cause: Description;
   readonly extent: Extent;
   /** Infinity while it is open. */
   until: Micros;
   readonly #checks: ReadonlySet<string>;
 
-  constructor(id: WaiverId, extent: Extent) {
-    this.id = id;
+  constructor(cause: Description, extent: Extent) {
+    this.cause = cause;
     this.extent = extent;
     this.until = extent.until ?? Number.POSITIVE_INFINITY;
-    this.#checks = new Set(extent.checks?.map(keyOf) ?? WAIVERS[id].waives);
+    this.#checks = new Set(extent.checks?.map(keyOf) ?? cause.waives);
   }
 
   /** The known bug behind this waiver, or undefined if the behavior is by design. */
-  get bug(): BugName | undefined {
-    const { bugs }: WaiverRow = WAIVERS[this.id];
-    return this.extent.bug ?? bugs?.[0];
+  get bug(): BugEntry | undefined {
+    return this.extent.bug ?? this.cause.bug;
   }
 
   /** Ends the waiver at `at`, unless it ends earlier anyway. */
@@ -153,7 +153,7 @@ export class Waiver {
 
   /** True if the waiver applies to findings of this check that predate it. */
   isLateFor(check: string): boolean {
-    const { late = [] }: WaiverRow = WAIVERS[this.id];
+    const { late = [] } = this.cause;
     return late.some((name) => name === check);
   }
 
@@ -179,8 +179,7 @@ function bytesOf(text: string): string {
   return escaped.replace(/%(..)/g, (_, hex) => String.fromCharCode(Number.parseInt(hex, 16)));
 }
 
-/** The order of the rows. It decides which waiver is reported, never whether a finding is waived. */
-const ORDER = new Map(Object.keys(WAIVERS).map((id, index) => [id, index]));
+type Rename = (waiver: Waiver, finding: Subject) => Waiver;
 
 export class WaiverRegistry {
   readonly #shadow: KafkaShadow;
@@ -188,8 +187,12 @@ export class WaiverRegistry {
   readonly #listeners: ((waiver: Waiver) => void)[] = [];
   readonly #ofCluster: Waiver[] = [];
   readonly #ofPartition = new Map<PartitionShadow, Waiver[]>();
+  readonly #causes: readonly Description[];
+  readonly #renames: Rename[] = [];
 
-  constructor(shadow: KafkaShadow, facts: ClusterFacts) {
+  /** The order of `causes` decides which waiver is reported, never whether a finding is waived. */
+  constructor(shadow: KafkaShadow, facts: ClusterFacts, causes: readonly Description[]) {
+    this.#causes = causes;
     this.#facts = facts;
     this.#shadow = shadow;
   }
@@ -199,19 +202,24 @@ export class WaiverRegistry {
   }
 
   /** Opens a waiver. One for a bug that this cluster does not have covers nothing. */
-  open(id: WaiverId, extent: Extent): Waiver {
-    const waiver = new Waiver(id, extent);
-    const { bug } = waiver;
-    if (bug !== undefined && !hasBug(this.#facts, bug)) return waiver;
+  open(cause: Description, extent: Extent): Waiver {
+    const waiver = new Waiver(cause, extent);
+    if (!hasBug(this.#facts, waiver.bug)) return waiver;
     for (const listener of this.#listeners) listener(waiver);
     const { partition } = extent;
     if (partition === undefined) this.#ofCluster.push(waiver);
-    else {
-      const known = this.#ofPartition.get(partition);
-      if (known === undefined) this.#ofPartition.set(partition, [waiver]);
-      else known.push(waiver);
-    }
+    else getOrCreate(this.#ofPartition, partition, () => []).push(waiver);
     return waiver;
+  }
+
+  /** Lets a cause be reported in place of the waiver that covers a finding. */
+  rename(rename: Rename): void {
+    this.#renames.push(rename);
+  }
+
+  /** The waiver to report for a finding that `waiver` covers. */
+  rootOf(waiver: Waiver | null, finding: Subject): Waiver | null {
+    return waiver && this.#renames.reduce((root, rename) => rename(root, finding), waiver);
   }
 
   /** Closes the waivers that last until all replicas of the partition are in sync. */
@@ -228,30 +236,32 @@ export class WaiverRegistry {
     const open = this.#openFor(finding);
     if (aspectOf(check) !== "skip" || offset === undefined || wentOnAt === undefined) {
       const covering = open.filter((waiver) => waiver.covers(finding));
-      // Every disk loss opens `disk-lost-records`, so it must not hide a more specific cause.
       const isOwn = (waiver: Waiver) =>
-        waiver.id !== "disk-lost-records" &&
-        (waiver.extent.brokers !== undefined || waiver.names(finding));
+        !waiver.cause.isFallback && (waiver.extent.brokers !== undefined || waiver.names(finding));
       // An unread record is blamed on a stall only if nothing explains why the record itself is gone.
       const isDirect = (waiver: Waiver) =>
         !isCheck(check, "unseen") || waiver.waives({ check: "lost-write" satisfies CheckName });
-      return first(covering.filter(isOwn)) ?? first(covering.filter(isDirect)) ?? first(covering);
+      return (
+        this.#first(covering.filter(isOwn)) ??
+        this.#first(covering.filter(isDirect)) ??
+        this.#first(covering)
+      );
     }
     // Every offset that the consumer skipped needs its own waiver.
     const reasons = new Set<Waiver>();
     for (let between = offset + 1; between < wentOnAt; between++) {
-      const reason = first(open.filter((waiver) => waiver.reaches(between)));
+      const reason = this.#first(open.filter((waiver) => waiver.reaches(between)));
       if (reason === null) return null;
       reasons.add(reason);
     }
-    return first([...reasons]);
+    return this.#first([...reasons]);
   }
 
   /** Of the waivers that cover a finding about one record, the one that opened first. */
   earliest(finding: Subject): Waiver | null {
     const covering = this.#openFor(finding).filter((waiver) => waiver.covers(finding));
     const at = covering.reduce((least, { extent }) => Math.min(least, extent.at), Infinity);
-    return first(covering.filter(({ extent }) => extent.at === at));
+    return this.#first(covering.filter(({ extent }) => extent.at === at));
   }
 
   #openFor(finding: Subject): Waiver[] {
@@ -273,14 +283,14 @@ export class WaiverRegistry {
       return (isLate || extent.at <= latest) && until >= at;
     });
   }
-}
 
-/** The waiver of the earliest row, and within that row the newest. */
-function first(waivers: readonly Waiver[]): Waiver | null {
-  let best: Waiver | null = null;
-  const rank = ({ id }: Waiver) => ORDER.get(id) ?? 0;
-  for (const waiver of waivers) if (best === null || rank(waiver) <= rank(best)) best = waiver;
-  return best;
+  /** The waiver of the first cause in the list, and of that cause the newest. */
+  #first(waivers: readonly Waiver[]): Waiver | null {
+    let best: Waiver | null = null;
+    const rank = ({ cause }: Waiver) => this.#causes.indexOf(cause);
+    for (const waiver of waivers) if (best === null || rank(waiver) <= rank(best)) best = waiver;
+    return best;
+  }
 }
 
 /**

@@ -1,34 +1,38 @@
 /**
  * The table of waivers: the causes that exempt a finding, and how far each one reaches.
  *
- * A finding that no open waiver covers is a violation. If several cover it, the first row is reported; the
- * order never decides whether a finding is waived. `trial list clauses` prints this table.
+ * A finding that no open waiver covers is a violation. `trial list clauses` prints this table.
  *
  * The rows for lost records are organized by the history of the ISR, not by what destroyed each copy. A
  * replica that loses a record must fetch it again before it counts as in sync, and Kafka guarantees the
  * record for as long as another member of the ISR has it.
  */
 import { findBug, isBugName } from "../bugs/catalog.ts";
-import type { Clause } from "../clauses.ts";
-import { CLIENT_WAIVERS } from "./rows/clients.ts";
-import { KRAFT_WAIVERS } from "./rows/kraft.ts";
-import { REPLICATION_WAIVERS } from "./rows/replication.ts";
-import type { WaiverRow } from "./rows/row.ts";
+import { CAUSES } from "../causes/index.ts";
+import { bugsOf, type Description } from "./description.ts";
 
-export type { WaiverKind, WaiverRow } from "./rows/row.ts";
+/**
+ * - `by-design`: Kafka documents the limit, or the hardware broke an assumption that Kafka documents.
+ * - `known-bug`: Kafka breaks its own guarantee.
+ */
+export type WaiverKind = "by-design" | "known-bug";
 
-/** The fields of a row that refer to definitions elsewhere. */
-export interface WaiverReferences {
-  readonly clause: Clause;
+export type WaiverId = (typeof CAUSES)[number]["name"];
+
+export interface WaiverRow extends Description {
+  readonly kind: WaiverKind;
+  /** The names of the bugs that can open the waiver. The first is the default. */
+  readonly bugs?: readonly string[];
 }
 
-export const WAIVERS = {
-  ...REPLICATION_WAIVERS,
-  ...KRAFT_WAIVERS,
-  ...CLIENT_WAIVERS,
-} as const satisfies { readonly [id: string]: WaiverRow & WaiverReferences };
+export function rowOf(cause: Description): WaiverRow {
+  if (cause.bug === undefined) return { ...cause, kind: "by-design" };
+  return { ...cause, kind: "known-bug", bugs: bugsOf(cause).map(([name]) => name) };
+}
 
-export type WaiverId = keyof typeof WAIVERS;
+export const WAIVERS = Object.fromEntries(CAUSES.map((cause) => [cause.name, rowOf(cause)])) as {
+  readonly [Id in WaiverId]: WaiverRow;
+};
 
 /** Names from earlier releases, which stored files and command lines may still use. */
 const RENAMED: { readonly [former: string]: WaiverId } = {

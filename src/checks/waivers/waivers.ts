@@ -2,117 +2,55 @@
  * Decides whether a finding is a violation or is waived.
  *
  * An event that breaks a premise of Kafka's guarantees opens a waiver when it happens, covering only what it
- * can affect. Nothing searches backward for an explanation: a new feature must add its causes to the table.
+ * can affect. Nothing searches backward for an explanation: a new feature must add its causes to the list.
  */
 import type { Micros, Observers } from "../../sim/index.ts";
+import { getOrCreate } from "../../util/maps.ts";
 import type { CheckName } from "../catalogue.ts";
+import type { Context } from "../causes/cause.ts";
+import { CAUSES } from "../causes/index.ts";
+import { BlockedWrites } from "../causes/producers/misconfigured.ts";
+import { Losses } from "../causes/shared/losses.ts";
+import { Replicas } from "../causes/shared/replicas.ts";
 import type { Finding, Subject } from "../finding.ts";
-import type { ClusterFacts } from "../invariants/facts.ts";
 import type { KafkaShadow } from "../invariants/shadow/kafka-shadow.ts";
-import { watchClassicOnlyGroups } from "./classic-only-groups.ts";
-import { watchClocks } from "./clocks.ts";
-import { watchConversions } from "./conversions.ts";
-import { watchConvertedGroups } from "./converted-groups.ts";
-import { watchCorruptLengths } from "./corrupt-lengths.ts";
-import { Disks } from "./disks.ts";
-import { watchDowngradedGroups } from "./downgraded-groups.ts";
-import { watchDuplicateLogs } from "./duplicate-logs.ts";
-import { watchElections } from "./elections.ts";
 import { type Exposure, ExposureMeter } from "./exposure.ts";
-import { watchForgottenAssignors } from "./forgotten-assignors.ts";
-import { watchForgottenBegins } from "./forgotten-begins.ts";
-import { watchGroups } from "./groups.ts";
-import { watchLateJoins } from "./late-joins.ts";
-import { watchLateOffsets } from "./late-offsets.ts";
-import { watchLeaderHints } from "./leader-hints.ts";
-import { watchLogStartCheckpoints } from "./log-start-checkpoints.ts";
-import { Losses } from "./losses.ts";
-import { watchLostCopies } from "./lost-copies.ts";
-import { LostMetadata } from "./lost-metadata.ts";
-import { watchLostRebalances } from "./lost-rebalances.ts";
-import { LostZnodes } from "./lost-znodes.ts";
-import { watchMemberIds } from "./member-ids.ts";
-import { watchMembers } from "./members.ts";
-import { type ConfiguredLimits, Misconfigurations } from "./misconfigurations.ts";
 import { classify, type Outside } from "./outside.ts";
-import { watchProducers } from "./producers.ts";
-import { watchQuorum } from "./quorum.ts";
-import { watchReaders } from "./readers.ts";
 import { type Waiver, WaiverRegistry } from "./registry.ts";
-import { ReplicaFacts } from "./replicas.ts";
-import { Resets } from "./resets.ts";
-import { watchReusedSequences } from "./reused-sequences.ts";
-import { watchRot } from "./rot.ts";
-import { watchSessionlessMembers } from "./sessionless-members.ts";
-import { watchStaleFetches } from "./stale-fetches.ts";
-import { watchStaleLeadership } from "./stale-leadership.ts";
-import { watchStalledPartitions } from "./stalled-partitions.ts";
-import { watchStickyGroups } from "./sticky-groups.ts";
-import { WAIVERS, type WaiverId } from "./table.ts";
-import { watchTopicConfigs } from "./topic-configs.ts";
-import { watchTransactions } from "./transactions.ts";
-import { watchZooKeeper } from "./zookeeper.ts";
+import { rowOf, WAIVERS, type WaiverId } from "./table.ts";
 
 export type { Outside } from "./outside.ts";
 
 export class Waivers {
   readonly #registry: WaiverRegistry;
-  readonly #resets: Resets;
   readonly #meter: ExposureMeter;
-  readonly #misconfigurations: Misconfigurations;
+  readonly #blockedWrites: BlockedWrites;
 
   /**
    * Construct this after `shadow` and before the checks, which ask about findings as soon as they
    * happen.
    */
-  constructor(observers: Observers, facts: ClusterFacts & ConfiguredLimits, shadow: KafkaShadow) {
-    const registry = new WaiverRegistry(shadow, facts);
+  constructor(observers: Observers, facts: Context["facts"], shadow: KafkaShadow) {
+    const registry = new WaiverRegistry(shadow, facts, CAUSES);
     this.#registry = registry;
     this.#meter = new ExposureMeter(observers, shadow, registry);
-    const disks = new Disks(observers);
-    const replicas = new ReplicaFacts(observers, facts, { shadow, registry, disks });
-    watchElections(observers, facts, { shadow, registry });
-    watchMembers(observers, shadow, registry);
-    watchLogStartCheckpoints(observers, shadow, registry);
-    new LostZnodes(observers, { shadow, registry, disks });
-    watchZooKeeper(observers, shadow, registry);
-    watchTopicConfigs(observers, facts, { shadow, registry });
-    watchQuorum(observers, facts, { shadow, registry, disks });
-    new LostMetadata(observers, { shadow, registry, disks });
-    watchClocks(observers, facts, { shadow, registry });
-    watchStaleLeadership(observers, { shadow, registry, replicas });
-    if (facts.features.acceptsStaleFetches === true) watchStaleFetches(observers, shadow, registry);
-    watchLostCopies(observers, { shadow, registry, replicas });
-    new Losses(observers, facts, { shadow, registry, replicas });
-    watchProducers(observers, facts, { shadow, registry, replicas });
-    watchReaders(observers, shadow, registry);
-    this.#resets = new Resets(observers, shadow);
-    watchGroups(observers, shadow, registry);
-    watchStickyGroups(observers, shadow, registry);
-    watchLeaderHints(observers, shadow, registry);
-    watchStalledPartitions(observers, shadow, registry);
-    watchMemberIds(observers, shadow, registry);
-    watchSessionlessMembers(observers, registry);
-    watchConversions(observers, registry);
-    watchConvertedGroups(observers, shadow, registry);
-    watchDowngradedGroups(observers, shadow, registry);
-    watchLostRebalances(observers, shadow, registry);
-    watchClassicOnlyGroups(shadow, registry);
-    watchForgottenAssignors(observers, shadow, registry);
-    watchLateOffsets(observers, registry);
-    watchReusedSequences(observers, registry);
-    watchLateJoins(observers, registry);
-    watchCorruptLengths(observers, shadow, registry);
-    watchRot(observers, shadow, registry);
-    watchDuplicateLogs(observers, registry);
-    watchTransactions(observers, shadow, registry, facts);
-    watchForgottenBegins(observers, shadow, registry);
-    this.#misconfigurations = new Misconfigurations(observers, facts, registry);
+    const trackers = new Map<unknown, unknown>();
+    const use = <Tracker>(tracker: new (context: Context) => Tracker) =>
+      getOrCreate(trackers, tracker, () => new tracker(context)) as Tracker;
+    const context: Context = { observers, facts, shadow, registry, use };
+    // A write that brings the replicas in sync must close the old waivers before it opens new ones.
+    use(Replicas);
+    for (const cause of CAUSES) {
+      const { waives } = cause;
+      cause.watch?.({ ...context, waives, waive: (extent) => registry.open(cause, extent) });
+    }
+    use(Losses).start();
+    this.#blockedWrites = use(BlockedWrites);
   }
 
   /** The producers that a setting kept from writing to a topic. Call it at the end of the trial. */
   blockedWrites(): Finding[] {
-    return this.#misconfigurations.blockedWrites();
+    return this.#blockedWrites.findings();
   }
 
   /** Marks the start of the fault phase, over which `exposure` samples loss and stall. */
@@ -136,7 +74,7 @@ export class Waivers {
 
   /** Why a finding is waived, or null if it is a violation. */
   outside(finding: Finding): Outside | null {
-    return outsideOf(this.#resets.rootOf(this.#registry.find(finding), finding), finding);
+    return outsideOf(this.#registry.rootOf(this.#registry.find(finding), finding), finding);
   }
 
   /**
@@ -149,7 +87,7 @@ export class Waivers {
     // A later cause had nothing left to skip.
     const waiver = harm === "skipped" ? registry.earliest(subject) : registry.find(subject);
     if (byValue && waiver?.names(subject) !== true) return null;
-    return outsideOf(this.#resets.rootOf(waiver, subject), subject);
+    return outsideOf(registry.rootOf(waiver, subject), subject);
   }
 }
 
@@ -168,10 +106,10 @@ const CHECK_OF_HARM = {
 
 function outsideOf(waiver: Waiver | null, finding: Subject): Outside | null {
   if (waiver === null) return null;
-  const { id, bug } = waiver;
-  const row = WAIVERS[id];
+  const row = rowOf(waiver.cause);
+  const bug = waiver.bug?.name;
   const because = waiver.because(finding);
-  const outside = { waiver: id, clause: row.clause, because, ...classify(row, bug) };
+  const outside = { waiver: row.name, clause: row.clause, because, ...classify(row, bug) };
   return outside.bug !== undefined && waiver.extent.isUnconfirmedForm === true
     ? { ...outside, bug: { ...outside.bug, isUnconfirmedForm: true } }
     : outside;

@@ -1,8 +1,6 @@
 /** Recognizes the exceptions that known bugs cause in real Kafka, so that their waivers apply. */
 import type { Finding } from "../../checks/finding.ts";
 import type { KafkaShadow } from "../../checks/invariants/shadow/kafka-shadow.ts";
-import { FAILED_CONVERSION } from "../../checks/waivers/conversions.ts";
-import { duplicateLogExcuse } from "../../checks/waivers/duplicate-logs.ts";
 import type {
   CoordinatorLoadFailed,
   GroupConversionFailed,
@@ -27,6 +25,11 @@ const CONVERSION_FAILED = [
   /NoSuchElementException: No value present[\s\S]*ConsumerGroup\.fromClassicGroup/,
   /IllegalArgumentException: Member does not support protocol[\s\S]*ConsumerGroup\.fromClassicGroup/,
 ];
+
+/** Returns the name of the partition, if one of Kafka's errors says that it is in two log directories. */
+export function duplicateLogIn(error: string): string | undefined {
+  return /Duplicate log directories for (\S+)/.exec(error)?.[1];
+}
 
 export class KnownFailures {
   readonly #world: World;
@@ -67,8 +70,9 @@ export class KnownFailures {
   /** `caller` is the broker whose request has failed, or -1. */
   ofError(node: SimNode, error: LoggedError | null, caller: number): FailureSubject {
     if (error === null) return {};
-    const excusedAs = duplicateLogExcuse(node.id, error.trace.join("\n"));
-    if (excusedAs !== undefined) return { excusedAs };
+    const partition = duplicateLogIn(error.trace.join("\n"));
+    if (partition !== undefined)
+      return { excusedAs: { kind: "duplicate-log", node: node.id, partition } };
     if (node.group !== "controller") return this.#ofConversion(node, error);
     const [, known] =
       [...this.#possible].find(([message]) => error.trace.some((line) => line.includes(message))) ??
@@ -86,7 +90,7 @@ export class KnownFailures {
     if (broker === undefined || !isKnown) return {};
     const step: GroupConversionFailed = { kind: "GroupConversionFailed", broker };
     this.#world.observeStep(step, node.id);
-    return { excusedAs: FAILED_CONVERSION };
+    return { excusedAs: "failed-conversion" };
   }
 
   /** The controller throws if it adds an eligible former replica to a partition without a leader. */

@@ -9,8 +9,6 @@ import {
   GroupAccounts,
   type GroupProcessing,
 } from "../../checks/group-accounts.ts";
-import { joinsWith } from "../../checks/waivers/forgotten-assignors.ts";
-import { UNFORMED_GROUP } from "../../checks/waivers/misconfigurations.ts";
 import type { Cluster } from "../../cluster/cluster.ts";
 import type { Liveness, Pending } from "../../cluster/liveness.ts";
 import type { TopicPartition } from "../../model/clients/api.ts";
@@ -178,7 +176,7 @@ class GroupLiveness {
     if (!this.#load.stopped) return null;
     for (const [group, { topics, members }] of this.#groups) {
       if (this.#rebalances(group)) {
-        return { reason: `group ${group} is rebalancing`, group, excusedAs: UNFORMED_GROUP };
+        return { reason: `group ${group} is rebalancing`, group, excusedAs: "unformed-group" };
       }
       const all = new Set(this.#admitted(group).flatMap(([, own]) => [...own]));
       for (const { topic, partition } of this.#liveness.partitions()) {
@@ -186,7 +184,7 @@ class GroupLiveness {
         return {
           reason: `no member of group ${group} reads ${topic}-${partition}`,
           group,
-          excusedAs: UNFORMED_GROUP,
+          excusedAs: "unformed-group",
           topic,
           partition,
         };
@@ -194,7 +192,7 @@ class GroupLiveness {
       const missing = this.#missing(group, members);
       if (missing === undefined) continue;
       const assignors = this.#assignors.get(missing);
-      const excuse = assignors && { excusedAs: joinsWith(assignors) };
+      const excuse = assignors && { excusedAs: { kind: "not-admitted" as const, assignors } };
       return { reason: `${missing} is running but is not a member of ${group}`, group, ...excuse };
     }
     return this.#waitsForOffsets();

@@ -2,7 +2,6 @@
 
 import { newBatch, stampBatch } from "../../../protocol/records.ts";
 import type { Stream } from "../../testing/stream.ts";
-import type { CLIENT_WAIVERS } from "../rows/clients.ts";
 import {
   batchAt,
   cluster,
@@ -99,4 +98,4 @@ export const CONSUMER_PREMISES = {
       });
     },
   },
-} satisfies Partial<PremiseCases<typeof CLIENT_WAIVERS>>;
+} satisfies PremiseCases;

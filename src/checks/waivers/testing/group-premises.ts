@@ -11,9 +11,6 @@ import { encodeAssignment } from "../../../model/protocol/consumer-protocol.ts";
 import { newBatch, stampBatch } from "../../../protocol/records.ts";
 import { wholeUuid } from "../../../protocol/schema.ts";
 import type { Stream } from "../../testing/stream.ts";
-import { joinsWith } from "../forgotten-assignors.ts";
-import { UNFORMED_GROUP } from "../misconfigurations.ts";
-import type { CLIENT_WAIVERS } from "../rows/clients.ts";
 import { cluster, internalRecordLost, leads, OFFSETS } from "./client-situations.ts";
 import { emit, type PremiseCases, stall, waiverOf } from "./premises.ts";
 
@@ -110,7 +107,7 @@ function leftAlone(
     batch,
   });
   return waiverOf(then(stream).wait(), "Convergence", {
-    excusedAs: UNFORMED_GROUP,
+    excusedAs: "unformed-group",
     group: stalled,
   });
 }
@@ -170,7 +167,7 @@ function lockedOut({
 }): string | null {
   const load = { ...OFFSETS, broker: 2, leaderEpoch: 1, groups: [loaded], members: [[]] };
   const stream = emit(classic(cluster(), 1, "c1-1"), "CoordinatorLoaded", load);
-  const about = { group, excusedAs: joinsWith(["roundrobin", assignor]) };
+  const about = { group, excusedAs: { kind: "not-admitted", assignors: ["roundrobin", assignor] } };
   return waiverOf(classic(stream, generation, "c1-1").wait(), "Convergence", about);
 }
 
@@ -339,4 +336,4 @@ export const GROUP_PREMISES = {
       return waiverOf(stream, "Convergence", { observed, group: premise ? GROUP.group : "other" });
     },
   },
-} satisfies Partial<PremiseCases<typeof CLIENT_WAIVERS>>;
+} satisfies PremiseCases;

@@ -1,10 +1,9 @@
-/** For each waiver in rows/kraft.ts: the same situation with and without its premise. */
+/** For each waiver about KRaft: the same situation with and without its premise. */
 
 import type { MetadataRecord } from "../../../model/protocol/metadata-records.ts";
 import type { ClusterFacts } from "../../invariants/facts.ts";
 import { PLACE } from "../../testing/cluster-stream.ts";
 import { Stream } from "../../testing/stream.ts";
-import type { KRAFT_WAIVERS } from "../rows/kraft.ts";
 import { crash, emit, KRaftStory, loss, type PremiseCases, stall, waiverOf } from "./premises.ts";
 
 function cluster(features: Partial<ClusterFacts["features"]> = {}): KRaftStory {
@@ -70,7 +69,7 @@ function staleWriter(losesPower: boolean): Stream {
   return crash(stream, 1, losesPower).restart(1, 1).lead(1, 0).write(1, "x").lead(2, 1, [2, 3]);
 }
 
-export const KRAFT_PREMISES: PremiseCases<typeof KRAFT_WAIVERS> = {
+export const KRAFT_PREMISES: PremiseCases = {
   "quorum-lost-metadata": {
     "the only controller lost power": (premise) => stall(lostMetadata({ type: "NoOp" }, premise)),
     "the cluster cannot recover from what was lost": (premise) => {

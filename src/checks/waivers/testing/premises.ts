@@ -12,8 +12,8 @@ import type { Stream } from "../../testing/stream.ts";
 export type PremiseCase = (premise: boolean) => string | null;
 
 /** By waiver: its cases, each named after the premise that it varies. */
-export type PremiseCases<Rows> = {
-  readonly [Id in keyof Rows]: { readonly [premise: string]: PremiseCase };
+export type PremiseCases = {
+  readonly [id: string]: { readonly [premise: string]: PremiseCase };
 };
 
 export const LOST = "NoCommittedRecordLost";

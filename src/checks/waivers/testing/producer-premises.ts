@@ -6,9 +6,7 @@ import { runTrial } from "../../../trial/trial.ts";
 import type { ClusterFacts } from "../../invariants/facts.ts";
 import { KafkaShadow } from "../../invariants/shadow/kafka-shadow.ts";
 import { Stream } from "../../testing/stream.ts";
-import { Misconfigurations } from "../misconfigurations.ts";
-import { WaiverRegistry } from "../registry.ts";
-import type { CLIENT_WAIVERS } from "../rows/clients.ts";
+import { Waivers } from "../waivers.ts";
 import { batchAt, cluster, producing, X } from "./client-situations.ts";
 import { emit, type PremiseCases, waiverOf } from "./premises.ts";
 
@@ -58,12 +56,12 @@ export const PRODUCER_PREMISES = {
       const stream = cluster();
       const because = "orders has max.message.bytes=200";
       const limit = { topic: "orders", producers: ["p1"], rejects: { largerThan: 200 }, because };
-      const registry = new WaiverRegistry(new KafkaShadow(stream.observers), {} as ClusterFacts);
-      const watcher = new Misconfigurations(stream.observers, { writeLimits: [limit] }, registry);
+      const facts = { features: {}, producers: [], writeLimits: [limit] } as ClusterFacts;
+      const waivers = new Waivers(stream.observers, facts, new KafkaShadow(stream.observers));
       const value = "x".repeat(premise ? 200 : 20);
       emit(stream, "RecordFailed", { producer: "p1", key: null, value, code: "MESSAGE_TOO_LARGE" });
-      const [finding] = watcher.blockedWrites();
-      return finding === undefined ? null : (registry.find(finding)?.id ?? null);
+      const [finding] = waivers.blockedWrites();
+      return finding === undefined ? null : (waivers.outside(finding)?.waiver ?? null);
     },
   },
   "acks-0": {
@@ -176,4 +174,4 @@ faults: [{ clog: b1, peers: c1, at: 1s, for: 3s }]`),
       return waiverOf(stream, "ProducersMoveOn");
     },
   },
-} satisfies Partial<PremiseCases<typeof CLIENT_WAIVERS>>;
+} satisfies PremiseCases;

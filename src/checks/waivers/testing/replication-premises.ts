@@ -1,11 +1,9 @@
-/** For each waiver in rows/replication.ts: the same situation with and without its premise. */
+/** For each waiver about replication: the same situation with and without its premise. */
 
 import { newBatch, stampBatch } from "../../../protocol/records.ts";
 import type { StreamOptions } from "../../testing/cluster-stream.ts";
 import { PLACE } from "../../testing/cluster-stream.ts";
 import { Stream } from "../../testing/stream.ts";
-import { duplicateLogExcuse } from "../duplicate-logs.ts";
-import type { REPLICATION_WAIVERS } from "../rows/replication.ts";
 import {
   crash,
   emit,
@@ -97,15 +95,13 @@ const untilNotified = (kind: string) => ({
 const stateRolledBack = (): Stream =>
   cluster().isr(1, 1, [1, 2]).fault("wipe-disk", "zk2").zooKeeperForgets(2, 5).register(4).wait();
 
-const DUPLICATE = "Duplicate log directories for orders-0 are found in both data1 and data2";
-
 /** A directory of `broker` fails. Broker 1 creates a log for `partition`, and then halts over orders-0. */
 function refusedToStart(broker: number, partition: number): Stream {
   const failure = { broker, directory: "data1", remaining: 1 };
   const stream = emit(cluster(), "LogDirectoryFailed", failure, 10 + broker);
   const empty = { logStartOffset: 0, logEndOffset: 0, highWatermark: 0, droppedBatches: 0 };
   emit(stream, "LogLoaded", { broker: 1, partition, ...empty }, 11);
-  return emit(stream, "QuorumNodeHalted", { name: "b1", reason: DUPLICATE }, 11);
+  return emit(stream, "QuorumNodeHalted", { name: "b1", reason: "", duplicateLog: "orders-0" }, 11);
 }
 
 /** Broker 2 copies offset 3 from broker 1 without offset 2. A consumer then skips from offset 1. */
@@ -143,7 +139,7 @@ function committedAfterRot({
   return loss(emit(stream, "HighWatermarkMoved", raise), 2, offset);
 }
 
-export const REPLICATION_PREMISES: PremiseCases<typeof REPLICATION_WAIVERS> = {
+export const REPLICATION_PREMISES: PremiseCases = {
   "unclean-election": {
     "unclean election is enabled": (premise) => loss(unclean(premise), 2, 2),
     "the new leader lacks the record": (premise) => loss(unclean(true), 2, premise ? 2 : 1),
@@ -289,7 +285,7 @@ export const REPLICATION_PREMISES: PremiseCases<typeof REPLICATION_WAIVERS> = {
     "the broker has created that log since": (premise) => stall(refusedToStart(1, premise ? 0 : 1)),
     "the broker exits because of that log": (premise) =>
       waiverOf(refusedToStart(1, 0), "KafkaStaysUp", {
-        excusedAs: duplicateLogExcuse(11, premise ? DUPLICATE : "Invalid checkpoint"),
+        excusedAs: premise ? { kind: "duplicate-log", node: 11, partition: "orders-0" } : undefined,
       }),
   },
   "stale-fetch-response": {

@@ -2,7 +2,6 @@ import { offsetKey, offsetValue } from "../../../model/kafka/coordinator/offset-
 import { markerBatch } from "../../../model/protocol/transaction-marker.ts";
 import { newBatch, type RecordBatch, stampBatch } from "../../../protocol/records.ts";
 import type { Stream } from "../../testing/stream.ts";
-import type { CLIENT_WAIVERS } from "../rows/clients.ts";
 import {
   batchAt,
   cluster,
@@ -278,4 +277,4 @@ export const TRANSACTION_PREMISES = {
     "the record failed during a commit": (premise) => resent(premise ? "commit" : "abort", 0),
     "the epoch is the same": (premise) => resent("commit", premise ? 0 : 1),
   },
-} satisfies Partial<PremiseCases<typeof CLIENT_WAIVERS>>;
+} satisfies PremiseCases;

@@ -91,7 +91,8 @@ export class LogManager {
       if (other !== undefined) {
         const reason = `Duplicate log directories for ${topic}-${partition} in ${kept.directory.root} and ${other.directory.root}`;
         const context = this.#context;
-        const halted: QuorumNodeHalted = { kind: "QuorumNodeHalted", name: context.name, reason };
+        const failure = { name: context.name, reason, duplicateLog: `${topic}-${partition}` };
+        const halted: QuorumNodeHalted = { kind: "QuorumNodeHalted", ...failure };
         context.observe(halted);
         context.after(0, () => context.exit());
         return false;

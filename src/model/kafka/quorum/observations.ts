@@ -136,6 +136,8 @@ export interface QuorumNodeHalted {
   readonly reason: string;
   /** Real Kafka only: the number of consecutive processes that exited right after starting. */
   readonly failedStarts?: number;
+  /** The name of the partition that it found in two log directories, if that is the reason. */
+  readonly duplicateLog?: string | undefined;
 }
 /** The wall clock jumped back, which delays this node's quorum timers [KRA-8]. */
 export interface QuorumClockSetBack {

@@ -1,8 +1,3 @@
-/**
- * The learner's session: playing, acting, forking, comparing and stepping through a lesson. It owns
- * the simulated runs and notifies components when they need to redraw.
- */
-import { findBug } from "../../../checks/bugs/catalog.ts";
 import { readEmbedded } from "../../shared/embedded.ts";
 import type { Action, Answer, Scene } from "../engine/tape.ts";
 import { type Lesson, Seen, timesOf } from "../lessons/lesson.ts";
@@ -132,7 +127,7 @@ export class Session {
   async #openStory({ id, blocks }: NonNullable<LinkState["story"]>): Promise<void> {
     this.#library ??= readEmbedded("stories");
     const library = JSON.parse((await this.#library) ?? "{}") as { readonly [id: string]: string };
-    const story = readStory(id, library[id] ?? library[findBug(id)?.name ?? ""] ?? "");
+    const story = readStory(id, library[id] ?? "");
     this.story = story;
     this.step = Math.min(blocks, story.blocks.length);
     this.#script = story.blocks.slice(0, this.step).flatMap(actsOf);

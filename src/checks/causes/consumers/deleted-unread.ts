@@ -1,0 +1,84 @@
+/** The log start offset advances without regard to consumers. */
+import type { Context, Micros, PartitionShadow, ReplicaShadow } from "../cause.ts";
+import { defineCause, GONE, MISSED, REPEATS, SKIPS, time } from "../cause.ts";
+import { Moves, madeOf } from "../shared/moves.ts";
+
+interface RemovedStart {
+  readonly broker: number;
+  readonly offset: number;
+  readonly removedAt: Micros;
+  readonly topicId: string | null;
+}
+
+export const DELETED_UNREAD = defineCause({
+  name: "deleted-unread",
+  clause: "C-45",
+  reason: "retention or DeleteRecords removed the records",
+  fact: "retention or DeleteRecords removed records before they were read",
+  reach: "offsets below the new log start offset, and consumers that were positioned there",
+  waives: [...GONE, ...MISSED, ...SKIPS, ...REPEATS],
+  watch(context) {
+    const { observers, shadow, use, waive, waives } = context;
+    const checks = waives.filter((check) => !REPEATS.some((one) => one === check));
+    observers.on("LogStartMoved", (o, _node, at) => {
+      if (o.reason === "leader") return;
+      const partition = shadow.partition(o.topic, o.partition);
+      const { logStartOffset: to } = o;
+      const moved = o.reason === "truncation" ? "moved" : "advanced";
+      const because =
+        `the log start offset of ${partition.name} on broker ${o.broker} ${moved} to ${to} at ` +
+        `${time(at)} (${o.reason})`;
+      const { stray } = partition.replica(o.broker);
+      const former = stray ? ({ readers: "former" } as const) : {};
+      waive({ at, because, partition, to, checks, ...former });
+    });
+    const removedStarts = trackRemovedStarts(context);
+    use(Moves).moved.listen((move) => {
+      const { at, partition, from, cause, last, extent, deleted, replaced } = move;
+      if (deleted !== undefined) {
+        const because =
+          `the log start offset of ${partition.name} on broker ${deleted.broker} had advanced to ` +
+          `${deleted.logStartOffset}; ${cause}`;
+        const readers = deleted.stray ? "former" : "any";
+        waive({ ...extent, because, readers });
+        if (move.to < move.from) {
+          const records = madeOf(partition);
+          waive({ at, because, records, checks: ["StreamedOnce"] });
+        }
+        return;
+      }
+      // The replica that rejected the position may have been reassigned before the reset completed.
+      const start = removedStarts(partition).find(
+        ({ offset, removedAt }) => offset > from && removedAt > (last?.at ?? 0),
+      );
+      if (replaced !== null || start === undefined) return;
+      const because =
+        `the log start offset of ${partition.name} on broker ${start.broker} had advanced to ${start.offset} ` +
+        `before that replica was removed at ${time(start.removedAt)}; ${cause}`;
+      waive({ ...extent, because });
+    });
+  },
+});
+
+/** Remembers the log start offsets of the current topic's replicas that a reassignment has removed. */
+function trackRemovedStarts(context: Context): (of: PartitionShadow) => RemovedStart[] {
+  const { observers, shadow } = context;
+  const starts = new Map<ReplicaShadow, Omit<RemovedStart, "removedAt">>();
+  const removed = new Map<PartitionShadow, RemovedStart[]>();
+  observers.on("LogStartMoved", ({ topic, partition: index, broker, logStartOffset }) => {
+    const partition = shadow.partition(topic, index);
+    const replica = partition.replica(broker);
+    if (!replica.stray)
+      starts.set(replica, { broker, offset: logStartOffset, topicId: partition.view.topicId });
+  });
+  observers.on("ReplicaStopped", (o, _node, removedAt) => {
+    const partition = shadow.partition(o.topic, o.partition);
+    const replica = partition.replica(o.broker);
+    const start = starts.get(replica);
+    if (!o.deleted || start === undefined) return;
+    starts.delete(replica);
+    removed.set(partition, [...(removed.get(partition) ?? []), { ...start, removedAt }]);
+  });
+  return (partition) =>
+    removed.get(partition)?.filter(({ topicId }) => topicId === partition.view.topicId) ?? [];
+}

@@ -1,0 +1,48 @@
+/**
+ * Classic members of a consumer group that cannot expire. The coordinator starts their session only
+ * when it responds to a join, so a join that times out and is replicated later leaves none [CGP-61].
+ */
+import { type CheckName, defineCause, type Subject, type Waiver } from "../cause.ts";
+
+export const MEMBER_WITHOUT_SESSION = defineCause({
+  name: "member-without-session",
+  clause: "C-52",
+  reason: "a consumer group keeps a member that cannot expire",
+  fact: "the join of a classic member to a consumer group was written but timed out, so its session never started",
+  reach:
+    "that group and unread records, until that member rejoins or is removed, or the group is loaded again",
+  waives: ["Convergence", "unseen"],
+  bug: {
+    summary:
+      "A classic member whose join to a consumer group times out stays in the group without a session. If it then dies, its partitions are not reassigned.",
+    versions: { from: "4.0", to: "4.4" },
+    harm: "leaves partitions unread",
+    scenario: "docs/finds/member-without-session.yaml",
+    evidence: "real",
+    command: "trial run member-without-session --seed 1 --real",
+  },
+  watch({ observers, waive }) {
+    /** By member ID. */
+    const open = new Map<string, { readonly group: string; readonly waiver: Waiver }>();
+    observers.onStep("ClassicJoinEnded", (step, _node, at) => {
+      const { broker, group, memberId, clientId, lacksSession } = step;
+      open.get(memberId)?.waiver.close(at);
+      open.delete(memberId);
+      if (!lacksSession) return;
+      const because = `broker ${broker} added ${clientId} to ${group} but failed its join, so the member has no session that could expire`;
+      const isReached = (_: unknown, finding?: Subject): boolean =>
+        finding?.check !== ("Convergence" satisfies CheckName) || finding?.group === group;
+      const waiver = waive({ at, because, isReached });
+      open.set(memberId, { group, waiver });
+    });
+    observers.onStep("ConsumerGroupUpdated", (state, _node, at) => {
+      for (const [id, { group, waiver }] of open) {
+        if (group !== state.group) continue;
+        // Loading a group starts a session for every member.
+        if (!state.isNew && state.members.some(({ memberId }) => memberId === id)) continue;
+        waiver.close(at);
+        open.delete(id);
+      }
+    });
+  },
+});

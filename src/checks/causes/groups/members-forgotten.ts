@@ -1,0 +1,69 @@
+/**
+ * Groups whose membership was lost with records of `__consumer_offsets` [C-51]. The next coordinator
+ * restores older members, so it repeats a generation and fences static members that have newer IDs. The
+ * group is repaired by the next generation that it stores, and a member by being part of one.
+ */
+import type { CheckName, Micros, Occurrence, PartitionShadow, RecordBatch } from "../cause.ts";
+import { defineCause } from "../cause.ts";
+import { Losses } from "../shared/losses.ts";
+
+interface Forgotten extends Occurrence {
+  readonly partition: PartitionShadow;
+  /** The epoch of the leader that lacked the records. */
+  readonly leaderEpoch: number;
+}
+
+interface Stored {
+  readonly at: Micros;
+  readonly coordinatorEpoch: number;
+}
+
+export const MEMBERS_FORGOTTEN = defineCause({
+  name: "members-forgotten",
+  clause: "C-51",
+  reason: "records of __consumer_offsets were lost",
+  fact: "records of `__consumer_offsets` were lost, including the membership of a group",
+  reach:
+    "the next generation that each group stores, and its static members until they are part of a stored generation",
+  waives: ["FencedByReplacement", "GroupSteps"],
+  watch({ observers, use, waive }) {
+    /** By partition of `__consumer_offsets`: its latest loss. */
+    const losses = new Map<number, Forgotten>();
+    use(Losses).waived.listen(({ partition, loss: { batches, leaderEpoch }, effect }) => {
+      if (partition.topic !== "__consumer_offsets") return;
+      if (!batches.some(({ records }) => records.some(isMembership))) return;
+      losses.set(partition.partition, { ...effect, partition, leaderEpoch });
+    });
+    /** Waives a check for this instant, unless a coordinator has stored its subject since the loss. */
+    const open = (check: CheckName, home: number, stored: Stored | undefined, at: Micros): void => {
+      const loss = losses.get(home);
+      if (loss === undefined) return;
+      const { because, partition, leaderEpoch } = loss;
+      if (stored !== undefined && stored.at > loss.at && stored.coordinatorEpoch >= leaderEpoch)
+        return;
+      waive({ at, because, partition, checks: [check], until: at });
+    };
+    const homes = new Map<string, number>();
+    /** The latest stored generation of each group, and the latest that includes each member ID. */
+    const groups = new Map<string, Stored>();
+    const members = new Map<string, Stored>();
+    observers.on("GenerationBegan", ({ group, home }) => homes.set(group, home));
+    observers.on("GroupAssigned", (o, _node, at) => {
+      const { group, coordinatorEpoch } = o;
+      const last = groups.get(group);
+      if (last !== undefined && coordinatorEpoch < last.coordinatorEpoch) return;
+      open("GroupSteps", o.home, last, at);
+      const stored = { at, coordinatorEpoch };
+      groups.set(group, stored);
+      for (const { memberId } of o.members) members.set(memberId, stored);
+    });
+    observers.on("InstanceFenced", ({ group, memberId }, _node, at) => {
+      open("FencedByReplacement", homes.get(group) ?? 0, members.get(memberId), at);
+    });
+  },
+});
+
+/** A key starts with a 16-bit version. Offset commits and transaction markers have 0 or 1 [GRP-3]. */
+function isMembership({ key }: RecordBatch["records"][number]): boolean {
+  return key === null || key.charCodeAt(0) !== 0 || key.charCodeAt(1) > 1;
+}

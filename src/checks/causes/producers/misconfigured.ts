@@ -1,0 +1,120 @@
+/**
+ * Settings under which a client can never make progress, whatever the faults. The waiver covers only
+ * findings that are marked as its own, so it hides no other stall.
+ */
+import type { Excuse } from "../../excuse.ts";
+import type { Finding } from "../../finding.ts";
+import type { CheckName, Micros, ObservationOf, Subject, Waiver, Watch } from "../cause.ts";
+import { defineCause, time } from "../cause.ts";
+import { sizeOf, type WriteLimit } from "../shared/limits.ts";
+
+export const MISCONFIGURED = defineCause({
+  name: "misconfigured",
+  clause: "C-3",
+  reason: "the cluster cannot work as configured",
+  fact: "a topic has fewer replicas than `min.insync.replicas` before Kafka 3.7, or a size limit or compaction rejects every record of a producer, or `buffer.memory` is below `batch.size`, or a group's metadata was rejected as too large",
+  reach:
+    "that producer's writes to that topic; for `__consumer_offsets`, groups that cannot finish a rebalance",
+  waives: ["Convergence", "WritesProceed"],
+  watch(context) {
+    const { facts, use, waive } = context;
+    const { groupLimit: because } = facts;
+    if (because !== undefined) waive({ at: 0, because, checks: ["unformed-group"] });
+    watchOversizedGroups(context);
+    use(BlockedWrites).watch(context);
+  },
+});
+
+const TOO_LARGE = ["MESSAGE_TOO_LARGE", "RECORD_TOO_LARGE"];
+const WRITES_PROCEED = {
+  check: "WritesProceed" satisfies CheckName,
+  description: "A healthy cluster accepts writes",
+} as const;
+
+export class BlockedWrites {
+  /** The first write that a limit rejects, by producer and topic. */
+  readonly #blocked = new Map<string, Finding & { readonly producer: string }>();
+  /** By topic: the producers that have had a record acknowledged. */
+  readonly #writers = new Map<string, Set<string>>();
+
+  watch({ observers, facts, waive }: Watch): void {
+    const { writeLimits = [], unserved = [] } = facts;
+    for (const { workload, because } of unserved) {
+      const excusedAs: Excuse = { kind: "blocked-writes", producer: workload };
+      waive({ at: 0, because, checks: [excusedAs] });
+      const observed = `${workload} could not start`;
+      this.#blocked.set(workload, {
+        ...WRITES_PROCEED,
+        at: 0,
+        observed,
+        excusedAs,
+        producer: workload,
+      });
+    }
+    for (const { topic } of writeLimits) this.#writers.set(topic, new Set());
+    observers.on("RecordAcknowledged", ({ topic, producer }) => {
+      this.#writers.get(topic)?.add(producer);
+    });
+    const attempted = (
+      record: ObservationOf<"RecordSent"> | ObservationOf<"RecordFailed">,
+      _node: number,
+      at: Micros,
+    ) => {
+      const { producer, topic } = record;
+      const key = `${producer} ${topic}`;
+      if (this.#blocked.has(key)) return;
+      const limit = writeLimits.find((one) => explains(one, record));
+      if (limit === undefined) return;
+      const excusedAs: Excuse = { kind: "blocked-writes", producer, topic };
+      waive({ at, because: limit.because, checks: [excusedAs] });
+      this.#blocked.set(key, {
+        ...WRITES_PROCEED,
+        at,
+        observed: `${producer} could not write any record to ${topic}`,
+        topic,
+        excusedAs,
+        producer,
+      });
+    };
+    observers.on("RecordFailed", attempted);
+    // Such a record is retried, perhaps beyond the end of the trial.
+    if (writeLimits.some(({ rejects }) => rejects === "all")) {
+      observers.on("RecordSent", attempted);
+    }
+  }
+
+  /** Returns a finding for each producer that a setting kept from writing anything to a topic. */
+  findings(): Finding[] {
+    return [...this.#blocked.values()].flatMap(({ producer, ...finding }) =>
+      this.#writers.get(finding.topic ?? "")?.has(producer) ? [] : [finding],
+    );
+  }
+}
+
+/** A group rebalances until its record is small enough to be stored [GRP-41]. */
+function watchOversizedGroups({ observers, waive }: Watch): void {
+  const open = new Map<string, Waiver>();
+  observers.onStep("GroupRecordTooLarge", ({ group }, _node, at) => {
+    if (open.has(group)) return;
+    const because = `the metadata of group ${group} exceeded message.max.bytes at ${time(at)}, and no assignment has been stored since`;
+    const isReached = (_: unknown, finding?: Subject): boolean => finding?.group === group;
+    open.set(group, waive({ at, because, isReached, checks: ["unformed-group"] }));
+  });
+  observers.on("GroupAssigned", ({ group }, _node, at) => {
+    open.get(group)?.close(at);
+    open.delete(group);
+  });
+}
+
+function explains(
+  { topic, producers, rejects }: WriteLimit,
+  record: ObservationOf<"RecordSent"> | ObservationOf<"RecordFailed">,
+): boolean {
+  if (topic !== record.topic || !producers.includes(record.producer)) return false;
+  if (rejects === "all") return true;
+  if (record.kind !== "RecordFailed") return false;
+  const { key, code } = record;
+  if (rejects === "unbuffered") return code === "BUFFER_TOO_SMALL";
+  if (rejects === "keyless") return key === null && code === "INVALID_RECORD";
+  return TOO_LARGE.includes(code) && sizeOf(record) > rejects.largerThan;
+}

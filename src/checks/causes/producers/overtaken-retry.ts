@@ -1,0 +1,24 @@
+/** Without sequence numbers, a leader appends batches in the order in which they arrive. */
+import { defineCause, ORDER, time } from "../cause.ts";
+import { onRetry, SentRecords } from "../shared/sent-records.ts";
+
+export const OVERTAKEN_RETRY = defineCause({
+  name: "overtaken-retry",
+  clause: "C-24",
+  reason: "retries can reorder records when idempotence is disabled",
+  fact: "a producer without idempotence retried a batch while later batches were in flight",
+  reach: "the order of those records",
+  waives: ORDER,
+  watch(context) {
+    const { use, waive } = context;
+    const overtaken = use(SentRecords).list(waive);
+    onRetry(context, ({ partition, value, at, because, producer }) => {
+      const own = overtaken.of(partition, at);
+      if (producer === undefined) own.set(value, because);
+      else if (producer.maxInFlight > 1) {
+        const cause = `producer ${producer.name} is not idempotent, has up to ${producer.maxInFlight} requests in`;
+        own.set(value, `${cause} flight, and sent "${value}" again at ${time(at)}`);
+      }
+    });
+  },
+});

@@ -1,0 +1,31 @@
+/** Idempotence lasts only as long as the leader remembers the producer's last batches. */
+import { defineCause, ORDER } from "../cause.ts";
+import { Renumberings } from "../shared/renumberings.ts";
+import { SentRecords } from "../shared/sent-records.ts";
+
+export const PRODUCER_RENUMBERED = defineCause({
+  name: "producer-renumbered",
+  clause: "C-38",
+  reason: "a leader could not match an idempotent producer's retry with its earlier batches",
+  fact: "a leader had lost an idempotent producer's last batches, so it accepted a retry as new or made the producer reset its sequence numbers",
+  reach: "the records that the producer had in flight to that partition",
+  waives: ["duplicate", ...ORDER],
+  bug: {
+    name: "producer-state-lost",
+    summary:
+      "A leader that has lost an idempotent producer's last batches cannot recognize a retry, so a record can be stored twice or out of order.",
+    versions: { on: ["3.9", "4.4"] },
+    harm: "duplicates or reorders records",
+    aliases: ["one-batch-remembered"],
+    scenario: "docs/finds/producer-state-lost.yaml",
+    evidence: "real",
+    command:
+      "trial compare producer-state-lost --kafka 4.4 && trial run producer-state-lost --seed 1 --real",
+  },
+  watch({ use, waive }) {
+    const records = use(SentRecords).list(waive);
+    use(Renumberings).affected.listen((partition, value, { isExpired, at, because }) => {
+      if (!isExpired) records.of(partition, at).set(value, because);
+    });
+  },
+});

@@ -1,0 +1,106 @@
+/**
+ * In KRaft, a broker that restarts with fewer records can briefly lead in its old epoch while it
+ * replays old metadata [BRK-1, MET-1]. Clients cannot reach it yet, but its coordinators can write.
+ * Their records have the same offset and epoch as different records on other replicas, which it
+ * does not detect as a follower.
+ */
+import type { CheckName, Micros, ObservationOf, ReplicaShadow } from "../cause.ts";
+import { defineCause, LACKS, LOGS_DIFFER, STALLED, time, usesKRaft } from "../cause.ts";
+import { hasDivergedReplica } from "../shared/divergence.ts";
+import { Replicas } from "../shared/replicas.ts";
+
+export const STALE_LEADERSHIP = defineCause({
+  name: "stale-leadership",
+  clause: "K-20",
+  reason: "a restarted broker led again in an old epoch",
+  fact: "a broker lost records, replayed old metadata and led again in its previous epoch, in which its coordinators can write",
+  reach:
+    "the partition from that broker's log end offset, in leader epochs up to that one; stalls while a replica cannot fetch or its coordinator cannot load the log",
+  waives: [...LACKS, ...LOGS_DIFFER, ...STALLED, "HighWatermarkInLog"],
+  bug: {
+    summary:
+      "A restarted broker that replays old metadata briefly leads in its previous epoch, and its coordinators can write records that diverge.",
+    versions: { on: ["3.9", "4.4"], with: "KRaft" },
+    harm: "makes replicas diverge; that it loses records is only suspected",
+    scenario: "docs/finds/stale-leadership.yaml",
+    evidence: "real",
+    command: "trial run stale-leadership --seed 1 --real",
+    affects: usesKRaft,
+  },
+  /**
+   * Opens `stale-leadership` when a broker that has lost records leads in an old epoch, or writes
+   * before it has registered:
+   *
+   * 1. Broker 1 leads a partition of `__consumer_offsets` in epoch 3. Broker 2 has offsets 0 to 99.
+   * 2. Broker 1 loses 90 to 99 in a power loss. It restarts, replays metadata in which it still
+   *    leads, and its coordinator appends a record at offset 90 in epoch 3.
+   * 3. It learns that broker 2 leads in epoch 4, and fetches at 91 after epoch 3. That looks
+   *    consistent, so it keeps its own offset 90.
+   *
+   * The logs can differ for good, so the waiver does not close. It covers only offsets from 90 on, in
+   * epochs up to 3. Requiring a recorded disk failure at that offset prevents it from excusing a
+   * broker that leads in an old epoch for any other reason.
+   */
+  watch({ observers, shadow, use, waive }) {
+    const replicas = use(Replicas);
+    const causes = new Map<ReplicaShadow, string>();
+    // If that broker is elected, its coordinator may fail to replay a log with mixed or missing records.
+    observers.onStep("CoordinatorLoadFailed", (step, _node, at) => {
+      const partition = shadow.partition(step.topic, step.partition);
+      const replica = partition.replica(step.broker);
+      const cause = causes.get(replica);
+      if (cause === undefined) return;
+      const because = `${cause}; at ${time(at)} its group coordinator failed to load that log`;
+      // A group's consumers and transactions can stall on any partition.
+      const isReached = (): boolean => partition.newestLeader === replica;
+      waive({ at, because, checks: STALLED, isReached });
+    });
+    const open = (
+      o: ObservationOf<"BecameLeader"> | ObservationOf<"LogAppended">,
+      from: number,
+      although: string,
+      at: Micros,
+    ) => {
+      const { broker, leaderEpoch: epochs } = o;
+      const partition = shadow.partition(o.topic, o.partition);
+      const lost = replicas.lostBy(partition, broker, from);
+      if (shadow.view.quorum.voters.size === 0 || lost === null) return;
+      const because = `${lost}; at ${time(at)} it replayed old metadata and led ${partition.name} in epoch ${epochs} again, although ${although}`;
+      causes.set(partition.replica(broker), because);
+      const checks: CheckName[] = [...LACKS, ...LOGS_DIFFER];
+      waive({ at, because, partition, from, epochs, checks });
+      // A truncation inside one of its batches leaves the log end offset above its last record [REP-87].
+      const has = (offset: number): boolean => {
+        const { log, shortenings } = partition.replica(broker);
+        const cut = shortenings.at(-1);
+        return (
+          cut?.reason === "divergence" && cut.from === log.end && from <= offset && offset < cut.to
+        );
+      };
+      const gap = { offsets: { has }, brokers: [broker], checks: ["HighWatermarkInLog"] as const };
+      waive({ at, because, partition, ...gap });
+      const isReached = () => stuck.has(partition.name) && hasDivergedReplica(partition);
+      waive({ at, because, partition, checks: ["Convergence"], isReached });
+    };
+    observers.on("BecameLeader", (o, _node, at) => {
+      const present = shadow.partition(o.topic, o.partition).state?.leaderEpoch ?? 0;
+      if (o.leaderEpoch < present) open(o, o.logEndOffset, `the current epoch was ${present}`, at);
+    });
+    // A broker counts as a leader only once it has registered, but it may write before that.
+    const opened = new Set<string>();
+    observers.on("LogAppended", (o, _node, at) => {
+      if (!o.asLeader) return;
+      const { role, loadedAt } = shadow.partition(o.topic, o.partition).replica(o.broker);
+      if (role === "leader" || opened.has(`${keyOf(o)} ${loadedAt}`)) return;
+      opened.add(`${keyOf(o)} ${loadedAt}`);
+      open(o, o.batch.baseOffset, "it had not registered yet", at);
+    });
+    // Its log may now end in the middle of one of the leader's batches, so it cannot append and stops
+    // fetching [LOG-15]. If it is elected instead, the same can happen to its followers.
+    const stuck = new Set<string>();
+    const keyOf = (o: ObservationOf<"LogAppended">) => `${o.broker} ${o.topic} ${o.partition}`;
+    observers.on("FollowerFailed", (o) => {
+      if (o.reason === "append") stuck.add(`${o.topic}-${o.partition}`);
+    });
+  },
+});

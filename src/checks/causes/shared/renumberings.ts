@@ -1,0 +1,202 @@
+/**
+ * The two ways in which an idempotent producer's record can be stored twice or out of order [C-38]:
+ *
+ * - A leader rejects a batch, and the producer bumps its epoch and gives new sequence numbers to the batches
+ *   in flight. Some of those may have been stored already [PRD-12, PRD-13].
+ * - A leader has no state for the producer, and accepts whichever sequence number arrives first [PID-2.5].
+ *   That is by design if the state has expired [PID-12].
+ */
+import { lastSequenceOf } from "../../invariants/producers/producer-sequence.ts";
+import type {
+  ClusterFacts,
+  Context,
+  KafkaShadow,
+  Micros,
+  ObservationOf,
+  Occurrence,
+  PartitionShadow,
+  RecordBatch,
+} from "../cause.ts";
+import { identityOf, MILLISECOND, mapIn, Signal, time } from "../cause.ts";
+import { METADATA_AGE } from "./sent-records.ts";
+
+/** The checks import no values from the model. */
+const OUT_OF_ORDER_SEQUENCE_NUMBER = 45;
+/** Errors that fail a batch for good, so that the batches after it are renumbered [PRD-12, PRD-13]. */
+const FATAL_ERRORS: ReadonlyMap<number, string> = new Map([
+  [10, "MESSAGE_TOO_LARGE"],
+  [18, "RECORD_LIST_TOO_LARGE"],
+  [32, "INVALID_TIMESTAMP"],
+  [87, "INVALID_RECORD"],
+]);
+
+interface Renumbering extends Occurrence {
+  /** True if the leader's state of the producer has expired. */
+  readonly isExpired: boolean;
+}
+
+/** A producer that has bumped its epoch. Each of its partitions moves to the new one separately. */
+interface Bumped {
+  /** When it last did. */
+  at: Micros;
+  /** The epoch of everything that it sent before the first bump. */
+  readonly initialEpoch: number;
+  /** By value: the epoch in which each later record was first sent. */
+  readonly firstSentIn: Map<string, number>;
+}
+
+/** What the leaders of one partition have appended for one producer ID. */
+interface Appended {
+  producerEpoch: number;
+  highestSequence: number;
+  /** Set while a leader without producer state appends sequence numbers that were appended before. */
+  replay: { readonly broker: number; readonly upTo: number; readonly cause: Renumbering } | null;
+  /** Set if a leader accepts this epoch because its state of a newer one has expired. */
+  unfenced: { readonly broker: number; readonly cause: Renumbering } | null;
+}
+
+function follows({ producerEpoch, baseSequence }: RecordBatch, last: RecordBatch): boolean {
+  return baseSequence === (producerEpoch === last.producerEpoch ? lastSequenceOf(last) + 1 : 0);
+}
+
+export class Renumberings {
+  /** A record may be duplicated or reordered. */
+  readonly affected = new Signal<[PartitionShadow, value: string, Renumbering]>();
+  /** A leader whose state has expired accepts a batch out of sequence. */
+  readonly jumped = new Signal<[PartitionShadow, Occurrence]>();
+  readonly #shadow: KafkaShadow;
+  readonly #facts: ClusterFacts;
+  /** The latest reason for a producer to reset its sequence numbers in each partition. */
+  readonly #causes = new Map<PartitionShadow, Renumbering>();
+  /** By producer name. */
+  readonly #bumps = new Map<string, Bumped>();
+  readonly #retried = new Set<string>();
+  readonly #appended = new Map<PartitionShadow, Map<number, Appended>>();
+
+  constructor({ observers, shadow, facts }: Context) {
+    this.#facts = facts;
+    this.#shadow = shadow;
+    observers.on("ProduceAnswered", (o, _node, at) => {
+      if (o.errorCode !== 0) this.#rejected(o, at);
+    });
+    observers.on("ProducerIdAssigned", ({ producer, producerEpoch }, _node, at) => {
+      const known = this.#bumps.get(producer);
+      if (producerEpoch <= 0) this.#bumps.delete(producer);
+      else if (known !== undefined) known.at = at;
+      else
+        this.#bumps.set(producer, { at, initialEpoch: producerEpoch - 1, firstSentIn: new Map() });
+    });
+    observers.on("RecordSent", (o, _node, at) => {
+      if (o.attempt > 1 && o.value !== null) this.#retried.add(o.value);
+      if (this.#bumps.size > 0) this.#sent(o, at);
+    });
+    observers.on("ApplicationSent", (o) => {
+      const value = identityOf(o);
+      if (o.attempt > 1 && value !== null) this.#retried.add(value);
+    });
+    observers.on("LogAppended", (o, _node, at) => {
+      const { producerId, baseSequence } = o.batch;
+      if (o.asLeader && producerId >= 0 && baseSequence >= 0) this.#append(o, at);
+    });
+  }
+
+  #sent(o: ObservationOf<"RecordSent">, at: Micros): void {
+    const bump = this.#bumps.get(o.producer);
+    if (bump === undefined || o.value === null || o.partition < 0) return;
+    if (o.attempt === 1) bump.firstSentIn.set(o.value, o.producerEpoch);
+    if (o.producerEpoch <= (bump.firstSentIn.get(o.value) ?? bump.initialEpoch)) return;
+    const partition = this.#shadow.partition(o.topic, o.partition);
+    const cause = this.#causes.get(partition);
+    if (cause === undefined || cause.at < bump.at - METADATA_AGE) return;
+    const because =
+      `${cause.because}; producer ${o.producer} bumped its epoch and sent "${o.value}" again ` +
+      `with a new sequence number at ${time(at)}`;
+    this.affected.emit(partition, o.value, { ...cause, at, because });
+  }
+
+  #rejected(
+    { topic, partition: index, broker, errorCode }: ObservationOf<"ProduceAnswered">,
+    at: Micros,
+  ): void {
+    const partition = this.#shadow.partition(topic, index);
+    const rejected = `rejected a batch for ${partition.name} at ${time(at)}`;
+    const fatal = FATAL_ERRORS.get(errorCode);
+    if (fatal !== undefined) {
+      this.#causes.set(partition, {
+        isExpired: false,
+        at,
+        because: `broker ${broker} ${rejected} with ${fatal}`,
+      });
+    }
+    if (errorCode !== OUT_OF_ORDER_SEQUENCE_NUMBER) return;
+    // A leader sees a gap if it remembers too few batches, or lacks those that another leader accepted.
+    const change = partition.writes.findLast(
+      ({ before, state }) => before !== null && before.leader !== state.leader,
+    );
+    const isRecent = change !== undefined && change.at >= at - METADATA_AGE;
+    if (!isRecent && partition.replica(broker).reloads.length === 0) return;
+    const when = isRecent ? "after a leader change" : "after rebuilding its producer state";
+    const because = `${when}, broker ${broker} ${rejected} as out of sequence`;
+    this.#causes.set(partition, { isExpired: false, at, because });
+  }
+
+  #append(
+    { topic, partition: index, broker, batch }: ObservationOf<"LogAppended">,
+    at: Micros,
+  ): void {
+    const partition = this.#shadow.partition(topic, index);
+    const known = this.#appendedIn(partition, batch);
+    const { baseSequence, baseOffset, producerId } = batch;
+    const last = partition.replica(broker).sequences.last(producerId);
+    const isExpired = last !== undefined && this.#isExpired(last, at);
+    const isRepeated = baseSequence <= known.highestSequence;
+    const isGap = baseSequence > known.highestSequence + 1;
+    if (isExpired || (last === undefined && (isRepeated || isGap))) {
+      const state = `for producer ID ${producerId} in ${partition.name}`;
+      const why = isExpired
+        ? `may drop its state ${state} after ${this.#facts.producerIdExpirationMs} ms without a write`
+        : `had no state ${state}`;
+      const because = `broker ${broker} ${why}, and accepted sequence number ${baseSequence} at offset ${baseOffset} at ${time(at)}`;
+      const cause = { isExpired, at, because };
+      if (isRepeated) known.replay = { broker, upTo: known.highestSequence, cause };
+      else known.replay = null;
+      if (isExpired && batch.producerEpoch < last.producerEpoch) known.unfenced = { broker, cause };
+      // Earlier batches that are still in flight now arrive out of sequence.
+      if (baseSequence > 0) this.#causes.set(partition, cause);
+      // This leader may lack batches that a deposed one has appended.
+      if (isExpired && (isRepeated || isGap || !follows(batch, last)))
+        this.jumped.emit(partition, { at, because });
+    }
+    known.highestSequence = Math.max(known.highestSequence, baseSequence + batch.lastOffsetDelta);
+    const { replay, unfenced } = known;
+    if (unfenced?.broker === broker) {
+      for (const value of batch.records.map(identityOf)) {
+        if (value !== null) this.affected.emit(partition, value, { ...unfenced.cause, at });
+      }
+    }
+    if (replay?.broker !== broker) return;
+    if (baseSequence + batch.lastOffsetDelta >= replay.upTo) known.replay = null;
+    // After an expiry, a first attempt that was delayed also passes for a new batch.
+    const isLate = replay.cause.isExpired && baseSequence <= replay.upTo;
+    for (const value of batch.records.map(identityOf)) {
+      if (value !== null && (isLate || this.#retried.has(value)))
+        this.affected.emit(partition, value, { ...replay.cause, at });
+    }
+  }
+
+  /** A producer's age counts from the timestamp of its last batch. */
+  #isExpired({ maxTimestamp }: RecordBatch, at: Micros): boolean {
+    const { producerIdExpirationMs = Infinity, startDate = 0 } = this.#facts;
+    return startDate + at / MILLISECOND - maxTimestamp >= producerIdExpirationMs;
+  }
+
+  #appendedIn(partition: PartitionShadow, { producerId, producerEpoch }: RecordBatch): Appended {
+    const producers = mapIn(this.#appended, partition);
+    let known = producers.get(producerId);
+    if (known?.producerEpoch !== producerEpoch) {
+      known = { producerEpoch, highestSequence: -1, replay: null, unfenced: null };
+      producers.set(producerId, known);
+    }
+    return known;
+  }
+}

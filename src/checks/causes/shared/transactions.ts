@@ -1,0 +1,105 @@
+/**
+ * Tracks transactional producers and their coordinators. Before KIP-890 a producer keeps its epoch from
+ * one transaction to the next, so a delayed request counts for the next one [TXN-52].
+ */
+import type { Context, Micros, ObservationOf, PartitionShadow, RecordBatch } from "../cause.ts";
+import { onTransactionChanged, Signal, time } from "../cause.ts";
+
+/** A transactional producer, across its restarts. */
+interface Writer {
+  producerEpoch: number;
+  /** Its application's latest call. */
+  call: ObservationOf<"TransactionCalled">["call"];
+  /** The values that it has sent in its current transaction. */
+  values: Set<string>;
+  /** Those that have no outcome yet. It sends no EndTxn until they do. */
+  readonly unanswered: Set<string>;
+  /** The values of its earlier transactions. */
+  readonly former: Set<string>;
+}
+
+type Append = [PartitionShadow, ObservationOf<"LogAppended">, at: Micros];
+
+export class Transactions {
+  /** A leader has appended a marker, or the records of a transaction. */
+  readonly marked = new Signal<Append>();
+  readonly written = new Signal<Append>();
+  /** By producer ID: the latest state change at its coordinator. */
+  readonly reported = new Map<number, ObservationOf<"TransactionChanged">>();
+  readonly #byClient = new Map<string, Writer>();
+  readonly #byTransaction = new Map<string, Writer>();
+  readonly #byProducerId = new Map<number, Writer>();
+
+  constructor({ observers, shadow }: Context) {
+    onTransactionChanged(observers, (o) => this.reported.set(o.producerId, o));
+    observers.on("LogAppended", (o, _node, at) => {
+      if (!o.asLeader || !o.batch.isTransactional) return;
+      const signal = o.batch.isControl ? this.marked : this.written;
+      signal.emit(shadow.partition(o.topic, o.partition), o, at);
+    });
+    observers.on("TransactionCalled", (o) => this.#called(o));
+    observers.on("RecordSent", ({ producer, value, attempt, producerEpoch }) => {
+      if (this.#byClient.size === 0 || value === null) return;
+      const writer = this.#byClient.get(producer);
+      if (writer === undefined) return;
+      writer.producerEpoch = producerEpoch;
+      if (attempt > 1) return;
+      writer.values.add(value);
+      writer.unanswered.add(value);
+    });
+    const settled = ({
+      producer,
+      value,
+    }: ObservationOf<"RecordAcknowledged"> | ObservationOf<"RecordFailed">) => {
+      if (value !== null) this.#byClient.get(producer)?.unanswered.delete(value);
+    };
+    observers.on("RecordAcknowledged", settled);
+    observers.on("RecordFailed", settled);
+    observers.on("ProducerIdAssigned", ({ producer, producerEpoch }) => {
+      const writer = this.#byClient.get(producer);
+      if (writer !== undefined) writer.producerEpoch = producerEpoch;
+    });
+  }
+
+  ofTransaction(transactionalId: string): Writer | undefined {
+    return this.#byTransaction.get(transactionalId);
+  }
+
+  ofProducerId(producerId: number): Writer | undefined {
+    return this.#byProducerId.get(producerId);
+  }
+
+  /** If a batch is from an earlier transaction, adds it to the current one and returns that one's values. */
+  adopt({ producerId, records }: RecordBatch): ReadonlySet<string> | null {
+    const writer = this.ofProducerId(producerId);
+    const first = records[0]?.value ?? null;
+    if (first === null || !writer?.former.has(first)) return null;
+    for (const { value } of records) if (value !== null) writer.values.add(value);
+    return writer.values;
+  }
+
+  #called({
+    producer,
+    call,
+    transactionalId,
+    producerId,
+  }: ObservationOf<"TransactionCalled">): void {
+    let writer = this.#byClient.get(producer);
+    if (writer === undefined) {
+      const of = { values: new Set<string>(), unanswered: new Set<string>() };
+      writer = { producerEpoch: -1, call, ...of, former: new Set() };
+      this.#byClient.set(producer, writer);
+    }
+    writer.call = call;
+    this.#byTransaction.set(transactionalId, writer);
+    this.#byProducerId.set(producerId, writer);
+    if (call !== "begin") return;
+    for (const value of writer.values) writer.former.add(value);
+    writer.values = new Set();
+    writer.unanswered.clear();
+  }
+}
+
+export function describeDelay({ records }: RecordBatch, to: PartitionShadow, at: Micros): string {
+  return `"${records[0]?.value ?? null}" was delayed and reached ${to.name} at ${time(at)}`;
+}

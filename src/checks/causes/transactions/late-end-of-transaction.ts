@@ -1,0 +1,55 @@
+/** A transaction ends in a way that its producer asked for only in an earlier one [TXN-52]. */
+import { coordinatorEpochOf } from "../../invariants/transactions/transactions.ts";
+import { commits, defineCause, GONE, onTransactionChanged, TRANSACTIONS, time } from "../cause.ts";
+import { Transactions } from "../shared/transactions.ts";
+
+export const LATE_END_OF_TRANSACTION = defineCause({
+  name: "late-end-of-transaction",
+  clause: "C-59",
+  reason: "a delayed request ended the wrong transaction",
+  fact: "a delayed EndTxn request or marker ended the producer's next transaction",
+  reach: "the records of that transaction",
+  // A consumer can read the first half of a transaction before the inputs of its second half exist.
+  waives: [...TRANSACTIONS, "G1a", "G1b", "G1c-realtime", ...GONE],
+  bug: {
+    summary:
+      "A delayed EndTxn request or marker can commit or abort the producer's next transaction.",
+    versions: "0.11 to 3.9, and later without transaction.version=2",
+    harm: "breaks a transaction's atomicity",
+    evidence: "upstream",
+    ticket: "KAFKA-17754",
+    affects: (facts) => facts.features.transactionsV2 !== true,
+  },
+  watch({ observers, use, waive }) {
+    const transactions = use(Transactions);
+    onTransactionChanged(observers, (o, at) => {
+      if (o.to !== "PrepareCommit" && o.to !== "PrepareAbort") return;
+      const writer = transactions.ofTransaction(o.transactionalId);
+      // Fencing bumps the epoch, and is not a delayed request.
+      if (writer === undefined || o.producerEpoch !== writer.producerEpoch) return;
+      const wanted = o.to === "PrepareCommit" ? "commit" : "abort";
+      if (writer.call === wanted && writer.unanswered.size === 0) return;
+      const because =
+        `the transaction of ${o.transactionalId} was ended at ${time(at)} by a delayed request to ${wanted} ` +
+        "an earlier one";
+      waive({ at, because, records: writer.values });
+    });
+    // A marker can arrive after its sender has timed out and retried.
+    transactions.marked.listen((partition, { batch }, at) => {
+      const { to: state, coordinatorEpoch = -1 } =
+        transactions.reported.get(batch.producerId) ?? {};
+      // A marker from a newer coordinator is not delayed.
+      if (coordinatorEpochOf(batch) > coordinatorEpoch) return;
+      const itsOwn = commits(batch) ? "PrepareCommit" : "PrepareAbort";
+      const isOpen = state === "Ongoing" || state === "PrepareCommit" || state === "PrepareAbort";
+      const writer = transactions.ofProducerId(batch.producerId);
+      if (!isOpen || state === itsOwn || writer === undefined) return;
+      const { baseOffset: from } = batch;
+      const because =
+        `a delayed marker for an earlier transaction of producer ${batch.producerId} reached ${partition.name} at ` +
+        `${time(at)} and ended the current transaction there`;
+      waive({ at, because, partition, from, to: from + 1 });
+      waive({ at, because, records: writer.values });
+    });
+  },
+});

@@ -1,0 +1,31 @@
+/** The transaction times out by the clock of whichever broker is its coordinator by then [TXN-30]. */
+import { defineCause, onTransactionChanged, SECOND } from "../cause.ts";
+import { Transactions } from "../shared/transactions.ts";
+
+export const OPEN_UNTIL_TIME_OUT = defineCause({
+  name: "open-until-time-out",
+  clause: "C-57",
+  reason: "the coordinator's clock was ahead, which delays the transaction timeout",
+  fact: "a transaction started on a coordinator whose clock was ahead, so it times out that much later",
+  reach: "its partitions while it is open, because `read_committed` consumers wait for it",
+  waives: ["unseen", "Convergence"],
+  watch({ observers, facts, shadow, use, waive }) {
+    const { reported } = use(Transactions);
+    onTransactionChanged(observers, (o, at) => {
+      if (o.to !== "Ongoing") return;
+      const { producerId, startTimestamp, topics } = o;
+      const ahead = Math.floor((startTimestamp - (facts.startDate ?? 0)) / 1000 - at / SECOND);
+      if (ahead < 1) return;
+      const because =
+        `the clock of broker ${o.broker} was ${ahead} s ahead when the transaction of ${o.transactionalId} started, ` +
+        "so it times out that much later";
+      const isReached = () => reported.get(producerId)?.startTimestamp === startTimestamp;
+      for (const { name, partitions } of topics) {
+        for (const index of partitions) {
+          const partition = shadow.partition(name, index);
+          waive({ at, because, partition, isReached });
+        }
+      }
+    });
+  },
+});

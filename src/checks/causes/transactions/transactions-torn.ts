@@ -1,0 +1,279 @@
+/**
+ * Transactions that a waived loss has torn [C-55].
+ *
+ * A lost record or marker affects its own transaction, and the producer's next one if the two merge. The
+ * damage in that partition ends with the producer's next committed marker. A loss in the transaction log
+ * affects every partition, until each of its transactional IDs has completed a new transaction.
+ */
+import type {
+  Loss,
+  Micros,
+  ObservationOf,
+  Occurrence,
+  PartitionShadow,
+  RecordBatch,
+  Waiver,
+  Watch,
+} from "../cause.ts";
+import {
+  defineCause,
+  endOf,
+  GONE,
+  nextMarker,
+  ORDER,
+  onTransactionChanged,
+  openBatches,
+  SKIPS,
+  TRANSACTIONS,
+  TRANSACTIONS_TOPIC,
+} from "../cause.ts";
+import { Losses } from "../shared/losses.ts";
+
+export const TRANSACTIONS_TORN = defineCause({
+  name: "transactions-torn",
+  clause: "C-55",
+  reason: "records that a transaction depends on were lost",
+  fact: "records that a transaction read or wrote, or its coordinator's decision, were lost",
+  reach:
+    "that partition up to the next marker of each affected producer; if the transaction log lost records, every partition until its transactional IDs have committed again",
+  waives: [...TRANSACTIONS, "G1a", "G1b", "inconsistent-offsets", ...ORDER, ...GONE, ...SKIPS],
+  // The new log may have a record where a consumer had skipped a marker.
+  late: SKIPS,
+  watch: (context) => void new TornTransactions(context),
+});
+
+/** Its findings have no offset, so its waiver ends in time instead. */
+const DECISIONS = "DecisionsCarriedOut";
+
+/** The offsets of one partition that a loss can affect. */
+interface Tear {
+  readonly partition: PartitionShadow;
+  readonly damage: Damage;
+  /** The producers whose next marker at or after `since` is not committed yet. */
+  readonly producers: Set<number>;
+  since: number;
+  /** The first offset after the damage. It applies only once the tear is repaired. */
+  end: number;
+}
+
+/** Everything that one loss affects. */
+interface Damage extends Occurrence {
+  readonly decisions: Waiver;
+  /** The values of the affected transactions. */
+  readonly values: Set<string>;
+  /** The transactional IDs that have yet to complete a new transaction, with the epoch that each had. */
+  readonly ids: Map<string, number>;
+  /** Those of `ids` whose current transaction began after the loss. */
+  readonly restarted: Set<string>;
+  /** By input partition: how far a stream application had read at the repair. Null until then. */
+  read: ReadonlyMap<PartitionShadow, number> | null;
+}
+
+class TornTransactions {
+  readonly #context: Watch;
+  /** The topic that a stream application reads. */
+  readonly #streamed: string | undefined;
+  /** Partitions to which a transaction has written. */
+  readonly #transactional = new Set<PartitionShadow>();
+  /** By transactional ID: its latest change in its highest epoch. */
+  readonly #latest = new Map<string, ObservationOf<"TransactionChanged">>();
+  /** The input of each result of a stream application, and the end of what it has read. */
+  readonly #inputs = new Map<string, ObservationOf<"ResultMade">>();
+  readonly #read = new Map<PartitionShadow, number>();
+  /** What is not repaired yet. */
+  readonly #damages = new Set<Damage>();
+  readonly #tears = new Set<Tear>();
+
+  constructor(context: Watch) {
+    const { observers, facts, shadow, use } = context;
+    this.#context = context;
+    this.#streamed = facts.streams?.from;
+    use(Losses).waived.listen(({ partition, loss, effect }) => this.#lost(partition, loss, effect));
+    observers.on("LogAppended", ({ asLeader, batch, topic, partition }) => {
+      if (asLeader && batch.isTransactional)
+        this.#written(shadow.partition(topic, partition), batch);
+    });
+    observers.on("HighWatermarkMoved", (o, _node, at) => {
+      if (o.isLeader && this.#damages.size > 0) this.#closeRepaired(at);
+    });
+    observers.on("ResultMade", (o) => {
+      const input = shadow.partition(o.topic, o.partition);
+      this.#inputs.set(o.value, o);
+      this.#read.set(input, Math.max(o.offset + 1, this.#read.get(input) ?? 0));
+    });
+    onTransactionChanged(observers, (o) => this.#changed(o));
+  }
+
+  /** Notes a loss that has a waiver. */
+  #lost(partition: PartitionShadow, loss: Loss, cause: Occurrence): void {
+    const batches = loss.batches.filter(({ isTransactional }) => isTransactional);
+    if (partition.topic === TRANSACTIONS_TOPIC) this.#stateLost(partition, loss, cause);
+    else if (batches.length > 0) {
+      const damage = this.#damage(cause, { partition });
+      const producers = new Set(batches.map(({ producerId }) => producerId));
+      for (const batch of batches) addValues(damage, batch);
+      this.#tear(damage, partition, producers, loss);
+    }
+    // A stream application has already processed the records that were at these offsets.
+    if (partition.topic === this.#streamed) {
+      this.#waiveInputs(cause, (input, offset) => input === partition && offset < loss.to);
+    }
+  }
+
+  #stateLost({ partition: home }: PartitionShadow, { deposed }: Loss, cause: Occurrence): void {
+    const damage = this.#damage(cause, {});
+    for (const [id, latest] of this.#latest) {
+      if (latest.home === home) damage.ids.set(id, latest.producerEpoch);
+    }
+    for (const partition of this.#transactional) {
+      const { end } = partition.committed;
+      // The successor of a deposed coordinator may have acted long before the loss became known.
+      this.#tear(damage, partition, openProducers(partition), {
+        from: deposed === null ? end : 0,
+        to: end,
+      });
+    }
+  }
+
+  #damage(cause: Occurrence, scope: { readonly partition?: PartitionShadow }): Damage {
+    const damage: Damage = {
+      ...cause,
+      decisions: this.#context.waive({ ...cause, ...scope, checks: [DECISIONS] }),
+      values: new Set(),
+      ids: new Map(),
+      restarted: new Set(),
+      read: null,
+    };
+    this.#damages.add(damage);
+    // The two sides of a transfer are in different partitions.
+    this.#context.waive({ ...cause, records: damage.values, checks: ["SumKept"] });
+    this.#waiveInputs(
+      cause,
+      (input, offset) => damage.read === null || offset < (damage.read.get(input) ?? 0),
+    );
+    return damage;
+  }
+
+  #waiveInputs(
+    cause: Occurrence,
+    isAffected: (input: PartitionShadow, offset: number) => boolean,
+  ): void {
+    const { shadow, waive } = this.#context;
+    if (this.#streamed === undefined) return;
+    const extent = { ...cause, checks: ["StreamedOnce"] as const };
+    const isAffectedResult = (value: string): boolean => {
+      const input = this.#inputs.get(value);
+      return (
+        input !== undefined &&
+        isAffected(shadow.partition(input.topic, input.partition), input.offset)
+      );
+    };
+    waive({ ...extent, records: { has: isAffectedResult } });
+    // An input without a result is reported at its own offset.
+    for (const partition of shadow.partitionsOf(this.#streamed)) {
+      if (partition === undefined) continue;
+      waive({ ...extent, partition, offsets: { has: (offset) => isAffected(partition, offset) } });
+    }
+  }
+
+  /** Covers the lost offsets, and the transactions of `producers` that reach into them or follow them. */
+  #tear(
+    damage: Damage,
+    partition: PartitionShadow,
+    producers: Set<number>,
+    lost: Pick<Loss, "from" | "to">,
+  ): void {
+    const { waive, waives } = this.#context;
+    const { batches } = partition.committed.log;
+    let { from } = lost;
+    for (const id of producers) {
+      const previous = batches.findLast(
+        ({ isControl, producerId, baseOffset }) =>
+          isControl && producerId === id && baseOffset < lost.from,
+      );
+      from = Math.min(from, previous === undefined ? 0 : endOf(previous));
+    }
+    for (const batch of partition.newestLeader?.log.batches ?? batches) {
+      if (batch.baseOffset >= from) addValues(damage, batch);
+    }
+    const extent = { at: damage.at, because: damage.because, partition };
+    const tear = {
+      partition,
+      damage,
+      producers,
+      since: partition.committed.end,
+      end: lost.to,
+    };
+    this.#tears.add(tear);
+    const has = (offset: number): boolean =>
+      offset >= from && (offset < tear.end || this.#tears.has(tear));
+    const checks = waives.filter((check) => check !== DECISIONS);
+    waive({ ...extent, checks, offsets: { has } });
+  }
+
+  #written(partition: PartitionShadow, batch: RecordBatch): void {
+    if (!this.#transactional.has(partition)) {
+      this.#transactional.add(partition);
+      for (const damage of this.#damages) {
+        if (damage.ids.size > 0) this.#tear(damage, partition, new Set(), { from: 0, to: 0 });
+      }
+    }
+    for (const tear of this.#tears) if (tear.partition === partition) addValues(tear.damage, batch);
+  }
+
+  /** An epoch that went back must catch up first, because partitions reject older ones [TXN-24]. */
+  #changed(o: ObservationOf<"TransactionChanged">): void {
+    const { transactionalId: id, producerEpoch, from, to } = o;
+    const known = this.#latest.get(id);
+    if (known?.producerId !== o.producerId || producerEpoch >= known.producerEpoch)
+      this.#latest.set(id, o);
+    for (const damage of this.#damages) {
+      const epoch = damage.ids.get(id);
+      if (epoch === undefined || producerEpoch < epoch) continue;
+      if (to === "Ongoing" && from !== "Ongoing") damage.restarted.add(id);
+      if (to !== "CompleteCommit" || !damage.restarted.has(id)) continue;
+      damage.ids.delete(id);
+      if (damage.ids.size === 0) this.#awaitOpenTransactions(damage);
+    }
+  }
+
+  /** The coordinator is repaired, but partitions may have open transactions that it has forgotten. */
+  #awaitOpenTransactions(damage: Damage): void {
+    for (const tear of this.#tears) {
+      if (tear.damage !== damage) continue;
+      tear.since = tear.partition.committed.end;
+      tear.end = Math.max(tear.end, tear.since);
+      tear.producers.clear();
+      for (const id of openProducers(tear.partition)) tear.producers.add(id);
+    }
+  }
+
+  #closeRepaired(at: Micros): void {
+    for (const tear of this.#tears) {
+      if (tear.damage.ids.size > 0) continue;
+      for (const id of tear.producers) {
+        const marker = nextMarker(tear.partition.committed.log, id, tear.since);
+        if (marker === null) continue;
+        tear.producers.delete(id);
+        tear.end = Math.max(tear.end, endOf(marker));
+      }
+      if (tear.producers.size > 0) continue;
+      this.#tears.delete(tear);
+    }
+    for (const damage of this.#damages) {
+      if (damage.ids.size > 0 || [...this.#tears].some((tear) => tear.damage === damage)) continue;
+      damage.decisions.close(at);
+      damage.read = new Map(this.#read);
+      this.#damages.delete(damage);
+    }
+  }
+}
+
+function openProducers(partition: PartitionShadow): Set<number> {
+  return new Set([...openBatches(partition)].map(({ producerId }) => producerId));
+}
+
+function addValues({ values }: Damage, { isTransactional, isControl, records }: RecordBatch): void {
+  if (!isTransactional || isControl) return;
+  for (const { value } of records) if (value !== null) values.add(value);
+}

@@ -1,0 +1,59 @@
+/**
+ * A broker reads a topic's configuration once, when it gets its first replica, from a ZooKeeper
+ * server that may be lagging. Creating a topic sends no change notification, so nothing corrects a
+ * stale read.
+ */
+import { defineCause, mapIn, time, usesZooKeeper, type Waiver } from "../cause.ts";
+
+interface Unseen {
+  readonly because: string;
+  readonly waivers: Waiver[];
+}
+
+export const TOPIC_CONFIG_UNSEEN = defineCause({
+  name: "topic-config-unseen",
+  clause: "C-3",
+  reason: "a broker missed the configuration of a new topic",
+  fact: "a broker read a new topic's configuration from a lagging ZooKeeper server and leads the topic with default settings",
+  reach: "that broker's partitions of the topic, until it restarts or the configuration changes",
+  waives: ["EnoughCopies"],
+  bug: {
+    summary:
+      "A broker that reads a new topic's configuration from a lagging ZooKeeper server uses the defaults and never reads it again.",
+    versions: { on: ["3.9"], with: "ZooKeeper" },
+    harm: "ignores a topic's settings",
+    evidence: "real",
+    command: "trial compare topic-config-unseen",
+    affects: usesZooKeeper,
+  },
+  watch({ observers, facts, shadow, waive }) {
+    /** By broker, then by topic. */
+    const unseen = new Map<number, Map<string, Unseen>>();
+    const seen = (broker: number, topic: string, at: number) => {
+      for (const waiver of unseen.get(broker)?.get(topic)?.waivers ?? []) waiver.until = at;
+      unseen.get(broker)?.delete(topic);
+    };
+    observers.on("TopicConfigUnseen", (read, _node, at) => {
+      const { broker, topic, minInsyncReplicas } = read;
+      seen(broker, topic, at);
+      const configured = facts.topics.find(({ name }) => name === topic)?.minInsyncReplicas ?? 1;
+      if (minInsyncReplicas >= configured) return;
+      const because =
+        `at ${time(at)} broker ${broker} read the configuration of ${topic} from a lagging ZooKeeper server, so ` +
+        `it uses min.insync.replicas=${minInsyncReplicas} instead of ${configured}`;
+      mapIn(unseen, broker).set(topic, { because, waivers: [] });
+    });
+    observers.on("BecameLeader", ({ broker, topic, partition }, _node, at) => {
+      const known = unseen.get(broker)?.get(topic);
+      if (known === undefined) return;
+      const extent = { at, because: known.because, partition: shadow.partition(topic, partition) };
+      known.waivers.push(waive({ ...extent, brokers: [broker] }));
+    });
+    observers.on("TopicConfigApplied", ({ broker, topic }, _node, at) => {
+      seen(broker, topic, at);
+    });
+    observers.on("BrokerStarting", ({ broker }, _node, at) => {
+      for (const topic of [...(unseen.get(broker)?.keys() ?? [])]) seen(broker, topic, at);
+    });
+  },
+});
