@@ -154,7 +154,11 @@ export class FailureWatcher {
     if (node.group === "zookeeper" || this.#isExplained(node, error)) return;
     const { name: check, description } = KAFKA_STAYS_UP;
     const finding = { check, at: this.#world.now, description, observed: `${node.name} ${what}` };
-    this.#report({ ...finding, ...this.#known?.ofError(node, error, caller), ...excuse });
+    this.#report({
+      ...finding,
+      ...this.#known?.ofError(node, error, caller, excuse.group),
+      ...excuse,
+    });
   }
 
   #isExplained(node: SimNode, error: LoggedError | null): boolean {

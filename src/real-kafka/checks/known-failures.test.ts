@@ -50,3 +50,39 @@ test("a failed reassignment is excused only if it adds an eligible former replic
   expect(excuse({ isr: [], eligible: [2, 4] }, [2, 1])).toBeUndefined();
   expect(excuse({ isr: [2], eligible: [4] }, [2, 4])).toBeUndefined();
 });
+
+test.each([
+  [
+    "Appending metadata message for group g failed due to errors.RecordTooLargeException",
+    "g",
+    true,
+  ],
+  [
+    "Failed to write a batch to __consumer_offsets-3 because it is larger than the maximum",
+    "g",
+    true,
+  ],
+  [
+    "Failed to write a batch to __consumer_offsets-3 because it is larger than the maximum",
+    undefined,
+    false,
+  ],
+  [
+    "Appending metadata message for group g failed due to errors.CorruptRecordException",
+    "g",
+    false,
+  ],
+])("'%s' shows that the group %s is too large: %s", (message, group, isTooLarge) => {
+  const world = new World({ seed: "1" });
+  const node = world.addNode({ name: "b1", group: "broker", factory: () => ({}) });
+  const shadow = { view: { quorum: { onCommitted: () => {} } }, nodes: new Map([[1, node.id]]) };
+  const groups = [];
+  world.observers.onStep("GroupRecordTooLarge", (step) => groups.push(step.group));
+  const { excusedAs } = new KnownFailures(world, shadow).ofError(
+    node,
+    { message, trace: [] },
+    -1,
+    group,
+  );
+  expect([excusedAs, groups]).toEqual(isTooLarge ? ["unformed-group", ["g"]] : [undefined, []]);
+});

@@ -4,6 +4,7 @@ import type { KafkaShadow } from "../../checks/invariants/shadow/kafka-shadow.ts
 import type {
   CoordinatorLoadFailed,
   GroupConversionFailed,
+  GroupRecordTooLarge,
 } from "../../model/kafka/coordinator/steps.ts";
 import type { KafkaObservation } from "../../model/kafka/observations.ts";
 import { OFFSETS_TOPIC } from "../../model/protocol/internal-topics.ts";
@@ -13,7 +14,10 @@ import type { LoggedError } from "../decode/error-log.ts";
 import { hasServerError } from "../decode/server-errors.ts";
 
 /** The fields that connect a KafkaStaysUp finding to a waiver. */
-export type FailureSubject = Pick<Finding, "excusedAs" | "topic" | "partition" | "brokers">;
+export type FailureSubject = Pick<
+  Finding,
+  "excusedAs" | "topic" | "partition" | "brokers" | "group"
+>;
 
 type Fault = Extract<KafkaObservation, { kind: "ControllerFault" }>;
 
@@ -25,6 +29,10 @@ const CONVERSION_FAILED = [
   /NoSuchElementException: No value present[\s\S]*ConsumerGroup\.fromClassicGroup/,
   /IllegalArgumentException: Member does not support protocol[\s\S]*ConsumerGroup\.fromClassicGroup/,
 ];
+
+/** The coordinators of Kafka 3 and 4 respond to this with UNKNOWN_SERVER_ERROR on purpose [GRP-41]. */
+const GROUP_TOO_LARGE =
+  /metadata message for group .* due to \S+RecordTooLarge|__consumer_offsets-\d+ because it is larger than/;
 
 /** Returns the name of the partition, if one of Kafka's errors says that it is in two log directories. */
 export function duplicateLogIn(error: string): string | undefined {
@@ -67,13 +75,18 @@ export class KnownFailures {
     this.#world.observeStep(step, node.id);
   }
 
-  /** `caller` is the broker whose request has failed, or -1. */
-  ofError(node: SimNode, error: LoggedError | null, caller: number): FailureSubject {
+  /** `caller` is the broker whose request has failed, or -1. `group` is that of a failed SyncGroup. */
+  ofError(
+    node: SimNode,
+    error: LoggedError | null,
+    caller: number,
+    group?: string,
+  ): FailureSubject {
     if (error === null) return {};
     const partition = duplicateLogIn(error.trace.join("\n"));
     if (partition !== undefined)
       return { excusedAs: { kind: "duplicate-log", node: node.id, partition } };
-    if (node.group !== "controller") return this.#ofConversion(node, error);
+    if (node.group !== "controller") return this.#ofCoordinator(node, error, group);
     const [, known] =
       [...this.#possible].find(([message]) => error.trace.some((line) => line.includes(message))) ??
       [];
@@ -84,10 +97,16 @@ export class KnownFailures {
     return { excusedAs: "BrokersComeAndGo" };
   }
 
-  #ofConversion(node: SimNode, { trace }: LoggedError): FailureSubject {
+  #ofCoordinator(node: SimNode, { message, trace }: LoggedError, group?: string): FailureSubject {
     const [broker] = [...this.#shadow.nodes].find(([, id]) => id === node.id) ?? [];
+    if (broker === undefined) return {};
+    if (group !== undefined && GROUP_TOO_LARGE.test(message)) {
+      const step: GroupRecordTooLarge = { kind: "GroupRecordTooLarge", broker, group };
+      this.#world.observeStep(step, node.id);
+      return { excusedAs: "unformed-group" };
+    }
     const isKnown = CONVERSION_FAILED.some((pattern) => pattern.test(trace.join("\n")));
-    if (broker === undefined || !isKnown) return {};
+    if (!isKnown) return {};
     const step: GroupConversionFailed = { kind: "GroupConversionFailed", broker };
     this.#world.observeStep(step, node.id);
     return { excusedAs: "failed-conversion" };
