@@ -34,6 +34,14 @@ export interface ClientProcesses {
   readonly pollsInTransactions?: true;
 }
 
+/** A coordinator's response to a member that asked to join its group. */
+export interface JoinResult {
+  readonly client: string;
+  /** Null if the member was admitted. */
+  readonly error: string | null;
+  readonly at: Micros;
+}
+
 /** Identifies polled records if their values may be equal. */
 export interface PolledNames {
   /** Returns the record's value in the history, or null if the history leaves it out. */
@@ -69,6 +77,8 @@ export class HistoryRecorder {
   readonly wireSends = new Map<number, Record[]>();
   /** How often a record without a sequence number was taken for the retry of a failed one. */
   assumedRetries = 0;
+  /** What coordinators responded to real libraries' joins. A library may rename an error, or retry silently. */
+  readonly joins: JoinResult[] = [];
   /** Null if values identify the records. */
   names: PolledNames | null = null;
   /** Null while the history is complete. */

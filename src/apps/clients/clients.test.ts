@@ -156,6 +156,29 @@ describe.each([
     600_000,
   );
 
+  it.skipIf(lacks(tool)).each([
+    ["{}", "protocol: consumer", undefined],
+    ["{}", "protocol: consumer, config: { group.instance.id: same }", "UNRELEASED_INSTANCE_ID"],
+    ["{ group.consumer.max.size: 1 }", "protocol: consumer", "GROUP_MAX_SIZE_REACHED"],
+    ["{ group.max.size: 1 }", "protocol: classic", "GROUP_MAX_SIZE_REACHED"],
+  ])(
+    "names a member that its coordinator rejects: %s, %s",
+    (config, fields, error) => {
+      const { status, outcome, why } = run(`kafka: 4.4
+duration: 5s
+cluster: { config: ${config} }
+producers: [{ rate: 2 }]
+consumers: [{ group: billing, count: 2, ${fields} }]
+clients: ${library}`);
+      expect([status, why, outcome.lockedOut?.[0]?.error]).toEqual([
+        error ? "expected" : "passed",
+        null,
+        error,
+      ]);
+    },
+    600_000,
+  );
+
   it.skipIf(lacks(tool))(
     "rejects a record above max.request.size for certain",
     () => {

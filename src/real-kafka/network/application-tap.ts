@@ -27,7 +27,13 @@ type Read = any;
  * `src/protocol` reads.
  */
 const NEWEST = { Produce: 13, Fetch: 18, Metadata: 13, EndTxn: 5, SyncGroup: 5, OffsetCommit: 9 };
-const WITH_LOOKUPS = { ...NEWEST, ListOffsets: 11, OffsetFetch: 10, OffsetForLeaderEpoch: 4 };
+const WITH_LOOKUPS = {
+  ...NEWEST,
+  JoinGroup: 9,
+  ListOffsets: 11,
+  OffsetFetch: 10,
+  OffsetForLeaderEpoch: 4,
+};
 /** The heartbeats of consumer, share and streams groups. Only their error codes are read. */
 const GROUP_HEARTBEAT = /^\w+GroupHeartbeat$/;
 const LENGTH = 4;

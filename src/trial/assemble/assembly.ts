@@ -142,7 +142,11 @@ export class Assembly {
       readers: new ReaderProgress(),
       load: topicLoads(scenario),
       words: new FinalWrites(),
-      drivers: Drivers.of(cluster, scenario, options.seed, { report, record }),
+      drivers: Drivers.of(cluster, scenario, options.seed, {
+        report,
+        record,
+        joins: this.recorder.joins,
+      }),
       lastTransfers:
         options.endsUnsettled && !scenario.clients
           ? undefined

@@ -1,6 +1,6 @@
 /** Collects the errors that clients got from their sends and polls, which explain some of their waits. */
 import type { Micros } from "../../sim/index.ts";
-import type { ClientProcesses } from "../../workloads/history-recorder.ts";
+import type { ClientProcesses, JoinResult } from "../../workloads/history-recorder.ts";
 import type { ErrorRun } from "./cluster-watch.ts";
 import { listOf } from "./lists.ts";
 import type { LockedOut } from "./outcome.ts";
@@ -54,6 +54,12 @@ export class ClientErrors {
     // Other errors are timeouts, or the brokers' own records explain them better.
     if (error === "RECORD_TOO_LARGE" || error === "BUFFER_TOO_SMALL")
       this.#add(`${client} ${partition}`, error, at);
+  }
+
+  /** Other errors, such as NOT_COORDINATOR, say nothing about whether the member may join. */
+  joinEnded(member: ClientProcesses, { error, at }: JoinResult): void {
+    if (error === null) this.joined(member.name);
+    else if (NOT_ADMITTED.includes(error)) this.pollFailed(member, error, at);
   }
 
   joined(member: string): void {

@@ -84,6 +84,10 @@ export class Tally {
       held.advance(ops.time[position] as number);
       this.#take(position);
     }
+    for (const join of parts.recorder.joins) {
+      const member = clients.find(({ name }) => name === join.client);
+      if (member && join.at < this.#readersEnd()) this.#errors.joinEnded(member, join);
+    }
     this.#writes.finish(parts.end);
     const readWhole = (key: string) => final.hasRead(topicOfKey(key), partitionOfKey(key));
     this.records.classify({ deletions, readWhole, gone: this.#gone });

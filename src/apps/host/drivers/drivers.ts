@@ -179,7 +179,7 @@ export class Drivers implements ClientFactory {
     const broken = (why: string): void =>
       this.#giveUp(`the driver of ${context.name} (${formatClients(this.#clients)}) ${why}`);
     const link = new DriverLink(context, broken);
-    const traffic = new ClientTraffic(context);
+    const traffic = new ClientTraffic(context, this.#results.joins);
     const open: DriverSession["open"] = (op, config, topics) => {
       const options = this.#clients[op] ?? {};
       const request = { op, config: this.#settingsOf(config, context), options };

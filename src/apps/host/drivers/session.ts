@@ -5,12 +5,14 @@ import { KafkaClientError } from "../../../model/clients/api.ts";
 import { FatalClientError } from "../../../model/clients/errors.ts";
 import type { ClientLibrary } from "../../../scenario/clients-schema.ts";
 import type { ProcessContext } from "../../../sim/index.ts";
+import type { JoinResult } from "../../../workloads/history-recorder.ts";
 import type { DriverLink } from "./link.ts";
 import type { DriverError } from "./messages.ts";
 import type { ClientTraffic } from "./traffic.ts";
 
 /** Receives the results of the checks that only a driver's messages allow. */
 export interface LibraryResults {
+  readonly joins: JoinResult[];
   report(finding: Finding): void;
   /** Records that a check was skipped for `reason`, or that it was evaluated if `reason` is null. */
   record(check: LibraryCheck, reason: string | null): void;

@@ -15,7 +15,7 @@ import type {
   ProduceRequest,
 } from "../../../protocol/messages/data.ts";
 import type { ProcessContext } from "../../../sim/index.ts";
-import { partitionName } from "../../../workloads/history-recorder.ts";
+import { type JoinResult, partitionName } from "../../../workloads/history-recorder.ts";
 import { KnownOffsets } from "./known-offsets.ts";
 
 export type Offset = TopicPartition & { readonly offset: number };
@@ -42,13 +42,15 @@ export class ClientTraffic {
   /** The most partitions that a Metadata response has had for each topic. */
   readonly partitionCounts = new Map<string, number>();
   readonly #context: ProcessContext;
+  readonly #joins: JoinResult[];
   #producerEpoch = -1;
   /** How often each record has been sent, by partition and value. */
   readonly #attempts = new Map<string, number>();
   readonly #outOfRange = new Set<string>();
 
-  constructor(context: ProcessContext) {
+  constructor(context: ProcessContext, joins: JoinResult[]) {
     this.#context = context;
+    this.#joins = joins;
   }
 
   /** Returns the listener for a new connection. */
@@ -72,6 +74,8 @@ export class ClientTraffic {
         if (response === undefined) return;
         if (api === "Fetch") this.#fetched(response as FetchResponse);
         else if (api === "Metadata") this.#described(response as ResponseBody[typeof api]);
+        else if (api === "JoinGroup" || api === "ConsumerGroupHeartbeat")
+          this.#joined(response as ResponseBody[typeof api]);
         else if (api === "OffsetFetch")
           this.offsets.committed(response as ResponseBody[typeof api]);
         else if (api === "OffsetForLeaderEpoch")
@@ -86,6 +90,12 @@ export class ClientTraffic {
       },
       lost: () => {},
     };
+  }
+
+  #joined({ errorCode, memberEpoch = 0 }: { errorCode: number; memberEpoch?: number }): void {
+    const { name: client, kernel } = this.#context;
+    const error = errorCode === ErrorCode.NONE ? null : errorName(errorCode);
+    if (error !== null || memberEpoch >= 0) this.#joins.push({ client, error, at: kernel.now });
   }
 
   #produces({ topicData }: ProduceRequest): void {
