@@ -9,7 +9,7 @@ import { VARIANT_IDS, VARIANTS, type VariantId } from "../model/variants/registr
 import { withFormerNames } from "../util/former-names.ts";
 import type { CatalogueEntry, Guarantee, Harm, Modality } from "./catalogue-entry.ts";
 import { ANOMALIES, type AnomalyName } from "./checkers/anomaly.ts";
-import type { Finding } from "./finding.ts";
+import type { Finding, PublicFinding } from "./finding.ts";
 import { GOALS } from "./goal-descriptions.ts";
 import { INVARIANTS, type InvariantName } from "./invariants/index.ts";
 import { Check } from "./invariants/invariant.ts";
@@ -92,7 +92,7 @@ function caughtBy(variant: VariantId): readonly CheckName[] {
   return VARIANTS[variant].caughtBy;
 }
 
-/** Compares with a built-in name. Users' checks can have any name, so `===` would accept a misspelling. */
+/** Compares a name from a result or a file with a built-in one. That is a string, so `===` would accept a misspelling. */
 export function isCheck(check: string | undefined, name: CheckName): boolean {
   return check === name;
 }
@@ -105,7 +105,7 @@ export function checksOf(harm: Harm): CheckName[] {
 }
 
 /** Returns a test for the findings whose check declares a harm. */
-export function hasHarm(harm: Harm): (finding: Pick<Finding, "check">) => boolean {
+export function hasHarm(harm: Harm): (finding: Pick<PublicFinding, "check">) => boolean {
   const checks = new Set<string>(checksOf(harm));
   return ({ check }) => checks.has(check);
 }
@@ -144,4 +144,9 @@ export const CATALOGUE: readonly CatalogueEntry[] = [
  */
 export function catalogueEntry(name: string): CatalogueEntry | undefined {
   return CATALOGUE.find((entry) => entry.name === name);
+}
+
+/** True if the finding is about the user's code, where one check can fail for many unrelated reasons. */
+export function isCustomCheck({ check }: Pick<PublicFinding, "check">): boolean {
+  return catalogueEntry(check) === undefined;
 }

@@ -43,15 +43,54 @@ export interface PublicFinding {
   readonly life?: TopicLife;
 }
 
+/** The names are derived from the checks, which cannot import them. `check-names.d.ts` fills them in. */
+export interface Names {
+  readonly [kind: string]: string;
+}
+
+/**
+ * Stands for the name of any check that a user wrote. It is a literal, because `string` would make every
+ * misspelled name a valid one.
+ */
+export type CustomCheck = "<custom>";
+
+/** The checks of users' applications, which are not in the catalog of Kafka's guarantees. */
+export type ApplicationCheck =
+  | "application-assertion"
+  | "application-hangs"
+  | "consumer-stopped"
+  | "effect-missing"
+  | "effect-repeated"
+  | "effects-partial";
+
 /** A finding on its way from a check to the waivers. */
 export interface Finding extends Omit<PublicFinding, "excusedAs"> {
+  readonly check: Names["check"] | ApplicationCheck | CustomCheck;
+  /**
+   * In which way the check failed, such as `stale-epoch`, or nothing for its main way. It has no offset,
+   * node or time, so the same failure has the same detail in another trial.
+   */
+  readonly detail?: string;
   readonly excusedAs?: Excuse;
 }
 
+/** The released formats have no field for details. Whatever needs those of a file replays it. */
+const details = new WeakMap<PublicFinding, string>();
+
 /** Returns the finding as results, files and users' callbacks have it. */
-export function toPublic(finding: Finding): PublicFinding {
+export function toPublic({ detail = "", ...finding }: Finding): PublicFinding {
   const { excusedAs, ...rest } = finding;
-  return excusedAs === undefined ? rest : { ...finding, excusedAs: formatExcuse(excusedAs) };
+  const published =
+    excusedAs === undefined ? rest : { ...finding, excusedAs: formatExcuse(excusedAs) };
+  details.set(published, detail);
+  return published;
+}
+
+/** Returns the detail of a finding from `toPublic`. Throws for a copy, which would match any other copy. */
+export function detailOf(finding: PublicFinding): string {
+  const detail = details.get(finding);
+  if (detail === undefined) throw new Error(`this finding of ${finding.check} is not from a trial`);
+  return detail;
 }
 
 /** What a waiver is asked about: a check, a place and a time. No sentence has a say in that. */

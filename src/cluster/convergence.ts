@@ -1,6 +1,5 @@
 /** Waits for a healed cluster to converge. */
 
-import type { CheckName } from "../checks/catalogue.ts";
 import type { Finding } from "../checks/finding.ts";
 import { type Micros, parseDuration, type World } from "../sim/index.ts";
 import type { Liveness, LogEnds, Pending } from "./liveness.ts";
@@ -51,8 +50,10 @@ function hangingTransaction(
   for (const transaction of [...held]) {
     const done = () => stopped() || !held.has(transaction);
     if (!done()) world.runUntilCondition(done, Math.max(from, transaction.abortDueAt) + limit);
-    if (!done())
-      return { reason: `the transaction of ${transaction.id} timed out and is still open` };
+    if (!done()) {
+      const reason = `the transaction of ${transaction.id} timed out and is still open`;
+      return { detail: "transaction", reason };
+    }
   }
   return null;
 }
@@ -60,7 +61,7 @@ function hangingTransaction(
 /** The finding for something that is still pending `limit` after the cluster was healed. */
 export function notConverged({ reason, ...where }: Pending, at: Micros, limit: string): Finding {
   return {
-    check: "Convergence" satisfies CheckName,
+    check: "Convergence",
     at,
     description: "The cluster converges after all faults have ended",
     observed: `${reason}, ${limit} after everything was healed`,

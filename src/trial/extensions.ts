@@ -5,7 +5,7 @@
  * must be deterministic: take time from `context.now()` and randomness from `context.random`, and
  * use no promises or platform timers.
  */
-import type { Finding, PublicFinding } from "../checks/finding.ts";
+import type { CustomCheck, Finding, PublicFinding } from "../checks/finding.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import { createAdmin } from "../model/clients/admin/admin.ts";
 import type { Admin, Consumer, Producer } from "../model/clients/api.ts";
@@ -24,6 +24,7 @@ import {
   type World,
 } from "../sim/index.ts";
 import { inPresentNames } from "../util/former-names.ts";
+import { messageShape } from "../util/message-shape.ts";
 import type { HistoryRecorder } from "../workloads/history-recorder.ts";
 import { type CheckObservers, checkObservers } from "./observation-kinds.ts";
 
@@ -150,7 +151,8 @@ export class OwnRuntime {
     const { workloads = [], faults = [] } = this.#parts;
     const observers = checkObservers(world.observers, name, workloads.length + faults.length > 0);
     const finish = attach(observers, (observed, about = {}) => {
-      report({ check: name, at: world.now, description, observed, ...about });
+      const finding = { check: name as CustomCheck, at: world.now, description, observed };
+      report({ ...finding, ...about, detail: messageShape(String(observed)) });
     });
     if (typeof finish === "function") this.#finishers.push(finish);
   }

@@ -22,6 +22,7 @@ import type { Flow, Micros, ProcessContext } from "../sim/index.ts";
  * has failed.
  */
 export interface PendingWrite {
+  readonly kind: "write" | "read" | "end-transaction" | "take-over" | "transfer";
   readonly who: string;
   /** For example, `write orders-0` or `commit`. */
   readonly what: string;
@@ -98,7 +99,7 @@ export class FinalWrites {
   ): void {
     for (const place of places) {
       const { topic, partition } = place;
-      const wish = this.add({ who, what: `write ${topic}-${partition}`, place });
+      const wish = this.add({ kind: "write", who, what: `write ${topic}-${partition}`, place });
       let attempts = 0;
       const attempt = () => {
         const value = `${who}:last words:${attempts++}`;
@@ -145,7 +146,8 @@ export function newcomer(context: ProcessContext, options: NewcomerOptions): voi
     words.write(context, "a new producer", places, send, options.written);
   }
   for (const [id, place] of transactionalIds) {
-    const wish = words.add({ who: `the next owner of ${id}`, what: "commit", place });
+    const who = `the next owner of ${id}`;
+    const wish = words.add({ kind: "take-over", who, what: "commit", place });
     context.spawn(`last words of ${id}`, takeOver(context, options, id, wish));
   }
 }

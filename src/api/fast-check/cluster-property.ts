@@ -1,6 +1,6 @@
 /** A property that operates a `SimulatedCluster`, such as with `fc.commands`, and saves its failures. */
 import fc from "fast-check";
-import { messageShape } from "../../trial/shrink/signature.ts";
+import { messageShape } from "../../util/message-shape.ts";
 import { folderFor } from "./counterexample.ts";
 import { checkOptions, firstLineOf, isArbitrary, isPass } from "./options.ts";
 import { SimulatedCluster, type SimulatedClusterOptions } from "./simulated-cluster.ts";

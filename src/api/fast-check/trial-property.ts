@@ -12,8 +12,9 @@ import {
   thrownByPredicate,
 } from "../../trial/replay/property-failure.ts";
 import type { TrialResult } from "../../trial/result.ts";
-import { messageShape, signatureOf } from "../../trial/shrink/signature.ts";
+import { signatureOf } from "../../trial/shrink/signature.ts";
 import { Trial } from "../../trial/trial.ts";
+import { messageShape } from "../../util/message-shape.ts";
 import { checkVariant } from "../test-options.ts";
 import { folderFor, saveCounterexample } from "./counterexample.ts";
 import { type Attempt, attemptsOf, Effectiveness } from "./effectiveness.ts";

@@ -1,7 +1,8 @@
 /** Runs a scenario's `checks:`, the user's modules that inspect the records at the end of a trial. */
-import type { Finding } from "../../checks/finding.ts";
+import type { CustomCheck, Finding } from "../../checks/finding.ts";
 import { nameOfModule } from "../../scenario/apps-schema.ts";
 import { SECOND, type SimNode, type World } from "../../sim/index.ts";
+import { messageShape } from "../../util/message-shape.ts";
 import type { Role } from "./application-machine.ts";
 import { applicationRuntime } from "./application-runtime.ts";
 import type { HttpSeen } from "./neighbors/neighbors.ts";
@@ -54,10 +55,10 @@ export class UserChecks {
 
   #add(module: string, machine: string): Check {
     const { world, addMachine, report, unknown } = this.#parts;
-    const check = nameOfModule(module);
+    const check = nameOfModule(module) as CustomCheck;
     const description = applicationRuntime().sentence(module) ?? `The check ${check} passes`;
     const fail = (observed: string): void =>
-      report({ check, at: world.now, description, observed });
+      report({ check, at: world.now, description, observed, detail: messageShape(observed) });
     let hasReported = false;
     const node = addMachine(machine, {
       module,

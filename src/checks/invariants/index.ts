@@ -166,9 +166,7 @@ export function attachInvariants(
     check(name) {
       const known = checks.get(name);
       if (known !== undefined) return known;
-      const guarantee = INVARIANTS[name];
-      if (guarantee === undefined) throw new RangeError(`no invariant "${name}"`);
-      const check = new Check(name, guarantee.description, report);
+      const check = new Check(name, (INVARIANTS[name] as Guarantee).description, report);
       checks.set(name, check);
       return check;
     },

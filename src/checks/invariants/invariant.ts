@@ -7,7 +7,8 @@ import type { Ensemble } from "../../observe/state/ensemble.ts";
 import type { Micros, Observers } from "../../sim/index.ts";
 import type { Guarantee } from "../catalogue-entry.ts";
 import type { Excuse } from "../excuse.ts";
-import type { Finding } from "../finding.ts";
+import type { Finding, Names } from "../finding.ts";
+import { failure, type Problem } from "../problem.ts";
 import type { StreamsSeen } from "../stream-account.ts";
 import type { TransfersSeen } from "../transfer-account.ts";
 import type { ClusterFacts } from "./facts.ts";
@@ -37,28 +38,31 @@ export interface Subject {
 const REPORTED_AT_MOST = 200;
 
 export class Check {
-  readonly name: string;
+  readonly name: Names["check"];
   readonly #description: string;
   /** How often the condition was evaluated. A check that was never evaluated proves nothing. */
   evaluated = 0;
   found = 0;
   readonly #report: (finding: Finding) => void;
 
-  constructor(name: string, description: string, report: (finding: Finding) => void) {
+  constructor(name: Names["check"], description: string, report: (finding: Finding) => void) {
     this.name = name;
     this.#description = description;
     this.#report = report;
   }
 
-  fail(at: Micros, observed: string, subject: Subject = {}): void {
+  /** A plain text is for the main, or only, way in which the check fails. */
+  fail(at: Micros, problem: Problem | string, subject: Subject = {}): void {
     this.found++;
     if (this.found > REPORTED_AT_MOST) return;
     const { partition, offset, writtenIn, brokers, record, others, excusedAs } = subject;
+    const { detail, text: observed } = typeof problem === "string" ? failure("", problem) : problem;
     this.#report({
       check: this.name,
       at,
       description: this.#description,
       observed,
+      detail,
       ...(partition === undefined
         ? {}
         : { topic: partition.topic, partition: partition.partition }),
@@ -77,8 +81,7 @@ export interface CheckContext {
   readonly facts: ClusterFacts;
   readonly kafka: KafkaShadow;
   readonly zooKeeper: Ensemble;
-  /** Throws RangeError if no invariant has the name. */
-  check(name: string): Check;
+  check(name: Names["invariant"]): Check;
   /** Called once at the end of the trial. */
   onFinish(finish: (at: Micros) => void): void;
   /** What the invariants learned about the effects of transactions, for reports. */

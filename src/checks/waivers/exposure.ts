@@ -58,7 +58,7 @@ export class ExposureMeter {
   constructor(observers: Observers, shadow: KafkaShadow, registry: WaiverRegistry) {
     this.#shadow = shadow;
     this.#registry = registry;
-    const sampled = [LOSS_CHECK, ...STALL_CHECKS];
+    const sampled: CheckName[] = [LOSS_CHECK, ...STALL_CHECKS];
     registry.onOpen((waiver) => {
       if (sampled.some((check) => waiver.waives({ check }))) this.#candidates.push(waiver);
     });

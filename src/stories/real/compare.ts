@@ -5,7 +5,7 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import type { KnownBug } from "../../checks/bugs/catalog.ts";
-import type { Finding } from "../../checks/finding.ts";
+import type { PublicFinding } from "../../checks/finding.ts";
 import { ClusterError } from "../../cluster/cluster.ts";
 import type { ClusterDriver } from "../../cluster/driver/driver.ts";
 import { type DriverFinding, UnsupportedError } from "../../cluster/driver/types.ts";
@@ -33,12 +33,12 @@ export interface Difference {
 }
 
 /** A check that failed on real Kafka, and that no waiver covers. */
-export interface Violation extends Pick<Finding, "check" | "at" | "observed"> {
+export interface Violation extends Pick<PublicFinding, "check" | "at" | "observed"> {
   /** True if the story violates this check on the model too, as a story about a known bug does. */
   readonly alsoInModel: boolean;
 }
 
-export interface BugSeen extends KnownBug, Pick<Finding, "check" | "at" | "observed"> {
+export interface BugSeen extends KnownBug, Pick<PublicFinding, "check" | "at" | "observed"> {
   /** What opened the bug's waiver in this run. */
   readonly because: string;
 }

@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
+import { toPublic } from "../../checks/finding.ts";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
 import { attemptInput } from "../shrink/attempt.ts";
@@ -47,7 +48,7 @@ faults:
 });
 
 describe("comparing a failure with real Kafka's", () => {
-  const violation = { check: "A", observed: "broker 1 lacks offset 3 (divergence)" };
+  const violation = toPublic({ check: "A", detail: "missing", observed: "b1 lacks offset 3" });
   const waived = { ...violation, waiver: "w", bug: { name: "b" } };
   const held = {
     violations: [],
@@ -59,11 +60,11 @@ describe("comparing a failure with real Kafka's", () => {
   const kindOf = (wanted, real) => matchOf(wanted, { ...held, ...real }).kind;
 
   it("needs the same check and the same cause", () => {
-    const alike = { check: "A", observed: "broker 2 lacks offset 17 (reset)" };
+    const alike = toPublic({ check: "A", detail: "missing", observed: "two records are gone" });
     expect(kindOf(violation, { violations: [alike] })).toBe("confirmed");
-    expect(kindOf(violation, { violations: [{ ...alike, observed: "no leader" }] })).toBe(
-      "other-cause",
-    );
+    expect(
+      kindOf(violation, { violations: [toPublic({ ...violation, detail: "replaced" })] }),
+    ).toBe("other-cause");
     expect(kindOf(violation, { outside: [waived] })).toBe("other-cause");
     expect(kindOf(waived, { outside: [waived] })).toBe("confirmed");
     expect(kindOf(waived, { outside: [{ ...waived, bug: { name: "c" } }] })).toBe("other-cause");

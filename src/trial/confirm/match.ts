@@ -1,9 +1,8 @@
 /** Decides whether a trial on real Kafka shows the same failure as a trial of the model. */
 
-import type { PublicFinding } from "../../checks/finding.ts";
+import { detailOf, type PublicFinding } from "../../checks/finding.ts";
 import { causeName } from "../../checks/waivers/outside.ts";
 import type { OutsideFinding, TrialResult } from "../result.ts";
-import { messageShape } from "../shrink/signature.ts";
 
 export type Failure = PublicFinding | OutsideFinding;
 
@@ -35,15 +34,10 @@ export function causeOf(finding: Failure): string | null {
   return "waiver" in finding ? causeName(finding) : null;
 }
 
-/** Nothing names the cause of a violation, so two are alike if they differ only in their numbers. */
+/** Nothing names the cause of a violation, so two are alike if their check failed in the same way. */
 function hasSameCause(a: Failure, b: Failure): boolean {
   if (causeOf(a) !== causeOf(b)) return false;
-  return causeOf(a) !== null || gistOf(a) === gistOf(b);
-}
-
-/** Remarks in parentheses, such as the reason for a truncation, are details that real Kafka may not show. */
-function gistOf({ observed }: Failure): string {
-  return messageShape(observed.replaceAll(/ \([^)]*\)/g, ""));
+  return causeOf(a) !== null || detailOf(a) === detailOf(b);
 }
 
 export function matchOf(wanted: Failure, real: Result): Match {

@@ -3,7 +3,6 @@
  * with the account. The checkers name only the first few records of each anomaly.
  */
 
-import type { CheckName } from "../../checks/catalogue.ts";
 import { ANOMALIES } from "../../checks/checkers/anomaly.ts";
 import { type Finding, toPublic } from "../../checks/finding.ts";
 import { causeName, type Outside } from "../../checks/waivers/outside.ts";
@@ -53,7 +52,7 @@ function lossFinding(
   return isPromised
     ? { ...findingOf("NoAcknowledgedWriteLost", value, observed, trial), excusedAs: "unseen" }
     : {
-        check: "unseen" satisfies CheckName,
+        check: "unseen",
         description: ANOMALIES.unseen.description,
         observed,
         ...place,
@@ -76,7 +75,7 @@ export function reportSkips(account: RecordAccount, trial: FinishedTrial, report
     const observed = `a consumer moved past "${place.record}" at offset ${place.offset} of ${key} without reading it`;
     report(
       {
-        check: "poll-skip" satisfies CheckName,
+        check: "poll-skip",
         description,
         observed,
         ...place,
@@ -102,9 +101,6 @@ export function reportDuplicates(
     const producer = tally.producerNames[tally.records.producer[value] as number] ?? "";
     if (!idempotent.includes(producer)) continue;
     const observed = `${key}: "${place.record}" appears again at offset ${place.offset}`;
-    report(
-      { check: "duplicate" satisfies CheckName, description, observed, ...place },
-      waiverOf(row),
-    );
+    report({ check: "duplicate", description, observed, ...place }, waiverOf(row));
   }
 }

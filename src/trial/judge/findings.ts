@@ -46,8 +46,11 @@ export class Found {
     const listed = this.#listed.get(key) ?? 0;
     if (listed >= LISTED_PER_CHECK) return;
     this.#listed.set(key, listed + 1);
-    if (outside === null) this.violations.push(withFormerNames(toPublic(finding)));
-    else this.outside.push({ ...withFormerNames(toPublic(finding)), ...outside });
+    const published = toPublic(finding);
+    // `detailOf` needs the same object.
+    const reported = Object.assign(published, withFormerNames(published));
+    if (outside === null) this.violations.push(reported);
+    else this.outside.push({ ...reported, ...outside });
   }
 }
 

@@ -162,5 +162,5 @@ export function findingOf(
   trial: FinishedTrial,
 ): Finding {
   const description = INVARIANTS[check]?.description ?? "";
-  return { check, description, observed, ...placeOfRecord(value, trial) };
+  return { check, detail: "in-history", description, observed, ...placeOfRecord(value, trial) };
 }

@@ -176,12 +176,14 @@ class GroupLiveness {
     if (!this.#load.stopped) return null;
     for (const [group, { topics, members }] of this.#groups) {
       if (this.#rebalances(group)) {
-        return { reason: `group ${group} is rebalancing`, group, excusedAs: "unformed-group" };
+        const reason = `group ${group} is rebalancing`;
+        return { detail: "rebalance", reason, group, excusedAs: "unformed-group" };
       }
       const all = new Set(this.#admitted(group).flatMap(([, own]) => [...own]));
       for (const { topic, partition } of this.#liveness.partitions()) {
         if (!topics.has(topic) || all.has(`${topic}-${partition}`)) continue;
         return {
+          detail: "unassigned",
           reason: `no member of group ${group} reads ${topic}-${partition}`,
           group,
           excusedAs: "unformed-group",
@@ -193,7 +195,8 @@ class GroupLiveness {
       if (missing === undefined) continue;
       const assignors = this.#assignors.get(missing);
       const excuse = assignors && { excusedAs: { kind: "not-admitted" as const, assignors } };
-      return { reason: `${missing} is running but is not a member of ${group}`, group, ...excuse };
+      const reason = `${missing} is running but is not a member of ${group}`;
+      return { detail: "not-member", reason, group, ...excuse };
     }
     return this.#waitsForOffsets();
   }
@@ -231,7 +234,8 @@ class GroupLiveness {
     for (const { client, topic, partition, at } of this.#withheld.values()) {
       if (this.#world.now - at > OFFSET_FETCH_RETRY) continue;
       const what = `the committed offset of ${topic}-${partition}`;
-      return { reason: `${client} waits for ${what} (UNSTABLE_OFFSET_COMMIT)`, topic, partition };
+      const reason = `${client} waits for ${what} (UNSTABLE_OFFSET_COMMIT)`;
+      return { detail: "unstable-offset", reason, topic, partition };
     }
     return null;
   }

@@ -119,7 +119,8 @@ export class LastTransfers {
       ? `end transfer ${this.#open.get(who)}`
       : "complete a transfer";
     const error = this.#errors.get(who) ?? null;
-    return unfulfilled({ who, what, place: homeOf(who, this.#scenario), error }, this.#world.now);
+    const place = homeOf(who, this.#scenario);
+    return unfulfilled({ kind: "transfer", who, what, place, error }, this.#world.now);
   }
 }
 

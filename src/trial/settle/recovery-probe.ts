@@ -3,7 +3,6 @@
  * every group must be able to read.
  */
 
-import type { CheckName } from "../../checks/catalogue.ts";
 import type { Finding } from "../../checks/finding.ts";
 import type { ClusterFacts } from "../../checks/invariants/index.ts";
 import { every } from "../../cluster/convergence.ts";
@@ -93,7 +92,12 @@ export function probeRecovery(
   const done = () => isStopped() || (requested && words.open.size + words.transacting.size === 0);
   world.runUntilCondition(every(5, done), world.now + PATIENCE);
   for (const who of words.transacting) {
-    words.add({ who, what: "end its transaction", place: homeOf(who, scenario) });
+    words.add({
+      kind: "end-transaction",
+      who,
+      what: "end its transaction",
+      place: homeOf(who, scenario),
+    });
   }
   return [...words.open].map((wish) => unfulfilled(wish, world.now));
 }
@@ -118,21 +122,23 @@ export function stalledStreams(
     const what = `read ${input.topic}-${input.partition}`;
     const refusal = withheld.get(who);
     if (refusal === undefined) {
-      return unfulfilled({ who, what, place: input, error: "it has no position" }, world.now);
+      const wish = { who, what, place: input, error: "it has no position" };
+      return { ...unfulfilled({ kind: "read", ...wish }, world.now), detail: "no-position" };
     }
     const error = `UNSTABLE_OFFSET_COMMIT, for a transaction of producer ${refusal.producerId}`;
     const place = { topic: OFFSETS_TOPIC, partition: refusal.home };
-    const finding = unfulfilled({ who, what, place, error }, world.now);
-    return { ...finding, excusedAs: "NoHangingTransactions" };
+    const finding = unfulfilled({ kind: "read", who, what, place, error }, world.now);
+    return { ...finding, detail: "unstable-offset", excusedAs: "NoHangingTransactions" };
   });
 }
 
 export function unfulfilled(
-  { who, what, place, error, waitsFor }: PendingWrite,
+  { kind, who, what, place, error, waitsFor }: PendingWrite,
   at: Micros,
 ): Finding {
   return {
-    check: "EverybodyGoesOn" satisfies CheckName,
+    check: "EverybodyGoesOn",
+    detail: `${kind}:${error}`,
     at,
     description: "Every client can make progress after all faults have healed.",
     observed: `${who} still cannot ${what} after ${PATIENCE / SECOND}s: ${error ?? waitsFor?.() ?? "no response"}`,
@@ -184,7 +190,7 @@ function awaitReaders(
           : `it is assigned to ${reader}, which receives nothing`;
       };
       const wish = { who: `group ${group}`, what: `read ${topic}-${partition}`, place, waitsFor };
-      const pending = words.add(wish);
+      const pending = words.add({ kind: "read", ...wish });
       wishes.set(nameOf(group, place), pending);
       reads.set(group, [...(reads.get(group) ?? []), pending]);
     }

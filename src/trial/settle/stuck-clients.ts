@@ -58,8 +58,9 @@ function waivedReason(
   const open = [...(shadow ? openBatches(shadow) : [])].find(
     ({ baseOffset }) => baseOffset <= offset,
   );
+  const kind = what === "reads" ? "read" : "write";
   const finding: Finding = {
-    ...unfulfilled({ who, what, place, error }, cluster.world.now),
+    ...unfulfilled({ kind, who, what, place, error }, cluster.world.now),
     observed: formatStuckState(stuck),
     ...(open && { excusedAs: "NoHangingTransactions", offset: open.baseOffset }),
   };

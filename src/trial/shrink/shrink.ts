@@ -9,6 +9,8 @@
  * Shrinking is deterministic. The result is fully explicit, with faults by name and time,
  * individual records and replicas by broker, so none of it is sampled at run time.
  */
+
+import { isCustomCheck } from "../../checks/catalogue.ts";
 import type { PublicFinding } from "../../checks/finding.ts";
 import type { Fault, FaultPlan } from "../../faults/plan.ts";
 import { contradictions } from "../../scenario/contradictions.ts";
@@ -27,7 +29,6 @@ import { caseOf, explicitFaults } from "./explicit.ts";
 import { shrinkPasses } from "./passes.ts";
 import { type Best, OTHER_SEEDS, type Search } from "./search.ts";
 import { hasSettingsOf } from "./settings.ts";
-import { isAboutApplication } from "./signature.ts";
 
 export type { ShrinkTarget } from "./attempt.ts";
 
@@ -193,7 +194,7 @@ export class Shrinker {
     this.#operationsBefore = outcome.operations;
     this.#best = { case: caseOf(outcome), outcome };
     this.#signature = outcome.signature;
-    this.#needsFaults = isAboutApplication(target) && !this.#failsWithoutFaults(this.#best.case);
+    this.#needsFaults = isCustomCheck(target) && !this.#failsWithoutFaults(this.#best.case);
     this.#search = shrinkPasses(this.#best);
     this.#next = this.#take(this.#search.next());
   }

@@ -1,7 +1,10 @@
 import { expect, test } from "vitest";
+import { toPublic } from "../../checks/finding.ts";
+import { messageShape } from "../../util/message-shape.ts";
 import { signatureOf } from "./signature.ts";
 
-const of = (check, observed, waiver = null) => signatureOf({ check, observed }, waiver);
+const of = (check, observed, waiver = null) =>
+  signatureOf(toPublic({ check, detail: messageShape(observed) }), waiver);
 
 test.each([
   ["order-399ecfa4 was never charged", "order-deadbeef was never charged", true],
@@ -11,7 +14,7 @@ test.each([
   ["order-399ecfa4 was never charged", "null was never charged", false],
   ["k1 was never charged", "k1 was charged 2 times", false],
 ])("an application's check: %s, and %s", (first, second, isSame) => {
-  for (const check of ["charged-once", "application-assertion", "effect-missing"]) {
+  for (const check of ["charged-once", "application-assertion"]) {
     expect(of(check, first) === of(check, second)).toBe(isSame);
   }
 });

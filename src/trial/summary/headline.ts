@@ -1,6 +1,6 @@
 /** The first line of a result: the status, and the worst thing that happened. */
 import { formatFollowed } from "../../apps/host/effects/followed.ts";
-import { catalogueEntry, hasHarm, isCheck } from "../../checks/catalogue.ts";
+import { hasHarm, isCheck, isCustomCheck } from "../../checks/catalogue.ts";
 import type { PublicFinding } from "../../checks/finding.ts";
 import { ORDER } from "../../checks/waivers/groups-of-checks.ts";
 import { waiversOf } from "../../checks/waivers/table.ts";
@@ -25,11 +25,6 @@ import { transferFlaws } from "./format-transfers.ts";
 export type SummaryInput = Omit<TrialResult, "history">;
 
 type FindingsInput = Pick<TrialResult, "violations" | "outside" | "outcome" | "lostRecords">;
-
-/** True for a check that the user supplied. No Kafka guarantee or waiver applies to it. */
-export function isCustomCheck({ check }: Pick<PublicFinding, "check">): boolean {
-  return catalogueEntry(check) === undefined;
-}
 
 /** Returns the waived finding that decides the status: known bugs first, and among those, losses. */
 export function mainWaivedFinding(result: FindingsInput): OutsideFinding | undefined {

@@ -5,6 +5,7 @@
 
 import type { KnownBug } from "../../checks/bugs/catalog.ts";
 import { isSuspicion } from "../../checks/bugs/releases.ts";
+import { isCustomCheck } from "../../checks/catalogue.ts";
 import type { Episode } from "../../checks/group-accounts.ts";
 import { waiversOf } from "../../checks/waivers/table.ts";
 import { formatTime } from "../../sim/index.ts";
@@ -29,13 +30,7 @@ import {
 import { changeLines, serverErrorLines } from "./format-real.ts";
 import { formatStreamAccount } from "./format-streams.ts";
 import { formatTransferAccount } from "./format-transfers.ts";
-import {
-  headlineOf,
-  isCustomCheck,
-  mainFinding,
-  mainWaivedFinding,
-  type SummaryInput,
-} from "./headline.ts";
+import { headlineOf, mainFinding, mainWaivedFinding, type SummaryInput } from "./headline.ts";
 import { timelineLines } from "./timeline.ts";
 
 export interface SummaryRow {

@@ -2,6 +2,7 @@
 import { formatFollowed } from "../../apps/host/effects/followed.ts";
 import type { CampaignSummary, LossTotal, Occurrences } from "../../campaign/summary.ts";
 import type { KnownBug } from "../../checks/bugs/catalog.ts";
+import { isCustomCheck } from "../../checks/catalogue.ts";
 import { areSuspected } from "../../trial/judge/status-rules.ts";
 import { STATUSES, type Status } from "../../trial/status.ts";
 import { formatCoverage } from "../../trial/summary/format-coverage.ts";
@@ -15,7 +16,6 @@ import {
   joined,
   shortened,
 } from "../../trial/summary/format-outcome.ts";
-import { isCustomCheck } from "../../trial/summary/headline.ts";
 import { formatNames, type Summary, type SummaryRow } from "../../trial/summary/summary.ts";
 import { grouped, plural } from "../../util/numbers.ts";
 

@@ -16,6 +16,7 @@ export type EffectCheck = keyof typeof EFFECT_CHECKS;
 
 export interface EffectProblem {
   readonly check: EffectCheck;
+  readonly detail: string;
   readonly observed: string;
 }
 
@@ -86,9 +87,10 @@ class Comparison {
     this.#repeats(trail, flow);
   }
 
-  #report(check: EffectCheck, place: string, observed: string): void {
+  #report(check: EffectCheck, input: string, place: string, observed: string): void {
+    const detail = JSON.stringify([input, place]);
     const key = `${check} ${place}`;
-    const known = this.problems.get(key) ?? { problem: { check, observed }, count: 0 };
+    const known = this.problems.get(key) ?? { problem: { check, detail, observed }, count: 0 };
     known.count++;
     this.problems.set(key, known);
   }
@@ -129,7 +131,7 @@ class Comparison {
     const present = Object.keys(causes).filter((place) => trail.at(place).length > 0);
     if (item !== undefined && isAccepted(item)) {
       const how = item.kind === "request" ? ` got status ${item.status}, but` : "";
-      this.#report("effect-missing", missing, `${name}${how} never reached ${missing}`);
+      this.#report("effect-missing", input, missing, `${name}${how} never reached ${missing}`);
     } else if (isAlone && present.some((place) => trail.at(place)[0]?.kind !== "output")) {
       const how =
         item === undefined
@@ -139,6 +141,7 @@ class Comparison {
             : ` got status ${item.status}, and`;
       this.#report(
         "effects-partial",
+        input,
         missing,
         `${name}${how} is in ${present.join(" and ")} but not in ${missing}`,
       );
@@ -163,6 +166,7 @@ class Comparison {
         const keys = hasKeys && items[0]?.kind !== "row" ? ", with different idempotency keys" : "";
         this.#report(
           "effect-repeated",
+          input,
           place,
           `${name} reached ${place} ${count} times instead of ${limit}${keys}`,
         );
@@ -201,8 +205,9 @@ export function checkFlows(
     for (const flow of flows) comparison.compare(trail, flow);
   }
   const problems = [...comparison.problems.values()].map(
-    ({ problem: { check, observed }, count }) => ({
+    ({ problem: { check, detail, observed }, count }) => ({
       check,
+      detail,
       observed: count === 1 ? observed : `${observed} (and ${count - 1} more like it)`,
     }),
   );

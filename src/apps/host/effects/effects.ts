@@ -154,6 +154,7 @@ export class Effects {
         .slice(0, 1)
         .map(({ topic, partition, skipped }) => ({
           check: "effect-missing" as const,
+          detail: `skipped:${name}:${topic}`,
           observed: `${name} skipped ${plural(skipped, "record")} of ${topic}-${partition} when it started again at the end of the log`,
         })),
     );
@@ -191,7 +192,7 @@ export class Effects {
       const { position } = this.#firstUnread(application, topic) ?? {};
       if (position === undefined) return [];
       const observed = `${name} never got past offset ${position.offset} of ${topic}-${position.partition}, although it ran until ${formatTime(this.#ending.at)}`;
-      return { check: "consumer-stopped", observed };
+      return { check: "consumer-stopped", detail: `${name}:${topic}`, observed };
     });
   }
 }

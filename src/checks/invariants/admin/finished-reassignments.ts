@@ -2,6 +2,8 @@
  * A KRaft controller completes a reassignment in the record that puts its last target replica in the ISR, or
  * in its first record if they are all in sync already [QCT-40].
  */
+
+import { failure } from "../../problem.ts";
 import type { CheckContext } from "../invariant.ts";
 import { evaluate, list } from "../steps/step-rule.ts";
 
@@ -16,6 +18,10 @@ export function watchFinishedReassignments({ kafka, facts, check }: CheckContext
     if (adding.length + removing.length === 0 || adding.some((id) => removing.includes(id))) return;
     const target = replicas.filter((id) => !removing.includes(id));
     const problem = `the reassignment of ${name} to ${list(target)} did not complete, although the ISR is ${list(isr)}`;
-    evaluate(rule, at, target.every((id) => isr.includes(id)) ? problem : null);
+    evaluate(
+      rule,
+      at,
+      target.every((id) => isr.includes(id)) ? failure("not-completed", problem) : null,
+    );
   });
 }

@@ -8,6 +8,7 @@
  */
 import type { MetadataOperation } from "../../../observe/operations.ts";
 import { type Micros, SECOND, formatTime as time } from "../../../sim/index.ts";
+import { failure } from "../../problem.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import { QuietPeriod } from "../quiet-period.ts";
 import { METADATA_KEPT, trackMetadata } from "../steps/partition-states.ts";
@@ -78,10 +79,8 @@ function watchOperations(context: CheckContext): void {
     const isNeedless = outcome === "NONE" && isCalm && isAlone && explained.get(NEEDED) === false;
     if (explained.get(outcome) && !isNeedless) return;
     const result = outcome === "NONE" ? "succeeded" : `returned ${outcome}`;
-    check.fail(
-      at,
-      `"${description}" ${result}, but the committed metadata has contradicted that since the request at ${time(since)}`,
-    );
+    const observed = `"${description}" ${result}, but the committed metadata has contradicted that since the request at ${time(since)}`;
+    check.fail(at, failure(`${operation.kind}:${outcome}`, observed));
   });
 }
 
@@ -109,7 +108,7 @@ function watchVoterTimeouts(
     );
     if (!areAllFollowing || leader?.hasVote !== true) return;
     const problem = `"${description}" timed out, although the quorum had been healthy for ${time(healthyFor)}`;
-    evaluate(check("OperationsTakeEffect"), at, problem);
+    evaluate(check("OperationsTakeEffect"), at, failure("timed-out", problem));
   });
 }
 

@@ -1,5 +1,6 @@
 /** RequestsValidated: each of the operator's probes has the outcome that the protocol prescribes. */
 import type { Micros } from "../../../sim/index.ts";
+import { failure } from "../../problem.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import { QuietPeriod } from "../quiet-period.ts";
 
@@ -36,7 +37,11 @@ export const VALIDATION = {
       if (expected.includes(outcome)) return;
       const observed = `${request} returned ${outcome} instead of ${expected.join(" or ")}`;
       // Whatever keeps the whole cluster from recovering also makes a transient error last.
-      validated.fail(at, observed, TRANSIENT.includes(outcome) ? { excusedAs: "Convergence" } : {});
+      validated.fail(
+        at,
+        failure(outcome, observed),
+        TRANSIENT.includes(outcome) ? { excusedAs: "Convergence" } : {},
+      );
     });
   },
 } satisfies Invariants;

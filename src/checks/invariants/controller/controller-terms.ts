@@ -4,6 +4,7 @@
  */
 import { controllerName } from "../../../observe/state/roles.ts";
 import type { Micros } from "../../../sim/index.ts";
+import { failure } from "../../problem.ts";
 import { Deadlines } from "../duties/deadlines.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import { ALWAYS, CONTROLLERS_SYNCED } from "../premises.ts";
@@ -52,12 +53,15 @@ function watchElected({ observers, kafka, check }: CheckContext): void {
     const last = quorum.committed.at(-1);
     const who = `${controllerName(o.broker)} took over in quorum epoch ${o.controllerEpoch}`;
     if (role !== "leader" || epoch !== o.controllerEpoch) {
-      leads.fail(at, `${who}, but is ${role} in epoch ${epoch}`);
+      leads.fail(at, failure("not-leader", `${who}, but is ${role} in epoch ${epoch}`));
     } else if (o.metadataEnd < quorum.endOffset && (last?.epoch ?? 0) <= epoch) {
       const end = quorum.endOffset;
       leads.fail(
         at,
-        `${who} with metadata up to ${o.metadataEnd}, but the committed log ends at ${end}`,
+        failure(
+          "behind",
+          `${who} with metadata up to ${o.metadataEnd}, but the committed log ends at ${end}`,
+        ),
       );
     }
   });
@@ -131,7 +135,7 @@ function watchResponses({ observers, kafka, check }: CheckContext): void {
     responses.evaluated++;
     if (registered.has(brokerEpoch)) return;
     const observed = `broker ${broker} received broker epoch ${brokerEpoch}, which was not committed`;
-    responses.fail(at, observed, { brokers: [broker] });
+    responses.fail(at, failure("broker-epoch", observed), { brokers: [broker] });
   });
   /** The topic id under which each broker leads a partition. The name may have been reused since. */
   const led = new Map<string, string>();
@@ -148,6 +152,6 @@ function watchResponses({ observers, kafka, check }: CheckContext): void {
     const observed =
       `broker ${o.broker} received partition epoch ${o.partitionEpoch} of ${partition.name}; ` +
       `the committed epoch was ${state.version}`;
-    responses.fail(at, observed, { partition, brokers: [o.broker] });
+    responses.fail(at, failure("partition-epoch", observed), { partition, brokers: [o.broker] });
   });
 }

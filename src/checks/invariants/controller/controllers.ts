@@ -13,6 +13,7 @@ import type {
 } from "../../../model/kafka/observations.ts";
 import { CONTROLLER_EPOCH, checkedVersion, eachZnodeWrite } from "../../../observe/state/znodes.ts";
 import type { Micros } from "../../../sim/index.ts";
+import { failure } from "../../problem.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import { ALWAYS } from "../premises.ts";
 
@@ -51,7 +52,7 @@ function watchControllers(context: CheckContext): void {
       const observed =
         `broker ${o.broker} became controller with epoch ${o.controllerEpoch}, ` +
         `in which broker ${other} had already been elected`;
-      monotonic.fail(at, observed, { brokers: [o.broker, other] });
+      monotonic.fail(at, failure("elected-twice", observed), { brokers: [o.broker, other] });
     }
     electedBy.set(o.controllerEpoch, o.broker);
   });
@@ -64,7 +65,7 @@ function watchControllers(context: CheckContext): void {
         const observed =
           `a write that expects version ${checked} of ${CONTROLLER_EPOCH} was accepted; ` +
           `it has version ${version}`;
-        fencing.fail(at, observed);
+        fencing.fail(at, failure("stale-version", observed));
       }
     }
     eachZnodeWrite(txn, (write) => {
@@ -88,7 +89,7 @@ function watchControllers(context: CheckContext): void {
     const observed =
       `the state of ${partition.name} was written by the controller of epoch ` +
       `${state.controllerEpoch}; the newest controller has epoch ${epoch}`;
-    fencing.fail(at, observed, { partition });
+    fencing.fail(at, failure("stale-controller", observed), { partition });
   });
 
   function epochWritten(value: number, newVersion: number, at: Micros): void {

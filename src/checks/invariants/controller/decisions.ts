@@ -3,6 +3,7 @@ import type { TransactionChanged } from "../../../model/kafka/coordinator/transa
 import type { BecameLeader, IsrCommitted, LogAppended } from "../../../model/kafka/observations.ts";
 import type { RecordBatch } from "../../../protocol/records.ts";
 import type { Micros } from "../../../sim/index.ts";
+import { failure } from "../../problem.ts";
 import { onTransactionChanged, onTransactionsLoaded } from "../groups/coordinator-terms.ts";
 import type { Check, CheckContext, Invariants } from "../invariant.ts";
 import { beginsTopic, type PartitionShadow } from "../shadow/partition-shadow.ts";
@@ -126,7 +127,7 @@ class Decisions {
     const observed =
       `the transaction of ${o.transactionalId} completed before its marker was on ` +
       missing.map(({ name }) => name).join(", ");
-    this.#check.fail(at, observed, { partition, brokers: [o.broker] });
+    this.#check.fail(at, failure("completed-early", observed), { partition, brokers: [o.broker] });
   }
 
   /**
@@ -163,7 +164,11 @@ class Decisions {
     const observed =
       `${decision.transactionalId} had decided to ${was}, but ${partition.name} got a marker to ` +
       `${came} at offset ${offset}`;
-    this.#check.fail(at, observed, { partition, offset, brokers: [broker] });
+    this.#check.fail(at, failure("other-marker", observed), {
+      partition,
+      offset,
+      brokers: [broker],
+    });
   }
 
   #checkEnd(at: Micros): void {
@@ -176,7 +181,10 @@ class Decisions {
         const { transactionalId } = decision;
         const observed = `the transaction of ${transactionalId} is decided but has no marker on ${partition.name}`;
         // Anything that stalls the partition also blocks the marker.
-        this.#check.fail(at, observed, { partition, excusedAs: "WritesProceed" });
+        this.#check.fail(at, failure("no-marker", observed), {
+          partition,
+          excusedAs: "WritesProceed",
+        });
       }
     }
   }

@@ -10,6 +10,7 @@ import {
   type ObservationOf,
   formatTime as time,
 } from "../../../sim/index.ts";
+import type { Names } from "../../finding.ts";
 import type { Check, CheckContext, Subject } from "../invariant.ts";
 
 export interface Duty {
@@ -44,7 +45,7 @@ export class Deadlines<Key> {
   readonly #stopping = new Set<number>();
   #nextSweep: Micros = 0;
 
-  constructor(context: CheckContext, name: string) {
+  constructor(context: CheckContext, name: Names["invariant"]) {
     const { observers } = context;
     this.#context = context;
     this.#check = context.check(name);

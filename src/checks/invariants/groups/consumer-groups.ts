@@ -10,6 +10,7 @@ import type {
 } from "../../../model/kafka/coordinator/steps.ts";
 import type { Micros, Observers } from "../../../sim/index.ts";
 import type { Excuse } from "../../excuse.ts";
+import { failure, type Problem, prefixed } from "../../problem.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import { ALWAYS } from "../premises.ts";
 
@@ -42,23 +43,26 @@ function follow(old: MemberState | undefined, now: Reported, isNew: boolean): Me
 function transitionProblem(
   member: string,
   { from, to, revoking }: Pick<MemberEpochAssigned, "from" | "to" | "revoking">,
-): string | null {
+): Problem | null {
   if (from <= 0 || to === from) return null;
-  if (to < from) return `moved ${member} from epoch ${from} back to ${to}`;
+  if (to < from)
+    return failure("member-epoch-fell", `moved ${member} from epoch ${from} back to ${to}`);
   if (revoking.length === 0) return null;
-  return `moved ${member} to epoch ${to} before it had released partition ${revoking[0]}`;
+  const text = `moved ${member} to epoch ${to} before it had released partition ${revoking[0]}`;
+  return failure("not-released", text);
 }
 
 function epochProblem(now: ConsumerGroupUpdated, last: ConsumerGroupUpdated | undefined) {
   if (now.assignmentEpoch > now.epoch) {
-    return `has a target for epoch ${now.assignmentEpoch} in group epoch ${now.epoch}`;
+    const text = `has a target for epoch ${now.assignmentEpoch} in group epoch ${now.epoch}`;
+    return failure("target-ahead", text);
   }
   if (last !== undefined && now.epoch < last.epoch) {
-    return `went from group epoch ${last.epoch} back to ${now.epoch}`;
+    return failure("group-epoch-fell", `went from group epoch ${last.epoch} back to ${now.epoch}`);
   }
   for (const { memberId, clientId, epoch, partitions } of now.members) {
     if (epoch > now.assignmentEpoch)
-      return `put ${clientId} in epoch ${epoch}, which has no target`;
+      return failure("no-target", `put ${clientId} in epoch ${epoch}, which has no target`);
     // A static member that has left for a while has a negative epoch.
     if (epoch <= 0) continue;
     const from = last?.members.find((one) => one.memberId === memberId)?.epoch ?? 0;
@@ -74,17 +78,25 @@ function requestProblem(
   member: MemberState | undefined,
 ) {
   if (committed === null && epoch === 0) return null;
-  if (member === undefined) return "which is not a member";
+  if (member === undefined) return failure("not-member", "which is not a member");
   if (epoch === member.epoch) return null;
   const stale = `although ${member.clientId} is in epoch ${member.epoch}`;
-  if (epoch > member.epoch) return stale;
-  if (committed === null) return member.before === null || member.before === epoch ? null : stale;
+  if (epoch > member.epoch) return failure("future-epoch", stale);
+  if (committed === null)
+    return member.before === null || member.before === epoch
+      ? null
+      : failure("stale-heartbeat", stale);
   const isOwn = committed.every((key) => (member.since.get(key) ?? Infinity) <= epoch);
-  return isOwn ? null : `${stale} and has not had these partitions since then`;
+  return isOwn
+    ? null
+    : failure("stale-commit", `${stale} and has not had these partitions since then`);
 }
 
 function watchMemberEpochs({ observers, kafka, check: checkOf }: CheckContext): void {
   const check = checkOf("MemberEpochsFenced");
+  const report = (group: string, broker: number, at: Micros, problem: Problem | null): void => {
+    if (problem) check.fail(at, prefixed(`${group}: b${broker}`, problem), { brokers: [broker] });
+  };
   /** By broker and group. */
   const groups = new Map<string, Members>();
   observers.onStep("ConsumerGroupUpdated", (state, _node, at) => {
@@ -96,13 +108,13 @@ function watchMemberEpochs({ observers, kafka, check: checkOf }: CheckContext): 
     groups.set(`${broker} ${group}`, new Map(members));
     check.evaluated++;
     const problem = epochProblem(state, kafka.view.groups.coordinators.previous(broker, group));
-    if (problem !== null) check.fail(at, `${group}: b${broker} ${problem}`, { brokers: [broker] });
+    report(group, broker, at, problem);
   });
   observers.onStep("MemberEpochAssigned", (step, _node, at) => {
     const { broker, group, memberId } = step;
     check.evaluated++;
     const problem = transitionProblem(memberId, step);
-    if (problem !== null) check.fail(at, `${group}: b${broker} ${problem}`, { brokers: [broker] });
+    report(group, broker, at, problem);
   });
   observers.onStep("MemberEpochAccepted", (step, _node, at) => {
     const { broker, group, memberId, epoch, committed } = step;
@@ -111,8 +123,8 @@ function watchMemberEpochs({ observers, kafka, check: checkOf }: CheckContext): 
     const problem = requestProblem(step, member);
     if (problem === null) return;
     const request = committed === null ? "a heartbeat" : "a commit";
-    const observed = `${group}: b${broker} accepted ${request} with epoch ${epoch} from ${memberId}, ${problem}`;
-    check.fail(at, observed, { brokers: [broker] });
+    const observed = `accepted ${request} with epoch ${epoch} from ${memberId},`;
+    report(group, broker, at, prefixed(observed, problem));
   });
 }
 

@@ -10,6 +10,7 @@ import type { GroupRequestServed } from "../../../model/kafka/coordinator/steps.
 import type { OFFSETS_TOPIC as OffsetsTopic } from "../../../model/protocol/internal-topics.ts";
 import { type Micros, SECOND } from "../../../sim/index.ts";
 import type { Excuse } from "../../excuse.ts";
+import { failure } from "../../problem.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import { ALWAYS } from "../premises.ts";
 import { watchConsumerGroupOwners } from "./consumer-groups.ts";
@@ -183,7 +184,10 @@ function watchCoordinators(context: CheckContext): void {
     const partition = kafka.partition(OFFSETS_TOPIC, o.home);
     const action = "api" in o ? `accepts ${o.api} for` : "changes the members of";
     const observed = `b${o.broker} ${action} ${o.group} long after it stopped leading ${partition.name}`;
-    check.fail(at, observed, { partition, brokers: [o.broker] });
+    check.fail(at, failure("api" in o ? o.api : "changes-members", observed), {
+      partition,
+      brokers: [o.broker],
+    });
   };
   const acts = (o: Acting, _node: number, at: Micros) =>
     checkStopped(o, at - (following.get(`${o.home}/${o.broker}`)?.since ?? at), at);

@@ -17,6 +17,7 @@ import type {
 import type { OFFSETS_TOPIC as OffsetsTopic } from "../../../model/protocol/internal-topics.ts";
 import type { RecordBatch } from "../../../protocol/records.ts";
 import type { Micros } from "../../../sim/index.ts";
+import { failure } from "../../problem.ts";
 import type { Check, CheckContext, Invariants } from "../invariant.ts";
 import { ALWAYS } from "../premises.ts";
 import type { KafkaShadow } from "../shadow/kafka-shadow.ts";
@@ -122,7 +123,11 @@ class CommittedOffsets {
       `${o.group}: ${client} got ${got} for ${o.topic}-${o.partition}, ` +
       `although ${acknowledged.offset} had been committed`;
     const partition = this.#kafka.partition(OFFSETS_TOPIC, o.home);
-    this.#kept.fail(at, observed, { partition, offset: logOffset, brokers: [o.broker] });
+    this.#kept.fail(at, failure(returned.offset < 0 ? "no-offset" : "other-offset", observed), {
+      partition,
+      offset: logOffset,
+      brokers: [o.broker],
+    });
   }
 
   #committed(o: OffsetCommitAnswered, at: Micros): void {
@@ -138,7 +143,11 @@ class CommittedOffsets {
     if (replica.highWatermark <= appendedAt) {
       const where = `offset ${appendedAt} of ${partition.name}`;
       const observed = `${what} was acknowledged before its record, ${where}, was replicated`;
-      this.#kept.fail(at, observed, { partition, offset: appendedAt, brokers: [broker] });
+      this.#kept.fail(at, failure("not-replicated", observed), {
+        partition,
+        offset: appendedAt,
+        brokers: [broker],
+      });
     }
     const batch = replica.log.batchAt(appendedAt);
     const known = this.#newest.get(keyOf(o));
@@ -177,7 +186,7 @@ class CommittedOffsets {
     if (!this.#read.get(o.group)?.has(`${o.topic}-${o.partition}`)) return;
     const observed = `${o.group}: the offset of ${o.topic}-${o.partition} expired while a member was reading it`;
     const partition = this.#kafka.partition(o.topic, o.partition);
-    this.#kept.fail(at, observed, { partition, brokers: [o.broker] });
+    this.#kept.fail(at, failure("expired", observed), { partition, brokers: [o.broker] });
   }
 }
 

@@ -4,6 +4,7 @@
  * nothing [BRK-8].
  */
 import { MILLISECOND, type Micros, SECOND, formatTime as time } from "../../../sim/index.ts";
+import { failure } from "../../problem.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import { ServerHealth } from "../server-health.ts";
 import { machineOf } from "../shadow/machines.ts";
@@ -95,7 +96,7 @@ function watchComing({ observers, kafka, facts, check }: CheckContext): void {
     if (at - calm <= 1.5 * session) return;
     one.reported = true;
     const observed = `broker ${broker} applied its registration at ${time(one.readySince)} and is still fenced`;
-    comeAndGo.fail(at, observed, { brokers: [broker] });
+    comeAndGo.fail(at, failure("still-fenced", observed), { brokers: [broker] });
   }
 }
 
@@ -114,7 +115,7 @@ function watchStaying({ observers, facts, check }: CheckContext): void {
     const last = heard.get(`${broker} ${node}`) ?? Number.NEGATIVE_INFINITY;
     if (at - last >= session) return;
     const observed = `broker ${broker} was fenced for an expired session, although its heartbeat arrived at ${time(last)}`;
-    comeAndGo.fail(at, observed, { brokers: [broker] });
+    comeAndGo.fail(at, failure("fenced-early", observed), { brokers: [broker] });
   });
 }
 
@@ -140,6 +141,6 @@ function watchGoing({ observers, kafka, check }: CheckContext): void {
     const observed =
       `broker ${broker} may not stop until the others have applied metadata up to ${offset + 1}; ` +
       `it has led nothing since offset ${end}`;
-    comeAndGo.fail(at, observed, { brokers: [broker] });
+    comeAndGo.fail(at, failure("cannot-stop", observed), { brokers: [broker] });
   });
 }

@@ -5,6 +5,7 @@
  * then has all committed records, and may be elected unless it loses data.
  */
 import type { Micros } from "../../../sim/index.ts";
+import { failure } from "../../problem.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import {
   beginsTopic,
@@ -65,7 +66,7 @@ function watchUncleanRestarts({ kafka, facts, observers, check }: CheckContext):
       for (const partition of kafka.partitions) {
         if (partition.deleting || partition.state?.eligible?.includes(id) !== true) continue;
         const observed = `broker ${id} registered after an unclean shutdown, and is still eligible to lead ${partition.name}`;
-        rule.fail(at, observed, { partition, brokers: [id] });
+        rule.fail(at, failure("unclean-shutdown", observed), { partition, brokers: [id] });
       }
     }
   });
@@ -117,7 +118,7 @@ function watchDepartures({ kafka, facts, observers, check }: CheckContext): void
       rule.evaluated++;
       if (eligible.includes(id)) continue;
       const observed = `broker ${id} left the ISR of ${partition.name}, which is now [${isr.join(", ")}], without becoming an eligible leader replica`;
-      rule.fail(at, observed, { partition, brokers: [id] });
+      rule.fail(at, failure("not-eligible", observed), { partition, brokers: [id] });
     }
   });
 }

@@ -11,6 +11,7 @@ import type {
 import type { QuorumView } from "../../../observe/state/quorum-view.ts";
 import { controllerName } from "../../../observe/state/roles.ts";
 import { type Micros, SECOND, formatTime as time } from "../../../sim/index.ts";
+import { failure } from "../../problem.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import { ALWAYS, CONTROLLERS_SYNCED } from "../premises.ts";
 
@@ -157,7 +158,10 @@ function watchCopies({ observers, check }: CheckContext, quorum: QuorumView, vot
     } else if (batches.at(-1)?.epoch !== epoch) {
       onMajority.fail(
         at,
-        `${who} in epoch ${epoch}, before any record of that epoch is replicated`,
+        failure(
+          "earlier-epoch",
+          `${who} in epoch ${epoch}, before any record of that epoch is replicated`,
+        ),
       );
     }
   });

@@ -3,6 +3,7 @@ import type { MetadataRecord } from "../../../model/protocol/metadata-records.ts
 import type { QuorumView } from "../../../observe/state/quorum-view.ts";
 import { controllerName } from "../../../observe/state/roles.ts";
 import type { Micros } from "../../../sim/index.ts";
+import { failure, type Problem } from "../../problem.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import { CONTROLLERS_SYNCED } from "../premises.ts";
 
@@ -112,9 +113,14 @@ function watchAppliedMetadata({ observers, check }: CheckContext, quorum: Quorum
     applied.evaluated++;
     const before = offsets.get(broker) ?? 0;
     offsets.set(broker, offset);
-    const fail = (observed: string) => applied.fail(at, observed, { brokers: [broker] });
+    const fail = (problem: Problem | string) => applied.fail(at, problem, { brokers: [broker] });
     if (offset < before)
-      fail(`broker ${broker} went back from metadata offset ${before} to ${offset}`);
+      fail(
+        failure(
+          "went-back",
+          `broker ${broker} went back from metadata offset ${before} to ${offset}`,
+        ),
+      );
     if (quorum.endingAt(offset)?.prefixHash === prefixHash) return;
     fail(`broker ${broker} applied metadata up to ${offset} that was never committed`);
   });
@@ -172,7 +178,7 @@ function watchRegistrations({ kafka, check }: CheckContext, quorum: QuorumView):
     );
     if (partition === undefined) return;
     const observed = `broker ${leader} was elected leader of ${partition.name} while fenced`;
-    idle.fail(at, observed, { partition, brokers: [leader] });
+    idle.fail(at, failure("elected", observed), { partition, brokers: [leader] });
   }
 
   function checkFenced(at: Micros): void {
@@ -183,10 +189,13 @@ function watchRegistrations({ kafka, check }: CheckContext, quorum: QuorumView):
       const leads = fenced.has(state.leader);
       const member = state.isr.length > 1 ? state.isr.find((id) => fenced.has(id)) : undefined;
       if (!leads && member === undefined) continue;
-      const observed = leads
-        ? `broker ${state.leader} is fenced and leads ${partition.name}`
-        : `broker ${member} is fenced and in the ISR [${state.isr.join(", ")}] of ${partition.name}`;
-      idle.fail(at, observed, { partition, brokers: [leads ? state.leader : (member as number)] });
+      const problem = leads
+        ? failure("leads", `broker ${state.leader} is fenced and leads ${partition.name}`)
+        : failure(
+            "in-isr",
+            `broker ${member} is fenced and in the ISR [${state.isr.join(", ")}] of ${partition.name}`,
+          );
+      idle.fail(at, problem, { partition, brokers: [leads ? state.leader : (member as number)] });
     }
   }
 }

@@ -7,6 +7,7 @@
  */
 import type { ProduceAnswered, ReplicaStopped } from "../../../model/kafka/observations.ts";
 import type { Micros } from "../../../sim/index.ts";
+import { failure } from "../../problem.ts";
 import type { Check, CheckContext, Invariants } from "../invariant.ts";
 import { KEPT_COPIES, NO_DATA_LOSS } from "../premises.ts";
 import { isRealLoss, type PartitionShadow } from "../shadow/partition-shadow.ts";
@@ -79,6 +80,7 @@ class CommittedRecords {
 
   #lost(partition: PartitionShadow, loss: Loss): void {
     const who = `broker ${loss.leader} leads ${partition.name} in epoch ${loss.leaderEpoch}`;
+    const detail = loss.replaced ? "replaced" : "missing";
     const subject = (offset: number) => ({
       partition,
       offset,
@@ -96,16 +98,16 @@ class CommittedRecords {
     if (loss.committedFrom !== null) {
       const from = loss.committedFrom;
       const observed = words(from, "was committed", "were committed");
-      this.#committed.fail(loss.at, observed, subject(from));
+      this.#committed.fail(loss.at, failure(detail, observed), subject(from));
     }
     if (loss.acknowledgedFrom !== null) {
       const from = loss.acknowledgedFrom;
       const observed = words(from, "holds an acknowledged record", "hold acknowledged records");
-      this.#acknowledged.fail(loss.at, observed, subject(from));
+      this.#acknowledged.fail(loss.at, failure(detail, observed), subject(from));
     }
     if (loss.replaced && loss.committedFrom !== null) {
       const observed = `offset ${loss.from} was committed with one record; ${who} with another`;
-      this.#immutable.fail(loss.at, observed, subject(loss.from));
+      this.#immutable.fail(loss.at, failure("replaced", observed), subject(loss.from));
     }
   }
 
@@ -127,7 +129,7 @@ class CommittedRecords {
       const observed =
         `broker ${o.broker} acknowledged offset ${o.lastOffset} of ${partition.name} to acks=all; ` +
         `broker ${member} is in the ISR and has ${replica.log.end} records`;
-      this.#acknowledged.fail(at, observed, {
+      this.#acknowledged.fail(at, failure("not-replicated", observed), {
         partition,
         offset: o.baseOffset,
         writtenIn: log.batchAt(o.baseOffset)?.partitionLeaderEpoch,
@@ -170,7 +172,7 @@ class CommittedRecords {
       const observed =
         `at the end broker ${member} is in the ISR of ${partition.name} and lacks ${what} ` +
         `records starting at offset ${from}`;
-      check.fail(at, observed, subject);
+      check.fail(at, failure("missing-at-end", observed), subject);
     };
     const first = shadow.log.indexOf(from);
     // Acknowledged records are also committed, so report only one loss.

@@ -13,6 +13,7 @@ import {
   type Observers,
   formatTime as time,
 } from "../../../sim/index.ts";
+import { failure } from "../../problem.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import { NO_DATA_LOSS } from "../premises.ts";
 import type { PartitionShadow, ReplicaShadow } from "../shadow/partition-shadow.ts";
@@ -58,7 +59,7 @@ function watchFollowerHighWatermark(context: CheckContext): void {
     const observed =
       `broker ${o.broker}, which follows broker ${leader}, raised its high watermark of ` +
       `${partition.name} to ${o.to} over offset ${from}; ${there}`;
-    check.fail(at, observed, {
+    check.fail(at, failure(from < committed.end ? "diverged" : "not-committed", observed), {
       partition,
       offset: from,
       writtenIn: log.batchAt(from)?.partitionLeaderEpoch,
@@ -89,7 +90,13 @@ function watchRestoredHighWatermark(context: CheckContext): void {
       `broker ${o.broker} restarted with high watermark ${raise.to} of ${partition.name}, ` +
       `although its record at offset ${offset} is not committed`;
     const writtenIn = log.batchAt(offset)?.partitionLeaderEpoch;
-    check.fail(at, observed, { partition, offset, writtenIn, brokers: [o.broker], record });
+    check.fail(at, failure("restarted", observed), {
+      partition,
+      offset,
+      writtenIn,
+      brokers: [o.broker],
+      record,
+    });
   });
 }
 

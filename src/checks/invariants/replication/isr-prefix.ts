@@ -7,6 +7,7 @@
  * Each gap is reported once, until the member catches up.
  */
 import { type Micros, formatTime as time } from "../../../sim/index.ts";
+import { failure, type Problem } from "../../problem.ts";
 import type { Check, CheckContext, Invariants } from "../invariant.ts";
 import { NO_DATA_LOSS } from "../premises.ts";
 import type { PartitionShadow, ReplicaShadow } from "../shadow/partition-shadow.ts";
@@ -46,7 +47,7 @@ function watchIsrPrefix(context: CheckContext): void {
         replica.lacking = false;
         continue;
       }
-      const what = `broker ${o.broker} raised its high watermark to ${o.to}`;
+      const what = failure("raised", `broker ${o.broker} raised its high watermark to ${o.to}`);
       evaluate(check, partition, member, { log, end: o.to, what, at, leader: o.broker });
     }
   });
@@ -55,7 +56,10 @@ function watchIsrPrefix(context: CheckContext): void {
     if (end === 0) return;
     check.evaluated++;
     for (const member of write.state.isr) {
-      const what = `the committed ISR became [${write.state.isr.join(", ")}]`;
+      const what = failure(
+        "isr-changed",
+        `the committed ISR became [${write.state.isr.join(", ")}]`,
+      );
       evaluate(check, partition, member, { log, end, what, at: write.at });
     }
   });
@@ -64,7 +68,10 @@ function watchIsrPrefix(context: CheckContext): void {
     const { log, end } = partition.committed;
     if (o.to >= end || !partition.state?.isr.includes(o.broker)) return;
     check.evaluated++;
-    const what = `broker ${o.broker} truncated its log to ${o.to} (${o.reason})`;
+    const what = failure(
+      "truncated",
+      `broker ${o.broker} truncated its log to ${o.to} (${o.reason})`,
+    );
     evaluate(check, partition, o.broker, { log, end, what, at });
   });
 }
@@ -74,7 +81,7 @@ function evaluate(
   check: Check,
   partition: PartitionShadow,
   member: number,
-  against: { log: ReplicaLog; end: number; what: string; at: Micros; leader?: number },
+  against: { log: ReplicaLog; end: number; what: Problem; at: Micros; leader?: number },
 ): void {
   const replica: ReplicaShadow = partition.replica(member);
   const { log, end, at } = against;
@@ -85,10 +92,11 @@ function evaluate(
   if (replica.lacking || partition.isLeaving(member)) return;
   replica.lacking = true;
   const from = Math.min(end, partition.sharedEnd(log, replica.log));
+  const why = whyLacking(replica, from);
   const observed =
-    `${against.what}; broker ${member}, in the ISR of ${partition.name}, ` +
-    `has the committed records only below offset ${from} of ${end}${whyLacking(replica, from)}`;
-  check.fail(at, observed, {
+    `${against.what.text}; broker ${member}, in the ISR of ${partition.name}, ` +
+    `has the committed records only below offset ${from} of ${end}${why.text}`;
+  check.fail(at, failure(`${against.what.detail}:${why.detail}`, observed), {
     partition,
     offset: from,
     writtenIn: log.batchAt(from)?.partitionLeaderEpoch,
@@ -98,7 +106,7 @@ function evaluate(
 }
 
 /** Explains how the replica lost the records, or that it never had them. */
-function whyLacking({ shortenings, leader, log }: ReplicaShadow, from: number): string {
+function whyLacking({ shortenings, leader, log }: ReplicaShadow, from: number): Problem {
   const last = shortenings.findLast((known) => known.from <= from && from < known.to);
   if (last !== undefined) {
     const { at, kind, reason } = last;
@@ -106,9 +114,9 @@ function whyLacking({ shortenings, leader, log }: ReplicaShadow, from: number): 
       kind === "truncated"
         ? `truncated there at ${time(at)}, following broker ${last.leader} (${reason})`
         : `lost them by ${time(at)} (${reason})`;
-    return `: it ${what}`;
+    return failure(kind === "truncated" ? kind : "lost", `: it ${what}`);
   }
   return log.end > from
-    ? ": it has different records there"
-    : `: it has not fetched more from broker ${leader}`;
+    ? failure("diverged", ": it has different records there")
+    : failure("behind", `: it has not fetched more from broker ${leader}`);
 }

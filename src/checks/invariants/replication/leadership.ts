@@ -5,6 +5,7 @@
 import type { IsrProposed } from "../../../model/kafka/observations.ts";
 import { isElectable } from "../../../observe/state/partition-view.ts";
 import type { Micros } from "../../../sim/index.ts";
+import { failure } from "../../problem.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import { ALWAYS } from "../premises.ts";
 import { beginsTopic, type PartitionShadow } from "../shadow/partition-shadow.ts";
@@ -110,7 +111,7 @@ function watchMembers({ kafka, check }: CheckContext): void {
     );
     if (strangers.length > 0) {
       const observed = `the committed ISR of ${partition.name} on [${assigned.join(", ")}] is ${list}`;
-      within.fail(at, observed, { partition, brokers: strangers });
+      within.fail(at, failure("not-replica", observed), { partition, brokers: strangers });
     }
   });
 }

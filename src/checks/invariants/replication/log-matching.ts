@@ -12,6 +12,7 @@
 import type { LogAppended } from "../../../model/kafka/observations.ts";
 import type { RecordBatch } from "../../../protocol/records.ts";
 import type { Micros } from "../../../sim/index.ts";
+import { failure } from "../../problem.ts";
 import type { Check, CheckContext, Invariants } from "../invariant.ts";
 import { differsInDeletedOnly } from "../logs/log-starts.ts";
 import { ALWAYS } from "../premises.ts";
@@ -96,13 +97,21 @@ class LogMatching {
       const observed =
         `broker ${o.broker}, in leader epoch ${o.leaderEpoch} of ${partition.name}, appended a ` +
         `batch of epoch ${partitionLeaderEpoch} at offset ${offset}`;
-      this.#epochs.fail(at, observed, { partition, offset, brokers: [o.broker] });
+      this.#epochs.fail(at, failure("ahead-of-replica", observed), {
+        partition,
+        offset,
+        brokers: [o.broker],
+      });
     } else if (epochsKept && before !== undefined && endOf(before) > replica.logStartOffset) {
       if (partitionLeaderEpoch >= before.partitionLeaderEpoch) return;
       const observed =
         `broker ${o.broker} appended a batch of epoch ${partitionLeaderEpoch} at offset ` +
         `${offset} of ${partition.name}, after one of epoch ${before.partitionLeaderEpoch}`;
-      this.#epochs.fail(at, observed, { partition, offset, brokers: [o.broker] });
+      this.#epochs.fail(at, failure("epoch-fell", observed), {
+        partition,
+        offset,
+        brokers: [o.broker],
+      });
     }
   }
 

@@ -13,6 +13,7 @@ import type {
   LogAppended,
 } from "../../../model/kafka/observations.ts";
 import { type Micros, formatTime as time } from "../../../sim/index.ts";
+import { failure } from "../../problem.ts";
 import { ControlPlane, nth } from "../controller/undisturbed-control-plane.ts";
 import type { TopicFacts } from "../facts.ts";
 import type { Check, CheckContext, Invariants } from "../invariant.ts";
@@ -181,7 +182,11 @@ class Progress {
     if (found === null) return;
     place.reported = true;
     const brokers = leader < 0 ? [] : [leader];
-    this.#check.fail(at, found, { partition, brokers, offset: partition.committed.end });
+    this.#check.fail(at, failure(isDown ? "leaderless" : "uncommitted", found), {
+      partition,
+      brokers,
+      offset: partition.committed.end,
+    });
   }
 
   #uncommitted(place: PartitionProgress, shared: Micros, at: Micros): string | null {

@@ -1,6 +1,7 @@
 /** AssignmentsValid: what Kafka's assignors promise, in a group leader or in a coordinator. */
 import type { AssignmentComputed } from "../../../model/protocol/assignment-steps.ts";
 import type { GroupPartition } from "../../../model/protocol/consumer-protocol.ts";
+import { failure, type Problem, prefixed } from "../../problem.ts";
 import type { Invariants } from "../invariant.ts";
 import { evaluate, stepRule } from "./step-rule.ts";
 
@@ -18,7 +19,7 @@ export const ASSIGNMENT_STEPS = {
       const claims = holders(step, "previous");
       if (!hasSoundInput(step, claims)) return;
       const problem = coverageProblem(step, claims) ?? balanceProblem(step, claims);
-      evaluate(rule, at, problem && `the ${step.assignor} assignor of ${step.group} ${problem}`);
+      evaluate(rule, at, prefixed(`the ${step.assignor} assignor of ${step.group}`, problem));
     });
   },
 } satisfies Invariants;
@@ -48,13 +49,17 @@ function hasSoundInput(
   );
 }
 
-function coverageProblem(step: AssignmentComputed, claims: Holders): string | null {
+function coverageProblem(step: AssignmentComputed, claims: Holders): Problem | null {
   for (const { memberId, topics, assigned } of step.members) {
     const stray = assigned.find(
       ({ topic, partition }) =>
         !topics.includes(topic) || partition >= (step.counts.get(topic) ?? 0),
     );
-    if (stray !== undefined) return `gave ${nameOf(stray)} to ${memberId}, which cannot read it`;
+    if (stray !== undefined)
+      return failure(
+        "not-subscribed",
+        `gave ${nameOf(stray)} to ${memberId}, which cannot read it`,
+      );
   }
   const owners = holders(step, "assigned");
   for (const [topic, count] of step.counts) {
@@ -62,22 +67,24 @@ function coverageProblem(step: AssignmentComputed, claims: Holders): string | nu
       const name = nameOf({ topic, partition });
       const [owner, second] = owners.get(name) ?? [];
       const claimants = step.assignor === "cooperative-sticky" ? claims.get(name) : undefined;
-      if (second !== undefined) return `assigned ${name} twice`;
-      if (owner === undefined && claimants === undefined) return `left ${name} unassigned`;
+      if (second !== undefined) return failure("assigned-twice", `assigned ${name} twice`);
+      if (owner === undefined && claimants === undefined)
+        return failure("unassigned", `left ${name} unassigned`);
       if (owner !== undefined && claimants?.includes(owner) === false) {
-        return `gave ${name} to ${owner.memberId} before its owner had revoked it`;
+        const text = `gave ${name} to ${owner.memberId} before its owner had revoked it`;
+        return failure("not-revoked", text);
       }
     }
   }
   return null;
 }
 
-function unevenness(loads: readonly number[]): string | null {
+function unevenness(loads: readonly number[]): Problem | null {
   const isEven = Math.max(...loads) - Math.min(...loads) <= 1;
-  return isEven ? null : `gave equal subscribers ${loads.join(", ")} partitions`;
+  return isEven ? null : failure("uneven", `gave equal subscribers ${loads.join(", ")} partitions`);
 }
 
-function balanceProblem(step: AssignmentComputed, claims: Holders): string | null {
+function balanceProblem(step: AssignmentComputed, claims: Holders): Problem | null {
   const { assignor, counts, members } = step;
   if (assignor === "range") {
     const problems = [...counts.keys()].map((name) => {
@@ -99,7 +106,8 @@ function balanceProblem(step: AssignmentComputed, claims: Holders): string | nul
     const had = new Set(previous.map(nameOf));
     const kept = assigned.filter((one) => had.has(nameOf(one))).length;
     if (kept < Math.min(own.length, share)) {
-      return `let ${memberId} keep ${kept} of ${own.length} partitions, although its share is ${share}`;
+      const text = `let ${memberId} keep ${kept} of ${own.length} partitions, although its share is ${share}`;
+      return failure("not-sticky", text);
     }
   }
   const loads = members.map(({ assigned }) => assigned.length);

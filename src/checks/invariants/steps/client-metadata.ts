@@ -1,4 +1,6 @@
 /** The step rule for the metadata cache of producers and consumers. */
+
+import { failure } from "../../problem.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import { evaluate, stepRule } from "./step-rule.ts";
 
@@ -20,6 +22,6 @@ function watchOlderEpochs({ observers, check }: CheckContext): void {
       cached === (isRecreated ? received : known)
         ? null
         : `${client} knew leader epoch ${known} of ${topic}-${partition}, received ${received} for ${isRecreated ? "a recreated" : "the same"} topic, and now uses ${cached}`;
-    evaluate(rule, at, problem);
+    evaluate(rule, at, failure(isRecreated ? "recreated-topic" : "same-topic", problem));
   });
 }

@@ -1,5 +1,6 @@
 /** Step rules for consumers. */
 import type { RevocationBegan } from "../../../model/clients/steps.ts";
+import { failure } from "../../problem.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import { evaluate, stepRule } from "./step-rule.ts";
 
@@ -49,7 +50,7 @@ function watchCommits({ observers, check }: CheckContext): void {
       offset === position
         ? null
         : `${consumer} chose offset ${offset} to commit for ${topic}-${partition}, but its position is ${position}`;
-    evaluate(rule, at, problem);
+    evaluate(rule, at, failure("other-offset", problem));
   });
 }
 

@@ -5,6 +5,7 @@ import type {
   FetchResponseApplied,
   ReplicaStep,
 } from "../../../model/kafka/steps.ts";
+import { failure, type Problem, prefixed } from "../../problem.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import type { ReplicaShadow } from "../shadow/partition-shadow.ts";
 import { epochEnd, replicaOf, replicaRule, stepRule, trackStaleResponses } from "./step-rule.ts";
@@ -100,7 +101,7 @@ function watchResponses(context: CheckContext, followerOf: FollowerOf): void {
       o.to > response.highWatermark
         ? `raised its high watermark to ${o.to}, above its leader's ${response.highWatermark}`
         : null;
-    obeys(o, at, problem);
+    obeys(o, at, failure("high-watermark-ahead", problem));
   });
   observers.on("LogStartMoved", (o, _node, at) => {
     const response = o.reason === "leader" ? followerOf(o)?.response : null;
@@ -109,7 +110,7 @@ function watchResponses(context: CheckContext, followerOf: FollowerOf): void {
       o.logStartOffset > response.logStartOffset
         ? `moved its log start to ${o.logStartOffset}, above its leader's ${response.logStartOffset}`
         : null;
-    obeys(o, at, problem);
+    obeys(o, at, failure("log-start-ahead", problem));
   });
 }
 
@@ -117,16 +118,19 @@ function responseProblem(
   { leader, currentLeaderEpoch, fetchOffset, fencesResponses }: FetchResponseApplied,
   replica: ReplicaShadow,
   usesEpochs: boolean,
-): string | null {
+): Problem | null {
   if (replica.role !== "follower" || replica.leader !== leader) {
-    return `applied a Fetch response from broker ${leader}, which it no longer follows`;
+    const text = `applied a Fetch response from broker ${leader}, which it no longer follows`;
+    return failure("former-leader", text);
   }
   const isStale = currentLeaderEpoch !== replica.leaderEpoch;
   if (usesEpochs && isStale && (fencesResponses || currentLeaderEpoch < 0)) {
-    return `applied the response to a Fetch with leader epoch ${currentLeaderEpoch} while in epoch ${replica.leaderEpoch}`;
+    const text = `applied the response to a Fetch with leader epoch ${currentLeaderEpoch} while in epoch ${replica.leaderEpoch}`;
+    return failure("stale-epoch", text);
   }
   if (fetchOffset === replica.log.end) return null;
-  return `applied the response to a Fetch at offset ${fetchOffset}, but its log ends at ${replica.log.end}`;
+  const text = `applied the response to a Fetch at offset ${fetchOffset}, but its log ends at ${replica.log.end}`;
+  return failure("other-offset", text);
 }
 
 /** A follower that has appended the records of a response must also have taken its offsets. */
@@ -134,30 +138,35 @@ function omissionOf(
   previous: FetchResponseApplied | null,
   { fetchOffset, hasLogMoved }: FetchResponseApplied,
   { highWatermark, logStartOffset }: ReplicaShadow,
-): string | null {
+): Problem | null {
   if (previous === null || previous.isDiverging || fetchOffset <= previous.fetchOffset) return null;
   if (hasLogMoved === true) return null;
   if (highWatermark < Math.min(previous.highWatermark, fetchOffset)) {
-    return `left its high watermark at ${highWatermark}, although its leader's was ${previous.highWatermark}`;
+    const text = `left its high watermark at ${highWatermark}, although its leader's was ${previous.highWatermark}`;
+    return failure("high-watermark-behind", text);
   }
   if (logStartOffset >= previous.logStartOffset || highWatermark < previous.logStartOffset)
     return null;
-  return `left its log start at ${logStartOffset}, although its leader's was ${previous.logStartOffset}`;
+  const text = `left its log start at ${logStartOffset}, although its leader's was ${previous.logStartOffset}`;
+  return failure("log-start-behind", text);
 }
 
 function reconciliationProblem(
   { lastFetchedEpoch, epochs }: FetchResponseApplied,
   { truncateTo, isReconciled }: Follower,
   { log, leaderEpoch, logStartOffset }: ReplicaShadow,
-): string | null {
-  if (truncateTo !== null) return `kept fetching without truncating to offset ${truncateTo}`;
+): Problem | null {
+  if (truncateTo !== null)
+    return failure("not-truncated", `kept fetching without truncating to offset ${truncateTo}`);
   const lastEpoch = epochs[epochs.length - 1]?.epoch ?? -1;
   if (lastFetchedEpoch >= 0) {
     if (lastFetchedEpoch === lastEpoch || lastEpoch < 0) return null;
-    return `sent ${lastFetchedEpoch} as its last fetched epoch, but its log ends with epoch ${lastEpoch}`;
+    const text = `sent ${lastFetchedEpoch} as its last fetched epoch, but its log ends with epoch ${lastEpoch}`;
+    return failure("wrong-last-epoch", text);
   }
   if (isReconciled || lastEpoch < 0 || log.end <= logStartOffset) return null;
-  return `applied fetched data in leader epoch ${leaderEpoch} before checking its log for divergence`;
+  const text = `applied fetched data in leader epoch ${leaderEpoch} before checking its log for divergence`;
+  return failure("not-reconciled", text);
 }
 
 function watchTruncations(context: CheckContext, followerOf: FollowerOf): void {
@@ -181,7 +190,7 @@ function watchTruncations(context: CheckContext, followerOf: FollowerOf): void {
     const follower = followerOf(o);
     if (follower === undefined || facts.features.truncation !== "epoch") return;
     const problem = truncationProblem(o, follower, replicaOf(kafka, o));
-    rule(o, at, problem === null ? null : `truncated from offset ${o.from} to ${o.to} ${problem}`);
+    rule(o, at, prefixed(`truncated from offset ${o.from} to ${o.to}`, problem));
     follower.truncateTo = null;
   });
 }
@@ -203,17 +212,21 @@ function truncationProblem(
   o: LogTruncated,
   follower: Follower,
   replica: ReplicaShadow,
-): string | null {
-  if (replica.role !== "follower") return "although it is not a follower";
+): Problem | null {
+  if (replica.role !== "follower") return failure("not-follower", "although it is not a follower");
   if (follower.truncateTo !== null) {
-    return o.to === follower.truncateTo ? null : `instead of ${follower.truncateTo}`;
+    return o.to === follower.truncateTo
+      ? null
+      : failure("other-offset", `instead of ${follower.truncateTo}`);
   }
   if (o.to > o.from) {
-    return o.to === follower.leaderStart ? null : "although its leader's log does not start there";
+    return o.to === follower.leaderStart
+      ? null
+      : failure("other-start", "although its leader's log does not start there");
   }
   // A log without epochs falls back to its high watermark [REP-85].
   if (o.reason === "highWatermark" && o.from === follower.endWithoutEpochs) return null;
   // An empty log restarts at the base offset of a batch that spans the leader's log start [LOG-15].
   const wasEmpty = o.from === replica.logStartOffset;
-  return wasEmpty ? null : "without being told to by its leader";
+  return wasEmpty ? null : failure("not-instructed", "without being told to by its leader");
 }

@@ -6,6 +6,7 @@ import type {
 import type { OFFSETS_TOPIC as OffsetsTopic } from "../../../model/protocol/internal-topics.ts";
 import { ErrorCode } from "../../../protocol/errors.ts";
 import type { ObservationOf } from "../../../sim/index.ts";
+import { failure, type Problem, prefixed } from "../../problem.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import { commits, markerAfter } from "../transactions/transactions.ts";
 import { responseProblem } from "./group-responses.ts";
@@ -53,15 +54,18 @@ function stableIn(generation: number | null): GroupState {
   return { generation, phase: "stable", removed: new Set() };
 }
 
-function requestProblem(step: MemberRequestAccepted, group: GroupState): string | null {
+function requestProblem(step: MemberRequestAccepted, group: GroupState): Problem | null {
   const { api, generation, memberId } = step;
   if (generation < 0) return null;
-  if (group.removed.has(memberId)) return "which it had removed from the group";
+  if (group.removed.has(memberId)) return failure("removed", "which it had removed from the group");
   if (group.generation !== null && generation !== group.generation) {
-    return `although the group is in generation ${group.generation}`;
+    return failure("other-generation", `although the group is in generation ${group.generation}`);
   }
-  if (api === "SyncGroup" && group.phase === "joining") return "while members are rejoining";
-  return api === "OffsetCommit" && group.phase === "assigning" ? "before the assignment" : null;
+  if (api === "SyncGroup" && group.phase === "joining")
+    return failure("joining", "while members are rejoining");
+  return api === "OffsetCommit" && group.phase === "assigning"
+    ? failure("assigning", "before the assignment")
+    : null;
 }
 
 function watchRequests({ observers, check }: CheckContext): void {
@@ -100,7 +104,7 @@ function watchRequests({ observers, check }: CheckContext): void {
   update("MemberRemoved", (group, { member }) => void group.removed.add(member.memberId));
   observers.onStep("GroupRequestAnswered", (step, _node, at) => {
     const problem = responseProblem(step);
-    evaluate(rule, at, problem && `${step.group}: broker ${step.broker} ${problem}`);
+    evaluate(rule, at, prefixed(`${step.group}: broker ${step.broker}`, problem));
   });
   observers.onStep("StaticMemberRestored", (step, node) => {
     groupOf(node, step)?.removed.delete(step.memberId);
@@ -109,11 +113,13 @@ function watchRequests({ observers, check }: CheckContext): void {
     if (!nodes.has(node)) return;
     const group = step.admittedIn === undefined ? groupOf(node, step) : stableIn(step.admittedIn);
     const problem =
-      group === undefined ? "although it has not loaded the group" : requestProblem(step, group);
-    const observed =
-      problem === null
-        ? null
-        : `broker ${step.broker} accepted ${step.api} for generation ${step.generation} of ${step.group} from member "${step.memberId}", ${problem}`;
+      group === undefined
+        ? failure("not-loaded", "although it has not loaded the group")
+        : requestProblem(step, group);
+    const observed = prefixed(
+      `broker ${step.broker} accepted ${step.api} for generation ${step.generation} of ${step.group} from member "${step.memberId}",`,
+      problem,
+    );
     evaluate(rule, at, observed);
   });
 }
@@ -138,7 +144,7 @@ function watchStableOffsets({ observers, kafka, check }: CheckContext): void {
     const batch = leaderEpoch === coordinatorEpoch ? log.batchAt(commit.at) : null;
     if (batch === null) return;
     const problem = `returned a stable offset of ${topic}-${partition} for ${group}, although a transaction that commits one is still open`;
-    rule(place, at, markerAfter(log, batch) === null ? problem : null);
+    rule(place, at, markerAfter(log, batch) === null ? failure("stable-too-early", problem) : null);
   });
 }
 
@@ -158,7 +164,11 @@ function watchTransactionalOffsets({ observers, kafka, check }: CheckContext): v
       marker !== null && commits(marker)
         ? null
         : `uses offset ${o.offset} of ${o.topic}-${o.partition} for ${o.group}, although its transaction ${marker === null ? "is still open" : "was aborted"}`;
-    rule({ broker: o.broker, topic, partition: o.home }, at, problem);
+    rule(
+      { broker: o.broker, topic, partition: o.home },
+      at,
+      failure(marker === null ? "open" : "aborted", problem),
+    );
   };
   observers.on("OffsetsServed", inspect);
   observers.on("OffsetsCommittedByTransaction", inspect);
@@ -201,6 +211,6 @@ function watchAcknowledgedOffsets({ observers, check }: CheckContext): void {
     open.delete(key);
     const [lost] = step.marker.committed ? last.due : [];
     const problem = `producer ${producerId} committed its transaction, but its acknowledged offset of ${lost} did not take effect`;
-    evaluate(rule, at, lost === undefined ? null : problem);
+    evaluate(rule, at, lost === undefined ? null : failure("no-effect", problem));
   });
 }

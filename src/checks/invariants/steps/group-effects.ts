@@ -10,6 +10,7 @@ import type {
 } from "../../../model/kafka/coordinator/request-steps.ts";
 import { LEAVE_EPOCH } from "../../../protocol/constants.ts";
 import { ErrorCode } from "../../../protocol/errors.ts";
+import { failure, type Problem, prefixed } from "../../problem.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import { watchDeletedGroups } from "./deleted-groups.ts";
 import { recordsProblem } from "./group-records.ts";
@@ -52,7 +53,10 @@ function rebalances(before: GroupSnapshot, after: GroupSnapshot): boolean {
   return after.state === "PreparingRebalance" || after.generation > before.generation;
 }
 
-function classicJoinProblem({ body, response, before }: Join, after: GroupSnapshot): string | null {
+function classicJoinProblem(
+  { body, response, before }: Join,
+  after: GroupSnapshot,
+): Problem | null {
   const formerId = holderOf(before, body.groupInstanceId) ?? body.memberId;
   const known = before.members.find(({ memberId }) => memberId === formerId);
   if (before.state === "PreparingRebalance") return null;
@@ -70,23 +74,25 @@ function classicJoinProblem({ body, response, before }: Join, after: GroupSnapsh
     isDue = old !== now || (before.state === "Stable" && before.leaderId === formerId);
   }
   if (isDue === rebalances(before, after)) return null;
-  return `started ${isDue ? "no" : "a needless"} rebalance for ${response.memberId}`;
+  const text = `started ${isDue ? "no" : "a needless"} rebalance for ${response.memberId}`;
+  return failure(isDue ? "no-rebalance" : "needless-rebalance", text);
 }
 
 function reconciliationProblem(
   { before, topics }: Heartbeat | Join,
   group: ConsumerGroup,
   member: ConsumerMember,
-): string | null {
+): Problem | null {
   const { memberId, assigned, epoch, state, metadata } = member;
   const old = before.consumer?.members.get(memberId);
   const names = old?.metadata.subscribedTopicNames ?? metadata.subscribedTopicNames;
   if (!isSameSet(names, metadata.subscribedTopicNames) && group.epoch === before.consumer?.epoch) {
-    return `kept the group epoch, although ${memberId} changed its subscription`;
+    const text = `kept the group epoch, although ${memberId} changed its subscription`;
+    return failure("subscription-ignored", text);
   }
   if (state === "UnrevokedPartitions") return null;
   if (epoch !== group.assignmentEpoch)
-    return `left ${memberId} in epoch ${epoch} with nothing to revoke`;
+    return failure("epoch-behind", `left ${memberId} in epoch ${epoch} with nothing to revoke`);
   if (epoch === 0 || (old?.state === "Stable" && old.epoch === epoch)) return null;
   const ids = topicsOf(group, member).flatMap((name) => topics.get(name)?.id ?? []);
   const target = (group.targets.get(memberId) ?? []).filter((key) =>
@@ -95,24 +101,29 @@ function reconciliationProblem(
   const awaited = awaitedBy(group, member);
   const due = target.filter((key) => !awaited.includes(key));
   if (!isSameSet(due, assigned.keys()))
-    return `did not give ${memberId} the free part of its target`;
+    return failure("target-withheld", `did not give ${memberId} the free part of its target`);
   const isComplete = due.length === target.length;
-  return isComplete === (state === "Stable") ? null : `wrongly put ${memberId} in state ${state}`;
+  return isComplete === (state === "Stable")
+    ? null
+    : failure(`state:${state}`, `wrongly put ${memberId} in state ${state}`);
 }
 
 function heartbeatProblem(
   step: Heartbeat,
   group: ConsumerGroup,
   member: ConsumerMember,
-): string | null {
+): Problem | null {
   const { body, response, before } = step;
   const { memberId, metadata, assigned, revoking } = member;
   const old = before.consumer?.members.get(memberId);
-  if (response.memberEpoch !== member.epoch) return `told ${memberId} an epoch that it is not in`;
+  if (response.memberEpoch !== member.epoch)
+    return failure("wrong-epoch", `told ${memberId} an epoch that it is not in`);
   if (body.memberEpoch < 0) {
     // Its next process may commit them in any epoch [CGP-50].
     const keeps = [...(old?.assigned.keys() ?? [])].every((key) => assigned.get(key) === 0);
-    return keeps ? null : `did not keep the partitions of ${memberId} for its next process`;
+    return keeps
+      ? null
+      : failure("not-kept", `did not keep the partitions of ${memberId} for its next process`);
   }
   // A field that a heartbeat omits keeps its value [CGP-10].
   const kept = body.memberEpoch > 0 && old !== undefined ? old.metadata : metadata;
@@ -127,7 +138,7 @@ function heartbeatProblem(
     (["subscribedTopicRegex", "instanceId", "serverAssignor"] as const).every(
       (field) => (body[field] ?? kept[field]) === metadata[field],
     );
-  if (!isStored) return `did not store the settings of ${memberId}`;
+  if (!isStored) return failure("not-stored", `did not store the settings of ${memberId}`);
   const told = response.assignment && keysOf(response.assignment.topicPartitions);
   // A member sends all fields after it may have missed a response.
   const isFull =
@@ -140,10 +151,10 @@ function heartbeatProblem(
         !isFull &&
         (old === member || isSameSet(old?.assigned.keys() ?? [], assigned.keys()))
       : isSameSet(told, assigned.keys());
-  if (!isInformed) return `did not tell ${memberId} its assignment`;
+  if (!isInformed) return failure("not-informed", `did not tell ${memberId} its assignment`);
   const owned = body.topicPartitions && keysOf(body.topicPartitions);
   if (member.state === "UnrevokedPartitions" && owned?.every((key) => !revoking.has(key))) {
-    return `still waits for partitions that ${memberId} has released`;
+    return failure("release-ignored", `still waits for partitions that ${memberId} has released`);
   }
   return reconciliationProblem(step, group, member);
 }
@@ -152,13 +163,15 @@ function leaveProblem(
   before: GroupSnapshot,
   after: GroupSnapshot,
   memberId: string,
-): string | null {
+): Problem | null {
   if (!hasMember(before, memberId)) return null;
-  if (hasMember(after, memberId)) return `kept ${memberId}`;
-  return rebalances(before, after) ? null : `did not rebalance without ${memberId}`;
+  if (hasMember(after, memberId)) return failure("member-kept", `kept ${memberId}`);
+  return rebalances(before, after)
+    ? null
+    : failure("leave-ignored", `did not rebalance without ${memberId}`);
 }
 
-function effectProblem(step: GroupRequestAnswered, after: GroupSnapshot): string | null {
+function effectProblem(step: GroupRequestAnswered, after: GroupSnapshot): Problem | null {
   const { before } = step;
   if (step.api === "LeaveGroup") {
     const left = step.response.members.find(({ errorCode }) => errorCode === ErrorCode.NONE);
@@ -166,7 +179,9 @@ function effectProblem(step: GroupRequestAnswered, after: GroupSnapshot): string
   }
   if (step.api === "SyncGroup" && before.state === "Stable") {
     const own = before.members.find(({ memberId }) => memberId === step.body.memberId);
-    return own?.assignment === step.response.assignment ? null : "returned another assignment";
+    return own?.assignment === step.response.assignment
+      ? null
+      : failure("other-assignment", "returned another assignment");
   }
   if (step.api !== "JoinGroup" && step.api !== "ConsumerGroupHeartbeat") return null;
   const memberId = step.response.memberId ?? "";
@@ -175,7 +190,7 @@ function effectProblem(step: GroupRequestAnswered, after: GroupSnapshot): string
   } else if (step.body.memberEpoch === LEAVE_EPOCH) return leaveProblem(before, after, memberId);
   if (before.consumer === null || after.consumer === null) return null;
   const member = after.consumer.members.get(memberId);
-  if (member === undefined) return `does not list ${memberId}`;
+  if (member === undefined) return failure("not-listed", `does not list ${memberId}`);
   return step.api === "JoinGroup"
     ? reconciliationProblem(step, after.consumer, member)
     : heartbeatProblem(step, after.consumer, member);
@@ -188,11 +203,11 @@ function watchEffects({ observers, check }: CheckContext): void {
     if (after === null || !("errorCode" in response) || response.errorCode !== ErrorCode.NONE)
       return;
     const problem = effectProblem(step, after);
-    evaluate(rule, at, problem && `broker ${broker} accepted ${api} for ${group}, but ${problem}`);
+    evaluate(rule, at, prefixed(`broker ${broker} accepted ${api} for ${group}, but`, problem));
   });
   observers.onStep("ConsumerGroupWritten", (step, _node, at) => {
     const problem = recordsProblem(step);
-    evaluate(rule, at, problem && `${step.group}: broker ${step.broker} ${problem}`);
+    evaluate(rule, at, prefixed(`${step.group}: broker ${step.broker}`, problem));
   });
 }
 
@@ -221,6 +236,6 @@ function watchTopics({ observers, check }: CheckContext): void {
       );
     });
     const problem = `broker ${broker} kept ${step.group} in epoch ${group.epoch}, although topic ${changed} has changed`;
-    evaluate(rule, at, changed === undefined ? null : problem);
+    evaluate(rule, at, changed === undefined ? null : failure("topic-ignored", problem));
   });
 }

@@ -1,6 +1,7 @@
 /** What the records of a consumer group must satisfy, whatever caused them [CGP-12], [CGP-16]. */
 import type { ConsumerGroup } from "../../../model/kafka/coordinator/consumer/consumer-group.ts";
 import type { ConsumerGroupWritten } from "../../../model/kafka/coordinator/steps.ts";
+import { failure, type Problem } from "../../problem.ts";
 
 const sorted = (items: readonly string[]): string => [...items].sort().join();
 
@@ -25,14 +26,16 @@ function unusedPatterns({ members, patterns }: ConsumerGroup): string[] {
   return [...patterns.keys()].filter((pattern) => !used.includes(pattern));
 }
 
-function epochProblem({ before, after }: ConsumerGroupWritten): string | null {
+function epochProblem({ before, after }: ConsumerGroupWritten): Problem | null {
   if (after.epoch === before.epoch) {
     const remaining = identities(after);
     const gone = identities(before).find((id) => !remaining.includes(id));
-    if (gone !== undefined) return `removed ${gone} without a new group epoch`;
+    if (gone !== undefined)
+      return failure("removal-ignored", `removed ${gone} without a new group epoch`);
     for (const [pattern, { topics }] of after.patterns) {
       if (sorted(topics) === sorted(before.patterns.get(pattern)?.topics ?? [])) continue;
-      return `kept the group epoch, although ${pattern} matches other topics`;
+      const text = `kept the group epoch, although ${pattern} matches other topics`;
+      return failure("pattern-ignored", text);
     }
   }
   // Several changes in one batch can cancel each other out.
@@ -42,16 +45,20 @@ function epochProblem({ before, after }: ConsumerGroupWritten): string | null {
     ({ metadata }) => metadata.serverAssignor ?? [],
   );
   if (new Set(wishes).size > 1) return null;
-  return `began group epoch ${after.epoch}, although no member, subscription or topic had changed`;
+  const text = `began group epoch ${after.epoch}, although no member, subscription or topic had changed`;
+  return failure("needless-epoch", text);
 }
 
-export function recordsProblem(step: ConsumerGroupWritten): string | null {
+export function recordsProblem(step: ConsumerGroupWritten): Problem | null {
   const { before, after } = step;
   if (step.isDeleted) {
     const [left] = [...after.members.keys(), ...after.targets.keys(), ...after.patterns.keys()];
-    return left === undefined ? null : `deleted the group without a tombstone for ${left}`;
+    return left === undefined
+      ? null
+      : failure("no-tombstone", `deleted the group without a tombstone for ${left}`);
   }
   const unused = unusedPatterns(after).find((one) => !unusedPatterns(before).includes(one));
-  if (unused !== undefined) return `kept the topics of ${unused}, to which no member subscribes`;
+  if (unused !== undefined)
+    return failure("unused-pattern", `kept the topics of ${unused}, to which no member subscribes`);
   return epochProblem(step);
 }

@@ -12,6 +12,7 @@ import type {
 } from "../../../model/kafka/coordinator/request-steps.ts";
 import { STATIC_LEAVE_EPOCH } from "../../../protocol/constants.ts";
 import { ErrorCode, errorName } from "../../../protocol/errors.ts";
+import { failure, type Problem } from "../../problem.ts";
 
 const { NONE, UNKNOWN_MEMBER_ID, ILLEGAL_GENERATION, REBALANCE_IN_PROGRESS } = ErrorCode;
 
@@ -193,13 +194,14 @@ function ofLeave({ body, before }: GroupRequestAnswered<"LeaveGroup">): Expected
   return ofIdentity(before, memberId || (holderOf(before, groupInstanceId) ?? ""), groupInstanceId);
 }
 
-function compare(step: GroupRequestAnswered, expected: Expected, actual = -1): string | null {
+function compare(step: GroupRequestAnswered, expected: Expected, actual = -1): Problem | null {
   if (expected === null || actual === expected || !VERDICTS.has(actual)) return null;
   const [got, due] = [actual, expected].map(errorName);
-  return `answered ${step.api} with ${got}, although the group's state calls for ${due}`;
+  const text = `answered ${step.api} with ${got}, although the group's state calls for ${due}`;
+  return failure(`${step.api}:${got}:${due}`, text);
 }
 
-export function responseProblem(step: GroupRequestAnswered): string | null {
+export function responseProblem(step: GroupRequestAnswered): Problem | null {
   if (step.before.state === "Dead") return null;
   switch (step.api) {
     case "Heartbeat":

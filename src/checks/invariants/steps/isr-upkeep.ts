@@ -3,6 +3,7 @@
  * fails to act is noticed only if a fault lasts long enough to stall the partition.
  */
 import type { FollowersReviewed } from "../../../model/kafka/steps.ts";
+import { failure, type Problem } from "../../problem.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import { list, replicaRule, stepRule } from "./step-rule.ts";
 
@@ -31,15 +32,16 @@ function isLagging(follower: Follower, step: FollowersReviewed): boolean {
   return lastCaughtUpTime <= 0 || step.now - lastCaughtUpTime > step.lagTimeMax;
 }
 
-function shrinkProblem(step: FollowersReviewed): string | null {
+function shrinkProblem(step: FollowersReviewed): Problem | null {
   for (const id of step.isr) {
     if (id === step.broker) continue;
     const follower = step.followers.find(({ brokerId }) => brokerId === id);
     const mustLeave = follower === undefined || isLagging(follower, step);
     if (mustLeave === step.leaving.includes(id)) continue;
-    return mustLeave
+    const text = mustLeave
       ? `kept broker ${id} in ISR ${list(step.isr)}, although it has fallen behind`
       : `proposed to remove broker ${id} from ISR ${list(step.isr)}, although it keeps up`;
+    return failure(mustLeave ? "kept" : "removed", text);
   }
   return null;
 }

@@ -6,6 +6,7 @@
 import type { HighWatermarkMoved, IsrProposed } from "../../../model/kafka/observations.ts";
 import type { HighWatermarkRaised, LeaderState, ReplicaStep } from "../../../model/kafka/steps.ts";
 import { ErrorCode } from "../../../protocol/errors.ts";
+import { failure, type Problem } from "../../problem.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import type { ReplicaShadow } from "../shadow/partition-shadow.ts";
 import { haveSameMembers, list, replicaOf, replicaRule, stepRule } from "./step-rule.ts";
@@ -122,18 +123,20 @@ function watchHighWatermarks(context: CheckContext, leaderOf: LeaderOf): void {
   const problemOf = (
     o: HighWatermarkMoved | HighWatermarkRaised,
     leader: LeaderState,
-  ): string | null => {
+  ): Problem | null => {
     const { isr, pending, fetched } = leader;
     const required = requiredIsr(context, leader, o.minInsyncReplicas ?? 1);
     if (context.facts.features.hwGatedByMinIsr && isr.length < required) {
-      return `raised its high watermark to ${o.to} with ISR ${list(isr)}, below min.insync.replicas=${required}`;
+      const text = `raised its high watermark to ${o.to} with ISR ${list(isr)}, below min.insync.replicas=${required}`;
+      return failure("below-min-isr", text);
     }
     for (const id of leader.replicas) {
       if (id === o.broker || (fetched[id] ?? -1) >= o.to) continue;
       if (!isr.includes(id) && !pending?.includes(id)) continue;
       const member = isr.includes(id) ? "in its ISR" : "in its proposed ISR";
       const progress = fetched[id] === undefined ? "not fetched yet" : `fetched at ${fetched[id]}`;
-      return `raised its high watermark to ${o.to}, but broker ${id} is ${member} and has ${progress}`;
+      const text = `raised its high watermark to ${o.to}, but broker ${id} is ${member} and has ${progress}`;
+      return failure(isr.includes(id) ? "member-behind" : "proposed-member-behind", text);
     }
     return null;
   };
@@ -153,7 +156,7 @@ function watchWrites(context: CheckContext, leaderOf: LeaderOf): void {
     const tracked = leaderOf(step);
     const leader = tracked !== undefined && tracked.epoch >= 0 ? tracked : step.leader;
     if (leader === undefined) {
-      rule(step, at, "accepted a write although it is not the leader");
+      rule(step, at, failure("not-leader", "accepted a write although it is not the leader"));
       return;
     }
     const required = step.acks === -1 ? requiredIsr(context, leader, step.minInsyncReplicas) : 0;
@@ -161,7 +164,7 @@ function watchWrites(context: CheckContext, leaderOf: LeaderOf): void {
       leader.isr.length < required
         ? `accepted an acks=all write with ISR ${list(leader.isr)}, below min.insync.replicas=${required}`
         : null;
-    rule(step, at, problem);
+    rule(step, at, failure("below-min-isr", problem));
   });
 }
 
@@ -185,7 +188,7 @@ function watchAcknowledgments({ observers, kafka, check }: CheckContext): void {
       o.lastOffset >= reached
         ? `acknowledged offset ${o.lastOffset} with acks=all, but its high watermark as leader only reached ${reached}`
         : null;
-    rule(o, at, problem);
+    rule(o, at, failure("not-committed", problem));
   });
 }
 
@@ -223,6 +226,6 @@ function watchEndOffsets({ observers, kafka, check }: CheckContext, leaderOf: Le
       highWatermark < leader.epochStart
         ? `listed end offset ${step.offset} before its high watermark reached the start of its epoch, ${leader.epochStart}`
         : null;
-    rule(step, at, problem);
+    rule(step, at, failure("before-epoch-start", problem));
   });
 }

@@ -1,5 +1,6 @@
 /** Step rules for flushing and log recovery [LOG-25, LOG-26, LOG-30]. */
 import type { CheckpointsTruncated, SegmentsRecovered } from "../../../model/kafka/steps.ts";
+import { failure, type Problem } from "../../problem.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import type { ReplicaShadow } from "../shadow/partition-shadow.ts";
 import { replicaOf, replicaRule, stepRule } from "./step-rule.ts";
@@ -31,7 +32,7 @@ function watchLogRecovery({ observers, kafka, check }: CheckContext): void {
       recoveryPoint > syncedEnd
         ? `treats its log as flushed up to offset ${recoveryPoint}, but has synced it only up to ${syncedEnd}`
         : null;
-    rule(step, at, problem);
+    rule(step, at, failure("not-synced", problem));
   });
   observers.onStep("CheckpointsTruncated", (step, _node, at) => {
     const replica = replicaOf(kafka, step);
@@ -48,21 +49,24 @@ function watchLogRecovery({ observers, kafka, check }: CheckContext): void {
   });
 }
 
-function staleCheckpoint(step: CheckpointsTruncated): string | null {
+function staleCheckpoint(step: CheckpointsTruncated): Problem | null {
   const { logEndOffset, recoveryPoint, cleanerOffset } = step;
   const [file, offset] =
     recoveryPoint > logEndOffset ? ["recovery point", recoveryPoint] : ["cleaner", cleanerOffset];
   if (offset <= logEndOffset) return null;
-  return `truncated its log to offset ${logEndOffset} but left the ${file} checkpoint at ${offset}`;
+  const text = `truncated its log to offset ${logEndOffset} but left the ${file} checkpoint at ${offset}`;
+  return failure("stale-checkpoint", text);
 }
 
-function recoveryProblem(step: SegmentsRecovered, synced: number): string | null {
+function recoveryProblem(step: SegmentsRecovered, synced: number): Problem | null {
   const { firstOffset, scannedFrom, validEnd, logEndOffset } = step;
   if (logEndOffset > validEnd) {
-    return `found a corrupt batch at offset ${validEnd} during recovery but kept its log up to ${logEndOffset}`;
+    const text = `found a corrupt batch at offset ${validEnd} during recovery but kept its log up to ${logEndOffset}`;
+    return failure("kept-corrupt-batch", text);
   }
   const trustedEnd = Math.min(scannedFrom, logEndOffset);
   // Retention may have deleted the unsynced segments, and then nothing was skipped.
   if (trustedEnd <= Math.max(synced, firstOffset)) return null;
-  return `skipped recovery up to offset ${trustedEnd}, but had synced its log only up to ${synced}`;
+  const text = `skipped recovery up to offset ${trustedEnd}, but had synced its log only up to ${synced}`;
+  return failure("skipped-recovery", text);
 }

@@ -5,6 +5,7 @@
  */
 import type { LogInspected, ProducerEntry } from "../../../model/kafka/steps.ts";
 import type { RecordBatch } from "../../../protocol/records.ts";
+import { failure, type Problem } from "../../problem.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import { lastSequenceOf } from "../producers/producer-sequence.ts";
 import type { ReplicaShadow } from "../shadow/partition-shadow.ts";
@@ -63,7 +64,7 @@ function watchLogState(context: CheckContext): void {
       o.cachedEpoch === epoch
         ? null
         : `appended a batch of epoch ${epoch}, but its epoch cache ends with ${o.cachedEpoch}`;
-    epochs(o, at, problem);
+    epochs(o, at, failure("append-not-cached", problem));
   });
   /** The offset at which each log has started over since it was last inspected. */
   const restarts = new Map<ReplicaShadow, number>();
@@ -90,7 +91,7 @@ function watchLogState(context: CheckContext): void {
     const tail = replica.log.batches.slice(-COMPARED_BATCHES);
     const batches = tail.filter(({ baseOffset }) => baseOffset >= step.logStartOffset);
     const problem = producerProblem(step, batches, replica) ?? indexProblem(step, batches, replica);
-    producers(step, at, problem === null ? null : `${problem} after the ${step.after}`);
+    producers(step, at, problem && { ...problem, text: `${problem.text} after the ${step.after}` });
   });
 }
 
@@ -98,26 +99,29 @@ function boundsProblem({
   logStartOffset,
   highWatermark,
   logEndOffset,
-}: LogInspected): string | null {
+}: LogInspected): Problem | null {
   if (logStartOffset <= highWatermark && highWatermark <= logEndOffset) return null;
-  return `has high watermark ${highWatermark}, outside its log [${logStartOffset}, ${logEndOffset}]`;
+  const text = `has high watermark ${highWatermark}, outside its log [${logStartOffset}, ${logEndOffset}]`;
+  return failure("inspected", text);
 }
 
 function epochCacheProblem(
   step: LogInspected,
   replica: ReplicaShadow,
   forgottenBelow: number,
-): string | null {
+): Problem | null {
   const { epochs, after, logStartOffset, logEndOffset } = step;
   const last = epochs.at(-1);
   if (after === "election") {
     if (last?.epoch !== replica.leaderEpoch) {
-      return `leads in epoch ${replica.leaderEpoch}, but its epoch cache ends with ${last?.epoch ?? "no entry"}`;
+      const text = `leads in epoch ${replica.leaderEpoch}, but its epoch cache ends with ${last?.epoch ?? "no entry"}`;
+      return failure("election-not-cached", text);
     }
   } else if (last !== undefined && last.startOffset >= logEndOffset) {
     // Trimming the cache to the start of an empty log leaves one entry at that offset.
     if (last.startOffset > logStartOffset) {
-      return `keeps epoch ${last.epoch} from offset ${last.startOffset} after the ${after}, but its log ends at ${logEndOffset}`;
+      const text = `keeps epoch ${last.epoch} from offset ${last.startOffset} after the ${after}, but its log ends at ${logEndOffset}`;
+      return failure("beyond-log", text);
     }
   }
   if (
@@ -125,12 +129,13 @@ function epochCacheProblem(
     forgottenBelow === 0 &&
     replica.log.batchAt(logEndOffset - 1) !== null
   ) {
-    return `has records but an empty epoch cache after the ${after}`;
+    return failure("empty", `has records but an empty epoch cache after the ${after}`);
   }
   for (const [i, { epoch, startOffset }] of epochs.entries()) {
     const next = epochs[i + 1];
     if (next !== undefined && (next.epoch <= epoch || next.startOffset <= startOffset)) {
-      return `has epoch ${next.epoch} from offset ${next.startOffset} after epoch ${epoch} from ${startOffset}`;
+      const text = `has epoch ${next.epoch} from offset ${next.startOffset} after epoch ${epoch} from ${startOffset}`;
+      return failure("out-of-order", text);
     }
     // A former leader that has lost records fetches them again without a truncation.
     const unknownBelow = replica.shortenings.some(({ kind }) => kind === "lost")
@@ -142,7 +147,8 @@ function epochCacheProblem(
       const batch = replica.log.batchAt(offset);
       if (batch === null || batch.partitionLeaderEpoch === epoch || replica.emptied.has(batch))
         continue;
-      return `maps offset ${offset} to epoch ${epoch} after the ${after}, but that batch has epoch ${batch.partitionLeaderEpoch}`;
+      const text = `maps offset ${offset} to epoch ${epoch} after the ${after}, but that batch has epoch ${batch.partitionLeaderEpoch}`;
+      return failure("wrong-epoch", text);
     }
   }
   return null;
@@ -153,31 +159,40 @@ function producerProblem(
   step: LogInspected,
   batches: readonly RecordBatch[],
   replica: ReplicaShadow,
-): string | null {
+): Problem | null {
   const lastBatches = new Map<number, RecordBatch>();
   for (const batch of batches) if (batch.producerId >= 0) lastBatches.set(batch.producerId, batch);
   for (const [producerId, batch] of lastBatches) {
     if (replica.emptied.has(batch) || batch.maxTimestamp <= step.expiredAt) continue;
     const entry = step.producers.find((one) => one.producerId === producerId);
-    const mismatch = entry === undefined ? "no state" : mismatchOf(entry, batch);
+    const mismatch =
+      entry === undefined ? failure("no-state", "no state") : mismatchOf(entry, batch);
     if (mismatch === null) continue;
-    return `has ${mismatch} for producer ${producerId}, which contradicts its last batch at offset ${batch.baseOffset}`;
+    const text = `has ${mismatch.text} for producer ${producerId}, which contradicts its last batch at offset ${batch.baseOffset}`;
+    return { ...mismatch, text };
   }
   if (step.logStartOffset > 0 || batches.length < replica.log.batches.length) return null;
   // A restart can move the log start offset back to batches that the shadow state has dropped.
   if (replica.log.start > 0) return null;
   const unknown = step.producers.find(({ producerId }) => !lastBatches.has(producerId));
-  return unknown === undefined ? null : `has state but no batch for producer ${unknown.producerId}`;
+  return unknown === undefined
+    ? null
+    : failure("no-batch", `has state but no batch for producer ${unknown.producerId}`);
 }
 
-function mismatchOf(entry: ProducerEntry, last: RecordBatch): string | null {
-  if (entry.producerEpoch !== last.producerEpoch) return `epoch ${entry.producerEpoch}`;
+function mismatchOf(entry: ProducerEntry, last: RecordBatch): Problem | null {
+  if (entry.producerEpoch !== last.producerEpoch)
+    return failure("epoch", `epoch ${entry.producerEpoch}`);
   const isOpen = entry.currentTxnStartOffset >= 0;
   if (last.isTransactional && isOpen === last.isControl) {
-    return isOpen ? "an open transaction" : "no open transaction";
+    return isOpen
+      ? failure("open", "an open transaction")
+      : failure("ended", "no open transaction");
   }
   if (last.isControl || last.baseSequence < 0) return null;
-  return entry.lastSequence === lastSequenceOf(last) ? null : `sequence ${entry.lastSequence}`;
+  return entry.lastSequence === lastSequenceOf(last)
+    ? null
+    : failure("sequence", `sequence ${entry.lastSequence}`);
 }
 
 /** Every aborted transaction with records in the log is in the index, and nothing else is. */
@@ -185,7 +200,7 @@ function indexProblem(
   { aborted, logEndOffset }: LogInspected,
   batches: readonly RecordBatch[],
   { emptied, log }: ReplicaShadow,
-): string | null {
+): Problem | null {
   const indexed = new Map(aborted.map((entry) => [entry.lastOffset, entry]));
   /** The first remaining batch of each open transaction. */
   const open = new Map<number, RecordBatch>();
@@ -200,7 +215,8 @@ function indexProblem(
     open.delete(producerId);
     if (first === undefined || commits(batch)) continue;
     if ((indexed.get(baseOffset)?.firstOffset ?? baseOffset) < endOf(first)) continue;
-    return `has no index entry that covers the transaction aborted at offset ${baseOffset}`;
+    const text = `has no index entry that covers the transaction aborted at offset ${baseOffset}`;
+    return failure("abort-not-indexed", text);
   }
   const stale = aborted.find(({ lastOffset }) => {
     const marker = log.batchAt(lastOffset);
@@ -208,5 +224,5 @@ function indexProblem(
   });
   return stale === undefined
     ? null
-    : `lists an abort at offset ${stale.lastOffset}, where it has none`;
+    : failure("stale-abort", `lists an abort at offset ${stale.lastOffset}, where it has none`);
 }

@@ -6,6 +6,7 @@ import type {
   PartitionChangeRecord,
 } from "../../../model/protocol/metadata-records.ts";
 import { brokerName } from "../../../observe/state/roles.ts";
+import { failure, type Problem } from "../../problem.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import { METADATA_KEPT } from "./partition-states.ts";
 import { evaluate, list, stepRule } from "./step-rule.ts";
@@ -55,7 +56,7 @@ class Metadata {
   unfenced = -1;
 
   /** Applies a record. Returns undefined if no rule covers it, and null if it obeys the rules. */
-  apply(record: MetadataRecord, offset: number): string | null | undefined {
+  apply(record: MetadataRecord, offset: number): Problem | null | undefined {
     if (record.type === "RegisterBroker") {
       this.brokers.set(record.brokerId, { ...record, offset });
       this.replacedDisks.delete(record.brokerId);
@@ -71,14 +72,16 @@ class Metadata {
       const { brokerId, brokerEpoch, fenced } = record;
       const broker = this.brokers.get(brokerId);
       if (broker?.brokerEpoch !== brokerEpoch) {
-        return `the controller changed the registration of broker ${brokerId} in stale broker epoch ${brokerEpoch}`;
+        const text = `the controller changed the registration of broker ${brokerId} in stale broker epoch ${brokerEpoch}`;
+        return failure("stale-registration", text);
       }
       if (fenced === false) this.unfenced = brokerId;
       broker.fenced = fenced ?? broker.fenced;
       broker.inControlledShutdown = record.inControlledShutdown ?? broker.inControlledShutdown;
       const applied = this.reported.get(brokerEpoch) ?? -1;
       if (fenced !== false || applied >= brokerEpoch) return null;
-      return `broker ${brokerId} was unfenced at metadata offset ${applied}, before its registration at ${brokerEpoch}`;
+      const text = `broker ${brokerId} was unfenced at metadata offset ${applied}, before its registration at ${brokerEpoch}`;
+      return failure("unfenced-early", text);
     }
     return undefined;
   }
@@ -104,7 +107,7 @@ class Metadata {
     return broker !== undefined && !broker.fenced && !broker.inControlledShutdown;
   }
 
-  #changePartition(record: PartitionChangeRecord): string | null | undefined {
+  #changePartition(record: PartitionChangeRecord): Problem | null | undefined {
     const key = `${record.topicId} ${record.partitionId}`;
     const before = this.#partitions.get(key);
     if (before === undefined) return undefined;
@@ -125,12 +128,14 @@ class Metadata {
       if (id === this.unfenced) continue;
       const state =
         broker === undefined ? "unregistered" : broker.fenced ? "fenced" : "shutting down";
-      return `broker ${id} ${id === leader ? "was elected leader" : "joined the ISR"} of ${name} while ${state}`;
+      const text = `broker ${id} ${id === leader ? "was elected leader" : "joined the ISR"} of ${name} while ${state}`;
+      return failure(`${id === leader ? "leader" : "isr"}:${state}`, text);
     }
     // Only a new leader epoch fences the fetches of a removed replica [QCT-31].
     const removed = before.replicas.filter((id) => !replicas.includes(id));
     if (removed.length === 0 || record.leader !== undefined) return null;
-    return `replicas ${list(removed)} were removed from ${name} without a new leader epoch`;
+    const text = `replicas ${list(removed)} were removed from ${name} without a new leader epoch`;
+    return failure("same-epoch", text);
   }
 }
 
@@ -177,7 +182,7 @@ function watchDecisions({ observers, kafka, check }: CheckContext): void {
       known !== undefined && known.offset < step.committedOffset && brokerEpoch < known.brokerEpoch
         ? `the controller accepted a heartbeat of broker ${broker} with epoch ${brokerEpoch} after its registration with epoch ${known.brokerEpoch}`
         : null;
-    evaluate(rule, at, problem);
+    evaluate(rule, at, failure("stale-heartbeat", problem));
   });
   kafka.view.quorum.onCommitted(({ baseOffset, records }, at) => {
     metadata.unfenced = -1;

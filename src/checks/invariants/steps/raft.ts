@@ -1,5 +1,6 @@
 /** Step rules for the Raft protocol of the metadata quorum. */
 import { controllerName } from "../../../observe/state/roles.ts";
+import { failure } from "../../problem.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import { METADATA_KEPT } from "./partition-states.ts";
 import { evaluate, list, stepRule } from "./step-rule.ts";
@@ -50,7 +51,7 @@ function watchElections({ observers, check }: CheckContext): void {
       lead >= 0
         ? null
         : `${controllerName(controller)} voted for ${controllerName(candidate)}, whose log ends at offset ${candidateLog.offset} in epoch ${candidateLog.epoch}; its own ends at ${ownLog.offset} in epoch ${ownLog.epoch}`;
-    evaluate(rule, at, problem);
+    evaluate(rule, at, failure("shorter-log", problem));
   });
   observers.onStep("QuorumRequestAccepted", (step, _node, at) => {
     const { api, controller, epoch, requestEpoch } = step;
@@ -58,7 +59,7 @@ function watchElections({ observers, check }: CheckContext): void {
       requestEpoch === epoch
         ? null
         : `${controllerName(controller)} accepted a ${api} request for epoch ${requestEpoch} in epoch ${epoch}`;
-    evaluate(rule, at, problem);
+    evaluate(rule, at, failure(`other-epoch:${api}`, problem));
   });
   observers.onStep("ElectionWon", ({ controller, epoch, voters }, _node, at) => {
     const others = granted.get(`${controller} ${epoch}`) ?? [];
@@ -67,7 +68,7 @@ function watchElections({ observers, check }: CheckContext): void {
       ? voters.filter((id) => id === controller || others.includes(id))
       : [];
     const problem = `${controllerName(controller)} leads epoch ${epoch} with the votes of ${list(votes)} out of ${list(voters)}`;
-    evaluate(rule, at, 2 * votes.length > voters.length ? null : problem);
+    evaluate(rule, at, 2 * votes.length > voters.length ? null : failure("no-majority", problem));
   });
 }
 
@@ -92,7 +93,7 @@ function watchFollowers({ observers, kafka, check }: CheckContext): void {
         expected === prefixHashBefore
           ? null
           : `${name} appended metadata at offset ${batch.baseOffset} to a log that differs from its leader's`;
-      evaluate(rule, at, problem);
+      evaluate(rule, at, failure("diverged", problem));
     }
   });
   observers.onStep("MetadataCommitLearned", ({ name, highWatermark }, _node, at) => {
@@ -101,7 +102,7 @@ function watchFollowers({ observers, kafka, check }: CheckContext): void {
       highWatermark <= quorum.endOffset
         ? null
         : `${name} treats metadata up to offset ${highWatermark} as committed, but the committed log ends at ${quorum.endOffset}`;
-    evaluate(rule, at, problem);
+    evaluate(rule, at, failure("not-committed", problem));
   });
 }
 
@@ -134,7 +135,7 @@ function watchVoterChanges({ observers, kafka, check }: CheckContext): void {
         const isSafe =
           term.committed > term.awaited && Math.abs(voters.length - term.voters.length) <= 1;
         const problem = `${controllerName(controller)} changed the voters from ${list(term.voters)} to ${list(voters)}; its previous change or election is at offset ${term.awaited} and its high watermark is ${term.committed}`;
-        evaluate(rule, at, isSafe ? null : problem);
+        evaluate(rule, at, isSafe ? null : failure("voter-change", problem));
         terms.set(controller, { ...term, voters, awaited: baseOffset });
       }
     }

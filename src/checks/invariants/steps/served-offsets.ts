@@ -1,5 +1,6 @@
 /** Step rules for a broker's responses to Fetch, ListOffsets and OffsetForLeaderEpoch. */
 import type { EpochEnd, FetchRead, OffsetListed } from "../../../model/kafka/steps.ts";
+import { failure, type Problem } from "../../problem.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import type { ReplicaShadow } from "../shadow/partition-shadow.ts";
 import { epochEnd, replicaOf, replicaRule, stepRule } from "./step-rule.ts";
@@ -58,9 +59,10 @@ function watchServedOffsets({ observers, kafka, check }: CheckContext): void {
   });
 }
 
-function epochProblem(api: string, requested: number, leaderEpoch: number): string | null {
+function epochProblem(api: string, requested: number, leaderEpoch: number): Problem | null {
   if (requested < 0 || requested === leaderEpoch) return null;
-  return `served ${api} for leader epoch ${requested} while in epoch ${leaderEpoch}`;
+  const text = `served ${api} for leader epoch ${requested} while in epoch ${leaderEpoch}`;
+  return failure(`other-epoch:${api}`, text);
 }
 
 function fencingProblem(
@@ -68,13 +70,15 @@ function fencingProblem(
   requested: number,
   needsLeader: boolean,
   { broker, leader, leaderEpoch }: ReplicaShadow,
-): string | null {
+): Problem | null {
   const problem = epochProblem(api, requested, leaderEpoch);
   if (problem !== null) return problem;
-  return needsLeader && leader !== broker ? `served ${api} although it is not the leader` : null;
+  return needsLeader && leader !== broker
+    ? failure(`not-leader:${api}`, `served ${api} although it is not the leader`)
+    : null;
 }
 
-function fetchProblem(step: FetchRead, { log, logStartOffset }: ReplicaShadow): string | null {
+function fetchProblem(step: FetchRead, { log, logStartOffset }: ReplicaShadow): Problem | null {
   const { fetchOffset, lastFetchedEpoch, epochs, diverging } = step;
   let isOutOfRange = fetchOffset < logStartOffset || fetchOffset > log.end;
   const isLatest = lastFetchedEpoch === epochs[epochs.length - 1]?.epoch;
@@ -83,23 +87,28 @@ function fetchProblem(step: FetchRead, { log, logStartOffset }: ReplicaShadow): 
     isOutOfRange = end.endOffset < 0 || fetchOffset < logStartOffset;
     if (!isOutOfRange && (end.epoch < lastFetchedEpoch || end.endOffset < fetchOffset)) {
       if (diverging !== null) return epochEndProblem(lastFetchedEpoch, diverging, end);
-      return `missed the divergence of a fetch at offset ${fetchOffset} after epoch ${lastFetchedEpoch}: its epoch ${end.epoch} ends at ${end.endOffset}`;
+      const text = `missed the divergence of a fetch at offset ${fetchOffset} after epoch ${lastFetchedEpoch}: its epoch ${end.epoch} ends at ${end.endOffset}`;
+      return failure("missed-divergence", text);
     }
   }
-  if (diverging !== null)
-    return `reported divergence for a consistent fetch at offset ${fetchOffset}`;
+  if (diverging !== null) {
+    const text = `reported divergence for a consistent fetch at offset ${fetchOffset}`;
+    return failure("false-divergence", text);
+  }
   if (isOutOfRange === step.isOutOfRange) return null;
   const verb = isOutOfRange ? "accepted" : "returned OFFSET_OUT_OF_RANGE for";
-  return `${verb} a fetch at offset ${fetchOffset} with its log at [${logStartOffset}, ${log.end}]`;
+  const text = `${verb} a fetch at offset ${fetchOffset} with its log at [${logStartOffset}, ${log.end}]`;
+  return failure(isOutOfRange ? "accepted" : "rejected", text);
 }
 
-function epochEndProblem(requested: number, served: EpochEnd, expected: EpochEnd): string | null {
+function epochEndProblem(requested: number, served: EpochEnd, expected: EpochEnd): Problem | null {
   if (served.epoch === expected.epoch && served.endOffset === expected.endOffset) return null;
-  const text = ({ epoch, endOffset }: EpochEnd) => `epoch ${epoch} ending at ${endOffset}`;
-  return `responded to a query for epoch ${requested} with ${text(served)} instead of ${text(expected)}`;
+  const named = ({ epoch, endOffset }: EpochEnd) => `epoch ${epoch} ending at ${endOffset}`;
+  const text = `responded to a query for epoch ${requested} with ${named(served)} instead of ${named(expected)}`;
+  return failure("epoch-end", text);
 }
 
-function listingProblem(step: OffsetListed, replica: ReplicaShadow): string | null {
+function listingProblem(step: OffsetListed, replica: ReplicaShadow): Problem | null {
   const { reader, wanted, offset } = step;
   const visible = reader === "committed" ? step.lastStableOffset : replica.highWatermark;
   const end = reader === "follower" ? replica.log.end : visible;
@@ -107,5 +116,5 @@ function listingProblem(step: OffsetListed, replica: ReplicaShadow): string | nu
   const expected = wanted === "earliest" ? replica.logStartOffset : end;
   return offset === expected
     ? null
-    : `listed ${offset} as its ${wanted} offset instead of ${expected}`;
+    : failure(wanted, `listed ${offset} as its ${wanted} offset instead of ${expected}`);
 }

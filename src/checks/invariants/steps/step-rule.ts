@@ -3,6 +3,7 @@ import type { EpochEntry } from "../../../model/kafka/log/leader-epoch-cache.ts"
 import type { EpochEnd, ReplicaStep } from "../../../model/kafka/steps.ts";
 import type { Micros } from "../../../sim/index.ts";
 import type { Guarantee } from "../../catalogue-entry.ts";
+import { type Problem, prefixed } from "../../problem.ts";
 import type { Check, CheckContext } from "../invariant.ts";
 import { ALWAYS } from "../premises.ts";
 import type { KafkaShadow } from "../shadow/kafka-shadow.ts";
@@ -17,20 +18,20 @@ export function replicaOf(kafka: KafkaShadow, step: ReplicaStep): ReplicaShadow 
 }
 
 /** Records the evaluation of a rule about a replica. `problem` is null if the rule held. */
-export type ReplicaRule = (step: ReplicaStep, at: Micros, problem: string | null) => void;
+export type ReplicaRule = (step: ReplicaStep, at: Micros, problem: Problem | string | null) => void;
 
 export function replicaRule(kafka: KafkaShadow, check: Check): ReplicaRule {
   return (step, at, problem) => {
     check.evaluated++;
     if (problem === null) return;
     const partition = kafka.partition(step.topic, step.partition);
-    const observed = `${partition.name}: broker ${step.broker} ${problem}`;
+    const observed = prefixed(`${partition.name}: broker ${step.broker}`, problem);
     check.fail(at, observed, { partition, brokers: [step.broker] });
   };
 }
 
 /** Records one evaluation of a rule. `problem` is null if the rule held. */
-export function evaluate(check: Check, at: Micros, problem: string | null): void {
+export function evaluate(check: Check, at: Micros, problem: Problem | string | null): void {
   check.evaluated++;
   if (problem !== null) check.fail(at, problem);
 }

@@ -1,6 +1,7 @@
 /** What ListOffsets must return for a timestamp, by a scan of the shadow log [LOG-60]. */
 import type { OffsetListed } from "../../../model/kafka/steps.ts";
 import { MAX_TIMESTAMP } from "../../../protocol/constants.ts";
+import { failure, type Problem } from "../../problem.ts";
 import type { ReplicaShadow } from "../shadow/partition-shadow.ts";
 
 /** `end` is the first offset that the reader may not see. */
@@ -8,11 +9,13 @@ export function lookupProblem(
   step: OffsetListed,
   replica: ReplicaShadow,
   end: number,
-): string | null {
+): Problem | null {
   const { offset, timestamp } = step;
   const { log, logStartOffset, shortenings } = replica;
-  if (offset >= end)
-    return `listed offset ${offset}, but the reader may see only offsets below ${end}`;
+  if (offset >= end) {
+    const text = `listed offset ${offset}, but the reader may see only offsets below ${end}`;
+    return failure("not-visible", text);
+  }
   const isWhole = log.start <= logStartOffset && shortenings.every(({ kind }) => kind !== "hole");
   if (!isWhole || replica.emptied.wasCompacted) return null;
   // The time index also covers deleted records, and Kafka searches only the first segment that matches.
@@ -25,7 +28,7 @@ export function lookupProblem(
   const expected = first < end ? first : -1;
   return offset === expected
     ? null
-    : `listed offset ${offset} instead of ${expected} for timestamp ${least}`;
+    : failure("timestamp", `listed offset ${offset} instead of ${expected} for timestamp ${least}`);
 }
 
 function firstAtOrAfter({ log, logStartOffset }: ReplicaShadow, least: number): number {

@@ -6,6 +6,7 @@ import type {
 } from "../../../model/kafka/coordinator/transaction/observations.ts";
 import type { TopicPartitions } from "../../../protocol/messages/transactions.ts";
 import type { RecordBatch } from "../../../protocol/records.ts";
+import { failure, type Problem, prefixed } from "../../problem.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import { coordinatorEpochOf } from "../transactions/transactions.ts";
 import { evaluate, replicaOf, replicaRule, stepRule } from "./step-rule.ts";
@@ -61,14 +62,16 @@ function isResponseAllowed(step: Response, known: Known): boolean {
   return isOwn && state.endsWith(step.committed ? "Commit" : "Abort");
 }
 
-function transitionProblem(known: Known, next: TransactionChanged): string | null {
+function transitionProblem(known: Known, next: TransactionChanged): Problem | null {
   const isDecision = next.to === "PrepareCommit" || next.to === "PrepareAbort";
   if (known.state !== "Ongoing" || !(isDecision || next.to === "Ongoing")) return null;
   const isComplete =
     (isDecision && next.mayLackPartitions) || containsAll(next.topics, known.topics);
-  if (!isComplete) return "and dropped partitions of the transaction";
+  if (!isComplete)
+    return failure("dropped-partitions", "and dropped partitions of the transaction");
   if (!isDecision) return null;
-  if (next.producerEpoch > known.producerEpoch + 1) return "and bumped its epoch more than once";
+  if (next.producerEpoch > known.producerEpoch + 1)
+    return failure("epoch-skipped", "and bumped its epoch more than once");
   const committed = next.to === "PrepareCommit";
   if (!committed && next.producerEpoch > known.producerEpoch) return null;
   const isRequested = known.endRequests.some(
@@ -76,8 +79,8 @@ function transitionProblem(known: Known, next: TransactionChanged): string | nul
   );
   if (isRequested) return null;
   return committed
-    ? "without a request from its producer"
-    : "without a request from its producer or an epoch bump";
+    ? failure("unrequested-commit", "without a request from its producer")
+    : failure("unrequested-abort", "without a request from its producer or an epoch bump");
 }
 
 function watchCoordinators({ observers, check }: CheckContext): void {
@@ -115,9 +118,7 @@ function watchCoordinators({ observers, check }: CheckContext): void {
     evaluate(
       rule,
       at,
-      problem === null
-        ? null
-        : `broker ${o.broker} moved ${transactionalId} to ${state} ${problem}`,
+      prefixed(`broker ${o.broker} moved ${transactionalId} to ${state}`, problem),
     );
   });
   observers.onStep("TransactionRequestStep", (step, _node, at) => {
@@ -134,7 +135,7 @@ function watchCoordinators({ observers, check }: CheckContext): void {
       const logged =
         known === undefined ? "unknown" : `${known.state} in epoch ${known.producerEpoch}`;
       const problem = `broker ${step.broker} reported success for ${api} of ${step.transactionalId} in epoch ${step.producerEpoch}, but the transaction is ${logged}`;
-      evaluate(rule, at, problem);
+      evaluate(rule, at, failure(`${api}:${known?.state}`, problem));
     }
   });
 }
@@ -157,12 +158,14 @@ function watchPartitions({ observers, kafka, check }: CheckContext): void {
   });
 }
 
-function epochProblem(last: RecordBatch, batch: RecordBatch): string | null {
+function epochProblem(last: RecordBatch, batch: RecordBatch): Problem | null {
   const { producerId, producerEpoch } = batch;
   if (producerEpoch < last.producerEpoch) {
-    return `appended a batch of producer ${producerId} in epoch ${producerEpoch} after one in epoch ${last.producerEpoch}`;
+    const text = `appended a batch of producer ${producerId} in epoch ${producerEpoch} after one in epoch ${last.producerEpoch}`;
+    return failure("stale-producer", text);
   }
   if (!last.isControl || !batch.isControl || coordinatorEpochOf(batch) >= coordinatorEpochOf(last))
     return null;
-  return `appended a marker of coordinator epoch ${coordinatorEpochOf(batch)} after one of epoch ${coordinatorEpochOf(last)}`;
+  const text = `appended a marker of coordinator epoch ${coordinatorEpochOf(batch)} after one of epoch ${coordinatorEpochOf(last)}`;
+  return failure("stale-coordinator", text);
 }

@@ -1,4 +1,6 @@
 /** The step rule for a transaction coordinator's periodic search for timed-out transactions. */
+
+import { failure } from "../../problem.ts";
 import type { Invariants } from "../invariant.ts";
 import { evaluate, stepRule } from "./step-rule.ts";
 
@@ -20,7 +22,7 @@ export const TRANSACTION_TIMEOUT_STEPS = {
         isAborted === ageMs > timeoutMs
           ? null
           : `broker ${broker} ${isAborted ? "aborted" : "kept"} the transaction of ${transactionalId} after ${ageMs} ms, with a timeout of ${timeoutMs} ms`;
-      evaluate(rule, at, problem);
+      evaluate(rule, at, failure(isAborted ? "early" : "late", problem));
     });
   },
 } satisfies Invariants;

@@ -11,6 +11,7 @@ import type {
 } from "../../../model/zookeeper/steps.ts";
 import { epochOf } from "../../../model/zookeeper/txn.ts";
 import type { Micros } from "../../../sim/index.ts";
+import type { Names } from "../../finding.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import { zxidText } from "../zookeeper/zab.ts";
 import { stepRule } from "./step-rule.ts";
@@ -49,7 +50,7 @@ export const ZAB_STEPS = {
 
 type Rule = (server: number, at: Micros, problem: string | null) => void;
 
-function ruleOf(context: CheckContext, name: string): Rule {
+function ruleOf(context: CheckContext, name: Names["invariant"]): Rule {
   const check = context.check(name);
   return (server, at, problem) => {
     check.evaluated++;

@@ -2,6 +2,7 @@
 import type { MultiOp } from "../../../model/zookeeper/client-api.ts";
 import type { Txn } from "../../../model/zookeeper/txn.ts";
 import { eachZnodeWrite } from "../../../observe/state/znodes.ts";
+import { failure } from "../../problem.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import { zxidText } from "../zookeeper/zab.ts";
 import { evaluate, stepRule } from "./step-rule.ts";
@@ -165,6 +166,6 @@ function watchConnections({ observers, check }: CheckContext): void {
       clientZxid > serverZxid
         ? `ZooKeeper server ${server} is at ${zxidText(serverZxid)} and accepted a client that has seen ${zxidText(clientZxid)}`
         : null;
-    evaluate(rule, at, problem);
+    evaluate(rule, at, failure("client-ahead", problem));
   });
 }

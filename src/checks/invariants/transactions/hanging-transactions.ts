@@ -7,6 +7,7 @@ import type { TransactionOverdue } from "../../../model/kafka/coordinator/steps.
 import type { TransactionChanged } from "../../../model/kafka/coordinator/transaction/observations.ts";
 import type { RecordBatch } from "../../../protocol/records.ts";
 import { SECOND } from "../../../sim/index.ts";
+import { failure } from "../../problem.ts";
 import { isIn, onTransactionChanged, onTransactionsLoaded } from "../groups/coordinator-terms.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import type { PartitionShadow } from "../shadow/partition-shadow.ts";
@@ -65,7 +66,11 @@ function watchHangingTransactions({ observers, kafka, check, onFinish }: CheckCo
           `the transaction of producer ${producerId} that started at offset ${offset} of ${partition.name} ` +
           `${problem}: its coordinator has it as ${known?.state ?? "unknown"}`;
         const record = batch.records[0]?.value ?? null;
-        hanging.fail(at, observed, { partition, offset, record });
+        hanging.fail(
+          at,
+          failure(`${late === undefined ? "hanging" : "late"}:${known?.state}`, observed),
+          { partition, offset, record },
+        );
       }
     }
   });

@@ -4,6 +4,7 @@
  * reported.
  */
 
+import { failure } from "../../problem.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import { DeletedRecords } from "../logs/deleted-records.ts";
 import { NO_DATA_LOSS } from "../premises.ts";
@@ -59,7 +60,11 @@ function watchStreams(context: CheckContext): void {
           : { partition: kafka.partition(streams.to, place.partition), offset: place.offset };
       // Either of two results may be the one that should not have taken effect.
       const others = flaw.effects.filter((value) => value !== result);
-      check.fail(at, observed, { ...where, record: result, ...(others.length > 0 && { others }) });
+      check.fail(at, failure(outcome, observed), {
+        ...where,
+        record: result,
+        ...(others.length > 0 && { others }),
+      });
     }
   });
 }

@@ -7,6 +7,7 @@
 import type { TransactionChanged } from "../../../model/kafka/coordinator/transaction/observations.ts";
 import type { TRANSACTIONS_TOPIC as TransactionsTopic } from "../../../model/protocol/internal-topics.ts";
 import type { Micros } from "../../../sim/index.ts";
+import { failure } from "../../problem.ts";
 import { onTransactionChanged, onTransactionsLoaded } from "../groups/coordinator-terms.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 
@@ -62,9 +63,11 @@ function watchTransactionSteps({ observers, kafka, check: checkOf }: CheckContex
       ? `the epoch of ${id} fell from ${last.producerEpoch} to ${next.producerEpoch}`
       : `${id} went from ${last.state} to ${next.state}`;
     const observed = loaded ? `${what} when another coordinator took over` : what;
+    const step = fallsFrom(last) ? "epoch-fell" : `${last.state}:${next.state}`;
+    const problem = failure(loaded ? `loaded:${step}` : step, observed);
     const partition = kafka.partition(TRANSACTIONS_TOPIC, home);
     // A fault that loses a decision also loses transitions.
-    check.fail(at, observed, { partition, excusedAs: "DecisionsCarriedOut" });
+    check.fail(at, problem, { partition, excusedAs: "DecisionsCarriedOut" });
   };
 
   onTransactionChanged(observers, (o, at) => {

@@ -6,6 +6,7 @@
  * is excluded, with any server that copies its state, until it gets a clean snapshot.
  */
 import { type Micros, SECOND, formatTime as time } from "../../../sim/index.ts";
+import { failure } from "../../problem.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import { SERVERS_SYNCED } from "../premises.ts";
 import { QuietPeriod } from "../quiet-period.ts";
@@ -54,7 +55,7 @@ function watchZooKeeperAgreement(context: CheckContext): void {
       const observed =
         `after ${zxidText(zxid)} server ${server} has different znodes than server ${known.server} had, ` +
         "although both applied the same transactions";
-      check.fail(at, observed, { brokers: [server, known.server] });
+      check.fail(at, failure("other-znodes", observed), { brokers: [server, known.server] });
     }
   });
   zooKeeper.onForgotten(({ from }) => {
@@ -83,7 +84,7 @@ function watchZooKeeperAgreement(context: CheckContext): void {
         `at the end server ${id} has applied transactions only up to ${zxidText(applied)}; ` +
         `${zxidText(missed.zxid)} was committed at ${time(missed.at)}, and the last fault ended at ` +
         time(calm.since);
-      check.fail(at, observed, { brokers: [id] });
+      check.fail(at, failure("behind", observed), { brokers: [id] });
     }
   });
 }

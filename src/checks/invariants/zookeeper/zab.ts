@@ -7,6 +7,7 @@
 import type { ZooKeeperObservation } from "../../../model/zookeeper/observations.ts";
 import { epochOf } from "../../../model/zookeeper/txn.ts";
 import type { Micros } from "../../../sim/index.ts";
+import { failure } from "../../problem.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import { ALWAYS, SERVERS_SYNCED } from "../premises.ts";
 
@@ -82,7 +83,7 @@ function watchZabOrder(context: CheckContext): void {
     const observed =
       `server ${o.server} applied ${zxidText(o.zxid)} as number ${o.index}, where ` +
       `${zxidText(zxid)} had been committed`;
-    prefix.fail(at, observed, { brokers: [o.server] });
+    prefix.fail(at, failure("other-transaction", observed), { brokers: [o.server] });
   }
   observers.on("ZkSnapshotInstalled", (o, _node, at) => {
     applied.set(o.server, { zxid: o.zxid, index: o.index });
@@ -95,7 +96,7 @@ function watchZabOrder(context: CheckContext): void {
     const observed =
       `server ${o.server} installed a snapshot of ${o.index} transactions that ends with ` +
       `${zxidText(o.zxid)}; the committed transaction at that position is ${zxidText(zxid)}`;
-    prefix.fail(at, observed, { brokers: [o.server] });
+    prefix.fail(at, failure("snapshot", observed), { brokers: [o.server] });
   });
   observers.on("ZkTruncated", (o) => {
     applied.delete(o.server);
@@ -238,7 +239,7 @@ function watchZabDurability(context: CheckContext): void {
     cuts.delete(id);
     if (zooKeeper.server(id).holds(cut.zxid, cut.hash)) return;
     const observed = `server ${id} ${cut.did} and lost ${zxidText(cut.zxid)}, which was committed`;
-    check.fail(cut.at, observed, { brokers: [id] });
+    check.fail(cut.at, failure("truncated", observed), { brokers: [id] });
   }
 
   /** A committed transaction must be on the disks of a quorum, and stay there [ZAB-31]. */
@@ -251,7 +252,7 @@ function watchZabDurability(context: CheckContext): void {
     reported = lastCommitted;
     const lacking = facts.zookeeperServers.filter((id) => !holders.includes(id));
     const observed = `${when}, ${zxidText(lastCommitted)} was in ${holders.length} of ${size} logs`;
-    check.fail(at, observed, { brokers: lacking });
+    check.fail(at, failure("no-quorum", observed), { brokers: lacking });
   }
 }
 

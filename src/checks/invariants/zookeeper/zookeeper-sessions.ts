@@ -9,6 +9,7 @@ import type { Txn } from "../../../model/zookeeper/txn.ts";
 import type { Ensemble } from "../../../observe/state/ensemble.ts";
 import { eachZnodeWrite } from "../../../observe/state/znodes.ts";
 import type { Micros } from "../../../sim/index.ts";
+import { failure } from "../../problem.ts";
 import type { Check, CheckContext, Invariants } from "../invariant.ts";
 import { ALWAYS } from "../premises.ts";
 
@@ -77,13 +78,13 @@ class Ephemerals {
     for (const path of this.#owned.get(session) ?? []) {
       if (paths.includes(path)) continue;
       const observed = `session ${sessionText(session)} was closed and ${path}, which it owns, was kept`;
-      this.#check.fail(at, observed);
+      this.#check.fail(at, failure("kept", observed));
     }
     if (this.#zooKeeper.gaps > 0) return;
     for (const path of paths) {
       if (this.#owners.get(path) === session) continue;
       const observed = `closing session ${sessionText(session)} deleted ${path}, which it does not own`;
-      this.#check.fail(at, observed);
+      this.#check.fail(at, failure("not-owned", observed));
     }
   }
 
@@ -106,7 +107,7 @@ class Ephemerals {
       const owner = write.ephemeralOwner;
       if (this.#closed.has(owner)) {
         const observed = `${path} was created for session ${sessionText(owner)}, which was already closed`;
-        this.#check.fail(at, observed);
+        this.#check.fail(at, failure("created-late", observed));
       }
       this.#own(path, owner);
     });

@@ -5,6 +5,8 @@
  * focus), and once to record everything, including the messages around the focus. The same code
  * runs in the browser.
  */
+
+import { isCustomCheck } from "../../../checks/catalogue.ts";
 import type { FaultObservation } from "../../../faults/observations.ts";
 import type { BecameLeader, LogTruncated } from "../../../model/kafka/observations.ts";
 import type { Frame } from "../../../model/protocol/frame.ts";
@@ -15,7 +17,7 @@ import type { MessageTap, Service } from "../../../sim/index.ts";
 import type { ToolVersion } from "../../../trial/replay/failure-file.ts";
 import type { TrialResult } from "../../../trial/result.ts";
 import { describeFault } from "../../../trial/summary/format-fault.ts";
-import { isCustomCheck, mainFinding } from "../../../trial/summary/headline.ts";
+import { mainFinding } from "../../../trial/summary/headline.ts";
 import { summarize } from "../../../trial/summary/summary.ts";
 import { runTrial, type Trial, type TrialOptions } from "../../../trial/trial.ts";
 import { Board } from "../log/board.ts";
