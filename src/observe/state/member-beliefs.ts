@@ -12,8 +12,8 @@ export interface MemberView {
   readonly readsSince: Map<string, Micros>;
   /** Its last assignment, which an eager member still claims after it has revoked it. */
   claimed: readonly TopicPartition[];
-  /** Differs from `held` only if the node has consumers in several groups: it covers the latest one. */
-  reading: { readonly group: string; readonly partitions: Map<string, TopicPartition> };
+  /** Differs from `group` only if the node has consumers in several groups. */
+  latestGroup: string;
   status: "running" | "paused" | "dead";
 }
 
@@ -23,19 +23,21 @@ type ReadingChange = TopicPartition & { group: string; consumer: string; reads: 
 export class MemberBeliefs {
   /** A dead member stays until its node restarts. */
   readonly byNode = new Map<number, MemberView>();
+  readonly #byGroup = new Map<string, Map<number, Map<string, TopicPartition>>>();
   readonly #listeners: ((change: ReadingChange, at: Micros) => void)[] = [];
 
   constructor(observers: Observers) {
     observers.on("AssignmentChanged", ({ group, consumer, generation, ...o }, node, at) => {
-      const reading = { group, partitions: new Map() };
-      const fresh = { group, consumer, held: new Map(), readsSince: new Map(), reading };
+      const fresh = { group, consumer, held: new Map(), readsSince: new Map(), latestGroup: group };
       const member = this.byNode.get(node) ?? { ...fresh, claimed: [], status: "running" };
       this.byNode.set(node, member);
-      if (member.reading.group !== group) member.reading = reading;
+      member.latestGroup = group;
+      const inGroup = this.#byGroup.get(group)?.get(node) ?? new Map();
+      this.#byGroup.set(group, (this.#byGroup.get(group) ?? new Map()).set(node, inGroup));
       const reads = o.change === "assigned";
       for (const { topic, partition } of o.partitions) {
         const name = `${topic}-${partition}`;
-        for (const own of [member.held, member.reading.partitions]) {
+        for (const own of [member.held, inGroup]) {
           if (reads) own.set(name, { topic, partition, generation });
           else own.delete(name);
         }
@@ -49,13 +51,16 @@ export class MemberBeliefs {
       for (const { topic, partition } of partitions)
         this.byNode.get(node)?.readsSince.set(`${topic}-${partition}`, hasReturned ? at : Infinity);
     });
-    observers.on("NodeStarted", (_, node) => void this.byNode.delete(node));
+    observers.on("NodeStarted", (_, node) => {
+      for (const nodes of [this.byNode, ...this.#byGroup.values()]) nodes.delete(node);
+    });
     const becomes = (status: MemberView["status"]) => (_: unknown, node: number, at: Micros) => {
       const member = this.byNode.get(node);
       if (member === undefined) return;
       const [read, reads] = [member.status === "running", status === "running"];
       member.status = status;
-      if (read !== reads) this.#notify(member, member.reading.partitions.values(), reads, at);
+      const places = this.ownedIn(member.latestGroup).get(node)?.values() ?? [];
+      if (read !== reads) this.#notify(member, places, reads, at);
     };
     observers.on("NodePaused", becomes("paused"));
     observers.on("NodeResumed", becomes("running"));
@@ -68,13 +73,18 @@ export class MemberBeliefs {
     this.#listeners.push(listener);
   }
 
+  /** What each node believes it owns in one group, by partition name. */
+  ownedIn(group: string): ReadonlyMap<number, ReadonlyMap<string, TopicPartition>> {
+    return this.#byGroup.get(group) ?? new Map();
+  }
+
   /** The members whose processes exist, including paused ones. */
   get living(): MemberView[] {
     return [...this.byNode.values()].filter(({ status }) => status !== "dead");
   }
 
   #notify(member: MemberView, places: Iterable<TopicPartition>, reads: boolean, at: Micros): void {
-    const change = { group: member.reading.group, consumer: member.consumer, reads };
+    const change = { group: member.latestGroup, consumer: member.consumer, reads };
     for (const { topic, partition } of places)
       for (const listener of this.#listeners) listener({ ...change, topic, partition }, at);
   }

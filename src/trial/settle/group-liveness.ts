@@ -18,7 +18,7 @@ import type { OffsetsServed, OffsetsWithheld } from "../../model/kafka/coordinat
 import { ErrorCode } from "../../protocol/errors.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { TIMEOUTS } from "../../scenario/timeouts.ts";
-import { MILLISECOND, type Micros, type Observation, SECOND, type World } from "../../sim/index.ts";
+import { MILLISECOND, type Micros, SECOND, type World } from "../../sim/index.ts";
 import type { BusyMembers } from "../../workloads/streams/application.ts";
 
 /** Time allowed for a late member to join and for the group to rebalance. */
@@ -33,8 +33,6 @@ interface GroupState {
   readonly members: readonly string[];
   /** The largest value among the members. */
   readonly maxPollIntervalMs: number;
-  /** Assigned partitions, by node id. */
-  readonly read: Map<number, Set<string>>;
 }
 
 /** Controls the members of consumer groups and stream applications. */
@@ -117,7 +115,6 @@ class GroupLiveness {
             ? []
             : [...(known?.members ?? []), ...names],
         maxPollIntervalMs: Math.max(interval, known?.maxPollIntervalMs ?? 0),
-        read: new Map(),
       });
     }
     this.#accounts = new GroupAccounts(observers, view.groups.members, [...this.#groups.keys()]);
@@ -127,24 +124,14 @@ class GroupLiveness {
       else this.#keptOut.delete(node);
       this.#joins.set(node, (this.#joins.get(node) ?? 0) + 1);
     });
-    observers.on<AssignmentChanged>("AssignmentChanged", (o, node) => {
+    observers.on<AssignmentChanged>("AssignmentChanged", (_, node) => {
       this.#joins.delete(node);
       this.#keptOut.delete(node);
-      const read = this.#groups.get(o.group)?.read;
-      const own = read?.get(node) ?? new Set<string>();
-      read?.set(node, own);
-      for (const { topic, partition } of o.partitions) {
-        if (o.change === "assigned") own.add(`${topic}-${partition}`);
-        else own.delete(`${topic}-${partition}`);
-      }
     });
     observers.on<OffsetsWithheld>("OffsetsWithheld", (o, _node, at) => {
       if (this.#groups.has(o.group)) this.#withheld.set(keyOf(o), { ...o, at });
     });
     observers.on<OffsetsServed>("OffsetsServed", (o) => void this.#withheld.delete(keyOf(o)));
-    observers.on("NodeStarted", (_: Observation, node) => {
-      for (const { read } of this.#groups.values()) read.delete(node);
-    });
   }
 
   get rebalancesFor(): Micros {
@@ -156,7 +143,7 @@ class GroupLiveness {
 
   /** Returns the client that believes it owns the partition in this group, or null. */
   readerOf(group: string, { topic, partition }: TopicPartition): string | null {
-    for (const [node, own] of this.#groups.get(group)?.read ?? []) {
+    for (const [node, own] of this.#view.members.ownedIn(group)) {
       if (own.has(`${topic}-${partition}`)) return this.#world.nodes[node]?.name ?? null;
     }
     return null;
@@ -179,7 +166,7 @@ class GroupLiveness {
         const reason = `group ${group} is rebalancing`;
         return { detail: "rebalance", reason, group, excusedAs: "unformed-group" };
       }
-      const all = new Set(this.#admitted(group).flatMap(([, own]) => [...own]));
+      const all = new Set(this.#admitted(group).flatMap(([, own]) => [...own.keys()]));
       for (const { topic, partition } of this.#liveness.partitions()) {
         if (!topics.has(topic) || all.has(`${topic}-${partition}`)) continue;
         return {
@@ -202,8 +189,8 @@ class GroupLiveness {
   }
 
   /** The partitions of each node that the group does not keep out. */
-  #admitted(group: string): (readonly [number, ReadonlySet<string>])[] {
-    return [...(this.#groups.get(group)?.read ?? [])].filter(([node]) => !this.#keptOut.has(node));
+  #admitted(group: string): (readonly [number, ReadonlyMap<string, TopicPartition>])[] {
+    return [...this.#view.members.ownedIn(group)].filter(([node]) => !this.#keptOut.has(node));
   }
 
   /**
