@@ -115,15 +115,15 @@ function single(description: string, fault: object, length: number): Plan {
   };
 }
 
-const DEFINITIONS: readonly Omit<Incident, "name">[] = [
+const DEFINITIONS: readonly Omit<Incident, "title">[] = [
   {
-    title: "broker crash",
+    name: "broker-crash",
     targets: leadersAndCoordinator,
     plan: ({ victim, timing }) =>
       single("A broker's process is killed, and stays down", { kill: victim }, timing.away),
   },
   {
-    title: "power loss",
+    name: "power-loss",
     targets: leaders,
     plan: ({ victim, timing }) =>
       single(
@@ -133,7 +133,7 @@ const DEFINITIONS: readonly Omit<Incident, "name">[] = [
       ),
   },
   {
-    title: "lost disk",
+    name: "lost-disk",
     targets: leadersAndCoordinator,
     plan: ({ victim, timing }) =>
       single(
@@ -143,7 +143,7 @@ const DEFINITIONS: readonly Omit<Incident, "name">[] = [
       ),
   },
   {
-    title: "lost zone",
+    name: "lost-zone",
     targets: zones,
     plan: ({ replicas: [{ zone }], timing }) =>
       single(
@@ -153,7 +153,7 @@ const DEFINITIONS: readonly Omit<Incident, "name">[] = [
       ),
   },
   {
-    title: "network partition",
+    name: "network-partition",
     impossible: "There is only one server.",
     targets: (system) =>
       system.brokers.length === 1 && system.quorum.isCombined ? [] : leaders(system),
@@ -164,27 +164,27 @@ const DEFINITIONS: readonly Omit<Incident, "name">[] = [
         timing.away,
       ),
   },
-  { title: "lost quorum", targets: (system) => targetsBy(system, () => null), plan: lostQuorum },
+  { name: "lost-quorum", targets: (system) => targetsBy(system, () => null), plan: lostQuorum },
   {
-    title: "double failure",
+    name: "double-failure",
     impossible: "No topic has followers.",
     targets: (system) => leaders(system).filter(({ replicas }) => replicas.length > 1),
     plan: doubleFailure,
   },
   {
-    title: "rolling restart",
+    name: "rolling-restart",
     targets: (system) => targetsBy(system, () => null),
     plan: rollingRestart,
   },
-  { title: "consumer deployment", targets: groups, plan: consumerDeployment },
+  { name: "consumer-deployment", targets: groups, plan: consumerDeployment },
   {
-    title: "consumer crash",
+    name: "consumer-crash",
     targets: groups,
     plan: ({ timing }) =>
       single("A member of the group is killed, and stays down", { kill: "c1" }, timing.away),
   },
   {
-    title: "consumer pause",
+    name: "consumer-pause",
     targets: groups,
     plan: ({ extra }) => ({
       description: `A member of the group freezes for ${PAUSE} seconds, as in a long garbage collection.`,
@@ -197,7 +197,7 @@ const DEFINITIONS: readonly Omit<Incident, "name">[] = [
 
 export const INCIDENTS: readonly Incident[] = DEFINITIONS.map((one) => ({
   ...one,
-  name: one.title.replaceAll(" ", "-"),
+  title: one.name.replaceAll("-", " "),
 }));
 
 function lostQuorum({ system: { quorum }, timing }: Stage): Plan {

@@ -1,6 +1,5 @@
 /** Tests the administration and disk goals against hand-written observations. */
 import { describe, expect, test } from "vitest";
-import type { KafkaObservation } from "../model/kafka/observations.ts";
 import { GOALS, type GoalName, GoalTracker } from "./goals.ts";
 import { Stream } from "./testing/stream.ts";
 
@@ -109,8 +108,8 @@ describe("logs", () => {
 describe("topics and settings", () => {
   test("notices recreated topics, changed settings and reconfigured brokers", () => {
     const { stream, newGoals } = track();
-    const ended = (operation: string, error: string | null) => () =>
-      stream.state({ kind: "AdminEnded", operation, error } as unknown as KafkaObservation);
+    const ended = (operation: object, outcome: string) => () =>
+      stream.observers.emitStep({ kind: "OperationAttempted", operation, outcome }, 0, 0);
     stream.committed("a");
     const applied = (minInsyncReplicas: number) => () =>
       stream.state({
@@ -122,11 +121,11 @@ describe("topics and settings", () => {
       });
     expect(newGoals(applied(3))).toEqual(["topic settings changed at run time"]);
     expect(newGoals(applied(4))).toEqual(["min.insync.replicas raised above the ISR"]);
-    const rejected = ended("elect preferred leaders", "PREFERRED_LEADER_NOT_AVAILABLE");
+    const rejected = ended({ kind: "elect", type: "preferred" }, "PREFERRED_LEADER_NOT_AVAILABLE");
     expect(newGoals(rejected)).toEqual(["preferred election refused"]);
-    const unclean = ended("elect unclean leaders", null);
+    const unclean = ended({ kind: "elect", type: "unclean" }, "NONE");
     expect(newGoals(unclean)).toEqual(["unclean election on request"]);
-    ended("reconfigure b2 from its next start: x=1", null)();
+    ended({ kind: "reconfigure", broker: 2 }, "NONE")();
     expect(newGoals(() => stream.kill(1).restart(1, 1))).not.toContain(
       "broker came back with other settings",
     );

@@ -17,16 +17,6 @@ export type Reach = (name: GoalName, at: Micros) => void;
 type Of<K extends KafkaObservation["kind"]> = Extract<KafkaObservation, { kind: K }>;
 type Reset = Extract<ClientObservation, { kind: "ConsumerReset" }>;
 
-/**
- * The operator's observation that an operation ended. Declared here because checks cannot import
- * workloads.
- */
-interface AdminEnded {
-  readonly kind: "AdminEnded";
-  readonly operation: string;
-  readonly error: string | null;
-}
-
 export function watchAdministration(observers: Observers, shadow: KafkaShadow, reach: Reach): void {
   watchReassignments(observers, shadow, reach);
   watchTopics(observers, shadow, reach);
@@ -87,13 +77,11 @@ function watchTopics(observers: Observers, shadow: KafkaShadow, reach: Reach): v
 function watchElectionsAndSettings(observers: Observers, shadow: KafkaShadow, reach: Reach): void {
   /** Brokers whose new configuration takes effect at their next start. */
   const reconfigured = new Set<number>();
-  observers.on<AdminEnded>("AdminEnded", ({ operation, error }, _node, at) => {
-    if (error === "PREFERRED_LEADER_NOT_AVAILABLE") reach("preferred election refused", at);
-    if (error === null && operation.startsWith("elect unclean")) {
-      reach("unclean election on request", at);
-    }
-    const broker = /^reconfigure b(\d+)/.exec(operation)?.[1];
-    if (broker !== undefined) reconfigured.add(Number(broker));
+  observers.onStep("OperationAttempted", ({ operation, outcome }, _node, at) => {
+    const { kind, type, broker } = operation;
+    if (outcome === "PREFERRED_LEADER_NOT_AVAILABLE") reach("preferred election refused", at);
+    if (outcome === "NONE" && type === "unclean") reach("unclean election on request", at);
+    if (kind === "reconfigure" && broker !== undefined) reconfigured.add(broker);
   });
   observers.on<Of<"BrokerStarting">>("BrokerStarting", ({ broker }, _node, at) => {
     if (reconfigured.delete(broker)) reach("broker came back with other settings", at);

@@ -113,3 +113,6 @@ export class Draft {
     return `# Inferred from the project's files, and from runs without faults:\n${lines.join("")}${stringify(this.value, { lineWidth: 0 })}`;
   }
 }
+
+/** The label of the parts of a summary that describe the load. */
+export const LOAD = "Load";

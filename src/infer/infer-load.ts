@@ -5,7 +5,7 @@ import type { FullProbe } from "../campaign/application-probe.ts";
 import type { Flow } from "../scenario/effects-schema.ts";
 import { requestAdvice, withCause } from "./advice.ts";
 import type { ComposeService } from "./compose.ts";
-import { type Draft, RATE } from "./draft.ts";
+import { type Draft, LOAD, RATE } from "./draft.ts";
 import { type Json, objectOf, type ProjectFiles } from "./project-files.ts";
 import { findRecordSamples, findSamples } from "./samples/find-samples.ts";
 import type { Sample } from "./samples/sample.ts";
@@ -171,7 +171,7 @@ export function inferRequests(
   draft.requests = best.map(({ request }) => ({ ...request, rate: RATE }));
   for (const { original, request } of best) {
     draft.summary.push([
-      "Load",
+      LOAD,
       `${original.method.toUpperCase()} ${original.path} to ${request["to"]}, from ${original.source}`,
     ]);
   }
@@ -202,7 +202,7 @@ export function inferProducers(
     const producer = producerFor(files, topic);
     const origin =
       producer["value"] === ONLY_AN_ID ? "with only an ID" : "from a sample in the project";
-    draft.summary.push(["Load", `records for ${topic}, ${origin}`]);
+    draft.summary.push([LOAD, `records for ${topic}, ${origin}`]);
     draft.addTopic(topic);
     return producer;
   });

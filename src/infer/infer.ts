@@ -17,7 +17,7 @@ import {
 } from "./advice.ts";
 import { declaredTopics } from "./compose.ts";
 import { databaseOf, serviceEntry } from "./databases.ts";
-import { Draft, leavesKillsOpen } from "./draft.ts";
+import { Draft, LOAD, leavesKillsOpen } from "./draft.ts";
 import {
   ASK_FOR_SAMPLE,
   type InferredRequests,
@@ -257,7 +257,7 @@ class Inference {
       const hasGrown =
         this.#addNeighbors(found.probe) || (found.lack !== null && this.#addTopics(found.probe));
       if (!hasGrown) return found;
-      draft.summary = draft.summary.filter(([label]) => label !== "Load");
+      draft.summary = draft.summary.filter(([label]) => label !== LOAD);
     }
   }
 
@@ -345,7 +345,7 @@ class Inference {
       )
         continue;
       apps[i] = { ...app, load: true };
-      summary.push(["Load", `the records that ${name} writes`]);
+      summary.push([LOAD, `the records that ${name} writes`]);
     }
   }
 

@@ -6,7 +6,7 @@
  */
 import { isMap, isNode, isScalar, isSeq, LineCounter, type Node, parseDocument } from "yaml";
 import { ScenarioError } from "./scenario-error.ts";
-import { plainValue, yamlTrouble } from "./yaml-errors.ts";
+import { MalformedYaml, plainValue, yamlTrouble } from "./yaml-errors.ts";
 
 /** A parsed but not yet validated scenario, as returned by `parseScenarioFile`. */
 export interface ScenarioFile {
@@ -34,7 +34,7 @@ export function parseScenarioFile(text: string, file: string): ScenarioFile {
   const error = document.errors[0];
   if (error !== undefined) {
     const { line } = lines.linePos(error.pos[0]);
-    throw new ScenarioError(file, line, "", yamlTrouble(text, line, error.message));
+    throw new MalformedYaml(file, line, "", yamlTrouble(text, line, error.message));
   }
   const value = plainValue(document, file);
   if (typeof value !== "object" || value === null || Array.isArray(value)) {

@@ -13,6 +13,9 @@ const INVISIBLE: readonly (readonly [RegExp, string])[] = [
   [/^ *\t/, "this line is indented with a tab, but YAML requires spaces"],
 ];
 
+/** Thrown for a file that is not valid YAML. */
+export class MalformedYaml extends ScenarioError {}
+
 /** `line` is where the parser failed. The cause may be on another line. */
 export function yamlTrouble(text: string, line: number, message: string): string {
   const lines = text.split(/\r?\n/);
@@ -32,6 +35,6 @@ export function plainValue(document: Document.Parsed, file: string): unknown {
   } catch (error) {
     // The parser rejects excessive alias expansion and aliases without an anchor.
     if (!(error instanceof ReferenceError)) throw error;
-    throw new ScenarioError(file, null, "", `malformed YAML: ${error.message}`);
+    throw new MalformedYaml(file, null, "", `malformed YAML: ${error.message}`);
   }
 }

@@ -188,22 +188,26 @@ function* persist(
 function hasCreated(
   topic: string,
   { code }: KafkaClientError,
-  { deleted, livePartitions, running }: AdminWorkloadOptions,
+  options: AdminWorkloadOptions,
 ): boolean {
-  if (code !== "TOPIC_ALREADY_EXISTS" || livePartitions(topic) === 0) return false;
-  return deleted.has(topic) && !running.has(`delete ${topic}`);
+  if (code !== "TOPIC_ALREADY_EXISTS" || options.livePartitions(topic) === 0) return false;
+  return options.deleted.has(topic) && !isDeleting(topic, options);
+}
+
+function isDeleting(topic: string, { running }: AdminWorkloadOptions): boolean {
+  return running.has(describeOperation({ kind: "delete-topic", topic, at: 0 }));
 }
 
 function isWorthAnotherTry(
   operation: AdminOperation,
   { code, definite }: KafkaClientError,
-  { deleted, running }: AdminWorkloadOptions,
+  options: AdminWorkloadOptions,
 ): boolean {
   if (operation.kind === "delete-topic") return !definite;
   if (operation.kind !== "create-topic") return false;
   // A deletion can stay pending for as long as a broker is down.
   if (code === "TOPIC_ALREADY_EXISTS") {
-    return deleted.has(operation.topic) || running.has(`delete ${operation.topic}`);
+    return options.deleted.has(operation.topic) || isDeleting(operation.topic, options);
   }
   return code === "INVALID_REPLICATION_FACTOR" || !definite;
 }

@@ -15,6 +15,7 @@ import {
 } from "../../scenario/settings/sources.ts";
 import { COMPUTED } from "../../scenario/settings/terraform/hcl-values.ts";
 import { renderedTemplates } from "../../scenario/settings/terraform/terraform.ts";
+import { MalformedYaml } from "../../scenario/yaml-errors.ts";
 import { groupBy } from "../../util/group-by.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import { chooseCluster, filesOf } from "./choice.ts";
@@ -136,7 +137,7 @@ function ifRelevant(named: NamedText): FoundFile[] {
 /** Many malformed files are usually templates, so they share a warning. Any other error keeps its own. */
 function failureNotes(failures: ReadonlyMap<string, Error>): SettingNote[] {
   const all = [...failures].map(([file, { message }]) => ({ file, text: message.split("\n")[0] }));
-  const malformed = all.filter(({ text }) => text?.includes("malformed YAML"));
+  const malformed = all.filter(({ file }) => failures.get(file) instanceof MalformedYaml);
   const summarized = malformed.length > MALFORMED_MAX ? malformed : [];
   const warnings = all
     .filter((one) => !summarized.includes(one))

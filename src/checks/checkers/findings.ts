@@ -122,3 +122,5 @@ export const READS_UNCOMMITTED = "read_uncommitted polls open and aborted transa
 export function plural(count: number, noun: string): string {
   return count === 1 ? `1 ${noun}` : `${count} ${noun}s`;
 }
+
+export const processName = (process: number): string => `process ${process}`;

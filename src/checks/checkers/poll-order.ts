@@ -10,7 +10,13 @@
  */
 
 import { FunctionCode, Type } from "../../observe/history/table.ts";
-import { type Evidence, type FindingCollector, plural, skippedValues } from "./findings.ts";
+import {
+  type Evidence,
+  type FindingCollector,
+  plural,
+  processName,
+  skippedValues,
+} from "./findings.ts";
 import { type IndexedHistory, OK } from "./indexed-history.ts";
 import { distance, isHidden } from "./reader-view.ts";
 import { rebalancedKeys } from "./rebalanced-keys.ts";
@@ -111,7 +117,7 @@ function report(
       isHidden: isHidden(evidence, row),
     };
     const after =
-      `${key}: process ${later.process} polled up to offset ${offsets[0]} in op` +
+      `${key}: ${processName(later.process)} polled up to offset ${offsets[0]} in op` +
       ` ${earlier.index} and continued at offset ${offsets[1]} in op ${later.index}`;
     const how =
       delta > 1 ? `skipping ${plural(delta - 1, "known record")}` : delta === 0 ? "again" : "back";

@@ -9,7 +9,7 @@
  */
 
 import { FunctionCode } from "../../observe/history/table.ts";
-import { type Evidence, type FindingCollector, weakAcks } from "./findings.ts";
+import { type Evidence, type FindingCollector, processName, weakAcks } from "./findings.ts";
 import { INFO, OK } from "./indexed-history.ts";
 
 export function findSendOrder(evidence: Evidence, collector: FindingCollector): void {
@@ -57,7 +57,7 @@ function report(
       values,
       delta,
       observed:
-        `${key}: process ${later.process} sent "${values[0]}" in op ${earlier.index} and` +
+        `${key}: ${processName(later.process)} sent "${values[0]}" in op ${earlier.index} and` +
         ` "${values[1]}" in op ${later.index}, but they are stored at offsets ${offsets[0]}` +
         ` and ${offsets[1]}`,
     };

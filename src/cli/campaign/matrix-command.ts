@@ -139,8 +139,8 @@ function tableOf(head: string[]): Table.Table {
 }
 
 function painted(cell: MeasuredCell | undefined, colors: Paint): string {
-  const text = cellLabel(cell).replace(/, 1 of \d+/, "");
-  return text === "ok" ? colors.green("ok") : colors.yellow(text);
+  const text = cell?.loss?.clause ?? cellLabel(cell);
+  return cell?.loss === null ? colors.green(text) : colors.yellow(text);
 }
 
 function linesAround(title: string, measured: MeasuredCells, table: Table.Table): string[] {

@@ -14,6 +14,7 @@ import type { FailureFile } from "../../trial/replay/failure-file.ts";
 import { withPropertyFailure } from "../../trial/replay/property-failure.ts";
 import { repetitionOf } from "../../trial/replay/recorded-property.ts";
 import type { TrialResult } from "../../trial/result.ts";
+import { LABEL } from "../../trial/summary/labels.ts";
 import type { TrialOptions } from "../../trial/trial.ts";
 import { reportHtml, writeReport } from "../../ui/report/files/html-report.ts";
 import type { Moment, Recording, ScenarioSource } from "../../ui/report/recording/format.ts";
@@ -88,7 +89,9 @@ export async function viewCommandLine(
       [
         headlineLine(recording.summary, paint(false)),
         ...rowLines(
-          recording.summary.rows.filter(({ label }) => ["Property", "Warning"].includes(label)),
+          recording.summary.rows.filter(
+            ({ label }) => label === LABEL.property || label === LABEL.warning,
+          ),
         ),
         `  ${trial.scenario.name}, seed ${trial.seed}`,
         `  ${plural(trial.events, "event")}, fingerprint ${trial.fingerprint}`,

@@ -2,6 +2,8 @@
  * Runs the black-box checkers on the history and converts their anomalies to findings, so that the
  * same waivers apply to them as to invariants.
  */
+
+import { processName } from "../../checks/checkers/findings.ts";
 import {
   type AnomalyName,
   allowedAnomalies,
@@ -95,7 +97,7 @@ export function historyFindings(
         check: anomaly.name,
         at,
         description: anomaly.description,
-        observed: withClientName(found.observed, named),
+        observed: withClientName(found.observed, ops.process[found.ops[0] ?? -1] ?? -1, named),
         ...placeOf(found.key),
         ...(found.offsets.length === 0 ? {} : { offset: offsetOf(anomaly, found.offsets) }),
         ...(found.values[0] === undefined ? {} : { record: found.values[0] }),
@@ -117,11 +119,9 @@ export function historyFindings(
 }
 
 /** The checkers know a client only by its process number, which follows the partition's name. */
-function withClientName(observed: string, clients: readonly ClientProcesses[]): string {
-  return observed.replace(/(?<=^\S+: )process (\d+)/, (text, digits: string) => {
-    const id = Number(digits);
-    return clients.find(({ first, count }) => first <= id && id < first + count)?.name ?? text;
-  });
+function withClientName(observed: string, id: number, clients: readonly ClientProcesses[]): string {
+  const client = clients.find(({ first, count }) => first <= id && id < first + count);
+  return client ? observed.replace(`: ${processName(id)} `, `: ${client.name} `) : observed;
 }
 
 /** Returns what the history lacks for showing an anomaly, or null if it could show it. */

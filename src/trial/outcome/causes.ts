@@ -4,6 +4,7 @@ import { brokerName } from "../../observe/state/roles.ts";
 import { type Micros, SECOND } from "../../sim/index.ts";
 import type { HistoryRecorder } from "../../workloads/history-recorder.ts";
 import { topicOfKey } from "../judge/topic-incarnations.ts";
+import { NO_ROOT } from "../summary/labels.ts";
 import { CAUSED_BY_SETTINGS, type ClientErrors } from "./client-errors.ts";
 import type { Claim } from "./group-readers.ts";
 import {
@@ -223,11 +224,11 @@ function explain(
   if (watch.isDeleted(stall.partition, at)) return deleted(stall.partition, at, watch);
   const place = placeOf(stall, circumstances);
   const claim = watch.groups.claimAt(name, stall.partition, at);
-  const subject = of === "writes" ? "the producer" : "the consumer";
+  const subject = of === "writes" ? "producer" : "consumer";
   if (claim === undefined ? place.members.length > 0 : !claim.reads) {
     const anyone = waitChain(state, partition, { node: null, wants: "append", awaited: [] });
     if (anyone !== null && rankOf(anyone.root) === 0) return chained(subject, anyone, true);
-    return chained("the group", unassignedChain(place, claim, state, watch), true);
+    return chained("group", unassignedChain(place, claim, state, watch), true);
   }
   const node = claim?.member ?? name;
   const awaited = awaitedBy(node, at, circumstances);
@@ -268,7 +269,7 @@ function explain(
     const description = `waited for the leader ${leader}, perhaps until a timeout or a backoff ended`;
     return chained(subject, { waits: [wait("leader", [leader], description)], root: past }, false);
   }
-  const unknown = `cause unknown: no fault was found on the way to the leader ${leader}`;
+  const unknown = `${NO_ROOT}: no fault was found on the way to the leader ${leader}`;
   return stated(backoff === "" ? unknown : `${unknown}. The client waited${backoff}`, error, false);
 }
 
@@ -324,10 +325,14 @@ function* otherBrokers(
   }
 }
 
-function chained(subject: string, chain: GroupChain, isBlocked: boolean): Explanation {
+type Subject = "producer" | "consumer" | "group";
+
+function chained(subject: Subject, chain: GroupChain, isBlocked: boolean): Explanation {
   const { root, waits, isOrdinary } = chain;
-  const isShort = subject === "the producer" && waits.some(({ on }) => on === "min-isr");
-  const reason = isOrdinary ? `the group ${waits[0]?.description}` : formatChain(subject, chain);
+  const isShort = subject === "producer" && waits.some(({ on }) => on === "min-isr");
+  const reason = isOrdinary
+    ? `the group ${waits[0]?.description}`
+    : formatChain(`the ${subject}`, chain);
   return { error: isShort ? "NOT_ENOUGH_REPLICAS" : null, reason, root, waits, isBlocked };
 }
 

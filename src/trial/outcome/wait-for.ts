@@ -8,6 +8,7 @@
  */
 import { brokerName } from "../../observe/state/roles.ts";
 import { plural } from "../../util/numbers.ts";
+import { NO_ROOT } from "../summary/labels.ts";
 import { bestChain, joinRoots, latestRoot, type RootCause, rankOf } from "./root-causes.ts";
 
 export interface PartitionState {
@@ -96,7 +97,7 @@ export function waitChain(
 /** Formats a chain with its root first. `subject` is the client, such as `the producer`. */
 export function formatChain(subject: string, { waits, root }: WaitChain): string {
   const steps = `${subject} ${waits.map(({ description }) => description).join(", which ")}`;
-  return `${root?.description ?? "cause unknown"}: ${steps}`;
+  return `${root?.description ?? NO_ROOT}: ${steps}`;
 }
 
 export function wait(on: Wait["on"], nodes: readonly string[], description: string): Wait {

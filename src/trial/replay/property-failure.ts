@@ -4,6 +4,7 @@
  */
 import type { PublicFinding } from "../../checks/finding.ts";
 import { formatTime } from "../../sim/index.ts";
+import { LABEL } from "../summary/labels.ts";
 import type { Summary } from "../summary/summary.ts";
 
 /** Why a property failed, as a failure file records it. */
@@ -64,7 +65,7 @@ export function withPropertyFailure(
     ],
   }[repetition];
   const rows = [
-    { label: "Property", lines: notes },
+    { label: LABEL.property, lines: notes },
     { label: "Trial", lines: summary.status === "violated" && invariant ? [] : [summary.headline] },
   ];
   return {

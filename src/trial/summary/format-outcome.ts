@@ -80,13 +80,14 @@ const DAMAGE = {
 export function damagePhrases(
   counts: Pick<Outcome, keyof typeof DAMAGE | "silent" | "lockedOut">,
   suffixOf: (kind: keyof typeof DAMAGE) => string = () => "",
+  amount = (count: number): string => plural(count, "record"),
 ): string[] {
   const silent = (counts.silent ?? []).map(
     ({ client, records }) => `${client} read none of its ${plural(records, "record")}`,
   );
   const damaged = (Object.keys(DAMAGE) as (keyof typeof DAMAGE)[])
     .filter((kind) => counts[kind] > 0)
-    .map((kind) => `${plural(counts[kind], "record")} ${DAMAGE[kind]}${suffixOf(kind)}`);
+    .map((kind) => `${amount(counts[kind])} ${DAMAGE[kind]}${suffixOf(kind)}`);
   const lockedOut = (counts.lockedOut ?? []).slice(0, 1).map(({ group, reason }) => {
     const members =
       counts.lockedOut?.filter((one) => one.group === group).map(({ client }) => client) ?? [];

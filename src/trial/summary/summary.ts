@@ -31,6 +31,7 @@ import { changeLines, serverErrorLines } from "./format-real.ts";
 import { formatStreamAccount } from "./format-streams.ts";
 import { formatTransferAccount } from "./format-transfers.ts";
 import { headlineOf, mainFinding, mainWaivedFinding, type SummaryInput } from "./headline.ts";
+import { LABEL } from "./labels.ts";
 import { timelineLines } from "./timeline.ts";
 
 export interface SummaryRow {
@@ -59,14 +60,14 @@ export function summarize(result: SummaryInput, verbose = false): Summary {
     { label: "Reason", lines: reasonLines(result) },
     { label: "Your change", lines: changeLines(changeCoverageOf(result), limits.names) },
     ...serverLogRows(result, verbose),
-    { label: "Warning", lines: [...notCountedLines(result), ...result.warnings] },
+    { label: LABEL.warning, lines: [...notCountedLines(result), ...result.warnings] },
     ...causeRows(result, limits),
     { label: "Lost", lines: lostLines(result, limits) },
     { label: "Stuck", lines: (result.outcome.stuck ?? []).slice(0, limits.names).map(formatStuck) },
     { label: "Also damaged", lines: otherDamageLines(result) },
     ...(showsEffects ? effectRows(result, limits) : []),
     { label: "Not counted", lines: showsEffects ? wireOnlyLines(result) : [] },
-    { label: "Timeline", lines: timelineLines(result, foundAt(result), limits.events) },
+    { label: LABEL.timeline, lines: timelineLines(result, foundAt(result), limits.events) },
     { label: "Checked", lines: [formatCoverage(result.coverage)] },
   ];
   const { status } = result;
@@ -167,7 +168,7 @@ function causeRows(result: SummaryInput, limits: Limits): SummaryRow[] {
     { label: "Cause", lines: [cause] },
     // The headline of a misconfiguration already has its cause.
     { label: "Evidence", lines: [headlineOf(result).includes(because) ? main.observed : because] },
-    { label: "Bug report", lines: bug === undefined ? [] : [bug.report] },
+    { label: LABEL.bugReport, lines: bug === undefined ? [] : [bug.report] },
     { label: "Also waived", lines: others.length === 0 ? [] : [formatNames(others, limits.names)] },
   ];
 }

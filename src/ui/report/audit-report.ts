@@ -17,6 +17,7 @@ import type { ToolVersion } from "../../trial/replay/failure-file.ts";
 import { STATUSES, type Status } from "../../trial/status.ts";
 import { formatCoverage } from "../../trial/summary/format-coverage.ts";
 import { briefly, formatCause, joined, shortened } from "../../trial/summary/format-outcome.ts";
+import { NO_ROOT } from "../../trial/summary/labels.ts";
 import { formatBug } from "../../trial/summary/summary.ts";
 import { groupBy } from "../../util/group-by.ts";
 import { plural } from "../../util/numbers.ts";
@@ -226,7 +227,7 @@ function causesOf({ worst }: Impact): string[] {
     ),
     ...(hidesOutage(worst) ? [HIDDEN_OUTAGE] : []),
     // Without a fault at its root, the chain still says what the client waited for.
-    ...(longest === undefined ? [] : [formatCause(longest).replace(/^cause unknown: /, "")]),
+    ...(longest === undefined ? [] : [formatCause(longest).replace(`${NO_ROOT}: `, "")]),
   ];
 }
 

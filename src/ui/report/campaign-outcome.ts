@@ -127,10 +127,7 @@ function rowsOf(summary: CampaignSummary): SummaryRow[] {
       `${grouped(statuses[status])} ${COUNT_LABELS[status]}${status === "known-bug" ? onPurpose : ""}`,
   );
   const internal = errors === 0 ? "" : ` (${plural(errors, "internal error")})`;
-  const damage = [
-    `${grouped(sum.lost)} lost`,
-    ...damagePhrases(sum).map((phrase) => phrase.replace(/ records?/, "")),
-  ];
+  const damage = [`${grouped(sum.lost)} lost`, ...damagePhrases(sum, undefined, grouped)];
   const checked = coverage.trials === 0 ? "not recorded" : formatCoverage(coverage.coverage());
   const hasRecords = sum.acknowledged > 0;
   const uncounted = summary.trials - sum.trials;

@@ -11,7 +11,7 @@ import {
   Parser,
 } from "yaml";
 import { ScenarioError } from "../../scenario-error.ts";
-import { yamlTrouble } from "../../yaml-errors.ts";
+import { MalformedYaml, yamlTrouble } from "../../yaml-errors.ts";
 import { plainTrees } from "./plain-yaml.ts";
 import type { Entry } from "./properties.ts";
 
@@ -110,7 +110,7 @@ export function parsedTrees(text: string, file: string): Tree[] {
   const targets = new Map<unknown, unknown>();
   const treeOf = (node: unknown, line: number, document: Document, depth: number): Tree => {
     const fail = (message: string) =>
-      new ScenarioError(file, line, "", `malformed YAML: ${message}`);
+      new MalformedYaml(file, line, "", `malformed YAML: ${message}`);
     if (++values > VALUES_MAX || depth > DEPTH_MAX) throw fail("excessive alias count or nesting");
     const inner = (one: unknown, own: number): Tree => {
       const tree = treeOf(one, own, document, depth + 1);
@@ -156,9 +156,8 @@ export function parsedTrees(text: string, file: string): Tree[] {
     if (error === undefined)
       return treeOf(document.contents, lineOf(document.contents), document, 0);
     const { line } = lineCounter.linePos(error.pos[0]);
-    const message = /^\s*\{\{/m.test(text)
-      ? "this is a Helm template. Use the output of helm template instead"
-      : yamlTrouble(text, line, error.message);
-    throw new ScenarioError(file, line, "", message);
+    const hint = "this is a Helm template. Use the output of helm template instead";
+    if (/^\s*\{\{/m.test(text)) throw new ScenarioError(file, line, "", hint);
+    throw new MalformedYaml(file, line, "", yamlTrouble(text, line, error.message));
   });
 }

@@ -54,8 +54,13 @@ export function align(left: Timeline, right: Timeline): Alignment {
   return { rows, first: rows.findIndex((row) => row.left === null || row.right === null) };
 }
 
-/** Leaves out session IDs and offsets, which differ between any two runs. */
-function key(timeline: Timeline, [, node, , mark, description]: RecordedFact): string {
-  const words = (description ?? "").replace(/0x[0-9a-f]+/g, "#").replace(/\d+ -> \d+/g, "# -> #");
-  return `${timeline.nodes[node]?.name} ${mark} ${words.replace(/ for \S+/, "").replace(/\d+ ms/, "# ms")}`;
+/** What tells two events apart. Session IDs, offsets and durations differ between any two runs. */
+const STABLE_FIELDS = [
+  ...["kind", "fault", "targets", "topic", "partition", "group", "members", "member", "clientId"],
+  ...["role", "state", "reason", "errorCode", "text", "leader", "isr", "replicas", "partitions"],
+  ...["epoch", "leaderEpoch", "controllerEpoch", "generation", "incarnation"],
+];
+
+function key(timeline: Timeline, [, node, fact, mark]: RecordedFact): string {
+  return `${timeline.nodes[node]?.name} ${mark} ${JSON.stringify(fact, STABLE_FIELDS)}`;
 }

@@ -5,6 +5,7 @@ import type { AuditReport, IncidentReport } from "../audit-report.ts";
 import { Badge, ThemeButton } from "./header.tsx";
 import { capitalized, SummaryRows } from "./summary.tsx";
 import "./sweep.css";
+import { LABEL } from "../../../trial/summary/labels.ts";
 import { Command } from "./verdict.tsx";
 
 export function AuditPage({ report }: { readonly report: AuditReport }) {
@@ -23,7 +24,7 @@ export function AuditPage({ report }: { readonly report: AuditReport }) {
       <main class="sweep audit">
         <h1>{capitalized(headline)}</h1>
         <SummaryRows
-          rows={warnings.length > 0 ? [{ label: "Warning", lines: warnings }, ...rows] : rows}
+          rows={warnings.length > 0 ? [{ label: LABEL.warning, lines: warnings }, ...rows] : rows}
         />
         <section class="panel">
           <header>

@@ -1,6 +1,7 @@
 /** A campaign's report: the summary, known bugs, losses, scenarios, failures and goals. */
 import { STATUSES, type StatusCounts, worstStatus } from "../../../trial/status.ts";
 import { briefly } from "../../../trial/summary/format-outcome.ts";
+import { LABEL } from "../../../trial/summary/labels.ts";
 import type { CampaignReport } from "../files/campaign-report.ts";
 import { grouped, plural } from "./format.ts";
 import { Badge, ThemeButton } from "./header.tsx";
@@ -14,7 +15,7 @@ export function CampaignPage({ report }: { readonly report: CampaignReport }) {
     ({ warning, trials }) => `${warning} (${plural(trials, "trial")})`,
   );
   const rows = [
-    ...(warnings.length === 0 ? [] : [{ label: "Warning", lines: warnings }]),
+    ...(warnings.length === 0 ? [] : [{ label: LABEL.warning, lines: warnings }]),
     ...outcome.rows,
   ];
   return (

@@ -1,5 +1,6 @@
 /** Renders the summary of a trial or campaign: its headline and its rows. */
 import { Fragment } from "preact";
+import { LABEL } from "../../../trial/summary/labels.ts";
 import type { SummaryRow } from "../../../trial/summary/summary.ts";
 
 export function capitalized(text: string): string {
@@ -12,9 +13,9 @@ export function SummaryRows({ rows }: { readonly rows: readonly SummaryRow[] }) 
       {rows.map(({ label, lines }) => (
         <Fragment key={label}>
           <dt>{label}</dt>
-          <dd class={label === "Warning" ? "warning" : undefined}>
+          <dd class={label === LABEL.warning ? "warning" : undefined}>
             {lines.map((line) => (
-              <p key={line}>{label === "Bug report" ? <BugLink report={line} /> : line}</p>
+              <p key={line}>{label === LABEL.bugReport ? <BugLink report={line} /> : line}</p>
             ))}
           </dd>
         </Fragment>

@@ -5,6 +5,7 @@ import { Badge, ThemeButton } from "./header.tsx";
 import { LatencyPlot } from "./latency-plot.tsx";
 import { capitalized, SummaryRows } from "./summary.tsx";
 import "./sweep.css";
+import { LABEL } from "../../../trial/summary/labels.ts";
 import { Command } from "./verdict.tsx";
 
 export function SweepPage({ report }: { readonly report: SweepReport }) {
@@ -34,7 +35,7 @@ function Sweep({
 }: { readonly table: SweepTable } & Pick<SweepReport, "warnings">) {
   const { status, headline, effects, experiment, keys, columns, rows } = table;
   const summary = [
-    { label: "Warning", lines: warnings },
+    { label: LABEL.warning, lines: warnings },
     { label: "Effect", lines: effects },
     ...experiment,
   ];

@@ -3,6 +3,7 @@ import { useState } from "preact/hooks";
 import type { PublicFinding } from "../../../checks/finding.ts";
 import { historicalRelease } from "../../../scenario/historical.ts";
 import { formatControlPlane } from "../../../trial/summary/format-cluster.ts";
+import { LABEL } from "../../../trial/summary/labels.ts";
 import type { Recording } from "../recording/format.ts";
 import { grouped, plural, seconds } from "./format.ts";
 import { capitalized, SummaryRows } from "./summary.tsx";
@@ -23,7 +24,7 @@ export function Verdict({ timeline, onMoment }: VerdictProps) {
       <div class="claim">
         <h1 id="claim">{capitalized(headline)}</h1>
         {/* The lanes below show the timeline. */}
-        <SummaryRows rows={rows.filter(({ label }) => label !== "Timeline")} />
+        <SummaryRows rows={rows.filter(({ label }) => label !== LABEL.timeline)} />
         <Findings recording={recording} onMoment={onMoment} />
         <Moments recording={recording} onMoment={onMoment} />
       </div>

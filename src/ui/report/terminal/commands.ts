@@ -3,7 +3,7 @@
 import { shellWord } from "../../../campaign/shell-word.ts";
 import { isFitReal } from "../../../scenario/fit.ts";
 import { isOfNemesis, type Override } from "../../../scenario/overrides.ts";
-
+import { LABEL } from "../../../trial/summary/labels.ts";
 import { INDENT } from "./fields.ts";
 
 export interface TrialName {
@@ -61,8 +61,8 @@ export function trialCommands(name: TrialName, file: string | null): Commands {
     ...(file === null ? [] : [["Replay", replayCommand(file)] as const]),
     ...(file === null ? [] : [shrinkCommand(file)]),
     ...(isReal ? [["Model", runCommand(inModel(trial))] as const] : []),
-    ["Verify", `${run} --verify`],
-    ["Log", `${run} --log short`],
+    [LABEL.verify, `${run} --verify`],
+    [LABEL.log, `${run} --log short`],
   ];
 }
 
@@ -72,7 +72,7 @@ function shrinkCommand(file: string): Commands[number] {
 
 /** Selects the commands for the default screen, which points to `--verbose` for the rest. */
 export function screenCommands(commands: Commands): Commands {
-  const main = commands.filter(([label]) => label !== "Verify" && label !== "Log");
+  const main = commands.filter(([label]) => label !== LABEL.verify && label !== LABEL.log);
   const first = commands[0]?.[1].replace(/ --fingerprint \w+$/, "");
   return [...main, ["Details", `${first} --verbose`]];
 }
@@ -94,7 +94,7 @@ export function replayCommands(file: string): Commands {
   return [
     ["Replay", replay],
     ["View", `npx trial view ${shellWord(file)}`],
-    ["Log", `${replay} --log short`],
+    [LABEL.log, `${replay} --log short`],
   ];
 }
 

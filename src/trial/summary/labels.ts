@@ -1,0 +1,12 @@
+/** Released text that screens select rows by. Writers and readers share it, so it can change in one place. */
+export const LABEL = {
+  bugReport: "Bug report",
+  log: "Log",
+  property: "Property",
+  timeline: "Timeline",
+  verify: "Verify",
+  warning: "Warning",
+} as const;
+
+/** Takes the place of the root cause in an explanation that has none. */
+export const NO_ROOT = "cause unknown";
