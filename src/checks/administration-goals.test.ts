@@ -108,8 +108,10 @@ describe("logs", () => {
 describe("topics and settings", () => {
   test("notices recreated topics, changed settings and reconfigured brokers", () => {
     const { stream, newGoals } = track();
-    const ended = (operation: object, outcome: string) => () =>
-      stream.observers.emitStep({ kind: "OperationAttempted", operation, outcome }, 0, 0);
+    const ended = (operation: object, outcome: string) => () => {
+      for (const one of [null, outcome])
+        stream.observers.emitStep({ kind: "OperationAttempted", operation, outcome: one }, 0, 0);
+    };
     stream.committed("a");
     const applied = (minInsyncReplicas: number) => () =>
       stream.state({
@@ -121,9 +123,12 @@ describe("topics and settings", () => {
       });
     expect(newGoals(applied(3))).toEqual(["topic settings changed at run time"]);
     expect(newGoals(applied(4))).toEqual(["min.insync.replicas raised above the ISR"]);
-    const rejected = ended({ kind: "elect", type: "preferred" }, "PREFERRED_LEADER_NOT_AVAILABLE");
+    const rejected = ended(
+      { kind: "elect", of: null, type: "preferred" },
+      "PREFERRED_LEADER_NOT_AVAILABLE",
+    );
     expect(newGoals(rejected)).toEqual(["preferred election refused"]);
-    const unclean = ended({ kind: "elect", type: "unclean" }, "NONE");
+    const unclean = ended({ kind: "elect", of: null, type: "unclean" }, "NONE");
     expect(newGoals(unclean)).toEqual(["unclean election on request"]);
     ended({ kind: "reconfigure", broker: 2 }, "NONE")();
     expect(newGoals(() => stream.kill(1).restart(1, 1))).not.toContain(

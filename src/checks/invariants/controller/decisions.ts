@@ -164,11 +164,8 @@ class Decisions {
     const observed =
       `${decision.transactionalId} had decided to ${was}, but ${partition.name} got a marker to ` +
       `${came} at offset ${offset}`;
-    this.#check.fail(at, failure("other-marker", observed), {
-      partition,
-      offset,
-      brokers: [broker],
-    });
+    const subject = { partition, offset, brokers: [broker] };
+    this.#check.fail(at, failure("other-marker", observed), subject);
   }
 
   #checkEnd(at: Micros): void {
@@ -181,10 +178,8 @@ class Decisions {
         const { transactionalId } = decision;
         const observed = `the transaction of ${transactionalId} is decided but has no marker on ${partition.name}`;
         // Anything that stalls the partition also blocks the marker.
-        this.#check.fail(at, failure("no-marker", observed), {
-          partition,
-          excusedAs: "WritesProceed",
-        });
+        const subject = { partition, excusedAs: "WritesProceed" } as const;
+        this.#check.fail(at, failure("no-marker", observed), subject);
       }
     }
   }

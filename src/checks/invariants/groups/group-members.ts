@@ -184,10 +184,8 @@ function watchCoordinators(context: CheckContext): void {
     const partition = kafka.partition(OFFSETS_TOPIC, o.home);
     const action = "api" in o ? `accepts ${o.api} for` : "changes the members of";
     const observed = `b${o.broker} ${action} ${o.group} long after it stopped leading ${partition.name}`;
-    check.fail(at, failure("api" in o ? o.api : "changes-members", observed), {
-      partition,
-      brokers: [o.broker],
-    });
+    const subject = { partition, brokers: [o.broker] };
+    check.fail(at, failure("api" in o ? o.api : "changes-members", observed), subject);
   };
   const acts = (o: Acting, _node: number, at: Micros) =>
     checkStopped(o, at - (following.get(`${o.home}/${o.broker}`)?.since ?? at), at);

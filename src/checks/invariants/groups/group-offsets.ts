@@ -123,11 +123,12 @@ class CommittedOffsets {
       `${o.group}: ${client} got ${got} for ${o.topic}-${o.partition}, ` +
       `although ${acknowledged.offset} had been committed`;
     const partition = this.#kafka.partition(OFFSETS_TOPIC, o.home);
-    this.#kept.fail(at, failure(returned.offset < 0 ? "no-offset" : "other-offset", observed), {
-      partition,
-      offset: logOffset,
-      brokers: [o.broker],
-    });
+    const subject = { partition, offset: logOffset, brokers: [o.broker] };
+    this.#kept.fail(
+      at,
+      failure(returned.offset < 0 ? "no-offset" : "other-offset", observed),
+      subject,
+    );
   }
 
   #committed(o: OffsetCommitAnswered, at: Micros): void {
@@ -143,11 +144,8 @@ class CommittedOffsets {
     if (replica.highWatermark <= appendedAt) {
       const where = `offset ${appendedAt} of ${partition.name}`;
       const observed = `${what} was acknowledged before its record, ${where}, was replicated`;
-      this.#kept.fail(at, failure("not-replicated", observed), {
-        partition,
-        offset: appendedAt,
-        brokers: [broker],
-      });
+      const subject = { partition, offset: appendedAt, brokers: [broker] };
+      this.#kept.fail(at, failure("not-replicated", observed), subject);
     }
     const batch = replica.log.batchAt(appendedAt);
     const known = this.#newest.get(keyOf(o));

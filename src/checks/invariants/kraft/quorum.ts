@@ -189,13 +189,10 @@ function watchRegistrations({ kafka, check }: CheckContext, quorum: QuorumView):
       const leads = fenced.has(state.leader);
       const member = state.isr.length > 1 ? state.isr.find((id) => fenced.has(id)) : undefined;
       if (!leads && member === undefined) continue;
-      const problem = leads
-        ? failure("leads", `broker ${state.leader} is fenced and leads ${partition.name}`)
-        : failure(
-            "in-isr",
-            `broker ${member} is fenced and in the ISR [${state.isr.join(", ")}] of ${partition.name}`,
-          );
-      idle.fail(at, problem, { partition, brokers: [leads ? state.leader : (member as number)] });
+      const id = leads ? state.leader : (member as number);
+      const role = leads ? "leads" : `in the ISR [${state.isr.join(", ")}] of`;
+      const observed = `broker ${id} is fenced and ${role} ${partition.name}`;
+      idle.fail(at, failure(leads ? "leads" : "in-isr", observed), { partition, brokers: [id] });
     }
   }
 }

@@ -90,13 +90,8 @@ function watchRestoredHighWatermark(context: CheckContext): void {
       `broker ${o.broker} restarted with high watermark ${raise.to} of ${partition.name}, ` +
       `although its record at offset ${offset} is not committed`;
     const writtenIn = log.batchAt(offset)?.partitionLeaderEpoch;
-    check.fail(at, failure("restarted", observed), {
-      partition,
-      offset,
-      writtenIn,
-      brokers: [o.broker],
-      record,
-    });
+    const subject = { partition, offset, writtenIn, brokers: [o.broker], record };
+    check.fail(at, failure("restarted", observed), subject);
   });
 }
 

@@ -97,21 +97,15 @@ class LogMatching {
       const observed =
         `broker ${o.broker}, in leader epoch ${o.leaderEpoch} of ${partition.name}, appended a ` +
         `batch of epoch ${partitionLeaderEpoch} at offset ${offset}`;
-      this.#epochs.fail(at, failure("ahead-of-replica", observed), {
-        partition,
-        offset,
-        brokers: [o.broker],
-      });
+      const subject = { partition, offset, brokers: [o.broker] };
+      this.#epochs.fail(at, failure("ahead-of-replica", observed), subject);
     } else if (epochsKept && before !== undefined && endOf(before) > replica.logStartOffset) {
       if (partitionLeaderEpoch >= before.partitionLeaderEpoch) return;
       const observed =
         `broker ${o.broker} appended a batch of epoch ${partitionLeaderEpoch} at offset ` +
         `${offset} of ${partition.name}, after one of epoch ${before.partitionLeaderEpoch}`;
-      this.#epochs.fail(at, failure("epoch-fell", observed), {
-        partition,
-        offset,
-        brokers: [o.broker],
-      });
+      const subject = { partition, offset, brokers: [o.broker] };
+      this.#epochs.fail(at, failure("epoch-fell", observed), subject);
     }
   }
 

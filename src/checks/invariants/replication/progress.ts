@@ -182,11 +182,8 @@ class Progress {
     if (found === null) return;
     place.reported = true;
     const brokers = leader < 0 ? [] : [leader];
-    this.#check.fail(at, failure(isDown ? "leaderless" : "uncommitted", found), {
-      partition,
-      brokers,
-      offset: partition.committed.end,
-    });
+    const subject = { partition, brokers, offset: partition.committed.end };
+    this.#check.fail(at, failure(isDown ? "leaderless" : "uncommitted", found), subject);
   }
 
   #uncommitted(place: PartitionProgress, shared: Micros, at: Micros): string | null {

@@ -60,11 +60,8 @@ function watchStreams(context: CheckContext): void {
           : { partition: kafka.partition(streams.to, place.partition), offset: place.offset };
       // Either of two results may be the one that should not have taken effect.
       const others = flaw.effects.filter((value) => value !== result);
-      check.fail(at, failure(outcome, observed), {
-        ...where,
-        record: result,
-        ...(others.length > 0 && { others }),
-      });
+      const subject = { ...where, record: result, ...(others.length > 0 && { others }) };
+      check.fail(at, failure(outcome, observed), subject);
     }
   });
 }
