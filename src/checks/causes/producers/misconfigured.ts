@@ -92,7 +92,7 @@ export class BlockedWrites {
 }
 
 /** A group rebalances until its record is small enough to be stored [GRP-41]. */
-function watchOversizedGroups({ observers, waive }: Watch): void {
+function watchOversizedGroups({ observers, shadow, waive }: Watch): void {
   const open = new Map<string, Waiver>();
   observers.onStep("GroupRecordTooLarge", ({ group }, _node, at) => {
     if (open.has(group)) return;
@@ -100,7 +100,7 @@ function watchOversizedGroups({ observers, waive }: Watch): void {
     const isReached = (_: unknown, finding?: Subject): boolean => finding?.group === group;
     open.set(group, waive({ at, because, isReached, checks: ["unformed-group"] }));
   });
-  observers.on("GroupAssigned", ({ group }, _node, at) => {
+  shadow.view.groups.stored.onRecord(({ group }, at) => {
     open.get(group)?.close(at);
     open.delete(group);
   });
