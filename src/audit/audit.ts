@@ -3,9 +3,8 @@
  * each one without which no incident goes worse. What is left is the recommendation.
  */
 import type { SeedRange } from "../campaign/seeds.ts";
-import { resolveScenario } from "../scenario/scenario.ts";
+import { prepareText } from "../campaign/trial-request.ts";
 import { ScenarioError } from "../scenario/scenario-error.ts";
-import { parseScenarioFile } from "../scenario/scenario-file.ts";
 import { type Applied, applyChanges, CHANGES, type Change, TRADE_OFFS } from "./changes.ts";
 import {
   cures,
@@ -143,14 +142,20 @@ function isProven(before: Impacts, after: Impacts): boolean {
   );
 }
 
+/** Throws ScenarioError if the system's trials would be invalid, or cannot run on this machine. */
+export function requireRunnable(
+  system: System,
+  incidents: readonly Incident[],
+  name: string,
+): void {
+  const attacks = incidents.slice(0, 1).flatMap((one) => attacksOf(one, system, timingOf(system)));
+  for (const attack of attacks) prepareText(scenarioText(attack), name).trialFor("1");
+}
+
 /** A timeout may contradict the user's other settings, such as `group.min.session.timeout.ms`. */
 function isValid(system: System, incidents: readonly Incident[]): boolean {
   try {
-    for (const attack of incidents
-      .slice(0, 1)
-      .flatMap((one) => attacksOf(one, system, timingOf(system)))) {
-      resolveScenario(parseScenarioFile(scenarioText(attack), "the audited system"), "1");
-    }
+    requireRunnable(system, incidents, "the audited system");
     return true;
   } catch (error) {
     if (error instanceof ScenarioError) return false;

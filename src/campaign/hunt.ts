@@ -5,11 +5,11 @@
  * Seeds are consecutive integers from `base`.
  */
 import { performance } from "node:perf_hooks";
-import { resolveScenario } from "../scenario/scenario.ts";
 import type { TrialResult } from "../trial/result.ts";
 import { runTrial } from "../trial/trial.ts";
 import { parseOnce, type ScenarioSource } from "./library.ts";
 import { type SearchName, searchedScenario } from "./searches.ts";
+import { prepare } from "./trial-request.ts";
 
 export interface HuntTask {
   readonly source: ScenarioSource;
@@ -56,7 +56,7 @@ export interface HuntResult {
 /** Throws ScenarioError when the scenario itself cannot be used. */
 export function hunt(task: HuntTask): HuntResult {
   const { source, variant, base, search, maxEvents, budgetMs } = task;
-  const file = parseOnce(source);
+  const { trialFor } = prepare({ source, variant }, parseOnce(source));
   const from = performance.now();
   const loud: Catch[] = [];
   const crashes: string[] = [];
@@ -71,7 +71,7 @@ export function hunt(task: HuntTask): HuntResult {
     }
     const seed = String(base + trials);
     trials++;
-    const scenario = searchedScenario(search, resolveScenario(file, seed, [], [], variant));
+    const scenario = searchedScenario(search, trialFor(seed).scenario);
     const limits = { maxEvents };
     let result: TrialResult;
     try {

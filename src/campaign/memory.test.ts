@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";
 import { findScenario, parseSource, shippedScenarios } from "./library.ts";
-import { refuseTooLarge } from "./memory.ts";
+import { memoryError } from "./memory.ts";
 
 const MEGABYTES_200 = 260_046_848;
 
@@ -16,14 +16,14 @@ test("partitions and records are counted", () => {
   const wide = scenarioOf(
     "cluster: { brokers: 300 }\ntopics: [{ name: orders, partitions: 10000 }]\n",
   );
-  expect(() => refuseTooLarge(wide, "large.yaml", MEGABYTES_200)).toThrow(
+  expect(memoryError(wide, "large.yaml", MEGABYTES_200)?.message).toMatch(
     "large.yaml: topics: 10,000 partitions on 300 brokers need more than 1.7 GB of memory, and Node " +
       "may use 0.3 GB. Reduce the scenario, or raise the limit: NODE_OPTIONS=--max-old-space-size=2700",
   );
   const long = scenarioOf(
     "duration: 10h\ntopics: [{ name: orders }]\nproducers: [{ count: 10, rate: 1000 }]\n",
   );
-  expect(() => refuseTooLarge(long, "large.yaml", 4e9)).toThrow(
+  expect(memoryError(long, "large.yaml", 4e9)?.message).toMatch(
     "large.yaml: producers: 360,000,000 records need more than 126.0 GB",
   );
 });
@@ -31,6 +31,6 @@ test("partitions and records are counted", () => {
 test("every shipped scenario fits into 200 MB", () => {
   for (const name of shippedScenarios()) {
     const { scenario } = resolveScenario(parseSource(findScenario(name, ".")), "1");
-    expect(() => refuseTooLarge(scenario, name, MEGABYTES_200)).not.toThrow();
+    expect(memoryError(scenario, name, MEGABYTES_200)).toBeNull();
   }
 });

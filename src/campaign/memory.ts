@@ -1,25 +1,25 @@
-/** Rejects a trial that would not fit in Node's heap, before it starts. */
+/** Finds a trial that would not fit in Node's heap, before it starts. */
 import { getHeapStatistics } from "node:v8";
 import type { Scenario } from "../scenario/scenario.ts";
 import { ScenarioError } from "../scenario/scenario-error.ts";
 import { sizeOf } from "../trial/assemble/size.ts";
 import { grouped, plural } from "../util/numbers.ts";
 
-/** Throws ScenarioError if the scenario needs more than `limit` bytes. `file` is for the message. */
-export function refuseTooLarge(
+/** Returns the error for a scenario that needs more than `limit` bytes. `file` is for the message. */
+export function memoryError(
   scenario: Scenario,
   file: string,
   limit = getHeapStatistics().heap_size_limit,
-): void {
+): ScenarioError | null {
   const { bytes, most, partitions, records } = sizeOf(scenario);
-  if (bytes <= limit) return;
+  if (bytes <= limit) return null;
   const { brokers } = scenario.cluster;
   const what =
     most === "partitions"
       ? `${plural(partitions, "partition")} on ${plural(brokers, "broker")}`
       : `${grouped(records)} records`;
   const megabytes = Math.ceil((bytes * 1.5) / 1e8) * 100;
-  throw new ScenarioError(
+  return new ScenarioError(
     file,
     null,
     most === "partitions" ? "topics" : "producers",

@@ -26,6 +26,7 @@ export interface SeedTask {
 export interface Batch extends Omit<TrialRequest, "notes" | "implied">, KafkaChanges {
   /** Position of the scenario in the campaign. */
   readonly scenario: number;
+  readonly variant: string | null;
   readonly seeds: readonly SeedTask[];
   /** The warnings from reading the settings files, which qualify each result. */
   readonly warnings?: readonly string[];

@@ -1,22 +1,24 @@
-/** The one path from a scenario and its options to a trial, for commands, workers and the test API. */
+/** The one path from a scenario and its options to a trial, for commands, workers and the API. */
 import { requirePlatformFor } from "../apps/clients/platform.ts";
 import type { Override } from "../scenario/overrides.ts";
 import { type ResolvedScenario, resolveScenario } from "../scenario/scenario.ts";
-import type { ScenarioFile } from "../scenario/scenario-file.ts";
-import type { SettingNote } from "../scenario/settings/read-settings.ts";
+import { parseScenarioFile, type ScenarioFile } from "../scenario/scenario-file.ts";
+import { type SettingNote, warningNote } from "../scenario/settings/read-settings.ts";
 import { parseSource, type ScenarioSource } from "./library.ts";
-import { refuseTooLarge } from "./memory.ts";
+import { memoryError } from "./memory.ts";
 import { type ImpliedCluster, unusedReleaseNotes } from "./unused-release.ts";
 
 /** What the user asks to run with any seed, as plain data. */
 export interface TrialRequest {
   readonly source: ScenarioSource;
-  readonly variant: string | null;
+  readonly variant?: string | null;
   /** Values from `--set` and `--config`, and those that `--real` implies. */
   readonly overrides?: readonly Override[];
   /** The notes from reading the settings files. */
   readonly notes?: readonly SettingNote[];
   readonly implied?: ImpliedCluster;
+  /** True if the trial runs in real time until the user stops it. */
+  readonly isServed?: boolean;
 }
 
 export interface SeededTrial {
@@ -37,9 +39,10 @@ export interface PreparedRequest {
 
 /** Pass `file` if the source has been parsed already. Throws UsageError or ScenarioError. */
 export function prepare(
-  { source, variant, overrides = [], notes: ofFiles = [], implied = {} }: TrialRequest,
-  file: ScenarioFile = parseSource(source),
+  request: TrialRequest,
+  file: ScenarioFile = parseSource(request.source),
 ): PreparedRequest {
+  const { source, variant = null, overrides = [], notes: ofFiles = [], implied = {} } = request;
   const notes = [...unusedReleaseNotes(file, overrides, implied), ...ofFiles];
   const scenarioFor = (seed: string): ResolvedScenario => {
     const resolved = resolveScenario(file, seed, overrides, notes, variant);
@@ -48,8 +51,25 @@ export function prepare(
   };
   const trialFor = (seed: string): SeededTrial => {
     const scenario = scenarioFor(seed);
-    refuseTooLarge(scenario.scenario, source.file);
-    return { scenario, seed, variant };
+    const tooLarge = memoryError(scenario.scenario, source.file);
+    if (tooLarge === null) return { scenario, seed, variant };
+    // A served cluster is usually stopped long before its producers have sent all their records.
+    const idle = { ...scenario.scenario, producers: [] };
+    if (request.isServed !== true || memoryError(idle, source.file) !== null) throw tooLarge;
+    const warned = [...(scenario.notes ?? []), warningNote("duration", tooLarge.message)];
+    return { scenario: { ...scenario, notes: warned }, seed, variant };
   };
   return { file, notes, scenarioFor, trialFor };
+}
+
+/** Prepares a scenario that has no file, and so no paths to resolve. `name` is for messages. */
+export function prepareText(
+  text: string,
+  name: string,
+  request: Omit<TrialRequest, "source"> = {},
+): PreparedRequest {
+  return prepare(
+    { ...request, source: { argument: name, file: name, text } },
+    parseScenarioFile(text, name),
+  );
 }

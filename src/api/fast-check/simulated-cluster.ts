@@ -1,10 +1,11 @@
 /** A cluster that a test operates step by step, for model-based tests with `fc.commands`. */
+
+import { prepareText } from "../../campaign/trial-request.ts";
 import { ModelDriver } from "../../cluster/driver/model-driver.ts";
 import type { DrivenProducer, DriverFinding, Settings } from "../../cluster/driver/types.ts";
 import { pendingServers } from "../../cluster/liveness.ts";
 import type { TopicPartition } from "../../model/clients/api.ts";
-import { resolveScenario, type Scenario } from "../../scenario/scenario.ts";
-import { parseScenarioFile } from "../../scenario/scenario-file.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
 import { formatTime, type Micros, SECOND, type SimNode } from "../../sim/index.ts";
 import { checkVariant } from "../test-options.ts";
 import { type Call, type Method, saveCalls } from "./call-file.ts";
@@ -431,6 +432,6 @@ function scenarioOf(
       `${unused ?? variant}: has no effect on this ${cluster.mode} cluster with these settings, which has one topic and a plain producer`,
     );
   }
-  const file = parseScenarioFile(scenarioTextOf(trial), "cluster options");
-  return resolveScenario(file, String(seed)).scenario;
+  const { trialFor } = prepareText(scenarioTextOf(trial), "cluster options");
+  return trialFor(String(seed)).scenario.scenario;
 }

@@ -1,9 +1,7 @@
 /** Turns generated scenarios and a predicate into a fast-check property. */
 import fc from "fast-check";
-import { refuseTooLarge } from "../../campaign/memory.ts";
-import { resolveScenario } from "../../scenario/scenario.ts";
+import { prepareText } from "../../campaign/trial-request.ts";
 import { ScenarioError } from "../../scenario/scenario-error.ts";
-import { parseScenarioFile } from "../../scenario/scenario-file.ts";
 import type { OwnCheck } from "../../trial/extensions.ts";
 import { firedFaults } from "../../trial/judge/warnings.ts";
 import {
@@ -229,15 +227,10 @@ class Runner {
   #run(generated: GeneratedTrial): Run {
     const { real, clients, variant = null } = this.#options;
     const text = scenarioTextOf(withImpliedSettings(generated), clients);
-    const seed = String(generated.seed);
-    const file = parseScenarioFile(text, "generated scenario");
     const overrides = real ? realKafkaOverrides(generated.settings) : [];
-    const scenario = resolveScenario(file, seed, overrides, [], variant);
-    refuseTooLarge(scenario.scenario, file.file);
+    const { trialFor } = prepareText(text, "generated scenario", { overrides, variant });
     const trial = new Trial({
-      scenario,
-      seed,
-      variant,
+      ...trialFor(String(generated.seed)),
       ...(real ? realKafkaFor(real === true ? generated.cluster.kafka : { folder: real }) : {}),
       ...(this.#checks.length > 0 && { own: { checks: this.#checks } }),
     });

@@ -1,7 +1,7 @@
 /** Combines the parts of a trial into one arbitrary. */
 import fc from "fast-check";
-import { resolveScenario, type Scenario } from "../../scenario/scenario.ts";
-import { parseScenarioFile } from "../../scenario/scenario-file.ts";
+import { prepareText } from "../../campaign/trial-request.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
 import { DEFAULT_DURATION } from "../../scenario/scenario-schema.ts";
 import { parseDuration } from "../../sim/index.ts";
 import { aimAtWorkload, faultPlans } from "./fault-plans.ts";
@@ -131,8 +131,8 @@ export class Trials extends fc.Arbitrary<GeneratedTrial> {
 function pickLongFault(trial: GeneratedTrial, random: fc.Random): LongFault | null {
   let scenario: Scenario;
   try {
-    const file = parseScenarioFile(scenarioTextOf(trial), "generated scenario");
-    scenario = resolveScenario(file, String(trial.seed)).scenario;
+    const { scenarioFor } = prepareText(scenarioTextOf(trial), "generated scenario");
+    scenario = scenarioFor(String(trial.seed)).scenario;
   } catch {
     // Running the trial reports the same error, together with the trial.
     return null;

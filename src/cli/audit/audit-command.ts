@@ -2,22 +2,16 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { dirname, join, resolve } from "node:path";
-import { requirePlatformFor } from "../../apps/clients/platform.ts";
-import { type Audit, runAudit } from "../../audit/audit.ts";
+import { type Audit, requireRunnable, runAudit } from "../../audit/audit.ts";
 import type { Impact } from "../../audit/impact.ts";
-import { attacksOf, INCIDENTS } from "../../audit/incidents.ts";
+import { INCIDENTS } from "../../audit/incidents.ts";
 import { assemble } from "../../audit/reading/assemble.ts";
 import { readFiles } from "../../audit/reading/files.ts";
-import type { System } from "../../audit/system.ts";
-import { timingOf } from "../../audit/timing.ts";
 import { scenarioText } from "../../audit/trials.ts";
-import { refuseTooLarge } from "../../campaign/memory.ts";
 import { createRunner } from "../../campaign/runners.ts";
 import { textDigest } from "../../campaign/scenario-digest.ts";
 import { formatSeedRange, parseSeedRange } from "../../campaign/seeds.ts";
 import { TOOL } from "../../campaign/version.ts";
-import { resolveScenario } from "../../scenario/scenario.ts";
-import { parseScenarioFile } from "../../scenario/scenario-file.ts";
 import {
   LIBRARY_NAMES,
   type LibraryName,
@@ -67,7 +61,7 @@ export async function auditCommandLine(
   const { overrides } = readSettingsOptions(options, io.cwd);
   const readings = readFiles(files, auditDiskAt(io.cwd));
   const system = assemble(readings, { overrides, library: readLibrary(options.client) });
-  refuseImpossible(system, files.join(", "));
+  requireRunnable(system, INCIDENTS, files.join(", "));
   if (options.dryRun === true) {
     const reading = auditReading(system, readings, overrides);
     const others = settingLines(
@@ -121,17 +115,6 @@ function readLibrary(name: string | undefined): LibraryName | undefined {
   const library = LIBRARY_NAMES.find((one) => one === name?.toLowerCase());
   if (name === undefined || library !== undefined) return library;
   throw new UsageError(`--client ${name}: expected one of ${LIBRARY_NAMES.join(", ")}`);
-}
-
-/** Throws ScenarioError if the system's trials would be invalid, or cannot run on this machine. */
-function refuseImpossible(system: System, files: string): void {
-  for (const attack of INCIDENTS.slice(0, 1).flatMap((one) =>
-    attacksOf(one, system, timingOf(system)),
-  )) {
-    const { scenario } = resolveScenario(parseScenarioFile(scenarioText(attack), files), "1");
-    refuseTooLarge(scenario, files);
-    requirePlatformFor(scenario.clients);
-  }
 }
 
 /**

@@ -180,7 +180,7 @@ function findAll(names: readonly string[], cwd: string): ScenarioSource[] {
 function load(
   sources: readonly ScenarioSource[],
   under: Omit<TrialRequest, "source"> &
-    Pick<CampaignPlan, "range" | "overrides"> & {
+    Pick<CampaignPlan, "range" | "variant" | "overrides"> & {
       /**
        * The source of previously failing seeds. Null on real Kafka, where the model's seeds do not
        * apply.

@@ -96,9 +96,12 @@ export async function readScenarioArgument(
     throw new UsageError(`--seed: a scenario needs the seed ${which}, as in --seed 42`);
   }
   const named = await trialOfRequest(request, readSeed(options.seed).seed, io);
-  for (const warning of settingWarnings(named.trial.scenario.notes ?? []))
-    io.err(`warning: ${warning}\n`);
+  warnAboutSettings(named.trial.scenario, io);
   return named;
+}
+
+export function warnAboutSettings({ notes = [] }: SeededTrial["scenario"], io: Io): void {
+  for (const warning of settingWarnings(notes)) io.err(`warning: ${warning}\n`);
 }
 
 /**

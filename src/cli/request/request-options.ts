@@ -13,7 +13,7 @@ export interface RequestOptions extends SettingsOptions, RealOptions {
 }
 
 /** A request that only lacks its scenario. */
-export interface RequestFlags extends Required<Omit<TrialRequest, "source">> {
+export interface RequestFlags extends Required<Omit<TrialRequest, "source" | "isServed">> {
   /** Null for the model. */
   readonly kafka: RealKafka | null;
   /** The overrides without those that `--real` implies. */

@@ -1,10 +1,14 @@
-/** Gives the same request to every command and to the test API. */
+/** Gives the same request to every command and to the API. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { expectTrial } from "../../api/test/expect-trial.ts";
+import { SimulatedCluster, trialProperty } from "../../fast-check.ts";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
+import { startCluster } from "../../serve/server/test-cluster.ts";
+import * as sizes from "../../trial/assemble/size.ts";
 import { runTrial } from "../../trial/trial.ts";
 import { TestFolder } from "../testing/captured.ts";
 import * as backends from "./backend.ts";
@@ -29,12 +33,14 @@ const COMMANDS = {
   sweep: "campaign small.yaml --seeds 3 --workers 0 --with linger.ms=1",
   odds: "odds small.yaml --seed 3 --seeds 3 --workers 0 --check LogMatching",
   explain: "explain small.yaml --seed 3 --at 1s",
+  serve: "serve small.yaml --seed 3 --port 0 --control-port 0",
   shrink: "shrink small.yaml --seed 3",
 };
 type Command = keyof typeof COMMANDS;
 
 /** Released builds ran these, so they get a warning instead of an error. */
 const TOLERATED: Record<string, string> = {
+  "serve --set duration=10h --set rate=10000": TOO_LARGE,
   "sweep --cold": "warning: --cold has no effect",
   "view --real --variant no-truncation": "real Kafka's servers run unchanged",
 };
@@ -54,7 +60,8 @@ afterEach(() => {
 
 async function ask(command: Command, flags: string): Promise<{ code: number; text: string }> {
   const words = `${COMMANDS[command]} ${flags}`.split(" ");
-  const { code, out, err } = await folder[command === "watch" ? "interrupted" : "trial"](...words);
+  const isEndless = command === "watch" || command === "serve";
+  const { code, out, err } = await folder[isEndless ? "interrupted" : "trial"](...words);
   return { code, text: (out + err).replace(/\s+/g, " ") };
 }
 
@@ -74,11 +81,15 @@ describe.each(Object.keys(COMMANDS) as Command[])("%s", (command) => {
     ["--set acks", "--set acks: expected key=value"],
     ["--config absent.properties", "absent.properties: no such settings file"],
     ["--variant absent", 'no variant "absent"'],
-    ["--cold", "--cold: needs --real"],
-    [
-      "--real --variant no-truncation",
-      command === "sweep" ? "runs on the model only" : "changes the model, so it cannot run",
-    ],
+    ...(command === "serve"
+      ? []
+      : [
+          ["--cold", "--cold: needs --real"],
+          [
+            "--real --variant no-truncation",
+            command === "sweep" ? "runs on the model only" : "changes the model, so it cannot run",
+          ],
+        ]),
   ])("objects to %s", async (flags, message) => {
     const { code, text } = await ask(command, flags);
     const warning = TOLERATED[`${command} ${flags}`];
@@ -106,7 +117,52 @@ cluster: { config: { min.insync.replicas: 2 } }`;
   ]);
 });
 
-test("expectTrial rejects a trial that would not fit in memory", () => {
-  const set = { duration: "10h", rate: 10_000 };
-  expect(() => expectTrial(SCENARIO, { set }).toHold()).toThrow(TOO_LARGE);
+const VARIANTS =
+  "variants --scenario small.yaml --id no-truncation --seeds 1 --bases 1 --workers 0";
+
+test("variants and startCluster warn about a setting in the scenario", async () => {
+  folder.write("small.yaml", WITH_UNSIMULATED);
+  expect((await folder.trial(...VARIANTS.split(" "))).err).toContain(WARNING);
+  const cluster = await startCluster({ scenario: WITH_UNSIMULATED });
+  expect((await cluster.stop()).warnings).toContain(WARNING);
+});
+
+test("audit warns about a setting in a settings file", async () => {
+  const { out } = await folder.trial("audit", "server.properties", "--dry-run");
+  expect(out.replace(/\s+/g, " ")).toContain(WARNING);
+});
+
+describe("a trial whose partitions would not fit in memory", () => {
+  beforeEach(() => {
+    vi.spyOn(sizes, "sizeOf").mockReturnValue({
+      bytes: 1e15,
+      most: "partitions",
+      partitions: 1,
+      records: 0,
+    });
+  });
+
+  test.each([VARIANTS, COMMANDS.serve, "audit server.properties"])(
+    "is rejected by %s",
+    async (line) => {
+      const { code, err } = await folder.trial(...line.split(" "));
+      expect(err.replace(/\s+/g, " ")).toMatch(/brokers? need more than/);
+      expect(code).toBe(64);
+    },
+  );
+
+  test.each(
+    Object.entries({
+      expectTrial: () => expectTrial(SCENARIO).toHold(),
+      startCluster: () => startCluster(),
+      SimulatedCluster: () => new SimulatedCluster(),
+      trialProperty: () =>
+        fc.assert(
+          trialProperty({}, () => true),
+          { numRuns: 1, endOnFailure: true, includeErrorInReport: true },
+        ),
+    }),
+  )("is rejected by %s", async (_, start) => {
+    await expect(async () => start()).rejects.toThrow("brokers need more than");
+  });
 });

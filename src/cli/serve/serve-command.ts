@@ -3,14 +3,14 @@
  * it.
  */
 import { isIP } from "node:net";
-import { findScenario, parseSource } from "../../campaign/library.ts";
+import { findScenario } from "../../campaign/library.ts";
 import { Store } from "../../campaign/store.ts";
+import { prepare } from "../../campaign/trial-request.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { toWritten } from "../../faults/written.ts";
 import type { Override } from "../../scenario/overrides.ts";
-import { resolveScenario } from "../../scenario/scenario.ts";
 import { serveControl } from "../../serve/server/control.ts";
-import { developmentScenario, developmentSettings } from "../../serve/server/development.ts";
+import { DEVELOPMENT, developmentSettings } from "../../serve/server/development.ts";
 import { FaultTextError, readFaultText } from "../../serve/server/fault-text.ts";
 import { MOST_RECORDED, ServedCluster } from "../../serve/server/served-cluster.ts";
 import { failureFile, failureFileParts } from "../../trial/replay/failure-file.ts";
@@ -51,10 +51,10 @@ export async function serveCommandLine(
   const { overrides, notes, brokerIds } = readSettingsOptions(options, io.cwd);
   const variant = readVariant(options.variant);
   const { seed } = readSeed(options.seed);
-  const file =
-    argument === undefined ? developmentScenario() : parseSource(findScenario(argument, io.cwd));
+  const source = argument === undefined ? DEVELOPMENT : findScenario(argument, io.cwd);
   const own = argument === undefined ? developmentSettings(overrides, brokerIds) : [];
-  const resolved = resolveScenario(file, seed, [...own, ...overrides], notes);
+  const request = { source, variant, overrides: [...own, ...overrides], notes, isServed: true };
+  const resolved = prepare(request).trialFor(seed).scenario;
   const ports = readListeners(options, resolved.scenario.cluster.brokers);
   const controlPort = readCount("--control-port", options.controlPort, 0) as number;
   const { host, advertisedHost } = options;

@@ -3,11 +3,11 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { resolve } from "node:path";
-import { findScenario, parseSource } from "../../campaign/library.ts";
+import { findScenario } from "../../campaign/library.ts";
 import type { SearchName } from "../../campaign/searches.ts";
+import { prepare } from "../../campaign/trial-request.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { VARIANT_IDS, VARIANTS, type VariantId } from "../../model/variants/registry.ts";
-import { resolveScenario } from "../../scenario/scenario.ts";
 import { formatTool } from "../../ui/report/terminal/setup-lines.ts";
 import { fitted, grouped, plural, wall } from "../../ui/report/terminal/text.ts";
 import { detectionPage, killTableJson, ROW_HEAD, rowLine } from "../../validate/mutation/format.ts";
@@ -26,6 +26,7 @@ import { jsonLine } from "../json.ts";
 import { readBudget, readCount, readSearch, readVariant, readWorkers } from "../options.ts";
 import { printerOf } from "../output.ts";
 import { stopOrQuit } from "../quit.ts";
+import { warnAboutSettings } from "../request/named-trial.ts";
 
 export interface VariantsCommandOptions {
   readonly id: readonly string[];
@@ -55,7 +56,7 @@ export async function variantsCommandLine(
   const budgetMs = readBudget(options.budget);
   const source = findScenario(options.scenario, io.cwd);
   // Report an invalid file before anything runs.
-  resolveScenario(parseSource(source), "1");
+  warnAboutSettings(prepare({ source }).trialFor("1").scenario, io);
   const say = printerOf(io, options.json === true);
   say([
     `VARIANTS ${variants.length} of ${VARIANT_IDS.length} on ${source.argument}, ${plural(bases, "hunt")} each   ${formatTool(TOOL)}`,

@@ -5,8 +5,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { parseSource } from "../../campaign/library.ts";
 import { resolveScenario } from "../../scenario/scenario.ts";
-import { developmentScenario } from "./development.ts";
+import { DEVELOPMENT } from "./development.ts";
 import { readFaultText } from "./fault-text.ts";
 import { ServedCluster } from "./served-cluster.ts";
 import { CLIENTS, linesOf } from "./testing/outside-client.ts";
@@ -20,7 +21,7 @@ const DOCUMENT = readFileSync(
 let cluster: ServedCluster;
 
 beforeAll(async () => {
-  const scenario = resolveScenario(developmentScenario(), "1", [
+  const scenario = resolveScenario(parseSource(DEVELOPMENT), "1", [
     { key: "mode", value: "kraft" },
     { key: "broker.session.timeout.ms", value: "1500" },
     { key: "broker.heartbeat.interval.ms", value: "300" },

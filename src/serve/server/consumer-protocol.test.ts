@@ -1,11 +1,12 @@
 /** Tests what clients of Kafka 4 meet on a served cluster: its group protocols and stopped brokers. */
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { parseSource } from "../../campaign/library.ts";
 import type { OffsetCommitAnswered } from "../../model/kafka/coordinator/observations.ts";
 import { ErrorCode } from "../../protocol/errors.ts";
 import { writeBatches } from "../../protocol/record-batch.ts";
 import { newBatch } from "../../protocol/records.ts";
 import { resolveScenario } from "../../scenario/scenario.ts";
-import { developmentScenario } from "./development.ts";
+import { DEVELOPMENT } from "./development.ts";
 import { readFaultText } from "./fault-text.ts";
 import { ServedCluster } from "./served-cluster.ts";
 import { CONSUMER_PROTOCOL_MEMBERS, linesOf } from "./testing/outside-client.ts";
@@ -17,7 +18,7 @@ const hints: string[] = [];
 let cluster: ServedCluster;
 
 beforeAll(async () => {
-  const scenario = resolveScenario(developmentScenario(), "1", [
+  const scenario = resolveScenario(parseSource(DEVELOPMENT), "1", [
     { key: "kafka", value: "4.4" },
     { key: "broker.session.timeout.ms", value: "1500" },
     { key: "broker.heartbeat.interval.ms", value: "300" },

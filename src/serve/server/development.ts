@@ -3,13 +3,15 @@
  * automatically.
  */
 
+import type { ScenarioSource } from "../../campaign/library.ts";
 import { NEWEST_KAFKA } from "../../scenario/kafka-release.ts";
 import type { Override } from "../../scenario/overrides.ts";
-import { parseScenarioFile, type ScenarioFile } from "../../scenario/scenario-file.ts";
 
-export function developmentScenario(): ScenarioFile {
-  const file = parseScenarioFile(
-    `name: development
+export const DEVELOPMENT: ScenarioSource = {
+  argument: "development",
+  file: "development",
+  isShipped: true,
+  text: `name: development
 description: A calm cluster for whoever connects.
 cluster:
   zookeeper: 1
@@ -17,10 +19,7 @@ cluster:
   config: { default.replication.factor: 3, group.initial.rebalance.delay.ms: 0 }
 topics: []
 `,
-    "development",
-  );
-  return { ...file, isShipped: true };
-}
+};
 
 /**
  * Combines the defaults with the user's overrides, which take precedence. `brokerIds` come from

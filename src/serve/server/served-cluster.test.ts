@@ -1,6 +1,7 @@
 /** Tests an unmodified third-party client against a served cluster. */
 import { type Consumer, Kafka, logLevel } from "kafkajs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { parseSource } from "../../campaign/library.ts";
 import { MODES } from "../../scenario/mode.ts";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import {
@@ -10,7 +11,7 @@ import {
 } from "../../trial/replay/failure-file.ts";
 import { runTrial } from "../../trial/trial.ts";
 import { serveControl } from "./control.ts";
-import { developmentScenario } from "./development.ts";
+import { DEVELOPMENT } from "./development.ts";
 import { readFaultText } from "./fault-text.ts";
 import { recordedTrial } from "./recorded-trial.ts";
 import { readRefusal } from "./refusal-text.ts";
@@ -43,7 +44,7 @@ describe.each(MODES)("with %s", (mode) => {
   beforeAll(async () => {
     const settings = Object.entries({ mode, ...SETTINGS[mode] });
     const changes = settings.map(([key, value]) => ({ key, value }));
-    const scenario = resolveScenario(developmentScenario(), "1", changes);
+    const scenario = resolveScenario(parseSource(DEVELOPMENT), "1", changes);
     cluster = await ServedCluster.start({ scenario, seed: "1", host: "127.0.0.1", port: 0 });
     const brokers = cluster.bootstrapServers.split(",");
     kafka = new Kafka({ clientId: "test", brokers, logLevel: logLevel.NOTHING });
@@ -85,7 +86,7 @@ describe.each(MODES)("with %s", (mode) => {
 });
 
 test("replays the recorded client traffic exactly, without the clients", async () => {
-  const scenario = resolveScenario(developmentScenario(), "2");
+  const scenario = resolveScenario(parseSource(DEVELOPMENT), "2");
   const where = { host: "127.0.0.1", advertisedHost: "localhost", port: 0 };
   const served = await ServedCluster.start({ scenario, seed: "2", ...where });
   const brokers = served.bootstrapServers.split(",");
@@ -110,7 +111,7 @@ test("replays the recorded client traffic exactly, without the clients", async (
 });
 
 test("the control port accepts programs and rejects web pages", async () => {
-  const scenario = resolveScenario(developmentScenario(), "3");
+  const scenario = resolveScenario(parseSource(DEVELOPMENT), "3");
   const cluster = await ServedCluster.start({ scenario, seed: "3", host: "127.0.0.1", port: 0 });
   const control = await serveControl(cluster, "127.0.0.1", 0);
   const { port } = control.address() as { port: number };
@@ -127,7 +128,7 @@ test("the control port accepts programs and rejects web pages", async () => {
 });
 
 test("reports the verdict and record count even past the recording limit", async () => {
-  const scenario = resolveScenario(developmentScenario(), "1");
+  const scenario = resolveScenario(parseSource(DEVELOPMENT), "1");
   const options = { scenario, seed: "1", host: "127.0.0.1", port: 0, mostRecorded: 50_000 };
   const served = await ServedCluster.start(options);
   const brokers = served.bootstrapServers.split(",");
@@ -142,7 +143,7 @@ test("reports the verdict and record count even past the recording limit", async
 });
 
 test("with a separate SASL listener, advertises the listener that the client used", async () => {
-  const scenario = resolveScenario(developmentScenario(), "1");
+  const scenario = resolveScenario(parseSource(DEVELOPMENT), "1");
   const users = new Map([["app", "secret"]]);
   const served = await ServedCluster.start({
     scenario,

@@ -3,17 +3,16 @@
  * client to `bootstrapServers`, and inject faults from the test.
  */
 import { setTimeout as pause } from "node:timers/promises";
-import { findScenario, parseSource } from "../../campaign/library.ts";
+import { findScenario } from "../../campaign/library.ts";
+import { prepare, prepareText } from "../../campaign/trial-request.ts";
 import { javaHash, OFFSETS_TOPIC } from "../../model/protocol/internal-topics.ts";
 import type { ErrorCode } from "../../protocol/errors.ts";
 import type { Mode } from "../../scenario/mode.ts";
-import { resolveScenario } from "../../scenario/scenario.ts";
-import { parseScenarioFile } from "../../scenario/scenario-file.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import { KafkaClient } from "../client/client.ts";
 import { electLeaders, reassign } from "../client/placement.ts";
 import { describeTopic } from "../client/topics.ts";
-import { developmentScenario, replicasFor } from "./development.ts";
+import { DEVELOPMENT, replicasFor } from "./development.ts";
 import { checkedFault, FaultTextError, readFaultText } from "./fault-text.ts";
 import { readRefusal } from "./refusal-text.ts";
 import { ServedCluster } from "./served-cluster.ts";
@@ -55,16 +54,16 @@ export async function startCluster(options: StartClusterOptions = {}): Promise<T
   const overrides = Object.entries(set).map(([key, value]) => ({ key, value }));
   if (mode !== undefined) overrides.push({ key: "mode", value: mode });
   const fitting = scenario === undefined ? replicasFor(overrides) : [];
-  const resolved = resolveScenario(fileOf(scenario), `${seed}`, [...fitting, ...overrides]);
-  const started = { scenario: resolved, seed: `${seed}`, host: "127.0.0.1", port };
+  const request = { overrides: [...fitting, ...overrides], isServed: true };
+  const { trialFor } = scenario?.includes("\n")
+    ? prepareText(scenario, "(scenario)", request)
+    : prepare({
+        ...request,
+        source: scenario === undefined ? DEVELOPMENT : findScenario(scenario, process.cwd()),
+      });
+  const started = { ...trialFor(`${seed}`), host: "127.0.0.1", port };
   const known = users === undefined ? {} : { users: new Map(Object.entries(users)) };
   return new TestCluster(await ServedCluster.start({ ...started, ...known }));
-}
-
-function fileOf(scenario: string | undefined) {
-  if (scenario === undefined) return developmentScenario();
-  if (scenario.includes("\n")) return parseScenarioFile(scenario, "(scenario)");
-  return parseSource(findScenario(scenario, process.cwd()));
 }
 
 /**

@@ -1,13 +1,14 @@
 /** Tests an unmodified third-party transactional producer against a served cluster. */
 import { Kafka, logLevel } from "kafkajs";
 import { expect, test } from "vitest";
+import { parseSource } from "../../campaign/library.ts";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { SECOND } from "../../sim/index.ts";
-import { developmentScenario } from "./development.ts";
+import { DEVELOPMENT } from "./development.ts";
 import { ServedCluster } from "./served-cluster.ts";
 
 test("kafkajs commits and aborts, and its consumer reads only committed records", async () => {
-  const scenario = resolveScenario(developmentScenario(), "1");
+  const scenario = resolveScenario(parseSource(DEVELOPMENT), "1");
   const cluster = await ServedCluster.start({ scenario, seed: "1", host: "127.0.0.1", port: 0 });
   const brokers = cluster.bootstrapServers.split(",");
   const kafka = new Kafka({ clientId: "test", brokers, logLevel: logLevel.NOTHING });

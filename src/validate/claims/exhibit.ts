@@ -1,8 +1,8 @@
 /** Runs an exhibit and reports whether it demonstrates its exception. */
 import { join } from "node:path";
-import { findScenario, packageRoot, parseSource } from "../../campaign/library.ts";
+import { findScenario, packageRoot } from "../../campaign/library.ts";
+import { prepare } from "../../campaign/trial-request.ts";
 import type { Override } from "../../scenario/overrides.ts";
-import { resolveScenario } from "../../scenario/scenario.ts";
 import { ScenarioError } from "../../scenario/scenario-error.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import { Trial } from "../../trial/trial.ts";
@@ -28,9 +28,8 @@ export function overridesOf(set: { readonly [key: string]: string } | undefined)
 /** Describes what the exhibit demonstrates with this seed, or returns null if it does not reproduce. */
 export function showExhibit(exhibit: Exhibit, seed: string, kafka?: string): string | null {
   const overrides = overridesOf(kafka === undefined ? {} : { kafka });
-  const scenario = resolveScenario(parseSource(claimSource(exhibit.file)), seed, overrides);
   const { shows } = exhibit;
-  const trial = new Trial({ scenario, seed });
+  const trial = new Trial(prepare({ source: claimSource(exhibit.file), overrides }).trialFor(seed));
   const witness = "witness" in shows ? WITNESSES[shows.witness](trial) : null;
   const result = trial.run();
   if (witness !== null) return witness(result);
@@ -39,7 +38,7 @@ export function showExhibit(exhibit: Exhibit, seed: string, kafka?: string): str
 
 /** Like `showExhibit`, on a different release. Also returns null if the scenario is invalid there. */
 export function showExhibitOn(exhibit: Exhibit, seed: string, kafka: string): string | null {
-  const { scenario } = resolveScenario(parseSource(claimSource(exhibit.file)), seed);
+  const { scenario } = prepare({ source: claimSource(exhibit.file) }).scenarioFor(seed);
   const hasFeatures = Object.keys(scenario.cluster.config).some((key) =>
     key.startsWith("feature."),
   );
