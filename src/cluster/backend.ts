@@ -93,6 +93,8 @@ export interface ClusterBackend {
 
 /** The checks that a backend runs itself. */
 export interface BackendChecks {
+  /** Called before a finding is reported, so that it can also be reported under a released name. */
+  invariantFailed?(finding: Finding): void;
   /** Waits for open transactions and verifies the files. Call it once, after the final reads. */
   finish(): void;
   /** Each check with the reason why it was skipped, or with null if it was evaluated. */

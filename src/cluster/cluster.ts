@@ -101,6 +101,7 @@ export class Cluster implements ClusterBackend {
     const facts = Object.assign(checks.facts, { startDate });
     this.waivers = new Waivers(observers, facts, shadow);
     const report = (finding: Finding) => {
+      this.backendChecks?.invariantFailed?.(finding);
       if (this.unjudged?.has(finding.check) !== true) checks.report(finding);
     };
     this.invariants = attachInvariants(observers, facts, report, shadow);

@@ -183,6 +183,16 @@ export const MUTATIONS: { readonly [area: string]: readonly Mutation[] } = {
       ...result("containsAll", "true"),
     },
     {
+      name: "silent-broker-is-not-fenced",
+      method: `${CONTROLLER}.BrokerHeartbeatTracker.maybeRemoveExpired`,
+      ...returns("java.util.Optional.empty()"),
+    },
+    {
+      name: "voter-keeps-silent-leader",
+      method: `${RAFT}.FollowerState.hasFetchTimeoutExpired`,
+      code: "fetchTimer.update($1); fetchTimer.reset((long) fetchTimeoutMs);",
+    },
+    {
       name: "fenced-broker-keeps-leading",
       method: `${CONTROLLER}.ReplicationControlManager.handleBrokerFenced`,
       ...skip("generateLeaderAndIsrUpdates"),

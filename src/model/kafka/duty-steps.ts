@@ -71,6 +71,26 @@ export interface ControllerTaskFailed {
   readonly kind: "ControllerTaskFailed";
 }
 
+/** A real controller starts or stops expiring sessions. A start is followed by its log, as decisions. */
+export interface SessionsTracked {
+  readonly kind: "SessionsTracked";
+  readonly controller: number;
+  readonly config: BrokerConfig;
+  readonly isTracking: boolean;
+}
+
+/** A real controller has received a heartbeat or a registration, which it may still reject. */
+export interface BrokerHeard {
+  readonly kind: "BrokerHeard";
+  readonly broker: number;
+}
+
+/** How long a real controller's process has been free to work so far, in microseconds. */
+export interface ControllerWorked {
+  readonly kind: "ControllerWorked";
+  readonly workingTime: number;
+}
+
 /** A KRaft broker has a new heartbeat for the active controller, whether or not it knows one. */
 export interface BrokerHeartbeatStarted {
   readonly kind: "BrokerHeartbeatStarted";
@@ -112,6 +132,9 @@ export type DutyStep =
   | ControllerActivated
   | ControllerConfigured
   | ControllerTaskFailed
+  | ControllerWorked
+  | BrokerHeard
+  | SessionsTracked
   | IsrProposalsSent
   | MarkersProgressed
   | MetadataDecided

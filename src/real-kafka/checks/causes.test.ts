@@ -1,4 +1,4 @@
-/** ChangesHaveCauses, with Kafka's default timeouts. */
+/** ChangesHaveCauses and the controllers' duties, with Kafka's default timeouts. */
 import { expect, it } from "vitest";
 import { brokerConfig } from "../../model/kafka/config.ts";
 import { VoterView } from "../../observe/state/quorum-view.ts";
@@ -9,6 +9,7 @@ import { ControllerRules } from "./controller-rules.ts";
 import { ElectionCauses } from "./election-causes.ts";
 import { LoaderRules } from "./loader-rules.ts";
 import { PartitionCauses } from "./partition-causes.ts";
+import { sharedRules } from "./testing/shared-rules.ts";
 
 /** The first of three voters. `after` ends a turn with a report, and returns the number of problems. */
 function controller(Rules) {
@@ -18,7 +19,20 @@ function controller(Rules) {
   const quorum = { voters, voterIds: [], voter: (id) => voters.get(id) };
   const [clock, problems] = [{ now: 0 }, []];
   const caused = (problem) => problem && problems.push(problem);
+  const { stream, observe, take } = sharedRules();
+  observe({ kind: "ControllerWorked", workingTime: 0 });
+  let workingTime = 0;
+  /** Lets the process work, and returns the checks that have failed. */
+  const work = (ms: number): string => {
+    for (let i = 0; i < ms; i += 100) {
+      stream.at = clock.now += 100_000;
+      workingTime += 100_000;
+      observe({ kind: "ControllerWorked", workingTime });
+    }
+    return take("check");
+  };
   const rules = new Rules({
+    observe,
     id: 1,
     config: brokerConfig(),
     shadow: { view: { quorum } },
@@ -26,12 +40,12 @@ function controller(Rules) {
     caused,
   });
   const after = (ms, line) => {
-    clock.now += ms * 1_000;
+    stream.at = clock.now += ms * 1_000;
     rules.reported(readReport(line));
     rules.turnEnded?.();
     return problems.length;
   };
-  return { rules, after, log: quorum.voter(1).log };
+  return { rules, after, work, log: quorum.voter(1).log };
 }
 const LEADS = "voter LeaderState 5 -1 -1 9 0 5";
 
@@ -82,6 +96,42 @@ it.each([
   if (ms > 0) after(0, LEADS);
   log.push({ records: [{ type: "BrokerRegistrationChange", brokerId: 0, fenced: true }] });
   expect(after(ms, LEADS)).toBe(expected);
+});
+
+it("a voter must leave its leader two seconds after the last response, even after a pause", () => {
+  const { rules, after, work } = controller(ElectionCauses);
+  const follows = "voter FollowerState 5 2 -1 8 0 -1";
+  after(0, follows);
+  expect(work(2_200)).toBe("");
+  rules.heard({ type: "FetchMetadata.response" }, { node: 2 });
+  after(0, follows);
+  after(60_000, follows);
+  expect([work(300), work(200)]).toEqual(["", "VotersLeaveSilentLeader"]);
+});
+
+it.each([
+  ["nothing", "SilentBrokersFenced"],
+  ["a heartbeat", ""],
+  ["its fencing", ""],
+  ["a failed task", ""],
+  ["a resignation", ""],
+])("a broker's session of nine seconds is followed by %s", (event, expected) => {
+  const { rules, after, work, log } = controller(ControllerRules);
+  const fence = (fenced: boolean) =>
+    log.push({ records: [{ type: "BrokerRegistrationChange", brokerId: 0, fenced }] });
+  fence(false);
+  after(0, LEADS);
+  const request = { type: "BrokerHeartbeat.request", bytes: new Uint8Array(40) };
+  rules.served(request);
+  rules.served({ ...request, type: "BrokerHeartbeat.response" }, request);
+  after(0, LEADS);
+  after(60_000, LEADS);
+  expect(work(10_400)).toBe("");
+  if (event === "a heartbeat") rules.served(request);
+  if (event === "its fencing") fence(true);
+  if (event === "a failed task") rules.logged("ERROR PeriodicTask");
+  after(0, event === "a resignation" ? "voter ResignedState 5 -1 -1 -1 0 5" : LEADS);
+  expect(work(300)).toBe(expected);
 });
 
 it("a node loads one snapshot when its log start has passed it", () => {

@@ -1,6 +1,7 @@
 /** Deadlines for work that a real node does in the background, which shows only in its results. */
+
+import { TASK_MARGIN } from "../../checks/invariants/duties/deadlines.ts";
 import { formatTime, MILLISECOND, type Micros } from "../../sim/index.ts";
-import { TASK_MARGIN } from "../watchers/working-time.ts";
 
 /** Work that is due now. */
 export interface Chore {

@@ -1,4 +1,4 @@
-/** A real active controller fences exactly the silent brokers, and elects preferred leaders. */
+/** A real active controller fences only silent brokers and elects preferred leaders. Its sessions become steps. */
 import { formatTime, MILLISECOND, type Micros } from "../../sim/index.ts";
 import {
   isHeartbeatAccepted,
@@ -14,8 +14,7 @@ import type { NodeParts, NodeRules } from "./node-rules.ts";
 export class ControllerRules implements NodeRules {
   readonly #parts: NodeParts;
   readonly #arrivals = new WeakMap<Message, Micros>();
-  /** By broker: when its last request arrived, and its last heartbeat that has left it unfenced. */
-  readonly #heard = new Map<number, Micros>();
+  /** By broker: the arrival of its last heartbeat that has left it unfenced. */
   readonly #accepted = new Map<number, Micros>();
   /** The heartbeats accepted in this turn. A fencing appended now may have been decided earlier. */
   readonly #justAccepted = new Map<number, Micros>();
@@ -27,6 +26,7 @@ export class ControllerRules implements NodeRules {
   #hasUnregistered = false;
   /** Kafka suspends a periodic task for minutes after it has failed. */
   #hasTaskFailed = false;
+  #runsTasks = false;
 
   constructor(parts: NodeParts) {
     this.#parts = parts;
@@ -37,6 +37,7 @@ export class ControllerRules implements NodeRules {
     const epoch = report.role === "leader" ? report.activeEpoch : -1;
     if (epoch === this.#activeEpoch) return;
     this.#activeEpoch = epoch;
+    this.#setRunsTasks(false);
     this.#accepted.clear();
     this.#justAccepted.clear();
     this.#examined = this.#parts.shadow.view.quorum.voter(this.#parts.id).log.length;
@@ -48,13 +49,13 @@ export class ControllerRules implements NodeRules {
 
   served(message: Message, request?: Message): void {
     const { now } = this.#parts.clock;
+    const broker = senderOf(message);
+    if (broker >= 0) this.#parts.observe({ kind: "BrokerHeard", broker });
     if (message.type === "Envelope.request")
       this.#hasUnregistered ||= isUnregistration(message.bytes);
-    else if (message.type === "BrokerRegistration.request") this.#heard.set(senderOf(message), now);
     else if (message.type === "BrokerHeartbeat.request") {
       this.#arrivals.set(message, now);
-      this.#heard.set(senderOf(message), now);
-      if (wantsToLeave(message.bytes)) this.#leaving.set(senderOf(message), now);
+      if (wantsToLeave(message.bytes)) this.#leaving.set(broker, now);
     } else if (request?.type === "BrokerHeartbeat.request" && isHeartbeatAccepted(message.bytes)) {
       this.#justAccepted.set(senderOf(request), this.#arrivals.get(request) ?? 0);
     }
@@ -64,13 +65,26 @@ export class ControllerRules implements NodeRules {
     if (this.#activeEpoch < 0) return;
     const { log } = this.#parts.shadow.view.quorum.voter(this.#parts.id);
     while (this.#examined < log.length) {
-      for (const record of log[this.#examined++]?.records ?? []) {
+      const records = log[this.#examined++]?.records ?? [];
+      this.#parts.observe({ kind: "MetadataDecided", records });
+      for (const record of records) {
         if (record.type === "BrokerRegistrationChange" && record.fenced)
           this.#fenced(record.brokerId);
       }
     }
     for (const [broker, at] of this.#justAccepted) this.#accepted.set(broker, at);
     this.#justAccepted.clear();
+    // Before 4.0, a new controller checks no session until it has had a heartbeat [BRK-11].
+    this.#setRunsTasks(this.#accepted.size > 0 && !this.#hasTaskFailed);
+  }
+
+  #setRunsTasks(isTracking: boolean): void {
+    if (isTracking === this.#runsTasks) return;
+    this.#runsTasks = isTracking;
+    const { id, config, shadow, observe } = this.#parts;
+    observe({ kind: "SessionsTracked", controller: id, config, isTracking });
+    const records = shadow.view.quorum.voter(id).log.flatMap((batch) => batch.records);
+    if (isTracking) observe({ kind: "MetadataDecided", records });
   }
 
   #fenced(broker: number): void {
@@ -89,16 +103,11 @@ export class ControllerRules implements NodeRules {
   *chores(): Iterable<Chore> {
     const { id, config, shadow } = this.#parts;
     const { quorum, liveBrokers, topics } = shadow.view;
-    // Before 4.0, a new controller checks no session until it has had a heartbeat [BRK-11].
-    if (this.#activeEpoch < 0 || this.#accepted.size === 0 || this.#hasTaskFailed) return;
+    if (!this.#runsTasks) return;
     const { log } = quorum.voter(id);
     const uncommitted = log.slice(quorum.committed.length).flatMap(({ records }) => records);
     if (quorum.leader?.id !== id || uncommitted.some(({ type }) => type !== "NoOp")) return;
     const lingerMs = config["controller.quorum.append.linger.ms"];
-    for (const broker of liveBrokers) {
-      const omission = `fenced broker ${broker}, which has been silent since ${formatTime(this.#heard.get(broker) ?? 0)},`;
-      yield { omission, withinMs: (9 * config["broker.session.timeout.ms"]) / 8 + lingerMs };
-    }
     if (!config["auto.leader.rebalance.enable"]) return;
     for (const { name, state, assignment } of [...topics.values()].flat()) {
       const preferred = assignment?.replicas[0] ?? -1;

@@ -1,11 +1,10 @@
-/** A real quorum leader stays while a majority fetches, and a voter follows it exactly while it responds. */
+/** A real quorum leader stays while a majority fetches, and a voter follows it while it responds. */
 import { WIRE_APIS } from "../../protocol/apis.ts";
 import { ErrorCode } from "../../protocol/errors.ts";
 import { formatTime, MILLISECOND, type Micros } from "../../sim/index.ts";
 import type { Report, VoterState } from "../decode/probe-reports.ts";
 import type { Message, Peer } from "../network/broker-traffic.ts";
 import { readRequest, readResponse } from "../network/fetch-exchanges.ts";
-import type { Chore } from "./chores.ts";
 import type { NodeParts, NodeRules } from "./node-rules.ts";
 
 const { Fetch } = WIRE_APIS;
@@ -26,6 +25,8 @@ export class ElectionCauses implements NodeRules {
   #advancedAt = LONG_AGO;
   #changedAt: Micros = 0;
   #isEpochEnding = false;
+  /** Identifies the last QuorumLeaderHeard step. */
+  #observed = "";
 
   constructor(parts: NodeParts) {
     this.#parts = parts;
@@ -80,6 +81,7 @@ export class ElectionCauses implements NodeRules {
 
   /** The log lines of a turn follow its reports. */
   turnEnded(): void {
+    this.#observeLeader();
     const epoch = this.#resigned;
     if (epoch < 0) return;
     this.#resigned = -1;
@@ -99,15 +101,15 @@ export class ElectionCauses implements NodeRules {
     );
   }
 
-  *chores(): Iterable<Chore> {
-    const state = this.#state;
-    const since = Math.max(this.#heardAt, this.#changedAt);
-    if (state?.role !== "follower" || this.#parts.clock.now - since < this.#timeout) return;
-    if (!this.#voters().includes(this.#parts.id)) return;
-    yield {
-      omission: `left the leader that has been silent since ${formatTime(since)}`,
-      withinMs: 0,
-    };
+  /** The fetch timeout starts over with each response, role and vote. */
+  #observeLeader(): void {
+    const { id, shadow, observe } = this.#parts;
+    const latest = `${Math.max(this.#heardAt, this.#changedAt)} ${shadow.view.quorum.voterIds}`;
+    if (this.#state?.role !== "follower" || latest === this.#observed) return;
+    this.#observed = latest;
+    const isVoter = this.#voters().includes(id);
+    const fetchTimeoutMs = this.#timeout / MILLISECOND;
+    observe({ kind: "QuorumLeaderHeard", controller: id, isVoter, fetchTimeoutMs });
   }
 
   /** Empty if the voters in its own log are not the committed ones. */

@@ -16,9 +16,10 @@ import { ControllerRules } from "./controller-rules.ts";
 import { ElectionCauses } from "./election-causes.ts";
 import { LoaderRules } from "./loader-rules.ts";
 import { LogUpkeep } from "./log-upkeep.ts";
-import type { NodeRules, Rule } from "./node-rules.ts";
+import type { NodeParts, NodeRules, Rule } from "./node-rules.ts";
 import { PartitionCauses } from "./partition-causes.ts";
 import { ShrinkCauses } from "./shrink-causes.ts";
+import { CONTROLLER_DUTIES } from "./unobservable.ts";
 
 const REVIEW_EVERY = 200 * MILLISECOND;
 
@@ -67,6 +68,11 @@ export class KRaftRules {
     ]);
   }
 
+  /** Failure files and users' tests know these duties of real Kafka as BackgroundWorkDone. */
+  invariantFailed({ check, at, observed }: Finding): void {
+    if (CONTROLLER_DUTIES.includes(check)) this.#done.fail(at, observed);
+  }
+
   #watchPartitions(): void {
     const { world, shadow } = this.#parts;
     const { observers } = world;
@@ -106,7 +112,12 @@ export class KRaftRules {
     const isTimely = (): boolean => !this.#stopping.has(node.id) && !this.#untimely.has(node.name);
     const [done, always] = [this.#rule(this.#done, node), this.#rule(this.#caused, node)];
     const caused: Rule = (problem) => (isTimely() ? always(problem) : undefined);
-    const parts = { id, node, config, shadow, clock, done, caused };
+    const observe: NodeParts["observe"] = (step) => {
+      if (node.group === "controller" && isTimely() && !this.#damage.affects(node))
+        clock.observeStep(step, node.id);
+    };
+    observe({ kind: "ControllerWorked", workingTime: 0 });
+    const parts = { id, node, config, shadow, clock, done, caused, observe };
     const rules: NodeRules[] = [
       new LoaderRules({ config, caused: always, lastDeletion: () => this.#lastDeletion }),
       ...(node.group === "controller"
@@ -130,6 +141,7 @@ export class KRaftRules {
       time.turnEnded(clock.now, isSyncing || listing.size > 0);
       if (isSyncing || time.elapsed - reviewedAt < REVIEW_EVERY || !isTimely()) return;
       reviewedAt = time.elapsed;
+      observe({ kind: "ControllerWorked", workingTime: reviewedAt });
       const due = rules.flatMap((one) => [...(one.chores?.(reviewedAt) ?? [])]);
       done(chores.review(due, reviewedAt)[0] ?? null);
     };

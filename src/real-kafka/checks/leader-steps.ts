@@ -2,6 +2,8 @@
  * Derives the steps of a real partition leader. The probe shows only the ends of turns, so a turn has
  * steps only if the leader's ISR and limits stayed the same in it.
  */
+
+import { TASK_MARGIN } from "../../checks/invariants/duties/deadlines.ts";
 import type {
   FollowersReviewed,
   HighWatermarkRaised,
@@ -12,7 +14,6 @@ import type {
 import type { RecordBatch } from "../../protocol/records.ts";
 import { MILLISECOND, type Micros } from "../../sim/index.ts";
 import type { ReplicaLimits, ReplicaState } from "../decode/probe-reports.ts";
-import { TASK_MARGIN } from "../watchers/working-time.ts";
 
 /** A leader at the end of a turn. */
 export interface ProbedLeader extends ReplicaState {

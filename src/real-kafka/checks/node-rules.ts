@@ -1,6 +1,7 @@
 /** The types shared by the rules that check one process of a real KRaft cluster. */
 import type { KafkaShadow } from "../../checks/invariants/shadow/kafka-shadow.ts";
 import type { BrokerConfig } from "../../model/kafka/config.ts";
+import type { DutyStep } from "../../model/kafka/duty-steps.ts";
 import type { Micros, SimNode } from "../../sim/index.ts";
 import type { Watcher } from "../nodes/real-machine.ts";
 import type { Chore } from "./chores.ts";
@@ -19,6 +20,8 @@ export interface NodeParts {
   readonly done: Rule;
   /** ChangesHaveCauses. */
   readonly caused: Rule;
+  /** Passes a step to the duties that the model shares. */
+  readonly observe: (step: DutyStep) => void;
 }
 
 export interface NodeRules

@@ -141,6 +141,10 @@ export class RealChecks {
     ];
   }
 
+  invariantFailed(finding: Finding): void {
+    this.kraft.invariantFailed(finding);
+  }
+
   finish(): void {
     const { world, shadow } = this.#parts;
     for (const step of awaitOpenTransactions(world, shadow.partitions)) world.observeStep(step, -1);

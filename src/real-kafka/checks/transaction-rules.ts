@@ -1,4 +1,6 @@
 /** Derives the steps of one real transaction coordinator from its memory and the built-in clients' requests. */
+
+import { TASK_MARGIN } from "../../checks/invariants/duties/deadlines.ts";
 import type {
   TransactionRequestStep,
   TransactionTimeoutChecked,
@@ -8,7 +10,6 @@ import type { ApiName, ResponseBody } from "../../protocol/apis.ts";
 import { ErrorCode } from "../../protocol/errors.ts";
 import { MILLISECOND, type Micros } from "../../sim/index.ts";
 import type { CoordinatorState, Transaction } from "../decode/probe-reports.ts";
-import { TASK_MARGIN } from "../watchers/working-time.ts";
 
 export interface TransactionSources {
   /** `transaction.abort.timed.out.transaction.cleanup.interval.ms` */

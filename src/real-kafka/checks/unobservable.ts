@@ -1,4 +1,6 @@
 /** The invariants that real Kafka does not give enough data for, each with the reason. */
+
+import type { InvariantName } from "../../checks/invariants/index.ts";
 import { CLIENT_METADATA_STEPS } from "../../checks/invariants/steps/client-metadata.ts";
 import { CONSUMER_STEPS } from "../../checks/invariants/steps/consumer.ts";
 import { FOLLOWER_STEPS } from "../../checks/invariants/steps/follower.ts";
@@ -43,6 +45,11 @@ export function unobservableIn(scenario: Scenario, version: string): ReadonlyMap
   return new Map([...skipped, ...ofFollowers]);
 }
 
+export const CONTROLLER_DUTIES: readonly string[] = [
+  "SilentBrokersFenced",
+  "VotersLeaveSilentLeader",
+] satisfies InvariantName[];
+
 /** The step rules that the probe, the files and the wire give enough data for. */
 const OBSERVED_STEPS = [
   ...[CLIENT_METADATA_STEPS, CONSUMER_STEPS, FOLLOWER_STEPS, LOG_STATE].flatMap(({ guarantees }) =>
@@ -59,7 +66,7 @@ const OBSERVED_STEPS = [
   ...["RetentionAsConfigured", "TransactionsFenced", "OverdueTransactionsAborted"],
   ...["HighWatermarkFromFetches", "WritesNeedLeaderAndIsr", "LaggingFollowersLeave"],
   ...["RequestsFencedByEpoch", "OffsetsWaitForCommitMarker"],
-  ...[...FROM_GROUP_LOGS, "AssignmentsValid"],
+  ...[...FROM_GROUP_LOGS, ...CONTROLLER_DUTIES, "AssignmentsValid"],
 ];
 
 type Skipped = readonly [check: string, reason: string][];

@@ -4,9 +4,6 @@ import { MILLISECOND, type Micros } from "../../sim/index.ts";
 /** The process may have been paused between two turns, so at most this much of a gap counts. */
 const LONGEST_GAP = 250 * MILLISECOND;
 
-/** The time that a periodic task may take beyond its period. */
-export const TASK_MARGIN = 300 * MILLISECOND;
-
 export class WorkingTime {
   #elapsed: Micros = 0;
   #turnEndedAt: Micros = 0;

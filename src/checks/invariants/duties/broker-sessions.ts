@@ -1,4 +1,6 @@
 /** The two sides of a KRaft broker's session: the broker keeps it alive, and the controller ends it. */
+
+import type { BrokerConfig } from "../../../model/kafka/config.ts";
 import type { MetadataRecord } from "../../../model/protocol/metadata-records.ts";
 import { controllerName } from "../../../observe/state/roles.ts";
 import { MILLISECOND, type Micros } from "../../../sim/index.ts";
@@ -49,10 +51,14 @@ function watchHeartbeats(context: CheckContext): void {
 
 interface Controller {
   readonly id: number;
-  /** Since Kafka 4.0, sessions are checked eight times in each timeout. */
   readonly within: Micros;
   /** The brokers that are not fenced by its own decisions. Null while it has no duties. */
   unfenced: Set<number> | null;
+}
+
+/** Since Kafka 4.0, sessions are checked eight times in each timeout. */
+function fencingTime(config: BrokerConfig): Micros {
+  return (9 * config["broker.session.timeout.ms"] * MILLISECOND) / 8;
 }
 
 class Sessions {
@@ -63,8 +69,13 @@ class Sessions {
     const { observers } = context;
     this.#deadlines = new Deadlines(context, "SilentBrokersFenced");
     observers.onStep("ControllerConfigured", ({ controller: id, config }, node) => {
-      const within = (9 * config["broker.session.timeout.ms"] * MILLISECOND) / 8;
-      this.#controllers.set(node, { id, within, unfenced: null });
+      this.#controllers.set(node, { id, within: fencingTime(config), unfenced: null });
+    });
+    observers.onStep("SessionsTracked", ({ controller: id, config, isTracking }, node, at) => {
+      // A real controller's decision shows only when it is appended.
+      const linger = config["controller.quorum.append.linger.ms"] * MILLISECOND;
+      this.#controllers.set(node, { id, within: fencingTime(config) + linger, unfenced: null });
+      this.#restart(node, isTracking ? new Set() : null, at);
     });
     observers.onStep("ControllerActivated", ({ unfenced }, node, at) => {
       this.#restart(node, new Set(unfenced), at);
@@ -77,10 +88,12 @@ class Sessions {
         if (id === broker || !this.#deadlines.has(node, id)) this.#renew(node, id, at);
       }
     });
-    // A heartbeat that has waited too long in the queue still counts [QCT-6].
-    observers.on("HeartbeatExpired", ({ broker }, node, at) => {
+    const heard = ({ broker }: { readonly broker: number }, node: number, at: Micros): void => {
       if (this.#deadlines.has(node, broker)) this.#renew(node, broker, at);
-    });
+    };
+    observers.onStep("BrokerHeard", heard);
+    // A heartbeat that has waited too long in the queue still counts [QCT-6].
+    observers.on("HeartbeatExpired", heard);
     observers.onStep("MetadataDecided", ({ records }, node, at) => {
       for (const record of records) this.#decided(node, record, at);
     });

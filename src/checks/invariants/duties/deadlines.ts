@@ -1,7 +1,7 @@
 /**
  * Duties with deadlines. A duty needs only the node that has it, so network faults and the failures of
  * other nodes excuse nothing. Its time starts over after a fault that holds the node itself up, and it
- * ends with the node's process.
+ * ends with the node's process. A real controller's working time is measured, so no fault restarts it.
  */
 import { brokerName, controllerName } from "../../../observe/state/roles.ts";
 import {
@@ -20,6 +20,8 @@ export interface Duty {
   /** What the node has failed to do, such as `broker 1 has not answered a Fetch request`. */
   readonly omission: () => string;
   readonly subject?: Subject;
+  /** True if `within` also passes while a real controller is held up. */
+  readonly isByClock?: boolean;
 }
 
 export const UNHINDERED =
@@ -27,6 +29,8 @@ export const UNHINDERED =
 
 /** Covers the latency of a healthy disk. */
 const SLACK = 250 * MILLISECOND;
+/** The working time that a task of real Kafka may take beyond its period. */
+export const TASK_MARGIN = 300 * MILLISECOND;
 /** Timers may run slow by this much without counting as a fault. */
 const HARMLESS_DRIFT_PPM = 50_000;
 const NEVER = Number.POSITIVE_INFINITY;
@@ -43,6 +47,10 @@ export class Deadlines<Key> {
   /** By node: how many faults hold it up, and when it has caught up with the last one. */
   readonly #hindered = new Map<number, { faults: number; until: Micros }>();
   readonly #stopping = new Set<number>();
+  /** By real controller. */
+  readonly #workingTimes = new Map<number, Micros>();
+  /** The working time at which a real controller's duty is due. */
+  readonly #dueAt = new WeakMap<Duty, Micros>();
   #nextSweep: Micros = 0;
 
   constructor(context: CheckContext, name: Names["invariant"]) {
@@ -72,6 +80,9 @@ export class Deadlines<Key> {
     // The checks have no timers, but followers send requests all the time.
     observers.onStep("LeaderRequested", (_, _node, at) => {
       if (at >= this.#nextSweep) this.#sweep(at);
+    });
+    observers.onStep("ControllerWorked", ({ workingTime }, node, at) => {
+      this.#worked(node, workingTime, at);
     });
     context.onFinish((at) => this.#sweep(at));
   }
@@ -106,7 +117,25 @@ export class Deadlines<Key> {
     for (const key of this.#open.get(node)?.keys() ?? []) this.end(node, key, at);
   }
 
-  #isOverdue(node: number, { since, within }: Duty, at: Micros): boolean {
+  /** True if the node's deadlines go by its working time, which stops when its own clock is changed. */
+  isMeasured(node: number): boolean {
+    return this.#workingTimes.has(node);
+  }
+
+  #worked(node: number, workingTime: Micros, at: Micros): void {
+    this.#workingTimes.set(node, workingTime);
+    for (const [key, duty] of this.#open.get(node) ?? []) {
+      if (this.#isOverdue(node, duty, at)) this.end(node, key, at);
+      if (this.#dueAt.has(duty)) continue;
+      if (duty.isByClock !== true) this.#dueAt.set(duty, workingTime + duty.within);
+      else if (at - duty.since >= duty.within) this.#dueAt.set(duty, workingTime);
+    }
+  }
+
+  #isOverdue(node: number, duty: Duty, at: Micros): boolean {
+    const worked = this.#workingTimes.get(node);
+    if (worked !== undefined) return worked > (this.#dueAt.get(duty) ?? NEVER) + TASK_MARGIN;
+    const { since, within } = duty;
     const allowed = within + Math.floor((within * HARMLESS_DRIFT_PPM) / 500_000) + SLACK;
     if (at - since <= allowed) return false;
     return at - Math.max(this.#freeSince(node), this.#freeSince(ANY_NODE)) > allowed;

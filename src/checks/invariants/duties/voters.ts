@@ -80,14 +80,15 @@ function watchVoters(context: CheckContext): void {
   let isClockRight = true;
   onClockChanged(context, (at) => {
     isClockRight = false;
-    for (const controller of nodes.keys()) end(controller, at);
+    for (const [controller, node] of nodes) if (!deadlines.isMeasured(node)) end(controller, at);
   });
   observers.onStep("QuorumLeaderHeard", ({ controller, isVoter, fetchTimeoutMs }, node, since) => {
-    if (!isVoter || !isClockRight) return end(controller, since);
+    if (!isVoter || !(isClockRight || deadlines.isMeasured(node))) return end(controller, since);
     nodes.set(controller, node);
     const omission = () =>
       `${controllerName(controller)} has followed a leader that has been silent`;
-    deadlines.begin(node, controller, { since, within: fetchTimeoutMs * MILLISECOND, omission });
+    const within = fetchTimeoutMs * MILLISECOND;
+    deadlines.begin(node, controller, { since, within, omission, isByClock: true });
   });
   // The last two can change the set of voters.
   for (const kind of [
