@@ -17,6 +17,7 @@ import { lossesOf } from "../trial/judge/losses.ts";
 import { statusOf } from "../trial/judge/status-rules.ts";
 import type { Verdict } from "../trial/result.ts";
 import { withFormerNames } from "../util/former-names.ts";
+import { orElse } from "../util/or-else.ts";
 import { UsageError } from "../util/usage-error.ts";
 import { isRunning, type ProcessMark } from "./running.ts";
 import { isFailure, type TrialSummary } from "./task.ts";
@@ -224,11 +225,7 @@ export function readJournalTrials(
 }
 
 function parsed(line: string): { readonly kind?: unknown } | null {
-  try {
-    return JSON.parse(line) as { readonly kind?: unknown } | null;
-  } catch {
-    return null;
-  }
+  return orElse(() => JSON.parse(line) as { readonly kind?: unknown } | null, null);
 }
 
 /** The newest journal in the folder whose campaign was killed or interrupted, or null. */

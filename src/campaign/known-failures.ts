@@ -6,6 +6,7 @@
 import { appendFileSync, existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import type { Override } from "../scenario/overrides.ts";
+import { jsonOf } from "../util/or-else.ts";
 
 /** Maximum number of remembered seeds per scenario. */
 const MOST = 50;
@@ -110,10 +111,6 @@ function readKnown(
 }
 
 function parsed(text: string): { readonly [key: string]: unknown } | null {
-  try {
-    const value: unknown = JSON.parse(text);
-    return typeof value === "object" && value !== null ? { ...value } : null;
-  } catch {
-    return null;
-  }
+  const value = jsonOf(text);
+  return typeof value === "object" && value !== null ? { ...value } : null;
 }

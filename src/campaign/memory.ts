@@ -3,7 +3,7 @@ import { getHeapStatistics } from "node:v8";
 import type { Scenario } from "../scenario/scenario.ts";
 import { ScenarioError } from "../scenario/scenario-error.ts";
 import { sizeOf } from "../trial/assemble/size.ts";
-import { grouped, plural } from "../util/numbers.ts";
+import { gigabytes, grouped, plural } from "../util/numbers.ts";
 
 /** Returns the error for a scenario that needs more than `limit` bytes. `file` is for the message. */
 export function memoryError(
@@ -26,8 +26,4 @@ export function memoryError(
     `${what} need more than ${gigabytes(bytes)} of memory, and Node may use ${gigabytes(limit)}. ` +
       `Reduce the scenario, or raise the limit: NODE_OPTIONS=--max-old-space-size=${megabytes}`,
   );
-}
-
-function gigabytes(bytes: number): string {
-  return `${(bytes / 1e9).toFixed(1)} GB`;
 }

@@ -1,8 +1,9 @@
 /** Reads a failure file and locates the application files that it refers to, from any working directory. */
 import { existsSync, realpathSync } from "node:fs";
-import { dirname, isAbsolute, resolve } from "node:path";
+import { isAbsolute, resolve } from "node:path";
 import { isModule } from "../apps/node/source.ts";
 import { lackOfSecrets } from "../apps/secrets/read-secrets.ts";
+import { foldersAbove } from "../runtime/paths.ts";
 import { commandFolder } from "../scenario/facts.ts";
 import { mapSecretFiles } from "../scenario/secret-references.ts";
 import {
@@ -47,9 +48,4 @@ export function readFailureFile(argument: string, cwd: string): FailureFile {
   const lack = lackOfSecrets(scenario);
   if (lack !== null) throw new UsageError(`${argument}: ${lack}`);
   return { ...file, scenario };
-}
-
-function foldersAbove(path: string): string[] {
-  const parent = dirname(path);
-  return parent === path ? [] : [parent, ...foldersAbove(parent)];
 }

@@ -24,6 +24,7 @@ import { dirname, join, relative, resolve } from "node:path";
 import { realKafkaOf } from "../cluster/backend.ts";
 import type { Override } from "../scenario/overrides.ts";
 import type { FailureFile } from "../trial/replay/failure-file.ts";
+import { orElse } from "../util/or-else.ts";
 import { type JournalHeader, trialLine } from "./journal.ts";
 import { knownFailures, noteQuiet } from "./known-failures.ts";
 import { thisProcess } from "./running.ts";
@@ -236,12 +237,8 @@ function isOfAnother(path: string, text: string): boolean {
     const recorded = JSON.parse(file) as Partial<FailureFile>;
     return JSON.stringify([recorded.scenario, realKafkaOf(recorded)]);
   };
-  try {
-    return trialOf(readFileSync(path, "utf8")) !== trialOf(text);
-  } catch {
-    // A damaged file may be overwritten.
-    return false;
-  }
+  // A damaged file may be overwritten.
+  return orElse(() => trialOf(readFileSync(path, "utf8")) !== trialOf(text), false);
 }
 
 /**

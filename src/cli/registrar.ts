@@ -32,3 +32,19 @@ export function repeated(flags: string, description: string, without = "none"): 
 export function examplesText(lines: readonly string[]): string {
   return `Examples:\n${lines.map((line) => `  ${line}`).join("\n")}\n`;
 }
+
+/** Adds the options that change a scenario. */
+export function withSettings(command: Command): Command {
+  return command
+    .option("--kafka <release>", KAFKA_HELP)
+    .option("--mode <mode>", MODE_HELP)
+    .option("--clients <library>", CLIENTS_HELP)
+    .addOption(repeated("--set <key=value>", SET_HELP))
+    .addOption(repeated("--config <file>", CONFIG_HELP))
+    .option("--variant <name>", VARIANT_HELP);
+}
+
+/** Adds the options that apply to a scenario but not to a failure file. */
+export function ofScenario(command: Command): Command {
+  return withSettings(command).option("--real [folder]", REAL_HELP).option("--cold", COLD_HELP);
+}

@@ -3,13 +3,12 @@
  * brokers halt when their state contradicts the quorum's. [KRA-5] A process that a fault ended
  * stays down.
  */
-import type { QuorumNodeHalted } from "../model/kafka/quorum/observations.ts";
 import { SECOND, type World } from "../sim/index.ts";
 
 const PAUSE = SECOND;
 
 export function supervise(world: World): void {
-  world.observers.on<QuorumNodeHalted>("QuorumNodeHalted", (_o, id, at) => {
+  world.observers.on("QuorumNodeHalted", (_o, id, at) => {
     const node = world.node(id);
     const { incarnation } = node;
     world.at(at + PAUSE, () => {

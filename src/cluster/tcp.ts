@@ -4,6 +4,7 @@
  * Bytes travel as immutable strings with one character per byte. Half-close is supported.
  */
 
+import { bytesToText, textToBytes } from "../protocol/bytes.ts";
 import {
   type Connection,
   hashString,
@@ -11,6 +12,7 @@ import {
   type Service,
   type Transport,
 } from "../sim/index.ts";
+import { getOrCreate } from "../util/maps.ts";
 import type { SocketHandler, VirtualSocket } from "./sockets.ts";
 
 /** The message that marks the end of one side's data. */
@@ -20,34 +22,12 @@ const services = new Map<number, Service<string>>();
 
 /** Returns the service for all traffic on a port. */
 export function tcpService(port: number): Service<string> {
-  let service = services.get(port);
-  if (service === undefined) {
-    service = {
-      name: `tcp:${port}`,
-      typeOf: (bytes) => (bytes === NO_MORE ? "TCP.end" : "TCP.data"),
-      sizeOf: (bytes) => bytes.length + 40,
-      digest: (bytes) => hashString(bytes),
-    };
-    services.set(port, service);
-  }
-  return service;
-}
-
-const UNITS_AT_ONCE = 8192;
-
-export function textOfBytes(bytes: Uint8Array): string {
-  if (bytes.length <= UNITS_AT_ONCE) return String.fromCharCode(...bytes);
-  let text = "";
-  for (let from = 0; from < bytes.length; from += UNITS_AT_ONCE) {
-    text += String.fromCharCode(...bytes.subarray(from, from + UNITS_AT_ONCE));
-  }
-  return text;
-}
-
-export function bytesOfText(text: string): Uint8Array {
-  const bytes = new Uint8Array(text.length);
-  for (let i = 0; i < text.length; i++) bytes[i] = text.charCodeAt(i);
-  return bytes;
+  return getOrCreate(services, port, () => ({
+    name: `tcp:${port}`,
+    typeOf: (bytes) => (bytes === NO_MORE ? "TCP.end" : "TCP.data"),
+    sizeOf: (bytes) => bytes.length + 40,
+    digest: (bytes) => hashString(bytes),
+  }));
 }
 
 /** One side of a connection, as the socket of a process. */
@@ -67,7 +47,7 @@ class Side implements VirtualSocket {
   }
 
   write(bytes: Uint8Array): void {
-    if (!this.#silent && bytes.length > 0) this.#connection?.send(textOfBytes(bytes));
+    if (!this.#silent && bytes.length > 0) this.#connection?.send(bytesToText(bytes));
   }
 
   finish(): void {
@@ -100,7 +80,7 @@ class Side implements VirtualSocket {
 
   onMessage(_connection: Connection<string>, text: string): void {
     if (text !== NO_MORE) {
-      this.#handler().received(bytesOfText(text));
+      this.#handler().received(textToBytes(text));
       return;
     }
     this.#peerSilent = true;

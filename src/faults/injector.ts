@@ -5,9 +5,6 @@
  * identically. For the same reason, everything that is due at one time happens in one action: first
  * the ends and then the starts, each in plan order.
  */
-
-import type { BrokerFenced, BrokerUnfenced } from "../model/kafka/quorum/observations.ts";
-import type { ZooKeeperObservation } from "../model/zookeeper/observations.ts";
 import { brokerName, type Roles } from "../observe/state/roles.ts";
 import type { Micros, Observation, SimNode, World } from "../sim/index.ts";
 import type { Effect, Undo } from "./effect.ts";
@@ -69,8 +66,6 @@ export interface Progress {
   omission?: string;
 }
 
-type ZkOf<K extends ZooKeeperObservation["kind"]> = Extract<ZooKeeperObservation, { kind: K }>;
-
 export class FaultInjector {
   /** Every fault injected so far, in order. */
   readonly applied: AppliedFault[] = [];
@@ -101,17 +96,17 @@ export class FaultInjector {
     this.#roles = roles;
     this.#links = new LinkEffects(world);
     this.#nodes = new NodeEffects(world, this.#links);
-    world.observers.on<ZkOf<"ZkClientState">>("ZkClientState", ({ session, state }, node) => {
+    world.observers.on("ZkClientState", ({ session, state }, node) => {
       if (state === "connected") this.#sessions.set(node, session);
     });
-    world.observers.on<ZkOf<"ZkApplied">>("ZkApplied", ({ txn }) => {
+    world.observers.on("ZkApplied", ({ txn }) => {
       if (txn.type === "closeSession" && this.#active.length > 0) this.#expired(txn.session);
     });
-    world.observers.on<BrokerUnfenced>("BrokerUnfenced", ({ broker, brokerEpoch }) => {
+    world.observers.on("BrokerUnfenced", ({ broker, brokerEpoch }) => {
       const node = roles.node(brokerName(broker));
       if (node !== null) this.#sessions.set(node.id, brokerEpoch);
     });
-    world.observers.on<BrokerFenced>("BrokerFenced", ({ brokerEpoch }) => {
+    world.observers.on("BrokerFenced", ({ brokerEpoch }) => {
       this.#expired(brokerEpoch);
     });
   }

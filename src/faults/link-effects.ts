@@ -5,6 +5,7 @@
  * its settings are recomputed whenever a fault starts or ends.
  */
 import { ActiveRule, type MessageRule, type SimNode, type World } from "../sim/index.ts";
+import { getOrCreate } from "../util/maps.ts";
 import { type Effect, effect, fallingShort, type Undo } from "./effect.ts";
 import type { Direction } from "./kinds/fields.ts";
 import { OF_THE_TRIAL } from "./targets.ts";
@@ -54,12 +55,10 @@ export class LinkEffects {
 
   overlay({ from, to }: Path, change: Change): () => void {
     const link = this.world.network.link(from, to);
-    let overlay = this.#overlays.get(link);
-    if (overlay === undefined) {
+    const overlay = getOrCreate(this.#overlays, link, () => {
       const { extraLatency, lossPerMille, bytesPerSecond } = link;
-      overlay = { link, extraLatency, lossPerMille, bytesPerSecond, changes: [] };
-      this.#overlays.set(link, overlay);
-    }
+      return { link, extraLatency, lossPerMille, bytesPerSecond, changes: [] };
+    });
     const { changes } = overlay;
     changes.push(change);
     settle(overlay);

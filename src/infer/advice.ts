@@ -3,7 +3,8 @@ import { stringify } from "yaml";
 import type { ApplicationActivity } from "../apps/host/application-activity.ts";
 import { missingNeighbor } from "../apps/host/missing-neighbors.ts";
 import { isInContainer } from "../runtime/platform.ts";
-import { type Json, jsonOf, objectOf } from "./project-files.ts";
+import { jsonOf } from "../util/or-else.ts";
+import { type Json, objectOf } from "./project-files.ts";
 import { plausibleValue } from "./samples/plausible-value.ts";
 
 /** How FastAPI, Spring, Zod, Go's validator, and NestJS or Joi name a field that is missing. */

@@ -1,6 +1,7 @@
 /** Reads the command that a Dockerfile's image starts with. */
 import { posix } from "node:path";
-import { jsonOf, type ProjectFiles } from "./project-files.ts";
+import { jsonOf } from "../util/or-else.ts";
+import type { ProjectFiles } from "./project-files.ts";
 
 function wordsOf(instruction: string): string[] {
   const listed = jsonOf(instruction);

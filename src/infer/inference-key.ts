@@ -7,6 +7,7 @@ import { TOOL } from "../campaign/version.ts";
 import { stampOf } from "../runtime/jvm/cache.ts";
 import type { ScenarioFile } from "../scenario/scenario-file.ts";
 import { referencesIn } from "../scenario/secret-references.ts";
+import { orElse } from "../util/or-else.ts";
 import { UsageError } from "../util/usage-error.ts";
 import { leavesKillsOpen } from "./draft.ts";
 import { OWN_FOLDER } from "./own-folder.ts";
@@ -89,9 +90,5 @@ function isSystemError(error: unknown): boolean {
 
 /** A command's argument can be any text, such as one that is too long for a path. */
 function isFile(path: string): boolean {
-  try {
-    return statSync(path).isFile();
-  } catch {
-    return false;
-  }
+  return orElse(() => statSync(path).isFile(), false);
 }

@@ -1,8 +1,9 @@
 /** Finds the entry points of a project's npm packages, from their scripts and their imports. */
 import { existsSync } from "node:fs";
 import { dirname, join, posix } from "node:path";
+import { jsonOf } from "../util/or-else.ts";
 import { dockerCommand } from "./dockerfile.ts";
-import { jsonOf, objectOf, type ProjectFiles } from "./project-files.ts";
+import { objectOf, type ProjectFiles } from "./project-files.ts";
 import { NOT_A_SERVICE, nameOfEntry, type RunnableModule } from "./runnable-module.ts";
 
 const SOURCE = /(?<!\.d)\.[cm]?[jt]s$/;

@@ -1,6 +1,7 @@
 /** Lists and reads the files of a user's project, without its dependencies and build output. */
 import { accessSync, constants, readdirSync, readFileSync, statSync } from "node:fs";
 import { join, relative, sep } from "node:path";
+import { getOrCreate } from "../util/maps.ts";
 import { UsageError } from "../util/usage-error.ts";
 
 const SKIPPED_FOLDERS = /^(\..*|node_modules|target|build|dist|out|coverage|vendor|__pycache__)$/;
@@ -74,19 +75,16 @@ export class ProjectFiles {
 
   /** Returns "" for a file that is missing or too large. Throws UsageError if it is unreadable. */
   text(path: string): string {
-    let text = this.#texts.get(path);
-    if (text === undefined) {
+    return getOrCreate(this.#texts, path, () => {
       const isSmall = this.has(path) && statSync(join(this.root, path)).size <= MAX_BYTES;
       if (isSmall && isDenied(join(this.root, path), constants.R_OK))
         throw new UsageError(`${join(this.root, path)}: no permission to read the file`);
-      text = isSmall
+      return isSmall
         ? readFileSync(join(this.root, path), "utf8")
             .replace(/^\uFEFF/, "")
             .replaceAll("\r\n", "\n")
         : "";
-      this.#texts.set(path, text);
-    }
-    return text;
+    });
   }
 }
 
@@ -100,13 +98,4 @@ export function objectOf(value: unknown): Json {
 export function listOf(value: unknown): readonly unknown[] {
   if (Array.isArray(value)) return value;
   return value === undefined || value === null ? [] : [value];
-}
-
-/** Returns undefined if the text is not JSON. */
-export function jsonOf(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }

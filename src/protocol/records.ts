@@ -10,9 +10,6 @@ import { finish, hashString, mix, mixLong } from "../sim/index.ts";
 /** Bytes as a string of units 0..255. */
 export type Bytes = string;
 
-/** A partition's name in messages and histories, such as `orders-0`. */
-export type PartitionName = string;
-
 /** One record in a batch. */
 export interface Record {
   /** Milliseconds of the producer's wall clock (CreateTime), or of the broker's (LogAppendTime). */

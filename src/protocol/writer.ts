@@ -53,11 +53,6 @@ export class Writer {
     this.#view.setInt32(at, value);
   }
 
-  uint32(value: number): void {
-    const at = this.#grow(4);
-    this.#view.setUint32(at, value);
-  }
-
   /** Overwrites a placeholder that was written earlier. */
   patchInt32(at: number, value: number): void {
     this.#view.setInt32(at, value);

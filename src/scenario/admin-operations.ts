@@ -14,7 +14,7 @@ interface Problem {
   readonly message: string;
 }
 
-function partitionOf(name: string): { topic: string; partition: number } {
+export function partitionOf(name: string): { topic: string; partition: number } {
   const dash = name.lastIndexOf("-");
   return { topic: name.slice(0, dash), partition: Number(name.slice(dash + 1)) };
 }

@@ -3,6 +3,7 @@
  * spelling suggestion.
  */
 import { nearest, suggestion } from "../util/nearest.ts";
+import { partOf } from "../workloads/template.ts";
 import type { Problem } from "./scenario-error.ts";
 import { knownKeys } from "./scenario-schema.ts";
 import { namesAt } from "./settings/names/spelling.ts";
@@ -40,22 +41,13 @@ export function complaintsOf(issues: readonly unknown[], value: unknown): Compla
     // Do not report a missing field if a misspelled sibling is the likely cause.
     const holder = path.slice(0, -1).join("/");
     const follows = misspelt.some((other) => other.path.join("/") === holder);
-    if (follows && valueAt(value, path) === undefined) return [];
+    if (follows && partOf(value, path) === undefined) return [];
     return [{ path, message: code === "custom" ? message : expectedAndFound(issue, value) }];
   });
 }
 
-function valueAt(value: unknown, path: readonly PropertyKey[]): unknown {
-  let at = value;
-  for (const part of path) {
-    if (typeof at !== "object" || at === null) return undefined;
-    at = (at as { [key: PropertyKey]: unknown })[part];
-  }
-  return at;
-}
-
 function expectedAndFound(issue: Issue, value: unknown): string {
-  const given = valueAt(value, issue.path);
+  const given = partOf(value, issue.path);
   const shown = given === undefined ? "nothing" : JSON.stringify(given);
   const near = typeof given === "string" ? nearest(given, (issue.values ?? []).map(String)) : null;
   const meant = near === null ? "" : ` Did you mean "${near}"?`;

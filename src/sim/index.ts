@@ -29,13 +29,12 @@ export {
   Observers,
 } from "./observation.ts";
 export { type Process, ProcessContext, type ProcessFactory } from "./process.ts";
-export { RandomStream, RandomStreams, type Ratio, ratio } from "./random.ts";
+export { RandomStream, RandomStreams } from "./random.ts";
 export {
   formatDuration,
   formatTime,
   MILLISECOND,
   type Micros,
-  milliseconds,
   parseDuration,
   SECOND,
   seconds,

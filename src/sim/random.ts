@@ -9,16 +9,6 @@
 import xor128 from "seedrandom/lib/xor128.js";
 import { hashString } from "./hash.ts";
 
-/** A probability as an exact fraction. */
-export interface Ratio {
-  readonly numerator: number;
-  readonly denominator: number;
-}
-
-export function ratio(numerator: number, denominator: number): Ratio {
-  return { numerator, denominator };
-}
-
 interface Generator {
   int32(): number;
 }

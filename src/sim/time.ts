@@ -11,11 +11,6 @@ export type Micros = number;
 export const MILLISECOND: Micros = 1_000;
 export const SECOND: Micros = 1_000_000;
 
-/** Converts milliseconds to microseconds, rounding down. */
-export function milliseconds(count: number): Micros {
-  return Math.floor(count * MILLISECOND);
-}
-
 /** Converts seconds to microseconds, rounding down. */
 export function seconds(count: number): Micros {
   return Math.floor(count * SECOND);

@@ -6,9 +6,10 @@ import type { ClientObservation } from "../model/clients/observations.ts";
 import type { KafkaObservation } from "../model/kafka/observations.ts";
 import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../model/protocol/internal-topics.ts";
 import type { ZooKeeperObservation } from "../model/zookeeper/observations.ts";
-import { formatZxid, type Txn, ZkCode } from "../model/zookeeper/txn.ts";
+import { formatZxid, type Txn } from "../model/zookeeper/txn.ts";
 import { describeQuorumEvent } from "../observe/state/describe-quorum-event.ts";
 import type { NodeObservation, Observation, World } from "../sim/index.ts";
+import { codeName } from "../workloads/zookeeper-tools.ts";
 import { type Arguments, noSuch } from "./arguments.ts";
 
 type Fact = KafkaObservation | ZooKeeperObservation | ClientObservation | NodeObservation;
@@ -161,14 +162,10 @@ function describeTxn(txn: Txn): string {
     case "delete":
       return `${txn.type} ${txn.path}`;
     case "error":
-      return `rejected with ${zkCodeName(txn.code)}`;
+      return `rejected with ${codeName(txn.code)}`;
     default:
       return txn.type;
   }
-}
-
-export function zkCodeName(code: number): string {
-  return Object.entries(ZkCode).find(([, value]) => value === code)?.[0] ?? String(code);
 }
 
 function nameOf(fact: { readonly topic: string; readonly partition: number }): string {

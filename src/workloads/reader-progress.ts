@@ -2,6 +2,7 @@
 import type { KafkaClientError, TopicPartition } from "../model/clients/api.ts";
 import type { OffsetsCommitted } from "../model/clients/observations.ts";
 import type { Micros } from "../sim/index.ts";
+import { getOrCreate } from "../util/maps.ts";
 import type { WorkloadConsumer } from "./client-factory.ts";
 
 export type PolledConsumer = Pick<WorkloadConsumer, "assignment" | "position" | "drainedTo">;
@@ -45,12 +46,12 @@ export class ReaderProgress {
   readonly #commits = new Map<string, Commits>();
 
   commitsOf(group: string): Commits {
-    let commits = this.#commits.get(group);
-    if (commits === undefined) {
-      commits = { hasSucceeded: false, isDue: false, failures: 0, failure: null };
-      this.#commits.set(group, commits);
-    }
-    return commits;
+    return getOrCreate(this.#commits, group, () => ({
+      hasSucceeded: false,
+      isDue: false,
+      failures: 0,
+      failure: null,
+    }));
   }
 
   committed(

@@ -69,11 +69,11 @@ function identifier(random: RandomStream): string {
   return digits() + digits();
 }
 
-export function partOf(value: unknown, names: readonly string[]): unknown {
+export function partOf(value: unknown, names: readonly PropertyKey[]): unknown {
   let part = value;
   for (const name of names) {
     if (typeof part !== "object" || part === null) return undefined;
-    part = (part as { readonly [name: string]: unknown })[name];
+    part = (part as { readonly [name: PropertyKey]: unknown })[name];
   }
   return part;
 }

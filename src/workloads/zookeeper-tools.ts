@@ -20,7 +20,7 @@ export type ZnodeRequest =
   | { readonly kind: "elect-by-znode"; readonly of: readonly TopicPartition[] }
   | { readonly kind: "depose-by-znode" };
 
-export function codeName(code: ZkCode): string {
+export function codeName(code: number): string {
   return Object.entries(ZkCode).find(([, one]) => one === code)?.[0] ?? `${code}`;
 }
 

@@ -5,6 +5,7 @@ import { type FaultKind, isFaultKind, KINDS } from "../../faults/plan.ts";
 import { FaultSampler } from "../../faults/sampler.ts";
 import { writeNumber } from "../../faults/written.ts";
 import { MILLISECOND, type Micros, RandomStream, SECOND } from "../../sim/index.ts";
+import { getOrCreate } from "../../util/maps.ts";
 
 /** A `WrittenFault` whose kind is only known at run time. */
 export type FaultFields = { readonly [field: string]: string | number | undefined };
@@ -29,9 +30,7 @@ const cache = new Map<string, (string | number)[]>();
 /** Returns a field's values other than its default, mildest first. */
 export function valuesOf(kind: FaultKind, field: Field): readonly (string | number)[] {
   const key = `${kind} ${field.name}`;
-  const values = cache.get(key) ?? sampleValues(kind, field);
-  cache.set(key, values);
-  return values;
+  return getOrCreate(cache, key, () => sampleValues(kind, field));
 }
 
 function sampleValues(kind: FaultKind, field: Field): (string | number)[] {

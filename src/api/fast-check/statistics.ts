@@ -1,7 +1,4 @@
 /** Counts what the runs of a property exercised. */
-
-import type { RecordSent } from "../../model/clients/observations.ts";
-import type { LogTruncated } from "../../model/kafka/observations.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import type { Trial } from "../../trial/trial.ts";
 import { plural } from "../../util/numbers.ts";
@@ -65,10 +62,10 @@ export function watchEvents({ world, view, phases }: Trial): ReadonlySet<string>
     if ((leaders.get(name) ?? state.leader) !== state.leader) note("leader election");
     leaders.set(name, state.leader);
   });
-  world.observers.on<LogTruncated>("LogTruncated", ({ from, to }) => {
+  world.observers.on("LogTruncated", ({ from, to }) => {
     if (to < from) note("log truncation");
   });
-  world.observers.on<RecordSent>("RecordSent", ({ attempt }) => {
+  world.observers.on("RecordSent", ({ attempt }) => {
     if (attempt > 1) note("producer retry");
   });
   return labels;

@@ -4,6 +4,7 @@ import type { GroupStates } from "../../observe/state/group-states.ts";
 import { ErrorCode } from "../../protocol/errors.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { type Micros, parseDuration, SECOND, type World } from "../../sim/index.ts";
+import { getOrCreate } from "../../util/maps.ts";
 
 /** Applications are considered done when they have consumed everything, or after a long idle period. */
 const QUIET = 5 * SECOND;
@@ -36,8 +37,8 @@ export class Completion {
     this.#groups = groups;
     world.observers.on("OffsetCommitAnswered", (o) => {
       if (o.errorCode !== ErrorCode.NONE) return;
-      const topics = entryOf(this.#committed, o.group, () => new Map());
-      const offsets = entryOf(topics, o.topic, () => new Map<number, number>());
+      const topics = getOrCreate(this.#committed, o.group, () => new Map());
+      const offsets = getOrCreate(topics, o.topic, () => new Map<number, number>());
       // Some clients commit the same offset repeatedly, which is not activity.
       if (offsets.get(o.partition) !== o.offset) this.active();
       offsets.set(o.partition, o.offset);
@@ -82,10 +83,4 @@ export class Completion {
     }
     return this.#committed.size > 0;
   }
-}
-
-function entryOf<Key, Value>(map: Map<Key, Value>, key: Key, make: () => Value): Value {
-  const known = map.get(key) ?? make();
-  map.set(key, known);
-  return known;
 }

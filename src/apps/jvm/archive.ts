@@ -6,13 +6,14 @@
  * scenario: an archive shifts identity hashes, so results would depend on which scenario ran first.
  */
 import { spawnSync } from "node:child_process";
-import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { cached, stampOf } from "../../runtime/jvm/cache.ts";
 import { installation } from "../../runtime/jvm/installation.ts";
 import { Jvm } from "../../runtime/jvm/jvm.ts";
 import type { Program } from "../../runtime/jvm/program.ts";
 import { NoJava } from "../../runtime/jvm/run-tool.ts";
+import { isFolder } from "../../runtime/paths.ts";
 import { SECOND, World } from "../../sim/index.ts";
 import { CLIENT_PACKAGES, lateClasses } from "./late-classes.ts";
 import { announce } from "./progress.ts";
@@ -72,10 +73,6 @@ function dump(folder: string, source: readonly string[], classes: readonly strin
   }
   if (status !== 0) rmSync(archive, { force: true });
   return status === 0;
-}
-
-function isFolder(path: string): boolean {
-  return statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
 }
 
 function filesOf(entry: string): string[] {

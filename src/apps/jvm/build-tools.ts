@@ -1,7 +1,8 @@
 /** Compiles a Maven or Gradle project, without its tests, and returns its class path and main class. */
 import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
-import { basename, dirname, join, relative, resolve } from "node:path";
+import { basename, join, relative, resolve } from "node:path";
 import { runTool } from "../../runtime/jvm/run-tool.ts";
+import { foldersAbove } from "../../runtime/paths.ts";
 import { announce } from "./progress.ts";
 
 export interface Compiled {
@@ -145,11 +146,6 @@ function build(
 
 function holdsOneOf(folder: string, names: readonly string[]): boolean {
   return names.some((name) => existsSync(join(folder, name)));
-}
-
-function foldersAbove(folder: string): string[] {
-  const above = dirname(folder);
-  return above === folder ? [] : [above, ...foldersAbove(above)];
 }
 
 /** Prefers the project's wrapper script, unless it has lost its permission to run. */

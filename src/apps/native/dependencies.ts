@@ -17,6 +17,7 @@ import {
 import { cpus } from "node:os";
 import { isAbsolute, relative, resolve } from "node:path";
 import type { FileUse } from "../../runtime/native/machine.ts";
+import { orElse } from "../../util/or-else.ts";
 import type { Dependencies } from "../host/application-runtime.ts";
 import { hostPath } from "./command.ts";
 
@@ -79,11 +80,7 @@ const DESCRIPTIONS: { readonly [use in FileUse]: (path: string) => string } = {
 function describe(name: string, folder: string, use: FileUse): string {
   const setting = SETTINGS.get(name);
   if (setting !== undefined) return digestOfText(setting());
-  try {
-    return DESCRIPTIONS[use](resolve(folder, name));
-  } catch {
-    return MISSING;
-  }
+  return orElse(() => DESCRIPTIONS[use](resolve(folder, name)), MISSING);
 }
 
 function useOf(description: string): FileUse {

@@ -5,6 +5,7 @@ import { existsSync, readFileSync, statSync } from "node:fs";
 import * as nodeModule from "node:module";
 import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
+import { getOrCreate } from "../../util/maps.ts";
 import { miss } from "./missed-features.ts";
 import { aliased } from "./path-aliases.ts";
 import type { Realm } from "./realm.ts";
@@ -153,11 +154,7 @@ export class Modules {
     // Cache the results, because some libraries call require on every invocation.
     const known = new Map<string, { readonly exports: unknown }>();
     const require = (name: string): unknown => {
-      let module = known.get(name);
-      if (module === undefined) {
-        module = this.#find(placeOf(path, name), asModule);
-        known.set(name, module);
-      }
+      const module = getOrCreate(known, name, () => this.#find(placeOf(path, name), asModule));
       return module.exports;
     };
     const extensions = Object.fromEntries(
@@ -187,12 +184,7 @@ export class Modules {
   }
 
   builtinOf(name: string): unknown {
-    let module = this.#builtins.get(name);
-    if (module === undefined) {
-      module = this.#builtin(name);
-      this.#builtins.set(name, module);
-    }
-    return module;
+    return getOrCreate(this.#builtins, name, () => this.#builtin(name));
   }
 
   readonly #namespaces = new Map<unknown, object>();
@@ -235,12 +227,9 @@ const places = new Map<string, string>();
 /** Resolves to a path or a built-in module's name. Throws like Node if there is none. */
 function resolved(from: string, name: string): string {
   const question = `${dirname(from)}\0${name}`;
-  let place = places.get(question);
-  if (place === undefined) {
-    place = resolveAgain(nodeModule.createRequire(from), from, name);
-    places.set(question, place);
-  }
-  return place;
+  return getOrCreate(places, question, () =>
+    resolveAgain(nodeModule.createRequire(from), from, name),
+  );
 }
 
 function resolveAgain(require: NodeJS.Require, from: string, name: string): string {

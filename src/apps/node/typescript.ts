@@ -6,11 +6,15 @@ import { existsSync, readFileSync } from "node:fs";
 import * as nodeModule from "node:module";
 import { dirname, join, resolve } from "node:path";
 import { runInNewContext } from "node:vm";
+import { getOrCreate } from "../../util/maps.ts";
+import { orElse } from "../../util/or-else.ts";
 
 export interface CompilerOptions {
   readonly module?: string;
   readonly esModuleInterop?: boolean;
   readonly experimentalDecorators?: boolean;
+  readonly baseUrl?: string;
+  readonly paths?: { readonly [pattern: string]: readonly string[] };
   readonly [name: string]: unknown;
 }
 
@@ -19,30 +23,35 @@ interface Settings {
   readonly compilerOptions?: CompilerOptions;
 }
 
-const known = new Map<string, CompilerOptions | null>();
-
-/** Returns the options in the nearest `tsconfig.json`, or null if there is none. */
-export function compilerOptionsAt(folder: string): CompilerOptions | null {
-  let options = known.get(folder);
-  if (options === undefined) {
-    const file = join(folder, "tsconfig.json");
-    const above = dirname(folder);
-    if (existsSync(file)) options = optionsOf(file);
-    else options = above === folder ? null : compilerOptionsAt(above);
-    known.set(folder, options);
-  }
-  return options;
+/** Returns a function that applies `read` to a folder's nearest `tsconfig.json`, or gives null without one. */
+export function ofNearestConfig<T>(read: (file: string) => T): (folder: string) => T | null {
+  const known = new Map<string, T | null>();
+  const find = (folder: string): T | null =>
+    getOrCreate(known, folder, () => {
+      const file = join(folder, "tsconfig.json");
+      if (existsSync(file)) return read(file);
+      return dirname(folder) === folder ? null : find(dirname(folder));
+    });
+  return find;
 }
 
-function optionsOf(file: string): CompilerOptions {
-  if (!existsSync(file)) return {};
+/** Returns a file's own options, and the paths of the files that it extends. */
+export function readConfig(file: string): { own: CompilerOptions; parents: string[] } {
+  if (!existsSync(file)) return { own: {}, parents: [] };
   // Evaluate it as an expression, because it may have comments and trailing commas.
   const settings = runInNewContext(`(${readFileSync(file, "utf8")}\n)`) as Settings;
-  const inherited = [settings.extends ?? []]
+  const parents = [settings.extends ?? []]
     .flat()
     .filter((one) => one.startsWith("."))
-    .map((parent) => optionsOf(resolve(dirname(file), parent.replace(/(\.json)?$/, ".json"))));
-  return Object.assign({}, ...inherited, settings.compilerOptions) as CompilerOptions;
+    .map((parent) => resolve(dirname(file), parent.replace(/(\.json)?$/, ".json")));
+  return { own: settings.compilerOptions ?? {}, parents };
+}
+
+export const compilerOptionsAt = ofNearestConfig(optionsOf);
+
+function optionsOf(file: string): CompilerOptions {
+  const { own, parents } = readConfig(file);
+  return Object.assign({}, ...parents.map(optionsOf), own) as CompilerOptions;
 }
 
 /** True if the sources compile to CommonJS, which provides `require` and `__dirname`. */
@@ -94,9 +103,5 @@ export function compiledByProject(path: string, text: string): string | null {
 }
 
 function compilerOf(path: string): Compiler | null {
-  try {
-    return nodeModule.createRequire(path)("typescript") as Compiler;
-  } catch {
-    return null;
-  }
+  return orElse(() => nodeModule.createRequire(path)("typescript") as Compiler, null);
 }

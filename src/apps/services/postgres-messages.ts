@@ -52,11 +52,6 @@ export function message(type: string, ...texts: readonly string[]): Buffer {
   return Buffer.concat([head, body]);
 }
 
-/** Encodes an error response. */
-export function errorMessage(severity: string, code: string, text: string): Buffer {
-  return message("E", `S${severity}`, `V${severity}`, `C${code}`, `M${text}`, "");
-}
-
 export function startupOf(parameters: { readonly [name: string]: string }): Buffer {
   const texts = Object.entries(parameters).flat();
   const body = Buffer.from(`${texts.map((text) => `${text}\0`).join("")}\0`);

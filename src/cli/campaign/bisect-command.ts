@@ -14,6 +14,7 @@ import type { Override } from "../../scenario/overrides.ts";
 import { type FailureFile, formatFailureFile } from "../../trial/replay/failure-file.ts";
 import { ON_THEIR_OWN } from "../../ui/report/terminal/commands.ts";
 import { plural } from "../../ui/report/terminal/text.ts";
+import { orElse } from "../../util/or-else.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import { ExitCode } from "../exit-code.ts";
 import type { Io } from "../io.ts";
@@ -184,11 +185,7 @@ function shows(of: {
   if (shell(options.prepare).status !== 0) return null;
   const found = (words: readonly string[]): boolean | null => {
     const { stdout } = shell(options.trial, ...words, "--json");
-    try {
-      return mentions(JSON.parse(stdout), check);
-    } catch {
-      return null;
-    }
+    return orElse(() => mentions(JSON.parse(stdout), check), null);
   };
   const replayed = found(["replay", file]);
   if (replayed === true || seeds === 1) return replayed;

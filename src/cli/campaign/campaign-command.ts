@@ -1,6 +1,7 @@
 /** `trial campaign`: many seeds of one or more scenarios on worker threads. */
 
 import { availableParallelism } from "node:os";
+import { applicationRuntime } from "../../apps/host/application-runtime.ts";
 import { Campaign } from "../../campaign/campaign.ts";
 import { ChangeSum, isSameChange } from "../../campaign/change-sum.ts";
 import { type JournalTrial, readJournalTrials } from "../../campaign/journal.ts";
@@ -38,7 +39,6 @@ import { BackgroundJobs } from "./background-jobs.ts";
 import { type CampaignPlan, type PlanOptions, planCampaign } from "./campaign-plan.ts";
 import { CampaignRequirements } from "./campaign-requirements.ts";
 import { failedLines, readFailOn, reportFailures } from "./ci-output.ts";
-import { withClientChanges } from "./client-changes.ts";
 import { Confirmation } from "./confirm.ts";
 
 export interface CampaignCommandOptions extends PlanOptions {
@@ -361,4 +361,20 @@ export function exitCodeOf(summary: CampaignSummary, requirements: CampaignRequi
   return summary.unknown > requirements.expected("unknown") || summary.trials === 0
     ? ExitCode.UNKNOWN
     : ExitCode.HELD;
+}
+
+/** Returns the plan unchanged if real brokers have changes, which include the client's. Throws UsageError. */
+function withClientChanges(plan: CampaignPlan): CampaignPlan {
+  const { header, scenarios, resumed } = plan;
+  const clients = scenarios.find((one) => one.clients?.patch !== undefined)?.clients;
+  if (clients === undefined || (header.patch ?? header.base) !== undefined) return plan;
+  const cold = header.jvmStart === "cold" && { cold: true };
+  const driver = applicationRuntime().driver({ ...clients, ...cold });
+  if (typeof driver === "string") throw new UsageError(driver);
+  const { code: changedCode, start } = driver.java ?? {};
+  if (changedCode === undefined || start === undefined) return plan;
+  if (resumed !== null && header.changedCode?.digest !== changedCode.digest) {
+    throw new UsageError("--resume: the changed classes differ from those that the campaign ran");
+  }
+  return { ...plan, header: { jvmStart: start, ...header, changedCode } };
 }

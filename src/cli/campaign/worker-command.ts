@@ -7,6 +7,7 @@ import { changesOf, type RealKafka, realKafkaOf } from "../../cluster/backend.ts
 import { releaseNamed } from "../../real-kafka/install/releases.ts";
 import { formatTool } from "../../ui/report/terminal/setup-lines.ts";
 import { plural } from "../../ui/report/terminal/text.ts";
+import { getOrCreate } from "../../util/maps.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import { ExitCode } from "../exit-code.ts";
 import type { Io } from "../io.ts";
@@ -79,8 +80,6 @@ function provider(io: Io): (kafka: RealKafka) => Promise<string | null> {
   return async (kafka) => {
     if (Object.keys(changesOf(kafka)).length > 0) return "it only runs unchanged releases";
     const key = `${kafka.jvmStart} ${kafka.real}`;
-    const installed = known.get(key) ?? Promise.resolve().then(() => install(kafka, key));
-    known.set(key, installed);
-    return installed;
+    return getOrCreate(known, key, () => Promise.resolve().then(() => install(kafka, key)));
   };
 }

@@ -1,6 +1,7 @@
 /** Finds Docker or Podman, and runs its commands. */
 import { type StdioOptions, spawn, spawnSync } from "node:child_process";
 import { constants } from "node:os";
+import { orElse } from "../../util/or-else.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import type { Io } from "../io.ts";
 
@@ -29,11 +30,7 @@ function userOptionsOf({ SecurityOptions, host }: Info): string[] {
 }
 
 function parseInfo(text: string): Info | null {
-  try {
-    return JSON.parse(text) as Info | null;
-  } catch {
-    return null;
-  }
+  return orElse(() => JSON.parse(text) as Info | null, null);
 }
 
 /** Returns the first engine that responds, or else what to do. */

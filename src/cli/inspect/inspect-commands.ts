@@ -1,18 +1,6 @@
 /** Registers the inspection commands: play, view, explain, stories, list and schema. */
 
-import {
-  CLIENTS_HELP,
-  COLD_HELP,
-  CONFIG_HELP,
-  JSON_HELP,
-  KAFKA_HELP,
-  MODE_HELP,
-  REAL_HELP,
-  type Registrar,
-  repeated,
-  SET_HELP,
-  VARIANT_HELP,
-} from "../registrar.ts";
+import { JSON_HELP, ofScenario, type Registrar } from "../registrar.ts";
 import type { StoriesOptions } from "../validate/stories-command.ts";
 import type { ExplainOptions } from "./explain-command.ts";
 import type { PlayOptions } from "./play-command.ts";
@@ -33,20 +21,12 @@ export function registerLooking({ command, end, io }: Registrar): void {
       end(await playCommandLine(question, options, io));
     });
 
-  command("view <trial>", "write a trial's HTML report", [
+  const view = command("view <trial>", "write a trial's HTML report", [
     "trial view store/latest/failure.json",
     "trial view jepsen-2013 --seed 1 --out report.html",
     "trial view jepsen-2013 --seed 1 --compare 2",
-  ])
-    .option("--seed <seed>", "the seed, if <trial> is a scenario")
-    .option("--kafka <release>", KAFKA_HELP)
-    .option("--mode <mode>", MODE_HELP)
-    .option("--clients <library>", CLIENTS_HELP)
-    .addOption(repeated("--set <key=value>", SET_HELP))
-    .addOption(repeated("--config <file>", CONFIG_HELP))
-    .option("--variant <name>", VARIANT_HELP)
-    .option("--real [folder]", REAL_HELP)
-    .option("--cold", COLD_HELP)
+  ]).option("--seed <seed>", "the seed, if <trial> is a scenario");
+  ofScenario(view)
     .option("--out <file>", "the file to write (default: named after the scenario and seed)")
     .option("--compare <other>", "compare with another failure file or seed")
     .option("--perfetto", "write a trace for ui.perfetto.dev instead")
@@ -56,7 +36,7 @@ export function registerLooking({ command, end, io }: Registrar): void {
       end(await viewCommandLine(trial, options, io));
     });
 
-  command(
+  const explain = command(
     "explain <what...>",
     "define a name or code, or trace a record, group or time in a trial",
     [
@@ -70,15 +50,8 @@ export function registerLooking({ command, end, io }: Registrar): void {
     .option("--record <record>", "trace the record at topic-partition@offset, as in orders-0@17")
     .option("--at <time>", "show the cluster at this virtual time, such as 12.3s")
     .option("--group <name>", "show the generations and assignments of this consumer group")
-    .option("--seed <seed>", "the seed, if <what> is a scenario")
-    .option("--kafka <release>", KAFKA_HELP)
-    .option("--mode <mode>", MODE_HELP)
-    .option("--clients <library>", CLIENTS_HELP)
-    .addOption(repeated("--set <key=value>", SET_HELP))
-    .addOption(repeated("--config <file>", CONFIG_HELP))
-    .option("--variant <name>", VARIANT_HELP)
-    .option("--real [folder]", REAL_HELP)
-    .option("--cold", COLD_HELP)
+    .option("--seed <seed>", "the seed, if <what> is a scenario");
+  ofScenario(explain)
     .option("--json", JSON_HELP)
     .action(async (words: string[], options: ExplainOptions) => {
       const { explainCommandLine } = await import("./explain-command.ts");

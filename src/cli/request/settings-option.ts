@@ -7,6 +7,7 @@ import type { Neighbors } from "../../scenario/settings/contents.ts";
 import { brokersOf } from "../../scenario/settings/node-settings.ts";
 import type { SettingNote } from "../../scenario/settings/read-settings.ts";
 import { type Disk, readSource, sourcesOf } from "../../scenario/settings/sources.ts";
+import { orElse } from "../../util/or-else.ts";
 import { UsageError } from "../../util/usage-error.ts";
 
 export interface SettingsOptions {
@@ -78,13 +79,8 @@ export function diskAt(cwd: string): Disk {
 
 /** A neighbor that cannot be read counts as missing. `.env`, for example, is often a Python environment. */
 function neighborsOf(file: string): Neighbors {
-  const attempt = <Result>(path: string, read: (path: string) => Result): Result | null => {
-    try {
-      return read(resolve(dirname(file), path));
-    } catch {
-      return null;
-    }
-  };
+  const attempt = <Result>(path: string, read: (path: string) => Result): Result | null =>
+    orElse(() => read(resolve(dirname(file), path)), null);
   return {
     read: (path) =>
       attempt(path, (own) => (statSync(own).isFile() ? readText(own, path, "file") : null)),

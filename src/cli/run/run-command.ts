@@ -2,13 +2,14 @@
 import { writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { writeHistoryFile } from "../../campaign/history-file.ts";
-import { findScenario, isFolder, parseText } from "../../campaign/library.ts";
+import { findScenario, parseText } from "../../campaign/library.ts";
 import { shellWord } from "../../campaign/shell-word.ts";
 import { Store } from "../../campaign/store.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { ProjectFiles } from "../../infer/project-files.ts";
 import { PROJECT_SCENARIO, refuseToOverwrite, writeStarter } from "../../infer/starter.ts";
 import { surveyOf } from "../../infer/survey.ts";
+import { isFolder } from "../../runtime/paths.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import type { FailOn } from "../../trial/outcome/requirements.ts";
 import { failureFile, formatFailureFile } from "../../trial/replay/failure-file.ts";

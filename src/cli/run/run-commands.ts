@@ -14,15 +14,15 @@ import type { WorkerCommandOptions } from "../campaign/worker-command.ts";
 import {
   CLIENTS_HELP,
   COLD_HELP,
-  CONFIG_HELP,
   JSON_HELP,
   KAFKA_HELP,
   MODE_HELP,
+  ofScenario,
   REAL_HELP,
   type Registrar,
   repeated,
   SET_HELP,
-  VARIANT_HELP,
+  withSettings,
 } from "../registrar.ts";
 import type { ReplayOptions } from "../replay/replay-command.ts";
 import type { ShrinkCommandOptions } from "../replay/shrink-command.ts";
@@ -41,19 +41,6 @@ function withChanges(command: Command): Command {
     )
     .option("--assertions", "with --real: enable Kafka's Java assertions")
     .addOption(repeated("--jvm-option <option>", "with --real: a JVM option; may be repeated"));
-}
-
-/** Adds the options that apply to a scenario but not to a failure file. */
-function ofScenario(command: Command): Command {
-  return command
-    .option("--kafka <release>", KAFKA_HELP)
-    .option("--mode <mode>", MODE_HELP)
-    .option("--clients <library>", CLIENTS_HELP)
-    .addOption(repeated("--set <key=value>", SET_HELP))
-    .addOption(repeated("--config <file>", CONFIG_HELP))
-    .option("--variant <name>", VARIANT_HELP)
-    .option("--real [folder]", REAL_HELP)
-    .option("--cold", COLD_HELP);
 }
 
 export function registerAudit({ command, end, io }: Registrar): void {
@@ -105,17 +92,11 @@ export function registerRunning({ command, end, io }: Registrar): void {
       "trial run swarm --seed $(git rev-parse HEAD) --verify",
       "trial run ./my-scenario.yaml --variant no-truncation --json",
     ],
-  )
-    .option(
-      "--seed <seed>",
-      "the seed, which is a number or any text, such as a commit ID (default: random)",
-    )
-    .option("--kafka <release>", KAFKA_HELP)
-    .option("--mode <mode>", MODE_HELP)
-    .option("--clients <library>", CLIENTS_HELP)
-    .addOption(repeated("--set <key=value>", SET_HELP))
-    .addOption(repeated("--config <file>", CONFIG_HELP))
-    .option("--variant <name>", VARIANT_HELP)
+  ).option(
+    "--seed <seed>",
+    "the seed, which is a number or any text, such as a commit ID (default: random)",
+  );
+  withSettings(run)
     .option("--fingerprint <hex>", "say so if the trial differs from the one with this fingerprint")
     .option("--log [form]", "print each state transition (short) or every observation (full)")
     .option("--verbose", "show every setting, fault, finding and check")
@@ -176,13 +157,8 @@ export function registerRunning({ command, end, io }: Registrar): void {
     .option("--confirm", "rerun one trial on real Kafka for each cause of loss in the model")
     .option("--bail <count>", "stop after this many failures")
     .option("--verdict-only", "end each trial at its first violation, and write no failure files")
-    .option("--resume [journal]", "continue an interrupted campaign (default: the newest)")
-    .option("--kafka <release>", KAFKA_HELP)
-    .option("--mode <mode>", MODE_HELP)
-    .option("--clients <library>", CLIENTS_HELP)
-    .addOption(repeated("--set <key=value>", SET_HELP))
-    .addOption(repeated("--config <file>", CONFIG_HELP))
-    .option("--variant <name>", VARIANT_HELP)
+    .option("--resume [journal]", "continue an interrupted campaign (default: the newest)");
+  withSettings(campaign)
     .option("--verbose", "show every scenario, waiver, check and goal")
     .addOption(
       repeated("--with <key=a,b>", "run the same seeds with each value and compare the results"),

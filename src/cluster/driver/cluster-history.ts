@@ -3,19 +3,18 @@
  * (even on a broker that is down), every committed partition state, and the znodes.
  */
 import { segmentOffsets } from "../../model/kafka/log/segment.ts";
-import type { KafkaObservation } from "../../model/kafka/observations.ts";
 import type { Leadership } from "../../model/kafka/zookeeper/znodes.ts";
 import { readMarker } from "../../model/protocol/transaction-marker.ts";
 import type { ClusterView, ReplicaView } from "../../observe/state/cluster-view.ts";
 import { eachZnodeWrite } from "../../observe/state/znodes.ts";
 import { isRemoved, lastOffset, type RecordBatch } from "../../protocol/records.ts";
 import type { NodeObservation, PowerLoss, World } from "../../sim/index.ts";
+import { getOrCreate } from "../../util/maps.ts";
 import type { StoredRecord } from "./types.ts";
 
 /** Captures the topic, the partition and the base offset. */
 const SEGMENT_PATH = /([^/]+)-(\d+)\/(\d{20})\.log$/;
 
-type Of<K extends KafkaObservation["kind"]> = Extract<KafkaObservation, { kind: K }>;
 type Replica = { readonly broker: number; readonly topic: string; readonly partition: number };
 
 export class ClusterHistory {
@@ -42,7 +41,7 @@ export class ClusterHistory {
         else this.znodes.set(write.path, write.data);
       }),
     );
-    observers.on<Of<"BrokerRegistered">>("BrokerRegistered", ({ broker, brokerEpoch }) => {
+    observers.on("BrokerRegistered", ({ broker, brokerEpoch }) => {
       listIn(this.brokerEpochs, broker).push(brokerEpoch);
     });
     observers.on<Extract<NodeObservation, { kind: "NodePoweredOff" }>>(
@@ -53,16 +52,16 @@ export class ClusterHistory {
       const records = this.records(replica).filter(({ offset }) => kept(offset));
       this.#records.set(keyOf(replica), records);
     };
-    observers.on<Of<"LogAppended">>("LogAppended", (o) => {
+    observers.on("LogAppended", (o) => {
       this.records(o).push(...recordsOf(o.batch));
     });
-    observers.on<Of<"LogLoaded">>("LogLoaded", (o) => {
+    observers.on("LogLoaded", (o) => {
       this.#survivingEnds.delete(keyOf(o));
       keep(o, (offset) => offset < o.logEndOffset);
     });
-    observers.on<Of<"LogTruncated">>("LogTruncated", (o) => keep(o, (offset) => offset < o.to));
-    observers.on<Of<"ReplicaStopped">>("ReplicaStopped", (o) => keep(o, () => !o.deleted));
-    observers.on<Of<"LogCleaned">>("LogCleaned", (o) => {
+    observers.on("LogTruncated", (o) => keep(o, (offset) => offset < o.to));
+    observers.on("ReplicaStopped", (o) => keep(o, () => !o.deleted));
+    observers.on("LogCleaned", (o) => {
       const gone = o.removed.flatMap(({ batch, positions }) =>
         positions.map((position) => batch.baseOffset + position),
       );
@@ -111,12 +110,7 @@ function keyOf({ broker, topic, partition }: Replica): string {
 }
 
 function listIn<K, V>(lists: Map<K, V[]>, key: K): V[] {
-  let list = lists.get(key);
-  if (list === undefined) {
-    list = [];
-    lists.set(key, list);
-  }
-  return list;
+  return getOrCreate(lists, key, () => []);
 }
 
 /** The records of a batch, without those that compaction removed. */

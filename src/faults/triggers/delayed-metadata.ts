@@ -3,14 +3,12 @@
  * the last of several changes. These triggers and faults move leadership away from a live broker
  * and back before it learns of either change [C-1h].
  */
-import type { KafkaObservation } from "../../model/kafka/observations.ts";
 import { isInternal } from "../../model/protocol/internal-topics.ts";
 import { brokerName, type Roles } from "../../observe/state/roles.ts";
+import type { ObservationOf } from "../../sim/index.ts";
 import { MILLISECOND, type Micros, type World } from "../../sim/index.ts";
 import type { Fault } from "../plan.ts";
 import { type StrikeContext, sampleSpan } from "../sampler.ts";
-
-type Kafka<K extends KafkaObservation["kind"]> = Extract<KafkaObservation, { kind: K }>;
 
 /** Leadership moves between two live brokers, given by name. */
 export interface Deposition {
@@ -26,7 +24,7 @@ export function watchDepositions(
   roles: Roles,
   fire: (deposition: Deposition) => void,
 ): void {
-  world.observers.on<Kafka<"MetadataAppended">>("MetadataAppended", ({ batches }, node) => {
+  world.observers.on("MetadataAppended", ({ batches }, node) => {
     if (roles.controllerLeader()?.id !== node) return;
     for (const { records } of batches) {
       for (const record of records) {
@@ -51,16 +49,16 @@ export function watchDepositions(
 /** Fires when a broker is reelected without having noticed that it was replaced. */
 export function watchMissedDepositions(world: World, fire: (broker: string) => void): void {
   const led = new Map<string, number>();
-  const keyOf = ({ broker, topic, partition }: Kafka<"BecameLeader" | "BecameFollower">) =>
+  const keyOf = ({ broker, topic, partition }: ObservationOf<"BecameLeader" | "BecameFollower">) =>
     `${broker} ${topic} ${partition}`;
-  world.observers.on<Kafka<"BecameLeader">>("BecameLeader", (fact) => {
+  world.observers.on("BecameLeader", (fact) => {
     const before = led.get(keyOf(fact)) ?? fact.leaderEpoch;
     led.set(keyOf(fact), fact.leaderEpoch);
     // No other broker can have led between two consecutive epochs.
     if (fact.leaderEpoch > before + 1) fire(brokerName(fact.broker));
   });
-  world.observers.on<Kafka<"BecameFollower">>("BecameFollower", (fact) => led.delete(keyOf(fact)));
-  world.observers.on<Kafka<"BrokerStarting">>("BrokerStarting", ({ broker }) => {
+  world.observers.on("BecameFollower", (fact) => led.delete(keyOf(fact)));
+  world.observers.on("BrokerStarting", ({ broker }) => {
     for (const key of led.keys()) if (key.startsWith(`${broker} `)) led.delete(key);
   });
 }

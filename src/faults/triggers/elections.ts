@@ -1,25 +1,16 @@
 /** Triggers for leader elections, controller elections and broker registrations. */
 import { brokerName } from "../../observe/state/roles.ts";
+import type { ObservationOf } from "../../sim/index.ts";
 import {
   type Deposition,
   keepNews,
   watchDepositions,
   watchMissedDepositions,
 } from "./delayed-metadata.ts";
-import {
-  CRASHES,
-  DOWN,
-  defineTrigger,
-  isOf,
-  type Kafka,
-  ms,
-  nameOf,
-  ofPartition,
-  SELDOM,
-} from "./trigger.ts";
+import { CRASHES, DOWN, defineTrigger, isOf, ms, nameOf, ofPartition, SELDOM } from "./trigger.ts";
 
-export const NEW_LEADER = defineTrigger<Kafka<"BecameLeader">>({
-  watch: ({ world }, fire) => world.observers.on<Kafka<"BecameLeader">>("BecameLeader", fire),
+export const NEW_LEADER = defineTrigger<ObservationOf<"BecameLeader">>({
+  watch: ({ world }, fire) => world.observers.on("BecameLeader", fire),
   when: {
     form: "leader(orders-0) changes",
     description: "A broker takes over as leader",
@@ -51,9 +42,8 @@ export const LEADER_ELECTED = defineTrigger<{
   readonly leader: number;
 }>({
   watch: ({ world }, fire) =>
-    world.observers.on<Kafka<"PartitionLeaderElected">>(
-      "PartitionLeaderElected",
-      ({ leader }, node) => fire({ controller: node, leader }),
+    world.observers.on("PartitionLeaderElected", ({ leader }, node) =>
+      fire({ controller: node, leader }),
     ),
   danger: {
     name: "leader-elected",
@@ -145,8 +135,8 @@ export const NO_CONTROLLER = defineTrigger<void>({
   },
 });
 
-export const BROKER_STARTS = defineTrigger<Kafka<"BrokerStarting">>({
-  watch: ({ world }, fire) => world.observers.on<Kafka<"BrokerStarting">>("BrokerStarting", fire),
+export const BROKER_STARTS = defineTrigger<ObservationOf<"BrokerStarting">>({
+  watch: ({ world }, fire) => world.observers.on("BrokerStarting", fire),
   danger: {
     name: "broker-starts",
     description: "a broker starts and is about to register: target it [ZK-10]",
@@ -157,9 +147,8 @@ export const BROKER_STARTS = defineTrigger<Kafka<"BrokerStarting">>({
   },
 });
 
-export const BROKER_REGISTERED = defineTrigger<Kafka<"BrokerRegistered">>({
-  watch: ({ world }, fire) =>
-    world.observers.on<Kafka<"BrokerRegistered">>("BrokerRegistered", fire),
+export const BROKER_REGISTERED = defineTrigger<ObservationOf<"BrokerRegistered">>({
+  watch: ({ world }, fire) => world.observers.on("BrokerRegistered", fire),
   when: {
     form: "b2 registers",
     description: "This broker has registered",

@@ -1,14 +1,6 @@
 /** Triggers for ZooKeeper servers and KRaft controllers. */
 import type { FaultKind } from "../plan.ts";
-import {
-  defineTrigger,
-  type Kafka,
-  ms,
-  nameOf,
-  OFTEN,
-  type When,
-  type ZooKeeper,
-} from "./trigger.ts";
+import { defineTrigger, ms, nameOf, OFTEN, type When } from "./trigger.ts";
 
 const BREAKS: readonly FaultKind[] = ["kill", "power-off", "pause", "partition"];
 const ENDS: readonly FaultKind[] = ["kill", "power-off"];
@@ -78,7 +70,7 @@ export const ZK_COMMIT = defineTrigger<void>({
 
 export const ZK_JOINING = defineTrigger<number>({
   watch: ({ world }, fire) =>
-    world.observers.on<ZooKeeper<"ZkStateChanged">>("ZkStateChanged", ({ state }, node) => {
+    world.observers.on("ZkStateChanged", ({ state }, node) => {
       if (state === "FOLLOWING") fire(node);
     }),
   when: {
@@ -120,7 +112,7 @@ export const SESSION_EXPIRING = defineTrigger<void>({
 
 export const BROKER_FENCED = defineTrigger<void>({
   watch: ({ world }, fire) =>
-    world.observers.on<Kafka<"BrokerFenced">>("BrokerFenced", ({ reason }) => {
+    world.observers.on("BrokerFenced", ({ reason }) => {
       if (reason === "session") fire();
     }),
   when: SESSION_EXPIRES,
@@ -138,7 +130,7 @@ export const BROKER_FENCED = defineTrigger<void>({
 
 export const QUORUM_LEADER = defineTrigger<number>({
   watch: ({ world }, fire) =>
-    world.observers.on<Kafka<"QuorumRoleChanged">>("QuorumRoleChanged", ({ role }, node) => {
+    world.observers.on("QuorumRoleChanged", ({ role }, node) => {
       if (role === "leader") fire(node);
     }),
   danger: {

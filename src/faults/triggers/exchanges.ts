@@ -1,8 +1,5 @@
 /** Detects points in the middle of an exchange between replicas. */
-import type { KafkaObservation } from "../../model/kafka/observations.ts";
-import type { Observers } from "../../sim/index.ts";
-
-type Kafka<K extends KafkaObservation["kind"]> = Extract<KafkaObservation, { kind: K }>;
+import type { ObservationOf, Observers } from "../../sim/index.ts";
 
 /** A follower and its leader, by broker ID. */
 export interface Following {
@@ -26,7 +23,7 @@ interface Epoch {
  */
 export function watchDivergences(observers: Observers, fire: (following: Following) => void): void {
   const epochs = new Map<string, Epoch>();
-  const reached = (fact: Kafka<"BecameLeader" | "BecameFollower">): Epoch | null => {
+  const reached = (fact: ObservationOf<"BecameLeader" | "BecameFollower">): Epoch | null => {
     const key = `${fact.topic} ${fact.partition}`;
     const known = epochs.get(key);
     if (known !== undefined && known.number > fact.leaderEpoch) return null;
@@ -35,14 +32,14 @@ export function watchDivergences(observers: Observers, fire: (following: Followi
     epochs.set(key, epoch);
     return epoch;
   };
-  observers.on<Kafka<"BecameLeader">>("BecameLeader", (fact) => {
+  observers.on("BecameLeader", (fact) => {
     const epoch = reached(fact);
     if (epoch === null) return;
     epoch.start = fact.logEndOffset;
     for (const { following, end } of epoch.waiting.splice(0))
       if (end > epoch.start) fire(following);
   });
-  observers.on<Kafka<"BecameFollower">>("BecameFollower", (fact) => {
+  observers.on("BecameFollower", (fact) => {
     if (fact.leader < 0) return;
     const epoch = reached(fact);
     if (epoch === null) return;
@@ -56,14 +53,14 @@ export function watchDivergences(observers: Observers, fire: (following: Followi
 /** Fires at a follower's first append after a truncation. */
 export function watchRefetches(
   observers: Observers,
-  fire: (replica: Kafka<"LogAppended">) => void,
+  fire: (replica: ObservationOf<"LogAppended">) => void,
 ): void {
   // Appends are frequent, so they are inspected only while some replica has truncated.
   const cut = new Set<string>();
-  observers.on<Kafka<"LogTruncated">>("LogTruncated", ({ topic, partition, broker, from, to }) => {
+  observers.on("LogTruncated", ({ topic, partition, broker, from, to }) => {
     if (to < from) cut.add(`${broker} ${topic} ${partition}`);
   });
-  observers.on<Kafka<"LogAppended">>("LogAppended", (fact) => {
+  observers.on("LogAppended", (fact) => {
     if (cut.size === 0) return;
     const { topic, partition, broker, asLeader } = fact;
     if (cut.delete(`${broker} ${topic} ${partition}`) && !asLeader) fire(fact);

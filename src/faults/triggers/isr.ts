@@ -1,20 +1,19 @@
 /** Triggers for ISR changes, when they are proposed and when they are committed. */
 
 import { brokerName } from "../../observe/state/roles.ts";
-import type { Observation } from "../../sim/index.ts";
+import type { Observation, ObservationOf } from "../../sim/index.ts";
 import {
   CRASHES,
   DOWN,
   defineTrigger,
-  type Kafka,
   ms,
   ofPartition,
   type TriggerDefinition,
 } from "./trigger.ts";
 
-export const ISR_OF_ONE = defineTrigger<Kafka<"IsrCommitted">>({
+export const ISR_OF_ONE = defineTrigger<ObservationOf<"IsrCommitted">>({
   watch: ({ world }, fire) =>
-    world.observers.on<Kafka<"IsrCommitted">>("IsrCommitted", (fact) => {
+    world.observers.on("IsrCommitted", (fact) => {
       if (fact.isr.length === 1) fire(fact);
     }),
   danger: {
@@ -27,9 +26,9 @@ export const ISR_OF_ONE = defineTrigger<Kafka<"IsrCommitted">>({
   },
 });
 
-export const SMALLER_ISR_PROPOSED = defineTrigger<Kafka<"IsrProposed">>({
+export const SMALLER_ISR_PROPOSED = defineTrigger<ObservationOf<"IsrProposed">>({
   watch: ({ world }, fire) =>
-    world.observers.on<Kafka<"IsrProposed">>("IsrProposed", (fact) => {
+    world.observers.on("IsrProposed", (fact) => {
       if (fact.proposed.length < fact.isr.length) fire(fact);
     }),
   danger: {
@@ -43,9 +42,9 @@ export const SMALLER_ISR_PROPOSED = defineTrigger<Kafka<"IsrProposed">>({
   },
 });
 
-export const LARGER_ISR_PROPOSED = defineTrigger<Kafka<"IsrProposed">>({
+export const LARGER_ISR_PROPOSED = defineTrigger<ObservationOf<"IsrProposed">>({
   watch: ({ world }, fire) =>
-    world.observers.on<Kafka<"IsrProposed">>("IsrProposed", (fact) => {
+    world.observers.on("IsrProposed", (fact) => {
       if (fact.proposed.length > fact.isr.length) fire(fact);
     }),
   danger: {

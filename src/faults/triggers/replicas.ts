@@ -1,34 +1,25 @@
 /** Triggers for replicas that append, flush, truncate or serve records. */
 
 import { brokerName } from "../../observe/state/roles.ts";
+import type { ObservationOf } from "../../sim/index.ts";
 import { type Observation, SECOND } from "../../sim/index.ts";
-import type { FaultObservation } from "../observations.ts";
 import { type Following, watchDivergences, watchRefetches } from "./exchanges.ts";
-import {
-  BY_THE_THOUSAND,
-  CRASHES,
-  DOWN,
-  defineTrigger,
-  isOf,
-  type Kafka,
-  ms,
-  ofPartition,
-} from "./trigger.ts";
+import { BY_THE_THOUSAND, CRASHES, DOWN, defineTrigger, isOf, ms, ofPartition } from "./trigger.ts";
 
 /** Matches only the first observation that reaches the given offset. */
 function firstTo(captures: readonly string[], endOf: (fact: Observation) => number) {
   const isOurs = isOf(captures);
   let reached = false;
-  return (fact: Kafka<"LogAppended" | "HighWatermarkMoved">) => {
+  return (fact: ObservationOf<"LogAppended" | "HighWatermarkMoved">) => {
     if (reached || !isOurs(fact) || endOf(fact) < Number(captures[2])) return false;
     reached = true;
     return true;
   };
 }
 
-export const APPEND = defineTrigger<Kafka<"LogAppended">>({
+export const APPEND = defineTrigger<ObservationOf<"LogAppended">>({
   watch: ({ world }, fire) =>
-    world.observers.on<Kafka<"LogAppended">>("LogAppended", (fact) => {
+    world.observers.on("LogAppended", (fact) => {
       if (fact.asLeader) fire(fact);
     }),
   when: {
@@ -37,7 +28,7 @@ export const APPEND = defineTrigger<Kafka<"LogAppended">>({
     pattern: ofPartition("log", "reaches (\\d+)"),
     is: (captures) => {
       const endOf = (fact: Observation) => {
-        const { batch } = fact as Kafka<"LogAppended">;
+        const { batch } = fact as ObservationOf<"LogAppended">;
         return batch.baseOffset + batch.lastOffsetDelta + 1;
       };
       return firstTo(captures, endOf);
@@ -55,27 +46,27 @@ export const APPEND = defineTrigger<Kafka<"LogAppended">>({
   },
 });
 
-export const HIGH_WATERMARK = defineTrigger<Kafka<"HighWatermarkMoved">>({
+export const HIGH_WATERMARK = defineTrigger<ObservationOf<"HighWatermarkMoved">>({
   watch: ({ world }, fire) =>
-    world.observers.on<Kafka<"HighWatermarkMoved">>("HighWatermarkMoved", (fact) => {
+    world.observers.on("HighWatermarkMoved", (fact) => {
       if (fact.isLeader) fire(fact);
     }),
   when: {
     form: "high-watermark(orders-0) reaches 100",
     description: "The leader's high watermark has reached this offset",
     pattern: ofPartition("high-watermark", "reaches (\\d+)"),
-    is: (captures) => firstTo(captures, (fact) => (fact as Kafka<"HighWatermarkMoved">).to),
+    is: (captures) => firstTo(captures, (fact) => (fact as ObservationOf<"HighWatermarkMoved">).to),
   },
 });
 
-export const FIRST_APPEND = defineTrigger<Kafka<"LogAppended">>({
+export const FIRST_APPEND = defineTrigger<ObservationOf<"LogAppended">>({
   watch({ world: { observers } }, fire) {
     // Appends are frequent, so they are inspected only while some new leader has not appended yet.
     const silent = new Set<string>();
-    observers.on<Kafka<"BecameLeader">>("BecameLeader", ({ broker, topic, partition }) => {
+    observers.on("BecameLeader", ({ broker, topic, partition }) => {
       silent.add(`${broker} ${topic} ${partition}`);
     });
-    observers.on<Kafka<"LogAppended">>("LogAppended", (fact) => {
+    observers.on("LogAppended", (fact) => {
       if (silent.size === 0 || !fact.asLeader) return;
       const { broker, topic, partition } = fact;
       if (silent.delete(`${broker} ${topic} ${partition}`)) fire(fact);
@@ -93,8 +84,8 @@ export const FIRST_APPEND = defineTrigger<Kafka<"LogAppended">>({
   },
 });
 
-export const TRUNCATION = defineTrigger<Kafka<"LogTruncated">>({
-  watch: ({ world }, fire) => world.observers.on<Kafka<"LogTruncated">>("LogTruncated", fire),
+export const TRUNCATION = defineTrigger<ObservationOf<"LogTruncated">>({
+  watch: ({ world }, fire) => world.observers.on("LogTruncated", fire),
   when: {
     form: "replica(orders-0) truncates",
     description: "A replica has truncated its log",
@@ -133,7 +124,7 @@ export const DIVERGENCE = defineTrigger<Following>({
   },
 });
 
-export const REFETCH = defineTrigger<Kafka<"LogAppended">>({
+export const REFETCH = defineTrigger<ObservationOf<"LogAppended">>({
   watch: ({ world }, fire) => watchRefetches(world.observers, fire),
   when: {
     form: "replica(orders-0) refetches",
@@ -153,8 +144,8 @@ export const REFETCH = defineTrigger<Kafka<"LogAppended">>({
   },
 });
 
-export const CONSUMER_SERVED = defineTrigger<Kafka<"FetchServed">>({
-  watch: ({ world }, fire) => world.observers.on<Kafka<"FetchServed">>("FetchServed", fire),
+export const CONSUMER_SERVED = defineTrigger<ObservationOf<"FetchServed">>({
+  watch: ({ world }, fire) => world.observers.on("FetchServed", fire),
   when: {
     form: "consumer(orders-0) is served",
     description: "Records of the partition are in flight to a consumer",
@@ -175,7 +166,7 @@ export const CONSUMER_SERVED = defineTrigger<Kafka<"FetchServed">>({
 
 export const SLOW_FLUSH = defineTrigger<readonly string[]>({
   watch: ({ world }, fire) =>
-    world.observers.on<FaultObservation>("FaultStarted", ({ fault, targets }) => {
+    world.observers.on("FaultStarted", ({ fault, targets }) => {
       if (fault.kind === "slow-disk" && targets.length > 0) fire(targets);
     }),
   danger: {

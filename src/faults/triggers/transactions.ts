@@ -6,7 +6,7 @@ import { CRASHES, DOWN, defineTrigger, ms, OFTEN, type TriggerDefinition } from 
 /** Fires when a transaction enters one of the states. */
 function watchStates(states: readonly string[]): TriggerDefinition<TransactionChanged>["watch"] {
   return ({ world }, fire) =>
-    world.observers.on<TransactionChanged>("TransactionChanged", (change) => {
+    world.observers.on("TransactionChanged", (change) => {
       if (states.includes(change.to)) fire(change);
     });
 }

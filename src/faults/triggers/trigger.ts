@@ -5,18 +5,10 @@
  * A trigger is a change, not a state, so it fires again each time its condition becomes true. Roles
  * are read from the cluster's committed state.
  */
-import type { KafkaObservation } from "../../model/kafka/observations.ts";
-import type { ZooKeeperObservation } from "../../model/zookeeper/observations.ts";
 import type { Roles } from "../../observe/state/roles.ts";
 import { MILLISECOND, type Micros, type World } from "../../sim/index.ts";
 import type { Fault, FaultKind } from "../plan.ts";
 import type { Span, StrikeContext } from "../sampler.ts";
-
-export type Kafka<K extends KafkaObservation["kind"]> = Extract<KafkaObservation, { kind: K }>;
-export type ZooKeeper<K extends ZooKeeperObservation["kind"]> = Extract<
-  ZooKeeperObservation,
-  { kind: K }
->;
 
 /** What a trigger can observe. */
 export interface Scene {

@@ -1,5 +1,6 @@
 /** Gives each request or record of a sample a unique ID, by which its effects can be found. */
-import { jsonOf } from "../project-files.ts";
+
+import { jsonOf } from "../../util/or-else.ts";
 import type { Sample } from "./sample.ts";
 
 const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;

@@ -1,4 +1,4 @@
-/** A real active controller fences only silent brokers and elects preferred leaders. Its sessions become steps. */
+/** A real active controller fences only silent brokers, and elects preferred leaders. */
 import { formatTime, MILLISECOND, type Micros } from "../../sim/index.ts";
 import {
   isHeartbeatAccepted,

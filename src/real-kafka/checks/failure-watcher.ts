@@ -6,6 +6,7 @@
 import { KAFKA_STAYS_UP } from "../../checks/catalogue.ts";
 import type { Finding } from "../../checks/finding.ts";
 import type { SimNode, World } from "../../sim/index.ts";
+import { getOrCreate } from "../../util/maps.ts";
 import { ASSERTION, describeError, ErrorLog, type LoggedError } from "../decode/error-log.ts";
 import type { Report } from "../decode/probe-reports.ts";
 import { DiskDamage } from "../nodes/disk-damage.ts";
@@ -175,21 +176,16 @@ export class FailureWatcher {
   }
 
   #incarnation(id: number): Incarnation {
-    let incarnation = this.#incarnations.get(id);
-    if (incarnation === undefined) {
-      incarnation = {
-        errors: new ErrorLog(),
-        logged: [],
-        reported: [],
-        exitError: null,
-        isStopping: false,
-        hasRejectedWrite: false,
-        hasGivenUpRegistering: false,
-        hasFailedToStart: false,
-      };
-      this.#incarnations.set(id, incarnation);
-    }
-    return incarnation;
+    return getOrCreate(this.#incarnations, id, () => ({
+      errors: new ErrorLog(),
+      logged: [],
+      reported: [],
+      exitError: null,
+      isStopping: false,
+      hasRejectedWrite: false,
+      hasGivenUpRegistering: false,
+      hasFailedToStart: false,
+    }));
   }
 }
 

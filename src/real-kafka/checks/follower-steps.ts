@@ -12,6 +12,7 @@ import type {
   FetchResponseApplied,
   LeaderRangeReceived,
 } from "../../model/kafka/steps.ts";
+import { getOrCreate } from "../../util/maps.ts";
 import type { DerivedState, ReplicaState } from "../decode/probe-reports.ts";
 import type { Message, Peer } from "../network/broker-traffic.ts";
 import { FetchExchanges, type Fetched, type Listed } from "../network/fetch-exchanges.ts";
@@ -173,12 +174,12 @@ export class FollowerSteps {
   }
 
   #followerOf(name: string): Follower {
-    let follower = this.#followers.get(name);
-    if (follower === undefined) {
-      follower = { derived: null, stale: null, awaitsAppend: false, leaderStart: -1 };
-      this.#followers.set(name, follower);
-    }
-    return follower;
+    return getOrCreate(this.#followers, name, () => ({
+      derived: null,
+      stale: null,
+      awaitsAppend: false,
+      leaderStart: -1,
+    }));
   }
 }
 

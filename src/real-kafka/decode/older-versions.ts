@@ -2,12 +2,8 @@
  * Completes the observations of the older versions that only stories run on. These functions change each
  * observation in place, so they must subscribe before anything else does.
  */
-import type { LogTruncated } from "../../model/kafka/observations.ts";
-import type { ZooKeeperObservation } from "../../model/zookeeper/observations.ts";
 import { eachZnodeWrite } from "../../observe/state/znodes.ts";
 import type { Observers } from "../../sim/index.ts";
-
-type Applied = Extract<ZooKeeperObservation, { kind: "ZkApplied" }>;
 
 /**
  * ZooKeeper 3.5, which Kafka 2.8 includes, logs the end of a session without the ephemeral znodes that
@@ -16,7 +12,7 @@ type Applied = Extract<ZooKeeperObservation, { kind: "ZkApplied" }>;
 export function completeClosedSessions(observers: Observers): void {
   /** By server: the owning session of each ephemeral znode. */
   const servers = new Map<number, Map<string, number>>();
-  observers.on<Applied>("ZkApplied", ({ server, index, txn }) => {
+  observers.on("ZkApplied", ({ server, index, txn }) => {
     // A server that has restarted applies all transactions again.
     const owners = (index > 1 && servers.get(server)) || new Map<string, number>();
     servers.set(server, owners);
@@ -36,7 +32,7 @@ export function completeClosedSessions(observers: Observers): void {
  * divergence and truncates to its own high watermark instead.
  */
 export function attributeTruncationsToHighWatermark(observers: Observers): void {
-  observers.on<LogTruncated>("LogTruncated", (truncation) => {
+  observers.on("LogTruncated", (truncation) => {
     if (truncation.reason === "divergence") Object.assign(truncation, { reason: "highWatermark" });
   });
 }

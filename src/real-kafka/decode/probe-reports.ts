@@ -2,6 +2,7 @@
 import type { TransactionChanged } from "../../model/kafka/coordinator/transaction/observations.ts";
 import type { QuorumRole } from "../../model/kafka/quorum/observations.ts";
 import type { LogInspected } from "../../model/kafka/steps.ts";
+import { partitionOf } from "../../scenario/admin-operations.ts";
 import { CannotRunKafka } from "../limits.ts";
 
 /** A broker's Partition and its log. */
@@ -177,7 +178,7 @@ function replicaOf(fields: readonly string[]): ReplicaState {
   const [highWatermark, firstUnstable] = [Number(fields[8]), Number(fields[12])];
   return {
     kind: "replica",
-    ...partitionNamed(name),
+    ...partitionOf(name),
     topicId: topicId === "null" ? "" : topicId,
     leader: Number(leader) === NO_ROLE ? null : Number(leader),
     leaderEpoch: Number(leaderEpoch),
@@ -264,7 +265,7 @@ function transactionOf(text: string): Transaction {
   const [state, producerId, producerEpoch, started, updated, timeout, names = "", ...id] =
     text.split(" ");
   const topics = new Map<string, number[]>();
-  for (const { topic, partition } of names.split(",").filter(Boolean).map(partitionNamed)) {
+  for (const { topic, partition } of names.split(",").filter(Boolean).map(partitionOf)) {
     topics.set(topic, [...(topics.get(topic) ?? []), partition]);
   }
   return {
@@ -277,9 +278,4 @@ function transactionOf(text: string): Transaction {
     timeoutMs: Number(timeout),
     topics: [...topics].map(([name, partitions]) => ({ name, partitions })),
   };
-}
-
-function partitionNamed(name: string): { topic: string; partition: number } {
-  const dash = name.lastIndexOf("-");
-  return { topic: name.slice(0, dash), partition: Number(name.slice(dash + 1)) };
 }

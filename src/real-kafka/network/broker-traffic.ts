@@ -14,6 +14,7 @@ import {
   type ProcessContext,
   type Service,
 } from "../../sim/index.ts";
+import { getOrCreate } from "../../util/maps.ts";
 import { CONTROLLER_PORT } from "../nodes/broker-settings.ts";
 
 export interface Message {
@@ -78,17 +79,12 @@ export function isKafkaMessage(type: string): boolean {
 const SERVICES = new Map<number, Service<Message>>();
 
 function serviceAt(port: number): Service<Message> {
-  let service = SERVICES.get(port);
-  if (service === undefined) {
-    service = {
-      name: `kafka:${port}`,
-      typeOf: ({ type }) => type,
-      sizeOf: ({ bytes }) => bytes.length,
-      digest: ({ bytes }) => digestOf(bytes),
-    };
-    SERVICES.set(port, service);
-  }
-  return service;
+  return getOrCreate(SERVICES, port, () => ({
+    name: `kafka:${port}`,
+    typeOf: ({ type }) => type,
+    sizeOf: ({ bytes }) => bytes.length,
+    digest: ({ bytes }) => digestOf(bytes),
+  }));
 }
 
 function digestOf(bytes: Uint8Array): number {

@@ -1,9 +1,6 @@
 /** Tracks what injected faults have done to the disks of real Kafka, so that Kafka is not blamed for it. */
 import { basename, dirname } from "node:path";
-import type { FaultObservation } from "../../faults/observations.ts";
-import type { NodeObservation, SimNode, World } from "../../sim/index.ts";
-
-type PoweredOff = Extract<NodeObservation, { kind: "NodePoweredOff" }>;
+import type { SimNode, World } from "../../sim/index.ts";
 
 export class DiskDamage {
   readonly #world: World;
@@ -19,10 +16,10 @@ export class DiskDamage {
 
   constructor(world: World) {
     this.#world = world;
-    world.observers.on<FaultObservation>("FaultStarted", ({ fault, targets }) => {
+    world.observers.on("FaultStarted", ({ fault, targets }) => {
       for (const name of targets) this.#faultStarted(fault.kind, name);
     });
-    world.observers.on<PoweredOff>("NodePoweredOff", ({ losses }, id) => {
+    world.observers.on("NodePoweredOff", ({ losses }, id) => {
       const { name, group } = world.node(id);
       // A single controller commits metadata before it syncs it [KRA-3].
       const isOnlyController =

@@ -15,6 +15,7 @@ import type { RequestFrame } from "../../model/protocol/frame.ts";
 import type { ApiName, RequestBody, ResponseBody } from "../../protocol/apis.ts";
 import { ErrorCode } from "../../protocol/errors.ts";
 import type { Micros } from "../../sim/index.ts";
+import { getOrCreate } from "../../util/maps.ts";
 import type { Coordinators } from "./offsets-watcher.ts";
 
 type Observe = (
@@ -240,9 +241,7 @@ export class GroupWatcher {
     const epoch = this.#coordinators.epochOf(broker, home);
     if (epoch === null) return null;
     const key = `${broker}/${epoch} ${group}`;
-    const term = this.#terms.get(key) ?? { generation: null, members: new Map() };
-    this.#terms.set(key, term);
-    return term;
+    return getOrCreate(this.#terms, key, () => ({ generation: null, members: new Map() }));
   }
 }
 

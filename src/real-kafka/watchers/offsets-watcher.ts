@@ -10,6 +10,7 @@ import type {
 } from "../../model/kafka/coordinator/steps.ts";
 import type { RequestFrame } from "../../model/protocol/frame.ts";
 import type { ApiName, RequestBody, ResponseBody } from "../../protocol/apis.ts";
+import { getOrCreate } from "../../util/maps.ts";
 
 type Observe = (step: CommittedOffsetReturned | StableOffsetStep) => void;
 
@@ -178,9 +179,7 @@ export class OffsetsWatcher {
 
   #commitsOf(group: string, topic: string, partition: number): Commit[] {
     const key = `${group}/${topic}-${partition}`;
-    const commits = this.#commits.get(key) ?? [];
-    this.#commits.set(key, commits);
-    return commits;
+    return getOrCreate(this.#commits, key, () => []);
   }
 }
 

@@ -6,7 +6,8 @@
 import { distance } from "fastest-levenshtein";
 import { TOPIC_KEYS } from "../../model/kafka/config.ts";
 import { misspelt, nearest } from "../../util/nearest.ts";
-import { NEWEST_KAFKA } from "../kafka-release.ts";
+import { KAFKA_RELEASES, NEWEST_KAFKA } from "../kafka-release.ts";
+import type { Mode } from "../mode.ts";
 import type { Override } from "../overrides.ts";
 import { type Problem, ScenarioError } from "../scenario-error.ts";
 import { addInventory } from "./ansible/ansible.ts";
@@ -42,7 +43,6 @@ import {
 import { identityOf } from "./node-settings.ts";
 import type { Pool } from "./pools.ts";
 import { readSettings, type SettingNote, warningNote } from "./read-settings.ts";
-import { nearestRelease } from "./release.ts";
 import { addTerraform } from "./terraform/terraform.ts";
 import { type Entry, readProperties } from "./text/properties.ts";
 import type { Syntaxes } from "./text/syntax.ts";
@@ -458,4 +458,16 @@ function counterpartOf(setting: string, place: SettingsPlace): string | null {
     if (place === "topic" && [ofBroker, `log.${ofTopic}`].includes(setting)) return ofTopic;
   }
   return null;
+}
+
+function ordinal(version: string): number {
+  const [major = 0, minor = 0] = version.split(".").map(Number);
+  return major * 100 + minor;
+}
+
+/** Returns the oldest release in `mode` that is not older than `version`, or else the newest. */
+function nearestRelease(version: string, mode: Mode | null): string {
+  const releases = KAFKA_RELEASES.filter(({ modes }) => mode === null || modes.includes(mode));
+  const later = releases.findLast(({ name }) => ordinal(name) >= ordinal(version));
+  return (later ?? releases[0] ?? NEWEST_KAFKA).name;
 }

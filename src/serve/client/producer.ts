@@ -8,6 +8,7 @@ import { murmur2 } from "../../model/clients/producer/murmur2.ts";
 import { ErrorCode } from "../../protocol/errors.ts";
 import { type Compression, packBatch, writeBatches } from "../../protocol/record-batch.ts";
 import { type Bytes, newBatch, type Record } from "../../protocol/records.ts";
+import { getOrCreate } from "../../util/maps.ts";
 import type { KafkaClient } from "./client.ts";
 import { check, KafkaError } from "./errors.ts";
 import { byLeader } from "./partitions.ts";
@@ -107,12 +108,13 @@ export class Producer {
 
   #queueOf(topic: string, partition: number): Queue {
     const name = `${topic}-${partition}`;
-    let queue = this.#queues.get(name);
-    if (queue === undefined) {
-      queue = { topic, partition, pending: [], sending: null, sequence: 0 };
-      this.#queues.set(name, queue);
-    }
-    return queue;
+    return getOrCreate(this.#queues, name, () => ({
+      topic,
+      partition,
+      pending: [],
+      sending: null,
+      sequence: 0,
+    }));
   }
 
   async #choose({ topic, key, partition = null }: Outgoing): Promise<number> {

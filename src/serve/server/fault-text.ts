@@ -5,6 +5,7 @@
 import { parse } from "yaml";
 import type { Fault } from "../../faults/plan.ts";
 import { readFault } from "../../faults/schema.ts";
+import { orElse } from "../../util/or-else.ts";
 
 /** An invalid fault description. */
 export class FaultTextError extends Error {
@@ -23,11 +24,7 @@ export function readFaultText(text: string, duration?: string): Fault {
 }
 
 function fields(text: string): unknown {
-  try {
-    return parse(text);
-  } catch {
-    return text;
-  }
+  return orElse(() => parse(text), text);
 }
 
 /**

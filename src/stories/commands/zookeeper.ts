@@ -11,8 +11,8 @@ import {
   type ProcessContext,
   SECOND,
 } from "../../sim/index.ts";
+import { codeName } from "../../workloads/zookeeper-tools.ts";
 import { type Arguments, noSuch } from "../arguments.ts";
-import { zkCodeName } from "../narrator.ts";
 import { NO_RESPONSE } from "../notation.ts";
 import type { Command } from "../session.ts";
 
@@ -90,22 +90,22 @@ function readOperation(name: string, args: Arguments, client: ZooKeeperClient): 
   const value = name === "set" ? args.word("data") : name === "fill" ? args.word("a count") : "";
   const version = name === "set" ? args.number("version", -1) : -1;
   return function* () {
-    if (name === "sync") return zkCodeName((yield* client.sync(path)).code);
-    if (name === "delete") return zkCodeName((yield* client.delete(path, -1)).code);
+    if (name === "sync") return codeName((yield* client.sync(path)).code);
+    if (name === "delete") return codeName((yield* client.delete(path, -1)).code);
     if (name === "create") {
-      return zkCodeName((yield* client.create(path, data === "ephemeral" ? "" : data, mode)).code);
+      return codeName((yield* client.create(path, data === "ephemeral" ? "" : data, mode)).code);
     }
     if (name === "get") {
       const { code, data, stat } = yield* client.getData(path);
-      return code === ZkCode.OK ? `"${data}" version ${stat?.version}` : zkCodeName(code);
+      return code === ZkCode.OK ? `"${data}" version ${stat?.version}` : codeName(code);
     }
     if (name === "set") {
       const { code, stat } = yield* client.setData(path, value, version);
-      return code === ZkCode.OK ? `OK, version ${stat?.version}` : zkCodeName(code);
+      return code === ZkCode.OK ? `OK, version ${stat?.version}` : codeName(code);
     }
     for (let i = 0; i < Number(value); i++) {
       const { code } = yield* client.create(`${path}-${i}`, "", "persistent");
-      if (code !== ZkCode.OK) return zkCodeName(code);
+      if (code !== ZkCode.OK) return codeName(code);
     }
     return `${Number(value)} created`;
   };

@@ -1,8 +1,4 @@
 /** Witnesses for consumer group behavior that is allowed, so no check reports it. */
-import type {
-  OffsetCommitAnswered,
-  OffsetsServed,
-} from "../../model/kafka/coordinator/observations.ts";
 import { TIMEOUTS } from "../../scenario/timeouts.ts";
 import { formatTime } from "../../sim/index.ts";
 import type { Witness } from "./witness.ts";
@@ -43,10 +39,10 @@ function unacknowledgedCommitCounts(): Witness {
     const answered = new Set<string>();
     let found: string | null = null;
     const { observers } = trial.world;
-    observers.on<OffsetCommitAnswered>("OffsetCommitAnswered", (o) => {
+    observers.on("OffsetCommitAnswered", (o) => {
       if (o.errorCode === 0) answered.add(`${o.home}@${o.appendedAt}`);
     });
-    observers.on<OffsetsServed>("OffsetsServed", (o, _node, at) => {
+    observers.on("OffsetsServed", (o, _node, at) => {
       if (found !== null || o.appendedAt < 0 || answered.has(`${o.home}@${o.appendedAt}`)) return;
       found =
         `${o.client} started ${o.topic}-${o.partition} at offset ${o.offset} at ${formatTime(at)}, although the commit of ` +

@@ -2,17 +2,14 @@
 import type { KafkaObservation } from "../../model/kafka/observations.ts";
 import { SECOND } from "../../sim/index.ts";
 import type { Trial } from "../../trial/trial.ts";
-import type { AdminObservation } from "../../workloads/admin.ts";
 import { acknowledged, firstSeen, seconds, type Witness } from "./witness.ts";
-
-type Ended = Extract<AdminObservation, { kind: "AdminEnded" }>;
 
 /** Observes the results of admin operations. */
 function watchOperator(
   trial: Trial,
   ended: (operation: string, error: string | null, at: number) => void,
 ): void {
-  trial.world.observers.on<Ended>("AdminEnded", ({ operation, error }, _node, at) => {
+  trial.world.observers.on("AdminEnded", ({ operation, error }, _node, at) => {
     ended(operation, error, at);
   });
 }

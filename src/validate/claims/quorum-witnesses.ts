@@ -1,11 +1,8 @@
 /** Witnesses for allowed KRaft behavior involving controllers and their view of brokers. */
-import type { QuorumObservation } from "../../model/kafka/quorum/observations.ts";
 import { controllerName } from "../../observe/state/roles.ts";
 import { MILLISECOND, SECOND } from "../../sim/index.ts";
 import type { Trial } from "../../trial/trial.ts";
 import { acknowledged, firstSeen, seconds, type Witness } from "./witness.ts";
-
-type Of<K extends QuorumObservation["kind"]> = Extract<QuorumObservation, { kind: K }>;
 
 /** Returns the live voters that believe they are the leader, with their epochs. */
 function leadersOf({ view, cluster }: Trial): Map<number, number> {
@@ -63,7 +60,7 @@ function needlessElections(): Witness {
   return (trial) => {
     const lost: string[] = [];
     let leader = -1;
-    trial.world.observers.on<Of<"QuorumRoleChanged">>("QuorumRoleChanged", (o, _node, at) => {
+    trial.world.observers.on("QuorumRoleChanged", (o, _node, at) => {
       if (o.role === "leader") leader = o.controller;
       else if (o.controller === leader) {
         lost.push(`${controllerName(leader)} at ${seconds(at)}`);
@@ -80,7 +77,7 @@ function withoutController(): Witness {
   return (trial) => {
     const patience = trial.cluster.config["controller.quorum.fetch.timeout.ms"] * MILLISECOND;
     const elected: { readonly at: number; readonly controller: number }[] = [];
-    trial.world.observers.on<Of<"QuorumRoleChanged">>("QuorumRoleChanged", (o, _node, at) => {
+    trial.world.observers.on("QuorumRoleChanged", (o, _node, at) => {
       if (o.role === "leader") elected.push({ at, controller: o.controller });
     });
     return ({ plan }) => {
@@ -146,10 +143,10 @@ function electionWaitedForQuorum(): Witness {
 function watchFenced(trial: Trial): ReadonlyMap<number, number> {
   const fenced = new Map<number, number>();
   const { observers } = trial.world;
-  observers.on<Of<"BrokerFenced">>("BrokerFenced", ({ broker }, _node, at) => {
+  observers.on("BrokerFenced", ({ broker }, _node, at) => {
     fenced.set(broker, at);
   });
-  observers.on<Of<"BrokerUnfenced">>("BrokerUnfenced", ({ broker }) => {
+  observers.on("BrokerUnfenced", ({ broker }) => {
     fenced.delete(broker);
   });
   return fenced;
@@ -174,7 +171,7 @@ function fencedLate(): Witness {
   return (trial) => {
     const session = trial.cluster.config["broker.session.timeout.ms"] * MILLISECOND;
     const fenced: { readonly at: number; readonly broker: number }[] = [];
-    trial.world.observers.on<Of<"BrokerFenced">>("BrokerFenced", ({ broker }, _node, at) => {
+    trial.world.observers.on("BrokerFenced", ({ broker }, _node, at) => {
       fenced.push({ at, broker });
     });
     return ({ plan }) => {

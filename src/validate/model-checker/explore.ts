@@ -55,15 +55,15 @@ class Search {
     this.#candidate = new Uint32Array(this.#layout.wordCount);
     this.#scratch = new State(this.#layout);
     this.#current = new State(this.#layout);
-    this.#stepper = new Stepper(options.protocol, new State(this.#layout), (next, step) => {
+    this.#stepper = new Stepper(options.protocol, new State(this.#layout), (next) => {
       this.#transitions++;
-      this.#add(next, step);
+      this.#add(next);
     });
   }
 
   run(): Exploration {
     const levels: number[] = [];
-    this.#add(this.#current, 0);
+    this.#add(this.#current);
     let index = 0;
     while (index < this.#found.size && this.#violated < 0) {
       const levelEnd = this.#found.size;
@@ -82,10 +82,10 @@ class Search {
     };
   }
 
-  #add(state: State, step: number): void {
+  #add(state: State): void {
     if (this.#violated >= 0) return;
     this.#encode(state, this.#words);
-    if (!this.#found.add(this.#words, this.#from, step)) return;
+    if (!this.#found.add(this.#words, this.#from)) return;
     const { property, visit } = this.#options;
     visit?.(state);
     if (property !== undefined && !property(state)) this.#violated = this.#found.size - 1;

@@ -1,5 +1,5 @@
 /**
- * The states found so far, in discovery order. Stores each state's packed words, parent and step in
+ * The states found so far, in discovery order. Stores each state's packed words and parent in
  * growable typed arrays with an open-addressing hash table, so nothing is allocated per state.
  */
 
@@ -7,7 +7,6 @@ export class StateSet {
   readonly #wordCount: number;
   #words: Uint32Array;
   #parents: Int32Array;
-  #steps: Uint16Array;
   /** Each slot holds a state's index plus one, or 0 if empty. The length is a power of two. */
   #table: Int32Array;
   size = 0;
@@ -16,7 +15,6 @@ export class StateSet {
     this.#wordCount = wordCount;
     this.#words = new Uint32Array(1024 * wordCount);
     this.#parents = new Int32Array(1024);
-    this.#steps = new Uint16Array(1024);
     this.#table = new Int32Array(4096);
   }
 
@@ -33,12 +31,8 @@ export class StateSet {
     return this.#parents[index] as number;
   }
 
-  step(index: number): number {
-    return this.#steps[index] as number;
-  }
-
   /** Returns true if the state is new. */
-  add(state: Uint32Array, parent: number, step: number): boolean {
+  add(state: Uint32Array, parent: number): boolean {
     const mask = this.#table.length - 1;
     let slot = hash(state, 0, this.#wordCount) & mask;
     for (;;) {
@@ -50,7 +44,6 @@ export class StateSet {
     if (this.size === this.#parents.length) this.#grow();
     this.#words.set(state, this.size * this.#wordCount);
     this.#parents[this.size] = parent;
-    this.#steps[this.size] = step;
     this.size++;
     this.#table[slot] = this.size;
     if (this.size * 2 > this.#table.length) this.#rehash();
@@ -73,9 +66,6 @@ export class StateSet {
     const parents = new Int32Array(length);
     parents.set(this.#parents);
     this.#parents = parents;
-    const steps = new Uint16Array(length);
-    steps.set(this.#steps);
-    this.#steps = steps;
   }
 
   #rehash(): void {

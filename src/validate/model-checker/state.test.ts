@@ -56,11 +56,11 @@ describe("a set of states", () => {
     for (let round = 0; round < 2; round++) {
       for (let i = 0; i < 5000; i++) {
         words.set([i, i * 7]);
-        expect(set.add(words, i - 1, i % 100)).toBe(round === 0);
+        expect(set.add(words, i - 1)).toBe(round === 0);
       }
     }
     expect(set.size).toBe(5000);
-    expect([set.parent(4999), set.step(4999)]).toEqual([4998, 99]);
+    expect(set.parent(4999)).toBe(4998);
     expect([...set.words.subarray(2 * 4999, 2 * 5000)]).toEqual([4999, 4999 * 7]);
   });
 });

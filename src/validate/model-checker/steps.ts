@@ -5,19 +5,6 @@
 import { NOT_NOW, type Protocol } from "./protocol.ts";
 import { NO_NODE, type State } from "./state.ts";
 
-export const ACTIONS = [
-  "controller shrinks the ISR",
-  "controller elects",
-  "becomes leader",
-  "becomes follower",
-  "leader writes",
-  "follower fetches",
-  "follower truncates",
-  "high watermark advances",
-  "leader shrinks the ISR",
-  "leader expands the ISR",
-] as const;
-
 const SHRINK_BY_CONTROLLER = 0;
 const ELECT = 1;
 const BECOME_LEADER = 2;

@@ -82,7 +82,6 @@ export interface Read {
   readonly offset: number;
   /** The group, or else the consumer. */
   readonly reader: string;
-  readonly isOfGroup: boolean;
   readonly index: number;
   readonly at: number;
   readonly isFinal: boolean;
@@ -170,7 +169,6 @@ export function readsOf({ history, clientOf }: RecountInput): Read[] {
           partition: key,
           offset,
           reader: client?.group ?? client?.name ?? "",
-          isOfGroup: client?.group !== undefined,
           index: op.index,
           at: op.time,
           isFinal: op.final === true,

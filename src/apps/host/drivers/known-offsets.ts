@@ -2,6 +2,7 @@
 import type { RequestBody, ResponseBody } from "../../../protocol/apis.ts";
 import { ErrorCode } from "../../../protocol/errors.ts";
 import type { FetchResponse } from "../../../protocol/messages/data.ts";
+import { getOrCreate } from "../../../util/maps.ts";
 import { partitionName } from "../../../workloads/history-recorder.ts";
 
 const [LATEST, EARLIEST] = [-1, -2];
@@ -101,11 +102,12 @@ export class KnownOffsets {
   }
 
   #of(name: string): Known {
-    let known = this.#partitions.get(name);
-    if (known === undefined) {
-      known = { furthest: 0, listed: new Map(), hasLookedUp: false, committed: -1, epochEnd: null };
-      this.#partitions.set(name, known);
-    }
-    return known;
+    return getOrCreate(this.#partitions, name, () => ({
+      furthest: 0,
+      listed: new Map(),
+      hasLookedUp: false,
+      committed: -1,
+      epochEnd: null,
+    }));
   }
 }

@@ -1,7 +1,7 @@
 /** The connection to one driver process. It has no latency, and network faults do not affect it. */
 import type { SocketHandler, VirtualSocket } from "../../../cluster/sockets.ts";
-import { bytesOfText, textOfBytes } from "../../../cluster/tcp.ts";
 import { decodeUtf8, encodeUtf8 } from "../../../model/clients/serializers.ts";
+import { bytesToText, textToBytes } from "../../../protocol/bytes.ts";
 import { Completion, type ProcessContext } from "../../../sim/index.ts";
 import { type DriverRequest, type Rebalance, type Reply, readMessage } from "./messages.ts";
 
@@ -52,12 +52,12 @@ export class DriverLink {
   #flush(): void {
     const text = this.#unsent;
     this.#unsent = "";
-    if (text !== "") this.#handler?.received(bytesOfText(encodeUtf8(text)));
+    if (text !== "") this.#handler?.received(textToBytes(encodeUtf8(text)));
   }
 
   /** Messages are handled after the driver's turn, which the simulation must not reenter. */
   #read(bytes: Uint8Array): void {
-    const lines = (this.#unread + textOfBytes(bytes)).split("\n");
+    const lines = (this.#unread + bytesToText(bytes)).split("\n");
     this.#unread = lines.pop() as string;
     for (const line of lines.map((one) => decodeUtf8(one))) {
       this.#noteRefusal(line);

@@ -1,4 +1,6 @@
 /** Turns requests, records, rows, outgoing calls and output into items of one shape, and finds their IDs. */
+
+import { orElse } from "../../../util/or-else.ts";
 import type { RequestsSent } from "../neighbors/http-load.ts";
 import type { OutsideCall } from "../neighbors/http-outside.ts";
 import type { KeyWrite, Row } from "../neighbors/service-host.ts";
@@ -86,11 +88,7 @@ function entityOf(name: string): string {
 
 function parsed(value: unknown): unknown {
   if (typeof value !== "string" || !/^\s*[{["]/.test(value)) return value;
-  try {
-    return JSON.parse(value);
-  } catch {
-    return value;
-  }
+  return orElse(() => JSON.parse(value), value);
 }
 
 /** Yields the path and text of each value, looking inside strings that hold JSON. */

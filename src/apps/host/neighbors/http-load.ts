@@ -5,8 +5,9 @@
 
 import type { Cluster } from "../../../cluster/cluster.ts";
 import type { VirtualSocket } from "../../../cluster/sockets.ts";
-import { bytesOfText, openTcp, textOfBytes } from "../../../cluster/tcp.ts";
+import { openTcp } from "../../../cluster/tcp.ts";
 import { decodeUtf8, encodeUtf8 } from "../../../model/clients/serializers.ts";
+import { bytesToText, textToBytes } from "../../../protocol/bytes.ts";
 import { METHODS } from "../../../scenario/http-schema.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
 import { replaceReferences } from "../../../scenario/secret-references.ts";
@@ -268,10 +269,10 @@ function receiveResponse(message: string, socket: () => VirtualSocket, end: End)
     end(null, "", reason);
   };
   return {
-    opened: () => socket().write(bytesOfText(message)),
+    opened: () => socket().write(textToBytes(message)),
     received: (bytes: Uint8Array) => {
       try {
-        reader.push(textOfBytes(bytes));
+        reader.push(bytesToText(bytes));
       } catch (error) {
         if (!(error instanceof HttpSyntaxError)) throw error;
         end(null, "", error.message);

@@ -5,8 +5,9 @@
 
 import type { Cluster } from "../../../cluster/cluster.ts";
 import type { SocketHandler, VirtualSocket } from "../../../cluster/sockets.ts";
-import { bytesOfText, listenTcp, textOfBytes } from "../../../cluster/tcp.ts";
+import { listenTcp } from "../../../cluster/tcp.ts";
 import { decodeUtf8, encodeUtf8 } from "../../../model/clients/serializers.ts";
+import { bytesToText, textToBytes } from "../../../protocol/bytes.ts";
 import { outsideAddress } from "../../../scenario/http-schema.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
 import {
@@ -16,6 +17,7 @@ import {
   parseDuration,
   type SimNode,
 } from "../../../sim/index.ts";
+import { jsonOf } from "../../../util/or-else.ts";
 import { filled, textOfTemplate } from "../../../workloads/template.ts";
 import type { Secrets } from "../secrets.ts";
 import { type Addresses, isLoopback } from "./addresses.ts";
@@ -140,7 +142,7 @@ export class HttpOutside {
       opened: () => undefined,
       received: (bytes) => {
         try {
-          reader.push(textOfBytes(bytes));
+          reader.push(bytesToText(bytes));
         } catch (error) {
           if (!(error instanceof HttpSyntaxError)) throw error;
           socket.end();
@@ -196,7 +198,7 @@ export class HttpOutside {
     const message = messageOf(status, text, response?.headers ?? {}, head.method === "HEAD");
     context.after(parseDuration(response?.after ?? "1ms") as Micros, () => {
       if (lost) socket.end();
-      else socket.write(bytesOfText(message));
+      else socket.write(textToBytes(message));
     });
   }
 
@@ -216,15 +218,7 @@ export class HttpOutside {
       return;
     }
     const { status, body } = response;
-    socket.write(bytesOfText(messageOf(status, textOfTemplate(body), {}, false)));
-  }
-}
-
-function jsonOf(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
+    socket.write(textToBytes(messageOf(status, textOfTemplate(body), {}, false)));
   }
 }
 

@@ -2,6 +2,7 @@
  * The routes of a schema registry that Confluent's and Apicurio's serializers use. It stores schemas as text,
  * and considers any two compatible.
  */
+import { orElse } from "../../../util/or-else.ts";
 
 export interface RegistryResponse {
   readonly status: number;
@@ -31,11 +32,7 @@ const NO_SUBJECT = notFound(40401, "Subject not found");
 const NO_SCHEMA = notFound(40403, "Schema not found");
 
 function jsonOf(text: string): { readonly [name: string]: unknown } {
-  try {
-    return JSON.parse(text) ?? {};
-  } catch {
-    return {};
-  }
+  return orElse(() => JSON.parse(text) ?? {}, {});
 }
 
 /** Schemas that differ only in whitespace are the same. */

@@ -5,7 +5,6 @@
 import * as fs from "node:fs";
 import { isAbsolute, join, resolve } from "node:path";
 import type { RandomBytes } from "./chance.ts";
-import { fileHandle } from "./file-handle.ts";
 import { fileStreamsOf } from "./file-streams.ts";
 import type { Surroundings } from "./net.ts";
 import type { OwnProcess } from "./process.ts";
@@ -254,4 +253,32 @@ function isOwnFolder(files: OwnFiles, path: string): boolean {
   for (const [own, content] of files)
     if (content !== null && own.startsWith(`${path}/`)) return true;
   return false;
+}
+
+/** Calls the promise form of an `fs` function. */
+type Promised = (name: string, ...args: unknown[]) => Promise<unknown>;
+
+/** The FileHandle returned by `fs.promises.open`: the `fs` functions bound to one descriptor. */
+function fileHandle(fd: number, call: Promised): object {
+  const bound =
+    (name: string) =>
+    (...args: unknown[]) =>
+      call(name, fd, ...args);
+  const counted =
+    (name: string, count: string) =>
+    (buffer: unknown, ...args: unknown[]) =>
+      call(name, fd, buffer, ...args).then((bytes) => ({ [count]: bytes, buffer }));
+  return {
+    fd,
+    read: counted("read", "bytesRead"),
+    write: counted("write", "bytesWritten"),
+    readFile: bound("readFile"),
+    writeFile: bound("writeFile"),
+    appendFile: bound("appendFile"),
+    truncate: bound("ftruncate"),
+    stat: bound("fstat"),
+    sync: bound("fsync"),
+    datasync: bound("fdatasync"),
+    close: bound("close"),
+  };
 }

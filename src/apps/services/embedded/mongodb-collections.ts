@@ -1,6 +1,7 @@
 /** MongoDB collections: documents in insertion order, with unique indexes. */
-import { type Document, mongoEngines, newId, type Value } from "./mongodb-documents.ts";
 
+import { getOrCreate } from "../../../util/maps.ts";
+import { type Document, mongoEngines, newId, type Value } from "./mongodb-documents.ts";
 import { Unsupported } from "./mongodb-gaps.ts";
 
 export class MongoError extends Error {
@@ -45,9 +46,7 @@ export class Catalog {
   }
 
   collection(name: string): Collection {
-    const known = this.collections.get(name) ?? new Collection(name, this.#digits);
-    this.collections.set(name, known);
-    return known;
+    return getOrCreate(this.collections, name, () => new Collection(name, this.#digits));
   }
 
   names(database: string): string[] {

@@ -4,7 +4,7 @@
  */
 import type * as Fengari from "fengari";
 import type * as MessagePack from "msgpackr";
-import { bytesOfText } from "../../../cluster/tcp.ts";
+import { textToBytes } from "../../../protocol/bytes.ts";
 import { load } from "../../load.ts";
 
 interface Slot {
@@ -34,7 +34,7 @@ export function fengari(): typeof Fengari {
     return length;
   };
   conversions.luaO_tostring = (state, slot) =>
-    slot.setsvalue(luaS_bless(state, bytesOfText(String(Number(slot.value.toPrecision(14))))));
+    slot.setsvalue(luaS_bless(state, textToBytes(String(Number(slot.value.toPrecision(14))))));
   return loaded;
 }
 
@@ -105,7 +105,7 @@ export function newLuaState(): unknown {
     math: lualib.luaopen_math,
   };
   for (const [name, open] of Object.entries(libraries)) {
-    lauxlib.luaL_requiref(state, bytesOfText(name), open, 1);
+    lauxlib.luaL_requiref(state, textToBytes(name), open, 1);
     lua.lua_pop(state, 1);
   }
   const define = (name: string, work: (inner: unknown) => void) => {
@@ -114,11 +114,11 @@ export function newLuaState(): unknown {
         work(inner);
         return 1;
       } catch {
-        lua.lua_pushstring(inner, bytesOfText(`bad argument to '${name}'`));
+        lua.lua_pushstring(inner, textToBytes(`bad argument to '${name}'`));
         return lua.lua_error(inner);
       }
     });
-    lua.lua_setfield(state, -2, bytesOfText(name));
+    lua.lua_setfield(state, -2, textToBytes(name));
   };
   for (const [library, { names, hasNull, encode, decode }] of Object.entries(CODECS)) {
     lua.lua_createtable(state, 0, 2);
@@ -128,9 +128,9 @@ export function newLuaState(): unknown {
     define(names[1], (inner) =>
       pushData(inner, decode(Buffer.from(lua.lua_tostring(inner, 1))), hasNull),
     );
-    lua.lua_setglobal(state, bytesOfText(library));
+    lua.lua_setglobal(state, textToBytes(library));
   }
-  lauxlib.luaL_loadstring(state, bytesOfText(PRELUDE));
+  lauxlib.luaL_loadstring(state, textToBytes(PRELUDE));
   lua.lua_call(state, 0, 0);
   return state;
 }

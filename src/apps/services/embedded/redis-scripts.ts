@@ -1,6 +1,6 @@
 /** Redis Lua scripts, run atomically by fengari. */
 import type * as Fengari from "fengari";
-import { bytesOfText, textOfBytes } from "../../../cluster/tcp.ts";
+import { bytesToText, textToBytes } from "../../../protocol/bytes.ts";
 import { hashString } from "../../../sim/index.ts";
 import {
   OK,
@@ -13,7 +13,6 @@ import {
   Table,
 } from "../redis-protocol.ts";
 import { fengari, newLuaState } from "./redis-lua.ts";
-
 import { Unsupported } from "./redis-signatures.ts";
 
 /** Errors that may come from a missing library, such as `bit`, or from the newer version of Lua. */
@@ -35,7 +34,7 @@ export class Scripts {
   /** Stores a script and returns its SHA-1 digest. */
   add(text: string): string {
     const { createHash } = process.getBuiltinModule("node:crypto");
-    const digest = createHash("sha1").update(bytesOfText(text)).digest("hex");
+    const digest = createHash("sha1").update(textToBytes(text)).digest("hex");
     this.#texts.set(digest, text);
     return digest;
   }
@@ -89,17 +88,17 @@ function run(state: unknown, text: string, keys: string[], args: string[], call:
       return isProtected ? 1 : lua.lua_error(inner);
     }
   };
-  lua.lua_getglobal(state, bytesOfText("redis"));
+  lua.lua_getglobal(state, textToBytes("redis"));
   for (const [name, isProtected] of [
     ["call", false],
     ["pcall", true],
   ] as const) {
     lua.lua_pushcfunction(state, calls(isProtected));
-    lua.lua_setfield(state, -2, bytesOfText(name));
+    lua.lua_setfield(state, -2, textToBytes(name));
   }
-  lua.lua_setglobal(state, bytesOfText("redis"));
+  lua.lua_setglobal(state, textToBytes("redis"));
   const failed =
-    lauxlib.luaL_loadstring(state, bytesOfText(text)) !== 0 || lua.lua_pcall(state, 0, 1, 0) !== 0;
+    lauxlib.luaL_loadstring(state, textToBytes(text)) !== 0 || lua.lua_pcall(state, 0, 1, 0) !== 0;
   const value = values.at(-1);
   if (!failed) return value;
   if (typeof value === "string" && LUA_GAP.test(value))
@@ -120,7 +119,7 @@ class LuaValues {
 
   global(name: string, value: Reply): void {
     this.push(value);
-    this.#lua.lua_setglobal(this.#state, bytesOfText(name));
+    this.#lua.lua_setglobal(this.#state, textToBytes(name));
   }
 
   push(value: Reply): void {
@@ -132,12 +131,12 @@ class LuaValues {
     else if (value instanceof Push) this.push(value.parts);
     else if (value === null) lua.lua_pushboolean(state, false);
     else if (typeof value === "number") lua.lua_pushnumber(state, value);
-    else if (typeof value === "string") lua.lua_pushstring(state, bytesOfText(value));
+    else if (typeof value === "string") lua.lua_pushstring(state, textToBytes(value));
     else if (value instanceof Status || value instanceof RedisError) {
       lua.lua_createtable(state, 0, 1);
       const isStatus = value instanceof Status;
       this.push(isStatus ? value.text : value.message);
-      lua.lua_setfield(state, -2, bytesOfText(isStatus ? "ok" : "err"));
+      lua.lua_setfield(state, -2, textToBytes(isStatus ? "ok" : "err"));
     } else {
       lua.lua_createtable(state, value.length, 0);
       value.forEach((one, i) => {
@@ -161,7 +160,7 @@ class LuaValues {
       case lua.LUA_TBOOLEAN:
         return lua.lua_toboolean(state, place) ? 1 : null;
       case lua.LUA_TSTRING:
-        return textOfBytes(lua.lua_tostring(state, place));
+        return bytesToText(lua.lua_tostring(state, place));
       case lua.LUA_TTABLE:
         return this.#table(lua.lua_absindex(state, place));
       default:
@@ -179,7 +178,7 @@ class LuaValues {
     };
     const field = (name: string) =>
       taken(
-        () => lua.lua_getfield(state, place, bytesOfText(name)),
+        () => lua.lua_getfield(state, place, textToBytes(name)),
         (value) => value,
       );
     const [ok, err] = [field("ok"), field("err")];

@@ -8,7 +8,7 @@
  */
 
 import type { SocketHandler, VirtualSocket } from "../../../cluster/sockets.ts";
-import { bytesOfText, textOfBytes } from "../../../cluster/tcp.ts";
+import { bytesToText, textToBytes } from "../../../protocol/bytes.ts";
 import { MILLISECOND, type Process } from "../../../sim/index.ts";
 import type { ServiceData, ServiceHost } from "../../host/neighbors/service-host.ts";
 import {
@@ -147,7 +147,7 @@ class Server {
       finished: ended,
       ended,
       received: (bytes) => {
-        text += textOfBytes(bytes);
+        text += bytesToText(bytes);
         session.proceed();
       },
     };
@@ -155,7 +155,7 @@ class Server {
 
   #send(session: Session, reply: Reply): void {
     this.#host.context.after(RESPONSE_TIME, () => {
-      if (session.open) session.socket.write(bytesOfText(written(reply, session.version)));
+      if (session.open) session.socket.write(textToBytes(written(reply, session.version)));
     });
   }
 

@@ -1,3 +1,7 @@
+/**
+ * The learner's session: playing, acting, forking, comparing and stepping through a lesson. It owns
+ * the simulated runs and notifies components when they need to redraw.
+ */
 import { readEmbedded } from "../../shared/embedded.ts";
 import type { Action, Answer, Scene } from "../engine/tape.ts";
 import { type Lesson, Seen, timesOf } from "../lessons/lesson.ts";

@@ -339,4 +339,3 @@ function makeOutgoing(of: Surroundings) {
 }
 
 export const outgoingOf = oncePerRealm(makeOutgoing);
-export type OutgoingMessage = InstanceType<ReturnType<typeof makeOutgoing>>;
