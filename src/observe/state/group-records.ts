@@ -51,6 +51,11 @@ export function decodeGroupRecord({ key, value }: Record, batch: RecordBatch): G
   return { type: "epoch", group, hasLostMember: removes(MEMBER), keptTarget };
 }
 
+/** A key starts with a 16-bit version. Offset commits and transaction markers have 0 or 1 [GRP-3]. */
+export function isMembership({ key }: Record): boolean {
+  return key === null || key.charCodeAt(0) !== 0 || key.charCodeAt(1) > 1;
+}
+
 function groupOf(key: Bytes): string {
   return key.slice(4, 4 + key.charCodeAt(2) * 256 + key.charCodeAt(3));
 }

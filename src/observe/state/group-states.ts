@@ -7,6 +7,7 @@
  */
 import type { ConsumerGroupUpdated } from "../../model/kafka/coordinator/steps.ts";
 import type { Micros, ObservationOf, Observers } from "../../sim/index.ts";
+import { Generations } from "./generations.ts";
 
 interface GroupState {
   /** Client IDs in the last assignment. Empty for an empty group. */
@@ -18,11 +19,13 @@ interface GroupState {
 type Report = ConsumerGroupUpdated & { readonly at: Micros };
 
 export class GroupStates {
+  readonly generations: Generations;
   readonly #groups = new Map<string, GroupState>();
   /** Each broker's last two reports on each consumer group, even if it is a stale coordinator. */
   readonly #reports = new Map<string, readonly [Report, Report | undefined]>();
 
   constructor(observers: Observers) {
+    this.generations = new Generations(observers);
     observers.onStep("ConsumerGroupUpdated", (o, _node, at) => {
       const key = `${o.broker} ${o.group}`;
       this.#reports.set(key, [{ ...o, at }, o.isNew ? undefined : this.#reports.get(key)?.[0]]);

@@ -1,6 +1,7 @@
 /** The partitions that each group member believes it owns, whatever its coordinator has decided since. */
 import type { TopicPartition } from "../../model/clients/api.ts";
 import type { Micros, Observers } from "../../sim/index.ts";
+import { mapIn } from "../../util/maps.ts";
 
 export interface MemberView {
   readonly group: string;
@@ -24,6 +25,8 @@ export class MemberBeliefs {
   /** A dead member stays until its node restarts. */
   readonly byNode = new Map<number, MemberView>();
   readonly #byGroup = new Map<string, Map<number, Map<string, TopicPartition>>>();
+  /** By group, topic and partition: when a member was last assigned it. */
+  readonly assignedAt = new Map<string, Map<string, Map<number, Micros>>>();
   readonly #listeners: ((change: ReadingChange, at: Micros) => void)[] = [];
 
   constructor(observers: Observers) {
@@ -41,6 +44,7 @@ export class MemberBeliefs {
           if (reads) own.set(name, { topic, partition, generation });
           else own.delete(name);
         }
+        if (reads) mapIn(mapIn(this.assignedAt, group), topic).set(partition, at);
         if (reads) member.readsSince.set(name, at);
         else member.readsSince.delete(name);
       }

@@ -8,6 +8,8 @@ interface Downgrade {
   readonly generation: number;
   readonly leader: string;
   readonly at: Micros;
+  /** The names of the partitions that its members kept. */
+  readonly kept: ReadonlySet<string>;
   readonly waivers: Waiver[];
   /** A member has since got its assignment in the same generation, so no rebalance has followed. */
   isStable: boolean;
@@ -34,19 +36,13 @@ export const ADDED_AFTER_DOWNGRADE = defineCause({
   watch({ observers, shadow, waive }) {
     /** By group, until its next generation. */
     const downgrades = new Map<string, Downgrade>();
-    /** By group and topic: the partitions that it had at its last downgrade, or has been assigned since. */
-    const assigned = new Map<string, Map<string, Set<number>>>();
-    observers.on("AssignmentChanged", ({ group, generation, change, partitions }) => {
+    const { members, stored } = shadow.view.groups;
+    observers.on("AssignmentChanged", ({ group, generation, change }) => {
       if (change !== "assigned") return;
       const downgrade = downgrades.get(group);
       if (downgrade !== undefined && downgrade.generation === generation) downgrade.isStable = true;
-      const topics = assigned.get(group) ?? new Map<string, Set<number>>();
-      assigned.set(group, topics);
-      for (const { topic, partition } of partitions) {
-        topics.set(topic, (topics.get(topic) ?? new Set<number>()).add(partition));
-      }
     });
-    shadow.view.groups.stored.onRecord((record, at) => {
+    stored.onRecord((record, at) => {
       if (record.type !== "classicGroup") return;
       const { group, value } = record;
       const last = downgrades.get(group);
@@ -60,21 +56,20 @@ export const ADDED_AFTER_DOWNGRADE = defineCause({
       downgrades.set(group, {
         ...value,
         at,
+        kept: value.readMembers().assigned,
         waivers: [],
         isStable: false,
         isLeaderReplaced: false,
       });
-      const kept = value.readMembers().assigned;
-      for (const [name, known] of assigned.get(group) ?? []) {
-        for (const index of known) if (!kept.has(`${name}-${index}`)) known.delete(index);
-      }
     });
     shadow.onStateWritten((partition, write) => {
       if (!beginsTopic(write)) return;
       for (const [group, downgrade] of downgrades) {
-        const known = assigned.get(group)?.get(partition.topic);
-        if (known === undefined || known.has(partition.partition) || downgrade.isLeaderReplaced)
-          continue;
+        const known = members.assignedAt.get(group)?.get(partition.topic);
+        if (known === undefined || downgrade.isLeaderReplaced) continue;
+        const last = known.get(partition.partition);
+        const isKept = downgrade.kept.has(partition.name);
+        if (last !== undefined && (isKept || last >= downgrade.at)) continue;
         const because =
           `${group} became a classic group at ${time(downgrade.at)} without a rebalance, so no member ` +
           `had been told that it leads when ${partition.name} was added at ${time(write.at)}`;

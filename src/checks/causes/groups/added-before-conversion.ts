@@ -24,11 +24,9 @@ export const ADDED_BEFORE_CONVERSION = defineCause({
   watch({ observers, shadow, waive }) {
     /** By group. */
     const open = new Map<string, Waiver[]>();
-    /** By group: the topics that its members have been assigned. */
-    const topics = new Map<string, Set<string>>();
+    const { members, stored } = shadow.view.groups;
     observers.on("AssignmentChanged", ({ group, change, partitions }, _node, at) => {
       for (const { topic, partition } of change === "assigned" ? partitions : []) {
-        topics.set(group, (topics.get(group) ?? new Set<string>()).add(topic));
         const taken = shadow.partition(topic, partition);
         open
           .get(group)
@@ -36,13 +34,15 @@ export const ADDED_BEFORE_CONVERSION = defineCause({
           ?.close(at);
       }
     });
-    shadow.view.groups.stored.onRecord((record, at, { broker }) => {
+    stored.onRecord((record, at, { broker }) => {
       if (record.type !== "epoch") return;
       const { group, keptTarget } = record;
       for (const waiver of open.get(group) ?? []) waiver.close(at);
       open.delete(group);
       if (keptTarget === null) return;
-      const all = [...(topics.get(group) ?? [])].flatMap((name) => shadow.partitionsOf(name));
+      const all = [...(members.assignedAt.get(group)?.keys() ?? [])].flatMap((name) =>
+        shadow.partitionsOf(name),
+      );
       const waivers = all.flatMap((partition) => {
         if (partition?.assigned == null) return [];
         const own = keptTarget.filter(

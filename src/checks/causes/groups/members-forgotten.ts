@@ -3,7 +3,8 @@
  * restores older members, so it repeats a generation and fences static members that have newer IDs. The
  * group is repaired by the next generation that it stores, and a member by being part of one.
  */
-import type { CheckName, Micros, Occurrence, PartitionShadow, RecordBatch } from "../cause.ts";
+import { isMembership } from "../../../observe/state/group-records.ts";
+import type { CheckName, Micros, Occurrence, PartitionShadow } from "../cause.ts";
 import { defineCause } from "../cause.ts";
 import { Losses } from "../shared/losses.ts";
 
@@ -62,8 +63,3 @@ export const MEMBERS_FORGOTTEN = defineCause({
     });
   },
 });
-
-/** A key starts with a 16-bit version. Offset commits and transaction markers have 0 or 1 [GRP-3]. */
-function isMembership({ key }: RecordBatch["records"][number]): boolean {
-  return key === null || key.charCodeAt(0) !== 0 || key.charCodeAt(1) > 1;
-}

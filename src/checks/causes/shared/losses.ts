@@ -82,13 +82,13 @@ export class Losses {
         writtenIn: batch.batches[0]?.partitionLeaderEpoch ?? -1,
         brokers: [loss.leader],
       };
-      const cause = this.#context.registry.find(finding);
+      const waiver = this.#context.registry.find(finding);
       const last = parts.at(-1);
-      if (cause === null) isCovered = false;
-      else if (last?.waiver === cause && last.loss.to === batch.from) {
+      if (waiver === null) isCovered = false;
+      else if (last?.waiver === waiver && last.loss.to === batch.from) {
         const batches = [...last.loss.batches, ...batch.batches];
         last.loss = { ...last.loss, batches, to: batch.to };
-      } else parts.push({ waiver: cause, because: cause.because(finding), loss: batch });
+      } else parts.push({ waiver, because: waiver.because(finding), loss: batch });
     }
     for (const part of parts) this.#waive(partition, part, at);
     return isCovered;

@@ -1,9 +1,8 @@
 /**
  * Without transaction version 2, a late copy of a TxnOffsetCommit request joins a later transaction of its
  * producer [TXN-52]. That transaction moves the group's offset back, and the partition's next owner processes
- * input again. This reads `__consumer_offsets`, so that it also works on real Kafka.
+ * input again. This uses the stored offsets, so that it also works on real Kafka.
  */
-import { offsetOf } from "../../../observe/state/group-records.ts";
 import { commits, defineCause, type Micros, mapIn, type ObservationOf, time } from "../cause.ts";
 
 interface Commit {
@@ -30,7 +29,7 @@ export const LATE_OFFSETS_OF_TRANSACTION = defineCause({
     command: "trial run late-offsets-of-transaction --seed 1 --real --kafka 3.9",
     affects: (facts) => facts.features.transactionsV2 !== true,
   },
-  watch({ observers, waive }) {
+  watch({ observers, shadow, waive }) {
     /** By producer ID. A stream application uses one name for reading and writing. */
     const members = new Map<number, string>();
     /** By member and input partition: the results of its current task. */
@@ -44,8 +43,7 @@ export const LATE_OFFSETS_OF_TRANSACTION = defineCause({
 
     observers.on("TransactionCalled", (o) => void members.set(o.producerId, o.producer));
     observers.on("TaskBegan", (o) => void results.set(`${o.member} ${o.topic}-${o.partition}`, []));
-    observers.on("LogAppended", ({ topic, asLeader, batch }, _node, at) => {
-      if (!asLeader || !batch.isTransactional || topic !== "__consumer_offsets") return;
+    shadow.view.groups.stored.transactional.listen((batch, offsets, at) => {
       const { producerId, producerEpoch } = batch;
       const own = mapIn(pending, producerId);
       if (batch.isControl) {
@@ -53,7 +51,7 @@ export const LATE_OFFSETS_OF_TRANSACTION = defineCause({
         own.clear();
         return;
       }
-      for (const { input, offset } of batch.records.flatMap((record) => offsetOf(record) ?? [])) {
+      for (const { input, offset } of offsets) {
         const key = `${producerId} ${producerEpoch} ${input} ${offset}`;
         const made = written.has(key) ? results.get(`${members.get(producerId)} ${input}`) : [];
         written.add(key);
