@@ -1,5 +1,6 @@
 /** Every waiver needs its premise: in a similar situation without it, the finding is a violation. */
 import { describe, expect, it } from "vitest";
+import { WAIVER_FACTS } from "../../validate/waiver-facts/table.ts";
 import { KNOWN_BUGS } from "../bugs/catalog.ts";
 import { STANDALONE_BUGS } from "../bugs/standalone.ts";
 import { WAIVERS, type WaiverRow } from "./table.ts";
@@ -10,8 +11,9 @@ import { REPLICATION_PREMISES } from "./testing/replication-premises.ts";
 const PREMISES = Object.entries({ ...REPLICATION_PREMISES, ...KRAFT_PREMISES, ...CLIENT_PREMISES });
 
 it("every waiver has a negative test", () => {
-  const tested = PREMISES.filter(([, cases]) => Object.keys(cases).length > 0).map(([id]) => id);
-  expect(tested.sort()).toEqual(Object.keys(WAIVERS).sort());
+  const inScenarios = Object.entries(WAIVER_FACTS).map(([id, { premises = {} }]) => [id, premises]);
+  const tested = [...PREMISES, ...inScenarios].filter(([, cases]) => Object.keys(cases).length > 0);
+  expect([...new Set(tested.map(([id]) => id))].sort()).toEqual(Object.keys(WAIVERS).sort());
 });
 
 describe.each(PREMISES)("%s", (id, cases) => {

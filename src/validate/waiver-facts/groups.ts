@@ -162,8 +162,14 @@ export const GROUP_FACTS = {
           t.all("Assigned", s).findLast((e) => e.at <= s.since)?.replicas.length === 0,
     },
   },
-  "member-without-session": single(
-    "broker {broker} added {clientId} to {group} but failed its join, so the member has no session that could expire",
-    saw("ClassicJoinEnded", (e) => e.lacksSession),
-  ),
+  "member-without-session": {
+    ...single(
+      "broker {broker} added {clientId} to {group} but failed its join, so the member has no session that could expire",
+      saw("ClassicJoinEnded", (e) => e.lacksSession),
+    ),
+    premises: {
+      "the join left no session": { kind: "ClassicJoinEnded", lacksSession: false },
+      "the member is in the stalled group": { kind: "ClassicJoinEnded", group: "other" },
+    },
+  },
 } satisfies Record<string, WaiverFacts>;

@@ -51,7 +51,12 @@ export interface WaiverFacts {
   /** Tests the row's reason. Its only slots are `log` and `lost`, if the result has them. */
   readonly reason: Test;
   readonly because: Sentences;
+  /** Negative tests for a bug with a scenario, each named after the premise that it removes. */
+  readonly premises?: { readonly [premise: string]: Alteration };
 }
+
+/** Fields to overwrite in every event of one kind, after which the waived finding must be a violation. */
+type Alteration = { [K in Kind]: { readonly kind: K } & Partial<Event<K>> }[Kind];
 
 /** Requires an event that agrees with each slot for which it has a field, and passes `test`. */
 export function saw<K extends Kind>(
