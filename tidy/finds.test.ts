@@ -62,6 +62,13 @@ describe("programs of docs/finds", () => {
 describe("reports of docs/finds", () => {
   const withProgram = filesOf(".md").filter((file) => /\]\(\w+\.java\)/.test(textOf(file)));
 
+  it("are listed in docs/finds.md as in the catalog", () => {
+    const text = readFileSync(INDEX, "utf8");
+    const current = text.replace(/^\| Bug \|[\s\S]*?(?=\n\n)/m, findsTable);
+    if (process.env["REWRITE"]) writeFileSync(INDEX, current);
+    else expect(text).toBe(current);
+  });
+
   it.each(withProgram)("%s has all sections and can be pasted into JIRA", (file) => {
     const text = textOf(file);
     const sections = [...text.matchAll(/^## (\w+)/gm)].map((match) => match[1]);
@@ -95,13 +102,6 @@ describe("reports of docs/finds", () => {
     "$name has a page that names it",
     ({ name }) => expect(textOf(`${name}.md`)).toContain(name),
   );
-
-  it("are listed in docs/finds.md as in the catalog", () => {
-    const text = readFileSync(INDEX, "utf8");
-    const current = text.replace(/^\| Bug \|[\s\S]*?(?=\n\n)/m, findsTable);
-    if (process.env["REWRITE"]) writeFileSync(INDEX, current);
-    else expect(text).toBe(current);
-  });
 });
 
 it("names two releases only for a bug whose page reports a reproduction on both", () => {
