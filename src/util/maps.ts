@@ -10,3 +10,7 @@ export function getOrCreate<K, V>(map: Map<K, V>, key: K, create: () => NoInfer<
 export function mapIn<K, Inner, V>(map: Map<K, Map<Inner, V>>, key: K): Map<Inner, V> {
   return getOrCreate(map, key, () => new Map());
 }
+
+export function listOf<K, V>(map: Map<K, V[]>, key: K): V[] {
+  return getOrCreate(map, key, () => []);
+}

@@ -51,6 +51,12 @@ export class Check {
     this.#report = report;
   }
 
+  /** Counts an evaluation, and returns its result. */
+  holds(condition: boolean): boolean {
+    this.evaluated++;
+    return condition;
+  }
+
   /** A plain text is for the main, or only, way in which the check fails. */
   fail(at: Micros, problem: Problem | string, subject: Subject = {}): void {
     this.found++;

@@ -14,6 +14,7 @@ import {
   type Observers,
   SECOND,
 } from "../../sim/index.ts";
+import { getOrCreate } from "../../util/maps.ts";
 import type { KafkaShadow } from "./shadow/kafka-shadow.ts";
 
 /** Repeats the fault injector's type, which the checks' layer may not import. */
@@ -120,13 +121,8 @@ export class ServerHealth {
   }
 
   #health(name: string): NodeHealth {
-    let health = this.#healths.get(name);
-    if (health === undefined) {
-      const never = Number.POSITIVE_INFINITY;
-      health = { faults: [], running: true, damaged: false, since: 0, downSince: never };
-      this.#healths.set(name, health);
-    }
-    return health;
+    const initial = { running: true, damaged: false, since: 0, downSince: Infinity };
+    return getOrCreate(this.#healths, name, () => ({ faults: [], ...initial }));
   }
 
   #ofNode(node: number): NodeHealth | null {

@@ -1,17 +1,7 @@
-/**
- * A global view of ZooKeeper: the sequence of committed transactions, and each server's log.
- *
- * A transaction counts as committed when the first server applies it. Listeners receive each one
- * once, in that order. If a quorum's disks were wiped or ignored fsync, a leader may serve without
- * the tail of the sequence [C-1g]. The tail is then dropped, and the sequence continues from that
- * leader's log.
- */
-import type { ZooKeeperObservation } from "../../model/zookeeper/observations.ts";
 import { epochOf, type Txn } from "../../model/zookeeper/txn.ts";
-import type { Micros, Observers } from "../../sim/index.ts";
+import type { Micros, ObservationOf, Observers } from "../../sim/index.ts";
+import { getOrCreate } from "../../util/maps.ts";
 import { type RestoredZnode, restoredZnodes } from "./restored-znodes.ts";
-
-type Of<K extends ZooKeeperObservation["kind"]> = Extract<ZooKeeperObservation, { kind: K }>;
 
 export type CommittedTxnListener = (txn: Txn, zxid: number, at: Micros) => void;
 
@@ -196,12 +186,7 @@ export class Ensemble {
   }
 
   server(id: number): ServerView {
-    let server = this.servers.get(id);
-    if (server === undefined) {
-      server = new ServerView(id);
-      this.servers.set(id, server);
-    }
-    return server;
+    return getOrCreate(this.servers, id, () => new ServerView(id));
   }
 
   get lastCommitted(): number {
@@ -232,7 +217,7 @@ export class Ensemble {
     server.droppedCommitted = had ? lastCommitted : 0;
   }
 
-  #serving({ server, epoch, lastZxid }: Of<"ZkLeaderServing">, at: Micros): void {
+  #serving({ server, epoch, lastZxid }: ObservationOf<"ZkLeaderServing">, at: Micros): void {
     const { zxids, hashes, txns } = this;
     const { length } = zxids;
     const log = this.server(server);
@@ -256,7 +241,7 @@ export class Ensemble {
     return last !== undefined && zxid > last.lastZxid && epochOf(zxid) < last.epoch;
   }
 
-  #applied(o: Of<"ZkApplied">, at: Micros): void {
+  #applied(o: ObservationOf<"ZkApplied">, at: Micros): void {
     const { zxids, hashes, txns } = this;
     if (o.index <= zxids.length) {
       if (!Number.isNaN(zxids[o.index - 1])) return;

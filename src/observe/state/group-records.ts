@@ -56,7 +56,7 @@ export function isMembership({ key }: Record): boolean {
   return key === null || key.charCodeAt(0) !== 0 || key.charCodeAt(1) > 1;
 }
 
-function groupOf(key: Bytes): string {
+export function groupOf(key: Bytes): string {
   return key.slice(4, 4 + key.charCodeAt(2) * 256 + key.charCodeAt(3));
 }
 

@@ -3,6 +3,7 @@
  * which cluster-view.ts and beliefs.ts fill in.
  */
 import type { Leadership, ReplicaAssignment } from "../../model/kafka/zookeeper/znodes.ts";
+import { listOf } from "../../util/maps.ts";
 
 /** True if the broker can win a clean election [ELR-4]. */
 export function isElectable({ isr, eligible = [] }: Leadership, broker: number): boolean {
@@ -130,12 +131,7 @@ export class Partitions {
 
   /** Returns the topic's partitions, indexed by partition number. */
   of(topic: string): PartitionView[] {
-    let known = this.#topics.get(topic);
-    if (known === undefined) {
-      known = [];
-      this.#topics.set(topic, known);
-    }
-    return known;
+    return listOf(this.#topics, topic);
   }
 
   all(): PartitionView[] {

@@ -9,6 +9,7 @@
 import type { QuorumRole } from "../../model/kafka/quorum/observations.ts";
 import { endOfBatch, type MetadataBatch } from "../../model/protocol/metadata-records.ts";
 import { MILLISECOND, type Micros, type Observers } from "../../sim/index.ts";
+import { getOrCreate } from "../../util/maps.ts";
 
 export class VoterView {
   readonly id: number;
@@ -116,12 +117,7 @@ export class QuorumView {
   }
 
   voter(id: number): VoterView {
-    let voter = this.voters.get(id);
-    if (voter === undefined) {
-      voter = new VoterView(id);
-      this.voters.set(id, voter);
-    }
-    return voter;
+    return getOrCreate(this.voters, id, () => new VoterView(id));
   }
 
   /** The voter that believes it leads in the highest epoch, or null if there is none. */

@@ -1,5 +1,3 @@
-/** Watches a trial, and notes which roles each fault's target had and which triggers came before it. */
-import type { FaultObservation } from "../../faults/observations.ts";
 import type { Fault } from "../../faults/plan.ts";
 import { watchTrigger } from "../../faults/triggers/index.ts";
 import type { Roles } from "../../observe/state/roles.ts";
@@ -48,7 +46,7 @@ export function watchCircumstances(
       latest.set(moment, { moment, at: world.now, armedAt });
     });
   }
-  world.observers.on<FaultObservation>("FaultStarted", () => {
+  world.observers.on("FaultStarted", () => {
     const precursors = [...latest.values()]
       .filter(({ at }) => at < world.now && world.now - at <= RECENT)
       .sort((a, b) => b.at - a.at);
@@ -57,7 +55,7 @@ export function watchCircumstances(
     }
     lastChange = world.now;
   });
-  world.observers.on<FaultObservation>("FaultEnded", () => {
+  world.observers.on("FaultEnded", () => {
     lastChange = world.now;
   });
   return byTime;

@@ -3,12 +3,7 @@
  * was counted, and when its offset was committed.
  */
 import type { TopicPartition } from "../../model/clients/api.ts";
-import type {
-  RecordsProcessed,
-  RecordTooLate,
-  ResultMade,
-} from "../../model/clients/observations.ts";
-import type { OffsetCommitAnswered } from "../../model/kafka/coordinator/observations.ts";
+import type { RecordTooLate } from "../../model/clients/observations.ts";
 import { formatTime, MILLISECOND, type Micros, type Observers } from "../../sim/index.ts";
 import { formatWindow } from "../summary/format-streams.ts";
 
@@ -28,7 +23,7 @@ export function watchGroupReaders(
 ): void {
   /** Whether each group's committed offset is past the record. It can pass again after a rewind. */
   const passed = new Map<string, boolean>();
-  observers.on<RecordsProcessed>("RecordsProcessed", (o, _node, at) => {
+  observers.on("RecordsProcessed", (o, _node, at) => {
     if (o.topic !== topic || o.partition !== partition) return;
     if (o.firstOffset > offset || o.lastOffset < offset) return;
     const detail = `group ${o.group}, generation ${o.generation}`;
@@ -36,18 +31,18 @@ export function watchGroupReaders(
   });
   const isIt = (o: TopicPartition & { readonly offset: number }) =>
     o.topic === topic && o.partition === partition && o.offset === offset;
-  observers.on<ResultMade>("ResultMade", (o, _node, at) => {
+  observers.on("ResultMade", (o, _node, at) => {
     if (!isIt(o)) return;
     const detail = o.count === null ? "" : `${inWindow(o.count)} is now ${o.count.number}`;
     tell({ kind: "counted", at, node: o.member, leaderEpoch: -1, detail });
   });
-  observers.on<RecordTooLate>("RecordTooLate", (o, _node, at) => {
+  observers.on("RecordTooLate", (o, _node, at) => {
     if (!isIt(o)) return;
     const seen = formatTime(o.streamTime * MILLISECOND);
     const detail = `${inWindow(o)} was closed by a record with timestamp ${seen}`;
     tell({ kind: "too-late", at, node: o.member, leaderEpoch: -1, detail });
   });
-  observers.on<OffsetCommitAnswered>("OffsetCommitAnswered", (o, _node, at) => {
+  observers.on("OffsetCommitAnswered", (o, _node, at) => {
     if (o.topic !== topic || o.partition !== partition || o.errorCode !== 0) return;
     const before = passed.get(o.group) ?? false;
     passed.set(o.group, o.offset > offset);

@@ -3,25 +3,18 @@
  * assignments, and how long partitions went unread. The trial is rerun with observers, so no prior
  * recording is needed.
  */
-import type { PollIntervalExceeded, RecordsProcessed } from "../../model/clients/observations.ts";
+
+import type { TopicPartition } from "../../model/clients/api.ts";
+import type { RecordsProcessed } from "../../model/clients/observations.ts";
 import type {
-  CoordinatorLoaded,
   GenerationBegan,
-  GroupAssigned,
   MemberRemoved,
-  OffsetCommitAnswered,
   OffsetsRemoved,
-  RebalanceBegan,
   RebalanceReason,
 } from "../../model/kafka/coordinator/observations.ts";
 import type { MemberBeliefs } from "../../observe/state/member-beliefs.ts";
-import type { Micros, ObservationKind, Observers } from "../../sim/index.ts";
+import type { Micros, ObservationKind, ObservationOf, Observers } from "../../sim/index.ts";
 import { Trial, type TrialOptions } from "../trial.ts";
-
-interface TopicPartition {
-  readonly topic: string;
-  readonly partition: number;
-}
 
 /** An inclusive range of offsets that a member processed in what it believed was one generation. */
 export interface DoneRange extends TopicPartition {
@@ -142,25 +135,24 @@ export class GroupWatch {
 
   constructor(observers: Observers, beliefs: MemberBeliefs, group: string) {
     this.#group = group;
-    const on = <F extends { readonly kind: ObservationKind; readonly group: string }>(
-      kind: F["kind"],
-      listen: (fact: F, at: Micros) => void,
-    ) => {
-      observers.on<F>(kind, (fact, _node, at) => {
-        if (fact.group === group) listen(fact, at);
+    const on = <Kind extends ObservationKind>(
+      kind: Kind,
+      listen: (fact: ObservationOf<Kind>, at: Micros) => void,
+    ) =>
+      observers.on(kind, (fact, _node, at) => {
+        if ("group" in fact && fact.group === group) listen(fact, at);
       });
-    };
-    observers.on<CoordinatorLoaded>("CoordinatorLoaded", ({ broker, groups }, _node, at) => {
+    observers.on("CoordinatorLoaded", ({ broker, groups }, _node, at) => {
       if (groups.includes(group)) this.#coordinated(broker, at);
     });
-    on<RebalanceBegan>("RebalanceBegan", ({ broker, reason, client }, at) => {
+    on("RebalanceBegan", ({ broker, reason, client }, at) => {
       this.#coordinated(broker, at);
       this.#call ??= { at, reason, client, maxPollIntervalMs: this.#lateness(reason, client) };
       const last = this.#generations.at(-1);
       if (last !== undefined) last.endedAt ??= at;
     });
-    on<GenerationBegan>("GenerationBegan", (fact, at) => this.#began(fact, at));
-    on<GroupAssigned>("GroupAssigned", ({ generation, members }, at) => {
+    on("GenerationBegan", (fact, at) => this.#began(fact, at));
+    on("GroupAssigned", ({ generation, members }, at) => {
       const draft = this.#newest.get(generation);
       if (draft === undefined) return;
       draft.assignedAt = at;
@@ -169,21 +161,21 @@ export class GroupWatch {
         if (member !== undefined) member.partitions = partitions ?? [];
       }
     });
-    on<MemberRemoved>("MemberRemoved", ({ member, reason }, at) => {
+    on("MemberRemoved", ({ member, reason }, at) => {
       const { clientId: client } = member;
       const maxPollIntervalMs = this.#lateness(reason, client);
       this.#generations.at(-1)?.removed.push({ client, at, reason, maxPollIntervalMs });
     });
-    on<PollIntervalExceeded>("PollIntervalExceeded", ({ consumer, maxPollIntervalMs }) => {
+    on("PollIntervalExceeded", ({ consumer, maxPollIntervalMs }) => {
       this.#late.set(consumer, maxPollIntervalMs);
     });
-    on<RecordsProcessed>("RecordsProcessed", (fact) => this.#processed(fact));
-    on<OffsetCommitAnswered>("OffsetCommitAnswered", ({ errorCode, client, memberGeneration }) => {
+    on("RecordsProcessed", (fact) => this.#processed(fact));
+    on("OffsetCommitAnswered", ({ errorCode, client, memberGeneration }) => {
       if (errorCode === 0) return;
       const member = this.#newest.get(memberGeneration)?.members.get(client);
       if (member !== undefined) member.refusedCommits++;
     });
-    on<OffsetsRemoved>("OffsetsRemoved", ({ topic, partition, offset, reason }, at) => {
+    on("OffsetsRemoved", ({ topic, partition, offset, reason }, at) => {
       this.#forgotten.push({ topic, partition, offset, at, reason });
     });
     this.#watchReading(beliefs);

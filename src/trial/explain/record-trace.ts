@@ -8,10 +8,10 @@
  */
 import type { RecordEffect } from "../../checks/stream-account.ts";
 import type { TransferEffect } from "../../checks/transfer-account.ts";
-import type { ClientObservation } from "../../model/clients/observations.ts";
 import type { KafkaObservation } from "../../model/kafka/observations.ts";
 import type { RecordBatch } from "../../protocol/records.ts";
-import type { Micros, Observation, Observers, SimNode } from "../../sim/index.ts";
+import type { Micros, Observation, ObservationOf, Observers, SimNode } from "../../sim/index.ts";
+import { listOf } from "../../util/maps.ts";
 import { Trial, type TrialOptions } from "../trial.ts";
 import { watchGroupReaders } from "./group-readers.ts";
 
@@ -96,12 +96,6 @@ export interface RecordTrace {
   readonly transfer?: TransferEffect;
 }
 
-type Of<K extends KafkaObservation["kind"]> = Extract<KafkaObservation, { readonly kind: K }>;
-type ClientOf<K extends ClientObservation["kind"]> = Extract<
-  ClientObservation,
-  { readonly kind: K }
->;
-
 /** Runs the trial to completion. Model errors propagate. */
 export function traceRecord(options: TrialOptions, record: RecordName): RecordTrace {
   const found: { tracer?: RecordTracer } = {};
@@ -157,11 +151,11 @@ class RecordTracer {
       fact.topic === record.topic && fact.partition === record.partition;
     const on = <K extends KafkaObservation["kind"]>(
       kind: K,
-      listen: (fact: Of<K>, name: string, at: Micros) => void,
+      listen: (fact: ObservationOf<K>, name: string, at: Micros) => void,
     ) => {
       // Only partition-specific observation kinds are subscribed to below.
       observers.on<Observation>(kind, (observation, id, at) => {
-        const fact = observation as unknown as Of<K> & RecordName;
+        const fact = observation as unknown as ObservationOf<K> & RecordName;
         if (ours(fact)) listen(fact, this.#nameOf(id), at);
       });
     };
@@ -231,18 +225,16 @@ class RecordTracer {
   ): void {
     const said = (value: string | null, event: RecordEvent) => {
       if (value === null) return;
-      const events = this.#values.get(value);
-      if (events === undefined) this.#values.set(value, [event]);
-      else events.push(event);
+      listOf(this.#values, value).push(event);
     };
-    const sent = (fact: ClientOf<"RecordSent">, id: number, at: Micros) => {
+    const sent = (fact: ObservationOf<"RecordSent">, id: number, at: Micros) => {
       if (!ours(fact)) return;
       const first = fact.attempt === 1;
       const detail = first ? "" : `attempt ${fact.attempt}`;
       const node = this.#nameOf(id);
       said(fact.value, { kind: first ? "sent" : "resent", at, node, leaderEpoch: -1, detail });
     };
-    const acknowledged = (fact: ClientOf<"RecordAcknowledged">, id: number, at: Micros) => {
+    const acknowledged = (fact: ObservationOf<"RecordAcknowledged">, id: number, at: Micros) => {
       if (!ours(fact)) return;
       const level = `acks=${fact.acks === -1 ? "all" : fact.acks}`;
       const detail = fact.offset < 0 ? level : `${level}, at offset ${fact.offset}`;
@@ -254,12 +246,12 @@ class RecordTracer {
     // Applications emit equivalent observations.
     observers.on("ApplicationSent" as "RecordSent", sent);
     observers.on("ApplicationAcknowledged" as "RecordAcknowledged", acknowledged);
-    observers.on<ClientOf<"RecordFailed">>("RecordFailed", (fact, id, at) => {
+    observers.on("RecordFailed", (fact, id, at) => {
       if (!ours(fact)) return;
       const detail = fact.definite ? fact.code : `${fact.code}; it may still have been written`;
       said(fact.value, { kind: "failed", at, node: this.#nameOf(id), leaderEpoch: -1, detail });
     });
-    observers.on<ClientOf<"RecordsPolled">>("RecordsPolled", (fact, id, at) => {
+    observers.on("RecordsPolled", (fact, id, at) => {
       if (!ours(fact)) return;
       const place = fact.offsets.indexOf(this.#record.offset);
       if (place < 0) return;
@@ -274,7 +266,7 @@ class RecordTracer {
     });
   }
 
-  #appended(fact: Of<"LogAppended">, name: string, at: Micros): void {
+  #appended(fact: ObservationOf<"LogAppended">, name: string, at: Micros): void {
     const { batch, leaderEpoch } = fact;
     const from = batch.baseOffset;
     const to = from + batch.lastOffsetDelta;
@@ -293,9 +285,7 @@ class RecordTracer {
           leaderEpoch,
           detail,
         };
-        const events = this.#values.get(value);
-        if (events === undefined) this.#values.set(value, [event]);
-        else events.push(event);
+        listOf(this.#values, value).push(event);
       }
     }
     if (!here) return;

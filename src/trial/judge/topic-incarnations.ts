@@ -8,13 +8,11 @@
  */
 import type { TopicLife } from "../../checks/finding.ts";
 import { textOf } from "../../model/clients/serializers.ts";
-import type { KafkaObservation } from "../../model/kafka/observations.ts";
 import type { MicroOp, NextOffset, Op } from "../../observe/history/history.ts";
 import { HistoryTable } from "../../observe/history/table.ts";
 import { identityOf, type RecordBatch } from "../../protocol/records.ts";
-import type { Micros, Observers } from "../../sim/index.ts";
-
-type Of<K extends KafkaObservation["kind"]> = Extract<KafkaObservation, { kind: K }>;
+import type { Micros, ObservationOf, Observers } from "../../sim/index.ts";
+import { getOrCreate, listOf } from "../../util/maps.ts";
 
 /** One incarnation of a topic, created when it first has a leader. */
 interface Incarnation {
@@ -65,21 +63,21 @@ export class TopicIncarnations {
 
   /** `isGone` is true for a topic that the operator deletes and that the committed metadata no longer has. */
   constructor(observers: Observers, isGone: (topic: string) => boolean = () => false) {
-    observers.on<Of<"BecameLeader">>("BecameLeader", (o, _node, at) => this.#leads(o, at));
-    observers.on<Of<"LogAppended">>("LogAppended", (o) => {
+    observers.on("BecameLeader", (o, _node, at) => this.#leads(o, at));
+    observers.on("LogAppended", (o) => {
       if (!o.asLeader) return;
       this.#topics.get(o.topic)?.leads[o.partition]?.[o.broker]?.push(o.batch);
     });
-    observers.on<Of<"TopicDeletionStarted">>("TopicDeletionStarted", (o, _node, at) => {
+    observers.on("TopicDeletionStarted", (o, _node, at) => {
       const incarnation = this.#current(o.topic);
       if (incarnation !== null) incarnation.deletionBegan ??= at;
     });
-    observers.on<Of<"TopicDeleted">>("TopicDeleted", (o, _node, at) => {
+    observers.on("TopicDeleted", (o, _node, at) => {
       const incarnation = this.#current(o.topic);
       if (incarnation !== null) incarnation.deletionEnded = at;
     });
     // A controller that fails before it learns that its deletion was committed never reports it.
-    observers.on<Of<"ReplicaStopped">>("ReplicaStopped", (o, _node, at) => {
+    observers.on("ReplicaStopped", (o, _node, at) => {
       const incarnation = this.#current(o.topic);
       if (!o.deleted || !isGone(o.topic) || incarnation?.deletionBegan !== null) return;
       incarnation.deletionBegan = at;
@@ -115,12 +113,12 @@ export class TopicIncarnations {
     return { from: incarnation.bornAt, until: next === undefined ? null : next.bornAt - 1 };
   }
 
-  #leads(o: Of<"BecameLeader">, at: Micros): void {
-    let topic = this.#topics.get(o.topic);
-    if (topic === undefined) {
-      topic = { name: o.topic, incarnations: [], leads: [] };
-      this.#topics.set(o.topic, topic);
-    }
+  #leads(o: ObservationOf<"BecameLeader">, at: Micros): void {
+    const topic = getOrCreate(this.#topics, o.topic, () => ({
+      name: o.topic,
+      incarnations: [],
+      leads: [],
+    }));
     const { incarnations, leads } = topic;
     let incarnation = incarnations.find(({ topicId }) => topicId === o.topicId);
     if (incarnation === undefined) {
@@ -216,9 +214,7 @@ class Attribution {
           records.forEach((record, i) => {
             const text = textOf(identityOf(record) ?? "");
             const place = { incarnation, offset: baseOffset + i };
-            const known = places.get(text);
-            if (known === undefined) places.set(text, [place]);
-            else known.push(place);
+            listOf(places, text).push(place);
           });
         }
       }
@@ -244,8 +240,7 @@ class Attribution {
     if (type !== "ok") return;
     for (const part of value) {
       if (part.f !== "send" || part.offset === null || !this.#topicOf.has(part.key)) continue;
-      let offsets = this.#acknowledged.get(part.key);
-      if (offsets === undefined) this.#acknowledged.set(part.key, (offsets = new Map()));
+      const offsets = getOrCreate(this.#acknowledged, part.key, () => new Map());
       offsets.set(part.value, part.offset);
     }
   }

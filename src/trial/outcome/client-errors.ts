@@ -1,8 +1,8 @@
 /** Collects the errors that clients got from their sends and polls, which explain some of their waits. */
 import type { Micros } from "../../sim/index.ts";
+import { listOf } from "../../util/maps.ts";
 import type { ClientProcesses, JoinResult } from "../../workloads/history-recorder.ts";
 import type { ErrorRun } from "./cluster-watch.ts";
-import { listOf } from "./lists.ts";
 import type { LockedOut } from "./outcome.ts";
 
 /** The errors that a setting causes, each with a sentence that names it. */

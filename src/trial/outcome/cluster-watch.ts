@@ -3,17 +3,22 @@
  * it before the cluster boots, and query it after the trial.
  */
 
-import type { KafkaObservation } from "../../model/kafka/observations.ts";
 import { javaHash } from "../../model/protocol/internal-topics.ts";
 import type { ClusterView, PartitionView } from "../../observe/state/cluster-view.ts";
 import { brokerName, controllerName } from "../../observe/state/roles.ts";
 import { ErrorCode, errorName } from "../../protocol/errors.ts";
-import { type Micros, type ObservationKind, SECOND, type World } from "../../sim/index.ts";
+import {
+  type Micros,
+  type ObservationKind,
+  type ObservationOf,
+  SECOND,
+  type World,
+} from "../../sim/index.ts";
+import { listOf } from "../../util/maps.ts";
 import { topicOfKey } from "../judge/topic-incarnations.ts";
 import { OperatorLog } from "../operator-log.ts";
 import { type Freeze, watchFrozenTimers } from "./frozen-timers.ts";
 import { GroupReaders } from "./group-readers.ts";
-import { listOf } from "./lists.ts";
 import { OpenTransactions } from "./open-transactions.ts";
 import { ReplicationStalls } from "./replication-stalls.ts";
 import type { Span } from "./spans.ts";
@@ -33,8 +38,6 @@ export interface ErrorRun {
 }
 
 export type MachineState = "running" | "down" | "paused";
-
-type Of<K extends KafkaObservation["kind"]> = Extract<KafkaObservation, { kind: K }>;
 
 const STATES: { readonly [Kind in ObservationKind]?: MachineState } = {
   NodeStarted: "running",
@@ -156,7 +159,7 @@ export class ClusterWatch {
     });
   }
 
-  #rejected({ topic, partition, errorCode }: Of<"ProduceAnswered">, at: Micros): void {
+  #rejected({ topic, partition, errorCode }: ObservationOf<"ProduceAnswered">, at: Micros): void {
     if (PASSING.includes(errorCode)) return;
     const runs = listOf(this.#rejections, `${topic}-${partition}`);
     const last = runs.at(-1);

@@ -5,8 +5,8 @@ import type { ReplicaLog } from "../../checks/invariants/shadow/replica-log.ts";
 import { textOf } from "../../model/clients/serializers.ts";
 import { identityOf, type RecordBatch } from "../../protocol/records.ts";
 import type { Micros, Observers } from "../../sim/index.ts";
+import { listOf } from "../../util/maps.ts";
 import { incarnationOfKey, partitionNameOf } from "../judge/topic-incarnations.ts";
-import { listOf } from "./lists.ts";
 
 interface LastLeader {
   /** The partition's name and the topic's incarnation. */

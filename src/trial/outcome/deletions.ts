@@ -8,6 +8,7 @@ import type { ReplicaLog } from "../../checks/invariants/shadow/replica-log.ts";
 import { textOf } from "../../model/clients/serializers.ts";
 import { identityOf } from "../../protocol/records.ts";
 import type { Micros, Observers } from "../../sim/index.ts";
+import { getOrCreate } from "../../util/maps.ts";
 import { partitionNameOf, partitionOfKey, topicOfKey } from "../judge/topic-incarnations.ts";
 import { DeletedTopics, firstOffsets } from "./deleted-topics.ts";
 
@@ -76,11 +77,8 @@ export class Deletions {
   }
 
   #of(name: string): Removed {
-    let removed = this.#removed.get(name);
-    if (removed === undefined) {
-      this.#removed.set(name, (removed = { below: 0, by: -1, earlier: [], compacted: new Set() }));
-    }
-    return removed;
+    const create = () => ({ below: 0, by: -1, earlier: [], compacted: new Set<never>() });
+    return getOrCreate(this.#removed, name, create);
   }
 
   /** True if anything was ever removed from the partition on purpose. */

@@ -5,7 +5,7 @@
 import type { MemberRemoved } from "../../model/kafka/coordinator/observations.ts";
 import type { MemberBeliefs } from "../../observe/state/member-beliefs.ts";
 import { type Micros, type Observers, SECOND } from "../../sim/index.ts";
-import { listOf } from "./lists.ts";
+import { getOrCreate, listOf } from "../../util/maps.ts";
 
 export interface Claim {
   readonly at: Micros;
@@ -112,8 +112,7 @@ export class GroupReaders {
     names: readonly string[],
     at: Micros,
   ): void {
-    const partitions = this.#holdings.get(group) ?? new Map<string, Holding[]>();
-    this.#holdings.set(group, partitions);
+    const partitions = getOrCreate(this.#holdings, group, () => new Map<string, Holding[]>());
     const { memberId, clientId } = member;
     for (const name of new Set([...partitions.keys(), ...names])) {
       const list = listOf(partitions, name);
@@ -134,8 +133,7 @@ export class GroupReaders {
 
   /** The newest owner counts, because only its commits are accepted [C-48]. */
   #changed(key: string, member: string, reads: boolean, at: Micros): void {
-    const readers = this.#readers.get(key) ?? new Set();
-    this.#readers.set(key, readers);
+    const readers = getOrCreate(this.#readers, key, () => new Set());
     const had = readers.delete(member);
     if (reads) readers.add(member);
     else if (!had) return;

@@ -1,10 +1,5 @@
-/**
- * Records when partitions had open transactions, according to their leaders' logs. A read_committed
- * consumer cannot read past the first record of an open transaction [TXN-40]. A hanging transaction
- * stays open although its coordinator does not know about it.
- */
-import type { KafkaObservation } from "../../model/kafka/observations.ts";
-import { type Micros, type Observers, SECOND } from "../../sim/index.ts";
+import { type Micros, type ObservationOf, type Observers, SECOND } from "../../sim/index.ts";
+import { getOrCreate, listOf } from "../../util/maps.ts";
 
 export interface OpenTransaction {
   readonly transactionalId: string;
@@ -12,8 +7,6 @@ export interface OpenTransaction {
   /** Infinity if the transaction never ended. */
   to: Micros;
 }
-
-type Of<K extends KafkaObservation["kind"]> = Extract<KafkaObservation, { kind: K }>;
 
 export class OpenTransactions {
   /** By partition, then by producer id. */
@@ -30,11 +23,10 @@ export class OpenTransactions {
     });
   }
 
-  #appended({ topic, partition, batch }: Of<"LogAppended">, at: Micros): void {
+  #appended({ topic, partition, batch }: ObservationOf<"LogAppended">, at: Micros): void {
     const { producerId, isControl } = batch;
     const name = `${topic}-${partition}`;
-    let open = this.#open.get(name);
-    if (open === undefined) this.#open.set(name, (open = new Map()));
+    const open = getOrCreate(this.#open, name, () => new Map());
     const known = open.get(producerId);
     if (!isControl) {
       const transactionalId = this.nameOf(producerId);
@@ -44,9 +36,7 @@ export class OpenTransactions {
     open.delete(producerId);
     if (known === undefined || at - known.from < SECOND) return;
     known.to = at;
-    const ended = this.#ended.get(name);
-    if (ended === undefined) this.#ended.set(name, [known]);
-    else ended.push(known);
+    listOf(this.#ended, name).push(known);
   }
 
   /** Returns the producer's transactional id, if its coordinator has reported one. */

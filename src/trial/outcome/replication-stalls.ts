@@ -2,7 +2,7 @@
 import type { LogAppended } from "../../model/kafka/observations.ts";
 import type { ClusterView, PartitionView } from "../../observe/state/cluster-view.ts";
 import { MILLISECOND, type Micros, type Observers } from "../../sim/index.ts";
-import { listOf } from "./lists.ts";
+import { getOrCreate, listOf } from "../../util/maps.ts";
 
 export interface ReplicationStall {
   readonly from: Micros;
@@ -67,12 +67,12 @@ export class ReplicationStalls {
   }
 
   #of(partition: PartitionView): Pending {
-    let pending = this.#pending.get(partition);
-    if (pending === undefined) {
-      pending = { leader: -1, highWatermark: 0, since: -1, recordedTo: 0 };
-      this.#pending.set(partition, pending);
-    }
-    return pending;
+    return getOrCreate(this.#pending, partition, () => ({
+      leader: -1,
+      highWatermark: 0,
+      since: -1,
+      recordedTo: 0,
+    }));
   }
 
   /** Records the stall up to `at`. The view already includes `appended`, so its effect is undone here. */

@@ -7,6 +7,7 @@
 
 import { FunctionCode, type HistoryTable, Type } from "../../observe/history/table.ts";
 import type { Micros } from "../../sim/index.ts";
+import { getOrCreate } from "../../util/maps.ts";
 import { partitionNameOf, partitionOfKey, topicOfKey } from "../judge/topic-incarnations.ts";
 import type { TrialPhase } from "../result.ts";
 import type { FinalReads } from "../settle/final-reads.ts";
@@ -256,12 +257,11 @@ export class Tally {
         ? outsideProducers.get(this.#ops.processes[process] as number)
         : client;
     if (sender === undefined) return UNKNOWN_CLIENT;
-    let producer = this.#producers.get(sender);
-    if (producer === undefined) {
-      producer = this.producerNames.push(clients[client]?.name ?? "outside") - 1;
-      this.#producers.set(sender, producer);
-    }
-    return producer;
+    return getOrCreate(
+      this.#producers,
+      sender,
+      () => this.producerNames.push(clients[client]?.name ?? "outside") - 1,
+    );
   }
 
   #pollFailed(position: number, process: number, at: Micros): void {

@@ -5,9 +5,9 @@
 import type { Finding } from "../../checks/finding.ts";
 import { openBatches } from "../../checks/invariants/transactions/hanging-transactions.ts";
 import type { Cluster } from "../../cluster/cluster.ts";
+import { listOf } from "../../util/maps.ts";
 import { partitionName } from "../../workloads/history-recorder.ts";
 import type { Reporter } from "../judge/reporter.ts";
-import { listOf } from "../outcome/lists.ts";
 import type { StuckClient } from "../outcome/outcome.ts";
 import type { Tally } from "../outcome/tally.ts";
 import { formatStuckState } from "../summary/format-outcome.ts";

@@ -38,8 +38,7 @@ function watchAssignedReplicas({ observers, kafka, facts, check, onFinish }: Che
       const replicas = partition.assigned ?? [];
       for (const replica of partition.replicas) {
         if (replica === undefined || !view.liveBrokers.has(replica.broker)) continue;
-        assigned.evaluated++;
-        if (replica.role === "none" || replicas.includes(replica.broker)) continue;
+        if (assigned.holds(replica.role === "none" || replicas.includes(replica.broker))) continue;
         const { broker, role } = replica;
         const observed =
           `broker ${broker} acts as a ${role} of ${partition.name}, whose replicas are ` +

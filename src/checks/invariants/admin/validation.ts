@@ -33,8 +33,7 @@ export const VALIDATION = {
     observers.onStep("ProbeAnswered", ({ request, outcome, expected, needsCalm }, _node, at) => {
       if (needsCalm && !isCalm()) return;
       if (zooKeeper.forgotten.length > 0 || isExplained(outcome, at)) return;
-      validated.evaluated++;
-      if (expected.includes(outcome)) return;
+      if (validated.holds(expected.includes(outcome))) return;
       const observed = `${request} returned ${outcome} instead of ${expected.join(" or ")}`;
       // Whatever keeps the whole cluster from recovering also makes a transient error last.
       validated.fail(

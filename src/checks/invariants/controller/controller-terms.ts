@@ -110,8 +110,7 @@ function watchLone({ observers, kafka, check, onFinish }: CheckContext): void {
     const led = leader === node;
     leader = role === "leader" ? node : -1;
     if (!led) return;
-    lone.evaluated++;
-    if (stopping.has(node)) return;
+    if (lone.holds(stopping.has(node))) return;
     resignations.push([
       at,
       `${controllerName(controller)}, the only controller, resigned in epoch ${epoch}`,
@@ -132,8 +131,7 @@ function watchResponses({ observers, kafka, check }: CheckContext): void {
   });
   observers.on("BrokerRegistered", ({ broker, brokerEpoch }, _node, at) => {
     if (quorum.voters.size === 0) return;
-    responses.evaluated++;
-    if (registered.has(brokerEpoch)) return;
+    if (responses.holds(registered.has(brokerEpoch))) return;
     const observed = `broker ${broker} received broker epoch ${brokerEpoch}, which was not committed`;
     responses.fail(at, failure("broker-epoch", observed), { brokers: [broker] });
   });
@@ -147,8 +145,7 @@ function watchResponses({ observers, kafka, check }: CheckContext): void {
     const partition = kafka.partition(o.topic, o.partition);
     const { state, view } = partition;
     if (state === null || led.get(`${o.broker} ${partition.name}`) !== view.topicId) return;
-    responses.evaluated++;
-    if (state.version >= o.partitionEpoch) return;
+    if (responses.holds(state.version >= o.partitionEpoch)) return;
     const observed =
       `broker ${o.broker} received partition epoch ${o.partitionEpoch} of ${partition.name}; ` +
       `the committed epoch was ${state.version}`;

@@ -13,6 +13,7 @@ import type {
 } from "../../../model/kafka/observations.ts";
 import { CONTROLLER_EPOCH, checkedVersion, eachZnodeWrite } from "../../../observe/state/znodes.ts";
 import type { Micros } from "../../../sim/index.ts";
+import { getOrCreate } from "../../../util/maps.ts";
 import { failure } from "../../problem.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import { ALWAYS } from "../premises.ts";
@@ -84,8 +85,7 @@ function watchControllers(context: CheckContext): void {
 
   kafka.onStateWritten((partition, { byController, state, at }) => {
     if (!byController || epoch === null || version < 0) return;
-    fencing.evaluated++;
-    if (state.controllerEpoch === epoch) return;
+    if (fencing.holds(state.controllerEpoch === epoch)) return;
     const observed =
       `the state of ${partition.name} was written by the controller of epoch ` +
       `${state.controllerEpoch}; the newest controller has epoch ${epoch}`;
@@ -138,11 +138,7 @@ function watchBrokerEpochs(context: CheckContext): void {
 
   function applied(o: BecameLeader | BecameFollower | IsrCommitted, at: Micros): void {
     const partition = kafka.partition(o.topic, o.partition);
-    let own = epochs.get(o.broker);
-    if (own === undefined) {
-      own = new Map();
-      epochs.set(o.broker, own);
-    }
+    const own = getOrCreate(epochs, o.broker, () => new Map());
     const before = own.get(partition.name);
     own.set(partition.name, { leaderEpoch: o.leaderEpoch, partitionEpoch: o.partitionEpoch });
     check.evaluated++;

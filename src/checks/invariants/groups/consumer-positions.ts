@@ -99,8 +99,7 @@ function watchResets(context: CheckContext, isIntact: IsIntact): void {
     const to = resets.get(partition)?.get(o.consumer);
     if (to === undefined) return;
     forget(o.consumer, o);
-    check.evaluated++;
-    if (o.firstOffset === to) return;
+    if (check.holds(o.firstOffset === to)) return;
     const isPlain = partition.committed.log.batchAt(to)?.isTransactional === false;
     const isThere = isPlain && !compacted.has(o.topic) && isIntact(partition, o.firstOffset);
     if (o.firstOffset > to && !isThere) return;

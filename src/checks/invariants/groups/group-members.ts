@@ -7,15 +7,13 @@ import type {
   MemberRemoved,
 } from "../../../model/kafka/coordinator/observations.ts";
 import type { GroupRequestServed } from "../../../model/kafka/coordinator/steps.ts";
-import type { OFFSETS_TOPIC as OffsetsTopic } from "../../../model/protocol/internal-topics.ts";
 import { type Micros, SECOND } from "../../../sim/index.ts";
 import type { Excuse } from "../../excuse.ts";
 import { failure } from "../../problem.ts";
+import { OFFSETS_TOPIC } from "../internal-topics.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import { ALWAYS } from "../premises.ts";
 import { watchConsumerGroupOwners } from "./consumer-groups.ts";
-
-const OFFSETS_TOPIC: typeof OffsetsTopic = "__consumer_offsets";
 
 export const GROUP_OWNERS = {
   guarantees: {
@@ -119,8 +117,7 @@ function watchFencedInstances({ observers, kafka, check: checkOf }: CheckContext
     if (change.step === "replaced") replaced.add(memberId);
   });
   observers.on("InstanceFenced", (o, _node, at) => {
-    check.evaluated++;
-    if (o.memberId === "" || replaced.has(o.memberId)) return;
+    if (check.holds(o.memberId === "" || replaced.has(o.memberId))) return;
     const observed =
       `${o.consumer} got FENCED_INSTANCE_ID from the coordinator of ${o.group}, but no other member has ` +
       `joined as ${o.groupInstanceId}`;
@@ -179,8 +176,7 @@ function watchCoordinators(context: CheckContext): void {
     following.delete(`${partition}/${broker}`),
   );
   const checkStopped = (o: Acting | GroupRequestServed, resignedFor: Micros, at: Micros) => {
-    check.evaluated++;
-    if (resignedFor < PATIENCE) return;
+    if (check.holds(resignedFor < PATIENCE)) return;
     const partition = kafka.partition(OFFSETS_TOPIC, o.home);
     const action = "api" in o ? `accepts ${o.api} for` : "changes the members of";
     const observed = `b${o.broker} ${action} ${o.group} long after it stopped leading ${partition.name}`;

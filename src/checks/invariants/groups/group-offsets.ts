@@ -14,15 +14,14 @@ import type {
   CommittedOffsetReturned,
   OrderedCommit,
 } from "../../../model/kafka/coordinator/steps.ts";
-import type { OFFSETS_TOPIC as OffsetsTopic } from "../../../model/protocol/internal-topics.ts";
 import type { RecordBatch } from "../../../protocol/records.ts";
 import type { Micros } from "../../../sim/index.ts";
+import { getOrCreate } from "../../../util/maps.ts";
 import { failure } from "../../problem.ts";
+import { OFFSETS_TOPIC } from "../internal-topics.ts";
 import type { Check, CheckContext, Invariants } from "../invariant.ts";
 import { ALWAYS } from "../premises.ts";
 import type { KafkaShadow } from "../shadow/kafka-shadow.ts";
-
-const OFFSETS_TOPIC: typeof OffsetsTopic = "__consumer_offsets";
 
 /** The newest acknowledged commit of a group for one partition. Its position is its offset in the log. */
 interface Acknowledged extends OrderedCommit {
@@ -101,8 +100,7 @@ class CommittedOffsets {
   }
 
   #checkGeneration(what: string, broker: number, used: number, current: number, at: Micros): void {
-    this.#fenced.evaluated++;
-    if (used < 0 || used === current) return;
+    if (this.#fenced.holds(used < 0 || used === current)) return;
     const observed = `${what} from generation ${used} was accepted in generation ${current}`;
     this.#fenced.fail(at, observed, { brokers: [broker] });
   }
@@ -180,8 +178,7 @@ class CommittedOffsets {
     const { logEndOffset: end } = home.replica(o.broker).view;
     this.#removals.set(keyOf(o), { end, coordinatorEpoch: o.coordinatorEpoch });
     if (o.reason !== "expired") return;
-    this.#kept.evaluated++;
-    if (!this.#read.get(o.group)?.has(`${o.topic}-${o.partition}`)) return;
+    if (this.#kept.holds(!this.#read.get(o.group)?.has(`${o.topic}-${o.partition}`))) return;
     const observed = `${o.group}: the offset of ${o.topic}-${o.partition} expired while a member was reading it`;
     const partition = this.#kafka.partition(o.topic, o.partition);
     this.#kept.fail(at, failure("expired", observed), { partition, brokers: [o.broker] });
@@ -239,11 +236,7 @@ function watchCommitsFollowReading(context: CheckContext): void {
   });
   observers.on("TruncationDetected", (o) => sendBack(o, o.divergentOffset));
   const reached = (consumer: string, topic: string, partition: number, offset: number) => {
-    let own = committed.get(consumer);
-    if (own === undefined) {
-      own = new Map();
-      committed.set(consumer, own);
-    }
+    const own = getOrCreate(committed, consumer, () => new Map());
     own.set(`${topic}-${partition}`, offset);
   };
   observers.on("OffsetsServed", ({ client, topic, partition, offset }) => {
@@ -267,8 +260,7 @@ function watchCommitsFollowReading(context: CheckContext): void {
     }
     const before = committed.get(o.consumer)?.get(`${o.topic}-${o.partition}`);
     if (before === undefined) return;
-    check.evaluated++;
-    if (o.firstOffset >= before) return;
+    if (check.holds(o.firstOffset >= before)) return;
     const partition = kafka.partition(o.topic, o.partition);
     const observed = `${o.consumer} returned offset ${o.firstOffset} of ${partition.name}, below the committed offset ${before}`;
     check.fail(at, observed, { partition, offset: o.firstOffset });

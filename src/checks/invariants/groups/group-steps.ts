@@ -4,11 +4,9 @@
  */
 import type { GroupAssigned } from "../../../model/kafka/coordinator/observations.ts";
 import type { AssignmentStored } from "../../../model/kafka/coordinator/steps.ts";
-import type { OFFSETS_TOPIC as OffsetsTopic } from "../../../model/protocol/internal-topics.ts";
 import type { Micros } from "../../../sim/index.ts";
+import { OFFSETS_TOPIC } from "../internal-topics.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
-
-const OFFSETS_TOPIC: typeof OffsetsTopic = "__consumer_offsets";
 
 export const GROUP_STEPS = {
   guarantees: {

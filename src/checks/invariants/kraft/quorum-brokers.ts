@@ -136,8 +136,7 @@ function watchGoing({ observers, kafka, check }: CheckContext): void {
   observers.on("ShutdownDelayed", ({ broker, offset }, _node, at) => {
     const end = decided.get(broker);
     if (end === undefined) return;
-    comeAndGo.evaluated++;
-    if (offset < end) return;
+    if (comeAndGo.holds(offset < end)) return;
     const observed =
       `broker ${broker} may not stop until the others have applied metadata up to ${offset + 1}; ` +
       `it has led nothing since offset ${end}`;

@@ -115,8 +115,7 @@ function watchDepartures({ kafka, facts, observers, check }: CheckContext): void
     if (isUnclean || isr.length >= required) return;
     for (const id of previous.isr) {
       if (isr.includes(id) || suspects.has(id) || !replicas.includes(id)) continue;
-      rule.evaluated++;
-      if (eligible.includes(id)) continue;
+      if (rule.holds(eligible.includes(id))) continue;
       const observed = `broker ${id} left the ISR of ${partition.name}, which is now [${isr.join(", ")}], without becoming an eligible leader replica`;
       rule.fail(at, failure("not-eligible", observed), { partition, brokers: [id] });
     }
@@ -171,8 +170,7 @@ function watchEligible(context: CheckContext): void {
     if (state === null || partition.deleting || !facts.features.hwGatedByMinIsr) return;
     for (const id of state.eligible ?? []) {
       if (unknown.has(id)) continue;
-      complete.evaluated++;
-      if (partition.has(id, committed.end)) continue;
+      if (complete.holds(partition.has(id, committed.end))) continue;
       // After a leader with a hole in its log, a replica can have more than the committed records.
       const { log } = partition.replica(id);
       if (committed.log.sharedBetween(partition.deletedBelow, committed.end, log)) continue;

@@ -135,8 +135,7 @@ function watchCopies({ observers, check }: CheckContext, quorum: QuorumView, vot
   observers.on("MetadataTruncated", (o, _node, at) => {
     const { controller, name, to, known } = o;
     if (controller >= 0) flushed.set(controller, Math.min(to, flushed.get(controller) ?? 0));
-    stay.evaluated++;
-    if (to >= known) return;
+    if (stay.holds(to >= known)) return;
     const observed = `${name} truncated its metadata log to ${to}, although it knew that it was committed up to ${known}`;
     stay.fail(at, observed);
   });

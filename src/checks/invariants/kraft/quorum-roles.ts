@@ -89,8 +89,7 @@ function watchRoles({ observers, kafka, check }: CheckContext): void {
     const since =
       assigned.get(`${view.topicId}/${partition.partition}`) ?? Number.POSITIVE_INFINITY;
     if (since > offset || !partition.assigned?.includes(broker)) return;
-    roles.evaluated++;
-    if (view.replica(broker).role !== "none") return;
+    if (roles.holds(view.replica(broker).role !== "none")) return;
     const observed = `broker ${broker} knows that it has a replica of ${partition.name}, but is neither leader nor follower`;
     roles.fail(at, observed, { partition, brokers: [broker] });
   }

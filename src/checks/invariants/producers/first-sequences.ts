@@ -4,6 +4,7 @@
  * producer time or its transaction.
  */
 import type { RecordAcknowledged, RecordFailed } from "../../../model/clients/observations.ts";
+import { getOrCreate } from "../../../util/maps.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import type { PartitionShadow } from "../shadow/partition-shadow.ts";
 
@@ -50,16 +51,11 @@ function watchFirstSequences({ kafka, observers, check: checkOf }: CheckContext)
     const own = nodes[node]?.get(o.producer);
     if (own === undefined || o.attempt > 1 || o.sequence < 0) return;
     const partition = kafka.partition(o.topic, o.partition);
-    let sends = own.get(partition);
-    if (sends === undefined) {
-      sends = { open: [], isFirst: true };
-      own.set(partition, sends);
-    }
+    const sends = getOrCreate(own, partition, () => ({ open: [], isFirst: true }));
     sends.open.push(o.value);
     if (!sends.isFirst) return;
     sends.isFirst = false;
-    check.evaluated++;
-    if (o.sequence === 0) return;
+    if (check.holds(o.sequence === 0)) return;
     const observed = `${o.producer} starts epoch ${o.producerEpoch} on ${partition.name} with sequence ${o.sequence}`;
     check.fail(at, observed, { partition });
   });

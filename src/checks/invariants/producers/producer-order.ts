@@ -6,12 +6,9 @@
  * Records are identified by value, and equal values in flight at the same time are skipped. An
  * offset counts only while its record is still there, so a loss is not reported as a reordering.
  */
-import type {
-  RecordAcknowledged,
-  RecordFailed,
-  RecordSent,
-} from "../../../model/clients/observations.ts";
+import type { RecordAcknowledged, RecordFailed } from "../../../model/clients/observations.ts";
 import type { Micros } from "../../../sim/index.ts";
+import { getOrCreate } from "../../../util/maps.ts";
 import type { Check, CheckContext, Invariants } from "../invariant.ts";
 import type { PartitionShadow } from "../shadow/partition-shadow.ts";
 
@@ -114,18 +111,9 @@ function watchProducerOrder(context: CheckContext): void {
   const check = context.check("OrderPerKey");
   const orders = new Map<string, Map<PartitionShadow, SendOrder>>();
   const orderOf = (o: { producer: string; topic: string; partition: number }): SendOrder => {
-    let byPartition = orders.get(o.producer);
-    if (byPartition === undefined) {
-      byPartition = new Map();
-      orders.set(o.producer, byPartition);
-    }
+    const byPartition = getOrCreate(orders, o.producer, () => new Map());
     const partition = kafka.partition(o.topic, o.partition);
-    let order = byPartition.get(partition);
-    if (order === undefined) {
-      order = new SendOrder(partition, o.producer);
-      byPartition.set(partition, order);
-    }
-    return order;
+    return getOrCreate(byPartition, partition, () => new SendOrder(partition, o.producer));
   };
   const settled = (o: RecordAcknowledged | RecordFailed, offset: number, at: Micros) => {
     if (o.value === null || o.partition < 0) return;
@@ -134,14 +122,14 @@ function watchProducerOrder(context: CheckContext): void {
     advance(check, order, at);
   };
 
-  observers.on<RecordSent>("RecordSent", (o) => {
+  observers.on("RecordSent", (o) => {
     if (o.attempt !== 1 || o.value === null || o.partition < 0) return;
     orderOf(o).sent(o.value);
   });
-  observers.on<RecordAcknowledged>("RecordAcknowledged", (o, _node, at) => {
+  observers.on("RecordAcknowledged", (o, _node, at) => {
     settled(o, o.offset < 0 ? IGNORED : o.offset, at);
   });
-  observers.on<RecordFailed>("RecordFailed", (o, _node, at) => settled(o, IGNORED, at));
+  observers.on("RecordFailed", (o, _node, at) => settled(o, IGNORED, at));
   context.onFinish((at) => {
     for (const byPartition of orders.values()) {
       for (const order of byPartition.values()) advance(check, order, at, true);

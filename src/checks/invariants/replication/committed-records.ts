@@ -61,10 +61,10 @@ class CommittedRecords {
     kafka.onLoss((partition, loss) => {
       if (isRealLoss(partition, loss)) this.#lost(partition, loss);
     });
-    observers.on<ReplicaStopped>("ReplicaStopped", (o) => {
+    observers.on("ReplicaStopped", (o) => {
       if (o.deleted) this.#deleted.add(keyOf(o));
     });
-    observers.on<ProduceAnswered>("ProduceAnswered", (o, _node, at) => {
+    observers.on("ProduceAnswered", (o, _node, at) => {
       if (o.acks !== -1 || o.errorCode !== 0 || o.baseOffset < 0) return;
       this.#acknowledged.evaluated++;
       const partition = kafka.partition(o.topic, o.partition);

@@ -13,6 +13,7 @@ import {
   type Observers,
   formatTime as time,
 } from "../../../sim/index.ts";
+import { listOf } from "../../../util/maps.ts";
 import { failure } from "../../problem.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import { NO_DATA_LOSS } from "../premises.ts";
@@ -43,8 +44,7 @@ function watchFollowerHighWatermark(context: CheckContext): void {
     const partition = kafka.partition(o.topic, o.partition);
     const { committed } = partition;
     if (partition.deleting || partition.replica(o.broker).stray) return;
-    check.evaluated++;
-    if (partition.has(o.broker, o.to)) return;
+    if (check.holds(partition.has(o.broker, o.to))) return;
     const { log, leader } = partition.replica(o.broker);
     // A restarted leader continues from its checkpointed high watermark.
     const head = partition.newestLeader;
@@ -215,11 +215,7 @@ function watchHighWatermarkCheckpoints(context: CheckContext): void {
 
   const note = (o: HighWatermarkMoved | LogTruncated, offset: number, at: Micros) => {
     const replica = kafka.partition(o.topic, o.partition).replica(o.broker);
-    let known = marks.get(replica);
-    if (known === undefined) {
-      known = [];
-      marks.set(replica, known);
-    }
+    const known = listOf(marks, replica);
     // If it dropped, the next checkpoint overwrites any higher value.
     while (known.length > 0 && (known[known.length - 1] as Mark).offset >= offset) known.pop();
     known.push({ at, offset });
@@ -238,8 +234,7 @@ function watchHighWatermarkCheckpoints(context: CheckContext): void {
     const until = lastPrompt(o.broker, lastWrites.of(node) ?? at) - interval;
     const written = known.findLast((mark) => mark.at <= until);
     if (written === undefined) return;
-    check.evaluated++;
-    if (o.highWatermark >= Math.min(written.offset, o.logEndOffset)) return;
+    if (check.holds(o.highWatermark >= Math.min(written.offset, o.logEndOffset))) return;
     const observed =
       `broker ${o.broker} restarted with high watermark ${o.highWatermark} of ${partition.name}; it had known ` +
       `${written.offset} since ${time(written.at)} and checkpoints every ` +

@@ -50,8 +50,7 @@ function watchFalls({ kafka, observers, check }: CheckContext): void {
   const monotonic = check("MonotonicHighWatermark");
   observers.on("HighWatermarkMoved", (o, _node, at) => {
     if (!o.isLeader) return;
-    monotonic.evaluated++;
-    if (o.to >= o.from) return;
+    if (monotonic.holds(o.to >= o.from)) return;
     const partition = kafka.partition(o.topic, o.partition);
     const observed =
       `broker ${o.broker}, leader of ${partition.name} in epoch ${o.leaderEpoch}, lowered its ` +
@@ -71,8 +70,7 @@ function watchBounds({ kafka, observers, check }: CheckContext): void {
     { start, end, mark }: { readonly start: number; readonly end: number; readonly mark: number },
     at: Micros,
   ) => {
-    inLog.evaluated++;
-    if (start <= mark && mark <= end) return;
+    if (inLog.holds(start <= mark && mark <= end)) return;
     const partition = kafka.partition(topic, index);
     const observed =
       `broker ${broker} has high watermark ${mark} of ${partition.name}, ` +

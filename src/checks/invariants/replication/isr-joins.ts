@@ -8,6 +8,7 @@
  * skipped.
  */
 import type { Micros } from "../../../sim/index.ts";
+import { getOrCreate } from "../../../util/maps.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import { beginsTopic, type PartitionShadow, type StateWrite } from "../shadow/partition-shadow.ts";
 
@@ -43,11 +44,7 @@ function watchIsrJoins(context: CheckContext): void {
   });
   observers.on("BecameLeader", (o, _node, at) => {
     const partition = kafka.partition(o.topic, o.partition);
-    let known = terms.get(partition);
-    if (known === undefined) {
-      known = new Map();
-      terms.set(partition, known);
-    }
+    const known = getOrCreate(terms, partition, () => new Map());
     const { leaderEpoch, epochStartOffset: startOffset = o.logEndOffset } = o;
     const before = known.get(o.broker);
     // A repeated request for the same epoch does not move the epoch start, unless the broker

@@ -5,6 +5,7 @@
 import type { IsrProposed } from "../../../model/kafka/observations.ts";
 import { isElectable } from "../../../observe/state/partition-view.ts";
 import type { Micros } from "../../../sim/index.ts";
+import { getOrCreate } from "../../../util/maps.ts";
 import { failure } from "../../problem.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import { ALWAYS } from "../premises.ts";
@@ -61,11 +62,7 @@ function watchEpochs({ kafka, observers, check }: CheckContext): void {
   /** Leader of each epoch, by partition. */
   const leaders = new Map<PartitionShadow, Map<number, number>>();
   const claim = (partition: PartitionShadow, epoch: number, broker: number, at: Micros) => {
-    let known = leaders.get(partition);
-    if (known === undefined) {
-      known = new Map();
-      leaders.set(partition, known);
-    }
+    const known = getOrCreate(leaders, partition, () => new Map());
     single.evaluated++;
     const leader = known.get(epoch);
     if (leader === undefined) known.set(epoch, broker);
@@ -146,8 +143,7 @@ function watchElections({ kafka, observers, facts, check }: CheckContext): void 
   kafka.onStateWritten((partition, { state, previous, agreed, at }) => {
     const { leader } = state;
     if (previous === null || leader === NO_LEADER || leader === previous.leader) return;
-    fromIsr.evaluated++;
-    if (isElectable(previous, leader)) return;
+    if (fromIsr.holds(isElectable(previous, leader))) return;
     const proposal = requested.get(partition);
     const joins = proposal?.proposed.includes(leader);
     const isDue = proposal?.partitionEpoch === previous.version;

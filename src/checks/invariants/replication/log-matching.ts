@@ -71,8 +71,7 @@ class LogMatching {
     at: Micros,
   ): void {
     const { baseOffset } = o.batch;
-    this.#immutable.evaluated++;
-    if (baseOffset >= replica.endBeforeAppend) return;
+    if (this.#immutable.holds(baseOffset >= replica.endBeforeAppend)) return;
     const observed =
       `broker ${o.broker} appended at offset ${baseOffset} of ${partition.name}, ` +
       `where its log already had records up to ${replica.endBeforeAppend - 1}`;

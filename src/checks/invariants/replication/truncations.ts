@@ -5,6 +5,8 @@
  * At each truncation, the followed broker must have become leader in that epoch, although it may
  * have been deposed since. Responses from older epochs do not count [REP-81].
  */
+
+import { getOrCreate } from "../../../util/maps.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import { ALWAYS } from "../premises.ts";
 import { beginsTopic, type PartitionShadow } from "../shadow/partition-shadow.ts";
@@ -33,11 +35,7 @@ function watchTruncations(context: CheckContext): void {
   });
   observers.on("BecameLeader", ({ topic, partition, leaderEpoch, broker }) => {
     const shadow = kafka.partition(topic, partition);
-    let known = leaders.get(shadow);
-    if (known === undefined) {
-      known = new Map();
-      leaders.set(shadow, known);
-    }
+    const known = getOrCreate(leaders, shadow, () => new Map());
     known.set(leaderEpoch, broker);
   });
   observers.on("LogTruncated", (o, _node, at) => {
@@ -45,8 +43,7 @@ function watchTruncations(context: CheckContext): void {
     const partition = kafka.partition(o.topic, o.partition);
     const { leader, leaderEpoch } = partition.replica(o.broker);
     if (leader < 0 || leaderEpoch !== o.leaderEpoch) return;
-    check.evaluated++;
-    if (leaders.get(partition)?.get(leaderEpoch) === leader) return;
+    if (check.holds(leaders.get(partition)?.get(leaderEpoch) === leader)) return;
     const observed =
       `broker ${o.broker} truncated ${partition.name} from ${o.from} to ${o.to} as instructed by ` +
       `broker ${leader}, which was not yet leader in epoch ${leaderEpoch}`;

@@ -6,6 +6,7 @@
 
 import { grown, HistoryValues } from "../../../observe/history/values.ts";
 import type { Record, RecordBatch } from "../../../protocol/records.ts";
+import { firstNot } from "../../../util/binary-search.ts";
 
 const FIRST = 1024;
 /** Keys and values are interned separately. */
@@ -120,14 +121,7 @@ export class BatchArchive {
 
   /** Index of the last batch that starts at or below `offset`, or -1. */
   indexOf(offset: number): number {
-    let low = 0;
-    let high = this.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((this.#baseOffset[middle] as number) <= offset) low = middle + 1;
-      else high = middle;
-    }
-    return low - 1;
+    return firstNot(0, this.length, (i) => (this.#baseOffset[i] as number) <= offset) - 1;
   }
 
   #number(index: number, column: number): number {

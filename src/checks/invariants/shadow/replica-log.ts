@@ -13,6 +13,7 @@
 import type { TracedBatch } from "../../../model/protocol/traced.ts";
 import { identityOf, type RecordBatch } from "../../../protocol/records.ts";
 import { finish, mix, mixLong } from "../../../sim/index.ts";
+import { firstNot } from "../../../util/binary-search.ts";
 import type { BatchArchive } from "./batch-archive.ts";
 
 /** First offset after a batch. */
@@ -272,14 +273,10 @@ export class ReplicaLog {
   agreedEnd(other: ReplicaLog): number {
     const end = Math.min(this.end, other.end);
     if (this.sharedBelow(end, other)) return end;
-    let low = 0;
-    let high = this.batches.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      const boundary = endOf(this.batches[middle] as RecordBatch);
-      if (boundary <= end && this.sharedBelow(boundary, other)) low = middle + 1;
-      else high = middle;
-    }
+    const low = firstNot(0, this.batches.length, (i) => {
+      const boundary = endOf(this.batches[i] as RecordBatch);
+      return boundary <= end && this.sharedBelow(boundary, other);
+    });
     if (low > 0) return endOf(this.batches[low - 1] as RecordBatch);
     return this.#folded === null ? this.start : this.#agreedFolded(this.#folded, end, other);
   }
@@ -289,14 +286,10 @@ export class ReplicaLog {
     const first = archive.indexOf(start - 1) + 1;
     const last = archive.indexOf(this.start - 1) + 1;
     const endAt = (index: number) => endOf(archive.at(index));
-    let low = first;
-    let high = last;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      const boundary = endAt(middle);
-      if (boundary <= end && this.sharedBelow(boundary, other)) low = middle + 1;
-      else high = middle;
-    }
+    const low = firstNot(first, last, (i) => {
+      const boundary = endAt(i);
+      return boundary <= end && this.sharedBelow(boundary, other);
+    });
     return low === first ? start : endAt(low - 1);
   }
 }

@@ -2,7 +2,7 @@
 
 import { failure } from "../../problem.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
-import { evaluate, stepRule } from "./step-rule.ts";
+import { stepRule } from "./step-rule.ts";
 
 export const CLIENT_METADATA_STEPS = {
   guarantees: {
@@ -18,10 +18,8 @@ function watchOlderEpochs({ observers, check }: CheckContext): void {
   const rule = check("ClientsKeepNewestEpoch");
   observers.onStep("OlderEpochReceived", (step, _node, at) => {
     const { client, topic, partition, isRecreated, known, received, cached } = step;
-    const problem =
-      cached === (isRecreated ? received : known)
-        ? null
-        : `${client} knew leader epoch ${known} of ${topic}-${partition}, received ${received} for ${isRecreated ? "a recreated" : "the same"} topic, and now uses ${cached}`;
-    evaluate(rule, at, failure(isRecreated ? "recreated-topic" : "same-topic", problem));
+    if (rule.holds(cached === (isRecreated ? received : known))) return;
+    const problem = `${client} knew leader epoch ${known} of ${topic}-${partition}, received ${received} for ${isRecreated ? "a recreated" : "the same"} topic, and now uses ${cached}`;
+    rule.fail(at, failure(isRecreated ? "recreated-topic" : "same-topic", problem));
   });
 }

@@ -46,11 +46,9 @@ function watchCommits({ observers, check }: CheckContext): void {
   const rule = check("CommitsAtPosition");
   observers.onStep("CommitOffsetChosen", (step, _node, at) => {
     const { consumer, topic, partition, offset, position } = step;
-    const problem =
-      offset === position
-        ? null
-        : `${consumer} chose offset ${offset} to commit for ${topic}-${partition}, but its position is ${position}`;
-    evaluate(rule, at, failure("other-offset", problem));
+    if (rule.holds(offset === position)) return;
+    const problem = `${consumer} chose offset ${offset} to commit for ${topic}-${partition}, but its position is ${position}`;
+    rule.fail(at, failure("other-offset", problem));
   });
 }
 

@@ -2,14 +2,16 @@
  * A coordinator writes the tombstones of a group's offsets before the group's own. Otherwise the next
  * coordinator would load the offsets again [GRP-55].
  */
+
+import { groupOf } from "../../../observe/state/group-records.ts";
 import { ErrorCode } from "../../../protocol/errors.ts";
 import type { Bytes, RecordBatch } from "../../../protocol/records.ts";
 import type { Micros } from "../../../sim/index.ts";
+import { OFFSETS_TOPIC } from "../internal-topics.ts";
 import type { CheckContext } from "../invariant.ts";
 import type { ReplicaShadow } from "../shadow/partition-shadow.ts";
 import { replicaOf, replicaRule } from "./step-rule.ts";
 
-const OFFSETS_TOPIC = "__consumer_offsets";
 /** Key types 0 and 1 are offset commits. Types 2 and 3 are the metadata of classic and consumer groups. */
 const LAST_OFFSET_KEY = 1;
 const LAST_GROUP_KEY = 3;
@@ -21,11 +23,6 @@ interface Term {
   readonly commits: Map<Bytes, number>;
   /** By group: when it got its tombstone, and the log offset of a replicated commit that it still had. */
   readonly deletions: Map<string, { readonly at: Micros; readonly kept: number | undefined }>;
-}
-
-/** Every key starts with its type and the group ID, whose length takes two bytes. */
-function groupOf(key: Bytes): string {
-  return key.slice(4, 4 + key.charCodeAt(2) * 256 + key.charCodeAt(3));
 }
 
 function apply(

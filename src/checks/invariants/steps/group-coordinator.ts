@@ -3,18 +3,16 @@ import type {
   MemberRequestAccepted,
   OffsetInEffect,
 } from "../../../model/kafka/coordinator/steps.ts";
-import type { OFFSETS_TOPIC as OffsetsTopic } from "../../../model/protocol/internal-topics.ts";
 import { ErrorCode } from "../../../protocol/errors.ts";
 import type { ObservationOf } from "../../../sim/index.ts";
 import { failure, type Problem, prefixed } from "../../problem.ts";
+import { OFFSETS_TOPIC } from "../internal-topics.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import { commits, markerAfter } from "../transactions/transactions.ts";
 import { responseProblem } from "./group-responses.ts";
 import { evaluate, replicaOf, replicaRule, stepRule } from "./step-rule.ts";
 
 type ClassicGroupKind = "RebalanceBegan" | "GenerationBegan" | "GroupAssigned" | "MemberRemoved";
-
-const OFFSETS_TOPIC: typeof OffsetsTopic = "__consumer_offsets";
 
 export const GROUP_COORDINATOR_STEPS = {
   guarantees: {

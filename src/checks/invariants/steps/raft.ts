@@ -47,19 +47,15 @@ function watchElections({ observers, check }: CheckContext): void {
   });
   observers.onStep("VoteCast", ({ controller, candidate, candidateLog, ownLog }, _node, at) => {
     const lead = candidateLog.epoch - ownLog.epoch || candidateLog.offset - ownLog.offset;
-    const problem =
-      lead >= 0
-        ? null
-        : `${controllerName(controller)} voted for ${controllerName(candidate)}, whose log ends at offset ${candidateLog.offset} in epoch ${candidateLog.epoch}; its own ends at ${ownLog.offset} in epoch ${ownLog.epoch}`;
-    evaluate(rule, at, failure("shorter-log", problem));
+    if (rule.holds(lead >= 0)) return;
+    const problem = `${controllerName(controller)} voted for ${controllerName(candidate)}, whose log ends at offset ${candidateLog.offset} in epoch ${candidateLog.epoch}; its own ends at ${ownLog.offset} in epoch ${ownLog.epoch}`;
+    rule.fail(at, failure("shorter-log", problem));
   });
   observers.onStep("QuorumRequestAccepted", (step, _node, at) => {
     const { api, controller, epoch, requestEpoch } = step;
-    const problem =
-      requestEpoch === epoch
-        ? null
-        : `${controllerName(controller)} accepted a ${api} request for epoch ${requestEpoch} in epoch ${epoch}`;
-    evaluate(rule, at, failure(`other-epoch:${api}`, problem));
+    if (rule.holds(requestEpoch === epoch)) return;
+    const problem = `${controllerName(controller)} accepted a ${api} request for epoch ${requestEpoch} in epoch ${epoch}`;
+    rule.fail(at, failure(`other-epoch:${api}`, problem));
   });
   observers.onStep("ElectionWon", ({ controller, epoch, voters }, _node, at) => {
     const others = granted.get(`${controller} ${epoch}`) ?? [];
@@ -98,11 +94,9 @@ function watchFollowers({ observers, kafka, check }: CheckContext): void {
   });
   observers.onStep("MetadataCommitLearned", ({ name, highWatermark }, _node, at) => {
     if (!isIntact) return;
-    const problem =
-      highWatermark <= quorum.endOffset
-        ? null
-        : `${name} treats metadata up to offset ${highWatermark} as committed, but the committed log ends at ${quorum.endOffset}`;
-    evaluate(rule, at, failure("not-committed", problem));
+    if (rule.holds(highWatermark <= quorum.endOffset)) return;
+    const problem = `${name} treats metadata up to offset ${highWatermark} as committed, but the committed log ends at ${quorum.endOffset}`;
+    rule.fail(at, failure("not-committed", problem));
   });
 }
 

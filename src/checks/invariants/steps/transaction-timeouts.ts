@@ -2,7 +2,7 @@
 
 import { failure } from "../../problem.ts";
 import type { Invariants } from "../invariant.ts";
-import { evaluate, stepRule } from "./step-rule.ts";
+import { stepRule } from "./step-rule.ts";
 
 export const TRANSACTION_TIMEOUT_STEPS = {
   guarantees: {
@@ -18,11 +18,9 @@ export const TRANSACTION_TIMEOUT_STEPS = {
     const rule = check("OverdueTransactionsAborted");
     observers.onStep("TransactionTimeoutChecked", (step, _node, at) => {
       const { broker, transactionalId, ageMs, timeoutMs, isAborted } = step;
-      const problem =
-        isAborted === ageMs > timeoutMs
-          ? null
-          : `broker ${broker} ${isAborted ? "aborted" : "kept"} the transaction of ${transactionalId} after ${ageMs} ms, with a timeout of ${timeoutMs} ms`;
-      evaluate(rule, at, failure(isAborted ? "early" : "late", problem));
+      if (rule.holds(isAborted === ageMs > timeoutMs)) return;
+      const problem = `broker ${broker} ${isAborted ? "aborted" : "kept"} the transaction of ${transactionalId} after ${ageMs} ms, with a timeout of ${timeoutMs} ms`;
+      rule.fail(at, failure(isAborted ? "early" : "late", problem));
     });
   },
 } satisfies Invariants;

@@ -11,6 +11,7 @@ import type {
 } from "../../../model/zookeeper/steps.ts";
 import { epochOf } from "../../../model/zookeeper/txn.ts";
 import type { Micros } from "../../../sim/index.ts";
+import { getOrCreate } from "../../../util/maps.ts";
 import type { Names } from "../../finding.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import { zxidText } from "../zookeeper/zab.ts";
@@ -80,8 +81,7 @@ function watchHistories(context: CheckContext): Histories {
   /** By leader and follower: the last transaction that the follower knows to be committed. */
   const committed = new Map<number, Map<number, number>>();
   context.observers.onStep("ZkLeaderSent", ({ state, follower, message }, _node, at) => {
-    const followers = committed.get(state.server) ?? new Map<number, number>();
-    committed.set(state.server, followers);
+    const followers = getOrCreate(committed, state.server, () => new Map<number, number>());
     if (message.type === "newLeader") {
       histories.set(message, state);
       followers.set(follower, state.appliedZxid);
@@ -209,16 +209,12 @@ function trackTerms({ observers }: CheckContext): ReadonlyMap<number, Term> {
   const terms = new Map<number, Term>();
   observers.on("ZkStateChanged", (o) => void terms.delete(o.server));
   observers.onStep("ZkLeaderReceived", ({ state, follower, message }) => {
-    let term = terms.get(state.server);
-    if (term === undefined) {
-      term = {
-        acceptedEpochs: new Map(),
-        epochAcks: new Map(),
-        historyAcks: new Set(),
-        acks: new Map(),
-      };
-      terms.set(state.server, term);
-    }
+    const term = getOrCreate(terms, state.server, () => ({
+      acceptedEpochs: new Map(),
+      epochAcks: new Map(),
+      historyAcks: new Set<number>(),
+      acks: new Map(),
+    }));
     if (message.type === "ack")
       term.acks.set(follower, Math.max(message.zxid, term.acks.get(follower) ?? 0));
     else if (message.type === "followerInfo")

@@ -113,10 +113,8 @@ function watchRequests(context: CheckContext, terms: Terms, isKnown: () => boole
     evaluate(rule, at, problem === null ? null : `${request} ${problem}`);
   });
   context.observers.onStep("ControlRequestDequeued", (step, _node, at) => {
-    const problem = step.hasResponse
-      ? null
-      : `the controller gave up on an unanswered ${step.api} request`;
-    evaluate(rule, at, problem);
+    if (rule.holds(step.hasResponse)) return;
+    rule.fail(at, `the controller gave up on an unanswered ${step.api} request`);
   });
 }
 

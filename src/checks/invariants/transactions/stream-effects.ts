@@ -3,6 +3,7 @@
  * all, and why.
  */
 import { formatTime } from "../../../sim/index.ts";
+import { getOrCreate } from "../../../util/maps.ts";
 import type {
   RecordEffect,
   StreamAccount,
@@ -91,8 +92,7 @@ export class StreamEffects {
       this.#windows.set(name, { key, ...this.#inTrialTime(window), shows: number, right: number });
     }
     for (let made = result; made !== null; made = made.before) {
-      let of = this.#effects.get(made.partition);
-      if (of === undefined) this.#effects.set(made.partition, (of = new Map()));
+      const of = getOrCreate(this.#effects, made.partition, () => new Map());
       const known = of.get(made.offset);
       if (known === undefined) of.set(made.offset, [made]);
       else known.unshift(made);
@@ -151,12 +151,12 @@ export class StreamEffects {
     if (made?.count == null) return undefined;
     const { key, window } = made.count;
     const name = `${key}@${window.from}`;
-    let known = this.#windows.get(name);
-    if (known === undefined) {
-      known = { key, ...this.#inTrialTime(window), shows: null, right: 0 };
-      this.#windows.set(name, known);
-    }
-    return known;
+    return getOrCreate(this.#windows, name, () => ({
+      key,
+      ...this.#inTrialTime(window),
+      shows: null,
+      right: 0,
+    }));
   }
 
   #note(outcome: Outcome, partition: number, offset: number, description: string): void {

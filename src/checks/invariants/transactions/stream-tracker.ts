@@ -13,6 +13,7 @@ import type {
 } from "../../../model/clients/observations.ts";
 import type { RecordBatch } from "../../../protocol/records.ts";
 import type { Micros, Observers } from "../../../sim/index.ts";
+import { listOf, mapIn } from "../../../util/maps.ts";
 import type { StreamFacts } from "../facts.ts";
 import type { PlacedRecord } from "../logs/deleted-records.ts";
 
@@ -106,7 +107,7 @@ export class StreamTracker {
     observers.on("TaskBegan", ({ member, topic, partition }, node, began) => {
       const assigned = this.#assigned.get(member) ?? null;
       const task = { member, node, topic, partition, began, assigned };
-      listIn(this.#runs, partition).push({
+      listOf(this.#runs, partition).push({
         ...task,
         first: -1,
         last: -1,
@@ -179,7 +180,7 @@ export class StreamTracker {
   #input(partition: number, { records }: RecordBatch): void {
     for (const { value } of records) {
       if (value === null) continue;
-      listIn(this.#inputs, partition).push(value);
+      listOf(this.#inputs, partition).push(value);
       this.#former.inputs.delete(value);
     }
   }
@@ -224,7 +225,7 @@ export class StreamTracker {
     const before = count?.before == null ? null : (this.made.get(count.before) ?? null);
     const made: Made = { value, run, at, partition, offset, count, before };
     this.made.set(value, made);
-    listIn(mapIn(this.attempts, partition), offset).push(made);
+    listOf(mapIn(this.attempts, partition), offset).push(made);
   }
 
   #read({ topic, partition, offsets, records, lastOffset }: RecordsPolled): void {
@@ -261,15 +262,3 @@ export const ENDS = [
   ["NodePoweredOff", "lost power"],
   ["NodeExited", "ended"],
 ] as const;
-
-function listIn<K, V>(map: Map<K, V[]>, key: K): V[] {
-  let list = map.get(key);
-  if (list === undefined) map.set(key, (list = []));
-  return list;
-}
-
-function mapIn<K, V>(map: Map<number, Map<K, V>>, key: number): Map<K, V> {
-  let inner = map.get(key);
-  if (inner === undefined) map.set(key, (inner = new Map()));
-  return inner;
-}

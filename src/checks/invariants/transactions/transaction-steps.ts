@@ -5,13 +5,11 @@
  * next coordinator [TXN-32].
  */
 import type { TransactionChanged } from "../../../model/kafka/coordinator/transaction/observations.ts";
-import type { TRANSACTIONS_TOPIC as TransactionsTopic } from "../../../model/protocol/internal-topics.ts";
 import type { Micros } from "../../../sim/index.ts";
 import { failure } from "../../problem.ts";
 import { onTransactionChanged, onTransactionsLoaded } from "../groups/coordinator-terms.ts";
+import { TRANSACTIONS_TOPIC } from "../internal-topics.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
-
-const TRANSACTIONS_TOPIC: typeof TransactionsTopic = "__transaction_state";
 
 type State = TransactionChanged["to"];
 type Known = Pick<TransactionChanged, "producerId" | "producerEpoch"> & { readonly state: State };

@@ -49,8 +49,7 @@ function watchZooKeeperAgreement(context: CheckContext): void {
     const known = trees[index];
     if (known === undefined) trees[index] = { digest: treeDigest, server };
     else {
-      check.evaluated++;
-      if (known.digest === treeDigest || zooKeeper.zxids[index - 1] !== zxid) return;
+      if (check.holds(known.digest === treeDigest || zooKeeper.zxids[index - 1] !== zxid)) return;
       astray.add(server);
       const observed =
         `after ${zxidText(zxid)} server ${server} has different znodes than server ${known.server} had, ` +

@@ -1,17 +1,8 @@
-/**
- * Invariants for ZooKeeper's replicated log [I-15].
- *
- * All of them compare servers with a shadow log of the committed transactions. Invariants of this
- * kind found ZooKeeper's deepest bugs.
- */
-import type { ZooKeeperObservation } from "../../../model/zookeeper/observations.ts";
 import { epochOf } from "../../../model/zookeeper/txn.ts";
-import type { Micros } from "../../../sim/index.ts";
+import type { Micros, ObservationOf } from "../../../sim/index.ts";
 import { failure } from "../../problem.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import { ALWAYS, SERVERS_SYNCED } from "../premises.ts";
-
-type Of<K extends ZooKeeperObservation["kind"]> = Extract<ZooKeeperObservation, { kind: K }>;
 
 /** `0x500000011`, as ZooKeeper prints it. */
 export function zxidText(zxid: number): string {
@@ -75,7 +66,7 @@ function watchZabOrder(context: CheckContext): void {
       `right after ${zxidText(last.zxid)} as number ${last.index}`;
     order.fail(at, observed, { brokers: [o.server] });
   });
-  function checkReplacement(o: Of<"ZkApplied">, at: Micros): void {
+  function checkReplacement(o: ObservationOf<"ZkApplied">, at: Micros): void {
     const zxid = forgotten.get(o.index);
     if (zxid === undefined || zooKeeper.zxids[o.index - 1] !== o.zxid) return;
     forgotten.delete(o.index);
@@ -91,8 +82,7 @@ function watchZabOrder(context: CheckContext): void {
     if (o.source === "disk") return;
     const zxid = zooKeeper.zxids[o.index - 1];
     if (zxid === undefined || Number.isNaN(zxid)) return;
-    prefix.evaluated++;
-    if (zxid === o.zxid && zooKeeper.hashes[o.index - 1] === o.prefixHash) return;
+    if (prefix.holds(zxid === o.zxid && zooKeeper.hashes[o.index - 1] === o.prefixHash)) return;
     const observed =
       `server ${o.server} installed a snapshot of ${o.index} transactions that ends with ` +
       `${zxidText(o.zxid)}; the committed transaction at that position is ${zxidText(zxid)}`;
@@ -149,7 +139,7 @@ function watchZabLeaders(context: CheckContext): void {
   zooKeeper.onForgotten((o) => lacks(o, "started serving", o.zxids.at(-1) as number, o.at));
 
   function evaluate(
-    o: Of<"ZkEpochEstablished"> | Of<"ZkLeaderServing">,
+    o: ObservationOf<"ZkEpochEstablished"> | ObservationOf<"ZkLeaderServing">,
     did: string,
     at: Micros,
   ): void {

@@ -34,8 +34,7 @@ export const ZOOKEEPER_SESSIONS = {
 function watchZooKeeperSessions(context: CheckContext): void {
   const lifetime = context.check("SessionLifetime");
   context.observers.on("ZkSessionExpiring", (o, _node, at) => {
-    lifetime.evaluated++;
-    if (o.sinceTouchMs >= o.timeoutMs) return;
+    if (lifetime.holds(o.sinceTouchMs >= o.timeoutMs)) return;
     const observed =
       `server ${o.server} expires session ${sessionText(o.session)} ${o.sinceTouchMs} ms after ` +
       `its last touch; its timeout is ${o.timeoutMs} ms`;

@@ -1,4 +1,6 @@
 /** Translates the model's observations into the events that the playground shows. */
+
+import type { TopicPartition } from "../../../model/clients/api.ts";
 import type { ClientObservation } from "../../../model/clients/observations.ts";
 import type { KafkaObservation } from "../../../model/kafka/observations.ts";
 import type { NodeObservation, Observation } from "../../../sim/index.ts";
@@ -99,11 +101,6 @@ function clusterNews(fact: Fact, node: string): Untimed | null {
     default:
       return null;
   }
-}
-
-interface TopicPartition {
-  readonly topic: string;
-  readonly partition: number;
 }
 
 function nameOf({ topic, partition }: TopicPartition): string {

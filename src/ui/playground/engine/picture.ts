@@ -5,14 +5,10 @@
 
 import { ModelMember } from "../../../cluster/driver/model-clients.ts";
 import type { ModelDriver } from "../../../cluster/driver/model-driver.ts";
-import type {
-  GroupAssigned,
-  MemberReconciled,
-  OffsetCommitAnswered,
-} from "../../../model/kafka/coordinator/observations.ts";
 import type { PartitionView, ReplicaView } from "../../../observe/state/cluster-view.ts";
 import type { SimNode } from "../../../sim/index.ts";
 import { formatRecord } from "../../../stories/notation.ts";
+import { getOrCreate } from "../../../util/maps.ts";
 import { isUserTopic } from "./messages.ts";
 import type { Frame, Group, Member, NodeStatus, Partition, Replica } from "./tape.ts";
 
@@ -34,7 +30,7 @@ export class Pictures {
   constructor(driver: ModelDriver) {
     this.#driver = driver;
     const { observers } = driver.world;
-    observers.on<GroupAssigned>("GroupAssigned", ({ group, members }) => {
+    observers.on("GroupAssigned", ({ group, members }) => {
       this.#group(group).members = members
         .map(({ clientId, partitions }) => ({
           name: clientId,
@@ -43,7 +39,7 @@ export class Pictures {
         .sort((a, b) => (a.name < b.name ? -1 : 1));
     });
     // With the consumer protocol, members change one at a time.
-    observers.on<MemberReconciled>("MemberReconciled", ({ group, member, assigned, revoking }) => {
+    observers.on("MemberReconciled", ({ group, member, assigned, revoking }) => {
       const partitions = [...assigned, ...revoking].map((one) => `${one.topic}-${one.partition}`);
       const others = this.#group(group)
         .members.filter(({ name }) => name !== member.clientId)
@@ -56,19 +52,14 @@ export class Pictures {
         { name: member.clientId, partitions: partitions.sort() },
       ].sort((a, b) => (a.name < b.name ? -1 : 1));
     });
-    observers.on<OffsetCommitAnswered>("OffsetCommitAnswered", (o) => {
+    observers.on("OffsetCommitAnswered", (o) => {
       if (o.errorCode !== 0) return;
       this.#group(o.group).committed.set(`${o.topic}-${o.partition}`, o.offset);
     });
   }
 
   #group(name: string) {
-    let group = this.#groups.get(name);
-    if (group === undefined) {
-      group = { members: [], committed: new Map() };
-      this.#groups.set(name, group);
-    }
-    return group;
+    return getOrCreate(this.#groups, name, () => ({ members: [], committed: new Map() }));
   }
 
   take(t: number): Frame {

@@ -1,4 +1,6 @@
 /** The simulated history of a run so far, which can be queried at any moment. */
+
+import { firstNot } from "../../../util/binary-search.ts";
 import type { Answer, Flight, Frame, News, NewsKind, Partition, Replica } from "../engine/tape.ts";
 
 export type Outcome =
@@ -32,14 +34,7 @@ type Of<K extends NewsKind> = Extract<News, { readonly kind: K }>;
 
 /** Index of the last element at or before a time; -1 before the first. */
 export function lastAt<T>(list: readonly T[], at: number, timeOf: (one: T) => number): number {
-  let low = 0;
-  let high = list.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (timeOf(list[middle] as T) <= at) low = middle + 1;
-    else high = middle;
-  }
-  return low - 1;
+  return firstNot(0, list.length, (i) => timeOf(list[i] as T) <= at) - 1;
 }
 
 export class Course {

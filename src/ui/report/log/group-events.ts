@@ -1,12 +1,9 @@
 /** Formats consumer group events for the log. */
+
+import type { TopicPartition } from "../../../model/clients/api.ts";
 import type { ClientObservation } from "../../../model/clients/observations.ts";
 import type { GroupObservation } from "../../../model/kafka/coordinator/observations.ts";
 import { errorName } from "../../../protocol/errors.ts";
-
-interface TopicPartition {
-  readonly topic: string;
-  readonly partition: number;
-}
 
 /** For example `orders-0..3 payments-1`. */
 export function formatPartitions(partitions: readonly TopicPartition[]): string {

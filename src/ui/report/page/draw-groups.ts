@@ -1,12 +1,11 @@
 /** Draws consumer groups: generations, members, assignments and lag. */
 import type { ScaleLinear } from "d3-scale";
 import type { Canvas, Viewport } from "./canvas.ts";
-import { drawRows } from "./draw-lanes.ts";
+import { type Box, drawRows, drawRule, drawSegment } from "./draw-lanes.ts";
 import { type GroupLane, type GroupPartition, lagAt } from "./group-timeline.ts";
 import { AXIS_HEIGHT } from "./lane-rows.ts";
 import { drawOutages } from "./outage-bars.ts";
 import { epochColor } from "./palette.ts";
-import { clippedText } from "./text-width.ts";
 import type { Segment, Timeline } from "./timeline.ts";
 
 export type GroupRow = { readonly y: number; readonly height: number; readonly label: string } & (
@@ -73,27 +72,19 @@ export function drawGroups(
 }
 
 function drawRow(canvas: Canvas, row: GroupRow, viewport: Viewport, x: Scale): void {
-  const { context, palette, left, width } = canvas;
-  context.fillStyle = palette.line;
-  context.globalAlpha = 0.45;
-  context.fillRect(left, row.y + row.height - 0.5, width - left, 0.5);
-  context.globalAlpha = 1;
+  const { palette } = canvas;
+  const bar = (segment: Segment, color: string, box: Box = row): void =>
+    drawSegment(canvas, segment, box, x, color, segment.label === "" ? 0.8 : 0.3);
+  drawRule(canvas, row);
   if (row.kind === "group") {
     for (const segment of row.group.generations) {
       const color = segment.tone === "rebalancing" ? palette.warn : palette.accent;
-      bar(
-        canvas,
-        segment,
-        row.y + 2,
-        row.height - 4,
-        segment.tone === "empty" ? palette.quiet : color,
-        x,
-      );
+      bar(segment, segment.tone === "empty" ? palette.quiet : color);
     }
   } else if (row.kind === "member") {
     for (const segment of row.member.reads) {
       if (segment.label === "") continue;
-      bar(canvas, segment, row.y + 2, row.height - 4, epochColor(row.tone), x);
+      bar(segment, epochColor(row.tone));
     }
   } else {
     drawLag(canvas, row, viewport);
@@ -102,29 +93,9 @@ function drawRow(canvas: Canvas, row: GroupRow, viewport: Viewport, x: Scale): v
       // Highlight the periods without an owner.
       const nobody = segment.label === "";
       const color = nobody ? palette.bad : epochColor(names.indexOf(segment.tone));
-      bar(canvas, segment, row.y + row.height - 14, nobody ? 4 : 12, color, x);
+      bar(segment, color, { y: row.y + row.height - 16, height: nobody ? 8 : 16 });
     }
   }
-}
-
-function bar(
-  canvas: Canvas,
-  segment: Segment,
-  y: number,
-  height: number,
-  color: string,
-  x: Scale,
-): void {
-  const { context, left, width, palette } = canvas;
-  const a = Math.max(left, x(segment.from));
-  const b = Math.min(width, x(segment.to));
-  if (b < left || a > width) return;
-  context.fillStyle = color;
-  context.globalAlpha = segment.label === "" ? 0.8 : 0.3;
-  context.fillRect(a, y, Math.max(1, b - a - 0.5), height);
-  context.globalAlpha = 1;
-  context.fillStyle = palette.text;
-  clippedText(context, segment.label, a + 4, y + height / 2 + 0.5, b - a - 6);
 }
 
 /** Draws the lag as an area with one sample per pixel, scaled to the group's maximum. */

@@ -139,12 +139,16 @@ export function drawReadings(canvas: Canvas, rows: readonly Row[], cursor: numbe
   context.textAlign = "left";
 }
 
-function drawRow(canvas: Canvas, timeline: Timeline, row: Row, viewport: Viewport, x: Scale): void {
-  const { context, palette, left, width } = canvas;
+export function drawRule({ context, palette, left, width }: Canvas, row: Box): void {
   context.fillStyle = palette.line;
   context.globalAlpha = 0.45;
   context.fillRect(left, row.y + row.height - 0.5, width - left, 0.5);
   context.globalAlpha = 1;
+}
+
+function drawRow(canvas: Canvas, timeline: Timeline, row: Row, viewport: Viewport, x: Scale): void {
+  const { palette } = canvas;
+  drawRule(canvas, row);
   switch (row.kind) {
     case "outages":
     case "faults":
@@ -205,12 +209,12 @@ function drawBar(
   clippedText(context, bar.label, a + 6, y + 7.5, Math.min(width, x(next)) - a - 10);
 }
 
-interface Box {
+export interface Box {
   readonly y: number;
   readonly height: number;
 }
 
-function drawSegment(
+export function drawSegment(
   canvas: Canvas,
   segment: Segment,
   { y, height }: Box,

@@ -1,4 +1,6 @@
 /** Draws messages as arrows between nodes, and observations as marks on each node's line. */
+
+import { getOrCreate } from "../../../util/maps.ts";
 import type { Canvas } from "./canvas.ts";
 import { drawAxis, timeScale } from "./draw-lanes.ts";
 import { AXIS_HEIGHT } from "./lane-rows.ts";
@@ -171,11 +173,12 @@ function drawArrows(
     const color = lost ? palette.bad : colorOf(classOf(name), palette);
     const alpha = inPast(view, to, arrivedAt) ? (single || strong ? 0.95 : 0.4) : 0.1;
     const key = `${color} ${alpha}`;
-    let bundle = bundles.get(key);
-    if (bundle === undefined) {
-      bundle = { color, alpha, lines: new Path2D(), heads: new Path2D() };
-      bundles.set(key, bundle);
-    }
+    const bundle = getOrCreate(bundles, key, () => ({
+      color,
+      alpha,
+      lines: new Path2D(),
+      heads: new Path2D(),
+    }));
     const a = x(sentAt);
     const b = lost ? a + Math.min(60, Math.abs(y2 - y1) / 2) : x(arrivedAt);
     const end = lost ? y1 + (y2 - y1) * 0.55 : y2;

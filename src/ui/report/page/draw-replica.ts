@@ -1,5 +1,6 @@
 /** Draws one replica's log over time, with its epochs, high watermark and truncations. */
 import type { ScaleLinear } from "d3-scale";
+import { getOrCreate } from "../../../util/maps.ts";
 import type { Canvas, Viewport } from "./canvas.ts";
 import { epochColor } from "./palette.ts";
 import { lastAtOrBefore, type ReplicaLog } from "./replica-log.ts";
@@ -37,12 +38,7 @@ export function drawReplica(
   // There are many steps but few epochs, so fill one path per epoch.
   const areas = new Map<number, Path2D>();
   const areaOf = (epoch: number): Path2D => {
-    let area = areas.get(epoch);
-    if (area === undefined) {
-      area = new Path2D();
-      areas.set(epoch, area);
-    }
-    return area;
+    return getOrCreate(areas, epoch, () => new Path2D());
   };
   const flush = (until: number) => {
     if (runPosition < 0 || until <= runStart) return;

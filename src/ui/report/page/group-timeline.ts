@@ -1,11 +1,6 @@
-/** Derives the generations, assignments and lag of consumer groups from a recording. */
-import type {
-  GenerationBegan,
-  GroupAssigned,
-  RebalanceBegan,
-} from "../../../model/kafka/coordinator/observations.ts";
 import { MemberBeliefs } from "../../../observe/state/member-beliefs.ts";
 import { Observers } from "../../../sim/index.ts";
+import { getOrCreate } from "../../../util/maps.ts";
 import { formatPartitions } from "../log/group-events.ts";
 import { fromDeltas } from "../recording/columns.ts";
 import { lastAtOrBefore } from "./replica-log.ts";
@@ -36,24 +31,25 @@ const SAMPLES = 400;
 export function groupLanes(timeline: Timeline): GroupLane[] {
   const groups = new Map<string, GroupLane>();
   const laneOf = (group: string): GroupLane => {
-    let lane = groups.get(group);
-    if (lane === undefined) {
-      lane = { group, generations: [], members: [], partitions: [], mostBehind: 0 };
-      groups.set(group, lane);
-    }
-    return lane;
+    return getOrCreate(groups, group, () => ({
+      group,
+      generations: [],
+      members: [],
+      partitions: [],
+      mostBehind: 0,
+    }));
   };
   const observers = new Observers();
   const { end } = timeline;
   const began = (group: string, at: number, tone: string, label: string) =>
     goOn(laneOf(group).generations, { from: at, to: end, tone, label });
-  observers.on<RebalanceBegan>("RebalanceBegan", ({ group, reason, client }, _node, at) => {
+  observers.on("RebalanceBegan", ({ group, reason, client }, _node, at) => {
     began(group, at, "rebalancing", client === null ? reason : `${reason}: ${client}`);
   });
-  observers.on<GenerationBegan>("GenerationBegan", ({ group, members }, _node, at) => {
+  observers.on("GenerationBegan", ({ group, members }, _node, at) => {
     if (members.length === 0) began(group, at, "empty", "no members");
   });
-  observers.on<GroupAssigned>("GroupAssigned", ({ group, generation, members }, _node, at) => {
+  observers.on("GroupAssigned", ({ group, generation, members }, _node, at) => {
     const names = members.map(({ clientId }) => clientId).join(", ");
     began(group, at, "stable", `generation ${generation} · ${names}`);
   });
@@ -61,8 +57,7 @@ export function groupLanes(timeline: Timeline): GroupLane[] {
   new MemberBeliefs(observers).onReading(({ group, consumer, topic, partition, reads }, at) => {
     const lane = laneOf(group);
     const name = `${topic}-${partition}`;
-    const own = read.get(consumer) ?? new Map();
-    read.set(consumer, own);
+    const own = getOrCreate(read, consumer, () => new Map());
     if (reads) own.set(name, { topic, partition });
     else own.delete(name);
     let member = lane.members.find((one) => one.name === consumer);

@@ -5,6 +5,8 @@
  * A truncation moves back along that chain, and the removed entries remain available for earlier
  * times.
  */
+
+import { firstNot } from "../../../util/binary-search.ts";
 import { LogChange } from "../recording/format.ts";
 
 /** The recording's batches, decoded. */
@@ -111,12 +113,5 @@ export class ReplicaLog {
 
 /** Returns the index of the last element that is at most `value`, or -1. */
 export function lastAtOrBefore(sorted: ArrayLike<number>, value: number): number {
-  let low = 0;
-  let high = sorted.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((sorted[middle] as number) <= value) low = middle + 1;
-    else high = middle;
-  }
-  return low - 1;
+  return firstNot(0, sorted.length, (i) => (sorted[i] as number) <= value) - 1;
 }

@@ -4,6 +4,7 @@ import { KRaftMetadata } from "../../../observe/state/kraft-metadata.ts";
 import { QuorumView } from "../../../observe/state/quorum-view.ts";
 import { readTxn } from "../../../observe/state/zookeeper-metadata.ts";
 import { Observers } from "../../../sim/index.ts";
+import { getOrCreate, listOf } from "../../../util/maps.ts";
 import { fromDeltas } from "../recording/columns.ts";
 import type { RecordedFact, Recording } from "../recording/format.ts";
 import { keeperLanes, QuorumRoles } from "./quorum-roles.ts";
@@ -260,11 +261,7 @@ export class Timeline {
         case "BecameLeader": {
           const found = lane();
           if (found === undefined) break;
-          let list = found.leading.get(id);
-          if (list === undefined) {
-            list = [];
-            found.leading.set(id, list);
-          }
+          const list = listOf(found.leading, id);
           const epoch = String(fact["leaderEpoch"]);
           begin(list, `lead ${id} ${found.name}`, at, epoch, `leads e${epoch}`);
           break;
@@ -334,13 +331,9 @@ export class Timeline {
   #clientLanes(): ClientLane[] {
     const lanes = new Map<number, ClientLane>();
     const lane = (id: number): ClientLane => {
-      let found = lanes.get(id);
-      if (found === undefined) {
-        const node = this.nodes[id] as LaneNode;
-        found = { node, ok: [], failed: [], indeterminate: [], polled: [] };
-        lanes.set(id, found);
-      }
-      return found;
+      const node = this.nodes[id] as LaneNode;
+      const create = () => ({ node, ok: [], failed: [], indeterminate: [], polled: [] });
+      return getOrCreate(lanes, id, create);
     };
     const { sends, polls } = this.recording;
     for (let i = 0; i < sends.node.length; i++) {

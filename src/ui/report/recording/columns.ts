@@ -1,4 +1,5 @@
 /** Delta encoding for integer columns, which keeps their JSON short and easy to compress. */
+import { getOrCreate } from "../../../util/maps.ts";
 
 /** Collects integers. `values` holds the deltas that go into the recording. */
 export class DeltaColumn {
@@ -27,12 +28,6 @@ export class StringTable {
   /** Returns the string's index, or -1 for null. */
   position(text: string | null): number {
     if (text === null) return -1;
-    let position = this.#positions.get(text);
-    if (position === undefined) {
-      position = this.strings.length;
-      this.strings.push(text);
-      this.#positions.set(text, position);
-    }
-    return position;
+    return getOrCreate(this.#positions, text, () => this.strings.push(text) - 1);
   }
 }

@@ -5,12 +5,7 @@ import type {
   RecordSent,
   RecordsPolled,
 } from "../../../model/clients/observations.ts";
-import type {
-  HighWatermarkMoved,
-  LogAppended,
-  LogLoaded,
-  LogTruncated,
-} from "../../../model/kafka/observations.ts";
+import type { LogAppended } from "../../../model/kafka/observations.ts";
 import { type RecordBatch, recordAt } from "../../../protocol/records.ts";
 import type { Observers } from "../../../sim/index.ts";
 import { DeltaColumn, StringTable } from "./columns.ts";
@@ -78,29 +73,29 @@ export class LogRecorder {
       numbers[Number(name.slice(dash + 1))] = i;
       this.#partitionNumbers.set(topic, numbers);
     });
-    observers.on<LogAppended>("LogAppended", (fact, node, at) =>
+    observers.on("LogAppended", (fact, node, at) =>
       this.#change(at, node, fact, LogChange.Append, this.#batch(fact)),
     );
-    observers.on<HighWatermarkMoved>("HighWatermarkMoved", (fact, node, at) =>
+    observers.on("HighWatermarkMoved", (fact, node, at) =>
       this.#change(at, node, fact, LogChange.HighWatermark, fact.to),
     );
-    observers.on<LogTruncated>("LogTruncated", (fact, node, at) => {
+    observers.on("LogTruncated", (fact, node, at) => {
       this.#change(at, node, fact, LogChange.Truncate, fact.to);
       this.#change(at, node, fact, LogChange.HighWatermark, fact.highWatermark);
     });
-    observers.on<LogLoaded>("LogLoaded", (fact, node, at) => {
+    observers.on("LogLoaded", (fact, node, at) => {
       this.#change(at, node, fact, LogChange.Load, fact.logEndOffset);
       this.#change(at, node, fact, LogChange.HighWatermark, fact.highWatermark);
     });
-    observers.on<RecordSent>("RecordSent", (fact, node, at) => this.#sent(fact, node, at));
-    observers.on<RecordAcknowledged>("RecordAcknowledged", (fact, _node, at) =>
+    observers.on("RecordSent", (fact, node, at) => this.#sent(fact, node, at));
+    observers.on("RecordAcknowledged", (fact, _node, at) =>
       this.#ended(fact, at, SendOutcome.Ok, fact.offset, null),
     );
-    observers.on<RecordFailed>("RecordFailed", (fact, _node, at) => {
+    observers.on("RecordFailed", (fact, _node, at) => {
       const outcome = fact.definite ? SendOutcome.Fail : SendOutcome.Indeterminate;
       this.#ended(fact, at, outcome, -1, fact.code);
     });
-    observers.on<RecordsPolled>("RecordsPolled", (fact, node, at) => this.#polled(fact, node, at));
+    observers.on("RecordsPolled", (fact, node, at) => this.#polled(fact, node, at));
   }
 
   /** Returns the partition's index, or -1 if the scenario does not define it. */

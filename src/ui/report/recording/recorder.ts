@@ -8,7 +8,6 @@
 
 import { isCustomCheck } from "../../../checks/catalogue.ts";
 import type { FaultObservation } from "../../../faults/observations.ts";
-import type { BecameLeader, LogTruncated } from "../../../model/kafka/observations.ts";
 import type { Frame } from "../../../model/protocol/frame.ts";
 import type { Txn } from "../../../model/zookeeper/txn.ts";
 import type { LeaderAndIsrRequest } from "../../../protocol/messages/control.ts";
@@ -20,6 +19,7 @@ import { describeFault } from "../../../trial/summary/format-fault.ts";
 import { mainFinding } from "../../../trial/summary/headline.ts";
 import { summarize } from "../../../trial/summary/summary.ts";
 import { runTrial, type Trial, type TrialOptions } from "../../../trial/trial.ts";
+import { getOrCreate } from "../../../util/maps.ts";
 import { Board } from "../log/board.ts";
 import { transitionOf } from "../log/transition.ts";
 import { DeltaColumn } from "./columns.ts";
@@ -123,28 +123,25 @@ class Scout {
     const name = ({ topic, partition }: { topic: string; partition: number }) =>
       `${topic}-${partition}`;
     const ends = new Map<string, number>();
-    observers.on<LogTruncated>("LogTruncated", (fact, _node, at) => {
+    observers.on("LogTruncated", (fact, _node, at) => {
       if (fact.from <= fact.to) return;
       const description = `b${fact.broker} truncates ${name(fact)} ${fact.from} → ${fact.to}`;
       this.#points.push({ at, description, partition: name(fact), offset: fact.to });
     });
-    observers.on<BecameLeader>("BecameLeader", (fact, _node, at) => {
+    observers.on("BecameLeader", (fact, _node, at) => {
       const partition = name(fact);
       const behind = fact.logEndOffset < (ends.get(partition) ?? 0);
       ends.set(partition, fact.logEndOffset);
       const description = `b${fact.broker} leads ${partition}, epoch ${fact.leaderEpoch}${behind ? ", with a shorter log" : ""}`;
       this.#points.push({ at, description, partition, offset: fact.logEndOffset });
     });
-    observers.on<LogTruncated>("LogTruncated", (fact) => {
+    observers.on("LogTruncated", (fact) => {
       ends.set(name(fact), fact.to);
     });
-    observers.on<{ kind: "HighWatermarkMoved"; topic: string; partition: number; to: number }>(
-      "HighWatermarkMoved",
-      (fact) => {
-        const partition = name(fact);
-        if (fact.to > (ends.get(partition) ?? 0)) ends.set(partition, fact.to);
-      },
-    );
+    observers.on("HighWatermarkMoved", (fact) => {
+      const partition = name(fact);
+      if (fact.to > (ends.get(partition) ?? 0)) ends.set(partition, fact.to);
+    });
   }
 
   choose(result: TrialResult): { focus: Moment; moments: Moment[] } {
@@ -239,12 +236,7 @@ class TrialRecorder {
   }
 
   #apply({ zxid, txn }: { zxid: number; txn: Txn }, node: number, at: number): void {
-    let number = this.#txnNumbers.get(zxid);
-    if (number === undefined) {
-      number = this.#txns.length;
-      this.#txns.push([zxid, txn]);
-      this.#txnNumbers.set(zxid, number);
-    }
+    const number = getOrCreate(this.#txnNumbers, zxid, () => this.#txns.push([zxid, txn]) - 1);
     this.#applied.at.push(at);
     this.#applied.node.push(node);
     this.#applied.txn.push(number);

@@ -13,6 +13,7 @@ import {
   type Service,
   type World,
 } from "../../../sim/index.ts";
+import { getOrCreate, listOf } from "../../../util/maps.ts";
 import { formatObservation } from "../log/full-log.ts";
 import type { RecordedMessage, RecordedWindow } from "./format.ts";
 import type { WindowLimits } from "./window-limits.ts";
@@ -68,9 +69,7 @@ export class WindowRecorder implements MessageTap {
     if (!this.#takes(now) || from === to || isControlPacket(message)) return;
     const item = new Item(now, from, null, to, service, message);
     this.#add(item);
-    const waiting = this.#inFlight.get(message);
-    if (waiting === undefined) this.#inFlight.set(message, [item]);
-    else waiting.push(item);
+    listOf(this.#inFlight, message).push(item);
   }
 
   arrived(from: number, to: number, _service: Service<unknown>, message: unknown): void {
@@ -117,12 +116,7 @@ export class WindowRecorder implements MessageTap {
         continue;
       }
       const name = typeName(service as Service<unknown>, message);
-      let type = typeNumbers.get(name);
-      if (type === undefined) {
-        type = types.length;
-        types.push(name);
-        typeNumbers.set(name, type);
-      }
+      const type = getOrCreate(typeNumbers, name, () => types.push(name) - 1);
       const partitions = new Set<number>();
       if ((service as Service<unknown>).name === "kafka") {
         findPartitions((message as Frame).body, partitionOf, partitions);

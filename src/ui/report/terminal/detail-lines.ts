@@ -13,6 +13,7 @@ import {
   formatLatency,
 } from "../../../trial/summary/format-outcome.ts";
 import { formatBug } from "../../../trial/summary/summary.ts";
+import { groupBy } from "../../../util/group-by.ts";
 import { field, items, together } from "./fields.ts";
 import { groupLines } from "./group-lines.ts";
 import { planLines } from "./plan-lines.ts";
@@ -58,14 +59,8 @@ export function detailLines(result: TrialResult, details: Details, colors: Paint
   ];
 }
 
-function groupBy<Item>(list: readonly Item[], keyOf: (item: Item) => string): [Item, ...Item[]][] {
-  const groups = new Map<string, [Item, ...Item[]]>();
-  for (const item of list) {
-    const group = groups.get(keyOf(item));
-    if (group === undefined) groups.set(keyOf(item), [item]);
-    else group.push(item);
-  }
-  return [...groups.values()];
+function groupsOf<Item>(list: readonly Item[], keyOf: (item: Item) => string): [Item, ...Item[]][] {
+  return [...groupBy(list, keyOf).values()];
 }
 
 function formatTotal({ findings }: TrialResult, check: string): string {
@@ -74,7 +69,7 @@ function formatTotal({ findings }: TrialResult, check: string): string {
 }
 
 function violationLines(result: TrialResult, replicas: readonly string[], colors: Paint): string[] {
-  return groupBy<PublicFinding>(result.violations, ({ check }) => check).flatMap(
+  return groupsOf<PublicFinding>(result.violations, ({ check }) => check).flatMap(
     ([first, ...others], i) => {
       const total = formatTotal(result, first.check);
       const further = others.slice(0, FURTHER_FINDINGS);
@@ -95,9 +90,9 @@ function violationLines(result: TrialResult, replicas: readonly string[], colors
 function waivedLines(result: TrialResult, colors: Paint): string[] {
   const { outside, violations } = result;
   const all: readonly PublicFinding[] = [...violations, ...outside];
-  return groupBy(outside, ({ waiver, bug }) => `${waiver} ${bug?.name}`).flatMap((findings) => {
+  return groupsOf(outside, ({ waiver, bug }) => `${waiver} ${bug?.name}`).flatMap((findings) => {
     const { clause, bug, reason, because } = findings[0];
-    const checks = groupBy(findings, ({ check }) => check).map((same) => {
+    const checks = groupsOf(findings, ({ check }) => check).map((same) => {
       const { check, at, observed } = same[0];
       // Totals are kept per check, so they only apply if this waiver covers every listed finding.
       const coversAll = all.filter((one) => one.check === check).length === same.length;
@@ -146,7 +141,7 @@ function statisticsLines(result: TrialResult, { wallMs, tool }: Details): string
 }
 
 function formatHttp({ requests, calls }: NonNullable<TrialResult["http"]>): string {
-  const responses = groupBy(requests, ({ status }) => String(status))
+  const responses = groupsOf(requests, ({ status }) => String(status))
     .map((same) => {
       const { status } = same[0];
       return `${grouped(same.length)} ${status === null ? "without a response" : `with status ${status}`}`;
