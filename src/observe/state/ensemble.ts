@@ -1,3 +1,11 @@
+/**
+ * A global view of ZooKeeper: the sequence of committed transactions, and each server's log.
+ *
+ * A transaction counts as committed when the first server applies it. Listeners receive each one
+ * once, in that order. If a quorum's disks were wiped or ignored fsync, a leader may serve without
+ * the tail of the sequence [C-1g]. The tail is then dropped, and the sequence continues from that
+ * leader's log.
+ */
 import { epochOf, type Txn } from "../../model/zookeeper/txn.ts";
 import type { Micros, ObservationOf, Observers } from "../../sim/index.ts";
 import { getOrCreate } from "../../util/maps.ts";

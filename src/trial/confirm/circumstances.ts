@@ -1,3 +1,4 @@
+/** Watches a trial, and notes which roles each fault's target had and which triggers came before it. */
 import type { Fault } from "../../faults/plan.ts";
 import { watchTrigger } from "../../faults/triggers/index.ts";
 import type { Roles } from "../../observe/state/roles.ts";

@@ -1,3 +1,8 @@
+/**
+ * Records when partitions had open transactions, according to their leaders' logs. A read_committed
+ * consumer cannot read past the first record of an open transaction [TXN-40]. A hanging transaction
+ * stays open although its coordinator does not know about it.
+ */
 import { type Micros, type ObservationOf, type Observers, SECOND } from "../../sim/index.ts";
 import { getOrCreate, listOf } from "../../util/maps.ts";
 

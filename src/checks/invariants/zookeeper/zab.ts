@@ -1,3 +1,9 @@
+/**
+ * Invariants for ZooKeeper's replicated log [I-15].
+ *
+ * All of them compare servers with a shadow log of the committed transactions. Invariants of this
+ * kind found ZooKeeper's deepest bugs.
+ */
 import { epochOf } from "../../../model/zookeeper/txn.ts";
 import type { Micros, ObservationOf } from "../../../sim/index.ts";
 import { failure } from "../../problem.ts";

@@ -1,3 +1,4 @@
+/** Derives the generations, assignments and lag of consumer groups from a recording. */
 import { MemberBeliefs } from "../../../observe/state/member-beliefs.ts";
 import { Observers } from "../../../sim/index.ts";
 import { getOrCreate } from "../../../util/maps.ts";
