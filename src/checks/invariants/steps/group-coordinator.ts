@@ -176,6 +176,7 @@ function watchTransactionalOffsets({ observers, kafka, check }: CheckContext): v
 /** A commit marker applies the last TxnOffsetCommit request before it, if that one succeeded. */
 function watchAcknowledgedOffsets({ observers, check }: CheckContext): void {
   const rule = check("OffsetsWaitForCommitMarker");
+  const placeOf = (topic: string, index: number, group: string) => `${topic}-${index} for ${group}`;
   /** By node and producer ID. `due` names the acknowledged partitions that have not taken effect. */
   const open = new Map<string, { home: number; request: object; due: Set<string> }>();
   // Pending offsets go with their group.
@@ -188,8 +189,7 @@ function watchAcknowledgedOffsets({ observers, check }: CheckContext): void {
     if (last?.request !== step.body || step.after === null) return void open.delete(key);
     for (const { name, partitions } of step.response.topics) {
       for (const { partitionIndex, errorCode } of partitions) {
-        if (errorCode === ErrorCode.NONE)
-          last.due.add(`${name}-${partitionIndex} for ${step.group}`);
+        if (errorCode === ErrorCode.NONE) last.due.add(placeOf(name, partitionIndex, step.group));
       }
     }
   });
@@ -198,7 +198,7 @@ function watchAcknowledgedOffsets({ observers, check }: CheckContext): void {
     if (frame.api === "DeleteGroups" || frame.api === "JoinGroup") open.clear();
   });
   observers.on("OffsetsCommittedByTransaction", (o, node) => {
-    open.get(`${node} ${o.producerId}`)?.due.delete(`${o.topic}-${o.partition} for ${o.group}`);
+    open.get(`${node} ${o.producerId}`)?.due.delete(placeOf(o.topic, o.partition, o.group));
   });
   observers.onStep("PendingOffsetsStep", (step, node, at) => {
     const { producerId } = "request" in step ? step.request : step.marker;
