@@ -1,40 +1,8 @@
 /** Runs trials in which the unmodified model does something that only looks like a violation. */
 import { expect, test } from "vitest";
-import { findScenario, parseSource } from "../campaign/library.ts";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";
 import { runTrial } from "./trial.ts";
-
-const ZOOKEEPER = { mode: "zookeeper" };
-const CONSUMER_PROTOCOL = {
-  kafka: "4.4",
-  "consumers[1].count": "3",
-  "consumers[1].protocol": "consumer",
-};
-
-test.each([
-  ["a partition stays offline without a missed election", "930194", ZOOKEEPER],
-  ["a partition stays offline without a missed election", "930256", ZOOKEEPER],
-  ["a controller gives up its session during an election", "27", ZOOKEEPER],
-  ["a producer takes a leader hint about a deleted topic", "970504", { kafka: "4.4" }],
-  ["a former leader appends more batches of an older epoch", "990690", { kafka: "4.4" }],
-  ["a replica is deleted while it waits for a flush", "710203", { kafka: "4.4" }],
-  ["a topic's first partition has a single replica", "710550", { kafka: "4.4" }],
-  ["an eligible replica has a hole in its log", "710617", { kafka: "4.4" }],
-  ["a fenced producer sends while its successor has the same name", "730310", ZOOKEEPER],
-  ["a replaced static member has a heartbeat waiting", "750608", ZOOKEEPER],
-  ["a controller repeats a vote after its log has grown", "760592", { kafka: "4.4" }],
-  ["a static leader returns in the middle of a cooperative rebalance", "760189", { kafka: "4.4" }],
-  ["the replica that rejected a consumer's position is removed", "780490", { kafka: "4.4" }],
-  ["a member that has left commits for a deleted topic", "5232", CONSUMER_PROTOCOL],
-])("%s (seed %s)", (_, seed, settings) => {
-  const overrides = Object.entries({ focus: "none", ...settings }).map(([key, value]) => ({
-    key,
-    value,
-  }));
-  const scenario = resolveScenario(parseSource(findScenario("swarm", ".")), seed, overrides);
-  expect(runTrial({ scenario, seed }).violations).toEqual([]);
-});
 
 test("an unnoticed restart is not mistaken for the broker's first registration", () => {
   const text = `

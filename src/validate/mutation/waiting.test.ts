@@ -2,7 +2,6 @@
 import { expect, it } from "vitest";
 import { findScenario, parseSource } from "../../campaign/library.ts";
 import { VARIANTS, type VariantId } from "../../model/variants/registry.ts";
-import type { Override } from "../../scenario/overrides.ts";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
 import { runTrial } from "../../trial/trial.ts";
@@ -20,7 +19,6 @@ const SHOWN = {
   "failed-partition-ends-fetcher": 1_000_009,
   "metadata-asked-for-once": 1_000_046,
   "producer-id-asked-for-once": 1_000_000,
-  "overdue-transactions-stay-open": 1_000_018,
   "idle-partition-keeps-sequence": 1_000_001,
   "own-election-unnoticed": 1_000_023,
   "former-transaction-coordinator-asked": 1_000_041,
@@ -32,25 +30,12 @@ const SHOWN = {
 /** Unrelated model changes can shift the seed, so try a range. */
 const SEEDS = 60;
 
-/** The swarm rarely catches this variant. Its seed was found with every kind of fault enabled. */
-const SETTINGS: { readonly [variant: string]: readonly Override[] } = {
-  "overdue-transactions-stay-open": [
-    { key: "log.flush.interval.messages", value: "9223372036854775807" },
-    {
-      key: "nemesis.kinds",
-      value:
-        "kill, stop, power-off, pause, fast-restart, partition, clog, latency, loss, reset, session-expiry, " +
-        "delay-messages, slow-disk, clock-offset, clock-drift, clock-jump, lying-fsync",
-    },
-  ],
-};
-
 it.each(Object.entries(SHOWN))("%s is caught, from seed %i on", (variant, first) => {
   const file = parseSource(findScenario("swarm", process.cwd()));
   const { caughtBy } = VARIANTS[variant as keyof typeof SHOWN];
   const isCaught = (number: number) => {
     const seed = String(number);
-    const overrides = [{ key: "focus", value: "none" }, ...(SETTINGS[variant] ?? [])];
+    const overrides = [{ key: "focus", value: "none" }];
     const scenario = resolveScenario(file, seed, overrides, [], variant);
     const { violations } = runTrial({ scenario, seed, variant });
     if (!caughtBy.some((by) => violations.some(({ check }) => check === by))) return false;
@@ -59,6 +44,24 @@ it.each(Object.entries(SHOWN))("%s is caught, from seed %i on", (variant, first)
   };
   const seeds = Array.from({ length: SEEDS }, (_, i) => first + i);
   expect(seeds.some(isCaught)).toBe(true);
+});
+
+it("catches overdue-transactions-stay-open, which the swarm rarely does", () => {
+  const text = `name: overdue
+description: A producer dies in a transaction, and stays away for longer than its timeout.
+timeouts: fast
+duration: 20s
+cluster: { zookeeper: 1, config: { transaction.abort.timed.out.transaction.cleanup.interval.ms: 500 } }
+topics: [{ name: orders, partitions: 2 }]
+transfers: { count: 1, rate: 10, config: { transaction.timeout.ms: 1000 } }
+faults:
+  - { drop-messages: brokers, type: EndTxn.request, at: 1500ms, for: 1s }
+  - { kill: t1, at: 2s }`;
+  const scenario = resolveScenario(parseScenarioFile(text, "overdue.yaml"), "1");
+  const variant = "overdue-transactions-stay-open";
+  const { violations } = runTrial({ scenario, seed: "1", variant });
+  expect(VARIANTS[variant].caughtBy).toContain(violations[0]?.check);
+  expect(runTrial({ scenario, seed: "1" }).violations).toEqual([]);
 });
 
 it("reports a streams application that waits for the offsets of an aborted transaction", () => {

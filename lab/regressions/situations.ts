@@ -1,0 +1,199 @@
+/** The seed of each file in trials/, and what shows that the trial has reached its situation. */
+import type { ClusterView } from "../../src/observe/state/cluster-view.ts";
+import type { Observers } from "../../src/sim/index.ts";
+
+/** The situation is reached once a listener returns true. */
+interface Detector extends Pick<Observers, "on" | "onStep"> {
+  readonly view: ClusterView;
+}
+
+interface Situation {
+  readonly seed: string;
+  readonly detect?: (detector: Detector) => void;
+  /** A waiver that must have been used. */
+  readonly waiver?: string;
+}
+
+type Place = { readonly topic: string; readonly partition: number };
+const nameOf = ({ topic, partition }: Place): string => `${topic}-${partition}`;
+const currentEpoch = (view: ClusterView, { topic, partition }: Place): number =>
+  view.partition(topic, partition).state?.leaderEpoch ?? -1;
+
+function stopsTwice({ on }: Detector): void {
+  const stopped = new Set<number>();
+  on("ShutdownDelayed", ({ broker }) => stopped.has(broker) || stopped.add(broker));
+}
+
+function lostAfterHole({ on }: Detector): void {
+  const holeEnds = new Map<string, number>();
+  const committed = new Map<string, number>();
+  on("LogLoaded", (o) => o.holes?.[0] && holeEnds.set(nameOf(o), o.holes[0].to));
+  on("HighWatermarkMoved", (o) => o.isLeader && committed.set(nameOf(o), o.to));
+  on("BecameLeader", (o) => {
+    const end = committed.get(nameOf(o)) ?? 0;
+    return (holeEnds.get(nameOf(o)) ?? end) < end && o.logEndOffset < end;
+  });
+}
+
+function resetToEmptyLog({ on, view }: Detector): void {
+  on("ConsumerReset", ({ topic, partition, from, to }) => {
+    return (
+      from >= 0 && from < to && to === view.partition(topic, partition).newestLeader?.logEndOffset
+    );
+  });
+}
+
+function olderMarkerReplicated({ on }: Detector): void {
+  const epochs = new Map<string, number>();
+  on("LogAppended", (o) => {
+    const { producerId, producerEpoch, isControl } = o.batch;
+    const key = `${o.broker} ${nameOf(o)} ${producerId}`;
+    const isOlder = producerEpoch < (epochs.get(key) ?? 0);
+    epochs.set(key, producerEpoch);
+    return !o.asLeader && isControl && isOlder;
+  });
+}
+
+function staleLeaderReportsTruncation({ on, view }: Detector): void {
+  on("TruncationDetected", (o) =>
+    view
+      .partition(o.topic, o.partition)
+      .replicas.some((one) => one?.role === "leader" && one.leaderEpoch < currentEpoch(view, o)),
+  );
+}
+
+function truncatedForStaleLeader({ on, view }: Detector): void {
+  on("LogTruncated", (o) => o.to < o.from && o.leaderEpoch < currentEpoch(view, o));
+}
+
+function isrLeftToOfflineBroker({ on, view }: Detector): void {
+  on("ReassignmentStarted", ({ topic, partition, replaces }) => {
+    const { state } = view.partition(topic, partition);
+    return replaces && state?.isr.every((id) => !view.liveBrokers.has(id)) === true;
+  });
+}
+
+function markerInRecreatedTopic({ on }: Detector): void {
+  const deleted = new Set<string>();
+  on("TopicDeleted", ({ topic }) => deleted.add(topic));
+  on("LogAppended", ({ topic, batch }) => batch.isControl && deleted.has(topic));
+}
+
+function droppedAfterFailedCommit({ on }: Detector): void {
+  const unprocessed = new Set<string>();
+  on("RecordsPolled", ({ consumer }) => unprocessed.add(consumer));
+  on("RecordsProcessed", ({ consumer }) => void unprocessed.delete(consumer));
+  on(
+    "OffsetsCommitted",
+    (o) => o.by === "manual" && o.error !== null && unprocessed.has(o.consumer),
+  );
+}
+
+function followerDeletedMore({ on, view }: Detector): void {
+  on("LogStartMoved", ({ topic, partition, logStartOffset }) => {
+    const leader = view.partition(topic, partition).newestLeader;
+    return leader !== null && logStartOffset > leader.logStartOffset;
+  });
+}
+
+function partitionedControllerReplaced({ on, view }: Detector): void {
+  let partitioned: number | null = null;
+  on("FaultStarted", ({ fault, targets }) => {
+    const { controller } = view;
+    if (fault.kind === "partition" && targets.includes(`b${controller}`)) partitioned = controller;
+  });
+  on("ControllerElected", ({ broker }) => partitioned !== null && broker !== partitioned);
+}
+
+function restartWithUnreplicatedMarker({ on }: Detector): void {
+  const markers = new Map<string, number>();
+  const keyOf = (o: Place & { readonly broker: number }): string => `${o.broker} ${nameOf(o)}`;
+  on("LogAppended", (o) => o.batch.isControl && markers.set(keyOf(o), o.batch.baseOffset));
+  on("LogLoaded", (o) => {
+    const marker = markers.get(keyOf(o)) ?? -1;
+    return o.highWatermark <= marker && marker < o.logEndOffset;
+  });
+}
+
+function leavesBeforeSync({ on }: Detector): void {
+  const syncing = new Set<string>();
+  on("GenerationBegan", ({ group }) => syncing.add(group));
+  on("GroupAssigned", ({ group }) => void syncing.delete(group));
+  on("MemberRemoved", ({ group, reason }) => reason === "left" && syncing.has(group));
+}
+
+function topicRecreated({ on }: Detector): void {
+  const deleted = new Set<string>();
+  on("TopicDeleted", ({ topic }) => deleted.add(topic));
+  on("BecameLeader", ({ topic, leaderEpoch }) => leaderEpoch === 0 && deleted.has(topic));
+}
+
+function staleLeaderReplicatesMarker({ on, view }: Detector): void {
+  on(
+    "LogAppended",
+    (o) => !o.asLeader && o.batch.isControl && o.leaderEpoch < currentEpoch(view, o),
+  );
+}
+
+function offlineWithCandidate({ onStep }: Detector): void {
+  onStep(
+    "BrokerChangeHandled",
+    ({ hasSession, offline }) =>
+      hasSession && offline.some(({ candidates }) => candidates.length > 0),
+  );
+}
+
+function electionWithoutSession({ onStep }: Detector): void {
+  onStep(
+    "BrokerChangeHandled",
+    ({ hasSession, offline }) =>
+      !hasSession && offline.some(({ candidates }) => candidates.length > 0),
+  );
+}
+
+function formerLeaderAppendsOlderEpoch({ on }: Detector): void {
+  const ledIn = new Map<string, number>();
+  on("BecameLeader", (o) => ledIn.set(`${o.broker} ${nameOf(o)}`, o.leaderEpoch));
+  on(
+    "LogAppended",
+    (o) => o.batch.partitionLeaderEpoch < (ledIn.get(`${o.broker} ${nameOf(o)}`) ?? 0),
+  );
+}
+
+export const SITUATIONS: { readonly [trial: string]: Situation } = {
+  "commit-for-deleted-topic": { seed: "5232" },
+  "controller-gives-up-session": { seed: "27", detect: electionWithoutSession },
+  "controller-replaced": { seed: "25776", detect: partitionedControllerReplaced },
+  "controller-session-expired": { seed: "930256", detect: electionWithoutSession },
+  "deleted-during-flush": { seed: "710203" },
+  "deleted-topic-hint": { seed: "7", waiver: "hint-of-deleted-topic" },
+  "dropped-after-failed-commit": { seed: "9765", detect: droppedAfterFailedCommit },
+  "eligible-with-hole": { seed: "710617" },
+  "follower-deleted-more": { seed: "23224", detect: followerDeletedMore },
+  "follower-start-goes-back": { seed: "910288", waiver: "log-start-forgotten" },
+  "follower-without-hole": { seed: "301", waiver: "gap-between-segments" },
+  "hole-below-start": { seed: "700963", waiver: "gap-between-segments" },
+  "isr-grows-during-election": { seed: "700792", detect: offlineWithCandidate },
+  "isr-left-offline": { seed: "8971", detect: isrLeftToOfflineBroker },
+  "last-leader-reassigned": { seed: "7000062", waiver: "nobody-eligible" },
+  "leader-start-goes-back": { seed: "910492", waiver: "log-start-forgotten" },
+  "left-before-sync": { seed: "50186", detect: leavesBeforeSync },
+  "lost-after-hole": { seed: "4385", detect: lostAfterHole },
+  "marker-in-recreated-topic": { seed: "50052", detect: markerInRecreatedTopic },
+  "offline-while-stopping": { seed: "930194", detect: offlineWithCandidate },
+  "older-epoch-appended": { seed: "990690", detect: formerLeaderAppendsOlderEpoch },
+  "older-marker": { seed: "60237", detect: olderMarkerReplicated },
+  "past-torn-batch": { seed: "7000878", waiver: "hole-in-log" },
+  "rejecting-replica-removed": { seed: "780490", waiver: "deleted-unread" },
+  "repeated-vote": { seed: "760592" },
+  "replaced-member-heartbeat": { seed: "750608" },
+  "reset-to-empty-log": { seed: "4904", detect: resetToEmptyLog },
+  "second-shutdown": { seed: "3298", detect: stopsTwice },
+  "single-first-replica": { seed: "710550" },
+  "stale-leader-marker": { seed: "29449", detect: staleLeaderReplicatesMarker },
+  "stale-leader-reports-truncation": { seed: "5792", detect: staleLeaderReportsTruncation },
+  "static-leader-returns": { seed: "760189", waiver: "added-unnoticed" },
+  "topic-recreated": { seed: "27653", detect: topicRecreated },
+  "truncated-for-stale-leader": { seed: "8698", detect: truncatedForStaleLeader, waiver: "acks-1" },
+  "unreplicated-marker": { seed: "4094", detect: restartWithUnreplicatedMarker },
+};
