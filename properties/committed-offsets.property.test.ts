@@ -9,7 +9,7 @@ import {
   workloads,
 } from "kafka-trial/fast-check";
 import { expect, test } from "vitest";
-import { counterexample, RUNS } from "./support/runs.js";
+import { counterexample, RUNS, replay } from "./support/runs.js";
 
 const workload = workloads({ kind: "group", rate: 5 });
 const targets = ["coordinator(billing)", "c1", "leader(orders-0)", "controller"];
@@ -44,7 +44,6 @@ test("a consumer that commits before processing does skip records when it crashe
 test.each(["offset-commit-before-replication", "committed-offset-ignored"])(
   "catches %s",
   (variant) => {
-    const { error } = counterexample({ faults, workload }, keepsOffsets, { variant });
-    expect(error).toContain("The built-in check");
+    expect(replay(variant, keepsOffsets)).toContain("The built-in check");
   },
 );

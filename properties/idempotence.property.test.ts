@@ -8,7 +8,7 @@ import {
   trialProperty,
 } from "kafka-trial/fast-check";
 import { expect, test } from "vitest";
-import { counterexample, RUNS } from "./support/runs.js";
+import { counterexample, RUNS, replay, SMALL } from "./support/runs.js";
 
 const faults = faultPlans({ kinds: ["kill", "partition", "loss", "duplicate-messages", "pause"] });
 
@@ -26,13 +26,12 @@ test("without idempotence, one fault is enough for a duplicate", () => {
   const plain = settings({ "enable.idempotence": false });
   const lostResponses = [{ "drop-messages": "p1", type: "Produce.response", at: "1s", for: "1s" }];
   const found = counterexample(
-    { faults: lostResponses, settings: plain },
+    { ...SMALL, faults: lostResponses, settings: plain },
     (result) => result.outcome.duplicated === 0,
   );
   expect(found.error).toContain("The predicate returned false");
 });
 
 test.each(["no-duplicate-detection", "producer-state-not-rebuilt"])("catches %s", (variant) => {
-  const { error } = counterexample({ faults }, storesEachRecordOnce, { variant });
-  expect(error).toContain("The built-in check");
+  expect(replay(variant, storesEachRecordOnce)).toContain("The built-in check");
 });

@@ -8,7 +8,7 @@ import {
   trialProperty,
 } from "kafka-trial/fast-check";
 import { expect, test } from "vitest";
-import { counterexample, RUNS } from "./support/runs.js";
+import { counterexample, RUNS, replay, SMALL } from "./support/runs.js";
 
 const faults = faultPlans({ kinds: ["kill", "partition", "loss", "fast-restart", "clog"] });
 
@@ -27,13 +27,15 @@ test("unclean leader election does give an offset to a second record", () => {
     targets: ["followers(orders-0)", "leader(orders-0)"],
     triggers: false,
   });
-  const found = counterexample({ faults: outages, settings: unclean }, offsetsAreImmutable);
+  const found = counterexample(
+    { ...SMALL, faults: outages, settings: unclean },
+    offsetsAreImmutable,
+  );
   expect(found.error).toMatch(/OffsetImmutability|inconsistent-offsets/);
   // The followers fall out of the ISR, and then the leader dies.
   expect(found.faults).toHaveLength(2);
 });
 
 test.each(["leader-reuses-offset", "expose-uncommitted"])("catches %s", (variant) => {
-  const { error } = counterexample({ faults }, offsetsAreImmutable, { variant });
-  expect(error).toContain("The built-in check");
+  expect(replay(variant, offsetsAreImmutable)).toContain("The built-in check");
 });

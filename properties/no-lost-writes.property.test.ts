@@ -9,7 +9,7 @@ import {
   trialProperty,
 } from "kafka-trial/fast-check";
 import { expect, test } from "vitest";
-import { counterexample, RUNS } from "./support/runs.js";
+import { counterexample, RUNS, replay, SMALL } from "./support/runs.js";
 
 const faults = faultPlans({ kinds: ["kill", "partition", "loss", "pause", "stop"] });
 const durable = settings({ acks: "all", "min.insync.replicas": 2 });
@@ -36,7 +36,7 @@ test("acks=all survives the power loss of one broker", () => {
 test("acks=1 does lose writes, and one partition is enough", () => {
   const cutOff = faultPlans({ kinds: ["partition"], triggers: false });
   const found = counterexample(
-    { faults: cutOff, settings: settings({ acks: 1 }) },
+    { ...SMALL, faults: cutOff, settings: settings({ acks: 1 }) },
     (result) => result.outcome.lost === 0,
   );
   expect(found.error).toContain("The predicate returned false");
@@ -46,7 +46,6 @@ test("acks=1 does lose writes, and one partition is enough", () => {
 test.each(["acknowledge-before-commit", "leader-truncates-to-high-watermark"])(
   "catches %s",
   (variant) => {
-    const { error } = counterexample({ faults, settings: durable }, losesNothing, { variant });
-    expect(error).toContain("The built-in check");
+    expect(replay(variant, losesNothing)).toContain("The built-in check");
   },
 );

@@ -9,7 +9,7 @@ import {
   workloads,
 } from "kafka-trial/fast-check";
 import { expect, test } from "vitest";
-import { counterexample, RUNS } from "./support/runs.js";
+import { counterexample, RUNS, replay } from "./support/runs.js";
 
 const faults = faultPlans({ kinds: ["kill", "partition", "loss", "reset", "latency"] });
 const workload = workloads({ keys: [1, 3], rate: 20 });
@@ -35,7 +35,5 @@ test("without idempotence, a retry can be overtaken by a later record", () => {
 });
 
 test.each(["retry-reorders", "sequence-gap-accepted"])("catches %s", (variant) => {
-  const strict = settings({ "min.insync.replicas": 2, "max.in.flight.requests.per.connection": 5 });
-  const { error } = counterexample({ faults, workload, settings: strict }, keepsOrder, { variant });
-  expect(error).toContain("The built-in check");
+  expect(replay(variant, keepsOrder)).toContain("The built-in check");
 });

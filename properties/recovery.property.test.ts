@@ -9,7 +9,7 @@ import {
   trialProperty,
 } from "kafka-trial/fast-check";
 import { expect, test } from "vitest";
-import { counterexample, RUNS } from "./support/runs.js";
+import { counterexample, RUNS, replay } from "./support/runs.js";
 
 const faults = faultPlans({
   kinds: ["kill", "partition", "loss", "pause", "stop", "session-expiry", "clog"],
@@ -35,8 +35,6 @@ test("the cluster does not recover if its only controller loses its disk", () =>
 test.each(["unanswered-control-request-dropped", "election-waits-for-lost-leader"])(
   "catches %s",
   (variant) => {
-    const cluster = clusters({ mode: "zookeeper" });
-    const { error } = counterexample({ cluster, faults }, recovers, { variant });
-    expect(error).toContain("The built-in check");
+    expect(replay(variant, recovers)).toContain("The built-in check");
   },
 );

@@ -9,7 +9,7 @@ import {
   workloads,
 } from "kafka-trial/fast-check";
 import { expect, test } from "vitest";
-import { counterexample, RUNS } from "./support/runs.js";
+import { counterexample, RUNS, replay } from "./support/runs.js";
 
 const cluster = clusters({ partitions: [2, 3] });
 const workload = workloads({ kind: "transactions", rate: 5 });
@@ -47,7 +47,6 @@ test("if every broker loses power at once, a transfer can take effect in part", 
 test.each(["last-stable-offset-ignored", "aborted-transactions-not-listed"])(
   "catches %s",
   (variant) => {
-    const { error } = counterexample({ cluster, workload, faults }, isAtomic, { variant });
-    expect(error).toContain("The built-in check");
+    expect(replay(variant, isAtomic)).toContain("The built-in check");
   },
 );

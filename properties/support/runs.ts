@@ -1,14 +1,16 @@
-/** Run settings and a search for counterexamples, shared by the properties. */
+/** What the properties share: run settings, and the search for counterexamples and their replay. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
 import {
+  clusters,
   type GeneratedTrial,
   type TrialArbitraries,
   type TrialPredicate,
   trialProperty,
 } from "kafka-trial/fast-check";
+import { COUNTEREXAMPLES } from "./counterexamples.js";
 
 const { PROPERTY_RUNS } = process.env;
 
@@ -16,25 +18,39 @@ const { PROPERTY_RUNS } = process.env;
 export const RUNS: { readonly numRuns: number; readonly seed?: number } =
   PROPERTY_RUNS === undefined ? { numRuns: 15, seed: 1 } : { numRuns: Number(PROPERTY_RUNS) };
 
+/** Fixes everything but the faults and settings, so that a search has little to shrink. */
+export const SMALL = {
+  cluster: clusters({ kafka: "4.4", brokers: 3, quorum: 1, partitions: 1 }),
+  workload: { duration: "8s", producers: [{ rate: 5 }], consumers: [{}] },
+} satisfies TrialArbitraries;
+
 interface Search {
   /** Plant this bug in the model, and do not shrink. */
   readonly variant?: string;
+  readonly numRuns?: number;
 }
 
 /** Returns the minimal counterexample and its error. Throws if fast-check finds none. */
 export function counterexample(
   arbitraries: TrialArbitraries,
   predicate: TrialPredicate,
-  search: Search = {},
+  { numRuns = 100, ...search }: Search = {},
 ): GeneratedTrial & { readonly error: string } {
   const endOnFailure = search.variant !== undefined;
   const details = inTemporaryFolder((cwd) => {
     const property = trialProperty(arbitraries, predicate, { ...search, cwd });
-    return fc.check(property, { seed: 1, numRuns: 100, endOnFailure });
+    return fc.check(property, { seed: 1, numRuns, endOnFailure });
   });
   const [trial] = details.counterexample ?? [];
   if (trial === undefined) throw new Error(`no counterexample in ${details.numRuns} runs`);
   return { ...trial, error: String(details.errorInstance) };
+}
+
+/** Plants a bug, runs its stored counterexample, and returns the property's error. */
+export function replay(variant: string, predicate: TrialPredicate): string {
+  const stored = COUNTEREXAMPLES.find(({ variants }) => variants.includes(variant));
+  if (stored === undefined) throw new Error(`no counterexample is stored for ${variant}`);
+  return counterexample(stored.trial, predicate, { variant, numRuns: 1 }).error;
 }
 
 /** An intended failure does not belong in the project's store. */
