@@ -5,12 +5,13 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { parseSource } from "../src/campaign/library.ts";
+import { findScenario, parseSource } from "../src/campaign/library.ts";
 import { documentedFaults } from "../src/faults/documentation.ts";
 import { FAULT_KINDS } from "../src/faults/plan.ts";
 import { NEWEST_KAFKA } from "../src/scenario/kafka-release.ts";
 import { resolveScenario } from "../src/scenario/scenario.ts";
 import { parseScenarioFile } from "../src/scenario/scenario-file.ts";
+import type { TrialResult } from "../src/trial/result.ts";
 import { runTrial } from "../src/trial/trial.ts";
 import { CLAIMS as CATALOG } from "../src/validate/claims/catalogue.ts";
 import { claimSource, overridesOf } from "../src/validate/claims/exhibit.ts";
@@ -25,6 +26,18 @@ function texts(folder: string, ending: string): { name: string; text: string }[]
 
 const scenarios = texts(import.meta.dirname, ".yaml");
 const stories = texts(join(import.meta.dirname, "stories"), ".txt");
+
+const results = new Map<string, TrialResult>();
+
+/** Runs seed 1 of a scenario once, however many tests ask for it. */
+function resultOf(source, set = {}): TrialResult {
+  const scenario = resolveScenario(parseSource(source), "1", overridesOf(set));
+  const key = JSON.stringify(scenario);
+  if (!results.has(key)) results.set(key, runTrial({ scenario, seed: "1" }));
+  return results.get(key) as TrialResult;
+}
+
+const run = (name: string) => resultOf(findScenario(name, import.meta.dirname));
 
 describe("claims", () => {
   /** The title states what a story demonstrates, and stories.test.ts checks every line of its output. */
@@ -42,9 +55,7 @@ describe("claims", () => {
 
     const [search] = claim?.searches ?? [];
     if (search === undefined) expect.fail(`nothing that runs demonstrates ${id}`);
-    const file = parseSource(claimSource(search.scenario));
-    const scenario = resolveScenario(file, "1", overridesOf(search.set));
-    const { verdict, coverage } = runTrial({ scenario, seed: "1" });
+    const { verdict, coverage } = resultOf(claimSource(search.scenario), search.set);
     expect(verdict).toBe("held");
     expect(search.checks.filter((check) => coverage.evaluated.includes(check))).not.toEqual([]);
   });
@@ -67,15 +78,62 @@ describe("scenarios", () => {
   });
 
   it.each(scenarios.map(({ name }) => name))("%s ends as its file expects", (name) => {
-    const { text } = scenarios.find((one) => one.name === name) as { text: string };
-    const resolved = resolveScenario(parseScenarioFile(text, name), "1");
-    const result = runTrial({ scenario: resolved, seed: "1" });
-    const { verdict, outside } = resolved.scenario.expect;
+    const result = run(name);
+    const { verdict, outside } = result.scenario.expect;
     expect(result.verdict, result.violations.map(({ observed }) => observed).join("; ")).toBe(
       verdict,
     );
     const clauses = result.outside.map(({ clause }) => clause);
     expect(outside.filter((clause) => !clauses.includes(clause))).toEqual([]);
+  });
+});
+
+const RIGHT = { twice: 0, missed: 0, wrongCount: 0 };
+const WHOLE = { half: 0, twice: 0, sum: 0 };
+const clausesOf = ({ outside }: TrialResult) => [...new Set(outside.map(({ clause }) => clause))];
+
+describe("the transaction and stream scenarios end as their descriptions say", () => {
+  it("exactly-once: records are reprocessed but counted once", () => {
+    const { verdict, streams } = run("exactly-once");
+    expect(verdict).toBe("held");
+    expect(streams).toMatchObject(RIGHT);
+    expect(streams?.again).toBeGreaterThan(0);
+  });
+
+  it("clicks-counted-twice: without transactions, reprocessed records are counted twice", () => {
+    const { verdict, streams } = run("clicks-counted-twice");
+    expect(verdict).toBe("held");
+    expect(streams?.twice).toBeGreaterThan(0);
+  });
+
+  it("clicks-forgotten: an instance that restores from a truncated changelog misses counts", () => {
+    const { streams } = run("clicks-forgotten");
+    expect(streams?.episodes.find(({ fate }) => fate === "missed")?.description).toContain(
+      "from streams-counts-changelog-0, which lacked the counts of s1",
+    );
+  });
+
+  it("transfers-zombie: the coordinator aborts one transaction and commits another without its client", () => {
+    const { verdict, transfers } = run("transfers-zombie");
+    expect(verdict).toBe("held");
+    expect(transfers).toMatchObject(WHOLE);
+    const reported = transfers?.episodes
+      .map(({ fate, description }) => `${fate} ${description}`)
+      .join("\n");
+    expect(reported).toMatch(/^once t1 was killed at .*; its commit was decided at /m);
+    expect(reported).toMatch(/^never t2 .* when its transaction.timeout.ms expired$/m);
+  });
+
+  it("transfers-coordinator-crash: no transfer is partially applied", () => {
+    const { verdict, transfers } = run("transfers-coordinator-crash");
+    expect([verdict, transfers]).toMatchObject(["held", WHOLE]);
+  });
+
+  it("transfers-hanging: readers block forever without the verification of Kafka 3.6", () => {
+    const result = run("transfers-hanging");
+    expect(result.verdict).toBe("held");
+    expect(clausesOf(result)).toContain("C-58");
+    expect(result.transfers?.never).toBeNull();
   });
 });
 

@@ -6,7 +6,7 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { describe, expect, it } from "vitest";
 import { waiversOf } from "../src/checks/waivers/table.ts";
-import { TestFolder } from "../src/cli/testing/captured.ts";
+import { type Captured, TestFolder } from "../src/cli/testing/captured.ts";
 import { resolveScenario } from "../src/scenario/scenario.ts";
 import { parseScenarioFile } from "../src/scenario/scenario-file.ts";
 import { CLAIMS } from "../src/validate/claims/catalogue.ts";
@@ -45,8 +45,13 @@ const scenarios = WITHOUT_GUIDES.flatMap((file) =>
     }),
 );
 
+const results = new Map<string, Captured>();
+
+/** Runs a command once, however many pages show it. */
 async function trial(words: readonly string[]): Promise<{ code: number; text: string }> {
-  const { code, out, err } = await folder.trial(...words);
+  const line = words.join(" ");
+  if (!results.has(line)) results.set(line, await folder.trial(...words));
+  const { code, out, err } = results.get(line) as Captured;
   return { code, text: out + err };
 }
 
