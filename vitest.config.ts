@@ -1,28 +1,20 @@
 /**
- * The test projects, by cost. `npm test` runs the first three, which need only Node. `npm run test:slow` runs
- * the others. Every test file belongs to exactly one project: the first whose patterns match it, with
- * `unit` taking the rest.
+ * The test projects, by cost. `npm test` runs `unit` and `commands`, which need only Node.
+ * `npm run test:slow` runs the others. Every test file belongs to exactly one project: the first whose
+ * patterns match it, with `unit` taking the rest.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import v8 from "node:v8";
 import { defineConfig, type Plugin } from "vitest/config";
 import "./bin/v8-flags.js";
 
-// The young generation of a campaign's workers (src/campaign/runners.ts), for the threads that run tests.
-v8.setFlagsFromString("--max-semi-space-size=64");
-
 const PROJECTS = {
-  properties: [
-    "properties/**/!(transactions|committed-offsets|recovery).property.test.ts",
-    // The samples of the README and docs/reference/properties.md.
-    "examples/{property,property-statistics,simulated-cluster}.test.ts",
-  ],
   // One end-to-end test of each command.
   commands: ["src/cli/commands.test.ts"],
   // Many trials each: the shipped scenarios, claims, mutation and differential tests, the model checker.
   validation: [
-    "{properties,lab/claims}/**/*.test.ts",
+    "lab/{claims,regressions}/*.test.ts",
+    "properties/!(immutable-offsets|no-lost-writes|order-per-key).property.test.ts",
     "src/audit/relations.test.ts",
     "src/ui/report/agreement.test.ts",
     "scenarios/!(stories|engines).test.ts",
@@ -32,6 +24,17 @@ const PROJECTS = {
     "src/trial/{false-alarms,misconfigurations,status}.test.ts",
     "src/api/fast-check/trial-property.test.ts",
     "src/ui/playground/lessons/lessons.test.ts",
+    // Tests of one module that take more than two CPU seconds, mostly for whole trials.
+    "src/audit/{edits,trials,reading/forms}.test.ts",
+    "src/faults/**/{injector,misses,nemesis,triggers}.test.ts",
+    "src/scenario/focus/finales.test.ts",
+    "src/stories/script.test.ts",
+    "src/trial/{admin,assertions,duties,kraft,late-sends,probes,reach-of-waivers,transaction-history}.test.ts",
+    "src/trial/assemble/{streams,transfers}.test.ts",
+    "src/trial/judge/{record-account,topic-incarnations}.test.ts",
+    "src/trial/outcome/{outcome,questions}.test.ts",
+    "src/trial/{confirm/confirm,replay/stored-settings,settle/recovery-checked,shrink/release}.test.ts",
+    "src/ui/report/{page/group-timeline,recording/recorder}.test.ts",
   ],
   // Integration tests that change the environment or replace globals.
   isolated: [
@@ -51,9 +54,10 @@ const PROJECTS = {
     "src/runtime/**/*.test.ts",
     "src/campaign/{queue,runners,worker}.test.ts",
     "src/real-kafka/install/changed-classes.test.ts",
-    "tidy/{docs,guides,package,serving}.test.ts",
+    "tidy/{docs,guides,package,serving,wiring}.test.ts",
   ],
-  unit: ["{src,scenarios,tidy}/**/*.test.ts"],
+  // The properties are here because every project imports and optimizes the simulator anew.
+  unit: ["{src,properties,scenarios,tidy}/**/*.test.ts"],
 };
 
 /**
@@ -91,7 +95,10 @@ export default defineConfig({
         exclude: ["**/node_modules/**", ...Object.values(PROJECTS).slice(0, index).flat()],
         // Importing the simulator and letting V8 optimize it again takes longer than most files' tests.
         isolate: name === "isolated",
-        pool: "threads",
+        // Processes, because threads would share one account of CPU time.
+        pool: "forks",
+        // The young generation of a campaign's workers (src/campaign/runners.ts).
+        execArgv: ["--max-semi-space-size=64"],
         setupFiles: [join(import.meta.dirname, "src/util/testing/setup.ts")],
         // Cache the compiled TypeScript between runs.
         experimental: { fsModuleCache: true },

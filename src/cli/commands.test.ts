@@ -1,6 +1,7 @@
 /**
  * One end-to-end test of each command, through the built program. These tests need only Node, so the
- * commands that drive Java, Redis or git are tested up to the point where they need that tool.
+ * commands that drive Java, Redis or git are tested up to the point where they need that tool. An audit
+ * runs dozens of trials, which audit/audit.test.ts does.
  */
 import { spawn } from "node:child_process";
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -10,7 +11,21 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 
 const BIN = resolve(import.meta.dirname, "../../bin/trial.js");
 const cwd = mkdtempSync(join(tmpdir(), "trial-commands-"));
-const FAILING = "jepsen-2013 --seed 7 --variant acknowledge-before-commit";
+/** Each command starts with a cold JIT compiler, so the trial is as small as it can be. */
+const SCENARIO = `
+name: cut-off
+description: The leader is cut off from its followers, and dies.
+timeouts: fast
+duration: 4s
+cluster: { zookeeper: 1 }
+topics: [{ name: orders }]
+producers: [{ rate: 5 }]
+consumers: [{}]
+faults:
+  - { partition: leader(orders-0), peers: brokers, at: 500ms, for: 1s }
+  - { kill: leader(orders-0), at: 1400ms, for: 2500ms }
+`;
+const FAILING = "cut-off.yaml --seed 7 --variant acknowledge-before-commit";
 const children: ReturnType<typeof spawn>[] = [];
 
 function start(line: string, env = process.env) {
@@ -38,12 +53,13 @@ async function text(line: string, code = 0, env = process.env): Promise<string> 
 const json = async (line: string, code = 0) => JSON.parse(await text(`${line} --json`, code));
 
 /** A served cluster that several commands use. */
-let served: ReturnType<typeof start>;
-const bootstrap = () => served.printed(/bootstrap +(\S+)/i);
+let server: ReturnType<typeof start> | undefined;
+const served = () => (server ??= start("serve --port 0 --control-port 0 --seed 1"));
+const bootstrap = () => served().printed(/bootstrap +(\S+)/i);
 
 beforeAll(async () => {
-  served = start("serve --port 0 --control-port 0 --seed 1");
-  await text(`run ${FAILING} --out failure.json`, 1);
+  writeFileSync(join(cwd, "cut-off.yaml"), SCENARIO);
+  await text(`run ${FAILING} --out failure.json --history lossy.ndjson`, 1);
 });
 
 afterAll(() => {
@@ -61,16 +77,12 @@ const COMMANDS: { readonly [command: string]: () => Promise<unknown> } = {
   },
   async audit() {
     writeFileSync(join(cwd, "fast.properties"), "acks=1\nrequest.timeout.ms=5000\n");
-    const line = "audit fast.properties --seeds 1 --workers 1 --set rate=2 --set timeouts=fast";
-    const { incidents } = await json(`${line} --set offsets.topic.num.partitions=1`);
-    const { result, remedies } = incidents.find(
-      ({ name }: { name: string }) => name === "double-failure",
-    );
-    expect(result.measures.lost).toBeGreaterThan(0);
-    expect(remedies).toMatchObject([{ settings: "acks=all", measures: { lost: 0 } }]);
+    expect(await text("audit fast.properties --dry-run")).toMatch(/acks=1\s+\(fast.properties:1\)/);
   },
   async run() {
-    const result = await json("run leader-crash --seed 1 --verify --history history.ndjson");
+    const result = await json(
+      "run cut-off.yaml --seed 1 --set producers[0].rate=40 --verify --history history.ndjson",
+    );
     expect(result).toMatchObject({ verdict: "held", deterministic: true, violations: [] });
     expect(result.counts.acknowledged).toBeGreaterThan(100);
   },
@@ -102,7 +114,7 @@ const COMMANDS: { readonly [command: string]: () => Promise<unknown> } = {
     expect(replay).toMatchObject({ sameFingerprint: true, sameVerdict: true });
   },
   async shrink() {
-    const printed = await text("shrink failure.json --budget 2s");
+    const printed = await text("shrink failure.json --budget 500ms");
     const [scenario = "no scenario was named"] = /\bstore\/\S+\.yaml/.exec(printed) ?? [];
     expect(readFileSync(join(cwd, scenario), "utf8")).toMatch(/^name: /m);
   },
@@ -119,11 +131,11 @@ const COMMANDS: { readonly [command: string]: () => Promise<unknown> } = {
     expect((await rest.ended).code).toBe(0);
   },
   async fault() {
-    const control = await served.printed(/control +(\S+)/i);
+    const control = await served().printed(/control +(\S+)/i);
     expect(await text(`fault kill:\tb3 --control ${control}`)).toMatch(/kill.*b3/);
   },
   async serve() {
-    const own = start("serve leader-crash --port 0 --control-port 0 --seed 1");
+    const own = start("serve cut-off.yaml --port 0 --control-port 0 --seed 1");
     expect((await own.printed(/bootstrap +(\S+)/i)).split(",")).toHaveLength(3);
     own.child.kill("SIGINT");
     expect(await own.ended).toMatchObject({ out: expect.stringContaining("trial replay") });
@@ -152,7 +164,8 @@ const COMMANDS: { readonly [command: string]: () => Promise<unknown> } = {
     expect(await text("claims C-2 --seeds 1 --workers 0")).toMatch(/\bC-2\b/);
   },
   async variants() {
-    const line = "variants --id acknowledge-before-commit --workers 0";
+    const line =
+      "variants --id acknowledge-before-commit --scenario cut-off.yaml --bases 1 --seeds 2 --workers 0";
     expect(await text(line)).toContain("acknowledge-before-commit");
   },
   async explore() {
@@ -163,7 +176,6 @@ const COMMANDS: { readonly [command: string]: () => Promise<unknown> } = {
     expect(await text("compare kip-279", 64, { ...process.env, PATH: cwd })).toMatch(obstacle);
   },
   async check() {
-    await text(`run ${FAILING} --history lossy.ndjson`, 1);
     expect(await text("check lossy.ndjson", 1)).toContain("inconsistent-offsets");
   },
   async doctor() {

@@ -2,6 +2,7 @@
  * Tests the event queue against a sorted array: ordering, stale handles, release of references and
  * rejection of invalid times. bench/phold measures its speed.
  */
+import assert from "node:assert/strict";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { EventQueue } from "./event-queue.ts";
@@ -31,7 +32,7 @@ class NaiveQueue {
   }
 }
 
-/** Applies each operation to both queues and compares all observable state. */
+/** Applies each operation to both queues and compares all observable state. `expect` is too slow for that. */
 class Pair {
   readonly queue = new EventQueue();
   readonly naive = new NaiveQueue();
@@ -42,32 +43,29 @@ class Pair {
     const sequence = this.pushed++;
     const target = { sequence };
     const handle = this.queue.push(time, sequence % 7, 1000 - sequence, target, sequence);
-    expect(handle).not.toBe(0);
+    assert.notEqual(handle, 0);
     this.handles.push(handle);
     this.naive.push({ time, sequence, handle, arg: 1000 - sequence, target });
   }
 
   cancel(handle: number): void {
-    expect(this.queue.cancel(handle)).toBe(this.naive.cancel(handle));
+    assert.equal(this.queue.cancel(handle), this.naive.cancel(handle));
   }
 
   peek(): void {
-    expect(this.queue.peekTime()).toBe(this.naive.events[0]?.time ?? Number.POSITIVE_INFINITY);
+    assert.equal(this.queue.peekTime(), this.naive.events[0]?.time ?? Number.POSITIVE_INFINITY);
   }
 
   pop(): void {
     const expected = this.naive.events.shift();
-    expect(this.queue.pop()).toBe(expected !== undefined);
+    assert.equal(this.queue.pop(), expected !== undefined);
     if (expected === undefined) return;
     const { time, sequence, kind, arg, target, data } = this.queue;
-    expect([time, sequence, kind, arg, data]).toEqual([
-      expected.time,
-      expected.sequence,
-      expected.sequence % 7,
-      expected.arg,
-      expected.sequence,
-    ]);
-    expect(target).toBe(expected.target);
+    assert.deepEqual(
+      [time, sequence, kind, arg, data],
+      [expected.time, expected.sequence, expected.sequence % 7, expected.arg, expected.sequence],
+    );
+    assert.equal(target, expected.target);
   }
 
   drain(): void {
@@ -120,7 +118,7 @@ function perform(pair: Pair, script: readonly Step[]): void {
     else if (verb === "cancel earliest") pair.cancel(pair.naive.events[0]?.handle ?? 0);
     else if (verb === "pop") pair.pop();
     else pair.peek();
-    expect(pair.queue.size).toBe(pair.naive.events.length);
+    assert.equal(pair.queue.size, pair.naive.events.length);
   }
 }
 

@@ -1,4 +1,5 @@
 /** Tests `trial audit` from the files to the commands that it prints. */
+import { execFileSync } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
@@ -30,6 +31,18 @@ test("finds the loss that min.insync.replicas=1 allows, and its commands reprodu
     const { outcome } = JSON.parse((await folder.trial(...words, "--json")).out);
     expect(row?.measures).toMatchObject({ lost: outcome.lost, noWrites: outcome.downtime.writes });
   }
+});
+
+test("recommends acks=all, with the trials in a worker of the built program", () => {
+  folder.write("fast.properties", "acks=1\nrequest.timeout.ms=5000\n");
+  const line =
+    "audit fast.properties --seeds 1 --workers 1 --set rate=2 --set timeouts=fast --set offsets.topic.num.partitions=1 --json";
+  const words = [join(import.meta.dirname, "../../../bin/trial.js"), ...line.split(" ")];
+  const out = execFileSync(process.execPath, words, { cwd: folder.path, stdio: "pipe" });
+  const { incidents } = JSON.parse(String(out));
+  const { result, remedies } = incidents.find(({ name }) => name === "double-failure");
+  expect(result.measures.lost).toBeGreaterThan(0);
+  expect(remedies).toMatchObject([{ settings: "acks=all", measures: { lost: 0 } }]);
 });
 
 test("--dry-run lists each setting with its origin, and writes no scenarios", async () => {

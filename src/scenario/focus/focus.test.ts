@@ -8,9 +8,12 @@ const shipped = (name) => readFileSync(`scenarios/${name}.yaml`, "utf8");
 const FOCUSED = shipped("focused");
 const SEEDS = Array.from({ length: 60 }, (_, i) => String(i + 1));
 
+const parsed = new Map();
+
 function resolve(text, seed, set = {}, variant = null) {
   const overrides = Object.entries(set).map(([key, value]) => ({ key, value }));
-  return resolveScenario(parseScenarioFile(text, "test.yaml"), seed, overrides, [], variant);
+  if (!parsed.has(text)) parsed.set(text, parseScenarioFile(text, "test.yaml"));
+  return resolveScenario(parsed.get(text), seed, overrides, [], variant);
 }
 const focusOf = ({ drawn }) => drawn.find(({ path }) => path === "focus")?.value ?? "none";
 const all = (set, variant) => SEEDS.map((seed) => resolve(FOCUSED, seed, set, variant));

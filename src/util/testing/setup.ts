@@ -1,5 +1,18 @@
-/** Seeds fast-check in every test that passes no seed, so that a commit always gets the same result. */
+/** Runs before each test file. It seeds fast-check, so that a commit always gets the same result. */
+import { appendFileSync } from "node:fs";
+import { relative } from "node:path";
 import fc from "fast-check";
+import { afterAll, expect } from "vitest";
+import "../../../bin/v8-flags.js";
+import { cpuSeconds } from "./cpu-time.ts";
+
+const { PROPERTY_RUNS, TEST_CPU_LOG } = process.env;
 
 // A long search, which `PROPERTY_RUNS` requests, needs a fresh seed.
-if (process.env["PROPERTY_RUNS"] === undefined) fc.configureGlobal({ seed: 1 });
+if (PROPERTY_RUNS === undefined) fc.configureGlobal({ seed: 1 });
+
+if (TEST_CPU_LOG !== undefined) {
+  const file = relative(".", expect.getState().testPath as string);
+  const before = cpuSeconds();
+  afterAll(() => appendFileSync(TEST_CPU_LOG, `${(cpuSeconds() - before).toFixed(2)} ${file}\n`));
+}
