@@ -15,6 +15,7 @@ const PROJECTS = {
   validation: [
     "lab/{claims,regressions}/*.test.ts",
     "properties/!(immutable-offsets|no-lost-writes|order-per-key).property.test.ts",
+    "properties/model/transactions.property.test.ts",
     "src/audit/relations.test.ts",
     "src/ui/report/agreement.test.ts",
     "scenarios/!(stories|engines).test.ts",
@@ -27,7 +28,7 @@ const PROJECTS = {
     // Tests of one module that take more than two CPU seconds, mostly for whole trials.
     "src/audit/{edits,trials,reading/forms}.test.ts",
     "src/faults/**/{injector,misses,nemesis,triggers}.test.ts",
-    "src/scenario/focus/finales.test.ts",
+    "src/scenario/focus/{finales,focus}.test.ts",
     "src/stories/script.test.ts",
     "src/trial/{admin,assertions,duties,kraft,late-sends,probes,reach-of-waivers,transaction-history}.test.ts",
     "src/trial/assemble/{streams,transfers}.test.ts",

@@ -15,7 +15,9 @@ export function buildTypes() {
   const config = { extends: "../tsconfig.types.json", files: files.map((one) => `../src/${one}`) };
   writeFileSync(project, JSON.stringify(config));
   const compiler = join(folderOf("typescript"), "bin/tsc");
-  execFileSync(process.execPath, [compiler, "-p", project], { stdio: "inherit" });
+  execFileSync(process.execPath, [compiler, "-p", project, "--singleThreaded"], {
+    stdio: "inherit",
+  });
   rmSync(project);
   includeZodTypes(types);
   const commonjs = join(root, "dist/types-commonjs");
