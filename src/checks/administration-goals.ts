@@ -5,17 +5,14 @@
  * Each function watches for one kind of situation and reports the goals it reaches. None of them is
  * a check.
  */
-import type { ClientObservation } from "../model/clients/observations.ts";
-import type { KafkaObservation, ReassignmentStarted } from "../model/kafka/observations.ts";
+
+import type { ReassignmentStarted } from "../model/kafka/observations.ts";
 import type { Micros, NodeObservation, Observers } from "../sim/index.ts";
 import type { GoalName } from "./goal-descriptions.ts";
 import type { KafkaShadow } from "./invariants/shadow/kafka-shadow.ts";
 import type { PartitionShadow } from "./invariants/shadow/partition-shadow.ts";
 
 export type Reach = (name: GoalName, at: Micros) => void;
-
-type Of<K extends KafkaObservation["kind"]> = Extract<KafkaObservation, { kind: K }>;
-type Reset = Extract<ClientObservation, { kind: "ConsumerReset" }>;
 
 export function watchAdministration(observers: Observers, shadow: KafkaShadow, reach: Reach): void {
   watchReassignments(observers, shadow, reach);
@@ -28,7 +25,7 @@ export function watchAdministration(observers: Observers, shadow: KafkaShadow, r
 function watchReassignments(observers: Observers, shadow: KafkaShadow, reach: Reach): void {
   /** The ongoing reassignments, by partition. */
   const running = new Map<string, ReassignmentStarted>();
-  observers.on<ReassignmentStarted>("ReassignmentStarted", (o, _node, at) => {
+  observers.on("ReassignmentStarted", (o, _node, at) => {
     const { addingReplicas: adding, removingReplicas: removing, replaces } = o;
     running.set(`${o.topic}-${o.partition}`, o);
     if (adding.length === 0 && removing.length === 0) {
@@ -37,12 +34,12 @@ function watchReassignments(observers: Observers, shadow: KafkaShadow, reach: Re
     else if (removing.length === 0) reach("replica added by a reassignment", at);
     else if (adding.length === 0) reach("replica removed by a reassignment", at);
   });
-  observers.on<Of<"ReassignmentCompleted">>("ReassignmentCompleted", (o, _node, at) => {
+  observers.on("ReassignmentCompleted", (o, _node, at) => {
     const name = `${o.topic}-${o.partition}`;
     if ((running.get(name)?.addingReplicas.length ?? 0) > 0) reach("reassignment completed", at);
     running.delete(name);
   });
-  observers.on<Of<"ControllerElected">>("ControllerElected", (o, _node, at) => {
+  observers.on("ControllerElected", (o, _node, at) => {
     for (const { broker } of running.values()) {
       if (broker !== o.broker) reach("controller moved during a reassignment", at);
     }
@@ -58,11 +55,11 @@ function watchReassignments(observers: Observers, shadow: KafkaShadow, reach: Re
 }
 
 function watchTopics(observers: Observers, shadow: KafkaShadow, reach: Reach): void {
-  observers.on<Of<"TopicDeletionIneligible">>("TopicDeletionIneligible", (o, _node, at) => {
+  observers.on("TopicDeletionIneligible", (o, _node, at) => {
     if (o.reason === "offline replica") reach("topic deletion waited for a broker", at);
   });
   const ids = new Map<string, string>();
-  observers.on<Of<"BecameLeader">>("BecameLeader", (o, _node, at) => {
+  observers.on("BecameLeader", (o, _node, at) => {
     const known = ids.get(o.topic);
     if (known !== undefined && known !== o.topicId) reach("deleted topic was created again", at);
     ids.set(o.topic, o.topicId);
@@ -83,17 +80,17 @@ function watchElectionsAndSettings(observers: Observers, shadow: KafkaShadow, re
     if (outcome === "NONE" && type === "unclean") reach("unclean election on request", at);
     if (kind === "reconfigure" && broker !== undefined) reconfigured.add(broker);
   });
-  observers.on<Of<"BrokerStarting">>("BrokerStarting", ({ broker }, _node, at) => {
+  observers.on("BrokerStarting", ({ broker }, _node, at) => {
     if (reconfigured.delete(broker)) reach("broker came back with other settings", at);
   });
-  observers.on<Of<"PartitionLeaderElected">>("PartitionLeaderElected", (o, _node, at) => {
+  observers.on("PartitionLeaderElected", (o, _node, at) => {
     if (o.strategy === "reassigned") reach("leader moved to the target of a reassignment", at);
     if (o.strategy === "controlledShutdown") reach("leader moved by a controlled shutdown", at);
   });
-  observers.on<Of<"ControlledShutdownServed">>("ControlledShutdownServed", (o, _node, at) => {
+  observers.on("ControlledShutdownServed", (o, _node, at) => {
     if (o.remaining > 0) reach("controlled shutdown left leaders behind", at);
   });
-  observers.on<Of<"TopicConfigApplied">>("TopicConfigApplied", (o, _node, at) => {
+  observers.on("TopicConfigApplied", (o, _node, at) => {
     reach("topic settings changed at run time", at);
     for (const partition of shadow.partitions) {
       const { topic, state } = partition;
@@ -119,7 +116,7 @@ function watchLastReplicas(shadow: KafkaShadow, reach: Reach): void {
 }
 
 function watchLogs(observers: Observers, shadow: KafkaShadow, reach: Reach): void {
-  observers.on<Of<"LogStartMoved">>("LogStartMoved", (o, _node, at) => {
+  observers.on("LogStartMoved", (o, _node, at) => {
     const { reason } = o;
     if (reason !== "retention" && reason !== "deleteRecords") return;
     const partition = shadow.partition(o.topic, o.partition);
@@ -128,22 +125,22 @@ function watchLogs(observers: Observers, shadow: KafkaShadow, reach: Reach): voi
     if (reason === "retention") reach("retention passed a follower", at);
     else reach("records were deleted that a follower lacked", at);
   });
-  observers.on<Of<"LogLoaded">>("LogLoaded", (o, _node, at) => {
+  observers.on("LogLoaded", (o, _node, at) => {
     const { shortenings } = shadow.partition(o.topic, o.partition).replica(o.broker);
     const last = shortenings[shortenings.length - 1];
     const lost = last?.kind === "lost" && last.at === at;
     if (lost && o.logEndOffset === 0) reach("broker came back with an empty log", at);
   });
-  observers.on<Of<"LogDirectoryFailed">>("LogDirectoryFailed", (o, _node, at) => {
+  observers.on("LogDirectoryFailed", (o, _node, at) => {
     if (o.remaining === 0) reach("broker lost its last log directory", at);
     else if (shadow.partitions.some(({ state }) => state?.leader === o.broker)) {
       reach("leader lost one of its log directories", at);
     }
   });
-  observers.on<Of<"FollowerFailed">>("FollowerFailed", (_o, _node, at) => {
+  observers.on("FollowerFailed", (_o, _node, at) => {
     reach("follower gave up a partition", at);
   });
-  observers.on<Reset>("ConsumerReset", (o, _node, at) => {
+  observers.on("ConsumerReset", (o, _node, at) => {
     if (o.from >= 0 && o.from < o.to) reach("retention passed a consumer", at);
   });
 }

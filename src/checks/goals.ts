@@ -6,11 +6,9 @@
  * invariants' shadow state.
  */
 
-import type { ClientObservation } from "../model/clients/observations.ts";
-import type { KafkaObservation } from "../model/kafka/observations.ts";
-import type { ZooKeeperObservation } from "../model/zookeeper/observations.ts";
 import { isElectable } from "../observe/state/partition-view.ts";
-import type { Micros, NodeObservation, Observers } from "../sim/index.ts";
+import type { Micros, Observers } from "../sim/index.ts";
+import { getOrCreate } from "../util/maps.ts";
 import { watchAdministration } from "./administration-goals.ts";
 import { GOALS, type GoalName } from "./goal-descriptions.ts";
 import { watchGroupGoals } from "./group-goals.ts";
@@ -18,9 +16,6 @@ import type { KafkaShadow } from "./invariants/shadow/kafka-shadow.ts";
 import { isRealLoss, type PartitionShadow } from "./invariants/shadow/partition-shadow.ts";
 
 export { GOALS, type GoalName } from "./goal-descriptions.ts";
-
-type Any = KafkaObservation | ZooKeeperObservation | ClientObservation | NodeObservation;
-type Of<K extends Any["kind"]> = Extract<Any, { kind: K }>;
 
 const NOT_ENOUGH_REPLICAS = 19;
 const NOT_ENOUGH_REPLICAS_AFTER_APPEND = 20;
@@ -93,27 +88,27 @@ export class GoalTracker {
   }
 
   #watchReplicas(observers: Observers, shadow: KafkaShadow): void {
-    observers.on<Of<"BecameLeader">>("BecameLeader", (o, _node, at) => {
+    observers.on("BecameLeader", (o, _node, at) => {
       const { committed } = shadow.partition(o.topic, o.partition);
       if (o.highWatermark < committed.highWatermark) {
         this.#reach("high watermark of a new leader was behind", at);
       }
       if (o.logEndOffset > committed.end) this.#reach("new leader had an uncommitted tail", at);
     });
-    observers.on<Of<"LogTruncated">>("LogTruncated", (o, _node, at) => {
+    observers.on("LogTruncated", (o, _node, at) => {
       if (o.to < o.from) this.#reach("follower truncated", at);
       if (o.reason === "reset") this.#reach("follower started over", at);
     });
-    observers.on<Of<"LogLoaded">>("LogLoaded", (o, _node, at) => {
+    observers.on("LogLoaded", (o, _node, at) => {
       if (o.droppedBatches > 0) this.#reach("log recovery dropped batches", at);
       const { shortenings } = shadow.partition(o.topic, o.partition).replica(o.broker);
       const last = shortenings[shortenings.length - 1];
       if (last?.kind === "lost" && last.at === at) this.#reach("broker came back with less", at);
     });
-    observers.on<Of<"LogCleaned">>("LogCleaned", (_o, _node, at) => {
+    observers.on("LogCleaned", (_o, _node, at) => {
       this.#reach("compaction removed a superseded record", at);
     });
-    observers.on<Of<"LogAppended">>("LogAppended", (o, _node, at) => {
+    observers.on("LogAppended", (o, _node, at) => {
       if (!o.asLeader) {
         if (o.batch.cleaned !== null) this.#reach("follower copied a compacted log", at);
         return;
@@ -123,13 +118,13 @@ export class GoalTracker {
         this.#reach("zombie leader appended", at);
       }
     });
-    observers.on<Of<"HighWatermarkMoved">>("HighWatermarkMoved", (o, _node, at) => {
+    observers.on("HighWatermarkMoved", (o, _node, at) => {
       if (!o.isLeader && o.to < o.from) this.#reach("follower's high watermark went down", at);
     });
-    observers.on<Of<"LogStartMoved">>("LogStartMoved", (_o, _node, at) => {
+    observers.on("LogStartMoved", (_o, _node, at) => {
       this.#reach("retention deleted records", at);
     });
-    observers.on<Of<"IsrProposed">>("IsrProposed", (o, _node, at) => {
+    observers.on("IsrProposed", (o, _node, at) => {
       const { state } = shadow.partition(o.topic, o.partition);
       if (state !== null && o.partitionEpoch < state.version) {
         this.#reach("ISR proposed on an old partition epoch", at);
@@ -138,7 +133,7 @@ export class GoalTracker {
   }
 
   #watchProduce(observers: Observers, shadow: KafkaShadow): void {
-    observers.on<Of<"ProduceAnswered">>("ProduceAnswered", (o, _node, at) => {
+    observers.on("ProduceAnswered", (o, _node, at) => {
       if (o.errorCode === NOT_ENOUGH_REPLICAS) {
         this.#reach("produce refused with NOT_ENOUGH_REPLICAS", at);
       } else if (o.errorCode === NOT_ENOUGH_REPLICAS_AFTER_APPEND) {
@@ -155,7 +150,7 @@ export class GoalTracker {
         }
       }
     });
-    observers.on<Of<"FetchServed">>("FetchServed", (o, _node, at) => {
+    observers.on("FetchServed", (o, _node, at) => {
       const { state } = shadow.partition(o.topic, o.partition);
       if (o.isLeader && state !== null && o.leaderEpoch < state.leaderEpoch) {
         if (state.leader !== o.broker) this.#reach("zombie leader served a read", at);
@@ -166,11 +161,7 @@ export class GoalTracker {
   /** Recently acknowledged base offsets by partition; enough to see a retry. */
   readonly #recent = new Map<PartitionShadow, number[]>();
   #onResponse(partition: PartitionShadow, baseOffset: number): boolean {
-    let recent = this.#recent.get(partition);
-    if (recent === undefined) {
-      recent = [];
-      this.#recent.set(partition, recent);
-    }
+    const recent = getOrCreate(this.#recent, partition, () => []);
     if (recent.includes(baseOffset)) return true;
     recent.push(baseOffset);
     if (recent.length > 16) recent.shift();
@@ -179,22 +170,22 @@ export class GoalTracker {
 
   #watchControllers(observers: Observers): void {
     let controller = -1;
-    observers.on<Of<"ControllerElected">>("ControllerElected", (o, _node, at) => {
+    observers.on("ControllerElected", (o, _node, at) => {
       if (controller >= 0 && controller !== o.broker) this.#reach("controller moved", at);
       controller = o.broker;
     });
-    observers.on<Of<"ControllerResigned">>("ControllerResigned", (_o, _node, at) => {
+    observers.on("ControllerResigned", (_o, _node, at) => {
       this.#reach("controller resigned", at);
     });
-    observers.on<Of<"BrokerSessionExpired">>("BrokerSessionExpired", (_o, _node, at) => {
+    observers.on("BrokerSessionExpired", (_o, _node, at) => {
       this.#reach("session expired without process death", at);
     });
     const registered = new Set<number>();
-    observers.on<Of<"BrokerRegistered">>("BrokerRegistered", (o, _node, at) => {
+    observers.on("BrokerRegistered", (o, _node, at) => {
       if (registered.has(o.broker)) this.#reach("broker registered again", at);
       registered.add(o.broker);
     });
-    observers.on<Of<"BrokerStarting">>("BrokerStarting", (o, _node, at) => {
+    observers.on("BrokerStarting", (o, _node, at) => {
       if (!o.clean && registered.has(o.broker)) this.#reach("broker restarted after a crash", at);
       if (o.clean && registered.has(o.broker)) this.#reach("broker restarted in good order", at);
     });
@@ -202,38 +193,38 @@ export class GoalTracker {
 
   #watchZooKeeper(observers: Observers): void {
     let leader = -1;
-    observers.on<Of<"ZkLeaderServing">>("ZkLeaderServing", (o, _node, at) => {
+    observers.on("ZkLeaderServing", (o, _node, at) => {
       if (leader >= 0 && leader !== o.server) this.#reach("ZooKeeper leader changed", at);
       leader = o.server;
     });
-    observers.on<Of<"ZkTruncated">>("ZkTruncated", (_o, _node, at) => {
+    observers.on("ZkTruncated", (_o, _node, at) => {
       this.#reach("ZooKeeper follower was truncated (TRUNC)", at);
     });
-    observers.on<Of<"ZkSnapshotInstalled">>("ZkSnapshotInstalled", (o, _node, at) => {
+    observers.on("ZkSnapshotInstalled", (o, _node, at) => {
       if (o.source === "leader") this.#reach("ZooKeeper follower took a snapshot (SNAP)", at);
     });
-    observers.on<Of<"ZkSessionExpiring">>("ZkSessionExpiring", (_o, _node, at) => {
+    observers.on("ZkSessionExpiring", (_o, _node, at) => {
       this.#reach("session expired", at);
     });
   }
 
   #watchClients(observers: Observers): void {
-    observers.on<Of<"RecordSent">>("RecordSent", (o, _node, at) => {
+    observers.on("RecordSent", (o, _node, at) => {
       if (o.attempt > 1) this.#reach("record sent again", at);
     });
-    observers.on<Of<"RecordFailed">>("RecordFailed", (o, _node, at) => {
+    observers.on("RecordFailed", (o, _node, at) => {
       this.#reach(o.definite ? "send failed for certain" : "send ended with unknown outcome", at);
     });
-    observers.on<Of<"ProducerIdAssigned">>("ProducerIdAssigned", (o, _node, at) => {
+    observers.on("ProducerIdAssigned", (o, _node, at) => {
       if (o.producerEpoch > 0) this.#reach("producer raised its epoch", at);
     });
-    observers.on<Of<"TruncationDetected">>("TruncationDetected", (_o, _node, at) => {
+    observers.on("TruncationDetected", (_o, _node, at) => {
       this.#reach("consumer noticed a truncation", at);
     });
   }
 
   #watchNodes(observers: Observers): void {
-    observers.on<Of<"NodePoweredOff">>("NodePoweredOff", (o, _node, at) => {
+    observers.on("NodePoweredOff", (o, _node, at) => {
       if (o.losses.length > 0) this.#reach("power failure lost unsynced data", at);
       if (o.losses.some(({ torn }) => torn)) this.#reach("power failure tore a write", at);
     });

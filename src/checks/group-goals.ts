@@ -2,18 +2,7 @@
  * Detects the goals for consumer groups and key placement, such as expired sessions, coordinator
  * moves and zombie members. None of them is a check.
  */
-import type {
-  AssignmentChanged,
-  RecordSent,
-  RecordsProcessed,
-} from "../model/clients/observations.ts";
-import type {
-  CoordinatorLoaded,
-  GroupAssigned,
-  MemberRemoved,
-  OffsetCommitAnswered,
-  RebalanceBegan,
-} from "../model/kafka/coordinator/observations.ts";
+
 import type { MemberBeliefs } from "../observe/state/member-beliefs.ts";
 import type { Observers } from "../sim/index.ts";
 import type { Reach } from "./administration-goals.ts";
@@ -34,7 +23,7 @@ function watchKeys(observers: Observers, reach: Reach): void {
   let last = "";
   let partitions = new Map<string, number>();
   let isReached = false;
-  observers.on<RecordSent>("RecordSent", ({ topic, partition, key, attempt }, _node, at) => {
+  observers.on("RecordSent", ({ topic, partition, key, attempt }, _node, at) => {
     if (key === null || isReached || attempt > 1) return;
     if (topic !== last) {
       last = topic;
@@ -51,10 +40,10 @@ function watchKeys(observers: Observers, reach: Reach): void {
 }
 
 function watchCoordinators(observers: Observers, reach: Reach): void {
-  observers.on<CoordinatorLoaded>("CoordinatorLoaded", ({ groups }, _node, at) => {
+  observers.on("CoordinatorLoaded", ({ groups }, _node, at) => {
     if (groups.length > 0) reach("another broker took a group over", at);
   });
-  observers.on<OffsetCommitAnswered>("OffsetCommitAnswered", (o, _node, at) => {
+  observers.on("OffsetCommitAnswered", (o, _node, at) => {
     const former = o.errorCode === ILLEGAL_GENERATION || o.errorCode === UNKNOWN_MEMBER_ID;
     if (former && o.memberGeneration >= 0) reach("commit of a former member refused", at);
   });
@@ -63,17 +52,17 @@ function watchCoordinators(observers: Observers, reach: Reach): void {
 function watchMembers(observers: Observers, reach: Reach): void {
   /** Client ids. */
   const staticMembers = new Set<string>();
-  observers.on<GroupAssigned>("GroupAssigned", ({ members }) => {
+  observers.on("GroupAssigned", ({ members }) => {
     for (const { clientId, groupInstanceId } of members) {
       if (groupInstanceId !== null) staticMembers.add(clientId);
     }
   });
-  observers.on<MemberRemoved>("MemberRemoved", ({ reason }, _node, at) => {
+  observers.on("MemberRemoved", ({ reason }, _node, at) => {
     if (reason === "session expired") reach("member's session expired", at);
     if (reason === "did not join") reach("rebalance went on without a member", at);
     if (reason === "replaced") reach("static member took its place again", at);
   });
-  observers.on<RebalanceBegan>("RebalanceBegan", ({ client }, _node, at) => {
+  observers.on("RebalanceBegan", ({ client }, _node, at) => {
     if (client !== null && staticMembers.has(client)) {
       reach("static member caused a rebalance", at);
     }
@@ -89,7 +78,7 @@ function watchOwners(observers: Observers, beliefs: MemberBeliefs, reach: Reach)
     if (change.reads) owners.set(place, change.consumer);
     else if (owners.get(place) === change.consumer) owners.delete(place);
   });
-  observers.on<RecordsProcessed>("RecordsProcessed", (o, _node, at) => {
+  observers.on("RecordsProcessed", (o, _node, at) => {
     const owner = owners.get(placeOf(o));
     if (owner !== undefined && owner !== o.consumer) reach("former owner went on processing", at);
   });
@@ -98,7 +87,7 @@ function watchOwners(observers: Observers, beliefs: MemberBeliefs, reach: Reach)
   observers.on("NodeStarted", (_fact, node) => {
     givenUp.delete(node);
   });
-  observers.on<AssignmentChanged>("AssignmentChanged", (o, node, at) => {
+  observers.on("AssignmentChanged", (o, node, at) => {
     const places = o.partitions.map(({ topic, partition }) => `${topic}-${partition}`);
     if (o.change !== "assigned") {
       givenUp.set(node, new Set(places));

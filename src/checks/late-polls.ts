@@ -2,11 +2,7 @@
  * Tracks members that exceeded `max.poll.interval.ms`. They leave the group without noticing, and
  * their later commits are rejected [GRP-82, CON-7].
  */
-import type {
-  AssignmentChanged,
-  OffsetsCommitted,
-  PollIntervalExceeded,
-} from "../model/clients/observations.ts";
+
 import { MILLISECOND, type Micros, type Observers } from "../sim/index.ts";
 
 /** A member that did not call `poll()` within `max.poll.interval.ms`. */
@@ -30,7 +26,7 @@ export class LatePollWatch {
   readonly #out = new Map<string, { readonly polledAt: Micros; readonly counts: Counts }>();
 
   constructor(observers: Observers) {
-    observers.on<PollIntervalExceeded>("PollIntervalExceeded", (o, _node, at) => {
+    observers.on("PollIntervalExceeded", (o, _node, at) => {
       const { consumer, group, maxPollIntervalMs } = o;
       const members = this.#groups.get(group) ?? new Map<string, Counts>();
       this.#groups.set(group, members);
@@ -40,12 +36,12 @@ export class LatePollWatch {
       counts.times++;
       this.#out.set(consumer, { polledAt: at - maxPollIntervalMs * MILLISECOND, counts });
     });
-    observers.on<OffsetsCommitted>("OffsetsCommitted", ({ consumer, error }) => {
+    observers.on("OffsetsCommitted", ({ consumer, error }) => {
       const out = this.#out.get(consumer);
       if (out !== undefined && error !== null) out.counts.refusedCommits++;
     });
     // The member learns at its next poll that it has lost its partitions.
-    observers.on<AssignmentChanged>("AssignmentChanged", ({ consumer }, _node, at) => {
+    observers.on("AssignmentChanged", ({ consumer }, _node, at) => {
       this.#back(consumer, at);
     });
   }

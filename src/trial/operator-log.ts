@@ -23,7 +23,7 @@ export class OperatorLog {
 
   constructor(observers: Observers) {
     observers.on("BrokerStarting", ({ broker }, _node, at) => void this.#started.set(broker, at));
-    observers.on<AdminObservation>("AdminRequested", ({ operation }, _node, at) => {
+    observers.on("AdminRequested", ({ operation }, _node, at) => {
       this.#actions.push({ at, operation });
     });
     observers.on<AdminObservation & { readonly kind: "AdminEnded" }>("AdminEnded", (ended) => {

@@ -5,10 +5,12 @@
  * process that has at most one op in flight. Single-record sends and polls have fast paths that
  * write directly to the history's columns. Everything else goes through `record`.
  */
+
 import type { MicroOp, OpFunction, OpType } from "../observe/history/history.ts";
 import { FunctionCode, HistoryTable, type OpDetails, Type } from "../observe/history/table.ts";
 import type { Record } from "../protocol/records.ts";
 import type { Micros } from "../sim/index.ts";
+import { getOrCreate } from "../util/maps.ts";
 
 /** The range of logical process numbers that one client uses across all its restarts. */
 export interface ClientProcesses {
@@ -215,11 +217,7 @@ export class PartitionNames {
   readonly #topics = new Map<string, (string | undefined)[]>();
 
   of(topic: string, partition: number): string {
-    let names = this.#topics.get(topic);
-    if (names === undefined) {
-      names = [];
-      this.#topics.set(topic, names);
-    }
+    const names = getOrCreate(this.#topics, topic, () => []);
     let name = names[partition];
     if (name === undefined) {
       name = partitionName(topic, partition);

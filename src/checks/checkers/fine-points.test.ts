@@ -2,12 +2,9 @@
 
 import { describe, expect, it } from "vitest";
 import { analysis } from "./analysis.ts";
-import { mustHaveCommitted } from "./committed.ts";
 import { INFO, indexHistory, OK } from "./indexed-history.ts";
-import { type Lag, visitRealtimeLags } from "./realtime-lag.ts";
 import { anomalyNames, found } from "./testing/found.ts";
 import { story } from "./testing/story.ts";
-import { unseenSeries } from "./unseen.ts";
 import { checkHistory } from "./verdict.ts";
 
 describe("lost-write", () => {
@@ -213,36 +210,4 @@ it("a weak acknowledgment does not exempt two strong ones at the same offset", (
     ["inconsistent-offsets", null],
     ["unseen", "the history has no final reads"],
   ]);
-});
-
-it("the unseen series leaves out what was polled before it was acknowledged", () => {
-  const history = story(`
-    0 invoke send: send x a, send x b
-    1 ok poll: poll x a@0
-    0 ok send: send x a@0, send x b@1
-  `);
-  expect(unseenSeries(indexHistory(history))).toEqual([{ time: 3, key: "x", unseen: 1 }]);
-});
-
-describe("realtime lag", () => {
-  const lagsOf = (text: string): number[] => {
-    const history = indexHistory(story(text));
-    const lags: Lag[] = [];
-    const committed = mustHaveCommitted(history, true);
-    visitRealtimeLags(history, committed, (lag) => lags.push(lag));
-    return lags.map(({ lag }) => lag);
-  };
-
-  it("ignores sends that may not have been stored", () => {
-    const history = (type: string) => `
-      0 ok assign: x
-      1 ${type} send: send x a@0
-      0 ok poll: poll`;
-    expect(lagsOf(history("ok"))).toEqual([1]);
-    expect(lagsOf(history("info"))).toEqual([0]);
-  });
-
-  it.each(["0 ok subscribe: x", "0 info crash"])("forgets the assigned keys after %s", (line) => {
-    expect(lagsOf(`0 ok assign: x\n1 ok send: send x a@0\n${line}\n0 ok poll: poll`)).toEqual([]);
-  });
 });

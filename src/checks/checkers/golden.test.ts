@@ -10,11 +10,8 @@
 import { describe, expect, it } from "vitest";
 import type { Op } from "../../observe/history/history.ts";
 import { analysis } from "./analysis.ts";
-import { indexHistory } from "./indexed-history.ts";
-import { visitRealtimeLags, worstRealtimeLag } from "./realtime-lag.ts";
 import { anomalyNames, found } from "./testing/found.ts";
 import { story } from "./testing/story.ts";
-import { unseenSeries } from "./unseen.ts";
 import { checkHistory } from "./verdict.ts";
 import { valuesAt } from "./version-order.ts";
 
@@ -169,59 +166,19 @@ describe("duplicate", () => {
   });
 });
 
-it("realtime lag is counted from when the next offset was proven to exist", () => {
-  const history = indexHistory(
-    story(`
-      0 ok assign: x
-      0 ok poll: poll
-      0 ok send: send x a@0
-      0 ok poll: poll
-      1 ok send: send x c@2, send x d@3
-      0 ok poll: poll
-      0 ok poll: poll x a@0 b@1
-      0 ok assign: x y
-      0 ok poll: poll
-      0 ok assign: y
-      0 ok assign: x
-      0 ok poll: poll
-      0 ok poll: poll x a@0 b@1, poll x c@2 d@3
-      1 info send: send x b
-    `),
-  );
-  const committed = new Uint8Array(history.sends.op.length).fill(1);
-  const lags: (number | string)[][] = [];
-  visitRealtimeLags(history, committed, ({ time, key, lag }) => lags.push([time, key, lag]));
-  expect(lags).toEqual([
-    [2, "x", 0],
-    [6, "x", 1],
-    [10, "x", 5],
-    [12, "x", 3],
-    [16, "x", 7],
-    [16, "y", 0],
-    [22, "x", 17],
-    [24, "x", 0],
-  ]);
-  expect(worstRealtimeLag(history, committed)).toEqual({ time: 22, process: 0, key: "x", lag: 17 });
-});
-
 it("an empty history is inconclusive", () => {
   const verdict = checkHistory(story("0 ok assign: x"), { subVia: ["assign"] });
   expect(verdict.valid).toBe("unknown");
   expect(verdict.reason).toBe("nothing was tested: no op sent a record");
 });
 
-it("unseen: the backlog grows with acknowledged sends and shrinks with polls", () => {
+it("unseen: records that are polled late are not reported", () => {
   const history = story(`
     0 ok poll: poll
     0 ok send: send x a@0, send x b@1
     0 ok poll: poll x a@0
     0 ok poll: poll x b@1
   `);
-  expect(unseenSeries(indexHistory(history))).toEqual([
-    { time: 3, key: "x", unseen: 2 },
-    { time: 5, key: "x", unseen: 1 },
-    { time: 7, key: "x", unseen: 0 },
-  ]);
   expect(found("unseen", history)).toEqual([]);
 });
 

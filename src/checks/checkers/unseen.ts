@@ -3,9 +3,7 @@
  * transaction counts as committed if any of its records was polled.
  *
  * This check cannot distinguish lost records from late ones, so it is meaningful only after final
- * reads, and not for deleted partitions. There is one finding per key. `unseenSeries` gives the
- * backlog over time for plots. Unlike Jepsen's series, it never counts a value that was polled
- * before it was acknowledged.
+ * reads, and not for deleted partitions. There is one finding per key.
  */
 
 import {
@@ -15,7 +13,7 @@ import {
   plural,
   weakAcks,
 } from "./findings.ts";
-import { type IndexedHistory, OK } from "./indexed-history.ts";
+import { OK } from "./indexed-history.ts";
 
 export function findUnseen({ history, committed }: Evidence, collector: FindingCollector): void {
   const { ops, outcome, sends, firstOkRead, deleted } = history;
@@ -54,43 +52,4 @@ export function findUnseen({ history, committed }: Evidence, collector: FindingC
       collector.report("unseen", describe, outside);
     }
   });
-}
-
-export interface UnseenPoint {
-  readonly time: number;
-  readonly key: string;
-  /** Values of the key that are acknowledged and not yet polled. */
-  readonly unseen: number;
-}
-
-/** Returns a point for each op that changed a key's backlog, at the op's completion time. */
-export function unseenSeries(history: IndexedHistory): UnseenPoint[] {
-  const { ops, outcome, sends, reads } = history;
-  const points: UnseenPoint[] = [];
-  const counts = new Int32Array(history.keys.length);
-  const acknowledged = new Uint8Array(history.values.length);
-  const polled = new Uint8Array(history.values.length);
-  for (let position = 0; position < ops.length; position++) {
-    if (outcome[position] !== OK) continue;
-    const before = new Map<number, number>();
-    const change = (key: number, by: number) => {
-      if (!before.has(key)) before.set(key, counts[key]!);
-      counts[key]! += by;
-    };
-    for (let row = sends.start[position]!; row < sends.start[position + 1]!; row++) {
-      const value = sends.value[row]!;
-      if (acknowledged[value] === 0 && polled[value] === 0) change(sends.key[row]!, 1);
-      acknowledged[value] = 1;
-    }
-    for (let row = reads.start[position]!; row < reads.start[position + 1]!; row++) {
-      const value = reads.value[row]!;
-      if (acknowledged[value] === 1 && polled[value] === 0) change(reads.key[row]!, -1);
-      polled[value] = 1;
-    }
-    for (const [key, count] of before) {
-      if (counts[key] === count) continue;
-      points.push({ time: ops.time[position]!, key: history.keys[key]!, unseen: counts[key]! });
-    }
-  }
-  return points;
 }

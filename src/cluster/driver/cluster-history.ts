@@ -9,7 +9,7 @@ import type { ClusterView, ReplicaView } from "../../observe/state/cluster-view.
 import { eachZnodeWrite } from "../../observe/state/znodes.ts";
 import { isRemoved, lastOffset, type RecordBatch } from "../../protocol/records.ts";
 import type { NodeObservation, PowerLoss, World } from "../../sim/index.ts";
-import { getOrCreate } from "../../util/maps.ts";
+import { listOf } from "../../util/maps.ts";
 import type { StoredRecord } from "./types.ts";
 
 /** Captures the topic, the partition and the base offset. */
@@ -33,7 +33,7 @@ export class ClusterHistory {
     this.#view = view;
     const { observers } = world;
     view.onState(({ name, state }, _before, { restored }) => {
-      if (state !== null && !restored) listIn(this.states, name).push(state);
+      if (state !== null && !restored) listOf(this.states, name).push(state);
     });
     view.ensemble.onCommitted((txn) =>
       eachZnodeWrite(txn, (write) => {
@@ -42,7 +42,7 @@ export class ClusterHistory {
       }),
     );
     observers.on("BrokerRegistered", ({ broker, brokerEpoch }) => {
-      listIn(this.brokerEpochs, broker).push(brokerEpoch);
+      listOf(this.brokerEpochs, broker).push(brokerEpoch);
     });
     observers.on<Extract<NodeObservation, { kind: "NodePoweredOff" }>>(
       "NodePoweredOff",
@@ -92,7 +92,7 @@ export class ClusterHistory {
 
   /** The records of a replica, in offset order. */
   records(replica: Replica): StoredRecord[] {
-    return listIn(this.#records, keyOf(replica));
+    return listOf(this.#records, keyOf(replica));
   }
 
   /** The observed state of a replica, limited to what has survived on its disk. */
@@ -107,10 +107,6 @@ export class ClusterHistory {
 
 function keyOf({ broker, topic, partition }: Replica): string {
   return `${topic}-${partition}/${broker}`;
-}
-
-function listIn<K, V>(lists: Map<K, V[]>, key: K): V[] {
-  return getOrCreate(lists, key, () => []);
 }
 
 /** The records of a batch, without those that compaction removed. */

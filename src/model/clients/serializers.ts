@@ -1,6 +1,6 @@
 /**
- * Converts between application values and `Bytes` (strings of code units 0..255): UTF-8 text,
- * big-endian 32-bit and 53-bit integers, and raw bytes. Null stays null.
+ * Converts between application values and `Bytes` (strings of code units 0..255): UTF-8 text
+ * and raw bytes. Null stays null.
  */
 import type { Bytes } from "../../protocol/records.ts";
 import type { Deserializer, Serializer } from "./api.ts";
@@ -67,42 +67,6 @@ export function textOf(bytes: Bytes): string {
 }
 export const anyDeserializer: Deserializer<string | null> = (bytes) =>
   bytes === null ? null : textOf(bytes);
-
-function integerBytes(value: number, count: number): Bytes {
-  let bytes = "";
-  let rest = value;
-  for (let i = 0; i < count; i++) {
-    const byte = ((rest % 256) + 256) % 256;
-    bytes = String.fromCharCode(byte) + bytes;
-    rest = (rest - byte) / 256;
-  }
-  return bytes;
-}
-
-function integerOf(bytes: Bytes, count: number): number {
-  if (bytes.length !== count) throw new RangeError(`${bytes.length} bytes instead of ${count}`);
-  let value = bytes.charCodeAt(0) >= 0x80 ? -1 : 0;
-  for (let i = 0; i < count; i++) value = value * 256 + bytes.charCodeAt(i);
-  return value;
-}
-
-/** Four bytes; throws RangeError outside of int32. */
-export const integerSerializer: Serializer<number | null> = (value) => {
-  if (value === null) return null;
-  if ((value | 0) !== value) throw new RangeError(`${value} is not a 32-bit integer`);
-  return integerBytes(value, 4);
-};
-export const integerDeserializer: Deserializer<number | null> = (bytes) =>
-  bytes === null ? null : integerOf(bytes, 4);
-
-/** Eight bytes; throws RangeError outside of the safe integers. */
-export const longSerializer: Serializer<number | null> = (value) => {
-  if (value === null) return null;
-  if (!Number.isSafeInteger(value)) throw new RangeError(`${value} is not a safe integer`);
-  return integerBytes(value, 8);
-};
-export const longDeserializer: Deserializer<number | null> = (bytes) =>
-  bytes === null ? null : integerOf(bytes, 8);
 
 export const bytesSerializer: Serializer<Bytes | null> = (value) => value;
 export const bytesDeserializer: Deserializer<Bytes | null> = (bytes) => bytes;

@@ -13,7 +13,6 @@ import type { Cluster } from "../../cluster/cluster.ts";
 import type { Liveness, Pending } from "../../cluster/liveness.ts";
 import type { TopicPartition } from "../../model/clients/api.ts";
 import { CONSUMER_DEFAULTS, type ConsumerConfig } from "../../model/clients/config.ts";
-import type { AssignmentChanged } from "../../model/clients/observations.ts";
 import type { OffsetsServed, OffsetsWithheld } from "../../model/kafka/coordinator/observations.ts";
 import { ErrorCode } from "../../protocol/errors.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
@@ -124,14 +123,14 @@ class GroupLiveness {
       else this.#keptOut.delete(node);
       this.#joins.set(node, (this.#joins.get(node) ?? 0) + 1);
     });
-    observers.on<AssignmentChanged>("AssignmentChanged", (_, node) => {
+    observers.on("AssignmentChanged", (_, node) => {
       this.#joins.delete(node);
       this.#keptOut.delete(node);
     });
-    observers.on<OffsetsWithheld>("OffsetsWithheld", (o, _node, at) => {
+    observers.on("OffsetsWithheld", (o, _node, at) => {
       if (this.#groups.has(o.group)) this.#withheld.set(keyOf(o), { ...o, at });
     });
-    observers.on<OffsetsServed>("OffsetsServed", (o) => void this.#withheld.delete(keyOf(o)));
+    observers.on("OffsetsServed", (o) => void this.#withheld.delete(keyOf(o)));
   }
 
   get rebalancesFor(): Micros {

@@ -9,7 +9,6 @@ import { every } from "../../cluster/convergence.ts";
 import type { Liveness } from "../../cluster/liveness.ts";
 import type { TopicPartition } from "../../model/clients/api.ts";
 import type { ProducerConfig } from "../../model/clients/config.ts";
-import type { ConsumerReset, RecordsPolled } from "../../model/clients/observations.ts";
 import { BROKER_DEFAULTS } from "../../model/kafka/config.ts";
 import type { OffsetsWithheld } from "../../model/kafka/coordinator/observations.ts";
 import {
@@ -114,7 +113,7 @@ export function stalledStreams(
   const done = () => isStopped() || [...busy.values()].every((input) => input === null);
   if (done()) return [];
   const withheld = new Map<string, OffsetsWithheld>();
-  world.observers.on<OffsetsWithheld>("OffsetsWithheld", (o) => void withheld.set(o.client, o));
+  world.observers.on("OffsetsWithheld", (o) => void withheld.set(o.client, o));
   world.runUntilCondition(every(20, done), world.now + PATIENCE);
   if (done()) return [];
   return [...busy].flatMap(([who, input]) => {
@@ -205,8 +204,8 @@ function awaitReaders(
   // A reset also counts as progress: the member dropped records after a failed commit, or retention
   // deleted them.
   const { observers } = cluster.world;
-  observers.on<RecordsPolled>("RecordsPolled", (o) => reached(o, o.lastOffset));
-  observers.on<ConsumerReset>("ConsumerReset", (o) => reached(o, o.to - 1));
+  observers.on("RecordsPolled", (o) => reached(o, o.lastOffset));
+  observers.on("ConsumerReset", (o) => reached(o, o.to - 1));
   const report: Readers["written"] = (place, offset) => {
     for (const { group = "" } of groups) {
       written.set(nameOf(group, place), offset);

@@ -4,6 +4,7 @@
  * Even there, a record is in the log, and can be fetched, while its fsync is still running. It is certain to
  * be durable only once the leader has acknowledged it, or the follower has fetched again.
  */
+import { getOrCreate } from "../../../util/maps.ts";
 import type { ClusterFacts, Micros, Observers, OfReplica } from "../cause.ts";
 
 interface Progress {
@@ -56,11 +57,6 @@ export class Flushes {
     }
     if (replicas === null) return null;
     const key = broker * 1_000_000 + partition;
-    let progress = replicas.get(key);
-    if (progress === undefined) {
-      progress = { flushed: 0, fetchedAt: Number.POSITIVE_INFINITY };
-      replicas.set(key, progress);
-    }
-    return progress;
+    return getOrCreate(replicas, key, () => ({ flushed: 0, fetchedAt: Number.POSITIVE_INFINITY }));
   }
 }

@@ -1,4 +1,5 @@
 /** The model's group coordinator in isolation, plus the responses that its clients have received. */
+
 import type { BrokerConfig } from "../../../model/kafka/config.ts";
 import type { MetadataView } from "../../../model/kafka/contracts.ts";
 import {
@@ -17,6 +18,7 @@ import type { ReplacedByVariant } from "../../../model/variants/registry.ts";
 import type { GroupApi, RequestBody, ResponseBody } from "../../../protocol/apis.ts";
 import { ErrorCode } from "../../../protocol/errors.ts";
 import { MILLISECOND, type RandomStream } from "../../../sim/index.ts";
+import { getOrCreate } from "../../../util/maps.ts";
 import { formatError } from "../errors.ts";
 import { ManualTime } from "../manual-time.ts";
 import type { ModelSide } from "../subject.ts";
@@ -68,14 +70,12 @@ export class GroupModel implements ModelSide<GroupStep> {
   }
 
   client(name: string): Client {
-    const client = this.#clients.get(name) ?? {
+    return getOrCreate(this.#clients, name, () => ({
       member: "",
       generation: -1,
       assigns: "",
       next: "join",
-    };
-    this.#clients.set(name, client);
-    return client;
+    }));
   }
 
   decide(step: GroupStep): string {
