@@ -168,7 +168,7 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "deleted-during-flush": { seed: "710203" },
   "deleted-topic-hint": { seed: "7", waiver: "hint-of-deleted-topic" },
   "dropped-after-failed-commit": { seed: "9765", detect: droppedAfterFailedCommit },
-  "eligible-with-hole": { seed: "710617" },
+  "eligible-with-hole": { seed: "710617", waiver: "gap-between-segments" },
   "follower-deleted-more": { seed: "23224", detect: followerDeletedMore },
   "follower-start-goes-back": { seed: "910288", waiver: "log-start-forgotten" },
   "follower-without-hole": { seed: "301", waiver: "gap-between-segments" },

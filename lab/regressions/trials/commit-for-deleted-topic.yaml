@@ -53,38 +53,12 @@ consumers:
       group.protocol: consumer
       max.poll.interval.ms: 1500
 faults:
-  - { latency: b2, at: 1s, for: 378028us, peers: "ctl1, ctl2, ctl3", direction: out, by: 10ms }
-  - { latency: b1, at: 1s, for: 378028us, peers: "ctl1, ctl2, ctl3", direction: out, by: 10ms }
   - { latency: ctl1, at: 1378028us, for: 2548260us, direction: in, by: 2ms }
   - { latency: b5, at: 1378028us, for: 2548260us, by: 200ms }
-  - { clock-drift: b2, at: 1398ms, for: 2133ms, ppm: 5000 }
-  - { clock-drift: b3, at: 1398ms, for: 2133ms, ppm: 5000 }
-  - { clock-drift: b4, at: 1398ms, for: 2133ms, ppm: 5000 }
-  - { latency: ctl1, at: 3092ms, for: 1378ms, peers: "b1, b2, b3, b4, b5", by: 500ms, jitter: 500ms }
-  - { latency: b3, at: 3926288us, for: 234551us, peers: "ctl1, ctl2, ctl3", by: 10ms }
-  - { latency: ctl2, at: 3926288us, for: 234551us, peers: "b1, b2, b3, b4, b5", by: 200ms }
-  - { latency: ctl3, at: 4160839us, for: 267142us, direction: in, by: 10ms }
-  - { latency: b5, at: 4160839us, for: 267142us, by: 50ms }
-  - { latency: ctl3, at: 4427981us, for: 3834811us, direction: in, by: 2ms }
-  - { latency: b3, at: 4427981us, for: 3834811us, direction: out, by: 50ms }
-  - { latency: ctl2, at: 8262792us, for: 114726us, peers: "b1, b2, b3, b4, b5", direction: out, by: 200ms }
-  - { latency: b4, at: 8262792us, for: 114726us, by: 2ms }
-  - { latency: ctl1, at: 8377518us, for: 1622482us, by: 200ms }
-  - { latency: b3, at: 8377518us, for: 1622482us, peers: "b1, b2, b3, b4, b5", by: 200ms }
-  - { pause: p1, at: 8691ms, for: 1182ms }
-  - { delay-messages: "b1, b2, b3", at: 8882ms, for: 2746ms, type: Produce.response, rate: 20%, times: 19, by: 2446ms }
 admin:
   - { at: 1782ms, reassign: payments-1, to: [ 2, 5, 3 ] }
   - { at: 2616ms, delete-topic: orders }
   - { at: 8171ms, create-topic: orders, partitions: 2, replicationFactor: 3, config: { min.insync.replicas: 1, unclean.leader.election.enable: false } }
   - { at: 3431ms, reassign: payments-1, to: [ 2 ] }
   - { at: 4083ms, reassign: payments-1, to: [ 2, 1, 3, 4 ] }
-streams:
-  count: 2
-  from: payments
-  to: orders
-  grace: 0ms
-  config:
-    processing.guarantee: exactly_once_v2
-    producer.batch.size: 500
 checkRecovery: true

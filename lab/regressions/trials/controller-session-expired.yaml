@@ -1,7 +1,7 @@
 name: controller-session-expired
 description: A partition stays offline because the controller's session has expired.
 timeouts: fast
-duration: 13s
+duration: 12s
 converge: 1m
 cluster:
   brokers: 4
@@ -55,25 +55,16 @@ faults:
   - { pause: zk3, at: 47323us, for: 275ms }
   - { session-expiry: b2, at: 392879us, for: 1692295us }
   - { latency: b3, at: 1s, for: 632457us, peers: "b1, b2, b3, b4", by: 50ms }
-  - { latency: b4, at: 1s, for: 632457us, direction: out, by: 2ms }
-  - { pause: b1, at: 1007324us, for: 761ms }
   - { latency: b1, at: 1632457us, for: 20640974us, direction: out, by: 200ms }
   - { latency: zk2, at: 1632457us, for: 20640974us, direction: out, by: 2ms }
   - { clock-drift: b3, at: 1708ms, for: 211ms, ppm: -200 }
   - { latency: b3, at: 2086890us, for: 1355ms, peers: "zk1, zk2, zk3", direction: in, by: 100ms }
   - { partition: zk3, at: 2150053us, for: 477ms }
   - { session-expiry: b4, at: 2187332us, for: 1138ms }
-  - { session-expiry: b4, at: 2235582us, for: 2249510us }
-  - { lying-fsync: zk3, at: 2522ms, for: 551ms }
   - { fast-restart: b1, at: 2933999us, for: 274ms }
   - { session-expiry: b4, at: 3508987us, for: 976105us }
-  - { clock-jump: zk1, at: 4447ms, by: -393s }
-  - { pause: b3, at: 4482589us, for: 702ms }
-  - { reset: b4, at: 4501405us, peers: "b1, b2, b3, b4" }
   - { partition: b2, at: 4561091us, for: 628ms }
   - { partition: b3, at: 5389487us, for: 503ms }
-  - { partition: b3, at: 5402041us, for: 544ms, peers: "zk1, zk2, zk3" }
-  - { fast-restart: b3, at: 5910317us, for: 265ms }
   - { clock-offset: zk3, at: 6155ms, for: 728ms, by: -42731ms }
   - { session-expiry: b2, at: 6214155us, for: 1672471us }
 streams:

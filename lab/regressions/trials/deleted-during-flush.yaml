@@ -2,7 +2,7 @@ name: deleted-during-flush
 description: A replica is deleted while it waits for a flush.
 timeouts: fast
 kafka: "4.4"
-duration: 30s
+duration: 27s
 converge: 1m
 cluster:
   zookeeper: 0
@@ -39,27 +39,11 @@ topics:
       min.cleanable.dirty.ratio: 0.1
 producers:
   - { count: 3, keys: 0, config: { acks: "1", max.in.flight.requests.per.connection: 5 } }
-consumers:
-  - count: 2
-    reassignEvery: 1h
-    config:
-      isolation.level: read_uncommitted
-      metadata.max.age.ms: 20000
 faults:
-  - { partition: b3, at: 354096us, for: 563ms, peers: "p1, p2, p3, c1, c2" }
-  - { slow-disk: b1, at: 1s, for: 1m, by: 300ms }
   - { slow-disk: b2, at: 1s, for: 1m, by: 300ms }
   - { slow-disk: b3, at: 1s, for: 1m, by: 300ms }
   - { partition: b3, at: 2s, for: 3s, peers: "ctl1, b1, b2, b3" }
-  - { kill: ctl1, at: 2205243us, for: 613ms }
   - { session-expiry: b3, at: 5019570us }
-  - { reset: b2, at: 5887ms, peers: "p1, p2, p3, c1, c2" }
-  - { kill: ctl1, at: 7100439us, for: 634ms }
-  - { session-expiry: ctl1, at: 7265ms, for: 775ms }
-  - { fast-restart: b3, at: 7486691us, for: 98ms }
-  - { power-off: ctl1, at: 7751635us, for: 74ms }
 admin:
   - { at: 23164ms, delete-topic: orders }
-  - { at: 24701ms, create-topic: orders, partitions: 2, replicationFactor: 2, config: { min.insync.replicas: 1, unclean.leader.election.enable: false } }
-  - { at: 23775ms, reassign: payments-0, to: [ 1, 2, 3 ] }
 checkRecovery: true

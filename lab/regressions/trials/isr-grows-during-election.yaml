@@ -1,7 +1,7 @@
 name: isr-grows-during-election
 description: A leader adds a replica to the ISR while the controller looks for a new leader.
 timeouts: fast
-duration: 30s
+duration: 25s
 converge: 1m
 cluster:
   zookeeper: 5
@@ -49,13 +49,6 @@ consumers:
     config:
       isolation.level: read_uncommitted
       metadata.max.age.ms: 20000
-  - count: 0
-    group: billing
-    assignor: sticky
-    processing: 10ms
-    config:
-      isolation.level: read_uncommitted
-      metadata.max.age.ms: 5000
 faults:
   - { partition: b1, at: 258325us, for: 713ms, peers: "p1, p2, c1, c2" }
   - { latency: zk4, at: 1s, for: 15076550us, by: 2ms }
@@ -131,28 +124,7 @@ faults:
   - { partition: b3, at: 19494ms, for: 958ms, peers: "zk1, zk2, zk3, zk4, zk5" }
   - { reset: b1, at: 20962ms, peers: "b1, b2, b3, b4" }
   - { kill: b3, at: 21337044us, for: 640ms }
-  - { kill: b4, at: 21724ms, for: 346ms }
-  - { fast-restart: b3, at: 22076452us, for: 483ms }
-  - { latency: zk2, at: 22259609us, for: 7740391us, peers: "zk1, zk2, zk3, zk4, zk5", by: 50ms }
-  - { latency: zk1, at: 22259609us, for: 7740391us, peers: "b1, b2, b3, b4", by: 50ms }
-  - { latency: b3, at: 22259609us, for: 7740391us, direction: out, by: 200ms }
-  - { fast-restart: b2, at: 22783ms, for: 265ms }
-  - { kill: zk5, at: 23167373us, for: 1826ms }
-  - { stop: b3, at: 24020ms, for: 6996ms }
-  - { clog: b4, at: 24914ms, for: 714ms, peers: "zk1, zk2, zk3, zk4, zk5" }
-  - { fast-restart: b4, at: 25670ms, for: 88ms }
-  - { reset: b2, at: 26749932us }
-  - { partition: b2, at: 26950666us, for: 2059ms }
-  - { fast-restart: b2, at: 26960186us, for: 113ms }
-  - { partition: b1, at: 27006930us, for: 677ms, peers: "p1, p2, c1, c2", direction: out }
-  - { fast-restart: b1, at: 27379957us, for: 334ms }
-  - { stop: b2, at: 27562ms, for: 500ms }
-  - { stop: b3, at: 27562ms, for: 500ms }
-  - { fast-restart: b2, at: 28616ms, for: 126ms }
-  - { latency: b4, at: 28843ms, for: 1973ms, peers: "zk1, zk2, zk3, zk4, zk5", direction: in, by: 20ms, jitter: 20ms }
-  - { session-expiry: b2, at: 29054ms, for: 1758ms }
 admin:
   - { at: 21310ms, reassign: payments-0, to: [ 3 ] }
-  - { at: 23911ms, reassign: payments-0, to: [ 3, 4, 2, 1 ] }
   - { at: 10057ms, reassign: orders-1, to: [ 1, 2, 3 ] }
 checkRecovery: true

@@ -45,24 +45,8 @@ consumers:
     config:
       isolation.level: read_uncommitted
       metadata.max.age.ms: 5000
-  - count: 0
-    group: billing
-    assignor: sticky
-    commit: after
-    processing: 10ms
-    config:
-      isolation.level: read_uncommitted
-      metadata.max.age.ms: 20000
 faults:
   - { delay-messages: "b1, b2, b3, b4, b5", at: 1s, for: 1m, type: AlterPartition.response, by: 1s }
-  - { latency: b4, at: 1s, for: 1080428us, direction: out, by: 200ms }
-  - { latency: b1, at: 1s, for: 1080428us, direction: in, by: 200ms }
-  - { kill: ctl1, at: 2057104us, for: 1181ms }
-  - { latency: b1, at: 2080428us, for: 10005127us, peers: ctl1, by: 50ms }
-  - { latency: b4, at: 2080428us, for: 10005127us, direction: in, by: 200ms }
-  - { partition: ctl1, at: 3276913us, for: 11ms, peers: "p1, c1, c2", direction: out }
-  - { clog: "b3, b4, b5", at: 3638ms, for: 2161ms, peers: "b1, b2, b3, b4, b5", direction: out }
-  - { stop: ctl1, at: 6451ms, for: 575ms }
   - { kill: ctl1, at: 7552004us, for: 2250ms }
   - { kill: b3, at: 7688539us, for: 795ms }
   - { kill: b4, at: 8410983us, for: 664ms }
@@ -76,23 +60,10 @@ faults:
   - { latency: b1, at: 13107109us, for: 12748004us, by: 50ms }
   - { kill: ctl1, at: 16245291us, for: 184ms }
   - { kill: b4, at: 16427503us, for: 6538ms }
-  - { stop: b2, at: 19863ms, for: 3437ms }
   - { partition: b5, at: 19958ms, for: 3399ms, peers: ctl1 }
-  - { kill: ctl1, at: 20205199us, for: 713ms }
-  - { kill: ctl1, at: 20965727us, for: 1833ms }
-  - { kill: b4, at: 21246890us, for: 2243ms }
-  - { latency: b3, at: 25855113us, for: 3023974us, peers: ctl1, direction: in, by: 10ms }
-  - { latency: b5, at: 25855113us, for: 3023974us, peers: ctl1, by: 50ms }
-  - { clog: b3, at: 27326230us, for: 3919ms, peers: "p1, c1, c2" }
   - { kill: b4, at: 27326933us, for: 411ms }
-  - { partition: ctl1, at: 27374025us, for: 955ms, peers: "b1, b2, b3, b4, b5", direction: out }
-  - { fast-restart: b4, at: 27761442us, for: 281ms }
   - { kill: b2, at: 28725375us, for: 5272ms }
-  - { latency: b1, at: 28879087us, for: 1120913us, by: 200ms }
   - { stop: b5, at: 29917336us, for: 500ms }
-  - { stop: b5, at: 29917336us, for: 500ms }
-  - { kill: ctl1, at: 29943390us, for: 360ms }
-  - { fast-restart: ctl1, at: 29946789us, for: 457ms }
 admin:
   - { at: 11234ms, reassign: payments-0, to: [ 2, 3, 4 ] }
   - { at: 13250ms, add-partitions: payments, count: 2 }

@@ -53,8 +53,6 @@ consumers:
       isolation.level: read_committed
       metadata.max.age.ms: 20000
 faults:
-  - { slow-disk: b1, at: 1s, for: 1m, by: 300ms }
-  - { slow-disk: b2, at: 1s, for: 1m, by: 300ms }
   - { slow-disk: b3, at: 1s, for: 1m, by: 300ms }
   - { slow-disk: b4, at: 1s, for: 1m, by: 300ms }
   - { latency: b4, at: 1s, for: 3019842us, by: 50ms }
@@ -62,8 +60,6 @@ faults:
   - { partition: b3, at: 2s, for: 3s, peers: "zk1, zk2, zk3, b1, b2, b3, b4" }
   - { partition: b2, at: 4s, for: 3s, peers: "zk1, zk2, zk3, b1, b2, b3, b4" }
   - { latency: b1, at: 4019842us, for: 5369360us, direction: out, by: 200ms }
-  - { latency: b2, at: 4019842us, for: 5369360us, peers: "b1, b2, b3, b4", direction: out, by: 200ms }
-  - { stop: p3, at: 8458ms, for: 842ms }
 streams:
   count: 2
   from: payments

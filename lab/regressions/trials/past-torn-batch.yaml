@@ -42,8 +42,6 @@ producers:
 consumers:
   - { reassignEvery: 1h, config: { isolation.level: read_uncommitted, metadata.max.age.ms: 20000 } }
 faults:
-  - { latency: ctl1, at: 1s, for: 2122385us, peers: "ctl1, ctl2, ctl3, ctl4, ctl5", direction: out, by: 10ms }
-  - { latency: ctl4, at: 1s, for: 2122385us, peers: "ctl1, ctl2, ctl3, ctl4, ctl5", direction: out, by: 10ms }
   - { reset: b2, at: 1671ms }
   - { pause: b3, at: 1752ms, for: 578ms }
   - { power-off: b1, at: 1806ms, for: 743ms }
@@ -54,14 +52,9 @@ faults:
   - { lying-fsync: b2, at: 3450ms, for: 1950ms }
   - { latency: ctl3, at: 3527310us, for: 11472690us, peers: "b1, b2, b3", direction: out, by: 200ms }
   - { latency: ctl2, at: 3527310us, for: 11472690us, direction: out, by: 200ms }
-  - { pause: ctl1, at: 4697516us, for: 1940ms }
   - { kill: ctl1, at: 4781086us, for: 755ms }
   - { kill: b3, at: 5703ms, for: 492ms }
   - { kill: ctl4, at: 5703ms, for: 492ms }
   - { clock-drift: ctl3, at: 7660ms, for: 4117ms, ppm: -50000 }
-  - { clog: b2, at: 8066815us, for: 472ms, peers: "ctl1, ctl2, ctl3, ctl4, ctl5" }
-  - { clock-jump: ctl5, at: 8158ms, by: +304s }
-  - { power-off: ctl5, at: 9028646us, for: 721ms }
-  - { partition: ctl2, at: 9071ms, for: 4055ms, peers: "b1, b2, b3", direction: out }
   - { power-off: b2, at: 9221256us, for: 113ms }
 checkRecovery: true

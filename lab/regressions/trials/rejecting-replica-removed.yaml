@@ -49,15 +49,6 @@ consumers:
     config:
       isolation.level: read_uncommitted
       metadata.max.age.ms: 20000
-  - count: 0
-    group: billing
-    static: true
-    commit: after
-    processing: 10ms
-    config:
-      isolation.level: read_uncommitted
-      metadata.max.age.ms: 5000
-      group.protocol: consumer
 faults:
   - { latency: b4, at: 1s, for: 2207032us, direction: in, by: 2ms }
   - { latency: ctl2, at: 1s, for: 2207032us, direction: in, by: 10ms }

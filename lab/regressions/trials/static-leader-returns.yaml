@@ -39,7 +39,7 @@ topics:
       cleanup.policy: delete
       min.cleanable.dirty.ratio: 0.5
 producers:
-  - { rate: 5, keys: 3, config: { acks: all, max.in.flight.requests.per.connection: 5, linger.ms: 0 } }
+  - { rate: 2 }
 consumers:
   - count: 2
     reassignEvery: 3s
@@ -72,25 +72,10 @@ faults:
   - { reset: "b1, b2, b3", at: 3174196us, peers: "ctl1, ctl2, ctl3, b1, b2, b3" }
   - { session-expiry: b2, at: 3330658us, for: 1882ms }
   - { latency: ctl1, at: 3980525us, for: 2582763us, direction: out, by: 10ms }
-  - { latency: ctl2, at: 3980525us, for: 2582763us, peers: "b1, b2, b3", direction: in, by: 200ms }
-  - { kill: b2, at: 4715201us, for: 2917ms }
-  - { stop: c1, at: 4940ms, for: 175ms }
-  - { fast-restart: b1, at: 5116568us, for: 356ms }
   - { session-expiry: b1, at: 6214104us, for: 362879us }
   - { latency: b3, at: 6563288us, for: 3436712us, by: 50ms }
   - { latency: b2, at: 6563288us, for: 3436712us, peers: "b1, b2, b3", direction: out, by: 2ms }
   - { power-off: c4, at: 6766ms, for: 1717ms }
-  - { fast-restart: b3, at: 6899352us, for: 450ms }
-  - { power-off: ctl1, at: 7000724us, for: 703ms }
-  - { reset: "b1, b2, b3", at: 7506511us, peers: "ctl1, ctl2, ctl3, b1, b2, b3" }
-  - { power-off: ctl1, at: 7515948us, for: 40ms }
-  - { session-expiry: ctl2, at: 7677867us }
-  - { reset: "b1, b2, b3", at: 8141385us, peers: "ctl1, ctl2, ctl3, b1, b2, b3" }
-  - { session-expiry: b3, at: 9165ms, for: 504914us }
-  - { pause: b1, at: 9672828us, for: 513ms }
-admin:
-  - { at: 3s, delete-records: orders-0 }
-  - { at: 6s, delete-records: orders-0 }
 transfers:
   count: 3
   topic: payments

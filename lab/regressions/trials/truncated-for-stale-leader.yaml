@@ -62,12 +62,4 @@ faults:
   - { latency: ctl2, at: 6247ms, for: 725ms, peers: "b1, b2, b3, b4, b5", direction: out, by: 500ms, jitter: 500ms }
   - { partition: ctl1, at: 6350356us, for: 1804ms, peers: "b1, b2, b3, b4, b5", direction: out }
   - { fast-restart: b3, at: 6354330us, for: 36ms }
-  - { loss: ctl1, at: 7501ms, for: 1323ms, peers: "b1, b2, b3, b4, b5", direction: out, rate: 15.5% }
-  - { partition: b1, at: 7832ms, for: 1591ms, peers: "ctl1, ctl2, ctl3" }
-  - { session-expiry: b1, at: 7832004us }
-  - { pause: b5, at: 7882082us, for: 1112ms }
-  - { latency: b5, at: 8039142us, for: 578ms, by: 500ms, jitter: 500ms }
-  - { power-off: ctl1, at: 8224111us, for: 565ms }
-  - { power-off: ctl2, at: 8224111us, for: 565ms }
-  - { power-off: ctl3, at: 8224111us, for: 565ms }
 checkRecovery: true
