@@ -1,5 +1,6 @@
 /** Takes the findings of a running trial, asks the waivers about each, and knows when the trial must end. */
 
+import { isCheck } from "../../checks/catalogue.ts";
 import { type Finding, toPublic } from "../../checks/finding.ts";
 import type { Outside } from "../../checks/waivers/waivers.ts";
 import type { Cluster } from "../../cluster/cluster.ts";
@@ -35,7 +36,7 @@ export class Reporter {
     const outside = waiver ?? this.#cluster.waivers?.outside(finding) ?? null;
     const { stopAt, verdictOnly = false } = this.#options;
     if (outside === null) this.livelock.arm();
-    const isStall = outside === null && finding.check === "Convergence";
+    const isStall = outside === null && isCheck(finding.check, "Convergence");
     if (isStall && this.#cluster.real !== undefined) this.livelock.stalled();
     if (verdictOnly && outside === null) this.stopped = true;
     if (stopAt?.(toPublic(finding), outside?.clause ?? null, outside?.waiver)) this.stopped = true;
