@@ -71,18 +71,23 @@ export interface Finding extends Omit<PublicFinding, "excusedAs"> {
    * node or time, so the same failure has the same detail in another trial.
    */
   readonly detail?: string;
+  /** Set for a check that a user wrote, which may have the name of a built-in one. */
+  readonly isCustom?: true;
   readonly excusedAs?: Excuse;
 }
 
 /** The released formats have no field for details. Whatever needs those of a file replays it. */
 const details = new WeakMap<PublicFinding, string>();
+/** The findings from `toPublic` that had `isCustom`. */
+export const CUSTOM_FINDINGS = new WeakSet<object>();
 
 /** Returns the finding as results, files and users' callbacks have it. */
-export function toPublic({ detail = "", ...finding }: Finding): PublicFinding {
+export function toPublic({ detail = "", isCustom, ...finding }: Finding): PublicFinding {
   const { excusedAs, ...rest } = finding;
   const published =
     excusedAs === undefined ? rest : { ...finding, excusedAs: formatExcuse(excusedAs) };
   details.set(published, detail);
+  if (isCustom) CUSTOM_FINDINGS.add(published);
   return published;
 }
 

@@ -152,7 +152,7 @@ export class OwnRuntime {
     const observers = checkObservers(world.observers, name, workloads.length + faults.length > 0);
     const finish = attach(observers, (observed, about = {}) => {
       const finding = { check: name as CustomCheck, at: world.now, description, observed };
-      report({ ...finding, ...about, detail: messageShape(String(observed)) });
+      report({ ...finding, ...about, isCustom: true, detail: messageShape(String(observed)) });
     });
     if (typeof finish === "function") this.#finishers.push(finish);
   }

@@ -196,3 +196,17 @@ consumers: [{ count: 2, group: g }]
   const scenario = resolveScenario(parseScenarioFile(text, "batched-fetches.yaml"), "1");
   expect(runTrial({ scenario, seed: "1" }).violations).toEqual([]);
 });
+
+test("sends to a partition that a recreated topic lacks get their time to fail", () => {
+  const text = `name: a
+description: a
+timeouts: fast
+duration: 6s
+converge: 10s
+cluster: { config: { auto.create.topics.enable: false } }
+topics: [{ name: orders, partitions: 2 }]
+producers: [{ rate: 10 }]
+admin: [{ at: 1s, delete-topic: orders }, { at: 2s, create-topic: orders, partitions: 1 }]`;
+  const scenario = resolveScenario(parseScenarioFile(text, "a.yaml"), "1");
+  expect(runTrial({ scenario, seed: "1" }).violations).toEqual([]);
+});

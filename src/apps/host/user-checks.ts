@@ -57,8 +57,10 @@ export class UserChecks {
     const { world, addMachine, report, unknown } = this.#parts;
     const check = nameOfModule(module) as CustomCheck;
     const description = applicationRuntime().sentence(module) ?? `The check ${check} passes`;
-    const fail = (observed: string): void =>
-      report({ check, at: world.now, description, observed, detail: messageShape(observed) });
+    const fail = (observed: string): void => {
+      const detail = messageShape(observed);
+      report({ check, at: world.now, description, observed, detail, isCustom: true });
+    };
     let hasReported = false;
     const node = addMachine(machine, {
       module,

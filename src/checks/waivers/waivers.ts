@@ -74,6 +74,7 @@ export class Waivers {
 
   /** Why a finding is waived, or null if it is a violation. */
   outside(finding: Finding): Outside | null {
+    if (finding.isCustom) return null;
     return outsideOf(this.#registry.rootOf(this.#registry.find(finding), finding), finding);
   }
 

@@ -86,6 +86,7 @@ export class Assembly {
     const startDate = options.startDate ?? defaultStartDate(options);
     this.facts = clusterFacts(scenario);
     const report = (finding: Finding) => {
+      if (finding.isCustom) return this.reporter.report(finding);
       if (scenario.clients !== undefined && INFERRED_CHECKS.includes(finding.check)) return;
       if (this.cluster.unjudged?.has(finding.check) !== true) this.reporter.report(finding);
     };
@@ -108,6 +109,7 @@ export class Assembly {
     this.deletions = new Deletions(world.observers, invariants?.shadow ?? null);
     this.goals = invariants === null ? null : new GoalTracker(world.observers, invariants.shadow);
     this.liveness = new Liveness(world.nodes, this.view, this.recorder);
+    this.liveness.declared = this.facts.topics;
     this.incarnations = watchIncarnations(this);
     this.injector = new FaultInjector(world, this.roles);
     this.restarts = new NeededRestarts(world, view, this.injector);

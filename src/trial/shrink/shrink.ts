@@ -194,7 +194,8 @@ export class Shrinker {
     this.#operationsBefore = outcome.operations;
     this.#best = { case: caseOf(outcome), outcome };
     this.#signature = outcome.signature;
-    this.#needsFaults = isCustomCheck(target) && !this.#failsWithoutFaults(this.#best.case);
+    this.#needsFaults =
+      isCustomCheck(this.#best.outcome.finding) && !this.#failsWithoutFaults(this.#best.case);
     this.#search = shrinkPasses(this.#best);
     this.#next = this.#take(this.#search.next());
   }
