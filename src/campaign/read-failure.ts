@@ -13,6 +13,7 @@ import {
 } from "../trial/replay/failure-file.ts";
 import { UsageError } from "../util/usage-error.ts";
 import { packageRoot, readText } from "./library.ts";
+import { memoryError } from "./memory.ts";
 
 /**
  * Paths in a failure file are relative to the directory in which the trial ran. This looks for them in the
@@ -22,6 +23,8 @@ import { packageRoot, readText } from "./library.ts";
 export function readFailureFile(argument: string, cwd: string): FailureFile {
   const path = resolve(cwd, argument);
   const file = parseFailureFile(readText(path, argument, "failure file"), argument);
+  const tooLarge = memoryError(file.scenario, argument);
+  if (tooLarge !== null) throw tooLarge;
   const paths: string[] = [];
   mapScenarioPaths(file.scenario, (one) => {
     if (!isAbsolute(one)) paths.push(one);

@@ -13,6 +13,7 @@ import { ClusterRecords, type RecordCounts } from "./cluster-records.ts";
 import { CLUSTER_FIELDS, scenarioTextOf } from "./generated-scenario.ts";
 import type { ClusterShape, KafkaSettings } from "./generators.ts";
 import { checkOptions, firstLineOf, readDuration } from "./options.ts";
+import { PropertyWarnings } from "./property-warnings.ts";
 import { unmetBySetting, unmetByVariant } from "./unused-settings.ts";
 
 /** The options of a `SimulatedCluster`. */
@@ -433,5 +434,10 @@ function scenarioOf(
     );
   }
   const { trialFor } = prepareText(scenarioTextOf(trial), "cluster options");
-  return trialFor(String(seed)).scenario.scenario;
+  const { scenario } = trialFor(String(seed)).scenario;
+  WARNINGS.review(trial, scenario);
+  return scenario;
 }
+
+/** A property creates many equal clusters, so they share their warnings. */
+const WARNINGS = new PropertyWarnings();

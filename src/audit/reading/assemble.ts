@@ -110,6 +110,8 @@ export function assemble({ readings, notes }: Omit<Readings, "skipped">, given: 
     remarks.warn(`no setting in ${from} is simulated, so the whole system is assumed`);
   }
   warnOfGuesses(parts, readings, remarks);
+  for (const { key } of given.overrides.filter((one) => OF_INCIDENTS.test(one.key)))
+    remarks.warn(`--set ${key} has no effect: each incident has its own`);
   const own = [...notes, ...readings.flatMap((one) => one.notes), ...left];
   return {
     kafka: scenario.kafka,
@@ -136,6 +138,9 @@ export function assemble({ readings, notes }: Omit<Readings, "skipped">, given: 
     notes: [...own.filter((note) => !isAccountedFor(note, placed.isRackAware)), ...remarks.notes],
   };
 }
+
+/** The fields of a scenario that are not part of a system. */
+const OF_INCIDENTS = /^(duration|converge|faults|nemesis|admin|transfers|streams|apps|expect)\b/;
 
 function isPerBroker(pools: Reading["pools"], readings: readonly Reading[]): boolean {
   return (

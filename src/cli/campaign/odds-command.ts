@@ -36,6 +36,7 @@ import {
   type NamingOptions,
   readFailureArgument,
   readScenarioArgument,
+  runAndWarn,
   scenarioOfFailure,
 } from "../request/named-trial.ts";
 import { realOverrides } from "../request/real-option.ts";
@@ -98,10 +99,9 @@ async function subjectOf(argument: string, options: OddsOptions, io: Io): Promis
     io,
   );
   const subject = { argument, variant: trial.variant, overrides: request.overrides, kafka };
-  if (options.check !== undefined) return { ...subject, check: options.check };
-  const { runTrial } = await import("../../trial/trial.ts");
-  const [first] = runTrial(trial).violations;
-  if (first !== undefined) return { ...subject, check: first.check };
+  const [first] = runAndWarn(trial, io).violations;
+  const check = options.check ?? first?.check;
+  if (check !== undefined) return { ...subject, check };
   throw new UsageError(
     `${argument}: nothing failed with seed ${trial.seed}; name a check with --check`,
   );

@@ -25,6 +25,7 @@ import {
   type NamingOptions,
   readFailureArgument,
   readScenarioArgument,
+  runAndWarn,
   trialOfFile,
 } from "../request/named-trial.ts";
 
@@ -61,6 +62,7 @@ export async function explainCommandLine(
   if (biography !== null) checkWritten(biography, recordName as string);
   const group = groupName === undefined ? null : groupTimelineOf(trial, groupName);
   const moment = at === null ? null : momentOf(trial, at);
+  if (file === null) runAndWarn(trial, io);
   tell(trial, { biography, group, moment }, options, io);
   return ExitCode.HELD;
 }

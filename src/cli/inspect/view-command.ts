@@ -27,7 +27,12 @@ import { ExitCode } from "../exit-code.ts";
 import type { Io } from "../io.ts";
 import { readSeed, readVariant } from "../options.ts";
 import { viewCallFile } from "../replay/replay-calls.ts";
-import { type NamingOptions, trialOfFile, trialOfRequest } from "../request/named-trial.ts";
+import {
+  type NamingOptions,
+  printWarnings,
+  trialOfFile,
+  trialOfRequest,
+} from "../request/named-trial.ts";
 import { realOverrides } from "../request/real-option.ts";
 import type { RequestFlags } from "../request/request-options.ts";
 import { readRequest } from "../request/request-options.ts";
@@ -83,6 +88,8 @@ export async function viewCommandLine(
   const bytes = Buffer.byteLength(text);
   if (options.json === true) {
     const { status, verdict, fingerprint, seed } = trial;
+    const { rows } = recording.summary;
+    printWarnings(rows.find(({ label }) => label === LABEL.warning)?.lines ?? [], io);
     io.out(`${JSON.stringify({ file: name, bytes, status, verdict, fingerprint, seed })}\n`);
   } else {
     io.err(

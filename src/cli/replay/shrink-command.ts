@@ -47,6 +47,7 @@ import {
   type NamingOptions,
   readFailureArgument,
   readScenarioArgument,
+  runAndWarn,
 } from "../request/named-trial.ts";
 import { clusterOptionsOf, realOverrides } from "../request/real-option.ts";
 
@@ -166,7 +167,8 @@ async function readInput(
     io,
   );
   const { scenario, seed, variant } = trial;
-  return { input: { scenario, seed, variant, plan: null, backend }, found: runTrial(trial), kafka };
+  const found = runAndWarn(trial, io);
+  return { input: { scenario, seed, variant, plan: null, backend }, found, kafka };
 }
 
 /**

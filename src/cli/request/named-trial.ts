@@ -8,11 +8,11 @@ import { prepare, type SeededTrial, type TrialRequest } from "../../campaign/tri
 import { realKafkaOf } from "../../cluster/backend.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import type { ScenarioFile } from "../../scenario/scenario-file.ts";
-import { settingWarnings } from "../../scenario/settings/names/relevance.ts";
 import { recordedTrial } from "../../serve/server/recorded-trial.ts";
 import type { FailureFile } from "../../trial/replay/failure-file.ts";
+import type { TrialResult } from "../../trial/result.ts";
 import { scenarioText } from "../../trial/shrink/regression.ts";
-import type { TrialOptions } from "../../trial/trial.ts";
+import { runTrial, type TrialOptions } from "../../trial/trial.ts";
 import type { TrialName } from "../../ui/report/terminal/commands.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import type { Io } from "../io.ts";
@@ -46,7 +46,9 @@ export function readFailureArgument(
     if ((options[name] ?? []).length === 0) continue;
     throw new UsageError(`--${name}: only applies to a scenario; a failure file cannot be changed`);
   }
-  return readFailureFile(argument, io.cwd);
+  const file = readFailureFile(argument, io.cwd);
+  printWarnings(file.warnings ?? [], io);
+  return file;
 }
 
 /**
@@ -81,10 +83,7 @@ export async function trialOfRequest(
   return { trial: { ...trial, ...backend }, request, file, name, backend, kafka };
 }
 
-/**
- * Prepares a trial for a command that shows no result screen, and so prints the warnings about
- * settings itself. `which` completes the error message for a missing seed. Throws UsageError.
- */
+/** `which` completes the error message for a missing seed. Throws UsageError. */
 export async function readScenarioArgument(
   argument: string,
   options: NamingOptions,
@@ -95,13 +94,18 @@ export async function readScenarioArgument(
   if (options.seed === undefined) {
     throw new UsageError(`--seed: a scenario needs the seed ${which}, as in --seed 42`);
   }
-  const named = await trialOfRequest(request, readSeed(options.seed).seed, io);
-  warnAboutSettings(named.trial.scenario, io);
-  return named;
+  return trialOfRequest(request, readSeed(options.seed).seed, io);
 }
 
-export function warnAboutSettings({ notes = [] }: SeededTrial["scenario"], io: Io): void {
-  for (const warning of settingWarnings(notes)) io.err(`warning: ${warning}\n`);
+export function printWarnings(warnings: readonly string[], io: Io): void {
+  for (const warning of warnings) io.err(`warning: ${warning}\n`);
+}
+
+/** For a command that shows no result screen. Only a whole run shows which faults never fired. */
+export function runAndWarn(trial: TrialOptions, io: Io): TrialResult {
+  const result = runTrial(trial);
+  printWarnings(result.warnings, io);
+  return result;
 }
 
 /**

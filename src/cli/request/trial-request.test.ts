@@ -21,6 +21,7 @@ producers: [{ rate: 10 }]
 `;
 const UNSIMULATED = "remote.log.storage.system.enable";
 const WITH_UNSIMULATED = `${SCENARIO}cluster: { config: { min.insync.replicas: 2, ${UNSIMULATED}: true } }`;
+const WITH_LATE_FAULT = `${WITH_UNSIMULATED}\nfaults: [{ kill: b1, at: 20s }]`;
 const WARNING = `not simulated, but could matter: ${UNSIMULATED}`;
 const FLAGS = "--kafka 4.4 --config server.properties --set acks=1";
 const TOO_LARGE = "records need more than";
@@ -69,6 +70,12 @@ describe.each(Object.keys(COMMANDS) as Command[])("%s", (command) => {
   test("warns about a setting in a settings file", async () => {
     expect((await ask(command, FLAGS)).text).toContain(WARNING);
   });
+
+  if (command !== "serve")
+    test("warns about a fault that never fired", async () => {
+      folder.write("small.yaml", WITH_LATE_FAULT);
+      expect((await ask(command, "--kafka 4.4")).text).toContain("never fired");
+    });
 
   test("warns about a setting in the scenario", async () => {
     folder.write("small.yaml", WITH_UNSIMULATED);
@@ -165,4 +172,42 @@ describe("a trial whose partitions would not fit in memory", () => {
   )("is rejected by %s", async (_, start) => {
     await expect(async () => start()).rejects.toThrow("brokers need more than");
   });
+});
+
+describe.each([
+  "replay f.json",
+  "view f.json",
+  "view f.json --json",
+  "explain f.json --at 1s",
+  "shrink f.json",
+  "odds f.json",
+  "bisect f.json --good HEAD",
+])("%s", (line) => {
+  beforeEach(async () => {
+    folder.write("small.yaml", WITH_LATE_FAULT);
+    await ask("run", "--out f.json");
+  });
+
+  test("gives each of the file's warnings once", async () => {
+    const { out, err } = await folder.trial(...line.split(" "));
+    const text = (out + err).replace(/\s+/g, " ");
+    expect([WARNING, "never fired:"].map((one) => text.split(one).length - 1)).toEqual([1, 1]);
+  });
+
+  test("applies the memory limit", async () => {
+    const stored = readFileSync(join(folder.path, "f.json"), "utf8");
+    folder.write("f.json", stored.replace('"duration": "1s"', '"duration": "1000d"'));
+    expect((await folder.trial(...line.split(" "))).err.replace(/\s+/g, " ")).toContain(TOO_LARGE);
+  });
+});
+
+test.each(["duration=100d", "converge=1s"])("audit warns that it ignores %s", async (setting) => {
+  const { out } = await folder.trial("audit", "server.properties", "--dry-run", "--set", setting);
+  expect(out).toContain(`--set ${setting.split("=")[0]} has no effect`);
+});
+
+test("SimulatedCluster warns about a setting that is capped", () => {
+  const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
+  new SimulatedCluster({ mode: "zookeeper", settings: { "zookeeper.session.timeout.ms": 18_000 } });
+  expect(write.mock.calls.join()).toContain("is lowered to 4000");
 });

@@ -8,6 +8,7 @@ import type { SearchName } from "../../campaign/searches.ts";
 import { prepare } from "../../campaign/trial-request.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { VARIANT_IDS, VARIANTS, type VariantId } from "../../model/variants/registry.ts";
+import { settingWarnings } from "../../scenario/settings/names/relevance.ts";
 import { formatTool } from "../../ui/report/terminal/setup-lines.ts";
 import { fitted, grouped, plural, wall } from "../../ui/report/terminal/text.ts";
 import { detectionPage, killTableJson, ROW_HEAD, rowLine } from "../../validate/mutation/format.ts";
@@ -26,7 +27,7 @@ import { jsonLine } from "../json.ts";
 import { readBudget, readCount, readSearch, readVariant, readWorkers } from "../options.ts";
 import { printerOf } from "../output.ts";
 import { stopOrQuit } from "../quit.ts";
-import { warnAboutSettings } from "../request/named-trial.ts";
+import { printWarnings } from "../request/named-trial.ts";
 
 export interface VariantsCommandOptions {
   readonly id: readonly string[];
@@ -56,7 +57,7 @@ export async function variantsCommandLine(
   const budgetMs = readBudget(options.budget);
   const source = findScenario(options.scenario, io.cwd);
   // Report an invalid file before anything runs.
-  warnAboutSettings(prepare({ source }).trialFor("1").scenario, io);
+  printWarnings(settingWarnings(prepare({ source }).trialFor("1").scenario.notes ?? []), io);
   const say = printerOf(io, options.json === true);
   say([
     `VARIANTS ${variants.length} of ${VARIANT_IDS.length} on ${source.argument}, ${plural(bases, "hunt")} each   ${formatTool(TOOL)}`,

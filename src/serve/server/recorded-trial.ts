@@ -3,6 +3,7 @@
 import { decompress } from "../../apps/compression.ts";
 import { wireCluster } from "../../cluster/wire/wire-cluster.ts";
 import { warningNote } from "../../scenario/settings/read-settings.ts";
+import { RECORDED } from "../../trial/judge/warnings.ts";
 import type { OutsideInput } from "../../trial/outside-clients.ts";
 import type { FailureFile } from "../../trial/replay/failure-file.ts";
 import { recordedStartDate } from "../../trial/replay/recorded-date.ts";
@@ -54,7 +55,7 @@ export function recordedTrial(file: FailureFile): TrialOptions {
     scenario: {
       scenario,
       drawn,
-      notes: (file.warnings ?? []).map((text) => warningNote("", text)),
+      notes: (file.warnings ?? []).map((text) => warningNote(RECORDED, text)),
     },
     seed,
     variant,

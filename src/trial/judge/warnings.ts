@@ -130,6 +130,9 @@ export function formatUnfired(fault: Fault, { outcome, reason }: Miss): string {
 
 export { PROPERTY_DESCRIPTION };
 
+/** The name of the notes that hold a failure file's warnings. They name its faults as they were written. */
+export const RECORDED = "recorded";
+
 interface FinishedTrial {
   readonly options: { readonly scenario: ResolvedScenario; readonly plan?: FaultPlan | null };
   readonly phases: TrialResult["phases"];
@@ -140,7 +143,7 @@ interface FinishedTrial {
 /** Describes the written faults and operator actions that had no effect. Generated ones may miss. */
 export function missedInputs({ options, phases, injector, operator }: FinishedTrial): string[] {
   if (!phases.some(({ name }) => name === "heal")) return [];
-  const { scenario, drawn } = options.scenario;
+  const { scenario, drawn, notes = [] } = options.scenario;
   const isGenerated = (list: string) =>
     drawn.some(({ path }) => [list, "maintenance", "situation"].includes(path));
   const faults = options.plan?.faults ?? (isGenerated("faults") ? [] : scenario.faults);
@@ -149,7 +152,8 @@ export function missedInputs({ options, phases, injector, operator }: FinishedTr
   // A property mixes written and generated faults. It tells them apart, and reports the former itself.
   if (options.plan == null)
     why = scenario.description === PROPERTY_DESCRIPTION ? whyNeverFired : whyUnfired;
-  const unfired = faults.flatMap((fault) => {
+  const isReported = notes.some(({ name }) => name === RECORDED);
+  const unfired = (isReported ? [] : faults).flatMap((fault) => {
     const reason = fault.target === "none" ? null : why(fault, injector);
     return reason === null ? [] : formatUnfired(fault, reason);
   });
