@@ -66,8 +66,9 @@ function withoutDefaults(value: unknown, normal: unknown): unknown {
   const kept: { [key: string]: unknown } = {};
   for (const [key, part] of Object.entries(value)) {
     const usual = isFields(normal) ? normal[key] : undefined;
-    if (Array.isArray(part) && part.length === 0) continue;
-    if (part === undefined || JSON.stringify(part) === JSON.stringify(usual)) continue;
+    // A list's single element only shows the defaults of an entry. The list itself defaults to empty.
+    const whole = Array.isArray(usual) && isFields(usual[0]) ? [] : usual;
+    if (part === undefined || JSON.stringify(part) === JSON.stringify(whole)) continue;
     const rest = withoutDefaults(part, usual);
     if (isFields(rest) && Object.keys(rest).length === 0 && isFields(usual)) continue;
     kept[key] = rest;
