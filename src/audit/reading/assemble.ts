@@ -109,9 +109,7 @@ export function assemble({ readings, notes }: Omit<Readings, "skipped">, given: 
   if (stated.length + given.overrides.length + topics.described.length === 0) {
     remarks.warn(`no setting in ${from} is simulated, so the whole system is assumed`);
   }
-  warnOfGuesses(parts, readings, remarks);
-  for (const { key } of given.overrides.filter((one) => OF_INCIDENTS.test(one.key)))
-    remarks.warn(`--set ${key} has no effect: each incident has its own`);
+  warnOfDoubts(parts, readings, remarks);
   const own = [...notes, ...readings.flatMap((one) => one.notes), ...left];
   return {
     kafka: scenario.kafka,
@@ -149,7 +147,7 @@ function isPerBroker(pools: Reading["pools"], readings: readonly Reading[]): boo
   );
 }
 
-function warnOfGuesses(parts: Parts, readings: readonly Reading[], remarks: Remarks): void {
+function warnOfDoubts(parts: Parts, readings: readonly Reading[], remarks: Remarks): void {
   const { producers, consumers, deployment } = parts;
   const isGuessed = [...producers, ...consumers].some(({ isGuess }) => isGuess);
   for (const { source, library } of isGuessed ? readings : []) {
@@ -160,6 +158,8 @@ function warnOfGuesses(parts: Parts, readings: readonly Reading[], remarks: Rema
   }
   if (deployment.storageDoubt !== undefined && !deployment.isEphemeral)
     remarks.warn(deployment.storageDoubt);
+  for (const { key } of parts.overrides.filter((one) => !one.from && OF_INCIDENTS.test(one.key)))
+    remarks.warn(`--set ${key} has no effect: each incident has its own`);
 }
 
 /** Files that describe no broker say nothing about racks, so they are not blamed for having none. */

@@ -56,6 +56,10 @@ interface Viewed {
   readonly file?: FailureFile;
 }
 
+function warningsIn(recording?: Recording): readonly string[] {
+  return recording?.summary.rows.find(({ label }) => label === LABEL.warning)?.lines ?? [];
+}
+
 export async function viewCommandLine(
   argument: string,
   options: ViewOptions,
@@ -78,6 +82,10 @@ export async function viewCommandLine(
       options.compare === undefined
         ? undefined
         : record(await findOther(argument, options.compare, options, io));
+    printWarnings(
+      warningsIn(other).map((one) => `${options.compare}: ${one}`),
+      io,
+    );
     text = reportHtml({
       title: reportTitle(recording),
       recording,
@@ -88,8 +96,7 @@ export async function viewCommandLine(
   const bytes = Buffer.byteLength(text);
   if (options.json === true) {
     const { status, verdict, fingerprint, seed } = trial;
-    const { rows } = recording.summary;
-    printWarnings(rows.find(({ label }) => label === LABEL.warning)?.lines ?? [], io);
+    printWarnings(warningsIn(recording), io);
     io.out(`${JSON.stringify({ file: name, bytes, status, verdict, fingerprint, seed })}\n`);
   } else {
     io.err(

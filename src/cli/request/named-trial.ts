@@ -125,7 +125,7 @@ export function scenarioOfFailure(
     const missing = implied.filter(({ key }) => !file.overrides.some((one) => one.key === key));
     return { scenario: scenario.name, overrides: [...missing, ...file.overrides] };
   }
-  const path = join(dirname(realpathSync(resolve(cwd, argument))), "whole.yaml");
+  const path = join(dirname(realpathSync(resolve(cwd, argument))), `${file.fingerprint}.yaml`);
   if (new Store(cwd).write(path, scenarioText(scenario))) {
     return { scenario: relative(realpathSync(cwd), path), overrides: implied };
   }

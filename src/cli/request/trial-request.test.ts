@@ -178,12 +178,14 @@ describe.each([
   "replay f.json",
   "view f.json",
   "view f.json --json",
+  "view plain.json --compare f.json",
   "explain f.json --at 1s",
   "shrink f.json",
   "odds f.json",
   "bisect f.json --good HEAD",
 ])("%s", (line) => {
   beforeEach(async () => {
+    await ask("run", "--out plain.json");
     folder.write("small.yaml", WITH_LATE_FAULT);
     await ask("run", "--out f.json");
   });
@@ -210,4 +212,11 @@ test("SimulatedCluster warns about a setting that is capped", () => {
   const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
   new SimulatedCluster({ mode: "zookeeper", settings: { "zookeeper.session.timeout.ms": 18_000 } });
   expect(write.mock.calls.join()).toContain("is lowered to 4000");
+});
+
+test("odds leaves the user's files next to a failure file alone", async () => {
+  await ask("run", "--out f.json");
+  folder.write("whole.yaml", "mine");
+  await folder.trial(..."odds f.json --seeds 1 --workers 0 --check LogMatching".split(" "));
+  expect(readFileSync(join(folder.path, "whole.yaml"), "utf8")).toBe("mine");
 });
