@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import type { KafkaObservation } from "../model/kafka/observations.ts";
 import { type Micros, type Observation, RandomStream, SECOND } from "../sim/index.ts";
-import { formatDrawn, generateNemesis, type NemesisOptions, ReactiveNemesis } from "./nemesis.ts";
+import { generateNemesis, type NemesisOptions, ReactiveNemesis } from "./nemesis.ts";
 import { FAULT_KINDS, type FaultKind, KINDS } from "./plan.ts";
 
 import { formatFault, readFault } from "./schema.ts";
@@ -113,9 +113,13 @@ describe("the generated plan", () => {
     expect(count("medium")).toBeLessThan(count("high"));
   });
 
-  it("prints its choices", () => {
+  it("describes its choices", () => {
     const { drawn, plan } = sample("print", { kinds: ["kill", "pause", "power-off"] });
-    expect(formatDrawn(drawn)).toMatchInlineSnapshot(`
+    const lines = drawn.map(
+      ({ kind, enabled, description, count }) =>
+        `${enabled ? "+" : "-"} ${kind.padEnd(24)}  ${description}${enabled && count > 0 ? `, ${count} in the plan` : ""}`,
+    );
+    expect(lines.join("\n")).toMatchInlineSnapshot(`
       "- kill                      off in this seed
       + pause                     about every 24s, at least 6s apart, 3 in the plan
       - power-off                 off in this seed

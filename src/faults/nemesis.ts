@@ -302,14 +302,3 @@ function sampleStrike(kind: FaultKind, at: Micros, end: Micros, context: StrikeC
   }
   return faults;
 }
-
-/** Formats the choices as aligned lines, one per kind. */
-export function formatDrawn(drawn: readonly NemesisDrawn[]): string {
-  let width = 0;
-  for (const { kind } of drawn) width = Math.max(width, kind.length);
-  const lines = drawn.map(({ kind, enabled, description, count }) => {
-    const faults = enabled && count > 0 ? `, ${count} in the plan` : "";
-    return `${enabled ? "+" : "-"} ${kind.padEnd(width)}  ${description}${faults}`;
-  });
-  return lines.join("\n");
-}

@@ -31,7 +31,10 @@ describe("explain", () => {
   test("--group shows the generations with their causes and assignments", async () => {
     const run = ["coordinator-failover", "--seed", "1", "--set", "duration=14s"];
     const { code, out, err } = await folder.trial("explain", ...run, "--group", "billing");
-    expect({ code, err }).toEqual({ code: 0, err: "" });
+    expect({ code, err }).toEqual({
+      code: 0,
+      err: expect.stringMatching(/^warning: .* at: 25s.* never fired.*\n$/),
+    });
     expect(out).toMatch(/^GROUP billing {3}\d generations?$/m);
     expect(out).toMatch(/^ {2}coordinator {2}b\d from [\d.]+s, b\d from [\d.]+s$/m);
     expect(out).toMatch(/^ {2}because {6}c\d joined, at /m);

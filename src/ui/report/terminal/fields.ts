@@ -18,10 +18,6 @@ export function items(label: string, texts: readonly string[]): string[] {
   return texts.map((text, i) => item(i === 0 ? label : "", text));
 }
 
-export function detail(label: string, text: string): string {
-  return `${" ".repeat(INDENT)}${label.padEnd(9)}${wrap(text, screenWidth(), INDENT + 9)}`;
-}
-
 /** Prevents `text` from being split across lines. */
 export function together(text: string): string {
   return text.replaceAll(" ", "\u00a0");
