@@ -1,22 +1,17 @@
 /** Warns where a property tests something other than what it appears to say. */
 import type { Scenario } from "../../scenario/scenario.ts";
 import { FOLLOWED } from "../../scenario/settings/names/spelling.ts";
-import { unappliedClientSettings } from "../../scenario/unapplied/client-settings.ts";
-import { unappliedServerSettings } from "../../scenario/unapplied/server-settings.ts";
 import { formatDuration, type Micros, parseDuration } from "../../sim/index.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import { watchDurations } from "./duration-reads.ts";
 import { kindOf } from "./fault-fields.ts";
 import type { GeneratedTrial } from "./generated-scenario.ts";
 import { writtenNames } from "./generators.ts";
-import { kafkaNameOf } from "./implied-settings.ts";
 import { originOf } from "./origins.ts";
 import { FAULT_WINDOW, scaleOf } from "./pace.ts";
 import { unmetBySetting } from "./unused-settings.ts";
+import { printOnce, unappliedSettings, type Warning } from "./warnings.ts";
 import { clientSettingsOf } from "./workloads.ts";
-
-/** Generated values vary from run to run, so `subject` decides whether a warning is new. */
-type Warning = readonly [subject: string, message: string];
 
 /** Prints each warning of one property once. */
 export class PropertyWarnings {
@@ -25,7 +20,7 @@ export class PropertyWarnings {
   /** Warns of the inputs that took effect only in part. */
   review(trial: GeneratedTrial, scenario: Scenario): void {
     for (const find of [replacedParts, shortenedFaults, missedClients, changedSettings]) {
-      for (const warning of find(trial, scenario)) this.#print(warning);
+      for (const warning of find(trial, scenario)) printOnce(this.#subjects, warning);
     }
   }
 
@@ -34,18 +29,11 @@ export class PropertyWarnings {
     const { timeouts } = result.scenario;
     if (timeouts === "default" || this.#subjects.has("durations")) return result;
     return watchDurations(result, (name) =>
-      this.#print([
+      printOnce(this.#subjects, [
         "durations",
         `The predicate reads ${name}, but its trials run with shortened timeouts (timeouts: ${timeouts}), so they recover sooner than Kafka does by default. For a claim about time, use clusters({ timeouts: "default" }).`,
       ]),
     );
-  }
-
-  #print([subject, message]: Warning): void {
-    if (this.#subjects.has(subject)) return;
-    this.#subjects.add(subject);
-    // Some test reporters hide the console output of tests that pass.
-    process.stderr.write(`kafka-trial warning: ${message}\n`);
   }
 }
 
@@ -115,17 +103,11 @@ function* missedClients(
   }
 }
 
-/** Applies the rules of scenario files, such as the limits that a preset puts on other timeouts. */
 function* changedSettings(trial: GeneratedTrial, scenario: Scenario): Iterable<Warning> {
   const written = [
     // For these requirements, it is enough that some of the trials meet them.
     ...writtenNames(trial.settings).filter((name) => unmetBySetting(name, trial) === null),
     ...clientSettingsOf(trial.workload).map(([name]) => name),
-  ].map(kafkaNameOf);
-  const found = [...unappliedServerSettings(scenario, true), ...unappliedClientSettings(scenario)];
-  for (const { path, outcome = "has no effect", reason } of found) {
-    const name = String(path.at(-1));
-    if (!written.includes(kafkaNameOf(name))) continue;
-    yield [`value of ${name}`, `The setting ${name} ${outcome}: ${reason}.`];
-  }
+  ];
+  yield* unappliedSettings(written, scenario);
 }

@@ -13,8 +13,8 @@ import { ClusterRecords, type RecordCounts } from "./cluster-records.ts";
 import { CLUSTER_FIELDS, scenarioTextOf } from "./generated-scenario.ts";
 import type { ClusterShape, KafkaSettings } from "./generators.ts";
 import { checkOptions, firstLineOf, readDuration } from "./options.ts";
-import { PropertyWarnings } from "./property-warnings.ts";
 import { unmetBySetting, unmetByVariant } from "./unused-settings.ts";
+import { printOnce, unappliedSettings } from "./warnings.ts";
 
 /** The options of a `SimulatedCluster`. */
 export interface SimulatedClusterOptions extends Partial<ClusterShape> {
@@ -435,9 +435,10 @@ function scenarioOf(
   }
   const { trialFor } = prepareText(scenarioTextOf(trial), "cluster options");
   const { scenario } = trialFor(String(seed)).scenario;
-  WARNINGS.review(trial, scenario);
+  for (const warning of unappliedSettings(Object.keys(settings), scenario))
+    printOnce(WARNED, warning);
   return scenario;
 }
 
 /** A property creates many equal clusters, so they share their warnings. */
-const WARNINGS = new PropertyWarnings();
+const WARNED = new Set<string>();
