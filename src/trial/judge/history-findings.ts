@@ -93,12 +93,11 @@ export function historyFindings(
       const gone = anomaly.name === "lost-write" || anomaly.name === "inconsistent-offsets";
       let at = gone ? end : 0;
       for (const index of found.ops) at = Math.max(at, ops.time[index] ?? 0);
-      const process = ops.processes[ops.process[found.ops[0] ?? -1] ?? -1];
       findings.push({
         check: anomaly.name,
         at,
         description: anomaly.description,
-        observed: withClientName(found.observed, process ?? -1, named),
+        observed: withClientName(found.observed, ops.at(found.ops[0] ?? 0).process, named),
         ...placeOf(found.key),
         ...(found.offsets.length === 0 ? {} : { offset: offsetOf(anomaly, found.offsets) }),
         ...(found.values[0] === undefined ? {} : { record: found.values[0] }),
