@@ -132,6 +132,10 @@ function runSeed(
         ...(failed ? [] : unexpectedErrorWarnings(serverErrors)),
       ],
       losses: endedEarly ? [] : lossesOf(result),
+      ...(!endedEarly &&
+        result.outcome.skipped + result.outcome.duplicated > 0 && {
+          damagedRecords: result.damagedRecords ?? [],
+        }),
       why,
       outcome: endedEarly ? null : inShort(result.outcome),
       error: null,

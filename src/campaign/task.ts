@@ -9,7 +9,7 @@ import type { ApplicationWork } from "../apps/host/steps/work.ts";
 import type { GroupAccount } from "../checks/group-accounts.ts";
 import type { JvmStart, KafkaChanges } from "../cluster/backend.ts";
 import type { Coverage } from "../trial/judge/coverage.ts";
-import type { Loss } from "../trial/judge/losses.ts";
+import type { DamagedRecords, Loss } from "../trial/judge/lost-records.ts";
 import type { Outcome } from "../trial/outcome/outcome.ts";
 import type { OutsideFinding, OverlapResult, ReportedFinding, Verdict } from "../trial/result.ts";
 import type { Status } from "../trial/status.ts";
@@ -80,6 +80,8 @@ export interface TrialSummary {
   readonly warnings: readonly string[];
   /** Lost records by cause. */
   readonly losses: readonly Loss[];
+  /** Skipped and duplicated records by cause. Absent if there are none, and in journals. */
+  readonly damagedRecords?: readonly DamagedRecords[];
   readonly why: string | null;
   /**
    * The outcome without per-partition details and with only the longest outage. Null if the trial

@@ -1,7 +1,6 @@
 /** An audit's result as plain data, for the terminal, the HTML page and `--json`. */
 import type { Audit, Tested } from "../../audit/audit.ts";
 import {
-  hidesOutage,
   type Impact,
   impactOf,
   isDuration,
@@ -12,13 +11,10 @@ import {
 } from "../../audit/impact.ts";
 import { type Incident, whyImpossible } from "../../audit/incidents.ts";
 import { CoverageSum } from "../../campaign/coverage-sum.ts";
-import { knownBugsOf } from "../../trial/judge/status-rules.ts";
 import type { ToolVersion } from "../../trial/replay/failure-file.ts";
 import { STATUSES, type Status } from "../../trial/status.ts";
 import { formatCoverage } from "../../trial/summary/format-coverage.ts";
-import { briefly, formatCause, joined, shortened } from "../../trial/summary/format-outcome.ts";
-import { NO_ROOT } from "../../trial/summary/labels.ts";
-import { formatBug } from "../../trial/summary/summary.ts";
+import { briefly, joined } from "../../trial/summary/format-outcome.ts";
 import { groupBy } from "../../util/group-by.ts";
 import { plural } from "../../util/numbers.ts";
 import { type Advice, adviceOf, formatSettings } from "./audit-advice.ts";
@@ -30,6 +26,7 @@ import {
   gainsOf,
   LABELS,
 } from "./audit-amounts.ts";
+import { causesOf } from "./audit-causes.ts";
 import type { SystemReport } from "./audit-system.ts";
 import { runCommand } from "./terminal/commands.ts";
 
@@ -87,9 +84,6 @@ export type FileOf = (impact: Impact) => string;
 
 /** The other measures get a column only if they occurred. */
 const ALWAYS: readonly Measure[] = ["lost", "duplicated", "noWrites", "noReads"];
-
-const HIDDEN_OUTAGE =
-  "the partition had no leader until the repair. Running clients keep using the former leader, but stop at their next metadata refresh (metadata.max.age.ms)";
 
 export function auditReport(
   about: Pick<AuditReport, "tool" | "files" | "seeds"> & SystemReport,
@@ -175,7 +169,7 @@ function incidentReport(
     description: impact.worst.attack.description,
     result: resultOf(impact),
     targets: targetsOf(impact),
-    causes: causesOf(impact),
+    causes: causesOf(impact.worst),
     remedies: [audit.recommended ?? [], audit.tradeOffs].flat().flatMap(remedyOf),
     tried: audit.rejected.map(({ edits }) => formatSettings(edits)),
   };
@@ -201,36 +195,6 @@ function targetsOf({ runs }: Impact): IncidentReport["targets"] {
   });
 }
 
-function causesOf({ worst }: Impact): string[] {
-  const { trial } = worst;
-  const { violations, why, outside, losses, outcome } = trial;
-  const [violation] = violations;
-  const reasonOf = (cause: string) => outside.find(({ waiver }) => waiver === cause)?.reason;
-  const [lasting] = impactOf([worst]).untilRepair;
-  const { outages = [] } = outcome ?? {};
-  // The longest outage may be one that ended by itself.
-  const outage =
-    lasting === undefined
-      ? outages[0]
-      : outages.find(({ of }) => of === (lasting === "noWrites" ? "writes" : "reads"));
-  const [longest] = (outage?.causes ?? []).toSorted(
-    (a, b) => Number(a.root === null) - Number(b.root === null) || b.to - b.from - (a.to - a.from),
-  );
-  return [
-    ...(violation === undefined
-      ? []
-      : [`${violation.check} failed: ${shortened(violation.observed)}`]),
-    ...(why === null ? [] : [shortened(why)]),
-    ...knownBugsOf(trial).map((bug) => `known Kafka bug ${formatBug(bug)}`),
-    ...losses.flatMap(({ cause }) =>
-      reasonOf(cause) === undefined ? [] : `lost because ${reasonOf(cause)}`,
-    ),
-    ...(hidesOutage(worst) ? [HIDDEN_OUTAGE] : []),
-    // Without a fault at its root, the chain still says what the client waited for.
-    ...(longest === undefined ? [] : [formatCause(longest).replace(`${NO_ROOT}: `, "")]),
-  ];
-}
-
 function headlineOf({ impacts }: Audit): string {
   const ran = [...impacts].map(([{ title }, impact]) => ({ title, impact }));
   const where = (test: (impact: Impact) => boolean, phrase: string) => {
@@ -248,6 +212,9 @@ function headlineOf({ impacts }: Audit): string {
     ({ lost, unreadable }) => lost + unreadable > 0,
     "acknowledged records were lost",
   );
+  const [otherDamage = ""] = (["skipped", "duplicated", "outOfOrder"] as const)
+    .map((name) => where((impact) => impact[name] > 0, `records were ${LABELS[name]}`))
+    .filter((phrase) => phrase !== "");
   const isChecked = failed[0] === "" && failed[1] === "";
   const stopped = where(
     ({ untilRepair }) => untilRepair.includes("noWrites"),
@@ -257,9 +224,10 @@ function headlineOf({ impacts }: Audit): string {
   const { noWrites = 0 } = slowest?.impact ?? {};
   return joined([
     ...failed,
+    loss || otherDamage,
     loss === "" && isChecked
       ? `no acknowledged record was lost in ${plural(ran.length, "incident")}`
-      : loss,
+      : "",
     stopped ||
       (noWrites === 0 ? "" : `no writes for up to ${briefly(noWrites)} (${slowest?.title})`),
   ]);

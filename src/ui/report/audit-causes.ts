@@ -1,0 +1,67 @@
+/** Explains the worst trial of an incident. Its harms can have different causes, so each line names its harm. */
+import { hidesOutage, impactOf, type Measure, type Run } from "../../audit/impact.ts";
+import type { TrialSummary } from "../../campaign/task.ts";
+import { knownBugsOf } from "../../trial/judge/status-rules.ts";
+import { formatCause, shortened } from "../../trial/summary/format-outcome.ts";
+import { NO_ROOT } from "../../trial/summary/labels.ts";
+import { formatBug } from "../../trial/summary/summary.ts";
+import { LABELS } from "./audit-amounts.ts";
+
+const HIDDEN_OUTAGE =
+  "the partition had no leader until the repair. Running clients keep using the former leader, but stop at their next metadata refresh (metadata.max.age.ms)";
+
+export function causesOf(run: Run): string[] {
+  const { trial } = run;
+  const { violations, why } = trial;
+  const harms = ["lost", "unreadable", "skipped", "duplicated", "outOfOrder"] as const;
+  return [
+    ...violations
+      .slice(0, 1)
+      .map(({ check, observed }) => `${check} failed: ${shortened(observed)}`),
+    ...(why === null ? [] : [shortened(why)]),
+    ...knownBugsOf(trial).map((bug) => `known Kafka bug ${formatBug(bug)}`),
+    ...harms.flatMap((harm) => recordCauses(trial, harm)),
+    ...(hidesOutage(run) ? [HIDDEN_OUTAGE] : []),
+    ...outageCause(run),
+    ...recordCauses(trial, "reprocessed"),
+  ];
+}
+
+type RecordHarm = Exclude<Measure, "failedSends" | "noWrites" | "noReads">;
+
+function recordCauses(trial: TrialSummary, harm: RecordHarm): string[] {
+  if (!trial.outcome?.[harm]) return [];
+  const reasons = reasonsFor(trial, harm);
+  if (reasons.length === 0) return [`${LABELS[harm]}: the audit did not determine why`];
+  return reasons.map((reason) => `${LABELS[harm]} because ${reason}`);
+}
+
+function reasonsFor(trial: TrialSummary, harm: RecordHarm): string[] {
+  const { losses, damagedRecords = [], groups = [] } = trial;
+  const explained =
+    harm === "lost"
+      ? losses.filter(({ status }) => status !== "inconclusive")
+      : damagedRecords.filter(({ damage }) => damage === harm);
+  if (explained.length > 0 || (harm !== "skipped" && harm !== "reprocessed"))
+    return explained.map(({ reason }) => reason);
+  return groups
+    .flatMap(({ gaps, repeats }) => (harm === "skipped" ? gaps : repeats))
+    .sort((a, b) => b.to - b.from - (a.to - a.from))
+    .slice(0, 1)
+    .map(({ description }) => description);
+}
+
+function outageCause(run: Run): string[] {
+  const [outage] = run.trial.outcome?.outages ?? [];
+  if (outage === undefined) return [];
+  const measure = outage.of === "writes" ? "noWrites" : "noReads";
+  const { untilRepair } = impactOf([run]);
+  // A summary has only the longest outage, which may be one that ended by itself.
+  if (untilRepair.length > 0 && !untilRepair.includes(measure)) return [];
+  const [longest] = outage.causes.toSorted(
+    (a, b) => Number(a.root === null) - Number(b.root === null) || b.to - b.from - (a.to - a.from),
+  );
+  if (longest === undefined) return [];
+  // Without a fault at its root, the chain still says what the client waited for.
+  return [`${LABELS[measure]}: ${formatCause(longest).replace(`${NO_ROOT}: `, "")}`];
+}
