@@ -36,3 +36,12 @@ const OUTCOMES = {
 export function formatTransfer({ transfer, fate, description }: TransferEffect): string {
   return `transfer ${transfer} ${OUTCOMES[fate]}${description === "" ? "" : `: ${description}`}`;
 }
+
+/** Explains the worst flaws, with one example each. It takes two, because one may be the deliberate aborts. */
+export function transferCauses(account: TransferAccount): string[] {
+  if (transferFlaws(account).length === 0) return [];
+  return account.episodes
+    .filter(({ fate }) => fate !== "once")
+    .slice(0, 2)
+    .map((episode) => formatTransfer({ ...episode, transfer: episode.first }));
+}

@@ -11,6 +11,7 @@ import { causeOf, isLoss, type Loss, lossesOf } from "../judge/losses.ts";
 import { isGap } from "../judge/status-rules.ts";
 import { topicOfKey } from "../judge/topic-incarnations.ts";
 import type { OutsideFinding, TrialResult } from "../result.ts";
+import { explainsDamage } from "./damage-links.ts";
 import {
   damagePhrases,
   joined,
@@ -24,7 +25,10 @@ import { transferFlaws } from "./format-transfers.ts";
 /** A result without its history, which summaries do not need. */
 export type SummaryInput = Omit<TrialResult, "history">;
 
-type FindingsInput = Pick<TrialResult, "violations" | "outside" | "outcome" | "lostRecords">;
+type FindingsInput = Pick<
+  TrialResult,
+  "violations" | "outside" | "outcome" | "lostRecords" | "damagedRecords"
+>;
 
 /** Returns the waived finding that decides the status: known bugs first, and among those, losses. */
 export function mainWaivedFinding(result: FindingsInput): OutsideFinding | undefined {
@@ -38,6 +42,7 @@ export function mainWaivedFinding(result: FindingsInput): OutsideFinding | undef
     (hasMissing || !isGap(one) || isUnreadable(one)) &&
     !(hasOnlyDuplicates && ORDER.some((check) => check === one.check));
   const candidates = bugs.length > 0 ? bugs : outside.filter(isFelt);
+  if (candidates.length <= 1) return candidates[0];
   const culprits = lossesOf(result).map(({ cause }) => cause);
   const loss = candidates.find((one) => isLoss(one) && culprits.includes(causeOf(one).cause));
   return (
@@ -45,6 +50,7 @@ export function mainWaivedFinding(result: FindingsInput): OutsideFinding | undef
     candidates.find(isMisconfigured) ??
     candidates.find(isStall) ??
     candidates.find(isUnreadable) ??
+    candidates.find(explainsDamage(result)) ??
     candidates[0]
   );
 }
@@ -52,6 +58,13 @@ export function mainWaivedFinding(result: FindingsInput): OutsideFinding | undef
 /** Returns the finding that a summary is about, if there is one. */
 export function mainFinding(result: FindingsInput): PublicFinding | undefined {
   return result.violations[0] ?? mainWaivedFinding(result);
+}
+
+/** False if the headline reports damage that nothing links to this finding. */
+export function explainsHeadline(finding: OutsideFinding, result: SummaryInput): boolean {
+  const { lost, stuck = [] } = result.outcome;
+  if (lost > 0 || isMisconfigured(finding) || isStall(finding)) return true;
+  return stuck.length + otherDamage(result).length === 0 || explainsDamage(result)(finding);
 }
 
 function isMisconfigured({ waiver }: OutsideFinding): boolean {

@@ -32,8 +32,14 @@ import {
 import { changeLines, otherTrialLines, serverErrorLines } from "./format-real.ts";
 import { stepLines } from "./format-steps.ts";
 import { formatStreamAccount } from "./format-streams.ts";
-import { formatTransferAccount } from "./format-transfers.ts";
-import { headlineOf, mainFinding, mainWaivedFinding, type SummaryInput } from "./headline.ts";
+import { formatTransferAccount, transferCauses } from "./format-transfers.ts";
+import {
+  explainsHeadline,
+  headlineOf,
+  mainFinding,
+  mainWaivedFinding,
+  type SummaryInput,
+} from "./headline.ts";
 import { LABEL } from "./labels.ts";
 import { eventLines, timelineLines } from "./timeline.ts";
 
@@ -195,7 +201,7 @@ function causeRows(result: SummaryInput, limits: Limits, isTold: boolean): Summa
   // The headline of a misconfiguration already has its cause.
   const evidence = headlineOf(result).includes(because) ? main.observed : because;
   return [
-    { label: "Cause", lines: [cause] },
+    { label: explainsHeadline(main, result) ? "Cause" : "Waived", lines: [cause] },
     // A story does not show the step in which a bug lies.
     { label: "Evidence", lines: isTold && bug === undefined ? [] : [evidence] },
     { label: LABEL.bugReport, lines: bug === undefined ? [] : [bug.report] },
@@ -283,7 +289,10 @@ function effectRows(result: SummaryInput, limits: Limits): SummaryRow[] {
     { label: "Streams", lines: streams === undefined ? [] : [formatStreamAccount(streams)] },
     {
       label: "Transfers",
-      lines: transfers === undefined ? [] : [formatTransferAccount(transfers)],
+      lines:
+        transfers === undefined
+          ? []
+          : [formatTransferAccount(transfers), ...transferCauses(transfers)],
     },
     { label: "Duplicated", lines: duplicateLines(result) },
     { label: "Reprocessed", lines: largest(groups.flatMap(({ repeats }) => repeats)) },
