@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { build } from "esbuild";
 import fc from "fast-check";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 
 const ADDITION = `
 import { asIncident } from "../incident.ts";
@@ -167,5 +167,32 @@ describe("the library", () => {
     expect(all.flatMap(({ actions }) => actions).every((one) => "delete-records" in one)).toBe(
       true,
     );
+  });
+});
+
+describe("the reasons for which a property skips situations", () => {
+  const kinds = fc.subarray(["kill", "pause", "partition", "power-off", "latency"], {
+    minLength: 1,
+    maxLength: 3,
+  });
+  const reasonsWith = (allowed) =>
+    sampled({ faults: faultPlans({ kinds: allowed }) }, 40).tried.filter(([, why]) => why !== null);
+  const samples = fc.sample(kinds, { numRuns: 4, seed: 1 });
+
+  it("do not say that a pattern lacks its faults if ordinary plans play it", () => {
+    for (const allowed of samples) {
+      const spies = SITUATIONS.flatMap(({ name, pattern }) =>
+        pattern ? { name, spy: vi.spyOn(pattern, "steps") } : [],
+      );
+      const lacking = reasonsWith(allowed).filter(([, why]) => why.startsWith("kinds lacks"));
+      const played = spies.filter(({ spy }) => spy.mock.calls.length > 0).map(({ name }) => name);
+      vi.restoreAllMocks();
+      expect(Math.min(played.length, lacking.length)).toBeGreaterThan(0);
+      expect(lacking.filter(([name]) => played.includes(name))).toEqual([]);
+    }
+  });
+
+  it("blame no real server, since none runs", () => {
+    expect(samples.flatMap(reasonsWith).filter(([, why]) => /\breal\b/i.test(why))).toEqual([]);
   });
 });
