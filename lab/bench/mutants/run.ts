@@ -5,11 +5,14 @@
  * - caught: a check or an assertion failed.
  * - crashed: the model threw another error, or the trial became inconclusive.
  * - spinning: a trial needed many times its usual events, and no check had objected by then.
+ * - excluded: its code runs only while its module loads, as that of a constant does. The model is loaded once,
+ *   without mutants, so this one was never active. Leave it out of every share.
  * - unreached: no seed runs the changed code.
  * - unchanged: it runs, but every trial has its usual fingerprint.
  * - survived: trials differ, and no check objects.
  *
- * Read the last four to tell the harmless from the missed. Most mutants change few trials, so those run
+ * Read the spinning ones and the last three to tell the harmless from the missed.
+ * Most mutants change few trials, so those run
  * together, and their group is halved whenever it changes the fingerprint. Only a mutant that ran alone is
  * counted as caught.
  *
@@ -27,7 +30,15 @@ import { cpuSecondsOf } from "../real/process-tree.ts";
 import { drawSample, type SampledMutant } from "./sample.ts";
 import { Switches, withOwnSwitches } from "./switches.ts";
 
-const OUTCOMES = ["caught", "crashed", "spinning", "unreached", "unchanged", "survived"] as const;
+const OUTCOMES = [
+  "caught",
+  "crashed",
+  "spinning",
+  "excluded",
+  "unreached",
+  "unchanged",
+  "survived",
+] as const;
 type Outcome = (typeof OUTCOMES)[number];
 
 /** A mutant that runs this much more often than the original is taken to loop forever. */
@@ -72,6 +83,7 @@ const switches = new Switches(sample.switches);
 const runSeed = await instrumentedModel((source, path) =>
   withOwnSwitches(sample.sources.get(path) ?? source),
 );
+const hitsWhileLoading = switches.hits;
 
 function settle(mutant: Tested, outcome: Outcome, detail: string): void {
   mutant.outcome = outcome;
@@ -170,7 +182,8 @@ for (const { path, seed, overrides } of [...seeds, ...cells]) {
 }
 for (const mutant of alive()) {
   const { reached, differing } = mutant;
-  const outcome = reached === 0 ? "unreached" : differing === 0 ? "unchanged" : "survived";
+  const idle = hitsWhileLoading[mutant.id] === 0 ? "unreached" : "excluded";
+  const outcome = reached === 0 ? idle : differing === 0 ? "unchanged" : "survived";
   settle(
     mutant,
     mutant.spins > 0 ? "spinning" : outcome,
