@@ -134,6 +134,8 @@ export class CampaignSummary {
   readonly needs = new Map<string, FailureNeeds>();
   /** True for a campaign over all shipped scenarios, some of which exist to show a loss or a bug. */
   isTour = false;
+  /** After a merge: the shards for which no journal was given, such as `2/3`. */
+  missingShards: readonly string[] = [];
   /** In a tour: the trials whose only known bugs are those that their scenario exists to show. */
   demonstrations = 0;
   /** The fingerprints of the trials that serve as examples, by scenario and seed. */

@@ -41,12 +41,20 @@ export interface LabeledStatus {
   readonly isSuspected?: boolean | undefined;
   /** True for a campaign over all shipped scenarios, where a known bug is no news. */
   readonly isTour?: boolean | undefined;
+  /** True for a merged campaign that lacks shards. */
+  readonly isIncomplete?: boolean | undefined;
 }
 
-export function statusLabel({ status, isSuspected, isTour }: LabeledStatus): string {
+export function statusLabel({ status, isSuspected, isTour, isIncomplete }: LabeledStatus): string {
+  if (isIncomplete && (status === "passed" || status === "expected")) return "INCOMPLETE";
   if (status !== "known-bug") return STATUS_LABELS[status];
   if (isTour) return "NO NEW VIOLATION";
   return isSuspected ? "SUSPECTED KAFKA BUG" : STATUS_LABELS[status];
+}
+
+/** The status whose color a label gets. Only a complete pass is green. */
+export function colorStatus({ status, isIncomplete }: LabeledStatus): Status {
+  return isIncomplete && status === "passed" ? "inconclusive" : status;
 }
 
 export function noStatuses(): StatusCounts {

@@ -65,6 +65,8 @@ export interface CampaignCommandOptions extends PlanOptions {
   readonly junit?: string;
   /** Path of the HTML report, or true to write it next to the journal. */
   readonly report?: string | true;
+  /** Set by `trial merge`. */
+  readonly missingShards?: readonly string[];
 }
 
 /** How often the report is refreshed while the campaign runs. */
@@ -111,6 +113,7 @@ export async function campaignCommandLine(
     trials: [],
   };
   session.summary.notRerun = scenarios.flatMap(({ skipped = [] }) => skipped);
+  session.summary.missingShards = options.missingShards ?? [];
   session.summary.isTour = plan.header.isTour === true;
   if (plan.header.isGrid === true) {
     const grid = gridOf(siteOf(plan.overrides, variant));

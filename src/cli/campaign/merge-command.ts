@@ -21,7 +21,11 @@ export async function mergeCommandLine(
   if (path === null) throw new UsageError("store/campaigns cannot be written");
   const { missing } = mergeJournals(journals, io.cwd, path);
   const resume = relative(io.cwd, path);
-  const code = await campaignCommandLine([], { ...options, resume, runs: false }, io);
+  const code = await campaignCommandLine(
+    [],
+    { ...options, resume, runs: false, missingShards: missing },
+    io,
+  );
   if (missing.length > 0) {
     io.err(
       `missing shards: ${missing.join(", ")}. To run their trials: trial campaign --resume ${resume}\n`,

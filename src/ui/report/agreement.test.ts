@@ -234,6 +234,14 @@ test("a campaign is the sum of its trials, on its screen and page, and after a m
     );
     expect(merged).toMatchObject({ ...total, trials: 3, status, headline });
     expect(sum(merged.losses.map(({ records }) => records))).toBe(total.outcome.lost);
+
+    const { code, out, err } = await folder.trial(
+      "merge",
+      `store/campaigns/${journals[0]}`,
+      "--json",
+    );
+    expect(err).toMatch(/^(?!PASSED|EXPECTED)[A-Z ]+ shard 2\/2 is missing/);
+    expect([code, JSON.parse(out).missingShards]).toEqual([0, ["2/2"]]);
   });
   await fc.assert(property, runs(3));
 }, 3_600_000);

@@ -36,7 +36,8 @@ export function campaignOutcome(summary: CampaignSummary): CampaignOutcome {
     status: summary.status,
     ...(areSuspected([...summary.knownBugs.values()]) && { isSuspected: true }),
     ...(summary.isTour && { isTour: true }),
-    headline: joined([statusPhrase(summary), damagePhrase(summary)]),
+    ...(summary.missingShards.length > 0 && { isIncomplete: true }),
+    headline: joined([missingPhrase(summary), statusPhrase(summary), damagePhrase(summary)]),
     rows: rowsOf(summary).filter(({ lines }) => lines.some((line) => line !== "")),
     losses,
     knownBugs: byFrequency(summary.knownBugs),
@@ -47,6 +48,12 @@ export function campaignOutcome(summary: CampaignSummary): CampaignOutcome {
 function byFrequency<Entry extends Occurrences>(entries: ReadonlyMap<string, Entry>): Entry[] {
   const sorted = [...entries].sort(([a, x], [b, y]) => y.trials - x.trials || (a < b ? -1 : 1));
   return sorted.map(([, entry]) => entry);
+}
+
+function missingPhrase({ missingShards: missing }: CampaignSummary): string {
+  if (missing.length === 0) return "";
+  const names = formatNames(missing, 3);
+  return missing.length === 1 ? `shard ${names} is missing` : `shards ${names} are missing`;
 }
 
 function statusPhrase(summary: CampaignSummary): string {

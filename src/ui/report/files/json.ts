@@ -84,6 +84,7 @@ export function campaignJson(
   return {
     status: summary.status,
     headline,
+    ...(summary.missingShards.length > 0 && { missingShards: summary.missingShards }),
     statuses: summary.statuses,
     knownBugs,
     losses,

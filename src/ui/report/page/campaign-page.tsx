@@ -22,7 +22,12 @@ export function CampaignPage({ report }: { readonly report: CampaignReport }) {
   return (
     <>
       <header class="top">
-        <Badge status={outcome.status} isSuspected={outcome.isSuspected} isTour={outcome.isTour} />
+        <Badge
+          status={outcome.status}
+          isSuspected={outcome.isSuspected}
+          isTour={outcome.isTour}
+          isIncomplete={outcome.isIncomplete}
+        />
         <span class="name">campaign</span>
         <span class="seed">{title}</span>
         <span class="brand">

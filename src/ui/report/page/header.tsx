@@ -1,7 +1,7 @@
 /** The page header: status, scenario and seed. */
 
 import type { Micros } from "../../../sim/index.ts";
-import { type LabeledStatus, statusLabel } from "../../../trial/status.ts";
+import { colorStatus, type LabeledStatus, statusLabel } from "../../../trial/status.ts";
 import { formatBackend } from "../../../trial/summary/format-cluster.ts";
 import { briefly } from "../../../trial/summary/format-outcome.ts";
 import type { Recording } from "../recording/format.ts";
@@ -26,11 +26,15 @@ interface BadgeProps extends LabeledStatus {
   readonly outage?: Micros;
 }
 
-export function Badge({ status, isSuspected, isTour, outage = 0 }: BadgeProps) {
+export function Badge({ status, isSuspected, isTour, isIncomplete, outage = 0 }: BadgeProps) {
   if (status === "passed" && outage > 0) {
     return <strong class="badge outage">NO LOSS, {briefly(outage)} OUTAGE</strong>;
   }
-  return <strong class={`badge ${status}`}>{statusLabel({ status, isSuspected, isTour })}</strong>;
+  return (
+    <strong class={`badge ${colorStatus({ status, isIncomplete })}`}>
+      {statusLabel({ status, isSuspected, isTour, isIncomplete })}
+    </strong>
+  );
 }
 
 export function ThemeButton() {

@@ -1,5 +1,5 @@
 /** Prints a summary on the terminal: the colored status and headline, then wrapped rows. */
-import { type Status, statusLabel } from "../../../trial/status.ts";
+import { colorStatus, type Status, statusLabel } from "../../../trial/status.ts";
 import type { Summary, SummaryRow } from "../../../trial/summary/summary.ts";
 import { field, item } from "./fields.ts";
 import { type Paint, screenWidth, wrap } from "./text.ts";
@@ -18,7 +18,8 @@ export function colored(status: Status, text: string, colors: Paint): string {
 }
 
 export function headlineLine(summary: Omit<Summary, "rows">, colors: Paint): string {
-  const { status, headline } = summary;
+  const { headline } = summary;
+  const status = colorStatus(summary);
   const label = statusLabel(summary);
   const indent = label.length + 2;
   return `${colors.bold(colored(status, label, colors))}  ${wrap(headline, screenWidth(), indent)}`;
