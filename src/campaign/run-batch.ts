@@ -16,6 +16,7 @@ import { metConditions } from "../trial/outcome/requirements.ts";
 import { failureFile, formatFailureFile, parseFailureFile } from "../trial/replay/failure-file.ts";
 import { recordedOptions } from "../trial/replay/recorded-options.ts";
 import { checkRepetition } from "../trial/replay/repetition.ts";
+import type { TrialResult } from "../trial/result.ts";
 import type { KnownTwins } from "../trial/services/service-run.ts";
 import {
   formatUnexpectedError,
@@ -131,11 +132,7 @@ function runSeed(
         ...otherTrialLines(otherTrialOf(result)),
         ...(failed ? [] : unexpectedErrorWarnings(serverErrors)),
       ],
-      losses: endedEarly ? [] : lossesOf(result),
-      ...(!endedEarly &&
-        result.outcome.skipped + result.outcome.duplicated > 0 && {
-          damagedRecords: result.damagedRecords ?? [],
-        }),
+      ...(endedEarly ? { losses: [] } : damageByCause(result)),
       why,
       outcome: endedEarly ? null : inShort(result.outcome),
       error: null,
@@ -167,6 +164,14 @@ function runSeed(
     const ended = crashed(name, task, error, performance.now() - from);
     return error instanceof CannotRunKafka ? { ...ended, why: error.message, error: null } : ended;
   }
+}
+
+function damageByCause(result: TrialResult): Pick<TrialSummary, "losses" | "damagedRecords"> {
+  const { skipped, duplicated } = result.outcome;
+  const losses = lossesOf(result);
+  return skipped + duplicated > 0
+    ? { losses, damagedRecords: result.damagedRecords ?? [] }
+    : { losses };
 }
 
 function inShort(outcome: Outcome): Outcome {

@@ -1,4 +1,4 @@
-/** Decides whether a waived finding is known to explain a trial's damage. Occurring in the same trial is no evidence. */
+/** Links waived findings to damage other than losses. Occurring in the same trial is no link. */
 import type { CheckName } from "../../checks/catalogue.ts";
 import {
   GONE,
@@ -11,7 +11,7 @@ import {
 import { causeOf } from "../judge/losses.ts";
 import type { OutsideFinding, TrialResult } from "../result.ts";
 
-/** Returns a test for the findings that report damage other than a loss, or whose waiver reached such a record. */
+/** A finding explains damage if its check reports that kind, or its waiver reached a damaged record. */
 export function explainsDamage({
   outcome,
   damagedRecords = [],

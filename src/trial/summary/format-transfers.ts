@@ -37,7 +37,7 @@ export function formatTransfer({ transfer, fate, description }: TransferEffect):
   return `transfer ${transfer} ${OUTCOMES[fate]}${description === "" ? "" : `: ${description}`}`;
 }
 
-/** Explains the worst flaws, with one example each. It takes two, because one may be the deliberate aborts. */
+/** Gives examples of the two worst flaws. A single one could be a deliberate abort. */
 export function transferCauses(account: TransferAccount): string[] {
   if (transferFlaws(account).length === 0) return [];
   return account.episodes

@@ -1,4 +1,4 @@
-/** Explains the worst trial of an incident. Its harms can have different causes, so each line names its harm. */
+/** Explains the worst trial of an incident. Each line names the harm that it is about. */
 import { hidesOutage, impactOf, type Measure, type Run } from "../../audit/impact.ts";
 import type { TrialSummary } from "../../campaign/task.ts";
 import { knownBugsOf } from "../../trial/judge/status-rules.ts";
