@@ -1,6 +1,7 @@
 /** When duplicates and reordering are waived for idempotent producers [C-38]. */
 import { describe, expect, it } from "vitest";
 import { historyFinding, Stream } from "../testing/stream.ts";
+import { configured, emitStep } from "./testing/premises.ts";
 
 const producers = [{ name: "p1", acks: -1, idempotent: true, maxInFlight: 5 }] as const;
 
@@ -39,7 +40,9 @@ describe("a leader that remembers one batch instead of five [PID-11] [PRD-13]", 
 
   it("waives a duplicate after a non-retriable error, too [PRD-12] [C-38]", () => {
     const refused = (error: number) => {
-      const stream = raise(stored().answer(1, -1, -1, error)).sent("p1", "a", 2, 1);
+      const stream = configured(stored(), { "segment.bytes": "200" });
+      emitStep(stream, "BatchRejected", { batch: { sizeInBytes: 201, records: [] } });
+      raise(stream.answer(1, -1, -1, error)).sent("p1", "a", 2, 1);
       return clause(stream.write(1, "a", { sequence: 0, producerEpoch: 1 }), "duplicate", "a");
     };
     expect(refused(18)).toBe("C-38");

@@ -110,6 +110,12 @@ export interface SequenceRejected extends ReplicaStep {
   readonly batch: RecordBatch;
 }
 
+/** A leader has rejected a batch. This precedes the `ProduceAnswered` with the error. */
+export interface BatchRejected extends ReplicaStep {
+  readonly kind: "BatchRejected";
+  readonly batch: RecordBatch;
+}
+
 /** What a leader knows about its followers. */
 export interface LeaderState {
   readonly replicas: readonly number[];
@@ -252,6 +258,7 @@ export type PartitionStep =
   | CheckpointsTruncated
   | SegmentsRecovered
   | LogMoved
+  | BatchRejected
   | SequenceRejected
   | SegmentExpired
   | AssignmentApplied

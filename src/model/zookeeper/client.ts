@@ -40,7 +40,7 @@ import {
 } from "./client-messages.ts";
 import { ClientWatchers, type WatchKind } from "./client-watchers.ts";
 import { emitObservation } from "./emit-observation.ts";
-import type { ZkWatchFired, ZkWatchSet } from "./steps.ts";
+import type { ZkDataReturned, ZkWatchFired, ZkWatchSet } from "./steps.ts";
 import { ZkCode, type Zxid } from "./txn.ts";
 
 /** A call: waiting to be sent, or sent and waiting for its reply. */
@@ -338,6 +338,14 @@ export class ZooKeeperSession implements ZooKeeperClient, ConnectionHandler<Clie
       return;
     }
     this.#sent.shift();
+    if (call.operation.op === "getData") {
+      const { path } = call.operation;
+      this.#context.observeStep<ZkDataReturned>({
+        kind: "ZkDataReturned",
+        path,
+        data: reply.data ?? "",
+      });
+    }
     if (call.watcher !== null) this.#register(call, reply, call.watcher);
     call.completion.resolve(reply);
     if (call.operation.op === "closeSession") this.#end("closed");

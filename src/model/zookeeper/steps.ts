@@ -77,6 +77,14 @@ export interface ZkWatchSet {
   readonly zxid: Zxid;
 }
 
+/** A server's response to `getData` reached a client. A real broker's connection shows this too. */
+export interface ZkDataReturned {
+  readonly kind: "ZkDataReturned";
+  readonly path: string;
+  /** Empty unless the read has succeeded. */
+  readonly data: string;
+}
+
 export interface ZkWatchFired {
   readonly kind: "ZkWatchFired";
   readonly session: number;
@@ -110,6 +118,7 @@ export type ZooKeeperStep =
   | ZkNotified
   | ZkTxnPrepared
   | ZkClientAccepted
+  | ZkDataReturned
   | ZkWatchSet
   | ZkWatchFired
   | ZkSilenceChecked;

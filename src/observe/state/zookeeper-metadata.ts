@@ -45,10 +45,26 @@ export function eachConfigWrite(
 ): void {
   eachZnodeWrite(txn, (write) => {
     const isNotification = write.op === "create" && write.path.startsWith(`${CONFIG_CHANGES}/`);
-    const path = isNotification ? `/config/${decodeConfigChange(write.data)}` : write.path;
-    if (path.startsWith(`${TOPIC_CONFIGS}/`))
-      visit(path.slice(TOPIC_CONFIGS.length + 1), write.op === "setData", isNotification);
+    const topic = isNotification ? notifiedTopic(write) : configuredTopic(write.path);
+    if (topic !== null) visit(topic, write.op === "setData", isNotification);
   });
+}
+
+/** Returns the topic whose settings a znode holds, if any. */
+export function configuredTopic(path: string): string | null {
+  return path.startsWith(`${TOPIC_CONFIGS}/`) ? path.slice(TOPIC_CONFIGS.length + 1) : null;
+}
+
+/** Returns the topic for which a znode is a change notification, if any. */
+export function notifiedTopic({
+  path,
+  data,
+}: {
+  readonly path: string;
+  readonly data: string;
+}): string | null {
+  if (!path.startsWith(`${CONFIG_CHANGES}/`) || data === "") return null;
+  return configuredTopic(`/config/${decodeConfigChange(data)}`);
 }
 
 /** Reports assignments first, because partition states are checked against them. */

@@ -11,7 +11,7 @@ import type { ProducerIdsReceived } from "../../model/kafka/controller/steps.ts"
 import type { KafkaObservation, LogStartMoved } from "../../model/kafka/observations.ts";
 import type { HeartbeatSent } from "../../model/kafka/quorum/steps.ts";
 import { READ_COMMITTED } from "../../model/kafka/replica/decisions.ts";
-import type { LogMoved, SequenceRejected } from "../../model/kafka/steps.ts";
+import type { BatchRejected, LogMoved, SequenceRejected } from "../../model/kafka/steps.ts";
 import type { RequestFrame } from "../../model/protocol/frame.ts";
 import { TRANSACTIONS_TOPIC } from "../../model/protocol/internal-topics.ts";
 import type { ClusterView } from "../../observe/state/cluster-view.ts";
@@ -458,6 +458,10 @@ export class BrokerWatcher {
         const replica = this.#replica(broker, topic, partition);
         this.#read(broker, replica);
         const batch = sent.find(({ index }) => index === partition)?.records;
+        if (batch && errorCode !== ErrorCode.NONE) {
+          const step: BatchRejected = { kind: "BatchRejected", ...replica.place, batch };
+          this.#world.observeStep(step, broker.node);
+        }
         // With other batches, the response may come long after the decision.
         const isAlone = topicData.length === 1 && sent.length === 1;
         if (batch && isAlone && errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER) {

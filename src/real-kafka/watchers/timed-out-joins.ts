@@ -56,7 +56,12 @@ export class TimedOutJoins {
         if (at - arrivedAt < timeout) this.#joins.delete(key);
         else {
           join.lacksSession = true;
-          observe({ kind: "ClassicJoinEnded", ...member, lacksSession: true });
+          observe({
+            kind: "ClassicJoinEnded",
+            ...member,
+            lacksSession: true,
+            wasReplicatedLate: true,
+          });
         }
       }
     });

@@ -5,6 +5,7 @@
 import { ControlOrder } from "../../model/kafka/broker/control-order.ts";
 import type { ControllerStep } from "../../model/kafka/controller/steps.ts";
 import type { KafkaObservation } from "../../model/kafka/observations.ts";
+import type { ZkDataReturned } from "../../model/zookeeper/steps.ts";
 import { ZkCode } from "../../model/zookeeper/txn.ts";
 import type { ClusterView } from "../../observe/state/cluster-view.ts";
 import { readTxn } from "../../observe/state/zookeeper-metadata.ts";
@@ -110,8 +111,10 @@ class ZooKeeperBroker implements ZooKeeperListener {
   }
 
   received(request: ControlRequest): void {
-    const { api, correlationId, stopped, topics } = request;
+    const { api, correlationId, stopped, topics, controllerEpoch, brokerEpoch } = request;
     const { broker, view } = this.#parts;
+    for (const one of stopped)
+      this.#step({ kind: "StopReplicaArrived", broker, controllerEpoch, brokerEpoch, ...one });
     if (api !== "UpdateMetadata") {
       if (!this.#replicaOrder.isLate(request, correlationId)) return;
       for (const one of stopped) this.#step({ kind: "LateStopReplica", broker, ...one });
@@ -160,6 +163,7 @@ class ZooKeeperBroker implements ZooKeeperListener {
     if (op === "fencedCreate" && code === ZkCode.NODEEXISTS && place !== null) {
       this.#observe({ kind: "FirstElectionFailed", ...place });
     }
+    if (op === "getData") this.#step({ kind: "ZkDataReturned", path, data });
     const topic = CONFIG_PATH.exec(path)?.[1];
     if (op === "getData" && topic !== undefined) this.#readConfig(topic, code, data);
   }
@@ -201,7 +205,7 @@ class ZooKeeperBroker implements ZooKeeperListener {
     this.#context.observe(observation);
   }
 
-  #step(step: ControllerStep): void {
+  #step(step: ControllerStep | ZkDataReturned): void {
     this.#context.observeStep(step);
   }
 }

@@ -53,11 +53,16 @@ export const CONTROLLER_FACTS = {
   },
   "notification-skipped": {
     ...single(
-      "the settings of {topic} changed at {since}, and the session of broker {broker} ended at {at}",
-      ({ broker, since = 0 }, t) =>
-        t.has("BrokerSessionExpired", {}, (e) => e.broker === (broker ?? e.broker) && e.at > since),
+      "broker {broker} read a change notification for {topic} at {since}, and its session ended at {at}, before ZooKeeper had returned the settings",
+      ({ broker, since, topic = "" }, t) =>
+        t.has("BrokerSessionExpired", { broker }, ({ machine }) =>
+          t.has("ZkDataReturned", { machine, at: since }, ({ data }) =>
+            data.includes(`topics/${topic}`),
+          ),
+        ),
     ),
     premises: {
+      "the broker has read the notification": { kind: "ZkDataReturned", data: "" },
       "the broker uses settings that were once committed": {
         kind: "TopicSettingsUsed",
         config: { "min.insync.replicas": 1, "retention.ms": 7 },

@@ -23,6 +23,7 @@ const STEPS = [
   "OperationAttempted",
   "ProducerDisconnected",
   "TopicSettingsUsed",
+  "ZkDataReturned",
 ] as const;
 
 type Derived =

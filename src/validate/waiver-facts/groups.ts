@@ -169,6 +169,7 @@ export const GROUP_FACTS = {
     ),
     premises: {
       "the join left no session": { kind: "ClassicJoinEnded", lacksSession: false },
+      "its coordinator had unreplicated records": { kind: "ClassicJoinEnded", broker: 9 },
       "the member is in the stalled group": { kind: "ClassicJoinEnded", group: "other" },
     },
   },

@@ -2,7 +2,14 @@
  * Classic members of a consumer group that cannot expire. The coordinator starts their session only
  * when it responds to a join, so a join that times out and is replicated later leaves none [CGP-61].
  */
-import { type CheckName, defineCause, type Subject, type Waiver } from "../cause.ts";
+import { OFFSETS_TOPIC } from "../../invariants/internal-topics.ts";
+import {
+  type CheckName,
+  defineCause,
+  type KafkaShadow,
+  type Subject,
+  type Waiver,
+} from "../cause.ts";
 
 export const MEMBER_WITHOUT_SESSION = defineCause({
   name: "member-without-session",
@@ -21,14 +28,15 @@ export const MEMBER_WITHOUT_SESSION = defineCause({
     evidence: "real",
     command: "trial run member-without-session --seed 1 --real",
   },
-  watch({ observers, waive }) {
+  watch({ observers, shadow, waive }) {
     /** By member ID. */
     const open = new Map<string, { readonly group: string; readonly waiver: Waiver }>();
     observers.onStep("ClassicJoinEnded", (step, _node, at) => {
       const { broker, group, memberId, clientId, lacksSession } = step;
       open.get(memberId)?.waiver.close(at);
-      open.delete(memberId);
+      const wasOpen = open.delete(memberId);
       if (!lacksSession) return;
+      if (!(wasOpen || step.wasReplicatedLate || awaitsFollowers(broker, shadow))) return;
       const because = `broker ${broker} added ${clientId} to ${group} but failed its join, so the member has no session that could expire`;
       const isReached = (_: unknown, finding?: Subject): boolean =>
         finding?.check !== ("Convergence" satisfies CheckName) || finding?.group === group;
@@ -46,3 +54,11 @@ export const MEMBER_WITHOUT_SESSION = defineCause({
     });
   },
 });
+
+/** True if a write to `__consumer_offsets` has a reason to time out on this broker. */
+function awaitsFollowers(broker: number, shadow: KafkaShadow): boolean {
+  return (shadow.view.topics.get(OFFSETS_TOPIC) ?? []).some(({ partition }) => {
+    const { role, highWatermark, log } = shadow.partition(OFFSETS_TOPIC, partition).replica(broker);
+    return role === "leader" && highWatermark < log.end;
+  });
+}

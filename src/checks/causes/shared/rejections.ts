@@ -69,7 +69,8 @@ function valuesOf({ batch }: Write): string[] {
   return batch.records.flatMap((record) => identityOf(record) ?? []);
 }
 
-function limitOn({ partition, batch }: Write, config: TopicConfig): string | null {
+/** Describes the setting that forbids a batch, if any. */
+export function limitOn({ partition, batch }: Write, config: TopicConfig): string | null {
   const { "max.message.bytes": maxBytes, "cleanup.policy": policy } = config;
   if (batch.sizeInBytes > maxBytes) return `${partition.topic} had max.message.bytes=${maxBytes}`;
   const needsKey = policy.includes("compact") && batch.records.some(({ key }) => key === null);

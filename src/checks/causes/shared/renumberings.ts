@@ -18,6 +18,7 @@ import type {
   RecordBatch,
 } from "../cause.ts";
 import { identityOf, MILLISECOND, mapIn, Signal, time } from "../cause.ts";
+import { limitOn } from "./rejections.ts";
 import { METADATA_AGE } from "./sent-records.ts";
 
 /** The checks import no values from the model. */
@@ -70,12 +71,25 @@ export class Renumberings {
   readonly #causes = new Map<PartitionShadow, Renumbering>();
   /** By producer name. */
   readonly #bumps = new Map<string, Bumped>();
+  /** The partitions that have rejected a batch which their committed settings forbid. */
+  readonly #hadInvalidBatch = new Set<PartitionShadow>();
   readonly #retried = new Set<string>();
   readonly #appended = new Map<PartitionShadow, Map<number, Appended>>();
 
   constructor({ observers, shadow, facts }: Context) {
     this.#facts = facts;
     this.#shadow = shadow;
+    observers.onStep("BatchRejected", ({ broker, topic, partition: index, batch }) => {
+      const partition = shadow.partition(topic, index);
+      const isForbidden = shadow.view.settings
+        .everCommitted(broker, topic)
+        .some(
+          (config) =>
+            batch.sizeInBytes > config["segment.bytes"] ||
+            limitOn({ partition, batch }, config) !== null,
+        );
+      if (isForbidden) this.#hadInvalidBatch.add(partition);
+    });
     observers.on("ProduceAnswered", (o, _node, at) => {
       if (o.errorCode !== 0) this.#rejected(o, at);
     });
@@ -121,7 +135,11 @@ export class Renumberings {
     const partition = this.#shadow.partition(topic, index);
     const rejected = `rejected a batch for ${partition.name} at ${time(at)}`;
     const fatal = FATAL_ERRORS.get(errorCode);
-    if (fatal !== undefined) {
+    // Whether a timestamp is valid depends on the leader's own clock.
+    if (
+      fatal === "INVALID_TIMESTAMP" ||
+      (fatal !== undefined && this.#hadInvalidBatch.has(partition))
+    ) {
       this.#causes.set(partition, {
         isExpired: false,
         at,

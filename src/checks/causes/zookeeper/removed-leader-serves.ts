@@ -1,12 +1,23 @@
 /** A broker that registers again is told only about the partitions that it is still a replica of. */
-import { defineCause, type Micros, time, usesZooKeeper, type Waiver } from "../cause.ts";
+import {
+  defineCause,
+  type Micros,
+  type OfReplica,
+  time,
+  usesZooKeeper,
+  type Waiver,
+} from "../cause.ts";
+
+const keyOf = ({ broker, topic, partition }: OfReplica): string =>
+  `${broker} ${topic}-${partition}`;
 
 export const REMOVED_LEADER_SERVES = defineCause({
   name: "removed-leader-serves",
   clause: "C-36",
   reason: "a leader that was reassigned away without a session still serves consumers",
   fact: "a broker registered again while it acted as the leader of a partition that it was no longer a replica of",
-  reach: "the partition's outages, until the broker restarts or gives up that role",
+  reach:
+    "the partition's outages, until the broker restarts, gives up that role, or gets a StopReplica request with current epochs",
   waives: ["OwedOutcome"],
   bug: {
     summary:
@@ -19,25 +30,45 @@ export const REMOVED_LEADER_SERVES = defineCause({
     affects: usesZooKeeper,
   },
   watch({ observers, shadow, facts, waive }) {
-    const open: { readonly waiver: Waiver; readonly leads: () => boolean }[] = [];
-    observers.on("BrokerRegistered", ({ broker }, _node, at) => {
+    const open: { readonly waiver: Waiver; readonly mayLead: () => boolean }[] = [];
+    /** The replicas that a controller has told to stop since they became leaders. */
+    const told = new Set<string>();
+    const brokerEpochs = new Map<number, number>();
+    let controllerEpoch = -1;
+    observers.on("ControllerTookOver", (o) => {
+      controllerEpoch = Math.max(controllerEpoch, o.controllerEpoch);
+    });
+    observers.on("BecameLeader", (o) => void told.delete(keyOf(o)));
+    observers.on("BrokerRegistered", ({ broker, brokerEpoch }, _node, at) => {
+      brokerEpochs.set(broker, brokerEpoch);
       if (facts.features.kraft === true) return;
       for (const view of [...shadow.view.topics.values()].flat()) {
-        const leads = (): boolean => view.replicas[broker]?.role === "leader";
-        if (!leads() || view.assignment?.replicas.includes(broker) !== false) continue;
+        const key = keyOf({ broker, topic: view.topic, partition: view.partition });
+        const mayLead = (): boolean => view.replicas[broker]?.role === "leader" && !told.has(key);
+        if (!mayLead() || view.assignment?.replicas.includes(broker) !== false) continue;
         const waiver = waive({
           at,
           because: `broker ${broker} registered again at ${time(at)} and still led ${view.name}, which had been reassigned to others`,
           partition: shadow.partition(view.topic, view.partition),
           isReached: (_, finding) => finding?.detail === "outages",
         });
-        open.push({ waiver, leads });
+        open.push({ waiver, mayLead });
       }
     });
     const review = (_: unknown, _node: number, at: Micros): void => {
-      for (const { waiver, leads } of open) if (!leads()) waiver.close(at);
+      for (const { waiver, mayLead } of open) if (!mayLead()) waiver.close(at);
     };
     for (const kind of ["BrokerStarting", "BecameFollower", "ReplicaStopped"] as const)
       observers.on(kind, review);
+    // A broker rightly rejects a request with a stale epoch [CTL-36].
+    observers.onStep("StopReplicaArrived", (stop, node, at) => {
+      const { broker, topic, partition, leaderEpoch } = stop;
+      const replica = shadow.view.topics.get(topic)?.[partition]?.replicas[broker];
+      if (replica === undefined || stop.controllerEpoch < controllerEpoch) return;
+      if (stop.brokerEpoch < (brokerEpochs.get(broker) ?? -1)) return;
+      if (leaderEpoch >= 0 && leaderEpoch <= replica.leaderEpoch) return;
+      told.add(keyOf(stop));
+      review(stop, node, at);
+    });
   },
 });

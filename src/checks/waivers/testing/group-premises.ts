@@ -323,13 +323,25 @@ export const GROUP_PREMISES = {
   "member-without-session": {
     "the member has no session": (lacksSession) => {
       const stream = cluster();
-      const step = { ...GROUP, ...MEMBER, kind: "ClassicJoinEnded", lacksSession };
+      const step = {
+        ...GROUP,
+        ...MEMBER,
+        kind: "ClassicJoinEnded",
+        lacksSession,
+        wasReplicatedLate: true,
+      };
       stream.observers.emitStep(step, 0, stream.at);
       return waiverOf(stream, "Convergence", { group: GROUP.group });
     },
     "the stall is in its own group": (premise) => {
       const stream = cluster();
-      const step = { ...GROUP, ...MEMBER, kind: "ClassicJoinEnded", lacksSession: true };
+      const step = {
+        ...GROUP,
+        ...MEMBER,
+        kind: "ClassicJoinEnded",
+        lacksSession: true,
+        wasReplicatedLate: true,
+      };
       stream.observers.emitStep(step, 0, stream.at);
       // A client or a topic may have the same name as the group.
       const observed = `${GROUP.group} is not running`;

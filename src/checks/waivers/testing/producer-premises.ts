@@ -8,12 +8,14 @@ import { KafkaShadow } from "../../invariants/shadow/kafka-shadow.ts";
 import { Stream } from "../../testing/stream.ts";
 import { Waivers } from "../waivers.ts";
 import { batchAt, cluster, producing, X } from "./client-situations.ts";
-import { emit, type PremiseCases, waiverOf } from "./premises.ts";
+import { configured, emit, emitStep, type PremiseCases, waiverOf } from "./premises.ts";
 
 const idempotent = (): Stream => producing({ acks: -1, idempotent: true });
 /** "x" is sent twice. The leader that has stored it restarts, and then answers with `errorCode`. */
-function renumbered(errorCode: number, retriedInEpoch: number): string | null {
+function renumbered(errorCode: number, retriedInEpoch: number, sizeInBytes = 100): string | null {
   const stream = idempotent().sent("p1", "x", 1, 0).write(1, "x", { sequence: 0 }).restart(1, 2);
+  configured(stream, { "max.message.bytes": "200" });
+  emitStep(stream, "BatchRejected", { batch: { ...batchAt(0, "y"), sizeInBytes } });
   emit(stream.answer(1, -1, -1, errorCode), "ProducerIdAssigned", {
     producer: "p1",
     producerId: 7,
@@ -162,6 +164,8 @@ faults: [{ clog: b1, peers: c1, at: 1s, for: 3s }]`),
   },
   "producer-renumbered": {
     "the leader rejected a sequence number": (premise) => renumbered(premise ? 45 : 6, 1),
+    "a batch that was rejected as too large exceeds the limit": (premise) =>
+      renumbered(10, 1, premise ? 201 : 200),
     "the retry has a new epoch": (premise) => renumbered(45, premise ? 1 : 0),
     "the leader has no state for this producer": (premise) => {
       const stream = idempotent().write(1, "x", { sequence: 0 });

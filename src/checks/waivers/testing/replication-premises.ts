@@ -94,15 +94,29 @@ const untilNotified = (kind: string, start = cluster) => ({
   },
 });
 
-/** Broker 1's session of two seconds ends this many seconds after a change of the settings of orders. */
-function expiredAfter(seconds: number): string | null {
+const NOTIFICATION = "/config/changes/config_change_0";
+const SETTINGS = "/config/topics/orders";
+
+/** The settings of orders change, broker 1 reads `paths`, and its session of two seconds ends `seconds` later. */
+function expiredAfter(paths: readonly string[], seconds = 3): string | null {
   const data = encodeConfigChange("topics/orders");
   const stream = configured(cluster(), {})
     .txn({ type: "createSession", session: 9, timeoutMs: 2000 })
-    .txn({ type: "create", path: "/config/changes/config_change_0", data, ephemeralOwner: 0 })
-    .wait(seconds)
-    .txn({ type: "closeSession", session: 9, paths: ["/brokers/ids/1"] });
+    .txn({ type: "create", path: NOTIFICATION, data, ephemeralOwner: 0 });
+  for (const path of paths) emitStep(stream, "ZkDataReturned", { path, data });
+  stream.wait(seconds).txn({ type: "closeSession", session: 9, paths: ["/brokers/ids/1"] });
+  emit(stream, "BrokerRegistered", { broker: 1, brokerEpoch: 50 }, 11);
   return waiverOf(stream, "NodesMatchMetadata", { brokers: [1], excusedAs: "wrong-settings" });
+}
+
+/** Broker 1 registers while it leads a partition that has moved away, and then gets a StopReplica request. */
+function toldToStop(fields: object): string | null {
+  const stream = cluster().assign(2, 3);
+  emit(stream, "ControllerTookOver", { broker: 2, controllerEpoch: 2 }, 12);
+  emit(stream, "BrokerRegistered", { broker: 1, brokerEpoch: 50 }, 11);
+  const request = { brokerEpoch: 50, controllerEpoch: 2, leaderEpoch: 1, ...fields };
+  emitStep(stream, "StopReplicaArrived", request).wait();
+  return waiverOf(stream, "OwedOutcome", { detail: "outages" });
 }
 
 /** ZooKeeper loses leader epoch 1 of orders-0 and nothing else, and then commits again. */
@@ -314,8 +328,16 @@ export const REPLICATION_PREMISES: PremiseCases = {
     },
   },
   "notification-skipped": {
-    "the session was renewed after the notification": (premise) => expiredAfter(premise ? 3 : 1),
-    "it ended soon afterward": (premise) => expiredAfter(premise ? 3 : 7),
+    "the broker got the notification": (premise) => expiredAfter(premise ? [NOTIFICATION] : []),
+    "it did not get the settings afterward": (premise) =>
+      expiredAfter(premise ? [SETTINGS, NOTIFICATION] : [NOTIFICATION, SETTINGS, NOTIFICATION]),
+    "its session ended soon afterward": (premise) => expiredAfter([NOTIFICATION], premise ? 3 : 7),
+  },
+  "removed-leader-serves": {
+    "no request named the partition": (premise) => toldToStop(premise ? { partition: 1 } : {}),
+    "none had its broker epoch": (premise) => toldToStop(premise ? { brokerEpoch: 49 } : {}),
+    "none came from the current controller": (premise) =>
+      toldToStop(premise ? { controllerEpoch: 1 } : {}),
   },
   "topic-config-unseen": {
     "no notification has followed by the end": (premise) => {

@@ -20,7 +20,11 @@ import type { Flow, ProcessContext } from "../../../sim/index.ts";
 import type { RequestFrame } from "../../protocol/frame.ts";
 import type { Controller } from "../controller/controller.ts";
 import type { ControllerDecisions } from "../controller/decisions.ts";
-import type { ControlRequestFenced, LateStopReplica } from "../controller/steps.ts";
+import type {
+  ControlRequestFenced,
+  LateStopReplica,
+  StopReplicaArrived,
+} from "../controller/steps.ts";
 import type { LateUpdateMetadata, RoleReceived } from "../duty-steps.ts";
 import type { LeaderTakenForDead, TopicConfigUnseen, TopicSetBack } from "../observations.ts";
 import { ZooKeeperFailure } from "../zookeeper/failures.ts";
@@ -77,6 +81,7 @@ export class ZooKeeperApis {
         this.#leaderAndIsr(frame.body, connection);
         return;
       case "StopReplica":
+        this.#observeStop("StopReplicaArrived", frame.body);
         this.#stopReplica(frame, connection);
         return;
       case "AlterPartition":
@@ -211,7 +216,8 @@ export class ZooKeeperApis {
     const errorCode = this.#fence(request);
     if (errorCode !== ErrorCode.NONE) connection.reply({ errorCode, partitionErrors: [] });
     else {
-      if (this.#replicaOrder.isLate(request, frame.correlationId)) this.#observeLateStop(request);
+      if (this.#replicaOrder.isLate(request, frame.correlationId))
+        this.#observeStop("LateStopReplica", request);
       for (const { topicName, partitionStates } of request.topicStates) {
         const deletes = partitionStates.some(({ deletePartition }) => deletePartition);
         if (deletes) this.#parts.topicConfigs.expire(topicName);
@@ -220,12 +226,15 @@ export class ZooKeeperApis {
     }
   }
 
-  #observeLateStop({ topicStates }: StopReplicaRequest): void {
+  #observeStop(
+    kind: StopStep["kind"],
+    { topicStates, controllerEpoch, brokerEpoch }: StopReplicaRequest,
+  ): void {
     const { context, brokerId: broker } = this.#parts;
     for (const { topicName: topic, partitionStates } of topicStates) {
       for (const { partitionIndex: partition, leaderEpoch, deletePartition } of partitionStates) {
         const stop = { broker, topic, partition, leaderEpoch, deletes: deletePartition };
-        context.observeStep<LateStopReplica>({ kind: "LateStopReplica", ...stop });
+        context.observeStep<StopStep>({ kind, controllerEpoch, brokerEpoch, ...stop });
       }
     }
   }
@@ -276,4 +285,5 @@ function* respondWith(flow: Flow<AnyResponse>, connection: ClientConnection): Fl
   connection.reply(yield* flow);
 }
 
+type StopStep = StopReplicaArrived | LateStopReplica;
 type AnyResponse = Parameters<ClientConnection["reply"]>[0];

@@ -34,6 +34,18 @@ export interface ControlRequestFenced {
   readonly isAccepted: boolean;
 }
 
+/** One partition of a StopReplica request has reached a broker, which has not checked it yet. */
+export interface StopReplicaArrived {
+  readonly kind: "StopReplicaArrived";
+  readonly broker: number;
+  readonly topic: string;
+  readonly partition: number;
+  readonly controllerEpoch: number;
+  readonly brokerEpoch: number;
+  /** Negative if the request applies to any leader epoch. */
+  readonly leaderEpoch: number;
+}
+
 /** A broker checked the leader epoch of one partition in a StopReplica request. */
 export interface StopReplicaFenced {
   readonly kind: "StopReplicaFenced";
@@ -93,6 +105,7 @@ export type ControllerStep =
   | ControllerDeposed
   | ControlRequestFenced
   | StopReplicaFenced
+  | StopReplicaArrived
   | LateStopReplica
   | ZooKeeperConnectionLost
   | BrokerChangeHandled

@@ -101,6 +101,8 @@ export interface ClassicJoinEnded {
   readonly clientId: string;
   /** True if the member is in the group but has no session timer. */
   readonly lacksSession: boolean;
+  /** Set if a real broker's log has shown that the join was replicated only after its timeout. */
+  readonly wasReplicatedLate?: true;
 }
 
 /** The state of a consumer group after it was loaded or changed. */

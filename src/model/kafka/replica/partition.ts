@@ -300,6 +300,8 @@ export class Partition implements HighWatermarkQuestion {
     if (!this.isUnregistered) reportWrite(this.log, acks);
     const outcome = this.log.appendAsLeader(batch, this.leaderEpoch, appender);
     if (outcome.written) this.waiters.recordsAppended();
+    else if (outcome.errorCode !== ErrorCode.NONE)
+      reportStep(this.log, { kind: "BatchRejected", batch });
     return outcome;
   }
 

@@ -9,6 +9,7 @@ import type {
 import type { Log } from "../log/log.ts";
 import type {
   AssignmentApplied,
+  BatchRejected,
   EpochEndReceived,
   EpochEndServed,
   FollowersReviewed,
@@ -24,6 +25,7 @@ type RareStep =
   | CoordinatorWriteCompleted
   | OffsetsLoaded
   | AssignmentApplied
+  | BatchRejected
   | EpochEndReceived
   | EpochEndServed
   | IsrProposalFailed
