@@ -3,6 +3,7 @@ import { spawn } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { signalChild } from "./signal.ts";
 
 /** Removes the folder when its input closes, which also happens after `kill -9` of this program. */
 export const CLEANUP_SCRIPT = 'read -r _; sleep 1; rm -rf "$0"';
@@ -20,16 +21,17 @@ export function temporaryFolder(purpose = "kafka"): TemporaryFolder {
 /** Like `temporaryFolder`, for a folder elsewhere. Its path starts with `prefix`. */
 export function guardedFolder(prefix: string): TemporaryFolder {
   const path = mkdtempSync(prefix);
-  const guard = spawn("sh", ["-c", CLEANUP_SCRIPT, path], {
+  const guard = spawn("/bin/sh", ["-c", CLEANUP_SCRIPT, path], {
     // It must not receive the terminal's signals.
     detached: true,
     stdio: ["pipe", "ignore", "ignore"],
   });
-  guard.unref();
+  // Without a guard, only `remove` deletes the folder.
+  guard.on("error", () => {}).unref();
   return {
     path,
     remove() {
-      guard.kill();
+      signalChild(guard, "SIGTERM");
       guard.stdin.destroy();
       rmSync(path, { recursive: true, force: true });
     },

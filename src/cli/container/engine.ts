@@ -1,6 +1,7 @@
 /** Finds Docker or Podman, and runs its commands. */
 import { type StdioOptions, spawn, spawnSync } from "node:child_process";
 import { constants } from "node:os";
+import { signalChild } from "../../runtime/signal.ts";
 import { orElse } from "../../util/or-else.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import type { Io } from "../io.ts";
@@ -67,7 +68,7 @@ export function runEngine(
   io: Pick<Io, "onInterrupt">,
 ): Promise<number> {
   const child = spawn(command, words, { stdio, detached: !hasTerminal });
-  const interrupt = (): void => void child.kill("SIGINT");
+  const interrupt = (): void => signalChild(child, "SIGINT");
   const stopListening = io.onInterrupt(interrupt);
   process.on("SIGHUP", interrupt);
   return new Promise<number>((resolve, reject) => {

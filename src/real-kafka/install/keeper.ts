@@ -21,7 +21,7 @@ export class Keeper {
 
   /** `folder` is removed at the end, unless it is null. */
   constructor(folder: string | null) {
-    this.#shell = spawn("sh", ["-c", SCRIPT, "keeper", folder ?? ""], {
+    this.#shell = spawn("/bin/sh", ["-c", SCRIPT, "keeper", folder ?? ""], {
       cwd: "/",
       // Use a separate process group, because Ctrl-C in a terminal signals the command's whole
       // group.

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import type { Mount } from "../mounts.ts";
 import { preloadable } from "../preload.ts";
 import { openPipe } from "../protocol.ts";
+import { signalChild } from "../signal.ts";
 import { INODES } from "./disk.ts";
 import { installation } from "./installation.ts";
 import { type PipedProcess, startNatively } from "./native-processes.ts";
@@ -132,7 +133,7 @@ function startJava(agent: string, options: ProcessOptions): PipedProcess {
     pid: child.pid,
     pipe,
     kill() {
-      child.kill("SIGKILL");
+      signalChild(child, "SIGKILL");
       pipe.drain();
       pipe.close();
     },

@@ -5,6 +5,7 @@ import { closeSync, openSync } from "node:fs";
 import { join } from "node:path";
 import type { Mount } from "../mounts.ts";
 import { type Message, openPipe, type Pipe } from "../protocol.ts";
+import { signalChild } from "../signal.ts";
 import { kernelPath } from "./kernel-installation.ts";
 import { HOME, type Names, prepareDisk, TEMPORARY } from "./machine-files.ts";
 import type { NativeDisk } from "./native-disk.ts";
@@ -91,7 +92,7 @@ export class KernelProcess {
   kill(): void {
     if (this.#isKilled) return;
     this.#isKilled = true;
-    this.#child.kill("SIGTERM");
+    signalChild(this.#child, "SIGTERM");
     this.#pipe.hangUp();
   }
 }
