@@ -69,6 +69,7 @@ describe.skipIf(lacksTool)("real Kafka", { timeout: 1_500_000 }, () => {
     ["migration-write-unanswered", ""],
     ["controller-never-registers", ""],
     ["migration-event-dropped", ""],
+    ["unfencing-rolled-back", ""],
     ["epoch-ahead-after-revert", ""],
     ["empty-migration-znode", " --kafka 3.9.1 --cold"],
   ])("shows the bug %s", (name, flags) => {
@@ -79,6 +80,7 @@ describe.skipIf(lacksTool)("real Kafka", { timeout: 1_500_000 }, () => {
     "migration-write-unanswered",
     "controller-never-registers",
     "migration-event-dropped",
+    "unfencing-rolled-back",
   ])("works around %s, and completes", (name) => {
     const { status, steps } = run(`${name} --set rollout.workarounds=true`);
     expect([status, steps.at(-1).to]).toEqual(["known-bug", expect.any(Number)]);

@@ -1,6 +1,8 @@
-/** Bit rot has hit the length of a batch. Only real Kafka reports it, because the model stores no lengths. */
-export interface BatchLengthCorrupted {
-  readonly kind: "BatchLengthCorrupted";
-  /** The name of the log's folder, such as `orders-0`. */
-  readonly log: string;
-}
+/** What bit rot does to the files of real Kafka. The model stores no lengths and no metadata files. */
+
+export type CorruptionStep =
+  /** `log` is the name of the log's folder, such as `orders-0`. */
+  | { readonly kind: "BatchLengthCorrupted"; readonly log: string }
+  | { readonly kind: "MetadataLogCorrupted" }
+  /** The node's metadata loader has failed to read or apply a batch. */
+  | { readonly kind: "MetadataLoadFailed" };

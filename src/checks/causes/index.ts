@@ -16,6 +16,7 @@ import { LAST_REPLICA_LOST_RECORDS } from "./disks/last-replica-lost-records.ts"
 import { ONLY_COPY_LOST } from "./disks/only-copy-lost.ts";
 import { ONLY_REPLICA_RESTARTED } from "./disks/only-replica-restarted.ts";
 import { UNREADABLE_BATCH } from "./disks/unreadable-batch.ts";
+import { UNREADABLE_METADATA } from "./disks/unreadable-metadata.ts";
 import { BROKER_LOCKED_OUT } from "./eligible-replicas/broker-locked-out.ts";
 import { FORMER_LEADER_NOT_A_REPLICA } from "./eligible-replicas/former-leader-not-a-replica.ts";
 import { FORMER_REPLICA_ELIGIBLE } from "./eligible-replicas/former-replica-eligible.ts";
@@ -88,6 +89,7 @@ import { EMPTY_MIGRATION_ZNODE } from "./rollouts/empty-migration-znode.ts";
 import { EPOCH_AHEAD_AFTER_REVERT } from "./rollouts/epoch-ahead-after-revert.ts";
 import { MIGRATION_EVENT_DROPPED } from "./rollouts/migration-event-dropped.ts";
 import { MIGRATION_WRITE_UNANSWERED } from "./rollouts/migration-write-unanswered.ts";
+import { UNFENCING_ROLLED_BACK } from "./rollouts/unfencing-rolled-back.ts";
 import { BEGIN_FORGOTTEN } from "./transactions/begin-forgotten.ts";
 import { END_FORGOTTEN } from "./transactions/end-forgotten.ts";
 import { EPOCH_BUMPED_TWICE } from "./transactions/epoch-bumped-twice.ts";
@@ -159,6 +161,7 @@ export const CAUSES = [
   QUORUM_LOST_METADATA,
   SOLE_VOTER_UNSYNCED,
   FILES_UNREADABLE,
+  UNREADABLE_METADATA,
   PROPOSAL_FORGOTTEN,
   FORMER_REPLICA_ELIGIBLE,
   REMOVED_DISK_ELIGIBLE,
@@ -224,6 +227,7 @@ export const CAUSES = [
   MIGRATION_WRITE_UNANSWERED,
   CONTROLLER_NEVER_REGISTERS,
   MIGRATION_EVENT_DROPPED,
+  UNFENCING_ROLLED_BACK,
   EMPTY_MIGRATION_ZNODE,
   EPOCH_AHEAD_AFTER_REVERT,
   ELECTION_CONNECTIONS_DEAD,

@@ -13,9 +13,11 @@ import type {
 import { BROKER_RESOURCE } from "../../protocol/constants.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { Commit, Metadata } from "./metadata.ts";
-import type { ForgottenMetadata, QuorumView } from "./quorum-view.ts";
+import { markerOf, replayMetadata } from "./metadata-transactions.ts";
+import type { QuorumView } from "./quorum-view.ts";
 
 export class KRaftMetadata {
+  readonly #quorum: QuorumView;
   readonly #metadata: Metadata;
   #image = new MetadataImage();
   /** Epoch of the quorum leader that wrote the latest record. */
@@ -24,15 +26,21 @@ export class KRaftMetadata {
   #made: number[] = [];
 
   constructor(quorum: QuorumView, metadata: Metadata) {
+    this.#quorum = quorum;
     this.#metadata = metadata;
     quorum.onCommitted((batch, at) => this.#read(batch, at));
-    quorum.onForgotten((forgotten) => this.#restore(forgotten));
+    quorum.onForgotten(({ kept, at }) => {
+      this.#epoch = kept.at(-1)?.epoch ?? this.#epoch;
+      this.#restore(replayMetadata(kept).records, at);
+    });
   }
 
-  #read({ records, epoch }: MetadataBatch, at: Micros): void {
+  #read({ baseOffset, records, epoch }: MetadataBatch, at: Micros): void {
     this.#epoch = epoch;
     const commit: Commit = { at, fenced: true, restored: false };
     for (const [index, record] of records.entries()) {
+      if (markerOf(record) === "abort")
+        this.#restore(replayMetadata(this.#quorum.committed, baseOffset + index + 1).records, at);
       if (record.type === "ClearElr") {
         this.#cleared(record, commit);
         continue;
@@ -162,14 +170,11 @@ export class KRaftMetadata {
     return { ...state, controllerEpoch: this.#epoch, ...others };
   }
 
-  /** Rebuilds the metadata from the remaining log after the quorum lost committed records. */
-  #restore({ kept, at }: ForgottenMetadata): void {
+  /** Rebuilds the metadata after the quorum has lost committed records, or has aborted them. */
+  #restore(kept: readonly MetadataRecord[], at: Micros): void {
     const before = this.#image;
     this.#image = new MetadataImage();
-    for (const { records, epoch } of kept) {
-      for (const record of records) this.#image.apply(record);
-      this.#epoch = epoch;
-    }
+    for (const record of kept) this.#image.apply(record);
     const commit: Commit = { at, fenced: false, restored: true };
     for (const { topicId, name, partitions } of before.topics.values()) {
       if (!this.#image.topics.has(topicId)) this.#removed(name, partitions, commit);

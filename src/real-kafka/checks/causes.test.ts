@@ -176,8 +176,37 @@ it.each([
   const rules = new LoaderRules({
     config: brokerConfig(),
     caused: () => {},
+    shadow: { view: { quorum: { committed: [] } } },
     lastDeletion: () => offset,
   });
   rules.reported(readReport("loader 10 50 1 0"));
   expect([...rules.chores()]).toMatchObject([{ withinMs }]);
+});
+
+const marker = (transaction) => ({ type: "NoOp", transaction });
+
+it.each([
+  ["open", [], 50, 0],
+  ["ended", [{ baseOffset: 40, records: [marker("end")] }], 50, 1],
+  ["aborted", [{ baseOffset: 40, records: [marker("abort")] }], 50, 1],
+  ["ended beyond the node's high watermark", [{ baseOffset: 40, records: [marker("end")] }], 40, 0],
+])("a loader waits at a transaction that is %s", (_, rest, highWatermark, chores) => {
+  const committed = [{ baseOffset: 10, records: [marker("begin")] }, ...rest];
+  const shadow = { view: { quorum: { committed } } };
+  const rules = new LoaderRules({ config: brokerConfig(), shadow, lastDeletion: () => -1 });
+  rules.reported(readReport(`loader 10 ${highWatermark} 1 0`));
+  expect([...rules.chores()]).toHaveLength(chores);
+});
+
+it.each([
+  ["end", /over broker 2/],
+  ["abort", /^$/],
+])("an election passes over a broker that was unfenced before an %s", (last, expected) => {
+  const causes = new PartitionCauses();
+  const unfence = (brokerId) => ({ type: "BrokerRegistrationChange", brokerId, fenced: false });
+  const [all, place] = [[1, 2, 3], { topicId: "x", partitionId: 0 }];
+  causes.committed([unfence(3), marker("begin"), unfence(2), marker(last)]);
+  causes.committed([{ type: "Partition", ...place, replicas: all, isr: all, leader: 1 }]);
+  const problems = causes.committed([{ type: "PartitionChange", ...place, leader: 3 }]);
+  expect(problems.join()).toMatch(expected);
 });

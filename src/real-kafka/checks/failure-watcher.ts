@@ -133,6 +133,7 @@ export class FailureWatcher {
     // A graceful shutdown closes components while requests are still in flight.
     if (isStopping) return;
     const { last } = errors;
+    if (api === "AlterPartition" && last !== null && this.#known?.isDeposed(node, last)) return;
     const reason =
       last === null ? "it logged no error" : `its last error was: ${describeError(last)}`;
     this.#failed(

@@ -86,3 +86,15 @@ test.each([
   );
   expect([excusedAs, groups]).toEqual(isTooLarge ? ["unformed-group", ["g"]] : [undefined, []]);
 });
+
+test.each([
+  ["ControllerMovedException", 3001, true],
+  ["ControllerMovedException", 1, false],
+  ["IllegalStateException", 3001, false],
+])("after a %s, with /controller at %i, broker 1 counts as deposed: %s", (line, controller, is) => {
+  const world = new World({ seed: "1" });
+  const node = world.addNode({ name: "b1", group: "broker", factory: () => ({}) });
+  const view = { quorum: { onCommitted: () => {} }, planes: { zookeeper: { controller } } };
+  const known = new KnownFailures(world, { view, nodes: new Map([[1, node.id]]) });
+  expect(known.isDeposed(node, { trace: [line] })).toBe(is);
+});

@@ -24,6 +24,9 @@ type Fault = Extract<KafkaObservation, { kind: "ControllerFault" }>;
 const LOAD_FAILED =
   /id=(\d+)\] Failed to load metadata from __consumer_offsets-(\d+) .*Replaying record/;
 
+const METADATA_FAULT = "Encountered metadata loading fault";
+const CONTROLLER_MOVED = "ControllerMovedException";
+
 const EMPTY_MIGRATION_STATE = /NullPointerException[\s\S]*MigrationZNode\$\.decode/;
 const STALE_MIGRATION_STATE = /BadVersion for \/migration[\s\S]*MigrateMetadataEvent/;
 
@@ -71,11 +74,23 @@ export class KnownFailures {
 
   /** Called for every error that a node logs. */
   logged(node: SimNode, { message }: LoggedError): void {
+    if (message.includes(METADATA_FAULT))
+      this.#world.observeStep({ kind: "MetadataLoadFailed" }, node.id);
     const [, broker, partition] = LOAD_FAILED.exec(message) ?? [];
     if (broker === undefined) return;
     const place = { broker: Number(broker), topic: OFFSETS_TOPIC, partition: Number(partition) };
     const step: CoordinatorLoadFailed = { kind: "CoordinatorLoadFailed", ...place };
     this.#world.observeStep(step, node.id);
+  }
+
+  /**
+   * True if ZooKeeper has fenced a write of a controller that another one has replaced. It then responds to
+   * AlterPartition with UNKNOWN_SERVER_ERROR, and the leader retries. Any migration can show this.
+   */
+  isDeposed(node: SimNode, { trace }: LoggedError): boolean {
+    if (!trace.some((line) => line.includes(CONTROLLER_MOVED))) return false;
+    const { nodes, view } = this.#shadow;
+    return nodes.get(view.planes.zookeeper.controller ?? -1) !== node.id;
   }
 
   /** `caller` is the broker whose request has failed, or -1. `group` is that of a failed SyncGroup. */

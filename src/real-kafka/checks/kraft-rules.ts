@@ -120,7 +120,7 @@ export class KRaftRules {
     observe({ kind: "ControllerWorked", workingTime: 0 });
     const parts = { id, node, config, shadow, clock, done, caused, observe };
     const rules: NodeRules[] = [
-      new LoaderRules({ config, caused: always, lastDeletion: () => this.#lastDeletion }),
+      new LoaderRules({ config, shadow, caused: always, lastDeletion: () => this.#lastDeletion }),
       ...(node.group === "controller"
         ? [new ElectionCauses(parts), new ControllerRules(parts)]
         : [

@@ -1,5 +1,6 @@
 /** Finds the changes of leaders and ISRs in a real metadata log that nothing explains. */
 import type { MetadataRecord } from "../../model/protocol/metadata-records.ts";
+import { markerOf } from "../../observe/state/metadata-transactions.ts";
 
 interface Partition {
   readonly replicas: readonly number[];
@@ -13,7 +14,8 @@ export class PartitionCauses {
   readonly impaired = new Set<number>();
   readonly #names = new Map<string, string>();
   readonly #partitions = new Map<string, Partition>();
-  readonly #active = new Set<number>();
+  #active = new Set<number>();
+  #activeBeforeTransaction = new Set<number>();
   /** The proposed ISRs, by partition name and partition epoch. */
   readonly #proposals = new Map<string, (readonly number[])[]>();
 
@@ -26,6 +28,9 @@ export class PartitionCauses {
   committed(records: readonly MetadataRecord[]): (string | null)[] {
     const steady = new Set([...this.#active].filter((id) => !this.impaired.has(id)));
     for (const record of records) {
+      const marker = markerOf(record);
+      if (marker === "begin") this.#activeBeforeTransaction = new Set(this.#active);
+      if (marker === "abort") this.#active = this.#activeBeforeTransaction;
       if (record.type === "UnregisterBroker") {
         steady.delete(record.brokerId);
         this.#active.delete(record.brokerId);

@@ -11,6 +11,7 @@ import {
   writeSync,
 } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
+import type { CorruptionStep } from "../../observe/corruption.ts";
 import { splitBatches } from "../../protocol/record-batch.ts";
 import { type DiskOfJvm, JvmDisk } from "../../runtime/jvm/index.ts";
 import {
@@ -20,6 +21,7 @@ import {
   type ProcessContext,
   type RandomStream,
 } from "../../sim/index.ts";
+import { METADATA_LOG } from "./first-voters.ts";
 import { logFolderOf } from "./log-folders.ts";
 
 const HEALTHY = "-";
@@ -41,8 +43,8 @@ export class RealDisk extends Disk implements DiskOfJvm {
   #hasLied = false;
   /** Called when the disk reports a file as synced up to `length`. */
   onSynced: (inode: number, length: number) => void = () => {};
-  /** Called with the name of a log in which `rot` has hit the length of a batch. */
-  onCorruptLength: (log: string) => void = () => {};
+  /** Called if `rot` has hit the length of a batch, or the metadata log. */
+  onCorrupted: (step: CorruptionStep) => void = () => {};
 
   /**
    * The folder's current contents count as synced. `isMapped` selects memory-mapped files, which
@@ -149,7 +151,9 @@ export class RealDisk extends Disk implements DiskOfJvm {
     const file = files[random.below(files.length)];
     if (file === undefined) return null;
     const { at, isLength } = detectable(file.path, random.below(file.length));
-    if (isLength) this.onCorruptLength(basename(dirname(file.path)));
+    const log = basename(dirname(file.path));
+    if (isLength) this.onCorrupted({ kind: "BatchLengthCorrupted", log });
+    if (log === METADATA_LOG) this.onCorrupted({ kind: "MetadataLogCorrupted" });
     const byte = Buffer.alloc(1);
     const open = openSync(file.path, "r+");
     readSync(open, byte, 0, 1, at);

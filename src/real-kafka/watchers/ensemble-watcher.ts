@@ -30,7 +30,12 @@ interface Server {
   snapshot: { readonly zxid: number; readonly history: readonly Entry[] };
   /** How many transactions have been reported as applied in this incarnation. */
   applied: number;
+  /** True if this incarnation may have applied committed transactions without logging them. */
+  skipsWrites: boolean;
 }
+
+/** The thread drops the proposals in its queue, but the server goes on, and keeps them in memory. */
+const SYNC_THREAD_DIED = "Severe unrecoverable error, from thread : SyncThread";
 
 /** Called for each commit, before and after the observers see it. */
 interface Hooks {
@@ -56,13 +61,25 @@ export class EnsembleWatcher {
   watcher(id: number, data: string): Watcher {
     const folder = join(data, "version-2");
     const snapshot = { zxid: 0, history: [] };
-    const server: Server = { id, folder, node: -1, history: [], snapshot, applied: 0 };
+    const server: Server = {
+      id,
+      folder,
+      node: -1,
+      history: [],
+      snapshot,
+      applied: 0,
+      skipsWrites: false,
+    };
     this.#servers.push(server);
     return {
       started: ({ node }) => {
         server.node = node;
         server.applied = 0;
+        server.skipsWrites = false;
         this.#read(server, true);
+      },
+      logged: (line) => {
+        server.skipsWrites ||= line.includes(SYNC_THREAD_DIED);
       },
       reported: (report) => {
         if (report.kind === "peer") this.#changed(server, report);
@@ -120,6 +137,7 @@ export class EnsembleWatcher {
     for (const first of zxidsOf(server.folder, "log.")) {
       const file = readFileSync(join(server.folder, `log.${first.toString(16)}`));
       for (const copy of readTxnLog(file)) {
+        if (server.skipsWrites) history.push(...this.#committedBetween(history, copy.zxid));
         const { lastZxid, prefixHash } = endOf(history);
         if (copy.zxid <= Math.max(zxid, lastZxid)) continue;
         const original = getOrCreate(this.#originals, copy.zxid, () => copy);
@@ -129,6 +147,20 @@ export class EnsembleWatcher {
       }
     }
     return history;
+  }
+
+  /** The committed transactions that continue `history` and precede `zxid`. */
+  #committedBetween(history: readonly Entry[], zxid: number): Entry[] {
+    const { hashes } = this.#ensemble;
+    if (history.at(-1)?.hash !== hashes[history.length - 1]) return [];
+    const entries: Entry[] = [];
+    for (let place = history.length; place < hashes.length; place++) {
+      const copies = this.#servers.map((server) => server.history[place]);
+      const entry = copies.find((one) => one?.hash === hashes[place]);
+      if (entry === undefined || entry.zxid >= zxid) break;
+      entries.push(entry);
+    }
+    return entries;
   }
 
   /** The transactions in a snapshot, from the server's own history or from that of the sender. */

@@ -39,6 +39,7 @@ export const BAD_DISK: readonly WaiverId[] = [
   ...LOST_COPIES,
   "unreadable-batch",
   "files-unreadable",
+  "unreadable-metadata",
   "duplicate-log",
 ];
 

@@ -18,6 +18,8 @@ const STEPS = [
   "LateUpdateMetadata",
   "LeaderHintTaken",
   "MemberRejoined",
+  "MetadataLoadFailed",
+  "MetadataLogCorrupted",
   "MigrationWriteFailed",
   "MigrationSessionExpired",
   "OperationAttempted",

@@ -8,6 +8,7 @@ import {
   explains,
   type Slots,
   saw,
+  single,
   type Test,
   type WaiverFacts,
 } from "./statement.ts";
@@ -281,6 +282,12 @@ export const REPLICATION_FACTS = {
       ),
     },
   },
+  "unreadable-metadata": single(
+    "the disk of broker {broker} corrupted its metadata log at {since}, and it skipped a batch at {at}",
+    saw("MetadataLoadFailed", ({ machine }, _s, t) =>
+      t.has("MetadataLogCorrupted", {}, (rot) => rot.machine === machine),
+    ),
+  ),
   "stale-fetch-response": {
     reason: saw("LogAppended", (e) => !e.asLeader && e.batch.partitionLeaderEpoch < e.leaderEpoch),
     because: {

@@ -24,6 +24,14 @@ export const ROLLOUT_FACTS = {
     "the ZooKeeper session of {name} expired at {at}, before it had handled <its election|a change>",
     saw("MigrationSessionExpired", (e, s) => e.machine === (s.name ?? e.machine)),
   ),
+  "unfencing-rolled-back": single(
+    "broker {broker} was unfenced during a copy of the metadata, which was aborted at {at}",
+    saw("MetadataCommitted", ({ batches }) =>
+      batches.some(({ records }) =>
+        records.some((one) => one.type === "NoOp" && one.transaction === "abort"),
+      ),
+    ),
+  ),
   "empty-migration-znode": single(
     "/migration was created without data at {at}",
     saw(

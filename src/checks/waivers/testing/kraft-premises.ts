@@ -5,7 +5,16 @@ import type { MetadataRecord } from "../../../model/protocol/metadata-records.ts
 import type { ClusterFacts } from "../../invariants/facts.ts";
 import { PLACE } from "../../testing/cluster-stream.ts";
 import { Stream } from "../../testing/stream.ts";
-import { crash, emit, KRaftStory, loss, type PremiseCases, stall, waiverOf } from "./premises.ts";
+import {
+  crash,
+  emit,
+  emitStep,
+  KRaftStory,
+  loss,
+  type PremiseCases,
+  stall,
+  waiverOf,
+} from "./premises.ts";
 
 function cluster(features: Partial<ClusterFacts["features"]> = {}): KRaftStory {
   return new KRaftStory(
@@ -94,6 +103,14 @@ function inherited(retentionMs: number, hasSeenSettings: boolean): string | null
   });
 }
 
+function skipsMetadata({ isCorrupt = true, hasFailed = true, restarts = false }): string | null {
+  const { stream } = cluster();
+  if (isCorrupt) emitStep(stream, "MetadataLogCorrupted");
+  if (hasFailed) emitStep(stream, "MetadataLoadFailed");
+  if (restarts) emit(stream, "NodeStarted", {}, 11);
+  return stall(stream);
+}
+
 export const KRAFT_PREMISES: PremiseCases = {
   "quorum-lost-metadata": {
     "a power loss exposed the disk that ignored fsync": (premise) =>
@@ -119,6 +136,11 @@ export const KRAFT_PREMISES: PremiseCases = {
     "the broker uses the deleted topic's value": (premise) =>
       inherited(premise ? 1000 : 2000, false),
     "no image of the broker had the settings": (premise) => inherited(1000, !premise),
+  },
+  "unreadable-metadata": {
+    "the disk corrupted the metadata log": (isCorrupt) => skipsMetadata({ isCorrupt }),
+    "the broker failed to load it": (hasFailed) => skipsMetadata({ hasFailed }),
+    "the broker has not restarted": (holds) => skipsMetadata({ restarts: !holds }),
   },
   "files-unreadable": {
     "the disk ignored fsync": (premise) => {

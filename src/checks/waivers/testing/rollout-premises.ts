@@ -86,6 +86,28 @@ function expiredInDualWrite(written: number): string | null {
   return stall(story.event({ kind: "MigrationSessionExpired", controller }).stream);
 }
 
+function copied({
+  broker = 1,
+  isInCopy = true,
+  isAborted = true,
+  recovers = false,
+}): string | null {
+  const story = new MigrationStory();
+  const unfence = (): MigrationStory =>
+    story.commit({
+      type: "BrokerRegistrationChange",
+      brokerId: broker,
+      brokerEpoch: 0,
+      fenced: false,
+    });
+  if (!isInCopy) unfence();
+  story.commit({ type: "NoOp", transaction: "begin" });
+  if (isInCopy) unfence();
+  story.commit({ type: "NoOp", transaction: isAborted ? "abort" : "end" });
+  if (recovers) unfence();
+  return stall(story.stream.wait(60));
+}
+
 function created(release: string, data: string): string | null {
   const story = new MigrationStory(release);
   story.stream.txn({ type: "create", path: "/migration", data, ephemeralOwner: 0 } as never);
@@ -133,6 +155,12 @@ export const ROLLOUT_PREMISES: PremiseCases = {
     "the election was still being handled": (holds) => expired({ hasRead: !holds }),
     "no controller has taken over since": (holds) => expired({ recovers: !holds }),
     "a change had not been written": (holds) => expiredInDualWrite(holds ? 0 : 1),
+  },
+  "unfencing-rolled-back": {
+    "the broker was unfenced during the copy": (isInCopy) => copied({ isInCopy }),
+    "the copy was aborted": (isAborted) => copied({ isAborted }),
+    "the broker has a replica": (holds) => copied({ broker: holds ? 1 : 4 }),
+    "the broker is still fenced": (holds) => copied({ recovers: !holds }),
   },
   "empty-migration-znode": {
     "the release has the bug": (holds) => created(holds ? "3.9.1" : "3.9.2", ""),
