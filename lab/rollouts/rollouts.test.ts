@@ -1,7 +1,4 @@
-/**
- * Rollouts and settings on real Kafka. Those on 3.9 need its warm image, which takes minutes to build, so they
- * run only with ROLLOUTS=all. Without that, the guide's cold run is the test of a migration.
- */
+/** Rollouts and settings on real Kafka. ROLLOUTS=all repeats ten seeds of the search instead of one. */
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -46,17 +43,20 @@ describe.skipIf(lacksTool)("real Kafka", { timeout: 1_500_000 }, () => {
     expect(restart.to - restart.from).toBeGreaterThan(4_000_000);
   });
 
-  if (process.env["ROLLOUTS"] !== "all") return;
-
-  test.each([
-    "migration",
-    "migration-revert",
-    "upgrade",
-    "empty-migration-znode",
-    "quotas-and-acls.yaml",
-  ])("passes %s", (name) => {
-    expect(run(name).status).toBe("passed");
+  test("blames a shutdown for the time in which the new leader waits for its followers", () => {
+    const { status, outcome } = run("upgrade", 2);
+    const roots = outcome.outages.flatMap(({ causes }) =>
+      causes.map(({ root }) => root?.description),
+    );
+    expect([status, roots]).toEqual(["passed", ["the rollout shut down b3"]]);
   });
+
+  test.each(["migration", "migration-revert", "empty-migration-znode", "quotas-and-acls.yaml"])(
+    "passes %s",
+    (name) => {
+      expect(run(name).status).toBe("passed");
+    },
+  );
 
   test.each([
     ["edited-znode.yaml", ["DualWriteKeepsUp", "MigrationKeepsMetadata"]],
@@ -86,7 +86,9 @@ describe.skipIf(lacksTool)("real Kafka", { timeout: 1_500_000 }, () => {
     expect([status, steps.at(-1).to]).toEqual(["known-bug", expect.any(Number)]);
   });
 
-  test.each([1, 2, 3, 4, 5, 6, 7, 8, 9, 10])("repeats seed %i of the search", (seed) => {
+  const seeds = process.env["ROLLOUTS"] === "all" ? [1, 2, 3, 4, 5, 6, 7, 8, 9, 10] : [1];
+
+  test.each(seeds)("repeats seed %i of the search", (seed) => {
     const line = "migration --set rollout.search=true --set timeouts=fast";
     expect(run(line, seed).fingerprint).toBe(run(line, seed).fingerprint);
   });

@@ -57,23 +57,26 @@ test.each([
 );
 
 test.each([
-  ["b3", 12, "the rollout shut down b3"],
-  ["b2", 12, undefined],
-  ["b3", 30, undefined],
-])("after a shutdown of %s, an outage until %is has the root: %s", (server, to, root) => {
-  const watch = {
-    transactions: { idOf: () => undefined },
-    shutdowns: [{ server, at: 10 * SECOND }],
-    statesOf: () => [
-      { at: 0, leader: 3 },
-      { at: 11 * SECOND, leader: 1 },
-    ],
-    stopsOf: () => [],
-  };
-  expect(
-    handoverChain({ of: "writes", to: to * SECOND }, 11 * SECOND, watch)?.root.description,
-  ).toBe(root);
-});
+  ["b3", { to: 12, isFirstOfTerm: true }, "the rollout shut down b3"],
+  ["b2", { to: 12, isFirstOfTerm: true }, undefined],
+  ["b3", { to: 12, isFirstOfTerm: false }, undefined],
+  ["b3", { to: 11.2, isFirstOfTerm: true }, undefined],
+])(
+  "after a shutdown of %s, a high watermark that is stuck %j has the root: %s",
+  (server, stuck, root) => {
+    const watch = {
+      transactions: { idOf: () => undefined },
+      shutdowns: [{ server, at: 10 * SECOND }],
+      statesOf: () => [
+        { at: 0, leader: 3 },
+        { at: 11 * SECOND, leader: 1 },
+      ],
+      stalls: { of: () => [{ ...stuck, from: 11 * SECOND, to: stuck.to * SECOND, behind: [2] }] },
+      stopsOf: () => [],
+    };
+    expect(handoverChain({ of: "writes" }, 11.5 * SECOND, watch)?.root.description).toBe(root);
+  },
+);
 
 describe("a scenario with a rollout", () => {
   test.each(shippedRollouts())(

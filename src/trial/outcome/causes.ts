@@ -16,7 +16,7 @@ import {
   offsetsWithheld,
   unassignedChain,
 } from "./group-waits.ts";
-import { handoverChain } from "./handovers.ts";
+import { boundsOfHandovers, handoverChain } from "./handovers.ts";
 import type { Cause, Outage } from "./outcome.ts";
 import { delayPassedAt, NOTICED_WITHIN, PastState, type Recorded } from "./past-state.ts";
 import { bestChain, isWeak, joinRoots, rankOf } from "./root-causes.ts";
@@ -216,6 +216,7 @@ function boundsOf(stall: Stall, circumstances: Circumstances): Micros[] {
     ...watch.libraries.fatalSince([client, ...members], from).map((error) => error.from),
     ...faults.flatMap(({ at, end }) => [at, end ?? to]),
     ...watch.transactions.of(partition).flatMap((open) => [open.from, open.to]),
+    ...boundsOfHandovers(stall, watch),
     ...(members.length > 0 ? boundsOfGroup(placeOf(stall, circumstances), watch) : []),
   ];
   const blamedFor = recoveryTime(circumstances) + NOTICED_WITHIN + 1;
@@ -310,13 +311,13 @@ function explain(
     ...otherObstacles(stall, client, state, circumstances),
     ...(chain ? [chain] : []),
   ]);
+  const handover = found?.root == null ? handoverChain(stall, at, watch) : null;
+  if (handover !== null) return chained(subject, handover, false);
   const delay = recorder.clients.find((one) => one.name === node)?.delay;
   if (found !== null && !isWeak(found.root)) return chained(subject, found, false);
   if (delay !== undefined) return stated(delay, null, false);
   const stale = of === "reads" ? isolatedLeader(stall, at, circumstances) : null;
   const last = stale ?? (awaited === null ? droppedMessages(state, client) : null) ?? found;
-  const handover = last?.root == null ? handoverChain(stall, at, watch) : null;
-  if (handover !== null) return chained(subject, handover, false);
   return last === null
     ? withoutObstacle(stall, at, client, circumstances)
     : chained(subject, last, false);

@@ -11,6 +11,8 @@ export interface ReplicationStall {
   readonly behind: readonly number[];
   /** The leader was holding their fetches until it had `replica.fetch.min.bytes`. */
   readonly awaitsMinBytes: boolean;
+  /** The leader had not committed anything since its election. */
+  readonly isFirstOfTerm: boolean;
 }
 
 /** A record that waits for less than this is just being replicated. */
@@ -26,6 +28,8 @@ interface Pending {
   since: Micros;
   /** The end of the last recorded part of this stall. */
   recordedTo: Micros;
+  /** The leader that last raised the high watermark, or -1 if another one has been elected since. */
+  committer: number;
 }
 
 export class ReplicationStalls {
@@ -56,6 +60,7 @@ export class ReplicationStalls {
       const pending = this.#of(partition);
       this.#record(partition, pending, at);
       pending.leader = o.broker;
+      pending.committer = o.broker;
       pending.highWatermark = o.to;
       pending.since = o.to < o.logEndOffset ? at : -1;
     });
@@ -63,6 +68,7 @@ export class ReplicationStalls {
       const pending = this.#of(partition);
       this.#record(partition, pending, at);
       if (partition.state?.leader !== pending.leader) pending.since = -1;
+      if (partition.state?.leader !== pending.committer) pending.committer = -1;
     });
   }
 
@@ -72,6 +78,7 @@ export class ReplicationStalls {
       highWatermark: 0,
       since: -1,
       recordedTo: 0,
+      committer: -1,
     }));
   }
 
@@ -89,9 +96,13 @@ export class ReplicationStalls {
     const last = stalls.at(-1);
     const awaitsMinBytes =
       behind.length > 0 && behind.every((id) => at - since <= (this.#fetchWaits.get(id) ?? 0));
-    const isAlike = last?.behind.join() === behind.join() && last.awaitsMinBytes === awaitsMinBytes;
+    const isFirstOfTerm = pending.committer !== leader;
+    const isAlike =
+      last?.behind.join() === behind.join() &&
+      last.awaitsMinBytes === awaitsMinBytes &&
+      last.isFirstOfTerm === isFirstOfTerm;
     if (isAlike && last.to === from) last.to = at;
-    else if (at > from) stalls.push({ from, to: at, behind, awaitsMinBytes });
+    else if (at > from) stalls.push({ from, to: at, behind, awaitsMinBytes, isFirstOfTerm });
   }
 
   /** Records the stalls that are still in progress. Call it before `of`. */
