@@ -42,10 +42,13 @@ export class ControlPlanes {
     this.#view = view;
   }
 
-  /** True while brokers in ZooKeeper mode depend on dual write. */
+  /** True while brokers in ZooKeeper mode depend on a KRaft controller, from its claim of /controller on. */
   get isHybrid(): boolean {
+    const { controller, brokers } = this.zookeeper;
+    const hasClaimed =
+      this.inCharge === "zookeeper" && controller !== null && !brokers.has(controller);
     const isDualWrite = this.inCharge === "kraft" && this.migration === MigrationState.DUAL_WRITE;
-    return isDualWrite && [...this.zookeeper.brokers.values()].includes(true);
+    return (hasClaimed || isDualWrite) && [...brokers.values()].includes(true);
   }
 
   onHandover(listener: (to: Plane, at: Micros) => void): void {

@@ -41,9 +41,10 @@ export function tapZooKeeper(
   // The first frame in each direction is the handshake, which has no header.
   let hasGreeted = false;
   let isConnected = false;
+  let hasEnded = false;
   const ended = (): void => {
-    if (isConnected) listener.disconnected();
-    isConnected = false;
+    if (isConnected && !hasEnded) listener.disconnected();
+    hasEnded = true;
   };
   const socket = open({
     ...handler,
@@ -51,7 +52,7 @@ export function tapZooKeeper(
       for (const frame of replies.push(bytes)) {
         const reader = new Reader(frame);
         const xid = reader.int32();
-        const request = isConnected ? inFlight.get(xid) : undefined;
+        const request = isConnected && !hasEnded ? inFlight.get(xid) : undefined;
         isConnected = true;
         inFlight.delete(xid);
         if (request !== undefined) listener.completed(request, ...readReply(reader, request));
@@ -77,7 +78,11 @@ export function tapZooKeeper(
       }
       socket.write(bytes);
     },
-    finish: () => socket.finish(),
+    // ZooKeeper's client half-closes a connection only when it gives up on it, and reads no later reply.
+    finish() {
+      ended();
+      socket.finish();
+    },
     end() {
       ended();
       socket.end();

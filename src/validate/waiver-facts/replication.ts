@@ -8,7 +8,6 @@ import {
   explains,
   type Slots,
   saw,
-  single,
   type Test,
   type WaiverFacts,
 } from "./statement.ts";
@@ -282,12 +281,17 @@ export const REPLICATION_FACTS = {
       ),
     },
   },
-  "unreadable-metadata": single(
-    "the disk of broker {broker} corrupted its metadata log at {since}, and it skipped a batch at {at}",
-    saw("MetadataLoadFailed", ({ machine }, _s, t) =>
-      t.has("MetadataLogCorrupted", {}, (rot) => rot.machine === machine),
-    ),
-  ),
+  "unreadable-metadata": {
+    reason: anywhere(saw("MetadataLogCorrupted")),
+    because: {
+      "the disk of broker {broker} corrupted its metadata log at {since}, and it skipped a batch at {at}":
+        saw("MetadataLoadFailed", ({ machine }, _s, t) =>
+          t.has("MetadataLogCorrupted", {}, (rot) => rot.machine === machine),
+        ),
+      "the disk of {name} corrupted its metadata log at {at}, and that controller leads the quorum":
+        saw("MetadataLogCorrupted", (e, s) => e.machine === s.name),
+    },
+  },
   "stale-fetch-response": {
     reason: saw("LogAppended", (e) => !e.asLeader && e.batch.partitionLeaderEpoch < e.leaderEpoch),
     because: {

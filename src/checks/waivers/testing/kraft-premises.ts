@@ -111,6 +111,15 @@ function skipsMetadata({ isCorrupt = true, hasFailed = true, restarts = false })
   return stall(stream);
 }
 
+function servesCorruptMetadata({ node = 30, isStarting = true }): string | null {
+  const story = cluster();
+  for (const brokerId of isStarting ? [1, 2] : [1, 2, 3])
+    story.commit({ type: "BrokerRegistrationChange", brokerId, brokerEpoch: 0, fenced: false });
+  const { stream } = story;
+  stream.observers.emitStep({ kind: "MetadataLogCorrupted" }, node, stream.at);
+  return stall(stream);
+}
+
 export const KRAFT_PREMISES: PremiseCases = {
   "quorum-lost-metadata": {
     "a power loss exposed the disk that ignored fsync": (premise) =>
@@ -139,6 +148,8 @@ export const KRAFT_PREMISES: PremiseCases = {
   },
   "unreadable-metadata": {
     "the disk corrupted the metadata log": (isCorrupt) => skipsMetadata({ isCorrupt }),
+    "the controller leads": (holds) => servesCorruptMetadata({ node: holds ? 30 : 31 }),
+    "a broker has to catch up": (isStarting) => servesCorruptMetadata({ isStarting }),
     "the broker failed to load it": (hasFailed) => skipsMetadata({ hasFailed }),
     "the broker has not restarted": (holds) => skipsMetadata({ restarts: !holds }),
   },

@@ -79,6 +79,11 @@ function expired({ hasRead = false, recovers = false }): string | null {
   return story.notCopied();
 }
 
+function expiredBeforeCopy(owner: number): string | null {
+  const story = new MigrationStory().write("/controller", `{"version":2,"brokerid":${owner}}`);
+  return stall(story.event({ kind: "MigrationSessionExpired", controller }).stream);
+}
+
 function expiredInDualWrite(written: number): string | null {
   const story = new MigrationStory().event({ kind: "MigrationStateRead" }).dualWrite();
   story.commit({ type: "Topic", name: "other", topicId: "id" });
@@ -154,6 +159,7 @@ export const ROLLOUT_PREMISES: PremiseCases = {
   "migration-event-dropped": {
     "the election was still being handled": (holds) => expired({ hasRead: !holds }),
     "no controller has taken over since": (holds) => expired({ recovers: !holds }),
+    "no broker is the controller": (holds) => expiredBeforeCopy(holds ? controller : 1),
     "a change had not been written": (holds) => expiredInDualWrite(holds ? 0 : 1),
   },
   "unfencing-rolled-back": {
