@@ -17,7 +17,7 @@ export type RolloutEvent =
   | { readonly kind: "MigrationSessionExpired"; readonly controller: number }
   | MigrationWriteFailed;
 
-/** A controller's write of /migration, which expected this version of the znode, did not succeed. */
+/** A controller's write of /migration, which expected this version, was rejected or was its connection's last. */
 export interface MigrationWriteFailed {
   readonly kind: "MigrationWriteFailed";
   readonly controller: number;

@@ -65,13 +65,3 @@ it("reports the end of a connection once, and only after its handshake", () => {
   client.end();
   expect(seen).toEqual(["disconnected"]);
 });
-
-it("ignores a reply that arrives after the client has given up", () => {
-  const { client, server, seen, greet } = tapped();
-  greet();
-  client.write(framed(int(1), int(4), text("/late")));
-  client.finish();
-  server.received(reply(1, 0, text("{}")));
-  client.end();
-  expect(seen).toEqual([{ op: "getData", path: "/late" }, "disconnected"]);
-});

@@ -41,10 +41,9 @@ export function tapZooKeeper(
   // The first frame in each direction is the handshake, which has no header.
   let hasGreeted = false;
   let isConnected = false;
-  let hasEnded = false;
   const ended = (): void => {
-    if (isConnected && !hasEnded) listener.disconnected();
-    hasEnded = true;
+    if (isConnected) listener.disconnected();
+    isConnected = false;
   };
   const socket = open({
     ...handler,
@@ -52,7 +51,7 @@ export function tapZooKeeper(
       for (const frame of replies.push(bytes)) {
         const reader = new Reader(frame);
         const xid = reader.int32();
-        const request = isConnected && !hasEnded ? inFlight.get(xid) : undefined;
+        const request = isConnected ? inFlight.get(xid) : undefined;
         isConnected = true;
         inFlight.delete(xid);
         if (request !== undefined) listener.completed(request, ...readReply(reader, request));
@@ -78,11 +77,7 @@ export function tapZooKeeper(
       }
       socket.write(bytes);
     },
-    // ZooKeeper's client half-closes a connection only when it gives up on it, and reads no later reply.
-    finish() {
-      ended();
-      socket.finish();
-    },
+    finish: () => socket.finish(),
     end() {
       ended();
       socket.end();

@@ -13,6 +13,11 @@ import type { Watcher } from "../nodes/real-machine.ts";
 const REGISTRATION_TIMED_OUT = /ControllerRegistrationManager .*channel manager timed out/;
 const SESSION_EXPIRED = /^WARN ClientCnxn Unable to reconnect .* has expired/;
 
+/** The version of /migration that a request expects, or null unless it writes that znode. */
+function versionOfWrite(request: ZooKeeperRequest): number | null {
+  return request.path === MIGRATION_ZNODE && "version" in request ? request.version : null;
+}
+
 /** Extends a controller's watcher. */
 export function withRolloutEvents(
   watcher: Watcher,
@@ -37,21 +42,20 @@ export function withRolloutEvents(
         observe({ kind: "ControllerRegistrationTimedOut", controller });
     },
     zooKeeper(): ZooKeeperListener {
-      const inFlight = new Map<ZooKeeperRequest, number>();
+      let last: number | null = null;
       return {
         sent(request) {
-          if (request.path === MIGRATION_ZNODE && "version" in request)
-            inFlight.set(request, request.version);
+          last = versionOfWrite(request) ?? last;
         },
         completed(request, code) {
           if (request.op === "getData" && request.path === MIGRATION_ZNODE)
             observe({ kind: "MigrationStateRead" });
-          const version = inFlight.get(request);
-          inFlight.delete(request);
-          if (version !== undefined && code === ZkCode.BADVERSION) failed(version, "bad-version");
+          const version = versionOfWrite(request);
+          if (version !== null && code === ZkCode.BADVERSION) failed(version, "bad-version");
         },
+        // The client can give up on a connection without reading a response that has just arrived.
         disconnected() {
-          for (const version of inFlight.values()) failed(version, "connection-loss");
+          if (last !== null) failed(last, "connection-loss");
         },
       };
     },
