@@ -229,6 +229,23 @@ test("UNKNOWN_SERVER_ERROR is reported unless a disk fault or a shutdown explain
   ]);
 });
 
+test.each([
+  ["CreatePartitions", 0],
+  ["DeleteTopics", 1],
+])("a failed %s is judged by its own error, although another one follows", (api, count) => {
+  const { watcher, found, log, inject, b1 } = cluster();
+  inject("pause", b1);
+  log(
+    b1,
+    "ERROR KafkaApis Unexpected error handling request RequestHeader(apiKey=CREATE_PARTITIONS)",
+    "org.apache.zookeeper.KeeperException$SessionExpiredException: Session expired",
+    "ERROR RequestSendThread Controller 1 fails to send a request",
+    "java.lang.InterruptedException",
+  );
+  watcher.sentServerError(b1, api);
+  expect(found).toHaveLength(count);
+});
+
 test.each(["WARN", "ERROR"])(
   "a failed assertion is reported once if it is logged as %s",
   (level) => {

@@ -5,7 +5,7 @@
  */
 import { KAFKA_STAYS_UP } from "../../checks/catalogue.ts";
 import type { Finding } from "../../checks/finding.ts";
-import type { SimNode, World } from "../../sim/index.ts";
+import { MILLISECOND, type Micros, type SimNode, type World } from "../../sim/index.ts";
 import { getOrCreate } from "../../util/maps.ts";
 import { ASSERTION, describeError, ErrorLog, type LoggedError } from "../decode/error-log.ts";
 import type { Report } from "../decode/probe-reports.ts";
@@ -40,6 +40,11 @@ const UNOPENED_ACCEPTOR = /^ERROR DataPlaneAcceptor .*Acceptor\.serverChannel\(\
 /** The controller can confirm a move between log directories that has already ended. Kafka only logs that. */
 const ENDED_MOVE = /PromotionState\.withAssignment.*ConcurrentHashMap\.get\(Object\)" is null/;
 
+/** Kafka names the API of a request that it failed to handle, as in `CREATE_PARTITIONS` or `AlterPartition`. */
+const FAILED_REQUEST = /(?:apiKey=|Error when processing )(\w+)/;
+/** Each read of the clock takes a microsecond, so a turn takes some time. */
+const SAME_TURN = MILLISECOND;
+
 export interface Circumstances extends FailureSubject {
   /** The broker that sent the request. */
   readonly caller?: number;
@@ -51,6 +56,8 @@ interface Incarnation {
   readonly logged: LoggedError[];
   /** The failures that the probe has reported in this turn. The log lines about them come later. */
   readonly reported: string[];
+  /** By API: its latest failed request. Other threads can log errors before the response is sent. */
+  readonly failedRequests: Map<string, { readonly at: Micros; readonly error: LoggedError }>;
   /** The error with which Kafka announced its exit. Its shutdown may log others afterward. */
   exitError: LoggedError | null;
   isStopping: boolean;
@@ -100,6 +107,9 @@ export class FailureWatcher {
     // The broker continues its shutdown, and the exit that follows is checked.
     if (incarnation.hasFailedToStart && UNOPENED_ACCEPTOR.test(line)) return;
     if (error.logger === MAIN) incarnation.exitError ??= error;
+    const [, api] = FAILED_REQUEST.exec(error.message) ?? [];
+    if (api !== undefined)
+      incarnation.failedRequests.set(keyOf(api), { at: this.#world.now, error });
     incarnation.logged.push(error);
     this.#known?.logged(node, error);
   }
@@ -129,10 +139,12 @@ export class FailureWatcher {
 
   /** The node has responded to a request of this API with UNKNOWN_SERVER_ERROR. */
   sentServerError(node: SimNode, api: string, circumstances: Circumstances = {}): void {
-    const { errors, isStopping } = this.#incarnation(node.id);
+    const { errors, failedRequests, isStopping } = this.#incarnation(node.id);
     // A graceful shutdown closes components while requests are still in flight.
     if (isStopping) return;
-    const { last } = errors;
+    const own = failedRequests.get(keyOf(api));
+    const last =
+      own !== undefined && this.#world.now - own.at <= SAME_TURN ? own.error : errors.last;
     if (api === "AlterPartition" && last !== null && this.#known?.isDeposed(node, last)) return;
     const reason =
       last === null ? "it logged no error" : `its last error was: ${describeError(last)}`;
@@ -189,6 +201,7 @@ export class FailureWatcher {
       errors: new ErrorLog(),
       logged: [],
       reported: [],
+      failedRequests: new Map(),
       exitError: null,
       isStopping: false,
       hasRejectedWrite: false,
@@ -196,6 +209,10 @@ export class FailureWatcher {
       hasFailedToStart: false,
     }));
   }
+}
+
+function keyOf(api: string): string {
+  return api.replaceAll("_", "").toLowerCase();
 }
 
 /** Returns null for an error that Kafka handles. */
