@@ -29,5 +29,7 @@ it.each(RUNS)("the model shows $name: $words", async ({ name, words, isSuspected
   const { code, out } = await folder.trial(...words.split(" ")).finally(() => folder.remove());
   expect(code).toBe(0);
   expect(out).toMatch(isSuspected ? /^SUSPECTED KAFKA BUG/ : /^KNOWN KAFKA BUG/);
-  expect(out).toMatch(new RegExp(`^  (Cause +${name} |Also waived +${name} \\(known bug)`, "m"));
+  // A bug is only `Waived` if a fault, and not the bug, caused the damage in the headline.
+  const row = `(Cause|Waived) +${name} |Also waived +${name} \\(known bug`;
+  expect(out).toMatch(new RegExp(`^  (${row})`, "m"));
 });

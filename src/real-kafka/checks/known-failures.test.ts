@@ -98,3 +98,21 @@ test.each([
   const known = new KnownFailures(world, { view, nodes: new Map([[1, node.id]]) });
   expect(known.isDeposed(node, { trace: [line] })).toBe(is);
 });
+
+test.each([
+  ["CreatePartitions", "zookeeper", [2], 9, true],
+  ["CreatePartitions", "zookeeper", [1, 2], 1, true],
+  ["CreatePartitions", "zookeeper", [1, 2], 9, false],
+  ["CreatePartitions", "kraft", [2], 9, false],
+  ["Produce", "zookeeper", [2], 9, false],
+])(
+  "%s with %s and the live brokers %j, sent at %i, may fail: %s",
+  (api, inCharge, live, at, may) => {
+    const world = new World({ seed: "1" });
+    const node = world.addNode({ name: "b1", group: "broker", factory: () => ({}) });
+    const view = { quorum: { onCommitted() {} }, planes: { inCharge }, liveBrokers: new Set(live) };
+    const known = new KnownFailures(world, { view, nodes: new Map([[1, node.id]]) });
+    world.observers.emit({ kind: "BrokerRegistered", broker: 1 }, node.id, 5);
+    expect(known.hasLostSession(node, api, at)).toBe(may);
+  },
+);

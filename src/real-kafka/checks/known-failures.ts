@@ -9,7 +9,7 @@ import type {
 import type { KafkaObservation } from "../../model/kafka/observations.ts";
 import { OFFSETS_TOPIC } from "../../model/protocol/internal-topics.ts";
 import type { RequestBody, ResponseBody } from "../../protocol/apis.ts";
-import type { SimNode, World } from "../../sim/index.ts";
+import type { Micros, SimNode, World } from "../../sim/index.ts";
 import type { LoggedError } from "../decode/error-log.ts";
 import { hasServerError } from "../decode/server-errors.ts";
 
@@ -26,6 +26,7 @@ const LOAD_FAILED =
 
 const METADATA_FAULT = "Encountered metadata loading fault";
 const CONTROLLER_MOVED = "ControllerMovedException";
+const WRITES_ZNODES = ["CreateTopics", "CreatePartitions", "DeleteTopics"];
 
 const EMPTY_MIGRATION_STATE = /NullPointerException[\s\S]*MigrationZNode\$\.decode/;
 const STALE_MIGRATION_STATE = /BadVersion for \/migration[\s\S]*MigrateMetadataEvent/;
@@ -50,6 +51,7 @@ export class KnownFailures {
   readonly #shadow: KafkaShadow;
   /** Maps Kafka's message to the model's, for each exception whose cause has occurred. */
   readonly #possible = new Map<string, Pick<Fault, "problem" | "reason">>();
+  readonly #registeredAt = new Map<number, Micros>();
 
   constructor(world: World, shadow: KafkaShadow) {
     this.#world = world;
@@ -61,6 +63,9 @@ export class KnownFailures {
         problem: "eligible-in-deleted-topic",
         reason,
       });
+    });
+    world.observers.on("BrokerRegistered", ({ broker }, _node, at) => {
+      this.#registeredAt.set(broker, at);
     });
     world.observers.on("ReassignmentStarted", ({ replaces }) => {
       const reason = "the last known leader of a partition has no replica of it";
@@ -91,6 +96,17 @@ export class KnownFailures {
     if (!trace.some((line) => line.includes(CONTROLLER_MOVED))) return false;
     const { nodes, view } = this.#shadow;
     return nodes.get(view.planes.zookeeper.controller ?? -1) !== node.id;
+  }
+
+  /**
+   * True if a broker handles this API in ZooKeeper, and has been without a session since the request arrived.
+   * `AdminZkClient` wraps the failure of its write in an exception that has no error code and is not logged.
+   */
+  hasLostSession(node: SimNode, api: string, arrivedAt: Micros): boolean {
+    const { nodes, view } = this.#shadow;
+    if (!WRITES_ZNODES.includes(api) || view.planes.inCharge !== "zookeeper") return false;
+    const broker = [...view.liveBrokers].find((id) => nodes.get(id) === node.id);
+    return broker === undefined || (this.#registeredAt.get(broker) ?? 0) > arrivedAt;
   }
 
   /** `caller` is the broker whose request has failed, or -1. `group` is that of a failed SyncGroup. */

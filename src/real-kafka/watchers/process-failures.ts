@@ -1,6 +1,6 @@
 /** Passes the failures of a real process to KafkaStaysUp. */
 import type { ResponseBody } from "../../protocol/apis.ts";
-import type { SimNode } from "../../sim/index.ts";
+import type { Micros, SimNode } from "../../sim/index.ts";
 import type { Circumstances } from "../checks/failure-watcher.ts";
 import type { RealChecks } from "../checks/real-checks.ts";
 import { senderOf } from "../decode/controller-requests.ts";
@@ -13,13 +13,21 @@ function serverErrors(
   node: () => SimNode,
   checks: () => RealChecks | null,
   watcher: Watcher,
-): Pick<Watcher, "responded" | "served"> {
+  now: () => Micros,
+): Pick<Watcher, "requested" | "responded" | "served"> {
+  const arrivals = new WeakMap<object, Micros>();
   const report = (api: string, circumstances?: Circumstances) =>
     checks()?.failures.sentServerError(node(), api, circumstances);
   return {
+    requested: (request) => {
+      watcher.requested?.(request);
+      arrivals.set(request, now());
+    },
     responded: (request, response) => {
       watcher.responded?.(request, response);
       if (!hasServerError(response)) return;
+      if (checks()?.known.hasLostSession(node(), request.api, arrivals.get(request) ?? now()))
+        return;
       if (request.api === "SyncGroup") return report(request.api, { group: request.body.groupId });
       if (request.api !== "AlterPartitionReassignments") return report(request.api);
       const results = response as ResponseBody[typeof request.api];
@@ -38,6 +46,7 @@ export function withFailures(
   node: () => SimNode,
   checks: () => RealChecks | null,
   watched: Watcher,
+  now: () => Micros,
 ): Watcher {
   let isFound = false;
   return {
@@ -55,6 +64,6 @@ export function withFailures(
       checks()?.failures.turnEnded(node());
       watched.turnEnded();
     },
-    ...serverErrors(node, checks, watched),
+    ...serverErrors(node, checks, watched, now),
   };
 }
