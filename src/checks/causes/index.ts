@@ -97,6 +97,7 @@ import { HANGING_TRANSACTION } from "./transactions/hanging-transaction.ts";
 import { LATE_END_OF_TRANSACTION } from "./transactions/late-end-of-transaction.ts";
 import { LATE_OFFSETS_OF_TRANSACTION } from "./transactions/late-offsets-of-transaction.ts";
 import { LATE_RECORD_OF_TRANSACTION } from "./transactions/late-record-of-transaction.ts";
+import { LOAD_NEVER_ENDS } from "./transactions/load-never-ends.ts";
 import { MARKER_APPLIES_NEXT_OFFSETS } from "./transactions/marker-applies-next-offsets.ts";
 import { MARKER_TOO_LARGE } from "./transactions/marker-too-large.ts";
 import { OPEN_UNTIL_TIME_OUT } from "./transactions/open-until-time-out.ts";
@@ -210,6 +211,7 @@ export const CAUSES = [
   LATE_OFFSETS_OF_TRANSACTION,
   MARKER_APPLIES_NEXT_OFFSETS,
   MARKER_TOO_LARGE,
+  LOAD_NEVER_ENDS,
   EPOCH_BUMPED_TWICE,
   ADDED_UNNOTICED,
   ADDED_BEFORE_CONVERSION,

@@ -7,7 +7,7 @@ import type {
   GroupRecordTooLarge,
 } from "../../model/kafka/coordinator/steps.ts";
 import type { KafkaObservation } from "../../model/kafka/observations.ts";
-import { OFFSETS_TOPIC } from "../../model/protocol/internal-topics.ts";
+import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../../model/protocol/internal-topics.ts";
 import type { RequestBody, ResponseBody } from "../../protocol/apis.ts";
 import type { Micros, SimNode, World } from "../../sim/index.ts";
 import type { LoggedError } from "../decode/error-log.ts";
@@ -22,7 +22,10 @@ export type FailureSubject = Pick<
 type Fault = Extract<KafkaObservation, { kind: "ControllerFault" }>;
 
 const LOAD_FAILED =
-  /id=(\d+)\] Failed to load metadata from __consumer_offsets-(\d+) .*Replaying record/;
+  /id=\d+\] Failed to load metadata from __consumer_offsets-(\d+) .*Replaying record/;
+
+const TRANSACTIONS_FAILED =
+  /Uncaught exception in scheduled task 'load-txns-for-partition-\S+-(\d+)/;
 
 const METADATA_FAULT = "Encountered metadata loading fault";
 const CONTROLLER_MOVED = "ControllerMovedException";
@@ -81,9 +84,12 @@ export class KnownFailures {
   logged(node: SimNode, { message }: LoggedError): void {
     if (message.includes(METADATA_FAULT))
       this.#world.observeStep({ kind: "MetadataLoadFailed" }, node.id);
-    const [, broker, partition] = LOAD_FAILED.exec(message) ?? [];
+    const [, ofTransactions] = TRANSACTIONS_FAILED.exec(message) ?? [];
+    const [, partition = ofTransactions] = LOAD_FAILED.exec(message) ?? [];
+    const broker = partition === undefined ? undefined : this.#brokerOn(node);
     if (broker === undefined) return;
-    const place = { broker: Number(broker), topic: OFFSETS_TOPIC, partition: Number(partition) };
+    const topic = ofTransactions === undefined ? OFFSETS_TOPIC : TRANSACTIONS_TOPIC;
+    const place = { broker, topic, partition: Number(partition) };
     const step: CoordinatorLoadFailed = { kind: "CoordinatorLoadFailed", ...place };
     this.#world.observeStep(step, node.id);
   }
@@ -134,8 +140,12 @@ export class KnownFailures {
     return { excusedAs: "BrokersComeAndGo" };
   }
 
+  #brokerOn(node: SimNode): number | undefined {
+    return [...this.#shadow.nodes].find(([, id]) => id === node.id)?.[0];
+  }
+
   #ofCoordinator(node: SimNode, { message, trace }: LoggedError, group?: string): FailureSubject {
-    const [broker] = [...this.#shadow.nodes].find(([, id]) => id === node.id) ?? [];
+    const broker = this.#brokerOn(node);
     if (broker === undefined) return {};
     if (group !== undefined && GROUP_TOO_LARGE.test(message)) {
       const step: GroupRecordTooLarge = { kind: "GroupRecordTooLarge", broker, group };

@@ -158,6 +158,13 @@ export const TRANSACTION_FACTS = {
           t.has("ProduceAnswered", { log }, (e) => e.errorCode === 10 && e.at >= at),
     },
   },
+  "load-never-ends": {
+    reason: anywhere(saw("CoordinatorLoadFailed")),
+    because: {
+      "the session of broker {broker} ended at {since}, and its load of {log} failed at {at}":
+        saw("CoordinatorLoadFailed"),
+    },
+  },
   "epoch-bumped-twice": {
     reason: saw("TransactionChanged", (e) => e.to === "PrepareAbort"),
     because: {

@@ -5,7 +5,15 @@
  * does not detect as a follower.
  */
 import type { CheckName, Micros, ObservationOf, ReplicaShadow } from "../cause.ts";
-import { defineCause, LACKS, LOGS_DIFFER, STALLED, time, usesKRaft } from "../cause.ts";
+import {
+  defineCause,
+  LACKS,
+  LOGS_DIFFER,
+  STALLED,
+  TRANSACTIONS_TOPIC,
+  time,
+  usesKRaft,
+} from "../cause.ts";
 import { hasDivergedReplica } from "../shared/divergence.ts";
 import { Replicas } from "../shared/replicas.ts";
 
@@ -49,7 +57,7 @@ export const STALE_LEADERSHIP = defineCause({
       const partition = shadow.partition(step.topic, step.partition);
       const replica = partition.replica(step.broker);
       const cause = causes.get(replica);
-      if (cause === undefined) return;
+      if (cause === undefined || step.topic === TRANSACTIONS_TOPIC) return;
       const because = `${cause}; at ${time(at)} its group coordinator failed to load that log`;
       // A group's consumers and transactions can stall on any partition.
       const isReached = (): boolean => partition.newestLeader === replica;

@@ -109,6 +109,15 @@ function expiredAfter(paths: readonly string[], seconds = 3): string | null {
   return waiverOf(stream, "NodesMatchMetadata", { brokers: [1], excusedAs: "wrong-settings" });
 }
 
+/** Broker 1 fails to load a partition of `__transaction_state`. */
+function failedLoad({ expired = 1, partition = 0, restarted = 2 }): string | null {
+  const topic = "__transaction_state";
+  const paths = [`/brokers/ids/${expired}`];
+  const stream = cluster().txn({ type: "closeSession", session: 9, paths });
+  emitStep(stream, "CoordinatorLoadFailed", { topic, partition });
+  return waiverOf(stream.restart(restarted, 0).wait(60), "EverybodyGoesOn", { topic });
+}
+
 /** Broker 1 registers while it leads a partition that has moved away, and then gets a StopReplica request. */
 function toldToStop(fields: object): string | null {
   const stream = cluster().assign(2, 3);
@@ -307,6 +316,11 @@ export const REPLICATION_PREMISES: PremiseCases = {
     "it is in that log": (premise) => committedAfterRot({ log: premise ? "orders-0" : "orders-1" }),
     "a follower was behind": (premise) => committedAfterRot({ isCopied: !premise }),
     "that follower lacked the record": (premise) => committedAfterRot({ offset: premise ? 2 : 1 }),
+  },
+  "load-never-ends": {
+    "the broker's session has ended": (holds) => failedLoad({ expired: holds ? 1 : 2 }),
+    "it is the partition that failed to load": (holds) => failedLoad({ partition: holds ? 0 : 1 }),
+    "the broker has not restarted": (holds) => failedLoad({ restarted: holds ? 2 : 1 }),
   },
   "duplicate-log": {
     "a directory of that broker had failed": (premise) => stall(refusedToStart(premise ? 1 : 2, 0)),

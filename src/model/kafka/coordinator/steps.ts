@@ -242,7 +242,7 @@ export type PendingOffsetsStep = { readonly kind: "PendingOffsetsStep"; readonly
   | { readonly marker: { readonly producerId: number; readonly committed: boolean } }
 );
 
-/** A real group coordinator could not replay its partition, and serves none of its groups in this epoch. */
+/** A real coordinator could not load its partition, and serves none of its groups or transactions. */
 export interface CoordinatorLoadFailed extends ReplicaStep {
   readonly kind: "CoordinatorLoadFailed";
 }
