@@ -9,7 +9,7 @@ timeouts: fast
 duration: 10s
 cluster:
   controllers: 1
-  config: { transaction.state.log.num.partitions: 1, offsets.topic.num.partitions: 1 }
+  config: { transaction.version: 0, transaction.state.log.num.partitions: 1, offsets.topic.num.partitions: 1 }
 topics:
   - { name: orders, partitions: 1 }
   - { name: invoices, partitions: 1 }

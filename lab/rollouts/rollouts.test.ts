@@ -1,6 +1,6 @@
 /** Rollouts and settings on real Kafka. ROLLOUTS=all repeats ten seeds of the search instead of one. */
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
@@ -61,8 +61,31 @@ describe.skipIf(lacksTool)("real Kafka", { timeout: 1_500_000 }, () => {
   test.each([
     ["edited-znode.yaml", ["DualWriteKeepsUp", "MigrationKeepsMetadata"]],
     ["finalized-early.yaml", ["RolloutCompletes"]],
+    ["small-segments.yaml", ["KafkaStaysUp"]],
   ])("fails the checks in %s", (file, checks) => {
     expect(run(file).violations.map(({ check }) => check)).toEqual(expect.arrayContaining(checks));
+  });
+
+  test.each([
+    ["{ retire: controllers }", "Convergence"],
+    ["{ roll: controllers, mode: kraft }, { until: finalized }", "RolloutCompletes"],
+    ["{ roll: brokers, mode: kraft }, { retire: zookeeper }, { wait: 8s }", "DualWriteKeepsUp"],
+  ])("does not pass a migration that ends with %s", (steps, check) => {
+    const file = join(cwd, "unfinished.yml");
+    const start =
+      "{ start: controllers }, { roll: brokers, mode: migration }, { until: dual-write }";
+    writeFileSync(
+      file,
+      `name: unfinished\ndescription: a\ntimeouts: fast\nduration: 1s\nconverge: 4s
+cluster: { zookeeper: 1, brokers: 1 }\ntopics: [{ name: orders, replicationFactor: 1 }]\nproducers: [{ rate: 5 }]
+admin: [{ at: 6s, configure: orders, set: { retention.ms: 7777777 } }]
+rollout: { controllers: 1, patience: 4s, steps: [${start}, ${steps}] }`,
+    );
+    expect(run(file).violations.map((one) => one.check)).toContain(check);
+  });
+
+  test("raises kraft.version", () => {
+    expect(run("dynamic-quorum.yaml").status).toBe("passed");
   });
 
   test.each([

@@ -1,4 +1,5 @@
 /** A scenario's broker IDs, which are consecutive from `firstBroker`. */
+import { controllerId } from "../observe/state/roles.ts";
 import type { ParsedScenario as Scenario } from "./scenario-schema.ts";
 
 type ClusterOf = Pick<Scenario["cluster"], "brokers" | "firstBroker">;
@@ -13,4 +14,11 @@ export function unknownBroker(cluster: ClusterOf, id: number): string | null {
   if (ids.includes(id)) return null;
   const hint = id === 0 ? ". To number them from 0, set firstBroker: 0" : "";
   return `no broker ${id}: the brokers are ${ids[0]} to ${ids.at(-1)}${hint}`;
+}
+
+/** Describes the first broker whose ID a KRaft controller could have, or returns null. */
+export function reservedIdIn(cluster: ClusterOf): string | null {
+  const taken = brokerIds(cluster).find((id) => id >= controllerId(1));
+  if (taken === undefined) return null;
+  return `broker ${taken}: IDs from ${controllerId(1)} up are reserved for controllers`;
 }

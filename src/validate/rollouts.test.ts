@@ -79,6 +79,22 @@ test.each([
 );
 
 describe("a scenario with a rollout", () => {
+  // The names come from `KafkaConfig.configDef()` of both releases.
+  test.each(
+    `controlled.shutdown.max.retries=7 eligible.leader.replicas.enable=true
+    inter.broker.protocol.version=3.6 leader.imbalance.per.broker.percentage=20 log.message.format.version=3.0
+    log.message.downconversion.enable=false log.message.timestamp.difference.max.ms=1000 transaction.version=1
+    offsets.commit.required.acks=1 reserved.broker.max.id=5 zookeeper.connection.timeout.ms=1000
+    zookeeper.max.in.flight.requests=3 message.timestamp.difference.max.ms=1000`.split(/\s+/),
+  )("an upgrade warns of %s, which Kafka 4 does not read", (setting) => {
+    const { notes } = resolved("upgrade", { set: [setting] });
+    expect(settingWarnings(notes).join()).toContain(setting.split("=")[0]);
+  });
+
+  test("rejects a broker that has a new controller's ID", () => {
+    expect(() => resolved("migration", { set: ["cluster.firstBroker=3001"] })).toThrow("reserved");
+  });
+
   test.each(shippedRollouts())(
     "%s starts on 3.9, and its search generates valid faults",
     (name) => {
@@ -326,6 +342,7 @@ describe("after an upgrade", () => {
       .dualWrite()
       .commit(
         { type: "FeatureLevel", name: "transaction.version", featureLevel: 2 },
+        { type: "FeatureLevel", name: "metadata.version", featureLevel: 30 },
         { type: "FeatureLevel", name: "eligible.leader.replicas.version", featureLevel: 1 },
       );
     expect(seen.at(-1)).toEqual(clusterFacts(resolved("kafka: 4.4").scenario).features);

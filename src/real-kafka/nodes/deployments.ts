@@ -56,6 +56,10 @@ export class Deployments {
     if (rollout === undefined && cluster.features === undefined) return;
     view.planes.onHandover(() => this.#changed());
     view.quorum.onCommitted(({ records }) => {
+      for (const record of records) {
+        if (record.type === "NoOp" && record.kraftVersion !== undefined)
+          this.levels.set("kraft.version", record.kraftVersion);
+      }
       const levels = records.filter((record) => record.type === "FeatureLevel");
       for (const { name, featureLevel } of levels) this.levels.set(name, featureLevel);
       if (levels.length > 0) this.#changed();
@@ -93,7 +97,7 @@ export class Deployments {
 
   /** How the node's release and the feature levels now differ from the scenario's configuration. */
   changesOn(node: string): Partial<BrokerConfig> {
-    const ofLevels = this.levels.size === 0 ? {} : settingsOfLevels(this.levels);
+    const ofLevels = this.levels.has("metadata.version") ? settingsOfLevels(this.levels) : {};
     const { installation } = this.of(node);
     if (installation === this.#first) return ofLevels;
     const ofRelease = findRelease(installation.version)?.broker ?? {};

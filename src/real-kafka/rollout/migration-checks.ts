@@ -49,7 +49,7 @@ export class MigrationChecks {
     return this.#lagsSince !== null && this.keepsUp.found === 0;
   }
 
-  /** `isHindered` is true while a fault is in force or a control plane is out of service. */
+  /** `isHindered` is true while a fault is in force or the controllers are retired. */
   review(at: Micros, patience: Micros, isHindered: boolean): void {
     const { planes, nodeMetadata } = this.#view;
     const isDue = planes.inCharge === "kraft" && planes.migration === MigrationState.DUAL_WRITE;

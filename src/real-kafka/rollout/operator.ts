@@ -8,7 +8,7 @@ import type { RolloutEvent } from "../../observe/rollout.ts";
 import type { ClusterView } from "../../observe/state/cluster-view.ts";
 import { MigrationState } from "../../observe/state/control-planes.ts";
 import type { RolloutPlan, RolloutStep } from "../../scenario/rollout/schema.ts";
-import { releaseOfStep, serversIn } from "../../scenario/rollout/steps.ts";
+import { formatStep, releaseOfStep, serversIn } from "../../scenario/rollout/steps.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import {
   formatTime,
@@ -108,6 +108,17 @@ export class Operator {
     yield* waitFor(() => this.#unhealthy());
   }
 
+  /** Describes the brokers that a finalized migration has left behind, or returns null. */
+  stranded(): string | null {
+    const { view, deployments } = this.#parts;
+    if (view.planes.migration !== MigrationState.FINALIZED) return null;
+    const names = this.#nodes("brokers")
+      .filter(({ name, isHeld }) => !isHeld && deployments.of(name).mode !== "kraft")
+      .map(({ name }) => name);
+    if (names.length === 0) return null;
+    return `the migration was finalized without moving ${names.join(", ")} to KRaft mode. Brokers in ZooKeeper mode now get no metadata, and cannot register again`;
+  }
+
   /** Restarts a group of servers together, or only the quorum's leader. */
   *workAround(cause: string, target: string): Task {
     const { world, view } = this.#parts;
@@ -136,6 +147,15 @@ export class Operator {
   /** A single server may have to wait for others that a later step starts. */
   *#start(target: string): Task {
     const nodes = this.#nodes(target);
+    const { inCharge, migration } = this.#parts.view.planes;
+    if (
+      target.startsWith("c") &&
+      inCharge === "zookeeper" &&
+      migration === MigrationState.DUAL_WRITE
+    )
+      this.warnings.push(
+        `${target} restarted with the metadata of the reverted migration, so no new one can begin. A rollout cannot provision a second quorum`,
+      );
     const headStart = headStartMs(nodes.length, brokerConfigOf(this.#parts.scenario)) * MILLISECOND;
     for (const node of nodes) {
       yield* this.#release(node);
@@ -187,6 +207,8 @@ export class Operator {
       level,
       isDowngrade: level < levelOf(name),
     }));
+    if (levels.every(([name, level]) => levelOf(name) === level))
+      this.warnings.push(`the step "${formatStep(step, plan)}" changed no feature level`);
     let reason = "the new levels have not been committed";
     const tool = updateFeatures(updates, (error) => {
       reason = `Kafka rejects the levels: ${error}`;

@@ -9,7 +9,9 @@ const servers = z
     "expected brokers, controllers, zookeeper or one server, such as b1",
   );
 const release = z.union([z.string(), z.number()]).transform(String).pipe(z.string());
-const path = z.string().regex(/^(\/[\w.<>-]+)+$/, "expected a znode's path, such as /migration");
+const path = z
+  .string()
+  .regex(/^(\/[\w.<>%*@:=+-]+)+$/, "expected a znode's path, such as /migration");
 const mode = z.enum(["zookeeper", "migration", "kraft"]);
 
 export const featureLevelsSchema = z.record(

@@ -1,7 +1,7 @@
 /** What the steps of a rollout refer to, and the ways in which they can contradict their scenario. */
 import { stepOfTrigger } from "../../faults/triggers/rollouts.ts";
 import { suggestion } from "../../util/nearest.ts";
-import { brokerIds } from "../broker-ids.ts";
+import { brokerIds, reservedIdIn } from "../broker-ids.ts";
 import { findRelease, NEWEST_KAFKA } from "../kafka-release.ts";
 import type { ParsedScenario } from "../scenario-schema.ts";
 import { ACTION_NAMES, type NodeMode, type RolloutPlan, type RolloutStep } from "./schema.ts";
@@ -79,6 +79,8 @@ export function checkRollout(
     fail(["rollout", "controllers"], "a migration starts with ZooKeeper, on Kafka 3.9");
     return;
   }
+  const reserved = rollout.controllers === undefined ? null : reservedIdIn(cluster);
+  if (reserved !== null) fail(["cluster", "firstBroker"], reserved);
   const deployed = new Map<string, Deployed>();
   rollout.steps.forEach((step, i) => {
     const isRepeated = step.name && rollout.steps.findIndex(({ name }) => name === step.name) < i;

@@ -11,6 +11,7 @@ import { type SettingNote, warningNote } from "../settings/read-settings.ts";
 import { unappliedClientSettings } from "./client-settings.ts";
 import { unappliedFlags } from "./command-line.ts";
 import { conversions } from "./conversions.ts";
+import { ignoredByRealKafka } from "./real-releases.ts";
 import { unappliedFields } from "./scenario-fields.ts";
 import { unappliedServerSettings } from "./server-settings.ts";
 import { type Path, type Unapplied, valueAt } from "./unapplied.ts";
@@ -46,6 +47,7 @@ export function unappliedNotes(scenario: ParsedScenario, sources: Sources): Sett
     ...[
       ...[...unappliedFields(scenario, given)].filter(({ path }) => !isChosen(path)),
       ...unappliedServerSettings(scenario, fitsReal),
+      ...(fitsReal ? ignoredByRealKafka(scenario) : []),
       ...unappliedClientSettings(scenario),
     ].filter(({ path }) => valueAt(given, path) !== undefined),
   ];

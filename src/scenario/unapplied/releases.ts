@@ -21,11 +21,17 @@ const SINCE: { readonly [key: string]: string } = {
   "group.consumer.assignment.interval.ms": "4.3",
 };
 
-export function missingInRelease(release: KafkaRelease, path: Path, value: unknown): Unapplied[] {
+export function missingInRelease(
+  release: KafkaRelease,
+  path: Path,
+  value: unknown,
+  isRollout = false,
+): Unapplied[] {
   const key = String(path.at(-1));
   const isByDuration = key === "auto.offset.reset" && String(value).startsWith("by_duration");
   const since = isByDuration ? "4.0" : SINCE[key];
   if (since === undefined || !isBefore(release, since)) return [];
   const outcome = `${isByDuration ? "has a value that " : ""}does not exist in Kafka ${release.name}`;
-  return [{ path, outcome, reason: `the model applies it as ${since} does` }];
+  const reason = isRollout ? `it needs ${since} or later` : `the model applies it as ${since} does`;
+  return [{ path, outcome, reason }];
 }

@@ -87,7 +87,8 @@ export function* unappliedServerSettings(
       if (value === inherited[key]) continue;
       const unused =
         section.owner === "broker" ? unusedByBroker(scenario, common, section, key) : null;
-      yield* unused === null ? missingInRelease(release, path, value) : [{ path, ...unused }];
+      if (unused !== null) yield { path, ...unused };
+      else yield* missingInRelease(release, path, value, scenario.rollout !== undefined);
     }
   }
   if (!fitsReal && cluster.scheduler === "seeded")

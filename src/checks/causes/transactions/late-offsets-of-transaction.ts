@@ -22,7 +22,7 @@ export const LATE_OFFSETS_OF_TRANSACTION = defineCause({
   bug: {
     summary:
       "Without transaction version 2, a delayed TxnOffsetCommit request can overwrite the offsets of a later transaction.",
-    versions: { on: ["3.9"] },
+    versions: { on: ["3.9", "4.4"], with: "transaction.version=0" },
     harm: "breaks exactly-once processing",
     scenario: "docs/finds/late-offsets-of-transaction.yaml",
     evidence: "real",
