@@ -84,6 +84,12 @@ rollout: { controllers: 1, patience: 4s, steps: [${start}, ${steps}] }`,
     expect(run(file).violations.map((one) => one.check)).toContain(check);
   });
 
+  test("names the steps and faults that found their server out of service", () => {
+    expect(run("forgotten-start.yaml").warnings.join("\n")).toMatch(
+      /(?=.*skipped ctl1)(?=.*had no effect: ctl1 was not running)/s,
+    );
+  });
+
   test("raises kraft.version", () => {
     expect(run("dynamic-quorum.yaml").status).toBe("passed");
   });

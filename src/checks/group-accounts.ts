@@ -194,7 +194,10 @@ function repeatReason(
     return `${before} had processed them at another offset: the log has them more than once`;
   const first = `${before} ${isConcurrent ? "was still processing" : "had processed"} them`;
   const start = starts.findLast((one) => one.member === member && one.at <= at);
-  if (start === undefined || start.offset > from) return `${first}; ${member} polled them again`;
+  // A member's first start cannot be why it came back to its own records.
+  const isFirst = member === before && start === starts.find((one) => one.member === member);
+  if (start === undefined || start.offset > from || (isFirst && start.at < firstAt))
+    return `${first}; ${member} polled them again`;
   if (start.at >= firstAt || member === before) return `${first}; ${start.description}`;
   return `${first}; ${member} polled them too, because both believed that they owned the partition`;
 }

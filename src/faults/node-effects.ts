@@ -72,7 +72,7 @@ export class StruckNode {
     const { note, undo } = this.down(act);
     let isCovered = false;
     const watched = () => {
-      isCovered = this.sum("down") > 1;
+      isCovered = this.sum("down") > 1 || this.node.isHeld;
       undo();
     };
     return fallingShort({ note, undo: watched }, "missed", () => (isCovered ? note : null));

@@ -38,6 +38,9 @@ export function withFit(given: {
 function asksForDynamicVoters({ cluster }: Fields, overrides: readonly Override[]): boolean {
   if (overrides.some(({ key, from }) => key === "cluster.voters" && from === undefined))
     return true;
+  const isInSettingsFile = ({ key, value, from, isDefault }: Override): boolean =>
+    from !== undefined && !isDefault && key.endsWith(STATIC_VOTERS.key) && value === "1";
+  if (overrides.some(isInSettingsFile)) return true;
   const { config, voters } = isFields(cluster) ? cluster : ({} as Fields);
   return voters !== undefined || (isFields(config) && String(config["kraft.version"]) === "1");
 }

@@ -85,10 +85,23 @@ describe("a scenario with a rollout", () => {
     inter.broker.protocol.version=3.6 leader.imbalance.per.broker.percentage=20 log.message.format.version=3.0
     log.message.downconversion.enable=false log.message.timestamp.difference.max.ms=1000 transaction.version=1
     offsets.commit.required.acks=1 reserved.broker.max.id=5 zookeeper.connection.timeout.ms=1000
-    zookeeper.max.in.flight.requests=3 message.timestamp.difference.max.ms=1000`.split(/\s+/),
+    feature.preVote=false zookeeper.max.in.flight.requests=3 message.timestamp.difference.max.ms=1000`.split(
+      /\s+/,
+    ),
   )("an upgrade warns of %s, which Kafka 4 does not read", (setting) => {
     const { notes } = resolved("upgrade", { set: [setting] });
     expect(settingWarnings(notes).join()).toContain(setting.split("=")[0]);
+  });
+
+  test("takes kraft.version from a settings file", () => {
+    const folder = mkdtempSync(join(tmpdir(), "rollout-"));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const file = join(folder, "server.properties");
+    const levelWith = (text) => {
+      writeFileSync(file, text);
+      return resolved("upgrade", { config: [file] }).scenario.cluster.config["kraft.version"];
+    };
+    expect([levelWith("kraft.version=1"), levelWith("num.partitions=2")]).toEqual([1, 0]);
   });
 
   test("rejects a broker that has a new controller's ID", () => {

@@ -29,9 +29,11 @@ function levelsIn(file: string): [string, number][] {
     .map(({ name, featureLevel }) => [name, featureLevel]);
 }
 
-/** The feature levels with which a release formats a new cluster. */
-export function defaultFeatures({ formatted }: Installation): Map<string, number> {
-  return new Map(checkpointsIn(join(formatted, "controller")).flatMap(levelsIn));
+/** The levels that `kafka-features.sh upgrade --release-version` asks for. */
+export function releaseFeatures({ formatted, version }: Installation): Map<string, number> {
+  const levels = new Map(checkpointsIn(join(formatted, "controller")).flatMap(levelsIn));
+  // No checkpoint has this level, and a running quorum can raise it only since 4.1.
+  return /^(3|4\.0)\./.test(version) ? levels : levels.set("kraft.version", 1);
 }
 
 /** Has the effect of `kafka-storage.sh format --feature`. */

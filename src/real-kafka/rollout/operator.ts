@@ -22,7 +22,7 @@ import {
 import { kafkaNetwork } from "../network/network.ts";
 import { headStartMs } from "../nodes/broker-settings.ts";
 import type { Deployments } from "../nodes/deployments.ts";
-import { defaultFeatures } from "../nodes/feature-levels.ts";
+import { releaseFeatures } from "../nodes/feature-levels.ts";
 import type { MetadataCopies } from "./metadata-copies.ts";
 import { createZnode, deleteZnode, setZnode, type Tool, updateFeatures } from "./tools.ts";
 
@@ -89,6 +89,7 @@ export class Operator {
       yield null;
     }
     const { start, retire, roll, until, wait, features } = step;
+    this.#warnIfIdle(step);
     if (start !== undefined) yield* this.#start(start);
     else if (retire !== undefined) yield* this.#shutDown(this.#nodes(retire));
     else if (roll !== undefined) yield* this.#roll(roll, step);
@@ -99,6 +100,18 @@ export class Operator {
     if (next?.until === undefined) yield* this.#recover();
     // Even an instant step lasts long enough for a fault to begin during it.
     if (!this.#isRecovering) yield null;
+  }
+
+  /** Names the servers to which a step does not apply. */
+  #warnIfIdle(step: RolloutStep): void {
+    const { start, retire, roll } = step;
+    const idle = this.#nodes(start ?? retire ?? roll ?? "")
+      .filter(({ isHeld }) => isHeld === (start === undefined))
+      .map(({ name }) => name);
+    if (idle.length === 0) return;
+    const why = start === undefined ? "not started, or retired" : "already started";
+    const text = formatStep(step, this.#parts.plan);
+    this.warnings.push(`the step "${text}" skipped ${idle.join(", ")} (${why})`);
   }
 
   *#recover(): Task {
@@ -200,7 +213,7 @@ export class Operator {
     const levels =
       release === null
         ? Object.entries(step.features as { readonly [name: string]: number })
-        : [...defaultFeatures(deployments.installation(release))];
+        : [...releaseFeatures(deployments.installation(release))];
     const levelOf = (name: string): number => deployments.levels.get(name) ?? 0;
     const updates = levels.map(([name, level]) => ({
       name,

@@ -6,13 +6,15 @@ import { releaseOfStep } from "../rollout/steps.ts";
 import type { ParsedScenario } from "../scenario-schema.ts";
 import type { Path, Unapplied } from "./unapplied.ts";
 
-/** The names that `KafkaConfig.configDef()` has in 3.9.2 but not in 4.4.0, apart from ZooKeeper's. */
+/** The names that `KafkaConfig` and `JmxReporter` have in 3.9.2 but not in 4.4.0, apart from ZooKeeper's. */
 const REMOVED_FROM_BROKERS =
   `alter.config.policy.kraft.compatibility.enable auto.include.jmx.reporter
   broker.id.generation.enable control.plane.listener.name delegation.token.master.key
   group.coordinator.new.enable group.share.max.groups log.message.downconversion.enable
   log.message.format.version log.message.timestamp.difference.max.ms metadata.log.segment.min.bytes
-  offsets.commit.required.acks password.encoder. reserved.broker.max.id`.split(/\s+/);
+  offsets.commit.required.acks password.encoder. reserved.broker.max.id
+  controlled.shutdown.max.retries controlled.shutdown.retry.backoff.ms leader.imbalance.per.broker.percentage
+  metrics.jmx.blacklist metrics.jmx.whitelist`.split(/\s+/);
 
 function* settingsOf({ cluster, topics }: ParsedScenario): Iterable<Path> {
   const sections: [Path, object | undefined][] = [
@@ -51,6 +53,8 @@ function whyIgnored(
     return { reason: "KRaft uses the level of metadata.version instead" };
   if (key.startsWith("zookeeper.") && cluster.zookeeper === 0 && rollout !== undefined)
     return { reason: "the cluster has no ZooKeeper" };
+  if (key.startsWith("feature.") && rollout !== undefined)
+    return { reason: "only the model has such switches" };
   if (reaches4 && !startsOn4 && LEVEL_SETTINGS.some((name) => name === key))
     return { reason: "in Kafka 4, it is a feature level, which a features step sets" };
   return null;
