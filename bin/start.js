@@ -1,7 +1,8 @@
 // `npm start`. With arguments, it is the short campaign of earlier releases, so that their flags keep working.
 import { loadBundle } from "./bundle.js";
+import "./v8-flags.js";
 
-const bundle = process.argv.length === 2 ? loadBundle() : null;
+const bundle = process.argv.length === 2 ? loadBundle("campaign") : null;
 if (bundle !== null) {
   process.exitCode = await bundle.parts.command().start();
 } else {

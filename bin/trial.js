@@ -2,8 +2,9 @@
 // Runs the built command. `npm ci` builds it.
 import { loadBundle } from "./bundle.js";
 import { newerThan } from "./sources.js";
+import "./v8-flags.js";
 
-const bundle = loadBundle();
+const bundle = loadBundle(process.argv[2] === "campaign" ? "campaign" : "trial");
 if (bundle === null) {
   process.stderr.write("trial is not built yet: run npm run build\n");
   process.exitCode = 70;

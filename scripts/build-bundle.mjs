@@ -75,7 +75,7 @@ export async function buildBundle() {
   // The module that piscina imports.
   writeFileSync(
     join(root, "dist/worker.js"),
-    `import { loadBundle } from "../bin/bundle.js";\nexport default loadBundle().parts.worker().default;\n`,
+    `import { loadBundle } from "../bin/bundle.js";\nexport default loadBundle("campaign").parts.worker().default;\n`,
   );
   return Object.keys(metafile.inputs);
 }

@@ -1,5 +1,5 @@
-// Writes the library's entries, which take their exports from the bundle. They load it as an ordinary module, so that
-// it runs in the realm of a test runner such as Jest.
+// Writes the library's entries, which take their exports from the bundle. ES modules use the command's code cache.
+// Under a test runner with its own realm, such as Jest, the bundle must be loaded as an ordinary module instead.
 import { writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
@@ -7,13 +7,17 @@ import { ENTRIES, root } from "./entries.mjs";
 
 const LOADERS = {
   // Node scans a CommonJS file that a module imports, which would take long for the bundle itself.
-  "bundle.cjs": `exports.evaluate = require("./trial.cjs");`,
+  "bundle.cjs": `exports.evaluate = (...args) => require("./trial.cjs")(...args);`,
   "library.cjs": `module.exports = require("./trial.cjs")(require, require("node:url").pathToFileURL(__filename).href);`,
   "library.js": `import { createRequire } from "node:module";
+import { runInThisContext } from "node:vm";
+import { loadBundle } from "../bin/bundle.js";
 import bundle from "./bundle.cjs";
 const load = createRequire(import.meta.url);
 export const imported = new Map();
-export const parts = bundle.evaluate((name) => imported.get(name) ?? load(name), import.meta.url);`,
+const dependency = (name) => imported.get(name) ?? load(name);
+const cached = runInThisContext("globalThis") === globalThis ? loadBundle("trial", dependency) : null;
+export const parts = cached?.parts ?? bundle.evaluate(dependency, import.meta.url);`,
 };
 
 /** fast-check's two builds have separate classes and settings, so an ES module must get the one that its user has. */

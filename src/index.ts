@@ -1,7 +1,6 @@
 /**
- * The kafka-trial library. It is synchronous and platform-neutral, so it runs in Node, in workers
- * and in browsers. It takes text and returns results; the caller handles files, terminals and
- * threads.
+ * The kafka-trial library. It is synchronous, and runs in Node and in its worker threads. It takes text and
+ * returns results; the caller handles files, terminals and threads.
  */
 
 import type { VariantEntry } from "./model/variants/entry.ts";

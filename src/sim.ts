@@ -1,6 +1,6 @@
 /**
  * The deterministic simulator without Kafka, for testing your own protocols: nodes, a network, disks, faults
- * and invariants. It runs in Node, in workers and in browsers.
+ * and invariants. It runs in Node and in its worker threads.
  */
 export {
   type DurableLog,

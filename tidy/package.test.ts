@@ -56,6 +56,18 @@ it("unpacks to less than 25 MB in fewer than 1,000 files", () => {
   expect(paths.reduce((sum, path) => sum + statSync(join(ROOT, path)).size, 0)).toBeLessThan(25e6);
 });
 
+it.each(["trial", "campaign"])(
+  "has a %s code cache that V8 accepts with and without our flags",
+  (kind) => {
+    const load = `import("${installed}/bin/bundle.js").then(({ loadBundle }) => console.log(loadBundle("${kind}").script.cachedDataRejected))`;
+    const tuned = (script) => `import("${installed}/bin/v8-flags.js").then(() => ${script})`;
+    const inWorker = `new worker_threads.Worker(${JSON.stringify(load)}, { eval: true })`;
+    for (const script of [load, tuned(load), tuned(inWorker)])
+      expect(node("-e", script)).toBe("false\n");
+    expect(node("--no-lazy-feedback-allocation", "-e", tuned(load))).toBe("true\n");
+  },
+);
+
 it("contains every example that the documentation mentions", () => {
   const pages = paths.filter((path) => path.endsWith(".md"));
   const mentioned = pages.flatMap((page) => {

@@ -7,6 +7,7 @@
  */
 import { VARIANT_IDS, VARIANTS, type VariantId } from "../model/variants/registry.ts";
 import { withFormerNames } from "../util/former-names.ts";
+import { groupBy } from "../util/group-by.ts";
 import type { CatalogueEntry, Guarantee, Harm, Modality } from "./catalogue-entry.ts";
 import { ANOMALIES, type AnomalyName } from "./checkers/anomaly.ts";
 import { CUSTOM_FINDINGS, type Finding, type PublicFinding } from "./finding.ts";
@@ -32,6 +33,12 @@ export type CheckName =
   | typeof BACKGROUND_WORK_DONE.name
   | typeof CHANGES_HAVE_CAUSES.name
   | typeof REPLICA_FILES_INTACT.name;
+
+/** The variants that each check catches. */
+const CATCHES = groupBy(
+  VARIANT_IDS.flatMap((id) => caughtBy(id).map((check) => ({ id, check }))),
+  ({ check }): string => check,
+);
 
 const SOUGHT = { promisedWhen: "not a guarantee: campaigns try to reach it", clauses: [] };
 
@@ -165,7 +172,7 @@ function entry<Name extends string>(
   modality: Modality,
   { harms: _harms, ...guarantee }: Guarantee,
 ): CatalogueEntry & { readonly name: Name } {
-  const breaks = VARIANT_IDS.filter((id) => caughtBy(id).some((check) => check === name));
+  const breaks = CATCHES.get(name)?.map(({ id }) => id) ?? [];
   return withFormerNames({ name, modality, ...guarantee, breaks });
 }
 

@@ -3,9 +3,19 @@ import * as z from "zod";
 import { STRATEGY_NAMES } from "../model/clients/consumer/group/strategies.ts";
 import { BY_DURATION } from "../model/clients/consumer/reset-strategy.ts";
 import { BROKER_DEFAULTS, TOPIC_KEYS } from "../model/kafka/config.ts";
+import { getOrCreate } from "../util/maps.ts";
 import { BROKER_RANGES, type Range, TOPIC_RANGES } from "./setting-ranges.ts";
 import { ASSIGNORS } from "./settings/clients/assignors.ts";
 import { allowedValues } from "./settings/names/allowed-values.ts";
+
+/** Building schemas is a large part of the startup time, and most settings share a few ranges. */
+const numberSchemas = new Map<string, z.ZodType>();
+
+function numberSchema({ whole, least, most }: Range): z.ZodType {
+  return getOrCreate(numberSchemas, `${whole} ${least} ${most}`, () =>
+    (whole ? z.int() : z.number()).min(least).max(most),
+  );
+}
 
 function settingSchema(key: string, byDefault: unknown, range: Range | undefined): z.ZodType {
   const words = allowedValues(key);
@@ -24,9 +34,7 @@ function settingSchema(key: string, byDefault: unknown, range: Range | undefined
     });
   }
   if (words.length > 0) return z.enum([...words]);
-  if (range !== undefined) {
-    return (range.whole ? z.int() : z.number()).min(range.least).max(range.most);
-  }
+  if (range !== undefined) return numberSchema(range);
   return typeof byDefault === "boolean" ? z.boolean() : z.string();
 }
 

@@ -5,7 +5,7 @@
  * The modes alternate and use separate processes, because the JIT specializes code for the mode it
  * ran in. Each process runs the same seeds three times: the first pass is cold, and the third
  * matches a campaign after 30 seconds. Results are medians over processes of CPU time across all
- * threads, with V8 configured as in `trial campaign` (bin/bundle.js). Absolute numbers vary between
+ * threads, with V8 configured as in `trial campaign` (bin/v8-flags.js). Absolute numbers vary between
  * machines, so compare within one run.
  *
  * Run `npm run bench -- model`. ROUNDS and SEEDS set the length, and SCENARIO selects another file.

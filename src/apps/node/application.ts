@@ -227,7 +227,7 @@ class Incarnation {
     }
     if (this.#process.emit(event, error, promise ?? event)) return;
     for (const line of stack.split("\n")) {
-      if (!line.includes(OWN_FOLDER)) this.#host.print(this.#shortened(line), "err");
+      if (!line.includes(ownFolder())) this.#host.print(this.#shortened(line), "err");
     }
     const [first = ""] = message.split("\n");
     this.#host.exit(1, `${name === "" ? "" : `${name}: `}${first}`);
@@ -266,9 +266,11 @@ function performanceOf(context: ApplicationHost["context"]): object {
  * Our own file or folder, whose frames are removed from stack traces. It is read from a real stack
  * trace, because cached compiled code keeps the paths of the machine that compiled it.
  */
-const [, OWN_FILE = "kafka-trial"] =
-  /(?:\(|at |file:\/\/)((?:kafka-trial)?\/[^()]*?):\d+:\d+/.exec(new Error().stack ?? "") ?? [];
-const OWN_FOLDER = OWN_FILE.replace(/([/\\](?:src|dist)[/\\]).*/, "$1");
+function ownFolder(): string {
+  const [, file = "kafka-trial"] =
+    /(?:\(|at |file:\/\/)((?:kafka-trial)?\/[^()]*?):\d+:\d+/.exec(new Error().stack ?? "") ?? [];
+  return file.replace(/([/\\](?:src|dist)[/\\]).*/, "$1");
+}
 
 /** Shortens the absolute path in a stack trace line. */
 function shortened(line: string): string {
