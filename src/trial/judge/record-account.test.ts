@@ -158,6 +158,30 @@ test("a later deletion does not excuse what a bug made a consumer skip", () => {
   );
 });
 
+test.each([
+  [5, 12, 20],
+  [9, 10, 30],
+  [20, 25, 30],
+])(
+  "of deletions up to %i, %i and %i, the evidence cites the one that removed the record",
+  (...offsets) => {
+    const admin = offsets.map(
+      (before, i) => `{ at: ${[3, 4, 7][i]}s, delete-records: events-0, before: ${before} }`,
+    );
+    const { result } = run(`${HEAD}duration: 8s
+topics: [{ name: events }]
+producers: [{ rate: 10 }]
+consumers: [{ count: 1 }]
+admin: [${admin}]
+faults: [{ pause: c1, at: 100ms, for: 5s }]
+`);
+    const unread = result.outside.filter(({ check }) => check === "lost-write");
+    expect(unread.length).toBeGreaterThan(0);
+    for (const { offset, because } of unread)
+      expect(because).toContain(`advanced to ${offsets.find((start) => start > offset)} at`);
+  },
+);
+
 test("a producer without idempotence does not excuse the duplicates of another", () => {
   const text = (more) => `${HEAD}duration: 8s
 cluster: { controllers: 1, brokers: 2 }

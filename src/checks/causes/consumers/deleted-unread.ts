@@ -10,6 +10,20 @@ interface RemovedStart {
   readonly topicId: string | null;
 }
 
+interface Advance {
+  readonly to: number;
+  readonly text: string;
+  readonly topicId: string | null;
+}
+
+/** Appends to the advances of one log. A log that uses its offsets again starts a new series. */
+function extended(series: Advance[] | undefined, next: Advance): Advance[] {
+  const last = series?.at(-1);
+  if (series === undefined || last?.topicId !== next.topicId || last.to >= next.to) return [next];
+  series.push(next);
+  return series;
+}
+
 export const DELETED_UNREAD = defineCause({
   name: "deleted-unread",
   clause: "C-45",
@@ -20,16 +34,22 @@ export const DELETED_UNREAD = defineCause({
   watch(context) {
     const { observers, shadow, use, waive, waives } = context;
     const checks = waives.filter((check) => !REPEATS.some((one) => one === check));
+    const advances = new Map<ReplicaShadow, Advance[]>();
     observers.on("LogStartMoved", (o, _node, at) => {
       if (o.reason === "leader") return;
       const partition = shadow.partition(o.topic, o.partition);
       const { logStartOffset: to } = o;
       const moved = o.reason === "truncation" ? "moved" : "advanced";
-      const because =
+      const text =
         `the log start offset of ${partition.name} on broker ${o.broker} ${moved} to ${to} at ` +
         `${time(at)} (${o.reason})`;
-      const { stray } = partition.replica(o.broker);
-      const former = stray ? ({ readers: "former" } as const) : {};
+      const replica = partition.replica(o.broker);
+      const series = extended(advances.get(replica), { to, text, topicId: partition.view.topicId });
+      advances.set(replica, series);
+      // Every later advance covers a record too, but the first one past it removed it.
+      const because = ({ offset = to - 1, wentOnAt = 0 }: Subject): string =>
+        series.find((advance) => advance.to > offset && advance.to >= wentOnAt)?.text ?? text;
+      const former = replica.stray ? ({ readers: "former" } as const) : {};
       const isReached = (_: unknown, finding?: Subject): boolean =>
         !partition.deletedEarly.has(finding?.record ?? "");
       waive({ at, because, partition, to, checks, isReached, ...former });
