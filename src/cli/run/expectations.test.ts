@@ -33,6 +33,25 @@ expect: { verdict: held, outside: [] }
   expect((await folder.trial(...campaign, "--fail-on", "loss")).code).toBe(1);
 });
 
+test.each(["loss", "duplicate", "skip,unavailable>100ms"])(
+  "the command that reproduces a run with --fail-on %s has its exit code",
+  async (condition) => {
+    const first = await folder.trial(
+      "run",
+      "acks-1-loss",
+      "--seed",
+      "1",
+      "--set",
+      "producers.rate=3",
+      "--fail-on",
+      condition,
+    );
+    const [, command] = /Reproduce +npx trial (.*)/.exec(first.out);
+    expect(first.code).toBe(condition === "duplicate" ? 0 : 1);
+    expect((await folder.trial(...command.replaceAll("'", "").split(" "))).code).toBe(first.code);
+  },
+);
+
 test("a passing trial fails if a violation and a clause were expected, and reports both", async () => {
   folder.write(
     "held.yaml",

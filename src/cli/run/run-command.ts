@@ -120,7 +120,7 @@ async function print(
   const { io, say, colors } = output;
   const { trial, fingerprint: wanted } = parsed;
   const { result, wallMs, difference } = executed;
-  const name = { ...parsed.name, fingerprint: result.fingerprint };
+  const name = { ...parsed.name, fingerprint: result.fingerprint, failOn: options.failOn };
   const sameTrial = wanted === null ? null : wanted === result.fingerprint;
   const file = writeFailureFile(result, parsed.request, options, io);
   const commands = trialCommands(name, file, result.outcome.lost > 0);

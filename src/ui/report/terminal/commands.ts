@@ -16,6 +16,8 @@ export interface TrialName {
   readonly needsReal?: boolean;
   /** If given, the command announces that it ran a different trial, as it may on another build. */
   readonly fingerprint?: string | undefined;
+  /** The conditions of `--fail-on`, without which `run` would have another exit code. */
+  readonly failOn?: readonly string[] | undefined;
 }
 
 export function runCommand(trial: TrialName): string {
@@ -31,6 +33,8 @@ function commandFor(command: string, trial: TrialName): string {
   ];
   words.push(...overrideArguments(trial.overrides));
   if (trial.variant !== null) words.push("--variant", trial.variant);
+  if (command === "run")
+    for (const condition of trial.failOn ?? []) words.push("--fail-on", shellWord(condition));
   if (trial.fingerprint) words.push("--fingerprint", trial.fingerprint);
   return words.join(" ");
 }
