@@ -99,6 +99,11 @@ export function scenarioTextOf(trial: GeneratedTrial, clients?: string): string 
   return document.toString({ lineWidth: 0 });
 }
 
+/** The text as an ordinary scenario, which gets all warnings when its user edits and runs it. */
+export function asOwnScenario(text: string): string {
+  return text.replace(`description: ${PROPERTY_DESCRIPTION}\n`, "");
+}
+
 /** Triggered faults have no time and go last. */
 export function inTimeOrder<Entry extends { readonly at?: string }>(
   entries: readonly Entry[],

@@ -57,6 +57,10 @@ describe("a failing property", () => {
       );
     }
     expect((await folder.trial("explain", file, "--at", "3s")).code).toBe(0);
+    folder.write("edited.yaml", `${yaml}  - { latency: b1, by: 0ms, at: 1ms }\n`);
+    expect((await folder.trial("run", "edited.yaml", "--seed", "1")).out).toMatch(
+      /had\s+no\s+effect/,
+    );
 
     const replay = await folder.trial("replay", file);
     expect(replay.code).toBe(1);

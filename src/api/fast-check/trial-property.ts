@@ -18,7 +18,7 @@ import { messageShape } from "../../util/message-shape.ts";
 import { checkVariant } from "../test-options.ts";
 import { folderFor, saveCounterexample, summaryOf } from "./counterexample.ts";
 import { type Attempt, attemptsOf, Effectiveness } from "./effectiveness.ts";
-import { type GeneratedTrial, scenarioTextOf } from "./generated-scenario.ts";
+import { asOwnScenario, type GeneratedTrial, scenarioTextOf } from "./generated-scenario.ts";
 import { withImpliedSettings } from "./implied-settings.ts";
 import { ownChecksOf } from "./invariants.ts";
 import { checkOptions, firstLineOf, isPass } from "./options.ts";
@@ -277,7 +277,8 @@ class Runner {
     const trial = this.#trialOf(trialFor(String(generated.seed)), generated.cluster.kafka);
     const events = watchEvents(trial);
     const result = trial.run();
-    return { generated, text, trial, result, events, attempts: attemptsOf(generated, trial) };
+    const attempts = attemptsOf(generated, trial);
+    return { generated, text: asOwnScenario(text), trial, result, events, attempts };
   }
 
   #trialOf(options: TrialOptions, kafka: string): Trial {
