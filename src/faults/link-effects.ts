@@ -159,8 +159,10 @@ export class StruckLinks {
     const undo = () => {
       for (const one of added) network.rules.splice(network.rules.indexOf(one), 1);
     };
+    const isBareApi = /^[A-Z][a-z]\w*$/.test(`${rule.type}`);
+    const hint = isBareApi ? `. Write ${rule.type}.request or ${rule.type}.response` : "";
     const whyIdle = () =>
-      added.some(({ applied }) => applied > 0) ? null : `it matched no ${rule.type} message`;
+      added.some(({ applied }) => applied > 0) ? null : `it matched no ${rule.type} message${hint}`;
     return { ...effect(undo), whyIdle };
   }
 

@@ -51,6 +51,10 @@ test.each([
   [`{ disk-stall: "b1, p1", ${T} }`, `${PART} p1 has no disk`],
   [`{ session-expiry: ctl1, ${T} }`, `${PART} ctl1 is not a broker`],
   [`{ pause: "some(5, brokers)", ${T} }`, `${PART} it asks for 5 nodes, but found only b1, b2, b3`],
+  [
+    `{ drop-messages: b1, type: Fetch, ${T} }`,
+    "never fired: it matched no Fetch message. Write Fetch.request or Fetch.response",
+  ],
   [`{ pause: "b1, except(b2, b2)", ${T} }`, `${PART} entry 2 of its list matched no node`],
   [ROLL, `${PART} the load ended before it reached b3`],
 ])("%s is reported", (faults, warning) => {
