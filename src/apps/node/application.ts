@@ -226,8 +226,9 @@ class Incarnation {
       this.#host.asserted(message);
     }
     if (this.#process.emit(event, error, promise ?? event)) return;
+    const own = ownFolder();
     for (const line of stack.split("\n")) {
-      if (!line.includes(ownFolder())) this.#host.print(this.#shortened(line), "err");
+      if (!line.includes(own)) this.#host.print(this.#shortened(line), "err");
     }
     const [first = ""] = message.split("\n");
     this.#host.exit(1, `${name === "" ? "" : `${name}: `}${first}`);
