@@ -341,6 +341,21 @@ describe("what a result reports", () => {
     expect(violations[0].observed).toMatch(/shop1 exited with code 0.*bad format/);
   });
 
+  test.each([0, 1, 3])(
+    "the exit code %i and last error of a program that quits as it starts",
+    (code) => {
+      const module = join(folder.path, `quits${code}.cjs`);
+      writeFileSync(module, `console.error("ERROR no database"); process.exit(${code})`);
+      const { why, warnings } = run("", "1", {
+        apps: [{ module, name: "shop" }],
+        effects: undefined,
+      });
+      expect([why, ...warnings].join("\n")).toMatch(
+        new RegExp(`shop1 exited with code ${code}.*no database`),
+      );
+    },
+  );
+
   test("a consumer that got no record", () => {
     const http = { requests: [{ post: "/{{id}}" }] };
     const { warnings } = run("await send(id); commit()", "1", { http, producers: [] });

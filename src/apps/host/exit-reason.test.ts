@@ -36,6 +36,10 @@ Caused by: java.net.ConnectException: Connection refused
     expect(reason(line)).toBe("TypeError: no URL");
   });
 
+  it.each(["╰───╯", "=====", "});", "  ^^^", "+--+--+"])("is not the decoration %s", (line) => {
+    expect(reason(`Нет команды\n${line}`)).toBe("Нет команды");
+  });
+
   it("falls back to the exit code and the last output", () => {
     expect(reason("starting", "out")).toBe('it exited with code 1 after printing "starting"');
     expect(exitReason([], 3)).toBe("it exited with code 3 and printed nothing");

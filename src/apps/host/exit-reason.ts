@@ -18,7 +18,8 @@ const PANIC = /^((?:panic|fatal error): .+)/;
 const LOGGED_ERROR = /\berr(?:or)?"?[:=] ?"((?:\\.|[^"\\])+)"/;
 /** In a log of JSON lines, a message ends with its string or its first line. */
 const REST_OF_STRING = /^(?:\\[^n]|[^"\\])*/;
-const FRAME = /^\s+(at |\.\.\. \d+ )|^[\s{}[\],]*$/;
+/** A stack frame, or a line without a word. */
+const FRAME = /^\s+(at |\.\.\. \d+ )|^[^\p{L}\p{N}]*$/u;
 const UNBUILT = /Cannot find module '[^']*\/(dist|build)\//;
 
 /** Spring Boot explains common failures under this heading, instead of printing a stack trace. */

@@ -42,14 +42,20 @@ export class Exits {
     const restarts = supervisor.restartsAfter(node, application, code);
     const isService = !application.load && (account.joined || account.activity.ports.size > 0);
     const isLeftDown = restarts === false && code !== 0 && !done.has(node);
-    if (!isEnding && (isService || isLeftDown))
+    const hasGivenUp = code === 0 && !account.worked && account.lastError !== null;
+    if (!isEnding && (isService || isLeftDown || hasGivenUp))
       this.last.set(account.name, account.exited(code, reason));
     const hasFailed =
       code !== 0 || (!isEnding && restarts !== false && this.#wasCutShort(instance));
     if (hasFailed) {
       // A load generator may exit with an error when it is told to stop.
       if (!isEnding && !done.has(node))
-        this.#failed(instance, withAdvice(reason ?? account.reasonOf(code)), restarts ?? true);
+        this.#failed(
+          instance,
+          code,
+          withAdvice(reason ?? account.reasonOf(code)),
+          restarts ?? true,
+        );
       return;
     }
     account.worked = true;
@@ -70,7 +76,12 @@ export class Exits {
     return isService && !supervisor.isUndisturbed(node);
   }
 
-  #failed({ node, application, account }: Instance, reason: string, restarts: boolean): void {
+  #failed(
+    { node, application, account }: Instance,
+    code: number,
+    reason: string,
+    restarts: boolean,
+  ): void {
     const { cluster, scenario, supervisor, completion, done, giveUp } = this.#parts;
     // A failure that a fault explains is not the reason for a verdict.
     if (supervisor.isUndisturbed(node)) account.failed(reason);
@@ -84,6 +95,10 @@ export class Exits {
     const isHopeless = restartAt === null || (isBrief(scenario) && isIndependent);
     if (missing !== null) giveUp(account.obstacle(missing));
     else if (!isHopeless && supervisor.crashLoopOf(node) === null) completion.active(restartAt);
-    else if (!account.worked) giveUp(account.explain(account.obstacle(`cannot start: ${reason}`)));
+    else if (!account.worked) {
+      const exit = `exited with code ${code}`;
+      const predicate = `${reason.includes(exit) ? "" : `${exit} and `}cannot start: ${reason}`;
+      giveUp(account.explain(account.obstacle(predicate)));
+    }
   }
 }

@@ -81,7 +81,7 @@ describe("an application in a trial", () => {
   it("is inconclusive if it cannot start", () => {
     const { verdict, why } = run(scenarioOf("{ module: ./broken.cjs }"));
     expect(verdict).toBe("unknown");
-    expect(why).toMatch(/^broken1 cannot start: Error: Cannot find module/);
+    expect(why).toMatch(/^broken1 exited with code 1 and cannot start: Error: Cannot find module/);
   });
 
   it("gets an explanation if nothing writes to its topic", () => {

@@ -94,7 +94,7 @@ describe("an application that needs a server", () => {
   it("is given up on after three attempts, with its error and the line to add", () => {
     const { result, times } = run(app);
     expect(result.why).toBe(
-      "shop1 cannot start: no server: TypeError. Cause: nothing is listening at registry:8081; add http: { schemaRegistry: 8081 } to the scenario",
+      "shop1 exited with code 1 and cannot start: no server: TypeError. Cause: nothing is listening at registry:8081; add http: { schemaRegistry: 8081 } to the scenario",
     );
     expect(times("starting")).toHaveLength(3);
   });

@@ -86,7 +86,8 @@ class Review {
     }
     // A gap in the records is the likelier cause, so it comes first.
     const all = [...new Set([...problems, ...gaps.flatMap((gap) => gap ?? []), ...notCovered])];
-    if (all.length === 0) all.push(whyNothing(this.#baseline));
+    if (all.length === 0)
+      all.push(...applications.flatMap(({ exit }) => exit ?? []), whyNothing(this.#baseline));
     return { ...found, problems: all, notCovered: [] };
   }
 
