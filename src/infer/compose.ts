@@ -134,7 +134,7 @@ function servicesIn(
   const [path] = paths;
   const inProject = (other: string): string => pathIn(project, other);
   const place = paths.join(" or ");
-  const required = new Set<string>();
+  const unset = new Set<string>();
   const sources: string[] = [];
   const text = (file: string): string => {
     sources.push(file);
@@ -144,7 +144,7 @@ function servicesIn(
   try {
     const { services: defined, variables } = readProject(watched, project, shell, {
       warn: (line, text) => warn(`${place}:${line}: ${text}`),
-      onRequired: (name) => required.add(name),
+      onUnset: (name) => unset.add(name),
     });
     const services = defined.map((one): ComposeService => {
       const { values: env, missing } = one.environment();
@@ -158,10 +158,8 @@ function servicesIn(
         sources,
       };
     });
-    for (const name of required)
-      warn(
-        `${place}: the required variable ${name} has no value, so it is left empty. Set it in .env`,
-      );
+    if (unset.size > 0)
+      warn(`${place}: these variables are empty unless .env sets them: ${[...unset].join(", ")}`);
     return services;
   } catch (error) {
     if (!(error instanceof ScenarioError)) throw error;

@@ -27,8 +27,11 @@ function databasesIn(
   compose: readonly ComposeService[],
 ): (Database & { readonly service: ComposeService })[] {
   return compose.flatMap((service) => {
-    const kind = databaseAt({ host: service.image, port: 0 });
-    return kind === undefined || /express|exporter|insight|commander/.test(service.image)
+    // The name of an image that the project builds says nothing about what it runs.
+    const builder = compose.find((other) => other.build !== null && other.image === service.image);
+    const image = (service.build ?? builder?.build)?.base ?? service.image;
+    const kind = databaseAt({ host: image, port: 0 });
+    return kind === undefined || /express|exporter|insight|commander/.test(image)
       ? []
       : { kind, service };
   });
@@ -142,7 +145,7 @@ function serviceEntry(
   const isFree = services.every((one) => nameOfService(one) !== host);
   const name = isHost && isFree ? host : (spare ?? kind);
   return {
-    [kind]: IMAGE_VERSION.exec(service?.image ?? "")?.[1] ?? version,
+    [kind]: IMAGE_VERSION.exec(service?.build?.base ?? service?.image ?? "")?.[1] ?? version,
     name: name === kind ? undefined : name,
     port: port === usual ? undefined : port,
     ...(isStated && addressesOf(service, name)),

@@ -151,6 +151,8 @@ services:
   ]);
 });
 
+const onlyUnset = (note) => expect(note).toContain("these variables are empty");
+
 it("Compose interpolates environment files once", () => {
   const files = project({
     ".env": "A=1\nC=${A}3 # note\nP='a${A}$b'",
@@ -161,7 +163,7 @@ it("Compose interpolates environment files once", () => {
   });
   const [P, Q] = ["a${A}$b", "a${A}$b"];
   const env = { C: "13", G: "17", H: "17\t$A", U: "17", R: '"$A"', P, Q };
-  expect(composeServices(files, expect.fail, {})[0]?.env).toEqual(env);
+  expect(composeServices(files, onlyUnset, {})[0]?.env).toEqual(env);
 });
 
 it("a Compose include has its own files, folder and variables", () => {
@@ -178,7 +180,7 @@ it("a Compose include has its own files, folder and variables", () => {
     "i/c.yml": "services: { t: { build: api, environment: [D=$D] } }",
     "p/.env": "D=p",
   });
-  expect(composeServices(files, expect.fail, {})).toMatchObject([
+  expect(composeServices(files, onlyUnset, {})).toMatchObject([
     { image: "x", env: { A: "12", B: "outer", D: "", E: "2" } },
     { folders: ["p/api", "p/api"], env: { D: "p" } },
   ]);
@@ -306,7 +308,7 @@ it.each([
     { B: "2" },
   ],
 ])("a service's environment follows Compose's %s", (_, files, env) => {
-  expect(composeServices(project(files), expect.fail, {}).map((one) => one.env)).toEqual([env]);
+  expect(composeServices(project(files), onlyUnset, {}).map((one) => one.env)).toEqual([env]);
 });
 
 it("missing Compose files and required variables get a note each", () => {
@@ -314,7 +316,7 @@ it("missing Compose files and required variables get a note each", () => {
   const files = project({
     ".env": "COMPOSE_FILE=compose.yaml:gone.yaml",
     "compose.yaml": service(
-      { A: "${P:?need P}", B: "${P?}" },
+      { A: "${P:?need P}", B: "${P?}${Q}$R$x7Kq${S:-}" },
       "env_file: [a.env, { path: b.env, required: false }],",
     ),
   });
@@ -322,7 +324,7 @@ it("missing Compose files and required variables get a note each", () => {
   expect(notes).toEqual([
     ".env: gone.yaml in COMPOSE_FILE is not read",
     "compose.yaml: the env_file a.env of s is not read",
-    "compose.yaml: the required variable P has no value, so it is left empty. Set it in .env",
+    "compose.yaml: these variables are empty unless .env sets them: P, Q, R",
   ]);
 });
 

@@ -41,6 +41,25 @@ it("starts Python programs as their Dockerfile or their framework does", () => {
   ]);
 });
 
+it.each(["shop", "kafka-postgres-sink", "redis-feeder:1", "acme/mongo-sync"])(
+  "takes the built image %s for what it builds on",
+  (image) => {
+    const { apps, services } = scenarioOf(
+      starter({
+        "compose.yaml": JSON.stringify({
+          services: { sink: { build: "sink", image }, copy: { image }, db: { build: "db" } },
+        }),
+        "db/Dockerfile": "FROM postgres:16",
+        "sink/Dockerfile": 'FROM python\nCMD ["python", "main.py"]',
+        "sink/requirements.txt": "psycopg2\nredis\npymongo",
+        "sink/main.py": "from kafka import KafkaConsumer",
+      }),
+    );
+    expect(apps).toMatchObject([{ name: "sink" }]);
+    expect(services).toMatchObject([{ postgres: "16", name: "db" }]);
+  },
+);
+
 it("renames an application whose folder has a name that other machines use", () => {
   const files = {
     "http/Dockerfile": 'FROM python\nCMD ["python", "main.py"]',

@@ -71,7 +71,7 @@ export function readProject(
   files: Files,
   project: ComposeProject,
   shell: Variables,
-  listeners: Pick<Parameters<typeof readCompose>[1], "warn" | "onRequired">,
+  listeners: Pick<Parameters<typeof readCompose>[1], "warn" | "onUnset">,
 ): { readonly services: readonly ComposeDefinition[]; readonly variables: Variables } {
   const variables = [posix.join(project.folder, ".env"), pathIn(project, ".env")].reduce(
     (outer, path) => withEnvFile(files.text(path), outer),

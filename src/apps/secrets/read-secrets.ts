@@ -49,7 +49,7 @@ function valuesOfService(origin: string, service: string, shell: Variables): Nam
   const [project] =
     basename(origin) === ".env" ? listedProject(files, origin, ignore) : [projectAt(files, origin)];
   if (project === undefined) return [];
-  const { services } = readProject(files, project, shell, { warn: ignore, onRequired: ignore });
+  const { services } = readProject(files, project, shell, { warn: ignore, onUnset: ignore });
   const { values = {} } = services.find(({ name }) => name === service)?.environment() ?? {};
   return Object.entries(values).map(([name, value]) => ({ name, value, nth: 1 }));
 }

@@ -17,8 +17,8 @@ export interface ComposeSource {
   readonly folderName?: string | undefined;
   /** Numbers the lines of another file, and returns the number of lines before it. */
   readonly include?: (path: string, text: string) => number;
-  /** Is called for each use of a required variable that has no value. */
-  readonly onRequired?: (name: string) => void;
+  /** Is called for each use of a variable that has neither a value nor a default. */
+  readonly onUnset?: (name: string) => void;
 }
 
 /** A file or folder of the host that a container sees. */
@@ -301,9 +301,11 @@ export function isActive(profiles: readonly string[], variables: Variables): boo
   return profiles.length === 0 || active.some((one) => one === "*" || profiles.includes(one));
 }
 
-function interpolated(text: string, { variables, onRequired }: ComposeSource): Interpolated {
+function interpolated(text: string, { variables, onUnset }: ComposeSource): Interpolated {
   const result = interpolate(text, variables, "compose");
-  for (const name of result.required) onRequired?.(name);
+  // Anything else after a dollar sign is more likely the rest of a password, which must not be printed.
+  const isMeant = (name: string): boolean => text.includes(`\${${name}`) || /^[A-Z_]+$/.test(name);
+  for (const name of result.unset.filter(isMeant)) onUnset?.(name);
   return result;
 }
 

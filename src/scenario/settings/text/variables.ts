@@ -6,8 +6,6 @@ export type Variables = { readonly [name: string]: string | undefined };
 export interface Interpolated {
   readonly text: string;
   readonly unset: readonly string[];
-  /** Those of `unset` that Compose insists on, as in `${NAME:?message}`. */
-  readonly required: readonly string[];
 }
 
 /** Matches Spring's innermost reference, so that defaults can contain other variables. */
@@ -41,8 +39,7 @@ export function interpolate(
   variables: Variables,
   syntax: "compose" | "spring",
 ): Interpolated {
-  if (!text.includes("$")) return { text, unset: [], required: [] };
-  const required: string[] = [];
+  if (!text.includes("$")) return { text, unset: [] };
   const unset: string[] = [];
   const valueNamed = (name: string) =>
     variables[name] ?? variables[name.toUpperCase().replace(/[.-]/g, "_")];
@@ -53,7 +50,6 @@ export function interpolate(
     if (form.endsWith("+")) return isThere ? word() : "";
     if (isThere) return value;
     if (form === "" || form.endsWith("?")) unset.push(name);
-    if (form.endsWith("?")) required.push(name);
     return form.endsWith("?") ? "" : word();
   };
   // Compose expands a default only if it is used.
@@ -71,7 +67,7 @@ export function interpolate(
     }
     return done + rest;
   };
-  if (syntax === "compose") return { text: expanded(text, 0), unset, required };
+  if (syntax === "compose") return { text: expanded(text, 0), unset };
   const parts = text.split("$$").map((part) => {
     let now = part;
     for (let found = INNERMOST.exec(now); found !== null; found = INNERMOST.exec(now)) {
@@ -85,5 +81,5 @@ export function interpolate(
     }
     return now.replace(/\$([A-Za-z_]\w*)/g, (_, name: string) => replaced(name));
   });
-  return { text: translated(parts.join("$"), MASKS, SYNTAX), unset, required };
+  return { text: translated(parts.join("$"), MASKS, SYNTAX), unset };
 }
