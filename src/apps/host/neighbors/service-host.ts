@@ -38,8 +38,8 @@ export interface ServiceHost {
    */
   encrypts(client: string): boolean;
   print(text: string): void;
-  /** Reports that a client's write has been committed. */
-  committed(client: string, what: string): void;
+  /** Reports that a client's write has been committed: a command, or the SQL statements of a transaction. */
+  committed(client: string, write: string | readonly string[]): void;
   /** Reports a client's write to a key. Call the result if the server then refuses it. */
   wroteKey(client: string, command: readonly string[]): () => void;
   /** Ends the trial as inconclusive. */
@@ -77,6 +77,8 @@ export interface ServiceWritten {
   readonly service: string;
   readonly client: string;
   readonly what: string;
+  /** Each verb with its table, such as `update stock`. `what` may be too short to have them. */
+  readonly writes: readonly string[];
 }
 
 /** A Redis command that writes. */

@@ -28,6 +28,7 @@ import type {
   ServiceWritten,
   StoredKey,
 } from "./service-host.ts";
+import { describeTransaction, writesIn } from "./statements.ts";
 
 interface ServicesParts {
   readonly cluster: Cluster;
@@ -182,9 +183,17 @@ export class Services {
           text: secrets.mask(text),
           stream: "out",
         } as never),
-      committed: (client, statement) => {
-        const what = secrets.mask(statement);
-        const fact: ServiceWritten = { kind: "ServiceWritten", service: name, client, what };
+      committed: (client, write) => {
+        const parts = [write].flat().map((part) => secrets.mask(part));
+        const what = typeof write === "string" ? parts.join() : describeTransaction(parts);
+        const writes = [...new Set(parts.flatMap(writesIn))];
+        const fact: ServiceWritten = {
+          kind: "ServiceWritten",
+          service: name,
+          client,
+          what,
+          writes,
+        };
         this.lastWrites.set(client, context.now());
         context.observe(fact);
       },

@@ -26,24 +26,16 @@ export interface TakenStep extends Omit<Step, "nth"> {
 
 /** The session timeout of the consumer protocol, which no request states. */
 const DEFAULT_SESSION = 45 * SECOND;
-/** A statement that writes, in SQL or as a MongoDB command. A name that was cut short does not match. */
-const STATEMENT =
-  /(?<!\b(?:do|for|key) )\b(insert|update|delete|merge|replace|findAndModify)(?: ignore| into| from| only)* ([\w."`]*[\w"`])(?=[ (;]|$)/gi;
-
-const distinct = (texts: readonly string[]): string[] => [...new Set(texts)];
 
 /** Names a write without its values, which differ between inputs and may be private. */
-function describeWrite({ service, what }: ServiceWritten): Pick<TakenStep, "place" | "tables"> {
-  const statements = [...what.replace(/'[^']*('|\.\.\.)/g, "").matchAll(STATEMENT)].map(
-    ([, verb = "", table = ""]) => ({
-      verb: verb.toLowerCase(),
-      table: table.replace(/["`]/g, ""),
-    }),
-  );
-  const names = distinct(statements.map(({ verb, table }) => `${verb} ${table}`));
+function describeWrite({
+  service,
+  what,
+  writes,
+}: ServiceWritten): Pick<TakenStep, "place" | "tables"> {
   return {
-    place: names.join(", ") || `${service} ${/^\w*/.exec(what)?.[0]}`,
-    tables: distinct(statements.map(({ table }) => table)),
+    place: writes.join(", ") || `${service} ${/^\w*/.exec(what)?.[0]}`,
+    tables: [...new Set(writes.map((write) => write.slice(write.indexOf(" ") + 1)))],
   };
 }
 

@@ -17,6 +17,7 @@ import {
 } from "../../../sim/index.ts";
 import type { SocketHandler, VirtualSocket } from "../../host/application-runtime.ts";
 import type { ServiceHost } from "../../host/neighbors/service-host.ts";
+import { brief } from "../../host/neighbors/statements.ts";
 import { allRows, POSTGRES_QUERIES } from "../all-rows.ts";
 import {
   allValuesOf,
@@ -34,7 +35,6 @@ import {
   WRITE_TAG,
   withOwnNames,
 } from "../postgres-messages.ts";
-import { brief, describeTransaction } from "../statements.ts";
 import { type PostgresEngine, postgresEngine } from "./postgres-engine.ts";
 import { MISSING_FEATURE, SessionFeatures } from "./postgres-gaps.ts";
 
@@ -418,7 +418,7 @@ class Server implements Process {
       if (session.writes > 0) {
         after += context.disk.syncDelay(context.now());
         if (!answered.tags.includes("ROLLBACK"))
-          this.#host.committed(session.client, describeTransaction(session.statements));
+          this.#host.committed(session.client, session.statements);
       }
       session.writes = 0;
       session.statements = [];

@@ -1,6 +1,6 @@
 /** The packets of the MySQL protocol, and a minimal client with which the trial sets up a server. */
 import type { Flow } from "../../../sim/index.ts";
-import { brief } from "../statements.ts";
+import { brief } from "../../host/neighbors/statements.ts";
 import type { Channel, Framing } from "./channel.ts";
 import { type LocalServer, SetupError } from "./server-kind.ts";
 

@@ -9,7 +9,6 @@ import type { ServiceSpec } from "../../../scenario/services-schema.ts";
 import type { Flow } from "../../../sim/index.ts";
 import type { Row } from "../../host/neighbors/service-host.ts";
 import { allRows, MYSQL_QUERIES } from "../all-rows.ts";
-import { describeTransaction } from "../statements.ts";
 import { Admissions } from "./admission.ts";
 import type { Channel } from "./channel.ts";
 import { runInitScripts } from "./init-scripts.ts";
@@ -167,7 +166,7 @@ class MysqlGateway implements Gateway {
         this.#provide(user, database),
       );
       server.write(isOpen ? withoutPassword : response);
-      const commits = new Commits((what) => this.#server.host.committed(from, what));
+      const commits = new Commits((statements) => this.#server.host.committed(from, statements));
       let isLoggingIn = true;
       client.pipe(server, mysqlPacket, (packet) => {
         const sequence = packet[3] as number;
@@ -241,13 +240,13 @@ const IN_TRANSACTION = 0x1;
 
 /** Watches one connection for transactions that write and commit. */
 class Commits {
-  readonly #report: (what: string) => void;
+  readonly #report: (statements: readonly string[]) => void;
   readonly #prepared = new Map<number, string>();
   /** The commands that await the first packet of their response. */
   readonly #pending: Buffer[] = [];
   #writes: string[] = [];
 
-  constructor(report: (what: string) => void) {
+  constructor(report: (statements: readonly string[]) => void) {
     this.#report = report;
   }
 
@@ -280,8 +279,7 @@ class Commits {
     const { affectedRows, status } = parseOk(ok);
     if (affectedRows > 0) this.#writes.push(sql);
     if (status & IN_TRANSACTION) return;
-    if (this.#writes.length > 0 && !/^\s*rollback\b/i.test(sql))
-      this.#report(describeTransaction(this.#writes));
+    if (this.#writes.length > 0 && !/^\s*rollback\b/i.test(sql)) this.#report(this.#writes);
     this.#writes = [];
   }
 }

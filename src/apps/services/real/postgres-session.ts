@@ -1,7 +1,7 @@
 /** A minimal Postgres client, with which the trial sets up a server. */
 import type { Flow } from "../../../sim/index.ts";
+import { brief } from "../../host/neighbors/statements.ts";
 import { message, startupOf, valuesOf } from "../postgres-messages.ts";
-import { brief } from "../statements.ts";
 import type { Channel, Framing } from "./channel.ts";
 import { type LocalServer, SetupError } from "./server-kind.ts";
 

@@ -18,7 +18,6 @@ import {
   startupOf,
   WRITE_TAG,
 } from "../postgres-messages.ts";
-import { describeTransaction } from "../statements.ts";
 import { Admissions } from "./admission.ts";
 import type { Channel, Framing } from "./channel.ts";
 import { runInitScripts } from "./init-scripts.ts";
@@ -161,7 +160,7 @@ class PostgresGateway implements Gateway {
       return;
     }
     const server = this.#server.connectAsClient();
-    const commits = new Commits((what) => this.#server.host.committed(from, what));
+    const commits = new Commits((statements) => this.#server.host.committed(from, statements));
     server.write(startup);
     client.pipe(server, typedMessage, (request) => commits.request(request));
     server.pipe(client, typedMessage, (response) => commits.response(response));
@@ -218,14 +217,14 @@ class PostgresGateway implements Gateway {
 
 /** Watches one connection for transactions that write and commit. */
 class Commits {
-  readonly #report: (what: string) => void;
+  readonly #report: (statements: readonly string[]) => void;
   readonly #prepared = new Map<string, string>();
   #statements: string[] = [];
   #hasWritten = false;
   /** True if the last command failed or rolled back. */
   #isAborted = false;
 
-  constructor(report: (what: string) => void) {
+  constructor(report: (statements: readonly string[]) => void) {
     this.#report = report;
   }
 
@@ -244,7 +243,7 @@ class Commits {
       this.#hasWritten ||= WRITE_TAG.test(tag);
       this.#isAborted = tag === "ROLLBACK";
     } else if (type === "Z" && bytes.toString("latin1", 5) === "I") {
-      if (this.#hasWritten && !this.#isAborted) this.#report(describeTransaction(this.#statements));
+      if (this.#hasWritten && !this.#isAborted) this.#report(this.#statements);
       this.#hasWritten = false;
       this.#statements = [];
     }

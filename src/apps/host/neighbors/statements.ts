@@ -1,0 +1,28 @@
+/** Describes SQL statements for logs, messages and steps. */
+
+/** Shortens a statement to one line. */
+export function brief(sql: string): string {
+  const line = sql.replace(/\s+/g, " ").trim();
+  return line.length <= 80 ? line : `${line.slice(0, 77)}...`;
+}
+
+/** Describes a committed transaction by its statements, without those that only control it. */
+export function describeTransaction(statements: readonly string[]): string {
+  return statements
+    .map(brief)
+    .filter((sql) => !/^(begin|start|commit|set)\b/i.test(sql))
+    .join("; ");
+}
+
+/** A statement that writes, in SQL or as a MongoDB command. */
+const STATEMENT =
+  /(?<!\b(?:do|for|key|on|then) )\b(insert|update|delete|merge|replace|findAndModify)(?: ignore| into| from| only)* ([\w."`]*[\w"`])(?=[ (;]|$)/gi;
+const LITERAL_OR_COMMENT = /'[^'\\]*(?:\\.[^'\\]*)*(?:'|$)|--[^\n]*|\/\*.*?\*\//gs;
+
+/** Returns each verb that writes together with its table, such as `update stock`. */
+export function writesIn(statement: string): string[] {
+  const code = statement.replace(LITERAL_OR_COMMENT, " ").replace(/\s+/g, " ");
+  return [...code.matchAll(STATEMENT)].map(
+    ([, verb = "", table = ""]) => `${verb.toLowerCase()} ${table.replace(/["`]/g, "")}`,
+  );
+}
