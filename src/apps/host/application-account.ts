@@ -24,6 +24,7 @@ export class InstanceAccount implements InstanceActivity {
   readonly activity: ApplicationActivity;
   readonly readiness = new Readiness();
   hasStarted = false;
+  linesPrinted = 0;
   worked = false;
   /** True once another application has connected to it. */
   hasClients = false;
@@ -108,6 +109,7 @@ export class InstanceAccount implements InstanceActivity {
   }
 
   printed(line: Line): void {
+    this.linesPrinted++;
     if (this.#lines.push(line) > 2 * LINES_KEPT) this.#lines = this.#lines.slice(-LINES_KEPT);
   }
 

@@ -113,7 +113,8 @@ test("the advice of one run leads to a verdict, and what cannot run is named", a
   folder.write("trial.yaml", text.replace("duration: 30s", "duration: soon"));
   expect((await folder.trial("run", ".")).err).toMatch(/trial.yaml:\d\d?: duration/);
 
-  const broken = "  - { module: ./broken.js }\n";
+  const broken = "  - { module: ./broken.js }\n  - { module: ./menu.js }\n";
+  folder.write("menu.js", 'setInterval(() => console.log("Choose\\n".repeat(1000)), 1);');
   folder.write("broken.js", 'throw new Error("out of order");');
   folder.write(
     "trial.yaml",
@@ -129,6 +130,7 @@ test("the advice of one run leads to a verdict, and what cannot run is named", a
   expect(warnings).toEqual(
     expect.arrayContaining([
       expect.stringMatching(/^Not covered: Debezium/),
+      expect.stringMatching(/^Not covered: menu, because .*without end/),
       expect.stringMatching(/^Not covered: broken, because .*out of order/),
     ]),
   );
