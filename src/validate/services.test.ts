@@ -133,10 +133,11 @@ describe("the comparison with a twin", () => {
 
   test("finds a repeated update, unless the field is ignored", () => {
     const work = "await take(); await send(id)";
-    expect(compare(work).violations[0].observed).toMatch(
-      /stock.taken is 7, and 6 without the crash/,
-    );
-    expect(compare(work, { compare: { ignore: ["stock"] } }).status).toBe("passed");
+    const { violations, warnings } = compare(work);
+    expect(violations[0].observed).toMatch(/stock.taken is 7, and 6 without the crash/);
+    const offered = JSON.parse(/ignore: (\[.*\])/.exec(warnings.join("\n"))[1]);
+    for (const ignore of [offered, ["stock"]])
+      expect(compare(work, { compare: { ignore } }).status).toBe("passed");
   });
 
   test("is needed for a total, so a load that cannot be repeated is no pass", () => {

@@ -158,6 +158,7 @@ class Comparison {
       isSequence(name, actual, expected),
     );
     left = this.#allowForVariation(left, expected);
+    this.#offerToIgnore(left);
     const isCrash = result.plan.faults.length === 1 && result.plan.faults[0]?.kind === "kill";
     const findings = distinctBy(left, ({ place }) => place).map(
       (difference): Finding => ({
@@ -169,6 +170,18 @@ class Comparison {
       }),
     );
     return { findings, notes: [...new Set(this.#notes)], skipped: null };
+  }
+
+  /** No experiment tells a count of attempts from a total that was raised twice, so the user has to. */
+  #offerToIgnore(differences: readonly Difference[]): void {
+    const raised = differences.filter(
+      ({ path, actual, expected }) => path !== COUNT && Number(actual[0]) > Number(expected[0]),
+    );
+    const labels = [...new Set(raised.map((difference) => this.#mask(labelOf(difference))))];
+    if (labels.length > 0)
+      this.#notes.unshift(
+        `A field that only counts attempts may differ. To declare that, add compare: { ignore: ${JSON.stringify(labels)} }`,
+      );
   }
 
   #twin(
