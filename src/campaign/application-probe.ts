@@ -11,6 +11,7 @@ import { learnedComparison, type Step } from "../scenario/effects-schema.ts";
 import { resolveScenario } from "../scenario/scenario.ts";
 import type { ScenarioFile } from "../scenario/scenario-file.ts";
 import { SECOND } from "../sim/index.ts";
+import { whyUnrepeatable } from "../trial/services/twin-loads.ts";
 import { Trial } from "../trial/trial.ts";
 
 /** Long enough for groups to form, and for an application that waits a little before it connects. */
@@ -83,7 +84,28 @@ export function probeFully(file: ScenarioFile): FullProbe {
   const tested = activities.filter((_, i) => !trial.scenario.apps[i]?.load).map(({ name }) => name);
   const taken = applications.steps.taken.filter(({ application }) => tested.includes(application));
   const steps = inputSteps(taken, trial.phases[0]?.to ?? 0, inputs);
-  return { applications: activities, problem, requests, steps, lesson: applications.learn() };
+  const learned = applications.learn();
+  const lesson =
+    learned?.lacksOnlyIds && hasOtherEvidence(file, trial, learned, steps)
+      ? { ...learned, problems: [], notCovered: learned.problems }
+      : learned;
+  return { applications: activities, problem, requests, steps, lesson };
+}
+
+/** True if the user has a check, or if a twin can check what a consumer stores, such as a total. */
+function hasOtherEvidence(
+  { value }: ScenarioFile,
+  { scenario }: Trial,
+  { rules }: Lesson,
+  steps: readonly Step[],
+): boolean {
+  if ([value["checks"] ?? []].flat().length > 0) return true;
+  const isStored = steps.some(
+    ({ kind, application }) => kind === "write" && application in rules.readers,
+  );
+  // With any flow, a trial could pass without the comparison.
+  const hasFlows = rules.flows.some(({ causes }) => Object.keys(causes).length > 0);
+  return isStored && !hasFlows && value["compare"] !== false && whyUnrepeatable(scenario) === null;
 }
 
 /** Replaces `effects: learn` with what a run without faults shows. */

@@ -62,6 +62,38 @@ function run(work: string, seed: string, fields: object = {}, names = ["shop"]) 
   return runScenario(scenario, seed, folder.path);
 }
 
+describe("a consumer that stores no input's ID", () => {
+  const learn = (work, fields = {}) =>
+    run(work, "1", {
+      effects: "learn",
+      faults: [{ kill: "shop1", when: "app(shop1) writes a row", for: "1s" }],
+      ...fields,
+    });
+  const set = (value) =>
+    `await db.collection("stock").updateOne({ _id: "all" }, { $set: { last: ${value} } }, { upsert: true })`;
+  const ONCE = "await commit(); await take()";
+
+  test.each([
+    ["repeats an update", "await take(); await commit()", {}, "violated"],
+    ["loses an update", `await commit(); ${set(1)}; await take()`, {}, "violated"],
+    ["is hit after its work", ONCE, {}, "passed"],
+    ["stores a constant", `${set(1)}; await commit()`, {}, "inconclusive"],
+    ["stores the time", `${set("new Date()")}; await commit()`, {}, "inconclusive"],
+    ["has its total ignored", ONCE, { compare: { ignore: ["stock"] } }, "inconclusive"],
+    ["is not compared", ONCE, { compare: false }, "inconclusive"],
+    ["has no fault", ONCE, { faults: [] }, "inconclusive"],
+  ])("and %s", (_, work, fields, status) => {
+    expect(learn(work, fields).status).toBe(status);
+  });
+
+  test("gets the verdict of the user's check", () => {
+    const check = join(folder.path, "never.cjs");
+    writeFileSync(check, 'module.exports = () => require("assert").fail("wrong total")');
+    const { violations } = learn(ONCE, { compare: false, checks: [check] });
+    expect(violations).toMatchObject([{ check: "never" }]);
+  });
+});
+
 describe("the moment of a crash", () => {
   // The service says what it has heard, and the other side counts the effects.
   const work = `
@@ -133,9 +165,9 @@ describe("the comparison with a twin", () => {
 
   test("finds a repeated update, unless the field is ignored", () => {
     const work = "await take(); await send(id)";
-    const { violations, warnings } = compare(work);
+    const { violations } = compare(work);
     expect(violations[0].observed).toMatch(/stock.taken is 7, and 6 without the crash/);
-    const offered = JSON.parse(/ignore: (\[.*\])/.exec(warnings.join("\n"))[1]);
+    const offered = JSON.parse(/ignore: (\[.*\])/.exec(violations[0].description)[1]);
     for (const ignore of [offered, ["stock"]])
       expect(compare(work, { compare: { ignore } }).status).toBe("passed");
   });

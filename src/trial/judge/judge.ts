@@ -1,5 +1,6 @@
 /** Runs the final checks of a trial that has ended, and puts its result together. */
 
+import { NO_EFFECTS } from "../../apps/host/effects/gaps.ts";
 import { isCheck } from "../../checks/catalogue.ts";
 import { ANOMALY_NAMES } from "../../checks/checkers/index.ts";
 import type { Finding } from "../../checks/finding.ts";
@@ -18,7 +19,7 @@ import type { StoryLine, TrialResult, Verdict } from "../result.ts";
 import type { AimedCrash } from "../services/aimed-crash.ts";
 import { confirmedFindings } from "../services/doubted-checks.ts";
 import type { RunTwin } from "../services/service-run.ts";
-import { compareWithTwin, STATE_DIFFERS } from "../services/twin-comparison.ts";
+import { compareWithTwin, hasHeldSoFar, STATE_DIFFERS } from "../services/twin-comparison.ts";
 import { metadataAges } from "../settle/client-delays.ts";
 import type { Unrecovered } from "../settle/stuck.ts";
 import { judgeStuckClients } from "../settle/stuck-clients.ts";
@@ -75,7 +76,11 @@ export class Judge {
     recorder.end(world.now);
     if (!reporter.stopped) this.#runFinalChecks();
     reporter.why ??= applications.whyUnfaithful ?? whyNotCounted(recorder.notCounted);
-    return this.#withOverlap();
+    const result = this.#withOverlap();
+    if (!applications.needsComparison || result.verdict !== "held") return result;
+    // It stays inconclusive unless `withTwins` compares it.
+    reporter.why = NO_EFFECTS;
+    return this.#revised(result);
   }
 
   /** Adds the checks that need other runs. Close the world first, because they use the same engines. */
@@ -96,9 +101,12 @@ export class Judge {
       for (const finding of findings) reporter.report(finding);
       applications.coverage.set(STATE_DIFFERS, skipped);
       this.#twinNotes = notes;
-      reporter.why ??= doubt;
+      if (hasHeldSoFar(run)) reporter.why = doubt;
     }
-    const { overlap, drawn } = result;
+    return this.#revised(result);
+  }
+
+  #revised({ overlap, drawn }: TrialResult): TrialResult {
     return Object.assign(this.#result(), overlap && { overlap, drawn });
   }
 

@@ -14,7 +14,7 @@ import type { Assembly } from "../assemble/assembly.ts";
 import { whyUnfired } from "../judge/warnings.ts";
 import type { OptionsOf } from "../options.ts";
 import type { RunTwin, ServiceRun } from "./service-run.ts";
-import { compareWithTwin } from "./twin-comparison.ts";
+import { compareWithTwin, hasHeldSoFar } from "./twin-comparison.ts";
 
 /** By then, connections are open, and a consumer that commits every five seconds has done so. */
 const WARM_AFTER = 6 * SECOND;
@@ -61,10 +61,7 @@ export class AimedCrash {
     // input it is idle, so the pause moves there, unless the first one already shows a problem.
     const aimed = this.applyTo(options).scenario.scenario;
     const rehearsal = runTwin({ scenario: aimed, plan: { faults: this.#faults } });
-    if (
-      rehearsal.result.verdict !== "held" ||
-      this.#wasTakenOver(rehearsal.applications.steps.taken, target)
-    )
+    if (!hasHeldSoFar(rehearsal) || this.#wasTakenOver(rehearsal.applications.steps.taken, target))
       return;
     if (aimed.compare && compareWithTwin(rehearsal, runTwin, this.twin).findings.length > 0) return;
     this.#target = last;

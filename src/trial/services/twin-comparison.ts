@@ -18,10 +18,12 @@ import {
   inputsIn,
   SHARED,
 } from "../../apps/host/comparison/end-state.ts";
+import { NO_EFFECTS } from "../../apps/host/effects/gaps.ts";
 import type { Item } from "../../apps/host/effects/items.ts";
 import type { HttpExchange } from "../../apps/host/neighbors/http-load.ts";
 import type { Finding } from "../../checks/finding.ts";
 import { distinctBy } from "../../util/group-by.ts";
+import { getOrCreate } from "../../util/maps.ts";
 import type { Input } from "../../workloads/input-script.ts";
 import type { RunTwin, ServiceRun, TwinChanges } from "./service-run.ts";
 import { controlsOf, redelivery, whyUnrepeatable } from "./twin-loads.ts";
@@ -41,15 +43,29 @@ export interface Compared {
 /** Its message is the reason. */
 class NotComparable extends Error {}
 
+/** True if the trial has held, or lacks only the evidence that the comparison gives. */
+export function hasHeldSoFar({ result, applications }: ServiceRun): boolean {
+  return result.verdict === "held" || (applications.needsComparison && result.why === NO_EFFECTS);
+}
+
 /** `known` is a twin that has run already. It is used if it had the same inputs. */
 export function compareWithTwin(
   trial: ServiceRun,
   runTwin: RunTwin,
   known: ServiceRun | null,
 ): Compared {
-  const { verdict, plan } = trial.result;
+  const compared = tryComparison(trial, runTwin, known);
+  if (!trial.applications.needsComparison || compared.skipped === null) return compared;
+  return {
+    ...compared,
+    doubt: `${NO_EFFECTS}, and nothing was compared, because ${compared.skipped}`,
+  };
+}
+
+function tryComparison(trial: ServiceRun, runTwin: RunTwin, known: ServiceRun | null): Compared {
+  const { plan } = trial.result;
   const nothing = { findings: [], notes: [] };
-  if (verdict !== "held") return { ...nothing, skipped: "the trial had failed already" };
+  if (!hasHeldSoFar(trial)) return { ...nothing, skipped: "the trial had failed already" };
   if (plan.faults.length === 0) return { ...nothing, skipped: "the trial had no faults" };
   try {
     return new Comparison(trial, runTwin).run(known);
@@ -118,6 +134,7 @@ class Comparison {
   /** The inputs that may have reached an application. */
   readonly #inputs: readonly Input[];
   readonly #notes: string[] = [];
+  readonly #controls = new Map<number, EndState>();
   readonly #mask = (text: string): string => this.#trial.applications.effects?.mask(text) ?? "";
 
   constructor(trial: ServiceRun, runTwin: RunTwin) {
@@ -158,13 +175,17 @@ class Comparison {
       isSequence(name, actual, expected),
     );
     left = this.#allowForVariation(left, expected);
-    this.#offerToIgnore(left);
+    if (left.length === 0 && this.#trial.applications.needsComparison)
+      this.#requireSensitivity(
+        expected,
+        (field) => isIgnored(field) || all.some(({ name }) => name === field.name),
+      );
     const isCrash = result.plan.faults.length === 1 && result.plan.faults[0]?.kind === "kill";
     const findings = distinctBy(left, ({ place }) => place).map(
       (difference): Finding => ({
         check: STATE_DIFFERS,
         at: result.virtualMicros,
-        description: DESCRIPTION,
+        description: this.#guaranteeOf(difference),
         detail: this.#mask(difference.name),
         observed: formatDifference(difference, isCrash ? "the crash" : "the faults", this.#mask),
       }),
@@ -172,16 +193,28 @@ class Comparison {
     return { findings, notes: [...new Set(this.#notes)], skipped: null };
   }
 
-  /** No experiment tells a count of attempts from a total that was raised twice, so the user has to. */
-  #offerToIgnore(differences: readonly Difference[]): void {
-    const raised = differences.filter(
-      ({ path, actual, expected }) => path !== COUNT && Number(actual[0]) > Number(expected[0]),
+  /** Equal states are evidence only if a field that was compared changes when an input is lost. */
+  #requireSensitivity(expected: EndState, isLeftOut: (field: Difference) => boolean): void {
+    const fewer = this.#inputs.toSpliced(this.#inputs.length >> 1, 1);
+    const changed = differencesOf(this.#stateOf(this.#twin(fewer)), expected).filter(
+      (field) => (field.kind === "row" || field.kind === "value") && !isLeftOut(field),
     );
-    const labels = [...new Set(raised.map((difference) => this.#mask(labelOf(difference))))];
-    if (labels.length > 0)
-      this.#notes.unshift(
-        `A field that only counts attempts may differ. To declare that, add compare: { ignore: ${JSON.stringify(labels)} }`,
-      );
+    const labels = this.#allowForVariation(changed, expected).map((field) =>
+      this.#mask(labelOf(field)),
+    );
+    if (labels.length === 0) throw new NotComparable("no stored field would show a lost input");
+    this.#notes.unshift(
+      `No input could be followed by its ID, so the result rests on comparing ${[...new Set(labels)].join(", ")} with a run without faults`,
+    );
+  }
+
+  /** No experiment tells a count of attempts from a total that was raised twice, so the user has to. */
+  #guaranteeOf(difference: Difference): string {
+    const { path, actual, expected } = difference;
+    const isRaised = path !== COUNT && Number(actual[0]) > Number(expected[0]);
+    if (!isRaised) return DESCRIPTION;
+    const label = JSON.stringify(this.#mask(labelOf(difference)));
+    return `${DESCRIPTION}. If this field only counts attempts, add compare: { ignore: [${label}] }`;
   }
 
   #twin(
@@ -294,9 +327,11 @@ class Comparison {
   #allowForVariation(differences: readonly Difference[], expected: EndState): Difference[] {
     const varying = new Set<string>();
     const varies = ({ name }: Difference): boolean => varying.has(name);
-    for (const control of controlsOf(this.#trial.result, this.#inputs)) {
+    for (const [i, control] of controlsOf(this.#trial.result, this.#inputs).entries()) {
       if (differences.every(varies)) break;
-      const state = this.#stateOf(this.#twin(this.#inputs, control));
+      const state = getOrCreate(this.#controls, i, () =>
+        this.#stateOf(this.#twin(this.#inputs, control)),
+      );
       for (const { name } of differencesOf(state, expected)) varying.add(name);
     }
     return this.#leaveOut(differences, "they also vary without faults", varies);

@@ -116,6 +116,7 @@ export function whyUnseen(baseline: Baseline, reader: ApplicationActivity, topic
     : "output counts only for an application that writes no records and connects to nothing else";
   if (printed > 0)
     reasons.push(`It prints the IDs of ${printed} of ${records.length}, but ${limit}`);
-  if (reasons.length > 0) return [start, ...reasons].join(". ");
+  const extent = stored === 0 && outlets.length > 0 ? " record by record" : "";
+  if (reasons.length > 0) return [start + extent, ...reasons].join(". ");
   return `nothing that ${name} does with each record of ${topic} could be seen. Output without the record's ID, memory, files and in-process stores such as H2, SQLite and RocksDB are not followed`;
 }

@@ -19,6 +19,8 @@ export interface Lesson {
   readonly rules: EffectRules;
   /** Why the rules cannot support a pass. */
   readonly problems: readonly string[];
+  /** True if the only problem is that no input could be followed by its ID. Other evidence may do instead. */
+  readonly lacksOnlyIds?: boolean;
   readonly notCovered: readonly string[];
   /** A sentence for each application that prints an error, and neither writes nor reads a record. */
   readonly failedClients: readonly string[];
@@ -88,7 +90,14 @@ class Review {
     const all = [...new Set([...problems, ...gaps.flatMap((gap) => gap ?? []), ...notCovered])];
     if (all.length === 0)
       all.push(...applications.flatMap(({ exit }) => exit ?? []), whyNothing(this.#baseline));
-    return { ...found, problems: all, notCovered: [] };
+    const readers = applications.filter(({ topicsRead }) => topicsRead.length > 0);
+    const isWorking = readers.every(({ name }) => name in rules.readers) && unused.length === 0;
+    return {
+      ...found,
+      problems: all,
+      notCovered: [],
+      lacksOnlyIds: problems.size === 0 && isWorking,
+    };
   }
 
   /** Notes an application's errors, and the topics for which its work is not checked. */
