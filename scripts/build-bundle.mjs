@@ -65,8 +65,9 @@ export async function buildBundle() {
       "import.meta.url": "__bundleUrl",
     },
     // The file exports one function, which returns the parts. As a script, it evaluates to that function.
+    // Vitest's own loader gives a module the same `this` as a script has.
     banner: {
-      js: '(this === globalThis ? {} : module).exports = (function (require, __bundleUrl) { "use strict"; const exports = {};',
+      js: '(this === globalThis && typeof arguments === "undefined" ? {} : module).exports = (function (require, __bundleUrl) { "use strict"; const exports = {};',
     },
     footer: { js: "return exports; })" },
     metafile: true,

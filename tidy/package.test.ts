@@ -172,3 +172,14 @@ it("contains the properties, which compile in a strict project like the manual's
     expect.fail(String((error as { stdout: string }).stdout));
   }
 });
+
+it.each(["forks", "vmThreads"])("runs in the realm of a test in Vitest's pool %s", (pool) => {
+  link("vitest");
+  writeFileSync(
+    join(project, "realm.test.mjs"),
+    `import { Simulation } from "kafka-trial/sim";
+    test("realm", () => expect(Simulation).toBeInstanceOf(Function));`,
+  );
+  const vitest = join(ROOT, "node_modules/vitest/vitest.mjs");
+  expect(node(vitest, "run", "realm.test", "--globals", "--pool", pool)).toContain("1 passed");
+});
