@@ -1,5 +1,5 @@
 /**
- * The test projects, by cost. `npm test` runs `unit` and `commands`, which need only Node.
+ * The test projects, by cost. `npm test` runs `unit`, which needs only Node.
  * `npm run test:slow` runs the others. Every test file belongs to exactly one project: the first whose
  * patterns match it, with `unit` taking the rest.
  */
@@ -10,8 +10,6 @@ import "./bin/v8-flags.js";
 import { withSharedShapes } from "./scripts/shared-shapes.mjs";
 
 const PROJECTS = {
-  // One end-to-end test of each command.
-  commands: ["src/cli/commands.test.ts"],
   // Many trials each: the shipped scenarios, claims, mutation and differential tests, the model checker.
   validation: [
     "lab/{claims,regressions}/*.test.ts",
@@ -28,6 +26,8 @@ const PROJECTS = {
     "src/ui/playground/lessons/lessons.test.ts",
     // Tests of one module that take more than two CPU seconds, mostly for whole trials.
     "src/audit/{edits,trials,reading/forms}.test.ts",
+    "src/checks/{checkers/checkers.property,waivers/premises}.test.ts",
+    "src/model/kafka/{cluster,coordinator/coordinator}.test.ts",
     "src/faults/**/{injector,misses,nemesis,triggers}.test.ts",
     "src/scenario/focus/{finales,focus}.test.ts",
     "src/stories/script.test.ts",
