@@ -15,7 +15,7 @@ const PROJECTS = {
     "lab/{claims,regressions}/*.test.ts",
     "properties/!(immutable-offsets|no-lost-writes|order-per-key).property.test.ts",
     "properties/model/transactions.property.test.ts",
-    "src/audit/relations.test.ts",
+    "src/extensions/audit/relations.test.ts",
     "src/ui/report/agreement.test.ts",
     "scenarios/!(stories|engines).test.ts",
     "src/validate/**/*.test.ts",
@@ -25,7 +25,7 @@ const PROJECTS = {
     "src/api/fast-check/trial-property.test.ts",
     "src/ui/playground/lessons/lessons.test.ts",
     // Tests of one module that take more than two CPU seconds, mostly for whole trials.
-    "src/audit/{edits,trials,reading/forms}.test.ts",
+    "src/extensions/audit/{edits,trials,reading/forms}.test.ts",
     "src/checks/{checkers/checkers.property,waivers/premises}.test.ts",
     "src/model/kafka/{cluster,coordinator/coordinator}.test.ts",
     "src/faults/**/{injector,misses,nemesis,triggers}.test.ts",
@@ -41,10 +41,10 @@ const PROJECTS = {
   // Integration tests that change the environment or replace globals.
   isolated: [
     "src/cli/**/{compare,container,play,project,secrets,view}.test.ts",
-    "src/apps/{clients/clients,jvm/program}.test.ts",
-    "src/runtime/jvm/image.test.ts",
+    "src/extensions/services/{clients/clients,jvm/program}.test.ts",
+    "src/extensions/runtime/jvm/image.test.ts",
     "src/api/test/expect-trial.test.ts",
-    "src/real-kafka/install/{installation,keeper}.test.ts",
+    "src/extensions/real-kafka/install/{installation,keeper}.test.ts",
     "src/**/*.browser.test.ts",
   ],
   // Subprocesses, sockets, the built package, and external tools such as Java or Redis.
@@ -52,10 +52,10 @@ const PROJECTS = {
     "{examples,lab}/**/*.test.ts",
     "scenarios/engines.test.ts",
     "src/{cli,serve}/**/*.test.ts",
-    "src/apps/{clients,jvm,native,node,services}/**/*.test.ts",
-    "src/runtime/**/*.test.ts",
+    "src/extensions/services/{clients,jvm,native,node,services}/**/*.test.ts",
+    "src/extensions/runtime/**/*.test.ts",
     "src/campaign/{queue,runners,worker}.test.ts",
-    "src/real-kafka/install/changed-classes.test.ts",
+    "src/extensions/real-kafka/install/changed-classes.test.ts",
     "tidy/{docs,guides,package,serving,wiring}.test.ts",
   ],
   // The properties are here because every project imports and optimizes the simulator anew.

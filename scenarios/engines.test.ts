@@ -15,7 +15,7 @@ import { type FingerprintJob, fingerprints } from "./support/fingerprint.ts";
 const ROOT = join(import.meta.dirname, "..");
 const JOBS: readonly FingerprintJob[] = [
   { file: join(ROOT, "scenarios/swarm.yaml"), seeds: ["1", "2", "a text"] },
-  { file: join(ROOT, "src/apps/node/testing/applications.yaml"), seeds: ["1"] },
+  { file: join(ROOT, "src/extensions/services/node/testing/applications.yaml"), seeds: ["1"] },
 ];
 const ENGINES = [
   process.execPath,

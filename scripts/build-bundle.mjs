@@ -38,7 +38,9 @@ export async function buildBundle() {
     if (name.endsWith(".cache")) rmSync(join(root, "dist", name));
   }
   // The drivers of client libraries, which are built on first use.
-  cpSync(join(root, "src/apps/clients/drivers"), join(root, "dist/drivers"), { recursive: true });
+  cpSync(join(root, "src/extensions/services/clients/drivers"), join(root, "dist/drivers"), {
+    recursive: true,
+  });
   const contents = Object.entries(PARTS)
     .map(([name, path]) => `exports["${name}"] = () => require("./src/${path}.ts");`)
     .join("\n");

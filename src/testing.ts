@@ -2,7 +2,7 @@
  * Helpers for Vitest and other test runners: `expectTrial` runs trials as tests, and `startCluster`
  * starts a cluster for your clients that the test can break. Requires Node.
  */
-import { installInference } from "./infer/install.ts";
+import { installInference } from "./extensions/services/infer/install.ts";
 
 export { assertChecksHeld } from "./api/assert-checks.ts";
 export {
@@ -16,7 +16,7 @@ export {
   type StartClusterOptions,
   startCluster,
   type TestCluster,
-} from "./serve/server/test-cluster.ts";
+} from "./extensions/serve/server/test-cluster.ts";
 
 // These helpers accept a project's folder in place of a scenario.
 installInference();

@@ -68,12 +68,12 @@ export const TOO_LONG: readonly string[] = [
   // src/ui/report
   "src/ui/report/page/draw-replica.ts drawReplica",
   "src/ui/report/page/timeline.ts walkFacts",
-  // src/serve/rest
-  "src/serve/rest/clusters-v3.ts clustersV3",
-  "src/serve/rest/groups-v3.ts groupsV3",
-  "src/serve/rest/topics-v2.ts topicsV2",
-  // src/apps
-  "src/apps/node/builtins/files.ts makeFiles",
+  // src/extensions/serve/rest
+  "src/extensions/serve/rest/clusters-v3.ts clustersV3",
+  "src/extensions/serve/rest/groups-v3.ts groupsV3",
+  "src/extensions/serve/rest/topics-v2.ts topicsV2",
+  // src/extensions/services
+  "src/extensions/services/node/builtins/files.ts makeFiles",
   // src/scenario
   "src/scenario/contradictions.ts contradictions",
   // src/trial

@@ -21,10 +21,10 @@ await build({
   },
 });
 // The kernel for commands, the Java agent, the probe and the drivers look for their sources next to the bundle.
-symlinkSync(resolve("src/apps/clients/drivers"), join(folder, "drivers"));
-symlinkSync(resolve("src/runtime/jvm"), join(folder, "jvm"));
-symlinkSync(resolve("src/real-kafka/java"), join(folder, "java"));
-symlinkSync(resolve("src/runtime/native/kernel"), join(folder, "kernel"));
+symlinkSync(resolve("src/extensions/services/clients/drivers"), join(folder, "drivers"));
+symlinkSync(resolve("src/extensions/runtime/jvm"), join(folder, "jvm"));
+symlinkSync(resolve("src/extensions/real-kafka/java"), join(folder, "java"));
+symlinkSync(resolve("src/extensions/runtime/native/kernel"), join(folder, "kernel"));
 const nodeOptions = process.env.NODE_FLAGS ? process.env.NODE_FLAGS.split(" ") : [];
 const { status } = spawnSync(process.execPath, [...nodeOptions, out, ...rest], {
   stdio: "inherit",

@@ -5,11 +5,11 @@
 import { cpSync, mkdirSync, readdirSync, readFileSync, renameSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { isMissing } from "../../src/apps/services/testing/scenarios.ts";
 import { TestFolder } from "../../src/cli/testing/captured.ts";
+import { missing } from "../../src/extensions/runtime/jvm/testing/missing.ts";
+import { isMissing } from "../../src/extensions/services/databases/testing/scenarios.ts";
 import * as fastCheck from "../../src/fast-check.ts";
 import * as library from "../../src/index.ts";
-import { missing } from "../../src/runtime/jvm/testing/missing.ts";
 import * as sim from "../../src/sim.ts";
 import { runStory } from "../../src/stories/story.ts";
 import * as testing from "../../src/testing.ts";

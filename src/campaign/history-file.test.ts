@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { writeEdnHistory } from "../observe/history/edn.ts";
 import { type Op, writeHistory } from "../observe/history/history.ts";
-import { decodeText } from "../runtime/text-file.ts";
+import { decodeText } from "./files/text-file.ts";
 import { readHistoryFiles } from "./history-file.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "history-"));

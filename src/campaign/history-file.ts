@@ -14,9 +14,9 @@ import {
   mergedHistory,
   VerifiableReader,
 } from "../observe/history/verifiable.ts";
-import { writeOutput } from "../runtime/output-file.ts";
-import { eachLine } from "../runtime/text-file.ts";
 import { UsageError } from "../util/usage-error.ts";
+import { writeOutput } from "./files/output-file.ts";
+import { eachLine } from "./files/text-file.ts";
 
 /** Histories are written in chunks, because a long one exceeds the maximum string length. */
 const OPS_PER_PART = 10_000;

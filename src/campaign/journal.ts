@@ -11,7 +11,6 @@ import type { PublicFinding } from "../checks/finding.ts";
 import { type Outside, withKind } from "../checks/waivers/outside.ts";
 import type { JvmStart, KafkaChanges } from "../cluster/backend.ts";
 import type { ChangedCode } from "../cluster/real-evidence.ts";
-import { eachLine } from "../runtime/text-file.ts";
 import type { Crash } from "../scenario/crashes.ts";
 import type { Override } from "../scenario/overrides.ts";
 import type { Expected } from "../scenario/scenario.ts";
@@ -21,6 +20,7 @@ import type { Verdict } from "../trial/result.ts";
 import { withFormerNames } from "../util/former-names.ts";
 import { orElse } from "../util/or-else.ts";
 import { UsageError } from "../util/usage-error.ts";
+import { eachLine } from "./files/text-file.ts";
 import { isRunning, type ProcessMark } from "./running.ts";
 import { isFailure, type TrialSummary } from "./task.ts";
 

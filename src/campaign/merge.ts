@@ -1,8 +1,8 @@
 /** Merges the journals of a campaign's shards into one, as if a single machine had run every trial. */
 import { appendFileSync, existsSync, statSync, writeFileSync } from "node:fs";
 import { basename, resolve } from "node:path";
-import { eachLine } from "../runtime/text-file.ts";
 import { UsageError } from "../util/usage-error.ts";
+import { eachLine } from "./files/text-file.ts";
 import { readJournalHeader, readJournalTrials, type WrittenHeader } from "./journal.ts";
 import { formatShard, parseShard } from "./shard.ts";
 

@@ -1,9 +1,8 @@
 /** Reads a failure file and locates the application files that it refers to, from any working directory. */
 import { existsSync, realpathSync } from "node:fs";
 import { isAbsolute, relative, resolve } from "node:path";
-import { isModule } from "../apps/node/source.ts";
-import { lackOfSecrets } from "../apps/secrets/read-secrets.ts";
-import { foldersAbove } from "../runtime/paths.ts";
+import { isModule } from "../extensions/services/node/source.ts";
+import { lackOfSecrets } from "../extensions/services/secrets/read-secrets.ts";
 import { commandFolder } from "../scenario/facts.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import { mapSecretFiles } from "../scenario/secret-references.ts";
@@ -13,6 +12,7 @@ import {
   parseFailureFile,
 } from "../trial/replay/failure-file.ts";
 import { UsageError } from "../util/usage-error.ts";
+import { foldersAbove } from "./files/paths.ts";
 import { packageRoot, readText } from "./library.ts";
 import { memoryError } from "./memory.ts";
 

@@ -6,7 +6,10 @@
  */
 
 import { performance } from "node:perf_hooks";
-import { CannotRunKafka } from "../real-kafka/limits.ts";
+import { compareWithUnpatched } from "../extensions/real-kafka/first-difference/patch-difference.ts";
+import { Trace } from "../extensions/real-kafka/first-difference/trace.ts";
+import { CannotRunKafka } from "../extensions/real-kafka/limits.ts";
+import type { KnownTwins } from "../extensions/services/twins/service-run.ts";
 import { ScenarioError } from "../scenario/scenario-error.ts";
 import { nameFromFile } from "../scenario/scenario-name.ts";
 import { warningNote } from "../scenario/settings/read-settings.ts";
@@ -19,15 +22,12 @@ import { failureFile, formatFailureFile, parseFailureFile } from "../trial/repla
 import { recordedOptions } from "../trial/replay/recorded-options.ts";
 import { checkRepetition } from "../trial/replay/repetition.ts";
 import type { TrialResult } from "../trial/result.ts";
-import type { KnownTwins } from "../trial/services/service-run.ts";
 import {
   formatUnexpectedError,
   otherTrialLines,
   unexpectedErrorWarnings,
 } from "../trial/summary/format-real.ts";
 import { runTrial, type TrialOptions } from "../trial/trial.ts";
-import { compareWithUnpatched } from "./first-difference/patch-difference.ts";
-import { Trace } from "./first-difference/trace.ts";
 import { parseOnce } from "./library.ts";
 import { contentDigest } from "./scenario-digest.ts";
 import {

@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import type { Piscina } from "piscina";
-import { clustersAtOnce } from "../real-kafka/limits.ts";
+import { clustersAtOnce } from "../extensions/real-kafka/limits.ts";
 import { UsageError } from "../util/usage-error.ts";
 import { packageRoot } from "./library.ts";
 import type { Cut } from "./shrink-job.ts";

@@ -18,9 +18,9 @@ import {
 } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { realKafkaOf } from "../cluster/backend.ts";
-import { writeOutput } from "../runtime/output-file.ts";
 import type { FailureFile } from "../trial/replay/failure-file.ts";
 import { orElse } from "../util/or-else.ts";
+import { writeOutput } from "./files/output-file.ts";
 import { type JournalHeader, trialLine } from "./journal.ts";
 import { noteQuiet } from "./known-failures.ts";
 import { thisProcess } from "./running.ts";

@@ -3,21 +3,21 @@
  * so the summary does not depend on the order in which workers finish.
  */
 
-import { addFollowed, type Followed } from "../apps/host/effects/followed.ts";
-import { type ApplicationWork, sumWork } from "../apps/host/steps/work.ts";
 import type { KnownBug } from "../checks/bugs/catalog.ts";
 import { GOALS } from "../checks/goal-descriptions.ts";
 import { causeName } from "../checks/waivers/outside.ts";
 import { isUnder, waiversOf } from "../checks/waivers/table.ts";
+import type { ChangeSum } from "../extensions/real-kafka/change-sum.ts";
+import { type ApplicationWork, sumWork } from "../extensions/services/host/steps/work.ts";
+import { CrashResults } from "../extensions/services/twins/crash-results.ts";
+import { addFollowed, type Followed } from "../trial/applications/followed.ts";
 import type { Loss } from "../trial/judge/losses.ts";
 import { knownBugsOf } from "../trial/judge/status-rules.ts";
 import type { OutsideFinding } from "../trial/result.ts";
 import { noStatuses, type Status, type StatusCounts, worstStatus } from "../trial/status.ts";
 import type { CampaignEnd } from "./campaign.ts";
 import type { Canary } from "./canary.ts";
-import type { ChangeSum } from "./change-sum.ts";
 import { CoverageSum } from "./coverage-sum.ts";
-import { CrashResults } from "./crash-results.ts";
 import { OutcomeSum } from "./outcome-sum.ts";
 import type { GridResults } from "./overlaps/grid-results.ts";
 import type { SkippedFailure } from "./plan-reruns.ts";

@@ -4,16 +4,16 @@
  * Summaries omit the history, so they stay small.
  */
 
-import type { Followed } from "../apps/host/effects/followed.ts";
-import type { ApplicationWork } from "../apps/host/steps/work.ts";
 import type { GroupAccount } from "../checks/group-accounts.ts";
 import type { JvmStart, KafkaChanges } from "../cluster/backend.ts";
+import type { PatchDifference } from "../extensions/real-kafka/first-difference/patch-difference.ts";
+import type { ApplicationWork } from "../extensions/services/host/steps/work.ts";
+import type { Followed } from "../trial/applications/followed.ts";
 import type { Coverage } from "../trial/judge/coverage.ts";
 import type { DamagedRecords, Loss } from "../trial/judge/lost-records.ts";
 import type { Outcome } from "../trial/outcome/outcome.ts";
 import type { OutsideFinding, OverlapResult, ReportedFinding, Verdict } from "../trial/result.ts";
 import type { Status } from "../trial/status.ts";
-import type { PatchDifference } from "./first-difference/patch-difference.ts";
 import type { Cut, CutTask } from "./shrink-job.ts";
 import type { TrialRequest } from "./trial-request.ts";
 

@@ -1,12 +1,16 @@
 /** The one path from a scenario and its options to a trial, for commands, workers and the API. */
-import { requirePlatformFor } from "../apps/clients/platform.ts";
+
+import {
+  type ImpliedCluster,
+  unusedReleaseNotes,
+} from "../extensions/real-kafka/unused-release.ts";
+import { requirePlatformFor } from "../extensions/services/clients/platform.ts";
 import type { Override } from "../scenario/overrides.ts";
 import { type ResolvedScenario, resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile, type ScenarioFile } from "../scenario/scenario-file.ts";
 import { type SettingNote, warningNote } from "../scenario/settings/read-settings.ts";
 import { parseSource, type ScenarioSource } from "./library.ts";
 import { memoryError } from "./memory.ts";
-import { type ImpliedCluster, unusedReleaseNotes } from "./unused-release.ts";
 
 /** What the user asks to run with any seed, as plain data. */
 export interface TrialRequest {

@@ -2,13 +2,13 @@
 
 import { existsSync } from "node:fs";
 import { changesOf, type RealKafka, realKafkaOf } from "../cluster/backend.ts";
-import type { Installation } from "../real-kafka/install/installation.ts";
-import { progressLines } from "../real-kafka/install/progress-lines.ts";
+import { withoutPatch } from "../extensions/real-kafka/first-difference/patch-difference.ts";
+import type { InstallJob } from "../extensions/real-kafka/install/install-now.ts";
+import type { Installation } from "../extensions/real-kafka/install/installation.ts";
+import { progressLines } from "../extensions/real-kafka/install/progress-lines.ts";
 import { ScenarioError } from "../scenario/scenario-error.ts";
 import type { TrialOptions } from "../trial/trial.ts";
-import { withoutPatch } from "./first-difference/patch-difference.ts";
 import { type HuntResult, type HuntTask, hunt } from "./hunt.ts";
-import type { InstallJob } from "./install-now.ts";
 import { runBatch } from "./run-batch.ts";
 import { type Cut, type CutTask, shrinkFailure } from "./shrink-job.ts";
 import type { Batch, TrialSummary } from "./task.ts";
@@ -43,7 +43,7 @@ export default function work(
 }
 
 async function install({ install: kafka, ...options }: InstallJob): Promise<Installation> {
-  const { installKafka } = await import("../real-kafka/install/installation.ts");
+  const { installKafka } = await import("../extensions/real-kafka/install/installation.ts");
   const say = (text: string) => process.stderr.write(`${text}\n`);
   return installKafka(kafka, { start: "warm", ...options, say, progress: progressLines(say) });
 }
@@ -58,8 +58,8 @@ async function onRealCode(batch: Batch, kafka: RealKafka): Promise<WorkerRespons
 /** The command has already installed Kafka and reported any missing tools. */
 async function backendOf(kafka: RealKafka | null): Promise<Partial<TrialOptions>> {
   if (kafka === null) return {};
-  const { installKafka } = await import("../real-kafka/install/installation.ts");
-  const { onRealKafka } = await import("./real-trial.ts");
+  const { installKafka } = await import("../extensions/real-kafka/install/installation.ts");
+  const { onRealKafka } = await import("../extensions/real-kafka/real-trial.ts");
   const key = JSON.stringify(kafka);
   let installation = installations.get(key);
   // A queue's worker can idle for longer than the cache keeps an image.

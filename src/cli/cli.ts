@@ -5,8 +5,8 @@
  */
 import { Command, CommanderError, Option } from "commander";
 import { TOOL } from "../campaign/version.ts";
-import { installInference } from "../infer/install.ts";
-import { isInContainer } from "../runtime/platform.ts";
+import { isInContainer } from "../extensions/runtime/platform.ts";
+import { installInference } from "../extensions/services/infer/install.ts";
 import { ScenarioError } from "../scenario/scenario-error.ts";
 import { formatTool } from "../ui/report/terminal/setup-lines.ts";
 import { UsageError } from "../util/usage-error.ts";

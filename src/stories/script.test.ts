@@ -2,8 +2,8 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { findVersion, type KafkaVersion } from "./real/versions.ts";
 import { runScript, supportsMode } from "./script.ts";
+import { findVersion, type KafkaVersion } from "./versions.ts";
 
 const STORY = `cluster old: brokers=0 feature.hwGatedByMinIsr=false
 cluster new: brokers=0

@@ -9,8 +9,8 @@ import { BROKER_DEFAULTS, type BrokerConfigKey } from "../model/kafka/config.ts"
 import type { Mode } from "../scenario/mode.ts";
 import { StoryError } from "./arguments.ts";
 import { parseStory, type StoryCommand, splitCommand } from "./format.ts";
-import type { Features } from "./real/versions.ts";
 import { Interpreter } from "./story.ts";
+import type { Features } from "./versions.ts";
 
 export interface ScriptStep {
   /** 1-based line in the file. */

@@ -1,10 +1,5 @@
 /** The result of a trial: its status, findings and fingerprint, and the data needed to repeat it. */
 
-import type { Dependencies } from "../apps/host/application-runtime.ts";
-import type { Followed } from "../apps/host/effects/followed.ts";
-import type { HttpSeen } from "../apps/host/neighbors/neighbors.ts";
-import type { ServiceEngine } from "../apps/host/neighbors/service-host.ts";
-import type { ApplicationWork } from "../apps/host/steps/work.ts";
 import type { PublicFinding } from "../checks/finding.ts";
 import type { GroupAccount } from "../checks/group-accounts.ts";
 import type { StreamAccount } from "../checks/stream-account.ts";
@@ -12,12 +7,17 @@ import type { TransferAccount } from "../checks/transfer-account.ts";
 import type { Outside } from "../checks/waivers/waivers.ts";
 import type { JvmStart, KafkaChanges } from "../cluster/backend.ts";
 import type { RealEvidence } from "../cluster/real-evidence.ts";
+import type { Dependencies } from "../extensions/services/host/application-runtime.ts";
+import type { HttpSeen } from "../extensions/services/host/neighbors/neighbors.ts";
+import type { ServiceEngine } from "../extensions/services/host/neighbors/service-host.ts";
+import type { ApplicationWork } from "../extensions/services/host/steps/work.ts";
 import type { FaultPlan } from "../faults/plan.ts";
 import type { Op } from "../observe/history/history.ts";
 import type { Drawn } from "../scenario/draw.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import type { Micros } from "../sim/index.ts";
 import type { WithFormerNames } from "../util/former-names.ts";
+import type { Followed } from "./applications/followed.ts";
 import type { Coverage } from "./judge/coverage.ts";
 import type { DamagedRecords, LostRecords } from "./judge/lost-records.ts";
 import type { Outcome } from "./outcome/outcome.ts";

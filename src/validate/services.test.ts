@@ -4,10 +4,10 @@ import { readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { Shop } from "../../lab/bench/services/matrix.ts";
-import { isMissing, runScenario } from "../apps/services/testing/scenarios.ts";
-import { CrashResults } from "../campaign/crash-results.ts";
 import { packageRoot } from "../campaign/library.ts";
-import { temporaryFolder } from "../runtime/temporary-folder.ts";
+import { temporaryFolder } from "../extensions/runtime/temporary-folder.ts";
+import { isMissing, runScenario } from "../extensions/services/databases/testing/scenarios.ts";
+import { CrashResults } from "../extensions/services/twins/crash-results.ts";
 import { crashesOf } from "../scenario/crashes.ts";
 import { failureFile, formatFailureFile } from "../trial/replay/failure-file.ts";
 

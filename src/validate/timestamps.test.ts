@@ -1,10 +1,10 @@
 /** Record timestamps in whole trials: clocks that are set back, and topics with LogAppendTime. */
 import { describe, expect, test } from "vitest";
 import { TOOL } from "../campaign/version.ts";
+import { recordedTrial } from "../extensions/serve/server/recorded-trial.ts";
 import { faultFileSchema } from "../faults/schema.ts";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";
-import { recordedTrial } from "../serve/server/recorded-trial.ts";
 import { modelSession } from "../stories/commands/cluster.ts";
 import { failureFile, formatFailureFile, parseFailureFile } from "../trial/replay/failure-file.ts";
 import { runTrial } from "../trial/trial.ts";

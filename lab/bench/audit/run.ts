@@ -7,8 +7,12 @@
  */
 import { parseArgs } from "node:util";
 import fc from "fast-check";
-import { type PlainSystem, plainSystems, renamings } from "../../../src/audit/testing/generated.ts";
-import { Relations } from "../../../src/audit/testing/relations.ts";
+import {
+  type PlainSystem,
+  plainSystems,
+  renamings,
+} from "../../../src/extensions/audit/testing/generated.ts";
+import { Relations } from "../../../src/extensions/audit/testing/relations.ts";
 
 const { values } = parseArgs({
   options: {

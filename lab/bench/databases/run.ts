@@ -14,8 +14,12 @@ import { cpSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
-import { isMissing, runScenario, writersOf } from "../../../src/apps/services/testing/scenarios.ts";
-import { temporaryFolder } from "../../../src/runtime/temporary-folder.ts";
+import { temporaryFolder } from "../../../src/extensions/runtime/temporary-folder.ts";
+import {
+  isMissing,
+  runScenario,
+  writersOf,
+} from "../../../src/extensions/services/databases/testing/scenarios.ts";
 import type { ServiceKind } from "../../../src/scenario/services-schema.ts";
 
 const SEEDS = Number(process.env["SEEDS"] ?? 10);
@@ -23,7 +27,7 @@ const RUNS = Number(process.env["RUNS"] ?? 5);
 const COST_ROUNDS = 3;
 const TICKS_PER_SECOND = 100;
 const BUGS = ["early-event", "skipped-row", "lost-update"];
-const APPLICATIONS = resolve("src/apps/services/testing");
+const APPLICATIONS = resolve("src/extensions/services/databases/testing");
 
 function report(holds: boolean, text: string): void {
   console.log(`${holds ? "ok  " : "FAIL"} ${text}`);
@@ -125,7 +129,9 @@ if (args[0] === "--fingerprints") {
   console.log(JSON.stringify(fingerprints(args[1] as ServiceKind)));
 } else {
   // The runtime's sources must be next to the bundle, as in the package.
-  cpSync("src/runtime/native/lockstep", join(import.meta.dirname, "lockstep"), { recursive: true });
+  cpSync("src/extensions/runtime/native/lockstep", join(import.meta.dirname, "lockstep"), {
+    recursive: true,
+  });
   const all = ["examples", "cost", "postgres", "redis", "mariadb", "mongodb"];
   for (const part of args.length > 0 ? args : all) await runPart(part);
   console.log(`${(await cpuSeconds()).toFixed(0)} CPU seconds in total`);

@@ -6,8 +6,12 @@
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { classPathOf, fetchKafka, make } from "../../../src/real-kafka/install/kafka-jars.ts";
-import { cacheFolder } from "../../../src/runtime/cache-folder.ts";
+import {
+  classPathOf,
+  fetchKafka,
+  make,
+} from "../../../src/extensions/real-kafka/install/kafka-jars.ts";
+import { cacheFolder } from "../../../src/extensions/runtime/cache-folder.ts";
 import { javaTool } from "../mutations/java-tool.ts";
 import { RELEASE } from "../mutations/mutations.ts";
 import { type Search, search } from "../mutations/search.ts";

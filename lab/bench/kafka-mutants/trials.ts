@@ -3,13 +3,13 @@
 import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { findScenario } from "../../../src/campaign/library.ts";
-import { onRealKafka } from "../../../src/campaign/real-trial.ts";
 import { runBatch } from "../../../src/campaign/run-batch.ts";
 import type { TrialSummary } from "../../../src/campaign/task.ts";
-import { installKafka } from "../../../src/real-kafka/install/installation.ts";
-import { withProbe } from "../../../src/real-kafka/install/probe.ts";
-import { progressLines } from "../../../src/real-kafka/install/progress-lines.ts";
-import { cached } from "../../../src/runtime/jvm/cache.ts";
+import { installKafka } from "../../../src/extensions/real-kafka/install/installation.ts";
+import { withProbe } from "../../../src/extensions/real-kafka/install/probe.ts";
+import { progressLines } from "../../../src/extensions/real-kafka/install/progress-lines.ts";
+import { onRealKafka } from "../../../src/extensions/real-kafka/real-trial.ts";
+import { cached } from "../../../src/extensions/runtime/jvm/cache.ts";
 import type { Override } from "../../../src/scenario/overrides.ts";
 import { RELEASE } from "../mutations/mutations.ts";
 

@@ -1,10 +1,14 @@
 /** Compiles a benchmark's Java program against a library from Maven Central. */
 import { existsSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { classPathOf, fetchJars, runTool } from "../../../src/real-kafka/install/kafka-jars.ts";
-import { cacheFolder } from "../../../src/runtime/cache-folder.ts";
-import { findJava } from "../../../src/runtime/jvm/installation.ts";
-import { compileJar } from "../../../src/runtime/jvm/javac.ts";
+import {
+  classPathOf,
+  fetchJars,
+  runTool,
+} from "../../../src/extensions/real-kafka/install/kafka-jars.ts";
+import { cacheFolder } from "../../../src/extensions/runtime/cache-folder.ts";
+import { findJava } from "../../../src/extensions/runtime/jvm/installation.ts";
+import { compileJar } from "../../../src/extensions/runtime/jvm/javac.ts";
 
 /** `library` is `group:artifact:version`. Returns a function that runs the program. */
 export async function javaTool(

@@ -16,7 +16,7 @@ import "../../../bin/v8-flags.js";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import fc from "fast-check";
-import { realKafkaFor, realKafkaOverrides } from "../../../src/api/fast-check/real-kafka.ts";
+import { realKafkaFor, realKafkaOverrides } from "../../../src/extensions/real-kafka/properties.ts";
 import { resolveScenario } from "../../../src/scenario/scenario.ts";
 import { parseScenarioFile } from "../../../src/scenario/scenario-file.ts";
 import { missedInputs } from "../../../src/trial/judge/warnings.ts";

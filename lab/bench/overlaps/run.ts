@@ -7,10 +7,10 @@
 import "../../../bin/v8-flags.js";
 import { parseArgs } from "node:util";
 import { findScenario } from "../../../src/campaign/library.ts";
-import { onRealKafka } from "../../../src/campaign/real-trial.ts";
 import { runBatch } from "../../../src/campaign/run-batch.ts";
-import { installKafka } from "../../../src/real-kafka/install/installation.ts";
-import { progressLines } from "../../../src/real-kafka/install/progress-lines.ts";
+import { installKafka } from "../../../src/extensions/real-kafka/install/installation.ts";
+import { progressLines } from "../../../src/extensions/real-kafka/install/progress-lines.ts";
+import { onRealKafka } from "../../../src/extensions/real-kafka/real-trial.ts";
 import { gridOf } from "../../../src/scenario/overlaps/grid.ts";
 import { siteOf } from "../../../src/scenario/overlaps/site.ts";
 import { RELEASE } from "../mutations/mutations.ts";

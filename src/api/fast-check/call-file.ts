@@ -2,11 +2,11 @@
 import { existsSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import * as z from "zod";
+import { isJsonFile } from "../../campaign/files/paths.ts";
 import { readText } from "../../campaign/library.ts";
 import { shellWord } from "../../campaign/shell-word.ts";
 import { Store } from "../../campaign/store.ts";
 import { TOOL } from "../../campaign/version.ts";
-import { isJsonFile } from "../../runtime/paths.ts";
 import { formatPath, ScenarioError } from "../../scenario/scenario-error.ts";
 import { formatTime, type Micros } from "../../sim/index.ts";
 

@@ -2,9 +2,9 @@
 import { readdirSync } from "node:fs";
 import { basename, join } from "node:path";
 import fc from "fast-check";
+import { isFolder, isJsonFile } from "../../campaign/files/paths.ts";
 import { NEEDS_FILE } from "../../campaign/known-failures.ts";
 import { readFailureFile } from "../../campaign/read-failure.ts";
-import { isFolder, isJsonFile } from "../../runtime/paths.ts";
 import type { FailureFile } from "../../trial/replay/failure-file.ts";
 import type { GeneratedTrial } from "./generated-scenario.ts";
 

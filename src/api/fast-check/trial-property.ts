@@ -1,6 +1,7 @@
 /** Turns generated scenarios and a predicate into a fast-check property. */
 import fc from "fast-check";
 import { prepareText } from "../../campaign/trial-request.ts";
+import { realKafkaFor, realKafkaOverrides } from "../../extensions/real-kafka/properties.ts";
 import { ScenarioError } from "../../scenario/scenario-error.ts";
 import type { OwnCheck } from "../../trial/extensions.ts";
 import { firedFaults } from "../../trial/judge/warnings.ts";
@@ -23,7 +24,6 @@ import { withImpliedSettings } from "./implied-settings.ts";
 import { ownChecksOf } from "./invariants.ts";
 import { checkOptions, firstLineOf, isPass } from "./options.ts";
 import { PropertyWarnings } from "./property-warnings.ts";
-import { realKafkaFor, realKafkaOverrides } from "./real-kafka.ts";
 import { labelsOf, type TrialStatistics, watchEvents } from "./statistics.ts";
 import { type StoredExample, storedExampleOf } from "./stored-examples.ts";
 import { type TrialArbitraries, Trials } from "./trials.ts";

@@ -1,6 +1,5 @@
 /** Runs trials as tests. A failed expectation throws, so this works with any test runner. */
 import { resolve } from "node:path";
-import { isModule, writeModule } from "../../apps/node/source.ts";
 import {
   findScenario,
   parseSource,
@@ -12,6 +11,7 @@ import { Store } from "../../campaign/store.ts";
 import { type PreparedRequest, prepare } from "../../campaign/trial-request.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { isUnder, WAIVERS, waiversOf } from "../../checks/waivers/table.ts";
+import { isModule, writeModule } from "../../extensions/services/node/source.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import type { ScenarioFile } from "../../scenario/scenario-file.ts";
 import { parseDuration } from "../../sim/index.ts";

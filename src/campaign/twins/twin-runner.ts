@@ -1,7 +1,7 @@
 /** Runs twins on all workers within a budget. A twin that is requested again is not run again. */
 import { setImmediate } from "node:timers/promises";
 import type { Piscina } from "piscina";
-import { clustersAtOnce } from "../../real-kafka/limits.ts";
+import { clustersAtOnce } from "../../extensions/real-kafka/limits.ts";
 import type { Twin } from "../../trial/twins/twin.ts";
 import { workerPool } from "../runners.ts";
 import work from "../worker.ts";

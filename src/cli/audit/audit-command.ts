@@ -3,24 +3,24 @@
 import { mkdirSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { dirname, join, resolve } from "node:path";
-import { type Audit, requireRunnable, runAudit } from "../../audit/audit.ts";
-import type { Impact } from "../../audit/impact.ts";
-import { INCIDENTS } from "../../audit/incidents.ts";
-import { assemble } from "../../audit/reading/assemble.ts";
-import { readFiles } from "../../audit/reading/files.ts";
-import type { Readings } from "../../audit/reading/readings.ts";
-import { scenarioText } from "../../audit/trials.ts";
+import { writeOutput } from "../../campaign/files/output-file.ts";
 import { createRunner } from "../../campaign/runners.ts";
 import { textDigest } from "../../campaign/scenario-digest.ts";
 import { formatSeedRange, parseSeedRange, type SeedRange } from "../../campaign/seeds.ts";
 import { TOOL } from "../../campaign/version.ts";
-import { writeOutput } from "../../runtime/output-file.ts";
-import { runningLibrary } from "../../scenario/library-overrides.ts";
+import { type Audit, requireRunnable, runAudit } from "../../extensions/audit/audit.ts";
 import {
   LIBRARY_NAMES,
   type LibraryName,
-} from "../../scenario/settings/clients/client-libraries.ts";
-import type { Context } from "../../scenario/settings/contents.ts";
+} from "../../extensions/audit/formats/clients/client-libraries.ts";
+import type { Context } from "../../extensions/audit/formats/contents.ts";
+import type { Impact } from "../../extensions/audit/impact.ts";
+import { INCIDENTS } from "../../extensions/audit/incidents.ts";
+import { assemble } from "../../extensions/audit/reading/assemble.ts";
+import { readFiles } from "../../extensions/audit/reading/files.ts";
+import type { Readings } from "../../extensions/audit/reading/readings.ts";
+import { scenarioText } from "../../extensions/audit/trials.ts";
+import { runningLibrary } from "../../scenario/library-overrides.ts";
 import { isWarning, settingWarnings } from "../../scenario/settings/names/relevance.ts";
 import { brokenBy, type FailOn } from "../../trial/outcome/requirements.ts";
 import { auditReport, type FileOf, unlessGuessed } from "../../ui/report/audit-report.ts";

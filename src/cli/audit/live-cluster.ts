@@ -1,11 +1,11 @@
 /** `trial audit --bootstrap-server`: takes a snapshot of a running cluster, for the audit to read like a file. */
 import { resolve } from "node:path";
 import { readText } from "../../campaign/library.ts";
-import type { NamedText } from "../../scenario/settings/contents.ts";
-import { snapshotText } from "../../scenario/settings/snapshot/snapshot.ts";
-import { readServers } from "../../serve/client/client.ts";
-import { readCommandConfig } from "../../serve/client/security/command-config.ts";
-import { takeSnapshot } from "../../serve/describe/take-snapshot.ts";
+import type { NamedText } from "../../extensions/audit/formats/contents.ts";
+import { snapshotText } from "../../extensions/audit/formats/snapshot/snapshot.ts";
+import { readServers } from "../../extensions/serve/client/client.ts";
+import { readCommandConfig } from "../../extensions/serve/client/security/command-config.ts";
+import { takeSnapshot } from "../../extensions/serve/describe/take-snapshot.ts";
 import { orElse } from "../../util/or-else.ts";
 import { UsageError } from "../../util/usage-error.ts";
 

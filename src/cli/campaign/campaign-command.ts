@@ -1,10 +1,7 @@
 /** `trial campaign`: many seeds of one or more scenarios on worker threads. */
 
 import { availableParallelism } from "node:os";
-import { applicationRuntime } from "../../apps/host/application-runtime.ts";
 import { Campaign } from "../../campaign/campaign.ts";
-import { ChangeSum, isSameChange } from "../../campaign/change-sum.ts";
-import { DifferenceGroups } from "../../campaign/first-difference/difference-groups.ts";
 import { type JournalTrial, readJournalTrials } from "../../campaign/journal.ts";
 import { GridResults } from "../../campaign/overlaps/grid-results.ts";
 import { GridSchedule } from "../../campaign/overlaps/grid-schedule.ts";
@@ -22,6 +19,9 @@ import {
 } from "../../campaign/task.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { type RealKafka, realKafkaOf } from "../../cluster/backend.ts";
+import { ChangeSum, isSameChange } from "../../extensions/real-kafka/change-sum.ts";
+import { DifferenceGroups } from "../../extensions/real-kafka/first-difference/difference-groups.ts";
+import { applicationRuntime } from "../../extensions/services/host/application-runtime.ts";
 import { isFitReal } from "../../scenario/fit.ts";
 import { gridOf } from "../../scenario/overlaps/grid.ts";
 import { siteOf } from "../../scenario/overlaps/site.ts";

@@ -1,8 +1,6 @@
 /** Builds a campaign's plan from the command line, or from the journal of an interrupted campaign. */
 
 import { relative, resolve } from "node:path";
-import type { ServiceEngine } from "../../apps/host/neighbors/service-host.ts";
-import { engineOf } from "../../apps/services/index.ts";
 import {
   type JournalHeader,
   readJournalHeader,
@@ -34,6 +32,8 @@ import type { Store } from "../../campaign/store.ts";
 import { prepare, type TrialRequest } from "../../campaign/trial-request.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { realKafkaOf } from "../../cluster/backend.ts";
+import { engineOf } from "../../extensions/services/databases/index.ts";
+import type { ServiceEngine } from "../../extensions/services/host/neighbors/service-host.ts";
 import { type Crash, crashesOf } from "../../scenario/crashes.ts";
 import { isFields } from "../../scenario/fields.ts";
 import { historicalRelease } from "../../scenario/historical.ts";

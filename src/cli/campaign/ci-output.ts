@@ -1,7 +1,7 @@
 /** Output for CI pipelines: unmet requirements, JUnit XML and GitHub annotations. */
 
 import { relative, resolve } from "node:path";
-import { writeOutput } from "../../runtime/output-file.ts";
+import { writeOutput } from "../../campaign/files/output-file.ts";
 import type { Expected } from "../../scenario/scenario.ts";
 import { areSuspected, knownBugsOf } from "../../trial/judge/status-rules.ts";
 import {

@@ -1,8 +1,8 @@
 /** `trial list`: lists named things, each with a description. */
 
 import { resolve } from "node:path";
+import { writeOutput } from "../../campaign/files/output-file.ts";
 import { TOOL } from "../../campaign/version.ts";
-import { writeOutput } from "../../runtime/output-file.ts";
 import { referencePage } from "../../ui/report/files/reference-page.ts";
 import { type Paint, paint, screenWidth, wrap } from "../../ui/report/terminal/text.ts";
 import { nearest } from "../../util/nearest.ts";

@@ -1,10 +1,10 @@
 /** `trial explain --why`: reruns a trial to find the faults, the time and the settings that decide its harm. */
 
 import { resolve } from "node:path";
-import { type Explanation, explainHarm, type Question } from "../../audit/why.ts";
 import { folderName } from "../../campaign/store.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { realKafkaOf } from "../../cluster/backend.ts";
+import { type Explanation, explainHarm, type Question } from "../../extensions/audit/why.ts";
 import type { TimelineEvent, TrialResult } from "../../trial/result.ts";
 import { headlineOf } from "../../trial/summary/headline.ts";
 import { Trial, type TrialOptions } from "../../trial/trial.ts";

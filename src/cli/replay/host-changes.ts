@@ -1,7 +1,7 @@
 /** Names what differs between the host that recorded a failure and the one that replays it. */
 import { basename } from "node:path";
-import { changedDependencies } from "../../apps/native/dependencies.ts";
-import { isHostPart } from "../../runtime/host-parts.ts";
+import { isHostPart } from "../../extensions/runtime/host-parts.ts";
+import { changedDependencies } from "../../extensions/services/native/dependencies.ts";
 import { commandFolder } from "../../scenario/facts.ts";
 import { referencesIn } from "../../scenario/secret-references.ts";
 import type { FailureFile } from "../../trial/replay/failure-file.ts";

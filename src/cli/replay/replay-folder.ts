@@ -1,8 +1,8 @@
 /** `trial replay FOLDER`: replays every failure file in and below a folder, as a regression suite. */
 import { readdirSync, readFileSync, realpathSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { isFolder, isJsonFile } from "../../runtime/paths.ts";
-import { decodeText } from "../../runtime/text-file.ts";
+import { isFolder, isJsonFile } from "../../campaign/files/paths.ts";
+import { decodeText } from "../../campaign/files/text-file.ts";
 import { ScenarioError } from "../../scenario/scenario-error.ts";
 import { plural, screenWidth, wrap } from "../../ui/report/terminal/text.ts";
 import { orElse } from "../../util/or-else.ts";

@@ -8,7 +8,7 @@ import { TOOL } from "../../campaign/version.ts";
 import { CATALOGUE } from "../../checks/catalogue.ts";
 import { isUnder, WAIVERS, waiversOf } from "../../checks/waivers/table.ts";
 import { type RealKafka, realKafkaOf } from "../../cluster/backend.ts";
-import { CannotRunKafka } from "../../real-kafka/limits.ts";
+import { CannotRunKafka } from "../../extensions/real-kafka/limits.ts";
 import type { FailureFile } from "../../trial/replay/failure-file.ts";
 import { failureFile, formatFailureFile } from "../../trial/replay/failure-file.ts";
 import {

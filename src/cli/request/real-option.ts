@@ -1,7 +1,6 @@
 /** Parses `--real`, the options that go with it, and `--kafka`. */
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
-import type { ImpliedCluster } from "../../campaign/unused-release.ts";
 import {
   changesOf,
   type JvmStart,
@@ -9,8 +8,9 @@ import {
   type RealKafka,
 } from "../../cluster/backend.ts";
 import type { ChangedCode } from "../../cluster/real-evidence.ts";
-import { isForTrials, releaseNamed } from "../../real-kafka/install/releases.ts";
-import { CannotRunKafka } from "../../real-kafka/limits.ts";
+import { isForTrials, releaseNamed } from "../../extensions/real-kafka/install/releases.ts";
+import { CannotRunKafka } from "../../extensions/real-kafka/limits.ts";
+import type { ImpliedCluster } from "../../extensions/real-kafka/unused-release.ts";
 import { NEWEST_KAFKA } from "../../scenario/kafka-release.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import type { Scenario } from "../../scenario/scenario.ts";

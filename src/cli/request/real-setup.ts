@@ -1,12 +1,15 @@
 /** Sets up real Kafka for a command. This module is only imported when real Kafka is used. */
 
-import { onRealKafka } from "../../campaign/real-trial.ts";
 import { changesOf, type JvmStart, type RealKafka } from "../../cluster/backend.ts";
-import { type InstallOptions, installKafka } from "../../real-kafka/install/installation.ts";
-import { progressLines } from "../../real-kafka/install/progress-lines.ts";
-import { CannotRunKafka } from "../../real-kafka/limits.ts";
-import { jvmStartOf } from "../../real-kafka/nodes/kafka-jvm.ts";
-import { NoJava } from "../../runtime/jvm/index.ts";
+import {
+  type InstallOptions,
+  installKafka,
+} from "../../extensions/real-kafka/install/installation.ts";
+import { progressLines } from "../../extensions/real-kafka/install/progress-lines.ts";
+import { CannotRunKafka } from "../../extensions/real-kafka/limits.ts";
+import { jvmStartOf } from "../../extensions/real-kafka/nodes/kafka-jvm.ts";
+import { onRealKafka } from "../../extensions/real-kafka/real-trial.ts";
+import { NoJava } from "../../extensions/runtime/jvm/index.ts";
 import { ESCAPE } from "../../ui/report/terminal/safe-output.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import type { Io } from "../io.ts";

@@ -3,14 +3,14 @@
 import { readdirSync, statSync } from "node:fs";
 import { basename, dirname, resolve } from "node:path";
 import { placeOfFile, readText } from "../../campaign/library.ts";
+import type { Neighbors } from "../../extensions/audit/formats/contents.ts";
+import { brokersOf } from "../../extensions/audit/formats/node-settings.ts";
+import { type Disk, readSource, sourcesOf } from "../../extensions/audit/formats/sources.ts";
 import { runningLibrary } from "../../scenario/library-overrides.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import { withheldNotes } from "../../scenario/real-settings.ts";
-import type { Neighbors } from "../../scenario/settings/contents.ts";
 import { whyWithheld } from "../../scenario/settings/names/withheld.ts";
-import { brokersOf } from "../../scenario/settings/node-settings.ts";
 import type { SettingNote } from "../../scenario/settings/read-settings.ts";
-import { type Disk, readSource, sourcesOf } from "../../scenario/settings/sources.ts";
 import { orElse } from "../../util/or-else.ts";
 import { UsageError } from "../../util/usage-error.ts";
 

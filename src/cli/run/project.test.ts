@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { parse } from "yaml";
 import { packageRoot } from "../../campaign/library.ts";
-import { lineupOf } from "../../infer/lineup.ts";
-import { ProjectFiles } from "../../infer/project-files.ts";
-import { surveyOf } from "../../infer/survey.ts";
+import { lineupOf } from "../../extensions/services/infer/lineup.ts";
+import { ProjectFiles } from "../../extensions/services/infer/project-files.ts";
+import { surveyOf } from "../../extensions/services/infer/survey.ts";
 import { TestFolder } from "../testing/captured.ts";
 
 const folder = new TestFolder();

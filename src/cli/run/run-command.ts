@@ -1,17 +1,21 @@
 /** `trial run`: runs one scenario with one seed, in three steps: parse, run, print. */
 
 import { join, resolve } from "node:path";
+import { writeOutput } from "../../campaign/files/output-file.ts";
+import { isFolder } from "../../campaign/files/paths.ts";
 import { writeHistoryFile } from "../../campaign/history-file.ts";
 import { findScenario, parseText } from "../../campaign/library.ts";
 import { contentDigest } from "../../campaign/scenario-digest.ts";
 import { shellWord } from "../../campaign/shell-word.ts";
 import { Store } from "../../campaign/store.ts";
 import { TOOL } from "../../campaign/version.ts";
-import { ProjectFiles } from "../../infer/project-files.ts";
-import { PROJECT_SCENARIO, refuseToOverwrite, writeStarter } from "../../infer/starter.ts";
-import { surveyOf } from "../../infer/survey.ts";
-import { writeOutput } from "../../runtime/output-file.ts";
-import { isFolder } from "../../runtime/paths.ts";
+import { ProjectFiles } from "../../extensions/services/infer/project-files.ts";
+import {
+  PROJECT_SCENARIO,
+  refuseToOverwrite,
+  writeStarter,
+} from "../../extensions/services/infer/starter.ts";
+import { surveyOf } from "../../extensions/services/infer/survey.ts";
 import { type FailOn, isVacuous } from "../../trial/outcome/requirements.ts";
 import { failureFile, formatFailureFile } from "../../trial/replay/failure-file.ts";
 import type { TrialResult } from "../../trial/result.ts";

@@ -4,7 +4,7 @@
  */
 import { resolve } from "node:path";
 import type { Command } from "commander";
-import { isFolder } from "../../runtime/paths.ts";
+import { isFolder } from "../../campaign/files/paths.ts";
 import { FAIL_ON_FORMS } from "../../trial/outcome/requirements.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import type { AuditCommandOptions } from "../audit/audit-command.ts";

@@ -1,20 +1,25 @@
 /** `trial compare` runs stories on the model and on real Kafka, and reports the differences. */
 import { resolve } from "node:path";
 import { packageRoot } from "../../campaign/library.ts";
-import { CannotRunKafka } from "../../real-kafka/limits.ts";
-import { NoJava } from "../../runtime/jvm/index.ts";
-import { platformObstacle } from "../../runtime/platform.ts";
-import { modeOf } from "../../scenario/mode.ts";
-import { formatTime } from "../../sim/index.ts";
-import { StoryError } from "../../stories/arguments.ts";
+import { CannotRunKafka } from "../../extensions/real-kafka/limits.ts";
 import {
   type Comparison,
   compareStory,
   hasFailed,
   type Script,
-} from "../../stories/real/compare.ts";
-import { readCompared, withComparison, writeCompared } from "../../stories/real/compared.ts";
-import { installStoryCode } from "../../stories/real/story-code.ts";
+} from "../../extensions/real-kafka/stories/compare.ts";
+import {
+  readCompared,
+  withComparison,
+  writeCompared,
+} from "../../extensions/real-kafka/stories/compared.ts";
+import { installStoryCode } from "../../extensions/real-kafka/stories/story-code.ts";
+import { NoJava } from "../../extensions/runtime/jvm/index.ts";
+import { platformObstacle } from "../../extensions/runtime/platform.ts";
+import { modeOf } from "../../scenario/mode.ts";
+import { formatTime } from "../../sim/index.ts";
+import { StoryError } from "../../stories/arguments.ts";
+import { clusterOf, runScript, supportsMode } from "../../stories/script.ts";
 import {
   findVersion,
   type KafkaVersion,
@@ -22,8 +27,7 @@ import {
   RELEASE_NAMES,
   VERSIONS,
   type WantedVersion,
-} from "../../stories/real/versions.ts";
-import { clusterOf, runScript, supportsMode } from "../../stories/script.ts";
+} from "../../stories/versions.ts";
 import { paint } from "../../ui/report/terminal/text.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import { ExitCode } from "../exit-code.ts";

@@ -1,9 +1,9 @@
 /** `trial compare --random`: the model beside Kafka's own classes, by random steps. */
 import { join } from "node:path";
 import { packageRoot } from "../../campaign/library.ts";
+import { CannotRunKafka } from "../../extensions/real-kafka/limits.ts";
+import { NoJava } from "../../extensions/runtime/jvm/index.ts";
 import { VARIANT_IDS } from "../../model/variants/registry.ts";
-import { CannotRunKafka } from "../../real-kafka/limits.ts";
-import { NoJava } from "../../runtime/jvm/index.ts";
 import { grouped, paint, plural } from "../../ui/report/terminal/text.ts";
 import { suggestion } from "../../util/nearest.ts";
 import { UsageError } from "../../util/usage-error.ts";

@@ -1,5 +1,5 @@
 /** `trial stories` runs the data-driven protocol stories, shows one in full, or rewrites their expected output. */
-import { writeOutput } from "../../runtime/output-file.ts";
+import { writeOutput } from "../../campaign/files/output-file.ts";
 import { StoryError } from "../../stories/arguments.ts";
 import { DIVIDER, parseStory, storyTitle } from "../../stories/format.ts";
 import { runStory, type StoryDifference } from "../../stories/story.ts";

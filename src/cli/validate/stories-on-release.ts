@@ -3,8 +3,8 @@
 import { findRelease, KAFKA_RELEASES, type KafkaRelease } from "../../scenario/kafka-release.ts";
 import { StoryError } from "../../stories/arguments.ts";
 import { formatStory, parseStory } from "../../stories/format.ts";
-import { featuresOf, producerFeaturesOf } from "../../stories/real/versions.ts";
 import { clusterOf, runScript, supportsMode } from "../../stories/script.ts";
+import { featuresOf, producerFeaturesOf } from "../../stories/versions.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import type { StoryFile } from "./story-files.ts";
 

@@ -3,12 +3,12 @@
 import { existsSync, readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { resolve } from "node:path";
+import { writeOutput } from "../../campaign/files/output-file.ts";
 import { findScenario } from "../../campaign/library.ts";
 import type { SearchName } from "../../campaign/searches.ts";
 import { prepare } from "../../campaign/trial-request.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { VARIANT_IDS, VARIANTS, type VariantId } from "../../model/variants/registry.ts";
-import { writeOutput } from "../../runtime/output-file.ts";
 import { settingWarnings } from "../../scenario/settings/names/relevance.ts";
 import { formatTool } from "../../ui/report/terminal/setup-lines.ts";
 import { fitted, grouped, plural, wall } from "../../ui/report/terminal/text.ts";

@@ -1,14 +1,14 @@
 /** Builds the parts of a trial: its cluster, clients, faults and watchers. Nothing is started. */
 
-import { Applications } from "../../apps/host/applications.ts";
-import { Drivers } from "../../apps/host/drivers/drivers.ts";
-import { RecordSchemas } from "../../apps/host/schemas/record-schemas.ts";
 import type { Finding } from "../../checks/finding.ts";
 import { GoalTracker } from "../../checks/goals.ts";
 import type { ClusterFacts } from "../../checks/invariants/index.ts";
 import { Cluster } from "../../cluster/cluster.ts";
 import { Liveness } from "../../cluster/liveness.ts";
 import { modelBackend } from "../../cluster/model-backend.ts";
+import { Applications } from "../../extensions/services/host/applications.ts";
+import { Drivers } from "../../extensions/services/host/drivers/drivers.ts";
+import { RecordSchemas } from "../../extensions/services/host/schemas/record-schemas.ts";
 import { FaultInjector } from "../../faults/injector.ts";
 import type { NemesisDraw } from "../../faults/nemesis.ts";
 import type { ClusterView } from "../../observe/state/cluster-view.ts";

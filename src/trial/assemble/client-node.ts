@@ -1,6 +1,7 @@
 /** Adds the machine of a workload's client, with a driver if the scenario has `clients:`. */
-import type { Drivers } from "../../apps/host/drivers/drivers.ts";
+
 import type { Cluster } from "../../cluster/cluster.ts";
+import type { Drivers } from "../../extensions/services/host/drivers/drivers.ts";
 import type { ProcessFactory, SimNode } from "../../sim/index.ts";
 
 export function addClientNode(

@@ -6,11 +6,11 @@
  * logical processes.
  */
 
-import { ApplicationInconclusive } from "../../apps/host/applications.ts";
-import type { Drivers } from "../../apps/host/drivers/drivers.ts";
-import type { RecordSchemas } from "../../apps/host/schemas/record-schemas.ts";
 import type { Cluster } from "../../cluster/cluster.ts";
 import { onProcessEnd } from "../../cluster/process-ends.ts";
+import { ApplicationInconclusive } from "../../extensions/services/host/applications.ts";
+import type { Drivers } from "../../extensions/services/host/drivers/drivers.ts";
+import type { RecordSchemas } from "../../extensions/services/host/schemas/record-schemas.ts";
 import { createAdmin } from "../../model/clients/admin/admin.ts";
 import {
   type Admin,

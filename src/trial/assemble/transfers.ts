@@ -1,8 +1,8 @@
 /** Adds the clients for `transfers:` (t1, t2, ...). Each uses its name as its transactional id. */
 
-import type { Drivers } from "../../apps/host/drivers/drivers.ts";
 import type { Cluster } from "../../cluster/cluster.ts";
 import { onProcessEnd } from "../../cluster/process-ends.ts";
+import type { Drivers } from "../../extensions/services/host/drivers/drivers.ts";
 import type { ProducerConfig } from "../../model/clients/config.ts";
 import { transferNames } from "../../scenario/facts.ts";
 import { clientDefaults, withClientDefaults } from "../../scenario/kafka-release.ts";

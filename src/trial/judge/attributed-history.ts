@@ -1,9 +1,10 @@
 /** Prepares a trial's history for the checkers, which need unique values and one topic per key. */
-import { withDistinctValues } from "../../apps/host/repeated-values.ts";
+
 import type { Cluster } from "../../cluster/cluster.ts";
 import type { HistoryTable } from "../../observe/history/table.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { HistoryRecorder } from "../../workloads/history-recorder.ts";
+import { withDistinctValues } from "./repeated-values.ts";
 import { TopicIncarnations } from "./topic-incarnations.ts";
 
 interface RecordedTrial {

@@ -1,7 +1,7 @@
 /** Completes a trial's coverage with what its cluster, its applications and the user's checks evaluated. */
 
-import type { Applications } from "../../apps/host/applications.ts";
 import type { Cluster } from "../../cluster/cluster.ts";
+import type { Applications } from "../../extensions/services/host/applications.ts";
 import { nameOfModule } from "../../scenario/apps-schema.ts";
 import type { OptionsOf } from "../options.ts";
 import { CHECK_NAMES, type Coverage, type CoverageRecorder, NO_EXPOSURE } from "./coverage.ts";

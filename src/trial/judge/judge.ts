@@ -1,11 +1,19 @@
 /** Runs the final checks of a trial that has ended, and puts its result together. */
 
-import { NO_EFFECTS } from "../../apps/host/effects/gaps.ts";
 import { isCheck } from "../../checks/catalogue.ts";
 import { ANOMALY_NAMES } from "../../checks/checkers/index.ts";
 import type { Finding } from "../../checks/finding.ts";
 import { bySignificance } from "../../checks/significance.ts";
 import { realKafkaOf } from "../../cluster/backend.ts";
+import { NO_EFFECTS } from "../../extensions/services/host/effects/gaps.ts";
+import type { AimedCrash } from "../../extensions/services/twins/aimed-crash.ts";
+import { confirmedFindings } from "../../extensions/services/twins/doubted-checks.ts";
+import type { RunTwin } from "../../extensions/services/twins/service-run.ts";
+import {
+  compareWithTwin,
+  hasHeldSoFar,
+  STATE_DIFFERS,
+} from "../../extensions/services/twins/twin-comparison.ts";
 import type { HistoryTable } from "../../observe/history/table.ts";
 import { CRASH } from "../../scenario/crashes.ts";
 import type { Assembly } from "../assemble/assembly.ts";
@@ -16,10 +24,6 @@ import { Tally } from "../outcome/tally.ts";
 import { whyNotCounted } from "../outside-clients.ts";
 import { checkOwedOutcome } from "../owed/index.ts";
 import type { StoryLine, TrialResult, Verdict } from "../result.ts";
-import type { AimedCrash } from "../services/aimed-crash.ts";
-import { confirmedFindings } from "../services/doubted-checks.ts";
-import type { RunTwin } from "../services/service-run.ts";
-import { compareWithTwin, hasHeldSoFar, STATE_DIFFERS } from "../services/twin-comparison.ts";
 import { metadataAges } from "../settle/client-delays.ts";
 import type { Unrecovered } from "../settle/stuck.ts";
 import { judgeStuckClients } from "../settle/stuck-clients.ts";

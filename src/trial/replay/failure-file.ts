@@ -7,9 +7,9 @@
  */
 
 import * as z from "zod";
-import type { Dependencies } from "../../apps/host/application-runtime.ts";
-import type { ServiceEngine } from "../../apps/host/neighbors/service-host.ts";
 import { type JvmStart, type KafkaChanges, realKafkaOf } from "../../cluster/backend.ts";
+import type { Dependencies } from "../../extensions/services/host/application-runtime.ts";
+import type { ServiceEngine } from "../../extensions/services/host/neighbors/service-host.ts";
 import type { FaultPlan } from "../../faults/plan.ts";
 import { faultPlanSchema, planToJson } from "../../faults/schema.ts";
 import { VARIANTS } from "../../model/variants/registry.ts";

@@ -1,8 +1,8 @@
 /** The last phase of a trial, which reads every partition from its start. */
 
-import type { Applications } from "../../apps/host/applications.ts";
 import { every } from "../../cluster/convergence.ts";
 import type { Liveness } from "../../cluster/liveness.ts";
+import type { Applications } from "../../extensions/services/host/applications.ts";
 import type { ConsumerRecord, TopicPartition } from "../../model/clients/api.ts";
 import { clusterFacts } from "../../scenario/facts.ts";
 import { SECOND, type SimNode, type World } from "../../sim/index.ts";

@@ -1,5 +1,5 @@
 /** The first line of a result: the status, and the worst thing that happened. */
-import { formatFollowed } from "../../apps/host/effects/followed.ts";
+
 import { hasHarm, isCheck, isCustomCheck } from "../../checks/catalogue.ts";
 import type { PublicFinding } from "../../checks/finding.ts";
 import { ORDER } from "../../checks/waivers/groups-of-checks.ts";
@@ -7,6 +7,7 @@ import { waiversOf } from "../../checks/waivers/table.ts";
 import { clusterFacts } from "../../scenario/facts.ts";
 import { formatTime } from "../../sim/index.ts";
 import { grouped, plural } from "../../util/numbers.ts";
+import { formatFollowed } from "../applications/followed.ts";
 import { causeOf, isLoss, type Loss, lossesOf } from "../judge/losses.ts";
 import { isGap } from "../judge/status-rules.ts";
 import { topicOfKey } from "../judge/topic-incarnations.ts";

@@ -3,12 +3,12 @@
  * report, JUnit output and test failures all show this one summary.
  */
 
-import { formatWork } from "../../apps/host/steps/work.ts";
 import type { KnownBug } from "../../checks/bugs/catalog.ts";
 import { isSuspicion } from "../../checks/bugs/releases.ts";
 import { isCustomCheck } from "../../checks/catalogue.ts";
 import type { Episode } from "../../checks/group-accounts.ts";
 import { waiversOf } from "../../checks/waivers/table.ts";
+import { formatWork } from "../../extensions/services/host/steps/work.ts";
 import { formatTime } from "../../sim/index.ts";
 import { grouped, plural } from "../../util/numbers.ts";
 import { changeCoverageOf, otherTrialOf } from "../judge/change-coverage.ts";

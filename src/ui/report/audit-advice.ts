@@ -1,10 +1,10 @@
 /** An audit's recommendation as plain data: what to change and where, what that brings, and what it costs. */
-import type { Audit, Tested } from "../../audit/audit.ts";
-import { type Edit, PLACEMENT, QUORUM_ZONES } from "../../audit/edits.ts";
-import { type Impact, MEASURE_NAMES, type Measure } from "../../audit/impact.ts";
-import type { Incident } from "../../audit/incidents.ts";
-import type { Place } from "../../audit/place.ts";
-import type { System } from "../../audit/system.ts";
+import type { Audit, Tested } from "../../extensions/audit/audit.ts";
+import { type Edit, PLACEMENT, QUORUM_ZONES } from "../../extensions/audit/edits.ts";
+import { type Impact, MEASURE_NAMES, type Measure } from "../../extensions/audit/impact.ts";
+import type { Incident } from "../../extensions/audit/incidents.ts";
+import type { Place } from "../../extensions/audit/place.ts";
+import type { System } from "../../extensions/audit/system.ts";
 import { costsOf, differenceLines, formatAmount, gainsOf, LABELS } from "./audit-amounts.ts";
 
 export interface Advice {

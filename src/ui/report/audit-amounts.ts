@@ -1,6 +1,11 @@
 /** Formats the measures of an audit, and how a change affects them. */
-import { type Difference, differences, type Tested } from "../../audit/audit.ts";
-import { type Impact, isDuration, type Measure, steadyImprovements } from "../../audit/impact.ts";
+import { type Difference, differences, type Tested } from "../../extensions/audit/audit.ts";
+import {
+  type Impact,
+  isDuration,
+  type Measure,
+  steadyImprovements,
+} from "../../extensions/audit/impact.ts";
 import { briefly } from "../../trial/summary/format-outcome.ts";
 import { groupBy } from "../../util/group-by.ts";
 import { grouped } from "../../util/numbers.ts";

@@ -1,5 +1,7 @@
 /** An audit's result as plain data, for the terminal, the HTML page and `--json`. */
-import type { Audit, Tested } from "../../audit/audit.ts";
+
+import { CoverageSum } from "../../campaign/coverage-sum.ts";
+import type { Audit, Tested } from "../../extensions/audit/audit.ts";
 import {
   type Impact,
   impactOf,
@@ -10,9 +12,8 @@ import {
   type Measures,
   provesNothing,
   worstFirst,
-} from "../../audit/impact.ts";
-import { type Incident, whyImpossible } from "../../audit/incidents.ts";
-import { CoverageSum } from "../../campaign/coverage-sum.ts";
+} from "../../extensions/audit/impact.ts";
+import { type Incident, whyImpossible } from "../../extensions/audit/incidents.ts";
 import type { ToolVersion } from "../../trial/replay/failure-file.ts";
 import { STATUSES, type Status } from "../../trial/status.ts";
 import { formatCoverage } from "../../trial/summary/format-coverage.ts";

@@ -1,10 +1,10 @@
 /** Describes the system that an audit read from the files. */
 
-import { clientKindsOf, topicKindsOf } from "../../audit/kinds.ts";
-import { inForce } from "../../audit/reading/assemble.ts";
-import type { Reading, Readings, Skipped } from "../../audit/reading/readings.ts";
-import { shortName, UNSAFE_READING } from "../../audit/reading/unknowns.ts";
-import { type Guess, minIsrOf, type System } from "../../audit/system.ts";
+import { clientKindsOf, topicKindsOf } from "../../extensions/audit/kinds.ts";
+import { inForce } from "../../extensions/audit/reading/assemble.ts";
+import type { Reading, Readings, Skipped } from "../../extensions/audit/reading/readings.ts";
+import { shortName, UNSAFE_READING } from "../../extensions/audit/reading/unknowns.ts";
+import { type Guess, minIsrOf, type System } from "../../extensions/audit/system.ts";
 import { PRODUCER_DEFAULTS } from "../../model/clients/config.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import { settingWarnings } from "../../scenario/settings/names/relevance.ts";

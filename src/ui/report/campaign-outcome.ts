@@ -1,9 +1,10 @@
 /** A campaign's result as a headline and rows, most severe first, for the terminal, the page and JSON. */
-import { formatFollowed } from "../../apps/host/effects/followed.ts";
-import { formatWork } from "../../apps/host/steps/work.ts";
+
 import type { CampaignSummary, LossTotal, Occurrences } from "../../campaign/summary.ts";
 import type { KnownBug } from "../../checks/bugs/catalog.ts";
 import { isCustomCheck } from "../../checks/catalogue.ts";
+import { formatWork } from "../../extensions/services/host/steps/work.ts";
+import { formatFollowed } from "../../trial/applications/followed.ts";
 import { areSuspected } from "../../trial/judge/status-rules.ts";
 import { STATUSES, type Status } from "../../trial/status.ts";
 import { formatCoverage } from "../../trial/summary/format-coverage.ts";

@@ -4,8 +4,8 @@
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { writeOutput } from "../../campaign/files/output-file.ts";
 import { packageRoot } from "../../campaign/library.ts";
-import { writeOutput } from "../../runtime/output-file.ts";
 
 export interface MeasuredExhibit {
   readonly seed: string;

@@ -2,8 +2,8 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
-import type { Keeper } from "../../real-kafka/install/keeper.ts";
-import { CannotRunKafka } from "../../real-kafka/limits.ts";
+import type { Keeper } from "../../extensions/real-kafka/install/keeper.ts";
+import { CannotRunKafka } from "../../extensions/real-kafka/limits.ts";
 
 const STDERR_LIMIT = 4_000;
 

@@ -39,7 +39,7 @@ const CASES = readFileSync(new URL("fields.txt", import.meta.url), "utf8")
 const ELSEWHERE =
   /^(name|description|focus|overlaps|notCovered|missing|topics\.0\.properties|(owed|rollout)\..*|cluster\.(features|scheduler|\w*[pP]roperties)|expect\.(verdict|outside)|cluster\.\w*[cC]onfig.*|(\w+\.0|transfers)\.config\..*)$/;
 
-/** The fields that need a real program. The tests in `src/apps` run those. */
+/** The fields that need a real program. The tests in `src/extensions/services` run those. */
 const OF_PROGRAMS: { readonly [section: string]: string } = {
   "": "checks compare compare.ignore compare.redis effects hostView masks nemesis.load",
   "clients.": "library version patch cold module command env producer consumer",

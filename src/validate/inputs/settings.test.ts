@@ -4,6 +4,10 @@
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { afterEach, describe, expect, test, vi } from "vitest";
+import {
+  readSettingsFile,
+  type SettingsPlace,
+} from "../../extensions/audit/formats/settings-file.ts";
 import { CONSUMER_DEFAULTS, PRODUCER_DEFAULTS, withDefaults } from "../../model/clients/config.ts";
 import {
   BROKER_DEFAULTS,
@@ -23,7 +27,6 @@ import type { SettingOwner } from "../../scenario/settings/names/aliases.ts";
 import { allowedValues } from "../../scenario/settings/names/allowed-values.ts";
 import { settingWarnings } from "../../scenario/settings/names/relevance.ts";
 import { isSimulated } from "../../scenario/settings/names/spelling.ts";
-import { readSettingsFile, type SettingsPlace } from "../../scenario/settings/settings-file.ts";
 import { TIMEOUTS } from "../../scenario/timeouts.ts";
 import { ignoredReconfigurations, unusedProducerSettings } from "../../trial/judge/warnings.ts";
 import { Trial } from "../../trial/trial.ts";

@@ -2,8 +2,8 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { deflateRawSync } from "node:zlib";
+import { writeOutput } from "../../../campaign/files/output-file.ts";
 import { packageRoot } from "../../../campaign/library.ts";
-import { writeOutput } from "../../../runtime/output-file.ts";
 import { UsageError } from "../../../util/usage-error.ts";
 import type { Recording } from "../recording/format.ts";
 

@@ -1,7 +1,8 @@
 /** The answers of `trial explain --why`, worded for a trial's HTML report. */
-import type { Remedy } from "../../../audit/prevention.ts";
-import type { Explanation } from "../../../audit/why.ts";
+
 import type { Curve } from "../../../campaign/twins/inevitability.ts";
+import type { Remedy } from "../../../extensions/audit/prevention.ts";
+import type { Explanation } from "../../../extensions/audit/why.ts";
 import type { TimelineEvent } from "../../../trial/result.ts";
 import {
   bestFirst,

@@ -1,7 +1,7 @@
 /** Formats the output and the exits of applications. */
 
-import type { ApplicationObservation } from "../../../apps/host/application-machine.ts";
-import type { OutsideAsked } from "../../../apps/host/neighbors/http-outside.ts";
+import type { ApplicationObservation } from "../../../extensions/services/host/application-machine.ts";
+import type { OutsideAsked } from "../../../extensions/services/host/neighbors/http-outside.ts";
 import type { Observation } from "../../../sim/index.ts";
 
 const LONGEST = 240;

@@ -1,11 +1,11 @@
 /** Describes where patched trials part from unpatched ones. */
-import type { DifferenceGroup } from "../../../campaign/first-difference/difference-groups.ts";
-import type { FieldDifference } from "../../../campaign/first-difference/fields.ts";
-import type { EventDifference } from "../../../campaign/first-difference/first-difference.ts";
+import type { DifferenceGroup } from "../../../extensions/real-kafka/first-difference/difference-groups.ts";
+import type { FieldDifference } from "../../../extensions/real-kafka/first-difference/fields.ts";
+import type { EventDifference } from "../../../extensions/real-kafka/first-difference/first-difference.ts";
 import type {
   PatchComparison,
   PatchDifference,
-} from "../../../campaign/first-difference/patch-difference.ts";
+} from "../../../extensions/real-kafka/first-difference/patch-difference.ts";
 import { errorName } from "../../../protocol/errors.ts";
 import { formatTime, MILLISECOND } from "../../../sim/index.ts";
 import { items } from "./fields.ts";

@@ -1,5 +1,5 @@
 /** Describes what a trial ran: scenario, seed, cluster and settings. */
-import type { ServiceEngine } from "../../../apps/host/neighbors/service-host.ts";
+import type { ServiceEngine } from "../../../extensions/services/host/neighbors/service-host.ts";
 import { historicalRelease } from "../../../scenario/historical.ts";
 import type { ResolvedScenario, Scenario } from "../../../scenario/scenario.ts";
 import type { ToolVersion } from "../../../trial/replay/failure-file.ts";

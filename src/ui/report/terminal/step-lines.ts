@@ -1,5 +1,8 @@
 /** The table of a campaign's enumerated crashes: a row for each step, and a column for each kind. */
-import type { CrashResult, CrashResults } from "../../../campaign/crash-results.ts";
+import type {
+  CrashResult,
+  CrashResults,
+} from "../../../extensions/services/twins/crash-results.ts";
 import { CRASH_KINDS } from "../../../scenario/crashes.ts";
 import { groupBy } from "../../../util/group-by.ts";
 import { items } from "./fields.ts";

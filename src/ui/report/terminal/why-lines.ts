@@ -1,9 +1,10 @@
 /** The screen of `trial explain --why`. */
-import type { Price, Remedy } from "../../../audit/prevention.ts";
-import type { Explanation } from "../../../audit/why.ts";
+
 import type { Count } from "../../../campaign/twins/counts.ts";
 import type { Curve, Jump } from "../../../campaign/twins/inevitability.ts";
 import type { LeftOut } from "../../../campaign/twins/needed-faults.ts";
+import type { Price, Remedy } from "../../../extensions/audit/prevention.ts";
+import type { Explanation } from "../../../extensions/audit/why.ts";
 import { formatTime } from "../../../sim/index.ts";
 import { briefly } from "../../../trial/summary/format-outcome.ts";
 import type { Harm } from "../../../trial/twins/harm.ts";

@@ -1,4 +1,9 @@
 /** An outside client that speaks Kafka's protocol to a served cluster in virtual time, without sockets. */
+
+import { checkedFault } from "../../../extensions/serve/server/fault-text.ts";
+import type { Outside, OutsideListener } from "../../../extensions/serve/server/outside.ts";
+import type { CountingLimits } from "../../../extensions/serve/server/outside-history.ts";
+import { outsideClients, UNLIMITED } from "../../../extensions/serve/server/recorded-trial.ts";
 import type { RequestOf, ResponseOf } from "../../../protocol/api.ts";
 import { type AnyApi, WIRE_APIS, type WireApiName } from "../../../protocol/apis.ts";
 import { readResponseBody, writeRequest } from "../../../protocol/frame.ts";
@@ -7,10 +12,6 @@ import { writeBatches } from "../../../protocol/record-batch.ts";
 import { type Bytes, type NewBatch, newBatch, type Record } from "../../../protocol/records.ts";
 import type { Partly } from "../../../protocol/schema.ts";
 import type { ResolvedScenario } from "../../../scenario/scenario.ts";
-import { checkedFault } from "../../../serve/server/fault-text.ts";
-import type { Outside, OutsideListener } from "../../../serve/server/outside.ts";
-import type { CountingLimits } from "../../../serve/server/outside-history.ts";
-import { outsideClients, UNLIMITED } from "../../../serve/server/recorded-trial.ts";
 import { formatDuration, MILLISECOND, type Micros, SECOND } from "../../../sim/index.ts";
 import type { TrialResult } from "../../../trial/result.ts";
 import { Trial } from "../../../trial/trial.ts";

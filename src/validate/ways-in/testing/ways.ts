@@ -2,13 +2,13 @@
 import { resolve } from "node:path";
 import fc from "fast-check";
 import type { RecordCounts } from "../../../api/fast-check/cluster-records.ts";
-import { STARTS_IN } from "../../../apps/node/application.ts";
 import { parseSource } from "../../../campaign/library.ts";
+import { recordedTrial } from "../../../extensions/serve/server/recorded-trial.ts";
+import { STARTS_IN } from "../../../extensions/services/node/application.ts";
 import { type ClusterShape, SimulatedCluster, trialProperty } from "../../../fast-check.ts";
 import type { WrittenFault } from "../../../faults/written.ts";
 import { encodeUtf8 } from "../../../model/clients/serializers.ts";
 import { type ResolvedScenario, resolveScenario } from "../../../scenario/scenario.ts";
-import { recordedTrial } from "../../../serve/server/recorded-trial.ts";
 import { MILLISECOND } from "../../../sim/index.ts";
 import {
   failureFile,

@@ -1,0 +1,111 @@
+/** Writes the files that users keep, so that a failed write leaves the previous contents. */
+import { randomUUID } from "node:crypto";
+import {
+  accessSync,
+  closeSync,
+  constants,
+  fchmodSync,
+  fstatSync,
+  ftruncateSync,
+  lstatSync,
+  openSync,
+  readFileSync,
+  readlinkSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  type Stats,
+  statSync,
+  writeFileSync,
+  writeSync,
+} from "node:fs";
+import { basename, dirname, join, resolve } from "node:path";
+import { orElse } from "../../util/or-else.ts";
+
+/** The folders through which a path such as /dev/stdout names a file that is already open. */
+const DESCRIPTORS = /^\/(dev|proc\/.+)\/fd$/;
+
+/**
+ * Writes a text, or its parts if it may exceed the maximum string length. Symbolic links are followed, and
+ * devices and pipes are written directly. Throws the file system's error.
+ */
+export function writeOutput(path: string, text: string | Iterable<string>): void {
+  const parts = typeof text === "string" ? [text] : text;
+  const existing = statSync(path, { throwIfNoEntry: false });
+  const target = existing?.isFile() === false ? null : linkTarget(path);
+  if (target === null) {
+    withFile(path, "a", (file) => writeParts(file, parts));
+  } else if (existing === undefined || isReplaceable(target, existing)) {
+    replace(target, parts, existing);
+  } else {
+    overwrite(target, Buffer.concat(Array.from(parts, (part) => Buffer.from(part))));
+  }
+}
+
+/** The end of a chain of links, which need not exist. Null if the chain leads through a descriptor. */
+function linkTarget(path: string): string | null {
+  const folder = realpathSync(dirname(path));
+  if (DESCRIPTORS.test(folder)) return null;
+  const isLink = lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink();
+  return isLink ? linkTarget(resolve(folder, readlinkSync(path))) : join(folder, basename(path));
+}
+
+/** Renaming needs a writable folder. It also splits hard links, and ignores owners and permissions. */
+function isReplaceable(path: string, { nlink, uid }: Stats): boolean {
+  const isWritable = (place: string): boolean =>
+    orElse(() => accessSync(place, constants.W_OK) ?? true, false);
+  return (
+    nlink === 1 && uid === (process.geteuid?.() ?? uid) && [path, dirname(path)].every(isWritable)
+  );
+}
+
+function replace(path: string, parts: Iterable<string>, existing: Stats | undefined): void {
+  const partial = join(dirname(path), `.${randomUUID()}.partial`);
+  try {
+    withFile(partial, "wx", (file) => {
+      // Some file systems have no permissions.
+      if (existing) orElse(() => fchmodSync(file, existing.mode & 0o777), undefined);
+      writeParts(file, parts);
+    });
+    renameSync(partial, path);
+  } catch (error) {
+    const failure = error as NodeJS.ErrnoException;
+    failure.message = failure.message.replace(partial, path);
+    if (failure.code !== "EBUSY") throw failure;
+    // A file that is mounted into a container cannot be replaced.
+    overwrite(path, readFileSync(partial));
+  } finally {
+    rmSync(partial, { force: true });
+  }
+}
+
+/** Writes the part that needs new space first, so that a full disk shows before any old byte changes. */
+function overwrite(path: string, bytes: Buffer): void {
+  withFile(path, "r+", (file) => {
+    const { size } = fstatSync(file);
+    const write = (from: number, to: number): void => {
+      for (let at = from; at < to; ) at += writeSync(file, bytes, at, to - at, at);
+    };
+    try {
+      write(size, bytes.length);
+    } catch (error) {
+      ftruncateSync(file, size);
+      throw error;
+    }
+    write(0, Math.min(size, bytes.length));
+    ftruncateSync(file, bytes.length);
+  });
+}
+
+function writeParts(file: number, parts: Iterable<string>): void {
+  for (const part of parts) writeFileSync(file, part);
+}
+
+function withFile(path: string, flags: string, use: (file: number) => void): void {
+  const file = openSync(path, flags);
+  try {
+    use(file);
+  } finally {
+    closeSync(file);
+  }
+}

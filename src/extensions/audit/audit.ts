@@ -1,0 +1,165 @@
+/**
+ * Runs an audit. After the incidents, it applies every change that the system could need, and takes back
+ * each one without which no incident goes worse. What is left is the recommendation.
+ */
+import type { SeedRange } from "../../campaign/seeds.ts";
+import { prepareText } from "../../campaign/trial-request.ts";
+import { ScenarioError } from "../../scenario/scenario-error.ts";
+import { type Applied, applyChanges, CHANGES, type Change, TRADE_OFFS } from "./changes.ts";
+import {
+  cures,
+  type Impact,
+  MEASURE_NAMES,
+  type Measure,
+  provesNothing,
+  steadyImprovements,
+} from "./impact.ts";
+import { attacksOf, type Incident } from "./incidents.ts";
+import type { System } from "./system.ts";
+import { timingOf } from "./timing.ts";
+import { type Impacts, scenarioText, type TrialOptions, Trials } from "./trials.ts";
+
+export interface AuditOptions extends TrialOptions {
+  readonly system: System;
+  readonly range: SeedRange;
+}
+
+/** A changed system, with the impacts on it and on the system that it is compared with. */
+export interface Tested extends Applied {
+  readonly before: Impacts;
+  readonly after: Impacts;
+}
+
+export interface Audit {
+  readonly system: System;
+  readonly incidents: readonly Incident[];
+  readonly impacts: Impacts;
+  /** Null if no change is essential or cures anything. */
+  readonly recommended: Tested | null;
+  /** The changes that were run and cured nothing. */
+  readonly rejected: readonly (Applied & Change)[];
+  /** Each was run on top of the recommendation. */
+  readonly tradeOffs: readonly (Tested & Change)[];
+}
+
+export async function runAudit(options: AuditOptions): Promise<Audit> {
+  const { system, incidents, range } = options;
+  const trials = new Trials(options, timingOf(system));
+  const first = { from: range.from, to: range.from };
+  const impacts = await trials.impactsOn(system, range);
+  const needed = await neededChanges(system, trials, range);
+  const changed = applyChanges(system, needed);
+  const after = await trials.impactsOn(changed.system, range);
+  const isEssential =
+    changed.applied.some((one) => one.isEssential) &&
+    isProven(impacts, after) &&
+    !isBetter(after, impacts);
+  const recommended =
+    isEssential || isBetter(impacts, after) ? { ...changed, before: impacts, after } : null;
+  const base = recommended?.system ?? system;
+  const rejected = applyChanges(system, CHANGES)
+    .applied.filter((one) => recommended === null || !changed.applied.includes(one))
+    .map((one) => ({ ...one, ...applyChanges(base, [one]) }))
+    .filter(({ edits }) => edits.length > 0);
+  const tradeOffs: (Tested & Change)[] = [];
+  for (const tradeOff of TRADE_OFFS) {
+    const other = applyChanges(base, [tradeOff]);
+    if (other.edits.length === 0 || !isValid(other.system, incidents)) continue;
+    const ifHelpful = async (seeds: SeedRange): Promise<Tested | null> => {
+      const before = await trials.impactsOn(base, seeds);
+      const own = await trials.impactsOn(other.system, seeds);
+      const helps = differences(before, own, steadyImprovements).length > 0;
+      return helps && isProven(before, own) ? { ...other, before, after: own } : null;
+    };
+    const tested = (await ifHelpful(first)) && (await ifHelpful(range));
+    if (tested !== null) tradeOffs.push({ ...tradeOff, ...tested });
+  }
+  return { system, incidents, impacts, recommended, rejected, tradeOffs };
+}
+
+/** One seed is enough to keep a change. It is only taken back if it cures nothing with any seed. */
+async function neededChanges(
+  system: System,
+  trials: Trials,
+  range: SeedRange,
+): Promise<readonly Change[]> {
+  let kept = applyChanges(system, CHANGES).applied;
+  const helps = async (change: Change, seeds: SeedRange): Promise<boolean> => {
+    const others = kept.filter((one) => one !== change);
+    const without = await trials.impactsOn(applyChanges(system, others).system, seeds);
+    const withIt = await trials.impactsOn(applyChanges(system, kept).system, seeds);
+    return differences(without, withIt, cures).length > 0;
+  };
+  for (const change of kept.filter(({ guardsAgainst }) => guardsAgainst === undefined)) {
+    if ((await helps(change, { from: range.from, to: range.from })) || (await helps(change, range)))
+      continue;
+    kept = kept.filter((one) => one !== change);
+  }
+  return kept;
+}
+
+export interface Difference {
+  readonly incident: Incident;
+  readonly measure: Measure;
+}
+
+/** Lists the measures that `compare` finds better in `after`. An incident that cannot happen does no harm. */
+export function differences(
+  before: Impacts,
+  after: Impacts,
+  compare: (before: Impact, after: Impact) => Measure[],
+): Difference[] {
+  return [...before].flatMap(([incident, impact]) => {
+    const other = after.get(incident);
+    const measures =
+      other === undefined
+        ? MEASURE_NAMES.filter((name) => impact[name] > 0)
+        : compare(impact, other);
+    return measures.map((measure) => ({ incident, measure }));
+  });
+}
+
+/** True if the most serious thing that is cured outweighs the most serious thing that is caused. */
+export function isBetter(before: Impacts, after: Impacts): boolean {
+  const comparable = new Map([...after].filter(([incident]) => before.has(incident)));
+  const rank = (some: readonly Difference[]): number =>
+    Math.min(...some.map(({ measure }) => MEASURE_NAMES.indexOf(measure)));
+  const [cured, caused] = [
+    differences(before, after, cures),
+    differences(comparable, before, cures),
+  ];
+  const [gain, loss] = [rank(cured), rank(caused)];
+  const count = (some: readonly Difference[]): number =>
+    some.filter(({ measure }) => measure === MEASURE_NAMES[gain]).length;
+  return (
+    isProven(before, after) && (gain < loss || (gain === loss && count(cured) > count(caused)))
+  );
+}
+
+/** False if a change led to a violation, or to a trial that could not be checked. */
+function isProven(before: Impacts, after: Impacts): boolean {
+  return [...after].every(
+    ([incident, { status }]) => !provesNothing(status) || status === before.get(incident)?.status,
+  );
+}
+
+/** Throws ScenarioError if the system's trials would be invalid, or cannot run on this machine. */
+export function requireRunnable(
+  system: System,
+  incidents: readonly Incident[],
+  name: string,
+): void {
+  const attacks = incidents.slice(0, 1).flatMap((one) => attacksOf(one, system, timingOf(system)));
+  for (const attack of attacks) prepareText(scenarioText(attack), name).trialFor("1");
+}
+
+/** A timeout may contradict the user's other settings, such as `group.min.session.timeout.ms`. */
+function isValid(system: System, incidents: readonly Incident[]): boolean {
+  try {
+    requireRunnable(system, incidents, "the audited system");
+    return true;
+  } catch (error) {
+    if (error instanceof ScenarioError) return false;
+    throw error;
+  }
+}

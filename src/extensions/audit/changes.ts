@@ -1,0 +1,541 @@
+/** The changes that an audit may recommend. It tries each of them on all incidents before it does. */
+
+import { CONSUMER_DEFAULTS, PRODUCER_DEFAULTS } from "../../model/clients/config.ts";
+import { TOPIC_KEYS } from "../../model/kafka/config.ts";
+import { TIMEOUTS } from "../../scenario/timeouts.ts";
+import { distinctBy } from "../../util/group-by.ts";
+import { plural } from "../../util/numbers.ts";
+import {
+  clientEdits,
+  clusterEdits,
+  type Edit,
+  PLACEMENT,
+  QUORUM_ZONES,
+  type Settings,
+  topicEdits,
+} from "./edits.ts";
+import { USUAL_ZONES } from "./formats/deployment.ts";
+import { memberNeeds, nodeNeeds, quorumRisk } from "./growth.ts";
+import { besideLeader, topicKindsOf } from "./kinds.ts";
+import {
+  type Broker,
+  type Config,
+  MIN_ISR,
+  minIsrOf,
+  OFFSETS_FACTOR,
+  offsetsFactorOf,
+  quorumZonesOf,
+  type System,
+  settingOf,
+  type Topic,
+  TRANSACTIONS_FACTOR,
+  TRANSACTIONS_MIN_ISR,
+  transactionLogOf,
+  UNCLEAN,
+  zonesBySize,
+} from "./system.ts";
+
+interface Edited {
+  readonly system: System;
+  readonly edits: readonly Edit[];
+}
+
+/** A system after some changes. */
+export interface Changed extends Edited {
+  /** The machines, and the work other than editing a file. */
+  readonly needs: readonly string[];
+}
+
+export interface Change {
+  readonly name: string;
+  /** A harm that these incidents may not show. Such a change is recommended along with any other. */
+  readonly guardsAgainst?: string;
+  /** True if it is recommended even if these incidents show no gain from any change. */
+  readonly isEssential?: boolean;
+  /** The harms against which `trial explain --why` tries it. */
+  readonly against?: readonly ("loss" | "finding" | "outage")[];
+  readonly addsReplicas?: boolean;
+  /** The cost that these incidents may not show. */
+  readonly risk?: string;
+  /** The cost of making the change to a running system. */
+  readonly transition?: (system: System) => string;
+  /** Returns no edits if the system does not need the change. */
+  apply(system: System): Edited & Partial<Changed>;
+}
+
+export const COPIES = 3;
+const FEW_RETRIES = 100;
+const SHORT_TIMEOUT_MS = 10_000;
+const DEFAULT_FACTOR = "default.replication.factor";
+const IN_FLIGHT = "max.in.flight.requests.per.connection";
+const INTERNAL_TOPICS = {
+  [OFFSETS_FACTOR]: "__consumer_offsets",
+  [TRANSACTIONS_FACTOR]: "__transaction_state",
+};
+
+/** In the order in which they are applied. Each sees the result of those before it. */
+export const CHANGES: readonly Change[] = [
+  {
+    name: "persistent storage",
+    guardsAgainst: "losing every record when the containers are replaced together",
+    isEssential: true,
+    apply: withDisks,
+  },
+  { name: "a quorum of three", transition: quorumRisk, apply: withQuorum },
+  {
+    name: "three replicas",
+    against: ["loss", "finding", "outage"],
+    addsReplicas: true,
+    apply: withReplicas,
+  },
+  {
+    name: "a quorum in three zones",
+    risk: "the quorum has one member less while a controller moves. Giving the role to another node takes dynamic voters (KIP-853) or a new cluster",
+    apply: withSpreadQuorum,
+  },
+  {
+    name: "three zones",
+    risk: "replication crosses zones, which adds latency and may be billed",
+    apply: withZones,
+  },
+  {
+    name: "two replicas in sync",
+    against: ["loss", "finding", "outage"],
+    risk: "a partition with only one replica in sync rejects writes with acks=all",
+    apply: withMinIsr,
+  },
+  {
+    name: "a spare replica for transactions",
+    apply(system) {
+      const log = transactionLogOf(system);
+      const settings: Settings =
+        log && log.minIsr >= Math.max(log.factor, COPIES) ? { [TRANSACTIONS_MIN_ISR]: 2 } : {};
+      return {
+        system: { ...system, config: { ...system.config, ...settings } },
+        edits: clusterEdits(system, settings),
+      };
+    },
+  },
+  {
+    name: "clean elections",
+    against: ["loss", "finding"],
+    risk: "a partition stays offline until a replica that was in sync returns",
+    guardsAgainst: "losing records when all in-sync replicas are down at once",
+    apply: (system) =>
+      withTopicSetting(system, UNCLEAN, false, (one) => settingOf(one, UNCLEAN, system) === true),
+  },
+  {
+    name: "acknowledgment by all replicas",
+    against: ["loss", "finding"],
+    risk: "each send waits for the followers, which adds latency",
+    apply: (system) => withProducers(system, ({ acks }) => (acks === "all" ? {} : { acks: "all" })),
+  },
+  {
+    name: "retries",
+    against: ["finding"],
+    risk: "a send can take up to delivery.timeout.ms to fail",
+    apply: (system) =>
+      withProducers(system, ({ retries }) =>
+        Number(retries) < FEW_RETRIES ? { retries: PRODUCER_DEFAULTS.retries } : {},
+      ),
+  },
+  {
+    name: "idempotence",
+    against: ["finding"],
+    guardsAgainst: "duplicates and reordering when a send is retried",
+    apply: (system) => withProducers(system, idempotence),
+  },
+];
+
+/** These are never recommended, because only the user can weigh their price. */
+export const TRADE_OFFS: readonly Change[] = [
+  {
+    name: "shorter request timeout",
+    against: ["outage"],
+    risk: "requests to a broker that is only slow are sent again",
+    apply: (system) => withProducers(system, (config) => shortened(config, "request.timeout.ms")),
+  },
+  {
+    name: "shorter request timeout for the consumer",
+    against: ["outage"],
+    risk: "a library that also applies it to joining the group gives up on a rebalance that takes longer",
+    apply: (system) => withConsumers(system, usualRequestTimeout),
+  },
+  {
+    name: "shorter session timeout",
+    against: ["outage"],
+    risk: "any pause that long starts a rebalance",
+    apply: (system) => withConsumers(system, shorterSession),
+  },
+];
+
+export interface Applied extends Changed {
+  /** The changes that the system needed. */
+  readonly applied: readonly Change[];
+}
+
+/** Applies the changes in order. */
+export function applyChanges(system: System, changes: readonly Change[]): Applied {
+  const applied: Change[] = [];
+  let result: Changed = { system, edits: [], needs: [] };
+  for (const change of changes) {
+    const { system: next, edits, needs = [] } = change.apply(result.system);
+    if (edits.length === 0) continue;
+    const kept = result.edits.filter(
+      (one) => one.owner !== "cluster" || !edits.some(({ setting }) => setting === one.setting),
+    );
+    result = { system: next, edits: [...kept, ...edits], needs: [...result.needs, ...needs] };
+    applied.push(change);
+  }
+  const more = (count: (one: System) => number, noun: string): string[] => {
+    const added = count(result.system) - count(system);
+    return added > 0 ? [plural(added, `more ${noun}`)] : [];
+  };
+  const nodesOf = ({ brokers, quorum }: System): number =>
+    brokers.length + (quorum.kind === "controllers" && !quorum.isCombined ? quorum.size : 0);
+  const needs = [
+    ...more(({ brokers }) => brokers.length, "broker"),
+    ...(nodesOf(result.system) > nodesOf(system) ? nodeNeeds(system) : []),
+    ...more(({ brokers }) => new Set(brokers.map(({ zone }) => zone)).size, "zone"),
+    ...result.needs,
+  ];
+  // Several channels may get a setting from one line.
+  return {
+    ...result,
+    edits: distinctBy(result.edits, (one) => JSON.stringify(one)),
+    needs,
+    applied,
+  };
+}
+
+function withDisks(system: System): Changed {
+  const { isEphemeral, missedVolume } = system.deployment;
+  // Kafka refuses a log directory with a lost+found in it, so the logs go one level below the mount.
+  const settings =
+    missedVolume === undefined
+      ? { storage: "persistent" }
+      : { "log.dirs": `${missedVolume.replace(/\/$/, "")}/kafka-logs` };
+  return {
+    system: { ...system, deployment: { ...system.deployment, isEphemeral: false } },
+    edits: isEphemeral ? clusterEdits(system, settings) : [],
+    needs: [
+      missedVolume === undefined
+        ? "a persistent volume for each broker"
+        : "a copy of each node's logs in the new directory, because it would otherwise start empty",
+    ],
+  };
+}
+
+/** Adds brokers to the zones that have the fewest. A managed cluster keeps its zones, and grows evenly. */
+function withBrokers(system: System, count: number): Edited {
+  const brokers = [...system.brokers];
+  const { isManaged, zones: managed = 1 } = system.deployment;
+  const zones = zonesBySize(system).slice(0, isManaged ? managed : undefined);
+  const sizeOf = (zone: string): number => brokers.filter((one) => one.zone === zone).length;
+  const step = isManaged && count > brokers.length ? zones.length : 1;
+  while (brokers.length < count || brokers.length % step > 0) {
+    brokers.push({
+      zone: zones.toSorted((a, b) => sizeOf(a) - sizeOf(b))[0] as string,
+      isController: false,
+      ...(brokers.length >= count && { isFiller: true }),
+    });
+  }
+  const racksOf = (some: System["brokers"]): string =>
+    [...new Set(some.map(({ zone }) => zone))].join();
+  const hasNewRack = racksOf(brokers) !== racksOf(system.brokers);
+  const settings: Settings = {
+    ...(brokers.length > system.brokers.length && { brokers: brokers.length }),
+    ...(hasNewRack && { racks: racksOf(brokers) }),
+  };
+  return {
+    system: { ...system, brokers, isRackAware: system.isRackAware || hasNewRack },
+    edits: clusterEdits(system, settings),
+  };
+}
+
+function withQuorum(system: System): Changed {
+  const { kind, size, isCombined } = system.quorum;
+  if (size >= COPIES) return { system, edits: [], needs: [] };
+  const grown = withBrokers(system, isCombined ? COPIES : 0);
+  const { brokers } = grown.system;
+  const promoted = brokers
+    .filter(({ isController }) => isCombined && !isController)
+    .slice(0, COPIES - size);
+  const noun = kind === "zookeeper" ? "more ZooKeeper server" : "more controller";
+  return {
+    system: {
+      ...system,
+      quorum: { ...system.quorum, size: COPIES },
+      brokers: brokers.map((one) =>
+        promoted.includes(one) ? { ...one, isController: true } : one,
+      ),
+    },
+    edits: [...grown.edits, ...clusterEdits(system, { [kind]: COPIES })],
+    needs: [plural(COPIES - size, noun) + memberNeeds(system)],
+  };
+}
+
+function withReplicas(system: System): Changed {
+  const thin = new Set(system.topics.filter(({ replicationFactor }) => replicationFactor < COPIES));
+  const isBelow = (key: string, least: number): boolean =>
+    Number(system.config[key] ?? least) < least;
+  const statesFactor = ({ origins }: Topic): boolean =>
+    origins.some(({ key }) => key.endsWith("replicationFactor"));
+  const inherits = ![...thin].every(statesFactor);
+  const least = Math.min(offsetsFactorOf(system), transactionLogOf(system)?.factor ?? COPIES);
+  if (thin.size === 0 && least >= COPIES) return { system, edits: [], needs: [] };
+  const settings: Settings = {
+    ...((inherits || isBelow(DEFAULT_FACTOR, COPIES)) && { [DEFAULT_FACTOR]: COPIES }),
+    ...(isBelow(OFFSETS_FACTOR, COPIES) && { [OFFSETS_FACTOR]: COPIES }),
+    ...(isBelow(TRANSACTIONS_FACTOR, COPIES) && {
+      [TRANSACTIONS_FACTOR]: COPIES,
+    }),
+    ...(isBelow(TRANSACTIONS_MIN_ISR, 2) && { [TRANSACTIONS_MIN_ISR]: 2 }),
+  };
+  const grown = withBrokers(system, COPIES);
+  const widened = (topic: Topic): Topic =>
+    thin.has(topic) ? { ...topic, replicationFactor: COPIES, assignment: null } : topic;
+  return {
+    system: {
+      ...grown.system,
+      config: { ...system.config, ...settings },
+      topics: system.topics.map(widened),
+    },
+    edits: [
+      ...grown.edits,
+      ...topicEdits([...thin], "replicationFactor", COPIES),
+      ...clusterEdits(system, settings),
+    ],
+    needs: [
+      "disk space for the new replicas, and a reassignment to add them to existing topics",
+      ...Object.entries(INTERNAL_TOPICS)
+        .filter(([key]) => key in settings)
+        .map(
+          ([key, topic]) =>
+            `a reassignment of ${topic} if it exists, because ${key} applies only when it is created`,
+        ),
+    ],
+  };
+}
+
+/** True if a zone may hold more than its share of a partition's replicas. */
+function isCrowded(system: System): boolean {
+  return topicKindsOf(system).some(({ placements }) =>
+    placements.some(
+      (replicas) => besideLeader(replicas) > Math.ceil(replicas.length / USUAL_ZONES),
+    ),
+  );
+}
+
+/** Lets Kafka place the crowded topics again, on the brokers and racks that it has. */
+function withReassignment(system: System): Changed {
+  const crowded = new Set(
+    system.topics.filter(
+      (topic) => topic.assignment !== null && isCrowded({ ...system, topics: [topic] }),
+    ),
+  );
+  const topics = system.topics.map((topic) =>
+    crowded.has(topic) ? { ...topic, assignment: null } : topic,
+  );
+  const names = [...new Set([...crowded].map(({ name }) => name))];
+  return {
+    system: { ...system, topics },
+    edits: [
+      {
+        setting: PLACEMENT,
+        value: "rack-aware",
+        owner: "topics",
+        topics: names,
+        file: null,
+        line: null,
+      },
+    ],
+    needs: ["disk space and bandwidth to copy the replicas that move"],
+  };
+}
+
+/** True if the loss of one zone leaves the quorum without a majority. */
+function isQuorumCrowded(system: System): boolean {
+  const members = quorumZonesOf(system);
+  const holdsHalf = (zone: string): boolean =>
+    2 * members.filter((other) => other === zone).length >= members.length;
+  return members.length >= COPIES && members.some(holdsHalf);
+}
+
+/** Spreads the controllers over the racks that the cluster has, if that is enough. No broker moves. */
+function withSpreadQuorum(system: System): Edited {
+  const { brokers, quorum, isRackAware } = system;
+  if (!isRackAware || !isQuorumCrowded(system)) return { system, edits: [] };
+  const byRole = brokers.toSorted((a, b) => Number(b.isController) - Number(a.isController));
+  const rankInZone = (broker: Broker): number =>
+    byRole.filter(({ zone }) => zone === broker.zone).indexOf(broker);
+  const voters = byRole.toSorted((a, b) => rankInZone(a) - rankInZone(b)).slice(0, quorum.size);
+  const next = quorum.isCombined
+    ? {
+        ...system,
+        brokers: brokers.map((broker) => ({ ...broker, isController: voters.includes(broker) })),
+      }
+    : { ...system, quorum: { ...quorum, zones: [] } };
+  if (isQuorumCrowded(next)) return { system, edits: [] };
+  const value = quorumZonesOf(next).sort().join();
+  return {
+    system: next,
+    edits: [{ setting: QUORUM_ZONES, value, owner: "cluster", file: null, line: null }],
+  };
+}
+
+/** Spreads the brokers, the quorum and the replicas over at least three zones that Kafka knows. */
+function withZones(system: System): Changed {
+  const { brokers, isRackAware, deployment } = system;
+  const members = quorumZonesOf(system);
+  const lacksZones = isQuorumCrowded(withSpreadQuorum(system).system);
+  if (brokers.length < COPIES || !(isCrowded(system) || lacksZones))
+    return { system, edits: [], needs: [] };
+  if (isRackAware && !lacksZones) {
+    const reassigned = withReassignment(system);
+    if (!isCrowded(reassigned.system)) return reassigned;
+  }
+  const used = zonesBySize(system).filter((zone) => brokers.some((one) => one.zone === zone));
+  const spare = [...new Set([...system.zones, "a", "b", "c"])].filter(
+    (zone) => !used.includes(zone),
+  );
+  const zones = [...used, ...spare].slice(0, Math.max(used.length, USUAL_ZONES));
+  // A provider puts the same number of brokers into each zone.
+  const needed = brokers.filter(({ isFiller }) => !isFiller);
+  const count = deployment.isManaged
+    ? Math.ceil(needed.length / zones.length) * zones.length
+    : needed.length;
+  const byRole = needed.toSorted((a, b) => Number(b.isController) - Number(a.isController));
+  const spread = Array.from({ length: count }, (_, i) => ({
+    isController: false,
+    ...byRole[i],
+    zone: zones[i % zones.length] as string,
+  }));
+  const topics = system.topics.map((one) => ({ ...one, assignment: null }));
+  const settings = { ...(count !== brokers.length && { brokers: count }), racks: zones.join() };
+  return {
+    system: {
+      ...system,
+      brokers: spread,
+      zones,
+      quorum:
+        isQuorumCrowded(system) || !members.every((zone) => zones.includes(zone))
+          ? { ...system.quorum, zones: [] }
+          : system.quorum,
+      isRackAware: true,
+      topics,
+    },
+    edits: clusterEdits(system, settings),
+    needs: [
+      `brokers and quorum spread evenly over ${zones.length} zones${isRackAware ? "" : ", with each broker's zone as its broker.rack"}`,
+      deployment.isManaged && zones.length > used.length
+        ? "a new cluster and a migration. Do not change the subnets of an existing one: Terraform would replace it and delete its data"
+        : "a reassignment that spreads each partition over the zones",
+    ],
+  };
+}
+
+/** One replica in sync risks a loss, and all of them leave none to spare. */
+function withMinIsr(system: System): Changed {
+  const { system: next, edits } = withTopicSetting(system, MIN_ISR, 2, (topic) => {
+    const least = minIsrOf(topic, system);
+    return least < 2 || (least > 2 && least >= topic.replicationFactor);
+  });
+  if (next.config[MIN_ISR] === system.config[MIN_ISR]) return { system: next, edits, needs: [] };
+  // The brokers' value also binds the topics that are not in the files, and those created later.
+  const isLow =
+    Number(system.config[DEFAULT_FACTOR] ?? 1) < COPIES && system.brokers.length >= COPIES;
+  const factor: Settings = isLow ? { [DEFAULT_FACTOR]: COPIES } : {};
+  return {
+    system: { ...next, config: { ...next.config, ...factor } },
+    edits: [...clusterEdits(system, factor), ...edits],
+    needs: [
+      `three replicas in every topic before ${MIN_ISR} is raised, also in topics that are not in these files`,
+      ...(isLow
+        ? [
+            `a reassignment of each existing topic with fewer replicas, because ${DEFAULT_FACTOR} applies only to new topics`,
+          ]
+        : []),
+    ],
+  };
+}
+
+/** Changes a setting where the topics get it from: their own configuration, or the brokers'. */
+export function withTopicSetting(
+  system: System,
+  key: keyof typeof TOPIC_KEYS,
+  value: Edit["value"],
+  isWrong: (topic: Topic) => boolean,
+): Edited {
+  const wrong = system.topics.filter(isWrong);
+  const own = new Set(wrong.filter(({ config }) => key in config));
+  const shared: Settings = own.size < wrong.length ? { [TOPIC_KEYS[key]]: value } : {};
+  const changed = (topic: Topic): Topic =>
+    own.has(topic) ? { ...topic, config: { ...topic.config, [key]: value } } : topic;
+  return {
+    system: {
+      ...system,
+      config: { ...system.config, ...shared },
+      topics: system.topics.map(changed),
+    },
+    edits: [...clusterEdits(system, shared), ...topicEdits([...own], key, value)],
+  };
+}
+
+/** `settingsFor` gets a producer's settings with their defaults. */
+function withProducers(system: System, settingsFor: (config: Config) => Settings): Edited {
+  const defaults = { ...PRODUCER_DEFAULTS, ...TIMEOUTS[system.timeouts].producer };
+  const edits: Edit[] = [];
+  const producers = system.producers.map((client) => {
+    const { fields } = client;
+    const settings = settingsFor({ ...defaults, ...fields.config });
+    edits.push(...clientEdits(client, "producer", settings));
+    return { ...client, fields: { ...fields, config: { ...fields.config, ...settings } } };
+  });
+  return { system: { ...system, producers }, edits };
+}
+
+function withConsumers(system: System, settingsFor: (config: Config) => Settings): Edited {
+  const defaults = { ...CONSUMER_DEFAULTS, ...TIMEOUTS[system.timeouts].consumer };
+  const edits: Edit[] = [];
+  const consumers = system.consumers.map((client) => {
+    const { fields } = client;
+    const settings = settingsFor({ ...defaults, ...fields.config });
+    edits.push(...clientEdits(client, "consumer", settings));
+    return { ...client, fields: { ...fields, config: { ...fields.config, ...settings } } };
+  });
+  return { system: { ...system, consumers }, edits };
+}
+
+/** Idempotence needs `acks=all` and retries. With those, Java's producer has it unless it is turned off. */
+function idempotence(config: Config): Settings {
+  if (config["acks"] !== "all" || config["retries"] === 0) return {};
+  return {
+    ...(config["enable.idempotence"] === false && { "enable.idempotence": true }),
+    ...(Number(config[IN_FLIGHT]) > PRODUCER_DEFAULTS[IN_FLIGHT] && {
+      [IN_FLIGHT]: PRODUCER_DEFAULTS[IN_FLIGHT],
+    }),
+  };
+}
+
+function shortened(config: Config, key: string): Settings {
+  return Number(config[key]) >= 2 * SHORT_TIMEOUT_MS ? { [key]: SHORT_TIMEOUT_MS } : {};
+}
+
+/** Some libraries wait for minutes, and require a request to outlast the session. */
+function usualRequestTimeout(config: Config): Settings {
+  const key = "request.timeout.ms";
+  const usual = Math.max(
+    CONSUMER_DEFAULTS[key],
+    Number(config["session.timeout.ms"]) + SHORT_TIMEOUT_MS,
+  );
+  return Number(config[key]) >= 2 * usual ? { [key]: usual } : {};
+}
+
+/** With the consumer protocol, the broker sets the timeout. A session must also last three heartbeats. */
+function shorterSession(config: Config): Settings {
+  const isFree =
+    config["group.protocol"] === "classic" &&
+    3 * Number(config["heartbeat.interval.ms"]) <= SHORT_TIMEOUT_MS;
+  return isFree ? shortened(config, "session.timeout.ms") : {};
+}

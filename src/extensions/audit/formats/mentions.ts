@@ -1,0 +1,153 @@
+/**
+ * Finds the settings that protect records in any text, without understanding its format. A mention that no
+ * reader has accounted for is unknown, so a gap in a reader cannot go unnoticed.
+ */
+
+import { anyOf } from "../../../scenario/settings/names/patterns.ts";
+import { groupBy } from "../../../util/group-by.ts";
+import type { FileContents } from "./contents.ts";
+import { ANYTHING, RACKS, type Unknown } from "./unknown.ts";
+
+interface Subject {
+  readonly name: RegExp;
+  /** Absent if no value is known to be safe. */
+  readonly safe?: RegExp;
+  /** What becomes unknown if it is mentioned with any other value. */
+  readonly key: string;
+}
+
+const REPLICATED = /^[3-9]$/;
+const SUBJECTS: readonly Subject[] = [
+  {
+    name: /state.?log.?min.?isr$/i,
+    safe: /^2$/,
+    key: "cluster.config.transaction.state.log.min.isr",
+  },
+  {
+    name: /min.?(in.?sync.?replicas|isr)$/i,
+    safe: /^[2-9]$/,
+    key: "cluster.config.min.insync.replicas",
+  },
+  {
+    name: /unclean.?leader.?election(.?enabled?)?$/i,
+    safe: /^false$/,
+    key: "cluster.config.unclean.leader.election.enable",
+  },
+  {
+    name: /default.?replication.?factor$/i,
+    safe: REPLICATED,
+    key: "cluster.config.default.replication.factor",
+  },
+  {
+    name: /offsets.?topic.?replication.?factor$/i,
+    safe: REPLICATED,
+    key: "cluster.config.offsets.topic.replication.factor",
+  },
+  { name: /replication.?factor$/i, safe: REPLICATED, key: "topics" },
+  { name: /replicas.?assignments(\.\d+)?$/i, key: "topics" },
+  {
+    name: /(^|[._-]|required|producer|kafka)acks(_config)?$/i,
+    safe: /^(all|-1)$/,
+    key: "producers[*].config.acks",
+  },
+  {
+    name: /enable.?idempotence(_config)?$/i,
+    safe: /^true$/,
+    key: "producers[*].config.enable.idempotence",
+  },
+];
+const HINT = /isr|sync|unclean|factor|acks|idempot|assignments/i;
+const COMMENT = /^\s*(#|\/\/|\/?\*|;|!|%(?!prod\b)|(description|summary|message|expr)\b).*|\s#.*/;
+/** Connect, ksqlDB and other servers keep their state in topics of their own. */
+const OF_OTHER_SERVER = anyOf(
+  `connect_ storage ksql confluent kafkastore control.?center metric cruise
+  checkpoint heartbeat syncs sample`,
+  "i",
+);
+const VALUE_ROW = /^\s*value(:.*)/;
+const RACK = /broker[._]rack\b|RACK_COMMAND/i;
+const PINNED_ZONE = /\bkey"?: *"?\S*kubernetes\.io\/zone|kubernetes\.io\/zone"?:/;
+
+export interface Mention {
+  readonly name: string;
+  readonly value: string;
+  readonly line: number;
+  readonly subject: Subject;
+}
+
+export function mentionsIn(rows: readonly string[]): Mention[] {
+  return rows.flatMap((row, i) => {
+    if (!HINT.test(row)) return [];
+    const text = row.replace(COMMENT, "");
+    return [...text.matchAll(/[\w.-]+/g)].flatMap(({ 0: name, index }) => {
+      const subject = HINT.test(name) ? SUBJECTS.find((one) => one.name.test(name)) : undefined;
+      if (subject === undefined || /under.?min|at.?min/i.test(name)) return [];
+      // Kubernetes puts a variable's value on the next line.
+      const rest = text.slice(index + name.length) + (VALUE_ROW.exec(rows[i + 1] ?? "")?.[1] ?? "");
+      const [, value = ""] = /^[\s"'\]=:,(]*(?:value:[\s"']*)?([\w-]*)/.exec(rest) ?? [];
+      return { name, value: value.toLowerCase(), line: i + 1, subject };
+    });
+  });
+}
+
+/** Returns what these mentions leave open if they are not applied. */
+export function unknownsOf(mentions: readonly Mention[]): Unknown[] {
+  const unsafe = mentions.filter(
+    ({ name, value, subject }) => !subject.safe?.test(value) && !OF_OTHER_SERVER.test(name),
+  );
+  const keys = [...new Set(unsafe.map(({ subject }) => subject.key))];
+  // A snapshot settles only those of the cluster.
+  const groups = [...groupBy(keys, (key) => key.startsWith("producers")).values()];
+  return [ANYTHING, ...groups.map((own) => ({ keys: own }))];
+}
+
+/** Call this after a file has been read. `hasVariables` is true if its format passes values on under other names. */
+export function addUnreadMentions(contents: FileContents, hasVariables: boolean): void {
+  const { entries, shape, rows, accounted } = contents;
+  const lines = new Set([...accounted, ...[...entries, ...shape].map(({ line }) => line)]);
+  const all = mentionsIn(rows);
+  const read = all.filter(({ line }) => lines.has(line));
+  const fileOf = ({ line }: Mention): string => contents.locate(line).file;
+  // A line may also define a value that is read elsewhere, or be overridden by a service or a later file.
+  const isExplained = (mention: Mention): boolean =>
+    lines.has(mention.line) ||
+    (lines.has(mention.line + 1) && VALUE_ROW.test(contents.row(mention.line + 1))) ||
+    (hasVariables &&
+      /factor/i.test(mention.name) &&
+      shape.some(({ key }) => key.endsWith("Factor"))) ||
+    read.some(
+      (other) =>
+        (hasVariables && other.subject === mention.subject) ||
+        (other.name === mention.name &&
+          (contents.deployment.unit === "service" ||
+            other.value === mention.value ||
+            other.value === "" ||
+            fileOf(other) !== fileOf(mention))),
+    );
+  const unread = groupBy(
+    all.filter((one) => !isExplained(one)),
+    (one) => `${fileOf(one)} ${OF_OTHER_SERVER.test(one.name)}`,
+  );
+  for (const own of unread.values()) {
+    const [{ line, name }] = own;
+    const names = [...new Set(own.map((one) => one.name))].join(", ");
+    if (OF_OTHER_SERVER.test(name))
+      contents.warn(line, `the internal topics of other servers are not audited: ${names}`);
+    else
+      for (const unknown of unknownsOf(own))
+        contents.unknown(unknown, line, `mentioned in a form that is not read: ${names}`);
+  }
+  addUnreadRacks(contents);
+}
+
+function addUnreadRacks(contents: FileContents): void {
+  const { shape, deployment, accounted } = contents;
+  const has = (wanted: string): boolean => shape.some(({ key }) => key === wanted);
+  if (!has("cluster.brokers") || has("cluster.racks")) return;
+  const line = contents.lineWith(
+    (row) => PINNED_ZONE.test(row) || (deployment.zones === undefined && RACK.test(row)),
+    1,
+  );
+  if (line !== undefined && !accounted.has(line))
+    contents.unknown(RACKS, line, "the zones or racks that this assigns are not read");
+}

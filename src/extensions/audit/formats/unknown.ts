@@ -1,0 +1,53 @@
+/** Describes the values that depend on something that is not read or not evaluated. */
+
+import { meaningOf } from "../../../scenario/settings/names/spelling.ts";
+import type { SettingNote, Unknown } from "../../../scenario/settings/read-settings.ts";
+import type { Placed } from "./names/owners.ts";
+
+export type { Unknown };
+
+/** Something that may change any part of the system. */
+export const ANYTHING: Unknown = { keys: [] };
+/** There may be more topics than were read. */
+export const MORE_TOPICS: Unknown = { keys: ["topics"] };
+export const RACKS: Unknown = { keys: ["cluster.racks"] };
+
+const PROTECTIVE = ["min.insync.replicas", "unclean.leader.election.enable"];
+
+/** The broker settings that protect records, wherever no file states them. */
+export const BROKER_SETTINGS: Unknown = {
+  keys: [...PROTECTIVE, "default.replication.factor", "offsets.topic.replication.factor"].map(
+    (name) => `cluster.config.${name}`,
+  ),
+  unlessStated: true,
+};
+
+/** Like `BROKER_SETTINGS`, for one topic. */
+export function topicSettings(topic: string): Unknown {
+  return { keys: PROTECTIVE.map((name) => `topics[${topic}].config.${name}`), unlessStated: true };
+}
+
+/** Returns the path of the section that holds an owner's settings. */
+export function sectionOf({ place, topic = "*" }: Pick<Placed, "place" | "topic">): string {
+  return place === "broker" ? "cluster.config" : `${place}s[${topic}].config`;
+}
+
+/** One setting, in any spelling. Returns undefined unless it is simulated. */
+export function unknownSetting(
+  name: string,
+  owner: Pick<Placed, "place" | "topic"> = { place: "broker" },
+): Unknown | undefined {
+  const meaning = meaningOf(name, owner.place);
+  if (meaning === null || !("alias" in meaning)) return undefined;
+  return { keys: [`${sectionOf(owner)}.${meaning.alias.key}`] };
+}
+
+/** Every command shows `warning`, which says why. An audit also lists the values and takes their unsafe reading. */
+export function unknownNote(unknown: Unknown, warning: string): SettingNote {
+  return { name: "file", key: null, warning, unknown };
+}
+
+/** A note about a file that could change anything, but is not applied. */
+export function unreadNote(from: string, warning: string): SettingNote {
+  return unknownNote({ ...ANYTHING, from }, warning);
+}

@@ -1,0 +1,105 @@
+/** Reads the files and folders that an audit is given, and lists the files that it leaves out. */
+
+import { ScenarioError } from "../../../scenario/scenario-error.ts";
+import { warningNote } from "../../../scenario/settings/read-settings.ts";
+import { UnrelatedFileError } from "../formats/settings-file.ts";
+import { type Disk, readSource, sourcesOf } from "../formats/sources.ts";
+import { channelNotes, profileNotes, withOutsideSettings } from "./applications.ts";
+import { filesOf, isCluster } from "./choice.ts";
+import { splitClients } from "./clients.ts";
+import { readFolder } from "./folder.ts";
+import { findInstallations, installationNotes } from "./installed.ts";
+import { leftoverNotes, watched } from "./leftovers.ts";
+import { NO_SETTINGS, type Reading, type Readings } from "./readings.ts";
+import { preferSnapshot, unlessDescribed } from "./snapshots.ts";
+import { readTemplate } from "./templates.ts";
+
+const NO_BROKERS =
+  "no file that is read describes the brokers, so the results hold only for the assumed cluster";
+
+export interface AuditDisk extends Disk {
+  /** Returns the files below a folder, or null if `path` is not a folder. */
+  filesIn(path: string): readonly string[] | null;
+}
+
+/** Throws UsageError or ScenarioError if a named file is malformed, or if no file is about Kafka. */
+export function readFiles(paths: readonly string[], given: AuditDisk): Readings {
+  const listings = paths.map((path) => ({ path, files: given.filesIn(path) }));
+  const named = listings.flatMap(({ path, files }) => (files === null ? path : []));
+  const inFolders = listings.flatMap(({ files }) => files ?? []);
+  const installations = findInstallations(named, inFolders, given);
+  const disk = { ...given, context: { ...given.context, installations } };
+  const found = readFolder(
+    inFolders.filter((file) => !named.includes(file)),
+    disk,
+  );
+  const whole = [...found.readings];
+  const referenced = new Set<string>();
+  const unrelated: string[] = [];
+  let refusal: ScenarioError | undefined;
+  for (const source of sourcesOf(named, disk)) {
+    try {
+      whole.push({ ...readSource(source, watched(disk, source, referenced), true), source });
+    } catch (error) {
+      if (!(error instanceof UnrelatedFileError)) throw error;
+      refusal ??= error;
+      unrelated.push(...source.files.map(({ file }) => file));
+    }
+  }
+  const split = ofOneCluster(whole, disk).flatMap((one) => splitClients(one, disk));
+  const readings = withOutsideSettings(split, [...named, ...inFolders], disk);
+  const hasCluster = readings.some(isCluster);
+  const template = hasCluster ? null : readTemplate(inFolders, disk);
+  if (template !== null) readings.push(template);
+  const used = readings.flatMap(filesOf);
+  const skipped = [
+    ...found.skipped.filter(({ file }) => file !== template?.source.files[0].file),
+    ...unrelated.flatMap((file) =>
+      referenced.has(file.replace(/^\.\//, "")) ? [] : { file, reason: NO_SETTINGS },
+    ),
+  ];
+  // A file that another refers to was of no use if they gave no cluster.
+  const read = new Set([...used, ...(hasCluster ? [...found.referenced, ...referenced] : [])]);
+  const notes = [
+    ...found.notes,
+    ...installationNotes(installations, read, inFolders),
+    ...channelNotes(inFolders, disk),
+    ...profileNotes(whole, [...named, ...inFolders], disk),
+    ...leftoverNotes(inFolders, read, skipped, disk),
+  ];
+  if (readings.length > 0 && inFolders.length > 0 && !readings.some(isCluster))
+    notes.push(warningNote("file", NO_BROKERS));
+  if (readings.length > 0)
+    return { readings: preferSnapshot(readings), skipped, notes: unlessDescribed(notes, readings) };
+  const hints = notes.flatMap(({ warning }) => warning ?? []);
+  const [failure] = found.failures.values();
+  const [problem] = failure instanceof ScenarioError ? failure.problems : [];
+  if (failure instanceof ScenarioError && problem !== undefined) {
+    const { file = failure.file, line, field, message } = problem;
+    const others = hints.filter((hint) => !hint.includes(message));
+    const rest = `nothing else in ${paths.join(", ")} gives Kafka settings`;
+    throw new ScenarioError(file, line, field, [message, rest, ...others].join("\n"));
+  }
+  const message = [
+    "found no Kafka settings in any file, or none in a form that is read",
+    ...hints,
+  ].join("\n");
+  throw refusal ?? new ScenarioError(paths.join(", "), null, "", message);
+}
+
+/** An operator's topics and node pools may be in other folders than the cluster that they name. */
+function ofOneCluster(readings: readonly Reading[], disk: Disk): readonly Reading[] {
+  const cluster = readings.find(({ deployment }) => deployment.cluster)?.deployment.cluster;
+  if (cluster === undefined) return readings;
+  return readings.map((reading) => {
+    const { source, deployment } = reading;
+    const isLabeled =
+      source.format === "kubernetes" &&
+      source.files.some(({ text }) => text.includes("strimzi.io/cluster"));
+    if (deployment.cluster !== undefined || !isLabeled) return reading;
+    return {
+      ...readSource(source, { ...disk, context: { ...disk.context, cluster } }, true),
+      source,
+    };
+  });
+}

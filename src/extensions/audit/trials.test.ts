@@ -1,0 +1,57 @@
+/** Tests that short faults, like long ones, separate an outage that ends by itself from one that does not. */
+import { expect, test } from "vitest";
+import { inlineRunner } from "../../campaign/runners.ts";
+import { runAudit } from "./audit.ts";
+import { INCIDENTS } from "./incidents.ts";
+import { systemIn } from "./testing/memory-disk.ts";
+import { timingOf } from "./timing.ts";
+import { Trials } from "./trials.ts";
+
+async function impact(name, factor, minIsr, others = {}) {
+  const text = `Topic: t PartitionCount: 1 ReplicationFactor: ${factor} Configs: min.insync.replicas=${minIsr}`;
+  const system = systemIn({ "t.txt": text, ...others }, undefined, {
+    overrides: [{ key: "rate", value: "2" }],
+  });
+  const incidents = INCIDENTS.filter((one) => one.name === name);
+  const options = { incidents, runner: inlineRunner(), onTrial: () => {}, now: () => 0 };
+  const impacts = await new Trials(options, timingOf(system)).impactsOn(system, { from: 1, to: 1 });
+  return impacts.get(incidents[0]);
+}
+
+test.each([
+  ["rolling-restart", 1, 1, ["noWrites", "noReads"]],
+  ["rolling-restart", 3, 2, []],
+  ["network-partition", 1, 1, ["noWrites", "noReads"]],
+  ["network-partition", 3, 2, []],
+  ["double-failure", 3, 1, ["noWrites", "noReads"]],
+])(
+  "%s with %i replicas and %i in sync stops %j until the repair",
+  async (name, factor, minIsr, expected) => {
+    expect((await impact(name, factor, minIsr)).untilRepair).toEqual(expected);
+  },
+);
+
+test("an outage that the end of a pause cuts short also has its full length", async () => {
+  const { noReads, untilRepair, ifProlonged } = await impact("consumer-pause", 3, 2);
+  expect(untilRepair).toEqual([]);
+  expect(noReads).toBeLessThan(25e6);
+  expect(ifProlonged.noReads).toBeGreaterThan(40e6);
+});
+
+test("a consumer that stays with an isolated leader has a known cause", async () => {
+  const { worst } = await impact("network-partition", 3, 2, { b: "zookeeper.connect=z:1" });
+  const reasons = worst.trial.outcome.outages[0].causes.map(({ reason }) => reason);
+  expect(reasons.join()).toContain("former leader");
+  expect(reasons.join()).not.toContain("cause unknown");
+});
+
+test("logs outside the volume are moved, even if no incident shows a gain", async () => {
+  const system = systemIn({
+    "c.yaml": `services: { k: { image: apache/kafka, scale: 3, volumes: ["d:/data"], environment: [KAFKA_LISTENERS=x] } }`,
+  });
+  const options = { incidents: [], runner: inlineRunner(), onTrial: () => {}, now: () => 0 };
+  const { recommended } = await runAudit({ ...options, system, range: { from: 1, to: 1 } });
+  expect(recommended.edits).toMatchObject([
+    { spelling: "KAFKA_LOG_DIRS", value: "/data/kafka-logs" },
+  ]);
+});

@@ -1,0 +1,122 @@
+/** Runs incidents against a system. A scenario that several configurations share runs only once per seed. */
+import { stringify } from "yaml";
+import { Campaign } from "../../campaign/campaign.ts";
+import type { SeedRange } from "../../campaign/seeds.ts";
+import { type Alternative, namedRunner, SweepSchedule } from "../../campaign/sweep.ts";
+import type { BatchRunner, TrialSummary } from "../../campaign/task.ts";
+import { distinctBy } from "../../util/group-by.ts";
+import { type Impact, impactOf, needsProlonging, type Run } from "./impact.ts";
+import { type Attack, attacksOf, type Incident } from "./incidents.ts";
+import type { System } from "./system.ts";
+import type { Timing } from "./timing.ts";
+
+export interface TrialOptions {
+  readonly incidents: readonly Incident[];
+  readonly runner: BatchRunner;
+  readonly onTrial: (trial: TrialSummary) => void;
+  readonly now: () => number;
+}
+
+/** The impact of each incident that can happen to a system. */
+export type Impacts = ReadonlyMap<Incident, Impact>;
+
+/** Returns an attack as a scenario file. */
+export function scenarioText({ description, target, fields }: Attack): string {
+  const withoutEmptyMaps = (_key: unknown, value: unknown): unknown =>
+    JSON.stringify(value) === "{}" ? undefined : value;
+  const whole = { name: "", description: `${description} The target is ${target}.`, ...fields };
+  return stringify(whole, withoutEmptyMaps, { aliasDuplicateObjects: false, lineWidth: 0 });
+}
+
+export class Trials {
+  readonly #options: TrialOptions;
+  /** Is the same for all configurations, so that their results can be compared. */
+  readonly #timing: Timing;
+  readonly #results = new Map<string, TrialSummary>();
+
+  constructor(options: TrialOptions, timing: Timing) {
+    this.#options = options;
+    this.#timing = timing;
+  }
+
+  async impactsOn(system: System, range: SeedRange): Promise<Impacts> {
+    const planned = this.#options.incidents
+      .map((incident) => ({ incident, attacks: attacksOf(incident, system, this.#timing) }))
+      .filter(({ attacks }) => attacks.length > 0);
+    const seeds = Array.from({ length: range.to - range.from + 1 }, (_, i) => range.from + i);
+    for (const seed of seeds)
+      await this.#run(
+        planned.flatMap(({ attacks }) => attacks),
+        seed,
+      );
+    const runsOf = (attack: Attack): Run[] =>
+      seeds.map((seed) => ({
+        attack,
+        trial: this.#results.get(keyOf(attack, seed)) as TrialSummary,
+      }));
+    // Only the seed with the longest outage is run again with longer faults.
+    const seedToProlong = (attack: Attack): number | undefined => {
+      const lengths = runsOf(attack).map((run) =>
+        needsProlonging(run) ? (run.trial.outcome?.longestOutage ?? 0) : 0,
+      );
+      return lengths.some(Boolean) ? seeds[lengths.indexOf(Math.max(...lengths))] : undefined;
+    };
+    for (const seed of seeds) {
+      const doubtful = planned
+        .flatMap(({ attacks }) => attacks)
+        .filter((one) => seedToProlong(one) === seed);
+      await this.#run(
+        doubtful.flatMap(({ prolonged }) => prolonged ?? []),
+        seed,
+      );
+    }
+    const withProlonged = (attack: Attack): Run[] => {
+      const [seed, { prolonged }] = [seedToProlong(attack), attack];
+      return runsOf(attack).map((run, i) =>
+        seed !== undefined && seeds[i] === seed && prolonged !== undefined
+          ? { ...run, prolonged: this.#results.get(keyOf(prolonged, seed)) }
+          : run,
+      );
+    };
+    return new Map(
+      planned.map(({ incident, attacks }) => [incident, impactOf(attacks.flatMap(withProlonged))]),
+    );
+  }
+
+  async #run(attacks: readonly Attack[], seed: number): Promise<void> {
+    const { runner, onTrial, now } = this.#options;
+    const fresh = distinctBy(attacks, (one) => keyOf(one, seed)).filter(
+      (one) => !this.#results.has(keyOf(one, seed)),
+    );
+    if (fresh.length === 0) return;
+    const alternatives = fresh.map((attack, i): Alternative => {
+      const [name, file] = [`${i}`, "the audited system"];
+      const source = { argument: file, file, text: scenarioText(attack), isShipped: true };
+      return {
+        name,
+        scenario: name,
+        source,
+        settings: [],
+        overrides: [],
+        weight: 1,
+        knownSeeds: [],
+      };
+    });
+    await new Campaign({
+      scenarios: alternatives,
+      schedule: new SweepSchedule(alternatives, { from: seed, to: seed }, null),
+      runner: namedRunner(runner, alternatives),
+      budgetMs: null,
+      bail: null,
+      onTrial: (trial) => {
+        this.#results.set(keyOf(fresh[Number(trial.scenario)] as Attack, seed), trial);
+        onTrial(trial);
+      },
+      now,
+    }).run();
+  }
+}
+
+function keyOf({ fields }: Attack, seed: number): string {
+  return `${seed} ${JSON.stringify(fields)}`;
+}

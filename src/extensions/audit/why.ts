@@ -1,0 +1,76 @@
+/** The three experiments of `trial explain --why`, and their combined result. */
+import { type Arm, type Count, countHarm } from "../../campaign/twins/counts.ts";
+import { type Curve, traceCurve } from "../../campaign/twins/inevitability.ts";
+import { findNeededFaults, type NeededFaults } from "../../campaign/twins/needed-faults.ts";
+import type { TwinRunner } from "../../campaign/twins/twin-runner.ts";
+import { recordedStartDate } from "../../trial/replay/recorded-date.ts";
+import type { TimelineEvent, TrialResult } from "../../trial/result.ts";
+import { type Disturbance, withDisturbances } from "../../trial/twins/disturbances.ts";
+import type { Harm } from "../../trial/twins/harm.ts";
+import { findRemedies, type Remedy } from "./prevention.ts";
+
+export interface Question {
+  readonly result: TrialResult;
+  readonly harm: Harm;
+  readonly disturbances: readonly Disturbance[];
+  /** The trial's events that may mark a jump. */
+  readonly events: readonly TimelineEvent[];
+}
+
+export interface Explanation extends NeededFaults {
+  readonly harm: Harm;
+  /** How often the unchanged trial has the harm under other timings. Null if time ran out. */
+  baseline: Count | null;
+  /** The trial's faults and operations. `enough` and `leftOut` refer to positions in this list. */
+  readonly faults: readonly TimelineEvent[];
+  readonly curves: readonly Curve[];
+  readonly remedies: Remedy[];
+  /** The experiments that the budget or an interruption cut short. */
+  readonly unfinished: ("faults" | "remedies" | "curves")[];
+}
+
+/** Each experiment gets an equal share of the time that is left. Spare time goes to those that ran out. */
+export async function explainHarm(
+  runner: TwinRunner,
+  { result, harm, disturbances, events }: Question,
+  budgetMs: number,
+): Promise<Explanation> {
+  const { seed, variant, phases } = result;
+  const scenario = withDisturbances(result.scenario, disturbances);
+  const base: Arm = {
+    twin: { scenario, seed, variant, startDate: recordedStartDate(result) },
+    from: phases[0]?.to ?? 0,
+  };
+  const until = harm.kind === "outage" ? harm.to : result.virtualMicros;
+  const kinds =
+    scenario.faults.length > 0 ? (["continue", "end"] as const) : (["continue"] as const);
+  const deadline = performance.now() + budgetMs;
+  const pass = async (isShared: boolean): Promise<Explanation> => {
+    const found: Explanation = {
+      harm,
+      baseline: null,
+      faults: disturbances.map(({ at, description }) => ({ at, description })),
+      ...{ enough: [], leftOut: [], remedies: [], unfinished: [] },
+      curves: kinds.map((faults) => ({ faults, points: [], jumps: [] })),
+    };
+    const experiments = {
+      async faults(): Promise<void> {
+        found.baseline = await countHarm(runner, base);
+        await findNeededFaults(runner, base, disturbances, found);
+      },
+      remedies: (): Promise<void> => findRemedies(runner, base, harm, found.remedies),
+      async curves(): Promise<void> {
+        for (const curve of found.curves) await traceCurve(runner, base, { events, until }, curve);
+      },
+    };
+    const names = Object.keys(experiments) as Explanation["unfinished"];
+    for (const [i, name] of names.entries()) {
+      const share = (deadline - performance.now()) / (isShared ? names.length - i : 1);
+      if (!(await runner.within(share, experiments[name]))) found.unfinished.push(name);
+    }
+    return found;
+  };
+  const first = await pass(true);
+  // The runner remembers its twins, so a second pass continues where the first one stopped.
+  return first.unfinished.length === 0 ? first : pass(false);
+}

@@ -1,0 +1,38 @@
+/** Adds up the changed code that a campaign's trials executed. */
+
+import type { TrialSummary } from "../../campaign/task.ts";
+import type { JvmStart } from "../../cluster/backend.ts";
+import type { ChangedCode } from "../../cluster/real-evidence.ts";
+import { type ChangeCoverage, changeCoverage } from "../../trial/judge/change-coverage.ts";
+
+/** The digest includes the probes, so a journal without those for branches is compared by its lines. */
+export function isSameChange(recorded?: ChangedCode, current?: ChangedCode): boolean {
+  if (recorded === undefined || recorded.methods.every(({ branches }) => branches !== undefined)) {
+    return recorded?.digest === current?.digest;
+  }
+  const linesOf = (code?: ChangedCode): string =>
+    JSON.stringify(code?.methods.map((one) => [one.class, one.name, one.descriptor, one.lines]));
+  return linesOf(recorded) === linesOf(current);
+}
+
+export class ChangeSum {
+  readonly #code: ChangedCode;
+  readonly #jvmStart: JvmStart | undefined;
+  readonly #probes = new Set<number>();
+
+  constructor(code: ChangedCode, jvmStart: JvmStart | undefined) {
+    this.#code = code;
+    this.#jvmStart = jvmStart;
+  }
+
+  /** Returns false if the trial ran another version of the code, whose probes do not count. */
+  add(executed: TrialSummary["executed"]): boolean {
+    if (executed !== undefined && executed.digest !== this.#code.digest) return false;
+    for (const probe of executed?.probes ?? []) this.#probes.add(probe);
+    return true;
+  }
+
+  coverage(): ChangeCoverage {
+    return changeCoverage(this.#code, this.#probes, this.#jvmStart);
+  }
+}

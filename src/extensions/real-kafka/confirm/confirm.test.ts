@@ -1,0 +1,88 @@
+import { readFileSync } from "node:fs";
+import { describe, expect, it } from "vitest";
+import { toPublic } from "../../../checks/finding.ts";
+import { resolveScenario } from "../../../scenario/scenario.ts";
+import { parseScenarioFile } from "../../../scenario/scenario-file.ts";
+import { attemptInput } from "../../../trial/shrink/attempt.ts";
+import { scenarioText } from "../../../trial/shrink/regression.ts";
+import { runTrial } from "../../../trial/trial.ts";
+import { watchCircumstances } from "./circumstances.ts";
+import { matchOf } from "./match.ts";
+import { makePortable } from "./portable.ts";
+
+const resolved = (text) => resolveScenario(parseScenarioFile(text, "test.yaml"), "1");
+
+describe("rewriting a failure", () => {
+  it("names the leader by its role, and the rewritten file still fails", () => {
+    const scenario = resolved(`
+name: lost
+description: The leader acknowledges alone and never returns in time.
+timeouts: fast
+duration: 6s
+topics: [{ name: orders, replicas: [[2, 1, 3]] }]
+producers: [{ rate: 5, config: { acks: 1 } }]
+faults:
+  - { partition: b2, peers: brokers, at: 1s, for: 4s }
+  - { kill: b2, at: 2s, for: 3s }
+`);
+    const { check, clause } = runTrial({ scenario, seed: "1" }).outside.find(
+      ({ waiver }) => waiver === "acks-1",
+    );
+    const options = {
+      target: { check, clause },
+      variant: null,
+      maxEvents: 1e6,
+      lastPhase: "final reads",
+    };
+    let circumstances = new Map();
+    const { outcome } = attemptInput({ scenario, seed: "1", plan: null }, options, (trial) => {
+      circumstances = watchCircumstances(trial, ["orders-0"]);
+    });
+    const { literal, rewritten, seeds } = makePortable(outcome, circumstances, options);
+    expect(literal.scenario.faults.map(({ target }) => target)).toEqual(["b2", "b2"]);
+    expect(rewritten.scenario.faults[0].target).toBe("leader(orders-0)");
+    expect(seeds.rewritten).toBeGreaterThanOrEqual(seeds.literal);
+    const again = runTrial({ scenario: resolved(scenarioText(rewritten.scenario)), seed: "1" });
+    expect(again.outside.map(({ waiver }) => waiver)).toContain("acks-1");
+  });
+});
+
+describe("comparing a failure with real Kafka's", () => {
+  const violation = toPublic({ check: "A", detail: "missing", observed: "b1 lacks offset 3" });
+  const waived = { ...violation, waiver: "w", bug: { name: "b" } };
+  const held = {
+    violations: [],
+    outside: [],
+    verdict: "held",
+    why: null,
+    coverage: { skipped: [] },
+  };
+  const kindOf = (wanted, real) => matchOf(wanted, { ...held, ...real }).kind;
+
+  it("needs the same check and the same cause", () => {
+    const alike = toPublic({ check: "A", detail: "missing", observed: "two records are gone" });
+    expect(kindOf(violation, { violations: [alike] })).toBe("confirmed");
+    expect(
+      kindOf(violation, { violations: [toPublic({ ...violation, detail: "replaced" })] }),
+    ).toBe("other-cause");
+    expect(kindOf(violation, { outside: [waived] })).toBe("other-cause");
+    expect(kindOf(waived, { outside: [waived] })).toBe("confirmed");
+    expect(kindOf(waived, { outside: [{ ...waived, bug: { name: "c" } }] })).toBe("other-cause");
+    expect(kindOf(waived, { outside: [{ ...waived, check: "B" }] })).toBe("same-cause");
+  });
+
+  it("does not say that a check held unless it was evaluated", () => {
+    expect(kindOf(violation, {})).toBe("not-reproduced");
+    expect(kindOf(violation, { verdict: "unknown" })).toBe("inconclusive");
+    expect(kindOf(violation, { coverage: { skipped: [{ check: "A", reason: "r" }] } })).toBe(
+      "inconclusive",
+    );
+  });
+});
+
+it("a stale checkpoint of the log start offset gets the blame for its loss", () => {
+  const text = readFileSync("docs/finds/stale-log-start-checkpoint.yaml", "utf8");
+  const { status, outside } = runTrial({ scenario: resolved(text), seed: "1" });
+  const loss = outside.find(({ check }) => check === "NoAcknowledgedWriteLost");
+  expect([status, loss.bug?.name]).toEqual(["known-bug", "stale-log-start-checkpoint"]);
+});

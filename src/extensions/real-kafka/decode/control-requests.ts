@@ -1,0 +1,89 @@
+/** Decodes the parts of a ZooKeeper-based controller's requests that the waivers need. */
+import { Reader } from "../../../protocol/reader.ts";
+import { array, bool, int32, int64, string, struct, uuid } from "../../../protocol/schema.ts";
+import type { Message } from "../network/broker-traffic.ts";
+import { bodyOfRequest } from "./controller-requests.ts";
+
+export interface ControlRequest {
+  readonly api: keyof typeof VERSIONS;
+  readonly correlationId: number;
+  readonly controllerEpoch: number;
+  readonly brokerEpoch: number;
+  /** The partitions of a StopReplica request. */
+  readonly stopped: readonly {
+    readonly topic: string;
+    readonly partition: number;
+    readonly leaderEpoch: number;
+    readonly deletes: boolean;
+  }[];
+  /** The topics of an UpdateMetadata request. An id is empty before inter-broker protocol 2.8. */
+  readonly topics: readonly { readonly name: string; readonly topicId: string }[];
+}
+
+/** The version of inter-broker protocol 2.6, and the first one with `isKRaftController`. */
+const VERSIONS = {
+  LeaderAndIsr: { oldest: 4, withKRaftFlag: 7 },
+  StopReplica: { oldest: 3, withKRaftFlag: 4 },
+  UpdateMetadata: { oldest: 6, withKRaftFlag: 8 },
+} as const;
+const WITH_TOPIC_IDS = 7;
+/** The offset of the version in a request with its length prefix. */
+const VERSION_AT = 6;
+
+const ids = array(int32);
+
+const stoppedTopics = array(
+  struct({
+    topic: string,
+    partitions: array(struct({ partition: int32, leaderEpoch: int32, deletes: bool })),
+  }),
+);
+
+const updatedTopics = array(
+  struct({
+    name: string,
+    topicId: uuid.since(WITH_TOPIC_IDS),
+    partitions: array(
+      struct({
+        partition: int32,
+        controllerEpoch: int32,
+        leader: int32,
+        leaderEpoch: int32,
+        isr: ids,
+        partitionEpoch: int32,
+        replicas: ids,
+        offlineReplicas: ids,
+      }),
+    ),
+  }),
+);
+
+/** Returns null for any other message, and for the versions of older inter-broker protocols. */
+export function controlRequestIn({ type, bytes }: Message): ControlRequest | null {
+  const api = /^(LeaderAndIsr|StopReplica|UpdateMetadata)\.request$/.exec(type)?.[1] as
+    | ControlRequest["api"]
+    | undefined;
+  if (api === undefined) return null;
+  const header = new Reader(bytes, VERSION_AT);
+  const version = { number: header.int16(), flexible: true };
+  if (version.number < VERSIONS[api].oldest) return null;
+  const body = bodyOfRequest(bytes);
+  // Skip the controller's id.
+  body.skip(version.number < VERSIONS[api].withKRaftFlag ? 4 : 5);
+  const controllerEpoch = body.int32();
+  const brokerEpoch = int64.codec.read(body, version);
+  const stopped = api === "StopReplica" ? stoppedTopics.codec.read(body, version) : [];
+  const updated = api === "UpdateMetadata" ? updatedTopics.codec.read(body, version) : [];
+  return {
+    api,
+    correlationId: header.int32(),
+    controllerEpoch,
+    brokerEpoch,
+    stopped: stopped.flatMap(({ topic, partitions }) =>
+      partitions.map((one) => ({ topic, ...one })),
+    ),
+    topics: updated.map(({ name, topicId }) => {
+      return { name, topicId: version.number < WITH_TOPIC_IDS ? "" : topicId };
+    }),
+  };
+}

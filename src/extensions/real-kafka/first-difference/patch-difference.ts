@@ -1,0 +1,50 @@
+/** Compares a patched trial with the same trial on unpatched Kafka. */
+import type { RealKafka } from "../../../cluster/backend.ts";
+import type { Micros } from "../../../sim/index.ts";
+import { otherTrialOf } from "../../../trial/judge/change-coverage.ts";
+import type { TrialResult } from "../../../trial/result.ts";
+import { runTrial, type TrialOptions } from "../../../trial/trial.ts";
+import { type EventDifference, firstDifference } from "./first-difference.ts";
+import { Trace } from "./trace.ts";
+
+export type PatchDifference =
+  | EventDifference
+  /** With `internal`, the fingerprints differ, but no message or state does. */
+  | { readonly kind: "none" | "internal" }
+  /** The runs parted before any changed method ran. */
+  | { readonly kind: "unrelated"; readonly at: Micros }
+  | { readonly kind: "incomparable"; readonly reason: string };
+
+export interface PatchComparison {
+  readonly firstDifference: PatchDifference;
+  /** Absent if the runs are incomparable. */
+  readonly unpatched?: Pick<TrialResult, "status" | "fingerprint">;
+}
+
+export function withoutPatch<Kafka extends Partial<RealKafka>>(kafka: Kafka): Kafka {
+  const { patch: _patch, base: _base, sameStart: _sameStart, ...rest } = kafka;
+  return rest as Kafka;
+}
+
+/** `trace` belongs to the patched `result`. This runs the unpatched trial, unless it would start differently. */
+export function compareWithUnpatched(
+  result: TrialResult,
+  trace: Trace,
+  options: TrialOptions,
+): PatchComparison {
+  const reason = otherTrialOf(result);
+  if (reason !== undefined) return { firstDifference: { kind: "incomparable", reason } };
+  const baseline = new Trace();
+  const { status, fingerprint } = runTrial(baseline.recording(options));
+  const unpatched = { status, fingerprint };
+  const found = firstDifference(baseline.events, trace.events);
+  if (found === null) {
+    return {
+      unpatched,
+      firstDifference: { kind: fingerprint === result.fingerprint ? "none" : "internal" },
+    };
+  }
+  const at = found.shiftedAt ?? found.at;
+  const hasChangeRun = trace.changeRanAt !== null && trace.changeRanAt <= at;
+  return { unpatched, firstDifference: hasChangeRun ? found : { kind: "unrelated", at } };
+}

@@ -1,0 +1,187 @@
+/**
+ * Builds the image of a JVM in which Kafka has run. A node that starts from it loads and compiles almost
+ * nothing, which makes a trial about ten times cheaper. One image serves all roles of a release.
+ */
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { TIMEOUTS } from "../../../scenario/timeouts.ts";
+import { World } from "../../../sim/index.ts";
+import {
+  cachedImage,
+  cachedSmallImage,
+  type ImageReporter,
+  type JvmImage,
+  NoImage,
+  NoJava,
+} from "../../runtime/jvm/index.ts";
+import {
+  FEW_THREADS,
+  propertiesOf,
+  type Settings,
+  smallSegmentKey,
+} from "../nodes/broker-settings.ts";
+import { formatDisk, TEMPLATE_CLUSTER_ID } from "../nodes/format-disk.ts";
+import { HEAP, type Installation } from "../nodes/kafka-jvm.ts";
+import {
+  writeServerId,
+  ZOOKEEPER_DATA,
+  ZOOKEEPER_OPTIONS,
+  zooKeeperSettings,
+} from "../nodes/zookeeper-server.ts";
+import { compiledJar } from "./java-sources.ts";
+
+// These numbers and class names must match those in java/warm-up.
+const ROUNDS = [0, 1, 2];
+const BROKERS = [1, 2, 3];
+const SERVERS = [4, 5, 6];
+const KRAFT = "KRaftNodes";
+const ZOOKEEPER = "ZooKeeperNodes";
+const portOf = (node: number, kind = 0) => 9000 + 100 * kind + node;
+
+const REDEFINER = "kafkatrial.changes.Redefiner";
+
+const OPTIONS = [
+  // The heap has its full size from the start, because an image's free pages cost nothing.
+  ...[HEAP, "-Xms256m", "-Xmn20m"],
+  // Most of what survives one collection was created at startup and lives on, so copy it only once.
+  ...["-XX:MaxTenuringThreshold=0", "-XX:SurvivorRatio=64"],
+  "-XX:-BytecodeVerificationRemote",
+];
+
+/** The warnings that are off depend on the user's jars. */
+const JAVAC_OPTIONS = ["-Xlint:-path,-removal,-classfile"];
+
+/** Makes the cleaner, retention and snapshots run within the warm-up's few seconds. */
+const BROKER_SETTINGS: Settings = {
+  ...FEW_THREADS,
+  ...TIMEOUTS.fast.broker,
+  "offsets.topic.num.partitions": 2,
+  "transaction.state.log.num.partitions": 2,
+  "log.cleaner.backoff.ms": 1000,
+  "log.initial.task.delay.ms": 500,
+  "log.retention.check.interval.ms": 1000,
+  "metadata.log.max.record.bytes.between.snapshots": 3000,
+};
+
+/** Returns the image for this installation, building it if necessary. Throws NoImage. */
+export async function warmImage(kafka: Installation, reporter: ImageReporter): Promise<JvmImage> {
+  const { words, prepare } = clustersOf(kafka);
+  const classPath = `${kafka.jars}:${compileWarmUp(kafka, words.includes(ZOOKEEPER))}`;
+  const options = [...kafka.logging, ...OPTIONS, ...ZOOKEEPER_OPTIONS];
+  options.push(...(kafka.jvmOptions ?? []), "-cp", classPath);
+  return cachedImage({ options, command: ["WarmUp", ...words], prepare }, reporter);
+}
+
+/**
+ * Returns a copy of an image in which the jar's classes have been redefined. A redefinition visits all loaded
+ * classes, which would cost each node more than its startup. It also discards their compiled code, so for
+ * several classes a short warm-up pays off. Unlike with `sameStartImage`, each seed becomes another trial, so
+ * this serves only the files of earlier releases and the benchmarks of mutants. Throws NoImage.
+ */
+export function redefinedImage(
+  kafka: Installation,
+  parent: JvmImage,
+  jar: string,
+  say: ImageReporter["say"],
+): JvmImage {
+  const reporter = { say, progress: () => {} };
+  const redefinition = { parent, options: ["-cp", jar], command: [REDEFINER, jar] };
+  if (kafka.changedCode?.classes.length === 1) return cachedSmallImage(redefinition, reporter);
+  const { words, prepare } = clustersOf(kafka);
+  const command = ["Recompile", ...redefinition.command, ...words];
+  try {
+    return cachedSmallImage({ ...redefinition, command, prepare }, reporter);
+  } catch (error) {
+    if (!(error instanceof NoImage)) throw error;
+    say(`the changed classes will not be compiled, because ${error.message}`);
+    return cachedSmallImage(redefinition, reporter);
+  }
+}
+
+/** Returns a warm-up's arguments, and the function that writes the files of its clusters. */
+function clustersOf(kafka: Installation): { words: string[]; prepare: (disk: string) => void } {
+  const major = Number.parseInt(kafka.version, 10);
+  const modes = major < 4 ? [KRAFT, ZOOKEEPER] : [KRAFT];
+  const prepare = (disk: string): void => {
+    for (const round of ROUNDS) {
+      prepareKRaft(disk, `${round}/${KRAFT}`, kafka.formatted);
+      if (modes.includes(ZOOKEEPER)) prepareZooKeeper(disk, `${round}/${ZOOKEEPER}`);
+    }
+  };
+  return { words: [String(major), smallSegmentKey(kafka.version), ...modes], prepare };
+}
+
+/** Returns the path of the warm-up's jar. Throws NoImage if it does not compile against these jars. */
+function compileWarmUp({ jars, formatted }: Installation, hasZooKeeper: boolean): string {
+  try {
+    return compiledJar({
+      name: "warm-up",
+      folders: hasZooKeeper ? ["warm-up", "warm-up/zookeeper"] : ["warm-up"],
+      classPath: jars,
+      // The path of the formatted disks changes whenever a jar does.
+      classPathKey: formatted,
+      javacOptions: JAVAC_OPTIONS,
+    });
+  } catch (error) {
+    throw error instanceof NoJava ? new NoImage(error.message) : error;
+  }
+}
+
+function prepareKRaft(disk: string, cluster: string, formatted: string): void {
+  const random = new World({ seed: cluster }).random.stream("real/disk");
+  for (const id of [...SERVERS, ...BROKERS]) {
+    const roles = BROKERS.includes(id) ? "broker" : "controller";
+    formatDisk(join(disk, cluster, String(id)), {
+      nodeId: id,
+      clusterId: TEMPLATE_CLUSTER_ID,
+      template: join(formatted, roles),
+      directories: ["logs"],
+      random,
+    });
+    writeSettings(disk, cluster, id, {
+      ...kafkaSettings(cluster, id),
+      "node.id": id,
+      "process.roles": roles,
+      "controller.listener.names": "CONTROLLER",
+      "controller.quorum.voters": SERVERS.map((one) => `${one}@localhost:${portOf(one)}`).join(),
+    });
+  }
+}
+
+function prepareZooKeeper(disk: string, cluster: string): void {
+  const peers = SERVERS.map((id) => [
+    `server.${id}`,
+    `localhost:${portOf(id, 1)}:${portOf(id, 2)}`,
+  ]);
+  for (const id of SERVERS) {
+    writeServerId(join(disk, cluster, String(id)), id);
+    writeSettings(disk, cluster, id, {
+      ...zooKeeperSettings([], { ...TIMEOUTS.fast.zookeeper, snapCount: 100 }),
+      ...Object.fromEntries(peers),
+      dataDir: `./${cluster}/${id}/${ZOOKEEPER_DATA}`,
+      clientPort: portOf(id),
+    });
+  }
+  for (const id of BROKERS) {
+    writeSettings(disk, cluster, id, {
+      ...kafkaSettings(cluster, id),
+      "broker.id": id,
+      "zookeeper.connect": SERVERS.map((one) => `localhost:${portOf(one)}`).join(),
+      "zookeeper.connection.timeout.ms": 30_000,
+    });
+  }
+}
+
+function kafkaSettings(cluster: string, id: number): Settings {
+  return {
+    ...BROKER_SETTINGS,
+    "log.dirs": `${cluster}/${id}/logs`,
+    listeners: `${BROKERS.includes(id) ? "PLAINTEXT" : "CONTROLLER"}://localhost:${portOf(id)}`,
+  };
+}
+
+function writeSettings(disk: string, cluster: string, id: number, settings: Settings): void {
+  const folder = join(disk, cluster, String(id));
+  mkdirSync(folder, { recursive: true });
+  writeFileSync(join(folder, "server.properties"), propertiesOf(settings));
+}

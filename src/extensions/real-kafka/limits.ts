@@ -1,0 +1,53 @@
+/** Rejects, before anything starts, the trials that real Kafka cannot run. */
+import { controllerCount } from "../../scenario/rollout/steps.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import { gigabytes } from "../../util/numbers.ts";
+
+/** A problem that the user can fix. */
+export class CannotRunKafka extends Error {}
+
+/**
+ * The memory of one broker or controller, measured in trials of a few minutes, and the reserve for
+ * the host.
+ */
+const MACHINE_BYTES = 250e6;
+const SPARE_BYTES = 500e6;
+/** The largest cluster that the swarm generates: five brokers and five servers. */
+const LARGE_CLUSTER = 10;
+
+/** How many of the `wanted` trials fit in memory at once. The result is at least one. */
+export function clustersAtOnce(wanted: number, available = process.availableMemory()): number {
+  const fit = Math.floor((available - SPARE_BYTES) / (LARGE_CLUSTER * MACHINE_BYTES));
+  return Math.max(1, Math.min(wanted, fit));
+}
+
+/** `version` is a release such as `3.9.2`. */
+export function isBeforeKafka4(version: string): boolean {
+  return Number.parseInt(version, 10) < 4;
+}
+
+/** Throws CannotRunKafka if the scenario's cluster is not supported on this version. */
+export function requireSupported(scenario: Scenario, version: string): void {
+  const { brokers, zookeeper, combined } = scenario.cluster;
+  if (zookeeper > 0 && !isBeforeKafka4(version)) {
+    throw new CannotRunKafka(`--mode zookeeper: Kafka ${version} runs in KRaft mode only`);
+  }
+  if (combined === true) {
+    throw new CannotRunKafka(
+      "cluster.combined: on real Kafka, controllers need their own nodes. Use " +
+        "--set cluster.combined=false",
+    );
+  }
+  const fewer = `--set cluster.${zookeeper > 0 ? "zookeeper" : "controllers"}=1`;
+  requireMemory(brokers + zookeeper + controllerCount(scenario), ` To use fewer JVMs: ${fewer}`);
+}
+
+/** Throws CannotRunKafka if the JVMs do not fit in memory. */
+export function requireMemory(machines: number, advice = ""): void {
+  const available = process.availableMemory();
+  const needed = machines * MACHINE_BYTES + SPARE_BYTES;
+  if (needed <= available) return;
+  throw new CannotRunKafka(
+    `${machines} JVMs need ${gigabytes(needed)} of memory, but only ${gigabytes(available)} is free.${advice}`,
+  );
+}

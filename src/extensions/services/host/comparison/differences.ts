@@ -1,0 +1,86 @@
+/** Compares the end state of a trial with that of a run without faults, field by field. */
+import { plural } from "../../../../util/numbers.ts";
+import { COUNT, type EndState, type Field, SHARED } from "./end-state.ts";
+
+export interface Difference extends Omit<Field, "values"> {
+  /** The field's name in an end state. */
+  readonly name: string;
+  readonly owner: string;
+  readonly actual: readonly string[];
+  readonly expected: readonly string[];
+}
+
+const LONGEST_VALUE = 40;
+const SHORTEST_SEQUENCE = 5;
+
+/** Returns the values of `list` that are left once each of `others` has cancelled one. */
+function without(list: readonly string[], others: readonly string[]): string[] {
+  const counts = new Map<string, number>();
+  for (const value of others) counts.set(value, (counts.get(value) ?? 0) + 1);
+  return list.filter((value) => {
+    const count = counts.get(value) ?? 0;
+    counts.set(value, count - 1);
+    return count <= 0;
+  });
+}
+
+/** Returns an entry for each field and owner whose values differ in any way. */
+export function differencesOf(trial: EndState, twin: EndState): Difference[] {
+  return [...new Map([...twin, ...trial])].flatMap(([name, { values: _, ...field }]) => {
+    const [own, other] = [trial.get(name)?.values, twin.get(name)?.values];
+    return [...new Set([...(other?.keys() ?? []), ...(own?.keys() ?? [])])].flatMap((owner) => {
+      const [actual, expected] = [own?.get(owner) ?? [], other?.get(owner) ?? []];
+      const isSame =
+        actual.length === expected.length && actual.every((value, i) => value === expected[i]);
+      return isSame ? [] : { ...field, name, owner, actual, expected };
+    });
+  });
+}
+
+/** At-least-once delivery may repeat a record, and HTTP allows a repeated PUT or DELETE. */
+export function isAllowedRepeat({ kind, place, actual, expected }: Difference): boolean {
+  const mayRepeat = kind === "record" || /^(PUT|DELETE) /.test(place);
+  const known = new Set(expected);
+  return (
+    mayRepeat && actual.every((value) => known.has(value)) && without(expected, actual).length === 0
+  );
+}
+
+/** True if the field is numbered by a sequence, in which a rollback or a conflict has left a gap. */
+export function isSequence(name: string, trial: EndState, twin: EndState): boolean {
+  const numbersIn = (state: EndState): number[] =>
+    [...(state.get(name)?.values.values() ?? [])]
+      .flat()
+      .map((value) => Number(/^\D*(\d+)$/.exec(value)?.[1]));
+  const all = numbersIn(twin);
+  const distinct = [...new Set(all)].sort((a, b) => a - b);
+  const [first = Number.NaN] = distinct;
+  return (
+    distinct.every((number, i) => number === first + i) &&
+    new Set(numbersIn(trial)).size === distinct.length &&
+    (distinct.length >= SHORTEST_SEQUENCE || (first === 1 && distinct.length === all.length))
+  );
+}
+
+/** The name that users see, and write in `compare.ignore`. */
+export function labelOf({ name }: Pick<Difference, "name">): string {
+  return name.replace(/^table /, "");
+}
+
+/** `cause` is what the twin lacks, such as `the crash`. Values are masked before they are shortened. */
+export function formatDifference(
+  difference: Difference,
+  cause: string,
+  mask: (text: string) => string,
+): string {
+  const { kind, place, path, owner, actual, expected } = difference;
+  const scope = owner === SHARED ? "" : ` for input ${owner}`;
+  if (path === COUNT)
+    return `${place} has ${plural(actual.length, kind)}${scope}, and ${expected.length} without ${cause}`;
+  const shown = (value = "missing"): string => {
+    const text = mask(value).replace(/\s+/g, " ");
+    return text.length > LONGEST_VALUE ? `${text.slice(0, LONGEST_VALUE)}...` : text;
+  };
+  const [[own], [other = expected[0]]] = [without(actual, expected), without(expected, actual)];
+  return `${mask(labelOf(difference))} is ${shown(own)}${scope}, and ${shown(other)} without ${cause}`;
+}

@@ -1,0 +1,221 @@
+/**
+ * The machines for `services:`. Applications reach these databases over the simulated network, and
+ * faults affect them like any other machine.
+ */
+
+import type { Cluster } from "../../../../cluster/cluster.ts";
+import { listenTcp } from "../../../../cluster/tcp.ts";
+import { applicationNames } from "../../../../scenario/facts.ts";
+import type { Scenario } from "../../../../scenario/scenario.ts";
+import {
+  kindOfService,
+  machineOfService,
+  nameOfService,
+  portOfService,
+  type ServiceSpec,
+} from "../../../../scenario/services-schema.ts";
+import { type Flow, type ProcessContext, SECOND, type SimNode } from "../../../../sim/index.ts";
+import type { ApplicationRuntime } from "../application-runtime.ts";
+import type { Secrets } from "../secrets.ts";
+import type { Addresses } from "./addresses.ts";
+import type {
+  ChosenEngine,
+  KeyWrite,
+  Row,
+  ServiceData,
+  ServiceEngine,
+  ServiceHost,
+  ServiceWritten,
+  StoredKey,
+} from "./service-host.ts";
+import { describeTransaction, writesIn } from "./statements.ts";
+
+interface ServicesParts {
+  readonly cluster: Cluster;
+  readonly scenario: Scenario;
+  readonly runtime: ApplicationRuntime;
+  readonly addresses: Addresses;
+  readonly secrets: Secrets;
+  readonly stuck: (why: string) => void;
+}
+
+const READ_LIMIT = 60 * SECOND;
+
+interface Service {
+  readonly node: SimNode;
+  readonly data: ServiceData;
+  readonly engine: ChosenEngine;
+}
+
+interface Reader<T> {
+  readonly context: ProcessContext;
+  readonly read: () => Flow<T[]>;
+}
+
+export class Services {
+  /** They are kept only for `effects`. */
+  readonly keyWrites = new Set<KeyWrite>();
+  /** By client: when its last write was committed. */
+  readonly lastWrites = new Map<string, number>();
+  readonly #services: readonly Service[];
+  readonly #parts: ServicesParts;
+  #whyUnfaithful: string | null = null;
+  /** By machine name: how to read the rows of its latest incarnation. */
+  readonly #readers = new Map<string, Reader<Row>>();
+  /** By machine name: how to read the keys of its first incarnation. */
+  readonly #keyReaders = new Map<string, Reader<StoredKey>>();
+
+  constructor(parts: ServicesParts) {
+    this.#parts = parts;
+    const { services } = parts.scenario;
+    // This comes first, so that nothing is created if a server is missing.
+    const engines = services.map((spec) => parts.runtime.engine(spec));
+    this.#services = services.map((spec, i) => {
+      const earlier = services
+        .slice(0, i)
+        .filter((one) => kindOfService(one) === kindOfService(spec));
+      return this.#add(spec, earlier.length, engines[i] as ChosenEngine);
+    });
+  }
+
+  get nodes(): readonly SimNode[] {
+    return this.#services.map(({ node }) => node);
+  }
+
+  get engines(): readonly ServiceEngine[] {
+    return this.#services.map(({ engine: { name, engine, version, title } }) => ({
+      name,
+      engine,
+      version,
+      title,
+    }));
+  }
+
+  /** The machines that run Redis. */
+  get keyStores(): string[] {
+    const { services } = this.#parts.scenario;
+    return services.filter((one) => kindOfService(one) === "redis").map(machineOfService);
+  }
+
+  /** Notes on settings that did not take effect. */
+  get notes(): readonly string[] {
+    return this.#services.flatMap(({ engine }) => engine.warnings);
+  }
+
+  /** The machine of a service that is still starting, or null. */
+  get starting(): string | null {
+    return this.#services.find(({ data }) => data.isReady === false)?.node.name ?? null;
+  }
+
+  /** The first delay that the real server might not have had, or null. */
+  get whyUnfaithful(): string | null {
+    return this.#whyUnfaithful;
+  }
+
+  /** Reads all rows of all databases. Returns why that failed, if it did. */
+  readRows(): Row[] | string {
+    return this.#readAll(this.#readers, "rows");
+  }
+
+  /** Reads all keys of all Redis servers, or returns why they cannot be compared. */
+  readKeys(): StoredKey[] | string {
+    const [restarted] = [...this.#keyReaders].find(([, { context }]) => !context.alive) ?? [];
+    if (restarted !== undefined) return `${restarted} was restarted, and may have lost keys`;
+    return this.#readAll(this.#keyReaders, "keys");
+  }
+
+  #readAll<T>(readers: ReadonlyMap<string, Reader<T>>, what: string): T[] | string {
+    const { world } = this.#parts.cluster;
+    const entries: T[] = [];
+    for (const [name, { context, read }] of readers) {
+      let failure: string | null = "it did not respond";
+      const reading = function* (): Flow<void> {
+        try {
+          for (const entry of yield* read()) entries.push(entry);
+          failure = null;
+        } catch (error) {
+          failure = error instanceof Error ? error.message : String(error);
+        }
+        isDone = true;
+      };
+      let isDone = !context.alive;
+      if (context.alive) context.after(0, () => context.spawn(what, reading()));
+      world.runUntilCondition(() => isDone, world.now + READ_LIMIT);
+      if (failure !== null) return `the ${what} of ${name} could not be read: ${failure}`;
+    }
+    return entries;
+  }
+
+  #add(spec: ServiceSpec, place: number, engine: ChosenEngine): Service {
+    const { cluster, runtime, addresses } = this.#parts;
+    const data = runtime.service(spec, place, cluster.world);
+    const node = cluster.world.addNode({
+      name: machineOfService(spec),
+      group: "service",
+      ...(data.disk === undefined ? {} : { disk: data.disk }),
+      factory: (context) => data.launch(this.#hostOf(spec, engine, context)),
+    });
+    addresses.add(node, [nameOfService(spec)], spec);
+    addresses.listens(node, portOfService(spec));
+    return { node, data, engine };
+  }
+
+  #hostOf(spec: ServiceSpec, engine: ChosenEngine, context: ProcessContext): ServiceHost {
+    const { scenario, cluster, secrets, stuck } = this.#parts;
+    const { name } = context;
+    const port = portOfService(spec);
+    const applicationOf = (client: string) =>
+      scenario.apps.find((_, i) => applicationNames(scenario, i).includes(client));
+    const gap = (what: string) =>
+      `the embedded engine of ${name} ${what}. Install the real server (${engine.installHint}) and set engine: real`;
+    return {
+      context,
+      spec,
+      port,
+      applicationOf: (client) => secrets.reveal(applicationOf(client)),
+      encrypts: (client) => !/\.[cm]?[jt]sx?$/.test(applicationOf(client)?.module ?? "check.js"),
+      listen: (accept) => {
+        listenTcp(context, port, (socket, from) => accept(socket, cluster.world.node(from).name));
+      },
+      print: (text) =>
+        context.observe({
+          kind: "ApplicationPrinted",
+          text: secrets.mask(text),
+          stream: "out",
+        } as never),
+      committed: (client, write) => {
+        const parts = [write].flat().map((part) => secrets.mask(part));
+        const what = typeof write === "string" ? parts.join() : describeTransaction(parts);
+        const writes = [...new Set(parts.flatMap(writesIn))];
+        const fact: ServiceWritten = {
+          kind: "ServiceWritten",
+          service: name,
+          client,
+          what,
+          writes,
+        };
+        this.lastWrites.set(client, context.now());
+        context.observe(fact);
+      },
+      wroteKey: (client, command) => {
+        const write = {
+          client,
+          command: command.map((one) => secrets.traffic.mask(one)),
+          at: context.now(),
+        };
+        if (scenario.effects !== undefined) this.keyWrites.add(write);
+        return () => void this.keyWrites.delete(write);
+      },
+      offerRows: (read) => void this.#readers.set(name, { context, read }),
+      offerKeys: (read) => {
+        if (!this.#keyReaders.has(name)) this.#keyReaders.set(name, { context, read });
+      },
+      inconclusive: stuck,
+      failed: (why) => stuck(`${name} cannot start: ${why}`),
+      unsupported: (what) => stuck(gap(what)),
+      delayed: (what) => {
+        this.#whyUnfaithful ??= gap(what);
+      },
+    };
+  }
+}

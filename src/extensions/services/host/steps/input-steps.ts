@@ -1,0 +1,27 @@
+/** Finds the steps that one input takes, among all that a run without faults took. */
+import type { Step } from "../../../../scenario/effects-schema.ts";
+import type { Micros } from "../../../../sim/index.ts";
+import { groupBy } from "../../../../util/group-by.ts";
+import type { TakenStep } from "./step-log.ts";
+
+/** A step that an input takes more often is a loop, whose further rounds add nothing. */
+const MOST_ROUNDS = 3;
+
+export const stepKey = ({ application, kind, place }: Step): string =>
+  `${application} ${kind} ${place}`;
+
+/** The load of so many `inputs` started at `from`. The steps are in order within each application. */
+export function inputSteps(taken: readonly TakenStep[], from: Micros, inputs: number): Step[] {
+  const ofLoad = taken.filter(({ began }) => began >= from);
+  const firsts = [...groupBy(ofLoad, stepKey).values()].flatMap((all) => {
+    const rounds = inputs === 0 ? 1 : Math.round(all.length / inputs);
+    return all
+      .slice(0, all[0].kind === "fetch" ? 1 : Math.min(Math.max(1, rounds), MOST_ROUNDS))
+      .map(({ application, kind, place, began }, i) => ({
+        began,
+        step: { application, kind, place, ...(i > 0 && { nth: i + 1 }) },
+      }));
+  });
+  const steps = firsts.sort((a, b) => a.began - b.began).map(({ step }) => step);
+  return [...groupBy(steps, ({ application }) => application).values()].flat();
+}

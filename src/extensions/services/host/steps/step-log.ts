@@ -1,0 +1,153 @@
+/** Records when each instance began each of its steps, and when it could first know the result. */
+import type { CommitRequested } from "../../../../faults/triggers/applications.ts";
+import type { ApiName, RequestBody, ResponseBody } from "../../../../protocol/apis.ts";
+import type { Step } from "../../../../scenario/effects-schema.ts";
+import { MILLISECOND, type Micros, SECOND, type World } from "../../../../sim/index.ts";
+import { partitionName } from "../../../../workloads/history-recorder.ts";
+import { endpointOf } from "../effects/items.ts";
+import type { OutsideAsked } from "../neighbors/http-outside.ts";
+import type { ServiceWritten } from "../neighbors/service-host.ts";
+
+export interface TakenStep extends Omit<Step, "nth"> {
+  readonly instance: string;
+  /** When the request left the instance. For a fetch, it is when the records arrived. */
+  readonly began: Micros;
+  /** A time at which it had taken effect, and no response had arrived. Null if there was none. */
+  tookEffect: Micros | null;
+  /** The number of records that it fetched or sent. */
+  readonly records?: number;
+  /** For a fetch, the name of the partition. */
+  readonly partition?: string;
+  /** For a write or a call, the machine that served it. */
+  readonly server?: string;
+  /** For a write, the tables or collections that it names. */
+  readonly tables?: readonly string[];
+}
+
+/** The session timeout of the consumer protocol, which no request states. */
+const DEFAULT_SESSION = 45 * SECOND;
+
+/** Names a write without its values, which differ between inputs and may be private. */
+function describeWrite({
+  service,
+  what,
+  writes,
+}: ServiceWritten): Pick<TakenStep, "place" | "tables"> {
+  return {
+    place: writes.join(", ") || `${service} ${/^\w*/.exec(what)?.[0]}`,
+    tables: [...new Set(writes.map((write) => write.slice(write.indexOf(" ") + 1)))],
+  };
+}
+
+export class StepLog {
+  readonly taken: TakenStep[] = [];
+  /** The longest session timeout that a member has asked for. */
+  #session: Micros = 0;
+  readonly #world: World;
+  /** The application of each instance whose steps are recorded. */
+  readonly #applications = new Map<string, string>();
+  /** When an instance last wrote to a socket, by the names of both machines. */
+  readonly #lastSent = new Map<string, Micros>();
+  readonly #inFlight = new WeakMap<object, readonly TakenStep[]>();
+  /** By instance, group and partition. */
+  readonly #committed = new Map<string, number>();
+
+  constructor(world: World) {
+    this.#world = world;
+    world.observers.on<ServiceWritten>("ServiceWritten", (fact, node) =>
+      this.#served(fact.client, node, { kind: "write", ...describeWrite(fact) }),
+    );
+    world.observers.on<OutsideAsked>("OutsideAsked", ({ client, what }, node) => {
+      const place = endpointOf(what.replace(/\?.*/, ""));
+      if (!what.startsWith("GET ")) this.#served(client, node, { kind: "call", place });
+    });
+  }
+
+  get sessionTimeout(): Micros {
+    return this.#session || DEFAULT_SESSION;
+  }
+
+  follow(instance: string, application: string): void {
+    this.#applications.set(instance, application);
+  }
+
+  sentBytes(instance: string, neighbor: string): void {
+    this.#lastSent.set(`${instance} ${neighbor}`, this.#world.now);
+  }
+
+  fetched(instance: string, partition: string, records: number): void {
+    const place = partition.slice(0, partition.lastIndexOf("-"));
+    const tookEffect = this.#world.now + 1;
+    this.#add(instance, { kind: "fetch", place, partition, records, tookEffect });
+  }
+
+  requested(instance: string, api: ApiName, request: RequestBody[ApiName]): void {
+    if (api === "Produce")
+      this.#inFlight.set(request, this.#sends(instance, request as RequestBody["Produce"]));
+    else if (api === "OffsetCommit")
+      this.#inFlight.set(request, this.#commits(instance, request as RequestBody["OffsetCommit"]));
+    else if (api === "EndTxn" && (request as RequestBody["EndTxn"]).committed)
+      this.#inFlight.set(request, this.#add(instance, { kind: "commit", place: "transaction" }));
+    else if (api === "JoinGroup") {
+      const { sessionTimeoutMs } = request as RequestBody["JoinGroup"];
+      this.#session = Math.max(this.#session, sessionTimeoutMs * MILLISECOND);
+    }
+  }
+
+  responded(request: RequestBody[ApiName], response: ResponseBody[ApiName]): void {
+    for (const step of this.#inFlight.get(request) ?? [])
+      if (!hasError(response)) step.tookEffect = this.#world.now - 1;
+  }
+
+  #sends(instance: string, { topicData, acks }: RequestBody["Produce"]): TakenStep[] {
+    return topicData.flatMap(({ name, partitionData }) =>
+      this.#add(instance, {
+        kind: "send",
+        place: name,
+        records: partitionData.reduce((sum, { records }) => sum + records.records.length, 0),
+        tookEffect: acks === 0 ? this.#world.now + 1 : null,
+      }),
+    );
+  }
+
+  /** Some clients commit the same offsets again and again, which is no step of an input. */
+  #commits(instance: string, request: RequestBody["OffsetCommit"]): TakenStep[] {
+    const step: CommitRequested = { kind: "CommitRequested", request };
+    this.#world.observeStep(step, this.#world.nodeNamed(instance)?.id ?? -1);
+    return request.topics.flatMap(({ name, partitions }) => {
+      let hasAdvanced = false;
+      for (const { partitionIndex, committedOffset } of partitions) {
+        const key = `${instance} ${request.groupId} ${partitionName(name, partitionIndex)}`;
+        hasAdvanced ||= committedOffset > (this.#committed.get(key) ?? 0);
+        this.#committed.set(key, committedOffset);
+      }
+      return hasAdvanced ? this.#add(instance, { kind: "commit", place: `offset of ${name}` }) : [];
+    });
+  }
+
+  #served(instance: string, node: number, step: Pick<TakenStep, "kind" | "place">): void {
+    const { now } = this.#world;
+    const server = this.#world.node(node).name;
+    const began = this.#lastSent.get(`${instance} ${server}`) ?? now;
+    this.#add(instance, { ...step, server, began, tookEffect: now + 1 });
+  }
+
+  /** Returns nothing for an instance that is not followed. */
+  #add(
+    instance: string,
+    parts: Pick<TakenStep, "kind" | "place"> & Partial<TakenStep>,
+  ): TakenStep[] {
+    const application = this.#applications.get(instance);
+    if (application === undefined) return [];
+    const step = { application, instance, began: this.#world.now, tookEffect: null, ...parts };
+    this.taken.push(step);
+    return [step];
+  }
+}
+
+function hasError(response: unknown): boolean {
+  if (typeof response !== "object" || response === null) return false;
+  return Object.entries(response).some(([name, part]) =>
+    name === "errorCode" ? part !== 0 : hasError(part),
+  );
+}

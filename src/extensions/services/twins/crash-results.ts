@@ -1,0 +1,40 @@
+/** What each enumerated crash of a campaign gave. */
+
+import { type CellOutcome, cellOutcome } from "../../../campaign/overlaps/grid-results.ts";
+import type { TrialSummary } from "../../../campaign/task.ts";
+import { type Crash, formatStep } from "../../../scenario/crashes.ts";
+
+export interface CrashResult extends CellOutcome, Omit<Crash, "step"> {
+  readonly scenario: string;
+  readonly application: string;
+  readonly step: string;
+}
+
+export class CrashResults {
+  readonly cells: CrashResult[] = [];
+
+  plan(scenario: string, crashes: readonly Crash[]): void {
+    for (const { seed, step, kind } of crashes) {
+      const cell = { scenario, seed, application: step.application, step: formatStep(step), kind };
+      this.cells.push({ ...cell, result: "not-run", reached: null });
+    }
+  }
+
+  add(trial: TrialSummary): void {
+    const index = this.cells.findIndex(
+      ({ scenario, seed }) => scenario === trial.scenario && seed === trial.seed,
+    );
+    const cell = this.cells[index];
+    if (cell !== undefined && !trial.rerun?.isExtra)
+      this.cells[index] = { ...cell, ...cellOutcome(trial) };
+  }
+
+  /** The crashes that did not run, or missed their step. */
+  get untested(): CrashResult[] {
+    return this.cells.filter(({ result }) => result === "not-run" || result === "not-reached");
+  }
+
+  get hasReachedTooFew(): boolean {
+    return this.untested.length > 0;
+  }
+}
