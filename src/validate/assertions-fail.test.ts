@@ -71,7 +71,8 @@ async function productWith(planted) {
     return { contents, loader: "ts" };
   };
   const filter = new RegExp(`model/.*(${DEFECTS.map(({ file }) => file).join("|")})$`);
-  const contents = 'export * from "../trial/trial.ts"; export * from "./recount/scenarios.ts";';
+  const contents =
+    'export * from "../trial/trial.ts"; export * from "../../lab/recount/scenarios.ts";';
   const { outputFiles } = await build({
     stdin: { contents, resolveDir: import.meta.dirname },
     ...{ bundle: true, write: false, platform: "node", packages: "external" },

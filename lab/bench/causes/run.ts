@@ -1,5 +1,5 @@
 /**
- * Tests the printed causes of losses and outages against twins (src/validate/causes/oracle.ts). Run
+ * Tests the printed causes of losses and outages against twins (lab/causes/oracle.ts). Run
  * `npm run bench -- causes` for 1,000 trials with one harmful fault, or add `--clients LIBRARY` for 50.
  * It exits with 1 if fewer than 95% name that fault, or if any blames a harmless one.
  *
@@ -10,8 +10,8 @@ import "../../../bin/v8-flags.js";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { sampleCases, scenarioText } from "../../../src/validate/causes/cases.ts";
-import { type Grade, gradeCauses } from "../../../src/validate/causes/oracle.ts";
+import { sampleCases, scenarioText } from "../../causes/cases.ts";
+import { type Grade, gradeCauses } from "../../causes/oracle.ts";
 
 const { values } = parseArgs({
   options: {

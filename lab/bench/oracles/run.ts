@@ -1,5 +1,5 @@
 /**
- * Tests green results with the oracles of src/validate/oracles. It exits with 1 if there is any difference.
+ * Tests green results with the oracles of lab/oracles. It exits with 1 if there is any difference.
  *
  *     npm run bench -- oracles envelope               every cell; with --trials, a sample
  *     npm run bench -- oracles envelope --real --trials 100
@@ -27,11 +27,11 @@ import {
   envelopeCells,
   outsideEnvelope,
   scenarioOf,
-} from "../../../src/validate/oracles/envelope.ts";
-import { type Examined, examine } from "../../../src/validate/oracles/examine.ts";
-import { shrunkCounterexample, shrunkTrial } from "../../../src/validate/oracles/shrunk.ts";
-import { SMALL_SCENARIOS } from "../../../src/validate/oracles/small-scenarios.ts";
-import { type Generated, resolved, SCENARIOS } from "../../../src/validate/recount/scenarios.ts";
+} from "../../oracles/envelope.ts";
+import { type Examined, examine } from "../../oracles/examine.ts";
+import { shrunkCounterexample, shrunkTrial } from "../../oracles/shrunk.ts";
+import { SMALL_SCENARIOS } from "../../oracles/small-scenarios.ts";
+import { type Generated, resolved, SCENARIOS } from "../../recount/scenarios.ts";
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,

@@ -2,15 +2,15 @@
  * Compares the results of generated trials with an independent recount, and tests their reasons against the
  * trace. Run `npm run bench -- recount --trials 3000`. It exits with 1 if there is any difference.
  *
- * One trial in five is a seed of `swarm`, and the others come from src/validate/recount/scenarios.ts.
+ * One trial in five is a seed of `swarm`, and the others come from lab/recount/scenarios.ts.
  * `--seed` selects other trials, and `--keep FOLDER` saves the scenarios that differ.
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import fc from "fast-check";
-import { compareWithRecount } from "../../../src/validate/recount/compare.ts";
-import { resolved, SCENARIOS } from "../../../src/validate/recount/scenarios.ts";
+import { compareWithRecount } from "../../recount/compare.ts";
+import { resolved, SCENARIOS } from "../../recount/scenarios.ts";
 
 const { values } = parseArgs({
   options: {

@@ -7,9 +7,9 @@
  */
 import { parseArgs } from "node:util";
 import fc from "fast-check";
-import { generateCases } from "../../../src/validate/ways-in/testing/cases.ts";
-import { miscountsOf, TRAFFIC } from "../../../src/validate/ways-in/testing/random-traffic.ts";
-import { differencesOf } from "../../../src/validate/ways-in/testing/ways.ts";
+import { generateCases } from "../../services/ways-in/testing/cases.ts";
+import { miscountsOf, TRAFFIC } from "../../services/ways-in/testing/random-traffic.ts";
+import { differencesOf } from "../../services/ways-in/testing/ways.ts";
 
 const { values } = parseArgs({
   options: {

@@ -2,7 +2,7 @@
  * Computes a trial's outcome from its history: record counts, lag, outages and latencies.
  *
  * The first pass finds out what became of each record. The readers are followed after that, because what a
- * reader should have read depends on it. src/validate/recount computes the same figures independently.
+ * reader should have read depends on it. lab/recount computes the same figures independently.
  */
 
 import { FunctionCode, type HistoryTable, Type } from "../../observe/history/table.ts";

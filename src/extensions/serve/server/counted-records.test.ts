@@ -1,4 +1,4 @@
-/** `startCluster` and `trial serve` count the records of a real client. src/validate/ways-in has the generated cases. */
+/** `startCluster` and `trial serve` count the records of a real client. lab/services/ways-in has the generated cases. */
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";

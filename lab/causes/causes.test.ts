@@ -1,0 +1,216 @@
+import { expect, test } from "vitest";
+import { formatSummary, summarize } from "../../src/trial/summary/summary.ts";
+import { runTrial } from "../../src/trial/trial.ts";
+import { resolved } from "../recount/scenarios.ts";
+import { sampleCases } from "./cases.ts";
+import { gradeCauses } from "./oracle.ts";
+
+function run(fields: string, kafka = "4.4") {
+  const text = `name: causes\ndescription: A test.\nkafka: ${kafka}\n${fields}`;
+  const result = runTrial({ scenario: resolved({ text, seed: "1" }), seed: "1" });
+  return { result, screen: formatSummary(summarize(result)) };
+}
+
+const SHORT = "timeouts: fast\nduration: 14s";
+
+test("losses and outages name the fault without which they do not occur, and no other", () => {
+  const grades = sampleCases("model", 25, 1).flatMap(gradeCauses);
+  expect(grades.filter(({ grade }) => grade !== "named")).toEqual([]);
+  expect(grades.filter(({ harm }) => harm === "loss").length).toBeGreaterThan(2);
+  expect(grades.length).toBeGreaterThan(15);
+});
+
+const blamedKinds = ({ outcome }) => [
+  ...new Set(
+    outcome.outages
+      .flatMap(({ causes }) => causes.flatMap(({ root }) => root?.faults ?? []))
+      .map(({ kind }) => kind),
+  ),
+];
+
+test("a controller's failover is not blamed while the only replica is still cut off", () => {
+  const { result } = run(`${SHORT}
+topics: [{ name: orders, replicas: [[1]] }]
+producers: [{ rate: 5 }]
+faults: [{ latency: b1, for: 5s, by: 1500ms, at: 4467ms }, { kill: controller, for: 3s, at: 7861ms }]`);
+  expect(blamedKinds(result)).toEqual(["latency"]);
+});
+
+test("a weak fault on the client's link does not outweigh a follower that holds up the writes", () => {
+  const base = `name: causes\ndescription: A test.\ntimeouts: fast\nduration: 8s
+topics: [{ name: orders, replicas: [[1, 2, 3]], config: { flush.messages: 1 } }]
+producers: [{ rate: 5 }]
+consumers: []\n`;
+  const suspects = [
+    { kind: "disk-stall", at: 2000, rest: "b2, for: 5s" },
+    { kind: "latency", at: 2000, rest: "b2, peers: b1, by: 800ms, for: 5s" },
+  ];
+  const others = [
+    { kind: "loss", at: 1000, rest: "p1, rate: 1%" },
+    { kind: "delay-messages", at: 1000, rest: "b1, peers: p1, type: Produce.request, by: 300ms" },
+  ];
+  const grades = suspects.flatMap((suspect) =>
+    others.flatMap((other) => gradeCauses({ seed: "1", base, suspect, faults: [other, suspect] })),
+  );
+  expect(grades.filter(({ grade }) => grade !== "named")).toEqual([]);
+  expect(grades.length).toBeGreaterThan(2);
+});
+
+test.each([
+  ["4.4", "controllers"],
+  ["3.9", "zookeeper"],
+])("on %s, stalled disks that delay a failover are named with the kill", (kafka, quorum) => {
+  const fields = `${SHORT}
+topics: [{ name: orders, replicas: [[1, 2, 3]] }]
+producers: [{ rate: 5 }]
+faults: [{ disk-stall: ${quorum}, at: 3s, for: 9s }, { kill: b1, at: 4s }]`;
+  expect(blamedKinds(run(fields, kafka).result).sort()).toEqual(["disk-stall", "kill"]);
+});
+
+test("an open transaction leads to the fault that stopped its producer", () => {
+  const { screen } = run(`${SHORT}
+topics: [{ name: orders, replicas: [[1, 2, 3]] }]
+transfers: { count: 2, rate: 3, config: { transaction.timeout.ms: 8000 } }
+consumers: [{ config: { isolation.level: read_committed } }]
+faults: [{ kill: t1, when: high-watermark(orders-0) reaches 13 }]`);
+  expect(screen).toMatch(/after kill t1 .*t1 was down: t1 had an open transaction/);
+});
+
+test("a story counts only the records that its restart lost, and names a second one", () => {
+  const fields = `${SHORT}
+topics: [{ name: orders, replicas: [[1]] }]
+producers: [{ rate: 10 }]
+faults:
+  - { bit-rot: b1, at: 3s, entries: 3 }
+  - { power-off: b1, at: 6s, for: 1s, unsynced: kept, torn: never }`;
+  const { story } = run(`${fields}\n  - { wipe-disk: b1, at: 9s, for: 1s }`, "3.9").result;
+  expect(story.flatMap(({ lost }) => lost ?? [])).toEqual([run(fields, "3.9").result.outcome.lost]);
+  expect(story.flatMap(({ faults }) => faults).map(({ kind }) => kind)).toContain("wipe-disk");
+});
+
+test("an outage leads from a full disk to the client's error", () => {
+  const { result, screen } = run(`${SHORT}
+topics: [{ name: orders, replicas: [[1, 2]], config: { min.insync.replicas: 2 } }]
+producers: [{ rate: 5 }]
+faults: [{ disk-full: b2, at: 1s }]`);
+  const failed = result.history.filter(({ error }) => error === "TIMEOUT").length;
+  expect(screen).toMatch(/after disk-full b2 .*b2 had exited because the disk was full/);
+  expect(screen).toMatch(/rejected .*\d+ Produce requests with NOT_ENOUGH_REPLICAS/);
+  expect(screen).toContain(`p1 failed ${failed} sends with TIMEOUT`);
+  expect(result.story).toEqual([]);
+});
+
+test("an outage names the operation that caused it", () => {
+  const { screen } = run(`${SHORT}
+topics: [{ name: orders }]
+producers: [{ rate: 5 }]
+admin: [{ configure: orders, set: { max.message.bytes: 20 }, at: 2s }]`);
+  expect(screen).toMatch(/after operator: configure orders: max.message.bytes=20 at .*TOO_LARGE/);
+});
+
+test("rejected requests for an internal topic are counted", () => {
+  const { screen } = run(
+    `${SHORT}
+topics: [{ name: orders, replicas: [[1]] }]
+producers: [{ rate: 5 }]
+consumers: [{ group: app }]
+faults: [{ kill: "b2, b3", at: 0s }, { pause: c1, at: 0s, for: 4s }]
+cluster: { brokers: 3, zookeeper: 1 }`,
+    "3.9",
+  );
+  expect(screen).toMatch(
+    /\d+ FindCoordinator requests for __consumer_offsets with COORDINATOR_NOT/,
+  );
+});
+
+test.each([10_000, 30_000])("no reads is the consumer's gap if the producer waits %i ms", (ms) => {
+  const { result } = run(`duration: 45s
+topics: [{ name: orders, replicas: [[1, 2, 3]] }]
+producers: [{ rate: 5, maxOpen: 1000, config: { request.timeout.ms: ${ms} } }]
+consumers: [{ group: app }]
+faults: [{ power-off: b1, at: 8s }]`);
+  // The consumer waits for its own request.timeout.ms.
+  expect(result.outcome.downtime.reads / 1e6).toBeCloseTo(30, 0);
+});
+
+test("a loss opens with its story, which leaves out a harmless fault", () => {
+  const { result, screen } = run(`${SHORT}
+topics: [{ name: orders, replicas: [[1, 2]] }]
+producers: [{ rate: 5, config: { acks: 1 } }]
+faults: [{ slow-disk: b2, by: 1ms, at: 1s }, { partition: b1, peers: servers, at: 2s, for: 6s }]`);
+  const patterns = [/^partition b1/, /^b1 acknowledges/, /^b2 is elected/, /^b1 truncates/];
+  expect(result.story.map(({ description }) => description)).toEqual(
+    patterns.map((one) => expect.stringMatching(one)),
+  );
+  expect(result.story.flatMap(({ faults }) => faults)).toMatchObject([{ index: 1 }]);
+  expect(result.story[2].at).toBe(result.timeline[2].at);
+  expect(screen.split("\n")[1]).toMatch(/Story .*partition b1 .*\[2s into the load\]/);
+  expect(screen).not.toMatch(/Timeline|Evidence|Lost/);
+});
+
+test("a harmless fault is not blamed although it hits the same broker or client", () => {
+  const base = `name: causes\ndescription: A test.\nkafka: 4.4\n${SHORT}
+topics: [{ name: orders, replicas: [[1]], config: { flush.messages: 1 } }]
+producers: [{ rate: 3 }]
+consumers: []\n`;
+  const suspects = [
+    { kind: "wipe-disk", at: 6000, rest: "b1, for: 1s" },
+    { kind: "disk-stall", at: 6000, rest: "b1, for: 2500ms" },
+  ];
+  const others = [
+    ...["kill", "power-off"].map((kind) => ({ kind, at: 2000, rest: "b1, for: 1s" })),
+    { kind: "latency", at: 1000, rest: "p1, by: 100ms" },
+  ];
+  const grades = suspects.flatMap((suspect) =>
+    others.flatMap((other) => gradeCauses({ seed: "1", base, suspect, faults: [other, suspect] })),
+  );
+  expect(grades.filter(({ grade }) => grade !== "named")).toEqual([]);
+  expect(grades.length).toBeGreaterThan(3);
+});
+
+test.each(["latency: b1, by: 1ms", "loss: c1, rate: 2%"])(
+  "%s is not blamed for an outage that a setting causes",
+  (fault) => {
+    const { result } = run(`${SHORT}
+topics: [{ name: orders, replicas: [[1]] }]
+producers: [{ rate: 5 }]
+consumers: [{ config: { fetch.min.bytes: 100000, fetch.max.wait.ms: 4000, request.timeout.ms: 10000 } }]
+faults: [{ ${fault}, at: 1s }]`);
+    const causes = result.outcome.outages.flatMap(({ causes }) => causes);
+    expect(causes.length).toBeGreaterThan(0);
+    expect(causes.flatMap(({ root }) => root?.faults ?? [])).toEqual([]);
+  },
+);
+
+test("rejected timestamps name the clock that was wrong", () => {
+  const base = `name: causes\ndescription: A test.\nkafka: 4.4\ntimeouts: fast\nduration: 6s
+topics: [{ name: orders, replicas: [[1]], config: { message.timestamp.after.max.ms: 1000 } }]
+producers: [{ rate: 5 }]
+consumers: []\n`;
+  const other = { kind: "clock-offset", at: 500, rest: "p1, by: 20ms" };
+  const grades = [
+    { kind: "clock-offset", at: 2000, rest: "p1, by: 1h, for: 3s" },
+    { kind: "clock-jump", at: 2000, rest: "p1, by: 5s" },
+    { kind: "clock-offset", at: 2000, rest: "b1, by: -3s, for: 3s" },
+    { kind: "clock-drift", at: 2000, rest: "p1, ppm: 900000" },
+  ].flatMap((suspect) => gradeCauses({ seed: "1", base, suspect, faults: [other, suspect] }));
+  expect(grades).toMatchObject(Array(4).fill({ grade: "named" }));
+});
+
+test.each(["", "{}", "{ group: app }"])(
+  "unreadable records have a cause with consumers [%s]",
+  (consumers) => {
+    const { result, screen } = run(
+      `timeouts: fast
+duration: 4s
+converge: 10s
+topics: [{ name: orders, replicas: [[1]] }]
+producers: [{ rate: 10 }]
+consumers: [${consumers}]
+faults: [{ bit-rot: b1, at: 3s, entries: 5 }]`,
+      "3.9",
+    );
+    expect(result.outcome.unreadable).toBeGreaterThan(0);
+    expect(screen).toMatch(/Cause +unreadable-batch/);
+  },
+);
