@@ -117,7 +117,7 @@ export default defineConfig({
         isolate: name === "isolated",
         // Processes, because threads would share one account of CPU time.
         pool: "forks",
-        // The young generation of a campaign's workers (src/campaign/runners.ts).
+        // The young generation of a campaign's workers (src/campaign/workers/runners.ts).
         execArgv: ["--max-semi-space-size=64"],
         setupFiles: [join(import.meta.dirname, "src/util/testing/setup.ts")],
         // Cache the compiled TypeScript between runs.

@@ -6,9 +6,9 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { brokerConfig } from "../src/model/kafka/config.ts";
+import { TIMEOUTS } from "../src/scenario/cluster/timeouts.ts";
 import { resolveScenario } from "../src/scenario/scenario.ts";
 import { parseScenarioFile } from "../src/scenario/scenario-file.ts";
-import { TIMEOUTS } from "../src/scenario/timeouts.ts";
 import { runTrial } from "../src/trial/trial.ts";
 
 const SIGNS = [

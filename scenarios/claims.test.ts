@@ -8,7 +8,7 @@ import { describe, expect, it } from "vitest";
 import { findScenario, parseSource } from "../src/campaign/library.ts";
 import { documentedFaults } from "../src/faults/documentation.ts";
 import { FAULT_KINDS, KINDS } from "../src/faults/plan.ts";
-import { NEWEST_KAFKA } from "../src/scenario/kafka-release.ts";
+import { NEWEST_KAFKA } from "../src/scenario/cluster/kafka-release.ts";
 import { resolveScenario } from "../src/scenario/scenario.ts";
 import { parseScenarioFile } from "../src/scenario/scenario-file.ts";
 import type { TrialResult } from "../src/trial/result.ts";

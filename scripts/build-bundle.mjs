@@ -26,7 +26,7 @@ function commit() {
 /** Each part is evaluated on demand, because it may need Node or an optional peer dependency. */
 const PARTS = {
   command: "cli/main",
-  worker: "campaign/worker",
+  worker: "worker",
   ...Object.fromEntries(ENTRIES.map((name) => [name, name])),
 };
 

@@ -36,5 +36,5 @@ export {
 } from "./api/fast-check/trial-property.ts";
 export { type Workload, type WorkloadChoices, workloads } from "./api/fast-check/workloads.ts";
 export type { WrittenFault } from "./faults/written.ts";
-export type { OwnCheck } from "./trial/extensions.ts";
+export type { OwnCheck } from "./trial/own-parts.ts";
 export type { TrialResult } from "./trial/result.ts";

@@ -118,7 +118,7 @@ export {
 } from "./scenario/scenario.ts";
 export { ScenarioError } from "./scenario/scenario-error.ts";
 export { parseScenarioFile, type ScenarioFile } from "./scenario/scenario-file.ts";
-export { scenarioJsonSchema } from "./scenario/scenario-schema.ts";
+export { scenarioJsonSchema } from "./scenario/schema/scenario-schema.ts";
 export type {
   Completion,
   Flow,
@@ -127,14 +127,6 @@ export type {
   SimNode,
   World,
 } from "./sim/index.ts";
-export type {
-  CheckFail,
-  OwnCheck,
-  OwnFault,
-  OwnParts,
-  OwnWorkload,
-  WorkloadClient,
-} from "./trial/extensions.ts";
 export type { Coverage, PartialCheck, SkippedCheck } from "./trial/judge/coverage.ts";
 export type { CheckObservers as Observers, KnownObservation } from "./trial/observation-kinds.ts";
 export type {
@@ -144,6 +136,14 @@ export type {
   Outcome,
   PartitionOutcome,
 } from "./trial/outcome/outcome.ts";
+export type {
+  CheckFail,
+  OwnCheck,
+  OwnFault,
+  OwnParts,
+  OwnWorkload,
+  WorkloadClient,
+} from "./trial/own-parts.ts";
 export {
   type FailureFile,
   failureFile,

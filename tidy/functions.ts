@@ -75,7 +75,7 @@ export const TOO_LONG: readonly string[] = [
   // src/extensions/services
   "src/extensions/services/node/builtins/files.ts makeFiles",
   // src/scenario
-  "src/scenario/contradictions.ts contradictions",
+  "src/scenario/validation/contradictions.ts contradictions",
   // src/trial
   "src/trial/explain/record-trace.ts constructor",
 ];

@@ -198,7 +198,7 @@ describe("layers", () => {
       "src/fast-check.ts",
       "src/sim.ts",
       "src/cli/main.ts",
-      "src/campaign/worker.ts",
+      "src/worker.ts",
       "src/ui/report/page/main.tsx",
       "src/ui/report/page/simulator.ts",
       "src/ui/playground/page/main.tsx",
@@ -302,7 +302,7 @@ describe("style", () => {
   });
 
   it("keeps functions to 70 lines, except for JSX and tables", () => {
-    const tables = ["src/scenario/scenario-schema.ts build"];
+    const tables = ["src/scenario/schema/scenario-schema.ts build"];
     const long = PRODUCT.filter(({ path }) => path.endsWith(".ts")).flatMap(({ path, functions }) =>
       functions.filter(({ lines }) => lines > 70).map(({ name }) => `${path} ${name}`),
     );

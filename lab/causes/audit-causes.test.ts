@@ -1,7 +1,7 @@
 /** Tests on generated systems that an audit's headline and causes are about the harms in its table. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { inlineRunner } from "../../src/campaign/runners.ts";
+import { inlineRunner } from "../../src/campaign/workers/runners.ts";
 import { INCIDENTS } from "../../src/extensions/audit/incidents.ts";
 import { plainSystems } from "../../src/extensions/audit/testing/generated.ts";
 import { systemIn } from "../../src/extensions/audit/testing/memory-disk.ts";

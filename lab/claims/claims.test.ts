@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { packageRoot, parseSource } from "../../src/campaign/library.ts";
-import { inlineRunner } from "../../src/campaign/runners.ts";
+import { inlineRunner } from "../../src/campaign/workers/runners.ts";
 import { CATALOGUE } from "../../src/checks/catalogue.ts";
 import { resolveScenario } from "../../src/scenario/scenario.ts";
 import { CLAIMS, exhibitsOf } from "../../src/validate/claims/catalogue.ts";

@@ -3,13 +3,13 @@ import { readdirSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { parse, parseDocument } from "yaml";
 import * as z from "zod";
-import { adminOperations } from "../../src/scenario/admin-operations.ts";
-import { ADMIN_OPERATIONS, type AdminEntry } from "../../src/scenario/admin-schema.ts";
 import type { Fields } from "../../src/scenario/fields.ts";
 import { resolveScenario } from "../../src/scenario/scenario.ts";
 import { parseScenarioFile } from "../../src/scenario/scenario-file.ts";
-import { scenarioSchema } from "../../src/scenario/scenario-schema.ts";
+import { ADMIN_OPERATIONS, type AdminEntry } from "../../src/scenario/schema/admin-schema.ts";
+import { scenarioSchema } from "../../src/scenario/schema/scenario-schema.ts";
 import { settingWarnings } from "../../src/scenario/settings/names/relevance.ts";
+import { adminOperations } from "../../src/scenario/validation/admin-operations.ts";
 import { runTrial } from "../../src/trial/trial.ts";
 
 const BASE: Fields = {

@@ -21,17 +21,17 @@ import {
   topicConfig,
 } from "../../src/model/kafka/config.ts";
 import { ZOOKEEPER_DEFAULTS } from "../../src/model/zookeeper/config.ts";
-import { adminOperations } from "../../src/scenario/admin-operations.ts";
+import { KAFKA_RELEASES } from "../../src/scenario/cluster/kafka-release.ts";
+import { TIMEOUTS } from "../../src/scenario/cluster/timeouts.ts";
 import { brokerConfigs, stringify } from "../../src/scenario/facts.ts";
 import type { Fields } from "../../src/scenario/fields.ts";
-import { KAFKA_RELEASES } from "../../src/scenario/kafka-release.ts";
 import { type ResolvedScenario, resolveScenario } from "../../src/scenario/scenario.ts";
 import { ScenarioError } from "../../src/scenario/scenario-error.ts";
 import type { SettingOwner } from "../../src/scenario/settings/names/aliases.ts";
 import { allowedValues } from "../../src/scenario/settings/names/allowed-values.ts";
 import { settingWarnings } from "../../src/scenario/settings/names/relevance.ts";
 import { isSimulated } from "../../src/scenario/settings/names/spelling.ts";
-import { TIMEOUTS } from "../../src/scenario/timeouts.ts";
+import { adminOperations } from "../../src/scenario/validation/admin-operations.ts";
 import { ignoredReconfigurations, unusedProducerSettings } from "../../src/trial/judge/warnings.ts";
 import { Trial } from "../../src/trial/trial.ts";
 import { MODEL_CLIENTS } from "../../src/workloads/client-factory.ts";

@@ -4,7 +4,7 @@
  */
 import { KINDS } from "../../src/faults/kinds/index.ts";
 import { FAULT_FORMS, type FaultForm, written } from "../../src/faults/single-faults.ts";
-import { TIMEOUT_NAMES, type TimeoutName } from "../../src/scenario/timeouts.ts";
+import { TIMEOUT_NAMES, type TimeoutName } from "../../src/scenario/cluster/timeouts.ts";
 import type { TrialResult } from "../../src/trial/result.ts";
 import type { Generated } from "../recount/scenarios.ts";
 import { unpolled } from "./disks.ts";

@@ -1,6 +1,7 @@
 /** Runs a trial, and compares its result with the recount and its reasons with the trace. */
+
+import { APPLICATION } from "../../src/scenario/clients/streams.ts";
 import type { ResolvedScenario, Scenario } from "../../src/scenario/scenario.ts";
-import { APPLICATION } from "../../src/scenario/streams.ts";
 import { covered } from "../../src/trial/outcome/spans.ts";
 import type { TrialResult } from "../../src/trial/result.ts";
 import { Trial } from "../../src/trial/trial.ts";

@@ -3,9 +3,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
 import { UsageError } from "../util/usage-error.ts";
 import { Campaign, type CampaignOptions } from "./campaign.ts";
-import { type CampaignScenario, Schedule } from "./schedule.ts";
-import type { Batch, TrialSummary } from "./task.ts";
+import { type CampaignScenario, Schedule } from "./planning/schedule.ts";
 import { FakeRunner, fakeTrial } from "./testing/fake-trial.ts";
+import type { Batch, TrialSummary } from "./workers/task.ts";
 
 function scenario(name: string, knownSeeds: readonly string[] = []): CampaignScenario {
   return {

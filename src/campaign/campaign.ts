@@ -7,9 +7,15 @@
  */
 
 import { UsageError } from "../util/usage-error.ts";
-import { crashed } from "./run-batch.ts";
-import type { CampaignScenario, Schedule } from "./schedule.ts";
-import { type Batch, type BatchRunner, isFailure, isUnreached, type TrialSummary } from "./task.ts";
+import type { CampaignScenario, Schedule } from "./planning/schedule.ts";
+import { crashed } from "./workers/run-batch.ts";
+import {
+  type Batch,
+  type BatchRunner,
+  isFailure,
+  isUnreached,
+  type TrialSummary,
+} from "./workers/task.ts";
 
 export interface CampaignOptions {
   readonly scenarios: readonly CampaignScenario[];

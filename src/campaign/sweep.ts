@@ -5,11 +5,11 @@
 import type { Override } from "../scenario/overrides.ts";
 import { noStatuses, type StatusCounts } from "../trial/status.ts";
 import type { ScenarioSource } from "./library.ts";
-import { OutcomeSum } from "./outcome-sum.ts";
-import type { CampaignScenario } from "./schedule.ts";
-import type { SeedRange } from "./seeds.ts";
-import { compareSeeds } from "./summary.ts";
-import type { Batch, BatchRunner, TrialSummary } from "./task.ts";
+import type { CampaignScenario } from "./planning/schedule.ts";
+import type { SeedRange } from "./planning/seeds.ts";
+import { OutcomeSum } from "./results/outcome-sum.ts";
+import { compareSeeds } from "./results/summary.ts";
+import type { Batch, BatchRunner, TrialSummary } from "./workers/task.ts";
 
 /** A scenario under one combination of settings. */
 export interface Alternative extends CampaignScenario {

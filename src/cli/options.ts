@@ -1,5 +1,5 @@
 /** Parses option values. Every error message states what was expected. */
-import { SEARCH_NAMES, type SearchName } from "../campaign/searches.ts";
+import { SEARCH_NAMES, type SearchName } from "../campaign/variants/searches.ts";
 import { VARIANTS } from "../model/variants/registry.ts";
 import { parseDuration } from "../sim/index.ts";
 import { nearest } from "../util/nearest.ts";

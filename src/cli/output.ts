@@ -1,5 +1,5 @@
 /** Where and how a command prints its text. */
-import type { Store } from "../campaign/store.ts";
+import type { Store } from "../campaign/files/store.ts";
 import { type Paint, paint } from "../ui/report/terminal/text.ts";
 import type { Io } from "./io.ts";
 

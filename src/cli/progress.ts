@@ -3,7 +3,7 @@
  * seconds.
  */
 import type { SingleBar } from "cli-progress";
-import type { CampaignSummary } from "../campaign/summary.ts";
+import type { CampaignSummary } from "../campaign/results/summary.ts";
 import { compact, grouped, plural } from "../ui/report/terminal/text.ts";
 import type { Io } from "./io.ts";
 

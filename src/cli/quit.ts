@@ -4,7 +4,7 @@
  * are killed first.
  */
 import { readdirSync, readFileSync } from "node:fs";
-import type { BatchRunner } from "../campaign/task.ts";
+import type { BatchRunner } from "../campaign/workers/task.ts";
 import { ExitCode } from "./exit-code.ts";
 import type { Io } from "./io.ts";
 

@@ -8,8 +8,8 @@ import type { ReplacedByVariant } from "../model/variants/registry.ts";
 import { zooKeeperConfig } from "../model/zookeeper/config.ts";
 import { zooKeeperServer } from "../model/zookeeper/server.ts";
 import { brokerName } from "../observe/state/roles.ts";
-import { brokerIds } from "../scenario/broker-ids.ts";
-import { TIMEOUTS } from "../scenario/timeouts.ts";
+import { brokerIds } from "../scenario/cluster/broker-ids.ts";
+import { TIMEOUTS } from "../scenario/cluster/timeouts.ts";
 import type { World } from "../sim/index.ts";
 import {
   addressesOf,

@@ -6,14 +6,14 @@ import type { ClusterFacts } from "../checks/invariants/index.ts";
 import { PRODUCER_DEFAULTS, type ProducerConfig } from "../model/clients/config.ts";
 import { type BrokerConfig, brokerConfig, topicConfig } from "../model/kafka/config.ts";
 import { MILLISECOND, parseDuration } from "../sim/index.ts";
-import { nameOfModule } from "./apps-schema.ts";
-import { brokerIds } from "./broker-ids.ts";
-import { IN_FLIGHT } from "./clients-schema.ts";
-import { configuredLimits, type Writers } from "./misconfigurations.ts";
-import { patienceOf } from "./patience.ts";
-import type { ParsedScenario as Scenario } from "./scenario-schema.ts";
-import { changelogOf } from "./streams.ts";
-import { TIMEOUTS } from "./timeouts.ts";
+import { nameOfModule } from "./applications/apps-schema.ts";
+import { IN_FLIGHT } from "./clients/clients-schema.ts";
+import { changelogOf } from "./clients/streams.ts";
+import { brokerIds } from "./cluster/broker-ids.ts";
+import { patienceOf } from "./cluster/patience.ts";
+import { TIMEOUTS } from "./cluster/timeouts.ts";
+import type { ParsedScenario as Scenario } from "./schema/scenario-schema.ts";
+import { configuredLimits, type Writers } from "./validation/misconfigurations.ts";
 
 type Streams = NonNullable<Scenario["streams"]>;
 

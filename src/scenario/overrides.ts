@@ -4,10 +4,10 @@
  */
 
 import { suggestion } from "../util/nearest.ts";
-import { expandClients } from "./clients-schema.ts";
-import { isBetween, isPick } from "./draw.ts";
+import { expandClients } from "./clients/clients-schema.ts";
+import { isBetween, isPick } from "./random/draw.ts";
 import { ScenarioError } from "./scenario-error.ts";
-import { DEFAULT_BROKERS, knownKeys } from "./scenario-schema.ts";
+import { DEFAULT_BROKERS, knownKeys } from "./schema/scenario-schema.ts";
 import { FOLLOWED, type Meaning, meaningOf } from "./settings/names/spelling.ts";
 import { placeOf } from "./settings/places.ts";
 import { readSettings, type SettingNote } from "./settings/read-settings.ts";

@@ -6,7 +6,7 @@
  */
 import { isMap, isNode, isScalar, isSeq, LineCounter, type Node, parseDocument } from "yaml";
 import { ScenarioError } from "./scenario-error.ts";
-import { MalformedYaml, plainValue, yamlTrouble } from "./yaml-errors.ts";
+import { MalformedYaml, plainValue, yamlTrouble } from "./validation/yaml-errors.ts";
 
 /** A parsed but not yet validated scenario, as returned by `parseScenarioFile`. */
 export interface ScenarioFile {

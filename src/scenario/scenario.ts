@@ -8,23 +8,41 @@
 
 import { RandomStreams } from "../sim/index.ts";
 import { inPresentNames, type WithFormerNames, withFormerNames } from "../util/former-names.ts";
-import { expandClients, withClients } from "./clients-schema.ts";
-import { withConcerned } from "./concerned.ts";
-import { contradictions } from "./contradictions.ts";
-import { withCrash } from "./crashes.ts";
-import { type Drawn, drawValues, isPick } from "./draw.ts";
-import { drawMaintenance } from "./draw-admin.ts";
-import { withFeatureLevels } from "./feature-levels.ts";
+import { withCrash } from "./applications/crashes.ts";
+import { expandClients, withClients } from "./clients/clients-schema.ts";
+import {
+  steerProtocols,
+  withGroupProtocols,
+  withImpliedRelease,
+} from "./clients/group-protocol.ts";
+import { forLibrary } from "./clients/library-overrides.ts";
+import { withChangelog } from "./clients/streams.ts";
+import { withFeatureLevels } from "./cluster/feature-levels.ts";
+import {
+  DEFAULT_KAFKA,
+  kafkaOf,
+  modeOfRelease,
+  withReleaseDefaults,
+} from "./cluster/kafka-release.ts";
+import { inItsMode, modeOf, withoutZooKeeper } from "./cluster/mode.ts";
+import { withTopicDefaults } from "./cluster/topic-defaults.ts";
 import type { Fields } from "./fields.ts";
-import { fitsReal, withFit } from "./fit.ts";
 import { type Focused, withFocus } from "./focus/index.ts";
 import { withRounds } from "./focus/rounds.ts";
-import { steerProtocols, withGroupProtocols, withImpliedRelease } from "./group-protocol.ts";
-import { DEFAULT_KAFKA, kafkaOf, modeOfRelease, withReleaseDefaults } from "./kafka-release.ts";
-import { forLibrary } from "./library-overrides.ts";
-import { inItsMode, modeOf, withoutZooKeeper } from "./mode.ts";
 import { withCell } from "./overlaps/index.ts";
 import { applyOverrides, isOfNemesis, type Override, overrideAt } from "./overrides.ts";
+import { withConcerned } from "./random/concerned.ts";
+import { type Drawn, drawValues, isPick } from "./random/draw.ts";
+import { drawMaintenance } from "./random/draw-admin.ts";
+import { fitsReal, withFit } from "./real/fit.ts";
+import { asProperty, withProperties } from "./real/real-settings.ts";
+import { withRolloutFaults } from "./rollout/search.ts";
+import { formatPath, ScenarioError } from "./scenario-error.ts";
+import type { ScenarioFile } from "./scenario-file.ts";
+import { nameFromFile } from "./scenario-name.ts";
+import { type ParsedScenario, scenarioSchema } from "./schema/scenario-schema.ts";
+import { type Complaint, complaintsOf } from "./schema/schema-message.ts";
+import { type SettledScenario, settleSettings } from "./settings/places.ts";
 import {
   fitInternalTopics,
   fitTopics,
@@ -34,19 +52,10 @@ import {
   withFlushIntervals,
   yieldToFiles,
   yieldToRelease,
-} from "./precedence.ts";
-import { asProperty, withProperties } from "./real-settings.ts";
-import { withRolloutFaults } from "./rollout/search.ts";
-import { formatPath, ScenarioError } from "./scenario-error.ts";
-import type { ScenarioFile } from "./scenario-file.ts";
-import { nameFromFile } from "./scenario-name.ts";
-import { type ParsedScenario, scenarioSchema } from "./scenario-schema.ts";
-import { type Complaint, complaintsOf } from "./schema-message.ts";
-import { type SettledScenario, settleSettings } from "./settings/places.ts";
+} from "./settings/precedence.ts";
 import { type SettingNote, warningNote } from "./settings/read-settings.ts";
-import { withChangelog } from "./streams.ts";
-import { withTopicDefaults } from "./topic-defaults.ts";
 import { unappliedNotes } from "./unapplied/index.ts";
+import { contradictions } from "./validation/contradictions.ts";
 
 /**
  * A validated scenario with all defaults filled in and no random choices left. It is plain data.

@@ -6,7 +6,7 @@
  */
 import { inKRaftTerms } from "../faults/kraft-terms.ts";
 import { BROKER_DEFAULTS, type BrokerConfigKey } from "../model/kafka/config.ts";
-import type { Mode } from "../scenario/mode.ts";
+import type { Mode } from "../scenario/cluster/mode.ts";
 import { StoryError } from "./arguments.ts";
 import { parseStory, type StoryCommand, splitCommand } from "./format.ts";
 import { Interpreter } from "./story.ts";

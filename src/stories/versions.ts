@@ -5,8 +5,8 @@ import {
   findRelease,
   type KafkaRelease,
   NEWEST_KAFKA,
-} from "../scenario/kafka-release.ts";
-import type { Mode } from "../scenario/mode.ts";
+} from "../scenario/cluster/kafka-release.ts";
+import type { Mode } from "../scenario/cluster/mode.ts";
 
 /** Settings that differ from the model's defaults, which are those of 3.9.2. */
 export type Features = { readonly [key: string]: boolean | string };

@@ -1,7 +1,7 @@
 /** Records the operator's actions and how each one ended. */
 
-import { adminOperations } from "../scenario/admin-operations.ts";
-import type { AdminEntry } from "../scenario/admin-schema.ts";
+import type { AdminEntry } from "../scenario/schema/admin-schema.ts";
+import { adminOperations } from "../scenario/validation/admin-operations.ts";
 import type { Micros, Observers } from "../sim/index.ts";
 import {
   type AdminObservation,

@@ -5,8 +5,8 @@ import type { FaultPlan } from "../faults/plan.ts";
 import type { ReplacedByVariant } from "../model/variants/registry.ts";
 import type { ResolvedScenario, Scenario } from "../scenario/scenario.ts";
 import type { Limits, World } from "../sim/index.ts";
-import type { OwnParts } from "./extensions.ts";
 import type { OutsideClients } from "./outside-clients.ts";
+import type { OwnParts } from "./own-parts.ts";
 
 /** The options of a trial. Only the scenario and the seed are required. */
 export interface OptionsOf<Trial> {

@@ -13,7 +13,7 @@ import type { ServiceEngine } from "../extensions/services/host/neighbors/servic
 import type { ApplicationWork } from "../extensions/services/host/steps/work.ts";
 import type { FaultPlan } from "../faults/plan.ts";
 import type { Op } from "../observe/history/history.ts";
-import type { Drawn } from "../scenario/draw.ts";
+import type { Drawn } from "../scenario/random/draw.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import type { Micros } from "../sim/index.ts";
 import type { WithFormerNames } from "../util/former-names.ts";

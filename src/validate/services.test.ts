@@ -8,7 +8,7 @@ import { packageRoot } from "../campaign/library.ts";
 import { temporaryFolder } from "../extensions/runtime/temporary-folder.ts";
 import { isMissing, runScenario } from "../extensions/services/databases/testing/scenarios.ts";
 import { CrashResults } from "../extensions/services/twins/crash-results.ts";
-import { crashesOf } from "../scenario/crashes.ts";
+import { crashesOf } from "../scenario/applications/crashes.ts";
 import { failureFile, formatFailureFile } from "../trial/replay/failure-file.ts";
 
 const folder = temporaryFolder("services");

@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { z } from "zod";
 import { kafkaSettings } from "../../src/cli/help/setting-names.ts";
 import { ZOOKEEPER_DEFAULTS } from "../../src/model/zookeeper/config.ts";
-import { ADMIN_OPERATIONS } from "../../src/scenario/admin-schema.ts";
-import { scenarioSchema } from "../../src/scenario/scenario-schema.ts";
+import { ADMIN_OPERATIONS } from "../../src/scenario/schema/admin-schema.ts";
+import { scenarioSchema } from "../../src/scenario/schema/scenario-schema.ts";
 import { moduleAt } from "./declarations.ts";
 import * as md from "./markdown.ts";
 

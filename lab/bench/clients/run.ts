@@ -13,7 +13,7 @@
  *
  * Without a part, it runs the first four. It exits with 1 if a line starts with FAILED.
  */
-import { CLIENT_LIBRARIES } from "../../../src/scenario/clients-schema.ts";
+import { CLIENT_LIBRARIES } from "../../../src/scenario/clients/clients-schema.ts";
 import { findFixedBug, findPlantedBugs } from "./bugs.ts";
 import { compareCosts } from "./cost.ts";
 import { compareWithModel } from "./oracle.ts";

@@ -20,7 +20,7 @@ import {
   runScenario,
   writersOf,
 } from "../../../src/extensions/services/databases/testing/scenarios.ts";
-import type { ServiceKind } from "../../../src/scenario/services-schema.ts";
+import type { ServiceKind } from "../../../src/scenario/applications/services-schema.ts";
 
 const SEEDS = Number(process.env["SEEDS"] ?? 10);
 const RUNS = Number(process.env["RUNS"] ?? 5);

@@ -1,8 +1,8 @@
 /** Measures the overhead of the queue on one machine. */
 import { join } from "node:path";
 import { performance } from "node:perf_hooks";
-import { connect } from "../../../src/campaign/queue.ts";
 import { said, startRedis } from "../../../src/campaign/testing/fleet.ts";
+import { connect } from "../../../src/campaign/workers/queue.ts";
 import { CpuMeter, ended, startTrial } from "./trial.ts";
 
 const ROUNDS = Number(process.env["ROUNDS"] ?? 5);

@@ -1,5 +1,5 @@
 /** Decides what became of one mutant. */
-import { isUnreached, type TrialSummary } from "../../../src/campaign/task.ts";
+import { isUnreached, type TrialSummary } from "../../../src/campaign/workers/task.ts";
 
 export const OUTCOMES = [
   "caught",

@@ -3,8 +3,8 @@
 import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { findScenario } from "../../../src/campaign/library.ts";
-import { runBatch } from "../../../src/campaign/run-batch.ts";
-import type { TrialSummary } from "../../../src/campaign/task.ts";
+import { runBatch } from "../../../src/campaign/workers/run-batch.ts";
+import type { TrialSummary } from "../../../src/campaign/workers/task.ts";
 import { installKafka } from "../../../src/extensions/real-kafka/install/installation.ts";
 import { withProbe } from "../../../src/extensions/real-kafka/install/probe.ts";
 import { progressLines } from "../../../src/extensions/real-kafka/install/progress-lines.ts";

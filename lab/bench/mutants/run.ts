@@ -22,7 +22,7 @@
  */
 import "../../../bin/v8-flags.js";
 import { parseArgs } from "node:util";
-import { releaseOfScenario } from "../../../src/scenario/kafka-release.ts";
+import { releaseOfScenario } from "../../../src/scenario/cluster/kafka-release.ts";
 import type { TrialResult } from "../../../src/trial/result.ts";
 import { instrumentedModel } from "../coverage/instrumented-model.ts";
 import { firstCells } from "../overlaps/first-cells.ts";

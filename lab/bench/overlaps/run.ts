@@ -7,7 +7,7 @@
 import "../../../bin/v8-flags.js";
 import { parseArgs } from "node:util";
 import { findScenario } from "../../../src/campaign/library.ts";
-import { runBatch } from "../../../src/campaign/run-batch.ts";
+import { runBatch } from "../../../src/campaign/workers/run-batch.ts";
 import { installKafka } from "../../../src/extensions/real-kafka/install/installation.ts";
 import { progressLines } from "../../../src/extensions/real-kafka/install/progress-lines.ts";
 import { onRealKafka } from "../../../src/extensions/real-kafka/real-trial.ts";

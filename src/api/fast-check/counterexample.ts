@@ -1,8 +1,8 @@
 /** Stores the counterexamples of properties. */
 import { createHash } from "node:crypto";
 import { dirname, join } from "node:path";
+import { Store } from "../../campaign/files/store.ts";
 import { shellWord } from "../../campaign/shell-word.ts";
-import { Store } from "../../campaign/store.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { failureFile, formatFailureFile } from "../../trial/replay/failure-file.ts";
 import { type PropertyFailure, withPropertyFailure } from "../../trial/replay/property-failure.ts";

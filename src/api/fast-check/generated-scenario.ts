@@ -1,10 +1,10 @@
 /** Assembles generated parts into the text of a scenario file. A trial runs from that very text. */
 import { Document, isPair, isScalar, visit } from "yaml";
 import type { WrittenFault } from "../../faults/written.ts";
-import { inItsMode } from "../../scenario/mode.ts";
+import { inItsMode } from "../../scenario/cluster/mode.ts";
+import { TIMEOUT_NAMES, type TimeoutName } from "../../scenario/cluster/timeouts.ts";
 import { applyOverrides } from "../../scenario/overrides.ts";
 import { FOLLOWED } from "../../scenario/settings/names/spelling.ts";
-import { TIMEOUT_NAMES, type TimeoutName } from "../../scenario/timeouts.ts";
 import { parseDuration, RandomStreams } from "../../sim/index.ts";
 import { PROPERTY_DESCRIPTION } from "../../trial/judge/warnings.ts";
 import type { ClusterShape, KafkaSettings, OperatorAction } from "./generators.ts";

@@ -2,10 +2,10 @@
 import fc from "fast-check";
 import type { ConsumerConfig, ProducerConfig } from "../../model/clients/config.ts";
 import type { BrokerConfig, TOPIC_KEYS } from "../../model/kafka/config.ts";
-import type { AdminEntry } from "../../scenario/admin-schema.ts";
-import { releaseNamed } from "../../scenario/kafka-release.ts";
-import { MODES, type Mode } from "../../scenario/mode.ts";
-import { TIMEOUT_NAMES, type TimeoutName } from "../../scenario/timeouts.ts";
+import { releaseNamed } from "../../scenario/cluster/kafka-release.ts";
+import { MODES, type Mode } from "../../scenario/cluster/mode.ts";
+import { TIMEOUT_NAMES, type TimeoutName } from "../../scenario/cluster/timeouts.ts";
+import type { AdminEntry } from "../../scenario/schema/admin-schema.ts";
 import { MILLISECOND, type Micros } from "../../sim/index.ts";
 import { type Choice, choose, durations, oneOf } from "./choices.ts";
 import {

@@ -1,7 +1,7 @@
 /** Validates a property's own invariants, so that none of them is silently idle. */
 import { catalogueEntry } from "../../checks/catalogue.ts";
 import type { Observation, ObservationListener } from "../../sim/index.ts";
-import type { CheckFail, OwnCheck } from "../../trial/extensions.ts";
+import type { CheckFail, OwnCheck } from "../../trial/own-parts.ts";
 import { checkOptions, firstLineOf } from "./options.ts";
 
 /**

@@ -1,9 +1,9 @@
 /** Derives the faults that outlast the timeouts of a trial's clients, from their effective settings. */
 import { CONSUMER_DEFAULTS, PRODUCER_DEFAULTS } from "../../model/clients/config.ts";
 import { brokerConfig } from "../../model/kafka/config.ts";
-import { clientDefaults } from "../../scenario/kafka-release.ts";
+import { clientDefaults } from "../../scenario/cluster/kafka-release.ts";
+import { TIMEOUTS } from "../../scenario/cluster/timeouts.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
-import { TIMEOUTS } from "../../scenario/timeouts.ts";
 import { MILLISECOND, SECOND } from "../../sim/index.ts";
 import { type LongFault, scaleOf } from "./pace.ts";
 

@@ -6,7 +6,7 @@
  */
 import fc from "fast-check";
 import { brokerConfig } from "../../model/kafka/config.ts";
-import { TIMEOUTS, type TimeoutName } from "../../scenario/timeouts.ts";
+import { TIMEOUTS, type TimeoutName } from "../../scenario/cluster/timeouts.ts";
 import { type Micros, SECOND } from "../../sim/index.ts";
 import type { Offer } from "./situations.ts";
 

@@ -3,8 +3,8 @@ import { readdirSync } from "node:fs";
 import { basename, join } from "node:path";
 import fc from "fast-check";
 import { isFolder, isJsonFile } from "../../campaign/files/paths.ts";
-import { NEEDS_FILE } from "../../campaign/known-failures.ts";
-import { readFailureFile } from "../../campaign/read-failure.ts";
+import { readFailureFile } from "../../campaign/files/read-failure.ts";
+import { NEEDS_FILE } from "../../campaign/planning/known-failures.ts";
 import type { FailureFile } from "../../trial/replay/failure-file.ts";
 import type { GeneratedTrial } from "./generated-scenario.ts";
 

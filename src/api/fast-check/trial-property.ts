@@ -3,8 +3,8 @@ import fc from "fast-check";
 import { prepareText } from "../../campaign/trial-request.ts";
 import { realKafkaFor, realKafkaOverrides } from "../../extensions/real-kafka/properties.ts";
 import { ScenarioError } from "../../scenario/scenario-error.ts";
-import type { OwnCheck } from "../../trial/extensions.ts";
 import { firedFaults } from "../../trial/judge/warnings.ts";
+import type { OwnCheck } from "../../trial/own-parts.ts";
 import {
   FailedCheck,
   type PropertyFailure,

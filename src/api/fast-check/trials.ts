@@ -2,7 +2,7 @@
 import fc from "fast-check";
 import { prepareText } from "../../campaign/trial-request.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
-import { DEFAULT_DURATION } from "../../scenario/scenario-schema.ts";
+import { DEFAULT_DURATION } from "../../scenario/schema/scenario-schema.ts";
 import { type Micros, parseDuration } from "../../sim/index.ts";
 import { aimAtWorkload, faultPlans } from "./fault-plans.ts";
 import { type GeneratedTrial, scenarioTextOf, timeoutsOf } from "./generated-scenario.ts";

@@ -1,6 +1,6 @@
 /** Generates the clients of a scenario. */
 import fc from "fast-check";
-import type { ScenarioInput } from "../../scenario/scenario-schema.ts";
+import type { ScenarioInput } from "../../scenario/schema/scenario-schema.ts";
 import { formatDuration, type Micros } from "../../sim/index.ts";
 import { COMMIT_POLICIES } from "../../workloads/consume-in-group.ts";
 import { type Choice, choose } from "./choices.ts";

@@ -1,5 +1,6 @@
 /** Runs trials as tests. A failed expectation throws, so this works with any test runner. */
 import { resolve } from "node:path";
+import { Store } from "../../campaign/files/store.ts";
 import {
   findScenario,
   parseSource,
@@ -7,7 +8,6 @@ import {
   scenarioOfModule,
 } from "../../campaign/library.ts";
 import { shellWord } from "../../campaign/shell-word.ts";
-import { Store } from "../../campaign/store.ts";
 import { type PreparedRequest, prepare } from "../../campaign/trial-request.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { isUnder, WAIVERS, waiversOf } from "../../checks/waivers/table.ts";
@@ -15,9 +15,9 @@ import { isModule, writeModule } from "../../extensions/services/node/source.ts"
 import type { Override } from "../../scenario/overrides.ts";
 import type { ScenarioFile } from "../../scenario/scenario-file.ts";
 import { parseDuration } from "../../sim/index.ts";
-import type { OwnParts } from "../../trial/extensions.ts";
 import { firedFaults } from "../../trial/judge/warnings.ts";
 import { brokenBy, type FailOn } from "../../trial/outcome/requirements.ts";
+import type { OwnParts } from "../../trial/own-parts.ts";
 import { failureFile, formatFailureFile } from "../../trial/replay/failure-file.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import { formatSummary, type SummaryRow, summarize } from "../../trial/summary/summary.ts";

@@ -1,7 +1,7 @@
 /** Decides which cell runs next. With a patch, it prefers those that are likely to run the changed code. */
 import type { Cell } from "../../scenario/overlaps/grid.ts";
 import { getOrCreate } from "../../util/maps.ts";
-import type { TrialSummary } from "../task.ts";
+import type { TrialSummary } from "../workers/task.ts";
 
 /** Code may depend on the operation, on the fault and its target, or on both. */
 function traitsOf({ operation, fault, role }: Cell): string[] {

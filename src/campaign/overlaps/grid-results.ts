@@ -3,9 +3,9 @@
 import { causeName } from "../../checks/waivers/outside.ts";
 import type { Cell, Grid } from "../../scenario/overlaps/grid.ts";
 import type { Status } from "../../trial/status.ts";
-import type { SeedRange } from "../seeds.ts";
-import { isInShard, type Shard } from "../shard.ts";
-import { isUnreached, type TrialSummary } from "../task.ts";
+import type { SeedRange } from "../planning/seeds.ts";
+import { isInShard, type Shard } from "../planning/shard.ts";
+import { isUnreached, type TrialSummary } from "../workers/task.ts";
 import { CellQueue } from "./cell-queue.ts";
 
 export interface CellResult extends Omit<Cell, "operation">, CellOutcome {

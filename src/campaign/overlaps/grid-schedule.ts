@@ -1,6 +1,6 @@
 /** Schedules a grid. An ordinary schedule forms the batches, and cells replace its seeds. */
-import { type CampaignScenario, Schedule, type ScheduleOptions } from "../schedule.ts";
-import type { Batch, SeedTask } from "../task.ts";
+import { type CampaignScenario, Schedule, type ScheduleOptions } from "../planning/schedule.ts";
+import type { Batch, SeedTask } from "../workers/task.ts";
 import type { CellQueue } from "./cell-queue.ts";
 
 export class GridSchedule {

@@ -1,7 +1,7 @@
 /** Test doubles: fake trial summaries, and a runner that returns them. */
 import { lossesOf } from "../../trial/judge/losses.ts";
 import { statusOf } from "../../trial/judge/status-rules.ts";
-import type { Batch, BatchRunner, SeedTask, TrialSummary } from "../task.ts";
+import type { Batch, BatchRunner, SeedTask, TrialSummary } from "../workers/task.ts";
 
 export function fakeTrial(
   scenario: string,

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { RandomStream } from "../../sim/index.ts";
-import { chanceOfDifference } from "../odds.ts";
+import { chanceOfDifference } from "../results/odds.ts";
 import { compareArms } from "./counts.ts";
 
 test("Fisher's test gives the figures of the tea-tasting experiment", () => {

@@ -3,8 +3,8 @@ import { setImmediate } from "node:timers/promises";
 import type { Piscina } from "piscina";
 import { clustersAtOnce } from "../../extensions/real-kafka/limits.ts";
 import type { Twin } from "../../trial/twins/twin.ts";
-import { workerPool } from "../runners.ts";
-import work from "../worker.ts";
+import work from "../../worker.ts";
+import { workerPool } from "../workers/runners.ts";
 import type { TwinResult, TwinTask } from "./twin-job.ts";
 
 export interface TwinRunnerOptions extends Omit<TwinTask, "twin"> {

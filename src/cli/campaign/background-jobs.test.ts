@@ -2,10 +2,10 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { inlineRunner } from "../../campaign/runners.ts";
-import { Store } from "../../campaign/store.ts";
-import { CampaignSummary } from "../../campaign/summary.ts";
-import type { TrialSummary } from "../../campaign/task.ts";
+import { Store } from "../../campaign/files/store.ts";
+import { CampaignSummary } from "../../campaign/results/summary.ts";
+import { inlineRunner } from "../../campaign/workers/runners.ts";
+import type { TrialSummary } from "../../campaign/workers/task.ts";
 import { TestFolder } from "../testing/captured.ts";
 import { BackgroundJobs } from "./background-jobs.ts";
 

@@ -1,12 +1,12 @@
 /** Background jobs that share a campaign's workers: the canary, and shrinking new kinds of failures. */
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
-import { runCanary } from "../../campaign/canary.ts";
-import { NEEDS_FILE, type Needs } from "../../campaign/known-failures.ts";
-import type { Store } from "../../campaign/store.ts";
-import type { CampaignSummary } from "../../campaign/summary.ts";
-import type { BatchRunner, TrialSummary } from "../../campaign/task.ts";
+import type { Store } from "../../campaign/files/store.ts";
+import { NEEDS_FILE, type Needs } from "../../campaign/planning/known-failures.ts";
+import type { CampaignSummary } from "../../campaign/results/summary.ts";
+import { runCanary } from "../../campaign/variants/canary.ts";
 import { TOOL } from "../../campaign/version.ts";
+import type { BatchRunner, TrialSummary } from "../../campaign/workers/task.ts";
 import { runCommand } from "../../ui/report/terminal/commands.ts";
 import type { Io } from "../io.ts";
 

@@ -2,29 +2,29 @@
 
 import { availableParallelism } from "node:os";
 import { Campaign } from "../../campaign/campaign.ts";
-import { type JournalTrial, readJournalTrials } from "../../campaign/journal.ts";
+import { type JournalTrial, readJournalTrials } from "../../campaign/files/journal.ts";
+import { Store } from "../../campaign/files/store.ts";
 import { GridResults } from "../../campaign/overlaps/grid-results.ts";
 import { GridSchedule } from "../../campaign/overlaps/grid-schedule.ts";
-import { createRunner, realRunner } from "../../campaign/runners.ts";
-import { REMOTE_BATCH_MS, Schedule } from "../../campaign/schedule.ts";
-import { describeSeeds, formatSeedRange } from "../../campaign/seeds.ts";
-import { formatShard, isInShard } from "../../campaign/shard.ts";
-import { Store } from "../../campaign/store.ts";
-import { CampaignSummary } from "../../campaign/summary.ts";
+import { REMOTE_BATCH_MS, Schedule } from "../../campaign/planning/schedule.ts";
+import { describeSeeds, formatSeedRange } from "../../campaign/planning/seeds.ts";
+import { formatShard, isInShard } from "../../campaign/planning/shard.ts";
+import { CampaignSummary } from "../../campaign/results/summary.ts";
+import { TOOL } from "../../campaign/version.ts";
+import { createRunner, realRunner } from "../../campaign/workers/runners.ts";
 import {
   type BatchRunner,
   isFailure,
   isUnreached,
   type TrialSummary,
-} from "../../campaign/task.ts";
-import { TOOL } from "../../campaign/version.ts";
+} from "../../campaign/workers/task.ts";
 import { type RealKafka, realKafkaOf } from "../../cluster/backend.ts";
 import { ChangeSum, isSameChange } from "../../extensions/real-kafka/change-sum.ts";
 import { DifferenceGroups } from "../../extensions/real-kafka/first-difference/difference-groups.ts";
 import { applicationRuntime } from "../../extensions/services/host/application-runtime.ts";
-import { isFitReal } from "../../scenario/fit.ts";
 import { gridOf } from "../../scenario/overlaps/grid.ts";
 import { siteOf } from "../../scenario/overlaps/site.ts";
+import { isFitReal } from "../../scenario/real/fit.ts";
 import { isVacuous } from "../../trial/outcome/requirements.ts";
 import { type CampaignTrial, campaignTrial } from "../../ui/report/files/campaign-trial.ts";
 import { campaignJson } from "../../ui/report/files/json.ts";
@@ -370,7 +370,7 @@ async function provideKafka(
 
 /** Imported on demand, because the queue's libraries are slow to load. */
 async function remoteRunner(url: string, io: Io): Promise<BatchRunner> {
-  const { queueRunner } = await import("../../campaign/queue.ts");
+  const { queueRunner } = await import("../../campaign/workers/queue.ts");
   const runner = await queueRunner(url, io.err);
   if (runner.threads === 0)
     io.err(`no workers are connected yet: npx trial worker --queue ${url}\n`);

@@ -8,8 +8,9 @@ import {
   rejectRunning,
   unfinishedJournal,
   type WrittenHeader,
-} from "../../campaign/journal.ts";
-import { type FailureFilter, knownFailures } from "../../campaign/known-failures.ts";
+} from "../../campaign/files/journal.ts";
+import { contentDigest, hasChanged, textDigest } from "../../campaign/files/scenario-digest.ts";
+import type { Store } from "../../campaign/files/store.ts";
 import {
   findScenarios,
   parseOnce,
@@ -17,26 +18,25 @@ import {
   type ScenarioSource,
   shippedScenarios,
 } from "../../campaign/library.ts";
-import { planReruns, type SkippedFailure } from "../../campaign/plan-reruns.ts";
-import { costOf, inOrderOfWorth, loadWithin } from "../../campaign/quick-campaign.ts";
-import { contentDigest, hasChanged, textDigest } from "../../campaign/scenario-digest.ts";
-import type { CampaignScenario } from "../../campaign/schedule.ts";
+import { type FailureFilter, knownFailures } from "../../campaign/planning/known-failures.ts";
+import { planReruns, type SkippedFailure } from "../../campaign/planning/plan-reruns.ts";
+import { costOf, inOrderOfWorth, loadWithin } from "../../campaign/planning/quick-campaign.ts";
+import type { CampaignScenario } from "../../campaign/planning/schedule.ts";
 import {
   formatSeedRange,
   isInRange,
   parseSeedRange,
   type SeedRange,
-} from "../../campaign/seeds.ts";
-import { formatShard, parseShard, type Shard } from "../../campaign/shard.ts";
-import type { Store } from "../../campaign/store.ts";
+} from "../../campaign/planning/seeds.ts";
+import { formatShard, parseShard, type Shard } from "../../campaign/planning/shard.ts";
 import { prepare, type TrialRequest } from "../../campaign/trial-request.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { realKafkaOf } from "../../cluster/backend.ts";
 import { engineOf } from "../../extensions/services/databases/index.ts";
 import type { ServiceEngine } from "../../extensions/services/host/neighbors/service-host.ts";
-import { type Crash, crashesOf } from "../../scenario/crashes.ts";
+import { type Crash, crashesOf } from "../../scenario/applications/crashes.ts";
+import { historicalRelease } from "../../scenario/cluster/historical.ts";
 import { isFields } from "../../scenario/fields.ts";
-import { historicalRelease } from "../../scenario/historical.ts";
 import { gridOf } from "../../scenario/overlaps/grid.ts";
 import { isGrid } from "../../scenario/overlaps/index.ts";
 import { siteOf } from "../../scenario/overlaps/site.ts";

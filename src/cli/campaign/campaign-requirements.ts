@@ -4,8 +4,8 @@
  */
 
 import type { ScenarioSource } from "../../campaign/library.ts";
-import { compareSeeds } from "../../campaign/summary.ts";
-import { isFailure, type TrialSummary } from "../../campaign/task.ts";
+import { compareSeeds } from "../../campaign/results/summary.ts";
+import { isFailure, type TrialSummary } from "../../campaign/workers/task.ts";
 import { causeName } from "../../checks/waivers/outside.ts";
 import { isUnder } from "../../checks/waivers/table.ts";
 import type { Override } from "../../scenario/overrides.ts";

@@ -3,7 +3,7 @@
  * trial that lost records runs again with the same cluster, load and faults.
  */
 import type { ScenarioSource } from "../../campaign/library.ts";
-import type { BatchRunner, TrialSummary } from "../../campaign/task.ts";
+import type { BatchRunner, TrialSummary } from "../../campaign/workers/task.ts";
 import type { CheckName } from "../../checks/catalogue.ts";
 import type { RealKafka } from "../../cluster/backend.ts";
 import type { Override } from "../../scenario/overrides.ts";

@@ -3,8 +3,8 @@
  * of the whole.
  */
 import { relative } from "node:path";
-import { mergeJournals } from "../../campaign/merge.ts";
-import { Store } from "../../campaign/store.ts";
+import { mergeJournals } from "../../campaign/files/merge.ts";
+import { Store } from "../../campaign/files/store.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import type { ExitCode } from "../exit-code.ts";
 import type { Io } from "../io.ts";

@@ -1,7 +1,7 @@
 /** `trial completion`: prints a shell completion script for commands, options and names. */
 import type { Command, Option } from "commander";
-import { SEARCH_NAMES } from "../../campaign/searches.ts";
-import { MODES } from "../../scenario/mode.ts";
+import { SEARCH_NAMES } from "../../campaign/variants/searches.ts";
+import { MODES } from "../../scenario/cluster/mode.ts";
 import { suggestion } from "../../util/nearest.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import { PROTOCOLS } from "../../validate/model-checker/catalogue.ts";

@@ -8,7 +8,7 @@ import {
   PRODUCER_DEFAULTS,
 } from "../../model/clients/config.ts";
 import { BROKER_DEFAULTS, NO_LIMIT, TOPIC_KEYS } from "../../model/kafka/config.ts";
-import { KAFKA_RELEASES, type KafkaRelease } from "../../scenario/kafka-release.ts";
+import { KAFKA_RELEASES, type KafkaRelease } from "../../scenario/cluster/kafka-release.ts";
 import { SETTING_DESCRIPTIONS } from "./setting-descriptions.ts";
 
 export interface Setting {

@@ -1,6 +1,6 @@
 /** `trial check`: checks a recorded history from this simulator or from a real cluster. */
 
-import { readHistoryFiles } from "../../campaign/history-file.ts";
+import { readHistoryFiles } from "../../campaign/files/history-file.ts";
 import {
   ANOMALY_NAMES,
   type AnomalyName,

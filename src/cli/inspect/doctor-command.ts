@@ -9,7 +9,7 @@ import { isInContainer, systemName, USE_CONTAINER } from "../../extensions/runti
 import { prebuildRuntimes } from "../../extensions/runtime/prebuild.ts";
 import { obstacleOfLibrary } from "../../extensions/services/clients/platform.ts";
 import { obstacleOfServer, REAL_SERVERS } from "../../extensions/services/databases/index.ts";
-import { CLIENT_LIBRARIES } from "../../scenario/clients-schema.ts";
+import { CLIENT_LIBRARIES } from "../../scenario/clients/clients-schema.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import { findEngine } from "../container/engine.ts";
 import { ExitCode } from "../exit-code.ts";

@@ -100,7 +100,7 @@ export function registerLooking({ command, end, io }: Registrar): void {
   command("schema", "print the JSON Schema of scenario files", [
     "trial schema > scenario.schema.json",
   ]).action(async () => {
-    const { scenarioJsonSchema } = await import("../../scenario/scenario-schema.ts");
+    const { scenarioJsonSchema } = await import("../../scenario/schema/scenario-schema.ts");
     io.out(`${JSON.stringify(scenarioJsonSchema(), null, 2)}\n`);
   });
 }

@@ -1,9 +1,9 @@
 /** Writes the reports of the trials that a campaign's page links to. */
 import { existsSync, mkdirSync } from "node:fs";
 import { dirname, join, relative, resolve, sep } from "node:path";
-import type { CampaignScenario } from "../../campaign/schedule.ts";
-import { folderName } from "../../campaign/store.ts";
-import type { CampaignSummary } from "../../campaign/summary.ts";
+import { folderName } from "../../campaign/files/store.ts";
+import type { CampaignScenario } from "../../campaign/planning/schedule.ts";
+import type { CampaignSummary } from "../../campaign/results/summary.ts";
 import { prepare } from "../../campaign/trial-request.ts";
 import type { RealKafka } from "../../cluster/backend.ts";
 import { ScenarioError } from "../../scenario/scenario-error.ts";

@@ -2,9 +2,9 @@
 
 import { resolve } from "node:path";
 import { readCallFile } from "../../api/fast-check/call-file.ts";
+import { readFailureFile } from "../../campaign/files/read-failure.ts";
+import { folderName } from "../../campaign/files/store.ts";
 import { findScenario, shippedScenarios } from "../../campaign/library.ts";
-import { readFailureFile } from "../../campaign/read-failure.ts";
-import { folderName } from "../../campaign/store.ts";
 import { prepare } from "../../campaign/trial-request.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { realKafkaOf } from "../../cluster/backend.ts";

@@ -1,7 +1,7 @@
 /** `trial explain --why`: reruns a trial to find the faults, the time and the settings that decide its harm. */
 
 import { resolve } from "node:path";
-import { folderName } from "../../campaign/store.ts";
+import { folderName } from "../../campaign/files/store.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { realKafkaOf } from "../../cluster/backend.ts";
 import { type Explanation, explainHarm, type Question } from "../../extensions/audit/why.ts";

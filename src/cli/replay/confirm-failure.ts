@@ -1,9 +1,9 @@
 /** `trial replay FILE --confirm`: carries a failure of the model over to real Kafka. */
 import { realpathSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
+import { readFailureFile } from "../../campaign/files/read-failure.ts";
+import { Store } from "../../campaign/files/store.ts";
 import { findScenario } from "../../campaign/library.ts";
-import { readFailureFile } from "../../campaign/read-failure.ts";
-import { Store } from "../../campaign/store.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { watchCircumstances } from "../../extensions/real-kafka/confirm/circumstances.ts";
 import { type Failure, MATCHES, matchOf } from "../../extensions/real-kafka/confirm/match.ts";

@@ -3,7 +3,7 @@
  * printed.
  */
 import { expect, test } from "vitest";
-import type { BatchRunner, TrialSummary } from "../../campaign/task.ts";
+import type { BatchRunner, TrialSummary } from "../../campaign/workers/task.ts";
 import { Confirmation } from "../campaign/confirm.ts";
 
 const source = { file: "/a/mine.yaml", argument: "./mine.yaml", text: "" };

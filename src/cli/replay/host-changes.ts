@@ -2,8 +2,8 @@
 import { basename } from "node:path";
 import { isHostPart } from "../../extensions/runtime/host-parts.ts";
 import { changedDependencies } from "../../extensions/services/native/dependencies.ts";
+import { referencesIn } from "../../scenario/applications/secret-references.ts";
 import { commandFolder } from "../../scenario/facts.ts";
-import { referencesIn } from "../../scenario/secret-references.ts";
 import type { FailureFile } from "../../trial/replay/failure-file.ts";
 
 type Run = Pick<FailureFile, "scenario" | "fingerprint" | "dependencies">;

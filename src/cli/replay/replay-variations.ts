@@ -1,6 +1,7 @@
 /** If a stored failure passes with another fingerprint, its bug may only have moved. This looks for it. */
-import { rateOf } from "../../campaign/odds.ts";
-import { Store } from "../../campaign/store.ts";
+
+import { Store } from "../../campaign/files/store.ts";
+import { rateOf } from "../../campaign/results/odds.ts";
 import { type Conditions, failureUnder, type TwinResult } from "../../campaign/twins/twin-job.ts";
 import { stepsOf, variationsOf } from "../../campaign/twins/variations.ts";
 import { withKind } from "../../checks/waivers/outside.ts";

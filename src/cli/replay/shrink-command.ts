@@ -2,8 +2,8 @@
 
 import { dirname, join, relative, resolve } from "node:path";
 import { readCallFile } from "../../api/fast-check/call-file.ts";
+import { folderName, Store } from "../../campaign/files/store.ts";
 import { shellWord } from "../../campaign/shell-word.ts";
-import { folderName, Store } from "../../campaign/store.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { CATALOGUE } from "../../checks/catalogue.ts";
 import { isUnder, WAIVERS, waiversOf } from "../../checks/waivers/table.ts";

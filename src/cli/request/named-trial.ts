@@ -2,9 +2,9 @@
 
 import { realpathSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
+import { readFailureFile } from "../../campaign/files/read-failure.ts";
+import { Store } from "../../campaign/files/store.ts";
 import { findScenario, shippedScenarios } from "../../campaign/library.ts";
-import { readFailureFile } from "../../campaign/read-failure.ts";
-import { Store } from "../../campaign/store.ts";
 import { prepare, type SeededTrial, type TrialRequest } from "../../campaign/trial-request.ts";
 import { realKafkaOf } from "../../cluster/backend.ts";
 import { recordedTrial } from "../../extensions/serve/server/recorded-trial.ts";

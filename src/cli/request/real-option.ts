@@ -11,7 +11,7 @@ import type { ChangedCode } from "../../cluster/real-evidence.ts";
 import { isForTrials, releaseNamed } from "../../extensions/real-kafka/install/releases.ts";
 import { CannotRunKafka } from "../../extensions/real-kafka/limits.ts";
 import type { ImpliedCluster } from "../../extensions/real-kafka/unused-release.ts";
-import { NEWEST_KAFKA } from "../../scenario/kafka-release.ts";
+import { NEWEST_KAFKA } from "../../scenario/cluster/kafka-release.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { TrialOptions } from "../../trial/trial.ts";

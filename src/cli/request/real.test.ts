@@ -2,8 +2,8 @@
 import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { knownFailures } from "../../campaign/known-failures.ts";
-import { Store } from "../../campaign/store.ts";
+import { Store } from "../../campaign/files/store.ts";
+import { knownFailures } from "../../campaign/planning/known-failures.ts";
 import { realKafkaOf } from "../../cluster/backend.ts";
 import { parseFailureFile } from "../../trial/replay/failure-file.ts";
 import { TestFolder } from "../testing/captured.ts";

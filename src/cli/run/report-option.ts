@@ -1,7 +1,7 @@
 /** Writes the HTML pages for `--report`. */
 import { dirname, join, resolve } from "node:path";
+import { folderName } from "../../campaign/files/store.ts";
 import { shellWord } from "../../campaign/shell-word.ts";
-import { folderName } from "../../campaign/store.ts";
 import { TOOL } from "../../campaign/version.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import type { TrialResult } from "../../trial/result.ts";

@@ -1,13 +1,13 @@
 /** `trial run`: runs one scenario with one seed, in three steps: parse, run, print. */
 
 import { join, resolve } from "node:path";
+import { writeHistoryFile } from "../../campaign/files/history-file.ts";
 import { writeOutput } from "../../campaign/files/output-file.ts";
 import { isFolder } from "../../campaign/files/paths.ts";
-import { writeHistoryFile } from "../../campaign/history-file.ts";
+import { contentDigest } from "../../campaign/files/scenario-digest.ts";
+import { Store } from "../../campaign/files/store.ts";
 import { findScenario, parseText } from "../../campaign/library.ts";
-import { contentDigest } from "../../campaign/scenario-digest.ts";
 import { shellWord } from "../../campaign/shell-word.ts";
-import { Store } from "../../campaign/store.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { ProjectFiles } from "../../extensions/services/infer/project-files.ts";
 import {

@@ -3,8 +3,8 @@
  * it.
  */
 import { isIP } from "node:net";
+import { Store } from "../../campaign/files/store.ts";
 import { findScenario } from "../../campaign/library.ts";
-import { Store } from "../../campaign/store.ts";
 import { prepare } from "../../campaign/trial-request.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { serveControl } from "../../extensions/serve/server/control.ts";

@@ -16,7 +16,7 @@ import {
 import { installStoryCode } from "../../extensions/real-kafka/stories/story-code.ts";
 import { NoJava } from "../../extensions/runtime/jvm/index.ts";
 import { platformObstacle } from "../../extensions/runtime/platform.ts";
-import { modeOf } from "../../scenario/mode.ts";
+import { modeOf } from "../../scenario/cluster/mode.ts";
 import { formatTime } from "../../sim/index.ts";
 import { StoryError } from "../../stories/arguments.ts";
 import { clusterOf, runScript, supportsMode } from "../../stories/script.ts";

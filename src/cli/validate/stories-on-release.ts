@@ -1,6 +1,10 @@
 /** `trial stories --kafka` runs stories on the model of one release, as `trial compare` does. */
 
-import { findRelease, KAFKA_RELEASES, type KafkaRelease } from "../../scenario/kafka-release.ts";
+import {
+  findRelease,
+  KAFKA_RELEASES,
+  type KafkaRelease,
+} from "../../scenario/cluster/kafka-release.ts";
 import { StoryError } from "../../stories/arguments.ts";
 import { formatStory, parseStory } from "../../stories/format.ts";
 import { clusterOf, runScript, supportsMode } from "../../stories/script.ts";

@@ -1,6 +1,6 @@
 /** A trial's cluster as seen by clients that use the Kafka wire protocol. */
 import { brokerName, controllerName } from "../../observe/state/roles.ts";
-import type { KafkaField } from "../../scenario/kafka-release.ts";
+import type { KafkaField } from "../../scenario/cluster/kafka-release.ts";
 import type { Cluster } from "../cluster.ts";
 import { Credentials, type Surroundings, TopicIds } from "./index.ts";
 

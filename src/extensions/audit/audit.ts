@@ -2,7 +2,7 @@
  * Runs an audit. After the incidents, it applies every change that the system could need, and takes back
  * each one without which no incident goes worse. What is left is the recommendation.
  */
-import type { SeedRange } from "../../campaign/seeds.ts";
+import type { SeedRange } from "../../campaign/planning/seeds.ts";
 import { prepareText } from "../../campaign/trial-request.ts";
 import { ScenarioError } from "../../scenario/scenario-error.ts";
 import { type Applied, applyChanges, CHANGES, type Change, TRADE_OFFS } from "./changes.ts";

@@ -2,7 +2,7 @@
 
 import { CONSUMER_DEFAULTS, PRODUCER_DEFAULTS } from "../../model/clients/config.ts";
 import { TOPIC_KEYS } from "../../model/kafka/config.ts";
-import { TIMEOUTS } from "../../scenario/timeouts.ts";
+import { TIMEOUTS } from "../../scenario/cluster/timeouts.ts";
 import { distinctBy } from "../../util/group-by.ts";
 import { plural } from "../../util/numbers.ts";
 import {

@@ -1,7 +1,7 @@
 /** The impact of an incident: the worst value of each measure over all targets and seeds. */
 
-import { compareSeeds } from "../../campaign/summary.ts";
-import type { TrialSummary } from "../../campaign/task.ts";
+import { compareSeeds } from "../../campaign/results/summary.ts";
+import type { TrialSummary } from "../../campaign/workers/task.ts";
 import { type Micros, SECOND } from "../../sim/index.ts";
 import type { Outcome } from "../../trial/outcome/outcome.ts";
 import { STATUSES, type Status } from "../../trial/status.ts";

@@ -4,7 +4,11 @@
  */
 
 import { BROKER_DEFAULTS } from "../../model/kafka/config.ts";
-import { brokerDefaultsOf, findRelease, NEWEST_KAFKA } from "../../scenario/kafka-release.ts";
+import {
+  brokerDefaultsOf,
+  findRelease,
+  NEWEST_KAFKA,
+} from "../../scenario/cluster/kafka-release.ts";
 import type { Shape } from "../../scenario/situations/shape.ts";
 import { type ClientKind, isCompacted, type Replicas, type TopicKind } from "./kinds.ts";
 import {

@@ -7,8 +7,8 @@ import {
   runTimings,
 } from "../../campaign/twins/counts.ts";
 import type { TwinResult } from "../../campaign/twins/twin-job.ts";
-import { contradictions } from "../../scenario/contradictions.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
+import { contradictions } from "../../scenario/validation/contradictions.ts";
 import type { Outcome } from "../../trial/outcome/outcome.ts";
 import type { Harm } from "../../trial/twins/harm.ts";
 import { applyChanges, type Change } from "./changes.ts";

@@ -1,8 +1,8 @@
 /** The changes to settings that are worth trying against a harm: the audit's, and some that it never advises. */
 import { BROKER_DEFAULTS } from "../../model/kafka/config.ts";
-import { brokerDefaultsOf, findRelease } from "../../scenario/kafka-release.ts";
+import { brokerDefaultsOf, findRelease } from "../../scenario/cluster/kafka-release.ts";
+import { TIMEOUTS } from "../../scenario/cluster/timeouts.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
-import { TIMEOUTS } from "../../scenario/timeouts.ts";
 import type { Harm } from "../../trial/twins/harm.ts";
 import { CHANGES, type Change, COPIES, TRADE_OFFS, withTopicSetting } from "./changes.ts";
 import { clusterEdits, type Edit } from "./edits.ts";

@@ -1,7 +1,7 @@
 /** Tests that the incidents reach the controllers and the internal topics as the files configure them. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { createRunner } from "../../campaign/runners.ts";
+import { createRunner } from "../../campaign/workers/runners.ts";
 import { runAudit } from "./audit.ts";
 import { attacksOf, INCIDENTS } from "./incidents.ts";
 import { TRANSACTIONS_FACTOR, TRANSACTIONS_MIN_ISR } from "./system.ts";

@@ -1,7 +1,7 @@
 /** How long an audit's faults last. All times are in seconds. */
 import { CONSUMER_DEFAULTS, PRODUCER_DEFAULTS } from "../../model/clients/config.ts";
 import { BROKER_DEFAULTS } from "../../model/kafka/config.ts";
-import { TIMEOUTS } from "../../scenario/timeouts.ts";
+import { TIMEOUTS } from "../../scenario/cluster/timeouts.ts";
 import type { System } from "./system.ts";
 
 /** By then the group has its positions, as it would in a system that has been running. */

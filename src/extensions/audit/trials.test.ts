@@ -1,6 +1,6 @@
 /** Tests that short faults, like long ones, separate an outage that ends by itself from one that does not. */
 import { expect, test } from "vitest";
-import { inlineRunner } from "../../campaign/runners.ts";
+import { inlineRunner } from "../../campaign/workers/runners.ts";
 import { runAudit } from "./audit.ts";
 import { INCIDENTS } from "./incidents.ts";
 import { systemIn } from "./testing/memory-disk.ts";

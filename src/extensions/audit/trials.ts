@@ -1,9 +1,9 @@
 /** Runs incidents against a system. A scenario that several configurations share runs only once per seed. */
 import { stringify } from "yaml";
 import { Campaign } from "../../campaign/campaign.ts";
-import type { SeedRange } from "../../campaign/seeds.ts";
+import type { SeedRange } from "../../campaign/planning/seeds.ts";
 import { type Alternative, namedRunner, SweepSchedule } from "../../campaign/sweep.ts";
-import type { BatchRunner, TrialSummary } from "../../campaign/task.ts";
+import type { BatchRunner, TrialSummary } from "../../campaign/workers/task.ts";
 import { distinctBy } from "../../util/group-by.ts";
 import { type Impact, impactOf, needsProlonging, type Run } from "./impact.ts";
 import { type Attack, attacksOf, type Incident } from "./incidents.ts";

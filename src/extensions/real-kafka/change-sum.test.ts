@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { CampaignSummary } from "../../campaign/summary.ts";
+import { CampaignSummary } from "../../campaign/results/summary.ts";
 import { ChangeSum, isSameChange } from "./change-sum.ts";
 
 test("a campaign is inconclusive until a trial has executed the change", () => {

@@ -1,6 +1,6 @@
 /** Adds up the changed code that a campaign's trials executed. */
 
-import type { TrialSummary } from "../../campaign/task.ts";
+import type { TrialSummary } from "../../campaign/workers/task.ts";
 import type { JvmStart } from "../../cluster/backend.ts";
 import type { ChangedCode } from "../../cluster/real-evidence.ts";
 import { type ChangeCoverage, changeCoverage } from "../../trial/judge/change-coverage.ts";

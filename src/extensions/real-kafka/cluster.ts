@@ -28,9 +28,9 @@ import {
   registeredByEnsemble,
   registeredByQuorum,
 } from "../../observe/state/registrations.ts";
-import { brokerIds } from "../../scenario/broker-ids.ts";
+import { brokerIds } from "../../scenario/cluster/broker-ids.ts";
+import { TIMEOUTS } from "../../scenario/cluster/timeouts.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
-import { TIMEOUTS } from "../../scenario/timeouts.ts";
 import {
   formatTime,
   MILLISECOND,

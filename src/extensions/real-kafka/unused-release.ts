@@ -1,6 +1,7 @@
 /** Warns of a release or a mode that the user wrote down, but that `--real` replaces with its default. */
+
+import { findRelease } from "../../scenario/cluster/kafka-release.ts";
 import { isFields } from "../../scenario/fields.ts";
-import { findRelease } from "../../scenario/kafka-release.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import type { ScenarioFile } from "../../scenario/scenario-file.ts";
 import { type SettingNote, warningNote } from "../../scenario/settings/read-settings.ts";

@@ -2,8 +2,8 @@
 import type { WaiverId } from "../../checks/waivers/table.ts";
 import type { Users } from "../../model/variants/registry.ts";
 import type { RandomStream } from "../../sim/index.ts";
+import type { Mode } from "../cluster/mode.ts";
 import type { Fields } from "../fields.ts";
-import type { Mode } from "../mode.ts";
 import { Schedule, type Written } from "../situations/schedule.ts";
 import type { Stage } from "../situations/stage.ts";
 import type { Dealer } from "./dealing.ts";

@@ -8,12 +8,12 @@
 import { concernedBy, controlPlaneOf, type Users } from "../../model/variants/registry.ts";
 import type { RandomStream, RandomStreams } from "../../sim/index.ts";
 import { suggestion } from "../../util/nearest.ts";
-import { type Drawn, drawValues, isPick } from "../draw.ts";
+import { findRelease, NEWEST_KAFKA } from "../cluster/kafka-release.ts";
+import { MODES, type Mode } from "../cluster/mode.ts";
 import type { Fields } from "../fields.ts";
-import { fitsReal, isFitReal } from "../fit.ts";
-import { findRelease, NEWEST_KAFKA } from "../kafka-release.ts";
-import { MODES, type Mode } from "../mode.ts";
 import { type Override, settled } from "../overrides.ts";
+import { type Drawn, drawValues, isPick } from "../random/draw.ts";
+import { fitsReal, isFitReal } from "../real/fit.ts";
 import { ScenarioError } from "../scenario-error.ts";
 import type { ScenarioFile } from "../scenario-file.ts";
 import { CLUSTER } from "./cluster.ts";

@@ -1,10 +1,10 @@
 /** Plays situations from the library on a focused trial, once the user's settings have been applied to it. */
 import { formatDuration, type Micros, parseDuration } from "../../sim/index.ts";
 import { groupBy } from "../../util/group-by.ts";
-import type { Drawn } from "../draw.ts";
-import { retargetFault } from "../mode.ts";
+import { retargetFault } from "../cluster/mode.ts";
 import type { Override } from "../overrides.ts";
-import { type ParsedScenario, scenarioSchema } from "../scenario-schema.ts";
+import type { Drawn } from "../random/draw.ts";
+import { type ParsedScenario, scenarioSchema } from "../schema/scenario-schema.ts";
 import { type SettingNote, warningNote } from "../settings/read-settings.ts";
 import { SITUATIONS } from "../situations/index.ts";
 import { unmetNeed } from "../situations/needs.ts";

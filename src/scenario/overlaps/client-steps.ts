@@ -1,7 +1,7 @@
 /** The steps of producers, consumers and transactional clients. */
 
+import { APPLICATION } from "../clients/streams.ts";
 import type { Fields } from "../fields.ts";
-import { APPLICATION } from "../streams.ts";
 import {
   KAFKA_4,
   type Mark,

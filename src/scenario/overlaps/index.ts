@@ -1,8 +1,8 @@
 /** Expands a scenario's `overlaps` into the cell that the seed names. */
 import type { RandomStreams } from "../../sim/index.ts";
 import { suggestion } from "../../util/nearest.ts";
-import type { Drawn } from "../draw.ts";
 import type { Override } from "../overrides.ts";
+import type { Drawn } from "../random/draw.ts";
 import { ScenarioError } from "../scenario-error.ts";
 import type { ScenarioFile } from "../scenario-file.ts";
 import { cellScenario } from "./cell-scenario.ts";

@@ -1,7 +1,7 @@
 /** An operation is one value: how to bring it about, who takes part, and the events that delimit it. */
 import type { ObservationKind, StepKind } from "../../sim/index.ts";
 import type { Fields } from "../fields.ts";
-import type { Owed } from "../owed-schema.ts";
+import type { Owed } from "../schema/owed-schema.ts";
 
 /** The cluster that the user's settings ask for. */
 export interface Site {

@@ -3,12 +3,12 @@ import { CONSUMER_DEFAULTS } from "../../model/clients/config.ts";
 import { BROKER_DEFAULTS, TOPIC_KEYS } from "../../model/kafka/config.ts";
 import { javaHash } from "../../model/protocol/internal-topics.ts";
 import { controlPlaneOf } from "../../model/variants/registry.ts";
-import { brokerIds } from "../broker-ids.ts";
-import { isFitReal } from "../fit.ts";
-import { findRelease, NEWEST_KAFKA } from "../kafka-release.ts";
-import { MODES, modeOf } from "../mode.ts";
+import { brokerIds } from "../cluster/broker-ids.ts";
+import { findRelease, NEWEST_KAFKA } from "../cluster/kafka-release.ts";
+import { MODES, modeOf } from "../cluster/mode.ts";
+import { TIMEOUT_NAMES, TIMEOUTS } from "../cluster/timeouts.ts";
 import { type Override, overrideAt, settled } from "../overrides.ts";
-import { TIMEOUT_NAMES, TIMEOUTS } from "../timeouts.ts";
+import { isFitReal } from "../real/fit.ts";
 import type { Site } from "./operation.ts";
 
 /** Values that the schema will reject count as absent. Throws ScenarioError for an unknown key. */

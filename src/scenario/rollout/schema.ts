@@ -1,6 +1,6 @@
 /** The schema of `rollout:`, an operator's steps for migrating, reverting or upgrading real Kafka. */
 import * as z from "zod";
-import { durationSchema } from "../duration-schema.ts";
+import { durationSchema } from "../schema/duration-schema.ts";
 
 const servers = z
   .string()

@@ -3,9 +3,9 @@ import { type FaultKind, GENERAL_FAULT_KINDS } from "../../faults/plan.ts";
 import { formsOf, written } from "../../faults/single-faults.ts";
 import { brokerConfig } from "../../model/kafka/config.ts";
 import type { RandomStream, RandomStreams } from "../../sim/index.ts";
-import type { Drawn } from "../draw.ts";
-import { type ParsedScenario, scenarioSchema } from "../scenario-schema.ts";
-import { TIMEOUTS } from "../timeouts.ts";
+import { TIMEOUTS } from "../cluster/timeouts.ts";
+import type { Drawn } from "../random/draw.ts";
+import { type ParsedScenario, scenarioSchema } from "../schema/scenario-schema.ts";
 import type { RolloutStep } from "./schema.ts";
 import { serversIn } from "./steps.ts";
 

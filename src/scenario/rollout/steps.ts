@@ -1,9 +1,9 @@
 /** What the steps of a rollout refer to, and the ways in which they can contradict their scenario. */
 import { stepOfTrigger } from "../../faults/triggers/rollouts.ts";
 import { suggestion } from "../../util/nearest.ts";
-import { brokerIds, reservedIdIn } from "../broker-ids.ts";
-import { findRelease, NEWEST_KAFKA } from "../kafka-release.ts";
-import type { ParsedScenario } from "../scenario-schema.ts";
+import { brokerIds, reservedIdIn } from "../cluster/broker-ids.ts";
+import { findRelease, NEWEST_KAFKA } from "../cluster/kafka-release.ts";
+import type { ParsedScenario } from "../schema/scenario-schema.ts";
 import { ACTION_NAMES, type NodeMode, type RolloutPlan, type RolloutStep } from "./schema.ts";
 
 type Servers = Pick<ParsedScenario, "cluster" | "rollout">;

@@ -9,7 +9,7 @@
 import { CONSUMER_DEFAULTS, PRODUCER_DEFAULTS } from "../../model/clients/config.ts";
 import { BROKER_DEFAULTS, TOPIC_KEYS } from "../../model/kafka/config.ts";
 import { ZOOKEEPER_DEFAULTS } from "../../model/zookeeper/config.ts";
-import { isBetween, isPick } from "../draw.ts";
+import { isBetween, isPick } from "../random/draw.ts";
 import { ASSIGNORS, assignorNames } from "./clients/assignors.ts";
 import { CHOOSES } from "./control-plane.ts";
 import type { Alias, SettingOwner } from "./names/aliases.ts";

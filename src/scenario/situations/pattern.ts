@@ -4,7 +4,7 @@
  */
 import { type FaultKind, isFaultKind, MODEL_FAULT_KINDS } from "../../faults/plan.ts";
 import { MILLISECOND, type Micros } from "../../sim/index.ts";
-import { TIMEOUTS } from "../timeouts.ts";
+import { TIMEOUTS } from "../cluster/timeouts.ts";
 import type { TimedFault } from "./incident.ts";
 import type { Dice } from "./schedule.ts";
 import type { Stage } from "./stage.ts";

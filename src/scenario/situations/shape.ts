@@ -1,9 +1,9 @@
 /** What a situation may know about the cluster and the clients that it is played on. */
 import { type BrokerConfig, topicConfig } from "../../model/kafka/config.ts";
-import { brokerIds } from "../broker-ids.ts";
+import { brokerIds } from "../cluster/broker-ids.ts";
+import { TIMEOUTS } from "../cluster/timeouts.ts";
 import { brokerConfigs, producerNames, streamNames, stringify, transferNames } from "../facts.ts";
-import type { ParsedScenario as Scenario } from "../scenario-schema.ts";
-import { TIMEOUTS } from "../timeouts.ts";
+import type { ParsedScenario as Scenario } from "../schema/scenario-schema.ts";
 
 export type Topic = Scenario["topics"][number];
 

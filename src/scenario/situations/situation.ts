@@ -1,7 +1,7 @@
 /** The definition of a situation. `index.ts` has the library. */
 import type { WaiverId } from "../../checks/waivers/table.ts";
 import type { FocusName } from "../focus/names.ts";
-import type { Owed } from "../owed-schema.ts";
+import type { Owed } from "../schema/owed-schema.ts";
 import type { Incident } from "./incident.ts";
 import type { Need } from "./needs.ts";
 import type { Pattern } from "./pattern.ts";

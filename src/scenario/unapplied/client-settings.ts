@@ -1,9 +1,9 @@
 /** Finds the settings of producers, consumers and transfers that their clients do not apply as written. */
 import { CONSUMER_DEFAULTS, PRODUCER_DEFAULTS, withDefaults } from "../../model/clients/config.ts";
+import { releaseOfScenario, withClientDefaults } from "../cluster/kafka-release.ts";
+import { TIMEOUTS } from "../cluster/timeouts.ts";
 import type { Fields } from "../fields.ts";
-import { releaseOfScenario, withClientDefaults } from "../kafka-release.ts";
-import type { ParsedScenario } from "../scenario-schema.ts";
-import { TIMEOUTS } from "../timeouts.ts";
+import type { ParsedScenario } from "../schema/scenario-schema.ts";
 import { missingInRelease } from "./releases.ts";
 import type { Path, Unapplied } from "./unapplied.ts";
 

@@ -1,9 +1,9 @@
 /** Describes the values of `--set` and `--config` that reach fewer nodes than their names suggest. */
 import { missingPart, type Override, overrideAt, settled } from "../overrides.ts";
-import { topicKeyOf } from "../precedence.ts";
 import { formatPath } from "../scenario-error.ts";
-import type { ParsedScenario } from "../scenario-schema.ts";
+import type { ParsedScenario } from "../schema/scenario-schema.ts";
 import { isSimulated } from "../settings/names/spelling.ts";
+import { topicKeyOf } from "../settings/precedence.ts";
 import { type Path, valueAt } from "./unapplied.ts";
 
 /** The fields of a topic that have a default among the brokers' settings. */

@@ -1,8 +1,9 @@
 /** Finds what a file says about another control plane or release than the one that runs. */
+
+import { findRelease, isBefore, releaseOfScenario } from "../cluster/kafka-release.ts";
+import { retargetFault } from "../cluster/mode.ts";
 import { type Fields, isFields } from "../fields.ts";
-import { findRelease, isBefore, releaseOfScenario } from "../kafka-release.ts";
-import { retargetFault } from "../mode.ts";
-import type { ParsedScenario } from "../scenario-schema.ts";
+import type { ParsedScenario } from "../schema/scenario-schema.ts";
 import { kraftSettings } from "../settings/control-plane.ts";
 import { settingOf } from "../settings/names/spelling.ts";
 import { type Path, type Unapplied, valueAt } from "./unapplied.ts";

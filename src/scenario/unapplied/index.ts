@@ -2,11 +2,12 @@
  * Warns of the values that the user wrote and the trial does not apply. The rules look at the whole
  * scenario, and this file leaves out what came from defaults, generators and shipped scenarios.
  */
-import { isPick } from "../draw.ts";
+
 import type { Fields } from "../fields.ts";
 import { type Override, overrideAt } from "../overrides.ts";
+import { isPick } from "../random/draw.ts";
 import { formatPath } from "../scenario-error.ts";
-import type { ParsedScenario } from "../scenario-schema.ts";
+import type { ParsedScenario } from "../schema/scenario-schema.ts";
 import { type SettingNote, warningNote } from "../settings/read-settings.ts";
 import { unappliedClientSettings } from "./client-settings.ts";
 import { unappliedFlags } from "./command-line.ts";

@@ -1,9 +1,9 @@
 /** Finds the settings that real Kafka ignores, from the start or once a rollout has upgraded it. */
 import { REMOVED_IN_4 } from "../../model/kafka/topic-settings.ts";
-import { LEVEL_SETTINGS } from "../feature-levels.ts";
-import { isBefore, releaseOfScenario } from "../kafka-release.ts";
+import { LEVEL_SETTINGS } from "../cluster/feature-levels.ts";
+import { isBefore, releaseOfScenario } from "../cluster/kafka-release.ts";
 import { releaseOfStep } from "../rollout/steps.ts";
-import type { ParsedScenario } from "../scenario-schema.ts";
+import type { ParsedScenario } from "../schema/scenario-schema.ts";
 import type { Path, Unapplied } from "./unapplied.ts";
 
 /** The names that `KafkaConfig` and `JmxReporter` have in 3.9.2 but not in 4.4.0, apart from ZooKeeper's. */

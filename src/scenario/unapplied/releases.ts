@@ -1,5 +1,5 @@
 /** Finds the settings that the model applies although the scenario's release does not have them. */
-import { isBefore, type KafkaRelease } from "../kafka-release.ts";
+import { isBefore, type KafkaRelease } from "../cluster/kafka-release.ts";
 import type { Path, Unapplied } from "./unapplied.ts";
 
 /** The oldest simulated release that has each setting. KRaft's own settings need no entry. */

@@ -1,7 +1,7 @@
 /** Finds the fields of a scenario that another field overrides or makes meaningless. */
 import { KINDS } from "../../faults/kinds/index.ts";
 import { formatDuration, type Micros, parseDuration } from "../../sim/index.ts";
-import type { ParsedScenario } from "../scenario-schema.ts";
+import type { ParsedScenario } from "../schema/scenario-schema.ts";
 import { ASSIGNORS } from "../settings/clients/assignors.ts";
 import { WITHOUT_GROUP } from "./client-settings.ts";
 import { type Path, type Unapplied, valueAt } from "./unapplied.ts";

@@ -1,12 +1,12 @@
 /** Finds the settings of brokers, topics and ZooKeeper that no server applies as written. */
 import { BROKER_DEFAULTS, type BrokerConfig, brokerConfig } from "../../model/kafka/config.ts";
 import { zooKeeperConfig } from "../../model/zookeeper/config.ts";
-import { brokerIds } from "../broker-ids.ts";
+import { brokerIds } from "../cluster/broker-ids.ts";
+import { releaseOfScenario } from "../cluster/kafka-release.ts";
+import { TIMEOUTS } from "../cluster/timeouts.ts";
 import type { Fields } from "../fields.ts";
-import { releaseOfScenario } from "../kafka-release.ts";
-import type { ParsedScenario } from "../scenario-schema.ts";
+import type { ParsedScenario } from "../schema/scenario-schema.ts";
 import { FOLLOWED } from "../settings/names/spelling.ts";
-import { TIMEOUTS } from "../timeouts.ts";
 import { controlPlaneReason } from "./conversions.ts";
 import { missingInRelease } from "./releases.ts";
 import type { Path, Unapplied } from "./unapplied.ts";

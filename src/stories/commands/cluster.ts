@@ -4,8 +4,12 @@ import { type ClusterSpec, clusterSpec } from "../../cluster/backend.ts";
 import { ModelDriver } from "../../cluster/driver/model-driver.ts";
 import { BROKER_DEFAULTS } from "../../model/kafka/config.ts";
 import { VARIANTS } from "../../model/variants/registry.ts";
-import { brokerDefaultsOf, findRelease, KAFKA_RELEASES } from "../../scenario/kafka-release.ts";
-import { TIMEOUT_NAMES } from "../../scenario/timeouts.ts";
+import {
+  brokerDefaultsOf,
+  findRelease,
+  KAFKA_RELEASES,
+} from "../../scenario/cluster/kafka-release.ts";
+import { TIMEOUT_NAMES } from "../../scenario/cluster/timeouts.ts";
 import { REALISTIC_DATE } from "../../sim/index.ts";
 import { Arguments, noSuch, StoryError } from "../arguments.ts";
 import { Session } from "../session.ts";

@@ -21,11 +21,11 @@ import {
 import type { ConsumerConfig, ProducerConfig } from "../../model/clients/config.ts";
 import type { ReplacedByVariant } from "../../model/variants/registry.ts";
 import type { ClusterView } from "../../observe/state/cluster-view.ts";
-import { adminOperations } from "../../scenario/admin-operations.ts";
+import { changelogOf } from "../../scenario/clients/streams.ts";
+import { TIMEOUTS } from "../../scenario/cluster/timeouts.ts";
 import { producerNames, stringify } from "../../scenario/facts.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
-import { changelogOf } from "../../scenario/streams.ts";
-import { TIMEOUTS } from "../../scenario/timeouts.ts";
+import { adminOperations } from "../../scenario/validation/admin-operations.ts";
 import {
   type Flow,
   type Micros,

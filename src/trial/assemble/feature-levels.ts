@@ -1,9 +1,9 @@
 /** Warns of the feature levels and settings that a trial's backend does not get. */
 
 import { BROKER_DEFAULTS } from "../../model/kafka/config.ts";
-import { FEATURES, LEVEL_SETTINGS } from "../../scenario/feature-levels.ts";
-import { findRelease } from "../../scenario/kafka-release.ts";
-import { propertyNames } from "../../scenario/real-settings.ts";
+import { FEATURES, LEVEL_SETTINGS } from "../../scenario/cluster/feature-levels.ts";
+import { findRelease } from "../../scenario/cluster/kafka-release.ts";
+import { propertyNames } from "../../scenario/real/real-settings.ts";
 import type { ResolvedScenario } from "../../scenario/scenario.ts";
 
 /** `real` is a release or a folder of jars, and undefined for the model. */

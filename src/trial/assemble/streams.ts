@@ -6,10 +6,10 @@
 import { every } from "../../cluster/convergence.ts";
 import { onProcessEnd } from "../../cluster/process-ends.ts";
 import type { ConsumerConfig, ProducerConfig } from "../../model/clients/config.ts";
+import { APPLICATION, changelogOf } from "../../scenario/clients/streams.ts";
+import { FOR_CONSUMERS, FOR_PRODUCERS } from "../../scenario/clients/streams-settings.ts";
+import { clientDefaults } from "../../scenario/cluster/kafka-release.ts";
 import { streamNames } from "../../scenario/facts.ts";
-import { clientDefaults } from "../../scenario/kafka-release.ts";
-import { APPLICATION, changelogOf } from "../../scenario/streams.ts";
-import { FOR_CONSUMERS, FOR_PRODUCERS } from "../../scenario/streams-settings.ts";
 import { MILLISECOND, parseDuration, SECOND, type SimNode, type World } from "../../sim/index.ts";
 import { OpenSends } from "../../workloads/produce.ts";
 import {

@@ -1,6 +1,7 @@
 /** Tells a trial's network which zone each node is in. */
+
+import { zoneOf } from "../../scenario/cluster/zones.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
-import { zoneOf } from "../../scenario/zones.ts";
 import { type Micros, parseDuration, type World } from "../../sim/index.ts";
 
 export function placeInZones(world: World, { zones, cluster }: Scenario): void {

@@ -2,7 +2,7 @@
 
 import type { Cluster } from "../../cluster/cluster.ts";
 import type { Applications } from "../../extensions/services/host/applications.ts";
-import { nameOfModule } from "../../scenario/apps-schema.ts";
+import { nameOfModule } from "../../scenario/applications/apps-schema.ts";
 import type { OptionsOf } from "../options.ts";
 import { CHECK_NAMES, type Coverage, type CoverageRecorder, NO_EXPOSURE } from "./coverage.ts";
 import { CHECKS_OF_MODEL_CLIENTS } from "./library-checks.ts";

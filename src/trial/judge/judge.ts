@@ -15,7 +15,7 @@ import {
   STATE_DIFFERS,
 } from "../../extensions/services/twins/twin-comparison.ts";
 import type { HistoryTable } from "../../observe/history/table.ts";
-import { CRASH } from "../../scenario/crashes.ts";
+import { CRASH } from "../../scenario/applications/crashes.ts";
 import type { Assembly } from "../assemble/assembly.ts";
 import { unusedFeatureLevels } from "../assemble/feature-levels.ts";
 import type { Outcome, StuckClient } from "../outcome/outcome.ts";

@@ -11,8 +11,8 @@ import {
 } from "../../model/clients/consumer/reset-strategy.ts";
 import { createProducer } from "../../model/clients/producer/producer.ts";
 import { stringSerializer } from "../../model/clients/serializers.ts";
+import { TIMEOUTS } from "../../scenario/cluster/timeouts.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
-import { TIMEOUTS } from "../../scenario/timeouts.ts";
 import { MILLISECOND, type Micros, type ProcessContext } from "../../sim/index.ts";
 import type { ClientParts } from "../assemble/clients.ts";
 

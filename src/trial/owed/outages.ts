@@ -1,5 +1,5 @@
 /** An outage needs a disturbance, and ends once the timeouts that follow it have passed. */
-import { partitionOf } from "../../scenario/admin-operations.ts";
+import { partitionOf } from "../../scenario/validation/admin-operations.ts";
 import { formatTime, type Micros } from "../../sim/index.ts";
 import { getOrCreate } from "../../util/maps.ts";
 import { expiringSessions } from "../judge/warnings.ts";

@@ -13,13 +13,13 @@ import type { ServiceEngine } from "../../extensions/services/host/neighbors/ser
 import type { FaultPlan } from "../../faults/plan.ts";
 import { faultPlanSchema, planToJson } from "../../faults/schema.ts";
 import { VARIANTS } from "../../model/variants/registry.ts";
-import type { Drawn } from "../../scenario/draw.ts";
+import { mapSchemaFiles } from "../../scenario/applications/record-schemas.ts";
+import { kindOfService } from "../../scenario/applications/services-schema.ts";
 import type { Override } from "../../scenario/overrides.ts";
-import { mapSchemaFiles } from "../../scenario/record-schemas.ts";
+import type { Drawn } from "../../scenario/random/draw.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { formatPath, ScenarioError } from "../../scenario/scenario-error.ts";
-import { scenarioSchema } from "../../scenario/scenario-schema.ts";
-import { kindOfService } from "../../scenario/services-schema.ts";
+import { scenarioSchema } from "../../scenario/schema/scenario-schema.ts";
 import { inPresentNames, withFormerNames } from "../../util/former-names.ts";
 import { suggestion } from "../../util/nearest.ts";
 import { FAIL_ON_FORMS, metConditions, parseFailOn } from "../outcome/requirements.ts";

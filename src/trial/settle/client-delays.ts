@@ -5,8 +5,8 @@ import {
   type ConsumerConfig,
   type ProducerConfig,
 } from "../../model/clients/config.ts";
+import { TIMEOUTS } from "../../scenario/cluster/timeouts.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
-import { TIMEOUTS } from "../../scenario/timeouts.ts";
 import { MILLISECOND, type Micros } from "../../sim/index.ts";
 import type { ClientProcesses } from "../../workloads/history-recorder.ts";
 import { OUTAGE_FROM } from "../outcome/spans.ts";

@@ -15,8 +15,8 @@ import type { TopicPartition } from "../../model/clients/api.ts";
 import { CONSUMER_DEFAULTS, type ConsumerConfig } from "../../model/clients/config.ts";
 import type { OffsetsServed, OffsetsWithheld } from "../../model/kafka/coordinator/observations.ts";
 import { ErrorCode } from "../../protocol/errors.ts";
+import { TIMEOUTS } from "../../scenario/cluster/timeouts.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
-import { TIMEOUTS } from "../../scenario/timeouts.ts";
 import { MILLISECOND, type Micros, SECOND, type World } from "../../sim/index.ts";
 import type { BusyMembers } from "../../workloads/streams/application.ts";
 

@@ -3,9 +3,9 @@ import type { KafkaClientError, TopicPartition } from "../../model/clients/api.t
 import { CONSUMER_DEFAULTS } from "../../model/clients/config.ts";
 import { BY_DURATION } from "../../model/clients/consumer/reset-strategy.ts";
 import type { ClusterView, PartitionView } from "../../observe/state/cluster-view.ts";
+import { APPLICATION } from "../../scenario/clients/streams.ts";
+import { TIMEOUTS } from "../../scenario/cluster/timeouts.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
-import { APPLICATION } from "../../scenario/streams.ts";
-import { TIMEOUTS } from "../../scenario/timeouts.ts";
 import { MILLISECOND, type Micros, parseDuration, SECOND } from "../../sim/index.ts";
 import { type Round, reachedOffset } from "../../workloads/reader-progress.ts";
 import type { ClientParts } from "../assemble/clients.ts";

@@ -16,9 +16,9 @@ import {
   OFFSETS_TOPIC,
   TRANSACTIONS_TOPIC,
 } from "../../model/protocol/internal-topics.ts";
+import { TIMEOUTS } from "../../scenario/cluster/timeouts.ts";
 import { streamNames, transferNames } from "../../scenario/facts.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
-import { TIMEOUTS } from "../../scenario/timeouts.ts";
 import { type Micros, type ProcessContext, SECOND, type World } from "../../sim/index.ts";
 import { newcomer, type PendingWrite } from "../../workloads/final-writes.ts";
 import type { BusyMembers } from "../../workloads/streams/application.ts";

@@ -9,7 +9,7 @@ import { SERVERS } from "../../faults/targets.ts";
 import { createAdmin } from "../../model/clients/admin/admin.ts";
 import type { Admin, ConsumerRecord } from "../../model/clients/api.ts";
 import type { PartitionView } from "../../observe/state/cluster-view.ts";
-import { TIMEOUTS } from "../../scenario/timeouts.ts";
+import { TIMEOUTS } from "../../scenario/cluster/timeouts.ts";
 import {
   type Flow,
   MILLISECOND,

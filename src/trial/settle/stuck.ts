@@ -2,9 +2,9 @@
 import type { KafkaClientError, TopicPartition } from "../../model/clients/api.ts";
 import { PRODUCER_DEFAULTS } from "../../model/clients/config.ts";
 import { FatalClientError } from "../../model/clients/errors.ts";
+import { TIMEOUTS } from "../../scenario/cluster/timeouts.ts";
 import { clusterFacts } from "../../scenario/facts.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
-import { TIMEOUTS } from "../../scenario/timeouts.ts";
 import { MILLISECOND, type Micros, parseDuration, SECOND } from "../../sim/index.ts";
 import { CAUSED_BY_SETTINGS } from "../outcome/client-errors.ts";
 import type { StuckClient } from "../outcome/outcome.ts";

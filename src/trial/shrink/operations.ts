@@ -3,7 +3,7 @@
  * topics, partitions and brokers that they refer to.
  */
 
-import type { AdminEntry } from "../../scenario/admin-schema.ts";
+import type { AdminEntry } from "../../scenario/schema/admin-schema.ts";
 import { formatDuration, type Micros, parseDuration } from "../../sim/index.ts";
 import { type Case, splitPartition, withScenario } from "./case.ts";
 import { type Best, leaveOut, type Search } from "./search.ts";

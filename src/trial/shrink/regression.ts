@@ -5,7 +5,7 @@
 import { Document, isPair, isScalar, visit } from "yaml";
 import { toWritten } from "../../faults/schema.ts";
 import { type Fields, isFields } from "../../scenario/fields.ts";
-import { scenarioSchema } from "../../scenario/scenario-schema.ts";
+import { scenarioSchema } from "../../scenario/schema/scenario-schema.ts";
 import { inPresentNames } from "../../util/former-names.ts";
 import { withoutReleaseDefaults } from "./settings.ts";
 import type { ShrinkResult } from "./shrink.ts";

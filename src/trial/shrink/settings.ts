@@ -1,5 +1,5 @@
 /** Resets configs to their defaults, as many as possible while the case still fails. */
-import { withOwnRelease } from "../../scenario/kafka-release.ts";
+import { withOwnRelease } from "../../scenario/cluster/kafka-release.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { type Case, withScenario } from "./case.ts";
 import { type Best, leaveOut, type Search, tryCase } from "./search.ts";

@@ -2,9 +2,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { contradictions } from "../../scenario/contradictions.ts";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
+import { contradictions } from "../../scenario/validation/contradictions.ts";
 import { runTrial } from "../trial.ts";
 import { NotReproduced, Shrinker, type ShrinkRequest, shrink } from "./shrink.ts";
 

@@ -13,9 +13,9 @@
 import { isCustomCheck } from "../../checks/catalogue.ts";
 import type { PublicFinding } from "../../checks/finding.ts";
 import type { Fault, FaultPlan } from "../../faults/plan.ts";
-import { contradictions } from "../../scenario/contradictions.ts";
-import { withOwnRelease } from "../../scenario/kafka-release.ts";
+import { withOwnRelease } from "../../scenario/cluster/kafka-release.ts";
 import type { ResolvedScenario, Scenario } from "../../scenario/scenario.ts";
+import { contradictions } from "../../scenario/validation/contradictions.ts";
 import {
   type Attempted,
   type AttemptOptions,

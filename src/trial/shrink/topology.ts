@@ -3,8 +3,8 @@
  * and faults and records are updated to match.
  */
 import type { Fault } from "../../faults/plan.ts";
-import type { AdminEntry } from "../../scenario/admin-schema.ts";
-import { brokerIds } from "../../scenario/broker-ids.ts";
+import { brokerIds } from "../../scenario/cluster/broker-ids.ts";
+import type { AdminEntry } from "../../scenario/schema/admin-schema.ts";
 import {
   type Case,
   namesIn,

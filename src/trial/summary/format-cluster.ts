@@ -1,7 +1,7 @@
 /** Describes a cluster's release and control plane. */
 
-import { formatClients } from "../../scenario/format-clients.ts";
-import { formatKafkaRelease } from "../../scenario/kafka-release.ts";
+import { formatClients } from "../../scenario/clients/format-clients.ts";
+import { formatKafkaRelease } from "../../scenario/cluster/kafka-release.ts";
 import { releaseOfStep } from "../../scenario/rollout/steps.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { plural } from "../../util/numbers.ts";

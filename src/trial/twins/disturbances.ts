@@ -1,7 +1,7 @@
 /** The faults and operations of a finished trial, in a form in which a twin can leave any of them out. */
 import type { Fault } from "../../faults/plan.ts";
-import { adminOperations } from "../../scenario/admin-operations.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
+import { adminOperations } from "../../scenario/validation/admin-operations.ts";
 import type { Micros } from "../../sim/index.ts";
 import { describeOperation } from "../../workloads/admin.ts";
 import { operationTime } from "../shrink/operations.ts";

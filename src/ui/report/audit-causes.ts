@@ -1,6 +1,6 @@
 /** Explains the worst trial of an incident. Each line names the harm that it is about. */
 
-import type { TrialSummary } from "../../campaign/task.ts";
+import type { TrialSummary } from "../../campaign/workers/task.ts";
 import { hidesOutage, impactOf, type Measure, type Run } from "../../extensions/audit/impact.ts";
 import { knownBugsOf } from "../../trial/judge/status-rules.ts";
 import { formatCause, shortened } from "../../trial/summary/format-outcome.ts";

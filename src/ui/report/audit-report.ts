@@ -1,6 +1,6 @@
 /** An audit's result as plain data, for the terminal, the HTML page and `--json`. */
 
-import { CoverageSum } from "../../campaign/coverage-sum.ts";
+import { CoverageSum } from "../../campaign/results/coverage-sum.ts";
 import type { Audit, Tested } from "../../extensions/audit/audit.ts";
 import {
   type Impact,

@@ -1,6 +1,6 @@
 /** A campaign's result as a headline and rows, most severe first, for the terminal, the page and JSON. */
 
-import type { CampaignSummary, LossTotal, Occurrences } from "../../campaign/summary.ts";
+import type { CampaignSummary, LossTotal, Occurrences } from "../../campaign/results/summary.ts";
 import type { KnownBug } from "../../checks/bugs/catalog.ts";
 import { isCustomCheck } from "../../checks/catalogue.ts";
 import { formatWork } from "../../extensions/services/host/steps/work.ts";

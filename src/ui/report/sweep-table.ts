@@ -1,5 +1,5 @@
 /** Builds the table that compares settings (`--with`), for the terminal, the HTML page and `--json`. */
-import type { OutcomeSummary } from "../../campaign/outcome-sum.ts";
+import type { OutcomeSummary } from "../../campaign/results/outcome-sum.ts";
 import type { Alternative, SweepSums } from "../../campaign/sweep.ts";
 import { formatFault } from "../../faults/written.ts";
 import type { ResolvedScenario, Scenario } from "../../scenario/scenario.ts";

@@ -1,5 +1,5 @@
 /** Witnesses for consumer group behavior that is allowed, so no check reports it. */
-import { TIMEOUTS } from "../../scenario/timeouts.ts";
+import { TIMEOUTS } from "../../scenario/cluster/timeouts.ts";
 import { formatTime } from "../../sim/index.ts";
 import type { Witness } from "./witness.ts";
 

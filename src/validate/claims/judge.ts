@@ -1,6 +1,6 @@
 /** Checks claims by running their searches over many seeds and their exhibits with the stored seeds. */
-import type { OutcomeSummary } from "../../campaign/outcome-sum.ts";
-import type { TrialSummary } from "../../campaign/task.ts";
+import type { OutcomeSummary } from "../../campaign/results/outcome-sum.ts";
+import type { TrialSummary } from "../../campaign/workers/task.ts";
 import { PROTOCOLS } from "../model-checker/catalogue.ts";
 import { explore } from "../model-checker/explore.ts";
 import { DECISIONS } from "../model-checker/kraft/catalogue.ts";

@@ -5,8 +5,8 @@
  * and later trials are not counted.
  */
 import type { ScenarioSource } from "../../campaign/library.ts";
-import { OutcomeSum, type OutcomeSummary } from "../../campaign/outcome-sum.ts";
-import type { BatchRunner, TrialSummary } from "../../campaign/task.ts";
+import { OutcomeSum, type OutcomeSummary } from "../../campaign/results/outcome-sum.ts";
+import type { BatchRunner, TrialSummary } from "../../campaign/workers/task.ts";
 import type { Override } from "../../scenario/overrides.ts";
 
 export interface SearchJob<Found> {

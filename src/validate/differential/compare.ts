@@ -10,7 +10,11 @@ import { fetchKafka } from "../../extensions/real-kafka/install/kafka-jars.ts";
 import { Keeper } from "../../extensions/real-kafka/install/keeper.ts";
 import { missingTools } from "../../extensions/real-kafka/install/required-tools.ts";
 import { CannotRunKafka } from "../../extensions/real-kafka/limits.ts";
-import { brokerDefaultsOf, findRelease, type KafkaRelease } from "../../scenario/kafka-release.ts";
+import {
+  brokerDefaultsOf,
+  findRelease,
+  type KafkaRelease,
+} from "../../scenario/cluster/kafka-release.ts";
 import { type Comparing, type Outcome, RandomComparison } from "./comparison.ts";
 import { KafkaSide } from "./kafka-side.ts";
 import { SUBJECTS } from "./subjects.ts";

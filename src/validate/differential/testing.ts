@@ -1,5 +1,9 @@
 /** Runs only the model's side, without Java, for regression tests of differences that were found. */
-import { brokerDefaultsOf, findRelease, type KafkaRelease } from "../../scenario/kafka-release.ts";
+import {
+  brokerDefaultsOf,
+  findRelease,
+  type KafkaRelease,
+} from "../../scenario/cluster/kafka-release.ts";
 import type { ModelSide, RandomStep, Setup, Subject } from "./subject.ts";
 
 /** `ask` runs steps and returns the response to the last one. */

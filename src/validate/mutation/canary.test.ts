@@ -3,9 +3,9 @@
  * variants` runs the full set.
  */
 import { describe, expect, it } from "vitest";
-import { type HuntTask, hunt } from "../../campaign/hunt.ts";
 import { findScenario } from "../../campaign/library.ts";
-import { SEARCH_NAMES } from "../../campaign/searches.ts";
+import { type HuntTask, hunt } from "../../campaign/variants/hunt.ts";
+import { SEARCH_NAMES } from "../../campaign/variants/searches.ts";
 
 const task = (variant: string | null, trials: number): HuntTask => ({
   source: findScenario("swarm", "."),

@@ -1,6 +1,6 @@
 /** Formats the kill table as terminal lines, JSON and Markdown. */
 
-import { SEARCHES, type SearchName } from "../../campaign/searches.ts";
+import { SEARCHES, type SearchName } from "../../campaign/variants/searches.ts";
 import { VARIANTS, type VariantEntry } from "../../model/variants/registry.ts";
 import type { ToolVersion } from "../../trial/replay/failure-file.ts";
 import {

@@ -3,9 +3,9 @@
  * then runs the same seeds on the unmodified model, which must have no violations.
  */
 
-import type { Catch, HuntResult, HuntTask } from "../../campaign/hunt.ts";
 import type { ScenarioSource } from "../../campaign/library.ts";
-import type { SearchName } from "../../campaign/searches.ts";
+import type { Catch, HuntResult, HuntTask } from "../../campaign/variants/hunt.ts";
+import type { SearchName } from "../../campaign/variants/searches.ts";
 import { VARIANTS, type VariantEntry, type VariantId } from "../../model/variants/registry.ts";
 import type { HuntRunner } from "./runner.ts";
 

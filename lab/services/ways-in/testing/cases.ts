@@ -1,7 +1,7 @@
 /** Generates sends and faults whose counts follow from how they are built. Times are in milliseconds. */
 import fc from "fast-check";
 import type { RecordCounts } from "../../../../src/api/fast-check/cluster-records.ts";
-import type { Mode } from "../../../../src/scenario/mode.ts";
+import type { Mode } from "../../../../src/scenario/cluster/mode.ts";
 
 export interface CaseFault {
   readonly kind: "kill" | "pause" | "partition" | "power-off";

@@ -6,10 +6,10 @@
 
 import { distance } from "fastest-levenshtein";
 import { TOPIC_KEYS } from "../../../model/kafka/config.ts";
-import { KAFKA_RELEASES, NEWEST_KAFKA } from "../../../scenario/kafka-release.ts";
-import type { Mode } from "../../../scenario/mode.ts";
+import { KAFKA_RELEASES, NEWEST_KAFKA } from "../../../scenario/cluster/kafka-release.ts";
+import type { Mode } from "../../../scenario/cluster/mode.ts";
 import type { Override } from "../../../scenario/overrides.ts";
-import { propertyOf } from "../../../scenario/real-settings.ts";
+import { propertyOf } from "../../../scenario/real/real-settings.ts";
 import { type Problem, ScenarioError } from "../../../scenario/scenario-error.ts";
 import {
   frameworkOptions,

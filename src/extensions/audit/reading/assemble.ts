@@ -3,7 +3,7 @@
  * usual value, which is listed as an assumption.
  */
 
-import { formatClients } from "../../../scenario/format-clients.ts";
+import { formatClients } from "../../../scenario/clients/format-clients.ts";
 import type { Override } from "../../../scenario/overrides.ts";
 import { resolveScenario, type Scenario } from "../../../scenario/scenario.ts";
 import { type Problem, ScenarioError } from "../../../scenario/scenario-error.ts";

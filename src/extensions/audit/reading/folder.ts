@@ -2,7 +2,7 @@
 
 import { ScenarioError } from "../../../scenario/scenario-error.ts";
 import { type SettingNote, warningNote } from "../../../scenario/settings/read-settings.ts";
-import { MalformedYaml } from "../../../scenario/yaml-errors.ts";
+import { MalformedYaml } from "../../../scenario/validation/yaml-errors.ts";
 import { groupBy } from "../../../util/group-by.ts";
 import { UsageError } from "../../../util/usage-error.ts";
 import { SPRING_FILE } from "../formats/clients/profiles.ts";

@@ -1,6 +1,6 @@
 /** Adds up the nodes of all files, and places them in zones. */
 
-import { findRelease, NEWEST_KAFKA } from "../../../scenario/kafka-release.ts";
+import { findRelease, NEWEST_KAFKA } from "../../../scenario/cluster/kafka-release.ts";
 import type { Override } from "../../../scenario/overrides.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
 import { groupBy } from "../../../util/group-by.ts";

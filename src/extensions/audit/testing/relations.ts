@@ -2,7 +2,7 @@
  * The relations between audits that need trials. Each returns the ways in which it does not hold.
  * They share no assumption with the audit about which targets matter.
  */
-import { inlineRunner } from "../../../campaign/runners.ts";
+import { inlineRunner } from "../../../campaign/workers/runners.ts";
 import type { Override } from "../../../scenario/overrides.ts";
 import { type Audit, differences, runAudit } from "../audit.ts";
 import { type Edit, PLACEMENT } from "../edits.ts";

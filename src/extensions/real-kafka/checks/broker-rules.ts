@@ -6,7 +6,7 @@ import type { RequestFrame } from "../../../model/protocol/frame.ts";
 import { TRANSACTIONS_TOPIC } from "../../../model/protocol/internal-topics.ts";
 import type { ApiName, ResponseBody } from "../../../protocol/apis.ts";
 import type { FetchResponse } from "../../../protocol/messages/data.ts";
-import { partitionOf } from "../../../scenario/admin-operations.ts";
+import { partitionOf } from "../../../scenario/validation/admin-operations.ts";
 import {
   MILLISECOND,
   type Micros,

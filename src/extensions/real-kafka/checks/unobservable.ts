@@ -7,7 +7,7 @@ import { CONSUMER_STEPS } from "../../../checks/invariants/steps/consumer.ts";
 import { FOLLOWER_STEPS } from "../../../checks/invariants/steps/follower.ts";
 import { STEP_RULES } from "../../../checks/invariants/steps/index.ts";
 import { LOG_STATE } from "../../../checks/invariants/steps/log-state.ts";
-import { propertyNames } from "../../../scenario/real-settings.ts";
+import { propertyNames } from "../../../scenario/real/real-settings.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
 import { hasDynamicVoters } from "../nodes/broker-settings.ts";
 

@@ -2,7 +2,7 @@
 import type { TransactionChanged } from "../../../model/kafka/coordinator/transaction/observations.ts";
 import type { QuorumRole } from "../../../model/kafka/quorum/observations.ts";
 import type { LogInspected } from "../../../model/kafka/steps.ts";
-import { partitionOf } from "../../../scenario/admin-operations.ts";
+import { partitionOf } from "../../../scenario/validation/admin-operations.ts";
 import { CannotRunKafka } from "../limits.ts";
 
 /** A broker's Partition and its log. */

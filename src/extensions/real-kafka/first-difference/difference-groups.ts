@@ -1,6 +1,6 @@
 /** Groups the first differences of a campaign's trials by kind. */
 
-import type { TrialSummary } from "../../../campaign/task.ts";
+import type { TrialSummary } from "../../../campaign/workers/task.ts";
 import { getOrCreate } from "../../../util/maps.ts";
 import { EVENT_KINDS } from "./first-difference.ts";
 import type { PatchDifference } from "./patch-difference.ts";

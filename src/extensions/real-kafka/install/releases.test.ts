@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { findRelease } from "../../../scenario/kafka-release.ts";
+import { findRelease } from "../../../scenario/cluster/kafka-release.ts";
 import { releaseNamed } from "./releases.ts";
 
 test.each([

@@ -4,7 +4,7 @@
  */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { TIMEOUTS } from "../../../scenario/timeouts.ts";
+import { TIMEOUTS } from "../../../scenario/cluster/timeouts.ts";
 import { World } from "../../../sim/index.ts";
 import {
   cachedImage,

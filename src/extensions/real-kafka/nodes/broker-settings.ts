@@ -3,10 +3,10 @@
 import { IO_THREADS } from "../../../model/kafka/broker/request-handlers.ts";
 import { BROKER_DEFAULTS, type BrokerConfig, NO_LIMIT } from "../../../model/kafka/config.ts";
 import { controllerId, controllerName } from "../../../observe/state/roles.ts";
+import { TIMEOUTS } from "../../../scenario/cluster/timeouts.ts";
 import type { NodeMode } from "../../../scenario/rollout/schema.ts";
 import { controllerCount, firstMode } from "../../../scenario/rollout/steps.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
-import { TIMEOUTS } from "../../../scenario/timeouts.ts";
 import { isBeforeKafka4 } from "../limits.ts";
 import { logFoldersOf } from "./log-folders.ts";
 import { connectString } from "./zookeeper-server.ts";

@@ -2,9 +2,9 @@
 import type { ClusterFacts } from "../../../checks/invariants/facts.ts";
 import { BROKER_DEFAULTS, type BrokerConfig } from "../../../model/kafka/config.ts";
 import type { ClusterView } from "../../../observe/state/cluster-view.ts";
+import { settingsOfLevels } from "../../../scenario/cluster/feature-levels.ts";
+import { findRelease } from "../../../scenario/cluster/kafka-release.ts";
 import { brokerConfigs, featuresOf } from "../../../scenario/facts.ts";
-import { settingsOfLevels } from "../../../scenario/feature-levels.ts";
-import { findRelease } from "../../../scenario/kafka-release.ts";
 import type { NodeMode } from "../../../scenario/rollout/schema.ts";
 import { firstMode, releaseOfStep, serversIn } from "../../../scenario/rollout/steps.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";

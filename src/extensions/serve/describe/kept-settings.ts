@@ -2,7 +2,7 @@
 
 import { BROKER_DEFAULTS, parseSetting, TOPIC_KEYS } from "../../../model/kafka/config.ts";
 import { DEFAULT_CONFIG, DYNAMIC_TOPIC_CONFIG } from "../../../protocol/constants.ts";
-import { findRelease } from "../../../scenario/kafka-release.ts";
+import { findRelease } from "../../../scenario/cluster/kafka-release.ts";
 import { isSimulated, meaningOf } from "../../../scenario/settings/names/spelling.ts";
 import { whyWithheld } from "../../../scenario/settings/names/withheld.ts";
 import { MIN_ISR, UNCLEAN } from "../../audit/system.ts";

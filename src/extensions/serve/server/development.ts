@@ -4,7 +4,7 @@
  */
 
 import type { ScenarioSource } from "../../../campaign/library.ts";
-import { NEWEST_KAFKA } from "../../../scenario/kafka-release.ts";
+import { NEWEST_KAFKA } from "../../../scenario/cluster/kafka-release.ts";
 import type { Override } from "../../../scenario/overrides.ts";
 
 export const DEVELOPMENT: ScenarioSource = {

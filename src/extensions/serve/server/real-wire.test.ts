@@ -5,7 +5,7 @@
 import { beforeAll, describe, expect, test } from "vitest";
 import type { ResponseOf } from "../../../protocol/api.ts";
 import { apiOf, type WIRE_APIS } from "../../../protocol/apis.ts";
-import { NEWEST_KAFKA } from "../../../scenario/kafka-release.ts";
+import { NEWEST_KAFKA } from "../../../scenario/cluster/kafka-release.ts";
 import { missingTools } from "../../real-kafka/install/required-tools.ts";
 import { RealCluster } from "../testing/real-cluster.ts";
 import { startCluster } from "./test-cluster.ts";

@@ -2,7 +2,7 @@
 import { type Consumer, Kafka, logLevel } from "kafkajs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parseSource } from "../../../campaign/library.ts";
-import { MODES } from "../../../scenario/mode.ts";
+import { MODES } from "../../../scenario/cluster/mode.ts";
 import { resolveScenario } from "../../../scenario/scenario.ts";
 import {
   failureFile,

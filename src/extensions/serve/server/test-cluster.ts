@@ -7,7 +7,7 @@ import { findScenario } from "../../../campaign/library.ts";
 import { prepare, prepareText } from "../../../campaign/trial-request.ts";
 import { javaHash, OFFSETS_TOPIC } from "../../../model/protocol/internal-topics.ts";
 import type { ErrorCode } from "../../../protocol/errors.ts";
-import type { Mode } from "../../../scenario/mode.ts";
+import type { Mode } from "../../../scenario/cluster/mode.ts";
 import type { TrialResult } from "../../../trial/result.ts";
 import { KafkaClient } from "../client/client.ts";
 import { electLeaders, reassign } from "../client/placement.ts";

@@ -2,7 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import type { InstrumentedKafka } from "../../../cluster/real-evidence.ts";
-import type { Clients } from "../../../scenario/clients-schema.ts";
+import type { Clients } from "../../../scenario/clients/clients-schema.ts";
 import { cached, markUsed } from "../../runtime/jvm/cache.ts";
 import {
   type ChangedClasses,

@@ -5,7 +5,7 @@ import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from "no
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { InstrumentedKafka } from "../../../cluster/real-evidence.ts";
-import type { ClientLibrary, Clients } from "../../../scenario/clients-schema.ts";
+import type { ClientLibrary, Clients } from "../../../scenario/clients/clients-schema.ts";
 import { cacheEntry, ensureCached } from "../../runtime/cache-folder.ts";
 import { stampOf } from "../../runtime/jvm/cache.ts";
 import { findJava } from "../../runtime/jvm/installation.ts";

@@ -1,7 +1,7 @@
 /** Tells whether this machine can run a client library, before anything is fetched for it. */
 import { spawnSync } from "node:child_process";
-import type { ClientLibrary, Clients } from "../../../scenario/clients-schema.ts";
-import { formatClients } from "../../../scenario/format-clients.ts";
+import type { ClientLibrary, Clients } from "../../../scenario/clients/clients-schema.ts";
+import { formatClients } from "../../../scenario/clients/format-clients.ts";
 import { ScenarioError } from "../../../scenario/scenario-error.ts";
 import { installation } from "../../runtime/jvm/installation.ts";
 import { kernelPath } from "../../runtime/native/kernel-installation.ts";

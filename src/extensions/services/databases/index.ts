@@ -1,6 +1,5 @@
 /** Chooses each service's engine: the real server if it is installed, or else the embedded stand-in. */
 
-import { ScenarioError } from "../../../scenario/scenario-error.ts";
 import {
   kindOfService,
   machineOfService,
@@ -8,7 +7,8 @@ import {
   portOfService,
   type ServiceKind,
   type ServiceSpec,
-} from "../../../scenario/services-schema.ts";
+} from "../../../scenario/applications/services-schema.ts";
+import { ScenarioError } from "../../../scenario/scenario-error.ts";
 import type { World } from "../../../sim/index.ts";
 import { canFixAddresses, lockstep, NoLockstep } from "../../runtime/native/installation.ts";
 import { isInContainer, platformObstacle, systemName } from "../../runtime/platform.ts";

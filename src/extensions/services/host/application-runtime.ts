@@ -10,8 +10,8 @@ import type { ChangedCode, InstrumentedKafka } from "../../../cluster/real-evide
 import type { SocketHandler, VirtualSocket } from "../../../cluster/sockets.ts";
 import type { Login } from "../../../cluster/wire/wire-login.ts";
 import type { Decompress } from "../../../protocol/record-batch.ts";
+import type { ServiceSpec } from "../../../scenario/applications/services-schema.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
-import type { ServiceSpec } from "../../../scenario/services-schema.ts";
 import type { Disk, Process, ProcessContext, World } from "../../../sim/index.ts";
 import type { ChosenEngine, ServiceData } from "./neighbors/service-host.ts";
 import type { SchemaFormats } from "./schemas/codec.ts";

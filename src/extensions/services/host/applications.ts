@@ -14,7 +14,7 @@ import type { Liveness } from "../../../cluster/liveness.ts";
 import { onProcessEnd } from "../../../cluster/process-ends.ts";
 import type { AppliedFault } from "../../../faults/injector.ts";
 import { isInternal } from "../../../model/protocol/internal-topics.ts";
-import { nameOfModule } from "../../../scenario/apps-schema.ts";
+import { nameOfModule } from "../../../scenario/applications/apps-schema.ts";
 import { applicationNames } from "../../../scenario/facts.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
 import { type Micros, parseDuration, SECOND, type SimNode } from "../../../sim/index.ts";

@@ -1,5 +1,9 @@
 /** Says what an application was looking for at an address that refused it, and how to provide it. */
-import { SERVICE_KINDS, SERVICES, type ServiceKind } from "../../../scenario/services-schema.ts";
+import {
+  SERVICE_KINDS,
+  SERVICES,
+  type ServiceKind,
+} from "../../../scenario/applications/services-schema.ts";
 
 export interface Address {
   readonly host: string;

@@ -2,7 +2,10 @@
  * A trial's secret values. They are revealed only on their way into an application, and are masked in
  * what comes out of it, so nothing that a trial records has them.
  */
-import { formatReference, replaceReferences } from "../../../scenario/secret-references.ts";
+import {
+  formatReference,
+  replaceReferences,
+} from "../../../scenario/applications/secret-references.ts";
 import { type MaskedTexts, Masks, ReversibleMasks } from "./masks.ts";
 
 export interface SecretValues {

@@ -1,6 +1,6 @@
 /** Runs a scenario's `checks:`, the user's modules that inspect the records at the end of a trial. */
 import type { CustomCheck, Finding } from "../../../checks/finding.ts";
-import { nameOfModule } from "../../../scenario/apps-schema.ts";
+import { nameOfModule } from "../../../scenario/applications/apps-schema.ts";
 import { SECOND, type SimNode, type World } from "../../../sim/index.ts";
 import { messageShape } from "../../../util/message-shape.ts";
 import type { Role } from "./application-machine.ts";

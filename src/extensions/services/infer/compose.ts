@@ -2,7 +2,7 @@
 
 import { posix } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import type { AddressFields } from "../../../scenario/address-schema.ts";
+import type { AddressFields } from "../../../scenario/applications/address-schema.ts";
 import { ScenarioError } from "../../../scenario/scenario-error.ts";
 import { type ComposeDefinition, isActive } from "../../audit/formats/containers/compose-file.ts";
 import { withEnvFile } from "../../audit/formats/containers/env-file.ts";

@@ -1,7 +1,7 @@
 /** Replaces the private values that were found in a project with references to where they are. */
 
 import { posix } from "node:path";
-import { formatReference } from "../../../scenario/secret-references.ts";
+import { formatReference } from "../../../scenario/applications/secret-references.ts";
 import { isCredential, type NamedValue, namedValues } from "../secrets/named-values.ts";
 import { type ComposeService, type Environment, envFile } from "./compose.ts";
 import type { ProjectFiles } from "./project-files.ts";

@@ -1,6 +1,10 @@
 /** Turns a project's databases into entries of `services`. */
 import { isDeepStrictEqual } from "node:util";
-import { nameOfService, SERVICES, type ServiceKind } from "../../../scenario/services-schema.ts";
+import {
+  nameOfService,
+  SERVICES,
+  type ServiceKind,
+} from "../../../scenario/applications/services-schema.ts";
 import { type Address, databaseAt } from "../host/missing-neighbors.ts";
 import { addressesOf, type ComposeService } from "./compose.ts";
 import { type Json, listOf, type ProjectFiles } from "./project-files.ts";

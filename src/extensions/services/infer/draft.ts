@@ -1,8 +1,11 @@
 /** A scenario that is being inferred from a project, on top of what the user has written. */
 import { basename } from "node:path";
 import { stringify } from "yaml";
-import { nameOfModule } from "../../../scenario/apps-schema.ts";
-import { type EffectRules, learnedComparison } from "../../../scenario/effects-schema.ts";
+import { nameOfModule } from "../../../scenario/applications/apps-schema.ts";
+import {
+  type EffectRules,
+  learnedComparison,
+} from "../../../scenario/applications/effects-schema.ts";
 import { type Json, listOf, objectOf } from "./project-files.ts";
 import type { ApplicationEntry } from "./survey.ts";
 

@@ -1,6 +1,6 @@
 /** Finds the requests and records that a project's applications accept. */
 
-import type { Flow } from "../../../scenario/effects-schema.ts";
+import type { Flow } from "../../../scenario/applications/effects-schema.ts";
 import type { ApplicationActivity } from "../host/application-activity.ts";
 import type { HttpExchange } from "../host/neighbors/http-load.ts";
 import type { FullProbe } from "../scenarios/application-probe.ts";

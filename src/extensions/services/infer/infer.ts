@@ -1,8 +1,8 @@
 /** Completes a project's scenario with a few runs without faults. */
 
+import { SERVICES } from "../../../scenario/applications/services-schema.ts";
 import { resolveScenario } from "../../../scenario/scenario.ts";
 import type { ScenarioFile } from "../../../scenario/scenario-file.ts";
-import { SERVICES } from "../../../scenario/services-schema.ts";
 import { UsageError } from "../../../util/usage-error.ts";
 import type { ApplicationActivity } from "../host/application-activity.ts";
 import type { Lesson } from "../host/effects/lesson.ts";

@@ -1,6 +1,6 @@
 /** The applications of a project's trial: those that the user lists, or else those that were found. */
 import { posix } from "node:path";
-import { nameOfCommand, nameOfModule } from "../../../scenario/apps-schema.ts";
+import { nameOfCommand, nameOfModule } from "../../../scenario/applications/apps-schema.ts";
 import { buildGo } from "./go-modules.ts";
 import { nothingToRun } from "./modules.ts";
 import { type Json, listOf, objectOf } from "./project-files.ts";

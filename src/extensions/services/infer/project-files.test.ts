@@ -4,7 +4,7 @@ import fs, { mkdirSync, writeFileSync } from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
 import { dirname, join } from "node:path";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { mapSecretFiles } from "../../../scenario/secret-references.ts";
+import { mapSecretFiles } from "../../../scenario/applications/secret-references.ts";
 import { temporaryFolder } from "../../runtime/temporary-folder.ts";
 import { Secrets } from "../host/secrets.ts";
 import { readSecrets } from "../secrets/read-secrets.ts";

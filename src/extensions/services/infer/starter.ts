@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { writeOutput } from "../../../campaign/files/output-file.ts";
-import { scenarioJsonSchema } from "../../../scenario/scenario-schema.ts";
+import { scenarioJsonSchema } from "../../../scenario/schema/scenario-schema.ts";
 import { UsageError } from "../../../util/usage-error.ts";
 import { inline } from "./advice.ts";
 import { declaredTopics } from "./compose.ts";

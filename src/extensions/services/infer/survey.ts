@@ -1,8 +1,12 @@
 /** Surveys a project's files, before anything is built or run. */
 
 import { basename, posix } from "node:path";
-import type { AddressFields } from "../../../scenario/address-schema.ts";
-import { nameOfModule, RESERVED_NAME, RESTART_POLICY } from "../../../scenario/apps-schema.ts";
+import type { AddressFields } from "../../../scenario/applications/address-schema.ts";
+import {
+  nameOfModule,
+  RESERVED_NAME,
+  RESTART_POLICY,
+} from "../../../scenario/applications/apps-schema.ts";
 import { builtServices, preparationsOf, programsOf } from "./built-services.ts";
 import {
   addressesOf,

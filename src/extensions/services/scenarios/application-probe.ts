@@ -1,7 +1,7 @@
 /** Runs a scenario once without faults, to see what its applications do. */
 
-import { LEARNING_SEED } from "../../../scenario/crashes.ts";
-import { learnedComparison, type Step } from "../../../scenario/effects-schema.ts";
+import { LEARNING_SEED } from "../../../scenario/applications/crashes.ts";
+import { learnedComparison, type Step } from "../../../scenario/applications/effects-schema.ts";
 import { resolveScenario } from "../../../scenario/scenario.ts";
 import type { ScenarioFile } from "../../../scenario/scenario-file.ts";
 import { SECOND } from "../../../sim/index.ts";

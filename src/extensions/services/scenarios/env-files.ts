@@ -1,7 +1,7 @@
 /** Turns an application's `envFile` into references, so that no stored scenario has its values. */
 import { readFileSync } from "node:fs";
 import { decodeText } from "../../../campaign/files/text-file.ts";
-import { formatReference } from "../../../scenario/secret-references.ts";
+import { formatReference } from "../../../scenario/applications/secret-references.ts";
 import { UsageError } from "../../../util/usage-error.ts";
 import { firstStrayLine, withEnvFile } from "../../audit/formats/containers/env-file.ts";
 import { namedValues } from "../secrets/named-values.ts";

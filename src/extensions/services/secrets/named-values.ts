@@ -1,5 +1,5 @@
 /** Finds the named values in a file, and tells which of them are credentials. */
-import { isCredentialName } from "../../../scenario/secret-references.ts";
+import { isCredentialName } from "../../../scenario/applications/secret-references.ts";
 import { withEnvFile } from "../../audit/formats/containers/env-file.ts";
 import { interpolate } from "../../audit/formats/text/variables.ts";
 

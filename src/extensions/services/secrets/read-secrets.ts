@@ -3,13 +3,13 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { decodeText } from "../../../campaign/files/text-file.ts";
-import type { Scenario } from "../../../scenario/scenario.ts";
 import {
   formatReference,
   referencesIn,
   replaceReferences,
   type SecretReference,
-} from "../../../scenario/secret-references.ts";
+} from "../../../scenario/applications/secret-references.ts";
+import type { Scenario } from "../../../scenario/scenario.ts";
 import { getOrCreate } from "../../../util/maps.ts";
 import { orElse } from "../../../util/or-else.ts";
 import type { Variables } from "../../audit/formats/text/variables.ts";

@@ -5,7 +5,7 @@
  */
 
 import type { Fault } from "../../../faults/plan.ts";
-import { CRASH, type Crash, crashesOf } from "../../../scenario/crashes.ts";
+import { CRASH, type Crash, crashesOf } from "../../../scenario/applications/crashes.ts";
 import { applicationNames } from "../../../scenario/facts.ts";
 import { type Micros, SECOND } from "../../../sim/index.ts";
 import type { Assembly } from "../../../trial/assemble/assembly.ts";

@@ -1,8 +1,8 @@
 /** What each enumerated crash of a campaign gave. */
 
 import { type CellOutcome, cellOutcome } from "../../../campaign/overlaps/grid-results.ts";
-import type { TrialSummary } from "../../../campaign/task.ts";
-import { type Crash, formatStep } from "../../../scenario/crashes.ts";
+import type { TrialSummary } from "../../../campaign/workers/task.ts";
+import { type Crash, formatStep } from "../../../scenario/applications/crashes.ts";
 
 export interface CrashResult extends CellOutcome, Omit<Crash, "step"> {
   readonly scenario: string;

@@ -1,6 +1,6 @@
 /** The twins that a trial of services runs by itself, and what it reads from them. */
 
-import { worldSeed } from "../../../scenario/crashes.ts";
+import { worldSeed } from "../../../scenario/applications/crashes.ts";
 import type { OptionsOf } from "../../../trial/options.ts";
 import type { TrialResult } from "../../../trial/result.ts";
 import { type Twin, type TwinOptions, twinOptions } from "../../../trial/twins/twin.ts";

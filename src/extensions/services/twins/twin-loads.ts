@@ -1,6 +1,6 @@
 /** The runs without faults that deliver a trial's inputs again. */
 
-import { worldSeed } from "../../../scenario/crashes.ts";
+import { worldSeed } from "../../../scenario/applications/crashes.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
 import { type Micros, parseDuration, RandomStream, SECOND } from "../../../sim/index.ts";
 import type { TrialResult } from "../../../trial/result.ts";

@@ -1,5 +1,5 @@
 /** What a campaign's report knows about each trial. */
-import type { TrialSummary } from "../../../campaign/task.ts";
+import type { TrialSummary } from "../../../campaign/workers/task.ts";
 import type { Micros } from "../../../sim/index.ts";
 import { STATUSES, type Status } from "../../../trial/status.ts";
 

@@ -1,6 +1,6 @@
 /** Builds the objects that `--json` prints. Fields named `at` are in virtual microseconds. */
 
-import type { CampaignSummary } from "../../../campaign/summary.ts";
+import type { CampaignSummary } from "../../../campaign/results/summary.ts";
 import { realKafkaOf } from "../../../cluster/backend.ts";
 import { planToJson } from "../../../faults/schema.ts";
 import { changeCoverageOf, otherTrialOf } from "../../../trial/judge/change-coverage.ts";

@@ -1,7 +1,7 @@
 /** The top of a trial's report: the headline, the story, the summary, the findings and the commands to paste. */
 import { useState } from "preact/hooks";
 import type { PublicFinding } from "../../../checks/finding.ts";
-import { historicalRelease } from "../../../scenario/historical.ts";
+import { historicalRelease } from "../../../scenario/cluster/historical.ts";
 import { formatControlPlane } from "../../../trial/summary/format-cluster.ts";
 import { LABEL } from "../../../trial/summary/labels.ts";
 import type { Recording } from "../recording/format.ts";

@@ -1,8 +1,8 @@
 /** Tests the final screen of a campaign, with hand-built summaries. */
 import { expect, test } from "vitest";
-import { CampaignSummary, compareSeeds } from "../../../campaign/summary.ts";
-import type { TrialSummary } from "../../../campaign/task.ts";
+import { CampaignSummary, compareSeeds } from "../../../campaign/results/summary.ts";
 import { fakeTrial } from "../../../campaign/testing/fake-trial.ts";
+import type { TrialSummary } from "../../../campaign/workers/task.ts";
 import { KNOWN_BUGS } from "../../../checks/bugs/catalog.ts";
 import { GOALS } from "../../../checks/goal-descriptions.ts";
 import { WAIVERS } from "../../../checks/waivers/table.ts";

@@ -1,7 +1,11 @@
 /** The final screen of a campaign: the status, then failures, known bugs and losses, then totals. */
 
+import type {
+  CampaignSummary,
+  FailureEntry,
+  Occurrences,
+} from "../../../campaign/results/summary.ts";
 import { shellWord } from "../../../campaign/shell-word.ts";
-import type { CampaignSummary, FailureEntry, Occurrences } from "../../../campaign/summary.ts";
 import type { Override } from "../../../scenario/overrides.ts";
 import { settingWarnings } from "../../../scenario/settings/names/relevance.ts";
 import type { SettingNote } from "../../../scenario/settings/read-settings.ts";

@@ -1,7 +1,7 @@
 /** The tables on a campaign's screen: lost records by cause, and results by scenario. */
 import { stripVTControlCharacters } from "node:util";
 import Table from "cli-table3";
-import type { CampaignSummary, LossTotal } from "../../../campaign/summary.ts";
+import type { CampaignSummary, LossTotal } from "../../../campaign/results/summary.ts";
 import { worstStatus } from "../../../trial/status.ts";
 import { briefly } from "../../../trial/summary/format-outcome.ts";
 import { colored } from "./summary-lines.ts";

@@ -1,8 +1,8 @@
 /** Builds the commands that rerun, replay or shrink a trial, ready to paste. */
 
 import { shellWord } from "../../../campaign/shell-word.ts";
-import { isFitReal } from "../../../scenario/fit.ts";
 import { isOfNemesis, type Override } from "../../../scenario/overrides.ts";
+import { isFitReal } from "../../../scenario/real/fit.ts";
 import { LABEL } from "../../../trial/summary/labels.ts";
 import { INDENT } from "./fields.ts";
 

@@ -1,5 +1,5 @@
 /** Shows the configuration that the seed generated, under the names that `--set` accepts. */
-import type { Drawn } from "../../../scenario/draw.ts";
+import type { Drawn } from "../../../scenario/random/draw.ts";
 import { field } from "./fields.ts";
 
 export function generatedLines(drawn: readonly Drawn[]): string[] {

@@ -1,5 +1,5 @@
 /** The part of a campaign's screen that is about the failures of earlier runs. */
-import type { CampaignSummary } from "../../../campaign/summary.ts";
+import type { CampaignSummary } from "../../../campaign/results/summary.ts";
 import { commandLines, replayCommand } from "./commands.ts";
 import { field } from "./fields.ts";
 import { grouped, plural } from "./text.ts";

@@ -3,7 +3,7 @@ import type {
   CrashResult,
   CrashResults,
 } from "../../../extensions/services/twins/crash-results.ts";
-import { CRASH_KINDS } from "../../../scenario/crashes.ts";
+import { CRASH_KINDS } from "../../../scenario/applications/crashes.ts";
 import { groupBy } from "../../../util/group-by.ts";
 import { items } from "./fields.ts";
 

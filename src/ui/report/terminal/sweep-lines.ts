@@ -1,5 +1,5 @@
 /** Formats a comparison of settings (`--with`): the conclusion, then one column per combination. */
-import type { CampaignSummary } from "../../../campaign/summary.ts";
+import type { CampaignSummary } from "../../../campaign/results/summary.ts";
 import type { SweepColumn, SweepRow, SweepTable } from "../sweep-table.ts";
 import { commandLines, replayCommand } from "./commands.ts";
 import { field, items } from "./fields.ts";

@@ -11,7 +11,7 @@ import {
   Parser,
 } from "yaml";
 import { ScenarioError } from "../../../../scenario/scenario-error.ts";
-import { MalformedYaml, yamlTrouble } from "../../../../scenario/yaml-errors.ts";
+import { MalformedYaml, yamlTrouble } from "../../../../scenario/validation/yaml-errors.ts";
 import { plainTrees } from "./plain-yaml.ts";
 import type { Entry } from "./properties.ts";
 

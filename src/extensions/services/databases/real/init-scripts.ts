@@ -1,6 +1,6 @@
 /** Reads a service's init scripts. */
 import { readFileSync } from "node:fs";
-import type { ServiceSpec } from "../../../../scenario/services-schema.ts";
+import type { ServiceSpec } from "../../../../scenario/applications/services-schema.ts";
 import type { Flow } from "../../../../sim/index.ts";
 import { SetupError } from "./server-kind.ts";
 

@@ -3,7 +3,7 @@
  * Unless the scenario sets `password`, the server has no users, and the gateway accepts any login.
  */
 import type { Login } from "../../../../cluster/wire/wire-login.ts";
-import type { ServiceSpec } from "../../../../scenario/services-schema.ts";
+import type { ServiceSpec } from "../../../../scenario/applications/services-schema.ts";
 import { type Flow, MILLISECOND } from "../../../../sim/index.ts";
 import { type NativeProgram, OWN_FOLDER } from "../../../runtime/native/native-process.ts";
 import type { Row } from "../../host/neighbors/service-host.ts";

@@ -4,7 +4,7 @@
  */
 import { existsSync, readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
-import type { ServiceSpec } from "../../../../scenario/services-schema.ts";
+import type { ServiceSpec } from "../../../../scenario/applications/services-schema.ts";
 import { type Flow, MILLISECOND } from "../../../../sim/index.ts";
 import { OWN_FOLDER } from "../../../runtime/native/native-process.ts";
 import type { Row } from "../../host/neighbors/service-host.ts";

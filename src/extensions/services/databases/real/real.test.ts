@@ -1,6 +1,9 @@
 /** Tests real database servers. The tests of a server that is not installed are skipped. */
 import { describe, expect, it } from "vitest";
-import { SERVICE_KINDS, type ServiceKind } from "../../../../scenario/services-schema.ts";
+import {
+  SERVICE_KINDS,
+  type ServiceKind,
+} from "../../../../scenario/applications/services-schema.ts";
 import {
   failureFile,
   formatFailureFile,

@@ -1,6 +1,6 @@
 /** Real Redis. Unless the scenario sets `password`, it accepts any credentials. */
 
-import type { ServiceSpec } from "../../../../scenario/services-schema.ts";
+import type { ServiceSpec } from "../../../../scenario/applications/services-schema.ts";
 import { type Flow, MILLISECOND } from "../../../../sim/index.ts";
 import { OWN_FOLDER } from "../../../runtime/native/native-process.ts";
 import type { ServiceHost, StoredKey } from "../../host/neighbors/service-host.ts";

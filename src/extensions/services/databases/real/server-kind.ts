@@ -1,6 +1,6 @@
 /** The interface that each kind of real database server implements. */
 
-import type { ServiceSpec } from "../../../../scenario/services-schema.ts";
+import type { ServiceSpec } from "../../../../scenario/applications/services-schema.ts";
 import type { Flow, ProcessContext } from "../../../../sim/index.ts";
 import type { NativeProgram } from "../../../runtime/native/native-process.ts";
 import type { Row, ServiceHost, StoredKey } from "../../host/neighbors/service-host.ts";

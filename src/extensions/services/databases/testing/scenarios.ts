@@ -2,9 +2,9 @@
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseSource } from "../../../../campaign/library.ts";
+import type { ServiceKind } from "../../../../scenario/applications/services-schema.ts";
 import { resolveScenario } from "../../../../scenario/scenario.ts";
 import { ScenarioError } from "../../../../scenario/scenario-error.ts";
-import type { ServiceKind } from "../../../../scenario/services-schema.ts";
 import type { TrialResult } from "../../../../trial/result.ts";
 import { runTrial, type Trial } from "../../../../trial/trial.ts";
 import { engineOf } from "../index.ts";

@@ -8,9 +8,9 @@ import { NOT_EXERCISED } from "../../../../checks/catalogue-entry.ts";
 import { LIBRARY_CHECKS, type LibraryCheck } from "../../../../checks/library-polls.ts";
 import type { Cluster } from "../../../../cluster/cluster.ts";
 import type { RealEvidence } from "../../../../cluster/real-evidence.ts";
-import type { Clients } from "../../../../scenario/clients-schema.ts";
+import type { Clients } from "../../../../scenario/clients/clients-schema.ts";
+import { formatClients } from "../../../../scenario/clients/format-clients.ts";
 import { stringify } from "../../../../scenario/facts.ts";
-import { formatClients } from "../../../../scenario/format-clients.ts";
 import type { Scenario } from "../../../../scenario/scenario.ts";
 import {
   type Process,

@@ -3,7 +3,7 @@ import type { Finding } from "../../../../checks/finding.ts";
 import type { LibraryCheck } from "../../../../checks/library-polls.ts";
 import { KafkaClientError } from "../../../../model/clients/api.ts";
 import { FatalClientError } from "../../../../model/clients/errors.ts";
-import type { ClientLibrary } from "../../../../scenario/clients-schema.ts";
+import type { ClientLibrary } from "../../../../scenario/clients/clients-schema.ts";
 import type { ProcessContext } from "../../../../sim/index.ts";
 import type { JoinResult } from "../../../../workloads/history-recorder.ts";
 import type { DriverLink } from "./link.ts";

@@ -1,5 +1,5 @@
 /** A run without faults, and which application may have caused what in it. */
-import type { EffectRules } from "../../../../scenario/effects-schema.ts";
+import type { EffectRules } from "../../../../scenario/applications/effects-schema.ts";
 import type { Scenario } from "../../../../scenario/scenario.ts";
 import type { ApplicationActivity } from "../application-activity.ts";
 import type { KeyWrite } from "../neighbors/service-host.ts";

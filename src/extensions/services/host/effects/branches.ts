@@ -1,5 +1,5 @@
 /** Learns what the records of a topic cause when only some inputs get that far. */
-import type { EffectRules, Flow } from "../../../../scenario/effects-schema.ts";
+import type { EffectRules, Flow } from "../../../../scenario/applications/effects-schema.ts";
 import { type Baseline, DEAD_LETTERS, reactionsOf, STATE } from "./baseline.ts";
 import { distinctCount, type Trail, takes } from "./trails.ts";
 

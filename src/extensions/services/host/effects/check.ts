@@ -1,5 +1,5 @@
 /** Compares what each input caused under faults with what it causes without them. */
-import type { EffectRules, Flow } from "../../../../scenario/effects-schema.ts";
+import type { EffectRules, Flow } from "../../../../scenario/applications/effects-schema.ts";
 import { formatTime } from "../../../../sim/index.ts";
 import { type Item, isSerial } from "./items.ts";
 import { distinctCount, type Trail, takes, trailsOf } from "./trails.ts";

@@ -1,6 +1,6 @@
 /** Collects what a trial's applications did, and checks it against the scenario's `effects` or learns them. */
 import type { Finding } from "../../../../checks/finding.ts";
-import type { EffectRules } from "../../../../scenario/effects-schema.ts";
+import type { EffectRules } from "../../../../scenario/applications/effects-schema.ts";
 import { formatTime, type Micros, SECOND } from "../../../../sim/index.ts";
 import type { FollowedInputs } from "../../../../trial/applications/followed.ts";
 import { plural } from "../../../../util/numbers.ts";

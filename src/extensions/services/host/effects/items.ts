@@ -1,6 +1,6 @@
 /** Turns requests, records, rows, outgoing calls and output into items of one shape, and finds their IDs. */
 
-import type { EffectRules } from "../../../../scenario/effects-schema.ts";
+import type { EffectRules } from "../../../../scenario/applications/effects-schema.ts";
 import { orElse } from "../../../../util/or-else.ts";
 import { checkedCall } from "../checked-traffic.ts";
 import type { RequestsSent } from "../neighbors/http-load.ts";

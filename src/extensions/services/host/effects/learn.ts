@@ -1,5 +1,5 @@
 /** Learns from a run without faults what each input causes. A rule needs every input of its kind to agree. */
-import type { EffectRules, Flow } from "../../../../scenario/effects-schema.ts";
+import type { EffectRules, Flow } from "../../../../scenario/applications/effects-schema.ts";
 import { NEARLY_ALL } from "./baseline.ts";
 import { type Item, idsIn, isSerial } from "./items.ts";
 import { accumulates } from "./key-writes.ts";

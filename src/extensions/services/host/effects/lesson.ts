@@ -1,5 +1,5 @@
 /** Judges a run without faults: whether a pass would mean anything, and what it would leave out. */
-import type { EffectRules, Flow } from "../../../../scenario/effects-schema.ts";
+import type { EffectRules, Flow } from "../../../../scenario/applications/effects-schema.ts";
 import type { ApplicationActivity } from "../application-activity.ts";
 import { type Baseline, DEAD_LETTERS, reactionsOf, recordsIn, STATE } from "./baseline.ts";
 import { learnBranches } from "./branches.ts";

@@ -1,5 +1,5 @@
 /** Proves that the checks can fail, by removing and repeating effects in the recorded run. */
-import type { EffectRules, Flow } from "../../../../scenario/effects-schema.ts";
+import type { EffectRules, Flow } from "../../../../scenario/applications/effects-schema.ts";
 import { checkFlows, type EffectsChecked } from "./check.ts";
 import type { Item } from "./items.ts";
 import type { Trail } from "./trails.ts";

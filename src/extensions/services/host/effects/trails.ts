@@ -1,5 +1,5 @@
 /** Follows IDs from item to item. All the items that belong to one input form its trail. */
-import type { EffectRules, Flow } from "../../../../scenario/effects-schema.ts";
+import type { EffectRules, Flow } from "../../../../scenario/applications/effects-schema.ts";
 import { type Item, idsIn } from "./items.ts";
 
 export class Trail {

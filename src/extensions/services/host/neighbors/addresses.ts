@@ -4,7 +4,7 @@
  * Names work as in a Compose file: they refer to an application, one of its machines, or a service.
  * An unknown name is resolved by port, to a machine that listens there or did so earlier.
  */
-import type { AddressFields } from "../../../../scenario/address-schema.ts";
+import type { AddressFields } from "../../../../scenario/applications/address-schema.ts";
 import type { SimNode } from "../../../../sim/index.ts";
 
 /** The machines that share one name, which are used round-robin. */

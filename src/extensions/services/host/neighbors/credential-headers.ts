@@ -1,6 +1,6 @@
 /** The HTTP headers that carry credentials. */
 import { encodeUtf8 } from "../../../../model/clients/serializers.ts";
-import { isCredentialName } from "../../../../scenario/secret-references.ts";
+import { isCredentialName } from "../../../../scenario/applications/secret-references.ts";
 
 type Headers = { readonly [name: string]: string };
 

@@ -1,5 +1,5 @@
 /** Lets a request use a field of an earlier response, as in `{{from login.token}}`. */
-import { FROM_RESPONSE } from "../../../../scenario/http-schema.ts";
+import { FROM_RESPONSE } from "../../../../scenario/applications/http-schema.ts";
 import { partOf } from "../../../../workloads/template.ts";
 
 interface Response {

@@ -8,9 +8,9 @@ import type { VirtualSocket } from "../../../../cluster/sockets.ts";
 import { openTcp } from "../../../../cluster/tcp.ts";
 import { decodeUtf8, encodeUtf8 } from "../../../../model/clients/serializers.ts";
 import { bytesToText, textToBytes } from "../../../../protocol/bytes.ts";
-import { METHODS } from "../../../../scenario/http-schema.ts";
+import { METHODS } from "../../../../scenario/applications/http-schema.ts";
+import { replaceReferences } from "../../../../scenario/applications/secret-references.ts";
 import type { Scenario } from "../../../../scenario/scenario.ts";
-import { replaceReferences } from "../../../../scenario/secret-references.ts";
 import {
   type Micros,
   type Process,

@@ -8,7 +8,7 @@ import type { SocketHandler, VirtualSocket } from "../../../../cluster/sockets.t
 import { listenTcp } from "../../../../cluster/tcp.ts";
 import { decodeUtf8, encodeUtf8 } from "../../../../model/clients/serializers.ts";
 import { bytesToText, textToBytes } from "../../../../protocol/bytes.ts";
-import { outsideAddress } from "../../../../scenario/http-schema.ts";
+import { outsideAddress } from "../../../../scenario/applications/http-schema.ts";
 import type { Scenario } from "../../../../scenario/scenario.ts";
 import {
   type Micros,

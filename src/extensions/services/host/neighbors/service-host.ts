@@ -1,8 +1,8 @@
 /** The interface between a trial and a service such as a database. */
 
 import type { SocketHandler, VirtualSocket } from "../../../../cluster/sockets.ts";
+import type { ServiceSpec } from "../../../../scenario/applications/services-schema.ts";
 import type { Scenario } from "../../../../scenario/scenario.ts";
-import type { ServiceSpec } from "../../../../scenario/services-schema.ts";
 import type { Disk, Flow, Process, ProcessContext } from "../../../../sim/index.ts";
 
 /** What runs a service in a trial. */

@@ -5,15 +5,15 @@
 
 import type { Cluster } from "../../../../cluster/cluster.ts";
 import { listenTcp } from "../../../../cluster/tcp.ts";
-import { applicationNames } from "../../../../scenario/facts.ts";
-import type { Scenario } from "../../../../scenario/scenario.ts";
 import {
   kindOfService,
   machineOfService,
   nameOfService,
   portOfService,
   type ServiceSpec,
-} from "../../../../scenario/services-schema.ts";
+} from "../../../../scenario/applications/services-schema.ts";
+import { applicationNames } from "../../../../scenario/facts.ts";
+import type { Scenario } from "../../../../scenario/scenario.ts";
 import { type Flow, type ProcessContext, SECOND, type SimNode } from "../../../../sim/index.ts";
 import type { ApplicationRuntime } from "../application-runtime.ts";
 import type { Secrets } from "../secrets.ts";

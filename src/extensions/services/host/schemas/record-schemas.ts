@@ -1,6 +1,6 @@
 /** Writes and reads records in Confluent's wire format: a zero, the schema's ID in four bytes, and the data. */
 import type { Bytes, Record } from "../../../../protocol/records.ts";
-import { type RecordPart, schemaFileOf } from "../../../../scenario/record-schemas.ts";
+import { type RecordPart, schemaFileOf } from "../../../../scenario/applications/record-schemas.ts";
 import type { Scenario } from "../../../../scenario/scenario.ts";
 import { ScenarioError } from "../../../../scenario/scenario-error.ts";
 import type { World } from "../../../../sim/index.ts";

@@ -1,5 +1,5 @@
 /** Finds the steps that one input takes, among all that a run without faults took. */
-import type { Step } from "../../../../scenario/effects-schema.ts";
+import type { Step } from "../../../../scenario/applications/effects-schema.ts";
 import type { Micros } from "../../../../sim/index.ts";
 import { groupBy } from "../../../../util/group-by.ts";
 import type { TakenStep } from "./step-log.ts";

@@ -1,7 +1,7 @@
 /** Records when each instance began each of its steps, and when it could first know the result. */
 import type { CommitRequested } from "../../../../faults/triggers/applications.ts";
 import type { ApiName, RequestBody, ResponseBody } from "../../../../protocol/apis.ts";
-import type { Step } from "../../../../scenario/effects-schema.ts";
+import type { Step } from "../../../../scenario/applications/effects-schema.ts";
 import { MILLISECOND, type Micros, SECOND, type World } from "../../../../sim/index.ts";
 import { partitionName } from "../../../../workloads/history-recorder.ts";
 import { endpointOf } from "../effects/items.ts";

@@ -1,7 +1,7 @@
 /** Collects a project's sample requests and records. */
 import { posix } from "node:path";
 import { parseDocument } from "yaml";
-import { unknownPlaceholder } from "../../../../scenario/http-schema.ts";
+import { unknownPlaceholder } from "../../../../scenario/applications/http-schema.ts";
 import { jsonOf } from "../../../../util/or-else.ts";
 import { withEnvFile } from "../../../audit/formats/containers/env-file.ts";
 import { isCredential } from "../../secrets/named-values.ts";

@@ -1,5 +1,5 @@
 /** A sample HTTP request that was found in a project. */
-import { METHODS } from "../../../../scenario/http-schema.ts";
+import { METHODS } from "../../../../scenario/applications/http-schema.ts";
 
 export interface Sample {
   readonly method: (typeof METHODS)[number];

@@ -16,7 +16,7 @@ import * as querystring from "node:querystring";
 import * as stringDecoder from "node:string_decoder";
 import * as url from "node:url";
 import * as util from "node:util";
-import { SERVICES } from "../../../../scenario/services-schema.ts";
+import { SERVICES } from "../../../../scenario/applications/services-schema.ts";
 import { load } from "../../load.ts";
 import type { Paths } from "../paths.ts";
 import {

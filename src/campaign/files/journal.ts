@@ -1,0 +1,292 @@
+/**
+ * A campaign's journal is NDJSON: a header, then one line per finished trial. It survives a killed
+ * campaign and holds everything that the summary shows, so `--resume` can continue from it.
+ *
+ * The oldest journals record less about each trial. The summary omits what they lack.
+ */
+
+import { existsSync, readdirSync, statSync } from "node:fs";
+import { join } from "node:path";
+import type { PublicFinding } from "../../checks/finding.ts";
+import { type Outside, withKind } from "../../checks/waivers/outside.ts";
+import type { JvmStart, KafkaChanges } from "../../cluster/backend.ts";
+import type { ChangedCode } from "../../cluster/real-evidence.ts";
+import type { Crash } from "../../scenario/applications/crashes.ts";
+import type { Override } from "../../scenario/overrides.ts";
+import type { Expected } from "../../scenario/scenario.ts";
+import { lossesOf } from "../../trial/judge/losses.ts";
+import { statusOf } from "../../trial/judge/status-rules.ts";
+import type { Verdict } from "../../trial/result.ts";
+import { withFormerNames } from "../../util/former-names.ts";
+import { orElse } from "../../util/or-else.ts";
+import { UsageError } from "../../util/usage-error.ts";
+import { isFailure, type TrialSummary } from "../workers/task.ts";
+import { isRunning, type ProcessMark } from "./running.ts";
+import { eachLine } from "./text-file.ts";
+
+export interface JournalHeader extends KafkaChanges {
+  /** In the syntax of `--seeds`. */
+  readonly seeds: string;
+  readonly variant: string | null;
+  /** The scenario names, in campaign order. */
+  readonly scenarios: readonly string[];
+  /** The command-line argument for each scenario: a shipped name or a path. */
+  readonly arguments?: readonly string[];
+  /** The digest of each scenario's text. */
+  readonly texts?: readonly string[];
+  /** The content digest of each scenario. Earlier releases did not write it. */
+  readonly contents?: readonly string[];
+  /** The `expect:` block of each scenario, so that a summary does not need the files. */
+  readonly expectations?: readonly Expected[];
+  readonly overrides?: readonly Override[];
+  /** True if no scenario was named, so that all shipped ones run. Historical ones then keep their release. */
+  readonly isTour?: boolean;
+  /** The enumerated crashes of all shards, by scenario. */
+  readonly crashes?: { readonly [scenario: string]: readonly Crash[] };
+  /** True if the only scenario is a grid. The range of seeds then selects its cells by position. */
+  readonly isGrid?: boolean;
+  /** The warnings from reading the settings files. */
+  readonly warnings?: readonly string[];
+  readonly budgetMs?: number | null;
+  readonly failOn?: readonly string[];
+  /** The shard of a split campaign, such as `3/10`. */
+  readonly shard?: string | null;
+  /** The real Kafka that it runs on: a release, or the folder of its jars. Absent for the model. */
+  readonly real?: string;
+  /** How real Kafka's JVMs start. The default is `cold`. */
+  readonly jvmStart?: JvmStart;
+  /** Also run each trial without the patch, and find the first difference. */
+  readonly firstDifference?: boolean;
+  /** The code that the trials' probes measure. Absent without a patch or a base. */
+  readonly changedCode?: ChangedCode;
+}
+
+/** A header as stored, with the time and the build that wrote it. */
+export type WrittenHeader = JournalHeader & {
+  readonly at: string;
+  readonly tool: { readonly version: string; readonly build: string };
+};
+
+interface TrialLine extends Partial<Omit<TrialSummary, "failureFile">> {
+  readonly kind: "trial";
+  readonly scenario: string;
+  readonly seed: string;
+  readonly verdict: Verdict;
+  readonly events: number;
+  readonly wallMs: number;
+  readonly fingerprint: string;
+  /** Names of the violated checks. */
+  readonly checks?: readonly string[];
+  readonly clauses?: readonly string[];
+  readonly failed?: true;
+  readonly variant?: string;
+  /** The trial's failure file, relative to the store. */
+  readonly file?: string;
+  /** Milliseconds since the campaign started, excluding interruptions. */
+  readonly elapsedMs?: number;
+}
+
+export function trialLine(
+  trial: TrialSummary,
+  variant: string | null,
+  file: string | null,
+  elapsedMs: number,
+): TrialLine {
+  const { scenario, seed, verdict, why, fingerprint, events, virtualMicros, wallMs } = trial;
+  const { violations, secondFingerprint, goals, outcome } = trial;
+  const outside = firstOfEach(trial.outside);
+  const checks = [...new Set(violations.map(({ check }) => check))];
+  const clauses = [...new Set(outside.map(({ clause }) => clause))];
+  return {
+    kind: "trial",
+    scenario,
+    seed,
+    ...(variant === null ? {} : { variant }),
+    status: trial.status,
+    verdict,
+    ...(why === null ? {} : { why }),
+    ...(trial.error === null ? {} : { error: trial.error }),
+    ...(checks.length === 0 ? {} : { checks }),
+    ...(clauses.length === 0 ? {} : { clauses }),
+    ...(isFailure(trial) ? { failed: true } : {}),
+    ...(trial.rerun && { rerun: trial.rerun }),
+    ...(trial.known ? { known: true } : {}),
+    fingerprint,
+    ...(secondFingerprint === null ? {} : { secondFingerprint }),
+    events,
+    virtualMicros,
+    wallMs: Math.round(wallMs * 10) / 10,
+    elapsedMs: Math.round(elapsedMs),
+    ...(file === null ? {} : { file }),
+    ...(violations.length === 0 ? {} : { violations: firstOfEach(violations) }),
+    ...(outside.length === 0 ? {} : { outside }),
+    ...(goals.length === 0 ? {} : { goals }),
+    ...(trial.warnings.length === 0 ? {} : { warnings: trial.warnings }),
+    ...(trial.losses.length === 0 ? {} : { losses: trial.losses }),
+    ...realEvidenceOf(trial),
+    ...(trial.overlap && { overlap: trial.overlap }),
+    ...(trial.followed && { followed: trial.followed }),
+    ...(trial.applications && { applications: trial.applications }),
+    coverage: trial.coverage,
+    outcome,
+  };
+}
+
+type Evidence = Pick<TrialSummary, "executed" | "logged" | "firstDifference">;
+
+function realEvidenceOf({ executed, logged, firstDifference }: Evidence): Evidence {
+  return {
+    ...(executed && { executed }),
+    ...(logged && { logged }),
+    ...(firstDifference && { firstDifference }),
+  };
+}
+
+/**
+ * Keeps only the first finding for each combination of check and waiver, which is all that a
+ * summary shows.
+ */
+function firstOfEach<One extends PublicFinding & Partial<Outside>>(
+  findings: readonly One[],
+): One[] {
+  const seen = new Set<string>();
+  return findings.filter(({ waiver, bug, check }) => {
+    const key = `${waiver} ${bug?.name} ${check}`;
+    return !seen.has(key) && seen.add(key);
+  });
+}
+
+export interface JournalTrial {
+  readonly trial: TrialSummary;
+  readonly file: string | null;
+}
+
+function trialOf(line: TrialLine): JournalTrial {
+  const finding = (check: string) =>
+    withFormerNames({ check, at: 0, description: "", observed: line.why ?? "" });
+  const waived = (clause: string) => ({ ...finding(""), clause, waiver: "", because: "" });
+  const { file = null, scenario, seed, verdict, fingerprint, events, wallMs } = line;
+  const stored = {
+    scenario,
+    seed,
+    verdict,
+    fingerprint,
+    events,
+    wallMs,
+    known: line.known ?? false,
+    ...(line.rerun && { rerun: line.rerun }),
+    why: line.why ?? null,
+    error: line.error ?? null,
+    secondFingerprint: line.secondFingerprint ?? null,
+    virtualMicros: line.virtualMicros ?? 0,
+    goals: line.goals ?? [],
+    outcome: line.outcome ?? null,
+    violations: line.violations ?? (line.checks ?? []).map(finding),
+    outside: (line.outside ?? (line.clauses ?? []).map(waived)).map((one) => withKind(one)),
+    failureFile: null,
+    ...realEvidenceOf(line),
+    ...(line.overlap && { overlap: line.overlap }),
+    ...(line.followed && { followed: line.followed }),
+    ...(line.applications && { applications: line.applications }),
+  };
+  // Journals of earlier releases lack these fields.
+  const {
+    status = statusOf(stored),
+    losses = lossesOf(stored),
+    coverage = null,
+    warnings = [],
+  } = line;
+  return { trial: { ...stored, status, losses, coverage, warnings }, file };
+}
+
+/** Throws UsageError if the file is not a journal. `option` is the flag to name in the message. */
+export function readJournalHeader(
+  path: string,
+  argument: string,
+  option = "--resume ",
+): WrittenHeader {
+  if (!existsSync(path) || statSync(path).isDirectory()) {
+    throw new UsageError(`${option}${argument}: no such journal`);
+  }
+  let first: { readonly kind?: unknown } | null = null;
+  eachLine(path, argument, (line) => {
+    first = parsed(line);
+    return false;
+  });
+  const header = first as { readonly kind?: unknown } | null;
+  if (header?.kind === "campaign") return header as WrittenHeader;
+  throw new UsageError(`${option}${argument}: expected the journal of a campaign`);
+}
+
+/**
+ * Visits each trial once, in the order in which they finished, and returns the elapsed
+ * milliseconds. A line that was truncated when the campaign was killed is ignored.
+ */
+export function readJournalTrials(
+  path: string,
+  argument: string,
+  visit: (trial: JournalTrial, elapsedMs: number) => void,
+): number {
+  const seen = new Set<string>();
+  let elapsedMs = 0;
+  eachLine(path, argument, (text) => {
+    const line = parsed(text) as TrialLine | null;
+    if (line?.kind !== "trial") return;
+    const stored = line.rerun?.isExtra ? `${line.rerun.file} ${line.fingerprint}` : "";
+    const name = `${line.scenario} ${line.seed} ${stored}`;
+    if (seen.has(name)) return;
+    seen.add(name);
+    elapsedMs = line.elapsedMs ?? elapsedMs;
+    visit(trialOf(line), elapsedMs);
+  });
+  return elapsedMs;
+}
+
+function parsed(line: string): { readonly kind?: unknown } | null {
+  return orElse(() => JSON.parse(line) as { readonly kind?: unknown } | null, null);
+}
+
+/** The newest journal in the folder whose campaign was killed or interrupted, or null. */
+export function unfinishedJournal(folder: string): string | null {
+  if (!existsSync(folder)) return null;
+  const names = readdirSync(folder).filter((name) => name.endsWith(".ndjson"));
+  for (const name of names.sort().reverse()) {
+    const path = join(folder, name);
+    const { end, writer } = stateOf(path);
+    if (writer === null && (end === null || end.reason === "interrupted")) return path;
+  }
+  return null;
+}
+
+interface JournalState {
+  readonly end: { readonly reason?: unknown } | null;
+  /** The process that is still writing the journal. */
+  readonly writer: ProcessMark | null;
+}
+
+function stateOf(path: string): JournalState {
+  let end: JournalState["end"] = null;
+  let writer: ProcessMark | null = null;
+  eachLine(path, path, (line) => {
+    // Trial lines do not need to be parsed.
+    const [, kind] = /^\{"kind":"(end|campaign|resumed)"/.exec(line) ?? [];
+    const said = kind === undefined ? null : (parsed(line) as Writing & JournalState["end"]);
+    end = kind === "end" ? said : null;
+    if (said !== null && kind !== "end") writer = said.process ?? null;
+  });
+  const isWritten = writer !== null && end === null && isRunning(writer);
+  return { end, writer: isWritten ? writer : null };
+}
+
+interface Writing {
+  readonly process?: ProcessMark;
+}
+
+/** Throws UsageError if the journal's campaign is still running. */
+export function rejectRunning(path: string, argument: string): void {
+  const { writer } = stateOf(path);
+  if (writer === null) return;
+  throw new UsageError(
+    `--resume ${argument}: the campaign is still running as process ${writer.pid}. Stop it first, or wait`,
+  );
+}

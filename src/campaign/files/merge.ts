@@ -1,0 +1,97 @@
+/** Merges the journals of a campaign's shards into one, as if a single machine had run every trial. */
+import { appendFileSync, existsSync, statSync, writeFileSync } from "node:fs";
+import { basename, resolve } from "node:path";
+import { UsageError } from "../../util/usage-error.ts";
+import { formatShard, parseShard } from "../planning/shard.ts";
+import { readJournalHeader, readJournalTrials, type WrittenHeader } from "./journal.ts";
+import { eachLine } from "./text-file.ts";
+
+export interface Merged {
+  /** The shards for which no journal was given. */
+  readonly missing: readonly string[];
+  readonly header: WrittenHeader;
+}
+
+/** The header fields that all journals of a campaign share, and how an error describes a difference. */
+const SAME = {
+  seeds: "its seeds",
+  variant: "its variant",
+  scenarios: "its scenarios",
+  overrides: "its settings",
+  isTour: "whether its scenarios were named",
+  failOn: "its --fail-on conditions",
+  real: "the Kafka that it ran on",
+  jvmStart: "how its JVMs started (see --cold)",
+  assertions: "its --assertions",
+  jvmOptions: "its JVM options",
+  changedCode: "its changed code (see --patch and --base)",
+  firstDifference: "its --first-difference",
+  sameStart: "how its patch was applied, which depends on the release of kafka-trial",
+} as const;
+
+/**
+ * Writes the merged journal to `path`. Throws UsageError if the journals belong to different
+ * campaigns.
+ */
+export function mergeJournals(names: readonly string[], cwd: string, path: string): Merged {
+  const parts = names.map((name) => {
+    const file = resolve(cwd, name);
+    if (!existsSync(file) || statSync(file).isDirectory()) {
+      throw new UsageError(`${name}: no such journal`);
+    }
+    const header = readJournalHeader(file, name, "");
+    return { name, file, header, elapsedMs: readJournalTrials(file, name, () => {}) };
+  });
+  const [first] = parts;
+  if (first === undefined) throw new UsageError("expected journals: store/campaigns/*.ndjson");
+  for (const { name, header } of parts) checkSame(header, name, first.header, first.name);
+  const { shard, ...header } = first.header;
+  writeFileSync(path, `${JSON.stringify(header)}\n`);
+  // The slowest shard goes last, so that its elapsed time becomes the campaign's.
+  for (const { file, name } of [...parts].sort((a, b) => a.elapsedMs - b.elapsedMs)) {
+    let lines: string[] = [];
+    const flush = () => {
+      appendFileSync(path, lines.join(""));
+      lines = [];
+    };
+    eachLine(file, name, (line) => {
+      if (!line.startsWith('{"kind":"trial"')) return;
+      lines.push(`${line}\n`);
+      if (lines.length >= LINES_AT_ONCE) flush();
+    });
+    flush();
+  }
+  const given = new Set(parts.map((part) => part.header.shard));
+  const of = shard === undefined || shard === null ? 0 : parseShard(shard).of;
+  const all = Array.from({ length: of }, (_, i) => formatShard({ number: i + 1, of }));
+  return { missing: all.filter((one) => !given.has(one)), header };
+}
+
+const LINES_AT_ONCE = 1_000;
+
+function checkSame(
+  header: WrittenHeader,
+  name: string,
+  other: WrittenHeader,
+  otherName: string,
+): void {
+  const refuse = (what: string) => {
+    throw new UsageError(
+      `${name}: belongs to another campaign, because it differs from ${basename(otherName)} in ${what}`,
+    );
+  };
+  const text = (value: unknown) => JSON.stringify(value ?? null);
+  for (const [key, what] of Object.entries(SAME)) {
+    const field = key as keyof WrittenHeader;
+    if (text(header[field]) !== text(other[field])) refuse(what);
+  }
+  const versions = ({ contents, texts }: WrittenHeader) => text(contents ?? texts);
+  if (header.tool.build === other.tool.build && versions(header) !== versions(other)) {
+    refuse("the content of its scenarios");
+  }
+  if (header.tool.build !== other.tool.build) {
+    refuse(`its build (${header.tool.build} instead of ${other.tool.build})`);
+  }
+  const parts = [header, other].map(({ shard }) => (shard ? parseShard(shard).of : 0));
+  if (parts[0] !== parts[1]) refuse("its number of shards");
+}

@@ -1,0 +1,242 @@
+/**
+ * The result store: `store/<scenario>/<seed>/failure.json`, the `store/latest` link, and campaign
+ * journals.
+ *
+ * A journal is NDJSON with one line per trial, appended as each trial ends. All writes are
+ * synchronous, so results survive if the process is killed.
+ */
+
+import {
+  appendFileSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  utimesSync,
+} from "node:fs";
+import { dirname, join, relative, resolve } from "node:path";
+import { realKafkaOf } from "../../cluster/backend.ts";
+import type { FailureFile } from "../../trial/replay/failure-file.ts";
+import { orElse } from "../../util/or-else.ts";
+import { noteQuiet } from "../planning/known-failures.ts";
+import { TOOL } from "../version.ts";
+import type { TrialSummary } from "../workers/task.ts";
+import { type JournalHeader, trialLine } from "./journal.ts";
+import { writeOutput } from "./output-file.ts";
+import { thisProcess } from "./running.ts";
+
+export class Store {
+  readonly #cwd: string;
+  readonly #root: string;
+  /** The first write error, if any. Results are still printed when the store is not writable. */
+  problem: string | null = null;
+  #journal: string | null = null;
+
+  constructor(cwd: string) {
+    this.#cwd = cwd;
+    this.#root = join(cwd, "store");
+  }
+
+  /**
+   * Writes a failure file and points `store/latest` at its folder. Returns the relative path, or
+   * null on a write error. Another trial with the same seed gets a separate folder.
+   */
+  writeFailure(
+    scenario: string,
+    seed: string,
+    variant: string | null,
+    text: string,
+  ): string | null {
+    return this.#trying(() => {
+      const name = folderName(seed, variant);
+      let folder = join(this.#root, scenario, name);
+      for (let i = 2; isOfAnother(join(folder, "failure.json"), text); i++) {
+        folder = join(this.#root, scenario, `${name}.${i}`);
+      }
+      const path = join(folder, "failure.json");
+      mkdirSync(folder, { recursive: true });
+      writeOutput(path, text);
+      this.#pointLatest(folder);
+      return relative(this.#cwd, path);
+    });
+  }
+
+  /** Makes a stored failure that has failed again the newest one, without changing it. Returns `file`. */
+  reuseFailure(file: string): string {
+    const [path, now] = [resolve(this.#cwd, file), new Date()];
+    this.#trying(() => utimesSync(path, now, now));
+    this.#pointLatest(dirname(path));
+    return file;
+  }
+
+  /** Writes a property's scenario and failure file into `store/<scenario>/<name>`, like `writeFailure`. */
+  writeCounterexample(
+    scenario: string,
+    name: string,
+    yaml: string | null,
+    text: string,
+  ): string | null {
+    return this.#trying(() => {
+      const folder = join(this.#root, scenario, name);
+      mkdirSync(folder, { recursive: true });
+      if (yaml !== null) writeOutput(join(folder, "scenario.yaml"), yaml);
+      writeOutput(join(folder, "failure.json"), text);
+      this.#pointLatest(folder);
+      return relative(this.#cwd, join(folder, "failure.json"));
+    });
+  }
+
+  /** Streams a recording into a new folder. Returns the relative path, or null on a write error. */
+  writeRecording(scenario: string, seed: string, parts: Iterable<string>): string | null {
+    return this.#trying(() => {
+      let folder = join(this.#root, scenario, folderName(seed, null));
+      for (let i = 2; existsSync(folder); i++) {
+        folder = join(this.#root, scenario, `${folderName(seed, null)}.${i}`);
+      }
+      const path = join(folder, "failure.json");
+      mkdirSync(folder, { recursive: true });
+      try {
+        writeOutput(path, parts);
+      } catch (error) {
+        rmSync(folder, { recursive: true, force: true });
+        throw error;
+      }
+      this.#pointLatest(folder);
+      return relative(this.#cwd, path);
+    });
+  }
+
+  /** Replaces a file in one step, or removes it if `text` is null. Returns false on a write error. */
+  replace(path: string, text: string | null): boolean {
+    const file = resolve(this.#cwd, path);
+    const isDone = this.#trying(() => {
+      mkdirSync(dirname(file), { recursive: true });
+      if (text === null) rmSync(file, { force: true });
+      else writeOutput(file, text);
+      return true;
+    });
+    return isDone ?? false;
+  }
+
+  /** Writes an auxiliary file. Returns false on a write error. */
+  write(path: string, text: string): boolean {
+    return this.#trying(() => writeOutput(path, text) ?? true) ?? false;
+  }
+
+  #trying<Result>(write: () => Result): Result | null {
+    try {
+      return write();
+    } catch (error) {
+      this.problem ??= (error as Error).message;
+      return null;
+    }
+  }
+
+  /** Starts a campaign's journal. Returns the relative path, or null on a write error. */
+  beginJournal(header: JournalHeader, now: Date): string | null {
+    this.#journal = this.newJournal(now);
+    if (this.#journal === null) return null;
+    const process = thisProcess();
+    this.#append({ kind: "campaign", tool: TOOL, at: now.toISOString(), process, ...header });
+    return this.#journal === null ? null : relative(this.#cwd, this.#journal);
+  }
+
+  /** Returns the path for a new journal, or null if its folder cannot be created. */
+  newJournal(now: Date): string | null {
+    const folder = this.journals;
+    if (this.#trying(() => mkdirSync(folder, { recursive: true }) ?? folder) === null) return null;
+    return join(folder, journalName(folder, now));
+  }
+
+  /** The folder that contains the journals. */
+  get journals(): string {
+    return join(this.#root, "campaigns");
+  }
+
+  /** Reopens a journal for appending. Its last line may be incomplete. */
+  continueJournal(path: string, now: Date): void {
+    this.#journal = path;
+    this.#trying(() => appendFileSync(path, "\n"));
+    const process = thisProcess();
+    this.#append({ kind: "resumed", tool: TOOL, at: now.toISOString(), process });
+  }
+
+  /** Appends one result to the journal. */
+  journal(
+    trial: TrialSummary,
+    variant: string | null,
+    file: string | null,
+    elapsedMs: number,
+  ): void {
+    this.#append(trialLine(trial, variant, file, elapsedMs));
+  }
+
+  endJournal(end: { readonly [key: string]: unknown }): void {
+    this.#append({ kind: "end", ...end });
+  }
+
+  #append(line: object): void {
+    const journal = this.#journal;
+    if (journal === null) return;
+    const done = this.#trying(() => {
+      appendFileSync(journal, `${JSON.stringify(line)}\n`);
+      return true;
+    });
+    if (done === null) this.#journal = null;
+  }
+
+  noteQuiet(file: string, now: Date): void {
+    this.#trying(() => noteQuiet(this.#cwd, file, now.getTime()));
+  }
+
+  #pointLatest(folder: string): void {
+    const link = join(this.#root, "latest");
+    try {
+      rmSync(link, { force: true });
+      symlinkSync(relative(dirname(link), resolve(folder)), link);
+    } catch {
+      // Some file systems have no symbolic links, and `latest` is only a convenience.
+    }
+  }
+}
+
+/** Journal names sort in creation order, even if the clock was set back. */
+function journalName(folder: string, now: Date): string {
+  const nameOf = (time: Date) => `${time.toISOString().replace(/[:.]/g, "-")}.ndjson`;
+  const last = readdirSync(folder)
+    .filter((name) => JOURNAL.test(name))
+    .reduce((a, b) => (a > b ? a : b), "");
+  if (nameOf(now) > last) return nameOf(now);
+  const [, day, ...time] = JOURNAL.exec(last) as unknown as string[];
+  const before = Date.parse(`${day}T${time.slice(0, 3).join(":")}.${time[3]}Z`);
+  return nameOf(new Date(before + 1));
+}
+
+const JOURNAL = /^(\d{4}-\d\d-\d\d)T(\d\d)-(\d\d)-(\d\d)-(\d{3})Z\.ndjson$/;
+
+/** True if `path` holds the failure file of another trial, or of another way to fail. */
+function isOfAnother(path: string, text: string): boolean {
+  if (!existsSync(path)) return false;
+  const trialOf = (file: string) => {
+    const recorded = JSON.parse(file) as Partial<FailureFile>;
+    const { scenario, plan, fingerprint, verdict, failOn } = recorded;
+    return JSON.stringify([scenario, plan, fingerprint, verdict, failOn, realKafkaOf(recorded)]);
+  };
+  // A damaged file may be overwritten.
+  return orElse(() => trialOf(readFileSync(path, "utf8")) !== trialOf(text), false);
+}
+
+/**
+ * Turns a seed into a safe folder name. If characters must be replaced, a hash keeps names
+ * distinct.
+ */
+export function folderName(seed: string, variant: string | null): string {
+  const whole = variant === null ? seed : `${seed}+${variant}`;
+  const safe = whole.replace(/[^A-Za-z0-9._+-]/g, "_").slice(0, 80);
+  if (safe === whole && !/^\.+$/.test(safe)) return safe;
+  let hash = 0;
+  for (let i = 0; i < whole.length; i++) hash = (Math.imul(hash, 31) + whole.charCodeAt(i)) >>> 0;
+  return `${safe.replace(/^\.+/, "_")}-${hash.toString(16)}`;
+}

@@ -1,0 +1,64 @@
+/** Loads the stored failures that a campaign reruns, and says why it leaves any of them out. */
+import { planToJson } from "../../faults/schema.ts";
+import { ScenarioError } from "../../scenario/scenario-error.ts";
+import { type FailureFile, formatFailureFile } from "../../trial/replay/failure-file.ts";
+import { UsageError } from "../../util/usage-error.ts";
+import { readFailureFile } from "../files/read-failure.ts";
+import { contentDigest } from "../files/scenario-digest.ts";
+import type { ScenarioSource } from "../library.ts";
+import { memoryError } from "../memory.ts";
+import type { StoredTrial } from "../workers/task.ts";
+import type { KnownFailure } from "./known-failures.ts";
+
+export interface SkippedFailure {
+  readonly file: string;
+  readonly reason: string;
+}
+
+interface Reruns {
+  /** Includes the seeds of skipped files, which run with the present scenario instead. */
+  readonly knownSeeds: readonly string[];
+  readonly stored: readonly StoredTrial[];
+  readonly skipped: readonly SkippedFailure[];
+}
+
+export function planReruns(
+  known: readonly KnownFailure[],
+  source: ScenarioSource,
+  cwd: string,
+): Reruns {
+  const stored: StoredTrial[] = [];
+  const skipped: SkippedFailure[] = [];
+  for (const { file, seed } of known) {
+    try {
+      const recorded = readFailureFile(file, cwd);
+      const reason = whySkipped(recorded, source);
+      if (reason !== null) skipped.push({ file, reason });
+      else
+        stored.push({
+          file,
+          seed,
+          text: formatFailureFile({ ...recorded, plan: planToJson(recorded.plan) }),
+        });
+    } catch (error) {
+      if (!(error instanceof UsageError || error instanceof ScenarioError)) throw error;
+      skipped.push({ file, reason: "it cannot be loaded" });
+    }
+  }
+  return { knownSeeds: [...new Set(known.map(({ seed }) => seed))], stored, skipped };
+}
+
+/**
+ * No scenario may violate a guarantee of Kafka, so an edit does not fix that. It can fix any other failure,
+ * whose file would then fail forever, because it holds the former scenario.
+ */
+function whySkipped(file: FailureFile, source: ScenarioSource): string | null {
+  const { scenario, scenarioDigest, verdict } = file;
+  if (file.inputs !== undefined) return "it records a served cluster";
+  if (file.property !== undefined) return "it needs the code of its property";
+  if (memoryError(scenario, "") !== null) return "it may not fit in memory";
+  if (scenarioDigest === undefined)
+    return verdict === "violated" ? null : "the scenario may have changed";
+  if (verdict === "violated" && scenario.apps.length + scenario.checks.length === 0) return null;
+  return scenarioDigest === contentDigest(source) ? null : "the scenario has changed";
+}

@@ -1,0 +1,95 @@
+/** Adds up the outcomes of many trials: totals, the worst outage, and one latency distribution. */
+import { Latencies } from "../../trial/outcome/latencies.ts";
+import type { Latency, Outcome } from "../../trial/outcome/outcome.ts";
+
+const COUNTS = [
+  "acknowledged",
+  "lost",
+  "unreadable",
+  "deleted",
+  "duplicated",
+  "outOfOrder",
+  "skipped",
+  "reprocessed",
+  "refused",
+  "indeterminate",
+  "unsent",
+] as const;
+type Count = (typeof COUNTS)[number];
+
+export type OutcomeSummary = { readonly [count in Count]: number } & {
+  readonly trials: number;
+  /** Trials in which acknowledged records were lost. */
+  readonly trialsWithLoss: number;
+  readonly trialsWithDuplicates: number;
+  /** Trials in which a consumer or group read nothing although records waited, or a member could not join. */
+  readonly trialsWithSilentReader: number;
+  /** Trials in which a client never recovered. */
+  readonly trialsWithStuckClient: number;
+  /** Mean share of time with working writes and reads, or null if there were no such clients. */
+  readonly available: Outcome["available"];
+  readonly longestOutage: number;
+  /** The largest consumer lag in any trial, in records. */
+  readonly largestLag: number;
+  readonly failover: Outcome["failover"];
+  readonly latency: Latency;
+};
+
+export class OutcomeSum {
+  readonly #counts = new Map<Count, number>();
+  readonly #latencies = new Latencies();
+  readonly #shares = { writes: [0, 0], reads: [0, 0] } as {
+    readonly [of in "writes" | "reads"]: [sum: number, trials: number];
+  };
+  #trials = 0;
+  #trialsWithLoss = 0;
+  #trialsWithDuplicates = 0;
+  #trialsWithSilentReader = 0;
+  #trialsWithStuckClient = 0;
+  #longestOutage = 0;
+  #largestLag = 0;
+  #failovers = { count: 0, longest: 0 };
+
+  add(outcome: Outcome): void {
+    const { lost, longestOutage, failover, latency, available } = outcome;
+    // Journals from earlier releases lack the lag and reprocessing fields.
+    for (const name of COUNTS)
+      this.#counts.set(name, (this.#counts.get(name) ?? 0) + (outcome[name] ?? 0));
+    this.#largestLag = Math.max(this.#largestLag, outcome.lag?.records ?? 0);
+    this.#trials++;
+    if (lost > 0) this.#trialsWithLoss++;
+    if (outcome.duplicated > 0) this.#trialsWithDuplicates++;
+    if ((outcome.silent ?? outcome.lockedOut) !== undefined) this.#trialsWithSilentReader++;
+    if (outcome.stuck !== undefined) this.#trialsWithStuckClient++;
+    this.#longestOutage = Math.max(this.#longestOutage, longestOutage);
+    this.#failovers = {
+      count: this.#failovers.count + failover.count,
+      longest: Math.max(this.#failovers.longest, failover.longest),
+    };
+    this.#latencies.merge(latency);
+    for (const of of ["writes", "reads"] as const) {
+      const share = available[of];
+      if (share === null) continue;
+      this.#shares[of][0] += share;
+      this.#shares[of][1]++;
+    }
+  }
+
+  summary(): OutcomeSummary {
+    const counts = Object.fromEntries(COUNTS.map((name) => [name, this.#counts.get(name) ?? 0]));
+    const share = ([sum, trials]: [number, number]) => (trials === 0 ? null : sum / trials);
+    return {
+      ...(counts as { [count in Count]: number }),
+      trials: this.#trials,
+      trialsWithLoss: this.#trialsWithLoss,
+      trialsWithDuplicates: this.#trialsWithDuplicates,
+      trialsWithSilentReader: this.#trialsWithSilentReader,
+      trialsWithStuckClient: this.#trialsWithStuckClient,
+      available: { writes: share(this.#shares.writes), reads: share(this.#shares.reads) },
+      longestOutage: this.#longestOutage,
+      largestLag: this.#largestLag,
+      failover: this.#failovers,
+      latency: this.#latencies.summary(),
+    };
+  }
+}

@@ -1,0 +1,228 @@
+/**
+ * Runs a batch of seeds in sequence, in a worker or in the main thread.
+ *
+ * An exception is a bug in kafka-trial. It is reported as that seed's result, so the rest of the
+ * batch is not lost.
+ */
+
+import { performance } from "node:perf_hooks";
+import { compareWithUnpatched } from "../../extensions/real-kafka/first-difference/patch-difference.ts";
+import { Trace } from "../../extensions/real-kafka/first-difference/trace.ts";
+import { CannotRunKafka } from "../../extensions/real-kafka/limits.ts";
+import type { KnownTwins } from "../../extensions/services/twins/service-run.ts";
+import { ScenarioError } from "../../scenario/scenario-error.ts";
+import { nameFromFile } from "../../scenario/scenario-name.ts";
+import { warningNote } from "../../scenario/settings/read-settings.ts";
+import { otherTrialOf } from "../../trial/judge/change-coverage.ts";
+import type { Coverage } from "../../trial/judge/coverage.ts";
+import { lossesOf } from "../../trial/judge/losses.ts";
+import type { Outcome } from "../../trial/outcome/outcome.ts";
+import { metConditions } from "../../trial/outcome/requirements.ts";
+import {
+  failureFile,
+  formatFailureFile,
+  parseFailureFile,
+} from "../../trial/replay/failure-file.ts";
+import { recordedOptions } from "../../trial/replay/recorded-options.ts";
+import { checkRepetition } from "../../trial/replay/repetition.ts";
+import type { TrialResult } from "../../trial/result.ts";
+import {
+  formatUnexpectedError,
+  otherTrialLines,
+  unexpectedErrorWarnings,
+} from "../../trial/summary/format-real.ts";
+import { runTrial, type TrialOptions } from "../../trial/trial.ts";
+import { contentDigest } from "../files/scenario-digest.ts";
+import { parseOnce } from "../library.ts";
+import { prepare } from "../trial-request.ts";
+import { TOOL } from "../version.ts";
+import {
+  type Batch,
+  isFailure,
+  type Rerun,
+  type SeedTask,
+  type StoredTrial,
+  type TrialSummary,
+} from "./task.ts";
+
+/** Options that apply to every trial in the batch, such as the cluster backend. */
+type Otherwise = Partial<TrialOptions>;
+
+let shared: { readonly key: string; readonly knownTwins: KnownTwins } | undefined;
+
+function sharedTwins({ twinKey: key }: Batch): { readonly knownTwins: KnownTwins } | undefined {
+  if (key !== shared?.key) shared = key === undefined ? undefined : { key, knownTwins: new Map() };
+  return shared && { knownTwins: shared.knownTwins };
+}
+
+/** Each trial is compared with one on `unpatched`, if given. Throws ScenarioError if the scenario file is invalid. */
+export function runBatch(
+  batch: Batch,
+  otherwise: Otherwise = {},
+  unpatched?: Otherwise,
+): TrialSummary[] {
+  const notes = (batch.warnings ?? []).map((warning) => warningNote("", warning));
+  const prepared = prepare({ ...batch, notes }, parseOnce(batch.source));
+  const name = String(prepared.file.value["name"] ?? nameFromFile(prepared.file.file));
+  return batch.seeds.flatMap((task) => {
+    const { seed, stored = [], storedOnly = false } = task;
+    // Fingerprints can only be compared between whole runs.
+    const whole = stored.length === 0 ? batch : { ...batch, verdictOnly: false };
+    const run: Run = (optionsOf) =>
+      runSeed(name, () => ({ ...optionsOf(), ...otherwise }), whole, task, unpatched);
+    const reruns = stored.map((trial) => rerunStored(trial, run));
+    return storedOnly
+      ? reruns
+      : withPresent(
+          reruns,
+          run(() => prepared.trialFor(seed)),
+        );
+  });
+}
+
+type Run = (optionsOf: () => TrialOptions) => TrialSummary;
+type RerunSummary = TrialSummary & { readonly rerun: Rerun };
+
+function rerunStored({ file, text }: StoredTrial, run: Run): RerunSummary {
+  const recorded = parseFailureFile(text, file);
+  const trial = run(() => recordedOptions(recorded));
+  const failedAgain = isFailure(trial) || metConditions(recorded.failOn, trial).length > 0;
+  const sameFingerprint = trial.fingerprint === recorded.fingerprint;
+  return { ...trial, rerun: { file, failedAgain, sameFingerprint, isExtra: true } };
+}
+
+/** Adds the seed's present trial, which counts only once if it is also a stored one. */
+function withPresent(reruns: readonly RerunSummary[], present: TrialSummary): TrialSummary[] {
+  const same = reruns.find(
+    ({ fingerprint, status }) => fingerprint === present.fingerprint && status === present.status,
+  );
+  if (same === undefined) return [...reruns, present];
+  return [
+    ...reruns.filter((trial) => trial !== same),
+    { ...present, rerun: { ...same.rerun, isExtra: false } },
+  ];
+}
+
+function runSeed(
+  name: string,
+  optionsOf: () => TrialOptions,
+  batch: Batch,
+  task: SeedTask,
+  unpatched?: Otherwise,
+): TrialSummary {
+  const { overrides, failOn, verdictOnly = false } = batch;
+  const { seed, known } = task;
+  const from = performance.now();
+  try {
+    const options = { verdictOnly, ...(!unpatched && sharedTwins(batch)), ...optionsOf() };
+    const trace = unpatched && new Trace();
+    const result = runTrial(trace?.recording(options) ?? options);
+    const compared = trace && compareWithUnpatched(result, trace, { ...options, ...unpatched });
+    const wallMs = performance.now() - from;
+    if (!task.verify) checkRepetition(result, options);
+    const second = task.verify ? runTrial(options).fingerprint : null;
+    const failed = result.verdict !== "held" || (second !== null && second !== result.fingerprint);
+    const { verdict, why, violations, outside, goals, fingerprint, events, virtualMicros } = result;
+    const endedEarly = verdictOnly && verdict === "violated";
+    const { executed, serverErrors } = result;
+    const logged = failed ? formatUnexpectedError(serverErrors, violations[0]?.observed) : null;
+    return {
+      scenario: result.scenario.name,
+      seed,
+      known,
+      status: result.status,
+      verdict,
+      coverage: coverageInShort(result.coverage),
+      warnings: [
+        ...result.warnings,
+        ...otherTrialLines(otherTrialOf(result)),
+        ...(failed ? [] : unexpectedErrorWarnings(serverErrors)),
+      ],
+      ...(endedEarly ? { losses: [] } : damageByCause(result)),
+      why,
+      outcome: endedEarly ? null : inShort(result.outcome),
+      error: null,
+      violations,
+      outside,
+      goals,
+      ...(result.groups === undefined ? {} : { groups: result.groups }),
+      ...(result.overlap && { overlap: result.overlap }),
+      ...(result.followed && { followed: result.followed }),
+      ...(result.applications && { applications: result.applications }),
+      ...(executed && { executed: { digest: executed.code.digest, probes: executed.probes } }),
+      ...(compared && { firstDifference: compared.firstDifference }),
+      ...(logged === null ? {} : { logged }),
+      fingerprint,
+      secondFingerprint: second,
+      events,
+      virtualMicros,
+      wallMs,
+      failureFile:
+        !endedEarly && (failed || metConditions(failOn, result).length > 0)
+          ? formatFailureFile({
+              ...failureFile(result, TOOL, overrides, process.cwd(), failOn),
+              scenarioDigest: contentDigest(batch.source),
+            })
+          : null,
+    };
+  } catch (error) {
+    if (error instanceof ScenarioError) throw error;
+    const ended = crashed(name, task, error, performance.now() - from);
+    return error instanceof CannotRunKafka ? { ...ended, why: error.message, error: null } : ended;
+  }
+}
+
+function damageByCause(result: TrialResult): Pick<TrialSummary, "losses" | "damagedRecords"> {
+  const { skipped, duplicated } = result.outcome;
+  const losses = lossesOf(result);
+  return skipped + duplicated > 0
+    ? { losses, damagedRecords: result.damagedRecords ?? [] }
+    : { losses };
+}
+
+function inShort(outcome: Outcome): Outcome {
+  const { outages, longestOutage } = outcome;
+  const longest = outages.filter(({ from, to }) => to - from >= longestOutage).slice(0, 1);
+  // The copy evaluates the causes, and so lets go of the trial.
+  return { ...outcome, partitions: [], outages: longest.map((outage) => ({ ...outage })) };
+}
+
+function coverageInShort({
+  evaluated,
+  partial = [],
+  exposure,
+}: Coverage): TrialSummary["coverage"] {
+  return { evaluated, ...(partial.length === 0 ? {} : { partial }), exposure };
+}
+
+/** Builds the summary of a trial that threw an exception or killed its worker. */
+export function crashed(
+  scenario: string,
+  task: SeedTask,
+  error: unknown,
+  wallMs: number,
+): TrialSummary {
+  const message = error instanceof Error ? error.message : String(error);
+  return {
+    scenario,
+    seed: task.seed,
+    known: task.known,
+    status: "inconclusive",
+    verdict: "unknown",
+    coverage: null,
+    warnings: [],
+    losses: [],
+    why: `internal error: ${message}`,
+    outcome: null,
+    error: error instanceof Error ? (error.stack ?? error.message) : String(error),
+    violations: [],
+    outside: [],
+    goals: [],
+    fingerprint: "",
+    secondFingerprint: null,
+    events: 0,
+    virtualMicros: 0,
+    wallMs,
+    failureFile: null,
+  };
+}

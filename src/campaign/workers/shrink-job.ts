@@ -1,0 +1,42 @@
+/** Shrinks a failure in a worker while a campaign runs, to find out which faults it needs. */
+import { parseFailureFile } from "../../trial/replay/failure-file.ts";
+import { scenarioText } from "../../trial/shrink/regression.ts";
+import { NotReproduced, Shrinker } from "../../trial/shrink/shrink.ts";
+import type { Needs } from "../planning/known-failures.ts";
+
+export interface CutTask {
+  /** Text of the failure file. */
+  readonly failure: string;
+  readonly budgetMs: number;
+}
+
+export interface Cut {
+  readonly needs: Needs;
+  /** The shrunk trial as a scenario file. It fails with `seed`. */
+  readonly scenario: string;
+  readonly seed: string;
+}
+
+/** Returns null if the failure cannot be shrunk. */
+export function shrinkFailure({ failure, budgetMs }: CutTask): Cut | null {
+  const { scenario, drawn, seed, variant, plan, violations, inputs } = parseFailureFile(
+    failure,
+    "",
+  );
+  const [finding] = violations;
+  if (finding === undefined || inputs !== undefined) return null;
+  const { check } = finding;
+  const until = performance.now() + budgetMs;
+  try {
+    const target = { check, clause: null };
+    const shrinker = new Shrinker({ scenario: { scenario, drawn }, seed, variant, plan, target });
+    while (performance.now() < until && shrinker.step());
+    const result = shrinker.result();
+    // If time ran out first, this list may include faults that are not needed.
+    const faults = [...new Set(result.plan.faults.map(({ kind }) => kind))].sort();
+    return { needs: { check, faults }, scenario: scenarioText(result.scenario), seed: result.seed };
+  } catch (error) {
+    if (error instanceof NotReproduced) return null;
+    throw error;
+  }
+}

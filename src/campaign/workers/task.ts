@@ -1,0 +1,148 @@
+/**
+ * Messages between a campaign and its workers: batches of seeds, and trial summaries.
+ *
+ * Summaries omit the history, so they stay small.
+ */
+
+import type { GroupAccount } from "../../checks/group-accounts.ts";
+import type { JvmStart, KafkaChanges } from "../../cluster/backend.ts";
+import type { PatchDifference } from "../../extensions/real-kafka/first-difference/patch-difference.ts";
+import type { ApplicationWork } from "../../extensions/services/host/steps/work.ts";
+import type { Followed } from "../../trial/applications/followed.ts";
+import type { Coverage } from "../../trial/judge/coverage.ts";
+import type { DamagedRecords, Loss } from "../../trial/judge/lost-records.ts";
+import type { Outcome } from "../../trial/outcome/outcome.ts";
+import type {
+  OutsideFinding,
+  OverlapResult,
+  ReportedFinding,
+  Verdict,
+} from "../../trial/result.ts";
+import type { Status } from "../../trial/status.ts";
+import type { TrialRequest } from "../trial-request.ts";
+import type { Cut, CutTask } from "./shrink-job.ts";
+
+export interface SeedTask {
+  readonly seed: string;
+  /** Run it twice and compare the fingerprints. */
+  readonly verify: boolean;
+  /** True if this seed failed in an earlier campaign. */
+  readonly known: boolean;
+  /** The stored failures of this seed, which run before its present trial. */
+  readonly stored?: readonly StoredTrial[];
+  /** Leave out the present trial, because the seed is outside the campaign's range. */
+  readonly storedOnly?: boolean;
+}
+
+/** A failure file with its text, since a queue's workers cannot read the store. */
+export interface StoredTrial {
+  readonly file: string;
+  readonly seed: string;
+  readonly text: string;
+}
+
+/** What became of a stored failure. */
+export interface Rerun {
+  readonly file: string;
+  readonly failedAgain: boolean;
+  /** Whether it ran as it was recorded. */
+  readonly sameFingerprint: boolean;
+  /** False if it is also the present trial of a seed in the range. Otherwise only its file repeats it. */
+  readonly isExtra: boolean;
+}
+
+export interface Batch extends Omit<TrialRequest, "notes" | "implied">, KafkaChanges {
+  /** Position of the scenario in the campaign. */
+  readonly scenario: number;
+  readonly variant: string | null;
+  readonly seeds: readonly SeedTask[];
+  /** Batches with the same key belong to one campaign, so their crashes may share their twins. */
+  readonly twinKey?: string;
+  /** The warnings from reading the settings files, which qualify each result. */
+  readonly warnings?: readonly string[];
+  /** The values of `--fail-on`. A trial that meets one gets a failure file. */
+  readonly failOn?: readonly string[];
+  /** End each trial at its first violation, without an outcome or a failure file. */
+  readonly verdictOnly?: boolean;
+  /** Also run each trial without the patch, and find the first difference. */
+  readonly firstDifference?: boolean;
+  /** The real Kafka to run on: a release, or a folder of jars. */
+  readonly real?: string;
+  /** How real Kafka's JVMs must start. The default is `cold`. */
+  readonly jvmStart?: JvmStart;
+}
+
+export interface TrialSummary {
+  readonly scenario: string;
+  readonly seed: string;
+  readonly known: boolean;
+  /** Present if the trial came from a failure file. */
+  readonly rerun?: Rerun;
+  readonly status: Status;
+  readonly verdict: Verdict;
+  /** Null if the trial crashed, or if it comes from the journal of an earlier release. */
+  readonly coverage: Pick<Coverage, "evaluated" | "partial" | "exposure"> | null;
+  readonly warnings: readonly string[];
+  /** Lost records by cause. */
+  readonly losses: readonly Loss[];
+  /** Skipped and duplicated records by cause. Absent if there are none, and in journals. */
+  readonly damagedRecords?: readonly DamagedRecords[];
+  readonly why: string | null;
+  /**
+   * The outcome without per-partition details and with only the longest outage. Null if the trial
+   * ended early.
+   */
+  readonly outcome: Outcome | null;
+  /** Message and stack of an internal error. The verdict is then `unknown`. */
+  readonly error: string | null;
+  readonly violations: readonly ReportedFinding[];
+  readonly outside: readonly OutsideFinding[];
+  readonly overlap?: OverlapResult;
+  readonly goals: readonly string[];
+  /** What consumer groups did with their records; absent without groups. */
+  readonly groups?: readonly GroupAccount[];
+  /** The inputs that `effects` followed; absent if there were none. */
+  readonly followed?: Followed;
+  readonly applications?: readonly ApplicationWork[];
+  /** The probes that ran, and the version of the changed code. Absent without a patch or a base. */
+  readonly executed?: { readonly digest: string; readonly probes: readonly number[] };
+  /** Absent unless the batch requested it. */
+  readonly firstDifference?: PatchDifference;
+  /** An unexpected exception in the log of a real node. Only a failed trial has it. */
+  readonly logged?: string;
+  readonly fingerprint: string;
+  /** Fingerprint of the verification run, or null if there was none. */
+  readonly secondFingerprint: string | null;
+  readonly events: number;
+  readonly virtualMicros: number;
+  readonly wallMs: number;
+  /** Contents of the failure file. Null if the trial held and met no condition, or ended early. */
+  readonly failureFile: string | null;
+}
+
+/** Runs batches in worker threads, in the current thread, or on remote workers. */
+export interface BatchRunner {
+  /** Batches to keep in flight. */
+  readonly concurrency: number;
+  /** Current number of threads on remote workers. */
+  readonly threads?: number;
+  run(batch: Batch): Promise<readonly TrialSummary[]>;
+  /** Shrinks a failure. Only runners with worker threads support this. */
+  readonly cut?: (task: CutTask) => Promise<Cut | null>;
+  close(): Promise<void>;
+}
+
+export function isFailure(trial: TrialSummary): boolean {
+  return trial.verdict !== "held" || isNondeterministic(trial);
+}
+
+/** True for a cell that would have passed, had it reached its overlap. */
+export function isUnreached(trial: TrialSummary): boolean {
+  return (
+    trial.overlap?.reached === false && trial.verdict === "unknown" && !isNondeterministic(trial)
+  );
+}
+
+export function isNondeterministic(trial: TrialSummary): boolean {
+  return trial.secondFingerprint !== null && trial.secondFingerprint !== trial.fingerprint;
+}
