@@ -1,7 +1,6 @@
 // Tunes V8 for trials. The command and the tests import this for its effect.
 import v8 from "node:v8";
 import { isMainThread } from "node:worker_threads";
-import { rememberFlags } from "./flag-hash.js";
 
 // Measured on Node 20: trials call many functions only once or twice, so V8 optimizes too early.
 // Tripling the interrupt budget saves a third of the CPU time of a short run. Parallel scavenging
@@ -13,6 +12,5 @@ const BUILTINS = ["assert", "child_process", "crypto", "http", "os"];
 
 if (isMainThread && process.versions.node.startsWith("20.")) {
   for (const name of BUILTINS) process.getBuiltinModule(name);
-  rememberFlags();
   v8.setFlagsFromString(FLAGS);
 }

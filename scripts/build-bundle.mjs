@@ -1,14 +1,14 @@
 // Builds the one bundle that the command, its workers and the library share. A TypeScript loader would add most of a
 // second to each start, and does not load in worker threads.
 import { execFileSync } from "node:child_process";
-import { cpSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { build } from "esbuild";
 import { ENTRIES, EXTERNAL, manifest, root } from "./entries.mjs";
 import { sharedShapes } from "./shared-shapes.mjs";
 
 /** The current commit, followed by `+` if there are uncommitted changes. */
-function commit() {
+export function commit() {
   const git = (...args) =>
     execFileSync("git", args, {
       cwd: root,
@@ -30,13 +30,20 @@ const PARTS = {
   ...Object.fromEntries(ENTRIES.map((name) => [name, name])),
 };
 
+/** The module that piscina imports. Workers are terminated without notice, so the first task saves the code cache. */
+const WORKER = `import { loadBundle } from "../bin/bundle.js";
+const { parts, saveCodeCache } = loadBundle("worker");
+const work = parts.worker().default;
+export default async function (task) {
+  const result = await work(task);
+  saveCodeCache();
+  return result;
+}
+`;
+
 /** Writes dist/trial.cjs, and returns the files that went into it. */
 export async function buildBundle() {
   mkdirSync(join(root, "dist"), { recursive: true });
-  // V8 would accept a stale cache from another script of the same length.
-  for (const name of readdirSync(join(root, "dist"))) {
-    if (name.endsWith(".cache")) rmSync(join(root, "dist", name));
-  }
   // The drivers of client libraries, which are built on first use.
   cpSync(join(root, "src/extensions/services/clients/drivers"), join(root, "dist/drivers"), {
     recursive: true,
@@ -75,10 +82,6 @@ export async function buildBundle() {
     metafile: true,
     logLevel: "warning",
   });
-  // The module that piscina imports.
-  writeFileSync(
-    join(root, "dist/worker.js"),
-    `import { loadBundle } from "../bin/bundle.js";\nexport default loadBundle("campaign").parts.worker().default;\n`,
-  );
+  writeFileSync(join(root, "dist/worker.js"), WORKER);
   return Object.keys(metafile.inputs);
 }

@@ -1,4 +1,4 @@
-// Writes the library's entries, which take their exports from the bundle. ES modules use the command's code cache.
+// Writes the library's entries, which take their exports from the bundle. ES modules use a code cache.
 // Under a test runner with its own realm, such as Jest, the bundle must be loaded as an ordinary module instead.
 import { writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
@@ -16,8 +16,14 @@ import bundle from "./bundle.cjs";
 const load = createRequire(import.meta.url);
 export const imported = new Map();
 const dependency = (name) => imported.get(name) ?? load(name);
-const cached = runInThisContext("globalThis") === globalThis ? loadBundle("trial", dependency) : null;
-export const parts = cached?.parts ?? bundle.evaluate(dependency, import.meta.url);`,
+let loaded;
+export function entryOf(name) {
+  loaded ??= runInThisContext("globalThis") === globalThis ? loadBundle(name, dependency) : null;
+  loaded ??= { parts: bundle.evaluate(dependency, import.meta.url) };
+  const entry = loaded.parts[name]();
+  loaded.saveCodeCache?.();
+  return entry;
+}`,
 };
 
 /** fast-check's two builds have separate classes and settings, so an ES module must get the one that its user has. */
@@ -34,8 +40,8 @@ export function buildLibrary() {
     write(`${name}.cjs`, `module.exports = require("./library.cjs")["${name}"]();`);
     write(
       `${name}.js`,
-      `import { parts } from "./library.js";
-${name === "fast-check" ? USE_IMPORTED_FAST_CHECK : ""}const entry = parts["${name}"]();
+      `import { entryOf } from "./library.js";
+${name === "fast-check" ? USE_IMPORTED_FAST_CHECK : ""}const entry = entryOf("${name}");
 export const { ${Object.keys(parts[name]()).join(", ")} } = entry;`,
     );
   }

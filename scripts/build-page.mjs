@@ -8,9 +8,9 @@ import { build, minifySync } from "vite";
 import { viteSingleFile } from "vite-plugin-singlefile";
 import { root } from "./entries.mjs";
 
-/** Bundles a web worker with all its dependencies. */
-async function workerOf(entry) {
-  const { outputFiles } = await bundle({
+/** Bundles a web worker with all its dependencies, which it adds to `inputs`. */
+async function workerOf(entry, inputs) {
+  const { outputFiles, metafile } = await bundle({
     absWorkingDir: root,
     entryPoints: [entry],
     bundle: true,
@@ -22,20 +22,28 @@ async function workerOf(entry) {
     // seedrandom requires Node's crypto module but does not need it.
     external: ["crypto"],
     logLevel: "warning",
+    metafile: true,
   });
+  inputs.push(...Object.keys(metafile.inputs));
   // Vite's minifier chooses names that compress better than esbuild's.
   const { code, errors } = minifySync("worker.js", outputFiles[0].text, { compress: false });
   if (errors.length > 0) throw new Error(`${entry} could not be minified: ${errors[0].message}`);
   return code;
 }
 
-/** Builds the page in a folder, with its scripts and styles inlined. */
-async function htmlOf(folder) {
+/** Builds the page in a folder, with its scripts and styles inlined. Adds their files to `inputs`. */
+async function htmlOf(folder, inputs) {
+  const listInputs = {
+    name: "list-inputs",
+    buildEnd() {
+      inputs.push(...this.getModuleIds());
+    },
+  };
   const result = await build({
     root: join(root, folder),
     configFile: false,
     logLevel: "warn",
-    plugins: [viteSingleFile({ removeViteModuleLoader: true })],
+    plugins: [viteSingleFile({ removeViteModuleLoader: true }), listInputs],
     // Otherwise NODE_ENV decides whether each element carries its source location.
     oxc: { jsx: { runtime: "automatic", importSource: "preact", development: false } },
     build: {
@@ -61,25 +69,29 @@ function packed(script) {
   return deflateRawSync(script, { level: 9 }).toString("base64");
 }
 
-/** Writes the report template to `file`. */
+/** Writes the report template to `file`, and returns the files that went into it. */
 export async function buildPage(file) {
+  const inputs = [];
   const [script, html] = await Promise.all([
-    workerOf("src/ui/report/page/simulator.ts"),
-    htmlOf("src/ui/report/page"),
+    workerOf("src/ui/report/page/simulator.ts", inputs),
+    htmlOf("src/ui/report/page", inputs),
   ]);
   writeFileSync(file, fillSlot(html, "text/plain", "simulator", packed(script)));
+  return inputs;
 }
 
-/** Writes the playground to `file`. */
+/** Writes the playground to `file`, and returns the files that went into it. */
 export async function buildPlayground(file) {
+  const inputs = [];
   const [script, html] = await Promise.all([
-    workerOf("src/ui/playground/engine/worker.ts"),
-    htmlOf("src/ui/playground/page"),
+    workerOf("src/ui/playground/engine/worker.ts", inputs),
+    htmlOf("src/ui/playground/page", inputs),
   ]);
   const live = fillSlot(html, "text/plain", "engine", packed(script));
   const library = JSON.stringify(await stories());
   const reported = fillSlot(live, "text/plain", "stories", packed(library));
   writeFileSync(file, fillSlot(reported, "application/json", "opening", await openingOf(script)));
+  return inputs;
 }
 
 /** Evaluates a source file, and returns its exports. */

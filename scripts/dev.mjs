@@ -1,9 +1,10 @@
 // `npm run dev -- run healthy` runs the command from the current sources. It rebundles first if
 // needed.
 
-import { existsSync } from "node:fs";
-import { newerThan } from "../bin/sources.js";
-import { buildBundle } from "./build-bundle.mjs";
+import { isFresh, recordBuild } from "../bin/build-record.js";
+import { buildBundle, commit } from "./build-bundle.mjs";
+import { root } from "./entries.mjs";
 
-if (!existsSync("dist/trial.cjs") || newerThan("dist/trial.cjs") !== null) await buildBundle();
+const target = { commit: commit(), scope: "bundle" };
+if (!isFresh(root, target)) await recordBuild(root, target, buildBundle);
 await import("../bin/trial.js");

@@ -46,7 +46,7 @@ afterAll(() => rmSync(project, { recursive: true }));
 
 it("contains no sources and no path of the machine that built it", () => {
   expect(paths.filter((path) => /^(src\/|scenarios\/.*\.ts$)/.test(path))).toEqual([]);
-  const built = paths.filter((path) => /^dist\/[^/]+\.(cache|c?js|html)$/.test(path));
+  const built = paths.filter((path) => /^dist\/[^/]+\.(c?js|html)$/.test(path));
   expect(built).toEqual(expect.arrayContaining(["dist/report.html", "dist/play.html"]));
   expect(built.filter((path) => readFileSync(join(ROOT, path)).includes(ROOT))).toEqual([]);
 });
@@ -56,17 +56,9 @@ it("unpacks to less than 25 MB in fewer than 1,000 files", () => {
   expect(paths.reduce((sum, path) => sum + statSync(join(ROOT, path)).size, 0)).toBeLessThan(25e6);
 });
 
-it.each(["trial", "campaign"])(
-  "has a %s code cache that V8 accepts with and without our flags",
-  (kind) => {
-    const load = `import("${installed}/bin/bundle.js").then(({ loadBundle }) => console.log(loadBundle("${kind}").script.cachedDataRejected))`;
-    const tuned = (script) => `import("${installed}/bin/v8-flags.js").then(() => ${script})`;
-    const inWorker = `new worker_threads.Worker(${JSON.stringify(load)}, { eval: true })`;
-    for (const script of [load, tuned(load), tuned(inWorker)])
-      expect(node("-e", script)).toBe("false\n");
-    expect(node("--no-lazy-feedback-allocation", "-e", tuned(load))).toBe("true\n");
-  },
-);
+it("contains no V8 code cache, and no record of the build's inputs", () => {
+  expect(paths.filter((path) => /\.cache$|build-record\.json$/.test(path))).toEqual([]);
+});
 
 it("contains every example that the documentation mentions", () => {
   const pages = paths.filter((path) => path.endsWith(".md"));
