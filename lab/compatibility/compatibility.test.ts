@@ -1,12 +1,14 @@
 /**
  * What worked with build 3677d361 works: its commands with their exit codes and the fields of their JSON, its
- * scenario files, failure files and journals, and programs that were written against its library. Everything in this
- * folder was made with that build, and is not to be changed.
+ * scenario files, failure files and journals, and programs that were written against its library. So do the commands
+ * and flags of 8caa64f1. The stored files were made with those builds, and are not to be changed.
  */
 import { cpSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { buildProgram } from "../../src/cli/cli.ts";
 import { TestFolder } from "../../src/cli/testing/captured.ts";
+import { flagsOf } from "./flags.ts";
 import library from "./programs/library.ts";
 import testing from "./programs/testing.ts";
 import { missingFrom, type Shape, shapeOf } from "./shape.ts";
@@ -16,16 +18,15 @@ const HERE = import.meta.dirname;
 let folder: TestFolder;
 beforeEach(() => {
   folder = new TestFolder();
-  for (const name of ["scenarios", "files"]) {
+  for (const name of ["scenarios", "files", "8caa64f1"]) {
     cpSync(join(HERE, name), join(folder.path, name), { recursive: true });
   }
 });
 afterEach(() => folder.remove());
 
 /** `0 trial run x.yaml --json`, and below it `path=type|type` for each path of the object. */
-const COMMANDS = readFileSync(join(HERE, "commands.txt"), "utf8")
-  .trim()
-  .split("\n\n")
+const COMMANDS = ["commands.txt", "8caa64f1/commands.txt"]
+  .flatMap((file) => readFileSync(join(HERE, file), "utf8").trim().split("\n\n"))
   .map((block) => {
     const [first = "", ...rest] = block.split("\n");
     const [, code = "", line = ""] = /^(\d+) trial (.*)$/.exec(first) ?? [];
@@ -44,6 +45,12 @@ test.each(COMMANDS)("trial $line: $code", async ({ line, code, shape }) => {
   expect(ended.code, (out + err).slice(-1000)).toBe(code);
   if (Object.keys(shape).length === 0) expect((out + err).length).toBeGreaterThan(10);
   else expect(missingFrom(shapeOf(JSON.parse(out)), shape)).toEqual([]);
+});
+
+test("every command and flag of 8caa64f1 still exists", () => {
+  const current = flagsOf(buildProgram({}, () => {}));
+  const released = readFileSync(join(HERE, "8caa64f1/flags.txt"), "utf8").trim().split("\n");
+  expect(released.filter((flag) => !current.includes(flag))).toEqual([]);
 });
 
 test("a journal goes on", async () => {

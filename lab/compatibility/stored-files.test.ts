@@ -37,6 +37,7 @@ describe("journals", () => {
     [["92f3d104/swarm.ndjson"], 3],
     [["f60f75c6/journal.ndjson"], 4],
     [["c79291e0/journal.ndjson"], 3],
+    [["8caa64f1/journal.ndjson"], 3],
   ])("%j merge into a summary of %i trials", async (names, trials) => {
     const paths = names.map(fixture);
     expect(await json("merge", ...paths)).toMatchObject({ code: 0, trials, held: trials });
@@ -48,6 +49,7 @@ describe("journals", () => {
     ["92f3d104/shard-1.ndjson", 2],
     ["f60f75c6/journal.ndjson", 4],
     ["c79291e0/journal.ndjson", 3],
+    ["8caa64f1/journal.ndjson", 3],
   ])("%s resumes although the scenarios were reworded", async (name, trials) => {
     folder.write("cut.ndjson", `${read(name).split("\n").slice(0, 2).join("\n")}\n`);
     const summary = await json("campaign", "--resume", "cut.ndjson", "--workers", "0");
@@ -79,6 +81,8 @@ describe("failure files and histories", () => {
     ["92f3d104/known-bug.json", 0],
     ["92f3d104/application.json", 1],
     ["f60f75c6/property.json", 0],
+    ["8caa64f1/grid-cell.json", 0],
+    ["8caa64f1/fail-on.json", 1],
   ])("%s replays with the same verdict", async (name, code) => {
     const replayed = await json("replay", fixture(name));
     expect(replayed).toMatchObject({ code, replay: { sameVerdict: true } });
@@ -87,6 +91,7 @@ describe("failure files and histories", () => {
   test.each([
     ...["property", "real-database", "real-warm"].map((name) => `f60f75c6/${name}.json`),
     ...["predicate", "client-library", "native-program"].map((name) => `c79291e0/${name}.json`),
+    ...["rollout", "grid-cell", "fail-on"].map((name) => `8caa64f1/${name}.json`),
   ])("%s opens whole", (name) => {
     const text = read(name);
     const reread = library.formatFailureFile(library.parseFailureFile(text, name));
@@ -126,6 +131,12 @@ describe("failure files and histories", () => {
     expect(replayed).toMatchObject({ code: 0, jvmStart: "warm", replay: { sameVerdict: true } });
   });
 
+  test.skipIf(missing !== "")("a rollout replays with all of its steps", async () => {
+    const replayed = await json("replay", fixture("8caa64f1/rollout.json"));
+    expect(replayed).toMatchObject({ code: 0, replay: { sameVerdict: true } });
+    expect(replayed.steps).toMatchObject([{ name: "brokers" }, { name: "soak" }]);
+  });
+
   test("a failure file finds its applications from another working directory", async () => {
     const project = join(folder.path, "project");
     mkdirSync(join(project, "store"), { recursive: true });
@@ -163,7 +174,19 @@ describe("failure files and histories", () => {
   });
 });
 
-test.each(["92f3d104", "f60f75c6", "c79291e0"])(
+test("an audit reads the release, nodes, replicas and settings in a cluster's snapshot", async () => {
+  const { settings } = await json("audit", fixture("8caa64f1/snapshot.json"), "--dry-run");
+  expect(Object.fromEntries(settings.map(({ key, value }) => [key, value]))).toMatchObject({
+    kafka: "4.4",
+    "cluster.brokers": "3",
+    "cluster.controllers": "3",
+    "cluster.config.transaction.version": "2",
+    "topics[orders].replicas": "[[2,3,1],[3,1,2]]",
+    "topics[orders].config.min.insync.replicas": "2",
+  });
+});
+
+test.each(["92f3d104", "f60f75c6", "c79291e0", "8caa64f1"])(
   "every value that %s exported has the same kind",
   (release) => {
     const kinds = (module: object) =>
