@@ -2,39 +2,61 @@
  * Property-based testing of Kafka with fast-check: generators for trials, a property that runs them, and a
  * cluster handle for model-based tests. It uses the fast-check that your project has installed.
  */
-export { assertChecksHeld } from "./api/assert-checks.ts";
-export type { Call } from "./api/fast-check/call-file.ts";
-export type { Choice } from "./api/fast-check/choices.ts";
-export { type ClusterArbitraries, clusterProperty } from "./api/fast-check/cluster-property.ts";
-export type { RecordCounts } from "./api/fast-check/cluster-records.ts";
-export { type FaultPlanOptions, faultPlans } from "./api/fast-check/fault-plans.ts";
-export type { GeneratedTrial } from "./api/fast-check/generated-scenario.ts";
-export {
-  type ClusterChoices,
-  type ClusterShape,
-  clusters,
-  type KafkaSettings,
-  type OperatorAction,
-  type OperatorActionOptions,
-  operatorActions,
-  type SettingChoices,
-  settings,
-} from "./api/fast-check/generators.ts";
-export {
-  type ConsumedRecord,
-  type ProduceResult,
-  SimulatedCluster,
-  type SimulatedClusterOptions,
-} from "./api/fast-check/simulated-cluster.ts";
-export { TrialStatistics } from "./api/fast-check/statistics.ts";
-export { storedExamples } from "./api/fast-check/stored-examples.ts";
-export {
+import type fc from "fast-check";
+import type { GeneratedTrial } from "./api/fast-check/generated-scenario.ts";
+import { readExamples } from "./api/fast-check/stored-examples.ts";
+import {
+  trialProperty as coreProperty,
   type TrialArbitraries,
   type TrialPredicate,
   type TrialPropertyOptions,
-  trialProperty,
 } from "./api/fast-check/trial-property.ts";
-export { type Workload, type WorkloadChoices, workloads } from "./api/fast-check/workloads.ts";
-export type { WrittenFault } from "./faults/written.ts";
-export type { OwnCheck } from "./trial/own-parts.ts";
-export type { TrialResult } from "./trial/result.ts";
+import { EXTENSIONS } from "./extensions/index.ts";
+import { realKafkaFor } from "./extensions/real-kafka/properties.ts";
+
+export * from "./api/fast-check/index.ts";
+
+/**
+ * Creates a property that runs one trial for each generated case.
+ *
+ * The property fails if a check is violated, the trial is inconclusive, the predicate fails, or no fault
+ * took effect. (If a plan from `faultPlans` misses or blocks every
+ * write, the run is replaced, up to three times in a row.)
+ * Shrinking keeps the same failure. The report has the minimal
+ * scenario as YAML, an explanation, and commands that replay it from `store/`.
+ *
+ * Timeouts are shortened unless the cluster has `timeouts: "default"`. A predicate that reads a duration
+ * under shortened timeouts gets a warning on standard error.
+ *
+ * @param arbitraries The parts of the trial: `cluster`, `settings`, `workload`, `faults`, `actions`, `seed`.
+ * @param predicate Your claim about the result. It also sees losses that are expected or due to a known bug.
+ * @returns A synchronous property for `fc.assert`.
+ * @example
+ * fc.assert(
+ *   trialProperty(
+ *     { settings: settings({ acks: "all" }), faults: faultPlans({ kinds: ["kill", "partition"] }) },
+ *     (result) => result.outcome.lost === 0,
+ *   ),
+ * );
+ */
+export function trialProperty(
+  arbitraries: TrialArbitraries,
+  predicate: TrialPredicate,
+  options: TrialPropertyOptions = {},
+): fc.IPropertyWithHooks<[GeneratedTrial]> {
+  return coreProperty(arbitraries, predicate, options, { extensions: EXTENSIONS, realKafkaFor });
+}
+
+/**
+ * Reads failure files as `examples` for a `trialProperty`. Each runs with its recorded scenario and faults,
+ * whatever the generators now produce, and the property's predicate and invariants decide whether it passes.
+ *
+ * @param paths Failure files, or folders that are searched for them.
+ * @returns A value for fast-check's `examples` parameter. Examples count toward `numRuns`.
+ * @throws If a path has no failure file, or a file is invalid.
+ * @example
+ * fc.assert(property, { examples: storedExamples("test/counterexamples") });
+ */
+export function storedExamples(...paths: string[]): [GeneratedTrial][] {
+  return readExamples(paths, EXTENSIONS);
+}

@@ -2,12 +2,19 @@
  * Helpers for Vitest and other test runners: `expectTrial` runs trials as tests, and `startCluster`
  * starts a cluster for your clients that the test can break. Requires Node.
  */
-import { installInference } from "./extensions/services/infer/install.ts";
+
+import {
+  type ExpectedTrialOptions,
+  expectSubject,
+  type Main,
+  type TrialExpectation,
+} from "./api/test/expect-trial.ts";
+import { EXTENSIONS } from "./extensions/index.ts";
+import { testSubject } from "./extensions/services/scenarios/test-subject.ts";
 
 export { assertChecksHeld } from "./api/assert-checks.ts";
 export {
   type ExpectedTrialOptions,
-  expectTrial,
   type TrialExpectation,
   TrialExpectationError,
 } from "./api/test/expect-trial.ts";
@@ -18,5 +25,18 @@ export {
   type TestCluster,
 } from "./extensions/serve/server/test-cluster.ts";
 
-// These helpers accept a project's folder in place of a scenario.
-installInference();
+/**
+ * Prepares trials for an expectation.
+ *
+ * @param scenario A shipped scenario's name, the path or text of a scenario, or an application (a module
+ * or a function). An application runs as two instances that are killed, paused and partitioned.
+ * @throws ScenarioError, UsageError or RangeError if the scenario or an option is invalid.
+ * @example
+ * expectTrial("leader-crash", { seeds: 20, set: { "min.insync.replicas": 2 } }).toLoseNothing();
+ */
+export function expectTrial(
+  scenario: string | Main,
+  options: ExpectedTrialOptions = {},
+): TrialExpectation {
+  return expectSubject(() => testSubject(scenario, options, EXTENSIONS), options);
+}

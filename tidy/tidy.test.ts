@@ -2,10 +2,12 @@
  * Checks the structure of the code: layers, import cycles, determinism of the core, and sizes.
  * Types and formatting are left to tsc and Biome.
  */
+
 import { readdirSync, readFileSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { parseSync } from "vite";
 import { describe, expect, it } from "vitest";
+import { CORE_FOLDERS } from "../scripts/subjects.ts";
 import { functionsOf, type MeasuredFunction, TOO_LONG } from "./functions.ts";
 
 const ROOT = resolve(import.meta.dirname, "..");
@@ -70,13 +72,18 @@ const LAYERS: readonly (readonly string[])[] = [
   ["src/workloads", "src/faults", "src/checks"],
   ["src/scenario"],
   ["src/cluster"],
-  ["src/extensions/runtime"],
-  ["src/extensions/services"],
-  ["src/trial", "src/extensions/real-kafka"],
+  ["src/trial"],
   ["src/campaign", "src/stories"],
-  ["src/api", "src/extensions/audit", "src/extensions/services/infer"],
-  ["src/ui", "src/extensions/serve", "src/validate"],
-  ["src/cli"],
+  ["src/api"],
+  // The core ends here.
+  ["src/extensions/runtime"],
+  ["src/extensions/audit", "src/extensions/real-kafka"],
+  ["src/extensions/services"],
+  ["src/extensions/index.ts"],
+  ["src/extensions/scenarios.ts", "src/extensions/trials.ts", "src/extensions/jobs.ts"],
+  ["src/extensions/serve"],
+  ["src/ui", "src/validate"],
+  ["src/cli", "src/index.ts", "src/testing.ts", "src/fast-check.ts", "src/sim.ts", "src/worker.ts"],
   // Benchmarks and compatibility tests. Nothing imports them.
   ["lab"],
 ];
@@ -93,15 +100,15 @@ const within = (path: string, folder: string) => path === folder || path.startsW
 const layerOf = (path: string) =>
   LAYERS.findIndex((layer) => layer.some((folder) => within(path, folder)));
 
-const CORE =
-  /^(src\/(sim|util|protocol|model|observe|faults|workloads|checks|scenario|cluster|apps\/host|trial|api\/simulation|validate\/model-checker))\//;
+const DETERMINISTIC =
+  /^(src\/(sim|util|protocol|model|observe|faults|workloads|checks|scenario|cluster|extensions\/services\/(host|twins)|trial|api\/simulation|validate\/model-checker))\//;
 
 describe("layers", () => {
   it("each folder imports only from lower layers", () => {
     const wrong: string[] = [];
     for (const { path, imports } of PRODUCT) {
       const layer = layerOf(path);
-      if (layer < 0) continue;
+      expect(layer, `the layer of ${path}`).not.toBe(-1);
       const own = (LAYERS[layer] as readonly string[]).find((folder) => within(path, folder));
       for (const { target } of imports) {
         const other = layerOf(target);
@@ -109,6 +116,19 @@ describe("layers", () => {
         wrong.push(`${path} imports ${target}`);
       }
     }
+    expect(wrong).toEqual([]);
+  });
+
+  it("the core and its tests import only the core", () => {
+    const isCore = (path) => CORE_FOLDERS.some((folder) => within(path, folder));
+    const shipped = ["properties", "scenarios"].flatMap((folder) => sources(join(ROOT, folder)));
+    const wrong = [...ALL, ...shipped]
+      .filter(({ path }) => isCore(path))
+      .flatMap(({ path, imports }) =>
+        imports
+          .filter(({ target }) => /^(src|lab)\//.test(target) && !isCore(target))
+          .map(({ target }) => `${path} imports ${target}`),
+      );
     expect(wrong).toEqual([]);
   });
 
@@ -265,7 +285,7 @@ describe("the deterministic core", () => {
   it("uses no wall clock, ambient randomness or platform API", () => {
     const wrong: string[] = [];
     for (const { path, text, imports } of PRODUCT) {
-      if (!CORE.test(path)) continue;
+      if (!DETERMINISTIC.test(path)) continue;
       for (const { target } of imports) {
         if (target.startsWith("node:")) wrong.push(`${path} imports ${target}: core has no Node`);
       }

@@ -3,6 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { parse, parseDocument } from "yaml";
 import * as z from "zod";
+import { runTrial } from "../../src/extensions/trials.ts";
 import type { Fields } from "../../src/scenario/fields.ts";
 import { resolveScenario } from "../../src/scenario/scenario.ts";
 import { parseScenarioFile } from "../../src/scenario/scenario-file.ts";
@@ -10,7 +11,6 @@ import { ADMIN_OPERATIONS, type AdminEntry } from "../../src/scenario/schema/adm
 import { scenarioSchema } from "../../src/scenario/schema/scenario-schema.ts";
 import { settingWarnings } from "../../src/scenario/settings/names/relevance.ts";
 import { adminOperations } from "../../src/scenario/validation/admin-operations.ts";
-import { runTrial } from "../../src/trial/trial.ts";
 
 const BASE: Fields = {
   name: "case",

@@ -8,6 +8,7 @@ import {
   readSettingsFile,
   type SettingsPlace,
 } from "../../src/extensions/audit/formats/settings-file.ts";
+import { Trial } from "../../src/extensions/trials.ts";
 import {
   CONSUMER_DEFAULTS,
   PRODUCER_DEFAULTS,
@@ -33,7 +34,6 @@ import { settingWarnings } from "../../src/scenario/settings/names/relevance.ts"
 import { isSimulated } from "../../src/scenario/settings/names/spelling.ts";
 import { adminOperations } from "../../src/scenario/validation/admin-operations.ts";
 import { ignoredReconfigurations, unusedProducerSettings } from "../../src/trial/judge/warnings.ts";
-import { Trial } from "../../src/trial/trial.ts";
 import { MODEL_CLIENTS } from "../../src/workloads/client-factory.ts";
 
 const DEFAULTS: { readonly [owner in SettingOwner]: Fields } = {

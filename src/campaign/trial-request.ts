@@ -1,14 +1,10 @@
 /** The one path from a scenario and its options to a trial, for commands, workers and the API. */
 
-import {
-  type ImpliedCluster,
-  unusedReleaseNotes,
-} from "../extensions/real-kafka/unused-release.ts";
-import { requirePlatformFor } from "../extensions/services/clients/platform.ts";
 import type { Override } from "../scenario/overrides.ts";
 import { type ResolvedScenario, resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile, type ScenarioFile } from "../scenario/scenario-file.ts";
 import { type SettingNote, warningNote } from "../scenario/settings/read-settings.ts";
+import type { Extension, ImpliedCluster } from "./extension.ts";
 import { parseSource, type ScenarioSource } from "./library.ts";
 import { memoryError } from "./memory.ts";
 
@@ -25,10 +21,15 @@ export interface TrialRequest {
   readonly isServed?: boolean;
 }
 
+interface ExtendedRequest extends TrialRequest {
+  readonly extensions?: readonly Extension[];
+}
+
 export interface SeededTrial {
   readonly scenario: ResolvedScenario;
   readonly seed: string;
   readonly variant: string | null;
+  readonly extensions: readonly Extension[];
 }
 
 /** Both methods throw ScenarioError. */
@@ -43,25 +44,28 @@ export interface PreparedRequest {
 
 /** Pass `file` if the source has been parsed already. Throws UsageError or ScenarioError. */
 export function prepare(
-  request: TrialRequest,
-  file: ScenarioFile = parseSource(request.source),
+  request: ExtendedRequest,
+  file: ScenarioFile = parseSource(request.source, request.extensions),
 ): PreparedRequest {
   const { source, variant = null, overrides = [], notes: ofFiles = [], implied = {} } = request;
-  const notes = [...unusedReleaseNotes(file, overrides, implied), ...ofFiles];
+  const { extensions = [] } = request;
+  const notes = extensions
+    .flatMap((extension) => extension.notesOn?.(file, overrides, implied) ?? [])
+    .concat(ofFiles);
   const scenarioFor = (seed: string): ResolvedScenario => {
     const resolved = resolveScenario(file, seed, overrides, notes, variant);
-    requirePlatformFor(resolved.scenario.clients);
+    for (const extension of extensions) extension.requirePlatform?.(resolved.scenario);
     return resolved;
   };
   const trialFor = (seed: string): SeededTrial => {
     const scenario = scenarioFor(seed);
     const tooLarge = memoryError(scenario.scenario, source.file);
-    if (tooLarge === null) return { scenario, seed, variant };
+    if (tooLarge === null) return { scenario, seed, variant, extensions };
     // A served cluster is usually stopped long before its producers have sent all their records.
     const idle = { ...scenario.scenario, producers: [] };
     if (request.isServed !== true || memoryError(idle, source.file) !== null) throw tooLarge;
     const warned = [...(scenario.notes ?? []), warningNote("duration", tooLarge.message)];
-    return { scenario: { ...scenario, notes: warned }, seed, variant };
+    return { scenario: { ...scenario, notes: warned }, seed, variant, extensions };
   };
   return { file, notes, scenarioFor, trialFor };
 }
@@ -70,7 +74,7 @@ export function prepare(
 export function prepareText(
   text: string,
   name: string,
-  request: Omit<TrialRequest, "source"> = {},
+  request: Omit<ExtendedRequest, "source"> = {},
 ): PreparedRequest {
   return prepare(
     { ...request, source: { argument: name, file: name, text } },

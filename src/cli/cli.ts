@@ -6,7 +6,6 @@
 import { Command, CommanderError, Option } from "commander";
 import { TOOL } from "../campaign/version.ts";
 import { isInContainer } from "../extensions/runtime/platform.ts";
-import { installInference } from "../extensions/services/infer/install.ts";
 import { ScenarioError } from "../scenario/scenario-error.ts";
 import { formatTool } from "../ui/report/terminal/setup-lines.ts";
 import { UsageError } from "../util/usage-error.ts";
@@ -22,8 +21,6 @@ import { registerAudit, registerInit, registerRunning } from "./run/run-commands
 import { registerKafkaTools } from "./serve/kafka-commands.ts";
 import { registerServing } from "./serve/serve-commands.ts";
 import { registerJudging } from "./validate/validate-commands.ts";
-
-installInference();
 
 /** `argv` excludes the Node executable and the script. Never throws. */
 export async function runCli(argv: readonly string[], given: Io): Promise<ExitCode> {

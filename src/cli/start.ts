@@ -1,7 +1,6 @@
 /** `npm start`: tests the three guarantees on both control planes, and then shows one loss. */
-import { findScenario } from "../campaign/library.ts";
-import { prepare } from "../campaign/trial-request.ts";
-import { runTrial } from "../trial/trial.ts";
+import { findScenario, prepare } from "../extensions/scenarios.ts";
+import { runTrial } from "../extensions/trials.ts";
 import type { TrialName } from "../ui/report/terminal/commands.ts";
 import { type NamedResult, startLines, worstOf } from "../ui/report/terminal/start-screen.ts";
 import type { ExitCode } from "./exit-code.ts";

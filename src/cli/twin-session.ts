@@ -1,7 +1,10 @@
 /** Gives a command a runner for twins, with progress on stderr and an orderly end at Ctrl-C. */
+
 import { availableParallelism } from "node:os";
 import type { TwinTask } from "../campaign/twins/twin-job.ts";
 import { TwinRunner } from "../campaign/twins/twin-runner.ts";
+import { work } from "../extensions/jobs.ts";
+import { clustersAtOnce } from "../extensions/real-kafka/limits.ts";
 import { plural, wall } from "../ui/report/terminal/text.ts";
 import type { Io } from "./io.ts";
 import { readBudget, readWorkers } from "./options.ts";
@@ -40,7 +43,9 @@ export async function withTwinRunner<Result>(
     line.show(
       (ms) => `${plural(trials, "rerun")} in ${wall(ms)}, with a budget of ${wall(budgetMs)}`,
     );
-  const runner = new TwinRunner({ ...task, onTrial });
+  const workers =
+    task.kafka === null ? task.workers : Math.min(task.workers, clustersAtOnce(task.workers));
+  const runner = new TwinRunner({ ...task, workers, work, onTrial });
   const release = stopOrQuit(io, () => {
     runner.isInterrupted = true;
   });

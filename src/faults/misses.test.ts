@@ -1,7 +1,7 @@
 /** Every written fault either takes effect or is reported. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { faultPlans, trialProperty, workloads } from "../fast-check.ts";
+import { faultPlans, trialProperty, workloads } from "../api/fast-check/index.ts";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";
 import { runTrial } from "../trial/trial.ts";

@@ -1,10 +1,12 @@
 /** The inputs of a trial. The same options always produce the same trial. */
+
 import type { PublicFinding } from "../checks/finding.ts";
 import type { ClusterBackend } from "../cluster/backend.ts";
 import type { FaultPlan } from "../faults/plan.ts";
 import type { ReplacedByVariant } from "../model/variants/registry.ts";
 import type { ResolvedScenario, Scenario } from "../scenario/scenario.ts";
 import type { Limits, World } from "../sim/index.ts";
+import type { Additions, TrialParts } from "./extension.ts";
 import type { OutsideClients } from "./outside-clients.ts";
 import type { OwnParts } from "./own-parts.ts";
 
@@ -49,6 +51,8 @@ export interface OptionsOf<Trial> {
     scenario: Scenario,
     replaced: ReplacedByVariant,
   ) => ClusterBackend;
+  /** The extensions that may join the trial. The package passes in all of its own. */
+  readonly extensions?: readonly TrialExtension[];
   /** Selects the checks that apply. By default all do. */
   readonly judges?: (check: string) => boolean;
   /** Custom workloads, checks and faults. */
@@ -57,4 +61,15 @@ export interface OptionsOf<Trial> {
   readonly outside?: (trial: Trial) => OutsideClients;
   /** Called after the world is built and before anything starts. Attach logs and traces here. */
   readonly onWorld?: (trial: Trial) => void;
+}
+
+export interface TrialExtension {
+  /** Called before anything is built. */
+  planTrial?(options: OptionsOf<never>): PlannedTrial;
+}
+
+export interface PlannedTrial {
+  /** The options that it replaces, as when it aims the faults itself. */
+  readonly changes?: Pick<OptionsOf<never>, "scenario" | "plan"> | undefined;
+  join(parts: TrialParts): Additions;
 }

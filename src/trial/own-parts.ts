@@ -5,6 +5,7 @@
  * must be deterministic: take time from `context.now()` and randomness from `context.random`, and
  * use no promises or platform timers.
  */
+
 import type { CustomCheck, Finding, PublicFinding } from "../checks/finding.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import { createAdmin } from "../model/clients/admin/admin.ts";
@@ -27,6 +28,7 @@ import { inPresentNames } from "../util/former-names.ts";
 import { messageShape } from "../util/message-shape.ts";
 import type { HistoryRecorder } from "../workloads/history-recorder.ts";
 import { type CheckObservers, checkObservers } from "./observation-kinds.ts";
+import type { Participant } from "./participant.ts";
 
 /** A custom client. It runs on a separate node, starting when the load starts. */
 export interface OwnWorkload {
@@ -110,7 +112,7 @@ interface Surroundings {
   readonly report: (finding: Finding) => void;
 }
 
-export class OwnRuntime {
+export class OwnRuntime implements Participant {
   readonly #parts: OwnParts;
   readonly #surroundings: Surroundings;
   readonly #nodes: SimNode[] = [];
@@ -125,8 +127,7 @@ export class OwnRuntime {
     }
   }
 
-  /** Called when the load starts. */
-  start(): void {
+  startLoad(): void {
     const { cluster, roles } = this.#surroundings;
     const { world } = cluster;
     for (const node of this.#nodes) world.start(node);

@@ -1,8 +1,9 @@
 /** Deleting a workload's output on purpose does not change what took effect. */
 import { describe, expect, test } from "vitest";
 import { resolved } from "../../lab/recount/scenarios.ts";
+import { runTrial } from "../extensions/trials.ts";
 import { formatStreamAccount } from "../trial/summary/format-streams.ts";
-import { runTrial, type TrialResult } from "../trial/trial.ts";
+import type { TrialResult } from "../trial/trial.ts";
 
 function run(fields: object): TrialResult {
   const config = {

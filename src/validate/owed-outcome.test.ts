@@ -1,10 +1,11 @@
 import { describe, expect, it } from "vitest";
 import { detailOf } from "../checks/finding.ts";
+import { runTrial } from "../extensions/trials.ts";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";
 import type { TrialResult } from "../trial/result.ts";
 import { scenarioText } from "../trial/shrink/regression.ts";
-import { runTrial, type TrialOptions } from "../trial/trial.ts";
+import type { TrialOptions } from "../trial/trial.ts";
 
 const BASE = {
   name: "owed",

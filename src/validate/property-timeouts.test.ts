@@ -5,12 +5,12 @@ import fc from "fast-check";
 import { afterAll, describe, expect, test, vi } from "vitest";
 import { faultPlans } from "../api/fast-check/fault-plans.ts";
 import { clusters, operatorActions } from "../api/fast-check/generators.ts";
+import { realKafkaOverrides } from "../api/fast-check/implied-settings.ts";
 import { SimulatedCluster } from "../api/fast-check/simulated-cluster.ts";
 import { trialProperty } from "../api/fast-check/trial-property.ts";
 import { Trials } from "../api/fast-check/trials.ts";
 import { workloads } from "../api/fast-check/workloads.ts";
 import { TestFolder } from "../cli/testing/captured.ts";
-import { realKafkaOverrides } from "../extensions/real-kafka/properties.ts";
 import { parseDuration } from "../sim/index.ts";
 
 const folder = new TestFolder();

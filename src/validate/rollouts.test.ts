@@ -3,8 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { findScenario, shippedRollouts } from "../campaign/library.ts";
-import { prepare } from "../campaign/trial-request.ts";
+import { shippedRollouts } from "../campaign/library.ts";
 import { Stream } from "../checks/testing/stream.ts";
 import { WaiverRegistry } from "../checks/waivers/registry.ts";
 import { MigrationStory } from "../checks/waivers/testing/rollout-premises.ts";
@@ -12,6 +11,8 @@ import { forScenarios, readRequest } from "../cli/request/request-options.ts";
 import { Deployments } from "../extensions/real-kafka/nodes/deployments.ts";
 import { MetadataCopies } from "../extensions/real-kafka/rollout/metadata-copies.ts";
 import { MigrationChecks } from "../extensions/real-kafka/rollout/migration-checks.ts";
+import { findScenario, prepare } from "../extensions/scenarios.ts";
+import { runTrial } from "../extensions/trials.ts";
 import { GENERAL_FAULT_KINDS } from "../faults/plan.ts";
 import { BROKER_DEFAULTS } from "../model/kafka/config.ts";
 import { clusterFacts } from "../scenario/facts.ts";
@@ -21,7 +22,6 @@ import { SECOND } from "../sim/index.ts";
 import { handoverChain } from "../trial/outcome/handovers.ts";
 import { stepResults } from "../trial/outcome/rollout-steps.ts";
 import { cutSteps } from "../trial/shrink/rollout.ts";
-import { runTrial } from "../trial/trial.ts";
 
 const io = { cwd: "." };
 

@@ -2,12 +2,12 @@
 import { describe, expect, test } from "vitest";
 import { TOOL } from "../campaign/version.ts";
 import { recordedTrial } from "../extensions/serve/server/recorded-trial.ts";
+import { runTrial } from "../extensions/trials.ts";
 import { faultFileSchema } from "../faults/schema.ts";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";
 import { modelSession } from "../stories/commands/cluster.ts";
 import { failureFile, formatFailureFile, parseFailureFile } from "../trial/replay/failure-file.ts";
-import { runTrial } from "../trial/trial.ts";
 
 const DAY = 86_400_000_000;
 

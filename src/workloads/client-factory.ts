@@ -1,4 +1,5 @@
 /** Creates the clients of the workloads, which are the model's unless a scenario has `clients:`. */
+
 import type {
   Consumer,
   Producer,
@@ -8,7 +9,7 @@ import type {
 import { type ConsumerOptions, createConsumer } from "../model/clients/consumer/consumer.ts";
 import type { WantedTopics } from "../model/clients/consumer/group/topics.ts";
 import { createProducer, type ProducerOptions } from "../model/clients/producer/producer.ts";
-import type { Flow } from "../sim/index.ts";
+import type { Flow, ProcessFactory, SimNode } from "../sim/index.ts";
 
 export type WorkloadProducer = Omit<
   Producer<string, string>,
@@ -44,6 +45,11 @@ export type WorkloadConsumer = Pick<
 export interface ClientFactory {
   producer(options: ProducerOptions<string, string>): WorkloadProducer;
   consumer(options: ConsumerOptions<string | null, string | null>): WorkloadConsumer;
+}
+
+/** Clients that need a process of their own next to each workload. */
+export interface ClientLibrary extends ClientFactory {
+  addNode(name: string, workload: ProcessFactory): SimNode;
 }
 
 export const MODEL_CLIENTS: ClientFactory = { producer: createProducer, consumer: createConsumer };

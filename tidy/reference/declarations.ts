@@ -102,7 +102,7 @@ export class Module {
 
   exportedNames(): string[] {
     const others = this.reexported.flatMap((from) => this.other(from)?.exportedNames() ?? []);
-    return [...this.exports.keys(), ...others];
+    return [...new Set([...others, ...this.exports.keys()])];
   }
 
   exported(name: string): Declaration | undefined {

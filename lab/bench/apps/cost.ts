@@ -2,9 +2,9 @@
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { parseSource } from "../../../src/campaign/library.ts";
+import { parseSource } from "../../../src/extensions/scenarios.ts";
+import { runTrial } from "../../../src/extensions/trials.ts";
 import { resolveScenario } from "../../../src/scenario/scenario.ts";
-import { runTrial } from "../../../src/trial/trial.ts";
 import { isInstalled, SERVICES, scenarioOf } from "./environments.ts";
 
 const SEEDS = Number(process.env["SEEDS"] ?? 5);

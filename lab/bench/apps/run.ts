@@ -10,9 +10,9 @@
  * (cpython.ts). environments.ts says where they look for Python, Go and the add-on.
  */
 import { readFileSync } from "node:fs";
-import { parseSource } from "../../../src/campaign/library.ts";
+import { parseSource } from "../../../src/extensions/scenarios.ts";
+import { runTrial } from "../../../src/extensions/trials.ts";
 import { resolveScenario } from "../../../src/scenario/scenario.ts";
-import { runTrial } from "../../../src/trial/trial.ts";
 import { checkServices } from "./acceptance.ts";
 import { compareCosts } from "./cost.ts";
 import { runCpythonTests } from "./cpython.ts";

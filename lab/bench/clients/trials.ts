@@ -1,9 +1,9 @@
 /** Runs the trials of the client benchmarks in this process. */
 import { readFileSync } from "node:fs";
-import { parseSource } from "../../../src/campaign/library.ts";
+import { parseSource } from "../../../src/extensions/scenarios.ts";
+import { runTrial } from "../../../src/extensions/trials.ts";
 import { resolveScenario } from "../../../src/scenario/scenario.ts";
 import type { TrialResult } from "../../../src/trial/result.ts";
-import { runTrial } from "../../../src/trial/trial.ts";
 
 export type Settings = { readonly [key: string]: string };
 

@@ -10,7 +10,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { CrashResult } from "../../../src/extensions/services/twins/crash-results.ts";
+import type { CrashResult } from "../../../src/campaign/results/targets.ts";
 import { BUGS, LANGUAGES, type Language, Shop } from "./matrix.ts";
 
 const MOST_TRIALS = 30;

@@ -1,5 +1,7 @@
 /** Adds what a property's settings need in order to take effect within a load of a few seconds. */
+
 import { TOPIC_KEYS } from "../../model/kafka/config.ts";
+import type { Override } from "../../scenario/overrides.ts";
 import { meaningOf } from "../../scenario/settings/names/spelling.ts";
 import type { GeneratedTrial } from "./generated-scenario.ts";
 import type { KafkaSettings } from "./generators.ts";
@@ -81,4 +83,10 @@ export function withImpliedSettings(trial: GeneratedTrial): GeneratedTrial {
     settings: implied.length === 0 ? settings : { ...settings, ...Object.fromEntries(implied) },
     workload: isAutoCommit ? withAutoCommit(workload) : workload,
   };
+}
+
+/** Returns what `--real` implies: a static KRaft quorum, unless the settings choose the kind of quorum. */
+export function realKafkaOverrides(settings: KafkaSettings): Override[] {
+  const key = "kraft.version";
+  return writtenValue(settings, key) === undefined ? [{ key, value: "0" }] : [];
 }

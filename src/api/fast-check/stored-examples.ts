@@ -1,7 +1,9 @@
 /** Reads stored counterexamples, so that a property can run its predicate on them again. */
+
 import { readdirSync } from "node:fs";
 import { basename, join } from "node:path";
 import fc from "fast-check";
+import type { Extension } from "../../campaign/extension.ts";
 import { isFolder, isJsonFile } from "../../campaign/files/paths.ts";
 import { readFailureFile } from "../../campaign/files/read-failure.ts";
 import { NEEDS_FILE } from "../../campaign/planning/known-failures.ts";
@@ -16,19 +18,17 @@ export interface StoredExample {
 const EXAMPLES = new WeakMap<GeneratedTrial, StoredExample>();
 const PARTS = ["cluster", "settings", "workload", "faults", "actions"];
 
-/**
- * Reads failure files as `examples` for a `trialProperty`. Each runs with its recorded scenario and faults,
- * whatever the generators now produce, and the property's predicate and invariants decide whether it passes.
- *
- * @param paths Failure files, or folders that are searched for them.
- * @returns A value for fast-check's `examples` parameter. Examples count toward `numRuns`.
- * @throws If a path has no failure file, or a file is invalid.
- * @example
- * fc.assert(property, { examples: storedExamples("test/counterexamples") });
- */
+/** Reads failure files, or folders of them, as `examples` for a `trialProperty`. */
 export function storedExamples(...paths: string[]): [GeneratedTrial][] {
+  return readExamples(paths, []);
+}
+
+export function readExamples(
+  paths: readonly string[],
+  extensions: readonly Extension[],
+): [GeneratedTrial][] {
   return paths.flatMap(filesAt).map((path) => {
-    const file = readFailureFile(path, process.cwd());
+    const file = readFailureFile(path, process.cwd(), undefined, extensions);
     if (file.inputs !== undefined)
       throw new RangeError(`${path}: records a served cluster, which only trial replay can repeat`);
     const trial = { seed: file.seed, ...file.generated } as GeneratedTrial;

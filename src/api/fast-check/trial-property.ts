@@ -1,7 +1,8 @@
 /** Turns generated scenarios and a predicate into a fast-check property. */
+
 import fc from "fast-check";
+import type { Extension } from "../../campaign/extension.ts";
 import { prepareText } from "../../campaign/trial-request.ts";
-import { realKafkaFor, realKafkaOverrides } from "../../extensions/real-kafka/properties.ts";
 import { ScenarioError } from "../../scenario/scenario-error.ts";
 import { firedFaults } from "../../trial/judge/warnings.ts";
 import type { OwnCheck } from "../../trial/own-parts.ts";
@@ -20,7 +21,7 @@ import { checkVariant } from "../test-options.ts";
 import { folderFor, saveCounterexample, summaryOf } from "./counterexample.ts";
 import { type Attempt, attemptsOf, Effectiveness } from "./effectiveness.ts";
 import { asOwnScenario, type GeneratedTrial, scenarioTextOf } from "./generated-scenario.ts";
-import { withImpliedSettings } from "./implied-settings.ts";
+import { realKafkaOverrides, withImpliedSettings } from "./implied-settings.ts";
 import { ownChecksOf } from "./invariants.ts";
 import { checkOptions, firstLineOf, isPass } from "./options.ts";
 import { PropertyWarnings } from "./property-warnings.ts";
@@ -57,41 +58,36 @@ export interface TrialPropertyOptions {
   readonly cwd?: string;
 }
 
+/** What the entry file passes in. */
+export interface PropertyHost {
+  readonly extensions: readonly Extension[];
+  /** Returns the backend for a release or a folder of jars. */
+  realKafkaFor(
+    kafka: string | { readonly folder: string },
+  ): Pick<TrialOptions, "cluster" | "startDate">;
+}
+
+const MODEL_ONLY: PropertyHost = {
+  extensions: [],
+  realKafkaFor() {
+    throw new RangeError('real: needs trialProperty from "kafka-trial/fast-check"');
+  },
+};
+
 const MAX_DISCARDED_IN_A_ROW = 3;
 
-/**
- * Creates a property that runs one trial for each generated case.
- *
- * The property fails if a check is violated, the trial is inconclusive, the predicate fails, or no fault
- * took effect. (If a plan from `faultPlans` misses or blocks every
- * write, the run is replaced, up to three times in a row.)
- * Shrinking keeps the same failure. The report has the minimal
- * scenario as YAML, an explanation, and commands that replay it from `store/`.
- *
- * Timeouts are shortened unless the cluster has `timeouts: "default"`. A predicate that reads a duration
- * under shortened timeouts gets a warning on standard error.
- *
- * @param arbitraries The parts of the trial: `cluster`, `settings`, `workload`, `faults`, `actions`, `seed`.
- * @param predicate Your claim about the result. It also sees losses that are expected or due to a known bug.
- * @returns A synchronous property for `fc.assert`.
- * @example
- * fc.assert(
- *   trialProperty(
- *     { settings: settings({ acks: "all" }), faults: faultPlans({ kinds: ["kill", "partition"] }) },
- *     (result) => result.outcome.lost === 0,
- *   ),
- * );
- */
+/** Creates a property that runs one trial for each generated case. */
 export function trialProperty(
   arbitraries: TrialArbitraries,
   predicate: TrialPredicate,
   options: TrialPropertyOptions = {},
+  host: PropertyHost = MODEL_ONLY,
 ): fc.IPropertyWithHooks<[GeneratedTrial]> {
   checkPropertyOptions(options);
   if (typeof predicate !== "function")
     throw new TypeError("trialProperty: expected a predicate function");
   const trials = new Trials(arbitraries);
-  const runner = new Runner(trials, predicate, options);
+  const runner = new Runner(trials, predicate, options, host);
   return fc.property(trials, (trial) => {
     const stored = storedExampleOf(trial);
     if (stored !== undefined) return runner.testStored(trial, stored);
@@ -159,6 +155,7 @@ class Runner {
   readonly #trials: Trials;
   readonly #predicate: TrialPredicate;
   readonly #options: TrialPropertyOptions;
+  readonly #host: PropertyHost;
   readonly #checks: readonly OwnCheck[];
   readonly #observed = new Set<string>();
   readonly #effectiveness: Effectiveness;
@@ -168,7 +165,13 @@ class Runner {
   /** True if the last trial was invalid. Shrinking would not make that error any clearer. */
   #isInvalid = false;
 
-  constructor(trials: Trials, predicate: TrialPredicate, options: TrialPropertyOptions) {
+  constructor(
+    trials: Trials,
+    predicate: TrialPredicate,
+    options: TrialPropertyOptions,
+    host: PropertyHost,
+  ) {
+    this.#host = host;
     this.#trials = trials;
     this.#predicate = predicate;
     this.#options = options;
@@ -272,8 +275,13 @@ class Runner {
   #run(generated: GeneratedTrial): Run {
     const { real, clients, variant = null } = this.#options;
     const text = scenarioTextOf(withImpliedSettings(generated), clients);
+    const { extensions } = this.#host;
     const overrides = real ? realKafkaOverrides(generated.settings) : [];
-    const { trialFor } = prepareText(text, "generated scenario", { overrides, variant });
+    const { trialFor } = prepareText(text, "generated scenario", {
+      overrides,
+      variant,
+      extensions,
+    });
     const trial = this.#trialOf(trialFor(String(generated.seed)), generated.cluster.kafka);
     const events = watchEvents(trial);
     const result = trial.run();
@@ -285,7 +293,8 @@ class Runner {
     const { real } = this.#options;
     return new Trial({
       ...options,
-      ...(real ? realKafkaFor(real === true ? kafka : { folder: real }) : {}),
+      extensions: this.#host.extensions,
+      ...(real ? this.#host.realKafkaFor(real === true ? kafka : { folder: real }) : {}),
       ...(this.#checks.length > 0 && { own: { checks: this.#checks } }),
     });
   }

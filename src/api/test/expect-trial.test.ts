@@ -1,9 +1,10 @@
 import { inspect } from "node:util";
 import { afterAll, describe, expect, test, vi } from "vitest";
 import { TestFolder } from "../../cli/testing/captured.ts";
+import { expectTrial } from "../../testing.ts";
 import { runTrial } from "../../trial/trial.ts";
 import { assertChecksHeld } from "../assert-checks.ts";
-import { expectTrial, TrialExpectationError } from "./expect-trial.ts";
+import { TrialExpectationError } from "./expect-trial.ts";
 
 const folder = new TestFolder();
 vi.spyOn(process, "cwd").mockReturnValue(folder.path);

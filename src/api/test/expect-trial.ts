@@ -1,17 +1,11 @@
 /** Runs trials as tests. A failed expectation throws, so this works with any test runner. */
-import { resolve } from "node:path";
+import type { Extension } from "../../campaign/extension.ts";
 import { Store } from "../../campaign/files/store.ts";
-import {
-  findScenario,
-  parseSource,
-  type ScenarioSource,
-  scenarioOfModule,
-} from "../../campaign/library.ts";
+import type { ScenarioSource } from "../../campaign/library.ts";
 import { shellWord } from "../../campaign/shell-word.ts";
 import { type PreparedRequest, prepare } from "../../campaign/trial-request.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { isUnder, WAIVERS, waiversOf } from "../../checks/waivers/table.ts";
-import { isModule, writeModule } from "../../extensions/services/node/source.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import type { ScenarioFile } from "../../scenario/scenario-file.ts";
 import { parseDuration } from "../../sim/index.ts";
@@ -24,7 +18,6 @@ import { formatSummary, type SummaryRow, summarize } from "../../trial/summary/s
 import { runTrial } from "../../trial/trial.ts";
 import { suggestion } from "../../util/nearest.ts";
 import { plural } from "../../util/numbers.ts";
-import { UsageError } from "../../util/usage-error.ts";
 import { checkName } from "../assert-checks.ts";
 import { checkVariant, type TestPlan, withPlan } from "../test-options.ts";
 
@@ -117,20 +110,23 @@ export interface TrialExpectation {
   toStayAvailable(exceptFor?: string): TrialResult[];
 }
 
-/**
- * Prepares trials for an expectation.
- *
- * @param scenario A shipped scenario's name, the path or text of a scenario, or an application (a module
- * or a function). An application runs as two instances that are killed, paused and partitioned.
- * @throws ScenarioError, UsageError or RangeError if the scenario or an option is invalid.
- * @example
- * expectTrial("leader-crash", { seeds: 20, set: { "min.insync.replicas": 2 } }).toLoseNothing();
- */
-export function expectTrial(
-  scenario: string | Main,
+/** The scenario under test. */
+export interface TestSubject {
+  readonly source: ScenarioSource;
+  readonly file: ScenarioFile;
+  readonly extensions: readonly Extension[];
+  /** True if a command can find it by the source's `argument`. */
+  readonly isNamed: boolean;
+  /** True for a module that exists only in this process. */
+  readonly isInline: (module: string) => boolean;
+}
+
+/** `subjectOf` is called once the options are known to be valid. */
+export function expectSubject(
+  subjectOf: () => TestSubject,
   options: ExpectedTrialOptions = {},
 ): TrialExpectation {
-  const trials = new TestTrials(scenario, options);
+  const trials = new TestTrials(subjectOf, options);
   const avoids = (condition: FailOn, expected: string) =>
     trials.every(expected, (result) => unlessAvoided(condition, result));
   return withCallerStack({
@@ -208,9 +204,10 @@ class TestTrials {
   readonly #prepared: PreparedRequest;
   readonly #planned: (PreparedRequest & ReturnType<typeof withPlan>) | null;
   readonly #overrides: readonly Override[];
+  readonly #isInline: TestSubject["isInline"];
   readonly #own: OwnParts;
 
-  constructor(scenario: string | Main, options: ExpectedTrialOptions) {
+  constructor(subjectOf: () => TestSubject, options: ExpectedTrialOptions) {
     const unknown = Object.keys(options).find((name) => !OPTIONS.includes(name));
     if (unknown !== undefined) {
       throw new RangeError(
@@ -224,16 +221,16 @@ class TestTrials {
         ? Array.from({ length: seeds }, (_, i) => String(i + 1))
         : seeds.map(String);
     if (this.seeds.length === 0) throw new RangeError("expectTrial: seeds: expected at least one");
-    const isNamed = typeof scenario === "string" && !scenario.includes("\n");
-    this.#argument = isNamed && plan == null && judge === undefined ? scenario : null;
+    const { source, file, extensions, isNamed, isInline } = subjectOf();
+    this.#isInline = isInline;
+    this.#argument = isNamed && plan == null && judge === undefined ? source.argument : null;
     this.#overrides = Object.entries({
       ...(kafka !== undefined && { kafka }),
       ...(clients !== undefined && { clients }),
       ...set,
     }).map(([key, value]) => ({ key, value: String(value) }));
-    const source = sourceOf(scenario);
-    const request = { source, overrides: this.#overrides, variant: variant ?? null };
-    this.#prepared = prepare(request, withJudge(judge, parseSource(source)));
+    const request = { source, overrides: this.#overrides, variant: variant ?? null, extensions };
+    this.#prepared = prepare(request, file);
     const planned = plan == null ? null : withPlan(this.#prepared.file, plan);
     this.#planned = planned && { ...planned, ...prepare(request, planned.file) };
     this.#own = own;
@@ -280,7 +277,7 @@ class TestTrials {
     const hasFunctions = Object.values(this.#own).some((parts) => parts?.length > 0);
     if (
       hasFunctions ||
-      [...scenario.apps.map(({ module }) => module), ...scenario.checks].some(isInline)
+      [...scenario.apps.map(({ module }) => module), ...scenario.checks].some(this.#isInline)
     ) {
       return [
         { label: "Reproduce", lines: [`rerun this test with seeds: [${JSON.stringify(seed)}]`] },
@@ -297,38 +294,6 @@ class TestTrials {
     run.push("--fingerprint", result.fingerprint);
     return [{ label: "Reproduce", lines: [run.join(" ")] }, ...replay];
   }
-}
-
-function sourceOf(scenario: string | Main): ScenarioSource {
-  if (typeof scenario === "string") {
-    const text = { argument: "(scenario)", file: "(scenario)", text: scenario };
-    return scenario.includes("\n") ? text : findScenario(scenario, process.cwd());
-  }
-  const module = moduleOf(scenario, "app", true);
-  return { argument: module, file: module, text: scenarioOfModule(module) };
-}
-
-/** Paths of the modules that were made from functions. They exist only in this process. */
-const inlineModules = new Set<string>();
-
-function isInline(module: string): boolean {
-  return inlineModules.has(resolve(module));
-}
-
-function moduleOf(main: (input: never) => unknown, kind: string, called: boolean): string {
-  const name = main.name === "" ? kind : main.name.toLowerCase();
-  const path = resolve(`${name}-${inlineModules.size + 1}.js`);
-  inlineModules.add(path);
-  writeModule(path, main, called);
-  return path;
-}
-
-function withJudge(judge: ExpectedTrialOptions["judge"], file: ScenarioFile): ScenarioFile {
-  if (judge === undefined) return file;
-  const module = typeof judge === "string" ? judge : moduleOf(judge, "judge", false);
-  if (!isModule(module)) throw new UsageError(`judge: no file ${module}`);
-  const { checks = [] } = file.value;
-  return { ...file, value: { ...file.value, checks: [...(checks as string[]), module] } };
 }
 
 /** Removes this module's frames from the stack, so that test runners point at the line in the test. */

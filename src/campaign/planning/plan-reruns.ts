@@ -1,8 +1,10 @@
 /** Loads the stored failures that a campaign reruns, and says why it leaves any of them out. */
+
 import { planToJson } from "../../faults/schema.ts";
 import { ScenarioError } from "../../scenario/scenario-error.ts";
 import { type FailureFile, formatFailureFile } from "../../trial/replay/failure-file.ts";
 import { UsageError } from "../../util/usage-error.ts";
+import type { Extension } from "../extension.ts";
 import { readFailureFile } from "../files/read-failure.ts";
 import { contentDigest } from "../files/scenario-digest.ts";
 import type { ScenarioSource } from "../library.ts";
@@ -26,12 +28,13 @@ export function planReruns(
   known: readonly KnownFailure[],
   source: ScenarioSource,
   cwd: string,
+  extensions: readonly Extension[],
 ): Reruns {
   const stored: StoredTrial[] = [];
   const skipped: SkippedFailure[] = [];
   for (const { file, seed } of known) {
     try {
-      const recorded = readFailureFile(file, cwd);
+      const recorded = readFailureFile(file, cwd, undefined, extensions);
       const reason = whySkipped(recorded, source);
       if (reason !== null) skipped.push({ file, reason });
       else

@@ -7,10 +7,8 @@ import type { KnownBug } from "../../checks/bugs/catalog.ts";
 import { GOALS } from "../../checks/goal-descriptions.ts";
 import { causeName } from "../../checks/waivers/outside.ts";
 import { isUnder, waiversOf } from "../../checks/waivers/table.ts";
-import type { ChangeSum } from "../../extensions/real-kafka/change-sum.ts";
-import { type ApplicationWork, sumWork } from "../../extensions/services/host/steps/work.ts";
-import { CrashResults } from "../../extensions/services/twins/crash-results.ts";
 import { addFollowed, type Followed } from "../../trial/applications/followed.ts";
+import { type ApplicationWork, sumWork } from "../../trial/applications/work.ts";
 import type { Loss } from "../../trial/judge/losses.ts";
 import { knownBugsOf } from "../../trial/judge/status-rules.ts";
 import type { OutsideFinding } from "../../trial/result.ts";
@@ -22,6 +20,7 @@ import type { Canary } from "../variants/canary.ts";
 import { isFailure, isNondeterministic, type Rerun, type TrialSummary } from "../workers/task.ts";
 import { CoverageSum } from "./coverage-sum.ts";
 import { OutcomeSum } from "./outcome-sum.ts";
+import { type ChangeTally, type CrashTally, NO_CRASHES } from "./targets.ts";
 
 export interface ScenarioCounts {
   readonly name: string;
@@ -115,7 +114,7 @@ export class CampaignSummary {
   readonly statuses = noStatuses();
   readonly coverage = new CoverageSum();
   /** Null without a patch or a base. */
-  readonly change: ChangeSum | null;
+  readonly change: ChangeTally | null;
   /** Null unless the campaign runs a grid. */
   grid: GridResults | null = null;
   /** Lost records by cause. They add up to the outcome's total. */
@@ -126,7 +125,7 @@ export class CampaignSummary {
   /** Absent if no trial followed an input to its effects. */
   followed: Followed | undefined;
   applications: readonly ApplicationWork[] | undefined;
-  readonly crashes = new CrashResults();
+  crashes: CrashTally = NO_CRASHES;
   end: CampaignEnd | null = null;
   /** Null if the canary did not run or did not finish. */
   canary: Canary | null = null;
@@ -143,7 +142,7 @@ export class CampaignSummary {
 
   constructor(
     scenarios: readonly { readonly name: string; readonly expectedOutside: readonly string[] }[],
-    change: ChangeSum | null = null,
+    change: ChangeTally | null = null,
   ) {
     this.change = change;
     for (const { name, expectedOutside } of scenarios) {

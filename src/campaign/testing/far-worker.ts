@@ -3,8 +3,8 @@
  * SIGTERM.
  */
 import { once } from "node:events";
-import work from "../../worker.ts";
 import { queueWorker } from "../workers/queue.ts";
+import { respond as work } from "../workers/respond.ts";
 
 const worker = await queueWorker(process.argv[2] as string, 1, async (job) =>
   "cut" in job ? work(job) : work(job),

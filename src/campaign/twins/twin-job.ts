@@ -39,7 +39,7 @@ export interface TwinResult {
 
 export function runTwinTask(
   { twin, sought }: TwinTask,
-  backend: Pick<TrialOptions, "cluster">,
+  backend: Pick<TrialOptions, "cluster" | "extensions">,
 ): TwinResult {
   const result = runTrial(twinOptions(twin, backend));
   const outcome = { ...result.outcome, partitions: [], outages: [] };

@@ -1,15 +1,15 @@
 /** Runs twins on all workers within a budget. A twin that is requested again is not run again. */
 import { setImmediate } from "node:timers/promises";
 import type { Piscina } from "piscina";
-import { clustersAtOnce } from "../../extensions/real-kafka/limits.ts";
 import type { Twin } from "../../trial/twins/twin.ts";
-import work from "../../worker.ts";
 import { workerPool } from "../workers/runners.ts";
 import type { TwinResult, TwinTask } from "./twin-job.ts";
 
 export interface TwinRunnerOptions extends Omit<TwinTask, "twin"> {
   /** With 0, twins run in the current thread. */
   readonly workers: number;
+  /** Runs a twin in the current thread. */
+  readonly work: (task: TwinTask) => Promise<TwinResult>;
   readonly onTrial?: (trials: number) => void;
 }
 
@@ -26,9 +26,8 @@ export class TwinRunner {
   #deadline = Number.POSITIVE_INFINITY;
 
   constructor(options: TwinRunnerOptions) {
-    const { kafka, workers } = options;
     this.#options = options;
-    this.concurrency = Math.max(1, kafka === null ? workers : clustersAtOnce(workers));
+    this.concurrency = Math.max(1, options.workers);
   }
 
   /** Returns false if the experiment was cut short. Twins that have started may still finish. */
@@ -66,7 +65,7 @@ export class TwinRunner {
     // Let signals be handled between trials.
     await setImmediate();
     if (this.isInterrupted || performance.now() >= this.#deadline) throw new OutOfTime();
-    const { kafka, sought, workers, onTrial } = this.#options;
+    const { kafka, sought, workers, work, onTrial } = this.#options;
     if (workers > 0) this.#pool ??= workerPool(this.concurrency);
     const task = { twin, kafka, sought };
     const result: TwinResult = await ((await this.#pool)?.run(task) ?? work(task));

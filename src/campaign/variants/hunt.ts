@@ -4,9 +4,11 @@
  * A hunt without a variant is the control: it runs to the end and reports the seeds that failed.
  * Seeds are consecutive integers from `base`.
  */
+
 import { performance } from "node:perf_hooks";
 import type { TrialResult } from "../../trial/result.ts";
 import { runTrial } from "../../trial/trial.ts";
+import type { Extension } from "../extension.ts";
 import { parseOnce, type ScenarioSource } from "../library.ts";
 import { prepare } from "../trial-request.ts";
 import { type SearchName, searchedScenario } from "./searches.ts";
@@ -54,9 +56,9 @@ export interface HuntResult {
 }
 
 /** Throws ScenarioError when the scenario itself cannot be used. */
-export function hunt(task: HuntTask): HuntResult {
+export function hunt(task: HuntTask, extensions: readonly Extension[] = []): HuntResult {
   const { source, variant, base, search, maxEvents, budgetMs } = task;
-  const { trialFor } = prepare({ source, variant }, parseOnce(source));
+  const { trialFor } = prepare({ source, variant, extensions }, parseOnce(source, extensions));
   const from = performance.now();
   const loud: Catch[] = [];
   const crashes: string[] = [];
@@ -75,7 +77,7 @@ export function hunt(task: HuntTask): HuntResult {
     const limits = { maxEvents };
     let result: TrialResult;
     try {
-      result = runTrial({ scenario, seed, variant, limits });
+      result = runTrial({ scenario, seed, variant, limits, extensions });
     } catch (error) {
       crashes.push(error instanceof Error ? error.message : String(error));
       continue;
@@ -86,7 +88,7 @@ export function hunt(task: HuntTask): HuntResult {
     if (variant === null) loud.push(found);
     else {
       // A violation counts only if the unmodified model passes the same trial.
-      const control = runTrial({ scenario, seed, limits });
+      const control = runTrial({ scenario, seed, limits, extensions });
       if (control.verdict === "violated") loud.push(describe(control, trials));
       else caught = found;
     }

@@ -33,7 +33,7 @@ beforeAll(async () => {
   redis = await startRedis(folder);
   symlinkSync(resolve("node_modules"), join(folder, "node_modules"));
   await build({
-    entryPoints: [join(import.meta.dirname, "testing", "far-worker.ts")],
+    entryPoints: [join(import.meta.dirname, "../testing/far-worker.ts")],
     outfile: join(folder, "worker.mjs"),
     bundle: true,
     format: "esm",

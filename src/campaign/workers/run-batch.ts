@@ -6,10 +6,7 @@
  */
 
 import { performance } from "node:perf_hooks";
-import { compareWithUnpatched } from "../../extensions/real-kafka/first-difference/patch-difference.ts";
-import { Trace } from "../../extensions/real-kafka/first-difference/trace.ts";
-import { CannotRunKafka } from "../../extensions/real-kafka/limits.ts";
-import type { KnownTwins } from "../../extensions/services/twins/service-run.ts";
+import { CannotRunKafka } from "../../cluster/errors.ts";
 import { ScenarioError } from "../../scenario/scenario-error.ts";
 import { nameFromFile } from "../../scenario/scenario-name.ts";
 import { warningNote } from "../../scenario/settings/read-settings.ts";
@@ -32,8 +29,10 @@ import {
   unexpectedErrorWarnings,
 } from "../../trial/summary/format-real.ts";
 import { runTrial, type TrialOptions } from "../../trial/trial.ts";
+import type { Extension } from "../extension.ts";
 import { contentDigest } from "../files/scenario-digest.ts";
 import { parseOnce } from "../library.ts";
+import type { PatchDifference } from "../results/patch-difference.ts";
 import { prepare } from "../trial-request.ts";
 import { TOOL } from "../version.ts";
 import {
@@ -46,7 +45,16 @@ import {
 } from "./task.ts";
 
 /** Options that apply to every trial in the batch, such as the cluster backend. */
-type Otherwise = Partial<TrialOptions>;
+type Otherwise = Partial<TrialOptions> & { readonly extensions?: readonly Extension[] };
+
+/** Runs a trial, and compares it with the same trial on another backend. */
+export type RunCompared = (options: TrialOptions) => {
+  readonly result: TrialResult;
+  readonly firstDifference: PatchDifference;
+};
+
+/** Where an extension keeps the twins that the trials of one campaign share. */
+type KnownTwins = Map<string, unknown>;
 
 let shared: { readonly key: string; readonly knownTwins: KnownTwins } | undefined;
 
@@ -55,21 +63,22 @@ function sharedTwins({ twinKey: key }: Batch): { readonly knownTwins: KnownTwins
   return shared && { knownTwins: shared.knownTwins };
 }
 
-/** Each trial is compared with one on `unpatched`, if given. Throws ScenarioError if the scenario file is invalid. */
+/** Throws ScenarioError if the scenario file is invalid. */
 export function runBatch(
   batch: Batch,
   otherwise: Otherwise = {},
-  unpatched?: Otherwise,
+  runCompared?: RunCompared,
 ): TrialSummary[] {
   const notes = (batch.warnings ?? []).map((warning) => warningNote("", warning));
-  const prepared = prepare({ ...batch, notes }, parseOnce(batch.source));
+  const { extensions = [] } = otherwise;
+  const prepared = prepare({ ...batch, notes, extensions }, parseOnce(batch.source, extensions));
   const name = String(prepared.file.value["name"] ?? nameFromFile(prepared.file.file));
   return batch.seeds.flatMap((task) => {
     const { seed, stored = [], storedOnly = false } = task;
     // Fingerprints can only be compared between whole runs.
     const whole = stored.length === 0 ? batch : { ...batch, verdictOnly: false };
     const run: Run = (optionsOf) =>
-      runSeed(name, () => ({ ...optionsOf(), ...otherwise }), whole, task, unpatched);
+      runSeed(name, () => ({ ...optionsOf(), ...otherwise }), whole, task, runCompared);
     const reruns = stored.map((trial) => rerunStored(trial, run));
     return storedOnly
       ? reruns
@@ -108,16 +117,15 @@ function runSeed(
   optionsOf: () => TrialOptions,
   batch: Batch,
   task: SeedTask,
-  unpatched?: Otherwise,
+  runCompared?: RunCompared,
 ): TrialSummary {
   const { overrides, failOn, verdictOnly = false } = batch;
   const { seed, known } = task;
   const from = performance.now();
   try {
-    const options = { verdictOnly, ...(!unpatched && sharedTwins(batch)), ...optionsOf() };
-    const trace = unpatched && new Trace();
-    const result = runTrial(trace?.recording(options) ?? options);
-    const compared = trace && compareWithUnpatched(result, trace, { ...options, ...unpatched });
+    const options = { verdictOnly, ...(!runCompared && sharedTwins(batch)), ...optionsOf() };
+    const compared = runCompared?.(options);
+    const result = compared?.result ?? runTrial(options);
     const wallMs = performance.now() - from;
     if (!task.verify) checkRepetition(result, options);
     const second = task.verify ? runTrial(options).fingerprint : null;

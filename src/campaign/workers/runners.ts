@@ -3,10 +3,9 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import type { Piscina } from "piscina";
-import { clustersAtOnce } from "../../extensions/real-kafka/limits.ts";
 import { UsageError } from "../../util/usage-error.ts";
-import work, { type WorkerResponse } from "../../worker.ts";
 import { packageRoot } from "../library.ts";
+import { respond, type Work, type WorkerResponse } from "./respond.ts";
 import type { Cut } from "./shrink-job.ts";
 import type { Batch, BatchRunner, TrialSummary } from "./task.ts";
 
@@ -18,6 +17,8 @@ export interface RunnerOptions {
   readonly waits?: boolean;
   /** A user is at the terminal and may press Ctrl-C during a trial. */
   readonly isWatched?: boolean;
+  /** Runs the batches that stay in the current thread. By default, they get no extensions. */
+  readonly work?: Work;
 }
 
 /**
@@ -42,14 +43,14 @@ export async function createRunner(
   workers: number,
   options: RunnerOptions = {},
 ): Promise<BatchRunner> {
-  if (workers === 0) return inlineRunner();
+  if (workers === 0) return inlineRunner(options.work);
   if (workers === 1 && options.waits === true && options.isWatched !== true) {
-    return beginningRunner(() => workerRunner(1, builtWorker(), options));
+    return beginningRunner(() => workerRunner(1, builtWorker(), options), cpuMs, options.work);
   }
   return workerRunner(workers, builtWorker(), options);
 }
 
-export function inlineRunner(): BatchRunner {
+export function inlineRunner(work: Work = respond): BatchRunner {
   return {
     concurrency: 1,
     async run(batch: Batch): Promise<readonly TrialSummary[]> {
@@ -61,11 +62,6 @@ export function inlineRunner(): BatchRunner {
   };
 }
 
-/** Creates a runner for real Kafka, with no more threads than there is memory for clusters. */
-export function realRunner(workers: number): Promise<BatchRunner> {
-  return workerRunner(clustersAtOnce(workers), builtWorker(), { waits: true });
-}
-
 /**
  * Runs batches in the current thread at first, and switches to the runner from `start` if the
  * campaign runs long.
@@ -73,8 +69,9 @@ export function realRunner(workers: number): Promise<BatchRunner> {
 export function beginningRunner(
   start: () => Promise<BatchRunner>,
   spentMs: () => number = cpuMs,
+  work: Work = respond,
 ): BatchRunner {
-  const here = inlineRunner();
+  const here = inlineRunner(work);
   let other: Promise<BatchRunner> | null = null;
   return {
     concurrency: 1,

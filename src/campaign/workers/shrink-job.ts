@@ -1,7 +1,9 @@
 /** Shrinks a failure in a worker while a campaign runs, to find out which faults it needs. */
+
 import { parseFailureFile } from "../../trial/replay/failure-file.ts";
 import { scenarioText } from "../../trial/shrink/regression.ts";
 import { NotReproduced, Shrinker } from "../../trial/shrink/shrink.ts";
+import type { Extension } from "../extension.ts";
 import type { Needs } from "../planning/known-failures.ts";
 
 export interface CutTask {
@@ -18,7 +20,10 @@ export interface Cut {
 }
 
 /** Returns null if the failure cannot be shrunk. */
-export function shrinkFailure({ failure, budgetMs }: CutTask): Cut | null {
+export function shrinkFailure(
+  { failure, budgetMs }: CutTask,
+  extensions: readonly Extension[],
+): Cut | null {
   const { scenario, drawn, seed, variant, plan, violations, inputs } = parseFailureFile(
     failure,
     "",
@@ -29,7 +34,14 @@ export function shrinkFailure({ failure, budgetMs }: CutTask): Cut | null {
   const until = performance.now() + budgetMs;
   try {
     const target = { check, clause: null };
-    const shrinker = new Shrinker({ scenario: { scenario, drawn }, seed, variant, plan, target });
+    const shrinker = new Shrinker({
+      scenario: { scenario, drawn },
+      seed,
+      variant,
+      plan,
+      target,
+      backend: { extensions },
+    });
     while (performance.now() < until && shrinker.step());
     const result = shrinker.result();
     // If time ran out first, this list may include faults that are not needed.

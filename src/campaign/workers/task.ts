@@ -6,9 +6,8 @@
 
 import type { GroupAccount } from "../../checks/group-accounts.ts";
 import type { JvmStart, KafkaChanges } from "../../cluster/backend.ts";
-import type { PatchDifference } from "../../extensions/real-kafka/first-difference/patch-difference.ts";
-import type { ApplicationWork } from "../../extensions/services/host/steps/work.ts";
 import type { Followed } from "../../trial/applications/followed.ts";
+import type { ApplicationWork } from "../../trial/applications/work.ts";
 import type { Coverage } from "../../trial/judge/coverage.ts";
 import type { DamagedRecords, Loss } from "../../trial/judge/lost-records.ts";
 import type { Outcome } from "../../trial/outcome/outcome.ts";
@@ -19,6 +18,7 @@ import type {
   Verdict,
 } from "../../trial/result.ts";
 import type { Status } from "../../trial/status.ts";
+import type { PatchDifference } from "../results/patch-difference.ts";
 import type { TrialRequest } from "../trial-request.ts";
 import type { Cut, CutTask } from "./shrink-job.ts";
 

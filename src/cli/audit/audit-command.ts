@@ -7,7 +7,6 @@ import { writeOutput } from "../../campaign/files/output-file.ts";
 import { textDigest } from "../../campaign/files/scenario-digest.ts";
 import { formatSeedRange, parseSeedRange, type SeedRange } from "../../campaign/planning/seeds.ts";
 import { TOOL } from "../../campaign/version.ts";
-import { createRunner } from "../../campaign/workers/runners.ts";
 import { type Audit, requireRunnable, runAudit } from "../../extensions/audit/audit.ts";
 import {
   LIBRARY_NAMES,
@@ -20,6 +19,7 @@ import { assemble } from "../../extensions/audit/reading/assemble.ts";
 import { readFiles } from "../../extensions/audit/reading/files.ts";
 import type { Readings } from "../../extensions/audit/reading/readings.ts";
 import { scenarioText } from "../../extensions/audit/trials.ts";
+import { createRunner } from "../../extensions/jobs.ts";
 import { runningLibrary } from "../../scenario/clients/library-overrides.ts";
 import { isWarning, settingWarnings } from "../../scenario/settings/names/relevance.ts";
 import { brokenBy, type FailOn } from "../../trial/outcome/requirements.ts";

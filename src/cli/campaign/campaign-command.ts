@@ -11,7 +11,6 @@ import { describeSeeds, formatSeedRange } from "../../campaign/planning/seeds.ts
 import { formatShard, isInShard } from "../../campaign/planning/shard.ts";
 import { CampaignSummary } from "../../campaign/results/summary.ts";
 import { TOOL } from "../../campaign/version.ts";
-import { createRunner, realRunner } from "../../campaign/workers/runners.ts";
 import {
   type BatchRunner,
   isFailure,
@@ -19,9 +18,12 @@ import {
   type TrialSummary,
 } from "../../campaign/workers/task.ts";
 import { type RealKafka, realKafkaOf } from "../../cluster/backend.ts";
+import { createRunner } from "../../extensions/jobs.ts";
 import { ChangeSum, isSameChange } from "../../extensions/real-kafka/change-sum.ts";
 import { DifferenceGroups } from "../../extensions/real-kafka/first-difference/difference-groups.ts";
-import { applicationRuntime } from "../../extensions/services/host/application-runtime.ts";
+import { realRunner } from "../../extensions/real-kafka/workers.ts";
+import { nodeRuntime } from "../../extensions/services/node-runtime.ts";
+import { CrashResults } from "../../extensions/services/twins/crash-results.ts";
 import { gridOf } from "../../scenario/overlaps/grid.ts";
 import { siteOf } from "../../scenario/overlaps/site.ts";
 import { isFitReal } from "../../scenario/real/fit.ts";
@@ -120,8 +122,10 @@ export async function campaignCommandLine(
     const grid = gridOf(siteOf(plan.overrides, variant));
     session.summary.grid = new GridResults(grid, plan.range, plan.shard);
   }
+  const crashResults = new CrashResults();
+  session.summary.crashes = crashResults;
   for (const [name, crashes] of Object.entries(plan.header.crashes ?? {}))
-    session.summary.crashes.plan(
+    crashResults.plan(
       name,
       crashes.filter((_, i) => isInShard(plan.shard, i)),
     );
@@ -451,7 +455,7 @@ function withClientChanges(plan: CampaignPlan): CampaignPlan {
   const clients = scenarios.find((one) => one.clients?.patch !== undefined)?.clients;
   if (clients === undefined || (header.patch ?? header.base) !== undefined) return plan;
   const cold = header.jvmStart === "cold" && { cold: true };
-  const driver = applicationRuntime().driver({ ...clients, ...cold });
+  const driver = nodeRuntime().driver({ ...clients, ...cold });
   if (typeof driver === "string") throw new UsageError(driver);
   const { code: changedCode, start } = driver.java ?? {};
   if (changedCode === undefined || start === undefined) return plan;

@@ -11,13 +11,7 @@ import {
 } from "../../campaign/files/journal.ts";
 import { contentDigest, hasChanged, textDigest } from "../../campaign/files/scenario-digest.ts";
 import type { Store } from "../../campaign/files/store.ts";
-import {
-  findScenarios,
-  parseOnce,
-  parseText,
-  type ScenarioSource,
-  shippedScenarios,
-} from "../../campaign/library.ts";
+import { parseText, type ScenarioSource, shippedScenarios } from "../../campaign/library.ts";
 import { type FailureFilter, knownFailures } from "../../campaign/planning/known-failures.ts";
 import { planReruns, type SkippedFailure } from "../../campaign/planning/plan-reruns.ts";
 import { costOf, inOrderOfWorth, loadWithin } from "../../campaign/planning/quick-campaign.ts";
@@ -29,11 +23,12 @@ import {
   type SeedRange,
 } from "../../campaign/planning/seeds.ts";
 import { formatShard, parseShard, type Shard } from "../../campaign/planning/shard.ts";
-import { prepare, type TrialRequest } from "../../campaign/trial-request.ts";
+import type { TrialRequest } from "../../campaign/trial-request.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { realKafkaOf } from "../../cluster/backend.ts";
+import { EXTENSIONS } from "../../extensions/index.ts";
+import { findScenarios, parseOnce, prepare } from "../../extensions/scenarios.ts";
 import { engineOf } from "../../extensions/services/databases/index.ts";
-import type { ServiceEngine } from "../../extensions/services/host/neighbors/service-host.ts";
 import { type Crash, crashesOf } from "../../scenario/applications/crashes.ts";
 import { historicalRelease } from "../../scenario/cluster/historical.ts";
 import { isFields } from "../../scenario/fields.ts";
@@ -46,6 +41,7 @@ import { ScenarioError } from "../../scenario/scenario-error.ts";
 import type { ScenarioFile } from "../../scenario/scenario-file.ts";
 import { settingWarnings } from "../../scenario/settings/names/relevance.ts";
 import { type SettingNote, warningNote } from "../../scenario/settings/read-settings.ts";
+import type { ServiceEngine } from "../../trial/applications/records.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import type { Io } from "../io.ts";
 import { generateSeed, readBudget, readVariant } from "../options.ts";
@@ -274,7 +270,7 @@ function load(
       overrides,
       warnings: settingWarnings(notes),
       weight: nemesis === undefined ? 1 : NEMESIS_WEIGHT,
-      ...planReruns(knownFailures(cwd, name, { ...under, overrides }), source, cwd),
+      ...planReruns(knownFailures(cwd, name, { ...under, overrides }), source, cwd, EXTENSIONS),
       expectedOutside: expect.outside,
       expected,
       ...(historical !== null && { historical }),

@@ -6,14 +6,15 @@ import { availableParallelism } from "node:os";
 import { resolve } from "node:path";
 import { Campaign } from "../../campaign/campaign.ts";
 import { readJournalHeader, readJournalTrials } from "../../campaign/files/journal.ts";
-import { findScenario } from "../../campaign/library.ts";
 import { Schedule } from "../../campaign/planning/schedule.ts";
 import { parseSeedRange } from "../../campaign/planning/seeds.ts";
 import { chanceOfNewFailure, quietSeeds, type Rate, rateOf } from "../../campaign/results/odds.ts";
 import { TOOL } from "../../campaign/version.ts";
-import { createRunner, realRunner } from "../../campaign/workers/runners.ts";
 import { isFailure, type TrialSummary } from "../../campaign/workers/task.ts";
 import { type RealKafka, realKafkaOf } from "../../cluster/backend.ts";
+import { createRunner } from "../../extensions/jobs.ts";
+import { realRunner } from "../../extensions/real-kafka/workers.ts";
+import { findScenario } from "../../extensions/scenarios.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import { runCommand } from "../../ui/report/terminal/commands.ts";
 import {

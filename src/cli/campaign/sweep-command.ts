@@ -5,14 +5,14 @@
 import { availableParallelism } from "node:os";
 import { Campaign } from "../../campaign/campaign.ts";
 import { Store } from "../../campaign/files/store.ts";
-import { parseOnce } from "../../campaign/library.ts";
 import { describeSeeds } from "../../campaign/planning/seeds.ts";
 import { CampaignSummary } from "../../campaign/results/summary.ts";
 import { type Alternative, namedRunner, SweepSchedule, SweepSums } from "../../campaign/sweep.ts";
-import { prepare, type TrialRequest } from "../../campaign/trial-request.ts";
+import type { TrialRequest } from "../../campaign/trial-request.ts";
 import { TOOL } from "../../campaign/version.ts";
-import { createRunner } from "../../campaign/workers/runners.ts";
 import type { TrialSummary } from "../../campaign/workers/task.ts";
+import { createRunner } from "../../extensions/jobs.ts";
+import { parseOnce, prepare } from "../../extensions/scenarios.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import { ScenarioError } from "../../scenario/scenario-error.ts";
 import { isWarning } from "../../scenario/settings/names/relevance.ts";

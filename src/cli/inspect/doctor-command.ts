@@ -1,7 +1,7 @@
 /** `trial doctor`: lists what this machine can run, and what the rest needs. */
 
+import { CannotRunKafka } from "../../cluster/errors.ts";
 import { checkTools } from "../../extensions/real-kafka/install/required-tools.ts";
-import { CannotRunKafka } from "../../extensions/real-kafka/limits.ts";
 import { installation } from "../../extensions/runtime/jvm/installation.ts";
 import { NoJava } from "../../extensions/runtime/jvm/run-tool.ts";
 import { CannotRun, kernelPath } from "../../extensions/runtime/native/kernel-installation.ts";

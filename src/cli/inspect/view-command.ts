@@ -2,12 +2,11 @@
 
 import { resolve } from "node:path";
 import { readCallFile } from "../../api/fast-check/call-file.ts";
-import { readFailureFile } from "../../campaign/files/read-failure.ts";
 import { folderName } from "../../campaign/files/store.ts";
-import { findScenario, shippedScenarios } from "../../campaign/library.ts";
-import { prepare } from "../../campaign/trial-request.ts";
+import { shippedScenarios } from "../../campaign/library.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { realKafkaOf } from "../../cluster/backend.ts";
+import { findScenario, prepare, readFailureFile } from "../../extensions/scenarios.ts";
 import { recordedTrial } from "../../extensions/serve/server/recorded-trial.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import { warningNote } from "../../scenario/settings/read-settings.ts";

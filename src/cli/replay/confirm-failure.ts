@@ -1,21 +1,22 @@
 /** `trial replay FILE --confirm`: carries a failure of the model over to real Kafka. */
+
 import { realpathSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
-import { readFailureFile } from "../../campaign/files/read-failure.ts";
 import { Store } from "../../campaign/files/store.ts";
-import { findScenario } from "../../campaign/library.ts";
 import { TOOL } from "../../campaign/version.ts";
+import { CannotRunKafka } from "../../cluster/errors.ts";
+import { EXTENSIONS } from "../../extensions/index.ts";
 import { watchCircumstances } from "../../extensions/real-kafka/confirm/circumstances.ts";
 import { type Failure, MATCHES, matchOf } from "../../extensions/real-kafka/confirm/match.ts";
 import { makePortable, type Portable } from "../../extensions/real-kafka/confirm/portable.ts";
-import { CannotRunKafka } from "../../extensions/real-kafka/limits.ts";
+import { findScenario, readFailureFile } from "../../extensions/scenarios.ts";
 import { recordedTrial } from "../../extensions/serve/server/recorded-trial.ts";
+import { runTrial } from "../../extensions/trials.ts";
 import type { FailureFile } from "../../trial/replay/failure-file.ts";
 import { type AttemptOptions, attemptInput } from "../../trial/shrink/attempt.ts";
 import type { Case } from "../../trial/shrink/case.ts";
 import { scenarioText } from "../../trial/shrink/regression.ts";
 import { mainFinding } from "../../trial/summary/headline.ts";
-import { runTrial } from "../../trial/trial.ts";
 import { runCommand } from "../../ui/report/terminal/commands.ts";
 import {
   type Attempt,
@@ -88,7 +89,7 @@ function portableFormOf(file: FailureFile, finding: Failure): Portable {
   const options: AttemptOptions = {
     target,
     variant: null,
-    backend: { startDate },
+    backend: { startDate, extensions: EXTENSIONS },
     maxEvents: MAX_EVENTS,
     lastPhase: "final reads",
   };

@@ -1,9 +1,9 @@
 /** `trial replay`: repeats the trial in a failure file, and reports whether it still runs the same way. */
 
 import { readCallFile } from "../../api/fast-check/call-file.ts";
-import { readFailureFile } from "../../campaign/files/read-failure.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { Trace } from "../../extensions/real-kafka/first-difference/trace.ts";
+import { readFailureFile } from "../../extensions/scenarios.ts";
 import { metConditions } from "../../trial/outcome/requirements.ts";
 import type { FailureFile } from "../../trial/replay/failure-file.ts";
 import { withPropertyFailure } from "../../trial/replay/property-failure.ts";

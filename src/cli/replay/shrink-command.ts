@@ -8,7 +8,8 @@ import { TOOL } from "../../campaign/version.ts";
 import { CATALOGUE } from "../../checks/catalogue.ts";
 import { isUnder, WAIVERS, waiversOf } from "../../checks/waivers/table.ts";
 import { type RealKafka, realKafkaOf } from "../../cluster/backend.ts";
-import { CannotRunKafka } from "../../extensions/real-kafka/limits.ts";
+import { CannotRunKafka } from "../../cluster/errors.ts";
+import { runTrial, Shrinker } from "../../extensions/trials.ts";
 import type { FailureFile } from "../../trial/replay/failure-file.ts";
 import { failureFile, formatFailureFile } from "../../trial/replay/failure-file.ts";
 import {
@@ -19,12 +20,10 @@ import {
 import { regressionText } from "../../trial/shrink/regression.ts";
 import {
   NotReproduced,
-  Shrinker,
   type ShrinkRequest,
   type ShrinkResult,
   type ShrinkTarget,
 } from "../../trial/shrink/shrink.ts";
-import { runTrial } from "../../trial/trial.ts";
 import { runCommand } from "../../ui/report/terminal/commands.ts";
 import { field } from "../../ui/report/terminal/fields.ts";
 import { storyLines } from "../../ui/report/terminal/narrative.ts";

@@ -1,5 +1,7 @@
 /** Selects the cluster that a command's trials run on: the model or real Kafka. */
+
 import type { RealKafka } from "../../cluster/backend.ts";
+import { EXTENSIONS } from "../../extensions/index.ts";
 import type { Io } from "../io.ts";
 import type { Backend } from "./real-option.ts";
 
@@ -14,9 +16,10 @@ export async function backendFor(
   io: Pick<Io, "err" | "terminal">,
   logs: string | null = null,
 ): Promise<Backend> {
-  if (wanted === null) return { backend: {}, kafka: null };
+  if (wanted === null) return { backend: { extensions: EXTENSIONS }, kafka: null };
   const { realBackend } = await import("./real-setup.ts");
-  return realBackend(wanted, io, logs);
+  const real = await realBackend(wanted, io, logs);
+  return { ...real, backend: { ...real.backend, extensions: EXTENSIONS } };
 }
 
 /** The default time limit of a command that searches through many trials. */

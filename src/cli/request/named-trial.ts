@@ -2,19 +2,20 @@
 
 import { realpathSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
-import { readFailureFile } from "../../campaign/files/read-failure.ts";
 import { Store } from "../../campaign/files/store.ts";
-import { findScenario, shippedScenarios } from "../../campaign/library.ts";
-import { prepare, type SeededTrial, type TrialRequest } from "../../campaign/trial-request.ts";
+import { shippedScenarios } from "../../campaign/library.ts";
+import type { SeededTrial, TrialRequest } from "../../campaign/trial-request.ts";
 import { realKafkaOf } from "../../cluster/backend.ts";
+import { findScenario, prepare, readFailureFile } from "../../extensions/scenarios.ts";
 import { recordedTrial } from "../../extensions/serve/server/recorded-trial.ts";
+import { runTrial } from "../../extensions/trials.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import type { ScenarioFile } from "../../scenario/scenario-file.ts";
 import { whyFaultsNeedReal } from "../../trial/assemble/real-only.ts";
 import type { FailureFile } from "../../trial/replay/failure-file.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import { scenarioText } from "../../trial/shrink/regression.ts";
-import { runTrial, type TrialOptions } from "../../trial/trial.ts";
+import type { TrialOptions } from "../../trial/trial.ts";
 import type { TrialName } from "../../ui/report/terminal/commands.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import type { Io } from "../io.ts";

@@ -1,16 +1,16 @@
 /** Parses `--real`, the options that go with it, and `--kafka`. */
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
+import type { ImpliedCluster } from "../../campaign/extension.ts";
 import {
   changesOf,
   type JvmStart,
   type KafkaChanges,
   type RealKafka,
 } from "../../cluster/backend.ts";
+import { CannotRunKafka } from "../../cluster/errors.ts";
 import type { ChangedCode } from "../../cluster/real-evidence.ts";
 import { isForTrials, releaseNamed } from "../../extensions/real-kafka/install/releases.ts";
-import { CannotRunKafka } from "../../extensions/real-kafka/limits.ts";
-import type { ImpliedCluster } from "../../extensions/real-kafka/unused-release.ts";
 import { NEWEST_KAFKA } from "../../scenario/cluster/kafka-release.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
@@ -39,7 +39,7 @@ export interface RealOptions {
 /** The cluster that a command's trials run on. */
 export interface Backend {
   /** The trial options that select the cluster. They are empty for the model. */
-  readonly backend: Pick<TrialOptions, "cluster" | "startDate">;
+  readonly backend: Pick<TrialOptions, "cluster" | "startDate" | "extensions">;
   /** Null for the model. Its JVMs start cold if they cannot start warm on this machine. */
   readonly kafka: RealKafka | null;
   /** Absent without a patch or a base. */

@@ -1,12 +1,12 @@
 /** Sets up real Kafka for a command. This module is only imported when real Kafka is used. */
 
 import { changesOf, type JvmStart, type RealKafka } from "../../cluster/backend.ts";
+import { CannotRunKafka } from "../../cluster/errors.ts";
 import {
   type InstallOptions,
   installKafka,
 } from "../../extensions/real-kafka/install/installation.ts";
 import { progressLines } from "../../extensions/real-kafka/install/progress-lines.ts";
-import { CannotRunKafka } from "../../extensions/real-kafka/limits.ts";
 import { jvmStartOf } from "../../extensions/real-kafka/nodes/kafka-jvm.ts";
 import { onRealKafka } from "../../extensions/real-kafka/real-trial.ts";
 import { NoJava } from "../../extensions/runtime/jvm/index.ts";

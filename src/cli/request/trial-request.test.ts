@@ -3,13 +3,13 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
-import { expectTrial } from "../../api/test/expect-trial.ts";
 import { startCluster } from "../../extensions/serve/server/test-cluster.ts";
+import { runTrial } from "../../extensions/trials.ts";
 import { SimulatedCluster, trialProperty } from "../../fast-check.ts";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
+import { expectTrial } from "../../testing.ts";
 import * as sizes from "../../trial/assemble/size.ts";
-import { runTrial } from "../../trial/trial.ts";
 import { TestFolder } from "../testing/captured.ts";
 import * as backends from "./backend.ts";
 

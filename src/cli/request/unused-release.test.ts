@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { prepare } from "../../campaign/trial-request.ts";
+import { prepare } from "../../extensions/scenarios.ts";
 import { unusedFeatureLevels } from "../../trial/assemble/feature-levels.ts";
 import { forRealCode, wantedKafka } from "./real-option.ts";
 import { readRequest } from "./request-options.ts";

@@ -1,11 +1,12 @@
 /** Runs a single trial for `run` and `replay`, with its log or progress, and prints its result. */
 import { TOOL } from "../../campaign/version.ts";
+import { runTrial, verifyTrial } from "../../extensions/trials.ts";
 import type { NemesisDraw } from "../../faults/nemesis.ts";
 import { checkRepetition } from "../../trial/replay/repetition.ts";
-import { type Difference, verifyTrial } from "../../trial/replay/verify.ts";
+import type { Difference } from "../../trial/replay/verify.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import type { Summary } from "../../trial/summary/summary.ts";
-import { runTrial, type Trial, type TrialOptions } from "../../trial/trial.ts";
+import type { Trial, TrialOptions } from "../../trial/trial.ts";
 import { attachFullLog } from "../../ui/report/log/full-log.ts";
 import { ShortLog } from "../../ui/report/log/short-log.ts";
 import { type Commands, commandLines, screenCommands } from "../../ui/report/terminal/commands.ts";

@@ -6,9 +6,10 @@ import { writeOutput } from "../../campaign/files/output-file.ts";
 import { isFolder } from "../../campaign/files/paths.ts";
 import { contentDigest } from "../../campaign/files/scenario-digest.ts";
 import { Store } from "../../campaign/files/store.ts";
-import { findScenario, parseText } from "../../campaign/library.ts";
+import { parseText } from "../../campaign/library.ts";
 import { shellWord } from "../../campaign/shell-word.ts";
 import { TOOL } from "../../campaign/version.ts";
+import { findScenario } from "../../extensions/scenarios.ts";
 import { ProjectFiles } from "../../extensions/services/infer/project-files.ts";
 import {
   PROJECT_SCENARIO,

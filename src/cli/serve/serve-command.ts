@@ -4,9 +4,8 @@
  */
 import { isIP } from "node:net";
 import { Store } from "../../campaign/files/store.ts";
-import { findScenario } from "../../campaign/library.ts";
-import { prepare } from "../../campaign/trial-request.ts";
 import { TOOL } from "../../campaign/version.ts";
+import { findScenario, prepare } from "../../extensions/scenarios.ts";
 import { serveControl } from "../../extensions/serve/server/control.ts";
 import { DEVELOPMENT, developmentSettings } from "../../extensions/serve/server/development.ts";
 import { FaultTextError, readFaultText } from "../../extensions/serve/server/fault-text.ts";

@@ -1,7 +1,7 @@
 /** `trial compare` runs stories on the model and on real Kafka, and reports the differences. */
 import { resolve } from "node:path";
 import { packageRoot } from "../../campaign/library.ts";
-import { CannotRunKafka } from "../../extensions/real-kafka/limits.ts";
+import { CannotRunKafka } from "../../cluster/errors.ts";
 import {
   type Comparison,
   compareStory,

@@ -1,5 +1,6 @@
 /** Adds up the changed code that a campaign's trials executed. */
 
+import type { ChangeTally } from "../../campaign/results/targets.ts";
 import type { TrialSummary } from "../../campaign/workers/task.ts";
 import type { JvmStart } from "../../cluster/backend.ts";
 import type { ChangedCode } from "../../cluster/real-evidence.ts";
@@ -15,7 +16,7 @@ export function isSameChange(recorded?: ChangedCode, current?: ChangedCode): boo
   return linesOf(recorded) === linesOf(current);
 }
 
-export class ChangeSum {
+export class ChangeSum implements ChangeTally {
   readonly #code: ChangedCode;
   readonly #jvmStart: JvmStart | undefined;
   readonly #probes = new Set<number>();
@@ -25,7 +26,6 @@ export class ChangeSum {
     this.#jvmStart = jvmStart;
   }
 
-  /** Returns false if the trial ran another version of the code, whose probes do not count. */
   add(executed: TrialSummary["executed"]): boolean {
     if (executed !== undefined && executed.digest !== this.#code.digest) return false;
     for (const probe of executed?.probes ?? []) this.#probes.add(probe);

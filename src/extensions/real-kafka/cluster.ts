@@ -16,6 +16,7 @@ import {
   type JvmStart,
   rackOf,
 } from "../../cluster/backend.ts";
+import { CannotRunKafka, TrialInconclusive } from "../../cluster/errors.ts";
 import type { SocketHandler, VirtualSocket } from "../../cluster/sockets.ts";
 import type { ExchangeListener } from "../../cluster/wire/wire-session.ts";
 import type { ClusterAddresses } from "../../model/clients/api.ts";
@@ -40,7 +41,6 @@ import {
 } from "../../sim/index.ts";
 import { INODES, warmTrialFolder } from "../runtime/jvm/index.ts";
 import { temporaryFolder } from "../runtime/temporary-folder.ts";
-import { ApplicationInconclusive } from "../services/host/applications.ts";
 import type { BrokerRules } from "./checks/broker-rules.ts";
 import { duplicateLogIn } from "./checks/known-failures.ts";
 import { type NodeRules, withNodeRules } from "./checks/node-rules.ts";
@@ -50,7 +50,7 @@ import {
   completeClosedSessions,
 } from "./decode/older-versions.ts";
 import type { ReplicaState, Report } from "./decode/probe-reports.ts";
-import { CannotRunKafka, isBeforeKafka4, requireSupported } from "./limits.ts";
+import { isBeforeKafka4, requireSupported } from "./limits.ts";
 import { ApplicationTap, onCommitAccepted, produceExchangeOf } from "./network/application-tap.ts";
 import { openTraffic } from "./network/broker-traffic.ts";
 import {
@@ -553,8 +553,7 @@ export class RealCluster implements ClusterBackend {
         if (node.incarnation === 1 && world.now < bootsAt + BOOT) {
           throw new CannotRunKafka(`${name} exited during startup: ${reason}`);
         }
-        if (why !== null)
-          throw new ApplicationInconclusive(`${name} could not be simulated: ${why}`);
+        if (why !== null) throw new TrialInconclusive(`${name} could not be simulated: ${why}`);
         const failedStarts = this.#supervisor.restart(node);
         const failure = { name, reason, failedStarts, duplicateLog: duplicateLogIn(reason) };
         const halted: QuorumNodeHalted = { kind: "QuorumNodeHalted", ...failure };

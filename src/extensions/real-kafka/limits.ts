@@ -1,10 +1,8 @@
 /** Rejects, before anything starts, the trials that real Kafka cannot run. */
+import { CannotRunKafka } from "../../cluster/errors.ts";
 import { controllerCount } from "../../scenario/rollout/steps.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { gigabytes } from "../../util/numbers.ts";
-
-/** A problem that the user can fix. */
-export class CannotRunKafka extends Error {}
 
 /**
  * The memory of one broker or controller, measured in trials of a few minutes, and the reserve for

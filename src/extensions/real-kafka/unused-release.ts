@@ -1,13 +1,11 @@
 /** Warns of a release or a mode that the user wrote down, but that `--real` replaces with its default. */
 
+import type { ImpliedCluster } from "../../campaign/extension.ts";
 import { findRelease } from "../../scenario/cluster/kafka-release.ts";
 import { isFields } from "../../scenario/fields.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import type { ScenarioFile } from "../../scenario/scenario-file.ts";
 import { type SettingNote, warningNote } from "../../scenario/settings/read-settings.ts";
-
-/** The values of `kafka` and `mode` that are defaults of `--real`. */
-export type ImpliedCluster = { readonly kafka?: string; readonly mode?: string };
 
 export function unusedReleaseNotes(
   { value, file }: ScenarioFile,

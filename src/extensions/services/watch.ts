@@ -7,9 +7,9 @@
  */
 import { availableParallelism, loadavg } from "node:os";
 import { createContext, Script } from "node:vm";
+import { TrialInconclusive } from "../../cluster/errors.ts";
 import type { World } from "../../sim/index.ts";
 import { takeInterruptedWait } from "../runtime/waiting.ts";
-import { ApplicationInconclusive } from "./host/applications.ts";
 import { Realm } from "./node/realm.ts";
 
 const PIECE_MS = 200;
@@ -62,7 +62,7 @@ export function watch(
       Realm.current = null;
       const server = takeInterruptedWait();
       if (server !== null) {
-        throw new ApplicationInconclusive(
+        throw new TrialInconclusive(
           `${server} cannot be simulated: one of its turns took too long`,
         );
       }

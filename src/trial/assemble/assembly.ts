@@ -6,9 +6,6 @@ import type { ClusterFacts } from "../../checks/invariants/index.ts";
 import { Cluster } from "../../cluster/cluster.ts";
 import { Liveness } from "../../cluster/liveness.ts";
 import { modelBackend } from "../../cluster/model-backend.ts";
-import { Applications } from "../../extensions/services/host/applications.ts";
-import { Drivers } from "../../extensions/services/host/drivers/drivers.ts";
-import { RecordSchemas } from "../../extensions/services/host/schemas/record-schemas.ts";
 import { FaultInjector } from "../../faults/injector.ts";
 import type { NemesisDraw } from "../../faults/nemesis.ts";
 import type { ClusterView } from "../../observe/state/cluster-view.ts";
@@ -21,16 +18,18 @@ import { FinalWrites } from "../../workloads/final-writes.ts";
 import { HistoryRecorder } from "../../workloads/history-recorder.ts";
 import { InputScript } from "../../workloads/input-script.ts";
 import { ReaderProgress } from "../../workloads/reader-progress.ts";
+import type { Additions, TrialParts } from "../extension.ts";
 import { watchIncarnations } from "../judge/attributed-history.ts";
 import { INFERRED_CHECKS } from "../judge/library-checks.ts";
 import { OverlapProof } from "../judge/overlap-proof.ts";
 import { Reporter } from "../judge/reporter.ts";
 import type { TopicIncarnations } from "../judge/topic-incarnations.ts";
-import type { OptionsOf } from "../options.ts";
+import type { OptionsOf, PlannedTrial } from "../options.ts";
 import { ClusterWatch } from "../outcome/cluster-watch.ts";
 import { Deletions } from "../outcome/deletions.ts";
 import type { OutsideClients } from "../outside-clients.ts";
 import { OwnRuntime } from "../own-parts.ts";
+import type { Participant } from "../participant.ts";
 import type { TrialPhase } from "../result.ts";
 import { FinalReads } from "../settle/final-reads.ts";
 import { expectGroups } from "../settle/group-liveness.ts";
@@ -78,7 +77,7 @@ export class Assembly {
   readonly final: FinalReads;
   readonly operatorNode: SimNode | null;
   readonly own: OwnRuntime;
-  readonly applications: Applications;
+  readonly participants: readonly Participant[];
   /** Null if no topic can be deleted in this trial. */
   readonly incarnations: TopicIncarnations | null;
   /** Null unless the trial is a cell of the grid. */
@@ -86,7 +85,7 @@ export class Assembly {
   /** They are added last, because they need the whole trial. */
   outsideClients: OutsideClients | null = null;
 
-  constructor(options: AssemblyOptions) {
+  constructor(options: AssemblyOptions, planned: readonly PlannedTrial[]) {
     this.options = options;
     if (options.plan != null) checkPlan(options.plan);
     this.scenario = options.scenario.scenario;
@@ -122,69 +121,75 @@ export class Assembly {
     this.incarnations = watchIncarnations(this);
     this.injector = new FaultInjector(world, this.roles);
     this.restarts = new NeededRestarts(world, view, this.injector);
-    const parts = this.#clientParts(report);
+    const { parts, additions } = this.#clientParts(planned, report);
     this.clients = parts;
     this.admin = addAdmin(parts);
     this.workloads = [...addProducers(parts).nodes, ...addConsumers(parts).nodes];
-    const { liveness } = this;
-    this.applications = this.#addApplications(report);
+    const joined = additions.flatMap(({ participants }) => participants());
     this.final = new FinalReads(
       { ...parts, hasOutsiders: options.outside !== undefined },
-      liveness,
-      this.applications,
+      this.liveness,
+      joined,
     );
     this.operatorNode = addOperator(parts, this.liveness.operations, this.view);
     this.own = new OwnRuntime(options.own ?? {}, { ...parts, roles: this.roles, report });
+    this.participants = [this.own, ...joined];
     this.nemesis = options.plan == null ? this.#sampleNemesis() : null;
     this.overlap = OverlapProof.of(this);
   }
 
-  #clientParts(report: (finding: Finding) => void): Assembly["clients"] {
+  #clientParts(
+    planned: readonly PlannedTrial[],
+    report: (finding: Finding) => void,
+  ): { parts: Assembly["clients"]; additions: Additions[] } {
     const { cluster, scenario, world, options } = this;
-    const { coverage } = this.reporter;
-    const record = coverage.record.bind(coverage);
     const control = { stopped: false };
-    return {
+    const members = expectGroups(cluster, scenario, this.liveness, control);
+    const script = options.script ?? (scenario.compare ? new InputScript(this.#seed) : undefined);
+    const additions = planned.map((trial) => trial.join(this.#trialParts(script, report)));
+    const parts = {
       cluster,
       scenario,
       replaced: cluster.replaced,
       recorder: this.recorder,
       control,
-      members: expectGroups(cluster, scenario, this.liveness, control),
+      members,
       readers: new ReaderProgress(),
       load: topicLoads(scenario),
-      schemas: new RecordSchemas(world, scenario),
       words: new FinalWrites(),
-      script: options.script ?? (scenario.compare ? new InputScript(this.#seed) : undefined),
-      drivers: Drivers.of(cluster, scenario, this.#seed, {
-        report,
-        record,
-        joins: this.recorder.joins,
-      }),
+      script,
+      encodersOf: additions.find(({ encodersOf }) => encodersOf)?.encodersOf,
+      drivers: additions.find(({ clients }) => clients)?.clients,
       lastTransfers:
         options.endsUnsettled && !scenario.clients
           ? undefined
           : LastTransfers.of(world, scenario, control),
     };
+    return { parts, additions };
   }
 
-  #addApplications(report: (finding: Finding) => void): Applications {
-    return new Applications({
-      ...this.clients,
-      facts: this.facts,
-      liveness: this.liveness,
+  #trialParts(script: InputScript | undefined, report: (finding: Finding) => void): TrialParts {
+    const { cluster, scenario, facts, liveness, injector, recorder, reporter } = this;
+    return {
+      cluster,
+      scenario,
       seed: this.#seed,
+      facts,
+      liveness,
+      injector,
+      recorder,
+      script,
       report,
+      record: (check, reason) => reporter.coverage.record(check, reason),
       unknown: (why) => {
-        this.reporter.why ??= why;
+        reporter.why ??= why;
       },
-      hasActiveFault: () => this.injector.inForce.length > 0,
-    });
+    };
   }
 
   #sampleNemesis(): NemesisDraw | null {
-    const { scenario, world, cluster, applications } = this;
-    const clients = [...this.workloads, ...applications.nodes, ...applications.services];
+    const { scenario, world, cluster, participants } = this;
+    const clients = [...this.workloads, ...participants.flatMap(({ targets = [] }) => targets)];
     return nemesisOf(scenario, world, cluster, clients, this.duration);
   }
 

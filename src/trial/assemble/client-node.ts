@@ -1,11 +1,11 @@
 /** Adds the machine of a workload's client, with a driver if the scenario has `clients:`. */
 
 import type { Cluster } from "../../cluster/cluster.ts";
-import type { Drivers } from "../../extensions/services/host/drivers/drivers.ts";
 import type { ProcessFactory, SimNode } from "../../sim/index.ts";
+import type { ClientLibrary } from "../../workloads/client-factory.ts";
 
 export function addClientNode(
-  { cluster, drivers }: { readonly cluster: Cluster; readonly drivers?: Drivers | undefined },
+  { cluster, drivers }: { readonly cluster: Cluster; readonly drivers?: ClientLibrary | undefined },
   name: string,
   factory: ProcessFactory,
 ): SimNode {

@@ -7,10 +7,8 @@
  */
 
 import type { Cluster } from "../../cluster/cluster.ts";
+import { TrialInconclusive } from "../../cluster/errors.ts";
 import { onProcessEnd } from "../../cluster/process-ends.ts";
-import { ApplicationInconclusive } from "../../extensions/services/host/applications.ts";
-import type { Drivers } from "../../extensions/services/host/drivers/drivers.ts";
-import type { RecordSchemas } from "../../extensions/services/host/schemas/record-schemas.ts";
 import { createAdmin } from "../../model/clients/admin/admin.ts";
 import {
   type Admin,
@@ -35,6 +33,7 @@ import {
   type SimNode,
 } from "../../sim/index.ts";
 import { type AdminWorkloadOptions, adminWorkload } from "../../workloads/admin.ts";
+import type { ClientLibrary } from "../../workloads/client-factory.ts";
 import { consumeWorkload } from "../../workloads/consume.ts";
 import { consumeInGroup } from "../../workloads/consume-in-group.ts";
 import type { FinalWrites } from "../../workloads/final-writes.ts";
@@ -44,6 +43,7 @@ import { recordOffsetCommits } from "../../workloads/offset-commits.ts";
 import { Processing } from "../../workloads/processing.ts";
 import { OpenSends, produceWorkload, type Schedule } from "../../workloads/produce.ts";
 import type { ReaderProgress } from "../../workloads/reader-progress.ts";
+import type { Additions } from "../extension.ts";
 import { consumerDelay, producerDelay } from "../settle/client-delays.ts";
 import type { Members } from "../settle/group-liveness.ts";
 import { addClientNode } from "./client-node.ts";
@@ -61,12 +61,12 @@ export interface ClientParts {
   readonly readers: ReaderProgress;
   /** The partition counts that the clients use. They grow when an operator adds partitions. */
   readonly load: readonly TopicLoad[];
-  readonly schemas: RecordSchemas;
+  readonly encodersOf?: Additions["encodersOf"];
   readonly words: FinalWrites;
   /** Set if the trial is compared with a twin. */
   readonly script?: InputScript | undefined;
   /** Set if the workloads run on a real client library. */
-  readonly drivers?: Drivers | undefined;
+  readonly drivers?: ClientLibrary | undefined;
   readonly lastTransfers?: TransferParts["lastTransfers"];
 }
 
@@ -165,9 +165,7 @@ function* created(admin: Admin, topic: Scenario["topics"][number]): Flow<boolean
     if (!(error instanceof KafkaClientError)) throw error;
     // Only Kafka validates these settings.
     if (error.code === "INVALID_CONFIG" && topic.properties !== undefined)
-      throw new ApplicationInconclusive(
-        `Kafka rejects the settings of ${topic.name}: ${error.message}`,
-      );
+      throw new TrialInconclusive(`Kafka rejects the settings of ${topic.name}: ${error.message}`);
     return error.code === "TOPIC_ALREADY_EXISTS";
   }
 }
@@ -280,7 +278,7 @@ export function addProducers(parts: ClientParts): ClientGroup {
           maxOpen: group.maxOpen,
           padding: group.padding,
           template: { key: group.key, value: group.value, headers: group.headers },
-          encoders: parts.schemas.encodersOf(i, topicsOf(parts, group.topics)),
+          encoders: parts.encodersOf?.(i, topicsOf(parts, group.topics)) ?? {},
           schedule: group.sends === undefined ? null : scheduleOf(group.sends),
           config: {
             ...TIMEOUTS[scenario.timeouts].producer,

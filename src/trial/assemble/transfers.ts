@@ -2,20 +2,20 @@
 
 import type { Cluster } from "../../cluster/cluster.ts";
 import { onProcessEnd } from "../../cluster/process-ends.ts";
-import type { Drivers } from "../../extensions/services/host/drivers/drivers.ts";
 import type { ProducerConfig } from "../../model/clients/config.ts";
 import { clientDefaults, withClientDefaults } from "../../scenario/cluster/kafka-release.ts";
 import { TIMEOUTS } from "../../scenario/cluster/timeouts.ts";
 import { transferNames } from "../../scenario/facts.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { Micros, SimNode } from "../../sim/index.ts";
+import type { ClientLibrary } from "../../workloads/client-factory.ts";
 import { type TransferOptions, transferWorkload } from "../../workloads/transfers.ts";
 import { addClientNode } from "./client-node.ts";
 
 export interface TransferParts
   extends Pick<TransferOptions, "replaced" | "recorder" | "control" | "words"> {
   readonly cluster: Cluster;
-  readonly drivers?: Drivers | undefined;
+  readonly drivers?: ClientLibrary | undefined;
   /** Set if the scenario has transfers. */
   readonly lastTransfers?:
     | { owes(client: string): boolean; crashed(client: string): void }

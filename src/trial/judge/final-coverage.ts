@@ -1,22 +1,22 @@
-/** Completes a trial's coverage with what its cluster, its applications and the user's checks evaluated. */
+/** Completes a trial's coverage with what its cluster, its participants and the user's checks evaluated. */
 
 import type { Cluster } from "../../cluster/cluster.ts";
-import type { Applications } from "../../extensions/services/host/applications.ts";
 import { nameOfModule } from "../../scenario/applications/apps-schema.ts";
 import type { OptionsOf } from "../options.ts";
+import type { Contribution } from "../participant.ts";
 import { CHECK_NAMES, type Coverage, type CoverageRecorder, NO_EXPOSURE } from "./coverage.ts";
 import { CHECKS_OF_MODEL_CLIENTS } from "./library-checks.ts";
 
 interface EndedTrial {
   readonly cluster: Cluster;
   readonly options: Pick<OptionsOf<never>, "scenario" | "variant" | "own" | "judges">;
-  readonly applications: Applications;
+  readonly contributions: readonly Contribution[];
 }
 
 /** `failed` lists the checks that had a finding. */
 export function finalCoverage(
   coverage: CoverageRecorder,
-  { cluster, options, applications }: EndedTrial,
+  { cluster, options, contributions }: EndedTrial,
   failed: Iterable<string>,
   hasEndedEarly: boolean,
 ): Coverage {
@@ -30,7 +30,8 @@ export function finalCoverage(
   for (const { name } of options.own?.checks ?? []) coverage.record(name, unfinished);
   for (const module of options.scenario.scenario.checks)
     coverage.record(nameOfModule(module), unfinished);
-  for (const [check, reason] of applications.coverage) coverage.record(check, reason);
+  for (const contribution of contributions)
+    for (const [check, reason] of contribution.coverage ?? []) coverage.record(check, reason);
   for (const [check, reason] of cluster.backendChecks?.coverage ?? []) coverage.add(check, reason);
   for (const [check, reason] of cluster.rollout?.coverage ?? []) coverage.record(check, reason);
   for (const [check, part] of cluster.rollout?.suspended ?? []) coverage.suspended(check, part);

@@ -5,15 +5,6 @@ import { ANOMALY_NAMES } from "../../checks/checkers/index.ts";
 import type { Finding } from "../../checks/finding.ts";
 import { bySignificance } from "../../checks/significance.ts";
 import { realKafkaOf } from "../../cluster/backend.ts";
-import { NO_EFFECTS } from "../../extensions/services/host/effects/gaps.ts";
-import type { AimedCrash } from "../../extensions/services/twins/aimed-crash.ts";
-import { confirmedFindings } from "../../extensions/services/twins/doubted-checks.ts";
-import type { RunTwin } from "../../extensions/services/twins/service-run.ts";
-import {
-  compareWithTwin,
-  hasHeldSoFar,
-  STATE_DIFFERS,
-} from "../../extensions/services/twins/twin-comparison.ts";
 import type { HistoryTable } from "../../observe/history/table.ts";
 import { CRASH } from "../../scenario/applications/crashes.ts";
 import type { Assembly } from "../assemble/assembly.ts";
@@ -23,6 +14,7 @@ import { stepResults } from "../outcome/rollout-steps.ts";
 import { Tally } from "../outcome/tally.ts";
 import { whyNotCounted } from "../outside-clients.ts";
 import { checkOwedOutcome } from "../owed/index.ts";
+import type { Contribution } from "../participant.ts";
 import type { StoryLine, TrialResult, Verdict } from "../result.ts";
 import { metadataAges } from "../settle/client-delays.ts";
 import type { Unrecovered } from "../settle/stuck.ts";
@@ -57,8 +49,7 @@ export function lostWritesIn(world: Assembly["world"]): LostPlace[] {
 export class Judge {
   readonly #parts: Assembly;
   readonly #unrecovered: readonly Unrecovered[];
-  readonly #crash: AimedCrash | null;
-  #twinNotes: readonly string[] = [];
+  #contributions: readonly Contribution[] = [];
   #ran: Partial<TrialResult> | null = null;
   #stuck: readonly StuckClient[] = [];
   #attributed: HistoryTable | null = null;
@@ -67,47 +58,40 @@ export class Judge {
   #told: readonly StoryLine[] | null = null;
   #summarized: Outcome | null = null;
 
-  constructor(parts: Assembly, unrecovered: readonly Unrecovered[], crash: AimedCrash | null) {
-    this.#crash = crash;
+  constructor(parts: Assembly, unrecovered: readonly Unrecovered[]) {
     this.#parts = parts;
     this.#unrecovered = unrecovered;
   }
 
   judge(): TrialResult {
-    const { recorder, world, reporter, applications } = this.#parts;
+    const { recorder, world, reporter } = this.#parts;
     JUDGES.set(world, this);
-    if (this.#parts.scenario.compare) applications.coverage.set(STATE_DIFFERS, "no twin ran");
     recorder.end(world.now);
     if (!reporter.stopped) this.#runFinalChecks();
-    reporter.why ??= applications.whyUnfaithful ?? whyNotCounted(recorder.notCounted);
+    this.#collectContributions();
+    for (const { doubt = null } of this.#contributions) reporter.why ??= doubt;
+    reporter.why ??= whyNotCounted(recorder.notCounted);
     const result = this.#withOverlap();
-    if (!applications.needsComparison || result.verdict !== "held") return result;
-    // It stays inconclusive unless `withTwins` compares it.
-    reporter.why = NO_EFFECTS;
-    return this.#revised(result);
+    if (result.verdict !== "held") return result;
+    for (const { doubtUntilReview = null } of this.#contributions)
+      reporter.why ??= doubtUntilReview;
+    return reporter.why === null ? result : this.#revised(result);
   }
 
   /** Adds the checks that need other runs. Close the world first, because they use the same engines. */
-  withTwins(result: TrialResult, runTwin: RunTwin): TrialResult {
-    const { applications, reporter, scenario, options } = this.#parts;
-    const isNeeded = scenario.compare || applications.doubted.length > 0;
-    const hasOwnLoad = options.outside !== undefined || (options.own?.workloads ?? []).length > 0;
-    if (!isNeeded || reporter.stopped || hasOwnLoad) return result;
-    const run = { result, applications };
-    for (const finding of confirmedFindings(run, runTwin)) applications.confirm(finding);
-    if (scenario.compare) {
-      const {
-        findings,
-        notes,
-        skipped,
-        doubt = null,
-      } = compareWithTwin(run, runTwin, this.#crash?.twin ?? null);
-      for (const finding of findings) reporter.report(finding);
-      applications.coverage.set(STATE_DIFFERS, skipped);
-      this.#twinNotes = notes;
-      if (hasHeldSoFar(run)) reporter.why = doubt;
-    }
+  review(result: TrialResult): TrialResult {
+    const { participants, reporter } = this.#parts;
+    if (reporter.stopped) return result;
+    const reviews = participants.flatMap((participant) => participant.review?.(result) ?? []);
+    if (reviews.length === 0) return result;
+    for (const { doubt } of reviews) if (doubt !== undefined) reporter.why = doubt;
+    this.#collectContributions();
     return this.#revised(result);
+  }
+
+  #collectContributions(): void {
+    const { participants } = this.#parts;
+    this.#contributions = participants.flatMap((participant) => participant.contribution?.() ?? []);
   }
 
   #revised({ overlap, drawn }: TrialResult): TrialResult {
@@ -120,8 +104,8 @@ export class Judge {
     const result = this.#result();
     // A trial that was cut short had no chance to reach it.
     if (reporter.stopped || reporter.why !== null) return result;
-    const proof = this.#crash ?? overlap;
-    const reason = proof ? proof.whyMissed(this.#parts) : whyUnreached(result.drawn);
+    const proof = this.#contributions.find(({ whyMissed }) => whyMissed) ?? overlap;
+    const reason = proof ? proof.whyMissed?.() : whyUnreached(result.drawn);
     if (reason === undefined) return result;
     if (reason === null) return Object.assign(result, { overlap: { reached: true } });
     const aim = result.drawn.some(({ path }) => path === CRASH) ? "step" : "overlap";
@@ -293,8 +277,13 @@ export class Judge {
   #limits(notes: readonly string[]): Pick<TrialResult, "coverage" | "warnings"> {
     const parts = this.#parts;
     const { coverage, found, livelock, stopped, why } = parts.reporter;
+    const ended = {
+      cluster: parts.cluster,
+      options: parts.options,
+      contributions: this.#contributions,
+    };
     return {
-      coverage: finalCoverage(coverage, parts, found.counts.keys(), stopped || why !== null),
+      coverage: finalCoverage(coverage, ended, found.counts.keys(), stopped || why !== null),
       warnings: warningsOf(parts, [
         ...notes,
         ...livelock.warnings,
@@ -306,11 +295,10 @@ export class Judge {
 
   #result(): TrialResult {
     const parts = this.#parts;
-    const { world, recorder, scenario, options, cluster, applications, reporter, watch } = parts;
+    const { world, recorder, scenario, options, cluster, reporter, watch } = parts;
     const [history, outcome] = [() => this.#history(), () => this.#outcome()];
     const verdict = this.#verdict();
-    const sources = [cluster, parts.clients.drivers, applications];
-    const notes = sources.flatMap((source) => source?.notes ?? []).concat(this.#twinNotes);
+    const notes = [cluster, ...this.#contributions].flatMap((source) => source.notes ?? []);
     notes.unshift(...unusedFeatureLevels(options.scenario, cluster.real));
     const ran = { plan: parts.injector.recorded(), phases: parts.phases, virtualMicros: world.now };
     const { violations } = reporter.found;
@@ -345,9 +333,9 @@ export class Judge {
       events: world.events,
       ...ran,
       goals: (parts.goals?.reached() ?? []).map(({ name }) => name),
-      ...(this.#ran ??= whatRan(parts)),
+      ...(this.#ran ??= whatRan(parts, this.#contributions)),
       counts: recorder.counts(),
-      ...applications.inputs(parts.injector.applied),
+      ...fieldsOf(this.#contributions, "activity"),
       ...this.#groups(),
       ...this.#steps(),
       ...accounts,
@@ -368,14 +356,19 @@ export class Judge {
 }
 
 /** The fields of a result that say what the trial ran on, which a replay needs. */
-function whatRan(parts: Assembly): Partial<TrialResult> {
-  const { world, cluster, scenario, applications } = parts;
+function whatRan(parts: Assembly, contributions: readonly Contribution[]): Partial<TrialResult> {
+  const { world, cluster } = parts;
   return {
     inputs: parts.outsideClients?.inputs ?? [],
     ...(world.startDate === 0 ? {} : { startDate: world.startDate }),
     ...{ ...realKafkaOf(cluster), ...cluster.evidence?.collect() },
-    ...parts.clients.drivers?.collect(),
-    ...(scenario.services.length === 0 ? {} : { services: applications.engines }),
-    ...applications.dependencies(),
+    ...fieldsOf(contributions, "setup"),
   };
+}
+
+function fieldsOf(
+  contributions: readonly Contribution[],
+  part: "setup" | "activity",
+): Partial<TrialResult> {
+  return Object.assign({}, ...contributions.map((contribution) => contribution[part]));
 }

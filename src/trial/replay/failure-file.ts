@@ -8,8 +8,6 @@
 
 import * as z from "zod";
 import { type JvmStart, type KafkaChanges, realKafkaOf } from "../../cluster/backend.ts";
-import type { Dependencies } from "../../extensions/services/host/application-runtime.ts";
-import type { ServiceEngine } from "../../extensions/services/host/neighbors/service-host.ts";
 import type { FaultPlan } from "../../faults/plan.ts";
 import { faultPlanSchema, planToJson } from "../../faults/schema.ts";
 import { VARIANTS } from "../../model/variants/registry.ts";
@@ -22,6 +20,7 @@ import { formatPath, ScenarioError } from "../../scenario/scenario-error.ts";
 import { scenarioSchema } from "../../scenario/schema/scenario-schema.ts";
 import { inPresentNames, withFormerNames } from "../../util/former-names.ts";
 import { suggestion } from "../../util/nearest.ts";
+import type { Dependencies, ServiceEngine } from "../applications/records.ts";
 import { FAIL_ON_FORMS, metConditions, parseFailOn } from "../outcome/requirements.ts";
 import type { OutsideInput } from "../outside-clients.ts";
 import type { OutsideFinding, ReportedFinding, TrialResult, Verdict } from "../result.ts";

@@ -4,7 +4,9 @@
  * The first run stores four bytes per event. If the second run differs, it stops at that event, and
  * a third run stops there too to describe what the first run did.
  */
+
 import type { World } from "../../sim/index.ts";
+import type { OptionsOf } from "../options.ts";
 import type { TrialResult } from "../result.ts";
 import { runTrial, type TrialOptions } from "../trial.ts";
 
@@ -53,11 +55,19 @@ class Stop extends Error {}
 
 /** Runs a trial twice to test that it is deterministic, and reports the first event that differs. */
 export function verifyTrial(options: TrialOptions): Verification {
+  return verifyWith(runTrial, options);
+}
+
+/** Like `verifyTrial`, with another way to run a trial. */
+export function verifyWith<Started extends { readonly world: World }>(
+  run: (options: OptionsOf<Started>) => TrialResult,
+  options: OptionsOf<Started>,
+): Verification {
   let runs = 0;
   return verifyRuns((onWorld) => {
     // Logs and other listeners belong to the first run only.
     const listeners = runs++ === 0 ? options.onWorld : undefined;
-    return runTrial({
+    return run({
       ...options,
       onWorld: (trial) => {
         listeners?.(trial);

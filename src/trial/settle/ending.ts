@@ -59,11 +59,11 @@ export class Ending {
   }
 
   #heal(): void {
-    const { world, applications, final, admin, reporter, recorder, scenario } = this.#parts;
+    const { world, participants, final, admin, reporter, recorder, scenario } = this.#parts;
     this.#parts.nemesis?.reactive?.detach();
     if (scenario.healAfter !== undefined) {
       this.#parts.clients.control.stopped = true;
-      applications.stopLoad();
+      for (const participant of participants) participant.stopLoad?.();
       const healsAt = world.now + (parseDuration(scenario.healAfter) as Micros);
       world.runUntilCondition(reporter.isStopped, healsAt);
     }
@@ -72,7 +72,8 @@ export class Ending {
     this.#parts.injector.healAll();
     for (const node of world.nodes) {
       const used = node !== final.reader && node !== admin.node;
-      if (used && !node.running && !applications.isDone(node)) world.start(node);
+      const isDone = participants.some((participant) => participant.isDone?.(node));
+      if (used && !node.running && !isDone) world.start(node);
     }
     this.#finishRollout(hasFault);
     const until = world.now + LATE_LOAD_LIMIT;
@@ -88,7 +89,7 @@ export class Ending {
     if (hasLoad && !written()) world.runUntilCondition(every(20, written), until);
     this.#parts.clients.control.stopped = true;
     this.#parts.clients.readers.stopped = !this.#settles;
-    applications.stopLoad();
+    for (const participant of participants) participant.stopLoad?.();
   }
 
   #finishRollout(hasHealed: boolean): void {
@@ -162,7 +163,7 @@ export class Ending {
 
   /** Stream applications and users' applications write what they read, so the readers are awaited twice. */
   #awaitReaders(): void {
-    const { world, clients, reporter, scenario, applications } = this.#parts;
+    const { world, clients, reporter, scenario, participants } = this.#parts;
     const { isStopped } = reporter;
     const { busy } = clients.members;
     const readers = this.#settles ? new CatchingUp(clients, this.#hasConverged) : null;
@@ -172,8 +173,10 @@ export class Ending {
       for (const finding of stalledStreams(world, busy, isStopped)) reporter.report(finding);
     }
     const reason = this.#hasConverged ? null : CLUSTER_DOWN;
-    for (const unread of applications.finish(isStopped))
-      this.unrecovered.push({ ...unread, of: "reads", error: null, reason });
+    for (const participant of participants) {
+      for (const unread of participant.settle?.(isStopped) ?? [])
+        this.unrecovered.push({ ...unread, of: "reads", error: null, reason });
+    }
     if (scenario.streams !== undefined || scenario.apps.length > 0) readers?.wait(isStopped);
     this.unrecovered.push(...(readers?.unrecovered() ?? []));
   }

@@ -2,11 +2,11 @@
 
 import { every } from "../../cluster/convergence.ts";
 import type { Liveness } from "../../cluster/liveness.ts";
-import type { Applications } from "../../extensions/services/host/applications.ts";
 import type { ConsumerRecord, TopicPartition } from "../../model/clients/api.ts";
 import { clusterFacts } from "../../scenario/facts.ts";
 import { SECOND, type SimNode, type World } from "../../sim/index.ts";
 import { addFinalReader, type ClientParts } from "../assemble/clients.ts";
+import type { Participant } from "../participant.ts";
 import type { Members } from "./group-liveness.ts";
 
 /** How long to wait without progress. A log with small segments needs many fetches. */
@@ -31,7 +31,7 @@ export class FinalReads {
   readonly reader: SimNode;
   readonly #parts: ClientParts;
   readonly #liveness: Liveness;
-  readonly #applications: Applications;
+  readonly #participants: readonly Participant[];
   /** Group members keep running until the final reads start. */
   readonly #members: Members;
   readonly #control = { stopped: false };
@@ -47,11 +47,11 @@ export class FinalReads {
   constructor(
     parts: ClientParts & { readonly hasOutsiders: boolean },
     liveness: Liveness,
-    applications: Applications,
+    participants: readonly Participant[],
   ) {
     this.#parts = parts;
     this.#liveness = liveness;
-    this.#applications = applications;
+    this.#participants = participants;
     this.#members = parts.members;
     this.reader = addFinalReader({
       ...parts,
@@ -90,7 +90,7 @@ export class FinalReads {
     for (const { topic, partition } of this.#partitions) {
       this.#ends.set(`${topic}-${partition}`, this.#liveness.readableEnd(topic, partition));
     }
-    this.#applications.judge(this.#records, isStopped);
+    for (const participant of this.#participants) participant.check?.(this.#records, isStopped);
   }
 
   #position(): number {

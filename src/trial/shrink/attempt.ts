@@ -48,7 +48,7 @@ export interface Outcome {
 
 export interface AttemptOptions {
   readonly variant: string | null;
-  readonly backend?: Pick<TrialOptions, "cluster" | "startDate">;
+  readonly backend?: Pick<TrialOptions, "cluster" | "startDate" | "extensions">;
   readonly target: ShrinkTarget;
   /** The signature that the finding must have. Without one, any finding of the target counts. */
   readonly signature?: string;

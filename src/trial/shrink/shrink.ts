@@ -132,18 +132,7 @@ export class NotReproduced extends Error {
 const DEFAULT_ATTEMPTS = 1000;
 const DEFAULT_EVENTS = 30_000_000;
 
-/**
- * Shrinks a failing trial to a minimal one that still produces the target finding.
- *
- * @param request The trial, the finding to preserve and an optional budget.
- * @param onProgress Called after each trial. Return `false` to stop early.
- * @returns The smallest failing case found. The same request always gives the same result.
- * @throws NotReproduced if the original trial does not produce the finding.
- * @example
- * const target = { check: "NoAcknowledgedWriteLost", clause: null };
- * const small = shrink({ scenario, seed: "7", variant: null, plan: null, target });
- * console.log(`${small.faultsBefore} faults shrunk to ${small.faultsAfter}`);
- */
+/** Runs a `Shrinker` until it has finished, or until `onProgress` returns false. */
 export function shrink(
   request: ShrinkRequest,
   onProgress?: (progress: ShrinkProgress) => boolean | undefined,
@@ -153,11 +142,7 @@ export function shrink(
   return shrinker.result();
 }
 
-/**
- * Shrinks incrementally, one trial per `step`, so that a caller can show progress or keep a page
- * responsive.
- * Call `step` until it returns false, then `result`. To do everything in one call, use `shrink`.
- */
+/** Shrinks incrementally. Call `step` until it returns false, and then `result`. */
 export class Shrinker {
   readonly #request: ShrinkRequest;
   readonly #best: Best;

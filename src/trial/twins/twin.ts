@@ -27,7 +27,7 @@ export type TwinOptions = OptionsOf<{ readonly world: World; readonly injector: 
 /** Returns the options of the trial that runs a twin. */
 export function twinOptions(
   { scenario, timing, faultsEndAt, load, ...twin }: Twin,
-  backend: Pick<TwinOptions, "cluster">,
+  backend: Pick<TwinOptions, "cluster" | "extensions">,
 ): TwinOptions {
   return {
     ...backend,

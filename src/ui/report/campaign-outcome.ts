@@ -3,8 +3,8 @@
 import type { CampaignSummary, LossTotal, Occurrences } from "../../campaign/results/summary.ts";
 import type { KnownBug } from "../../checks/bugs/catalog.ts";
 import { isCustomCheck } from "../../checks/catalogue.ts";
-import { formatWork } from "../../extensions/services/host/steps/work.ts";
 import { formatFollowed } from "../../trial/applications/followed.ts";
+import { formatWork } from "../../trial/applications/work.ts";
 import { areSuspected } from "../../trial/judge/status-rules.ts";
 import { STATUSES, type Status } from "../../trial/status.ts";
 import { formatCoverage } from "../../trial/summary/format-coverage.ts";

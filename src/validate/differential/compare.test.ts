@@ -1,7 +1,7 @@
 /** Compares the model with Kafka's own classes, if a JDK and Maven are available. */
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { CannotRunKafka } from "../../extensions/real-kafka/limits.ts";
+import { CannotRunKafka } from "../../cluster/errors.ts";
 import { compareByRandom, type RandomComparisonOptions } from "./compare.ts";
 import { SUBJECTS } from "./subjects.ts";
 

@@ -1,7 +1,9 @@
 /** Runs hunts on worker threads or on the current thread. */
+
 import { setImmediate } from "node:timers/promises";
 import { type HuntResult, type HuntTask, hunt } from "../../campaign/variants/hunt.ts";
 import { workerPool } from "../../campaign/workers/runners.ts";
+import { EXTENSIONS } from "../../extensions/index.ts";
 
 export interface HuntRunner {
   /** Hunts to keep in flight. */
@@ -18,7 +20,7 @@ export async function createHuntRunner(workers: number): Promise<HuntRunner> {
       async run(task) {
         // Yield to the event loop so that signals are handled between hunts.
         await setImmediate();
-        return hunt(task);
+        return hunt(task, EXTENSIONS);
       },
       close: async () => {},
     };

@@ -7,6 +7,7 @@ import {
   outsideClients,
   UNLIMITED,
 } from "../../../../src/extensions/serve/server/recorded-trial.ts";
+import { Trial } from "../../../../src/extensions/trials.ts";
 import type { RequestOf, ResponseOf } from "../../../../src/protocol/api.ts";
 import { type AnyApi, WIRE_APIS, type WireApiName } from "../../../../src/protocol/apis.ts";
 import { readResponseBody, writeRequest } from "../../../../src/protocol/frame.ts";
@@ -22,7 +23,6 @@ import type { Partly } from "../../../../src/protocol/schema.ts";
 import type { ResolvedScenario } from "../../../../src/scenario/scenario.ts";
 import { formatDuration, MILLISECOND, type Micros, SECOND } from "../../../../src/sim/index.ts";
 import type { TrialResult } from "../../../../src/trial/result.ts";
-import { Trial } from "../../../../src/trial/trial.ts";
 
 type Request<W extends WireApiName> = Partly<RequestOf<(typeof WIRE_APIS)[W]>>;
 type Response<W extends WireApiName> = ResponseOf<(typeof WIRE_APIS)[W]>;

@@ -2,9 +2,10 @@
 import { resolve } from "node:path";
 import fc from "fast-check";
 import type { RecordCounts } from "../../../../src/api/fast-check/cluster-records.ts";
-import { parseSource } from "../../../../src/campaign/library.ts";
+import { parseSource } from "../../../../src/extensions/scenarios.ts";
 import { recordedTrial } from "../../../../src/extensions/serve/server/recorded-trial.ts";
 import { STARTS_IN } from "../../../../src/extensions/services/node/application.ts";
+import { runTrial } from "../../../../src/extensions/trials.ts";
 import { type ClusterShape, SimulatedCluster, trialProperty } from "../../../../src/fast-check.ts";
 import type { WrittenFault } from "../../../../src/faults/written.ts";
 import { encodeUtf8 } from "../../../../src/model/clients/serializers.ts";
@@ -16,7 +17,6 @@ import {
   parseFailureFile,
 } from "../../../../src/trial/replay/failure-file.ts";
 import type { TrialResult } from "../../../../src/trial/result.ts";
-import { runTrial } from "../../../../src/trial/trial.ts";
 import type { Case, CaseFault } from "./cases.ts";
 import { VirtualClient } from "./virtual-client.ts";
 

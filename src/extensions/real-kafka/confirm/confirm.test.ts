@@ -5,7 +5,7 @@ import { resolveScenario } from "../../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../../scenario/scenario-file.ts";
 import { attemptInput } from "../../../trial/shrink/attempt.ts";
 import { scenarioText } from "../../../trial/shrink/regression.ts";
-import { runTrial } from "../../../trial/trial.ts";
+import { runTrial } from "../../trials.ts";
 import { watchCircumstances } from "./circumstances.ts";
 import { matchOf } from "./match.ts";
 import { makePortable } from "./portable.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { CannotRunKafka } from "../limits.ts";
+import { CannotRunKafka } from "../../../cluster/errors.ts";
 import { readReport } from "./probe-reports.ts";
 
 test.each(["[3,1]", "Set(3,1)"])("reads a replica whose ISR is printed as %s", (isr) => {

@@ -1,9 +1,10 @@
 /** Parses the lines in which the probe reports a server's state at the end of a turn. See java/probe. */
+
+import { CannotRunKafka } from "../../../cluster/errors.ts";
 import type { TransactionChanged } from "../../../model/kafka/coordinator/transaction/observations.ts";
 import type { QuorumRole } from "../../../model/kafka/quorum/observations.ts";
 import type { LogInspected } from "../../../model/kafka/steps.ts";
 import { partitionOf } from "../../../scenario/validation/admin-operations.ts";
-import { CannotRunKafka } from "../limits.ts";
 
 /** A broker's Partition and its log. */
 export interface ReplicaState {

@@ -1,9 +1,9 @@
 /** Groups the first differences of a campaign's trials by kind. */
 
+import type { PatchDifference } from "../../../campaign/results/patch-difference.ts";
+import { EVENT_KINDS } from "../../../campaign/results/patch-difference.ts";
 import type { TrialSummary } from "../../../campaign/workers/task.ts";
 import { getOrCreate } from "../../../util/maps.ts";
-import { EVENT_KINDS } from "./first-difference.ts";
-import type { PatchDifference } from "./patch-difference.ts";
 
 /** The scenario, seed and difference are those of the trial with the lowest seed. */
 export interface DifferenceGroup {

@@ -1,12 +1,7 @@
 /** Compares decoded messages and states field by field. */
-import { isDeepStrictEqual } from "node:util";
 
-export interface FieldDifference {
-  /** For example `responses[0].partitions[1].highWatermark`. */
-  readonly path: string;
-  readonly unpatched: unknown;
-  readonly patched: unknown;
-}
+import { isDeepStrictEqual } from "node:util";
+import type { FieldDifference } from "../../../campaign/results/patch-difference.ts";
 
 const MAX_ITEMS = 10;
 const MAX_BYTES = 16;

@@ -4,23 +4,15 @@
  * The traces are compared for as long as their events come in the same order. A difference in content
  * outranks one in timing. Nothing is compared beyond that, because the runs then differ everywhere.
  */
+
 import { isDeepStrictEqual } from "node:util";
-import type { Micros } from "../../../sim/index.ts";
-import { abridged, differingFields, type FieldDifference } from "./fields.ts";
+import {
+  EVENT_KINDS,
+  type EventDifference,
+  type FieldDifference,
+} from "../../../campaign/results/patch-difference.ts";
+import { abridged, differingFields } from "./fields.ts";
 import type { TraceEvent } from "./trace.ts";
-
-/** In order of rank. An `added` event is only in the patched run, and a `missing` one only in the other. */
-export const EVENT_KINDS = ["content", "added", "missing", "timing"] as const;
-
-export interface EventDifference extends Pick<TraceEvent, "at" | "name" | "node" | "to"> {
-  readonly kind: (typeof EVENT_KINDS)[number];
-  readonly fields: readonly FieldDifference[];
-  /** The decoded event in each run, or null if that run lacks it. */
-  readonly unpatched: { readonly at: Micros; readonly value: unknown } | null;
-  readonly patched: EventDifference["unpatched"];
-  /** When an earlier event differed in timing, which may be all that caused this difference. */
-  readonly shiftedAt?: Micros;
-}
 
 const MAX_FIELDS = 20;
 /** Fields that follow the clock. */

@@ -1,19 +1,11 @@
 /** Compares a patched trial with the same trial on unpatched Kafka. */
+import type { PatchDifference } from "../../../campaign/results/patch-difference.ts";
 import type { RealKafka } from "../../../cluster/backend.ts";
-import type { Micros } from "../../../sim/index.ts";
 import { otherTrialOf } from "../../../trial/judge/change-coverage.ts";
 import type { TrialResult } from "../../../trial/result.ts";
 import { runTrial, type TrialOptions } from "../../../trial/trial.ts";
-import { type EventDifference, firstDifference } from "./first-difference.ts";
+import { firstDifference } from "./first-difference.ts";
 import { Trace } from "./trace.ts";
-
-export type PatchDifference =
-  | EventDifference
-  /** With `internal`, the fingerprints differ, but no message or state does. */
-  | { readonly kind: "none" | "internal" }
-  /** The runs parted before any changed method ran. */
-  | { readonly kind: "unrelated"; readonly at: Micros }
-  | { readonly kind: "incomparable"; readonly reason: string };
 
 export interface PatchComparison {
   readonly firstDifference: PatchDifference;

@@ -1,16 +1,11 @@
 /** Records the messages and state changes of a trial on real Kafka, to compare it with another. */
 
+import type { EventHeader } from "../../../campaign/results/patch-difference.ts";
 import type { Micros } from "../../../sim/index.ts";
 import type { Trial, TrialOptions } from "../../../trial/trial.ts";
 import { MessageDecoder } from "../../real-kafka/network/message-decoder.ts";
 
-export interface TraceEvent {
-  readonly at: Micros;
-  /** A message type such as `Fetch.response`, or the kind of an observation. */
-  readonly name: string;
-  readonly node: string;
-  /** The receiver of a message. A state change has none. */
-  readonly to?: string;
+export interface TraceEvent extends EventHeader {
   readonly value: unknown;
   /** Returns the fields of a message. */
   readonly decode?: () => unknown;

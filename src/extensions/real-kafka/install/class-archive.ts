@@ -11,6 +11,7 @@ import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { threadId } from "node:worker_threads";
 import { Cluster } from "../../../cluster/cluster.ts";
+import { CannotRunKafka } from "../../../cluster/errors.ts";
 import { resolveScenario } from "../../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../../scenario/scenario-file.ts";
 import { SECOND } from "../../../sim/index.ts";
@@ -18,7 +19,6 @@ import { publish } from "../../runtime/cache-folder.ts";
 import { installation as findAgent } from "../../runtime/jvm/index.ts";
 import { temporaryFolder } from "../../runtime/temporary-folder.ts";
 import { RealCluster } from "../cluster.ts";
-import { CannotRunKafka } from "../limits.ts";
 import { HEAP, type Installation } from "../nodes/kafka-jvm.ts";
 
 /** The archive works only in JVMs with the same options. */

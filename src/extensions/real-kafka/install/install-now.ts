@@ -4,7 +4,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { packageRoot } from "../../../campaign/library.ts";
-import { CannotRunKafka } from "../limits.ts";
+import { CannotRunKafka } from "../../../cluster/errors.ts";
 import type { Installation, InstallOptions } from "./installation.ts";
 
 export interface InstallJob

@@ -1,7 +1,7 @@
 /** Tests the fallback to cold JVMs, with jars that contain no Kafka. */
 import { describe, expect, test } from "vitest";
+import { CannotRunKafka } from "../../../cluster/errors.ts";
 import { missing } from "../../runtime/jvm/testing/missing.ts";
-import { CannotRunKafka } from "../limits.ts";
 import { type Installation, imageOf } from "./installation.ts";
 
 const NO_KAFKA: Installation = {

@@ -1,10 +1,10 @@
 /** The JVM options that the user gives real Kafka's nodes. */
 import { spawnSync } from "node:child_process";
 import type { KafkaChanges } from "../../../cluster/backend.ts";
+import { CannotRunKafka } from "../../../cluster/errors.ts";
 import { installation as findAgent } from "../../runtime/jvm/index.ts";
 import { ALWAYS } from "../../runtime/jvm/process.ts";
 import { temporaryFolder } from "../../runtime/temporary-folder.ts";
-import { CannotRunKafka } from "../limits.ts";
 
 const ASSERTIONS = ["-ea:kafka...", "-ea:org.apache.kafka..."];
 

@@ -2,11 +2,11 @@
 import { spawn } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { CannotRunKafka } from "../../../cluster/errors.ts";
 import { cacheFolder, isCached } from "../../runtime/cache-folder.ts";
 import { publish } from "../../runtime/jvm/cache.ts";
 import { pomOf } from "../../runtime/jvm/pom.ts";
 import { guardedFolder } from "../../runtime/temporary-folder.ts";
-import { CannotRunKafka } from "../limits.ts";
 import type { Keeper } from "./keeper.ts";
 
 /**

@@ -1,10 +1,11 @@
 /** The Kafka releases on which trials run: 3.9.0 and newer, with their patch releases. */
+
+import { CannotRunKafka } from "../../../cluster/errors.ts";
 import {
   findRelease,
   KAFKA_RELEASES,
   NEWEST_KAFKA,
 } from "../../../scenario/cluster/kafka-release.ts";
-import { CannotRunKafka } from "../limits.ts";
 
 /** False for the older releases that only stories run on, with ZooKeeper and on cold JVMs. */
 export function isForTrials(release: string): boolean {

@@ -1,7 +1,7 @@
 /** Checks for the tools that download Kafka and compile against it. */
 import { execFileSync } from "node:child_process";
+import { CannotRunKafka } from "../../../cluster/errors.ts";
 import { platformObstacle } from "../../runtime/platform.ts";
-import { CannotRunKafka } from "../limits.ts";
 
 const JAVA_NEEDED = 17;
 

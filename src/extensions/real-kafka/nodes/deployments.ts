@@ -1,5 +1,6 @@
 /** What each broker and controller runs, and what follows from that for the checks and the clients. */
 import type { ClusterFacts } from "../../../checks/invariants/facts.ts";
+import { CannotRunKafka } from "../../../cluster/errors.ts";
 import { BROKER_DEFAULTS, type BrokerConfig } from "../../../model/kafka/config.ts";
 import type { ClusterView } from "../../../observe/state/cluster-view.ts";
 import { settingsOfLevels } from "../../../scenario/cluster/feature-levels.ts";
@@ -10,7 +11,6 @@ import { firstMode, releaseOfStep, serversIn } from "../../../scenario/rollout/s
 import type { Scenario } from "../../../scenario/scenario.ts";
 import { getOrCreate } from "../../../util/maps.ts";
 import { unobservableIn } from "../checks/unobservable.ts";
-import { CannotRunKafka } from "../limits.ts";
 import type { Installation } from "./kafka-jvm.ts";
 
 interface Deployment {

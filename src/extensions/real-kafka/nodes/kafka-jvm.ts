@@ -1,12 +1,12 @@
 /** Starts a JVM with Kafka's jars on a simulated node, for trials and comparisons. */
 import { dirname } from "node:path";
 import type { JvmStart, KafkaChanges } from "../../../cluster/backend.ts";
+import { CannotRunKafka } from "../../../cluster/errors.ts";
 import type { ChangedCode } from "../../../cluster/real-evidence.ts";
 import { MILLISECOND, type Micros, type World } from "../../../sim/index.ts";
 import { markUsed } from "../../runtime/jvm/cache.ts";
 import { LAUNCHER } from "../../runtime/jvm/changed-classes.ts";
 import { hostsOf, Jvm, type JvmImage, type JvmOptions } from "../../runtime/jvm/index.ts";
-import { CannotRunKafka } from "../limits.ts";
 import type { RealDisk } from "./real-disk.ts";
 
 /** Enough for what a trial writes, and small enough to run many JVMs on one machine. */

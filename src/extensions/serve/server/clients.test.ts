@@ -5,8 +5,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { parseSource } from "../../../campaign/library.ts";
 import { resolveScenario } from "../../../scenario/scenario.ts";
+import { parseSource } from "../../scenarios.ts";
 import { DEVELOPMENT } from "./development.ts";
 import { readFaultText } from "./fault-text.ts";
 import { ServedCluster } from "./served-cluster.ts";

@@ -1,11 +1,11 @@
 /** Tests what clients of Kafka 4 meet on a served cluster: its group protocols and stopped brokers. */
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { parseSource } from "../../../campaign/library.ts";
 import type { OffsetCommitAnswered } from "../../../model/kafka/coordinator/observations.ts";
 import { ErrorCode } from "../../../protocol/errors.ts";
 import { writeBatches } from "../../../protocol/record-batch.ts";
 import { newBatch } from "../../../protocol/records.ts";
 import { resolveScenario } from "../../../scenario/scenario.ts";
+import { parseSource } from "../../scenarios.ts";
 import { DEVELOPMENT } from "./development.ts";
 import { readFaultText } from "./fault-text.ts";
 import { ServedCluster } from "./served-cluster.ts";

@@ -5,6 +5,7 @@ import type { OutsideInput } from "../../../trial/outside-clients.ts";
 import type { FailureFile } from "../../../trial/replay/failure-file.ts";
 import { recordedOptions } from "../../../trial/replay/recorded-options.ts";
 import type { Trial, TrialOptions } from "../../../trial/trial.ts";
+import { EXTENSIONS } from "../../index.ts";
 import { decompress } from "../../runtime/compression.ts";
 import { Outside, type OutsideListener } from "./outside.ts";
 import { type CountingLimits, OutsideHistory } from "./outside-history.ts";
@@ -51,6 +52,7 @@ export function recordedTrial(file: FailureFile): TrialOptions {
   const outside = (trial: Trial) => outsideClients(trial, NOBODY, inputs);
   return {
     ...recordedOptions(file),
+    extensions: EXTENSIONS,
     ...(inputs === undefined ? {} : { outside, limits: UNLIMITED }),
   };
 }

@@ -1,7 +1,6 @@
 /** Tests an unmodified third-party client against a served cluster. */
 import { type Consumer, Kafka, logLevel } from "kafkajs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { parseSource } from "../../../campaign/library.ts";
 import { MODES } from "../../../scenario/cluster/mode.ts";
 import { resolveScenario } from "../../../scenario/scenario.ts";
 import {
@@ -9,7 +8,8 @@ import {
   formatFailureFile,
   parseFailureFile,
 } from "../../../trial/replay/failure-file.ts";
-import { runTrial } from "../../../trial/trial.ts";
+import { parseSource } from "../../scenarios.ts";
+import { runTrial } from "../../trials.ts";
 import { serveControl } from "./control.ts";
 import { DEVELOPMENT } from "./development.ts";
 import { readFaultText } from "./fault-text.ts";

@@ -3,12 +3,11 @@
  * client to `bootstrapServers`, and inject faults from the test.
  */
 import { setTimeout as pause } from "node:timers/promises";
-import { findScenario } from "../../../campaign/library.ts";
-import { prepare, prepareText } from "../../../campaign/trial-request.ts";
 import { javaHash, OFFSETS_TOPIC } from "../../../model/protocol/internal-topics.ts";
 import type { ErrorCode } from "../../../protocol/errors.ts";
 import type { Mode } from "../../../scenario/cluster/mode.ts";
 import type { TrialResult } from "../../../trial/result.ts";
+import { findScenario, prepare, prepareText } from "../../scenarios.ts";
 import { KafkaClient } from "../client/client.ts";
 import { electLeaders, reassign } from "../client/placement.ts";
 import { describeTopic } from "../client/topics.ts";

@@ -1,9 +1,9 @@
 /** Tests an unmodified third-party transactional producer against a served cluster. */
 import { Kafka, logLevel } from "kafkajs";
 import { expect, test } from "vitest";
-import { parseSource } from "../../../campaign/library.ts";
 import { resolveScenario } from "../../../scenario/scenario.ts";
 import { SECOND } from "../../../sim/index.ts";
+import { parseSource } from "../../scenarios.ts";
 import { DEVELOPMENT } from "./development.ts";
 import { ServedCluster } from "./served-cluster.ts";
 

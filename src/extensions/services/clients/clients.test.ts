@@ -4,12 +4,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterEach, describe, expect, it, onTestFinished, vi } from "vitest";
-import { parseSource } from "../../../campaign/library.ts";
 import { catalogueEntry } from "../../../checks/catalogue.ts";
 import { trialProperty } from "../../../fast-check.ts";
 import { resolveScenario } from "../../../scenario/scenario.ts";
 import type { TrialResult } from "../../../trial/result.ts";
-import { runTrial } from "../../../trial/trial.ts";
+import { parseSource } from "../../scenarios.ts";
+import { runTrial } from "../../trials.ts";
 import { driverOf } from "./libraries.ts";
 
 function run(fields: string, partitions = 2, topic = "") {

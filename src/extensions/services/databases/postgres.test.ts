@@ -1,8 +1,9 @@
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
-import { parseSource } from "../../../campaign/library.ts";
 import { resolveScenario } from "../../../scenario/scenario.ts";
-import { runTrial, type Trial } from "../../../trial/trial.ts";
+import type { Trial } from "../../../trial/trial.ts";
+import { parseSource } from "../../scenarios.ts";
+import { runTrial } from "../../trials.ts";
 
 const folder = fileURLToPath(new URL("testing/", import.meta.url));
 

@@ -12,7 +12,6 @@ import { CommittedReads } from "../../../model/clients/consumer/committed-reads.
 import { textOf } from "../../../model/clients/serializers.ts";
 import type { ApiName, RequestBody, ResponseBody } from "../../../protocol/apis.ts";
 import { ErrorCode, errorName } from "../../../protocol/errors.ts";
-
 import type {
   FetchPartitionResponse,
   FetchRequest,
@@ -25,14 +24,12 @@ import type {
   OffsetCommitResponse,
 } from "../../../protocol/messages/groups.ts";
 import type { EndTxnRequest, EndTxnResponse } from "../../../protocol/messages/transactions.ts";
-import {
-  type Bytes,
-  identityOf,
-  type Record,
-  type RecordBatch,
-  recordAt,
-} from "../../../protocol/records.ts";
+import { identityOf, type Record, type RecordBatch, recordAt } from "../../../protocol/records.ts";
 import { type Micros, type ProcessContext, SECOND } from "../../../sim/index.ts";
+import type {
+  ApplicationAllowedUnclean,
+  ApplicationRecordObservation,
+} from "../../../trial/applications/observations.ts";
 import { type HistoryRecorder, partitionName } from "../../../workloads/history-recorder.ts";
 import { recordOffsetCommit } from "../../../workloads/offset-commits.ts";
 import type {
@@ -41,30 +38,7 @@ import type {
   TransactionTimes,
 } from "./application-transactions.ts";
 import type { RecordIdentities } from "./record-identities.ts";
-import { type ApplicationAllowedUnclean, uncleanTopicsOf } from "./unclean-requests.ts";
-
-/**
- * The equivalent of the model clients' record observations, used for record traces and waivers, but
- * not by invariants.
- */
-export type ApplicationRecordObservation = {
-  readonly topic: string;
-  readonly partition: number;
-  readonly value: string | null;
-  readonly alias?: Bytes;
-} & (
-  | {
-      /** An application sent a record in a Produce request. */
-      readonly kind: "ApplicationSent";
-      readonly attempt: number;
-      /** True if brokers can deduplicate a retry. */
-      readonly idempotent: boolean;
-    }
-  /** A broker acknowledged an application's record. */
-  | { readonly kind: "ApplicationAcknowledged"; readonly acks: number; readonly offset: number }
-  /** The connection closed before a leader had appended this record, which was sent with acks=0. */
-  | { readonly kind: "ApplicationDisconnected" }
-);
+import { uncleanTopicsOf } from "./unclean-requests.ts";
 
 type RecordFields = Pick<ApplicationRecordObservation, "topic" | "partition" | "value" | "alias">;
 

@@ -13,6 +13,7 @@ import { KAFKA_SERVICE } from "../../../model/protocol/service.ts";
 import type { AddressFields } from "../../../scenario/applications/address-schema.ts";
 import type { KafkaField } from "../../../scenario/cluster/kafka-release.ts";
 import { type Process, type ProcessContext, SECOND, type SimNode } from "../../../sim/index.ts";
+import type { ApplicationObservation } from "../../../trial/applications/observations.ts";
 import type { InstanceAccount } from "./application-account.ts";
 import type { ApplicationHistory } from "./application-history.ts";
 import type {
@@ -31,13 +32,6 @@ import type { Secrets } from "./secrets.ts";
 
 /** A loop that prints takes almost no virtual time, so a run that waits for the program would never end. */
 const MOST_LINES_AT_STARTUP = 100_000;
-
-/** An application's output and exit, for logs and reports. */
-export type ApplicationObservation =
-  /** An application wrote a line to its output. */
-  | { readonly kind: "ApplicationPrinted"; readonly text: string; readonly stream: "out" | "err" }
-  /** An application's process exited. */
-  | { readonly kind: "ApplicationExited"; readonly code: number; readonly reason: string | null };
 
 /** The module to run on a machine, and the callbacks for its assertions and exit. */
 export interface Role

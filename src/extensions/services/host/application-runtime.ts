@@ -1,8 +1,8 @@
 /**
  * The interface between a trial and the runtime that executes its applications.
  *
- * Applications need Node's promises, sockets and timers. `src/extensions/services` provides the runtime; a browser
- * has none.
+ * Applications need Node's promises, sockets and timers. Only the runtime uses them, so that the code in
+ * this folder stays deterministic.
  */
 
 import type { JvmStart } from "../../../cluster/backend.ts";
@@ -13,6 +13,8 @@ import type { Decompress } from "../../../protocol/record-batch.ts";
 import type { ServiceSpec } from "../../../scenario/applications/services-schema.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
 import type { Disk, Process, ProcessContext, World } from "../../../sim/index.ts";
+import type { Dependencies } from "../../../trial/applications/records.ts";
+import type { TrialParts } from "../../../trial/extension.ts";
 import type { ChosenEngine, ServiceData } from "./neighbors/service-host.ts";
 import type { SchemaFormats } from "./schemas/codec.ts";
 import type { SecretValues } from "./secrets.ts";
@@ -39,9 +41,6 @@ export interface PreparedDriver extends DriverProgram {
     readonly sharesChanges: boolean;
   };
 }
-
-/** The versions and digests of what a trial needed of its host, by name. */
-export type Dependencies = { readonly [name: string]: string };
 
 /** The machine, as seen by one incarnation of an application instance. */
 export interface ApplicationHost {
@@ -143,18 +142,7 @@ export function isBrief(scenario: { readonly missing?: unknown }): boolean {
   return scenario.missing !== undefined;
 }
 
-let installed: ApplicationRuntime | null = null;
-
-/** Installs the runtime. The platform calls this once. */
-export function provideApplications(runtime: ApplicationRuntime): void {
-  installed = runtime;
-}
-
-/** Throws if no runtime is installed. */
-export function applicationRuntime(): ApplicationRuntime {
-  if (installed !== null) return installed;
-  throw new Error(
-    "this scenario runs applications (apps:), which requires Node: " +
-      'use the "trial" command, or expectTrial from "kafka-trial/testing"',
-  );
+/** A trial, and the runtime for its programs. */
+export interface HostParts extends TrialParts {
+  readonly runtime: ApplicationRuntime;
 }

@@ -7,32 +7,32 @@
  */
 
 import type { Finding } from "../../../checks/finding.ts";
-import type { ClusterFacts } from "../../../checks/invariants/index.ts";
 import type { Cluster } from "../../../cluster/cluster.ts";
 import { every } from "../../../cluster/convergence.ts";
-import type { Liveness } from "../../../cluster/liveness.ts";
+import { TrialInconclusive } from "../../../cluster/errors.ts";
 import { onProcessEnd } from "../../../cluster/process-ends.ts";
 import type { AppliedFault } from "../../../faults/injector.ts";
 import { isInternal } from "../../../model/protocol/internal-topics.ts";
 import { nameOfModule } from "../../../scenario/applications/apps-schema.ts";
 import { applicationNames } from "../../../scenario/facts.ts";
-import type { Scenario } from "../../../scenario/scenario.ts";
 import { type Micros, parseDuration, SECOND, type SimNode } from "../../../sim/index.ts";
 import type { Followed } from "../../../trial/applications/followed.ts";
+import type {
+  Dependencies,
+  HttpExchange,
+  HttpSeen,
+  ServiceEngine,
+} from "../../../trial/applications/records.ts";
+import type { ApplicationWork } from "../../../trial/applications/work.ts";
+import type { Polled, UnreadInput } from "../../../trial/participant.ts";
 import { messageShape } from "../../../util/message-shape.ts";
-import type { HistoryRecorder } from "../../../workloads/history-recorder.ts";
 import type { InputScript } from "../../../workloads/input-script.ts";
 import { InstanceAccount } from "./application-account.ts";
 import { ApplicationActivity } from "./application-activity.ts";
 import { ApplicationHistory } from "./application-history.ts";
 import { ApplicationMachines, type Role } from "./application-machine.ts";
 import { setupNotes, unfedNotes, whyUntested } from "./application-notes.ts";
-import {
-  type Application,
-  applicationRuntime,
-  type Dependencies,
-  isBrief,
-} from "./application-runtime.ts";
+import { type Application, type HostParts, isBrief } from "./application-runtime.ts";
 import { ApplicationTransactions } from "./application-transactions.ts";
 import { checkedHttp, checkedRecords } from "./checked-traffic.ts";
 import { Completion, LONG_QUIET, longestIdle } from "./completion.ts";
@@ -49,38 +49,23 @@ import { Exits, type Instance } from "./exits.ts";
 import type { Subscribers } from "./kafka-usage.ts";
 import { noteMinIsrRequest } from "./min-isr-requests.ts";
 import { withoutCredentials } from "./neighbors/credential-headers.ts";
-import type { HttpExchange, RequestsSent } from "./neighbors/http-load.ts";
-import { type HttpSeen, Neighbors } from "./neighbors/neighbors.ts";
-import type { ServiceEngine } from "./neighbors/service-host.ts";
+import type { RequestsSent } from "./neighbors/http-load.ts";
+import { Neighbors } from "./neighbors/neighbors.ts";
 import { type Obstacle, obstacleOf } from "./obstacle.ts";
 import { RecordIdentities } from "./record-identities.ts";
 import type { RecordSchemas } from "./schemas/record-schemas.ts";
 import { Secrets } from "./secrets.ts";
 import { startInOrder } from "./start-order.ts";
 import { StepLog } from "./steps/step-log.ts";
-import { type ApplicationWork, workOf } from "./steps/work.ts";
+import { workOf } from "./steps/work.ts";
 import { Supervisor } from "./supervisor.ts";
-import { type Polled, type RecordsByTopic, recordsByTopic } from "./topic-records.ts";
+import { type RecordsByTopic, recordsByTopic } from "./topic-records.ts";
 import { logEnds, type UnfinishedInput, unfinishedInput } from "./unfinished-input.ts";
-import { type UnreadInput, unreadInput } from "./unread-input.ts";
+import { unreadInput } from "./unread-input.ts";
 import { UserChecks } from "./user-checks.ts";
 
-/** Makes the trial inconclusive, because an application hung or failed to start. */
-export class ApplicationInconclusive extends Error {}
-
-interface ApplicationParts {
-  readonly cluster: Cluster;
-  readonly scenario: Scenario;
-  readonly recorder: HistoryRecorder;
-  readonly facts: ClusterFacts;
-  readonly liveness: Liveness;
+interface ApplicationParts extends HostParts {
   readonly schemas: RecordSchemas;
-  readonly seed: string;
-  readonly script?: InputScript | undefined;
-  readonly report: (finding: Finding) => void;
-  /** Marks the trial as inconclusive. */
-  readonly unknown: (why: string) => void;
-  readonly hasActiveFault: () => boolean;
 }
 
 /** What exists only if the scenario has applications, checks or services. */
@@ -151,7 +136,7 @@ export class Applications {
         : new Neighbors({
             cluster,
             scenario,
-            runtime: applicationRuntime(),
+            runtime: parts.runtime,
             script: parts.script,
             schemas: parts.schemas,
             addresses: this.#host.machines.addresses,
@@ -241,8 +226,7 @@ export class Applications {
   }
 
   dependencies(): { readonly dependencies?: Dependencies } {
-    const { cluster, scenario } = this.#parts;
-    return dependenciesOfTrial(cluster.world, scenario, this.#host?.machines.secrets);
+    return dependenciesOfTrial(this.#parts, this.#host?.machines.secrets);
   }
 
   /** Notes to show next to the verdict. */
@@ -260,7 +244,7 @@ export class Applications {
 
   #prepare(cluster: Cluster, seed: string): Host {
     const { world } = cluster;
-    const runtime = applicationRuntime();
+    const { runtime, injector } = this.#parts;
     const { apps, faults, nemesis } = this.#parts.scenario;
     for (const application of apps) {
       const obstacle = runtime.prepare(application, isBrief(this.#parts.scenario));
@@ -273,9 +257,9 @@ export class Applications {
       const description = "An application always returns to its event loop";
       const [at, detail] = [world.now, messageShape(name)];
       this.#parts.report({ check: "application-hangs", at, description, observed, detail });
-      return new ApplicationInconclusive(observed);
+      return new TrialInconclusive(observed);
     });
-    const supervisor = new Supervisor(world, this.#parts.hasActiveFault);
+    const supervisor = new Supervisor(world, () => injector.inForce.length > 0);
     const completion = new Completion(
       world,
       this.#parts.liveness,
@@ -529,7 +513,7 @@ export class Applications {
     this.obstacles.push(why);
     const { world } = this.#parts.cluster;
     world.at(world.now, () => {
-      throw new ApplicationInconclusive(why.message);
+      throw new TrialInconclusive(why.message);
     });
   }
 
@@ -578,7 +562,7 @@ export class Applications {
         supervisor.started(node);
         return machines.launch(role, history, context);
       },
-      ...(role.command ? { disk: applicationRuntime().commandDisk(world, name) } : {}),
+      ...(role.command ? { disk: this.#parts.runtime.commandDisk(world, name) } : {}),
     });
     machines.addresses.add(node, account === undefined ? [] : [account.activity.name], role);
     onProcessEnd(world, node, () => history.abandon());

@@ -1,9 +1,8 @@
 /** Undoes the masks in recorded traffic for the checks. Credentials stay masked. */
 import { textOf } from "../../../model/clients/serializers.ts";
-import type { OutsideCall } from "./neighbors/http-outside.ts";
-import type { HttpSeen } from "./neighbors/neighbors.ts";
+import type { HttpSeen, OutsideCall } from "../../../trial/applications/records.ts";
+import type { Polled } from "../../../trial/participant.ts";
 import type { Secrets } from "./secrets.ts";
-import type { Polled } from "./topic-records.ts";
 
 export function checkedRecords(records: readonly Polled[], secrets: Secrets): Polled[] {
   const texts = new Map(

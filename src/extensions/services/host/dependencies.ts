@@ -1,10 +1,9 @@
 /** Gathers what a trial depended on, for its failure file. */
 
 import { commandFolder } from "../../../scenario/facts.ts";
-import type { Scenario } from "../../../scenario/scenario.ts";
-import type { World } from "../../../sim/index.ts";
+import type { Dependencies } from "../../../trial/applications/records.ts";
 import { hostPartsOf } from "../../runtime/host-parts.ts";
-import { applicationRuntime, type Dependencies } from "./application-runtime.ts";
+import type { HostParts } from "./application-runtime.ts";
 import type { Secrets } from "./secrets.ts";
 
 /** Describes a file that a program looked for in vain. */
@@ -12,13 +11,13 @@ export const MISSING = "missing";
 
 /** Returns no field if only the model ran. */
 export function dependenciesOfTrial(
-  world: World,
-  scenario: Scenario,
+  { cluster, scenario, runtime }: HostParts,
   secrets: Secrets | undefined,
 ): { readonly dependencies?: Dependencies } {
+  const { world } = cluster;
   const folder = commandFolder(scenario);
   const mayUseFiles = folder !== null || scenario.clients !== undefined;
-  const files = mayUseFiles ? applicationRuntime().dependencies(world, folder) : {};
+  const files = mayUseFiles ? runtime.dependencies(world, folder) : {};
   // A program may check whether a secret is the name of a file. A file that exists keeps its name.
   const all = [...hostPartsOf(world), ...Object.entries(files)].filter(
     ([name, state]) =>

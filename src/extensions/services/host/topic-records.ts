@@ -1,7 +1,6 @@
 /** The records of the final reads, as checks see them. */
-import type { ConsumerRecord } from "../../../model/clients/api.ts";
+import type { Polled } from "../../../trial/participant.ts";
 
-export type Polled = ConsumerRecord<string | null, string | null>;
 export type TopicRecord = Pick<Polled, "partition" | "offset" | "timestamp" | "key" | "value"> & {
   /** The parts that have a schema in the registry, as data. */
   readonly decoded?: { readonly key?: unknown; readonly value?: unknown };

@@ -1,13 +1,6 @@
 /** Finds the unclean elections that a client enables or requests. No scenario announces those. */
 import type { ApiName, RequestBody } from "../../../protocol/apis.ts";
 
-/** A client has enabled or requested an unclean election. */
-export interface ApplicationAllowedUnclean {
-  readonly kind: "ApplicationAllowedUnclean";
-  /** Null for all topics. */
-  readonly topic: string | null;
-}
-
 const UNCLEAN_ELECTION = 1;
 export const TOPIC_RESOURCE = 2;
 

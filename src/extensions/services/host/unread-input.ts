@@ -1,12 +1,6 @@
 /** Finds the partitions that an application stopped reading before their end. */
-import type { TopicPartition } from "../../../model/clients/api.ts";
+import type { UnreadInput } from "../../../trial/participant.ts";
 import type { ApplicationActivity } from "./application-activity.ts";
-
-export interface UnreadInput {
-  readonly client: string;
-  readonly place: TopicPartition;
-  readonly offset: number;
-}
 
 /** A consumer that has caught up fetches from the end, or has committed it. `ends` is by partition name. */
 export function unreadInput(

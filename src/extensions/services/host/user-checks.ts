@@ -2,14 +2,15 @@
 import type { CustomCheck, Finding } from "../../../checks/finding.ts";
 import { nameOfModule } from "../../../scenario/applications/apps-schema.ts";
 import { SECOND, type SimNode, type World } from "../../../sim/index.ts";
+import type { HttpSeen } from "../../../trial/applications/records.ts";
 import { messageShape } from "../../../util/message-shape.ts";
 import type { Role } from "./application-machine.ts";
-import { applicationRuntime } from "./application-runtime.ts";
-import type { HttpSeen } from "./neighbors/neighbors.ts";
+import type { ApplicationRuntime } from "./application-runtime.ts";
 import type { RecordsByTopic } from "./topic-records.ts";
 
 interface Parts {
   readonly world: World;
+  readonly runtime: ApplicationRuntime;
   readonly addMachine: (name: string, role: Role) => SimNode;
   readonly report: (finding: Finding) => void;
   readonly unknown: (why: string) => void;
@@ -56,7 +57,7 @@ export class UserChecks {
   #add(module: string, machine: string): Check {
     const { world, addMachine, report, unknown } = this.#parts;
     const check = nameOfModule(module) as CustomCheck;
-    const description = applicationRuntime().sentence(module) ?? `The check ${check} passes`;
+    const description = this.#parts.runtime.sentence(module) ?? `The check ${check} passes`;
     const fail = (observed: string): void => {
       const detail = messageShape(observed);
       report({ check, at: world.now, description, observed, detail, isCustom: true });

@@ -1,8 +1,8 @@
 /** Finds the requests and records that a project's applications accept. */
 
 import type { Flow } from "../../../scenario/applications/effects-schema.ts";
+import type { HttpExchange } from "../../../trial/applications/records.ts";
 import type { ApplicationActivity } from "../host/application-activity.ts";
-import type { HttpExchange } from "../host/neighbors/http-load.ts";
 import type { FullProbe } from "../scenarios/application-probe.ts";
 import { requestAdvice, withCause } from "./advice.ts";
 import type { ComposeService } from "./compose.ts";

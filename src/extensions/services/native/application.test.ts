@@ -2,7 +2,6 @@
 import { appendFileSync, existsSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { parseSource } from "../../../campaign/library.ts";
 import { resolveScenario } from "../../../scenario/scenario.ts";
 import {
   failureFile,
@@ -11,9 +10,11 @@ import {
 } from "../../../trial/replay/failure-file.ts";
 import { checkRepetition } from "../../../trial/replay/repetition.ts";
 import { shortened } from "../../../trial/summary/format-outcome.ts";
-import { runTrial, type Trial } from "../../../trial/trial.ts";
+import type { Trial } from "../../../trial/trial.ts";
 import { canCompile, compile } from "../../runtime/native/testing/run-program.ts";
 import { temporaryFolder } from "../../runtime/temporary-folder.ts";
+import { parseSource } from "../../scenarios.ts";
+import { runTrial } from "../../trials.ts";
 import { changedDependencies } from "./dependencies.ts";
 
 const PYTHON = resolve("examples/python/.venv/bin/python");

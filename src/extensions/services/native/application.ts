@@ -2,6 +2,7 @@
 
 import { join, relative } from "node:path";
 import { type Process, SECOND, type World } from "../../../sim/index.ts";
+import type { Dependencies } from "../../../trial/applications/records.ts";
 import { addressOfNode } from "../../runtime/jvm/tcp.ts";
 import { isAtOrBelow, realPathOf } from "../../runtime/mounts.ts";
 import { CannotRun, kernelPath } from "../../runtime/native/kernel-installation.ts";
@@ -11,7 +12,7 @@ import type { Network } from "../../runtime/native/machine-network.ts";
 import { NativeDisk } from "../../runtime/native/native-disk.ts";
 import { temporaryFolder } from "../../runtime/temporary-folder.ts";
 import { TOP_FOLDER } from "../../runtime/working-folder.ts";
-import type { ApplicationHost, Dependencies } from "../host/application-runtime.ts";
+import type { ApplicationHost } from "../host/application-runtime.ts";
 import { type Command, programOf } from "./command.ts";
 import { dependenciesOf, type UsedFiles } from "./dependencies.ts";
 import { inFixedView, LAUNCHERS } from "./fixed-view.ts";

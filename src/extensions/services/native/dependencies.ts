@@ -16,10 +16,10 @@ import {
 } from "node:fs";
 import { cpus } from "node:os";
 import { isAbsolute, relative, resolve } from "node:path";
+import type { Dependencies } from "../../../trial/applications/records.ts";
 import { orElse } from "../../../util/or-else.ts";
 import { isHostPart } from "../../runtime/host-parts.ts";
 import type { FileUse } from "../../runtime/native/machine.ts";
-import type { Dependencies } from "../host/application-runtime.ts";
 import { MISSING } from "../host/dependencies.ts";
 import { hostPath } from "./command.ts";
 

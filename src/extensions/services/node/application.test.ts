@@ -2,12 +2,14 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:
 import { tmpdir } from "node:os";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
-import { expectTrial, type JudgedTopics, type Main } from "../../../api/test/expect-trial.ts";
-import { parseSource } from "../../../campaign/library.ts";
+import type { JudgedTopics, Main } from "../../../api/test/expect-trial.ts";
 import { resolveScenario } from "../../../scenario/scenario.ts";
+import { expectTrial } from "../../../testing.ts";
 import type { Trial } from "../../../trial/trial.ts";
-import { runTrial } from "../../../trial/trial.ts";
-import { installApplications } from "../install.ts";
+import { parseSource } from "../../scenarios.ts";
+import { runTrial } from "../../trials.ts";
+import { nodeRuntime } from "../node-runtime.ts";
+import { servicesOn } from "../trial.ts";
 
 const folder = fileURLToPath(new URL("testing/", import.meta.url));
 
@@ -26,7 +28,7 @@ apps:
 ${more}`;
 }
 
-function run(text: string, seed = "1") {
+function run(text: string, seed = "1", options = {}) {
   const printed: string[] = [];
   const file = parseSource({ argument: "apps", file: `${folder}apps.yaml`, text });
   const onWorld = ({ world }: Trial) => {
@@ -35,7 +37,10 @@ function run(text: string, seed = "1") {
       printed.push(`${(at / 1e6).toFixed(3)} ${world.node(node).name} ${line}`);
     });
   };
-  return { ...runTrial({ scenario: resolveScenario(file, seed), seed, onWorld }), printed };
+  return {
+    ...runTrial({ scenario: resolveScenario(file, seed), seed, onWorld, ...options }),
+    printed,
+  };
 }
 
 describe("an application in a trial", () => {
@@ -112,12 +117,11 @@ describe("an application in a trial", () => {
   });
 
   it("is stopped if it never yields", () => {
-    installApplications(2_000);
-    const { violations, verdict } = run(scenarioOf("{ module: ./loops.cjs }"));
+    const impatient = { extensions: [servicesOn(nodeRuntime(2_000))] };
+    const { violations, verdict } = run(scenarioOf("{ module: ./loops.cjs }"), "1", impatient);
     expect(verdict).toBe("violated");
     expect(violations[0]).toMatchObject({ check: "application-hangs", at: expect.any(Number) });
     expect(violations[0]?.observed).toMatch(/^loops1 ran for 2 s of real time/);
-    installApplications();
   });
 
   it("fails on an assertion even if a library catches the error", () => {

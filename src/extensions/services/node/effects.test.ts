@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { test } from "vitest";
-import { expectTrial } from "../../../api/test/expect-trial.ts";
+import { expectTrial } from "../../../testing.ts";
 
 function withoutChecks(file: string): string {
   const text = readFileSync(file, "utf8").replace(/(?<=[ [])\.\//g, `${dirname(file)}/`);

@@ -2,12 +2,13 @@
 import { symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { packageRoot, parseSource } from "../../../campaign/library.ts";
+import { packageRoot } from "../../../campaign/library.ts";
 import { resolveScenario } from "../../../scenario/scenario.ts";
 import { brokenBy, parseFailOn } from "../../../trial/outcome/requirements.ts";
 import { headlineOf } from "../../../trial/summary/headline.ts";
-import { runTrial } from "../../../trial/trial.ts";
 import { temporaryFolder } from "../../runtime/temporary-folder.ts";
+import { parseSource } from "../../scenarios.ts";
+import { runTrial } from "../../trials.ts";
 import { isMissing } from "../databases/testing/scenarios.ts";
 
 const folder = temporaryFolder("empty-pass");

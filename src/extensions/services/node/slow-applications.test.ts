@@ -2,12 +2,13 @@
 import { symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { packageRoot, parseSource } from "../../../campaign/library.ts";
+import { packageRoot } from "../../../campaign/library.ts";
 import { readHistory } from "../../../observe/history/reader.ts";
 import { resolveScenario } from "../../../scenario/scenario.ts";
 import { SECOND } from "../../../sim/index.ts";
-import { runTrial } from "../../../trial/trial.ts";
 import { temporaryFolder } from "../../runtime/temporary-folder.ts";
+import { parseSource } from "../../scenarios.ts";
+import { runTrial } from "../../trials.ts";
 
 const folder = temporaryFolder("slow-applications");
 symlinkSync(join(packageRoot(), "node_modules"), join(folder.path, "node_modules"));

@@ -1,7 +1,6 @@
 /** How applications start and restart, and how the load and the faults are timed around that. */
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
-import { parseSource } from "../../../campaign/library.ts";
 import { TOOL } from "../../../campaign/version.ts";
 import { resolveScenario } from "../../../scenario/scenario.ts";
 import {
@@ -9,7 +8,9 @@ import {
   formatFailureFile,
   parseFailureFile,
 } from "../../../trial/replay/failure-file.ts";
-import { runTrial, type Trial } from "../../../trial/trial.ts";
+import type { Trial } from "../../../trial/trial.ts";
+import { parseSource } from "../../scenarios.ts";
+import { runTrial } from "../../trials.ts";
 
 const file = fileURLToPath(new URL("testing/startup.yaml", import.meta.url));
 const LOAD =

@@ -5,7 +5,6 @@ import { learnedComparison, type Step } from "../../../scenario/applications/eff
 import { resolveScenario } from "../../../scenario/scenario.ts";
 import type { ScenarioFile } from "../../../scenario/scenario-file.ts";
 import { SECOND } from "../../../sim/index.ts";
-import { Trial } from "../../../trial/trial.ts";
 import type { ApplicationActivity } from "../host/application-activity.ts";
 import { NO_EFFECTS } from "../host/effects/gaps.ts";
 import type { Lesson } from "../host/effects/lesson.ts";
@@ -13,6 +12,7 @@ import { databaseAt } from "../host/missing-neighbors.ts";
 import type { RequestsSent } from "../host/neighbors/http-load.ts";
 import { type Obstacle, obstacleOf } from "../host/obstacle.ts";
 import { inputSteps } from "../host/steps/input-steps.ts";
+import { Trial } from "../trial.ts";
 import { whyUnrepeatable } from "../twins/twin-loads.ts";
 
 /** Long enough for groups to form, and for an application that waits a little before it connects. */

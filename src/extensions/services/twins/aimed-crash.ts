@@ -4,13 +4,14 @@
  * twin gives the instance and the microsecond.
  */
 
+import type { FaultInjector } from "../../../faults/injector.ts";
 import type { Fault } from "../../../faults/plan.ts";
 import { CRASH, type Crash, crashesOf } from "../../../scenario/applications/crashes.ts";
 import { applicationNames } from "../../../scenario/facts.ts";
 import { type Micros, SECOND } from "../../../sim/index.ts";
-import type { Assembly } from "../../../trial/assemble/assembly.ts";
 import { whyUnfired } from "../../../trial/judge/warnings.ts";
-import type { OptionsOf } from "../../../trial/options.ts";
+import type { OptionsOf, PlannedTrial } from "../../../trial/options.ts";
+import type { Applications } from "../host/applications.ts";
 import { stepKey } from "../host/steps/input-steps.ts";
 import type { TakenStep } from "../host/steps/step-log.ts";
 import type { RunTwin, ServiceRun } from "./service-run.ts";
@@ -59,7 +60,7 @@ export class AimedCrash {
     if (!this.#isHandover || last === undefined || scenario.services.length === 0) return;
     // An instance that waits for the paused one's lock cannot rejoin the group. At the last
     // input it is idle, so the pause moves there, unless the first one already shows a problem.
-    const aimed = this.applyTo(options).scenario.scenario;
+    const aimed = this.changesTo(options).scenario.scenario;
     const rehearsal = runTwin({ scenario: aimed, plan: { faults: this.#faults } });
     if (!hasHeldSoFar(rehearsal) || this.#wasTakenOver(rehearsal.applications.steps.taken, target))
       return;
@@ -73,20 +74,19 @@ export class AimedCrash {
   }
 
   /** Adds the faults to a trial, and lets them outlast its load. */
-  applyTo<Options extends OptionsOf<never>>(options: Options): Options {
+  changesTo(options: OptionsOf<never>): NonNullable<PlannedTrial["changes"]> {
     const end = Math.max(0, ...this.#faults.map(({ at, duration }) => at + (duration ?? 0)));
     const excess = this.twin === null ? 0 : end - loadOf(this.twin).to;
     const healAfter = excess > 0 && { healAfter: `${Math.floor(excess / SECOND) + 1}s` };
     const scenario = { ...options.scenario.scenario, ...healAfter };
     return {
-      ...options,
       scenario: { ...options.scenario, scenario },
       plan: { faults: this.#faults },
     };
   }
 
   /** Returns null if the trial's own steps show that the fault struck where its name says. */
-  whyMissed({ applications, injector }: Assembly): string | null {
+  whyMissed(applications: Applications, injector: FaultInjector): string | null {
     const [crash, target, [fault]] = [this.#crash, this.#target, this.#faults];
     if (crash === undefined) return "the applications have no such step";
     if (target === undefined || fault === undefined)

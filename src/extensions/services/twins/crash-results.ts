@@ -1,16 +1,11 @@
 /** What each enumerated crash of a campaign gave. */
 
-import { type CellOutcome, cellOutcome } from "../../../campaign/overlaps/grid-results.ts";
+import { cellOutcome } from "../../../campaign/overlaps/grid-results.ts";
+import type { CrashResult, CrashTally } from "../../../campaign/results/targets.ts";
 import type { TrialSummary } from "../../../campaign/workers/task.ts";
 import { type Crash, formatStep } from "../../../scenario/applications/crashes.ts";
 
-export interface CrashResult extends CellOutcome, Omit<Crash, "step"> {
-  readonly scenario: string;
-  readonly application: string;
-  readonly step: string;
-}
-
-export class CrashResults {
+export class CrashResults implements CrashTally {
   readonly cells: CrashResult[] = [];
 
   plan(scenario: string, crashes: readonly Crash[]): void {
@@ -29,7 +24,6 @@ export class CrashResults {
       this.cells[index] = { ...cell, ...cellOutcome(trial) };
   }
 
-  /** The crashes that did not run, or missed their step. */
   get untested(): CrashResult[] {
     return this.cells.filter(({ result }) => result === "not-run" || result === "not-reached");
   }

@@ -4,6 +4,7 @@
  */
 
 import type { Finding } from "../../../checks/finding.ts";
+import type { HttpExchange } from "../../../trial/applications/records.ts";
 import { distinctBy } from "../../../util/group-by.ts";
 import { getOrCreate } from "../../../util/maps.ts";
 import type { Input } from "../../../workloads/input-script.ts";
@@ -24,7 +25,6 @@ import {
 } from "../host/comparison/end-state.ts";
 import { NO_EFFECTS } from "../host/effects/gaps.ts";
 import type { Item } from "../host/effects/items.ts";
-import type { HttpExchange } from "../host/neighbors/http-load.ts";
 import type { RunTwin, ServiceRun, TwinChanges } from "./service-run.ts";
 import { controlsOf, redelivery, whyUnrepeatable } from "./twin-loads.ts";
 

@@ -1,11 +1,12 @@
 /** Describes where patched trials part from unpatched ones. */
-import type { DifferenceGroup } from "../../../extensions/real-kafka/first-difference/difference-groups.ts";
-import type { FieldDifference } from "../../../extensions/real-kafka/first-difference/fields.ts";
-import type { EventDifference } from "../../../extensions/real-kafka/first-difference/first-difference.ts";
+
 import type {
-  PatchComparison,
+  EventDifference,
+  FieldDifference,
   PatchDifference,
-} from "../../../extensions/real-kafka/first-difference/patch-difference.ts";
+} from "../../../campaign/results/patch-difference.ts";
+import type { DifferenceGroup } from "../../../extensions/real-kafka/first-difference/difference-groups.ts";
+import type { PatchComparison } from "../../../extensions/real-kafka/first-difference/patch-difference.ts";
 import { errorName } from "../../../protocol/errors.ts";
 import { formatTime, MILLISECOND } from "../../../sim/index.ts";
 import { items } from "./fields.ts";

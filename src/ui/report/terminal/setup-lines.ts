@@ -1,7 +1,8 @@
 /** Describes what a trial ran: scenario, seed, cluster and settings. */
-import type { ServiceEngine } from "../../../extensions/services/host/neighbors/service-host.ts";
+
 import { historicalRelease } from "../../../scenario/cluster/historical.ts";
 import type { ResolvedScenario, Scenario } from "../../../scenario/scenario.ts";
+import type { ServiceEngine } from "../../../trial/applications/records.ts";
 import type { ToolVersion } from "../../../trial/replay/failure-file.ts";
 import { formatBackend, formatControlPlane } from "../../../trial/summary/format-cluster.ts";
 import { field, together } from "./fields.ts";

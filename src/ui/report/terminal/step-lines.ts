@@ -1,8 +1,6 @@
 /** The table of a campaign's enumerated crashes: a row for each step, and a column for each kind. */
-import type {
-  CrashResult,
-  CrashResults,
-} from "../../../extensions/services/twins/crash-results.ts";
+
+import type { CrashResult, CrashTally } from "../../../campaign/results/targets.ts";
 import { CRASH_KINDS } from "../../../scenario/applications/crashes.ts";
 import { groupBy } from "../../../util/group-by.ts";
 import { items } from "./fields.ts";
@@ -27,7 +25,7 @@ function row(name: string, texts: readonly string[]): string[] {
   return [`  ${name.padEnd(STEP_WIDTH)} ${cells.join(" ")}`.trimEnd()];
 }
 
-export function stepLines({ cells }: CrashResults): string[] {
+export function stepLines({ cells }: CrashTally): string[] {
   const applications = groupBy(cells, ({ scenario, application }) => `${scenario} ${application}`);
   const missed = cells.filter(({ reached }) => reached === false);
   return [

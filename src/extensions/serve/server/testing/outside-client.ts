@@ -1,11 +1,11 @@
 /** Runs third-party clients as separate processes against a served cluster. */
 import { execFileSync, spawn } from "node:child_process";
 import { join } from "node:path";
+import { CannotRunKafka } from "../../../../cluster/errors.ts";
 import { NEWEST_KAFKA } from "../../../../scenario/cluster/kafka-release.ts";
 import { classPathOf, fetchKafka } from "../../../real-kafka/install/kafka-jars.ts";
 import { Keeper } from "../../../real-kafka/install/keeper.ts";
 import { checkTools } from "../../../real-kafka/install/required-tools.ts";
-import { CannotRunKafka } from "../../../real-kafka/limits.ts";
 
 const PROGRAMS = join(import.meta.dirname, "clients");
 /** The Kafka release that supplies the Java clients. */

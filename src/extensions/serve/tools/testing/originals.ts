@@ -5,10 +5,10 @@ import { dirname, join } from "node:path";
 import { createInterface, type Interface } from "node:readline";
 import type { Readable, Writable } from "node:stream";
 import { promisify } from "node:util";
+import { CannotRunKafka } from "../../../../cluster/errors.ts";
 import { classPathOf, fetchKafka } from "../../../real-kafka/install/kafka-jars.ts";
 import { Keeper } from "../../../real-kafka/install/keeper.ts";
 import { checkTools } from "../../../real-kafka/install/required-tools.ts";
-import { CannotRunKafka } from "../../../real-kafka/limits.ts";
 import type { ToolOutput } from "./run-tool.ts";
 
 export const KAFKA = "3.9.2";

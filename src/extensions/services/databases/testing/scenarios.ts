@@ -1,12 +1,13 @@
 /** Runs scenarios whose applications are in this folder. */
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { parseSource } from "../../../../campaign/library.ts";
 import type { ServiceKind } from "../../../../scenario/applications/services-schema.ts";
 import { resolveScenario } from "../../../../scenario/scenario.ts";
 import { ScenarioError } from "../../../../scenario/scenario-error.ts";
 import type { TrialResult } from "../../../../trial/result.ts";
-import { runTrial, type Trial } from "../../../../trial/trial.ts";
+import type { Trial } from "../../../../trial/trial.ts";
+import { parseSource } from "../../../scenarios.ts";
+import { runTrial } from "../../../trials.ts";
 import { engineOf } from "../index.ts";
 
 const FOLDER = fileURLToPath(new URL(".", import.meta.url));

@@ -7,6 +7,7 @@
 import { NOT_EXERCISED } from "../../../../checks/catalogue-entry.ts";
 import { LIBRARY_CHECKS, type LibraryCheck } from "../../../../checks/library-polls.ts";
 import type { Cluster } from "../../../../cluster/cluster.ts";
+import { TrialInconclusive } from "../../../../cluster/errors.ts";
 import type { RealEvidence } from "../../../../cluster/real-evidence.ts";
 import type { Clients } from "../../../../scenario/clients/clients-schema.ts";
 import { formatClients } from "../../../../scenario/clients/format-clients.ts";
@@ -19,11 +20,11 @@ import {
   SECOND,
   type SimNode,
 } from "../../../../sim/index.ts";
-import type { ClientFactory } from "../../../../workloads/client-factory.ts";
+import type { Contribution, Participant } from "../../../../trial/participant.ts";
+import type { ClientFactory, ClientLibrary } from "../../../../workloads/client-factory.ts";
 import { noteHostPart } from "../../../runtime/host-parts.ts";
 import { ApplicationMachines } from "../application-machine.ts";
-import { applicationRuntime, type PreparedDriver } from "../application-runtime.ts";
-import { ApplicationInconclusive } from "../applications.ts";
+import type { ApplicationRuntime, HostParts, PreparedDriver } from "../application-runtime.ts";
 import { Secrets } from "../secrets.ts";
 import { DriverLink } from "./link.ts";
 import { RemoteConsumer } from "./remote-consumer.ts";
@@ -49,10 +50,11 @@ const REQUIRED_SETTINGS: readonly string[] = [
   "enable.auto.commit",
 ];
 
-export class Drivers implements ClientFactory {
+export class Drivers implements ClientLibrary, Participant {
   readonly #cluster: Cluster;
   readonly #scenario: Scenario;
   readonly #clients: Clients;
+  readonly #runtime: ApplicationRuntime;
   readonly #seed: string;
   readonly #results: LibraryResults;
   /** Null if the driver cannot run. */
@@ -61,23 +63,10 @@ export class Drivers implements ClientFactory {
   readonly #ignored = new Set<string>();
   readonly #probes = new Set<number>();
 
-  /** Returns undefined if the scenario uses the model's clients. */
-  static of(
-    cluster: Cluster,
-    scenario: Scenario,
-    seed: string,
-    results: LibraryResults,
-  ): Drivers | undefined {
-    return scenario.clients && new Drivers(cluster, scenario, scenario.clients, seed, results);
-  }
-
-  private constructor(
-    cluster: Cluster,
-    scenario: Scenario,
-    clients: Clients,
-    seed: string,
-    results: LibraryResults,
-  ) {
+  constructor(clients: Clients, parts: HostParts) {
+    const { cluster, scenario, seed, runtime, report, record, recorder } = parts;
+    const results = { report, record, joins: recorder.joins };
+    this.#runtime = runtime;
     this.#cluster = cluster;
     this.#scenario = scenario;
     this.#clients = clients;
@@ -85,7 +74,6 @@ export class Drivers implements ClientFactory {
     this.#results = results;
     for (const check of Object.keys(LIBRARY_CHECKS) as LibraryCheck[])
       results.record(check, NOT_EXERCISED);
-    const runtime = applicationRuntime();
     const isCold = cluster.jvmStart === "cold" && clients.library === "java";
     const wanted = isCold ? { ...clients, cold: true } : clients;
     const program = runtime.driver(wanted, cluster.evidence?.instrumented);
@@ -97,12 +85,15 @@ export class Drivers implements ClientFactory {
     if (program.digest !== undefined)
       noteHostPart(cluster.world, "the client driver", program.digest);
     const hung = (name: string, seconds: number): Error =>
-      new ApplicationInconclusive(`${name} ran for ${seconds} s of real time without yielding`);
+      new TrialInconclusive(`${name} ran for ${seconds} s of real time without yielding`);
     runtime.watch(cluster.world, [program], hung);
   }
 
-  /** Notes to show next to the verdict. */
-  get notes(): readonly string[] {
+  contribution(): Contribution {
+    return { notes: this.#notes(), setup: this.#setup() };
+  }
+
+  #notes(): readonly string[] {
     const name = formatClients(this.#clients);
     const { streams, producers, consumers, transfers } = this.#scenario;
     const fields = ["partitioner", "resubscribeEvery", "migrates", "seeks"].filter((field) =>
@@ -142,7 +133,7 @@ export class Drivers implements ClientFactory {
   }
 
   /** The result's fields that depend on the Java driver. A replay must start it in the same way. */
-  collect(): { readonly scenario?: Scenario } & Pick<RealEvidence, "executed"> {
+  #setup(): { readonly scenario?: Scenario } & Pick<RealEvidence, "executed"> {
     const { start, code } = this.#program?.java ?? {};
     const probes = [...this.#probes].sort((a, b) => a - b);
     const clients = { ...this.#clients, cold: true };
@@ -175,7 +166,7 @@ export class Drivers implements ClientFactory {
       const driver = this.#launch(program, context);
       return { ...workload(context), ended: () => driver.ended?.() };
     };
-    const disk = program?.command && { disk: applicationRuntime().commandDisk(world, name) };
+    const disk = program?.command && { disk: this.#runtime.commandDisk(world, name) };
     return world.addNode({ name, group: "client", factory, ...disk });
   }
 
@@ -233,7 +224,7 @@ export class Drivers implements ClientFactory {
   }
 
   #machinesWith(link: DriverLink): ApplicationMachines {
-    const runtime = applicationRuntime();
+    const runtime = this.#runtime;
     const launch: typeof runtime.launch = (machine) =>
       runtime.launch({
         ...machine,
@@ -262,7 +253,7 @@ export class Drivers implements ClientFactory {
   #giveUp(why: string): void {
     const { world } = this.#cluster;
     world.at(world.now, () => {
-      throw new ApplicationInconclusive(why);
+      throw new TrialInconclusive(why);
     });
   }
 }

@@ -1,10 +1,10 @@
 /** Turns requests, records, rows, outgoing calls and output into items of one shape, and finds their IDs. */
 
 import type { EffectRules } from "../../../../scenario/applications/effects-schema.ts";
+import type { OutsideCall } from "../../../../trial/applications/records.ts";
 import { orElse } from "../../../../util/or-else.ts";
 import { checkedCall } from "../checked-traffic.ts";
 import type { RequestsSent } from "../neighbors/http-load.ts";
-import type { OutsideCall } from "../neighbors/http-outside.ts";
 import type { KeyWrite, Row, StoredKey } from "../neighbors/service-host.ts";
 import type { RecordsByTopic } from "../topic-records.ts";
 import { accumulatedKeys, placeOfKey, placeOfWrite } from "./key-writes.ts";

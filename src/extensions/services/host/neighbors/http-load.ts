@@ -19,6 +19,7 @@ import {
   SECOND,
   type SimNode,
 } from "../../../../sim/index.ts";
+import type { HttpExchange } from "../../../../trial/applications/records.ts";
 import type { InputScript } from "../../../../workloads/input-script.ts";
 import { filled, textOfTemplate } from "../../../../workloads/template.ts";
 import type { Secrets } from "../secrets.ts";
@@ -26,26 +27,6 @@ import type { Addresses } from "./addresses.ts";
 import { headerAsSent } from "./credential-headers.ts";
 import { EarlierResponses, succeeded } from "./earlier-responses.ts";
 import { HttpReader, HttpSyntaxError } from "./http-reader.ts";
-
-/** One request and its outcome. */
-export interface HttpExchange {
-  /** When it was first sent. */
-  readonly at: Micros;
-  readonly method: string;
-  readonly path: string;
-  readonly headers: { readonly [name: string]: string };
-  readonly body: string;
-  /** The machine that the last attempt went to. */
-  to: string;
-  /** Null if there was no response. */
-  status: number | null;
-  answer: string;
-  /** Why there was no response, or null if there was one. */
-  error: string | null;
-  /** When it completed, or null while it is in flight. */
-  ended: Micros | null;
-  attempts: number;
-}
 
 /** The exchanges of one of the scenario's requests. */
 export interface RequestsSent {

@@ -17,6 +17,7 @@ import {
   parseDuration,
   type SimNode,
 } from "../../../../sim/index.ts";
+import type { OutsideCall } from "../../../../trial/applications/records.ts";
 import { jsonOf } from "../../../../util/or-else.ts";
 import { filled, textOfTemplate } from "../../../../workloads/template.ts";
 import type { RecordSchemas } from "../schemas/record-schemas.ts";
@@ -25,20 +26,6 @@ import { type Addresses, isLoopback } from "./addresses.ts";
 import { typeOfBody } from "./http-load.ts";
 import { type HttpHead, HttpReader, HttpSyntaxError } from "./http-reader.ts";
 import type { RegistryRequest, SchemaRegistry } from "./schema-registry.ts";
-
-/** An application's outgoing request, and whether the response was delivered. */
-export interface OutsideCall {
-  readonly at: Micros;
-  readonly from: string;
-  readonly method: string;
-  /** The full URL, such as `https://api.example.com/charges`. */
-  readonly url: string;
-  readonly headers: { readonly [name: string]: string };
-  readonly body: string;
-  readonly status: number;
-  readonly answer: string;
-  readonly lost: boolean;
-}
 
 /** An external service has handled an application's request. */
 export interface OutsideAsked {

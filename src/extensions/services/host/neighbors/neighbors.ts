@@ -3,20 +3,15 @@
 import type { Cluster } from "../../../../cluster/cluster.ts";
 import type { Scenario } from "../../../../scenario/scenario.ts";
 import type { SimNode } from "../../../../sim/index.ts";
+import type { HttpExchange, HttpSeen } from "../../../../trial/applications/records.ts";
 import type { InputScript } from "../../../../workloads/input-script.ts";
 import type { ApplicationRuntime } from "../application-runtime.ts";
 import type { RecordSchemas } from "../schemas/record-schemas.ts";
 import type { Secrets } from "../secrets.ts";
 import type { Addresses } from "./addresses.ts";
-import { type HttpExchange, HttpLoad, type RequestsSent } from "./http-load.ts";
-import { HttpOutside, type OutsideCall } from "./http-outside.ts";
+import { HttpLoad, type RequestsSent } from "./http-load.ts";
+import { HttpOutside } from "./http-outside.ts";
 import { Services } from "./services.ts";
-
-/** The applications' incoming and outgoing HTTP traffic. */
-export interface HttpSeen {
-  readonly requests: readonly HttpExchange[];
-  readonly calls: readonly OutsideCall[];
-}
 
 interface Parts {
   readonly script: InputScript | undefined;

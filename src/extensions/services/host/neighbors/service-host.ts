@@ -4,18 +4,7 @@ import type { SocketHandler, VirtualSocket } from "../../../../cluster/sockets.t
 import type { ServiceSpec } from "../../../../scenario/applications/services-schema.ts";
 import type { Scenario } from "../../../../scenario/scenario.ts";
 import type { Disk, Flow, Process, ProcessContext } from "../../../../sim/index.ts";
-
-/** What runs a service in a trial. */
-export interface ServiceEngine {
-  /** The service's host name. */
-  readonly name: string;
-  /** `real` is the installed server, and `embedded` is the built-in stand-in. */
-  readonly engine: "real" | "embedded";
-  /** The version of the real server, or of the one that the stand-in imitates. */
-  readonly version: string;
-  /** For example, `Postgres 15.18`. */
-  readonly title: string;
-}
+import type { ServiceEngine } from "../../../../trial/applications/records.ts";
 
 export interface ChosenEngine extends ServiceEngine {
   /** Settings that do not take effect on this engine. */

@@ -15,6 +15,7 @@ import {
 import { applicationNames } from "../../../../scenario/facts.ts";
 import type { Scenario } from "../../../../scenario/scenario.ts";
 import { type Flow, type ProcessContext, SECOND, type SimNode } from "../../../../sim/index.ts";
+import type { ServiceEngine } from "../../../../trial/applications/records.ts";
 import type { ApplicationRuntime } from "../application-runtime.ts";
 import type { Secrets } from "../secrets.ts";
 import type { Addresses } from "./addresses.ts";
@@ -23,7 +24,6 @@ import type {
   KeyWrite,
   Row,
   ServiceData,
-  ServiceEngine,
   ServiceHost,
   ServiceWritten,
   StoredKey,

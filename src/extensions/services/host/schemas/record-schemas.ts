@@ -7,11 +7,10 @@ import type { World } from "../../../../sim/index.ts";
 import { getOrCreate } from "../../../../util/maps.ts";
 import { jsonOf } from "../../../../util/or-else.ts";
 import type { Encoders } from "../../../../workloads/produce.ts";
-import { applicationRuntime } from "../application-runtime.ts";
 import { SchemaRegistry } from "../neighbors/schema-registry.ts";
 import type { Secrets } from "../secrets.ts";
 import type { RecordsByTopic, TopicRecord } from "../topic-records.ts";
-import type { Codec } from "./codec.ts";
+import type { Codec, SchemaFormats } from "./codec.ts";
 
 const ID_SHIFTS = [24, 16, 8, 0];
 const HEADER_LENGTH = 1 + ID_SHIFTS.length;
@@ -20,11 +19,13 @@ export class RecordSchemas {
   readonly registry = new SchemaRegistry((id) => this.#codec(id).serialized?.());
   readonly notes = new Set<string>();
   readonly #scenario: Scenario;
+  readonly #formats: SchemaFormats;
   readonly #codecs = new Map<number, Codec>();
   /** The records of the final reads, by position. Their text does not determine their bytes. */
   readonly #read = new Map<string, Record>();
 
-  constructor(world: World, scenario: Scenario) {
+  constructor(world: World, scenario: Scenario, formats: SchemaFormats) {
+    this.#formats = formats;
     this.#scenario = scenario;
     const hasSchemas = scenario.producers.some((group) => group.keySchema ?? group.valueSchema);
     if (!hasSchemas && scenario.http?.schemaRegistry === undefined) return;
@@ -53,9 +54,8 @@ export class RecordSchemas {
           );
         }
       };
-      const { schemas } = applicationRuntime();
-      const source = explained(`${part}Schema`, () => schemas.read(path));
-      const codec = explained(`${part}Schema`, () => schemas.codec(source));
+      const source = explained(`${part}Schema`, () => this.#formats.read(path));
+      const codec = explained(`${part}Schema`, () => this.#formats.codec(source));
       const [id = 0] = topics.map(({ name }) => this.registry.add(`${name}-${part}`, source));
       const header = String.fromCharCode(0, ...ID_SHIFTS.map((shift) => (id >> shift) & 0xff));
       return (text) => {
@@ -101,8 +101,6 @@ export class RecordSchemas {
   }
 
   #codec(id: number): Codec {
-    return getOrCreate(this.#codecs, id, () =>
-      applicationRuntime().schemas.codec(this.registry.sourceOf(id)),
-    );
+    return getOrCreate(this.#codecs, id, () => this.#formats.codec(this.registry.sourceOf(id)));
   }
 }

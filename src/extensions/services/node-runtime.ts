@@ -1,4 +1,4 @@
-/** Installs the application runtime for trials in this process. */
+/** The runtime that executes applications, drivers and databases from this Node process. */
 
 import { ScenarioError } from "../../scenario/scenario-error.ts";
 import { decompress } from "../runtime/compression.ts";
@@ -6,7 +6,7 @@ import { platformObstacle } from "../runtime/platform.ts";
 import { driverOf } from "./clients/libraries.ts";
 import { requirePlatformFor } from "./clients/platform.ts";
 import { engineOf, serviceOf } from "./databases/index.ts";
-import { type DriverProgram, provideApplications } from "./host/application-runtime.ts";
+import type { ApplicationRuntime, DriverProgram } from "./host/application-runtime.ts";
 import { isJava, launchJar, obstacleOfJava } from "./jvm/application.ts";
 import { loginBy } from "./login.ts";
 import {
@@ -40,8 +40,8 @@ function obstacleOf(program: DriverProgram, isBrief: boolean): string | null {
   return isJava(module) ? obstacleOfJava(module, isBrief) : null;
 }
 
-export function installApplications(longestTurnMs?: number): void {
-  provideApplications({
+export function nodeRuntime(longestTurnMs?: number): ApplicationRuntime {
+  return {
     decompress,
     schemas: SCHEMA_FORMATS,
     login: loginBy,
@@ -68,5 +68,5 @@ export function installApplications(longestTurnMs?: number): void {
         hung,
         longestTurnMs ?? (applications.some(isExternal) ? LONGEST_EXTERNAL_TURN_MS : undefined),
       ),
-  });
+  };
 }

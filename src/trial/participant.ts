@@ -1,0 +1,55 @@
+/** The interface of anything that takes part in a trial besides the cluster and the built-in clients. */
+import type { ConsumerRecord } from "../model/clients/api.ts";
+import type { SimNode } from "../sim/index.ts";
+import type { TrialResult } from "./result.ts";
+import type { Unrecovered } from "./settle/stuck.ts";
+
+/** The methods are listed in the order of the phases. One that gets `isStopped` may run the world. */
+export interface Participant {
+  /** The machines that start with the cluster. */
+  readonly servers?: readonly SimNode[];
+  /** The machines that the nemesis may target. */
+  readonly targets?: readonly SimNode[];
+  /** Returns what the boot still waits for, or null. */
+  pending?(): string | null;
+  /** Extends the boot, once the cluster is up. */
+  boot?(isStopped: () => boolean): void;
+  startLoad?(): void;
+  stopLoad?(): void;
+  /** True if healing must not restart this machine. */
+  isDone?(node: SimNode): boolean;
+  /** Finishes its work after healing, and returns the partitions that it did not read to the end. */
+  settle?(isStopped: () => boolean): readonly UnreadInput[];
+  /** Runs its checks on the records of the final reads. */
+  check?(records: readonly Polled[], isStopped: () => boolean): void;
+  /** Called whenever the result is put together. */
+  contribution?(): Contribution;
+  /** Runs the checks that need other trials, after the world has closed. Returns null if there are none. */
+  review?(result: TrialResult): Review | null;
+}
+
+export type Polled = ConsumerRecord<string | null, string | null>;
+
+export type UnreadInput = Required<Pick<Unrecovered, "client" | "place" | "offset">>;
+
+/** What a participant adds to the result. */
+export interface Contribution {
+  readonly notes?: readonly string[];
+  /** For each of its checks: why it was skipped, or null if it was evaluated. */
+  readonly coverage?: ReadonlyMap<string, string | null>;
+  /** Why the trial is inconclusive. */
+  readonly doubt?: string | null;
+  /** Why a trial that held is inconclusive unless `review` settles it. */
+  readonly doubtUntilReview?: string | null;
+  /** Present if it aimed the trial's faults. It returns why they missed, or null. */
+  readonly whyMissed?: () => string | null;
+  /** The fields that a replay needs. */
+  readonly setup?: Partial<TrialResult>;
+  /** The fields that say what it did. */
+  readonly activity?: Partial<TrialResult>;
+}
+
+export interface Review {
+  /** Replaces the reason why the trial is inconclusive. Null clears it. */
+  readonly doubt?: string | null;
+}
