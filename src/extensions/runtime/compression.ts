@@ -7,7 +7,7 @@ import { decompress as unzstd } from "fzstd";
 import { compress as lz4, decompress as unlz4 } from "lz4js";
 import { compress as snappy, uncompress as unsnappy } from "snappyjs";
 import type { Compression, Decompress } from "../../protocol/record-batch.ts";
-import { load } from "../services/load.ts";
+import { load } from "./load.ts";
 
 const zlib = () => load("node:zlib") as typeof Zlib;
 

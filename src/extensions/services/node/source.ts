@@ -8,7 +8,7 @@ import { existsSync, readFileSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { Script } from "node:vm";
 import type { transform as Transform } from "sucrase";
-import { load } from "../load.ts";
+import { load } from "../../runtime/load.ts";
 import { miss } from "./missed-features.ts";
 import { becomesCommonJs, compiledByProject, compilerOptionsAt } from "./typescript.ts";
 

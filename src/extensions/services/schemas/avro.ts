@@ -1,8 +1,8 @@
 /** Avro as plain data. A union is just its value, and bytes are text with one character per byte. */
 import type { Type, types } from "avsc";
 import { isFields } from "../../../scenario/fields.ts";
+import { load } from "../../runtime/load.ts";
 import type { Codec, SchemaSource } from "../host/schemas/codec.ts";
-import { load } from "../load.ts";
 
 export function avroCodec(source: SchemaSource): Codec {
   const avro: typeof import("avsc") = load("avsc");

@@ -1,8 +1,8 @@
 /** Protobuf in Confluent's wire format, in which a list of indexes selects one of a file's messages. */
 import type { Enum, Message, Namespace, ReflectionObject, Root, Type } from "protobufjs";
 import type { IDescriptorProto, IFileDescriptorProto } from "protobufjs/ext/descriptor.js";
+import { load } from "../../runtime/load.ts";
 import type { Codec, SchemaSource } from "../host/schemas/codec.ts";
-import { load } from "../load.ts";
 
 const library = (): typeof import("protobufjs") => load("protobufjs");
 const descriptors = (): typeof import("protobufjs/ext/descriptor.js") =>

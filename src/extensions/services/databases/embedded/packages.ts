@@ -5,7 +5,7 @@
 import * as nodeModule from "node:module";
 import { join } from "node:path";
 import { ScenarioError } from "../../../../scenario/scenario-error.ts";
-import { load } from "../../load.ts";
+import { load } from "../../../runtime/load.ts";
 
 /**
  * Calls `use` with this tool's `require`, then with the project's. If both fail, throws a

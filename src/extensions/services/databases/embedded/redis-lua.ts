@@ -5,7 +5,7 @@
 import type * as Fengari from "fengari";
 import type * as MessagePack from "msgpackr";
 import { textToBytes } from "../../../../protocol/bytes.ts";
-import { load } from "../../load.ts";
+import { load } from "../../../runtime/load.ts";
 
 interface Slot {
   readonly value: number;

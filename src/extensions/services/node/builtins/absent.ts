@@ -4,7 +4,7 @@
  */
 import { EventEmitter } from "node:events";
 import { promisify } from "node:util";
-import { load } from "../../load.ts";
+import { load } from "../../../runtime/load.ts";
 import { miss } from "../missed-features.ts";
 import type { Surroundings } from "./net.ts";
 import type { OwnProcess } from "./process.ts";

@@ -17,7 +17,7 @@ import * as stringDecoder from "node:string_decoder";
 import * as url from "node:url";
 import * as util from "node:util";
 import { SERVICES } from "../../../../scenario/applications/services-schema.ts";
-import { load } from "../../load.ts";
+import { load } from "../../../runtime/load.ts";
 import type { Paths } from "../paths.ts";
 import {
   childProcessesOf,

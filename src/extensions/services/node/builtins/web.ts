@@ -4,7 +4,7 @@
  * none of them.
  */
 import { EventEmitter } from "node:events";
-import { load } from "../../load.ts";
+import { load } from "../../../runtime/load.ts";
 import type { Realm } from "../realm.ts";
 import type { Surroundings } from "./net.ts";
 import { type Base, oncePerRealm } from "./streams.ts";

@@ -3,7 +3,7 @@
  * tick, and a stream compresses all of its input when it ends.
  */
 import type * as Zlib from "node:zlib";
-import { load } from "../../load.ts";
+import { load } from "../../../runtime/load.ts";
 import type { Surroundings } from "./net.ts";
 import { callable, streamsOf } from "./streams.ts";
 

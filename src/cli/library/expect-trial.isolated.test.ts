@@ -1,10 +1,10 @@
 import { inspect } from "node:util";
 import { afterAll, describe, expect, test, vi } from "vitest";
+import { assertChecksHeld } from "../../api/assert-checks.ts";
+import { TrialExpectationError } from "../../api/test/expect-trial.ts";
 import { TestFolder } from "../../cli/testing/captured.ts";
 import { expectTrial } from "../../testing.ts";
 import { runTrial } from "../../trial/trial.ts";
-import { assertChecksHeld } from "../assert-checks.ts";
-import { TrialExpectationError } from "./expect-trial.ts";
 
 const folder = new TestFolder();
 vi.spyOn(process, "cwd").mockReturnValue(folder.path);

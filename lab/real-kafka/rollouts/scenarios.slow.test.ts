@@ -1,27 +1,27 @@
-/** The parts of a rollout that need no JVM. lab/rollouts has the trials on real Kafka. */
+/** The parts of a rollout that need no JVM. lab/real-kafka/rollouts has the trials on real Kafka. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { shippedRollouts } from "../campaign/library.ts";
-import { Stream } from "../checks/testing/stream.ts";
-import { WaiverRegistry } from "../checks/waivers/registry.ts";
-import { MigrationStory } from "../checks/waivers/testing/rollout-premises.ts";
-import { forScenarios, readRequest } from "../cli/request/request-options.ts";
-import { Deployments } from "../extensions/real-kafka/nodes/deployments.ts";
-import { MetadataCopies } from "../extensions/real-kafka/rollout/metadata-copies.ts";
-import { MigrationChecks } from "../extensions/real-kafka/rollout/migration-checks.ts";
-import { findScenario, prepare } from "../extensions/scenarios.ts";
-import { runTrial } from "../extensions/trials.ts";
-import { GENERAL_FAULT_KINDS } from "../faults/plan.ts";
-import { BROKER_DEFAULTS } from "../model/kafka/config.ts";
-import { clusterFacts } from "../scenario/facts.ts";
-import { cellAt } from "../scenario/rollout/search.ts";
-import { settingWarnings } from "../scenario/settings/names/relevance.ts";
-import { SECOND } from "../sim/index.ts";
-import { handoverChain } from "../trial/outcome/handovers.ts";
-import { stepResults } from "../trial/outcome/rollout-steps.ts";
-import { cutSteps } from "../trial/shrink/rollout.ts";
+import { shippedRollouts } from "../../../src/campaign/library.ts";
+import { Stream } from "../../../src/checks/testing/stream.ts";
+import { WaiverRegistry } from "../../../src/checks/waivers/registry.ts";
+import { MigrationStory } from "../../../src/checks/waivers/testing/rollout-premises.ts";
+import { forScenarios, readRequest } from "../../../src/cli/request/request-options.ts";
+import { Deployments } from "../../../src/extensions/real-kafka/nodes/deployments.ts";
+import { MetadataCopies } from "../../../src/extensions/real-kafka/rollout/metadata-copies.ts";
+import { MigrationChecks } from "../../../src/extensions/real-kafka/rollout/migration-checks.ts";
+import { findScenario, prepare } from "../../../src/extensions/scenarios.ts";
+import { runTrial } from "../../../src/extensions/trials.ts";
+import { GENERAL_FAULT_KINDS } from "../../../src/faults/plan.ts";
+import { BROKER_DEFAULTS } from "../../../src/model/kafka/config.ts";
+import { clusterFacts } from "../../../src/scenario/facts.ts";
+import { cellAt } from "../../../src/scenario/rollout/search.ts";
+import { settingWarnings } from "../../../src/scenario/settings/names/relevance.ts";
+import { SECOND } from "../../../src/sim/index.ts";
+import { handoverChain } from "../../../src/trial/outcome/handovers.ts";
+import { stepResults } from "../../../src/trial/outcome/rollout-steps.ts";
+import { cutSteps } from "../../../src/trial/shrink/rollout.ts";
 
 const io = { cwd: "." };
 

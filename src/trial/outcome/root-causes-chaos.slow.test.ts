@@ -2,7 +2,7 @@
  * Checks over swarm trials that an outage is never blamed on a healthy node. What was really faulty is
  * read from the simulator's nodes, disks and links after each event, not from what the chains use.
  *
- * `SWARM_SEEDS=200 npx vitest run src/trial/outcome/root-causes-chaos.test.ts` runs more seeds.
+ * `SWARM_SEEDS=200 npx vitest run src/trial/outcome/root-causes-chaos.slow.test.ts` runs more seeds.
  */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";

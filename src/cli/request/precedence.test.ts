@@ -1,10 +1,10 @@
 /** Tests that a trial runs the system in the user's files, or warns where it does not. */
 import { describe, expect, test } from "vitest";
 import { readSettingsFile } from "../../extensions/audit/formats/settings-file.ts";
-import type { Override } from "../overrides.ts";
-import { resolveScenario } from "../scenario.ts";
-import { parseScenarioFile } from "../scenario-file.ts";
-import { settingWarnings } from "./names/relevance.ts";
+import type { Override } from "../../scenario/overrides.ts";
+import { resolveScenario } from "../../scenario/scenario.ts";
+import { parseScenarioFile } from "../../scenario/scenario-file.ts";
+import { settingWarnings } from "../../scenario/settings/names/relevance.ts";
 
 const PLAIN = "topics: [{ name: orders }]\nproducers: [{ rate: 1 }]\nconsumers: [{ group: g }]";
 

@@ -1,9 +1,9 @@
 /** The scenario that shows a bug on real Kafka must give it the same name on the model. */
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import { KNOWN_BUGS } from "../src/checks/bugs/catalog.ts";
-import { waiversOf } from "../src/checks/waivers/table.ts";
-import { TestFolder } from "../src/cli/testing/captured.ts";
+import { KNOWN_BUGS } from "../../src/checks/bugs/catalog.ts";
+import { waiversOf } from "../../src/checks/waivers/table.ts";
+import { TestFolder } from "../../src/cli/testing/captured.ts";
 
 /** Without a command that runs its scenario, a bug is tried with seed 1. */
 const RUNS = KNOWN_BUGS.flatMap(({ name, command = "", scenario, versions, evidence }) => {

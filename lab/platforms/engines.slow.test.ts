@@ -10,9 +10,9 @@ import { join } from "node:path";
 import { Worker } from "node:worker_threads";
 import { build } from "esbuild";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type FingerprintJob, fingerprints } from "./support/fingerprint.ts";
+import { type FingerprintJob, fingerprints } from "../../scenarios/support/fingerprint.ts";
 
-const ROOT = join(import.meta.dirname, "..");
+const ROOT = join(import.meta.dirname, "../..");
 const JOBS: readonly FingerprintJob[] = [
   { file: join(ROOT, "scenarios/swarm.yaml"), seeds: ["1", "2", "a text"] },
   { file: join(ROOT, "src/extensions/services/node/testing/applications.yaml"), seeds: ["1"] },
@@ -32,7 +32,7 @@ beforeAll(async () => {
   program = join(folder, "fingerprint.mjs");
   const requireShim = 'import { createRequire } from "node:module";';
   await build({
-    entryPoints: [join(import.meta.dirname, "support", "fingerprint.ts")],
+    entryPoints: [join(ROOT, "scenarios/support/fingerprint.ts")],
     outfile: program,
     bundle: true,
     platform: "node",

@@ -9,9 +9,9 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { build } from "esbuild";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { Campaign } from "../campaign.ts";
-import { findScenario } from "../library.ts";
-import { Schedule } from "../planning/schedule.ts";
+import { Campaign } from "../../campaign/campaign.ts";
+import { findScenario } from "../../campaign/library.ts";
+import { Schedule } from "../../campaign/planning/schedule.ts";
 import {
   freePort,
   MortalWorkers,
@@ -19,10 +19,10 @@ import {
   type StartedRedis,
   said,
   startRedis,
-} from "../testing/fleet.ts";
-import { connect, queueRunner } from "./queue.ts";
-import { inlineRunner } from "./runners.ts";
-import type { BatchRunner, TrialSummary } from "./task.ts";
+} from "../../campaign/testing/fleet.ts";
+import { connect, queueRunner } from "../../campaign/workers/queue.ts";
+import { inlineRunner } from "../../campaign/workers/runners.ts";
+import type { BatchRunner, TrialSummary } from "../../campaign/workers/task.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "fleet-"));
 const children = new Set<ChildProcess>();
@@ -33,7 +33,7 @@ beforeAll(async () => {
   redis = await startRedis(folder);
   symlinkSync(resolve("node_modules"), join(folder, "node_modules"));
   await build({
-    entryPoints: [join(import.meta.dirname, "../testing/far-worker.ts")],
+    entryPoints: [join(import.meta.dirname, "../../campaign/testing/far-worker.ts")],
     outfile: join(folder, "worker.mjs"),
     bundle: true,
     format: "esm",

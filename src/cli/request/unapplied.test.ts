@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { readSettingsFile } from "../../extensions/audit/formats/settings-file.ts";
-import { type ResolvedScenario, resolveScenario } from "../scenario.ts";
-import { settingWarnings } from "../settings/names/relevance.ts";
+import { type ResolvedScenario, resolveScenario } from "../../scenario/scenario.ts";
+import { settingWarnings } from "../../scenario/settings/names/relevance.ts";
 
 /** `input` has a scenario's fields, optionally followed by `--set` or the lines of a `--config` file. */
 function resolved(input: string): ResolvedScenario {

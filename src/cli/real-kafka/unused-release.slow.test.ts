@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { prepare } from "../../extensions/scenarios.ts";
 import { unusedFeatureLevels } from "../../trial/assemble/feature-levels.ts";
-import { forRealCode, wantedKafka } from "./real-option.ts";
-import { readRequest } from "./request-options.ts";
-import type { SettingsOptions } from "./settings-option.ts";
+import { forRealCode, wantedKafka } from "../request/real-option.ts";
+import { readRequest } from "../request/request-options.ts";
+import type { SettingsOptions } from "../request/settings-option.ts";
 
 test.each<[string, SettingsOptions, RegExp]>([
   ["kafka: 3.9", {}, /^kafka: 3.9 from a.yaml is not used: .* unless you pass --kafka$/],

@@ -15,7 +15,7 @@ function run(line: string, seed = 1) {
   const words = line
     .split(" ")
     .map((word) => (word.endsWith(".yaml") ? join(import.meta.dirname, word) : word));
-  const trial = join(import.meta.dirname, "../../bin/trial.js");
+  const trial = join(import.meta.dirname, "../../../bin/trial.js");
   const command = [trial, "run", ...words, "--seed", `${seed}`, "--real", "--json"];
   const { stdout, stderr, status } = spawnSync(process.execPath, command, {
     cwd,

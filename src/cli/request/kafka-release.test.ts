@@ -1,9 +1,9 @@
 /** Tests that `kafka:` selects a release's control plane, feature levels and defaults. */
 import { describe, expect, test } from "vitest";
 import { readSettingsFile } from "../../extensions/audit/formats/settings-file.ts";
-import type { Override } from "../overrides.ts";
-import { resolveScenario } from "../scenario.ts";
-import { parseScenarioFile } from "../scenario-file.ts";
+import type { Override } from "../../scenario/overrides.ts";
+import { resolveScenario } from "../../scenario/scenario.ts";
+import { parseScenarioFile } from "../../scenario/scenario-file.ts";
 
 const resolve = (text: string, overrides: readonly Override[] = []) => {
   const file = parseScenarioFile(

@@ -4,12 +4,15 @@ import { readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { Shop } from "../../lab/bench/services/matrix.ts";
-import { packageRoot } from "../campaign/library.ts";
-import { temporaryFolder } from "../extensions/runtime/temporary-folder.ts";
-import { isMissing, runScenario } from "../extensions/services/databases/testing/scenarios.ts";
-import { CrashResults } from "../extensions/services/twins/crash-results.ts";
-import { crashesOf } from "../scenario/applications/crashes.ts";
-import { failureFile, formatFailureFile } from "../trial/replay/failure-file.ts";
+import { packageRoot } from "../../src/campaign/library.ts";
+import { temporaryFolder } from "../../src/extensions/runtime/temporary-folder.ts";
+import {
+  isMissing,
+  runScenario,
+} from "../../src/extensions/services/databases/testing/scenarios.ts";
+import { CrashResults } from "../../src/extensions/services/twins/crash-results.ts";
+import { crashesOf } from "../../src/scenario/applications/crashes.ts";
+import { failureFile, formatFailureFile } from "../../src/trial/replay/failure-file.ts";
 
 const folder = temporaryFolder("services");
 symlinkSync(join(packageRoot(), "node_modules"), join(folder.path, "node_modules"));

@@ -4,9 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { build } from "esbuild";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { findScenario } from "../library.ts";
-import { inlineRunner, workerRunner } from "./runners.ts";
-import type { Batch, BatchRunner } from "./task.ts";
+import { findScenario } from "../../campaign/library.ts";
+import { inlineRunner, workerRunner } from "../../campaign/workers/runners.ts";
+import type { Batch, BatchRunner } from "../../campaign/workers/task.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "trial-worker-"));
 let runner: BatchRunner;

@@ -6,9 +6,9 @@ import { mkdirSync, readdirSync, readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { packageRoot } from "../campaign/library.ts";
-import { TestFolder } from "../cli/testing/captured.ts";
-import { withUnpacked } from "../cli/testing/unpacked.ts";
+import { packageRoot } from "../../src/campaign/library.ts";
+import { TestFolder } from "../../src/cli/testing/captured.ts";
+import { withUnpacked } from "../../src/cli/testing/unpacked.ts";
 
 const folder = new TestFolder();
 afterAll(() => folder.remove());

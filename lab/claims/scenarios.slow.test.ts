@@ -5,16 +5,16 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { findScenario, parseSource } from "../src/campaign/library.ts";
-import { documentedFaults } from "../src/faults/documentation.ts";
-import { FAULT_KINDS, KINDS } from "../src/faults/plan.ts";
-import { NEWEST_KAFKA } from "../src/scenario/cluster/kafka-release.ts";
-import { resolveScenario } from "../src/scenario/scenario.ts";
-import { parseScenarioFile } from "../src/scenario/scenario-file.ts";
-import type { TrialResult } from "../src/trial/result.ts";
-import { runTrial } from "../src/trial/trial.ts";
-import { CLAIMS as CATALOG } from "../src/validate/claims/catalogue.ts";
-import { claimSource, overridesOf } from "../src/validate/claims/exhibit.ts";
+import { findScenario, parseSource } from "../../src/campaign/library.ts";
+import { documentedFaults } from "../../src/faults/documentation.ts";
+import { FAULT_KINDS, KINDS } from "../../src/faults/plan.ts";
+import { NEWEST_KAFKA } from "../../src/scenario/cluster/kafka-release.ts";
+import { resolveScenario } from "../../src/scenario/scenario.ts";
+import { parseScenarioFile } from "../../src/scenario/scenario-file.ts";
+import type { TrialResult } from "../../src/trial/result.ts";
+import { runTrial } from "../../src/trial/trial.ts";
+import { CLAIMS as CATALOG } from "../../src/validate/claims/catalogue.ts";
+import { claimSource, overridesOf } from "../../src/validate/claims/exhibit.ts";
 
 const CLAIMS = Array.from({ length: 36 }, (_, i) => `C-${i + 1}`);
 
@@ -24,8 +24,8 @@ function texts(folder: string, ending: string): { name: string; text: string }[]
     .map((name) => ({ name, text: readFileSync(join(folder, name), "utf8") }));
 }
 
-const scenarios = texts(import.meta.dirname, ".yaml");
-const stories = texts(join(import.meta.dirname, "stories"), ".txt");
+const scenarios = texts(join(import.meta.dirname, "../../scenarios"), ".yaml");
+const stories = texts(join(import.meta.dirname, "../../scenarios/stories"), ".txt");
 
 const results = new Map<string, TrialResult>();
 
@@ -50,7 +50,7 @@ describe("claims", () => {
   it.each(CLAIMS)("%s is demonstrated by a story, a scenario, an exhibit or a search", (id) => {
     const cites = (text: string) => new RegExp(`\\b${id}(?![0-9])`).test(text);
     const claim = CATALOG.find((one) => one.id === id);
-    // lab/claims/claims.test.ts runs every exhibit.
+    // lab/claims/claims.slow.test.ts runs every exhibit.
     if (titles.some(cites) || expectedClauses.some(cites) || claim?.exhibits.length) return;
 
     const [search] = claim?.searches ?? [];
@@ -143,7 +143,7 @@ describe("the transaction and stream scenarios end as their descriptions say", (
 
 describe("docs/reference/faults.md", () => {
   const document = readFileSync(
-    join(import.meta.dirname, "..", "docs/reference/faults.md"),
+    join(import.meta.dirname, "../..", "docs/reference/faults.md"),
     "utf8",
   );
   const { faults } = documentedFaults(document);

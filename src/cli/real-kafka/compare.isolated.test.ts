@@ -1,7 +1,7 @@
 /** The errors of `trial compare` that occur before real Kafka starts. */
 import { afterAll, afterEach, describe, expect, test, vi } from "vitest";
 import { TestFolder } from "../testing/captured.ts";
-import { format } from "./compare-command.ts";
+import { format } from "../validate/compare-command.ts";
 
 const folder = new TestFolder();
 afterAll(() => folder.remove());

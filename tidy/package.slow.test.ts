@@ -154,7 +154,7 @@ it("has complete declarations, against which programs for earlier releases compi
 it("contains the properties, which compile in a strict project like the manual's examples", () => {
   link("fast-check", "vitest", "kafkajs", "@types/node");
   const samples = paths.filter((path) => /^(properties\/.*|examples\/[^/]+)\.ts$/.test(path));
-  expect(samples).toContain("properties/commands.property.test.ts");
+  expect(samples).toContain("properties/commands.property.slow.test.ts");
   for (const path of samples) cpSync(join(installed, path), join(project, "pasted", path));
   writeFileSync(join(project, "pasted/package.json"), '{ "type": "module" }');
   const options = "--noEmit --strict --skipLibCheck --module nodenext --target es2023 --types node";
