@@ -1,65 +1,24 @@
 /**
- * The test projects, by cost. `npm test` runs `unit`, which needs only Node.
- * `npm run test:slow` runs the others. Every test file belongs to exactly one project: the first whose
- * patterns match it, with `unit` taking the rest.
+ * The test projects. A test's folder decides whether it belongs to the core, and its name says whether it is
+ * slow. Each file belongs to the first project that matches it. `npm test` runs `core`.
  */
+
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { defineConfig, type Plugin } from "vitest/config";
+import { CORE_FOLDERS } from "./scripts/subjects.ts";
 import "./bin/v8-flags.js";
 import { withSharedShapes } from "./scripts/shared-shapes.mjs";
 
+const CORE = `{${CORE_FOLDERS.join(",")}}`;
+
 const PROJECTS = {
-  // Many trials each: the shipped scenarios, claims, mutation and differential tests, the model checker.
-  validation: [
-    "lab/{claims,regressions}/*.test.ts",
-    "properties/!(immutable-offsets|no-lost-writes|order-per-key).property.test.ts",
-    "properties/model/transactions.property.test.ts",
-    "src/extensions/audit/relations.test.ts",
-    "src/ui/report/agreement.test.ts",
-    "scenarios/!(stories|engines).test.ts",
-    "src/validate/**/*.test.ts",
-    "src/**/*{chaos,variants,-scenarios}.test.ts",
-    "src/trial/shrink/shrink.test.ts",
-    "src/trial/{false-alarms,misconfigurations,status}.test.ts",
-    "src/api/fast-check/trial-property.test.ts",
-    "src/ui/playground/lessons/lessons.test.ts",
-    // Tests of one module that take more than two CPU seconds, mostly for whole trials.
-    "src/extensions/audit/{edits,trials,reading/forms}.test.ts",
-    "src/checks/{checkers/checkers.property,waivers/premises}.test.ts",
-    "src/model/kafka/{cluster,coordinator/coordinator}.test.ts",
-    "src/faults/**/{injector,misses,nemesis,triggers}.test.ts",
-    "src/scenario/focus/{finales,focus}.test.ts",
-    "src/stories/script.test.ts",
-    "src/trial/{admin,assertions,duties,kraft,late-sends,probes,reach-of-waivers,transaction-history}.test.ts",
-    "src/trial/assemble/{streams,transfers}.test.ts",
-    "src/trial/judge/{record-account,topic-incarnations}.test.ts",
-    "src/trial/outcome/{outcome,questions}.test.ts",
-    "src/trial/{confirm/confirm,replay/stored-settings,settle/recovery-checked,shrink/release}.test.ts",
-    "src/ui/report/{page/group-timeline,recording/recorder}.test.ts",
-  ],
-  // Integration tests that change the environment or replace globals.
-  isolated: [
-    "src/cli/**/{compare,container,play,project,secrets,view}.test.ts",
-    "src/extensions/services/{clients/clients,jvm/program}.test.ts",
-    "src/extensions/runtime/jvm/image.test.ts",
-    "src/api/test/expect-trial.test.ts",
-    "src/extensions/real-kafka/install/{installation,keeper}.test.ts",
-    "src/**/*.browser.test.ts",
-  ],
-  // Subprocesses, sockets, the built package, and external tools such as Java or Redis.
-  integration: [
-    "{examples,lab}/**/*.test.ts",
-    "scenarios/engines.test.ts",
-    "src/{cli,serve}/**/*.test.ts",
-    "src/extensions/services/{clients,jvm,native,node,services}/**/*.test.ts",
-    "src/extensions/runtime/**/*.test.ts",
-    "src/campaign/{queue,runners,worker}.test.ts",
-    "src/extensions/real-kafka/install/changed-classes.test.ts",
-    "tidy/{docs,guides,package,serving,wiring}.test.ts",
-  ],
-  // The properties are here because every project imports and optimizes the simulator anew.
-  unit: ["{src,properties,scenarios,tidy}/**/*.test.ts"],
+  // Slow tests that change the environment or replace globals, and so need a process each.
+  isolated: "{src,lab}/**/*.{isolated,browser}.test.ts",
+  "core-slow": `${CORE}/**/*.slow.test.ts`,
+  core: `${CORE}/**/*.test.ts`,
+  // The extensions, and whatever joins them to the core.
+  product: "{src,lab,examples,tidy}/**/*.test.ts",
 };
 
 /** An object of exports is a hash table, until V8 has seen it used as a prototype. */
@@ -104,15 +63,23 @@ const alias = Object.keys(exports)
     replacement: join(import.meta.dirname, "src", `${key.slice(2) || "index"}.ts`),
   }));
 
+/** The core's tests get the same exports without the extensions. */
+const coreAlias = [
+  {
+    find: /^kafka-trial(\/fast-check)?$/,
+    replacement: join(import.meta.dirname, "src/api$1/index.ts"),
+  },
+];
+
 export default defineConfig({
   test: {
-    projects: Object.entries(PROJECTS).map(([name, include], index) => ({
-      resolve: { alias },
+    projects: Object.entries(PROJECTS).map(([name, pattern], index) => ({
+      resolve: { alias: name.startsWith("core") ? coreAlias : alias },
       plugins: [sharedShapes, plainExports],
       test: {
         name,
-        include,
-        exclude: ["**/node_modules/**", ...Object.values(PROJECTS).slice(0, index).flat()],
+        include: [pattern],
+        exclude: ["**/node_modules/**", ...Object.values(PROJECTS).slice(0, index)],
         // Importing the simulator and letting V8 optimize it again takes longer than most files' tests.
         isolate: name === "isolated",
         // Processes, because threads would share one account of CPU time.
