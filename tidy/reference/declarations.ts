@@ -11,6 +11,7 @@ export interface Node {
   readonly name?: string;
   readonly accessibility?: string | null;
   readonly id?: Node | null;
+  readonly superClass?: Node | null;
   readonly key?: Node;
   readonly value?: Node | null;
   readonly init?: Node | null;

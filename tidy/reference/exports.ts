@@ -41,7 +41,7 @@ const INTERNAL = [
   "ClusterFacts", "Connection", "ConnectionEnd", "ConnectionHandler", "Decisions", "Evidence",
   "IndexedHistory", "InvariantSet", "Kernel", "Liveness", "Machine", "MetadataRecord", "NemesisDraw",
   "NodeOptions", "OutsideClients", "Process", "ProcessFactory", "Replaced", "ReplacedByVariant", "Service",
-  "Task", "TimerOwner", "Txn", "VARIANTS", "WaiverRow", "WorldOptions",
+  "Task", "TimerOwner", "TrialExtension", "Txn", "VARIANTS", "WaiverRow", "WorldOptions",
 ];
 
 /** Options and results, whose fields must all have a description. */

@@ -17,7 +17,18 @@ export interface Shape {
 /** The longest initializer of a constant that is shown in place of a type. */
 const LONGEST_VALUE = 300;
 
-export function shapeOf({ name, module, node }: Declaration): Shape {
+/** A class that extends the core's class of the same name is shown as one class. */
+export function shapeOf(declaration: Declaration): Shape {
+  const own = declaredShapeOf(declaration);
+  const base = declaration.module.lookUp(declaration.node.superClass?.name ?? "");
+  if (base?.name !== declaration.name) return own;
+  const { signature, members, uses } = shapeOf(base);
+  const added = own.members.filter(({ name }) => !members.some((member) => member.name === name));
+  const inherited = uses.filter(({ name }) => !own.uses.some((used) => used.name === name));
+  return { signature, members: [...members, ...added], uses: [...own.uses, ...inherited] };
+}
+
+function declaredShapeOf({ name, module, node }: Declaration): Shape {
   const shown: (readonly [number, number])[] = [];
   const show = (start: number, end: number): string => {
     shown.push([start, end]);
