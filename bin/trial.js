@@ -5,6 +5,8 @@ import { changedSource } from "./build-record.js";
 import { loadBundle } from "./bundle.js";
 import "./v8-flags.js";
 
+const USAGE_ERROR = 64;
+
 const command = process.argv[2];
 const bundle = loadBundle(command === "run" || command === "campaign" ? command : "command");
 if (bundle === null) {
@@ -12,7 +14,9 @@ if (bundle === null) {
   process.exitCode = 70;
 } else {
   process.exitCode = await bundle.parts.command().main();
-  bundle.saveCodeCache();
+  // Help and usage errors run so little code that their cache would leave later starts slow.
+  const isHelp = process.argv.includes("--help") || process.argv.includes("-h");
+  if (!isHelp && process.exitCode !== USAGE_ERROR) bundle.saveCodeCache();
   const changed = changedSource(dirname(import.meta.dirname));
   if (changed !== null) {
     process.stderr.write(

@@ -1,5 +1,5 @@
 /** The code cache, with a small script. Each start is a process, because V8 also caches scripts in memory. */
-import { execFile } from "node:child_process";
+import { execFile, spawnSync } from "node:child_process";
 import {
   copyFileSync,
   mkdirSync,
@@ -80,6 +80,13 @@ test("old files are evicted, including those of killed processes", async () => {
   await start();
   expect(files()).toHaveLength(20);
   expect(await start()).toBe("42 cached");
+});
+
+test.each(["--help", "no-such-scenario"])("trial run %s records no cache", (argument) => {
+  const args = [join(BIN, "trial.js"), "run", argument];
+  const { status } = spawnSync(process.execPath, args, { env: { HOME: home } });
+  expect(status).toBe(argument === "--help" ? 0 : 64);
+  expect(files).toThrow("ENOENT");
 });
 
 test("a cache folder that cannot be created is ignored", async () => {

@@ -44,6 +44,7 @@ function run(HOME, ...args) {
     cwd: project,
     env,
     encoding: "utf8",
+    stdio: "pipe",
     timeout: 280_000,
     ...USER,
   });
