@@ -15,7 +15,7 @@ const PARTS = [
   ...["bin", "dist", "scenarios", "claims"],
 ];
 /** These were compiled for this machine, or are of no use to the command. */
-const LEFT_OUT = /^dist\/(agents\/|kernel-|types|[^/]*\.cache$)/;
+const LEFT_OUT = /^dist\/(agents\/|kernel-|types|build-record\.json$)/;
 
 function packageFolder(from = dirname(fileURLToPath(import.meta.url))): string {
   return existsSync(join(from, "package.json")) || dirname(from) === from
