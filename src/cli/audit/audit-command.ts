@@ -19,6 +19,7 @@ import { assemble } from "../../extensions/audit/reading/assemble.ts";
 import { readFiles } from "../../extensions/audit/reading/files.ts";
 import type { Readings } from "../../extensions/audit/reading/readings.ts";
 import { scenarioText } from "../../extensions/audit/trials.ts";
+import { EXTENSIONS } from "../../extensions/index.ts";
 import { createRunner } from "../../extensions/jobs.ts";
 import { runningLibrary } from "../../scenario/clients/library-overrides.ts";
 import { isWarning, settingWarnings } from "../../scenario/settings/names/relevance.ts";
@@ -68,7 +69,7 @@ export async function auditCommandLine(
     library: runningLibrary(overrides),
   });
   const system = assemble(readings, { overrides, library: readLibrary(options.client) });
-  requireRunnable(system, INCIDENTS, files.join(", "));
+  requireRunnable(system, INCIDENTS, files.join(", "), EXTENSIONS);
   if (options.dryRun === true) {
     const reading = auditReading(system, readings, overrides);
     const others = settingLines(

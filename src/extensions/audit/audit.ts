@@ -2,6 +2,7 @@
  * Runs an audit. After the incidents, it applies every change that the system could need, and takes back
  * each one without which no incident goes worse. What is left is the recommendation.
  */
+import type { Extension } from "../../campaign/extension.ts";
 import type { SeedRange } from "../../campaign/planning/seeds.ts";
 import { prepareText } from "../../campaign/trial-request.ts";
 import { ScenarioError } from "../../scenario/scenario-error.ts";
@@ -148,9 +149,11 @@ export function requireRunnable(
   system: System,
   incidents: readonly Incident[],
   name: string,
+  extensions: readonly Extension[] = [],
 ): void {
   const attacks = incidents.slice(0, 1).flatMap((one) => attacksOf(one, system, timingOf(system)));
-  for (const attack of attacks) prepareText(scenarioText(attack), name).trialFor("1");
+  for (const attack of attacks)
+    prepareText(scenarioText(attack), name, { extensions }).trialFor("1");
 }
 
 /** A timeout may contradict the user's other settings, such as `group.min.session.timeout.ms`. */
