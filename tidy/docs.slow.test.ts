@@ -23,7 +23,7 @@ const FILES = [
       .map((name) => join(folder, name)),
   ),
 ];
-/** guides.test.ts runs what the guides show. */
+/** guides.slow.test.ts runs what the guides show. */
 const WITHOUT_GUIDES = FILES.filter((file) => !file.startsWith("docs/guides/"));
 
 function blocks(file: string, language: string): string[] {

@@ -78,7 +78,7 @@ class Reader {
 
   /**
    * Installs one package from this checkout, because npm would take longer than most guides and need a
-   * registry. package.test.ts tests the tarball itself.
+   * registry. package.slow.test.ts tests the tarball itself.
    */
   #install(name: string): void {
     const modules = join(this.#folder, "node_modules");

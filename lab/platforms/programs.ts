@@ -1,6 +1,6 @@
 /**
  * Runs the kernel's C test programs, which check-arm64.sh has compiled into the working directory. Like
- * linux.test.ts, it requires the same output on Linux and on the kernel, but needs no compiler or test runner.
+ * linux.slow.test.ts, it requires the same output on Linux and on the kernel, but needs no compiler or test runner.
  */
 import { spawnSync } from "node:child_process";
 import { linkSync, mkdirSync, writeFileSync } from "node:fs";

@@ -31,9 +31,9 @@ it("a check's name is compared through isCheck, which rejects a misspelling", ()
 it("no backend names an invariant or reads its description, which a finding needs", () => {
   const backends = SOURCES.filter(
     ({ path }) =>
-      /^(real-kafka|cluster|runtime|apps|stories)\//.test(path) &&
+      /^(extensions\/(real-kafka|runtime|services)|cluster|stories)\//.test(path) &&
       // This file only lists what real Kafka does and does not show.
-      path !== "real-kafka/checks/unobservable.ts",
+      path !== "extensions/real-kafka/checks/unobservable.ts",
   );
   const copies = backends.flatMap(({ path, text }) =>
     [

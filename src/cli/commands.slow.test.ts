@@ -1,7 +1,7 @@
 /**
  * One end-to-end test of each command, through the built program. These tests need only Node, so the
  * commands that drive Java, Redis or git are tested up to the point where they need that tool. An audit
- * runs dozens of trials, which audit/audit.test.ts does.
+ * runs dozens of trials, which audit/audit.slow.test.ts does.
  */
 import { spawn } from "node:child_process";
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";

@@ -51,7 +51,9 @@ describe("a failed expectation", () => {
       /^acks-1-loss: expected no loss, but with seed 1: \d+ acknowledged records lost\n/,
     );
     expect(error.message).toContain("npx trial run acks-1-loss --seed 1 --set acks=1");
-    expect(error.stack.replace(error.message, "").split("\n")[1]).toContain("expect-trial.test.ts");
+    expect(error.stack.replace(error.message, "").split("\n")[1]).toContain(
+      "expect-trial.isolated.test.ts",
+    );
     expect(inspect(error, { depth: null }).length).toBeLessThan(4000);
   });
 

@@ -3,7 +3,7 @@
  * its methods. The story commands parse text and call this class.
  *
  * The abstract methods are all that a backend implements. See `ModelDriver`, and `RealDriver` in
- * stories/real. Methods throw a ClusterError if a target matches no node or a wait times out.
+ * the extension. Methods throw a ClusterError if a target matches no node or a wait times out.
  */
 import { type Finding, toPublic } from "../../checks/finding.ts";
 import { LinkEffects } from "../../faults/link-effects.ts";

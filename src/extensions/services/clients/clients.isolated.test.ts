@@ -76,7 +76,7 @@ describe("the kafkajs driver", () => {
   const lastTransfer = ({ history }: TrialResult) => history.findLast(({ f }) => f === "txn");
 
   it("commits, aborts and consumes transactions in a group while a leader fails", () => {
-    const clients = "clients: { module: ../../../examples/clients/kafkajs-driver.cjs }";
+    const clients = "clients: { module: ../../../../examples/clients/kafkajs-driver.cjs }";
     const { verdict, why, history, groups } = run(`${ALL_WORKLOADS}\n${clients}`);
     expect([verdict, why]).toEqual(["held", null]);
     const seen = history.map(({ f, type }) => `${f} ${type}`);

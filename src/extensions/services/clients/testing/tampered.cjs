@@ -45,4 +45,4 @@ net.connect = (options) => {
   socket.write = (line) => FAULTS[process.env.FAULT](JSON.parse(line), send);
   return socket;
 };
-require("../../../../examples/clients/kafkajs-driver.cjs");
+require("../../../../../examples/clients/kafkajs-driver.cjs");
