@@ -4,7 +4,7 @@ import { parseAst } from "vitest/node";
 
 /** The code between a check and the screen. Elsewhere, words are also syntax or bytes on the wire. */
 const REWORDED =
-  /^src\/(checks|trial|observe|cluster|workloads(?!\/probes)|campaign|ui|cli|audit|api|apps\/host)\//;
+  /^src\/(checks|trial|observe|cluster|workloads(?!\/probes)|campaign|ui|cli|api|extensions\/(audit(?!\/formats)|services\/(host|twins|scenarios)|real-kafka\/(confirm|first-difference)))\//;
 
 /** Words that are data. */
 const NOT_SENTENCES = [

@@ -1,4 +1,5 @@
 /** Tests commands as applications, in whole trials. Those in Python need the environment of `examples/python`. */
+
 import { appendFileSync, existsSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
@@ -11,6 +12,7 @@ import {
 import { checkRepetition } from "../../../trial/replay/repetition.ts";
 import { shortened } from "../../../trial/summary/format-outcome.ts";
 import type { Trial } from "../../../trial/trial.ts";
+import { EXTENSIONS } from "../../index.ts";
 import { canCompile, compile } from "../../runtime/native/testing/run-program.ts";
 import { temporaryFolder } from "../../runtime/temporary-folder.ts";
 import { parseSource } from "../../scenarios.ts";
@@ -154,10 +156,10 @@ describe.skipIf(!canCompile)("a command", () => {
     const { result, options, folder } = run({ command: ["sh", "main.sh"] }, files, {
       checks: ["./check.mjs"],
     });
-    checkRepetition(result, options);
+    checkRepetition(result, { ...options, extensions: EXTENSIONS });
     expect([result.verdict, result.warnings]).toEqual(["violated", []]);
     writeFileSync(join(folder, "main.sh"), "sleep 2");
-    checkRepetition(result, options);
+    checkRepetition(result, { ...options, extensions: EXTENSIONS });
     expect(result.warnings).toEqual([
       expect.stringMatching(/second run of the seed went differently/),
     ]);
