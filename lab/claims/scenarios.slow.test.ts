@@ -37,7 +37,8 @@ function resultOf(source, set = {}): TrialResult {
   return results.get(key) as TrialResult;
 }
 
-const run = (name: string) => resultOf(findScenario(name, import.meta.dirname));
+const run = (name: string) =>
+  resultOf(findScenario(name, join(import.meta.dirname, "../../scenarios")));
 
 describe("claims", () => {
   /** The title states what a story demonstrates, and stories.test.ts checks every line of its output. */

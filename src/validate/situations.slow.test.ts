@@ -22,8 +22,9 @@ PRODUCER.push({
   }),
 });`;
 
-const MODULES = `api/fast-check/fault-plans api/fast-check/generators api/fast-check/trials audit/incidents
-  audit/testing/memory-disk audit/timing scenario/scenario scenario/scenario-file scenario/situations/index
+const MODULES = `api/fast-check/fault-plans api/fast-check/generators api/fast-check/trials
+  extensions/audit/incidents extensions/audit/testing/memory-disk extensions/audit/timing
+  scenario/scenario scenario/scenario-file scenario/situations/index
   scenario/situations/needs scenario/situations/shape scenario/situations/stage sim/index`;
 
 /** Builds a copy of the product in which one file of the library has the addition. */
