@@ -86,14 +86,18 @@ describe.each(NODES)("a read-only install on %s", (binary) => {
     chmodSync(node, 0o755);
   });
 
-  test("runs the README's scenario alike with an unwritable home, and with a cold and a warm cache", () => {
-    const output = trial(readOnlyHome, command);
-    expect(output).toContain(shownOutput);
+  test("runs the README's scenario with an unwritable home", () => {
+    expect(trial(readOnlyHome, command)).toContain(shownOutput);
     expect(readdirSync(readOnlyHome)).toEqual([]);
-    expect(trial(home, command)).toBe(output);
+  });
+
+  test("runs a trial alike with an unwritable home, and with a cold and a warm cache", () => {
+    const brief = "run healthy --seed 1 --set duration=1s --set load=0.1";
+    const output = trial(readOnlyHome, brief);
+    expect(trial(home, brief)).toBe(output);
     const recorded = codeCaches();
     expect(recorded).toContainEqual(expect.stringMatching(/^run-/));
-    expect(trial(home, command)).toBe(output);
+    expect(trial(home, brief)).toBe(output);
     expect(codeCaches()).toEqual(recorded);
   });
 

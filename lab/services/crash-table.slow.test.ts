@@ -10,6 +10,7 @@ import {
   isMissing,
   runScenario,
 } from "../../src/extensions/services/databases/testing/scenarios.ts";
+import { SMALL_CLUSTER } from "../../src/extensions/services/testing/small-cluster.ts";
 import { CrashResults } from "../../src/extensions/services/twins/crash-results.ts";
 import { crashesOf } from "../../src/scenario/applications/crashes.ts";
 import { failureFile, formatFailureFile } from "../../src/trial/replay/failure-file.ts";
@@ -49,6 +50,7 @@ function run(work: string, seed: string, fields: object = {}, names = ["shop"]) 
     })();`,
   );
   const scenario = {
+    cluster: SMALL_CLUSTER,
     topics: [{ name: "orders" }, { name: "done" }],
     apps: names.map((name) => ({
       module,
@@ -324,6 +326,7 @@ test("applications start after those that they depend on", () => {
     setTimeout(() => { console.log("up"); if (name === "api1") require("http").createServer().listen(80); }, 9000);`,
   );
   const { printed, warnings } = runScenario({
+    cluster: SMALL_CLUSTER,
     apps: [
       { module, name: "last", dependsOn: { api: "completed" }, ready: "50s" },
       { module, name: "client", dependsOn: { api: "ready", typo: "ready" } },
@@ -405,6 +408,9 @@ test.skipIf(isMissing("postgres"))(
   () => {
     const shop = new Shop("node", join(folder.path, "project"));
     shop.plant("repeated-update", 2);
+    const saved = join(shop.folder, "trial.yaml");
+    const scenario = JSON.parse(readFileSync(saved, "utf8"));
+    writeFileSync(saved, JSON.stringify({ ...scenario, cluster: SMALL_CLUSTER }));
     const { stdout } = shop.trial("campaign . --bail 1 --workers 0");
     expect(stdout.replace(/\s+/g, " ")).toContain(
       "stock.quantity is 979, and 980 without the faults",

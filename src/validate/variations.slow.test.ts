@@ -2,13 +2,20 @@
 import { spawnSync } from "node:child_process";
 import { copyFileSync, readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, test } from "vitest";
 import { packageRoot } from "../campaign/library.ts";
 import { TestFolder } from "../cli/testing/captured.ts";
+import { SMALL_CLUSTER } from "../extensions/services/testing/small-cluster.ts";
 
 const ROOT = packageRoot();
 const folder = new TestFolder();
-afterAll(() => folder.remove());
+const cwd = process.cwd();
+// The paths of applications are relative to the working directory of the process.
+beforeAll(() => process.chdir(folder.path));
+afterAll(() => {
+  process.chdir(cwd);
+  folder.remove();
+});
 symlinkSync(join(ROOT, "node_modules"), join(folder.path, "node_modules"));
 copyFileSync(join(ROOT, "examples/orders/charged-once.js"), join(folder.path, "charged-once.js"));
 
@@ -66,7 +73,7 @@ const scenario = (kill) =>
     description: "One kill.",
     timeouts: "fast",
     duration: "5s",
-    cluster: { zookeeper: 1 },
+    cluster: SMALL_CLUSTER,
     topics: ["orders", "charges"].map((name) => ({ name, partitions: 1 })),
     producers: [{ topics: ["orders"], rate: 1, key: "{{id}}", value: '{"id":"{{id}}"}' }],
     services: [{ redis: 7, engine: "embedded" }],
@@ -75,23 +82,24 @@ const scenario = (kill) =>
     faults: [{ kill: "service1", for: "500ms", ...kill }],
   });
 
-function trial(handler, ...argv) {
+async function trial(handler, ...argv) {
   folder.write("service.js", service(handler));
-  const command = [join(ROOT, "bin/trial.js"), ...argv, "--json"];
-  const { status, stdout, stderr } = spawnSync(process.execPath, command, {
-    cwd: folder.path,
-    encoding: "utf8",
-  });
-  return { ...JSON.parse(stdout), code: status, screen: stderr };
+  const { code, out, err } = await folder.trial(...argv, "--json");
+  return { ...JSON.parse(out), code, screen: err };
+}
+
+function replayInNewProcess(file) {
+  const command = [join(ROOT, "bin/trial.js"), "replay", file, "--json"];
+  return JSON.parse(spawnSync(process.execPath, command, { encoding: "utf8" }).stdout);
 }
 
 const REPLAY = ["replay", "failure.json", "--workers", "0", "--budget", "10m"];
 
 test.each(Object.entries(BUGS))(
   "%s",
-  (_, [step, buggy, fixed]) => {
+  async (_, [step, buggy, fixed]) => {
     folder.write("trial.yaml", scenario({ at: "2s", when: `app(service1) ${step}` }));
-    const recorded = trial(buggy, "run", "trial.yaml", "--seed", "1");
+    const recorded = await trial(buggy, "run", "trial.yaml", "--seed", "1");
     expect(recorded.code, recorded.screen).toBe(1);
     const failure = JSON.parse(
       readFileSync(join(folder.path, "store/latest/failure.json"), "utf8"),
@@ -101,19 +109,22 @@ test.each(Object.entries(BUGS))(
     folder.write("failure.json", JSON.stringify(failure));
 
     const delayed = `await sleep(130); ${buggy}`;
-    const moved = trial(delayed, ...REPLAY);
+    const moved = await trial(delayed, ...REPLAY);
     expect([moved.code, moved.verdict], moved.screen).toEqual([1, "held"]);
-    const again = trial(delayed, "replay", moved.variations.failed.file);
+    const again = replayInNewProcess(moved.variations.failed.file);
     expect([again.verdict, again.replay.sameFingerprint]).toEqual(["violated", true]);
 
-    const cured = trial(fixed, ...REPLAY);
+    const cured = await trial(fixed, ...REPLAY);
     expect(cured.code, cured.screen).toBe(0);
     expect(cured.variations.passed).toBeGreaterThanOrEqual(15);
 
     // Here the bug remains only for the first order, long before the recorded fault.
     failure.plan.faults[0].at += 2_000_000;
     folder.write("failure.json", JSON.stringify(failure));
-    const early = trial(`if (message.offset === "0") { ${buggy} } else { ${fixed} }`, ...REPLAY);
+    const early = await trial(
+      `if (message.offset === "0") { ${buggy} } else { ${fixed} }`,
+      ...REPLAY,
+    );
     expect(early.code, early.screen).toBe(1);
   },
   300_000,

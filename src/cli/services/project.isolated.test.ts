@@ -7,6 +7,7 @@ import { packageRoot } from "../../campaign/library.ts";
 import { lineupOf } from "../../extensions/services/infer/lineup.ts";
 import { ProjectFiles } from "../../extensions/services/infer/project-files.ts";
 import { surveyOf } from "../../extensions/services/infer/survey.ts";
+import { SMALL_CLUSTER } from "../../extensions/services/testing/small-cluster.ts";
 import { TestFolder } from "../testing/captured.ts";
 
 const folder = new TestFolder();
@@ -35,6 +36,9 @@ const BILLING = `${KAFKA}
 const consumer = kafka.consumer({ groupId: "billing" });
 consumer.subscribe({ topic: "orders", fromBeginning: true }).then(() =>
   consumer.run({ eachMessage: async ({ message }) => console.log("billed " + message.value) }));`;
+
+/** The start of a scenario with a short load on a small cluster. */
+const BRIEF = `duration: 6s\ncluster: ${JSON.stringify(SMALL_CLUSTER)}\neffects: learn\n`;
 
 function shop(waits: string): void {
   const service = `{ build: ., environment: { BROKER: "kafka:29092", WAITS: "${waits}" } }`;
@@ -140,7 +144,7 @@ test("a cached scenario gives the same trial, and lasts until the settings or th
   const progress = vi.spyOn(process.stderr, "write");
   const run = async (broker: string) => {
     const app = `{ module: dist/main.js, env: { BROKER: "${broker}" } }`;
-    folder.write("trial.yaml", `duration: 6s\neffects: learn\napps: [${app}]\n`);
+    folder.write("trial.yaml", `${BRIEF}apps: [${app}]\n`);
     progress.mockClear();
     const { out } = await folder.trial("run", ".", "--seed", "1", "--json");
     const { headline, fingerprint } = JSON.parse(out);
@@ -168,7 +172,7 @@ admin.connect().then(() => admin.listTopics()).then((names) => {
 });`;
   folder.write("billing.js", `${BILLING}\n${check}`);
   const app = '{ module: billing.js, env: { BROKER: "kafka:9092" } }';
-  folder.write("trial.yaml", `duration: 6s\neffects: learn\napps: [${app}]\n`);
+  folder.write("trial.yaml", `${BRIEF}apps: [${app}]\n`);
   const run = async () => JSON.parse((await folder.trial("run", ".", "--seed", "1", "--json")).out);
   expect((await run()).status).toBe("passed");
 
@@ -185,7 +189,7 @@ async function runPrograms(programs, fields = "") {
   const apps = Object.keys(programs).map(
     (name) => `{ module: ${name}.js, env: { BROKER: "kafka:9092" } }`,
   );
-  project.write("trial.yaml", `duration: 6s\neffects: learn\napps: [${apps}]\n${fields}`);
+  project.write("trial.yaml", `${BRIEF}apps: [${apps}]\n${fields}`);
   const { out } = await project.trial("run", ".", "--seed", "1", "--json");
   const screen = fields.includes("kill")
     ? (await project.trial("run", ".", "--seed", "1")).out
@@ -273,7 +277,7 @@ test("a built service that no input reaches, or whose program is unknown, is nam
     "compose.yaml",
     "services: { billing: { build: . }, web: { build: web, command: node pages.js }, proxy: { build: proxy } }",
   );
-  project.write("trial.yaml", "duration: 6s\neffects: learn\nfaults: []");
+  project.write("trial.yaml", `${BRIEF}faults: []`);
   const { status, why, warnings } = JSON.parse(
     (await project.trial("run", ".", "--seed", "1", "--json")).out,
   );

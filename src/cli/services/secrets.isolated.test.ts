@@ -91,6 +91,8 @@ X-Partner: ${planted(9)}
 {"id": "a", "password": "${planted(10)}"}`,
 };
 
+const SMALL = "--set duration=15s --set cluster.zookeeper=1 --set offsets.topic.num.partitions=1";
+
 test("no command writes or prints a secret, and a replay asks for one that it lacks", async () => {
   vi.stubEnv("XDG_CACHE_HOME", join(folder.path, ".cache"));
   symlinkSync(join(packageRoot(), "node_modules"), join(folder.path, "node_modules"));
@@ -101,8 +103,8 @@ test("no command writes or prints a secret, and a replay asks for one that it la
   const results = [await folder.trial("init")];
   renameSync(join(folder.path, "trial.yaml"), join(folder.path, "store/init.yaml"));
   for (const line of [
-    "run . --seed 1 --write --out store/f.json --history store/h.ndjson --junit store/j.xml --log full --json",
-    "campaign . --seeds 1..2 --workers 0 --report store/c.html",
+    `run . ${SMALL} --seed 1 --write --out store/f.json --history store/h.ndjson --junit store/j.xml --log full --json`,
+    `campaign . ${SMALL} --seeds 1..2 --workers 0 --report store/c.html`,
     "view store/f.json --out store/v.html",
     "replay store/f.json",
     "shrink store/f.json --budget 3s",

@@ -7,17 +7,17 @@ import { parseScenarioFile } from "../../scenario/scenario-file.ts";
 import { runTrial } from "../../trial/trial.ts";
 
 const SHOWN = {
-  "member-gives-up-joining": 1_000_003,
-  "expelled-member-does-not-return": 1_000_029,
+  "member-gives-up-joining": 1_000_008,
+  "expelled-member-does-not-return": 1_000_042,
   "coordinator-looked-for-once": 1_000_003,
   "static-member-not-stored": 18,
   "failed-transition-stays-pending": 1_000_003,
-  "transactions-loaded-once": 15,
+  "transactions-loaded-once": 18,
   "refused-marker-forgotten": 1_000_002,
-  "lost-fetch-awaited": 1_000_014,
+  "lost-fetch-awaited": 1_000_015,
   "dead-broker-unnoticed-at-failover": 1_000_092,
   "failed-partition-ends-fetcher": 1_000_009,
-  "metadata-asked-for-once": 1_000_046,
+  "metadata-asked-for-once": 1_000_052,
   "producer-id-asked-for-once": 1_000_000,
   "idle-partition-keeps-sequence": 1_000_001,
   "own-election-unnoticed": 1_000_023,

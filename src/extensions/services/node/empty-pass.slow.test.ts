@@ -10,6 +10,7 @@ import { temporaryFolder } from "../../runtime/temporary-folder.ts";
 import { parseSource } from "../../scenarios.ts";
 import { runTrial } from "../../trials.ts";
 import { isMissing } from "../databases/testing/scenarios.ts";
+import { SMALL_CLUSTER } from "../testing/small-cluster.ts";
 
 const folder = temporaryFolder("empty-pass");
 symlinkSync(join(packageRoot(), "node_modules"), join(folder.path, "node_modules"));
@@ -28,8 +29,9 @@ function saved(source: string): string {
 function run(source: string, fields: object) {
   const module = saved(source);
   const topics = [{ name: "jobs" }];
+  const apps = [{ module, name: "worker" }];
   const base = { name: "x", description: "x", duration: "8s", topics, effects: "learn" };
-  const text = JSON.stringify({ ...base, apps: [{ module, name: "worker" }], ...fields });
+  const text = JSON.stringify({ ...base, cluster: SMALL_CLUSTER, apps, ...fields });
   const scenario = resolveScenario(parseSource({ argument: "x", file: "x.yaml", text }), "1");
   const result = runTrial({ scenario, seed: "1" });
   return { ...result, headline: `${result.status}: ${headlineOf(result)} ${result.why ?? ""}` };

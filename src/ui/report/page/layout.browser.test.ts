@@ -72,12 +72,6 @@ describe.runIf(findBrowser() !== null)("the layout of the reports", () => {
   let browser: Browser;
 
   beforeAll(async () => {
-    const { buildPage } = await import(
-      join(import.meta.dirname, "../../../../scripts/build-page.mjs")
-    );
-    const template = join(folder.path, "template.html");
-    await buildPage(template);
-    process.env["KAFKA_TRIAL_REPORT_PAGE"] = template;
     folder.write("fast.properties", "min.insync.replicas=1\n");
     for (const [name, command] of Object.entries(COMMANDS)) {
       const { out } = await folder.trial(
@@ -93,7 +87,6 @@ describe.runIf(findBrowser() !== null)("the layout of the reports", () => {
 
   afterAll(async () => {
     await browser?.close();
-    delete process.env["KAFKA_TRIAL_REPORT_PAGE"];
     folder.remove();
   });
 

@@ -2,12 +2,12 @@
  * The report in a real browser: it opens from disk without a request to any network, shows the violation,
  * and everything that can be done with it works.
  */
-import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { TestFolder } from "../../../cli/testing/captured.ts";
+import { builtPage } from "../files/html-report.ts";
 import { findBrowser, INSTALL, launchBrowser } from "./testing/browser.ts";
 
 const present = findBrowser() !== null;
@@ -28,7 +28,8 @@ producers: [{ rate: 50 }]
 
 describe.runIf(present)("the report of a trial", () => {
   const folder = new TestFolder();
-  const pages = mkdtempSync(join(tmpdir(), "trial-page-"));
+  /** The command line's result for the trial in outside.html. */
+  let outside: { fingerprint: string; story: { at: number; description: string }[] };
   let browser: Browser;
   const problems: string[] = [];
 
@@ -47,16 +48,12 @@ describe.runIf(present)("the report of a trial", () => {
   }
 
   beforeAll(async () => {
-    // The page as it is now, not as it was built last.
-    const build = join(import.meta.dirname, "../../../../scripts/build-page.mjs");
-    const { buildPage } = (await import(build)) as { buildPage: (file: string) => Promise<void> };
-    await buildPage(join(pages, "report.html"));
-    process.env["KAFKA_TRIAL_REPORT_PAGE"] = join(pages, "report.html");
     const write = async (...words: string[]) => {
       const { code, err } = await folder.trial("view", ...words);
       expect(code, err).toBe(0);
     };
     await write("jepsen-2013", "--seed", "1", "--out", "outside.html");
+    outside = JSON.parse((await folder.trial("run", "jepsen-2013", "--seed", "1", "--json")).out);
     await write("jepsen-2013", "--seed", "1", "--variant", "no-truncation", "--out", "bad.html");
     await write("jepsen-2013", "--seed", "1", "--compare", "2", "--out", "both.html");
     await write("swarm", "--seed", "1", "--out", "swarm.html");
@@ -80,8 +77,6 @@ describe.runIf(present)("the report of a trial", () => {
 
   afterAll(async () => {
     await browser?.close();
-    delete process.env["KAFKA_TRIAL_REPORT_PAGE"];
-    rmSync(pages, { recursive: true, force: true });
     folder.remove();
   });
 
@@ -132,9 +127,7 @@ describe.runIf(present)("the report of a trial", () => {
   it.each([1440, 390])(
     "opens on the story at %i pixels, and each line jumps to its time",
     async (width) => {
-      const { story } = JSON.parse(
-        (await folder.trial("run", "jepsen-2013", "--seed", "1", "--json")).out,
-      );
+      const { story } = outside;
       const page = await open("outside.html", "", width);
       const lines = page.locator("h1 + .story button");
       expect(story.length).toBeGreaterThan(3);
@@ -341,8 +334,7 @@ describe.runIf(present)("the report of a trial", () => {
   });
 
   it("runs the trial again in the page, with the command line's fingerprint", async () => {
-    const { out } = await folder.trial("run", "jepsen-2013", "--seed", "1", "--json");
-    const { fingerprint } = JSON.parse(out) as { fingerprint: string };
+    const { fingerprint } = outside;
     const page = await open("outside.html");
     await page.click("#tab-run");
     await page.click("#run-again");
@@ -462,7 +454,7 @@ describe.runIf(present)("the report of a trial", () => {
   });
 
   it("shows a campaign", async () => {
-    const words = ["--seeds", "1..2", "--workers", "0", "--variant", "no-truncation"];
+    const words = "--seeds 1..2 --workers 0 --variant no-truncation --set load=0.2".split(" ");
     const { err } = await folder.trial("campaign", "jepsen-2013", ...words, "--report", "all.html");
     expect(err).not.toContain("error");
     const page = await open("all.html");
@@ -477,7 +469,7 @@ describe.runIf(present)("the report of a trial", () => {
   });
 
   it("shows an error on a page that contains no trial", async () => {
-    writeFileSync(join(folder.path, "empty.html"), readFileSync(join(pages, "report.html")));
+    folder.write("empty.html", builtPage("report"));
     const page = await open("empty.html");
     expect(await text(page, "#root")).toContain("contains no trial");
     await page.close();
