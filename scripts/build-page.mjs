@@ -42,6 +42,9 @@ async function htmlOf(folder, inputs) {
   const result = await build({
     root: join(root, folder),
     configFile: false,
+    // Otherwise Vite looks for settings in other files, which are no inputs of the build.
+    envDir: false,
+    css: { postcss: {} },
     logLevel: "warn",
     plugins: [viteSingleFile({ removeViteModuleLoader: true }), listInputs],
     // Otherwise NODE_ENV decides whether each element carries its source location.

@@ -1,16 +1,20 @@
 // Builds the type declarations. The entries share one CommonJS file, which ES modules can import too.
 import { execFileSync } from "node:child_process";
-import { mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { ENTRIES, root } from "./entries.mjs";
 import { mergeDeclarations } from "./merge-declarations.mjs";
 
+/** Returns the sources that went into them, including those that only provide types. */
 export function buildTypes() {
   const modules = emitDeclarations();
   const { shared, entries } = mergeDeclarations(
     ENTRIES.map((name) => join(modules, `${name}.d.ts`)),
   );
+  const sources = readdirSync(modules, { recursive: true })
+    .filter((name) => name.endsWith(".d.ts"))
+    .map((name) => join("src", name.replace(/\.d\.ts$/, ".ts")));
   rmSync(modules, { recursive: true });
   const types = join(root, "dist/types");
   mkdirSync(types, { recursive: true });
@@ -19,6 +23,7 @@ export function buildTypes() {
     for (const file of [`${name}.d.ts`, `${name}.d.cts`])
       writeFileSync(join(types, file), entries[index]);
   }
+  return sources;
 }
 
 /** Writes one declaration file for each module, and returns their folder. */
