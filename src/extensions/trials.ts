@@ -3,10 +3,10 @@ import { type Verification, verifyWith } from "../trial/replay/verify.ts";
 import type { TrialResult } from "../trial/result.ts";
 import {
   Shrinker as CoreShrinker,
+  runToEnd,
   type ShrinkProgress,
   type ShrinkRequest,
   type ShrinkResult,
-  shrink as shrinkInCore,
 } from "../trial/shrink/shrink.ts";
 import { EXTENSIONS } from "./index.ts";
 import { Trial, type TrialOptions } from "./services/trial.ts";
@@ -49,7 +49,7 @@ export function shrink(
   request: ShrinkRequest,
   onProgress?: (progress: ShrinkProgress) => boolean | undefined,
 ): ShrinkResult {
-  return shrinkInCore(withExtensions(request), onProgress);
+  return runToEnd(new Shrinker(request), onProgress);
 }
 
 /**
@@ -60,10 +60,6 @@ export function shrink(
 export class Shrinker extends CoreShrinker {
   /** Runs the original trial. Throws NotReproduced if it does not produce the finding. */
   constructor(request: ShrinkRequest) {
-    super(withExtensions(request));
+    super(request, EXTENSIONS);
   }
-}
-
-function withExtensions(request: ShrinkRequest): ShrinkRequest {
-  return { ...request, backend: { extensions: EXTENSIONS, ...request.backend } };
 }

@@ -24,8 +24,11 @@ export function shapeOf(declaration: Declaration): Shape {
   if (base?.name !== declaration.name) return own;
   const { signature, members, uses } = shapeOf(base);
   const added = own.members.filter(({ name }) => !members.some((member) => member.name === name));
+  const overridden = members.map(
+    (member) => own.members.find(({ name }) => name === member.name) ?? member,
+  );
   const inherited = uses.filter(({ name }) => !own.uses.some((used) => used.name === name));
-  return { signature, members: [...members, ...added], uses: [...own.uses, ...inherited] };
+  return { signature, members: [...overridden, ...added], uses: [...own.uses, ...inherited] };
 }
 
 function declaredShapeOf({ name, module, node }: Declaration): Shape {

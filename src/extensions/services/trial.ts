@@ -18,7 +18,7 @@ export type TrialOptions = OptionsOf<Trial>;
 export class Trial extends CoreTrial {
   constructor(options: TrialOptions) {
     // The core passes `this` to the callbacks, so they do get this class.
-    super({ extensions: [servicesOn(nodeRuntime())], ...options } as OptionsOf<CoreTrial>);
+    super(options as OptionsOf<CoreTrial>, [servicesOn(nodeRuntime())]);
   }
 
   /** The scenario's applications, which may be none. */

@@ -16,6 +16,7 @@ import type { Fault, FaultPlan } from "../../faults/plan.ts";
 import { withOwnRelease } from "../../scenario/cluster/kafka-release.ts";
 import type { ResolvedScenario, Scenario } from "../../scenario/scenario.ts";
 import { contradictions } from "../../scenario/validation/contradictions.ts";
+import type { TrialExtension } from "../options.ts";
 import {
   type Attempted,
   type AttemptOptions,
@@ -137,7 +138,13 @@ export function shrink(
   request: ShrinkRequest,
   onProgress?: (progress: ShrinkProgress) => boolean | undefined,
 ): ShrinkResult {
-  const shrinker = new Shrinker(request);
+  return runToEnd(new Shrinker(request), onProgress);
+}
+
+export function runToEnd(
+  shrinker: Shrinker,
+  onProgress: Parameters<typeof shrink>[1],
+): ShrinkResult {
   while (shrinker.step()) if (onProgress?.(shrinker.progress) === false) break;
   return shrinker.result();
 }
@@ -145,6 +152,7 @@ export function shrink(
 /** Shrinks incrementally. Call `step` until it returns false, and then `result`. */
 export class Shrinker {
   readonly #request: ShrinkRequest;
+  readonly #backend: NonNullable<ShrinkRequest["backend"]>;
   readonly #best: Best;
   readonly #search: Search<boolean>;
   readonly #originalFaults: readonly Fault[];
@@ -160,11 +168,12 @@ export class Shrinker {
   #complete = false;
 
   /** Runs the original trial. Throws NotReproduced if it does not produce the finding. */
-  constructor(request: ShrinkRequest) {
+  constructor(request: ShrinkRequest, extensions: readonly TrialExtension[] = []) {
     this.#request = request;
-    const { target, variant, seed, backend = {} } = request;
+    this.#backend = { extensions, ...request.backend };
+    const { target, variant, seed } = request;
     const options: AttemptOptions = {
-      backend,
+      backend: this.#backend,
       target,
       variant,
       lastPhase: "final reads",
@@ -254,11 +263,18 @@ export class Shrinker {
 
   /** `phase` is when the finding has occurred so far. */
   #run(candidate: Case, phase: Outcome["phase"]): Attempted {
-    const { target, variant, backend = {}, isUnsupported } = this.#request;
+    const { target, variant, isUnsupported } = this.#request;
     const lastPhase = phase === "boot" || phase === "chaos" ? "chaos" : "final reads";
     const [maxEvents, signature] = [this.#maxEvents, this.#signature];
     try {
-      return attemptCase(candidate, { target, signature, variant, backend, maxEvents, lastPhase });
+      return attemptCase(candidate, {
+        target,
+        signature,
+        variant,
+        backend: this.#backend,
+        maxEvents,
+        lastPhase,
+      });
     } catch (error) {
       if (isUnsupported?.(error) === true) return { outcome: null, events: 0 };
       throw error;

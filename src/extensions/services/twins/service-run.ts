@@ -28,7 +28,7 @@ export function twinsOf(
   trial: OptionsOf<never> & { readonly knownTwins?: KnownTwins },
   run: (options: TwinOptions) => ServiceRun,
 ): RunTwin {
-  const { variant = null, startDate, cluster, extensions = [], knownTwins = new Map() } = trial;
+  const { variant = null, startDate, cluster, extensions, knownTwins = new Map() } = trial;
   return (changes) => {
     const seed = worldSeed(trial.seed, changes.scenario);
     const wanted = {
@@ -40,7 +40,8 @@ export function twinsOf(
     };
     const key = JSON.stringify(wanted);
     const twin: ServiceRun =
-      knownTwins.get(key) ?? run(twinOptions(wanted, { extensions, ...(cluster && { cluster }) }));
+      knownTwins.get(key) ??
+      run(twinOptions(wanted, { ...(extensions && { extensions }), ...(cluster && { cluster }) }));
     // No other trial has the same faults.
     if (wanted.plan.faults.length > 0) return twin;
     knownTwins.delete(key);
