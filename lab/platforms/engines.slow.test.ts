@@ -10,7 +10,7 @@ import { join } from "node:path";
 import { Worker } from "node:worker_threads";
 import { build } from "esbuild";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type FingerprintJob, fingerprints } from "../../scenarios/support/fingerprint.ts";
+import { type FingerprintJob, fingerprints } from "./fingerprint.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
 const JOBS: readonly FingerprintJob[] = [
@@ -32,7 +32,7 @@ beforeAll(async () => {
   program = join(folder, "fingerprint.mjs");
   const requireShim = 'import { createRequire } from "node:module";';
   await build({
-    entryPoints: [join(ROOT, "scenarios/support/fingerprint.ts")],
+    entryPoints: [join(ROOT, "lab/platforms/fingerprint.ts")],
     outfile: program,
     bundle: true,
     platform: "node",

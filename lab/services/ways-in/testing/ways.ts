@@ -28,7 +28,7 @@ export function scenarioWith(fields: object): ResolvedScenario {
     timeouts: "fast",
     ...fields,
   });
-  const file = resolve("src/validate/ways-in/testing/case.yaml");
+  const file = resolve("lab/services/ways-in/testing/case.yaml");
   return resolveScenario(parseSource({ argument: "case", file, text }), "1");
 }
 

@@ -4,9 +4,9 @@
  */
 import { readFileSync } from "node:fs";
 import { parentPort, workerData } from "node:worker_threads";
-import { parseSource } from "../../src/campaign/library.ts";
+import { parseSource } from "../../src/extensions/scenarios.ts";
+import { runTrial } from "../../src/extensions/trials.ts";
 import { resolveScenario } from "../../src/scenario/scenario.ts";
-import { runTrial } from "../../src/trial/trial.ts";
 
 export interface FingerprintJob {
   readonly file: string;
