@@ -1,4 +1,5 @@
 /** The seed of each file in trials/, and what shows that the trial has reached its situation. */
+import { epochOf } from "../../src/model/zookeeper/txn.ts";
 import type { ClusterView } from "../../src/observe/state/cluster-view.ts";
 import type { Observers } from "../../src/sim/index.ts";
 
@@ -160,6 +161,33 @@ function formerLeaderAppendsOlderEpoch({ on }: Detector): void {
   );
 }
 
+function supersededLeaderServes({ on, view }: Detector): void {
+  on("ZkLeaderServing", ({ epoch }) => epoch < epochOf(view.ensemble.lastCommitted));
+}
+
+function commitInsideSnapshot({ on, onStep, view }: Detector): void {
+  const applied = new Set<number>();
+  on("ZkApplied", ({ zxid }) => applied.add(zxid));
+  onStep("ZkHistoryCommitted", () => view.ensemble.zxids.some((zxid) => !applied.has(zxid)));
+}
+
+function compactedProducerForgotten({ on, onStep }: Detector): void {
+  const compacted = new Set<number>();
+  const known = new Set<number>();
+  on("LogCleaned", ({ removed }) => {
+    for (const { batch, whole } of removed) if (whole) compacted.add(batch.producerId);
+  });
+  onStep("LogInspected", ({ producers }) => {
+    known.clear();
+    for (const { producerId } of producers) known.add(producerId);
+  });
+  on("LogAppended", ({ asLeader, batch: { producerId, baseSequence } }) => {
+    const isUnknown = !known.has(producerId);
+    known.add(producerId);
+    return asLeader && isUnknown && baseSequence > 0 && compacted.has(producerId);
+  });
+}
+
 export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "commit-for-deleted-topic": { seed: "5232" },
   "controller-gives-up-session": { seed: "27", detect: electionWithoutSession },
@@ -167,15 +195,18 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "controller-session-expired": { seed: "930256", detect: electionWithoutSession },
   "deleted-during-flush": { seed: "710203" },
   "deleted-topic-hint": { seed: "7", waiver: "hint-of-deleted-topic" },
+  "deletion-inside-snapshot": { seed: "2", detect: commitInsideSnapshot },
   "dropped-after-failed-commit": { seed: "9765", detect: droppedAfterFailedCommit },
   "eligible-with-hole": { seed: "710617", waiver: "gap-between-segments" },
   "follower-deleted-more": { seed: "23224", detect: followerDeletedMore },
   "follower-start-goes-back": { seed: "910288", waiver: "log-start-forgotten" },
   "follower-without-hole": { seed: "301", waiver: "gap-between-segments" },
   "hole-below-start": { seed: "700963", waiver: "gap-between-segments" },
+  "isolated-coordinator-reports": { seed: "2", waiver: "member-without-session" },
   "isr-grows-during-election": { seed: "700792", detect: offlineWithCandidate },
   "isr-left-offline": { seed: "8971", detect: isrLeftToOfflineBroker },
   "last-leader-reassigned": { seed: "7000062", waiver: "nobody-eligible" },
+  "late-coordinator-reports": { seed: "2", waiver: "member-without-session" },
   "leader-start-goes-back": { seed: "910492", waiver: "log-start-forgotten" },
   "left-before-sync": { seed: "50186", detect: leavesBeforeSync },
   "lost-after-hole": { seed: "4385", detect: lostAfterHole },
@@ -184,15 +215,24 @@ export const SITUATIONS: { readonly [trial: string]: Situation } = {
   "older-epoch-appended": { seed: "990690", detect: formerLeaderAppendsOlderEpoch },
   "older-marker": { seed: "60237", detect: olderMarkerReplicated },
   "past-torn-batch": { seed: "7000878", waiver: "hole-in-log" },
+  "paused-coordinator-reports": { seed: "2", waiver: "member-without-session" },
+  "producer-compacted-away": { seed: "1", detect: compactedProducerForgotten },
+  "producer-compacted-on-replicas": { seed: "1", detect: compactedProducerForgotten },
+  "producer-compacted-twice": { seed: "1", detect: compactedProducerForgotten },
   "rejecting-replica-removed": { seed: "780490", waiver: "deleted-unread" },
   "repeated-vote": { seed: "760592" },
   "replaced-member-heartbeat": { seed: "750608" },
   "reset-to-empty-log": { seed: "4904", detect: resetToEmptyLog },
   "second-shutdown": { seed: "3298", detect: stopsTwice },
+  "session-end-inside-snapshot": { seed: "1", detect: commitInsideSnapshot },
   "single-first-replica": { seed: "710550" },
   "stale-leader-marker": { seed: "29449", detect: staleLeaderReplicatesMarker },
   "stale-leader-reports-truncation": { seed: "5792", detect: staleLeaderReportsTruncation },
   "static-leader-returns": { seed: "760189", waiver: "added-unnoticed" },
+  "superseded-after-partition": { seed: "2", detect: supersededLeaderServes },
+  "superseded-among-five": { seed: "1", detect: supersededLeaderServes },
+  "superseded-while-paused": { seed: "1", detect: supersededLeaderServes },
+  "topic-inside-snapshot": { seed: "1", detect: commitInsideSnapshot },
   "topic-recreated": { seed: "27653", detect: topicRecreated },
   "truncated-for-stale-leader": { seed: "8698", detect: truncatedForStaleLeader, waiver: "acks-1" },
   "unreplicated-marker": { seed: "4094", detect: restartWithUnreplicatedMarker },

@@ -210,3 +210,20 @@ admin: [{ at: 1s, delete-topic: orders }, { at: 2s, create-topic: orders, partit
   const scenario = resolveScenario(parseScenarioFile(text, "a.yaml"), "1");
   expect(runTrial({ scenario, seed: "1" }).violations).toEqual([]);
 });
+
+test("the coverage names the checks that stop after ZooKeeper has lost its state", () => {
+  const text = `
+timeouts: fast
+duration: 4s
+converge: 5s
+cluster: { zookeeper: 1 }
+topics: [{ name: orders }]
+producers: [{ rate: 2 }]
+faults: [{ wipe-disk: zk1, at: 2s, for: 500ms }]
+`;
+  const scenario = resolveScenario(parseScenarioFile(text, "wiped.yaml"), "1");
+  const { partial } = runTrial({ scenario, seed: "1" }).coverage;
+  const except = "after the control plane lost committed metadata";
+  for (const check of ["ZnodeWritesSerialize", "BrokersUseCommittedState"])
+    expect(partial).toContainEqual({ check, except });
+});

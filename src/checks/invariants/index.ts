@@ -134,6 +134,8 @@ export interface CheckStatistics {
   readonly name: string;
   readonly evaluated: number;
   readonly found: number;
+  /** The parts that it stopped evaluating. */
+  readonly suspended: ReadonlySet<string>;
 }
 
 export interface InvariantSet {
@@ -182,7 +184,12 @@ export function attachInvariants(
       for (const finish of endings) finish(at);
     },
     get stats() {
-      return [...checks.values()].map(({ name, evaluated, found }) => ({ name, evaluated, found }));
+      return [...checks.values()].map(({ name, evaluated, found, suspended }) => ({
+        name,
+        evaluated,
+        found,
+        suspended,
+      }));
     },
     shadow: kafka,
     effects,

@@ -43,6 +43,8 @@ export class Check {
   /** How often the condition was evaluated. A check that was never evaluated proves nothing. */
   evaluated = 0;
   found = 0;
+  /** The parts that it stopped evaluating in this trial. */
+  readonly suspended = new Set<string>();
   readonly #report: (finding: Finding) => void;
 
   constructor(name: Names["check"], description: string, report: (finding: Finding) => void) {
@@ -55,6 +57,11 @@ export class Check {
   holds(condition: boolean): boolean {
     this.evaluated++;
     return condition;
+  }
+
+  /** Tells the coverage that a part is no longer evaluated. `part` reads well after "except". */
+  suspend(part: string): void {
+    this.suspended.add(part);
   }
 
   /** A plain text is for the main, or only, way in which the check fails. */

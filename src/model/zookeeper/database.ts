@@ -15,7 +15,7 @@ import { emitObservation } from "./emit-observation.ts";
 import type { ZooKeeperObservation } from "./observations.ts";
 import type { QuorumMessage } from "./quorum-messages.ts";
 import type { Snapshot } from "./snapshot.ts";
-import type { ServerState, ZkEpochStored, ZkMessageStep } from "./steps.ts";
+import type { ServerState, ZkEpochStored, ZkMessageStep, ZkTxnAppended } from "./steps.ts";
 import type { CommittedHistory } from "./synchronization.ts";
 import type { Zxid } from "./txn.ts";
 import { type LogEntry, TxnLog } from "./txn-log.ts";
@@ -184,6 +184,14 @@ export class Database {
     const { zxid } = record;
     const index = this.#logged.index + 1;
     this.log.append({ record, index, prefixHash });
+    this.#context.observeStep<ZkTxnAppended>({
+      kind: "ZkTxnAppended",
+      zxid,
+      index,
+      prefixHash,
+      txn: record.txn,
+      previous: this.#logged,
+    });
     this.#logged = { zxid, index, prefixHash };
     this.#observe({ kind: "ZkLogged", server: this.#server, zxid, prefixHash });
   }

@@ -14,7 +14,7 @@ import { RequestPreparation } from "./preparation.ts";
 import { QUORUM_SERVICE, type QuorumMessage, type WriteRequest } from "./quorum-messages.ts";
 import type { QuorumPeer, Role } from "./quorum-peer.ts";
 import { SessionTracker } from "./sessions.ts";
-import type { ZkCommitting, ZkTxnPrepared } from "./steps.ts";
+import type { ZkCommitting, ZkHistoryCommitted, ZkTxnPrepared } from "./steps.ts";
 import { makeZxid, type Zxid } from "./txn.ts";
 import { makeRecord, type TxnRecord } from "./txn-record.ts";
 
@@ -238,6 +238,11 @@ export class Leader implements Role, LearnerMaster {
     const prefixHash = database.lastLoggedHash;
     emitObservation(context, { kind: "ZkLeaderServing", server, epoch, lastZxid, prefixHash });
     database.reportAdopted();
+    context.observeStep<ZkHistoryCommitted>({
+      kind: "ZkHistoryCommitted",
+      zxid: lastZxid,
+      prefixHash,
+    });
     for (const handler of this.#handlers) {
       if (handler.synced) this.#announce(handler, { type: "upToDate" });
     }

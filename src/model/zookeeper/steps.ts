@@ -38,6 +38,25 @@ export interface ZkEpochStored {
   readonly epoch: number;
 }
 
+/** A point in a server's history. */
+export interface HistoryPoint {
+  readonly zxid: Zxid;
+  readonly prefixHash: number;
+}
+
+/** A server appended a transaction to its log. */
+export interface ZkTxnAppended extends HistoryPoint {
+  readonly kind: "ZkTxnAppended";
+  readonly index: number;
+  readonly txn: Txn;
+  readonly previous: HistoryPoint;
+}
+
+/** A leader started to serve, which commits its whole history, including the part in its snapshot. */
+export interface ZkHistoryCommitted extends HistoryPoint {
+  readonly kind: "ZkHistoryCommitted";
+}
+
 /** A leader is about to commit a proposal. */
 export interface ZkCommitting {
   readonly kind: "ZkCommitting";
@@ -113,6 +132,8 @@ export interface ZkNotified {
 export type ZooKeeperStep =
   | ZkMessageStep
   | ZkEpochStored
+  | ZkTxnAppended
+  | ZkHistoryCommitted
   | ZkCommitting
   | ZkVoted
   | ZkNotified

@@ -1,14 +1,17 @@
 /**
  * A global view of ZooKeeper: the sequence of committed transactions, and each server's log.
  *
- * A transaction counts as committed when the first server applies it. Listeners receive each one
- * once, in that order. If a quorum's disks were wiped or ignored fsync, a leader may serve without
+ * A transaction counts as committed when the first server applies it, or when a leader starts to serve
+ * with it in a snapshot. Listeners receive each one once, in that order.
+ *
+ * If a quorum's disks were wiped or ignored fsync, a leader may serve without
  * the tail of the sequence [C-1g]. The tail is then dropped, and the sequence continues from that
  * leader's log.
  */
+import type { HistoryPoint, ZkTxnAppended } from "../../model/zookeeper/steps.ts";
 import { epochOf, type Txn } from "../../model/zookeeper/txn.ts";
 import type { Micros, ObservationOf, Observers } from "../../sim/index.ts";
-import { getOrCreate } from "../../util/maps.ts";
+import { getOrCreate, listOf } from "../../util/maps.ts";
 import { type RestoredZnode, restoredZnodes } from "./restored-znodes.ts";
 
 export type CommittedTxnListener = (txn: Txn, zxid: number, at: Micros) => void;
@@ -105,28 +108,30 @@ export interface ForgottenTxns {
   /** Zero-based index of the first lost transaction. */
   readonly from: number;
   readonly zxids: readonly number[];
-  readonly txns: readonly (Txn | null)[];
+  readonly txns: readonly Txn[];
   /** The contents that the affected znodes revert to. */
   readonly restored: readonly RestoredZnode[];
 }
 
 export type ForgottenListener = (forgotten: ForgottenTxns) => void;
 
+type Entry = Omit<ZkTxnAppended, "kind" | "previous">;
+
 export class Ensemble {
-  /** The zxid and log hash of committed transaction i + 1. The zxid is NaN if it was not observed. */
+  /** The zxid and log hash of committed transaction i + 1. */
   readonly zxids: number[] = [];
   readonly hashes: number[] = [];
-  /** The committed transactions, with null for any that were not observed. */
-  readonly txns: (Txn | null)[] = [];
+  /** The committed transactions. */
+  readonly txns: Txn[] = [];
   readonly servers = new Map<number, ServerView>();
   /** The serving leader, or null if there is none. */
   leader: ServerView | null = null;
-  /** The number of commits that were not observed. If positive, znode contents may be stale. */
-  gaps = 0;
   /** Servers that restarted without a committed transaction that they previously had. */
   readonly drops: Drop[] = [];
   /** The ensemble's losses in time order. Each is added before the listeners are called. */
   readonly forgotten: ForgottenTxns[] = [];
+  /** Every transaction that a server has logged, by zxid. An ensemble that lost state can reuse a zxid. */
+  readonly #logged = new Map<number, ZkTxnAppended[]>();
   readonly #listeners: CommittedTxnListener[] = [];
   readonly #forgottenListeners: ForgottenListener[] = [];
 
@@ -180,7 +185,14 @@ export class Ensemble {
     });
     observers.on("ZkApplied", (o, _node, at) => {
       this.server(o.server).applied = o.zxid;
-      this.#applied(o, at);
+      this.#commitUpTo(o, at);
+    });
+    observers.onStep("ZkTxnAppended", (step) => {
+      if (this.#findLogged(step) === undefined) listOf(this.#logged, step.zxid).push(step);
+    });
+    observers.onStep("ZkHistoryCommitted", (step, _node, at) => {
+      const last = this.#findLogged(step);
+      if (last !== undefined) this.#commitUpTo(last, at);
     });
   }
 
@@ -249,29 +261,31 @@ export class Ensemble {
     return last !== undefined && zxid > last.lastZxid && epochOf(zxid) < last.epoch;
   }
 
-  #applied(o: ObservationOf<"ZkApplied">, at: Micros): void {
+  #findLogged({ zxid, prefixHash }: HistoryPoint): ZkTxnAppended | undefined {
+    return this.#logged.get(zxid)?.find((entry) => entry.prefixHash === prefixHash);
+  }
+
+  /** Commits `last`, after any predecessors that took effect inside a snapshot. */
+  #commitUpTo(last: Entry, at: Micros): void {
     const { zxids, hashes, txns } = this;
-    if (o.index <= zxids.length) {
-      if (!Number.isNaN(zxids[o.index - 1])) return;
-      // Fill in a commit that was missed earlier. It is too late to deliver it to listeners in
-      // order.
-      zxids[o.index - 1] = o.zxid;
-      hashes[o.index - 1] = o.prefixHash;
-      txns[o.index - 1] = o.txn;
-      return;
-    }
+    if (last.index <= zxids.length) return;
     // A transaction older than the latest commit is not a commit. It means that this server has
     // diverged.
-    if (o.zxid <= this.lastCommitted || this.#isForgotten(o.zxid)) return;
-    while (zxids.length < o.index - 1) {
-      zxids.push(Number.NaN);
-      hashes.push(0);
-      txns.push(null);
-      this.gaps++;
+    if (last.zxid <= this.lastCommitted || this.#isForgotten(last.zxid)) return;
+    const entries = [last];
+    for (let first = last; first.index > zxids.length + 1; ) {
+      const point = this.#findLogged(first)?.previous;
+      const previous = point && this.#findLogged(point);
+      // ZabPrefixConsistency reports a transaction whose predecessors no server has logged.
+      if (previous === undefined) return;
+      entries.push(previous);
+      first = previous;
     }
-    zxids.push(o.zxid);
-    hashes.push(o.prefixHash);
-    txns.push(o.txn);
-    for (const listener of this.#listeners) listener(o.txn, o.zxid, at);
+    for (const { zxid, prefixHash, txn } of entries.reverse()) {
+      zxids.push(zxid);
+      hashes.push(prefixHash);
+      txns.push(txn);
+      for (const listener of this.#listeners) listener(txn, zxid, at);
+    }
   }
 }

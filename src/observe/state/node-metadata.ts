@@ -65,7 +65,7 @@ export class NodeMetadata {
   }
 
   get isComparable(): boolean {
-    return this.#isIntact && this.#view.ensemble.gaps === 0;
+    return this.#isIntact;
   }
 
   /** False if a broker's cache is known to lack a partition. With ZooKeeper, a leader's can. */

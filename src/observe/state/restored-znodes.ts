@@ -16,16 +16,12 @@ export interface RestoredZnode {
 }
 
 /** Returns each znode written by `lost`, with its contents after `kept`, in order of last write. */
-export function restoredZnodes(
-  kept: readonly (Txn | null)[],
-  lost: readonly (Txn | null)[],
-): RestoredZnode[] {
+export function restoredZnodes(kept: readonly Txn[], lost: readonly Txn[]): RestoredZnode[] {
   const znodes = new Map<string, Znode | null>();
   for (const txn of lost) {
-    if (txn !== null) eachZnodeWrite(txn, ({ path }) => znodes.set(path, null));
+    eachZnodeWrite(txn, ({ path }) => znodes.set(path, null));
   }
   for (const txn of kept) {
-    if (txn === null) continue;
     eachZnodeWrite(txn, (write) => {
       const { path } = write;
       const before = znodes.get(path);

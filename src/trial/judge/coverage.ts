@@ -99,6 +99,9 @@ export class CoverageRecorder {
     for (const check of Object.keys(INVARIANTS)) {
       this.record(check, (counts.get(check) ?? 0) > 0 ? null : reason);
     }
+    for (const { name, suspended } of invariants?.stats ?? []) {
+      for (const part of suspended) this.suspended(name, part);
+    }
     if (isRealKafka) this.record(KAFKA_STAYS_UP.name, invariants === null ? reason : null);
   }
 

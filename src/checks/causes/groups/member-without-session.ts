@@ -30,9 +30,17 @@ export const MEMBER_WITHOUT_SESSION = defineCause({
   },
   watch({ observers, shadow, waive }) {
     /** By member ID. */
-    const open = new Map<string, { readonly group: string; readonly waiver: Waiver }>();
+    const open = new Map<
+      string,
+      { readonly group: string; readonly broker: number; readonly waiver: Waiver }
+    >();
+    const isDeposed = trackCoordinators(shadow);
+    /** A deposed coordinator cannot change the members or sessions that another one has. */
+    const isStale = (broker: number, group: string, memberId: string): boolean =>
+      open.get(memberId)?.broker !== broker && isDeposed(broker, group);
     observers.onStep("ClassicJoinEnded", (step, _node, at) => {
       const { broker, group, memberId, clientId, lacksSession } = step;
+      if (isStale(broker, group, memberId)) return;
       open.get(memberId)?.waiver.close(at);
       const wasOpen = open.delete(memberId);
       if (!lacksSession) return;
@@ -41,11 +49,11 @@ export const MEMBER_WITHOUT_SESSION = defineCause({
       const isReached = (_: unknown, finding?: Subject): boolean =>
         finding?.check !== ("Convergence" satisfies CheckName) || finding?.group === group;
       const waiver = waive({ at, because, isReached });
-      open.set(memberId, { group, waiver });
+      open.set(memberId, { group, broker, waiver });
     });
     observers.onStep("ConsumerGroupUpdated", (state, _node, at) => {
       for (const [id, { group, waiver }] of open) {
-        if (group !== state.group) continue;
+        if (group !== state.group || isStale(state.broker, group, id)) continue;
         // Loading a group starts a session for every member.
         if (!state.isNew && state.members.some(({ memberId }) => memberId === id)) continue;
         waiver.close(at);
@@ -54,6 +62,19 @@ export const MEMBER_WITHOUT_SESSION = defineCause({
     });
   },
 });
+
+/** Returns a test for whether another broker leads a group's partition in a newer epoch. */
+function trackCoordinators(shadow: KafkaShadow): (broker: number, group: string) => boolean {
+  const homes = new Map<string, number>();
+  shadow.view.groups.stored.onRecord(({ group }, _at, { partition }) =>
+    homes.set(group, partition),
+  );
+  return (broker, group) => {
+    const home = homes.get(group);
+    const leader = home === undefined ? null : shadow.partition(OFFSETS_TOPIC, home).newestLeader;
+    return leader !== null && leader.broker !== broker;
+  };
+}
 
 /** True if a write to `__consumer_offsets` has a reason to time out on this broker. */
 function awaitsFollowers(broker: number, shadow: KafkaShadow): boolean {

@@ -54,8 +54,7 @@ function watchReassignments(context: CheckContext): void {
     const { addingReplicas: added, removingReplicas: removed } = started;
     const isAddedEnough = facts.features.reassignmentAwaitsAdded && added.length >= removed.length;
     const awaited = isAddedEnough ? o.replicas.filter((id) => added.includes(id)) : o.replicas;
-    // The write that added them to the ISR may have been missed.
-    if (kafka.zooKeeper.gaps > 0 || partition.writes.length === 0) return;
+    if (partition.writes.length === 0) return;
     check.evaluated++;
     for (let i = partition.writes.length - 1; i >= 0; i--) {
       const write = partition.writes[i] as (typeof partition.writes)[number];

@@ -1,7 +1,9 @@
 /** RequestsValidated: each of the operator's probes has the outcome that the protocol prescribes. */
+
 import type { Micros } from "../../../sim/index.ts";
 import { failure } from "../../problem.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
+import { AFTER_METADATA_LOSS } from "../lost-metadata.ts";
 import { QuietPeriod } from "../quiet-period.ts";
 
 /** After a fault, any request can get these from a server that is deposed, cut off or behind. */
@@ -30,6 +32,7 @@ export const VALIDATION = {
     const isExplained = watchDisturbances(context);
     const isCalm = watchCalm(context);
     const validated = check("RequestsValidated");
+    zooKeeper.onForgotten(() => validated.suspend(AFTER_METADATA_LOSS));
     observers.onStep("ProbeAnswered", ({ request, outcome, expected, needsCalm }, _node, at) => {
       if (needsCalm && !isCalm()) return;
       if (zooKeeper.forgotten.length > 0 || isExplained(outcome, at)) return;

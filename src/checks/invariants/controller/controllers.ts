@@ -98,7 +98,7 @@ function watchControllers(context: CheckContext): void {
     monotonic.evaluated++;
     // Before reverting a migration, an operator may raise the epoch by any amount.
     const isRaised = kafka.view.isKRaft && value > (epoch ?? 0);
-    if (epoch !== null && value !== epoch + 1 && !isRaised && kafka.zooKeeper.gaps === 0) {
+    if (epoch !== null && value !== epoch + 1 && !isRaised) {
       monotonic.fail(at, `${CONTROLLER_EPOCH} went from ${epoch} to ${value}`);
     }
     epoch = value;

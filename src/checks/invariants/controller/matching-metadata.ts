@@ -1,9 +1,11 @@
 /** NodesMatchMetadata: what a node acts on is what the control plane has committed. */
+
 import type { PartitionView } from "../../../observe/state/cluster-view.ts";
 import type { Difference } from "../../../observe/state/node-metadata.ts";
 import type { Micros } from "../../../sim/index.ts";
 import { failure } from "../../problem.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
+import { needsIntactMetadata } from "../lost-metadata.ts";
 import { METADATA_KEPT } from "../steps/partition-states.ts";
 
 export const MATCHING_METADATA = {
@@ -18,7 +20,10 @@ export const MATCHING_METADATA = {
         "for the metadata cache, and for settings other than retention and min.insync.replicas",
     },
   },
-  watch: watchMatchingMetadata,
+  watch(context) {
+    needsIntactMetadata(context, "NodesMatchMetadata");
+    watchMatchingMetadata(context);
+  },
 } satisfies Invariants;
 
 /** A KRaft broker's current process. */

@@ -6,6 +6,7 @@
 import type { BrokerConfigured } from "../../../model/kafka/duty-steps.ts";
 import { MILLISECOND, type Micros, SECOND } from "../../../sim/index.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
+import { needsIntactMetadata } from "../lost-metadata.ts";
 import { beginsTopic, type ReplicaShadow } from "../shadow/partition-shadow.ts";
 import { METADATA_KEPT } from "../steps/partition-states.ts";
 import { evaluate, replicaOf, replicaRule, stepRule } from "../steps/step-rule.ts";
@@ -20,6 +21,7 @@ export const EXCUSES = {
     ),
   },
   watch(context) {
+    needsIntactMetadata(context, "ExcusesHaveCauses");
     const brokers = new Map<number, Broker>();
     context.observers.onStep(
       "BrokerConfigured",

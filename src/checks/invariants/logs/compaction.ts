@@ -17,6 +17,7 @@ import type { RecordBatch } from "../../../protocol/records.ts";
 import { type Micros, type Observers, SECOND } from "../../../sim/index.ts";
 import { failure } from "../../problem.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
+import { UNKNOWN_SETTINGS } from "../lost-metadata.ts";
 import { ALWAYS } from "../premises.ts";
 import type { KafkaShadow } from "../shadow/kafka-shadow.ts";
 import type { ReplicaShadow } from "../shadow/partition-shadow.ts";
@@ -66,6 +67,7 @@ function watchCompaction(context: CheckContext): void {
   observers.on("LogCleaned", (o, _node, at) => {
     const partition = kafka.partition(o.topic, o.partition);
     const replica = partition.replica(o.broker);
+    if (!kafka.view.nodeMetadata.isComparable) check.suspend(UNKNOWN_SETTINGS);
     // A log without a role may be left over from a deleted topic.
     if (!replica.stray && replica.role !== "none" && !mayCompact(kafka, o)) {
       const observed = `broker ${o.broker} compacted ${partition.name}, although no committed cleanup.policy asks for that`;

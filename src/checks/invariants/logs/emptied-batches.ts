@@ -12,12 +12,15 @@ import type { RecordBatch } from "../../../protocol/records.ts";
 export class EmptiedBatches {
   /** Their base offsets. */
   readonly #offsets = new Set<number>();
+  /** The base offsets of those of which not even the header is left. */
+  readonly #removed = new Set<number>();
   /** True once compaction has changed any batch, even if it has not emptied it. */
   wasCompacted = false;
 
   cleaned(removed: LogCleaned["removed"]): void {
     this.wasCompacted = true;
-    for (const { batch, positions } of removed) {
+    for (const { batch, positions, whole } of removed) {
+      if (whole) this.#removed.add(batch.baseOffset);
       const had = batch.cleaned?.kept.length ?? batch.records.length;
       if (positions.length === had) this.#offsets.add(batch.baseOffset);
     }
@@ -26,10 +29,18 @@ export class EmptiedBatches {
   /** Batches copied from another replica carry the effects of that replica's compaction. */
   appended({ baseOffset, cleaned }: TracedBatch): void {
     if (this.#offsets.size > 0) this.#offsets.delete(baseOffset);
+    if (this.#removed.size > 0) this.#removed.delete(baseOffset);
     if (cleaned === null) return;
     this.wasCompacted = true;
-    for (const removed of cleaned.removedBefore) this.#offsets.add(removed.baseOffset);
+    for (const removed of cleaned.removedBefore) {
+      this.#offsets.add(removed.baseOffset);
+      this.#removed.add(removed.baseOffset);
+    }
     if (cleaned.kept.length === 0) this.#offsets.add(baseOffset);
+  }
+
+  isRemoved({ baseOffset }: RecordBatch): boolean {
+    return this.#removed.has(baseOffset);
   }
 
   has({ baseOffset }: RecordBatch): boolean {

@@ -11,7 +11,7 @@ import type { RecordBatch } from "../../../protocol/records.ts";
 import type { Micros } from "../../../sim/index.ts";
 import { failure } from "../../problem.ts";
 import type { Check, CheckContext, Invariants } from "../invariant.ts";
-import type { PartitionShadow } from "../shadow/partition-shadow.ts";
+import type { PartitionShadow, ReplicaShadow } from "../shadow/partition-shadow.ts";
 import { endOf } from "../shadow/replica-log.ts";
 
 /** Sequences wrap from 2^31 - 1 to 0. */
@@ -62,16 +62,23 @@ function watchProducerSequences(context: CheckContext): void {
     // A follower that starts over has an empty log and no producer state [REP-88].
     replica.sequences.truncate(o.reason === "reset" ? 0 : replica.log.end);
     // A truncation rebuilds the producer state, as a load does.
-    if (o.to < o.from) replica.sequences.forgetBelow(replica.logStartOffset);
+    if (o.to < o.from) rebuild(replica, replica.logStartOffset);
   });
   observers.on("LogLoaded", (o) => {
     const replica = kafka.partition(o.topic, o.partition).replica(o.broker);
     replica.sequences.truncate(replica.log.end);
-    // Rebuilt from what the log still has [PID-11].
-    replica.sequences.forgetBelow(o.logStartOffset);
     // A batch lost in a hole is remembered only if a snapshot survived.
     for (const { from, to } of o.holes ?? []) replica.sequences.forgetBelow(to, from);
+    rebuild(replica, o.logStartOffset);
   });
+}
+
+/** Producer state is rebuilt from what retention, compaction and power losses have left [PID-11]. */
+function rebuild({ sequences, emptied, log }: ReplicaShadow, logStartOffset: number): void {
+  sequences.forgetBelow(logStartOffset);
+  sequences.rebuild(
+    (batch) => endOf(batch) > logStartOffset && !emptied.isRemoved(batch) && log.has(batch),
+  );
 }
 
 /**
@@ -127,6 +134,8 @@ function evaluate(
     return;
   }
   if (follows(batch, last)) return;
+  const fallbacks = partition.replica(o.broker).sequences.fallbacks(batch.producerId);
+  if (fallbacks.some((earlier) => earlier === null || follows(batch, earlier))) return;
   const lastSequence = lastSequenceOf(last);
   const observed =
     `leader ${o.broker} appended sequence ${batch.baseSequence} of producer ` +

@@ -120,7 +120,7 @@ function watchSuccession({ kafka, check }: CheckContext): void {
     const before = write.before ?? write.undoes;
     if (before === null || beginsTopic(write)) return;
     monotonic.evaluated++;
-    const jumped = previous === null && kafka.zooKeeper.gaps === 0;
+    const jumped = previous === null;
     const fell = state.leaderEpoch < before.leaderEpoch || state.version <= before.version;
     if (!fell && !jumped) return;
     const observed =

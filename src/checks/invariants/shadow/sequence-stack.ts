@@ -2,7 +2,9 @@
  * Tracks each idempotent producer's last batch in a log. It is a stack of changes, so that a
  * truncation undoes exactly what it removed.
  */
+
 import type { RecordBatch } from "../../../protocol/records.ts";
+import { listOf } from "../../../util/maps.ts";
 import { endOf } from "./replica-log.ts";
 
 /** The producer had no earlier state. */
@@ -16,6 +18,8 @@ export class SequenceStack {
   readonly #batches: RecordBatch[] = [];
   /** The row of the same producer's previous state, or UNKNOWN. */
   readonly #before: number[] = [];
+  /** By producer, from a rebuild until its next batch. */
+  readonly #fallbacks = new Map<number, (RecordBatch | null)[]>();
 
   /** The last batch of the producer in the log. */
   last(producerId: number): RecordBatch | undefined {
@@ -23,7 +27,32 @@ export class SequenceStack {
     return row === undefined ? undefined : this.#batches[row];
   }
 
+  /** The earlier batches that the broker may take for the producer's last one. Null means no state. */
+  fallbacks(producerId: number): readonly (RecordBatch | null)[] {
+    return this.#fallbacks.get(producerId) ?? [];
+  }
+
+  /**
+   * Follows a broker that rebuilds its producer state. It remembers a batch that is no longer on disk only
+   * if a snapshot has it, and otherwise falls back to the one before [PID-11].
+   */
+  rebuild(isOnDisk: (batch: RecordBatch) => boolean): void {
+    this.#fallbacks.clear();
+    for (const [producerId, newest] of this.#newest) {
+      let row = newest;
+      while (row !== UNKNOWN && !isOnDisk(this.#batches[row] as RecordBatch)) {
+        row = this.#before[row] as number;
+        listOf(this.#fallbacks, producerId).push(this.#batches[row] ?? null);
+      }
+    }
+  }
+
   push(batch: RecordBatch): void {
+    if (this.#fallbacks.size > 0) this.#fallbacks.delete(batch.producerId);
+    this.#addRow(batch);
+  }
+
+  #addRow(batch: RecordBatch): void {
     const { producerId } = batch;
     this.#before.push(this.#newest.get(producerId) ?? UNKNOWN);
     this.#newest.set(producerId, this.#batches.length);
@@ -52,7 +81,7 @@ export class SequenceStack {
     this.#newest.clear();
     for (const [row, batch] of batches.entries()) {
       const kept = endOf(batch) > to || lastBelow.get(batch.producerId) === row;
-      if (kept) this.push(batch);
+      if (kept) this.#addRow(batch);
     }
     // Producers that were forgotten stay forgotten.
     for (const producerId of this.#newest.keys()) {

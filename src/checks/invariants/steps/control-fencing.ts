@@ -95,7 +95,7 @@ function watchRequests({ observers, kafka, check }: CheckContext): void {
 function watchRegistrations(context: CheckContext): void {
   const { observers, zooKeeper } = context;
   const rule = context.check("RegistrationOwnedBySession");
-  const isKnown = trackMetadata(context);
+  const isKnown = trackMetadata(context, "RegistrationOwnedBySession");
   /** By node. */
   const sessions = new Map<number, number>();
   /** The owner of each registration, by its creation zxid, which is the broker epoch. */

@@ -46,8 +46,11 @@ function watchCoordinatorLogs({ observers, kafka, check }: CheckContext): void {
   });
   observers.onStep("OffsetsLoaded", (step, _node, at) => {
     const replica = replicaOf(kafka, step);
-    if (readAt.get(replica) !== at || replica.shortenings.some(({ kind }) => kind === "hole"))
+    if (readAt.get(replica) !== at) return;
+    if (replica.shortenings.some(({ kind }) => kind === "hole")) {
+      check("CoordinatorLoadsWholeLog").suspend("for a log with a hole");
       return;
+    }
     const batches = replica.log.batches.filter(
       ({ baseOffset }) => baseOffset >= replica.logStartOffset,
     );

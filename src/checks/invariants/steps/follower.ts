@@ -89,7 +89,9 @@ function watchResponses(context: CheckContext, followerOf: FollowerOf): void {
       responseProblem(step, replica, usesEpochs) ?? omissionOf(previous, step, replica),
     );
     if (!usesEpochs || (step.isDiverging && follower.truncateTo === null)) return;
-    if (!exempt.has(replica)) reconciles(step, at, reconciliationProblem(step, follower, replica));
+    if (exempt.has(replica))
+      check("FollowerReconcilesFirst").suspend("for a replica that applied a stale Fetch response");
+    else reconciles(step, at, reconciliationProblem(step, follower, replica));
     // Reports a skipped reconciliation once per epoch.
     follower.isReconciled = true;
     follower.truncateTo = null;

@@ -84,10 +84,14 @@ function watchLogState(context: CheckContext): void {
       );
     }
     bounds(step, at, boundsProblem(step));
-    if (!disordered.has(replica))
-      epochs(step, at, epochCacheProblem(step, replica, forgotten.get(replica) ?? 0));
+    if (disordered.has(replica))
+      check("EpochCacheMatchesLog").suspend("for a log whose epochs decrease");
+    else epochs(step, at, epochCacheProblem(step, replica, forgotten.get(replica) ?? 0));
     // A producer snapshot can remember batches that were lost from the middle of the log.
-    if (replica.shortenings.some(({ kind }) => kind === "hole")) return;
+    if (replica.shortenings.some(({ kind }) => kind === "hole")) {
+      check("ProducerStateMatchesLog").suspend("for a log with a hole");
+      return;
+    }
     const tail = replica.log.batches.slice(-COMPARED_BATCHES);
     const batches = tail.filter(({ baseOffset }) => baseOffset >= step.logStartOffset);
     const problem = producerProblem(step, batches, replica) ?? indexProblem(step, batches, replica);

@@ -8,6 +8,7 @@ import type {
 import { brokerName } from "../../../observe/state/roles.ts";
 import { failure, type Problem } from "../../problem.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
+import { AFTER_METADATA_LOSS } from "../lost-metadata.ts";
 import { METADATA_KEPT } from "./partition-states.ts";
 import { evaluate, list, stepRule } from "./step-rule.ts";
 
@@ -159,6 +160,8 @@ function watchDecisions({ observers, kafka, check }: CheckContext): void {
   let isIntact = true;
   kafka.view.quorum.onForgotten(() => {
     isIntact = false;
+    rule.suspend(AFTER_METADATA_LOSS);
+    elections.suspend(AFTER_METADATA_LOSS);
   });
   const noteOffset = ({ brokerEpoch, metadataOffset }: HeartbeatAccepted | HeartbeatSent) => {
     const highest = Math.max(metadataOffset, metadata.reported.get(brokerEpoch) ?? -1);

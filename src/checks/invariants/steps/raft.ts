@@ -74,6 +74,7 @@ function watchFollowers({ observers, kafka, check }: CheckContext): void {
   let isIntact = true;
   const lost = () => {
     isIntact = false;
+    rule.suspend("after a controller lost metadata");
   };
   quorum.onForgotten(lost);
   observers.on("MetadataLoaded", ({ controller }) => {

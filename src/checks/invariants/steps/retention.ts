@@ -7,6 +7,7 @@ import type { SegmentExpired } from "../../../model/kafka/steps.ts";
 import { identityOf } from "../../../protocol/records.ts";
 import { failure, type Problem, prefixed } from "../../problem.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
+import { UNKNOWN_SETTINGS } from "../lost-metadata.ts";
 import type { PartitionShadow } from "../shadow/partition-shadow.ts";
 import { stepRule } from "./step-rule.ts";
 
@@ -28,6 +29,7 @@ function watchRetention({ observers, kafka, check }: CheckContext): void {
     // The settings of a deleted topic are no longer known.
     const isCurrent =
       step.topicId === partition.view.topicId && kafka.view.nodeMetadata.isComparable;
+    if (!kafka.view.nodeMetadata.isComparable) rule.suspend(UNKNOWN_SETTINGS);
     const committed = isCurrent ? kafka.view.settings.everCommitted(broker, step.topic) : [];
     const problems = committed.map((config) => retentionProblem({ ...step, config }));
     const own = retentionProblem(step);

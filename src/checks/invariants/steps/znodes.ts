@@ -1,9 +1,11 @@
 /** Step rules for what ZooKeeper guarantees its clients: conditional writes, watches and ordered reads. */
+
 import type { MultiOp } from "../../../model/zookeeper/client-api.ts";
 import type { Txn } from "../../../model/zookeeper/txn.ts";
 import { eachZnodeWrite } from "../../../observe/state/znodes.ts";
 import { failure } from "../../problem.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
+import { needsIntactMetadata } from "../lost-metadata.ts";
 import { zxidText } from "../zookeeper/zab.ts";
 import { evaluate, stepRule } from "./step-rule.ts";
 
@@ -23,6 +25,7 @@ export const ZNODE_STEPS = {
     ),
   },
   watch(context) {
+    needsIntactMetadata(context, "ZnodeWritesSerialize", "WatchesFireBeforeReads");
     const isReliable = trackReliability(context);
     watchWrites(context, isReliable);
     watchWatches(context, isReliable);
@@ -36,7 +39,7 @@ function trackReliability({ observers, zooKeeper }: CheckContext): () => boolean
   observers.on("ZkUncommittedKept", () => {
     keptUncommitted = true;
   });
-  return () => !keptUncommitted && zooKeeper.gaps === 0 && zooKeeper.forgotten.length === 0;
+  return () => !keptUncommitted && zooKeeper.forgotten.length === 0;
 }
 
 function watchWrites(context: CheckContext, isReliable: () => boolean): void {

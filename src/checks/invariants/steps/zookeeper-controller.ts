@@ -24,7 +24,12 @@ export const ZOOKEEPER_CONTROLLER_STEPS = {
     ),
   },
   watch(context) {
-    const isKnown = trackMetadata(context);
+    const isKnown = trackMetadata(
+      context,
+      "ControllerSendsCurrentState",
+      "ControllerTracksLiveBrokers",
+      "DeadLeadersReplaced",
+    );
     const terms = trackTerms(context);
     watchRequests(context, terms, isKnown);
     watchTakeovers(context, terms, isKnown);

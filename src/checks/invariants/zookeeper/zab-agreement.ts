@@ -37,7 +37,10 @@ function watchZooKeeperAgreement(context: CheckContext): void {
   const roles = new Map<number, Micros>();
   const calm = new QuietPeriod(observers);
 
-  observers.on("ZkUncommittedKept", ({ server }) => astray.add(server));
+  observers.on("ZkUncommittedKept", ({ server }) => {
+    astray.add(server);
+    check.suspend("for the znodes of a server that kept uncommitted transactions");
+  });
   observers.on("ZkSnapshotInstalled", ({ server, source }) => {
     if (source === "disk") return;
     const leader = [...zooKeeper.servers.values()].find(({ state }) => state === "LEADING");

@@ -45,9 +45,7 @@ function watchZabOrder(context: CheckContext): void {
   const applied = new Map<number, { zxid: number; index: number }>();
 
   zooKeeper.onForgotten(({ from, zxids }) => {
-    for (const [i, zxid] of zxids.entries()) {
-      if (!Number.isNaN(zxid)) forgotten.set(from + i + 1, zxid);
-    }
+    for (const [i, zxid] of zxids.entries()) forgotten.set(from + i + 1, zxid);
   });
   observers.on("ZkApplied", (o, _node, at) => {
     prefix.evaluated++;
@@ -57,7 +55,7 @@ function watchZabOrder(context: CheckContext): void {
       const there =
         zxid === o.zxid
           ? "after a different history"
-          : zxid === undefined || Number.isNaN(zxid)
+          : zxid === undefined
             ? `after ${zxidText(zooKeeper.lastCommitted)} was committed`
             : `where ${zxidText(zxid)} was committed`;
       const observed = `server ${o.server} applied ${zxidText(o.zxid)} as number ${o.index}, ${there}`;
@@ -87,7 +85,7 @@ function watchZabOrder(context: CheckContext): void {
     // A log on disk may end with uncommitted proposals [ZAB-2].
     if (o.source === "disk") return;
     const zxid = zooKeeper.zxids[o.index - 1];
-    if (zxid === undefined || Number.isNaN(zxid)) return;
+    if (zxid === undefined) return;
     if (prefix.holds(zxid === o.zxid && zooKeeper.hashes[o.index - 1] === o.prefixHash)) return;
     const observed =
       `server ${o.server} installed a snapshot of ${o.index} transactions that ends with ` +
@@ -105,7 +103,7 @@ function watchZabOrder(context: CheckContext): void {
 export const ZAB_LEADERS = {
   guarantees: {
     ZabLeaderLogCompleteness: {
-      description: "A ZooKeeper leader has every committed transaction in its log.",
+      description: "A ZooKeeper leader has every transaction that was committed before its epoch.",
       source: "Zab specification LeaderLogCompleteness, ZOOKEEPER-3911",
       promisedWhen: SERVERS_SYNCED,
       clauses: ["C-1"],
@@ -120,11 +118,35 @@ export const ZAB_LEADERS = {
   watch: watchZabLeaders,
 } satisfies Invariants;
 
+/**
+ * Returns how many of the committed transactions a leader must have. If a later epoch starts while it is
+ * still taking over, it cannot have what is committed from then on, not even proposals of earlier epochs.
+ */
+function trackRequiredCommits({
+  observers,
+  zooKeeper,
+}: CheckContext): (server: number, epoch: number) => number {
+  /** By leader: the epochs that have started since its election, and the number of commits before each. */
+  const started = new Map<number, { readonly epoch: number; readonly commits: number }[]>();
+  observers.on("ZkStateChanged", ({ server, state }) => {
+    if (state === "LEADING") started.set(server, []);
+    else started.delete(server);
+  });
+  observers.on("ZkLeaderServing", ({ epoch }) => {
+    for (const epochs of started.values()) epochs.push({ epoch, commits: zooKeeper.zxids.length });
+  });
+  return (server, epoch) => {
+    const successor = started.get(server)?.find((later) => later.epoch > epoch);
+    return Math.min(successor?.commits ?? Infinity, zooKeeper.zxids.length);
+  };
+}
+
 function watchZabLeaders(context: CheckContext): void {
   const { observers, zooKeeper } = context;
   const complete = context.check("ZabLeaderLogCompleteness");
   const single = context.check("ZabSingleLeaderPerEpoch");
   const leaders = new Map<number, number>();
+  const requiredCommits = trackRequiredCommits(context);
 
   observers.on("ZkEpochEstablished", (o, _node, at) => {
     single.evaluated++;
@@ -149,8 +171,10 @@ function watchZabLeaders(context: CheckContext): void {
     did: string,
     at: Micros,
   ): void {
-    const { lastCommitted, lastCommittedHash } = zooKeeper;
-    if (lastCommitted === 0) return;
+    const count = requiredCommits(o.server, o.epoch);
+    if (count === 0) return;
+    const lastCommitted = zooKeeper.zxids[count - 1] as number;
+    const lastCommittedHash = zooKeeper.hashes[count - 1] as number;
     complete.evaluated++;
     const server = zooKeeper.server(o.server);
     const holds =

@@ -2,11 +2,9 @@
  * EphemeralLifetime and SessionLifetime: an ephemeral znode lives exactly as long as its session
  * [SES-3, SES-8], and a session lives at least one timeout after its last touch [SES-2].
  *
- * Ephemerals are tracked from committed transactions. If a commit was missed, znodes that it may
- * have created are not checked.
+ * Ephemerals are tracked from committed transactions.
  */
 import type { Txn } from "../../../model/zookeeper/txn.ts";
-import type { Ensemble } from "../../../observe/state/ensemble.ts";
 import { eachZnodeWrite } from "../../../observe/state/znodes.ts";
 import type { Micros } from "../../../sim/index.ts";
 import { failure } from "../../problem.ts";
@@ -45,7 +43,6 @@ function watchZooKeeperSessions(context: CheckContext): void {
 
 class Ephemerals {
   readonly #check: Check;
-  readonly #zooKeeper: Ensemble;
   readonly #closed = new Set<number>();
   /** The owner of each ephemeral, and the ephemerals of each session. */
   readonly #owners = new Map<string, number>();
@@ -55,14 +52,13 @@ class Ephemerals {
 
   constructor({ zooKeeper, check }: CheckContext) {
     this.#check = check("EphemeralLifetime");
-    this.#zooKeeper = zooKeeper;
     zooKeeper.onCommitted((txn, _zxid, at) => {
       if (txn.type === "closeSession") this.#checkClose(txn.session, txn.paths, at);
       if (txn.type === "createSession") this.#closed.delete(txn.session);
       this.#follow(txn, at);
     });
     zooKeeper.onForgotten(({ txns, restored }) => {
-      for (const txn of txns) if (txn?.type === "closeSession") this.#closed.delete(txn.session);
+      for (const txn of txns) if (txn.type === "closeSession") this.#closed.delete(txn.session);
       for (const { path, znode } of restored) {
         this.#vanished.delete(path);
         this.#forget(path);
@@ -79,7 +75,6 @@ class Ephemerals {
       const observed = `session ${sessionText(session)} was closed and ${path}, which it owns, was kept`;
       this.#check.fail(at, failure("kept", observed));
     }
-    if (this.#zooKeeper.gaps > 0) return;
     for (const path of paths) {
       if (this.#owners.get(path) === session) continue;
       const observed = `closing session ${sessionText(session)} deleted ${path}, which it does not own`;

@@ -48,7 +48,25 @@ describe("a correct ensemble", () => {
   });
 });
 
+describe("a leader that lacks a commit of a later epoch", () => {
+  it.each([
+    ["before", []],
+    ["after", ["ZabLeaderLogCompleteness"]],
+  ])("and was elected %s that epoch started fails %j", (elected, caught) => {
+    const stream = apply(logged(new Stream(), 1, 1, 2, 3), 1, 1);
+    const election = { kind: "ZkStateChanged", server: 2, state: "LEADING" };
+    if (elected === "before") stream.state(election);
+    apply(serve(logged(stream, 2, 1, 3), 3, 3, 2), 3, 2);
+    if (elected === "after") stream.state(election);
+    expect(serve(stream, 2, 2, 1).caught).toEqual(caught);
+  });
+});
+
 describe("the order of transactions", () => {
+  it("ZabPrefixConsistency catches a transaction whose predecessor is unknown", () => {
+    expect(apply(new Stream(), 1, 2).caught).toEqual(["ZabPrefixConsistency"]);
+  });
+
   it("ZabPrefixConsistency catches a different transaction at the same position", () => {
     const stream = logged(new Stream(), 2, 1, 2, 3);
     apply(apply(stream, 1, 1), 2, 1, 99);
