@@ -21,11 +21,25 @@ test("a livelock after a violation ends the trial, which says so", () => {
   const restarts = ["1s", "3s"].map((at) => ({ stop: "leader(orders-0)", at, for: "1s" }));
   const { status, warnings, events } = run(restarts);
   expect(status).toBe("violated");
-  expect(warnings.join()).toContain("cut short");
+  expect(warnings.join()).toMatch(/cut short.*b\d truncated orders-0 \d+ times/);
   expect(events).toBeLessThan(100_000);
 });
 
 test("a violation without a livelock lets the trial finish", () => {
   const { status, warnings, phases } = run([]);
   expect([status, warnings, phases.at(-1).name]).toEqual(["violated", [], "final reads"]);
+});
+
+test("followers that poll without waiting do not end a trial that recovers", () => {
+  const text = `
+duration: 4s
+cluster: { controllers: 1, config: { replica.fetch.wait.max.ms: 0 } }
+topics: [{ name: orders }]
+producers: [{ rate: 2 }]
+consumers: [{ group: billing }]
+faults: [{ kill: c1, at: 3900ms }]`;
+  const scenario = resolveScenario(parseScenarioFile(text, "polling.yaml"), "1");
+  const { verdict, events } = runTrial({ scenario, seed: "1" });
+  expect(verdict).toBe("held");
+  expect(events).toBeGreaterThan(100_000);
 });

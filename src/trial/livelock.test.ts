@@ -12,3 +12,44 @@ test("a stalled cluster runs for three more seconds, and the result says why it 
     expect.stringMatching(/at 13\.0+s, because the cluster did not/),
   ]);
 });
+
+/** Recovers for 100,000 events, in which a client sends one type of message at a fixed interval. */
+function recover(type: string, interval: number, operationsPerEvent: number): void {
+  const world = new World({ seed: "1" });
+  const service = { name: "test", typeOf: () => type, digest: () => 0, sizeOf: () => 1 };
+  const handler = { onMessage() {}, onClose() {}, onOpen() {} };
+  const start = (name, main) => {
+    const node = world.addNode({
+      name,
+      group: "client",
+      factory: (context) => main(context) ?? {},
+    });
+    world.start(node);
+    return node;
+  };
+  const server = start("b1", (context) => context.listen(service, () => handler));
+  start("c1", (context) => {
+    const connection = context.connect(server.id, service, handler);
+    const send = () => {
+      connection.send({});
+      context.after(interval, send);
+    };
+    context.after(SECOND, send);
+  });
+  new LivelockGuard(world, () => world.events * operationsPerEvent).watchRecovery();
+  world.runUntil(50_000 * interval);
+}
+
+test("a request that repeats without a backoff ends the recovery, and is named", () => {
+  expect(() => recover("Metadata.request", 1000, 0)).toThrow(
+    /loop: c1 sent Metadata.request to b1 \d+ times/,
+  );
+});
+
+test.each([
+  ["retries have a backoff", "Metadata.request", 10_000, 0],
+  ["clients make progress", "Fetch.request", 1000, 0.1],
+  ["a batch has not expired yet", "Produce.request", 1000, 0],
+])("a recovery continues while %s", (_, type, interval, operationsPerEvent) => {
+  expect(() => recover(type, interval, operationsPerEvent)).not.toThrow();
+});

@@ -286,7 +286,8 @@ export class Judge {
       coverage: finalCoverage(coverage, ended, found.counts.keys(), stopped || why !== null),
       warnings: warningsOf(parts, [
         ...notes,
-        ...livelock.warnings,
+        // An inconclusive result already has its reason in the headline.
+        ...livelock.warnings.filter((warning) => warning !== why || found.violations.length > 0),
         ...parts.restarts.warnings,
         ...(parts.cluster.rollout?.warnings ?? []),
       ]),

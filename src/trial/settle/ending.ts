@@ -76,6 +76,7 @@ export class Ending {
       if (used && !node.running && !isDone) world.start(node);
     }
     this.#finishRollout(hasFault);
+    reporter.livelock.watchRecovery();
     const until = world.now + LATE_LOAD_LIMIT;
     const written = (): boolean => reporter.stopped || recorder.acknowledged > 0;
     const { nemesis, producers, transfers } = scenario;

@@ -1,0 +1,50 @@
+/** Counts what a trial's nodes send and truncate, to name the loop of one that spins. */
+import { type Endpoint, isControlPacket } from "../sim/endpoint.ts";
+import { formatTime, type Micros, SECOND, type World } from "../sim/index.ts";
+import { EventKind } from "../sim/kernel.ts";
+
+/** The most frequent action in a stretch of a trial. */
+export interface Loop {
+  readonly perSecond: number;
+  readonly description: string;
+}
+
+export class Repetitions {
+  readonly #world: World;
+  readonly #since: Micros;
+  readonly #counts = new Map<string, number>();
+
+  constructor(world: World) {
+    this.#world = world;
+    this.#since = world.now;
+  }
+
+  count(action: string): void {
+    this.#counts.set(action, (this.#counts.get(action) ?? 0) + 1);
+  }
+
+  /** Counts the last event if it delivered a request, or a message between ZooKeeper servers. */
+  countMessage(exceptType: string | null = null): void {
+    const world = this.#world;
+    const { kind, target, data } = world.queue;
+    if (world.controlled || kind !== EventKind.Deliver || isControlPacket(data)) return;
+    const { service, node, peerNode } = target as Endpoint;
+    const type = service.typeOf(data);
+    if (type === exceptType) return;
+    // Plain bytes, such as an application's queries, may differ each time.
+    if (type.endsWith(".response") || type.startsWith("TCP.")) return;
+    this.count(`${world.node(peerNode).name} sent ${type} to ${world.node(node).name}`);
+  }
+
+  /** Returns null if nothing was counted. */
+  mostFrequent(): Loop | null {
+    const [first] = [...this.#counts].sort(([, a], [, b]) => b - a);
+    if (first === undefined) return null;
+    const [action, count] = first;
+    const elapsed = this.#world.now - this.#since;
+    return {
+      perSecond: (count * SECOND) / Math.max(elapsed, 1),
+      description: `${action} ${count} times in ${formatTime(elapsed)}`,
+    };
+  }
+}
