@@ -41,6 +41,8 @@ export interface Patience {
   readonly contact: Micros;
   /** KRaft: between two heartbeats of a broker. */
   readonly heartbeat: Micros;
+  /** KRaft: until the controller writes a record that it has decided on. */
+  readonly linger: Micros;
   /** KRaft: until a silent broker is fenced. */
   readonly session: Micros;
   /** Until the first members of a group have their partitions. */

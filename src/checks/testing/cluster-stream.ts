@@ -73,6 +73,7 @@ export class ClusterStream {
         election: 5 * SECOND,
         silence: 2 * SECOND,
         contact: 3 * SECOND,
+        linger: 0,
         heartbeat: 2 * SECOND,
         session: 9 * SECOND,
         delay: SECOND / 4,

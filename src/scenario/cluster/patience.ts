@@ -28,6 +28,7 @@ export function patienceOf(scenario: Scenario, brokers: readonly BrokerConfig[])
     // Sessions expire on tick boundaries.
     election: 2 * session + 3 * tick + SECOND,
     contact: 1.5 * quorumFetch,
+    linger: slowest("controller.quorum.append.linger.ms"),
     heartbeat: slowest("broker.heartbeat.interval.ms"),
     session: kept,
     silence: Math.max(initLimit, syncLimit) * tick,

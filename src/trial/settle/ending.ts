@@ -8,6 +8,7 @@ import { type Micros, parseDuration, SECOND } from "../../sim/index.ts";
 import type { Assembly } from "../assemble/assembly.ts";
 import { finishStreams } from "../assemble/streams.ts";
 import { withStallCause } from "../judge/stall-cause.ts";
+import { type BlockingSetting, watchBlockingSettings } from "./blocking-settings.ts";
 import { retryFailedProducers } from "./producers.ts";
 import { CatchingUp } from "./readers.ts";
 import { checksRecovery, probeRecovery, stalledStreams } from "./recovery-probe.ts";
@@ -22,10 +23,12 @@ export class Ending {
   readonly unrecovered: Unrecovered[] = [];
   readonly #parts: Assembly;
   readonly #settles: boolean;
+  readonly #blockingSetting: BlockingSetting;
   #hasConverged = false;
 
   constructor(parts: Assembly) {
     this.#parts = parts;
+    this.#blockingSetting = watchBlockingSettings(parts.scenario, parts.world.observers);
     this.#settles = parts.options.endsUnsettled !== true;
     if (!this.#settles) parts.liveness.pendingServers = pendingMetadata;
   }
@@ -133,8 +136,21 @@ export class Ending {
     reporter.coverage.evaluated("Convergence");
     this.#hasConverged = missed === null;
     if (missed !== null)
-      reporter.report(withStallCause(missed, liveness, { watch, facts, faults: injector.applied }));
+      this.#reportStall(
+        withStallCause(missed, liveness, { watch, facts, faults: injector.applied }),
+      );
     return this.#hasConverged;
+  }
+
+  #reportStall(finding: Finding): void {
+    const { cluster, reporter } = this.#parts;
+    const setting = this.#blockingSetting(finding);
+    if (setting === null || cluster.waivers?.outside(finding)) {
+      reporter.report(finding);
+      return;
+    }
+    reporter.why ??= `${setting}: ${finding.observed}`;
+    reporter.coverage.record("Convergence", setting);
   }
 
   /** TCP may still deliver a request long after its producer has given up on it, or has not waited for it. */

@@ -20,6 +20,8 @@ interface Outside {
 }
 
 const NEVER = Number.POSITIVE_INFINITY;
+const LINGERS_TOO_LONG =
+  "that brokers are unfenced, because their requests time out while the controller lingers";
 
 export const COMING_AND_GOING = {
   guarantees: {
@@ -45,7 +47,9 @@ function watchComing({ observers, kafka, facts, check }: CheckContext): void {
   const { quorum } = kafka.view;
   const comeAndGo = check("BrokersComeAndGo");
   const sound = new ServerHealth(observers, kafka, facts.patience.delay);
-  const { heartbeat, session } = facts.patience;
+  const { heartbeat, session, linger } = facts.patience;
+  // The response to a heartbeat waits for pending writes, and so does the record that unfences.
+  const patience = 3 * heartbeat + Math.max(SECOND, 3 * linger);
   const outside = new Map<number, Outside>();
   /** When the current controller became active. */
   let term: Micros = NEVER;
@@ -89,7 +93,11 @@ function watchComing({ observers, kafka, facts, check }: CheckContext): void {
 
   /** Fails once all nodes involved have been healthy long enough to retry lost requests. */
   function evaluate(broker: number, one: Outside, at: Micros): void {
-    if (one.reported || at - one.readySince <= 3 * heartbeat + SECOND) return;
+    if (one.reported || at - one.readySince <= patience) return;
+    if (2 * linger >= session) {
+      comeAndGo.suspend(LINGERS_TOO_LONG);
+      return;
+    }
     comeAndGo.evaluated++;
     const controllers = [...quorum.voters.keys()].map((id) => sound.since(machineOf(kafka, id)));
     const calm = Math.max(term, caughtUp, sound.since(`b${broker}`), ...controllers);

@@ -1,0 +1,52 @@
+/** Finds the settings under which a wait for convergence proves nothing about Kafka. */
+
+import type { Finding } from "../../checks/finding.ts";
+import { OFFSETS_TOPIC } from "../../model/protocol/internal-topics.ts";
+import { groupOf, isMembership } from "../../observe/state/group-records.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import { MILLISECOND, type Micros, type Observers, parseDuration } from "../../sim/index.ts";
+import { expiringSessions } from "../judge/warnings.ts";
+
+type Clients = readonly { readonly config: { readonly [key: string]: unknown } }[];
+
+/** Describes a setting that prevents what the trial has waited for, or returns null. */
+export type BlockingSetting = (stall: Finding) => string | null;
+
+export function watchBlockingSettings(scenario: Scenario, observers: Observers): BlockingSetting {
+  const key = "offsets.topic.segment.bytes";
+  const limit = Number(scenario.cluster.config[key] ?? Infinity);
+  /** The groups whose metadata was rejected because it does not fit into a segment. */
+  const oversized = new Set<string>();
+  observers.onStep("BatchRejected", ({ topic, batch }) => {
+    if (topic !== OFFSETS_TOPIC || batch.sizeInBytes <= limit) return;
+    for (const record of batch.records) {
+      if (record.key !== null && isMembership(record)) oversized.add(groupOf(record.key));
+    }
+  });
+  return (stall) =>
+    stall.group !== undefined && oversized.has(stall.group)
+      ? `${key}=${limit} is too small for the group's metadata`
+      : blockingTimer(scenario, stall);
+}
+
+function blockingTimer(scenario: Scenario, { detail, group }: Finding): string | null {
+  const { producers, consumers, converge } = scenario;
+  const ofClients =
+    detail === "sends"
+      ? (longLinger(producers, converge) ?? instantTimeout(producers))
+      : instantTimeout(
+          consumers.filter((consumer) => group !== undefined && consumer.group === group),
+        );
+  return ofClients ?? expiringSessions(scenario)[0] ?? null;
+}
+
+function longLinger(producers: Clients, converge: string): string | null {
+  const linger = Math.max(...producers.map(({ config }) => Number(config["linger.ms"] ?? 0)));
+  if (linger * MILLISECOND < (parseDuration(converge) as Micros)) return null;
+  return `linger.ms=${linger} holds a batch for longer than the trial waits`;
+}
+
+function instantTimeout(clients: Clients): string | null {
+  if (!clients.some(({ config }) => config["request.timeout.ms"] === 0)) return null;
+  return "request.timeout.ms=0 ends each request before its response can arrive";
+}
