@@ -44,6 +44,13 @@ export interface PowerLoss {
   readonly torn: boolean;
 }
 
+/** A step that the simulator reports when a fault takes data that a disk had confirmed as synced. */
+export interface DiskDamaged {
+  readonly kind: "DiskDamaged";
+  /** The damaged file, or null if the disk was wiped. */
+  readonly path: string | null;
+}
+
 export class AppendFile<T> {
   /** Changed by `Disk.rename` only. */
   path: string;
@@ -142,6 +149,7 @@ export class AppendFile<T> {
     const drawn = random.below(unsynced + 1);
     const kept = outcome === "random" ? drawn : outcome === "kept" ? unsynced : 0;
     const length = this.#durable + kept;
+    if (length < this.#claimed) this.#disk.onDamaged(this.path);
     const torn = kept < unsynced && random.chance(tearPerMille, 1000);
     this.truncate(torn ? length + 1 : length);
     if (torn) this.damage(length, "torn");
@@ -219,6 +227,8 @@ export class Disk {
   tripwire: Tripwire | null = null;
   /** Called before a write fails. */
   onRejected: () => void = () => {};
+  /** Called when synced data is lost or corrupted, with its file, or with null for the whole disk. */
+  onDamaged: (path: string | null) => void = () => {};
   /** Called at the start and at the end of each sync. It must not change the world. */
   onSync: ((path: string, hasEnded: boolean) => void) | null = null;
   /** Whether power loss can tear the last surviving entry. */
@@ -300,6 +310,7 @@ export class Disk {
     this.#files.clear();
     this.#cells.clear();
     this.#directories.clear();
+    this.onDamaged(null);
   }
 
   get usedBytes(): number {
@@ -353,6 +364,7 @@ export class Disk {
     for (const file of candidates) {
       if (index < file.length) {
         file.damage(index);
+        this.onDamaged(file.path);
         return file.path;
       }
       index -= file.length;

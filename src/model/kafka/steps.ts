@@ -5,7 +5,9 @@
  * independently. Steps are left out of the fingerprint and the logs. For real brokers, some are derived from
  * their memory and their requests.
  */
+
 import type { RecordBatch } from "../../protocol/records.ts";
+import type { TracedBatch } from "../protocol/traced.ts";
 import type { TopicConfig } from "./config.ts";
 import type { AbortedTransaction } from "./log/aborted-transactions.ts";
 import type { EpochEntry } from "./log/leader-epoch-cache.ts";
@@ -44,6 +46,42 @@ export interface LogInspected extends ReplicaStep {
   readonly aborted: readonly AbortedTransaction[];
   /** Producers whose last write is not newer than this timestamp may have expired. */
   readonly expiredAt: number;
+}
+
+/** A broker has loaded a log, or created it. */
+export interface LogOpened extends ReplicaStep {
+  readonly kind: "LogOpened";
+  /** Its entry of `log.dirs`, with a trailing slash. */
+  readonly root: string;
+  readonly isNew: boolean;
+  /** The base offset of its first segment. */
+  readonly firstOffset: number;
+  readonly logStartOffset: number;
+  readonly highWatermark: number;
+  readonly logEndOffset: number;
+}
+
+/** A marker is in the log. A failure to write the transaction index can still prevent `LogAppended`. */
+export interface MarkerStored extends ReplicaStep {
+  readonly kind: "MarkerStored";
+  readonly batch: TracedBatch;
+}
+
+/** A broker is about to truncate or delete a log. It may crash before it reports the result. */
+export interface LogDiscarding extends ReplicaStep {
+  readonly kind: "LogDiscarding";
+  readonly from: number;
+}
+
+/** A broker has replaced one of the checkpoint files of a log directory. */
+export interface CheckpointWritten {
+  readonly kind: "CheckpointWritten";
+  readonly path: string;
+  readonly entries: readonly {
+    readonly topic: string;
+    readonly partition: number;
+    readonly offset: number;
+  }[];
 }
 
 /** The recovery point was set or is about to be checkpointed. */
@@ -254,6 +292,10 @@ export interface LeaderRangeReceived extends ReplicaStep {
 /** Every step of a log, a leader or a follower. */
 export type PartitionStep =
   | LogInspected
+  | LogOpened
+  | MarkerStored
+  | LogDiscarding
+  | CheckpointWritten
   | RecoveryPointSet
   | CheckpointsTruncated
   | SegmentsRecovered

@@ -133,7 +133,7 @@ export const GROUPS_VARIANTS = {
   "generation-not-loaded": {
     description: "A new coordinator restarts a group's generations from 0",
     source: "[GRP-60]",
-    caughtBy: ["GroupSteps"],
+    caughtBy: ["GroupSteps", "CoordinatorLoadsWholeLog"],
     tier: 1,
     needs: ["kill"],
     concerns: "group",

@@ -157,7 +157,7 @@ export const HIGH_WATERMARK_VARIANTS = {
     description:
       "A starting broker resets its high watermark to 0, and truncates to it on versions before 0.11",
     source: "KIP-101, [REP-100]",
-    caughtBy: ["NoCommittedRecordLost", "HighWatermarkRemembered"],
+    caughtBy: ["NoCommittedRecordLost", "HighWatermarkRemembered", "LogRestored"],
     tier: 2,
     needs: ["kill"],
     replaces: { log: { highWatermarkAtStart: () => 0 } },

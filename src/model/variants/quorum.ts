@@ -133,7 +133,7 @@ export const QUORUM_VARIANTS = {
   "quorum-state-is-not-stored": {
     description: "A restarted controller forgets its epoch and its vote",
     source: "[KRA-2]",
-    caughtBy: ["QuorumEpochsRise", "QuorumVotesOnce"],
+    caughtBy: ["QuorumEpochsRise", "QuorumVotesOnce", "QuorumStateRestored"],
     tier: 1,
     needs: ["kill"],
     replaces: { quorum: { voteAtStart: () => null } },
@@ -375,5 +375,15 @@ export const QUORUM_VARIANTS = {
     tier: 3,
     needs: ["kill"],
     replaces: { quorumController: { needsLastLeader: (isr) => isr === 0 } },
+  },
+  "vote-is-not-stored": {
+    description: "A restarted controller remembers its epoch, but neither its vote nor its leader",
+    source: "[KRA-2]",
+    caughtBy: ["QuorumStateRestored"],
+    tier: 1,
+    needs: ["kill"],
+    replaces: {
+      quorum: { voteAtStart: (stored) => stored && { ...stored, leaderId: -1, votedFor: -1 } },
+    },
   },
 } as const satisfies { readonly [id: string]: VariantEntry };

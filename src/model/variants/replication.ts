@@ -265,4 +265,12 @@ export const REPLICATION_VARIANTS = {
     needs: [],
     replaces: { replica: { deletesUpTo: (_offset, highWatermark) => highWatermark } },
   },
+  "recovery-drops-valid-batch": {
+    description: "Log recovery truncates a segment one batch too early",
+    source: "[LOG-30]",
+    caughtBy: ["LogRestored"],
+    tier: 1,
+    needs: ["kill"],
+    replaces: { log: { batchesRecovered: (valid) => Math.max(0, valid - 1) } },
+  },
 } as const satisfies { readonly [id: string]: VariantEntry };

@@ -147,7 +147,7 @@ export const TRANSACTIONS_VARIANTS = {
   "decided-commit-aborted-at-failover": {
     description: "A new coordinator aborts what the old one had decided to commit",
     source: "[TXN-32]",
-    caughtBy: ["DecisionsCarriedOut"],
+    caughtBy: ["DecisionsCarriedOut", "CoordinatorLoadsWholeLog"],
     tier: 2,
     needs: ["kill"],
     replaces: {

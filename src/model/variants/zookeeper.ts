@@ -244,4 +244,12 @@ export const ZOOKEEPER_VARIANTS = {
     needs: [],
     replaces: { zookeeper: { seesPendingWrites: () => false } },
   },
+  "zookeeper-snapshot-loses-sessions": {
+    description: "A restarted server does not load the sessions in its snapshot",
+    source: "[ZAB-2], [SES-4]",
+    caughtBy: ["ZabStateRestored"],
+    tier: 2,
+    needs: ["kill"],
+    replaces: { zookeeper: { snapshotAtStart: (newest) => ({ ...newest, sessions: [] }) } },
+  },
 } as const satisfies { readonly [id: string]: VariantEntry };

@@ -15,7 +15,13 @@ import { emitObservation } from "./emit-observation.ts";
 import type { ZooKeeperObservation } from "./observations.ts";
 import type { QuorumMessage } from "./quorum-messages.ts";
 import type { Snapshot } from "./snapshot.ts";
-import type { ServerState, ZkEpochStored, ZkMessageStep, ZkTxnAppended } from "./steps.ts";
+import type {
+  ServerState,
+  ZkEpochStored,
+  ZkMessageStep,
+  ZkStateLoaded,
+  ZkTxnAppended,
+} from "./steps.ts";
 import type { CommittedHistory } from "./synchronization.ts";
 import type { Zxid } from "./txn.ts";
 import { type LogEntry, TxnLog } from "./txn-log.ts";
@@ -126,14 +132,19 @@ export class Database {
   }
 
   /** Loads the snapshot and log [ZAB-2]. Returns false if the log is corrupt before its last entry. */
-  load(): boolean {
+  load(restore: (newest: Snapshot) => Snapshot): boolean {
     if (!this.log.recover()) return false;
     const snapshot = this.#snapshots.read()?.at(-1) ?? null;
     // A disk that lied about fsync may have lost log entries before the snapshot, which would leave
     // a gap.
     const end = this.log.last;
     if (snapshot !== null && end !== null && end.index < snapshot.index) this.log.truncate(0);
-    this.#rebuild(snapshot);
+    this.#rebuild(snapshot && restore(snapshot));
+    this.#context.observeStep<ZkStateLoaded>({
+      kind: "ZkStateLoaded",
+      state: this.state,
+      tree: this.snapshot(),
+    });
     const { zxid: lastZxid, prefixHash } = this.#logged;
     this.#observe({ kind: "ZkLogLoaded", server: this.#server, lastZxid, prefixHash });
     // The last transactions may be uncommitted, so they are reported only once a leader adopts

@@ -1,7 +1,9 @@
 /** The decision points of a ZooKeeper server. Variants override them. */
+
 import type { Replaced } from "../decisions.ts";
 import { commitInOrder } from "./committing.ts";
 import { betterVote } from "./election-messages.ts";
+import type { Snapshot } from "./snapshot.ts";
 import { makeZxid, type Zxid } from "./txn.ts";
 
 export function isQuorum(count: number, ensembleSize: number): boolean {
@@ -15,6 +17,9 @@ interface History {
 }
 
 export const ZOOKEEPER = {
+  /** The state on which a starting server replays its log [ZAB-2]. */
+  snapshotAtStart: (newest: Snapshot): Snapshot => newest,
+
   // --- election and discovery ---------------------------------------------------------------------
 
   betterVote,

@@ -87,7 +87,7 @@ export class ZooKeeperServer implements Process, QuorumPeer, LocalClients, Clien
       voted: (vote, round) =>
         context.observeStep<ZkVoted>({ kind: "ZkVoted", state: this.database.state, vote, round }),
     });
-    if (!this.database.load()) {
+    if (!this.database.load(this.decisions.snapshotAtStart)) {
       context.exit();
       return;
     }

@@ -2,11 +2,13 @@
  * Protocol steps that ZooKeeper servers and clients report to the invariants. Types only. Steps are left
  * out of the fingerprint and the logs, and real servers do not report them.
  */
+
 import type { WatchEvent } from "./client-api.ts";
 import type { WriteOperation } from "./client-messages.ts";
 import type { WatchKind } from "./client-watchers.ts";
 import type { Notification, Vote } from "./election-messages.ts";
 import type { QuorumMessage } from "./quorum-messages.ts";
+import type { Snapshot } from "./snapshot.ts";
 import type { Txn, Zxid } from "./txn.ts";
 
 /** What a server's disk and memory hold at the time of a step. */
@@ -36,6 +38,14 @@ export interface ZkEpochStored {
   readonly state: ServerState;
   readonly file: "acceptedEpoch" | "currentEpoch";
   readonly epoch: number;
+}
+
+/** A server has read its disk at startup. */
+export interface ZkStateLoaded {
+  readonly kind: "ZkStateLoaded";
+  readonly state: ServerState;
+  /** The result of replaying the log on top of the snapshot. */
+  readonly tree: Pick<Snapshot, "nodes" | "sessions">;
 }
 
 /** A point in a server's history. */
@@ -132,6 +142,7 @@ export interface ZkNotified {
 export type ZooKeeperStep =
   | ZkMessageStep
   | ZkEpochStored
+  | ZkStateLoaded
   | ZkTxnAppended
   | ZkHistoryCommitted
   | ZkCommitting

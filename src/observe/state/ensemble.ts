@@ -226,6 +226,14 @@ export class Ensemble {
     return holders.sort((a, b) => a - b);
   }
 
+  /** The logged transactions up to `end`, committed or not, oldest first. Only the model reports them. */
+  historyUpTo(end: HistoryPoint): Txn[] {
+    const txns: Txn[] = [];
+    for (let entry = this.#findLogged(end); entry; entry = this.#findLogged(entry.previous))
+      txns.push(entry.txn);
+    return txns.reverse();
+  }
+
   #down(node: number): void {
     for (const server of this.servers.values()) if (server.node === node) server.state = "LOOKING";
     if (this.leader?.node === node) this.leader = null;

@@ -86,6 +86,7 @@ interface ClassicGroup {
   readonly generation: number;
   readonly assignor: string;
   readonly leader: string;
+  readSize(): number;
   /** Only for the record of a downgrade, whose members are known to be consumers. */
   readMembers(): Members;
 }
@@ -103,6 +104,7 @@ function classicGroupOf(value: Bytes): ClassicGroup {
     generation,
     assignor,
     leader,
+    readSize: () => readerOf(value.slice(reader.at + 8)).int32(),
     readMembers: () => membersOf(readerOf(value.slice(reader.at + 8))),
   };
 }

@@ -87,10 +87,16 @@ export class QuorumView {
     observers.on("QuorumClockSetBack", ({ by }, _node, at) => {
       this.clocksCaughtUpAt = Math.max(this.clocksCaughtUpAt, at + by * MILLISECOND);
     });
+    /** By node: the batches of an append in progress. After a crash, some may be in the log. */
+    const writing = new Map<number, MetadataBatch[]>();
+    observers.onStep("MetadataBatchWritten", ({ batch }, node) => writing.get(node)?.push(batch));
     observers.on("MetadataLoaded", (o, node, at) => {
       const voter = this.voter(o.controller);
       voter.node = node;
       voter.lost = voter.cutTo(o.logEndOffset);
+      const unreported = writing.get(node) ?? [];
+      voter.log.push(...unreported.filter((batch) => endOfBatch(batch) <= o.logEndOffset));
+      writing.set(node, []);
       voter.loadedAt = at;
       voter.hasRole = true;
     });
@@ -99,7 +105,8 @@ export class QuorumView {
         for (const voter of this.voters.values()) if (voter.node === node) voter.hasRole = false;
       });
     }
-    observers.on("MetadataAppended", ({ controller, batches }) => {
+    observers.on("MetadataAppended", ({ controller, batches }, node) => {
+      writing.get(node)?.splice(0);
       this.voter(controller).log.push(...batches);
     });
     observers.on("MetadataTruncated", ({ controller, to }) => {

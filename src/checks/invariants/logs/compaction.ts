@@ -16,7 +16,7 @@ import type {
 import type { RecordBatch } from "../../../protocol/records.ts";
 import { type Micros, type Observers, SECOND } from "../../../sim/index.ts";
 import { failure } from "../../problem.ts";
-import type { CheckContext, Invariants } from "../invariant.ts";
+import type { Check, CheckContext, Invariants } from "../invariant.ts";
 import { UNKNOWN_SETTINGS } from "../lost-metadata.ts";
 import { ALWAYS } from "../premises.ts";
 import type { KafkaShadow } from "../shadow/kafka-shadow.ts";
@@ -67,9 +67,8 @@ function watchCompaction(context: CheckContext): void {
   observers.on("LogCleaned", (o, _node, at) => {
     const partition = kafka.partition(o.topic, o.partition);
     const replica = partition.replica(o.broker);
-    if (!kafka.view.nodeMetadata.isComparable) check.suspend(UNKNOWN_SETTINGS);
     // A log without a role may be left over from a deleted topic.
-    if (!replica.stray && replica.role !== "none" && !mayCompact(kafka, o)) {
+    if (!replica.stray && replica.role !== "none" && !mayCompact(kafka, o, check)) {
       const observed = `broker ${o.broker} compacted ${partition.name}, although no committed cleanup.policy asks for that`;
       const subject = { partition, brokers: [o.broker], excusedAs: "wrong-settings" } as const;
       check.fail(at, failure("not-compacted", observed), subject);
@@ -125,7 +124,8 @@ function watchCompaction(context: CheckContext): void {
 }
 
 /** True also if the committed settings are unknown. */
-function mayCompact({ view }: KafkaShadow, { broker, topic }: LogCleaned): boolean {
+function mayCompact({ view }: KafkaShadow, { broker, topic }: LogCleaned, check: Check): boolean {
+  if (!view.nodeMetadata.isComparable) check.suspend(UNKNOWN_SETTINGS);
   const configs = view.nodeMetadata.isComparable ? view.settings.everCommitted(broker, topic) : [];
   return configs.length === 0 || configs.some((one) => one["cleanup.policy"].includes("compact"));
 }

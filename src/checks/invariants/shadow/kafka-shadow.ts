@@ -6,6 +6,7 @@
  * cluster view. It must subscribe before the checks, which read what it has just updated. A process
  * crash preserves the log, so a log that is shorter after loading has lost data.
  */
+
 import type {
   BecameLeader,
   HighWatermarkMoved,
@@ -15,6 +16,7 @@ import type {
   ProduceAnswered,
   ReplicaStopped,
 } from "../../../model/kafka/observations.ts";
+import type { TracedBatch } from "../../../model/protocol/traced.ts";
 import { ClusterView } from "../../../observe/state/cluster-view.ts";
 import type { Ensemble } from "../../../observe/state/ensemble.ts";
 import type { Micros, Observers } from "../../../sim/index.ts";
@@ -22,7 +24,7 @@ import { isDeposed, orphans } from "../admin/orphans.ts";
 import { noteDeleted, noteLogStart } from "../logs/log-starts.ts";
 import { CommittedLog, type Loss } from "../replication/committed-log.ts";
 import { foldDeleted } from "./folding.ts";
-import { PartitionShadow } from "./partition-shadow.ts";
+import { PartitionShadow, type ReplicaShadow } from "./partition-shadow.ts";
 import { type StateListener, StoredPartitions } from "./stored-partitions.ts";
 
 export type LossListener = (partition: PartitionShadow, loss: Loss) => void;
@@ -35,6 +37,8 @@ export class KafkaShadow {
   /** Broker id to node id. */
   readonly nodes = new Map<number, number>();
   readonly #lossListeners: LossListener[] = [];
+  /** The markers that are in a log, although their append has not finished. */
+  readonly #unreported = new Map<ReplicaShadow, TracedBatch>();
   readonly #stored: StoredPartitions;
   /** Caches the last lookup and its topic's partitions, because most lookups are for the same topic. */
   #last: PartitionShadow;
@@ -51,6 +55,9 @@ export class KafkaShadow {
       this.nodes.set(o.broker, node);
     });
     observers.on("LogLoaded", (o, _node, at) => this.#loaded(o, at));
+    observers.onStep("MarkerStored", ({ topic, partition, broker, batch }) => {
+      this.#unreported.set(this.partition(topic, partition).replica(broker), batch);
+    });
     observers.on("LogAppended", (o) => this.#appended(o));
     observers.on("LogTruncated", (o, _node, at) => this.#truncated(o, at));
     observers.on("LogCleaned", (o) => {
@@ -121,6 +128,9 @@ export class KafkaShadow {
     const partition = this.partition(o.topic, o.partition);
     const replica = partition.replica(o.broker);
     const { log } = replica;
+    const marker = this.#unreported.get(replica);
+    this.#unreported.delete(replica);
+    if (marker?.baseOffset === o.logEndOffset - 1) this.#appended({ ...o, batch: marker });
     const known = log.end;
     if (o.logEndOffset < known) {
       const batches = log.batches.slice(log.indexOf(o.logEndOffset));
@@ -162,10 +172,11 @@ export class KafkaShadow {
     if (o.logEndOffset > 0) replica.reloads.push({ at, end: o.logEndOffset });
   }
 
-  #appended(o: LogAppended): void {
+  #appended(o: Pick<LogAppended, "broker" | "topic" | "partition" | "batch">): void {
     const replica = this.partition(o.topic, o.partition).replica(o.broker);
     const { log } = replica;
     const { baseOffset } = o.batch;
+    if (o.batch.isControl) this.#unreported.delete(replica);
     replica.endBeforeAppend = log.end;
     if (baseOffset < log.end) log.truncate(baseOffset);
     log.appendSeen(o.batch);

@@ -1,6 +1,11 @@
 /** Step rules for how coordinators write and load their logs. */
+
+import type { ReplicaStep } from "../../../model/kafka/steps.ts";
 import type { Bytes, RecordBatch } from "../../../protocol/records.ts";
+import type { Micros } from "../../../sim/index.ts";
+import { TRANSACTIONS_TOPIC } from "../internal-topics.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
+import { groupDifference, transactionDifference } from "../restarts/coordinators.ts";
 import type { ReplicaShadow } from "../shadow/partition-shadow.ts";
 import { commits } from "../transactions/transactions.ts";
 import { replicaOf, replicaRule, stepRule } from "./step-rule.ts";
@@ -12,16 +17,18 @@ export const COORDINATOR_LOG_STEPS = {
       "[GRP-4], [TXN-4], [TXN-24]",
     ),
     CoordinatorLoadsWholeLog: stepRule(
-      "A new coordinator reads its partition to the log end, and loads the latest committed offset of every key and the members of every consumer group in it.",
+      "A new coordinator reads its partition to the log end, and loads the latest committed offset of every key, the members of every group, the generation of every classic group and the state of every transaction in it.",
       "[GRP-60], [TXN-32]",
     ),
   },
-  watch: watchCoordinatorLogs,
+  watch(context) {
+    watchWrites(context);
+    watchLoads(context);
+  },
 } satisfies Invariants;
 
-function watchCoordinatorLogs({ observers, kafka, check }: CheckContext): void {
+function watchWrites({ observers, kafka, check }: CheckContext): void {
   const written = replicaRule(kafka, check("CoordinatorWritesReplicated"));
-  const loaded = replicaRule(kafka, check("CoordinatorLoadsWholeLog"));
   observers.onStep("CoordinatorWriteCompleted", (step, _node, at) => {
     const { highWatermark } = replicaOf(kafka, step);
     const problem =
@@ -30,6 +37,11 @@ function watchCoordinatorLogs({ observers, kafka, check }: CheckContext): void {
         : `treats its write at offset ${step.offset} as replicated, but the high watermark is ${highWatermark}`;
     written(step, at, problem);
   });
+}
+
+function watchLoads({ observers, kafka, check }: CheckContext): void {
+  const wholeLog = check("CoordinatorLoadsWholeLog");
+  const loaded = replicaRule(kafka, wholeLog);
   /** When each replica was last read without hitting a damaged batch. */
   const readAt = new Map<ReplicaShadow, number>();
   observers.onStep("CoordinatorLogRead", (step, _node, at) => {
@@ -44,16 +56,36 @@ function watchCoordinatorLogs({ observers, kafka, check }: CheckContext): void {
         : `loaded up to offset ${step.endOffset}, but its log ends at ${end}`,
     );
   });
-  observers.onStep("OffsetsLoaded", (step, _node, at) => {
+  /** Returns null if the shadow log does not show what the coordinator has read. */
+  function batchesRead(step: ReplicaStep, at: Micros): RecordBatch[] | null {
     const replica = replicaOf(kafka, step);
-    if (readAt.get(replica) !== at) return;
+    if (readAt.get(replica) !== at) return null;
     if (replica.shortenings.some(({ kind }) => kind === "hole")) {
-      check("CoordinatorLoadsWholeLog").suspend("for a log with a hole");
-      return;
+      wholeLog.suspend("for a log with a hole");
+      return null;
     }
-    const batches = replica.log.batches.filter(
-      ({ baseOffset }) => baseOffset >= replica.logStartOffset,
-    );
+    return replica.log.batches.filter(({ baseOffset }) => baseOffset >= replica.logStartOffset);
+  }
+  function compare(step: ReplicaStep, at: Micros, difference: string | null): void {
+    const { emptied, log, logStartOffset, shortenings } = replicaOf(kafka, step);
+    const { losses } = kafka.partition(step.topic, step.partition);
+    // The shadow log keeps a compacted record, which is the latest again if its successor is lost.
+    const hasLost = losses.length > 0 || shortenings.some(({ kind }) => kind === "lost");
+    if (log.start > logStartOffset || (emptied.wasCompacted && hasLost))
+      wholeLog.suspend(
+        "for classic groups and transactions in a log whose remaining records are unknown",
+      );
+    else loaded(step, at, difference && `loaded ${difference}`);
+  }
+  observers.on("TransactionsLoaded", ({ broker, partition, transactions }, _node, at) => {
+    const step = { broker, topic: TRANSACTIONS_TOPIC, partition };
+    const batches = batchesRead(step, at);
+    if (batches !== null) compare(step, at, transactionDifference(transactions, batches));
+  });
+  observers.onStep("OffsetsLoaded", (step, _node, at) => {
+    const batches = batchesRead(step, at);
+    if (batches === null) return;
+    compare(step, at, groupDifference(step.classicGroups, batches));
     const wrong = [...replayOffsets(batches)].find(
       ([key, offset]) => (step.offsets.get(key) ?? -1) !== offset,
     );

@@ -5,6 +5,9 @@
 
 import { DUTIES } from "../duties/index.ts";
 import type { Invariants } from "../invariant.ts";
+import { LOG_RESTARTS } from "../restarts/logs.ts";
+import { QUORUM_RESTARTS } from "../restarts/quorum.ts";
+import { ZOOKEEPER_RESTARTS } from "../restarts/zookeeper.ts";
 import { ASSIGNMENT_STEPS } from "./assignments.ts";
 import { BROKER_EPOCH_STEPS } from "./broker-epochs.ts";
 import { CLIENT_METADATA_STEPS } from "./client-metadata.ts";
@@ -53,5 +56,8 @@ export const STEP_RULES = [
   TRANSACTION_TIMEOUT_STEPS,
   CONSUMER_STEPS,
   CLIENT_METADATA_STEPS,
+  ZOOKEEPER_RESTARTS,
+  QUORUM_RESTARTS,
+  LOG_RESTARTS,
   ...DUTIES,
 ] satisfies readonly Invariants[];

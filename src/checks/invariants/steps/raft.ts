@@ -77,8 +77,12 @@ function watchFollowers({ observers, kafka, check }: CheckContext): void {
     rule.suspend("after a controller lost metadata");
   };
   quorum.onForgotten(lost);
+  const flushed = new Map<number, number>();
+  observers.on("MetadataFlushed", (o) => void flushed.set(o.controller, o.logEndOffset));
   observers.on("MetadataLoaded", ({ controller }) => {
-    if (quorum.voter(controller).lost.length > 0) lost();
+    // Raft tolerates the loss of a tail that was neither flushed nor committed.
+    const promised = Math.max(flushed.get(controller) ?? Infinity, quorum.endOffset);
+    if (quorum.voter(controller).lost.some(({ baseOffset }) => baseOffset < promised)) lost();
   });
   /** The leader writes each batch first, and followers receive the same object. */
   const predecessors = new WeakMap<object, number>();

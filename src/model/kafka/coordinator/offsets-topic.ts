@@ -20,6 +20,7 @@ import type { Log } from "../log/log.ts";
 import type { ReplicaManager } from "../replica/replica-manager.ts";
 import { reportStep } from "../replica/replica-steps.ts";
 import type { GroupDecisions } from "./decisions.ts";
+import type { OffsetsLoaded } from "./steps.ts";
 
 const ALL = -1;
 const LEADER = 1;
@@ -220,10 +221,9 @@ export class OffsetsTopic {
 
   reportLoaded(
     partition: number,
-    offsets: ReadonlyMap<Bytes, number>,
-    consumerMembers: number,
+    state: Pick<OffsetsLoaded, "offsets" | "consumerMembers" | "classicGroups">,
   ): void {
     const log = this.#logOf(partition);
-    if (log !== undefined) reportStep(log, { kind: "OffsetsLoaded", offsets, consumerMembers });
+    if (log !== undefined) reportStep(log, { kind: "OffsetsLoaded", ...state });
   }
 }

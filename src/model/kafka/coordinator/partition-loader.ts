@@ -206,7 +206,14 @@ export class PartitionLoader {
       ),
     );
     const members = own.reduce((sum, { consumer }) => sum + (consumer?.members.size ?? 0), 0);
-    topic.reportLoaded(partition, new Map(offsets), members);
+    const classicGroups = own
+      .filter(({ consumer }) => !consumer)
+      .map((group) => ({ id: group.id, generation: group.generation, size: group.members.size }));
+    topic.reportLoaded(partition, {
+      offsets: new Map(offsets),
+      consumerMembers: members,
+      classicGroups,
+    });
     const rebalancing = own
       .filter(({ consumer, isEmpty }) => consumer && !isEmpty && stateOf(consumer) !== "Stable")
       .map(({ id }) => id);

@@ -159,6 +159,11 @@ export interface OffsetsLoaded extends ReplicaStep {
   readonly offsets: ReadonlyMap<Bytes, number>;
   /** The number of members in all of the partition's consumer groups (KIP-848). */
   readonly consumerMembers: number;
+  readonly classicGroups: readonly {
+    readonly id: string;
+    readonly generation: number;
+    readonly size: number;
+  }[];
 }
 
 /**

@@ -18,6 +18,9 @@ export const LOG = {
   /** Taken from the checkpoint [REP-100]. */
   highWatermarkAtStart: (checkpointed: number): number => checkpointed,
 
+  /** Recovery keeps all of a segment's batches up to the first corrupt one [LOG-30]. */
+  batchesRecovered: (valid: number): number => valid,
+
   /** A starting broker truncates nothing until it hears from the leader [REP-85]. */
   endAtStart: ({ logEndOffset }: LogOffsets): number => logEndOffset,
 

@@ -14,7 +14,7 @@ import { completeSwaps } from "./cleaner.ts";
 import { type EpochEntry, LeaderEpochCache } from "./leader-epoch-cache.ts";
 import { Log } from "./log.ts";
 import type { LogIdentity } from "./log-identity.ts";
-import { reportLogState, reportRecoveryPoint } from "./log-steps.ts";
+import { reportLogState, reportOpened, reportRecoveryPoint } from "./log-steps.ts";
 import { ProducerStates } from "./producer-state.ts";
 import { LogSegment, scanSegments, segmentOffsets, segmentPath } from "./segment.ts";
 
@@ -32,7 +32,12 @@ export function nothingCheckpointed(): Checkpointed {
 }
 
 /** Opens the log or creates an empty one, and emits LogLoaded [LOG-33]. Throws DiskError. */
-export function loadLog(identity: LogIdentity, from: Checkpointed, clean: boolean): Log {
+export function loadLog(
+  identity: LogIdentity,
+  from: Checkpointed,
+  clean: boolean,
+  isNew = false,
+): Log {
   const { context, directory } = identity;
   const { disk } = context;
   completeSwaps({ disk, directory });
@@ -79,6 +84,7 @@ export function loadLog(identity: LogIdentity, from: Checkpointed, clean: boolea
     droppedBatches: dropped,
     ...holesIn(segments),
   });
+  reportOpened(log, identity.home.root, isNew);
   assertRebuilt(log);
   reportLogState(log, "load");
   reportRecoveryPoint(log, log.flusher.recoveryPoint);
@@ -139,7 +145,7 @@ function loadSegments(identity: LogIdentity, scanFrom: number): LoadedSegments {
     const next = offsets[position + 1] ?? Number.MAX_SAFE_INTEGER;
     if (next > scanFrom) {
       scannedFrom = Math.min(scannedFrom, baseOffset);
-      const valid = segment.validLength;
+      const valid = identity.decisions.batchesRecovered(segment.validLength);
       if (valid < segment.length) {
         dropped += segment.length - valid;
         segment.truncate(valid);

@@ -8,12 +8,12 @@
  */
 
 import type { Disk } from "../../../sim/index.ts";
-import type { CheckpointsTruncated } from "../steps.ts";
+import type { CheckpointsTruncated, CheckpointWritten } from "../steps.ts";
 import { CleanerCheckpoint } from "./cleaner-checkpoint.ts";
 import { type Checkpointed, nothingCheckpointed } from "./loader.ts";
 import type { Log } from "./log.ts";
 import type { LogHome } from "./log-identity.ts";
-import { reportRecoveryPoint } from "./log-steps.ts";
+import { reportDiscarding, reportRecoveryPoint } from "./log-steps.ts";
 import type { LogSegment } from "./segment.ts";
 
 /** One line of a checkpoint file. */
@@ -51,6 +51,7 @@ export class LogDirectory implements LogHome {
   offline = false;
   /** How far each log has been compacted. */
   readonly cleaner: CleanerCheckpoint;
+  onCheckpoint: (step: CheckpointWritten) => void = () => {};
 
   /** `name` is an entry of `log.dirs`. Removes the clean shutdown marker [LOG-26]. */
   constructor(disk: Disk, name: string) {
@@ -121,6 +122,7 @@ export class LogDirectory implements LogHome {
 
   /** Removes the log and its files, then its lines in the checkpoints [CTL-76]. Throws DiskError. */
   delete(log: Log): void {
+    reportDiscarding(log, 0);
     this.logs.splice(this.logs.indexOf(log), 1);
     this.removeFiles(log.topic, log.partition);
     this.checkpointAll();
@@ -205,6 +207,7 @@ export class LogDirectory implements LogHome {
       return { topic: log.topic, partition: log.partition, offset, prefixHash };
     });
     this.#disk.cell<readonly CheckpointEntry[]>(path).write(entries);
+    this.onCheckpoint({ kind: "CheckpointWritten", path, entries });
   }
 
   #readCheckpoints(): Map<string, Checkpointed> {

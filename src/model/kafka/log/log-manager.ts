@@ -53,6 +53,8 @@ export class LogManager {
     this.#decisions = decisions;
     const names = config["log.dirs"].split(",");
     this.#directories = names.map((name) => new LogDirectory(context.disk, name.trim()));
+    for (const directory of this.#directories)
+      directory.onCheckpoint = (step) => context.observeStep(step);
   }
 
   /** Loads every log but the duplicates, emitting LogLoaded for each, and starts the background tasks. */
@@ -171,7 +173,7 @@ export class LogManager {
     }
     chosen.create(topic, partition, topicId);
     // A re-created log has no checkpoints, because deletion removed them.
-    return this.#open(chosen, { topic, partition, topicId }, nothingCheckpointed());
+    return this.#open(chosen, { topic, partition, topicId }, null);
   }
 
   /** Removes the log and its files, if it exists. */
@@ -231,7 +233,7 @@ export class LogManager {
   #open(
     home: LogDirectory,
     of: { topic: string; partition: number; topicId: string },
-    checkpointed: Checkpointed,
+    found: Checkpointed | null,
   ): Log {
     const { topic, partition } = of;
     const identity: LogIdentity = {
@@ -246,8 +248,9 @@ export class LogManager {
       producerIdExpirationMs: this.#config["producer.id.expiration.ms"],
       decisions: this.#decisions,
     };
+    const checkpointed = found ?? nothingCheckpointed();
     const highWatermark = this.#decisions.highWatermarkAtStart(checkpointed.highWatermark);
-    const log = loadLog(identity, { ...checkpointed, highWatermark }, home.clean);
+    const log = loadLog(identity, { ...checkpointed, highWatermark }, home.clean, found === null);
     const end = this.#decisions.endAtStart(log);
     if (end < log.logEndOffset) log.truncateTo(end, "highWatermark", -1);
     log.onTruncated = () =>

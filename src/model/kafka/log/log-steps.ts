@@ -1,7 +1,13 @@
 /** Builds the steps that report the internal state of a log to the invariants. */
 
 import type { ProcessContext } from "../../../sim/index.ts";
-import type { LogInspected, RecoveryPointSet } from "../steps.ts";
+import type {
+  LogDiscarding,
+  LogInspected,
+  LogOpened,
+  MarkerStored,
+  RecoveryPointSet,
+} from "../steps.ts";
 import type { LogSegment } from "./segment.ts";
 
 /** The parts of a log that the steps report. */
@@ -48,4 +54,33 @@ export function reportRecoveryPoint(log: Log, recoveryPoint: number): void {
   const syncedEnd = unsynced?.batch(unsynced.file.claimedLength).baseOffset ?? log.logEndOffset;
   const step = { broker, topic, partition, recoveryPoint, syncedEnd };
   context.observeStep<RecoveryPointSet>({ kind: "RecoveryPointSet", ...step });
+}
+
+export function reportOpened(log: Log, root: string, isNew: boolean): void {
+  const { context, brokerId: broker } = log.identity;
+  const { topic, partition, logStartOffset, highWatermark, logEndOffset } = log;
+  const firstOffset = (log.segments[0] as LogSegment).baseOffset;
+  const offsets = { firstOffset, logStartOffset, highWatermark, logEndOffset };
+  context.observeStep<LogOpened>({
+    kind: "LogOpened",
+    broker,
+    topic,
+    partition,
+    root,
+    isNew,
+    ...offsets,
+  });
+}
+
+export function reportDiscarding({ identity, topic, partition }: Log, from: number): void {
+  const { context, brokerId: broker } = identity;
+  context.observeStep<LogDiscarding>({ kind: "LogDiscarding", broker, topic, partition, from });
+}
+
+export function reportMarker(
+  { identity, topic, partition }: Log,
+  batch: MarkerStored["batch"],
+): void {
+  const { context, brokerId: broker } = identity;
+  context.observeStep<MarkerStored>({ kind: "MarkerStored", broker, topic, partition, batch });
 }

@@ -33,7 +33,12 @@ import type { LogDecisions } from "./decisions.ts";
 import { LogFlusher } from "./flusher.ts";
 import type { LeaderEpochCache } from "./leader-epoch-cache.ts";
 import type { LogIdentity } from "./log-identity.ts";
-import { reportLogState, reportRecoveryPoint } from "./log-steps.ts";
+import {
+  reportDiscarding,
+  reportLogState,
+  reportMarker,
+  reportRecoveryPoint,
+} from "./log-steps.ts";
 import type { ProducerStates } from "./producer-state.ts";
 import { LogSegment, NO_BATCHES } from "./segment.ts";
 
@@ -207,6 +212,7 @@ export class Log {
     this.#active.append(batch, hash);
     this.#logEndOffset = lastOffset(batch) + 1;
     this.#prefixHash = hash;
+    if (batch.isControl) reportMarker(this, batch);
     const openedAt = this.producers.transactions.startOf(batch.producerId);
     if (batch.producerId >= 0 && decisions.notesProducer(asLeader)) {
       const notesOpen = decisions.notesOpenTransaction(asLeader);
@@ -410,6 +416,7 @@ export class Log {
       this.resetTo(offset, 0, leaderEpoch);
       return;
     }
+    reportDiscarding(this, offset);
     while (this.#segments.length > 1 && this.#active.baseOffset > offset) {
       this.#active.delete(this.disk);
       this.#segments.pop();
@@ -438,6 +445,7 @@ export class Log {
    * there.
    */
   resetTo(offset: number, prefixHash: number, leaderEpoch: number): void {
+    reportDiscarding(this, 0);
     const from = this.#logEndOffset;
     for (const segment of this.#segments) segment.delete(this.disk);
     this.#active = LogSegment.create(this.disk, this.identity.directory, offset, prefixHash);

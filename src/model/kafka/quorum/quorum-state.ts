@@ -16,7 +16,7 @@ import { LeaderState } from "./leader-state.ts";
 import { MetadataLog } from "./metadata-log.ts";
 import type { QuorumObservation } from "./observations.ts";
 import type { Transport, Voter } from "./peers.ts";
-import type { ElectionWon, QuorumRequestAccepted } from "./steps.ts";
+import type { ElectionStateLoaded, ElectionWon, QuorumRequestAccepted } from "./steps.ts";
 import { firstRole, hear, NO_VOTE } from "./transitions.ts";
 import { Ballot, type LogEnd, type Voting } from "./voting.ts";
 import { WallTimer } from "./wall-timer.ts";
@@ -187,6 +187,14 @@ export class QuorumState {
       this.#resign([]);
     } else this.#lead(epoch);
     assertRestored(this, stored.epoch);
+    if (!this.isController) return;
+    this.options.context.observeStep<ElectionStateLoaded>({
+      kind: "ElectionStateLoaded",
+      controller: id,
+      epoch: this.epoch,
+      leaderId: this.leaderId,
+      votedFor: this.votedFor,
+    });
   }
 
   /** Handles an epoch, and possibly its leader, seen in a message [KRA-9, KRA-10]. */

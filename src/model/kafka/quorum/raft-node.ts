@@ -31,6 +31,7 @@ import { type QuorumOptions, QuorumState, type Role } from "./quorum-state.ts";
 import { Replication } from "./replication.ts";
 import { assertElectionAnswered, type ElectionRequest } from "./response-assertions.ts";
 import { SnapshotKeeper } from "./snapshot-keeper.ts";
+import type { MetadataLogOpened } from "./steps.ts";
 import { type RespondAboutVoters, VoterChanges } from "./voter-changes.ts";
 import { BackwardJumps } from "./wall-timer.ts";
 
@@ -115,6 +116,13 @@ export class RaftNode {
     if (isController) {
       const { endOffset: logEndOffset, prefixHash } = log;
       const controller = options.id;
+      const opened = {
+        controller,
+        logEndOffset,
+        prefixHash,
+        snapshotEnd: log.snapshots.latest?.endOffset ?? 0,
+      };
+      options.context.observeStep<MetadataLogOpened>({ kind: "MetadataLogOpened", ...opened });
       this.#quorum.observe({ kind: "MetadataLoaded", controller, logEndOffset, prefixHash });
     }
     this.#quorum.onChange = () => this.#roleChanged();

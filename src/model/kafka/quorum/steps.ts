@@ -1,9 +1,27 @@
 /** Steps of the metadata quorum and the active controller. See ../steps.ts. Types only. */
+
 import type { MetadataBatch } from "../../protocol/metadata-records.ts";
+import type { QuorumVote } from "./transitions.ts";
 
 interface LogPosition {
   readonly epoch: number;
   readonly offset: number;
+}
+
+/** A starting controller has opened its metadata log and its snapshots. */
+export interface MetadataLogOpened {
+  readonly kind: "MetadataLogOpened";
+  readonly controller: number;
+  readonly logEndOffset: number;
+  readonly prefixHash: number;
+  /** The end offset of its latest snapshot, or 0 if it has none. */
+  readonly snapshotEnd: number;
+}
+
+/** A starting controller has taken its first role. */
+export interface ElectionStateLoaded extends QuorumVote {
+  readonly kind: "ElectionStateLoaded";
+  readonly controller: number;
 }
 
 /** A voter granted a vote or a pre-vote. */
@@ -79,6 +97,8 @@ export interface IsrProposalAccepted {
 
 /** Every step of the metadata quorum. */
 export type QuorumStep =
+  | MetadataLogOpened
+  | ElectionStateLoaded
   | VoteCast
   | QuorumRequestAccepted
   | ElectionWon
