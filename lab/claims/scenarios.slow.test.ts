@@ -41,7 +41,7 @@ const run = (name: string) =>
   resultOf(findScenario(name, join(import.meta.dirname, "../../scenarios")));
 
 describe("claims", () => {
-  /** The title states what a story demonstrates, and stories.test.ts checks every line of its output. */
+  /** The title states what a story demonstrates, and stories.slow.test.ts checks every line of its output. */
   const titles = stories.map(({ text }) => text.split("\n\n")[0] as string);
   /** "ends as its file expects", below, checks that these clauses occur. */
   const expectedClauses = scenarios.flatMap(({ name, text }) => {

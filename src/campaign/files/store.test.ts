@@ -78,7 +78,7 @@ describe("journals", () => {
 
   test("a journal that another process is still writing is left alone", async () => {
     const path = join(cwd, begin("2026-01-02T00:00:00Z"));
-    const other = spawn("sleep", ["60"]);
+    const other = spawn(process.execPath, ["-e", "setTimeout(() => {}, 60_000)"]);
     await once(other, "spawn");
     const text = readFileSync(path, "utf8").replace(/"pid":\d+/, `"pid":${other.pid}`);
     const since = /^\S+ \(.*\) (?:\S+ ){19}(\d+)/.exec(
