@@ -94,13 +94,14 @@ function treeProblem(
   history: readonly Txn[],
 ): string | null {
   const sessionName = (session: number): string => `session 0x${session.toString(16)}`;
+  const describeSession = (timeoutMs: number): string => `a timeout of ${timeoutMs} ms`;
   const describe = (data: string, version: number, owner = 0): string =>
     `"${data}" at version ${version}${owner === 0 ? "" : `, owned by ${sessionName(owner)}`}`;
   const expected = new Map([["/", describe("", 0)]]);
   const owners = new Map<string, number>();
   for (const txn of history) {
     if (txn.type === "createSession")
-      expected.set(sessionName(txn.session), `a timeout of ${txn.timeoutMs} ms`);
+      expected.set(sessionName(txn.session), describeSession(txn.timeoutMs));
     if (txn.type === "closeSession") expected.delete(sessionName(txn.session));
     eachZnodeWrite(txn, (write) => {
       if (write.op === "create") owners.set(write.path, write.ephemeralOwner);
@@ -112,6 +113,6 @@ function treeProblem(
   for (const { path, data, stat } of nodes)
     loaded.set(path, describe(data, stat.version, stat.ephemeralOwner));
   for (const { session, timeoutMs } of sessions)
-    loaded.set(sessionName(session), `a timeout of ${timeoutMs} ms`);
+    loaded.set(sessionName(session), describeSession(timeoutMs));
   return firstDifference(loaded, expected);
 }

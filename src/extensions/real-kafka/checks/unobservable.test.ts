@@ -22,7 +22,11 @@ test("the reason is reported unless the invariant was evaluated after all", () =
 test("an evaluated check is partial on real Kafka if a part of it needs the model", () => {
   const partial = (isRealKafka) => {
     const recorder = new CoverageRecorder();
-    const stats = ["WritesNeedLeaderAndIsr", "LogMatching"].map((name) => ({ name, evaluated: 1 }));
+    const stats = ["WritesNeedLeaderAndIsr", "LogMatching"].map((name) => ({
+      name,
+      evaluated: 1,
+      suspended: [],
+    }));
     recorder.recordInvariants({ stats }, isRealKafka);
     return recorder.coverage(NO_EXPOSURE).partial;
   };
