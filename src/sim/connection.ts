@@ -1,8 +1,10 @@
 /** The types for connections, services and their handlers. The implementation is in `endpoint.ts`. */
+
 import type { Kernel, Task } from "./kernel.ts";
 import type { Link } from "./link.ts";
 import type { ActiveRule } from "./message-rule.ts";
 import type { RandomStream } from "./random.ts";
+import type { TcpTimers } from "./retransmission.ts";
 import type { Micros } from "./time.ts";
 
 /** A protocol between nodes. It provides the name, size and digest of each message. */
@@ -97,6 +99,8 @@ export interface EndpointNetwork {
   /** Null if messages are not being observed. */
   readonly tap: MessageTap | null;
   readonly rules: readonly ActiveRule[];
+  readonly tcp: TcpTimers;
+  retransmissions: number;
   readonly ruleRandom: RandomStream;
   link(from: number, to: number): Link;
   isPowered(node: number): boolean;

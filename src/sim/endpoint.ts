@@ -68,7 +68,7 @@ export class Endpoint implements Connection<unknown>, ConnectionEnd, Task, HeldS
   /** Messages written before the handshake was done. */
   #unsent: unknown[] | null = null;
   /** Messages waiting for a broken path, in sequence order. */
-  readonly #stalled = new Retransmission();
+  readonly #stalled: Retransmission;
   #retry: EventHandle = 0;
 
   private constructor(
@@ -79,6 +79,7 @@ export class Endpoint implements Connection<unknown>, ConnectionEnd, Task, HeldS
     handler: ConnectionHandler<unknown> | null,
   ) {
     this.#network = network;
+    this.#stalled = new Retransmission(network.tcp);
     this.#owner = owner;
     this.peerNode = peerNode;
     this.service = service;
@@ -219,12 +220,13 @@ export class Endpoint implements Connection<unknown>, ConnectionEnd, Task, HeldS
     const bytes = link.bytesPerSecond > 0 && !control ? this.service.sizeOf(message) : 0;
     let at = link.arrival(kernel.now, bytes) + late;
     if (link.lossPerMille > 0) {
-      const penalty = link.drawLossPenalty();
+      const penalty = link.drawLossPenalty(this.#network.tcp);
       if (penalty < 0) {
         this.reset();
         return;
       }
       this.#stalled.sendAgain(sequence, kernel.now + penalty, kernel.now);
+      if (penalty > 0) this.#network.retransmissions++;
       at += penalty;
     }
     if (at < this.#lastArrival) at = this.#lastArrival;

@@ -32,6 +32,7 @@ export {
 } from "./observation.ts";
 export { type Process, ProcessContext, type ProcessFactory } from "./process.ts";
 export { RandomStream, RandomStreams } from "./random.ts";
+export { tcpTimers } from "./retransmission.ts";
 export {
   formatDuration,
   formatTime,

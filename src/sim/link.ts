@@ -6,7 +6,7 @@
  */
 import { drawLatency, type LatencyProfile } from "./latency.ts";
 import type { RandomStream } from "./random.ts";
-import { lossPenalty } from "./retransmission.ts";
+import { lossPenalty, type TcpTimers } from "./retransmission.ts";
 import type { Micros } from "./time.ts";
 
 /** A sender that is holding messages until a clog ends. */
@@ -53,8 +53,8 @@ export class Link {
   }
 
   /** Samples a message's retransmission delay. Returns -1 if the losses break the connection. */
-  drawLossPenalty(): Micros {
-    return lossPenalty(() => this.random.chance(this.lossPerMille, 1000));
+  drawLossPenalty(timers: TcpTimers): Micros {
+    return lossPenalty(timers, () => this.random.chance(this.lossPerMille, 1000));
   }
 
   /**

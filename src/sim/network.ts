@@ -4,6 +4,7 @@
  * Each message's latency is sampled from its link's random stream. A node's link to itself is a
  * fast loopback that is never partitioned.
  */
+
 import type { Acceptor, EndpointNetwork, MessageTap, NetworkProcess } from "./connection.ts";
 import { Endpoint, isControlPacket } from "./endpoint.ts";
 import { EventKind, type Kernel } from "./kernel.ts";
@@ -11,6 +12,7 @@ import type { LatencyProfile } from "./latency.ts";
 import { Link } from "./link.ts";
 import type { ActiveRule } from "./message-rule.ts";
 import type { RandomStream } from "./random.ts";
+import { type TcpTimers, tcpTimers } from "./retransmission.ts";
 
 /** Latency within one data center, about half a millisecond. */
 export const DATA_CENTRE_LATENCY: LatencyProfile = { minimum: 150, tail: 250 };
@@ -39,6 +41,10 @@ export class Network implements EndpointNetwork {
   tap: MessageTap | null = null;
   /** Each node's zone, and the latency added between zones. Set it before the first link is used. */
   zones: { of(node: number): string | null; readonly latency: number } | null = null;
+  /** Set it before the first connection opens. */
+  tcp: TcpTimers = tcpTimers();
+  /** The number of messages that packet loss has delayed. */
+  retransmissions = 0;
   readonly ruleRandom: RandomStream;
   readonly #kernel: Kernel;
   readonly #directory: NodeDirectory;

@@ -4,13 +4,27 @@
  */
 import { MILLISECOND, type Micros, SECOND } from "./time.ts";
 
-const FIRST_RETRANSMISSION = 200 * MILLISECOND;
-const FIRST_SYN_RETRY = SECOND;
-const MAX_RETRANSMISSION = 120 * SECOND;
-/** tcp_syn_retries = 6. */
-const SYN_GIVE_UP = 127 * SECOND;
-/** tcp_retries2 = 15. */
-const DATA_GIVE_UP = 924 * SECOND;
+export interface TcpTimers {
+  readonly firstRetransmission: Micros;
+  readonly firstSynRetry: Micros;
+  readonly maxRetransmission: Micros;
+  readonly synGiveUp: Micros;
+  readonly dataGiveUp: Micros;
+}
+
+/** Returns Linux's timers, divided by `speedup`. */
+export function tcpTimers(speedup = 1): TcpTimers {
+  const scaled = (time: Micros): Micros => Math.floor(time / speedup);
+  return {
+    firstRetransmission: scaled(200 * MILLISECOND),
+    firstSynRetry: scaled(SECOND),
+    maxRetransmission: scaled(120 * SECOND),
+    // tcp_syn_retries = 6.
+    synGiveUp: scaled(127 * SECOND),
+    // tcp_retries2 = 15.
+    dataGiveUp: scaled(924 * SECOND),
+  };
+}
 
 export interface Stalled {
   readonly sequence: number;
@@ -18,10 +32,11 @@ export interface Stalled {
 }
 
 export class Retransmission {
+  readonly #timers: TcpTimers;
   #stalled: Stalled[] = [];
   /** When the handshake started, or when the first stalled message was held. */
   #since: Micros = 0;
-  #delay: Micros = FIRST_RETRANSMISSION;
+  #delay: Micros;
   /** Messages dropped by packet loss, each with the time at which its retransmission succeeds. */
   #lost: { readonly sequence: number; readonly at: Micros }[] = [];
   /**
@@ -29,6 +44,11 @@ export class Retransmission {
    * rule.
    */
   #goneFrom = Number.POSITIVE_INFINITY;
+
+  constructor(timers: TcpTimers) {
+    this.#timers = timers;
+    this.#delay = timers.firstRetransmission;
+  }
 
   get length(): number {
     return this.#stalled.length;
@@ -42,22 +62,22 @@ export class Retransmission {
     return this.#since;
   }
 
-  /** Starts the handshake's backoff, which doubles from one second. */
+  /** Starts the handshake's backoff. */
   startHandshake(now: Micros): void {
     this.#since = now;
-    this.#delay = FIRST_SYN_RETRY;
+    this.#delay = this.#timers.firstSynRetry;
   }
 
   endHandshake(): void {
-    this.#delay = FIRST_RETRANSMISSION;
+    this.#delay = this.#timers.firstRetransmission;
   }
 
   handshakeFailed(now: Micros): boolean {
-    return now - this.#since > SYN_GIVE_UP;
+    return now - this.#since > this.#timers.synGiveUp;
   }
 
   dataFailed(now: Micros): boolean {
-    return now - this.#since > DATA_GIVE_UP;
+    return now - this.#since > this.#timers.dataGiveUp;
   }
 
   /** Inserts in sequence order, because an in-flight message can stall after later ones. */
@@ -68,7 +88,7 @@ export class Retransmission {
     stalled.splice(position, 0, { sequence, message });
     if (stalled.length > 1) return;
     this.#since = now;
-    this.#delay = FIRST_RETRANSMISSION;
+    this.#delay = this.#timers.firstRetransmission;
   }
 
   /** Removes and returns all stalled messages, in order. */
@@ -109,19 +129,19 @@ export class Retransmission {
   /** Returns the delay before the next attempt, doubling it each time. */
   nextDelay(): Micros {
     const delay = this.#delay;
-    this.#delay = Math.min(delay * 2, MAX_RETRANSMISSION);
+    this.#delay = Math.min(delay * 2, this.#timers.maxRetransmission);
     return delay;
   }
 }
 
 /** Returns the delay caused by retransmitting a lost message, or -1 if the connection breaks. */
-export function lossPenalty(isLost: () => boolean): Micros {
+export function lossPenalty(timers: TcpTimers, isLost: () => boolean): Micros {
   let penalty = 0;
-  let timeout = FIRST_RETRANSMISSION;
+  let timeout = timers.firstRetransmission;
   while (isLost()) {
     penalty += timeout;
     timeout *= 2;
-    if (penalty > DATA_GIVE_UP) return -1;
+    if (penalty > timers.dataGiveUp) return -1;
   }
   return penalty;
 }

@@ -4,8 +4,10 @@
  * Shorter timeouts find more bugs per CPU second, because elections and ISR changes happen sooner.
  * The defaults match production. A scenario's explicit settings take precedence.
  */
+
 import type { ConsumerConfig, ProducerConfig } from "../../model/clients/config.ts";
 import type { BrokerConfig } from "../../model/kafka/config.ts";
+import { brokerConfig } from "../../model/kafka/config.ts";
 import type { ZooKeeperConfig } from "../../model/zookeeper/config.ts";
 
 /** The timeout presets, from the shortest to the longest. */
@@ -100,3 +102,10 @@ export const TIMEOUTS: { readonly [K in TimeoutName]: Timeouts } = {
     },
   },
 };
+
+/** A preset shortens all timeouts by similar factors. This is the factor of the slowest failover. */
+export function scaleOf(timeouts: TimeoutName): number {
+  const sessionOf = (name: TimeoutName): number =>
+    brokerConfig(TIMEOUTS[name].broker)["zookeeper.session.timeout.ms"];
+  return sessionOf(timeouts) / sessionOf("fast");
+}

@@ -14,6 +14,8 @@ export interface Focus {
   readonly mode?: Mode;
   /** Sets up the cluster, its clients, and the steps that come before the first situation. */
   prepare(trial: Draft): void;
+  /** False if `prepare` describes the whole trial. */
+  readonly hasSituations?: false;
   /** Adds to each situation. */
   everyRound?(stage: Stage): void;
   /** The names of situations, one of which is played in the last round. */

@@ -121,6 +121,17 @@ describe("the swarm", () => {
   });
 });
 
+describe("dense trials", () => {
+  it("reach each layer of both control planes within twenty seeds", () => {
+    const trials = SEEDS.slice(0, 20).map((seed) => resolve(FOCUSED, seed, { focus: "dense" }));
+    const dense = trials.filter((trial) => focusOf(trial) === "dense");
+    const kinds = dense.map(
+      ({ scenario }) => `${scenario.nemesis.dense} ${scenario.cluster.zookeeper > 0}`,
+    );
+    expect([dense.length, new Set(kinds).size]).toEqual([20, 6]);
+  });
+});
+
 describe("fit: real", () => {
   const real = { fit: "real" };
   const versionOf = ({ scenario }) => scenario.cluster.config["kraft.version"];

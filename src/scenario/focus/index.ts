@@ -5,6 +5,7 @@
  * All randomness comes from streams named `configure/focus...`, so a scenario that draws `none` has
  * the same trials as one without the field.
  */
+
 import { concernedBy, controlPlaneOf, type Users } from "../../model/variants/registry.ts";
 import type { RandomStream, RandomStreams } from "../../sim/index.ts";
 import { suggestion } from "../../util/nearest.ts";
@@ -18,6 +19,7 @@ import { ScenarioError } from "../scenario-error.ts";
 import type { ScenarioFile } from "../scenario-file.ts";
 import { CLUSTER } from "./cluster.ts";
 import { type Deal, Dealer, dealFocus } from "./dealing.ts";
+import { DENSE } from "./dense.ts";
 import { Draft, type Focus, type Setting } from "./draft.ts";
 import { GROUPS } from "./groups.ts";
 import { LOG } from "./log.ts";
@@ -41,6 +43,7 @@ const FOCUSES: { readonly [Name in Exclude<FocusName, "none">]: Focus } = {
   transactions: TRANSACTIONS,
   producer: PRODUCER,
   requests: REQUESTS,
+  dense: DENSE,
 };
 
 const FOCUS_OF_USERS: { readonly [Kind in Users]: FocusName } = {

@@ -9,6 +9,7 @@ export const FOCUS_NAMES = [
   "transactions",
   "producer",
   "requests",
+  "dense",
   "none",
 ] as const;
 export type FocusName = (typeof FOCUS_NAMES)[number];

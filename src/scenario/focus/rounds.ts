@@ -35,6 +35,7 @@ export function withRounds(
   notes: SettingNote[],
 ): ParsedScenario {
   const { focus, trial, turn, overrides, drawn } = rounds;
+  if (focus.hasSituations === false) return scenario;
   const shape = shapeOf(scenario, trial.isReal);
   const possible = applicable(shape, rounds, notes);
   const most = Math.max(FEWEST_ROUNDS, Math.floor(MOST_ROUNDS / shape.scale));

@@ -1,5 +1,7 @@
 /** The schema of `nemesis:`, which generates faults from the seed. */
+
 import * as z from "zod";
+import { LAYER_NAMES } from "../../faults/dense-layers.ts";
 import { FAULT_KINDS } from "../../faults/plan.ts";
 import { durationSchema } from "./duration-schema.ts";
 
@@ -11,6 +13,11 @@ export function nemesisSchema(wrap: <T extends z.ZodType>(schema: T) => T) {
         .array(z.enum(FAULT_KINDS, { error: "expected a kind of fault" }))
         .optional()
         .describe("The kinds of fault that the nemesis may use"),
+      dense: wrap(z.union([z.boolean(), z.enum(LAYER_NAMES)]))
+        .optional()
+        .describe(
+          "Concentrates many short faults on one layer, so that each lands in the recovery from the last. With `true`, the seed chooses the layer. `intensity` and `reactive` then have no effect",
+        ),
       intensity: wrap(z.enum(["low", "medium", "high"]))
         .default("medium")
         .describe(

@@ -174,6 +174,11 @@ function build(wrap: Wrap, forFile: boolean) {
         .describe(
           "A consistent set of timeouts. `default` is Kafka's own, while `medium` and `fast` are shorter in the same proportions, so that more happens in a short trial. Your own settings take precedence",
         ),
+      scaleTcp: wrap(z.boolean())
+        .optional()
+        .describe(
+          "Shortens TCP's retransmission timers in proportion to `timeouts`. Without it, they keep Linux's lengths, so a little packet loss can end a shortened session",
+        ),
       mode: wrap(z.enum(CONTROL_PLANES))
         .optional()
         .describe(

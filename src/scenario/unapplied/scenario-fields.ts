@@ -1,6 +1,8 @@
 /** Finds the fields of a scenario that another field overrides or makes meaningless. */
+
 import { KINDS } from "../../faults/kinds/index.ts";
 import { formatDuration, type Micros, parseDuration } from "../../sim/index.ts";
+import { coordinatorsOf } from "../random/dense.ts";
 import type { ParsedScenario } from "../schema/scenario-schema.ts";
 import { ASSIGNORS } from "../settings/clients/assignors.ts";
 import { WITHOUT_GROUP } from "./client-settings.ts";
@@ -137,6 +139,17 @@ function* afterLoad(scenario: ParsedScenario): Iterable<Unapplied> {
 function* ofNemesis(scenario: ParsedScenario): Iterable<Unapplied> {
   const { nemesis, producers, consumers, transfers, streams, apps, services } = scenario;
   if (nemesis === undefined) return;
+  for (const field of nemesis.dense ? ["intensity", "reactive"] : []) {
+    yield {
+      path: ["nemesis", field],
+      reason: "the faults are dense",
+      overriddenBy: ["nemesis", "dense"],
+    };
+  }
+  if (nemesis.dense === "coordinators" && coordinatorsOf(scenario).length === 0) {
+    const reason = "the scenario has no group and no transactions";
+    yield { path: ["nemesis", "dense"], outcome: "targets a partition instead", reason };
+  }
   const excluded = (nemesis.kinds ?? []).filter(
     (kind) => !nemesis.dataLoss && KINDS[kind].losesData,
   );

@@ -11,9 +11,16 @@ import type { NemesisDraw } from "../../faults/nemesis.ts";
 import type { ClusterView } from "../../observe/state/cluster-view.ts";
 import type { Roles } from "../../observe/state/roles.ts";
 import { worldSeed } from "../../scenario/applications/crashes.ts";
+import { scaleOf } from "../../scenario/cluster/timeouts.ts";
 import { clusterFacts } from "../../scenario/facts.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
-import { type Micros, parseDuration, type SimNode, type World } from "../../sim/index.ts";
+import {
+  type Micros,
+  parseDuration,
+  type SimNode,
+  tcpTimers,
+  type World,
+} from "../../sim/index.ts";
 import { FinalWrites } from "../../workloads/final-writes.ts";
 import { HistoryRecorder } from "../../workloads/history-recorder.ts";
 import { InputScript } from "../../workloads/input-script.ts";
@@ -113,6 +120,8 @@ export class Assembly {
     this.view = view;
     this.roles = roles;
     placeInZones(world, scenario);
+    if (scenario.scaleTcp)
+      world.network.tcp = tcpTimers(scaleOf("default") / scaleOf(scenario.timeouts));
     this.watch = new ClusterWatch(world, view);
     this.deletions = new Deletions(world.observers, invariants?.shadow ?? null);
     this.goals = invariants === null ? null : new GoalTracker(world.observers, invariants.shadow);

@@ -1,9 +1,20 @@
 /** Generates the faults of a scenario's `nemesis:` for the cluster that was built. */
 
 import type { Cluster } from "../../cluster/cluster.ts";
+import { DENSE_KINDS, type DenseOptions, denseFaults } from "../../faults/dense.ts";
 import { generateNemesis, type NemesisDraw } from "../../faults/nemesis.ts";
+import { KINDS } from "../../faults/plan.ts";
+import { scaleOf } from "../../scenario/cluster/timeouts.ts";
+import { drawLayer, layerOf } from "../../scenario/random/dense.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
-import { type Micros, parseDuration, SECOND, type SimNode, type World } from "../../sim/index.ts";
+import {
+  type Micros,
+  parseDuration,
+  type RandomStream,
+  SECOND,
+  type SimNode,
+  type World,
+} from "../../sim/index.ts";
 
 /** The time at the start of the load in which the nemesis does nothing. */
 export function leadInOf({ nemesis }: Scenario): Micros {
@@ -28,9 +39,12 @@ export function nemesisOf(
     .filter(({ group }) => group !== "load" && !(sparesClients && group === "client"))
     .map(({ name }) => name);
   if (nemesis.clients === "only" && struck.length === 0) return null;
+  const random = world.random.stream("configure/nemesis");
+  const start = Math.min(duration, Math.max(SECOND, leadInOf(scenario)));
+  if (nemesis.dense) return denseNemesis(scenario, struck, random, { start, end: duration });
   const isKRaft = cluster.zooKeepers.length === 0;
-  return generateNemesis(world.random.stream("configure/nemesis"), {
-    start: Math.min(duration, Math.max(SECOND, leadInOf(scenario))),
+  return generateNemesis(random, {
+    start,
     end: duration,
     intensity: nemesis.intensity,
     reactive: nemesis.reactive,
@@ -50,4 +64,34 @@ export function nemesisOf(
       topics: scenario.topics.map(({ name, partitions }) => ({ name, partitions })),
     },
   });
+}
+
+function denseNemesis(
+  scenario: Scenario,
+  clients: readonly string[],
+  random: RandomStream,
+  { start, end }: Pick<DenseOptions, "start" | "end">,
+): NemesisDraw {
+  const {
+    dense,
+    dataLoss,
+    kinds: wanted = DENSE_KINDS,
+    clients: hitsClients,
+  } = scenario.nemesis ?? {};
+  const name = typeof dense === "string" ? dense : drawLayer(scenario, random);
+  const servers = layerOf(name, scenario, hitsClients ? clients : []);
+  const layer =
+    hitsClients === "only" ? { ...servers, members: clients, neighbors: [], whole: null } : servers;
+  const kinds = wanted.filter((kind) => dataLoss || !KINDS[kind].losesData);
+  const scale = scaleOf(scenario.timeouts);
+  // The last faults need time to take effect before healing.
+  const last = Math.max(start, end - Math.min(scale * SECOND, Math.floor(end / 10)));
+  const faults =
+    kinds.length === 0 ? [] : denseFaults(random, { layer, kinds, start, end: last, scale });
+  const drawn = wanted.map((kind) => {
+    const count = faults.filter((fault) => fault.kind === kind).length;
+    const description = count > 0 ? `dense, on the ${name}` : "off in this seed";
+    return { kind, enabled: count > 0, description, count };
+  });
+  return { plan: { faults }, drawn, reactive: null };
 }

@@ -161,7 +161,7 @@ export function missedInputs({ options, phases, injector, operator }: FinishedTr
   if (!phases.some(({ name }) => name === "heal")) return [];
   const { scenario, drawn, notes = [] } = options.scenario;
   const isGenerated = (list: string) =>
-    drawn.some(({ path }) => [list, "maintenance", "situation", "cell"].includes(path));
+    drawn.some(({ path }) => [list, "maintenance", "focus", "situation", "cell"].includes(path));
   // The search of a rollout promises each kind of fault during each step.
   const mayMiss = isGenerated("faults") && scenario.rollout === undefined;
   const faults = options.plan?.faults ?? (mayMiss ? [] : scenario.faults);
