@@ -82,7 +82,7 @@ export function saveCalls(
   };
   const store = new Store(cwd);
   const path = store.writeCounterexample(
-    "commands",
+    COMMANDS_FOLDER,
     folder,
     null,
     `${JSON.stringify(file, null, 2)}\n`,
@@ -147,3 +147,6 @@ export function callLines(calls: readonly Call[]): string[] {
     return [line.trimEnd(), ...changes.map((state) => `${" ".repeat(15)}${state}`)];
   });
 }
+
+/** The folder of these files in the store. */
+export const COMMANDS_FOLDER = "commands";

@@ -1,6 +1,8 @@
 /** A property that operates a `SimulatedCluster`, such as with `fc.commands`, and saves its failures. */
+
 import fc from "fast-check";
 import { messageShape } from "../../util/message-shape.ts";
+import { COMMANDS_FOLDER } from "./call-file.ts";
 import { folderFor } from "./counterexample.ts";
 import { checkOptions, firstLineOf, isArbitrary, isPass } from "./options.ts";
 import { SimulatedCluster, type SimulatedClusterOptions } from "./simulated-cluster.ts";
@@ -52,7 +54,10 @@ export function clusterProperty<Commands>(
       if (fc.PreconditionFailure.isFailure(error)) throw error;
       // Assertions print the values that they compared, which change as the commands shrink.
       const signature = messageShape(firstLineOf(error).split(/: |\[|\{/)[0] as string);
-      search.first ??= { signature, folder: folderFor(cluster.fingerprint) };
+      search.first ??= {
+        signature,
+        folder: folderFor(COMMANDS_FOLDER, cluster.fingerprint, options.cwd),
+      };
       if (signature !== search.first.signature) return;
       const report = cluster.saveFailure(error, { ...options, folder: search.first.folder });
       throw new Error(report, { cause: error });

@@ -12,9 +12,10 @@ import { type GeneratedTrial, SCENARIO_NAME } from "./generated-scenario.ts";
 
 const WITHOUT_PROPERTY = "This runs without the property, so it does not report the failure.";
 
-/** Names a folder after the first failure of a search. Each smaller one replaces it there. */
-export function folderFor(failure: string): string {
-  return createHash("sha256").update(failure).digest("hex").slice(0, 8);
+/** Reserves a folder for the first failure of a search. Each smaller one replaces it there. */
+export function folderFor(scenario: string, failure: string, cwd = process.cwd()): string {
+  const name = createHash("sha256").update(failure).digest("hex").slice(0, 8);
+  return new Store(cwd).reserveFolder(scenario, name);
 }
 
 /** Stores a counterexample, and returns its summary with the commands that repeat it. */

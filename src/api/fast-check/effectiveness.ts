@@ -1,4 +1,5 @@
 /** Verifies that everything a user wrote in a property takes effect. */
+
 import fc from "fast-check";
 import type { Fault } from "../../faults/plan.ts";
 import { isWarning, settingWarnings } from "../../scenario/settings/names/relevance.ts";
@@ -13,6 +14,7 @@ import {
 import type { Trial } from "../../trial/trial.ts";
 import { messageShape } from "../../util/message-shape.ts";
 import { type GeneratedTrial, inTimeOrder } from "./generated-scenario.ts";
+import { writtenNames } from "./generators.ts";
 import { writtenValue } from "./implied-settings.ts";
 import { hasLongFault, type Origin, originOf } from "./origins.ts";
 import type { Warning } from "./print-warning.ts";
@@ -30,6 +32,8 @@ export interface Attempt {
   readonly problem: string | null;
   /** True if it was at least carried out. An armed fault may still find nothing to act on. */
   readonly isApplied: boolean;
+  /** True for a fault that reached a node and found something to act on. */
+  readonly hasFired?: boolean;
 }
 
 export function attemptsOf({ faults, actions }: GeneratedTrial, trial: Trial): Attempt[] {
@@ -41,7 +45,15 @@ export function attemptsOf({ faults, actions }: GeneratedTrial, trial: Trial): A
       const reason = whyUnfired(fault, injector);
       const problem = reason === null ? null : formatUnfired(fault, reason);
       const isApplied = whyNotInjected(fault, injector) === null;
-      return { type: "fault", kind: fault.kind, origin: originOf(written), problem, isApplied };
+      const hasFired = reason?.outcome !== "never fired";
+      return {
+        type: "fault",
+        kind: fault.kind,
+        origin: originOf(written),
+        problem,
+        isApplied,
+        hasFired,
+      };
     }),
     ...inTimeOrder(actions).map((action, i): Attempt => {
       const kind = Object.keys(action).find((name) => name !== "at") as string;
@@ -49,6 +61,17 @@ export function attemptsOf({ faults, actions }: GeneratedTrial, trial: Trial): A
       return { type: "action", kind, origin: originOf(action), problem, isApplied: !problem };
     }),
   ];
+}
+
+/** True if a step of shrinking keeps a fault that no longer fires, or keeps only faults that never did. */
+export function disablesFault(before: readonly Attempt[], after: readonly Attempt[]): boolean {
+  const faultsOf = (attempts: readonly Attempt[]): Attempt[] =>
+    attempts.filter(({ type }) => type === "fault");
+  const fired = (attempts: readonly Attempt[]): number =>
+    faultsOf(attempts).filter(({ hasFired }) => hasFired).length;
+  const { length } = faultsOf(after);
+  if (length === 0 || fired(after) >= fired(before)) return false;
+  return fired(after) === 0 || length === faultsOf(before).length;
 }
 
 /** Describes a client's setting that `settings` overrides, or a producer that never starts. */
@@ -82,8 +105,8 @@ export class Effectiveness {
 
   /** Describes each setting, variant or time limit that cannot take effect. */
   *unusedInputs(trial: GeneratedTrial, variant: string | undefined): Iterable<Warning> {
-    for (const [name, value] of Object.entries(trial.settings)) {
-      const needs = value === undefined ? null : this.#unmet(trial, unmetBySetting, name);
+    for (const name of writtenNames(trial.settings)) {
+      const needs = this.#unmet(trial, unmetBySetting, name);
       if (needs !== null)
         yield [`unused ${name}`, `The setting ${name} has no effect. It needs ${needs}.`];
     }

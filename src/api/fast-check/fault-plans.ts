@@ -2,7 +2,10 @@
  * Generates fault plans in the notation of scenario files: a pattern of related faults, plus independent
  * ones. A new kind of fault needs no code here.
  */
+
 import fc from "fast-check";
+import { DENSE_KINDS } from "../../faults/dense.ts";
+import { LAYER_NAMES, type LayerName } from "../../faults/dense-layers.ts";
 import { FAULT_KINDS, type FaultKind, KINDS, MODEL_FAULT_KINDS } from "../../faults/plan.ts";
 import { parseTarget } from "../../faults/targets.ts";
 import { checkTrigger, TRIGGERS } from "../../faults/triggers/index.ts";
@@ -11,7 +14,8 @@ import type { WrittenFault } from "../../faults/written.ts";
 import { WORK_IN_FLIGHT } from "../../scenario/situations/library/patterns.ts";
 import { CUT, DOWN, EFFECTS, type Step } from "../../scenario/situations/pattern.ts";
 import type { Dice } from "../../scenario/situations/schedule.ts";
-import { formatDuration, type Micros } from "../../sim/index.ts";
+import { formatDuration, type Micros, SECOND } from "../../sim/index.ts";
+import { DensePlans } from "./dense-plans.ts";
 import { type FaultFields, hasFixedDuration, kindOf, TIME_STEP, valuesOf } from "./fault-fields.ts";
 import { generatePattern, leadUpTo, longOutage } from "./fault-patterns.ts";
 import { checkCount, checkList, checkNames, checkOptions, readDuration } from "./options.ts";
@@ -24,6 +28,11 @@ import type { Workload } from "./workloads.ts";
 
 /** The options of `faultPlans`. */
 export interface FaultPlanOptions {
+  /**
+   * Generates about 35 short faults on one layer, so that each lands in the recovery from the last. With
+   * true, each run chooses a layer. `maxFaults`, `within` and `maxDuration` then apply only if you set them.
+   */
+  readonly dense?: boolean | LayerName;
   /**
    * The kinds to generate, or `"all"`. The default leaves out the kinds that can destroy data on a disk, and
    * those that only a broker can have.
@@ -59,6 +68,16 @@ const TARGETS = [
   "zookeeper",
   "coordinator",
 ];
+const QUORUM_OUTAGES: readonly FaultKind[] = [
+  "kill",
+  "stop",
+  "power-off",
+  "pause",
+  "partition",
+  "clog",
+];
+/** Twice the longest of the quorum's timeouts, with `timeouts: fast`. */
+const LONGEST_QUORUM_OUTAGE: Micros = 4 * SECOND;
 const PEERS = ["brokers", "servers", "zookeeper", "clients"];
 
 /** The target of each role until `aimAtWorkload` knows better. These exist in every scenario. */
@@ -83,10 +102,11 @@ const USUAL_TRIGGERS = [
  * faultPlans({ kinds: ["kill", "partition", "loss"], maxFaults: 6 });
  */
 export function faultPlans(options: FaultPlanOptions = {}): fc.Arbitrary<readonly WrittenFault[]> {
-  const known = ["kinds", "targets", "triggers", "maxFaults", "within", "maxDuration"];
+  const known = ["dense", "kinds", "targets", "triggers", "maxFaults", "within", "maxDuration"];
   checkOptions("faultPlans option", options, known);
-  const { targets, maxFaults = 4 } = options;
-  const usual = MODEL_FAULT_KINDS.filter(
+  const { dense = false, targets, maxFaults = 4 } = options;
+  if (typeof dense !== "boolean") checkNames("layer", [String(dense)], LAYER_NAMES);
+  const usual = (dense ? DENSE_KINDS : MODEL_FAULT_KINDS).filter(
     (kind) => !KINDS[kind].losesData && !KINDS[kind].needsBroker,
   );
   const kinds = options.kinds === "all" ? MODEL_FAULT_KINDS : (options.kinds ?? usual);
@@ -99,17 +119,28 @@ export function faultPlans(options: FaultPlanOptions = {}): fc.Arbitrary<readonl
   if (maxFaults === 1 && triggers !== USUAL_TRIGGERS && triggers.length > 0) {
     warn("triggers: one fault has a fixed time, so maxFaults must be at least 2");
   }
+  if (dense && options.triggers)
+    warn("triggers: has no effect on dense faults, which all have a fixed time");
   if (options.maxDuration !== undefined && kinds.every(hasFixedDuration)) {
     warn(`maxDuration: has no effect on ${kinds.join(", ")}`);
   }
   if (targets !== undefined) checkList("targets", targets, "target");
   // A plain word can be a node of a `Simulation`. The code that runs the plan rejects it if it is not.
   for (const target of targets ?? []) if (!/^[a-z][a-z0-9-]*$/.test(target)) parseTarget(target);
-  const limitOf = (name: "within" | "maxDuration", fallback: Micros): Micros =>
-    options[name] == null ? fallback : readDuration(name, options[name]);
-  const plans = new Paced((pace) => {
-    const within = limitOf("within", windowOf(pace));
-    const maxDuration = limitOf("maxDuration", pace.scale * FAULT_WINDOW);
+  const limitOf = (name: "within" | "maxDuration"): Micros | undefined =>
+    options[name] == null ? undefined : readDuration(name, options[name]);
+  const optionsOf = (kind: FaultKind, target: string): string[] =>
+    exercisedOptions(options, kind, target);
+  const plans = new Paced<Plan>((pace) => {
+    if (dense) {
+      const times = { within: limitOf("within"), maxDuration: limitOf("maxDuration") };
+      return new DensePlans(
+        { dense, kinds, targets, maxFaults: options.maxFaults, ...times, optionsOf },
+        pace,
+      );
+    }
+    const within = limitOf("within") ?? windowOf(pace);
+    const maxDuration = limitOf("maxDuration") ?? pace.scale * FAULT_WINDOW;
     return new FaultPlans({
       kinds,
       triggers,
@@ -155,8 +186,10 @@ class FaultPlans extends fc.Arbitrary<Plan> {
       );
     const dice = diceOf(random);
     const plan = this.#long(dice) ?? this.#place(dice, this.#pattern(dice)).slice(0, maxFaults);
+    const hasPattern = plan.length > 0;
+    plan.push(...this.#surroundings(dice).slice(0, maxFaults - plan.length));
     // Further faults can spoil a pattern, so half of the patterns get none.
-    const isComplete = plan.length > 0 && random.nextBoolean();
+    const isComplete = hasPattern && random.nextBoolean();
     const length = isComplete ? plan.length : dice.between(Math.max(1, plan.length), maxFaults);
     while (plan.length < length) plan.push(this.#independent(dice, plan.length > 0));
     return new fc.Value(plan, 0);
@@ -210,6 +243,27 @@ class FaultPlans extends fc.Arbitrary<Plan> {
     if (hasFixedDuration(kindOf(fault))) return null;
     const origin = { ...(originOf(fault) as Origin), isLong: true };
     return [withOrigin({ ...fault, for: inSteps(duration, duration) }, origin)];
+  }
+
+  /** The patterns concern partitions and clients. These faults add a failing quorum and a lossy network. */
+  #surroundings(dice: Dice): FaultFields[] {
+    const { kinds, within, maxDuration, pace, given } = this.#limits;
+    if (given.targets !== undefined) return [];
+    const faults: FaultFields[] = [];
+    const outages = kinds.filter((kind) => QUORUM_OUTAGES.includes(kind));
+    if (outages.length > 0 && dice.between(1, 3) === 1) {
+      const kind = dice.pick(outages);
+      const lasting = this.#for(kind, dice.between(0, pace.scale * LONGEST_QUORUM_OUTAGE));
+      const target = dice.pick(["zk-leader", "zk-leader", "majority(zookeeper)"]);
+      faults.push(this.#fault(kind, target, { ...this.#at(dice.between(0, within)), ...lasting }));
+    }
+    if (kinds.includes("loss") && dice.between(1, 3) === 1) {
+      const rate = dice.pick(["1%", "3%", "10%"]);
+      faults.push(
+        this.#fault("loss", "all", { ...this.#at(0), ...this.#for("loss", maxDuration), rate }),
+      );
+    }
+    return faults;
   }
 
   #pattern(dice: Dice): Step[] {
@@ -297,11 +351,7 @@ class FaultPlans extends fc.Arbitrary<Plan> {
       ...fields,
       peers: roles.peers ? ROLES[roles.peers] : peers,
     });
-    const options = [
-      Array.isArray(given.kinds) ? `the fault kind "${kind}"` : [],
-      given.targets ? `the target "${target}"` : [],
-      given.triggers && fields["when"] ? `the trigger "${fields["when"]}"` : [],
-    ].flat();
+    const options = exercisedOptions(given, kind, target, fields["when"]);
     const fault = Object.fromEntries(entries.filter(([, value]) => value !== undefined));
     return withOrigin(fault, {
       options,
@@ -310,6 +360,20 @@ class FaultPlans extends fc.Arbitrary<Plan> {
       ...roles,
     });
   }
+}
+
+/** Names the user's options that a fault exercises. */
+function exercisedOptions(
+  given: FaultPlanOptions,
+  kind: FaultKind,
+  target: string,
+  when?: unknown,
+): string[] {
+  return [
+    Array.isArray(given.kinds) ? `the fault kind "${kind}"` : [],
+    given.targets ? `the target "${target}"` : [],
+    given.triggers && when ? `the trigger "${when}"` : [],
+  ].flat();
 }
 
 /** Rounds a time to at least one whole step, without exceeding `most`. */

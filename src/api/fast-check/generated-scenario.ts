@@ -59,8 +59,17 @@ function checkParts({ cluster, settings, workload, faults, actions, seed }: Gene
     throw new RangeError("workload: cannot have admin");
 }
 
+interface TextOptions {
+  readonly clients?: string | undefined;
+  /** True to shorten TCP's timers along with the other timeouts. */
+  readonly scaleTcp?: boolean;
+}
+
 /** Throws if a part is malformed or a setting is unknown. */
-export function scenarioTextOf(trial: GeneratedTrial, clients?: string): string {
+export function scenarioTextOf(
+  trial: GeneratedTrial,
+  { clients, scaleTcp }: TextOptions = {},
+): string {
   checkParts(trial);
   const { cluster, settings, workload, faults, actions } = trial;
   const { kafka, mode, brokers, quorum, partitions, replicationFactor } = cluster;
@@ -70,6 +79,7 @@ export function scenarioTextOf(trial: GeneratedTrial, clients?: string): string 
     kafka,
     ...(clients !== undefined && { clients }),
     timeouts: timeoutsOf(cluster),
+    ...(scaleTcp && { scaleTcp }),
     cluster: { brokers, zookeeper: quorum },
     topics: [{ name: "orders", partitions, replicationFactor }],
     ...workload,

@@ -52,15 +52,15 @@ const CLUSTERS: Required<Omit<ClusterChoices, "timeouts">> = {
   kafka: ["4.4", "3.9"],
   mode: ["zookeeper", "kraft"],
   brokers: [3, 4],
-  quorum: [3, 1],
+  quorum: [3, 3, 5],
   partitions: [1, 2, 3],
   replicationFactor: 3,
 };
 
 /**
- * Generates clusters. By default they run Kafka 4.4 or 3.9, with each control plane that the release has,
- * 3 or 4 brokers, and 1 to 3 partitions with 3 replicas. If you choose only `brokers` or only
- * `replicationFactor`, the other one adapts to it.
+ * Generates clusters. By default, half of them run Kafka 3.9 with ZooKeeper, and the others 4.4 or 3.9 with
+ * KRaft. They have a quorum of 3 or 5 servers, 3 or 4 brokers, and 1 to 3 partitions with 3 replicas.
+ * If you choose only `brokers` or only `replicationFactor`, the other one adapts to it.
  *
  * @throws If a release is unknown or supports none of the requested modes, or if brokers are too few.
  * @example
@@ -107,6 +107,8 @@ export function clusters(choices: ClusterChoices = {}): fc.Arbitrary<ClusterShap
     .map((cluster) => {
       const supported = releaseNamed(cluster.kafka, "kafka").modes;
       if (supported.includes(cluster.mode)) return cluster;
+      if (choices.kafka === undefined && cluster.mode === "zookeeper")
+        return { ...cluster, kafka: "3.9" };
       const mode = supported[0] as Mode;
       if (modes.length === 0 || modes.includes(mode)) return { ...cluster, mode };
       throw new RangeError(`Kafka ${cluster.kafka} does not support the mode ${cluster.mode}`);
@@ -166,6 +168,17 @@ export function writtenNames(generated: KafkaSettings): string[] {
   return Object.entries(generated).flatMap(([name, value]) =>
     value === undefined || variations.get(generated)?.includes(name) ? [] : name,
   );
+}
+
+/** Adds settings that the user did not ask for. */
+export function withVariations(
+  generated: KafkaSettings,
+  added: readonly (readonly [string, unknown])[],
+): KafkaSettings {
+  if (added.length === 0) return generated;
+  const all = { ...generated, ...Object.fromEntries(added) };
+  variations.set(all, [...(variations.get(generated) ?? []), ...added.map(([name]) => name)]);
+  return all;
 }
 
 /** Leaves out the variations that would override a setting of the workload's own clients. */

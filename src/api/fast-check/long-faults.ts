@@ -2,10 +2,10 @@
 import { CONSUMER_DEFAULTS, PRODUCER_DEFAULTS } from "../../model/clients/config.ts";
 import { brokerConfig } from "../../model/kafka/config.ts";
 import { clientDefaults } from "../../scenario/cluster/kafka-release.ts";
-import { TIMEOUTS } from "../../scenario/cluster/timeouts.ts";
+import { scaleOf, TIMEOUTS } from "../../scenario/cluster/timeouts.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { MILLISECOND, SECOND } from "../../sim/index.ts";
-import { type LongFault, scaleOf } from "./pace.ts";
+import type { LongFault } from "./pace.ts";
 
 /** A longer timeout is usually meant never to expire, and would take too long to simulate. */
 const LONGEST_TIMEOUT_MS = 900_000;

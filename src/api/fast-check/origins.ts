@@ -2,6 +2,7 @@
  * Remembers which faults and operator actions came from a generator. Those may miss by chance, whereas
  * everything that a user wrote must take effect.
  */
+import type { LayerName } from "../../faults/dense-layers.ts";
 import type { Micros } from "../../sim/index.ts";
 
 /** A node that only some workloads have. `trialProperty` resolves it once the workload is known. */
@@ -16,6 +17,8 @@ export interface Origin {
   readonly maxDuration?: Micros | undefined;
   /** True if the fault was generated to outlast a client's timeout. */
   readonly isLong?: boolean;
+  /** The `dense` option, if the fault is part of a dense plan. */
+  readonly dense?: true | LayerName;
   /** The roles that replace the fault's target and peers. */
   readonly target?: WorkloadRole | undefined;
   readonly peers?: WorkloadRole | undefined;

@@ -4,9 +4,10 @@
  * The parts of a trial are separate arbitraries, which users may wrap with `map`, `filter` or `fc.oneof`. Only
  * the source of randomness reaches them through every wrapper, so the pace is attached to it.
  */
+
 import fc from "fast-check";
-import { brokerConfig } from "../../model/kafka/config.ts";
-import { TIMEOUTS, type TimeoutName } from "../../scenario/cluster/timeouts.ts";
+import type { Layer } from "../../faults/dense-layers.ts";
+import type { AdminEntry } from "../../scenario/schema/admin-schema.ts";
 import { type Micros, SECOND } from "../../sim/index.ts";
 import type { Offer } from "./situations.ts";
 
@@ -23,6 +24,16 @@ export interface LongFault {
   readonly duration: Micros;
 }
 
+/** What a trial with dense faults gets, once its cluster is known. */
+export interface DenseSetup {
+  readonly layer: Layer;
+  /** The default rates of the producers. */
+  readonly rates: readonly number[];
+  readonly thresholds: readonly (readonly [name: string, value: unknown])[];
+  /** They apply unless the user gives `actions`. */
+  readonly actions: readonly AdminEntry[];
+}
+
 export interface Pace {
   /** How many times longer the timeouts are than those of `fast`. */
   readonly scale: number;
@@ -31,6 +42,7 @@ export interface Pace {
   readonly longFault: LongFault | null;
   /** A situation from the library, which takes the place of generated faults and actions. */
   readonly offer?: Offer;
+  readonly dense?: DenseSetup;
 }
 
 const paces = new WeakMap<fc.Random, Pace>();
@@ -74,13 +86,6 @@ export class Paced<T> extends fc.Arbitrary<T> {
 
 function withSource<T>({ value, context }: fc.Value<T>, source: fc.Arbitrary<T>): fc.Value<T> {
   return new fc.Value(value, { source, inner: context });
-}
-
-/** A preset shortens all timeouts by similar factors. This is the factor of the slowest failover. */
-export function scaleOf(timeouts: TimeoutName): number {
-  const sessionOf = (name: TimeoutName): number =>
-    brokerConfig(TIMEOUTS[name].broker)["zookeeper.session.timeout.ms"];
-  return sessionOf(timeouts) / sessionOf("fast");
 }
 
 /** The default of `within`. It grows with the timeouts, as far as the load has room for that. */

@@ -1,4 +1,7 @@
 /** Warns where a property tests something other than what it appears to say. */
+
+import { scaleOf } from "../../scenario/cluster/timeouts.ts";
+import { coordinatorsOf } from "../../scenario/random/dense.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { FOLLOWED } from "../../scenario/settings/names/spelling.ts";
 import { formatDuration, type Micros, parseDuration } from "../../sim/index.ts";
@@ -8,7 +11,7 @@ import { kindOf } from "./fault-fields.ts";
 import type { GeneratedTrial } from "./generated-scenario.ts";
 import { writtenNames } from "./generators.ts";
 import { originOf } from "./origins.ts";
-import { FAULT_WINDOW, scaleOf } from "./pace.ts";
+import { FAULT_WINDOW } from "./pace.ts";
 import { printOnce, type Warning } from "./print-warning.ts";
 import { unmetBySetting } from "./unused-settings.ts";
 import { unappliedSettings } from "./warnings.ts";
@@ -24,7 +27,13 @@ export class PropertyWarnings {
 
   /** Warns of the inputs that took effect only in part. */
   review(trial: GeneratedTrial, scenario: Scenario): void {
-    for (const find of [replacedParts, shortenedFaults, missedClients, changedSettings]) {
+    for (const find of [
+      replacedParts,
+      shortenedFaults,
+      missingLayer,
+      missedClients,
+      changedSettings,
+    ]) {
       for (const warning of find(trial, scenario)) printOnce(this.#subjects, warning);
     }
   }
@@ -81,6 +90,15 @@ function* shortenedFaults(
       ];
     }
   }
+}
+
+function* missingLayer({ faults }: GeneratedTrial, scenario: Scenario): Iterable<Warning> {
+  const isWanted = faults.some((fault) => originOf(fault)?.dense === "coordinators");
+  if (!isWanted || coordinatorsOf(scenario).length > 0) return;
+  yield [
+    "dense",
+    'dense: "coordinators" targets a partition instead, because the workload has no group and no transactions.',
+  ];
 }
 
 /** A name that several kinds of nodes share reaches only one of them. */

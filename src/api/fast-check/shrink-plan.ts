@@ -18,6 +18,16 @@ export function simplerPlans(plan: Plan, simplest: string, maxDuration: Micros):
   return [...fewer, ...mergedPlans(plan, maxDuration), ...earlierPlans(plan), ...simpler];
 }
 
+/** Returns the plans that start earlier, and those in which one optional field has its default. */
+export function simplerFields(plan: Plan): Plan[] {
+  const plainer = plan.flatMap((fault, i) =>
+    KINDS[kindOf(fault)].fields
+      .filter(({ written, fallback }) => fallback !== undefined && fault[written] !== undefined)
+      .map(({ written }) => plan.with(i, changed(fault, written, undefined))),
+  );
+  return [...earlierPlans(plan, 1), ...plainer];
+}
+
 /** Replaces two faults of one kind and target with a single one that spans both. */
 function mergedPlans(plan: Plan, maxDuration: Micros): Plan[] {
   return plan.flatMap((first, i) =>
@@ -33,9 +43,9 @@ function mergedPlans(plan: Plan, maxDuration: Micros): Plan[] {
 }
 
 /** Moves all timed faults by the same amount, which keeps the gaps between them. */
-function earlierPlans(plan: Plan): Plan[] {
+function earlierPlans(plan: Plan, fewestFaults = 2): Plan[] {
   const times = plan.flatMap((fault) => timeOf(fault["at"]) ?? []);
-  if (times.length < 2) return [];
+  if (times.length < fewestFaults) return [];
   const first = Math.min(...times);
   return shorterTimes(first).map((start) =>
     plan.map((fault) => {

@@ -1,11 +1,8 @@
 /** Counts what the runs of a property exercised. */
+import { REACHED_EVENTS } from "../../trial/outcome/reach.ts";
 import type { TrialResult } from "../../trial/result.ts";
-import type { Trial } from "../../trial/trial.ts";
 import { plural } from "../../util/numbers.ts";
 import type { Attempt } from "./effectiveness.ts";
-
-/** These are listed even if no run had them, because that is worth knowing. */
-const ALWAYS = ["leader election", "controller election", "log truncation", "producer retry"];
 
 /**
  * Collects what the passing runs of a property exercised, in the manner of `fc.statistics`. Discarded runs and
@@ -18,7 +15,8 @@ const ALWAYS = ["leader election", "controller election", "log truncation", "pro
  */
 export class TrialStatistics {
   #runs = 0;
-  readonly #counts = new Map<string, number>(ALWAYS.map((label) => [label, 0]));
+  /** The events are listed even if no run had them, because that is worth knowing. */
+  readonly #counts = new Map<string, number>(REACHED_EVENTS.map((label) => [label, 0]));
   readonly #situations = new Map<string, string | null>();
 
   get runs(): number {
@@ -58,32 +56,9 @@ export class TrialStatistics {
   }
 }
 
-/** Returns a set that receives the labels of the trial's events as they happen. */
-export function watchEvents({ world, view, phases }: Trial): ReadonlySet<string> {
-  const labels = new Set<string>();
-  const leaders = new Map<string, number>();
-  const note = (label: string) => {
-    // The first phase is the boot, whose elections test nothing.
-    if (phases.length > 0) labels.add(label);
-  };
-  view.onState(({ name, state }) => {
-    if (state === null || state.leader < 0) return;
-    if ((leaders.get(name) ?? state.leader) !== state.leader) note("leader election");
-    leaders.set(name, state.leader);
-  });
-  world.observers.on("LogTruncated", ({ from, to }) => {
-    if (to < from) note("log truncation");
-  });
-  world.observers.on("RecordSent", ({ attempt }) => {
-    if (attempt > 1) note("producer retry");
-  });
-  return labels;
-}
-
 /** Returns the labels that follow from a finished trial. */
 export function labelsOf({ outcome }: TrialResult, attempts: readonly Attempt[]): string[] {
   const counts = {
-    "controller election": outcome.controllerElections ?? 0,
     outage: outcome.outages.length,
     "failed send": outcome.refused + outcome.indeterminate,
     "lost record": outcome.lost,

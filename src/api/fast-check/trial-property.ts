@@ -5,6 +5,7 @@ import type { Extension } from "../../campaign/extension.ts";
 import { prepareText } from "../../campaign/trial-request.ts";
 import { ScenarioError } from "../../scenario/scenario-error.ts";
 import { firedFaults } from "../../trial/judge/warnings.ts";
+import { watchReach } from "../../trial/outcome/reach.ts";
 import type { OwnCheck } from "../../trial/own-parts.ts";
 import {
   FailedCheck,
@@ -19,13 +20,18 @@ import { Trial, type TrialOptions } from "../../trial/trial.ts";
 import { messageShape } from "../../util/message-shape.ts";
 import { checkVariant } from "../test-options.ts";
 import { folderFor, saveCounterexample, summaryOf } from "./counterexample.ts";
-import { type Attempt, attemptsOf, Effectiveness } from "./effectiveness.ts";
-import { asOwnScenario, type GeneratedTrial, scenarioTextOf } from "./generated-scenario.ts";
+import { type Attempt, attemptsOf, disablesFault, Effectiveness } from "./effectiveness.ts";
+import {
+  asOwnScenario,
+  type GeneratedTrial,
+  SCENARIO_NAME,
+  scenarioTextOf,
+} from "./generated-scenario.ts";
 import { realKafkaOverrides, withImpliedSettings } from "./implied-settings.ts";
 import { ownChecksOf } from "./invariants.ts";
 import { checkOptions, firstLineOf, isPass } from "./options.ts";
 import { PropertyWarnings } from "./property-warnings.ts";
-import { labelsOf, type TrialStatistics, watchEvents } from "./statistics.ts";
+import { labelsOf, type TrialStatistics } from "./statistics.ts";
 import { type StoredExample, storedExampleOf } from "./stored-examples.ts";
 import { type TrialArbitraries, Trials } from "./trials.ts";
 import { isReducedLoad } from "./workloads.ts";
@@ -127,7 +133,7 @@ interface Run {
   readonly trial: Trial;
   readonly result: TrialResult;
   readonly attempts: readonly Attempt[];
-  readonly events: ReadonlySet<string>;
+  readonly reachOf: ReturnType<typeof watchReach>;
 }
 
 interface Failure {
@@ -146,6 +152,8 @@ interface Search {
   readonly signature: string;
   readonly folder: string;
   needsFaults?: boolean;
+  /** The faults and actions of the smallest failure so far. */
+  attempts: readonly Attempt[];
 }
 
 const NO_FAULT = "No fault fired, so the trial tested nothing. To accept that, set allowNoFaults.";
@@ -201,13 +209,18 @@ class Runner {
     fc.pre(!missed || this.#discardedInARow > MAX_DISCARDED_IN_A_ROW);
     if (failure === null) {
       this.#options.statistics?.add(
-        [...run.events, ...labelsOf(run.result, run.attempts)],
+        [...run.reachOf(run.result).keys(), ...labelsOf(run.result, run.attempts)],
         this.#trials.situationsTriedFor(generated),
       );
       return;
     }
-    const folder = folderFor(`${run.result.seed} ${run.text}`);
-    this.#search = { first: generated, signature: failure.signature, folder };
+    const folder = folderFor(SCENARIO_NAME, `${run.result.seed} ${run.text}`, this.#options.cwd);
+    this.#search = {
+      first: generated,
+      signature: failure.signature,
+      folder,
+      attempts: run.attempts,
+    };
     this.#fail(run, failure, folder);
   }
 
@@ -248,7 +261,7 @@ class Runner {
       return;
     }
     const repeated = this.#repeat(generated, search);
-    if (repeated === null) return;
+    if (repeated === null || disablesFault(search.attempts, repeated.run.attempts)) return;
     // A tiny load can fail a predicate all by itself, as with one that expects 30 acknowledged records.
     if (isReducedLoad(generated.workload) && generated.faults.length > 0) {
       const isFaultless = (trial: GeneratedTrial) =>
@@ -256,6 +269,7 @@ class Runner {
       search.needsFaults ??= !isFaultless(search.first);
       if (search.needsFaults && isFaultless(generated)) return;
     }
+    search.attempts = repeated.run.attempts;
     this.#fail(repeated.run, repeated.failure, search.folder);
   }
 
@@ -274,7 +288,7 @@ class Runner {
 
   #run(generated: GeneratedTrial): Run {
     const { real, clients, variant = null } = this.#options;
-    const text = scenarioTextOf(withImpliedSettings(generated), clients);
+    const text = scenarioTextOf(withImpliedSettings(generated), { clients, scaleTcp: true });
     const { extensions } = this.#host;
     const overrides = real ? realKafkaOverrides(generated.settings) : [];
     const { trialFor } = prepareText(text, "generated scenario", {
@@ -283,10 +297,10 @@ class Runner {
       extensions,
     });
     const trial = this.#trialOf(trialFor(String(generated.seed)), generated.cluster.kafka);
-    const events = watchEvents(trial);
+    const reachOf = watchReach(trial);
     const result = trial.run();
     const attempts = attemptsOf(generated, trial);
-    return { generated, text: asOwnScenario(text), trial, result, events, attempts };
+    return { generated, text: asOwnScenario(text), trial, result, reachOf, attempts };
   }
 
   #trialOf(options: TrialOptions, kafka: string): Trial {

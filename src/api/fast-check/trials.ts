@@ -1,16 +1,21 @@
 /** Combines the parts of a trial into one arbitrary. */
+
 import fc from "fast-check";
 import { prepareText } from "../../campaign/trial-request.ts";
+import { scaleOf } from "../../scenario/cluster/timeouts.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { DEFAULT_DURATION } from "../../scenario/schema/scenario-schema.ts";
 import { type Micros, parseDuration } from "../../sim/index.ts";
+import { DENSE_LOAD, drawDenseSetup } from "./dense-plans.ts";
 import { aimAtWorkload, faultPlans } from "./fault-plans.ts";
 import { type GeneratedTrial, scenarioTextOf, timeoutsOf } from "./generated-scenario.ts";
-import { clusters, settings, yieldingTo } from "./generators.ts";
+import { clusters, settings, withVariations, yieldingTo } from "./generators.ts";
+import { writtenValue } from "./implied-settings.ts";
 import { longFaultsOf } from "./long-faults.ts";
 import { checkOptions, isArbitrary } from "./options.ts";
-import { hasLongFault } from "./origins.ts";
-import { LOAD, type LongFault, type Pace, scaleOf, withPace } from "./pace.ts";
+import { hasLongFault, originOf } from "./origins.ts";
+import { type DenseSetup, LOAD, type LongFault, type Pace, Paced, withPace } from "./pace.ts";
+import { Sublists } from "./shrink-list.ts";
 import { diceOf, drawSituation, type SituationsTried } from "./situations.ts";
 import { workloads } from "./workloads.ts";
 
@@ -37,7 +42,7 @@ interface Context {
  * is a whole trial, so starting over after each success would be slow.
  */
 export class Trials extends fc.Arbitrary<GeneratedTrial> {
-  readonly #names: readonly (keyof GeneratedTrial)[];
+  readonly #names: readonly string[];
   readonly #parts: readonly fc.Arbitrary<unknown>[];
   readonly #shrunk = new WeakSet<GeneratedTrial>();
   readonly #tried = new WeakMap<GeneratedTrial, SituationsTried>();
@@ -47,21 +52,22 @@ export class Trials extends fc.Arbitrary<GeneratedTrial> {
     const defaults = {
       // They shrink in this order. Removing faults first makes all later attempts cheaper.
       faults: faultPlans(),
-      actions: [],
+      actions: new Paced(({ dense }) => new Sublists(dense?.actions ?? [])),
       cluster: clusters(),
       settings: settings(),
       workload: workloads(),
       seed: fc.noShrink(fc.noBias(fc.nat(99_999))),
     };
     checkOptions("part of a trial", arbitraries, Object.keys(defaults));
-    const parts = { ...defaults, ...arbitraries };
+    const thresholds = new Paced(({ dense }) => new Sublists(dense?.thresholds ?? []));
+    const parts = { ...defaults, ...arbitraries, thresholds };
     for (const [name, part] of Object.entries(parts)) {
       if (part != null && typeof part !== "function") continue;
       throw new TypeError(
         `${name}: expected a value or a generator, such as the result of settings()`,
       );
     }
-    this.#names = Object.keys(parts) as (keyof GeneratedTrial)[];
+    this.#names = Object.keys(parts);
     this.#parts = Object.values(parts).map((part) =>
       isArbitrary(part) ? part : fc.constant(part),
     );
@@ -91,6 +97,15 @@ export class Trials extends fc.Arbitrary<GeneratedTrial> {
       );
       return this.#assemble({ values: paced, current: 0 });
     };
+    const dense = usual.value.faults.map((fault) => originOf(fault)?.dense).find(Boolean);
+    if (dense !== undefined) {
+      const pace = { scale, load: scale * DENSE_LOAD, longFault: null };
+      const longer = generateAt(pace);
+      const load = loadOf(longer.value) ?? pace.load;
+      const scenario = scenarioOf({ ...longer.value, faults: [] });
+      if (scenario === null) return longer;
+      return generateAt({ ...pace, load, dense: drawDenseSetup(scenario, dense, load, random) });
+    }
     const generateWith = (longFault: LongFault | null): fc.Value<GeneratedTrial> => {
       const wanted = scale * LOAD + (longFault?.duration ?? 0);
       const trial = generateAt({ scale, load: wanted, longFault });
@@ -133,11 +148,17 @@ export class Trials extends fc.Arbitrary<GeneratedTrial> {
 
   #assemble(context: Context): fc.Value<GeneratedTrial> {
     const entries = this.#names.map((name, i) => [name, context.values[i]?.value]);
-    const trial: GeneratedTrial = Object.fromEntries(entries);
+    const { thresholds, ...trial }: GeneratedTrial & Pick<DenseSetup, "thresholds"> =
+      Object.fromEntries(entries);
     if (!Array.isArray(trial.faults)) throw new TypeError("faults: expected a list");
     const faults = aimAtWorkload(trial.faults, trial.workload);
+    const unset = thresholds.filter(([name]) => writtenValue(trial.settings, name) === undefined);
     return new fc.Value(
-      { ...trial, faults, settings: yieldingTo(trial.workload, trial.settings) },
+      {
+        ...trial,
+        faults,
+        settings: withVariations(yieldingTo(trial.workload, trial.settings), unset),
+      },
       context,
     );
   }

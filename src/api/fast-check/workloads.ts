@@ -1,12 +1,12 @@
 /** Generates the clients of a scenario. */
 import fc from "fast-check";
 import type { ScenarioInput } from "../../scenario/schema/scenario-schema.ts";
-import { formatDuration, type Micros } from "../../sim/index.ts";
+import { formatDuration } from "../../sim/index.ts";
 import { COMMIT_POLICIES } from "../../workloads/consume-in-group.ts";
 import { type Choice, choose } from "./choices.ts";
 import { checkNames, checkOptions, isArbitrary, readDuration } from "./options.ts";
 import { originOf, withDefaultCommit, withOrigin } from "./origins.ts";
-import { Paced } from "./pace.ts";
+import { type Pace, Paced } from "./pace.ts";
 import { warn } from "./print-warning.ts";
 import { shorterTimes } from "./shrink-plan.ts";
 
@@ -31,8 +31,8 @@ export interface WorkloadChoices {
   /** The number of distinct keys. 0 sends records without keys, whose order per key cannot be checked. */
   readonly keys?: Choice<number>;
   /**
-   * Faults start and end within this time. Defaults to `"8s"`, scaled to the timeouts and extended for a fault
-   * that outlasts a client's timeout.
+   * Faults start and end within this time. Defaults to `"8s"`, or `"16s"` for dense faults. That is scaled to the
+   * timeouts, and extended for a fault that outlasts a client's timeout.
    */
   readonly duration?: Choice<string>;
 }
@@ -61,11 +61,11 @@ export function workloads(choices: WorkloadChoices = {}): fc.Arbitrary<Workload>
   if (choices.commit !== undefined && kinds.every((one) => !isArbitrary(one) && one !== "group")) {
     warn('commit: has no effect unless kind includes "group"');
   }
-  return new Paced(({ load }) => new Workloads(chosenWorkloads(choices, load), choices));
+  return new Paced((pace) => new Workloads(chosenWorkloads(choices, pace), choices));
 }
 
-function chosenWorkloads(choices: WorkloadChoices, load: Micros): fc.Arbitrary<Workload> {
-  const all = { ...WORKLOADS, ...choices };
+function chosenWorkloads(choices: WorkloadChoices, { load, dense }: Pace): fc.Arbitrary<Workload> {
+  const all = { ...WORKLOADS, ...(dense && { rate: dense.rates }), ...choices };
   const { kind, producers, consumers, rate, keys, duration = formatDuration(load) } = all;
   return fc
     .tuple(

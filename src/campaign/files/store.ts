@@ -71,6 +71,24 @@ export class Store {
     return file;
   }
 
+  /** Creates a folder that no other caller gets, and returns its name: `name`, or `name.2` and so on. */
+  reserveFolder(scenario: string, name: string): string {
+    const reserved = this.#trying(() => {
+      mkdirSync(join(this.#root, scenario), { recursive: true });
+      for (let i = 1; ; i++) {
+        const candidate = i === 1 ? name : `${name}.${i}`;
+        try {
+          mkdirSync(join(this.#root, scenario, candidate));
+          return candidate;
+        } catch (error) {
+          if ((error as NodeJS.ErrnoException).code !== "EEXIST") throw error;
+        }
+      }
+    });
+    // The write that follows reports the problem.
+    return reserved ?? name;
+  }
+
   /** Writes a property's scenario and failure file into `store/<scenario>/<name>`, like `writeFailure`. */
   writeCounterexample(
     scenario: string,
@@ -91,10 +109,11 @@ export class Store {
   /** Streams a recording into a new folder. Returns the relative path, or null on a write error. */
   writeRecording(scenario: string, seed: string, parts: Iterable<string>): string | null {
     return this.#trying(() => {
-      let folder = join(this.#root, scenario, folderName(seed, null));
-      for (let i = 2; existsSync(folder); i++) {
-        folder = join(this.#root, scenario, `${folderName(seed, null)}.${i}`);
-      }
+      const folder = join(
+        this.#root,
+        scenario,
+        this.reserveFolder(scenario, folderName(seed, null)),
+      );
       const path = join(folder, "failure.json");
       mkdirSync(folder, { recursive: true });
       try {

@@ -160,10 +160,10 @@ describe("trial shrink on a counterexample", () => {
   const parts = {
     cluster: clusters({ kafka: "4.4", brokers: 3, quorum: 1, partitions: 1 }),
     settings: { "min.insync.replicas": 2, "unclean.leader.election.enable": true },
-    workload: workloads({ producers: 1, consumers: 1, rate: 20, keys: 1, duration: "4s" }),
+    workload: workloads({ producers: 1, consumers: 1, rate: 20, keys: 1, duration: "7s" }),
     faults: [
-      { kill: "leader(orders-0)", at: "100ms", for: "300ms" },
-      { partition: "isr(orders-0)", at: "1.8s", for: "1.1s" },
+      { kill: "b3", at: "100ms", for: "3s" },
+      { kill: "b1, b2", at: "2.5s", for: "4s" },
     ],
   };
   const fileOf = (predicate) => {

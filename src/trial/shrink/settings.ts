@@ -54,6 +54,8 @@ export function hasSettingsOf(original: Scenario, reduced: Scenario): boolean {
 /** Leaves out the numbers of brokers and clients, which change as others are removed. */
 function describeSettings(scenario: Scenario): string[] {
   const all = scenario.topics.map(({ name, replicationFactor }) => `${name} ${replicationFactor}`);
+  const { controllers, zookeeper } = scenario.cluster;
+  all.push((controllers ?? zookeeper) >= 3 ? "a quorum" : "a single point of failure");
   visit(withOwnRelease(scenario), (place, config) => {
     all.push(JSON.stringify([place.replace(/\d+/, ""), Object.entries(config).sort()]));
     return config;

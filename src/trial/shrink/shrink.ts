@@ -47,7 +47,7 @@ export interface ShrinkRequest {
   readonly target: ShrinkTarget;
   /** Limits on the work that shrinking may do. */
   readonly budget?: ShrinkBudget;
-  /** Leaves all settings and replication factors as they are, because they are the premises of a claim. */
+  /** Keeps all settings, the replication factors and a quorum of three, as the premises of a claim. */
   readonly keepSettings?: boolean;
   /** The cluster that trials run on. Defaults to the model. */
   readonly backend?: AttemptOptions["backend"];

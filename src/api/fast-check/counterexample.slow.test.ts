@@ -1,0 +1,81 @@
+/** A counterexample is small, replays, and is true of Kafka. */
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import fc from "fast-check";
+import { afterAll, expect, test } from "vitest";
+import { parseFailureFile } from "../../trial/replay/failure-file.ts";
+import { recordedOptions } from "../../trial/replay/recorded-options.ts";
+import { runTrial, shrink } from "../index.ts";
+import { clusters, faultPlans, settings, trialProperty, workloads } from "./index.ts";
+
+const cwd = mkdtempSync(join(tmpdir(), "counterexample-"));
+afterAll(() => rmSync(cwd, { recursive: true }));
+
+function refute(parts, predicate, parameters = {}) {
+  const details = fc.check(trialProperty(parts, predicate, { cwd }), { seed: 1, ...parameters });
+  const [, path] = /trial replay (\S+)/.exec(fc.defaultReportMessage(details));
+  const file = parseFailureFile(readFileSync(join(cwd, path), "utf8"), path);
+  return { trial: details.counterexample[0], path, file };
+}
+
+test.each(["zookeeper", "kraft"])(
+  "a dense loss on %s shrinks to a few faults, and keeps its quorum",
+  (mode) => {
+    const parts = {
+      cluster: clusters({ mode }),
+      settings: settings({ acks: 1 }),
+      faults: faultPlans({ dense: "partition" }),
+    };
+    const { trial, file } = refute(parts, ({ outcome }) => outcome.lost === 0);
+    expect(trial.faults.length).toBeLessThanOrEqual(6);
+    expect(trial.cluster.quorum).toBeGreaterThanOrEqual(3);
+    const replayed = runTrial(recordedOptions(file));
+    expect(replayed.fingerprint).toBe(file.fingerprint);
+    expect(replayed.outcome.lost).toBeGreaterThan(0);
+    const [{ check, clause }] = replayed.outside;
+    const request = {
+      ...recordedOptions(file),
+      target: { check, clause },
+      budget: { attempts: 60 },
+    };
+    const { cluster } = shrink({ ...request, keepSettings: true }).scenario;
+    expect(cluster.controllers ?? cluster.zookeeper).toBeGreaterThanOrEqual(3);
+  },
+);
+
+test("properties that differ only in a captured value get their own folders", () => {
+  const paths = [1, 2, 3].map(
+    (limit) => refute({}, ({ counts }) => counts.acknowledged < limit, { endOnFailure: true }).path,
+  );
+  expect(new Set(paths).size).toBe(3);
+});
+
+test.each([{ kinds: ["kill"] }, { kinds: ["pause", "delay-messages"] }, { dense: true }])(
+  "shrinking %j leaves no fault that never fires",
+  (options) => {
+    const { file } = refute({ faults: faultPlans(options) }, () => false);
+    expect(file.scenario.faults).toHaveLength(1);
+    expect(String(file.warnings)).not.toContain("never fired");
+  },
+);
+
+// With Kafka's own timeouts, a session would need six losses of one packet in a row.
+test.each([
+  { mode: "zookeeper", timeouts: "fast" },
+  { mode: "kraft", timeouts: "fast" },
+  { mode: "zookeeper", timeouts: "medium" },
+])("12%% packet loss moves no leader with %j", (choices) => {
+  const parts = {
+    cluster: clusters(choices),
+    workload: workloads({ rate: 1 }),
+    faults: [{ loss: "all", rate: "12%", at: "1s", for: "6s" }],
+  };
+  const attach = (observers, fail) =>
+    observers.on("PartitionLeaderElected", () => fail("it moved"));
+  const invariants = [{ name: "leader-stays", attach }];
+  fc.assert(
+    trialProperty(parts, () => true, { invariants, cwd }),
+    { seed: 1, numRuns: 10, endOnFailure: true },
+  );
+});

@@ -1,0 +1,133 @@
+/** Generates the plans of `faultPlans({ dense })`, and what a trial needs besides for such a plan. */
+import fc from "fast-check";
+import { denseFaults } from "../../faults/dense.ts";
+import { type Layer, type LayerName, messageTypesOf } from "../../faults/dense-layers.ts";
+import type { FaultKind } from "../../faults/plan.ts";
+import { toWritten } from "../../faults/written.ts";
+import {
+  denseRates,
+  drawEnsembleWrites,
+  drawLayer,
+  drawThresholds,
+  layerOf,
+} from "../../scenario/random/dense.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import { MILLISECOND, type Micros, RandomStream, SECOND } from "../../sim/index.ts";
+import type { FaultFields } from "./fault-fields.ts";
+import { withOrigin } from "./origins.ts";
+import type { DenseSetup, Pace } from "./pace.ts";
+import { shorterLists } from "./shrink-list.ts";
+import { simplerFields } from "./shrink-plan.ts";
+
+/** The default duration of the load under dense faults, with `timeouts: fast`. */
+export const DENSE_LOAD: Micros = 16 * SECOND;
+
+/** What the user's options allow. */
+export interface DenseLimits {
+  readonly dense: true | LayerName;
+  readonly kinds: readonly FaultKind[];
+  readonly targets: readonly string[] | undefined;
+  readonly maxFaults: number | undefined;
+  readonly within: Micros | undefined;
+  readonly maxDuration: Micros | undefined;
+  /** Names the options that a fault exercises. */
+  readonly optionsOf: (kind: FaultKind, target: string) => string[];
+}
+
+type Plan = readonly FaultFields[];
+
+/** Outside `trialProperty`, the cluster is unknown. These targets exist in any. */
+function layerOfAnyCluster(name: LayerName): Layer {
+  const whole = name === "quorum" ? "except(servers, brokers)" : "brokers";
+  const messageTypes = messageTypesOf(name, false);
+  return {
+    members: [`any(${whole})`],
+    neighbors: [],
+    groups: [whole],
+    whole,
+    messageTypes,
+    timeouts: [],
+  };
+}
+
+function streamOf(random: fc.Random): RandomStream {
+  return new RandomStream("dense", String(random.nextInt(0, 0x7fff_ffff)));
+}
+
+export function drawDenseSetup(
+  scenario: Scenario,
+  dense: true | LayerName,
+  load: Micros,
+  source: fc.Random,
+): DenseSetup {
+  const random = streamOf(source);
+  const name = dense === true ? drawLayer(scenario, random) : dense;
+  const isKRaft = scenario.cluster.controllers !== undefined;
+  const { broker, zookeeper } = drawThresholds(random, isKRaft);
+  const writes = name === "quorum" && !isKRaft ? drawEnsembleWrites(random, load) : [];
+  return {
+    rates: denseRates(name),
+    layer: layerOf(name, scenario, name === "quorum" ? [] : ["any(clients)"]),
+    thresholds: [
+      ...Object.entries(broker),
+      ...Object.entries(zookeeper).map(
+        ([key, value]) => [`cluster.zookeeperConfig.${key}`, value] as const,
+      ),
+    ],
+    actions: writes.map((action) => withOrigin(action, { options: [] })),
+  };
+}
+
+export class DensePlans extends fc.Arbitrary<Plan> {
+  readonly #limits: DenseLimits;
+  readonly #pace: Pace;
+
+  constructor(limits: DenseLimits, pace: Pace) {
+    super();
+    this.#limits = limits;
+    this.#pace = pace;
+  }
+
+  generate(random: fc.Random): fc.Value<Plan> {
+    const { dense, kinds, targets, maxFaults, within, maxDuration, optionsOf } = this.#limits;
+    const { scale, load } = this.#pace;
+    const usual =
+      this.#pace.dense?.layer ?? layerOfAnyCluster(dense === true ? "partition" : dense);
+    const layer = targets
+      ? { ...usual, members: targets, neighbors: [], groups: [], whole: null }
+      : usual;
+    // The first writes come before the faults, and the last faults have time to take effect.
+    const margin = Math.floor(Math.min(within ?? load, load) / 16 / MILLISECOND) * MILLISECOND;
+    const window = { start: margin, end: Math.min(within ?? load, load - margin) };
+    const faults = denseFaults(streamOf(random), {
+      layer,
+      kinds,
+      ...window,
+      scale,
+      maxFaults,
+      maxDuration,
+    });
+    const plan = faults.map((fault) =>
+      withOrigin(toWritten(fault), {
+        options: optionsOf(fault.kind, fault.target),
+        within,
+        maxDuration,
+        dense,
+      }),
+    );
+    return new fc.Value(plan, undefined);
+  }
+
+  canShrinkWithoutContext(_plan: unknown): _plan is Plan {
+    return false;
+  }
+
+  /** The context is the last removal, or else the position of the last simplification. */
+  shrink(plan: Plan, context: unknown): fc.Stream<fc.Value<Plan>> {
+    const shorter = fc.stream(shorterLists(plan, context, 1));
+    const from = typeof context === "number" ? context : 0;
+    const values = simplerFields(plan).map((simpler, i) => new fc.Value(simpler, i));
+    const simpler = fc.Stream.of(...values.slice(from));
+    return typeof context === "number" ? simpler.join(shorter) : shorter.join(simpler);
+  }
+}

@@ -1,0 +1,54 @@
+/** A pass is worth only as much as its runs have reached, so each rate has a floor. */
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { clusters, faultPlans, settings, TrialStatistics, trialProperty } from "./index.ts";
+
+const RUNS = 30;
+
+function search(mode, faults) {
+  const statistics = new TrialStatistics();
+  const results = [];
+  const parts = {
+    cluster: clusters({ mode, partitions: 1 }),
+    settings: settings({ acks: "all", "min.insync.replicas": 2 }),
+    faults,
+  };
+  const note = ({ counts, coverage }) => void results.push({ ...counts, ...coverage.exposure });
+  fc.assert(trialProperty(parts, note, { statistics }), { seed: 1, numRuns: RUNS });
+  const mean = (read) => results.reduce((sum, result) => sum + read(result), 0) / results.length;
+  return { shareOf: (label) => statistics.counts.get(label) / RUNS, mean };
+}
+
+test("default clusters have a quorum of three or five, and half of them have ZooKeeper", () => {
+  const sample = fc.sample(clusters(), 1_000);
+  expect(new Set(sample.map(({ quorum }) => quorum))).toEqual(new Set([3, 5]));
+  expect(sample.filter(({ mode }) => mode === "zookeeper").length / 1_000).toBeCloseTo(0.5, 1);
+});
+
+test.each(["zookeeper", "kraft"])(
+  "dense faults reach every layer on %s, while writes go on",
+  (mode) => {
+    const { shareOf, mean } = search(mode, faultPlans({ dense: true }));
+    const floors = {
+      "quorum election": 0.3,
+      "expired session": 0.3,
+      "controller election": 0.3,
+      "leader election": 0.3,
+      "log truncation": 0.05,
+      retransmission: 0.5,
+    };
+    for (const [label, floor] of Object.entries(floors))
+      expect(shareOf(label), label).toBeGreaterThanOrEqual(floor);
+    expect(mean(({ acknowledged }) => acknowledged)).toBeGreaterThan(50);
+    expect(mean(({ loss }) => loss.exempt / loss.total)).toBeLessThan(0.2);
+  },
+);
+
+test.each(["zookeeper", "kraft"])(
+  "four faults reach the quorum on %s, and drop packets",
+  (mode) => {
+    const { shareOf } = search(mode, faultPlans({ kinds: ["kill", "partition", "loss"] }));
+    expect(shareOf("quorum election")).toBeGreaterThanOrEqual(0.15);
+    expect(shareOf("retransmission")).toBeGreaterThanOrEqual(0.3);
+  },
+);
