@@ -6,7 +6,7 @@ test("offsets are immutable, order holds per key, and acks=all loses no write", 
   const property = trialProperty(
     {
       settings: settings({ acks: "all", "min.insync.replicas": 2 }),
-      faults: faultPlans({ kinds: ["kill", "partition", "loss"] }),
+      faults: faultPlans({ dense: true }),
     },
     (result) =>
       assertChecksHeld(result, "OffsetImmutability", "OrderPerKey", "NoAcknowledgedWriteLost"),

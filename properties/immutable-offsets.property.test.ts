@@ -8,17 +8,35 @@ import {
   trialProperty,
 } from "kafka-trial/fast-check";
 import { expect, test } from "vitest";
-import { counterexample, RUNS, replay, SMALL } from "./support/runs.js";
-
-const faults = faultPlans({ kinds: ["kill", "partition", "loss", "fast-restart", "clog"] });
+import { CONTROL_PLANES, counterexample, denseRuns, replay, SMALL } from "./support/runs.js";
 
 function offsetsAreImmutable(result: TrialResult) {
   assertChecksHeld(result, "OffsetImmutability", "inconsistent-offsets");
 }
 
-test("offsets are immutable in crashes and partitions on a lossy network", () => {
-  fc.assert(trialProperty({ faults }, offsetsAreImmutable), RUNS);
-});
+test.each(CONTROL_PLANES)(
+  "offsets are immutable on %s, even if flushed brokers lose power",
+  (_, cluster) => {
+    const faults = faultPlans({
+      dense: true,
+      kinds: [
+        "kill",
+        "power-off",
+        "crash-point",
+        "partition",
+        "clog",
+        "loss",
+        "slow-disk",
+        "delay-messages",
+      ],
+    });
+    const flushed = settings({ "min.insync.replicas": 2, "flush.messages": 1 });
+    fc.assert(
+      trialProperty({ cluster, faults, settings: flushed }, offsetsAreImmutable),
+      denseRuns(1),
+    );
+  },
+);
 
 test("unclean leader election does give an offset to a second record", () => {
   const unclean = settings({ "unclean.leader.election.enable": true, "min.insync.replicas": 1 });

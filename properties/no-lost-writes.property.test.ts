@@ -9,7 +9,7 @@ import {
   trialProperty,
 } from "kafka-trial/fast-check";
 import { expect, test } from "vitest";
-import { counterexample, RUNS, replay, SMALL } from "./support/runs.js";
+import { CONTROL_PLANES, counterexample, denseRuns, RUNS, replay, SMALL } from "./support/runs.js";
 
 const faults = faultPlans({ kinds: ["kill", "partition", "loss", "pause", "stop"] });
 const durable = settings({ acks: "all", "min.insync.replicas": 2 });
@@ -19,7 +19,12 @@ function losesNothing(result: TrialResult) {
   assertChecksHeld(result, "NoAcknowledgedWriteLost");
 }
 
-test("acks=all loses no acknowledged write in crashes and partitions on a lossy network", () => {
+test.each(CONTROL_PLANES)("acks=all loses no acknowledged write on %s", (_, cluster) => {
+  const parts = { cluster, faults: faultPlans({ dense: true }), settings: durable };
+  fc.assert(trialProperty(parts, losesNothing), denseRuns(2));
+});
+
+test("acks=all loses no acknowledged write while an operator moves leaders", () => {
   const actions = operatorActions({ kinds: ["elect", "add-partitions"] });
   fc.assert(trialProperty({ faults, actions, settings: durable }, losesNothing), RUNS);
 });

@@ -9,7 +9,7 @@ import {
   workloads,
 } from "kafka-trial/fast-check";
 import { expect, test } from "vitest";
-import { counterexample, RUNS, replay } from "./support/runs.js";
+import { CONTROL_PLANES, counterexample, denseRuns, replay } from "./support/runs.js";
 
 const faults = faultPlans({ kinds: ["kill", "partition", "loss", "reset", "latency"] });
 const workload = workloads({ keys: [1, 3], rate: 20 });
@@ -19,8 +19,22 @@ function keepsOrder(result: TrialResult) {
   expect(result.outcome.outOfOrder).toBe(0);
 }
 
-test("an idempotent producer keeps the order per key through retries", () => {
-  fc.assert(trialProperty({ faults, workload }, keepsOrder), RUNS);
+test.each(CONTROL_PLANES)("an idempotent producer keeps the order per key on %s", (_, cluster) => {
+  // Its requests and batches expire within a single fault.
+  const impatient = fc.constantFrom(1_500, 12_000).map((timeout) => ({
+    duration: "12s",
+    producers: [
+      { rate: 10, keys: 3, config: { "request.timeout.ms": 700, "delivery.timeout.ms": timeout } },
+    ],
+    consumers: [{}],
+  }));
+  const parts = {
+    cluster,
+    faults: faultPlans({ dense: "partition" }),
+    workload: impatient,
+    settings: settings({ "min.insync.replicas": 2 }),
+  };
+  fc.assert(trialProperty(parts, keepsOrder), denseRuns(3));
 });
 
 test("without idempotence, a retry can be overtaken by a later record", () => {

@@ -4,6 +4,7 @@ import {
   assertChecksHeld,
   clusters,
   faultPlans,
+  settings,
   type TrialResult,
   trialProperty,
   workloads,
@@ -13,6 +14,8 @@ import { counterexample, RUNS, replay } from "./support/runs.js";
 
 const cluster = clusters({ partitions: [2, 3] });
 const workload = workloads({ kind: "transactions", rate: 5 });
+/** The default of 50 partitions would take most of the time. */
+const small = { "transaction.state.log.num.partitions": 3 };
 const targets = ["t1", "leader(orders-0)", "b1", "b2", "controller"];
 const faults = faultPlans({ kinds: ["kill", "pause", "stop"], targets });
 
@@ -22,7 +25,10 @@ function isAtomic(result: TrialResult) {
 }
 
 test("a transfer takes effect completely or not at all when clients and brokers crash", () => {
-  fc.assert(trialProperty({ cluster, workload, faults }, isAtomic), RUNS);
+  fc.assert(
+    trialProperty({ cluster, workload, faults, settings: settings(small) }, isAtomic),
+    RUNS,
+  );
 });
 
 test("if every broker loses power at once, a transfer can take effect in part", () => {
@@ -31,7 +37,7 @@ test("if every broker loses power at once, a transfer can take effect in part", 
     {
       cluster: clusters({ kafka: "4.4", brokers: 3, quorum: 1, partitions: 3 }),
       workload,
-      settings: {},
+      settings: small,
       faults: blackout,
     },
     (result) => {

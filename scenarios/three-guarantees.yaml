@@ -3,12 +3,14 @@ description: >-
   Safe settings keep Kafka's three guarantees under random faults. Servers crash, pause and are
   partitioned on a lossy network. Offsets stay immutable, order holds per key, and acks=all loses no write.
 timeouts: fast
-duration: 20s
+scaleTcp: true
+duration: 16s
 topics:
   - { name: orders, partitions: 2, config: { min.insync.replicas: 2 } }
 producers:
-  - { count: 2, rate: 10, config: { acks: all } }
+  - { count: 2, rate: 5, config: { acks: all } }
 consumers:
   - count: 1
 nemesis:
-  kinds: [kill, stop, pause, partition, loss]
+  dense: true
+  dataLoss: false

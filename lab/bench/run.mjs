@@ -4,6 +4,7 @@ import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { build } from "esbuild";
+import { sharedShapes } from "../../scripts/shared-shapes.mjs";
 
 const [name = "model", ...rest] = process.argv.slice(2);
 // Inside node_modules, so that unbundled dependencies resolve.
@@ -15,6 +16,7 @@ await build({
   bundle: true,
   platform: "node",
   format: "esm",
+  plugins: [sharedShapes],
   external: ["esbuild", "istanbul-lib-instrument", "@stryker-mutator/instrumenter"],
   banner: {
     js: 'import { createRequire } from "node:module"; const require = createRequire(import.meta.url);',

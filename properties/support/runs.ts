@@ -18,6 +18,17 @@ const { PROPERTY_RUNS } = process.env;
 export const RUNS: { readonly numRuns: number; readonly seed?: number } =
   PROPERTY_RUNS === undefined ? { numRuns: 15, seed: 1 } : { numRuns: Number(PROPERTY_RUNS) };
 
+/** Runs with dense faults cost more. Each test passes its own seed, so that no two try the same plans. */
+export function denseRuns(seed: number): typeof RUNS {
+  return PROPERTY_RUNS === undefined ? { numRuns: 6, seed } : RUNS;
+}
+
+/** The smallest clusters with a quorum, by the name of their control plane. */
+export const CONTROL_PLANES = [
+  ["ZooKeeper", clusters({ mode: "zookeeper", brokers: 3, partitions: 1 })],
+  ["KRaft", clusters({ mode: "kraft", brokers: 3, partitions: 1 })],
+] as const;
+
 /** Fixes everything but the faults and settings, so that a search has little to shrink. */
 export const SMALL = {
   cluster: clusters({ kafka: "4.4", brokers: 3, quorum: 1, partitions: 1 }),

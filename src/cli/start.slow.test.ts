@@ -19,6 +19,7 @@ test("fits one screen, and its command reproduces the loss", async () => {
   expect(lines.length).toBeLessThanOrEqual(25);
   expect(lines.filter((line) => line.length > 80)).toEqual([]);
   expect(out.match(/held: 2 trials, [1-9]\d* faults/g)).toHaveLength(6);
+  expect(out).toMatch(/Reached +[1-9]\d* quorum elections/);
   const again = await folder.trial(.../Reproduce +npx trial (.*)/.exec(out)[1].split(" "));
   expect(lines).toContain(again.out.split("\n")[0]);
   expect(again.out).toMatch(/records were lost.*trial explain.*trial shrink.*trial view/s);

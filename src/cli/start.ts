@@ -1,6 +1,8 @@
 /** `npm start`: tests the three guarantees on both control planes, and then shows one loss. */
+
 import { findScenario, prepare } from "../extensions/scenarios.ts";
-import { runTrial } from "../extensions/trials.ts";
+import { Trial } from "../extensions/trials.ts";
+import { watchReach } from "../trial/outcome/reach.ts";
 import type { TrialName } from "../ui/report/terminal/commands.ts";
 import { type NamedResult, startLines, worstOf } from "../ui/report/terminal/start-screen.ts";
 import type { ExitCode } from "./exit-code.ts";
@@ -17,8 +19,10 @@ const CLUSTERS = [
 export function start(io: Io, seeds = 10, variant: string | null = null): ExitCode {
   const run = (name: TrialName): NamedResult => {
     const source = findScenario(name.scenario, io.cwd);
-    const result = runTrial(prepare({ ...name, source }).trialFor(name.seed));
-    return { name, result };
+    const trial = new Trial(prepare({ ...name, source }).trialFor(name.seed));
+    const reachOf = watchReach(trial);
+    const result = trial.run();
+    return { name, result, reach: reachOf(result) };
   };
   if (io.terminal) io.err(`Running ${seeds * CLUSTERS.length} trials...\n`);
   const columns = CLUSTERS.map(({ title, overrides }) => ({

@@ -1,5 +1,5 @@
 /**
- * Measures how hard the default generators hit, with the README's property and its fault kinds.
+ * Measures how hard the default generators hit, with the README's property.
  *
  * `npm run bench -- properties MEASUREMENT [--runs N] [--seed 1] [--only CONFIGURATION]`
  *
@@ -8,6 +8,7 @@
  * - `readme`: runs the property as written, 20 times unless `--runs` says otherwise. Prints its statistics
  *   and CPU time, and exits with 1 if it fails.
  * - `claims`: how many runs it takes to refute each false claim in `claims.ts`, up to 100.
+ * - `shrinking`: how far the property's counterexample shrinks for each of ten planted bugs, and at what cost.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -45,6 +46,20 @@ const WEAKENED: { readonly [name: string]: SettingChoices } = {
   "unclean elections, min.insync.replicas=1": { ...UNCLEAN, "min.insync.replicas": 1 },
 };
 
+/** Bugs that show only under faults. */
+const SHRUNK_VARIANTS = [
+  "zookeeper-no-truncation",
+  "zookeeper-vote-ignores-zxid",
+  "zookeeper-commits-missed-while-joining",
+  "voter-votes-twice",
+  "quorum-ignores-logs",
+  "restarted-leader-goes-on",
+  "no-truncation",
+  "leader-truncates-to-high-watermark",
+  "no-duplicate-detection",
+  "producer-state-not-rebuilt",
+];
+
 const selected = Object.entries(WEAKENED).filter(([name]) => name.includes(values.only));
 
 const guaranteesHold: TrialPredicate = (result) =>
@@ -58,7 +73,7 @@ function property(
   predicate: TrialPredicate,
   options: TrialPropertyOptions,
 ) {
-  const faults = faultPlans({ kinds: ["kill", "partition", "loss"] });
+  const faults = faultPlans({ dense: true });
   return trialProperty({ settings: settings(choices), faults }, predicate, options);
 }
 
@@ -131,6 +146,19 @@ const MEASUREMENTS: { readonly [name: string]: () => void } = {
     const { user, system } = process.cpuUsage();
     console.log(`The property held in ${statistics}`);
     console.log(`${((user + system) / 1e6).toFixed(1)} CPU seconds, including startup`);
+  },
+  shrinking() {
+    for (const variant of SHRUNK_VARIANTS) {
+      let trials = 0;
+      const counted = property(README, () => true, { cwd, variant }).beforeEach(
+        () => void trials++,
+      );
+      const { counterexample, numRuns } = fc.check(counted, { seed, numRuns: runsOr(40) });
+      const shrunk = `${counterexample?.[0].faults.length} faults after ${trials - numRuns} attempts`;
+      console.log(
+        `${variant}: ${counterexample === null ? "not caught" : `run ${numRuns}, ${shrunk}`}`,
+      );
+    }
   },
   claims() {
     for (const { claim, parts, predicate } of FALSE_CLAIMS) {

@@ -1,5 +1,7 @@
 /** The screen of `npm start`: a verdict for each guarantee and control plane, one loss, and what to try next. */
+
 import { firedFaults } from "../../../trial/judge/warnings.ts";
+import type { Reach, ReachedEvent } from "../../../trial/outcome/reach.ts";
 import type { TrialResult } from "../../../trial/result.ts";
 import { STATUSES } from "../../../trial/status.ts";
 import { LABEL } from "../../../trial/summary/labels.ts";
@@ -11,6 +13,7 @@ import { type Paint, plural } from "./text.ts";
 export interface NamedResult {
   readonly name: TrialName;
   readonly result: TrialResult;
+  readonly reach: Reach;
 }
 
 interface Column {
@@ -23,6 +26,12 @@ const GUARANTEES = [
   ["Order per key", "OrderPerKey"],
   ["No loss, acks=all", "NoAcknowledgedWriteLost"],
 ] as const;
+
+/** One list for each line. */
+const REACHED: readonly (readonly ReachedEvent[])[] = [
+  ["quorum election", "expired session", "controller election"],
+  ["log truncation", "retransmission"],
+];
 
 const NEXT_STEPS: Commands = [
   ["Find the fix", "npx trial explain acks-1-loss --seed 1 --why"],
@@ -53,6 +62,7 @@ export function startLines(columns: readonly Column[], loss: NamedResult, colors
     "",
     colors.bold(row("Model of Kafka", ({ title }) => title)),
     ...GUARANTEES.map(([label, check]) => row(label, (column) => verdictOf(check, column))),
+    ...reachLines(columns.flatMap(({ trials }) => trials)),
     "",
     colors.bold("With unsafe settings, Kafka loses records, as it documents:"),
     ...storyLines(loss, colors),
@@ -60,6 +70,17 @@ export function startLines(columns: readonly Column[], loss: NamedResult, colors
     colors.bold("Try next"),
     ...commandLines(NEXT_STEPS),
   ];
+}
+
+function reachLines(trials: readonly NamedResult[]): string[] {
+  const total = (event: ReachedEvent): string =>
+    plural(
+      trials.reduce((sum, { reach }) => sum + (reach.get(event) ?? 0), 0),
+      event,
+    );
+  return REACHED.map(
+    (events, i) => `  ${(i === 0 ? "Reached" : "").padEnd(9)}${events.map(total).join(", ")}`,
+  );
 }
 
 /** A waived finding counts too. */
