@@ -16,7 +16,7 @@ function scenario(name: string, knownSeeds: readonly string[] = []): CampaignSce
   };
 }
 
-interface Setup extends Partial<Pick<CampaignOptions, "budgetMs" | "bail" | "graceMs">> {
+interface Setup extends Partial<Pick<CampaignOptions, "budgetMs" | "bail" | "graceMs" | "now">> {
   readonly scenarios?: readonly CampaignScenario[];
   readonly to?: number;
   readonly concurrency?: number;
@@ -36,7 +36,7 @@ function campaignOf(setup: Setup) {
     bail: setup.bail ?? null,
     ...(setup.graceMs === undefined ? {} : { graceMs: setup.graceMs }),
     onTrial: (trial) => trials.push(trial),
-    now: () => performance.now(),
+    now: setup.now ?? (() => performance.now()),
   });
   return { campaign, runner, trials };
 }
@@ -122,6 +122,8 @@ describe("failures are never lost", () => {
   test("trials that are still running when the budget ends are counted", async () => {
     const { campaign, trials } = campaignOf({
       budgetMs: 20,
+      // Only the timer ends it, however slowly a busy machine starts the trials.
+      now: () => 0,
       to: Number.POSITIVE_INFINITY,
       run: async (batch) => {
         await sleep(60);
