@@ -44,7 +44,7 @@ export function clusterFacts(scenario: Scenario): ClusterFacts & ConfiguredLimit
   return {
     topics: allTopics(scenario).map((topic) => weakest(topic, scenario, broker)),
     producers,
-    ...(scenario.clients && { hasRealClients: true }),
+    ...(scenario.clients && { clientLibrary: scenario.clients.library ?? "own" }),
     ...transactionFacts(scenario),
     ...configuredLimits(scenario, each, writersOf(scenario), (one, { config }) =>
       topicConfig(one, stringify(config)),

@@ -63,8 +63,8 @@ export interface StreamFacts {
 }
 
 export interface ClusterFacts {
-  /** Set if the workloads run on a real client library. */
-  readonly hasRealClients?: boolean;
+  /** The real client library that the workloads run on, if any. It is "own" for a user's driver. */
+  readonly clientLibrary?: string | undefined;
   /** In a story, `topics` and `producers` grow while the cluster runs. Do not copy them at startup. */
   readonly topics: readonly TopicFacts[];
   readonly producers: readonly ProducerFacts[];

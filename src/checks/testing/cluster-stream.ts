@@ -20,6 +20,7 @@ export interface StreamOptions {
   readonly producers?: readonly ProducerFacts[];
   readonly uncleanLeaderElection?: boolean;
   readonly zooKeeperRelease?: string;
+  readonly clientLibrary?: string | undefined;
   readonly producerIdExpirationMs?: number;
   readonly features?: Partial<ClusterFacts["features"]>;
 }
@@ -84,6 +85,7 @@ export class ClusterStream {
       brokers: 3,
       zookeeperServers: [1, 2, 3],
       zooKeeperRelease: options.zooKeeperRelease,
+      clientLibrary: options.clientLibrary,
     };
     const report = (finding: Finding) => {
       this.findings.push(finding);

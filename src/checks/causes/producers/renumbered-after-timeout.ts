@@ -1,5 +1,5 @@
 /** An expired batch leaves a gap, which the producer closes by renumbering the next ones [PRD-12]. */
-import { defineCause, type Micros, mapIn, ORDER, type PartitionShadow, time } from "../cause.ts";
+import { defineCause, type Micros, mapIn, type PartitionShadow, time } from "../cause.ts";
 import { Renumberings } from "../shared/renumberings.ts";
 import { SentRecords } from "../shared/sent-records.ts";
 
@@ -15,18 +15,20 @@ export const RENUMBERED_AFTER_TIMEOUT = defineCause({
   reason: "after one batch timed out, an idempotent producer resent the next ones as new",
   fact: "a batch timed out with an unknown result, and its producer then resent other batches for that partition in a new epoch",
   reach: "the records that it resent",
-  waives: ["duplicate", ...ORDER],
+  waives: ["duplicate"],
   bug: {
     name: "renumbered-after-timeout",
     summary:
       "When a batch exceeds delivery.timeout.ms, an idempotent producer can resend the next ones in a new epoch, although their first attempts are stored too.",
     versions: { on: ["3.9", "4.4"] },
-    harm: "duplicates or reorders records",
+    harm: "duplicates records",
     scenario: "docs/finds/renumbered-after-timeout.yaml",
     evidence: "real",
     command: "trial run renumbered-after-timeout --seed 1 --real --clients java",
   },
-  watch({ observers, shadow, use, waive }) {
+  watch({ observers, shadow, facts, use, waive }) {
+    // The same symptom in another library is that library's own bug.
+    if ((facts.clientLibrary ?? "java") !== "java") return;
     const records = use(SentRecords).list(waive);
     const epochs = new Map<string, number>();
     const timeouts = new Map<PartitionShadow, Map<string, Timeout>>();

@@ -7,8 +7,8 @@ import { Stream } from "../../testing/stream.ts";
 import { crash, emit } from "./premises.ts";
 
 const PRODUCER = { name: "p1", acks: 1, idempotent: false, maxInFlight: 5 } as const;
-export const producing = (settings: Partial<ProducerFacts> = {}): Stream =>
-  new Stream({ producers: [{ ...PRODUCER, ...settings }] }).committed("a");
+export const producing = (settings: Partial<ProducerFacts> = {}, clientLibrary?: string): Stream =>
+  new Stream({ producers: [{ ...PRODUCER, ...settings }], clientLibrary }).committed("a");
 export const cluster = (features: Partial<ClusterFacts["features"]> = {}): Stream =>
   new Stream({ features }).committed("a");
 export const X = { record: "x", offset: 1 };

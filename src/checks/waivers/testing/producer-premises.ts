@@ -10,7 +10,7 @@ import { Waivers } from "../waivers.ts";
 import { batchAt, cluster, producing, X } from "./client-situations.ts";
 import { configured, emit, emitStep, type PremiseCases, waiverOf } from "./premises.ts";
 
-const idempotent = (): Stream => producing({ acks: -1, idempotent: true });
+const idempotent = (library?: string): Stream => producing({ acks: -1, idempotent: true }, library);
 /** "x" is sent twice. The leader that has stored it restarts, and then answers with `errorCode`. */
 function renumbered(errorCode: number, retriedInEpoch: number, sizeInBytes = 100): string | null {
   const stream = idempotent().sent("p1", "x", 1, 0).write(1, "x", { sequence: 0 }).restart(1, 2);
@@ -25,8 +25,12 @@ function renumbered(errorCode: number, retriedInEpoch: number, sizeInBytes = 100
 }
 
 /** "x" is stored, another record times out, and "x" is sent again. */
-function resentAfterTimeout(failure: object, retriedInEpoch: number = 1): string | null {
-  const stream = idempotent().sent("p1", "x", 1, 0).write(1, "x", { sequence: 0 });
+function resentAfterTimeout(
+  failure: object,
+  retriedInEpoch: number = 1,
+  library?: string,
+): string | null {
+  const stream = idempotent(library).sent("p1", "x", 1, 0).write(1, "x", { sequence: 0 });
   emit(stream, "RecordFailed", {
     producer: "p1",
     value: "w",
@@ -195,6 +199,7 @@ faults: [{ clog: b1, peers: c1, at: 1s, for: 3s }]`),
     "it was of the same producer": (premise) =>
       resentAfterTimeout({ producer: premise ? "p1" : "p2" }),
     "the retry has a new epoch": (premise) => resentAfterTimeout({}, premise ? 1 : 0),
+    "the producer is Java's": (premise) => resentAfterTimeout({}, 1, premise ? "java" : "franz-go"),
   },
   "hint-of-deleted-topic": {
     "the topic was recreated": (premise) => {

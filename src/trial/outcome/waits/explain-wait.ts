@@ -156,7 +156,7 @@ function* obstaclesOf(
   if (fatal !== undefined)
     yield { ...stated("its library had reported a fatal error"), error: fatal.code };
   // A real library may back off for much longer than the model's clients.
-  if (circumstances.facts.hasRealClients || application !== undefined)
+  if (circumstances.facts.clientLibrary !== undefined || application !== undefined)
     yield* new WaitingClient(state, node, Math.max(stall.from, at - LIBRARY_BACKOFF)).forPartition(
       partition,
     );
