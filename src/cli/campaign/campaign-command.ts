@@ -4,6 +4,7 @@ import { availableParallelism } from "node:os";
 import { Campaign } from "../../campaign/campaign.ts";
 import { type JournalTrial, readJournalTrials } from "../../campaign/files/journal.ts";
 import { Store } from "../../campaign/files/store.ts";
+import type { CellQueue } from "../../campaign/overlaps/cell-queue.ts";
 import { GridResults } from "../../campaign/overlaps/grid-results.ts";
 import { GridSchedule } from "../../campaign/overlaps/grid-schedule.ts";
 import { REMOTE_BATCH_MS, Schedule } from "../../campaign/planning/schedule.ts";
@@ -125,6 +126,7 @@ export async function campaignCommandLine(
   if (plan.header.isGrid === true) {
     const grid = gridOf(siteOf(plan.overrides, variant));
     session.summary.grid = new GridResults(grid, plan.range, plan.shard);
+    if (options.runs !== false) await forecastCells(session.summary.grid.queue, plan, io);
   }
   const crashResults = new CrashResults();
   session.summary.crashes = crashResults;
@@ -139,6 +141,17 @@ export async function campaignCommandLine(
   const journal = await runTrials(session, limits, io);
   await print(session, journal, kafka, outputOf(options, io));
   return exitCodeOf(session.summary, session.requirements);
+}
+
+/** Tells the queue which operations run a patch's methods. */
+async function forecastCells(queue: CellQueue, plan: CampaignPlan, io: Io): Promise<void> {
+  const { changedCode } = plan.header;
+  const kafka = realKafkaOf(plan.header);
+  if (kafka?.patch === undefined || changedCode === undefined) return;
+  const { installOptions } = await import("../request/real-setup.ts");
+  const { forecastsFor } = await import("../../extensions/real-kafka/operation-methods.ts");
+  const request = { kafka, changedCode, site: siteOf(plan.overrides, null), cells: queue.size };
+  queue.expect(await forecastsFor(request, installOptions(kafka.jvmStart, io)));
 }
 
 function count(session: Session, { trial, file }: JournalTrial, elapsedMs: number): void {

@@ -65,11 +65,15 @@ const BROKER_SETTINGS: Settings = {
 };
 
 /** Returns the image for this installation, building it if necessary. Throws NoImage. */
-export async function warmImage(kafka: Installation, reporter: ImageReporter): Promise<JvmImage> {
+export async function warmImage(
+  kafka: Installation,
+  reporter: ImageReporter,
+  cache: typeof cachedImage | typeof cachedSmallImage = cachedImage,
+): Promise<JvmImage> {
   const { words, prepare } = clustersOf(kafka);
   const classPath = `${kafka.jars}:${compileWarmUp(kafka, words.includes(ZOOKEEPER))}`;
   const options = imageOptions(kafka, classPath);
-  return cachedImage({ options, command: ["WarmUp", ...words], prepare }, reporter);
+  return cache({ options, command: ["WarmUp", ...words], prepare }, reporter);
 }
 
 export function imageOptions({ logging, jvmOptions = [] }: Code, classPath: string): string[] {

@@ -15,6 +15,7 @@ import { NoJava, runTool } from "./run-tool.ts";
 /** The main class that reports probes. See java/changes/node/Launcher.java for its arguments. */
 export const LAUNCHER = "kafkatrial.changes.Launcher";
 
+const TOOL_OPTIONS = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"];
 const ASM_VERSION = "9.8";
 const ASM = [`org.ow2.asm:asm-commons:${ASM_VERSION}`];
 
@@ -48,16 +49,13 @@ export function changedClasses(
     throw new NoJava(`--patch ${patch}: no such folder or jar`);
   }
   const tool = compileTool(say);
-  const launcher = jarWithAgent({
-    name: "change-launcher",
-    folders: [join(toolSources(), "node")],
-  });
+  const launcher = compileLauncher();
   const stamps = [classPath, base].map((jars) => jars.split(":").map(stampOf).join());
   const folder = cached(
     "changes",
     [tool, launcher, patch && digestOf(patch), ...stamps],
     (into) => {
-      const commandLine = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", tool, "Changes"];
+      const commandLine = [...TOOL_OPTIONS, "-cp", tool, "Changes"];
       const operands = [classPath, patch, base, launcher, into];
       const { command } = findAgent().java;
       const { status, stderr } = spawnSync(command, [...commandLine, ...operands], {
@@ -76,6 +74,34 @@ export function changedClasses(
       ...parseMethods(readFileSync(join(folder, "methods.tsv"), "utf8")),
     },
   };
+}
+
+/** Adds a probe to the start of each of Kafka's methods. `methods` has their names by probe. Throws NoJava. */
+export function probedMethods(
+  classPath: string,
+  say: (text: string) => void,
+): { readonly jar: string; readonly methods: readonly string[] } {
+  const library = compileTool(say);
+  const launcher = compileLauncher();
+  const folders = [join(toolSources(), "methods")];
+  const tool = jarWithAgent({ name: "method-tool", folders, classPath: library });
+  const key = [tool, launcher, ...classPath.split(":").map(stampOf)];
+  const folder = cached("probed-methods", key, (into) => {
+    const commandLine = [...TOOL_OPTIONS, "-cp", `${tool}:${library}`, "MethodProbes"];
+    const operands = [classPath, launcher, into];
+    runTool(findAgent().java.command, [...commandLine, ...operands], "to add probes", into);
+  });
+  const methods = readFileSync(join(folder, "methods.txt"), "utf8").split("\n");
+  return { jar: join(folder, "classes.jar"), methods };
+}
+
+/** The name that `probedMethods` gives a method. */
+export function methodName(method: ChangedMethod): string {
+  return `${method.class}.${method.name}${method.descriptor}`;
+}
+
+function compileLauncher(): string {
+  return jarWithAgent({ name: "change-launcher", folders: [join(toolSources(), "node")] });
 }
 
 /** Reads the table that java/changes/Instrumenter.java writes. */
