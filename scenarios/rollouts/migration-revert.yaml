@@ -10,6 +10,8 @@ cluster:
   zookeeper: 3
   brokers: 3
   config:
+    # Kafka's guide provisions a dynamic quorum.
+    kraft.version: 1
     offsets.topic.num.partitions: 1
     transaction.state.log.num.partitions: 1
     group.initial.rebalance.delay.ms: 0

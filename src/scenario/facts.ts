@@ -12,7 +12,9 @@ import { changelogOf } from "./clients/streams.ts";
 import { brokerIds } from "./cluster/broker-ids.ts";
 import { patienceOf } from "./cluster/patience.ts";
 import { TIMEOUTS } from "./cluster/timeouts.ts";
+import { controllerConfig } from "./rollout/files.ts";
 import type { ParsedScenario as Scenario } from "./schema/scenario-schema.ts";
+import { isControllerOnly } from "./settings/control-plane.ts";
 import { configuredLimits, type Writers } from "./validation/misconfigurations.ts";
 
 type Streams = NonNullable<Scenario["streams"]>;
@@ -212,7 +214,9 @@ function weakest(
       changes.push({ ...Object.fromEntries(kept), ...entry.set });
     }
   }
-  const configs = changes.map((change) => topicConfig(broker, stringify(change)));
+  const unclean = "unclean.leader.election.enable";
+  const defaults = controllerConfig(scenario)[unclean] ? { ...broker, [unclean]: true } : broker;
+  const configs = changes.map((change) => topicConfig(defaults, stringify(change)));
   return {
     name,
     partitions: topic.partitions,
@@ -226,7 +230,7 @@ function weakest(
   };
 }
 
-/** Returns every broker's effective configuration, plus one for each `reconfigure` operation. */
+/** Returns every broker's effective configuration, plus those of `reconfigure` and a controller's file. */
 export function brokerConfigs(scenario: Scenario): BrokerConfig[] {
   const { brokerConfig: own } = scenario.cluster;
   const config = { ...TIMEOUTS[scenario.timeouts].broker, ...scenario.cluster.config };
@@ -246,7 +250,11 @@ export function brokerConfigs(scenario: Scenario): BrokerConfig[] {
           } as Partial<BrokerConfig>),
         ],
   );
-  return [...each, ...changed];
+  const ofControllers = Object.entries(controllerConfig(scenario)).filter(
+    ([key]) => isControllerOnly(key) || key.startsWith("controller.quorum."),
+  );
+  if (ofControllers.length === 0) return [...each, ...changed];
+  return [...each, ...changed, brokerConfig({ ...config, ...Object.fromEntries(ofControllers) })];
 }
 
 /** Converts topic settings to strings, as Kafka stores them. */

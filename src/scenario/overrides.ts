@@ -162,6 +162,7 @@ function isName(step: Step): step is string {
  */
 export function missingPart(root: { readonly [key: string]: unknown }, path: readonly Step[]) {
   const [top, element] = path;
+  if (top === "rollout" && !(top in root)) return top;
   const list = root[String(top)] ?? [];
   if (!Array.isArray(list)) return null;
   if (element === EACH) return list.length === 0 ? String(top) : null;

@@ -8,6 +8,7 @@ import type { Outside } from "../checks/waivers/waivers.ts";
 import type { ZnodeCounts } from "../checks/znodes/counts.ts";
 import type { JvmStart, KafkaChanges } from "../cluster/backend.ts";
 import type { RealEvidence } from "../cluster/real-evidence.ts";
+import type { Runbook } from "../cluster/runbook.ts";
 import type { FaultPlan } from "../faults/plan.ts";
 import type { Op } from "../observe/history/history.ts";
 import type { Drawn } from "../scenario/random/draw.ts";
@@ -155,6 +156,8 @@ export interface TrialResult extends KafkaChanges, Partial<RealEvidence> {
   readonly firstHarmed?: readonly HarmedRecord[];
   /** The steps of the rollout, each with what the clients noticed. Absent if there is none. */
   readonly steps?: readonly StepResult[];
+  /** The rollout's edits to the user's files, and what it did not rehearse. Absent if there is none. */
+  readonly runbook?: Runbook;
   /** Processing accounts of the consumer groups. Absent if there are none. */
   readonly groups?: readonly GroupAccount[];
   /** The account of the stream application. Absent if there is none. */

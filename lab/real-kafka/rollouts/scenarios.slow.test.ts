@@ -35,7 +35,7 @@ function prepared(scenario: string, given = {}) {
     ? { argument: "a.yaml", file: "a.yaml", text }
     : findScenario(scenario, ".");
   const options = { real: true, ...given };
-  const flags = forScenarios(readRequest(options, io), [source], options, io);
+  const flags = forScenarios(readRequest(options, io, [source]), [source], options, io);
   const trial = prepare({ ...flags, source });
   return (seed: string) => ({ ...trial.scenarioFor(seed), real: flags.kafka?.real });
 }

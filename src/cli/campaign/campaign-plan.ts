@@ -124,14 +124,13 @@ export function planCampaign(
 ): CampaignPlan {
   if (options.resume !== undefined) return resumedPlan(names, options, store, io);
   const { failOn = [], confirm = false } = options;
-  // With `--confirm`, the model runs the trials that real Kafka would.
-  const common = readRequest(confirm ? { ...options, real: true } : options, io);
-
   const shard = options.shard === undefined ? null : parseShard(options.shard);
   const sources = findAll(
     names.length === 0 ? shippedScenarios().filter((name) => !RUN_BY_NAME.includes(name)) : names,
     io.cwd,
   );
+  // With `--confirm`, the model runs the trials that real Kafka would.
+  const common = readRequest(confirm ? { ...options, real: true } : options, io, sources);
   const flags = forScenarios(common, sources, options, io);
   const { overrides: settings, notes, variant } = flags;
   const hasGrid = sources.length === 1 && sources.every((source) => isGrid(parseText(source)));

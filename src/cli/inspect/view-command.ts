@@ -135,7 +135,8 @@ async function find(argument: string, options: ViewOptions, io: Io): Promise<Vie
     const viewed = fromFailure(argument, options, io);
     return { ...viewed, options: await trialOfFile(viewed.file, io) };
   }
-  const [flags, source] = [readFlags(options, io), findScenario(argument, io.cwd)];
+  const source = findScenario(argument, io.cwd);
+  const flags = readFlags(options, io, source);
   const request = { ...forScenarios(flags, [source], options, io), source };
   if (options.seed === undefined) {
     throw new UsageError(`view ${argument}: a scenario needs --seed, as in --seed 1`);
@@ -153,8 +154,12 @@ export function viewedScenario({ trial, request, file, name }: NamedTrial): View
 }
 
 /** The other commands reject a variant on real Kafka. Here it stays valid, for compatibility. */
-function readFlags({ variant: name, ...options }: ViewOptions, io: Io): RequestFlags {
-  const flags = { ...readRequest(options, io), variant: readVariant(name, io.cwd) };
+function readFlags(
+  { variant: name, ...options }: ViewOptions,
+  io: Io,
+  source: NamedTrial["request"]["source"],
+): RequestFlags {
+  const flags = { ...readRequest(options, io, [source]), variant: readVariant(name, io.cwd) };
   if (flags.kafka === null || flags.variant === null) return flags;
   const warning = `--variant ${name} changes only the model, so real Kafka's servers run unchanged`;
   return { ...flags, notes: [...flags.notes, warningNote("variant", warning)] };

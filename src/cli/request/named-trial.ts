@@ -106,7 +106,8 @@ export async function readScenarioArgument(
   which: string,
   io: Io,
 ): Promise<NamedTrial> {
-  const [flags, source] = [readRequest(options, io), findScenario(argument, io.cwd)];
+  const source = findScenario(argument, io.cwd);
+  const flags = readRequest(options, io, [source]);
   const request = { ...forScenarios(flags, [source], options, io), source };
   if (options.seed === undefined) {
     throw new UsageError(`--seed: a scenario needs the seed ${which}, as in --seed 42`);

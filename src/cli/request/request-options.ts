@@ -12,6 +12,7 @@ import { UsageError } from "../../util/usage-error.ts";
 import type { Io } from "../io.ts";
 import { readVariant } from "../options.ts";
 import { forRealCode, type RealOptions, wantedKafka } from "./real-option.ts";
+import type { RolloutRequest } from "./rollout-files.ts";
 import { flagOverrides, readSettingsOptions, type SettingsOptions } from "./settings-option.ts";
 
 export interface RequestOptions extends SettingsOptions, RealOptions {
@@ -26,11 +27,17 @@ export interface RequestFlags extends Required<Omit<TrialRequest, "source" | "is
   readonly given: readonly Override[];
 }
 
-/** Throws UsageError or ScenarioError. */
-export function readRequest(written: RequestOptions, io: Pick<Io, "cwd">): RequestFlags {
+/** Pass the scenarios, because a rollout reads `--config` in its own way. Throws UsageError or ScenarioError. */
+export function readRequest(
+  written: RequestOptions,
+  io: Pick<Io, "cwd">,
+  sources: readonly ScenarioSource[] = [],
+): RequestFlags {
   const options = written.zookeeper === undefined ? written : { mode: "zookeeper", ...written };
   const kafka = wantedKafka(options, io);
-  const files = readSettingsOptions({ config: options.config ?? [] }, io.cwd, kafka !== null);
+  const { config = [] } = options;
+  const rollout = config.length === 0 ? null : rolloutRequest(sources, options);
+  const files = readSettingsOptions({ config }, io.cwd, kafka !== null, rollout);
   const given = [...files.overrides, ...flagOverrides(options)];
   const variant = readVariant(options.variant, io.cwd);
   if (kafka !== null && variant !== null) {
@@ -39,6 +46,18 @@ export function readRequest(written: RequestOptions, io: Pick<Io, "cwd">): Reque
   const real = kafka === null ? null : forRealCode(options);
   const overrides = real === null ? given : [...files.overrides, ...flagOverrides(real)];
   return { variant, overrides, notes: files.notes, implied: real?.implied ?? {}, kafka, given };
+}
+
+function rolloutRequest(
+  sources: readonly ScenarioSource[],
+  options: RequestOptions,
+): RolloutRequest | null {
+  const plans = sources.map((source) => parseText(source).value["rollout"]).filter(isFields);
+  if (plans.length === 0) return null;
+  return {
+    isMigration: plans.every((plan) => "controllers" in plan),
+    sets: flagOverrides(options),
+  };
 }
 
 /**
@@ -66,7 +85,7 @@ export function forScenarios(
     );
   }
   const { variant: _, ...others } = options;
-  const { overrides, kafka, implied } = readRequest({ ...start, ...others }, io);
+  const { overrides, kafka, implied } = readRequest({ ...start, ...others }, io, sources);
   return { ...flags, overrides, kafka, implied };
 }
 

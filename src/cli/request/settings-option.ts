@@ -13,6 +13,7 @@ import { whyWithheld } from "../../scenario/settings/names/withheld.ts";
 import type { SettingNote } from "../../scenario/settings/read-settings.ts";
 import { orElse } from "../../util/or-else.ts";
 import { UsageError } from "../../util/usage-error.ts";
+import { type RolloutRequest, readRolloutFile } from "./rollout-files.ts";
 
 export interface SettingsOptions {
   readonly set?: readonly string[];
@@ -40,10 +41,15 @@ export function readSettingsOptions(
   options: SettingsOptions,
   cwd: string,
   isReal = false,
+  rollout: RolloutRequest | null = null,
 ): GivenSettings {
   const flags = flagOverrides(options);
   const disk = { ...diskAt(cwd), context: { library: runningLibrary(flags) } };
-  const files = sourcesOf(options.config ?? [], disk).map((one) => readSource(one, disk, false));
+  const files = sourcesOf(options.config ?? [], disk).map((source, i) =>
+    rollout === null
+      ? readSource(source, disk, false)
+      : readRolloutFile(source, i + 1, disk, rollout),
+  );
   const properties = isReal ? files.flatMap(({ properties }) => properties) : [];
   const passed = properties
     .filter(({ setting, value }) => whyWithheld(setting, value) === null)

@@ -84,7 +84,9 @@ export async function runCommandLine(
 
 /** Throws UsageError or ScenarioError. */
 async function parse(argument: string, options: RunOptions, io: Io): Promise<ParsedRun> {
-  const flags = readRequest(options, io);
+  const project = options.write === true ? projectToSave(argument, io.cwd) : null;
+  const source = findScenario(argument, io.cwd);
+  const flags = readRequest(options, io, [source]);
   if (flags.kafka === null && options.logs !== undefined) {
     throw new UsageError(`--logs ${options.logs}: needs --real, because the model writes no files`);
   }
@@ -92,8 +94,6 @@ async function parse(argument: string, options: RunOptions, io: Io): Promise<Par
   const { seed } = readSeed(options.seed);
   const failOn = readFailOn(options.failOn);
   const fingerprint = readFingerprint(options.fingerprint);
-  const project = options.write === true ? projectToSave(argument, io.cwd) : null;
-  const source = findScenario(argument, io.cwd);
   if (project !== null) {
     writeStarter(surveyOf(new ProjectFiles(project)), parseText(source).value);
     const saved = join(argument, PROJECT_SCENARIO);

@@ -30,6 +30,8 @@ import {
   registeredByQuorum,
 } from "../../observe/state/registrations.ts";
 import { brokerIds } from "../../scenario/cluster/broker-ids.ts";
+import { controllerConfig } from "../../scenario/rollout/files.ts";
+import { hasDynamicVoters } from "../../scenario/rollout/steps.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import {
   formatTime,
@@ -51,7 +53,6 @@ import { ApplicationTap, onCommitAccepted, produceExchangeOf } from "./network/a
 import { openTraffic } from "./network/broker-traffic.ts";
 import {
   CLIENT_PORT,
-  hasDynamicVoters,
   headStartMs,
   type Role,
   type Server,
@@ -172,6 +173,7 @@ export class RealCluster implements ClusterBackend {
     this.#servers = serversOf(scenario);
     const random = world.random.stream("real/voters");
     this.#firstVoters = this.#servers
+      .slice(cluster.zookeeper)
       .slice(0, hasDynamicVoters(scenario) ? cluster.voters : 0)
       .map((server) => ({ ...server, directoryId: randomUuid(random) }));
     this.ensemble = cluster.zookeeper > 0 ? this.#addEnsemble() : undefined;
@@ -217,7 +219,8 @@ export class RealCluster implements ClusterBackend {
   }
 
   #configOf(id: number, node = `b${id}`): BrokerConfig {
-    return { ...this.config, ...this.#deployments.changesOn(node), ...this.#own.get(id) };
+    const own = this.#own.get(id) ?? controllerConfig(this.#scenario);
+    return { ...this.config, ...this.#deployments.changesOn(node), ...own };
   }
 
   connect(
@@ -435,7 +438,11 @@ export class RealCluster implements ClusterBackend {
     );
     return voters.map(({ id, name }) => {
       const watcher = withRolloutEvents(quorum.watcher(id), id, () => this.#versionOf(name));
-      return this.#addKafka({ id, name, rack: null, roles: "controller" }, watcher);
+      const served: Watcher["served"] = (message, request) => {
+        watcher.served?.(message, request);
+        this.rollout?.reasons.served(message, request);
+      };
+      return this.#addKafka({ id, name, rack: null, roles: "controller" }, { ...watcher, served });
     });
   }
 

@@ -2,6 +2,7 @@
 
 import { type Fields, isFields } from "../fields.ts";
 import type { Override } from "../overrides.ts";
+import { authorizerSettings, withoutSecrets } from "../rollout/files.ts";
 import { controllerCount } from "../rollout/steps.ts";
 import { ScenarioError } from "../scenario-error.ts";
 import type { ParsedScenario } from "../schema/scenario-schema.ts";
@@ -33,7 +34,8 @@ export function withheldNotes(settings: readonly (readonly [string, unknown])[])
 }
 
 /** Moves these settings out of a file's `config` and `brokerConfig` sections. */
-export function withProperties(file: Fields, notes: SettingNote[]): Fields {
+export function withProperties(written: Fields, notes: SettingNote[]): Fields {
+  const file = withWithheldAsFile(written);
   const { cluster, topics } = file;
   const inTopic = (topic: unknown): unknown => {
     if (!isFields(topic)) return topic;
@@ -44,6 +46,30 @@ export function withProperties(file: Fields, notes: SettingNote[]): Fields {
     ...file,
     ...(isFields(cluster) && { cluster: inCluster(cluster, notes) }),
     ...(Array.isArray(topics) && { topics: topics.map(inTopic) }),
+  };
+}
+
+/** A rollout validates the withheld settings in `cluster.config` like those of a broker's file. */
+function withWithheldAsFile(file: Fields): Fields {
+  const { cluster, rollout } = file;
+  if (!isFields(rollout) || !isFields(cluster) || !isFields(cluster["config"])) return file;
+  const entries = Object.entries(cluster["config"]);
+  const withheld = Object.fromEntries(
+    entries.flatMap(([name, value]) => {
+      const key = propertyOf(name, "broker");
+      return key === null || whyWithheld(key, value) === null ? [] : [[key, value]];
+    }),
+  );
+  if (Object.keys(withheld).length === 0) return file;
+  // The limits on an ID decide whether Kafka accepts it.
+  const limits = entries.filter(([name]) => /^(reserved\.broker|broker\.id)\./.test(name));
+  const properties = withoutSecrets({ ...withheld, ...Object.fromEntries(limits) });
+  const files = { 0: { name: "cluster.config", properties }, ...(rollout["files"] as Fields) };
+  const rest = entries.filter(([name]) => !authorizerSettings(withheld).includes(name));
+  return {
+    ...file,
+    cluster: { ...cluster, config: Object.fromEntries(rest) },
+    rollout: { ...rollout, files },
   };
 }
 

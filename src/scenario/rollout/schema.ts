@@ -58,6 +58,13 @@ const stepSchema = z
   })
   .partial();
 
+const fileSchema = z.strictObject({
+  name: z.string().describe("The name that the runbook gives the file"),
+  properties: z
+    .record(z.string(), z.string())
+    .describe("Its settings. A value that may be a secret is `<hidden>`"),
+});
+
 export const rolloutSchema = z
   .strictObject({
     controllers: z
@@ -81,6 +88,12 @@ export const rolloutSchema = z
       .optional()
       .describe(
         "If a known cause has blocked a step for a sixth of `patience`, the trial reports it, restarts the servers that its workaround names, and goes on. It is on by default only with `search`",
+      ),
+    files: z
+      .record(z.string(), fileSchema)
+      .optional()
+      .describe(
+        "The files of brokers and controllers that the steps edit and Kafka validates. `--config` fills it in",
       ),
     steps: z
       .array(stepSchema)

@@ -13,6 +13,11 @@ export function controllerCount({ cluster, rollout }: Servers): number {
   return cluster.controllers ?? rollout?.controllers ?? 0;
 }
 
+/** True if the voters are stored in the metadata log (KIP-853). */
+export function hasDynamicVoters(scenario: Servers): boolean {
+  return controllerCount(scenario) > 0 && scenario.cluster.config["kraft.version"] === 1;
+}
+
 /** The names of the servers in a step's target. Empty if the cluster has none of them. */
 export function serversIn(target: string, scenario: Servers): string[] {
   const named = (prefix: string, length: number): string[] =>

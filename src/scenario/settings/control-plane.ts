@@ -44,3 +44,21 @@ export function kraftSettings(config: { readonly [name: string]: unknown }): KRa
   const controllers = voters.length || (isComplete ? servers.length : null);
   return { controllers, combined: roles.length > 1 };
 }
+
+/** Names, or prefixes of names. */
+const CONTROLLER_ONLY: readonly string[] = [
+  "auto.leader.rebalance.enable",
+  "broker.session.timeout.ms",
+  "controller.quorum.append.linger.ms",
+  "controller.quorum.election.backoff.max.ms",
+  "delete.topic.enable",
+  "leader.imbalance.check.interval.seconds",
+  "metadata.max.idle.interval.ms",
+  "unclean.leader.election.",
+  "eligible.leader.replicas.enable",
+];
+
+/** True for a setting that a KRaft broker ignores unless it is also a controller. */
+export function isControllerOnly(key: string): boolean {
+  return CONTROLLER_ONLY.some((name) => key.startsWith(name));
+}

@@ -7,6 +7,7 @@ import { releaseOfScenario } from "../cluster/kafka-release.ts";
 import { TIMEOUTS } from "../cluster/timeouts.ts";
 import type { Fields } from "../fields.ts";
 import type { ParsedScenario } from "../schema/scenario-schema.ts";
+import { isControllerOnly } from "../settings/control-plane.ts";
 import { FOLLOWED } from "../settings/names/spelling.ts";
 import { controlPlaneReason } from "./conversions.ts";
 import { missingInRelease } from "./releases.ts";
@@ -31,18 +32,6 @@ const KRAFT_ONLY: readonly string[] = [
   "initial.broker.registration.timeout.ms",
   "unclean.leader.election.interval.ms",
   "log.dir.failure.timeout.ms",
-  ELR,
-];
-/** In KRaft, a broker that is not also a controller ignores these. */
-const CONTROLLER_ONLY: readonly string[] = [
-  "auto.leader.rebalance.enable",
-  "broker.session.timeout.ms",
-  "controller.quorum.append.linger.ms",
-  "controller.quorum.election.backoff.max.ms",
-  "delete.topic.enable",
-  "leader.imbalance.check.interval.seconds",
-  "metadata.max.idle.interval.ms",
-  "unclean.leader.election.",
   ELR,
 ];
 const FEATURE_LEVELS: readonly string[] = ["kraft.version", "transaction.version", "group.version"];
@@ -130,7 +119,7 @@ function unusedByBroker(
   }
   if (controllers === undefined || (combined && position < controllers && key !== MIN_ISR))
     return null;
-  if (isAmong(CONTROLLER_ONLY)) {
+  if (isControllerOnly(key)) {
     return { reason: `b${broker} is not a KRaft controller. Use cluster.config` };
   }
   // `ignoredReconfigurations` reports the same of an operator's action.

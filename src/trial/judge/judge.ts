@@ -294,10 +294,13 @@ export class Judge {
     return groups === undefined ? {} : { groups };
   }
 
-  #steps(): Pick<TrialResult, "steps"> {
+  #steps(): Pick<TrialResult, "steps" | "runbook"> {
     const { rollout } = this.#parts.cluster;
     if (rollout === undefined) return {};
-    return { steps: stepResults(rollout.steps, this.#tally().records, this.#outcome().outages) };
+    return {
+      steps: stepResults(rollout.steps, this.#tally().records, this.#outcome().outages),
+      runbook: rollout.runbook,
+    };
   }
 
   #verdict(): Verdict {

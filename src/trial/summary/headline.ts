@@ -19,6 +19,7 @@ import {
   shortened,
   stuckPhrase,
 } from "./format-outcome.ts";
+import { requiredEditsPhrase } from "./format-runbook.ts";
 import { streamFlaws } from "./format-streams.ts";
 import { transferFlaws } from "./format-transfers.ts";
 
@@ -33,8 +34,14 @@ export function explainsHeadline(finding: OutsideFinding, result: SummaryInput):
   return stuck.length + otherDamage(result).length === 0 || explainsDamage(result)(finding);
 }
 
-/** Returns the text that follows the status label. Only a violation or a loss precedes a stuck client. */
+/** Returns the text that follows the status label. */
 export function headlineOf(result: SummaryInput): string {
+  const edits = result.status === "passed" ? requiredEditsPhrase(result.runbook) : "";
+  return joined([edits, outcomeHeadline(result)]);
+}
+
+/** Only a violation or a loss precedes a stuck client. */
+function outcomeHeadline(result: SummaryInput): string {
   const { outcome, verdict } = result;
   const stuck = stuckPhrase(outcome.stuck ?? []);
   if (stuck === "") return findingHeadline(result);

@@ -36,6 +36,7 @@ import {
   type OutageGroup,
 } from "./format-outcome.ts";
 import { changeLines, otherTrialLines, serverErrorLines } from "./format-real.ts";
+import { requiredEditLines, runbookLines } from "./format-runbook.ts";
 import { stepLines } from "./format-steps.ts";
 import { formatStreamAccount } from "./format-streams.ts";
 import { formatTransferAccount, transferCauses } from "./format-transfers.ts";
@@ -83,6 +84,7 @@ export function summarize(result: SummaryInput, verbose = false): Summary {
   const isTold = !verbose && isLossTold(result);
   const stuck = (result.outcome.stuck ?? []).map(formatStuck);
   const rows = [
+    { label: "Must edit", lines: requiredEditLines(result.runbook) },
     ...(opensWithStory ? [story] : []),
     ...violationRows(result, limits),
     { label: "Reason", lines: reasonLines(result) },
@@ -104,6 +106,8 @@ export function summarize(result: SummaryInput, verbose = false): Summary {
     { label: "No effect", lines: idleFaultLines(result) },
     ...(showsEffects ? effectRows(result, limits) : []),
     { label: "Steps", lines: stepLines(result.steps) },
+    { label: "Runbook", lines: runbookLines(result.runbook) },
+    { label: "Unrehearsed", lines: showsEffects ? (result.runbook?.notRehearsed ?? []) : [] },
     { label: "Not counted", lines: showsEffects ? wireOnlyLines(result) : [] },
     ...(opensWithStory ? [] : [story]),
     { label: "Seen", lines: (result.applications ?? []).map(formatWork) },

@@ -8,8 +8,8 @@ import { FOLLOWER_STEPS } from "../../../checks/invariants/steps/follower.ts";
 import { STEP_RULES } from "../../../checks/invariants/steps/index.ts";
 import { LOG_STATE } from "../../../checks/invariants/steps/log-state.ts";
 import { propertyNames } from "../../../scenario/real/real-settings.ts";
+import { hasDynamicVoters } from "../../../scenario/rollout/steps.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
-import { hasDynamicVoters } from "../nodes/broker-settings.ts";
 
 /** Invariants that would run on real Kafka, but on data that cannot show a violation or is incomplete. */
 export const UNOBSERVABLE: ReadonlyMap<string, string> = new Map([

@@ -5,9 +5,11 @@ import { BROKER_DEFAULTS, type BrokerConfig, NO_LIMIT } from "../../../model/kaf
 import { controllerId, controllerName } from "../../../observe/state/roles.ts";
 import { TIMEOUTS } from "../../../scenario/cluster/timeouts.ts";
 import type { NodeMode } from "../../../scenario/rollout/schema.ts";
-import { controllerCount, firstMode } from "../../../scenario/rollout/steps.ts";
+import { controllerCount, firstMode, hasDynamicVoters } from "../../../scenario/rollout/steps.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
 import { isBeforeKafka4 } from "../limits.ts";
+import { MIGRATION_PROTOCOL, PROTOCOL_VERSION } from "../runbook/guide.ts";
+import { sharedSettings } from "../runbook/running-settings.ts";
 import { logFoldersOf } from "./log-folders.ts";
 import { connectString } from "./zookeeper-server.ts";
 
@@ -22,7 +24,6 @@ export const CONTROLLER_PORT = 9093;
  */
 const NOT_BROKER_SETTINGS =
   /^(feature\.|(kraft|group)\.version$|eligible\.leader\.replicas\.enable$)/;
-const PROTOCOL_VERSION = "inter.broker.protocol.version";
 const REMOVED_BY_MIGRATION = [PROTOCOL_VERSION, "log.message.format.version"];
 const LONGEST = "9223372036854775807";
 
@@ -87,11 +88,6 @@ export function controllerEndpoint(host: string): { name: string; host: string; 
   return { name: "CONTROLLER", host, port: CONTROLLER_PORT };
 }
 
-/** True if the voters are stored in the metadata log (KIP-853). */
-export function hasDynamicVoters({ cluster }: Scenario): boolean {
-  return cluster.zookeeper === 0 && cluster.config["kraft.version"] === 1;
-}
-
 /** `own` holds the overrides of this broker. */
 export function serverProperties(
   scenario: Scenario,
@@ -111,8 +107,7 @@ export function serverProperties(
     ...FEW_THREADS,
     ...(isBeforeKafka4(version) ? {} : groupSettings(scenario)),
     ...TIMEOUTS[timeouts].broker,
-    ...cluster.config,
-    ...cluster.properties,
+    ...sharedSettings(scenario, roles, mode),
     ...cluster.brokerProperties?.[role.id],
     ...own,
   };
@@ -129,7 +124,7 @@ export function serverProperties(
       !(isMigrated && REMOVED_BY_MIGRATION.includes(key)),
   );
   const settings = {
-    ...(mode === "migration" && isBroker && { [PROTOCOL_VERSION]: "3.9" }),
+    ...(mode === "migration" && isBroker && { [PROTOCOL_VERSION]: MIGRATION_PROTOCOL }),
     ...Object.fromEntries(wanted),
     "log.dirs": logFoldersOf(String((all as Settings)["log.dirs"] ?? "logs")).join(),
     ...inMode(mode, role, servers, scenario),

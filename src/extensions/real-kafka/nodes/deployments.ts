@@ -66,8 +66,9 @@ export class Deployments {
     });
   }
 
-  installation(release: string): Installation {
-    return this.#installations.get(release) ?? this.#first;
+  /** Null stands for the release on which the trial starts. */
+  installation(release: string | null): Installation {
+    return this.#installations.get(release ?? "") ?? this.#first;
   }
 
   /** What the node's latest process runs. */

@@ -4,12 +4,15 @@ import { ROLLOUT_COMPLETES } from "../../../checks/catalogue.ts";
 import type { Finding } from "../../../checks/finding.ts";
 import type { WaiverId } from "../../../checks/waivers/table.ts";
 import type { BackendRollout, StepSpan } from "../../../cluster/backend.ts";
+import type { Runbook } from "../../../cluster/runbook.ts";
 import { formatStep } from "../../../scenario/rollout/steps.ts";
 import { formatDuration, type Micros, parseDuration, SECOND } from "../../../sim/index.ts";
 import { IN_MIGRATION } from "../checks/unobservable.ts";
+import { planRunbook } from "../runbook/runbook.ts";
 import { MetadataCopies } from "./metadata-copies.ts";
 import { MigrationChecks } from "./migration-checks.ts";
 import { type Obstacle, Operator, type RolloutParts, type Task } from "./operator.ts";
+import { StuckReasons } from "./stuck-reasons.ts";
 
 const POLL = SECOND / 10;
 
@@ -25,6 +28,9 @@ const WORKAROUNDS: ReadonlyMap<string, string> = new Map<WaiverId, string>([
 export class Rollout implements BackendRollout {
   readonly steps: { -readonly [Field in keyof StepSpan]: StepSpan[Field] }[];
   readonly copies: MetadataCopies;
+  readonly reasons: StuckReasons;
+  readonly runbook: Runbook;
+  readonly #fileWarnings: readonly string[];
   readonly #parts: RolloutParts;
   readonly #operator: Operator;
   readonly #migration: MigrationChecks;
@@ -37,7 +43,11 @@ export class Rollout implements BackendRollout {
   #review: () => void = () => {};
 
   constructor(parts: RolloutParts) {
-    const { view, plan } = parts;
+    const { world, view, scenario, plan, deployments } = parts;
+    const planned = planRunbook(scenario, plan, (release) => deployments.installation(release));
+    this.runbook = planned.runbook;
+    this.#fileWarnings = planned.warnings;
+    this.reasons = new StuckReasons(world, scenario, deployments);
     this.#parts = parts;
     this.#patience = parseDuration(plan.patience) as Micros;
     this.copies = new MetadataCopies(view);
@@ -54,7 +64,7 @@ export class Rollout implements BackendRollout {
   }
 
   get warnings(): readonly string[] {
-    return [...this.#operator.warnings, ...this.#parts.deployments.warnings];
+    return [...this.#fileWarnings, ...this.#operator.warnings, ...this.#parts.deployments.warnings];
   }
 
   get coverage(): BackendRollout["coverage"] {
@@ -144,11 +154,16 @@ export class Rollout implements BackendRollout {
   }
 
   #stuck({ reason, ...subject }: Obstacle, duration: string): Finding {
+    const reasons = [reason, ...this.reasons.of(subject.detail)].join("; ");
+    return { ...this.#unfinished(`was stuck for ${duration}: ${reasons}`), ...subject };
+  }
+
+  #unfinished(problem: string): Finding {
     const { world } = this.#parts;
     const index = this.steps.findIndex(({ to }) => to === null);
-    const observed = `step ${index + 1} (${this.steps[index]?.description}) was stuck for ${duration}: ${reason}`;
+    const observed = `step ${index + 1} (${this.steps[index]?.description}) ${problem}`;
     const { name: check, description } = ROLLOUT_COMPLETES;
-    return { check, at: world.now, description, observed, ...subject };
+    return { check, at: world.now, description, observed };
   }
 
   /** Each workaround is tried once per step. If it does not help, the step gets all its patience. */
@@ -185,6 +200,15 @@ export class Rollout implements BackendRollout {
     const { world, plan } = this.#parts;
     const operator = this.#operator;
     for (const [i, span] of this.steps.entries()) {
+      const rejection = this.runbook.rejections.find(({ step }) => step <= i + 1);
+      if (rejection !== undefined) {
+        this.#state = "stuck";
+        this.#found.push({
+          ...this.#unfinished(`cannot start: ${rejection.reason}`),
+          detail: "file",
+        });
+        return;
+      }
       span.from = world.now;
       operator.observe({ kind: "RolloutStepStarted", names: [`${i + 1}`, span.name ?? []].flat() });
       yield* operator.run(plan.steps[i] ?? {}, plan.steps[i + 1]);

@@ -1,14 +1,14 @@
 /** The settings that real Kafka does not get, because they would leave the simulation or break it. */
 import { anyOf } from "./patterns.ts";
 
+const ASSIGNED =
+  anyOf(String.raw`listeners$ listener\.names?$ ^listener\.security ^advertised\. ^host\.name$ ^port$
+  ^(broker|node)\.id$ ^broker\.rack$ ^process\.roles$ ^zookeeper\.(connect|clientCnxnSocket)$
+  ^controller\.quorum\.(voters|bootstrap\.servers|auto\.join) ^zookeeper\.metadata\.migration\.enable$
+  ^metadata\.log\.dir$ log\.dirs?$ \.per\.ip\.overrides$`);
+
 const WITHHELD: readonly (readonly [names: RegExp, reason: string])[] = [
-  [
-    anyOf(String.raw`listeners$ listener\.names?$ ^listener\.security ^advertised\. ^host\.name$ ^port$
-      ^(broker|node)\.id$ ^broker\.rack$ ^process\.roles$ ^zookeeper\.(connect|clientCnxnSocket)$
-      ^controller\.quorum\.(voters|bootstrap\.servers|auto\.join) ^zookeeper\.metadata\.migration\.enable$
-      ^metadata\.log\.dir$ log\.dirs?$ \.per\.ip\.overrides$`),
-    "the trial assigns addresses, roles and folders",
-  ],
+  [ASSIGNED, "the trial assigns addresses, roles and folders"],
   [
     anyOf(String.raw`(^|\.)(ssl|sasl|security|auth|authorizer|acl|principal|delegation)(\.|$)
       ^listener\.name\. ^super\.users$ password secret`),
@@ -35,4 +35,9 @@ export function whyWithheld(key: string, value: unknown): string | null {
     return "a file's length must show how much of a log was written";
   const isPlugin = CLASS_SETTING.test(key) && !KAFKA_CLASS.test(String(value));
   return isPlugin ? "only Kafka's own classes are on the class path" : null;
+}
+
+/** True for an address, a role or a folder. */
+export function isAssigned(key: string): boolean {
+  return ASSIGNED.test(key);
 }

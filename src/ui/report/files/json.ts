@@ -63,6 +63,7 @@ export function runJson(
     drawn: result.drawn,
     ...(result.overlap && { overlap: result.overlap }),
     ...(result.steps && { steps: result.steps }),
+    ...(result.runbook && { runbook: result.runbook }),
     plan: planToJson(result.plan),
     ...realKafkaOf(result),
     ...(result.executed === undefined

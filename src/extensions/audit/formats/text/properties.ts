@@ -11,6 +11,18 @@ export interface Entry {
 
 /** Skips blank lines and comments (`#`, `!`). A trailing backslash continues a line. */
 export function readProperties(text: string, firstLine = 1): Entry[] {
+  return rawEntries(text, firstLine).map((entry) => ({
+    ...entry,
+    value: unquoted(entry.name, entry.value),
+  }));
+}
+
+/** Like `readProperties`, but quotes are a part of the value, as they are for Kafka. */
+export function readJavaProperties(text: string): Entry[] {
+  return rawEntries(text, 1).map((entry) => ({ ...entry, value: unescaped(entry.value) }));
+}
+
+function rawEntries(text: string, firstLine: number): Entry[] {
   const entries: Entry[] = [];
   const lines = text.split(/\r\n?|\n/);
   for (let i = 0; i < lines.length; i++) {
@@ -25,7 +37,7 @@ export function readProperties(text: string, firstLine = 1): Entry[] {
     whole = whole.replace(/^export\s+(?=[A-Za-z_]\w*=)/, "");
     // A name ends at the first "=", ":" or whitespace.
     const [, name = "", value = ""] = /^([^=:\s]+)\s*[=:\s]?\s*(.*)$/.exec(whole) ?? [];
-    entries.push({ name, value: unquoted(name, value.replace(/(?<![\\\s])\s+$/, "")), line });
+    entries.push({ name, value: value.replace(/(?<![\\\s])\s+$/, ""), line });
   }
   return entries;
 }

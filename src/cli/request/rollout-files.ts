@@ -1,0 +1,101 @@
+/** Reads `--config` for a rollout, which also needs each server's file as it is written. */
+
+import { ownedBy } from "../../extensions/audit/formats/names/owners.ts";
+import type { SettingsFile } from "../../extensions/audit/formats/settings-file.ts";
+import { type Disk, readSource, type Source } from "../../extensions/audit/formats/sources.ts";
+import { readJavaProperties } from "../../extensions/audit/formats/text/properties.ts";
+import type { Override } from "../../scenario/overrides.ts";
+import {
+  authorizerSettings,
+  type Properties,
+  roleOf,
+  withoutSecrets,
+} from "../../scenario/rollout/files.ts";
+import { isSimulated, isVariable } from "../../scenario/settings/names/spelling.ts";
+import { isAssigned, whyWithheld } from "../../scenario/settings/names/withheld.ts";
+import { warningNote } from "../../scenario/settings/read-settings.ts";
+
+export interface RolloutRequest {
+  readonly isMigration: boolean;
+  /** The values of `--set`, which replace those in a file. */
+  readonly sets: readonly Override[];
+}
+
+const BROKER_PATH = /^cluster\.(config|properties)\./;
+
+/** `number` is the file's position on the command line. Throws ScenarioError. */
+export function readRolloutFile(
+  source: Source,
+  number: number,
+  disk: Disk,
+  request: RolloutRequest,
+): SettingsFile {
+  const [{ file }] = source.files;
+  const whole = wholeFile(source);
+  const read = readSource(source, disk, whole !== null);
+  const settings = whole ?? extractedSettings(read);
+  if (Object.keys(settings).length === 0) return read;
+  const from = source.owner === undefined ? file : `${source.owner}=${file}`;
+  const path = `rollout.files.${number}`;
+  const stored = Object.entries(withoutSecrets(withSets(settings, request.sets)));
+  const isController = roleOf(settings) === "controller";
+  const partly = `the listeners, IDs and roles in ${file} were not validated. Pass a node's server.properties to include them`;
+  return {
+    ...read,
+    overrides: [
+      ...(isController ? quorumSize(read, request) : read.overrides),
+      ...quorumKind(settings, from),
+      { key: `${path}.name`, value: file, from },
+      ...stored.map(([name, value]) => ({ key: `${path}.properties.${name}`, value, from })),
+    ],
+    // Of a controller's settings, the caller only has to name those that are withheld.
+    properties: read.properties.filter(
+      ({ setting, value }) =>
+        !authorizerSettings(settings).includes(setting) &&
+        (!isController || whyWithheld(setting, value) !== null),
+    ),
+    notes:
+      whole === null
+        ? [...read.notes, warningNote("file", partly)]
+        : read.notes.filter(({ warning }) => warning !== undefined),
+  };
+}
+
+/** Returns null unless Kafka itself would read this file. */
+function wholeFile({ format, owner, files: [{ text }] }: Source): Properties | null {
+  if (format !== "properties") return null;
+  const entries = readJavaProperties(text).filter(({ name }) => name !== "");
+  if (entries.every(({ name }) => isVariable(name))) return null;
+  if (!ownedBy(entries, owner ?? null).some(({ place }) => place === "broker")) return null;
+  return Object.fromEntries(entries.map(({ name, value }) => [name, value]));
+}
+
+/** In other formats, an image or an operator completes the addresses, and they differ between nodes. */
+function extractedSettings({ overrides, properties }: SettingsFile): Properties {
+  const entries = [...overrides, ...properties]
+    .filter(({ key, isDefault }) => BROKER_PATH.test(key) && isDefault !== true)
+    .map(({ key, value }) => [key.replace(BROKER_PATH, ""), value] as const);
+  // The simulated settings have the model's values by now, and the running brokers validate them.
+  return Object.fromEntries(
+    entries.filter(([name]) => !isAssigned(name) && !isSimulated(name, "broker")),
+  );
+}
+
+function withSets(settings: Properties, sets: readonly Override[]): Properties {
+  const changes = sets.map(({ key, value }) => [key.replace(BROKER_PATH, ""), value] as const);
+  return { ...settings, ...Object.fromEntries(changes.filter(([name]) => name in settings)) };
+}
+
+function quorumSize({ overrides }: SettingsFile, { isMigration }: RolloutRequest): Override[] {
+  return overrides
+    .filter(({ key }) => key === "cluster.controllers")
+    .map((size) => (isMigration ? { ...size, key: "rollout.controllers" } : size));
+}
+
+/** Like Kafka's storage tool, takes a list of voters to mean a static quorum. */
+function quorumKind(settings: Properties, from: string): Override[] {
+  const key = "cluster.config.kraft.version";
+  if ("kraft.version" in settings) return [];
+  if (settings["controller.quorum.voters"]) return [{ key, value: "0", from }];
+  return settings["controller.quorum.bootstrap.servers"] ? [{ key, value: "1", from }] : [];
+}

@@ -1,0 +1,45 @@
+/** Reads the listeners in a server's file, with Kafka's defaults. */
+import type { Properties } from "../../../scenario/rollout/files.ts";
+
+export const PROTOCOL_MAP = "listener.security.protocol.map";
+export const CONTROLLER_LISTENERS = "controller.listener.names";
+export const INTER_BROKER_LISTENER = "inter.broker.listener.name";
+export const INTER_BROKER_SECURITY = "security.inter.broker.protocol";
+
+const PROTOCOLS = ["PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"];
+
+export function itemsOf(list = "", separator = ","): string[] {
+  return list.split(separator).flatMap((item) => item.trim() || []);
+}
+
+/** The name in `DATA://:9092` or `DATA:SSL`. */
+function nameIn(item: string): string {
+  return item.replace(/\s*:.*/, "").toUpperCase();
+}
+
+export function listenerNames(file: Properties): string[] {
+  return itemsOf(file["listeners"] ?? "PLAINTEXT").map(nameIn);
+}
+
+export function interBrokerListener(file: Properties): string {
+  return (file[INTER_BROKER_LISTENER] ?? file[INTER_BROKER_SECURITY] ?? "PLAINTEXT").toUpperCase();
+}
+
+/** Returns undefined if the file does not map this listener. */
+export function protocolOf(file: Properties, listener: string): string | undefined {
+  const name = listener.toUpperCase();
+  if (!(PROTOCOL_MAP in file)) return PROTOCOLS.find((protocol) => protocol === name);
+  const mapping = itemsOf(file[PROTOCOL_MAP]).findLast((item) => nameIn(item) === name);
+  return mapping?.replace(/.*:\s*/, "").toUpperCase();
+}
+
+/** An explicit map replaces Kafka's default one, so a new map also gets the defaults that are in use. */
+export function mapWith(file: Properties, listener: string, protocol: string): string {
+  const inUse = [...listenerNames(file), interBrokerListener(file)];
+  const defaults = PROTOCOLS.filter((name) => inUse.includes(name)).map(
+    (name) => `${name}:${name}`,
+  );
+  const mappings = PROTOCOL_MAP in file ? itemsOf(file[PROTOCOL_MAP]) : defaults;
+  const others = mappings.filter((item) => nameIn(item) !== listener.toUpperCase());
+  return [...others, `${listener}:${protocol}`].join();
+}
