@@ -4,7 +4,7 @@
 export interface Runbook {
   /** In the order of the steps, including those that were not reached. */
   readonly edits: readonly FileEdit[];
-  /** The rollout stops at the first of them. */
+  /** The problems for which the trial knows no edit. Any of them stops the rollout. */
   readonly rejections: readonly FileRejection[];
   /** The parts of a real rollout that the trial left out. */
   readonly notRehearsed: readonly string[];
@@ -22,10 +22,10 @@ export interface FileEdit {
   readonly reason?: string;
 }
 
-/** A file with which a server would not start, even after its edits. */
+/** A file with which a server would not start or register, even after its edits. */
 export interface FileRejection {
   /** The step's number, or 0 for the files with which the cluster starts. */
   readonly step: number;
-  /** Names the file, and quotes Kafka's error. */
+  /** What is wrong, usually with Kafka's own error. */
   readonly reason: string;
 }

@@ -1,6 +1,6 @@
 /** Rollouts and settings on real Kafka. ROLLOUTS=all repeats ten seeds of the search instead of one. */
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
@@ -107,6 +107,34 @@ rollout: { controllers: 1, patience: 4s, steps: [${start}, ${steps}] }`,
     expect(run("forgotten-start.yaml").warnings.join("\n")).toMatch(
       /(?=.*skipped ctl1)(?=.*had no effect: ctl1 was not running)/s,
     );
+  });
+
+  const SMALL = "--set brokers=1 --set zookeeper=1 --set rollout.controllers=1";
+  function migrateWith(...lines) {
+    const single = ["default", "offsets.topic", "transaction.state.log"].map(
+      (prefix) => `${prefix}.replication.factor=1`,
+    );
+    const file = ["broker.id=1", "transaction.state.log.min.isr=1", ...single, ...lines];
+    writeFileSync(join(cwd, "server.properties"), file.join("\n"));
+    return run(`migration --config server.properties ${SMALL} --set rollout.patience=4s`);
+  }
+
+  test("with a file, stops before the step whose file Kafka rejects, and stores no secret", () => {
+    const { violations, steps, failureFile } = migrateWith(
+      "inter.broker.protocol.version=3.3",
+      "ssl.key.password=hunter2",
+    );
+    expect(violations.map(({ observed }) => observed)).toEqual([
+      expect.stringMatching(/^step 3 .* cannot start: Kafka 3.9.2 rejects .* 3.4 or higher/),
+    ]);
+    expect(steps.filter(({ from }) => from !== null)).toHaveLength(2);
+    expect(readFileSync(join(cwd, failureFile), "utf8")).not.toContain("hunter2");
+  });
+
+  test("with a file, says why the metadata is not copied", () => {
+    const { violations, runbook } = migrateWith("inter.broker.protocol.version=3.7");
+    expect(violations[0].observed).toContain("registration of b1 with UNSUPPORTED_VERSION");
+    expect(runbook.rejections[0].reason).toContain("inter.broker.protocol.version");
   });
 
   test("raises kraft.version", () => {

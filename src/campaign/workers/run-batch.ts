@@ -28,7 +28,7 @@ import {
   otherTrialLines,
   unexpectedErrorWarnings,
 } from "../../trial/summary/format-real.ts";
-import { runbookWarnings } from "../../trial/summary/format-runbook.ts";
+import { notRehearsedLines, requiredEditLines } from "../../trial/summary/format-runbook.ts";
 import { runTrial, type TrialOptions } from "../../trial/trial.ts";
 import type { Extension } from "../extension.ts";
 import { contentDigest } from "../files/scenario-digest.ts";
@@ -196,8 +196,9 @@ function failureText(
 
 function warningsOf(result: TrialResult, failed: boolean): string[] {
   return [
-    ...runbookWarnings(result.runbook),
+    ...requiredEditLines(result.runbook),
     ...result.warnings,
+    ...notRehearsedLines(result.runbook),
     ...otherTrialLines(otherTrialOf(result)),
     ...(failed ? [] : unexpectedErrorWarnings(result.serverErrors)),
   ];

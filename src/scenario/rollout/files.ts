@@ -4,6 +4,7 @@ import { TIMEOUTS } from "../cluster/timeouts.ts";
 import type { Fields } from "../fields.ts";
 import type { ParsedScenario } from "../schema/scenario-schema.ts";
 import { isSimulated, meaningOf, properName } from "../settings/names/spelling.ts";
+import { isAssigned } from "../settings/names/withheld.ts";
 import { readSettings } from "../settings/read-settings.ts";
 import type { RolloutPlan } from "./schema.ts";
 
@@ -24,6 +25,7 @@ const SECRET_NAME = /(pass(word|wd|phrase)?|pwd|pin|secret|key|token|jaas\.confi
 const SECRET_VALUE = /:\/\/[^/,]*@|(password|secret|token|key)=/i;
 /** Plugins choose their own names below these prefixes, so any of their values may be a secret. */
 const OF_PLUGIN = /^(confluent|schema|spring|basic|telemetry|rsm|rlmm|config\.providers)\./;
+const CLASS = /\.class(\.name)?$/;
 const LISTENER_PREFIX = /^listener\.name\.[^.]+\./;
 
 /** Failure files and journals store the result, so it has only the values that are known to be harmless. */
@@ -31,7 +33,8 @@ export function withoutSecrets(settings: Fields): Properties {
   const entries = Object.entries(settings).map(([name, given]) => {
     const value = String(given ?? "");
     const bare = name.replace(LISTENER_PREFIX, "");
-    const isForeign = meaningOf(bare, "broker") === null || OF_PLUGIN.test(bare);
+    const isKnown = meaningOf(bare, "broker") !== null || isAssigned(bare) || CLASS.test(bare);
+    const isForeign = !isKnown || OF_PLUGIN.test(bare);
     const isSecret =
       SECRET_NAME.test(name) ||
       SECRET_VALUE.test(value) ||

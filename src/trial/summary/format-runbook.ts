@@ -35,12 +35,11 @@ export function runbookLines(runbook: Runbook | undefined): string[] {
   return (runbook?.edits ?? []).flatMap((edit, i, edits) => {
     const { step, file } = edit;
     const isFirst = edits[i - 1]?.step !== step || edits[i - 1]?.file !== file;
-    return [...(isFirst ? [`${formatWhen(step)}, in ${file}:`] : []), `- ${formatEdit(edit)}`];
+    const unbroken = `- ${formatEdit(edit)}`.replaceAll(" ", "\u00a0");
+    return [...(isFirst ? [`${formatWhen(step)}, in ${file}:`] : []), unbroken];
   });
 }
 
-/** A campaign prints no runbook, so these qualify its result. */
-export function runbookWarnings(runbook: Runbook | undefined): string[] {
-  if (runbook === undefined) return [];
-  return [...requiredEditLines(runbook), `not rehearsed: ${runbook.notRehearsed.join("; ")}`];
+export function notRehearsedLines(runbook: Runbook | undefined): string[] {
+  return runbook === undefined ? [] : [`not rehearsed: ${runbook.notRehearsed.join("; ")}`];
 }

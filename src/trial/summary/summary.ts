@@ -36,7 +36,7 @@ import {
   type OutageGroup,
 } from "./format-outcome.ts";
 import { changeLines, otherTrialLines, serverErrorLines } from "./format-real.ts";
-import { requiredEditLines, runbookLines } from "./format-runbook.ts";
+import { notRehearsedLines, requiredEditLines, runbookLines } from "./format-runbook.ts";
 import { stepLines } from "./format-steps.ts";
 import { formatStreamAccount } from "./format-streams.ts";
 import { formatTransferAccount, transferCauses } from "./format-transfers.ts";
@@ -107,7 +107,7 @@ export function summarize(result: SummaryInput, verbose = false): Summary {
     ...(showsEffects ? effectRows(result, limits) : []),
     { label: "Steps", lines: stepLines(result.steps) },
     { label: "Runbook", lines: runbookLines(result.runbook) },
-    { label: "Unrehearsed", lines: showsEffects ? (result.runbook?.notRehearsed ?? []) : [] },
+    { label: "Limits", lines: showsEffects ? notRehearsedLines(result.runbook) : [] },
     { label: "Not counted", lines: showsEffects ? wireOnlyLines(result) : [] },
     ...(opensWithStory ? [] : [story]),
     { label: "Seen", lines: (result.applications ?? []).map(formatWork) },

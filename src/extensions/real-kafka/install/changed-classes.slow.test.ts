@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { World } from "../../../sim/index.ts";
 import { changeCoverage } from "../../../trial/judge/change-coverage.ts";
-import { changedClasses } from "../../runtime/jvm/changed-classes.ts";
+import { changedClasses, methodName, probedMethods } from "../../runtime/jvm/changed-classes.ts";
 import { installation } from "../../runtime/jvm/index.ts";
 import { packJar } from "../../runtime/jvm/jar.ts";
 import { missing } from "../../runtime/jvm/testing/missing.ts";
@@ -143,5 +143,16 @@ describe.skipIf(!hasTools)("a patch", { timeout: 120_000 }, () => {
     expect(measured.map((one) => [one.branches, one.branchesTaken])).toEqual(
       conditions.map((one) => one.slice(1)),
     );
+  });
+
+  test("names its methods as the probes in the whole release do", () => {
+    const { jar, methods } = probedMethods(classPath, () => {});
+    const ran = [...run(jar).probes].map((probe) => methods[probe]);
+    const { code } = patched(SOURCE.replace('"append"', '"a"').replace('"clean"', '"c"'));
+    const changed = code.methods.map(methodName);
+    expect(changed.filter((name) => methods.includes(name))).toHaveLength(2);
+    expect(changed.filter((name) => ran.includes(name))).toEqual([
+      expect.stringContaining("append"),
+    ]);
   });
 });

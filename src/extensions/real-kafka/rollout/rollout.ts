@@ -29,7 +29,7 @@ export class Rollout implements BackendRollout {
   readonly steps: { -readonly [Field in keyof StepSpan]: StepSpan[Field] }[];
   readonly copies: MetadataCopies;
   readonly reasons: StuckReasons;
-  readonly runbook: Runbook;
+  readonly #runbook: Runbook;
   readonly #fileWarnings: readonly string[];
   readonly #parts: RolloutParts;
   readonly #operator: Operator;
@@ -45,7 +45,7 @@ export class Rollout implements BackendRollout {
   constructor(parts: RolloutParts) {
     const { world, view, scenario, plan, deployments } = parts;
     const planned = planRunbook(scenario, plan, (release) => deployments.installation(release));
-    this.runbook = planned.runbook;
+    this.#runbook = planned.runbook;
     this.#fileWarnings = planned.warnings;
     this.reasons = new StuckReasons(world, scenario, deployments);
     this.#parts = parts;
@@ -61,6 +61,12 @@ export class Rollout implements BackendRollout {
       from: null,
       to: null,
     }));
+  }
+
+  get runbook(): Runbook {
+    const reason = this.#state === "stuck" ? this.reasons.protocolEdit : null;
+    if (reason === null) return this.#runbook;
+    return { ...this.#runbook, rejections: [{ step: 0, reason }, ...this.#runbook.rejections] };
   }
 
   get warnings(): readonly string[] {
@@ -200,7 +206,7 @@ export class Rollout implements BackendRollout {
     const { world, plan } = this.#parts;
     const operator = this.#operator;
     for (const [i, span] of this.steps.entries()) {
-      const rejection = this.runbook.rejections.find(({ step }) => step <= i + 1);
+      const rejection = this.#runbook.rejections.find(({ step }) => step <= i + 1);
       if (rejection !== undefined) {
         this.#state = "stuck";
         this.#found.push({

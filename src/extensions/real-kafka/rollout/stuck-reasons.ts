@@ -53,6 +53,17 @@ export class StuckReasons {
     ];
   }
 
+  /** The edit that would get migrating brokers registered, or null if their version is not the obstacle. */
+  get protocolEdit(): string | null {
+    const isRejected = [...this.#registrations].some(
+      ([id, code]) =>
+        code === ErrorCode.UNSUPPORTED_VERSION &&
+        this.#deployments.of(`b${id}`).mode === "migration",
+    );
+    if (!isRejected) return null;
+    return `the brokers' ${PROTOCOL_VERSION} must match the controllers' metadata.version, which is ${MIGRATION_PROTOCOL} by default. Change it in a roll of its own`;
+  }
+
   #rejections(): string[] {
     const codes = new Set(this.#registrations.values());
     codes.delete(ErrorCode.NONE);
@@ -60,10 +71,7 @@ export class StuckReasons {
       const names = brokerIds(this.#scenario.cluster)
         .filter((id) => this.#registrations.get(id) === code)
         .map((id) => `b${id}`);
-      const rejection = `the controller rejects the registration of ${names.join(", ")} with ${errorName(code)}`;
-      const isMigrating = names.some((name) => this.#deployments.of(name).mode === "migration");
-      if (code !== ErrorCode.UNSUPPORTED_VERSION || !isMigrating) return rejection;
-      return `${rejection}. Their ${PROTOCOL_VERSION} must match its metadata.version, which is ${MIGRATION_PROTOCOL} by default`;
+      return `the controller rejects the registration of ${names.join(", ")} with ${errorName(code)}`;
     });
   }
 

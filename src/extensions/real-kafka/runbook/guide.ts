@@ -133,6 +133,8 @@ export function controllerFile(
   admitControllers(file, quorum);
   if (mode === "migration") {
     if (!isReady) file.set(MIGRATION_ENABLE, "true");
+    if (file.properties[PROTOCOL_VERSION]?.startsWith(MIGRATION_PROTOCOL) === false)
+      file.remove(VERSIONS, "kafka-storage.sh would format the quorum with that old version");
     reachZooKeeper(file, broker);
     reachBrokers(file, broker, quorum);
   }

@@ -11,6 +11,7 @@ import type { RolloutPlan } from "../../../scenario/rollout/schema.ts";
 import { hasDynamicVoters } from "../../../scenario/rollout/steps.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
 import { isControllerOnly } from "../../../scenario/settings/control-plane.ts";
+import { anyOf } from "../../../scenario/settings/names/patterns.ts";
 import { meaningOf } from "../../../scenario/settings/names/spelling.ts";
 import type { Installation } from "../nodes/kafka-jvm.ts";
 import { ANONYMOUS } from "./guide.ts";
@@ -23,7 +24,8 @@ interface ValidatedStage extends Stage, Validation {
 
 /** Listeners, authorizers, reporters and remote storage read these, although `KafkaConfig` lacks them. */
 const READ_ELSEWHERE =
-  /^(listener\.name|super\.users|allow\.everyone|authorizer\.zookeeper|metrics\.(jmx|context)|kafka\.csv|rsm|rlmm|remote\.log\.metadata)\b/;
+  anyOf(String.raw`^listener\.name\. ^super\.users$ ^allow\.everyone\.if\.no\.acl\.found$
+  ^authorizer\.zookeeper\. ^metrics\.(jmx|context)\. ^kafka\.csv\. ^rsm\. ^rlmm\. ^remote\.log\.metadata\.`);
 const TOPIC_RULES = /^(num\.partitions|default\.replication\.factor|.*\.policy\.class\.name)$/;
 
 /** `installationOf` gets null for the release on which the trial starts. */
@@ -116,7 +118,10 @@ function notRehearsed(
   const unknown = new Set(
     stages.flatMap(({ properties, undefinedNames }) =>
       Object.keys(properties).filter(
-        (name) => meaningOf(name, "broker") === null && !undefinedNames.includes(name),
+        (name) =>
+          meaningOf(name, "broker") === null &&
+          !name.startsWith("config.providers") &&
+          !undefinedNames.includes(name),
       ),
     ),
   );

@@ -1,3 +1,4 @@
+/** Gives the servers of a rollout the part of their stage's file that can run in the simulation. */
 import type { Fields } from "../../../scenario/fields.ts";
 import {
   authorizerSettings,

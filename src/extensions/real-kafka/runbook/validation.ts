@@ -32,6 +32,7 @@ const TIMEOUT_MS = 300_000;
 const PLACEHOLDER = new RegExp(`${REFERENCE.source}|<\\w+>`, "g");
 /** A number is a valid host, port and ID. These are unlikely to be in use, and below `reserved.broker.max.id`. */
 const FIRST_STAND_IN = 901;
+const STAND_IN = /\b9[01]\d\b/;
 
 /** The output for each class path and input, so that a campaign's trials start no further JVM. */
 const outputs = new Map<string, string[]>();
@@ -48,8 +49,13 @@ export function validate(classes: Classes, files: readonly Properties[]): Valida
     const messages = result
       .getAll("error")
       .map((text) => text.replace(/^requirement failed: /, ""));
+    const omitted = result.getAll("skipped").filter((name) => references.includes(name));
+    // Kafka's errors about listeners do not always name the setting.
     const isDoubtful = (message: string): boolean =>
-      references.some((name) => message.includes(name));
+      omitted.some((name) =>
+        message.toLowerCase().includes(name.includes("listener") ? "listener" : name),
+      ) ||
+      (references.length > 0 && STAND_IN.test(message));
     return {
       errors: messages.filter((message) => !isDoubtful(message)),
       doubts: messages.filter(isDoubtful),
@@ -69,7 +75,8 @@ function withStandIns(file: Properties): [string, string][] {
     .map(([name, value]) => {
       const isOnlyReference = value !== "" && value.replace(REFERENCE, "") === "";
       const fitsNumber = /\.(id|connect)$/.test(name) || !isOnlyReference;
-      if (isAssigned(name) && fitsNumber) return [name, value.replace(PLACEHOLDER, numberOf)];
+      if (isAssigned(name) && fitsNumber && value !== HIDDEN)
+        return [name, value.replace(PLACEHOLDER, numberOf)];
       return [name, value.match(REFERENCE) ? HIDDEN : value];
     });
 }

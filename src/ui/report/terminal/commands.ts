@@ -46,6 +46,12 @@ const REAL_FLAGS = ["real", "cold", ...CHANGE_FLAGS];
 /** Overrides that have a dedicated flag instead of `--set`. */
 export const ON_THEIR_OWN = ["mode", "kafka", "clients", ...REAL_FLAGS];
 
+/** A whole number of `zookeeper` is the size of the ensemble, whereas the flag takes a release. */
+function hasOwnFlag(override: Override): boolean {
+  const isEnsembleSize = override.key === "zookeeper" && /^\d+$/.test(override.value);
+  return ON_THEIR_OWN.includes(override.key) && !isOfNemesis(override) && !isEnsembleSize;
+}
+
 /** A settings file appears once as `--config`, however many overrides came from it. */
 export function overrideArguments(overrides: readonly Override[]): string[] {
   const files = new Set(overrides.flatMap(({ from }) => from ?? []));
@@ -54,7 +60,7 @@ export function overrideArguments(overrides: readonly Override[]): string[] {
   return [
     ...[...files].flatMap((file) => ["--config", shellWord(file)]),
     ...single.flatMap(({ key, value }) =>
-      ON_THEIR_OWN.includes(key) && !isOfNemesis({ key, value })
+      hasOwnFlag({ key, value })
         ? [`--${key}`, shellWord(value)].filter((word) => word !== "''")
         : ["--set", shellWord(`${key}=${value}`)],
     ),

@@ -1,0 +1,173 @@
+/** The user's files in a rollout, from the command line to Kafka's own classes. No server runs. */
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { forScenarios, readRequest } from "../../../src/cli/request/request-options.ts";
+import { classPathOf, fetchKafka } from "../../../src/extensions/real-kafka/install/kafka-jars.ts";
+import { missingTools } from "../../../src/extensions/real-kafka/install/required-tools.ts";
+import { planRunbook } from "../../../src/extensions/real-kafka/runbook/runbook.ts";
+import { sharedSettings } from "../../../src/extensions/real-kafka/runbook/running-settings.ts";
+import { stagesOf } from "../../../src/extensions/real-kafka/runbook/stages.ts";
+import { validate } from "../../../src/extensions/real-kafka/runbook/validation.ts";
+import { findScenario, prepare } from "../../../src/extensions/scenarios.ts";
+import { clusterFacts } from "../../../src/scenario/facts.ts";
+import { overrideArguments } from "../../../src/ui/report/terminal/commands.ts";
+
+const cwd = mkdtempSync(join(tmpdir(), "runbooks-"));
+afterAll(() => rmSync(cwd, { recursive: true }));
+
+const ACL = "authorizer.class.name=kafka.security.authorizer.AclAuthorizer";
+const BROKER = "broker.id=4 zookeeper.connect=zk.invalid:2181/kafka";
+const CONTROLLER = `process.roles=controller node.id=9 listeners=C://:9093 controller.listener.names=C
+  controller.quorum.voters=9@c.invalid:9093`;
+const SECURED = `zookeeper.connect=zk.invalid:2181 listeners=IN://:1,CONTROLLER://:2 ${ACL}
+  listener.security.protocol.map=IN:SSL,CONTROLLER:SSL inter.broker.listener.name=IN
+  control.plane.listener.name=CONTROLLER super.users=User:kafka`;
+const reference = (name) => `$\{env:${name}}`;
+
+/** Each file is a list of settings with spaces between them. They are named a, b and so on. */
+function scenarioWith(name, files, given = {}) {
+  const config = files.map((settings, i) => {
+    const file = `${"abc"[i]}.properties`;
+    writeFileSync(join(cwd, file), settings.replace(/\s+/g, "\n"));
+    return file;
+  });
+  const source = findScenario(name, cwd);
+  const options = { real: true, config, ...given };
+  const flags = forScenarios(readRequest(options, { cwd }, [source]), [source], options, { cwd });
+  return prepare({ ...flags, source }).scenarioFor("1").scenario;
+}
+
+const stagesIn = (scenario) => stagesOf(scenario, scenario.rollout);
+const requiredIn = (scenario) =>
+  stagesIn(scenario)
+    .flatMap(({ edits }) => edits.filter(({ reason }) => reason))
+    .map(({ step, setting }) => `${step} ${setting}`);
+
+test.each(["migration", "migration-revert", "upgrade"])(
+  "in %s, the printed edits alone give each validated file",
+  (name) => {
+    const scenario = scenarioWith(name, [SECURED, CONTROLLER]);
+    for (const { name: file, properties } of Object.values(scenario.rollout.files)) {
+      const copy = new Map(Object.entries(properties));
+      const stages = stagesIn(scenario).filter((stage) => stage.name === file);
+      expect(stages).not.toEqual([]);
+      for (const stage of stages) {
+        for (const { setting, value } of stage.edits) {
+          if (value === null) copy.delete(setting);
+          else copy.set(setting, value);
+        }
+        expect(Object.fromEntries(copy)).toEqual(stage.properties);
+      }
+    }
+  },
+);
+
+test.each([
+  [[BROKER], []],
+  [["num.io.threads=3"], []],
+  [["zookeeper.connect=zk.invalid:1"], ["3 broker.id", "3 broker.id.generation.enable"]],
+  [[`${BROKER} ${ACL}`], ["2 authorizer.class.name", "2 super.users", "6 authorizer.class.name"]],
+  [[BROKER, `${CONTROLLER} zookeeper.connect=zk.invalid:2181`], ["2 zookeeper.connect"]],
+  [
+    [`${BROKER} listeners=SSL://:1 security.inter.broker.protocol=SSL`, CONTROLLER],
+    ["2 inter.broker.listener.name"],
+  ],
+])("the files %j must have the edits %j", (files, edits) => {
+  expect(requiredIn(scenarioWith("migration", files))).toEqual(edits);
+});
+
+test("controllers run with their own file, and the checks know it", () => {
+  const scenario = scenarioWith("migration", [
+    `${BROKER} num.io.threads=3 log.retention.hours=1`,
+    `${CONTROLLER} queued.max.requests=7 unclean.leader.election.enable=true`,
+  ]);
+  const keys = ["num.io.threads", "log.retention.ms", "queued.max.requests"];
+  const valuesOn = (role) => keys.map((key) => sharedSettings(scenario, role, "migration")[key]);
+  expect(valuesOn("broker")).toEqual(["3", 3_600_000, undefined]);
+  expect(valuesOn("controller")).toEqual([undefined, undefined, "7"]);
+  expect(clusterFacts(scenario).topics[0].uncleanLeaderElection).toBe(true);
+  expect([scenario.rollout.controllers, scenario.cluster.config["kraft.version"]]).toEqual([1, 0]);
+});
+
+test("brokers run the authorizer of their mode, also if the scenario names it", () => {
+  writeFileSync(
+    join(cwd, "own.yaml"),
+    `description: a\ntopics: [{ name: orders }]\ncluster: { config: { ${ACL.replace("=", ": ")} } }
+rollout: { controllers: 1, steps: [{ wait: 1s }] }`,
+  );
+  for (const scenario of [scenarioWith("migration", [SECURED]), scenarioWith("own.yaml", [])]) {
+    const classIn = (mode) => sharedSettings(scenario, "broker", mode)["authorizer.class.name"];
+    expect(`${classIn("migration")} ${classIn("kraft")}`).toMatch(/AclAuth.* .*StandardAuth/);
+  }
+});
+
+test("the scenario keeps no secret", () => {
+  const secrets = `ssl.keystore.key=hunter2 listener.name.a.plain.sasl.jaas.config=hunter2
+    acme.login=hunter2 confluent.license=hunter2 password.encoder.secret=hunter2
+    sasl.oauthbearer.jwks.endpoint.url=https://a:hunter2@b.invalid`;
+  const files = [`${BROKER} ${secrets}`, `${CONTROLLER} ${secrets}`];
+  expect(JSON.stringify(scenarioWith("migration", files))).not.toContain("hunter2");
+});
+
+test("a printed command tells the ensemble's size from its release", () => {
+  const overrides = ["1", "3.9.3"].map((value) => ({ key: "zookeeper", value }));
+  expect(overrideArguments(overrides).join(" ")).toBe("--set zookeeper=1 --zookeeper 3.9.3");
+});
+
+describe.skipIf(missingTools().length > 0)("Kafka's classes", { timeout: 300_000 }, () => {
+  const releases = {};
+  beforeAll(async () => {
+    for (const version of ["2.8.2", "3.9.2", "4.4.0"])
+      releases[version] = { version, jars: classPathOf(await fetchKafka(version, () => {})) };
+  }, 900_000);
+  const planOf = (scenario, first = "3.9.2") =>
+    planRunbook(scenario, scenario.rollout, (release) => releases[release ?? first]);
+  const rejectionsIn = ({ runbook }) =>
+    runbook.rejections.map(({ step, reason }) => `${step} ${reason}`);
+  const fileOf = (settings) => Object.fromEntries(settings.split(/\s+/).map((s) => s.split("=")));
+
+  test.each(["2.8.2", "3.9.2"])("of %s reject settings that the trial withholds", (version) => {
+    const cases = [
+      ["broker.id=1001", /reserved.broker.max.id/],
+      ["advertised.listeners=PLAINTEXT://0.0.0.0:1", /nonroutable/],
+      ["listeners=A://:1", /listener A/],
+      ["ssl.client.auth=maybe", /ssl.client.auth/],
+      ["authorizer.class.name=kafka.Missing", /no class kafka.Missing/],
+      ["authorizer.class.name=java.lang.String", /does not implement/],
+      [`advertised.listeners=SSL://${reference("HOST")}:1`, /inter.broker.listener.name/],
+      [`listeners=A://:1 listener.security.protocol.map=${reference("MAP")}`, /^$/],
+      [`principal.builder.class=com.acme.A broker.id=${reference("ID")} ${ACL}`, /^$/],
+    ];
+    const files = cases.map(([settings]) => fileOf(`${BROKER} ${settings}`));
+    expect(validate(releases[version], files).map(({ errors }) => errors.join())).toEqual(
+      cases.map(([, error]) => expect.stringMatching(error)),
+    );
+  });
+
+  test("accept every stage of a secured cluster, and warn of a name that they ignore", () => {
+    const plan = planOf(scenarioWith("migration-revert", [`${SECURED} num.io.thread=3`]));
+    expect(rejectionsIn(plan)).toEqual([]);
+    expect(plan.warnings).toEqual(["Kafka 3.9.2 itself ignores num.io.thread in a.properties"]);
+  });
+
+  test("get each server's file as it is written", () => {
+    const files = [
+      `${BROKER} num.io.threads="3"`,
+      `${BROKER} broker.id=9`,
+      `${CONTROLLER} listeners=C://:1,PLAINTEXT://:2`,
+    ];
+    expect(rejectionsIn(planOf(scenarioWith("migration", files)))).toEqual([
+      expect.stringMatching(/^0 .* a.properties: .*num.io.threads/),
+      expect.stringMatching(/^2 .* c.properties: .*only contain KRaft controller listeners/),
+      expect.stringMatching(/^2 node.id=9 in c.properties .* b.properties/),
+      expect.stringMatching(/^6 .* b.properties: .*must not be included in the set of voters/),
+    ]);
+  });
+
+  test("of the target release reject a file at the step that upgrades", () => {
+    const plan = planOf(scenarioWith("upgrade", [`${BROKER} log.segment.bytes=524288`]));
+    expect(rejectionsIn(plan)).toEqual([expect.stringMatching(/^3 Kafka 4.4.0 .*segment.bytes/)]);
+  });
+});
