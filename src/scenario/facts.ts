@@ -4,7 +4,12 @@ import type { ConfiguredLimits } from "../checks/causes/shared/limits.ts";
 import type { StreamFacts } from "../checks/invariants/facts.ts";
 import type { ClusterFacts } from "../checks/invariants/index.ts";
 import { PRODUCER_DEFAULTS, type ProducerConfig } from "../model/clients/config.ts";
-import { type BrokerConfig, brokerConfig, topicConfig } from "../model/kafka/config.ts";
+import {
+  type BrokerConfig,
+  brokerConfig,
+  topicConfig,
+  verifiesTransactions,
+} from "../model/kafka/config.ts";
 import { MILLISECOND, parseDuration } from "../sim/index.ts";
 import { nameOfModule } from "./applications/apps-schema.ts";
 import { IN_FLIGHT } from "./clients/clients-schema.ts";
@@ -69,7 +74,7 @@ export function featuresOf(
   kraft: boolean,
 ): ClusterFacts["features"] {
   return {
-    transactionsVerified: each.every((one) => one["transaction.partition.verification.enable"]),
+    transactionsVerified: each.every(verifiesTransactions),
     // In a mixed-version cluster, only the weakest broker's guarantees apply.
     hwGatedByMinIsr: each.every((config) => config["feature.hwGatedByMinIsr"]),
     minIsrCapped: each.every((config) => config["feature.effectiveMinIsrCapped"]),

@@ -24,8 +24,9 @@ import {
   modeOfRelease,
   withReleaseDefaults,
 } from "./cluster/kafka-release.ts";
-import { inItsMode, modeOf, withoutZooKeeper } from "./cluster/mode.ts";
+import { inItsMode, type Mode, modeOf, withoutZooKeeper } from "./cluster/mode.ts";
 import { withTopicDefaults } from "./cluster/topic-defaults.ts";
+import { inZooKeeperForm } from "./cluster/zookeeper-form.ts";
 import { type Fields, isFields } from "./fields.ts";
 import { type Focused, withFocus } from "./focus/index.ts";
 import { withRounds } from "./focus/rounds.ts";
@@ -160,7 +161,7 @@ function resolveFocused(
   const { kafka, file: written, others } = kafkaOf(own, implied, draw, isReal);
   const { mode, others: remaining } = modeOf(others, kafka?.release.modes);
   const changes = withBrokerPaths(written, remaining);
-  const meant = inItsMode(written, modeOfRelease(kafka, mode), variant, draw);
+  const meant = inRequestedMode(written, modeOfRelease(kafka, mode), { file, variant, draw });
   const left: SettingNote[] = [];
   const settled = settleSettings(
     isReal ? withProperties(meant, left) : meant,
@@ -208,6 +209,16 @@ function resolveFocused(
   const isOther = meant !== written || written !== own;
   const expected = outside === undefined || isOther ? demands : { ...demands, outside };
   return { scenario, drawn, notes: [...notes, ...settled.notes, ...left], expected, isShipped };
+}
+
+function inRequestedMode(
+  written: Fields,
+  mode: Mode | null,
+  { file, variant, draw }: Pick<Request, "file" | "variant" | "draw">,
+): Fields {
+  const isForRealKafka = "fit" in file.value || "rollout" in file.value;
+  const isTranslated = mode === "zookeeper" && file.isShipped === true && isForRealKafka;
+  return inItsMode(isTranslated ? inZooKeeperForm(written) : written, mode, variant, draw);
 }
 
 /** Attributes each complaint to the override or the line that it concerns. */

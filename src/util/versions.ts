@@ -6,3 +6,8 @@ export function isOlder(version: string, other: string): boolean {
   const differences = other.split(".").map((part, i) => (parts[i] ?? 0) - Number(part));
   return (differences.find((difference) => difference !== 0) ?? 0) < 0;
 }
+
+/** Returns `3.5` for `3.5.10`. */
+export function minorOf(version: string): string {
+  return version.split(".", 2).join(".");
+}

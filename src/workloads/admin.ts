@@ -288,8 +288,7 @@ function* act(
       yield* admin.unregisterBroker(operation.broker);
       return null;
     case "describe":
-      yield* describe(admin, operation.what, options.topics);
-      return null;
+      return yield* describe(admin, operation.what, options.topics, options.release);
     case "reconfigure":
       options.reconfigure(operation.broker, operation.settings);
       return null;

@@ -136,12 +136,13 @@ export function trialLine(
   };
 }
 
-type Evidence = Pick<TrialSummary, "executed" | "logged" | "firstDifference">;
+type Evidence = Pick<TrialSummary, "executed" | "logged" | "newerRelease" | "firstDifference">;
 
-function realEvidenceOf({ executed, logged, firstDifference }: Evidence): Evidence {
+function realEvidenceOf({ executed, logged, newerRelease, firstDifference }: Evidence): Evidence {
   return {
     ...(executed && { executed }),
     ...(logged && { logged }),
+    ...(newerRelease && { newerRelease }),
     ...(firstDifference && { firstDifference }),
   };
 }

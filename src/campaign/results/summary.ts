@@ -78,6 +78,8 @@ export interface FailureEntry {
   readonly error: string | null;
   /** An unexpected exception in the log of a real node. */
   readonly logged?: string;
+  /** The newest release with the same control plane, if an older one violated a check. */
+  readonly newerRelease?: string;
 }
 
 /** The fault kinds that a failure needs, and the command that runs its shrunk trial. */
@@ -324,7 +326,7 @@ export class CampaignSummary {
   #addFailure(trial: TrialSummary, file: string | null): void {
     const violation = trial.violations[0];
     this.#keepFingerprint(trial);
-    const { scenario, seed, error, logged } = trial;
+    const { scenario, seed, error, logged, newerRelease } = trial;
     const kind =
       error !== null
         ? "internal error"
@@ -349,6 +351,7 @@ export class CampaignSummary {
       file,
       error,
       ...(logged && { logged }),
+      ...(newerRelease && { newerRelease }),
     });
   }
 

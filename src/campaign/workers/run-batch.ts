@@ -20,6 +20,7 @@ import {
   formatFailureFile,
   parseFailureFile,
 } from "../../trial/replay/failure-file.ts";
+import { newerReleaseFor } from "../../trial/replay/newer-release.ts";
 import { recordedOptions } from "../../trial/replay/recorded-options.ts";
 import { checkRepetition } from "../../trial/replay/repetition.ts";
 import type { TrialResult } from "../../trial/result.ts";
@@ -140,6 +141,7 @@ function runSeed(
     const { verdict, why, violations, outside, goals, fingerprint, events, virtualMicros } = result;
     const endedEarly = verdictOnly && verdict === "violated";
     const { executed, serverErrors } = result;
+    const newerRelease = newerReleaseFor(result);
     const logged = failed ? formatUnexpectedError(serverErrors, violations[0]?.observed) : null;
     return {
       scenario: result.scenario.name,
@@ -165,6 +167,7 @@ function runSeed(
       ...(compared && { firstDifference: compared.firstDifference }),
       ...compareWithKafka(result, options),
       ...(logged === null ? {} : { logged }),
+      ...(newerRelease && { newerRelease }),
       fingerprint,
       secondFingerprint: second,
       events,

@@ -115,6 +115,8 @@ export interface TrialSummary {
   readonly firstDifference?: PatchDifference;
   /** An unexpected exception in the log of a real node. Only a failed trial has it. */
   readonly logged?: string;
+  /** The newest release with the same control plane, if an older one violated a check. */
+  readonly newerRelease?: string;
   readonly fingerprint: string;
   /** Fingerprint of the verification run, or null if there was none. */
   readonly secondFingerprint: string | null;

@@ -21,8 +21,8 @@ const REFUSED: readonly (readonly [line: string, message: string])[] = [
     `${join(folder.path, "empty")}: expected a folder with Kafka's jars`,
   ],
   [
-    "run healthy --real --kafka 2.8",
-    "--kafka 2.8: the releases supported on real Kafka are 4.4, 4.3, 4.2, 4.1, 4.0, 3.9",
+    "run healthy --real --kafka 2.7",
+    "--kafka 2.7: the releases supported on real Kafka are 2.8 to 4.4",
   ],
   ["run healthy --real --mode zookeeper --kafka 4.4", "--mode"],
   [

@@ -11,7 +11,7 @@ test.each<[string, SettingsOptions, RegExp]>([
   ["kafka: 3.9", { mode: "zookeeper" }, /^$/],
   ["mode: zookeeper", {}, /^mode: zookeeper from a.yaml is not used/],
   ["", { set: ["kafka=4.1"] }, /^$/],
-  ["", { mode: "zookeeper", set: ["kafka=3.6"] }, /^kafka: 3.6 from --set is not used/],
+  ["", { mode: "zookeeper", set: ["kafka=3.6"] }, /^$/],
   ["", { set: ["transaction.version=0"] }, /^$/],
   ["", { set: ["transaction.version=2"] }, /^$/],
   ["", { kafka: "3.9", set: ["transaction.version=2"] }, /^transaction.version=2 is not used/],

@@ -11,7 +11,7 @@ import { repetitionOf } from "../../trial/replay/recorded-property.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import { summarize } from "../../trial/summary/summary.ts";
 import { runJson } from "../../ui/report/files/json.ts";
-import { replayCommands } from "../../ui/report/terminal/commands.ts";
+import { newestCommands, replayCommands } from "../../ui/report/terminal/commands.ts";
 import { field } from "../../ui/report/terminal/fields.ts";
 import { formatTool } from "../../ui/report/terminal/setup-lines.ts";
 import { UsageError } from "../../util/usage-error.ts";
@@ -23,6 +23,7 @@ import { type Output, outputOf } from "../output.ts";
 import { trialOfFile } from "../request/named-trial.ts";
 import { execute, exitCodeOf, printResult } from "../run/execute.ts";
 import { hostChanges } from "./host-changes.ts";
+import { NEEDS_REAL_RELEASE, onRelease } from "./other-release.ts";
 import { NEEDS_REAL_KAFKA, showFirstDifference, withPatch } from "./patched-file.ts";
 import { replayCallFile } from "./replay-calls.ts";
 import {
@@ -37,6 +38,7 @@ export interface ReplayOptions extends VariationOptions {
   readonly confirm?: boolean;
   readonly attempts?: string;
   readonly patch?: string;
+  readonly kafka?: string;
   readonly log?: string | true;
   readonly verbose?: boolean;
   readonly json?: boolean;
@@ -49,9 +51,10 @@ export async function replayCommandLine(
 ): Promise<ExitCode> {
   const output = outputOf(options, io);
   const log = readLog(options.log);
-  const { patch } = options;
+  const { patch, kafka } = options;
   if (options.confirm === true) {
     if (patch !== undefined) throw new UsageError("--patch: does not apply to --confirm");
+    if (kafka !== undefined) throw new UsageError("--kafka: does not apply to --confirm");
     if (log !== null) throw new UsageError("--log: does not apply to --confirm");
     const { confirmFailure } = await import("./confirm-failure.ts");
     return confirmFailure(path, options, output);
@@ -59,9 +62,11 @@ export async function replayCommandLine(
   if (options.attempts !== undefined) throw new UsageError("--attempts: needs --confirm");
   const calls = readCallFile(path, io.cwd);
   if (calls !== null && patch !== undefined) throw new UsageError(NEEDS_REAL_KAFKA);
+  if (calls !== null && kafka !== undefined) throw new UsageError(NEEDS_REAL_RELEASE);
   if (calls !== null) return replayCallFile(calls, path, options, output);
   const stored = readFailureFile(path, io.cwd, io.err);
-  const file = patch === undefined ? stored : withPatch(stored, patch, io);
+  const released = kafka === undefined ? stored : onRelease(stored, kafka);
+  const file = patch === undefined ? released : withPatch(released, patch, io);
   return replayFailure(file, path, options, output);
 }
 
@@ -72,7 +77,7 @@ async function replayFailure(
   output: Output,
 ): Promise<ExitCode> {
   const { io } = output;
-  const { patch } = options;
+  const { patch, kafka } = options;
   const log = readLog(options.log);
   const limits = readVariationLimits(options);
   const trial = await trialOfFile(file, io);
@@ -91,7 +96,8 @@ async function replayFailure(
   const variations = await runVariations(file, { trial, result }, limits, io);
   if (variations?.failed) failures.push(describeVariations(variations));
   const below = [field("Replayed", compareWithRecording(file, result))];
-  printResult({ ...executed, summary }, trial, replayCommands(path, patch), output, {
+  const commands = [...replayCommands(path, patch, kafka), ...newestCommands(result, path)];
+  printResult({ ...executed, summary }, trial, commands, output, {
     failures,
     below,
   });

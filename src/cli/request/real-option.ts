@@ -10,12 +10,8 @@ import {
 } from "../../cluster/backend.ts";
 import { CannotRunKafka } from "../../cluster/errors.ts";
 import type { ChangedCode } from "../../cluster/real-evidence.ts";
-import {
-  isForTrials,
-  releaseNamed,
-  zooKeeperNamed,
-} from "../../extensions/real-kafka/install/releases.ts";
-import { NEWEST_KAFKA } from "../../scenario/cluster/kafka-release.ts";
+import { releaseNamed, zooKeeperNamed } from "../../extensions/real-kafka/install/releases.ts";
+import { findRelease, newestWith } from "../../scenario/cluster/kafka-release.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { TrialOptions } from "../../trial/trial.ts";
@@ -89,7 +85,8 @@ export function readChanges(options: RealOptions, { cwd }: Pick<Io, "cwd">): Kaf
 /** Any version on Maven Central can be a base, because it does not have to run. */
 function readBase(base: string, cwd: string): string {
   if (/^\d+\.\d+\.\d+$/.test(base)) return base;
-  if (/^\d+\.\d+$/.test(base)) return isForTrials(base) ? releaseNamed(base) : `${base}.0`;
+  if (/^\d+\.\d+$/.test(base))
+    return findRelease(base)?.modes.includes("kraft") ? releaseNamed(base) : `${base}.0`;
   if (base !== "" && existsSync(resolve(cwd, base))) return resolve(cwd, base);
   throw new UsageError(`--base ${base}: expected a release such as 4.4.0, or a folder of jars`);
 }
@@ -118,23 +115,29 @@ function codeOf(
 /** Printed commands write `--set kafka=4.1` as `--kafka 4.1`, so both must select the same jars. */
 function withSetRelease<O extends Pick<SettingsOptions, "kafka" | "set">>(options: O): O {
   const kafka = options.set?.findLast((one) => one.startsWith("kafka="))?.split("=")[1];
-  return kafka !== undefined && isForTrials(kafka) ? { ...options, kafka } : options;
+  return kafka !== undefined && findRelease(kafka) !== undefined ? { ...options, kafka } : options;
 }
 
 /** Returns the newest release that supports the metadata mode. */
 function defaultRelease(mode: string | undefined): string {
-  return mode === "zookeeper" ? "3.9" : NEWEST_KAFKA.name;
+  return newestWith(mode === "zookeeper" ? mode : "kraft").name;
 }
 
-/** Real Kafka defaults to KRaft. */
+/** True if the flags select a release on which trials run only with ZooKeeper. */
+export function needsZooKeeper(options: Pick<SettingsOptions, "kafka" | "set">): boolean {
+  return findRelease(withSetRelease(options).kafka ?? "")?.modes.includes("kraft") === false;
+}
+
+/** Real Kafka defaults to KRaft, if its release has that. */
 export function forRealCode(
   given: SettingsOptions & RealOptions,
 ): SettingsOptions & { readonly implied: ImpliedCluster } {
   const options = withSetRelease(given);
-  const { mode = "kraft", kafka = defaultRelease(mode) } = options;
+  const { mode = needsZooKeeper(options) ? "zookeeper" : "kraft", kafka = defaultRelease(mode) } =
+    options;
   const implied = {
     ...(options.kafka === undefined && typeof options.real !== "string" && { kafka }),
-    ...(options.mode === undefined && { mode }),
+    ...(options.mode === undefined && mode === "kraft" && { mode }),
   };
   return { ...options, mode, kafka, implied, set: ["fit=real", ...(options.set ?? [])] };
 }

@@ -9,9 +9,10 @@ import { ZOOKEEPER_RELEASE } from "../../model/zookeeper/config.ts";
 import { isFields } from "../../scenario/fields.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import { UsageError } from "../../util/usage-error.ts";
+import { isOlder } from "../../util/versions.ts";
 import type { Io } from "../io.ts";
 import { readVariant } from "../options.ts";
-import { forRealCode, type RealOptions, wantedKafka } from "./real-option.ts";
+import { forRealCode, needsZooKeeper, type RealOptions, wantedKafka } from "./real-option.ts";
 import type { RolloutRequest } from "./rollout-files.ts";
 import { flagOverrides, readSettingsOptions, type SettingsOptions } from "./settings-option.ts";
 
@@ -85,7 +86,8 @@ export function forScenarios(
     );
   }
   const { variant: _, ...others } = options;
-  const { overrides, kafka, implied } = readRequest({ ...start, ...others }, io, sources);
+  const mode = needsZooKeeper(options) && { mode: "zookeeper" };
+  const { overrides, kafka, implied } = readRequest({ ...start, ...mode, ...others }, io, sources);
   return { ...flags, overrides, kafka, implied };
 }
 
@@ -114,6 +116,6 @@ function forEnsembles(
 function startOf(source: ScenarioSource): Pick<RequestOptions, "mode" | "kafka"> {
   const { kafka = "3.9", mode, cluster } = parseText(source).value;
   const version = String(isFields(kafka) ? kafka["version"] : kafka);
-  const isKRaft = !version.startsWith("3.") || (isFields(cluster) && "controllers" in cluster);
+  const isKRaft = !isOlder(version, "4.0") || (isFields(cluster) && "controllers" in cluster);
   return { kafka: version, mode: String(mode ?? (isKRaft ? "kraft" : "zookeeper")) };
 }

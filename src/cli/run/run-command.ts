@@ -27,7 +27,12 @@ import { failureFile, formatFailureFile } from "../../trial/replay/failure-file.
 import type { TrialResult } from "../../trial/result.ts";
 import { headlineOf } from "../../trial/summary/headline.ts";
 import { runJson } from "../../ui/report/files/json.ts";
-import { commandLines, runCommand, trialCommands } from "../../ui/report/terminal/commands.ts";
+import {
+  commandLines,
+  newestCommands,
+  runCommand,
+  trialCommands,
+} from "../../ui/report/terminal/commands.ts";
 import { type Paint, screenWidth, wrap } from "../../ui/report/terminal/text.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import { readFailOn, reportFailures } from "../campaign/ci-output.ts";
@@ -128,7 +133,10 @@ async function print(
   const name = { ...parsed.name, fingerprint: result.fingerprint, failOn: options.failOn };
   const sameTrial = wanted === null ? null : wanted === result.fingerprint;
   const file = writeFailureFile(result, parsed, options, io);
-  const commands = trialCommands(name, file, result.outcome.lost > 0);
+  const commands = [
+    ...trialCommands(name, file, result.outcome.lost > 0),
+    ...newestCommands(result, file),
+  ];
   const { expected = {} } = trial.scenario;
   const failures = unmetDemands({ failOn: options.failOn, expected }, result).map(
     ({ observed }) => observed,

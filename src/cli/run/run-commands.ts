@@ -286,6 +286,7 @@ export function registerRunning({ command, end, io }: Registrar): void {
     "trial replay store/swarm-shrunk/42/failure.json --confirm",
   ])
     .option("--patch <classes>", "replace classes of real Kafka, and show the first difference")
+    .option("--kafka <release>", "run the same faults on another release of real Kafka")
     .option("--variations <count>", "other timings to try if the failure seems fixed (default: 20)")
     .option("--budget <duration>", "time limit for a file's variations (default: 10m)")
     .option("--workers <count>", "worker threads for variations (default: one per core)")

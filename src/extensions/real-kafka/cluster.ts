@@ -313,7 +313,7 @@ export class RealCluster implements ClusterBackend {
     return {
       ...watcher,
       reported: (original) => {
-        const report = this.#withTopicId(original);
+        const report = this.#withTopicId(id, original);
         this.#checks?.markers.reported(id, report);
         rules()?.reporting(report);
         watcher.reported(report);
@@ -357,8 +357,8 @@ export class RealCluster implements ClusterBackend {
   }
 
   /** Kafka 2.8 gives a log its topic id only after the replica has taken its role. */
-  #withTopicId(report: Report): Report {
-    if (report.kind !== "replica" || !this.#installation.version.startsWith("2.")) return report;
+  #withTopicId(broker: number, report: Report): Report {
+    if (report.kind !== "replica" || !this.#versionOf(`b${broker}`).startsWith("2.")) return report;
     return {
       ...report,
       topicId: this.#view.partition(report.topic, report.partition).topicId ?? "",
@@ -491,7 +491,7 @@ export class RealCluster implements ClusterBackend {
             this.#scenario,
             role,
             this.#servers,
-            this.#own.get(id),
+            { ...this.#own.get(id), ...deployed().settings },
             version,
             mode,
           );

@@ -2,9 +2,11 @@
 
 import { type KafkaChanges, ZOOKEEPER_ALONE } from "../../cluster/backend.ts";
 import { CannotRunKafka } from "../../cluster/errors.ts";
+import { releaseOfScenario } from "../../scenario/cluster/kafka-release.ts";
 import { controllerCount } from "../../scenario/rollout/steps.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { gigabytes } from "../../util/numbers.ts";
+import { isOlder, minorOf } from "../../util/versions.ts";
 
 /**
  * The memory of one broker or controller, measured in trials of a few minutes, and the reserve for
@@ -26,11 +28,24 @@ export function isBeforeKafka4(version: string): boolean {
   return Number.parseInt(version, 10) < 4;
 }
 
+/** True for the releases on which trials run only with ZooKeeper. */
+export function isBeforeKafka39(version: string): boolean {
+  return isOlder(version, "3.9");
+}
+
 /** Throws CannotRunKafka if the scenario's cluster is not supported on this version. */
 export function requireSupported(scenario: Scenario, version: string): void {
   const { brokers, zookeeper, combined } = scenario.cluster;
   if (zookeeper > 0 && !isBeforeKafka4(version)) {
     throw new CannotRunKafka(`--mode zookeeper: Kafka ${version} runs in KRaft mode only`);
+  }
+  // The checks expect what the scenario's release guarantees, and a folder of jars does not select one.
+  const minor = minorOf(version);
+  const isOther = scenario.kafka !== undefined && releaseOfScenario(scenario).name !== minor;
+  if (isBeforeKafka39(version) && (zookeeper === 0 || isOther)) {
+    throw new CannotRunKafka(
+      `these jars are Kafka ${version}, which needs --kafka ${minor} and ZooKeeper mode`,
+    );
   }
   if (combined === true) {
     throw new CannotRunKafka(

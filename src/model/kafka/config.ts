@@ -148,6 +148,8 @@ export const BROKER_DEFAULTS = {
   "feature.isrEligibilityByLiveness": true,
   /** A leader rejects a fetch from a broker that is not one of the partition's replicas. */
   "feature.nonAssignedFetchRejected": true,
+  /** Since 3.6 (KIP-890): `transaction.partition.verification.enable` has an effect [TXN-50]. */
+  "feature.verifiesTransactions": true,
   /** Since 3.7 (KIP-951): a broker that rejects a Produce or Fetch request names the current leader. */
   "feature.leaderHints": true,
   /** Since 3.9.1 and 4.0.1 (KAFKA-18991): a fetch response from an older leader epoch is ignored [REP-91]. */
@@ -290,4 +292,11 @@ export function topicConfig(broker: BrokerConfig, overrides: TopicOverrides): To
 export function isCompacted(config: TopicConfig): boolean {
   const policy = config["cleanup.policy"];
   return policy !== "delete" && policy.includes("compact");
+}
+
+/** True if a leader verifies a transaction with its coordinator before it appends the first record. */
+export function verifiesTransactions(config: BrokerConfig): boolean {
+  return (
+    config["feature.verifiesTransactions"] && config["transaction.partition.verification.enable"]
+  );
 }

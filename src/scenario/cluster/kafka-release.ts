@@ -10,6 +10,7 @@ import type { ConsumerConfig, ProducerConfig } from "../../model/clients/config.
 import type { BrokerConfig } from "../../model/kafka/config.ts";
 import type { RandomStreams } from "../../sim/index.ts";
 import { suggestion } from "../../util/nearest.ts";
+import { isOlder, minorOf } from "../../util/versions.ts";
 import { type Fields, isFields } from "../fields.ts";
 import type { Override } from "../overrides.ts";
 import { type Drawn, drawValues, isPick } from "../random/draw.ts";
@@ -22,6 +23,8 @@ export interface KafkaRelease {
   readonly name: string;
   /** The full version, as published on Maven Central. */
   readonly patch: string;
+  /** If the model lacks this release, the one that it imitates, with this release's switches. */
+  readonly imitates?: string;
   readonly modes: readonly Mode[];
   /** The feature levels of a cluster formatted by this release. */
   readonly levels: Partial<BrokerConfig>;
@@ -34,10 +37,17 @@ export interface KafkaRelease {
 const ZOOKEEPER: readonly Mode[] = ["zookeeper"];
 const KRAFT: readonly Mode[] = ["kraft"];
 
+const BEFORE_3_9 = {
+  levels: {},
+  broker: { "feature.fetchAnswersFenced": false },
+  producer: {},
+  consumer: {},
+} as const;
+
 const BEFORE_3_7 = {
   levels: {},
   broker: {
-    "feature.fetchAnswersFenced": false,
+    ...BEFORE_3_9.broker,
     "feature.oldEpochsFirst": false,
     "feature.hwGatedByMinIsr": false,
     "feature.effectiveMinIsrCapped": false,
@@ -46,6 +56,20 @@ const BEFORE_3_7 = {
   // Backoff was constant before KIP-580.
   producer: { "retry.backoff.max.ms": 100 },
   consumer: { "retry.backoff.max.ms": 100 },
+} as const;
+
+const BEFORE_3_6 = {
+  ...BEFORE_3_7,
+  broker: { ...BEFORE_3_7.broker, "feature.verifiesTransactions": false },
+} as const;
+
+const BEFORE_3_3 = {
+  ...BEFORE_3_6,
+  broker: {
+    ...BEFORE_3_6.broker,
+    "feature.isrEligibilityByLiveness": false,
+    "feature.nonAssignedFetchRejected": false,
+  },
 } as const;
 
 const REBOOTSTRAP = {
@@ -108,7 +132,7 @@ const SINCE_4_3 = {
   },
 } as const;
 
-/** Newest first. */
+/** The releases that the model has, newest first. */
 export const KAFKA_RELEASES: readonly KafkaRelease[] = [
   { name: "4.4", patch: "4.4.0", modes: KRAFT, ...SINCE_4_3 },
   { name: "4.3", patch: "4.3.1", modes: KRAFT, ...SINCE_4_3 },
@@ -130,11 +154,7 @@ export const KAFKA_RELEASES: readonly KafkaRelease[] = [
     patch: "2.8.2",
     modes: ZOOKEEPER,
     levels: {},
-    broker: {
-      ...BEFORE_3_7.broker,
-      "feature.isrEligibilityByLiveness": false,
-      "feature.nonAssignedFetchRejected": false,
-    },
+    broker: BEFORE_3_3.broker,
     producer: { ...BEFORE_3_7.producer, acks: "1", "enable.idempotence": false },
     consumer: {
       ...BEFORE_3_7.consumer,
@@ -144,6 +164,22 @@ export const KAFKA_RELEASES: readonly KafkaRelease[] = [
   },
 ];
 
+/** The releases in between. The checks of real Kafka need their switches too. */
+const IMITATED_RELEASES: readonly KafkaRelease[] = [
+  { name: "3.8", patch: "3.8.1", imitates: "3.9", modes: ZOOKEEPER, ...BEFORE_3_9 },
+  { name: "3.7", patch: "3.7.2", imitates: "3.9", modes: ZOOKEEPER, ...BEFORE_3_9 },
+  { name: "3.5", patch: "3.5.2", imitates: "3.6", modes: ZOOKEEPER, ...BEFORE_3_6 },
+  { name: "3.4", patch: "3.4.1", imitates: "3.6", modes: ZOOKEEPER, ...BEFORE_3_6 },
+  { name: "3.3", patch: "3.3.2", imitates: "3.6", modes: ZOOKEEPER, ...BEFORE_3_6 },
+  { name: "3.2", patch: "3.2.3", imitates: "2.8", modes: ZOOKEEPER, ...BEFORE_3_3 },
+  { name: "3.1", patch: "3.1.2", imitates: "2.8", modes: ZOOKEEPER, ...BEFORE_3_3 },
+  { name: "3.0", patch: "3.0.2", imitates: "2.8", modes: ZOOKEEPER, ...BEFORE_3_3 },
+];
+
+/** Every minor release that a trial can run on. */
+export const ALL_RELEASES: readonly KafkaRelease[] = [...KAFKA_RELEASES, ...IMITATED_RELEASES];
+
+export const OLDEST_KAFKA = KAFKA_RELEASES.at(-1) as KafkaRelease;
 export const NEWEST_KAFKA = KAFKA_RELEASES[0] as KafkaRelease;
 /** The release of a scenario that names none. */
 export const DEFAULT_KAFKA = KAFKA_RELEASES.find(({ name }) => name === "3.9") as KafkaRelease;
@@ -155,7 +191,12 @@ export const DEFAULT_KAFKA = KAFKA_RELEASES.find(({ name }) => name === "3.9") a
 export function findRelease(word: string): KafkaRelease | undefined {
   if (/^4\.0\.[1-9]\d*$/.test(word)) return { name: word, patch: word, modes: KRAFT, ...IN_4_0 };
   const name = /^\d+$/.test(word) ? `${word}.0` : word;
-  return KAFKA_RELEASES.find((one) => name === one.name || name.startsWith(`${one.name}.`));
+  return ALL_RELEASES.find((release) => `${name}.`.startsWith(`${release.name}.`));
+}
+
+/** Returns the newest release that has a control plane. */
+export function newestWith(mode: Mode): KafkaRelease {
+  return KAFKA_RELEASES.find(({ modes }) => modes.includes(mode)) as KafkaRelease;
 }
 
 /** Returns the release of a resolved scenario. */
@@ -167,11 +208,9 @@ export function releaseOfScenario({
   return findRelease((typeof kafka === "string" ? kafka : kafka?.version) ?? "") ?? DEFAULT_KAFKA;
 }
 
-/** True if a release is older than the simulated release with the given name. */
+/** True if a release belongs to an older minor version than the named one. */
 export function isBefore(release: KafkaRelease, name: string): boolean {
-  const age = (version: string): number =>
-    KAFKA_RELEASES.findIndex((known) => `${version}.`.startsWith(`${known.name}.`));
-  return age(release.name) > age(name);
+  return isOlder(release.name, minorOf(name));
 }
 
 /** The release that a scenario runs on. */
@@ -260,7 +299,10 @@ export function modeOfRelease(chosen: ChosenKafka | null, requested: Mode | null
   if (chosen === null) return requested;
   const { name, modes } = chosen.release;
   if (requested !== null && !modes.includes(requested)) {
-    const message = `Kafka ${name} is simulated in ${modes[0] === "kraft" ? "KRaft" : "ZooKeeper"} mode only`;
+    const message =
+      requested === "kraft"
+        ? `Kafka ${name} is simulated in ZooKeeper mode only. KRaft needs 3.9 or later`
+        : `Kafka ${name} is simulated in KRaft mode only`;
     throw new ScenarioError("--mode", null, requested, message);
   }
   return requested ?? (modes.length === 1 ? (modes[0] as Mode) : null);

@@ -9,7 +9,7 @@
 import { concernedBy, controlPlaneOf, type Users } from "../../model/variants/registry.ts";
 import type { RandomStream, RandomStreams } from "../../sim/index.ts";
 import { suggestion } from "../../util/nearest.ts";
-import { findRelease, NEWEST_KAFKA } from "../cluster/kafka-release.ts";
+import { findRelease, newestWith } from "../cluster/kafka-release.ts";
 import { MODES, type Mode } from "../cluster/mode.ts";
 import type { Fields } from "../fields.ts";
 import { type Override, settled } from "../overrides.ts";
@@ -135,7 +135,7 @@ export function withFocus(
       ? null
       : new Dealer(`${name}/${mode}`, Math.floor(earlier / turnsPerTrial));
   const kafka =
-    release?.name ?? (isReal ? newestIn(mode) : drawRelease(dealer ?? random, mode, name));
+    release?.name ?? (isReal ? newestWith(mode).name : drawRelease(dealer ?? random, mode, name));
   const setting = { mode, users, release: kafka, isReal };
   const kept = Object.entries(own).filter(([field]) => KEPT.includes(field));
   const trial = draft(focus, setting, dealer, draw);
@@ -173,10 +173,6 @@ function drawRelease(random: RandomStream | Dealer, mode: Mode, focus: FocusName
   const needs4 =
     mode === "kraft" && ["cluster", "groups", "transactions", "requests"].includes(focus);
   return random.pick(RELEASES[mode].filter((name) => !needs4 || name.startsWith("4")));
-}
-
-function newestIn(mode: Mode): string {
-  return mode === "kraft" ? NEWEST_KAFKA.name : "3.9";
 }
 
 function draft(focus: Focus, setting: Setting, dealer: Dealer | null, { streams }: Draw): Draft {

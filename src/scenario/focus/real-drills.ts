@@ -92,7 +92,7 @@ function passFollowerInTransaction(trial: Draft): number {
   return passFollower(trial);
 }
 
-/** The reassignment waits for a stopped broker, which is then unregistered. */
+/** The reassignment waits for a stopped broker, which KRaft then unregisters. */
 function cancelReassignment(trial: Draft): number {
   const [first, second, absent] = trial.random.sample(trial.brokerIds, 3);
   trial.operate(0, { reassign: "orders-0", to: [first, second] });
@@ -100,7 +100,7 @@ function cancelReassignment(trial: Draft): number {
   trial.operate(900, { reassign: "orders-0", to: [absent, first] });
   trial.operate(1_050, { describe: "topics" });
   trial.operate(1_200, { "cancel-reassignment": "orders-0" });
-  trial.operate(1_400, { unregister: `b${absent}` });
+  if (trial.isKRaft) trial.operate(1_400, { unregister: `b${absent}` });
   trial.operate(2_600, { reassign: "orders-0", to: [first, second, absent] });
   return 3_000;
 }
@@ -141,7 +141,7 @@ const DRILLS: { readonly [Name in FocusName]?: readonly Drill[] } = {
 
 /** Postpones the rounds until the drills are over. */
 export function addDrills(name: FocusName, trial: Draft): void {
-  for (const drill of trial.isKRaft ? (DRILLS[name] ?? []) : []) {
+  for (const drill of DRILLS[name] ?? []) {
     trial.now = trial.start;
     trial.start += drill(trial);
   }

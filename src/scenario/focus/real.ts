@@ -1,6 +1,7 @@
 /** Fits a focused trial to real Kafka, where every message costs CPU time. */
 
 import type { Situation } from "../situations/situation.ts";
+import { lacksSetting } from "../unapplied/releases.ts";
 import type { Draft, Focus } from "./draft.ts";
 import type { FocusName } from "./names.ts";
 import { changeVotersFirst } from "./quorum.ts";
@@ -42,7 +43,8 @@ export function forRealKafka(name: FocusName, focus: Focus): Focus {
       }
       addDrills(name, trial);
       for (const key of Object.keys(trial.config)) {
-        if (MODEL_SETTINGS.test(key)) delete trial.config[key];
+        const isMissing = !trial.isKRaft && lacksSetting(trial.setting.release, key);
+        if (MODEL_SETTINGS.test(key) || isMissing) delete trial.config[key];
       }
     },
   };

@@ -1,6 +1,7 @@
 /** Plays situations from the library on a focused trial, once the user's settings have been applied to it. */
 import { formatDuration, type Micros, parseDuration } from "../../sim/index.ts";
 import { groupBy } from "../../util/group-by.ts";
+import { whyTooOld } from "../../workloads/older-releases.ts";
 import { retargetFault } from "../cluster/mode.ts";
 import type { Override } from "../overrides.ts";
 import type { Drawn } from "../random/draw.ts";
@@ -63,7 +64,10 @@ export function withRounds(
       ...opening.faults,
       ...fields.faults.parse(shape.isKRaft ? faults.map(retargetFault) : faults, once),
     ],
-    admin: [...opening.admin, ...fields.admin.parse(admin, once)],
+    admin: [...opening.admin, ...fields.admin.parse(admin, once)].filter(
+      ({ probe, describe }) =>
+        !trial.isReal || whyTooOld(trial.setting.release, probe ?? describe) === null,
+    ),
     owed: owedIn([{ owed: { waivers: trial.waivers } }, ...chosen], scenario.owed),
   };
 }

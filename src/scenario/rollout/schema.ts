@@ -54,6 +54,9 @@ const stepSchema = z
       "The mode in which `roll` restarts the servers. With `migration`, they are configured for both control planes",
     ),
     kafka: release.describe("The release on which `roll` restarts the servers, or `target`"),
+    protocol: release.describe(
+      "The `inter.broker.protocol.version` with which `roll` restarts brokers in ZooKeeper mode. It is a release, `target`, or `current` for the one that each broker has been using",
+    ),
     data: z.string().describe("The data for `set-znode`"),
   })
   .partial();

@@ -1,8 +1,15 @@
 /** What the steps of a rollout refer to, and the ways in which they can contradict their scenario. */
 import { stepOfTrigger } from "../../faults/triggers/rollouts.ts";
 import { suggestion } from "../../util/nearest.ts";
+import { minorOf } from "../../util/versions.ts";
 import { brokerIds, reservedIdIn } from "../cluster/broker-ids.ts";
-import { findRelease, NEWEST_KAFKA } from "../cluster/kafka-release.ts";
+import {
+  findRelease,
+  isBefore,
+  NEWEST_KAFKA,
+  OLDEST_KAFKA,
+  releaseOfScenario,
+} from "../cluster/kafka-release.ts";
 import type { ParsedScenario } from "../schema/scenario-schema.ts";
 import { ACTION_NAMES, type NodeMode, type RolloutPlan, type RolloutStep } from "./schema.ts";
 
@@ -43,6 +50,11 @@ export function releaseOfStep({ kafka, features }: RolloutStep, plan: RolloutPla
   return name.split(".").length > 2 ? name : (findRelease(name)?.patch ?? name);
 }
 
+/** The inter-broker protocol that a step names, such as `3.9` or `current`. */
+export function protocolOfStep({ protocol }: RolloutStep, plan: RolloutPlan): string | undefined {
+  return protocol && minorOf(releaseOfStep({ kafka: protocol }, plan) ?? protocol);
+}
+
 const MODES = { zookeeper: "ZooKeeper", migration: "migration", kraft: "KRaft" };
 
 /** For example `roll brokers to KRaft mode`. */
@@ -51,7 +63,10 @@ export function formatStep(step: RolloutStep, plan: RolloutPlan): string {
   const release = releaseOfStep(step, plan);
   if (roll !== undefined) {
     const changes = [mode && `${MODES[mode]} mode`, release].filter(Boolean).join(" on ");
-    return `roll ${roll}${changes && ` to ${changes}`}`;
+    const rolled = `roll ${roll}${changes && ` to ${changes}`}`;
+    const protocol = protocolOfStep(step, plan);
+    if (protocol === undefined) return rolled;
+    return `${rolled} with ${protocol === "current" ? "the same protocol" : `protocol ${protocol}`}`;
   }
   if (typeof features === "object")
     return `set ${Object.entries(features)
@@ -84,6 +99,15 @@ export function checkRollout(
     fail(["rollout", "controllers"], "a migration starts with ZooKeeper, on Kafka 3.9");
     return;
   }
+  const first = releaseOfScenario(scenario);
+  if (rollout.controllers !== undefined && isBefore(first, "3.9")) {
+    const upgrade = `npx trial run upgrade --real --kafka ${first.name}`;
+    fail(
+      ["rollout", "controllers"],
+      `a migration starts on Kafka 3.9. To rehearse the way there: ${upgrade}`,
+    );
+    return;
+  }
   const reserved = rollout.controllers === undefined ? null : reservedIdIn(cluster);
   if (reserved !== null) fail(["cluster", "firstBroker"], reserved);
   const deployed = new Map<string, Deployed>();
@@ -101,6 +125,8 @@ function shapeProblem(step: RolloutStep): string | null {
     return `expected exactly one of ${ACTION_NAMES.join(", ")}`;
   if ((step.mode ?? step.kafka) !== undefined && !/^[bc]/.test(step.roll ?? ""))
     return "mode and kafka only apply to a roll of brokers or controllers";
+  if (step.protocol !== undefined && !step.roll?.startsWith("b"))
+    return "protocol only applies to a roll of brokers";
   return "data" in step === "set-znode" in step ? null : "set-znode and data go together";
 }
 
@@ -125,11 +151,13 @@ function clusterProblem(
   if ((step.mode !== undefined || until !== "leaders") && plan.controllers === undefined)
     return "this step is part of a migration, which needs ZooKeeper and rollout.controllers";
   const named = releaseOfStep(step, plan);
-  if (
-    named !== null &&
-    !(/^\d+\.\d+\.\d+$/.test(named) && findRelease(named)?.modes.includes("kraft"))
-  )
-    return `expected a release from 3.9 to ${NEWEST_KAFKA.name}, found ${named}`;
+  if (named !== null && !(/^\d+\.\d+\.\d+$/.test(named) && findRelease(named)))
+    return `expected a release from ${OLDEST_KAFKA.name} to ${NEWEST_KAFKA.name}, found ${named}`;
+  if ("features" in step && named !== null && !findRelease(named)?.modes.includes("kraft"))
+    return `expected the features of 3.9 or later, found ${named}`;
+  const protocol = protocolOfStep(step, plan) ?? "current";
+  if (protocol !== "current" && !findRelease(protocol)?.modes.includes("zookeeper"))
+    return `expected current or a protocol from ${OLDEST_KAFKA.name} to 3.9, found ${protocol}`;
   for (const name of serversIn(roll ?? "", scenario)) {
     const mode = step.mode ?? deployed.get(name)?.mode ?? firstMode(name, scenario);
     const release = named ?? deployed.get(name)?.release ?? "3.9";
@@ -138,6 +166,10 @@ function clusterProblem(
       return "a controller has no ZooKeeper mode. To revert, retire the controllers";
     if (mode !== "kraft" && !findRelease(release)?.modes.includes("zookeeper"))
       return `Kafka ${release} runs only in KRaft mode, but ${name} is in ${MODES[mode]} mode`;
+    if (mode !== "zookeeper" && !findRelease(release)?.modes.includes("kraft"))
+      return `Kafka ${release} runs only in ZooKeeper mode here, but ${name} is in ${MODES[mode]} mode`;
+    if (mode === "kraft" && step.protocol !== undefined)
+      return `${name} is in KRaft mode, where a features step takes the place of protocol`;
   }
   return null;
 }

@@ -78,7 +78,8 @@ export function* unappliedServerSettings(
       const unused =
         section.owner === "broker" ? unusedByBroker(scenario, common, section, key) : null;
       if (unused !== null) yield { path, ...unused };
-      else yield* missingInRelease(release, path, value, scenario.rollout !== undefined);
+      else
+        yield* missingInRelease(release, path, value, fitsReal || scenario.rollout !== undefined);
     }
   }
   const session = parseDuration(scenario.zookeeperClients?.sessionTimeout ?? "");

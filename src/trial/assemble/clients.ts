@@ -20,6 +20,7 @@ import type { ConsumerConfig, ProducerConfig } from "../../model/clients/config.
 import type { ReplacedByVariant } from "../../model/variants/registry.ts";
 import type { ClusterView } from "../../observe/state/cluster-view.ts";
 import { changelogOf } from "../../scenario/clients/streams.ts";
+import { releaseOfScenario } from "../../scenario/cluster/kafka-release.ts";
 import { TIMEOUTS } from "../../scenario/cluster/timeouts.ts";
 import { producerNames, stringify } from "../../scenario/facts.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
@@ -194,6 +195,7 @@ export function operatorOptions(
     topics: scenario.topics.map(({ name }) => name),
     addresses: cluster.addresses,
     isKRaft: cluster.zooKeepers.length === 0,
+    release: cluster.real === undefined ? undefined : releaseOfScenario(scenario).name,
     uniformConfig: isUniform ? cluster.config : null,
     zooKeepers: cluster.real === undefined ? cluster.zooKeepers.map(({ id }) => id) : [],
     config: {},

@@ -1,10 +1,19 @@
-/** Warns of the feature levels and settings that a trial's backend does not get. */
+/** Warns of the release, feature levels and settings that a trial's backend does not get. */
 
 import { BROKER_DEFAULTS } from "../../model/kafka/config.ts";
 import { FEATURES, LEVEL_SETTINGS } from "../../scenario/cluster/feature-levels.ts";
-import { findRelease } from "../../scenario/cluster/kafka-release.ts";
+import { findRelease, releaseOfScenario } from "../../scenario/cluster/kafka-release.ts";
 import { propertyNames } from "../../scenario/real/real-settings.ts";
 import type { ResolvedScenario } from "../../scenario/scenario.ts";
+
+/** Names the release that the model runs in place of one that it lacks. */
+export function imitatedRelease({ scenario }: ResolvedScenario): string[] {
+  const { name, imitates } = releaseOfScenario(scenario);
+  if (imitates === undefined) return [];
+  return [
+    `the model does not have Kafka ${name}, and imitates ${imitates}. Add --real to run ${name} itself`,
+  ];
+}
 
 /** `real` is a release or a folder of jars, and undefined for the model. */
 export function unusedFeatureLevels(

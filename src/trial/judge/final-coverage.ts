@@ -37,6 +37,8 @@ export function finalCoverage(
   for (const contribution of contributions)
     for (const [check, reason] of contribution.coverage ?? []) coverage.record(check, reason);
   for (const [check, reason] of cluster.backendChecks?.coverage ?? []) coverage.add(check, reason);
+  for (const [check, part] of cluster.backendChecks?.suspended ?? [])
+    coverage.suspended(check, part);
   for (const [check, reason] of cluster.rollout?.coverage ?? []) coverage.record(check, reason);
   for (const [check, part] of cluster.rollout?.suspended ?? []) coverage.suspended(check, part);
   for (const [check, reason] of cluster.unjudged ?? []) coverage.record(check, reason);

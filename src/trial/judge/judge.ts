@@ -9,7 +9,7 @@ import type { HistoryTable } from "../../observe/history/table.ts";
 import { CRASH } from "../../scenario/applications/crashes.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { Assembly } from "../assemble/assembly.ts";
-import { unusedFeatureLevels } from "../assemble/feature-levels.ts";
+import { imitatedRelease, unusedFeatureLevels } from "../assemble/feature-levels.ts";
 import { NO_ZNODE_WRITE } from "../ensemble/znode-clients.ts";
 import type { HarmedRecord } from "../failure/harm-names.ts";
 import type { Outcome, StuckClient } from "../outcome/outcome.ts";
@@ -339,6 +339,7 @@ export class Judge {
     const verdict = this.#verdict();
     const notes = [cluster, ...this.#contributions].flatMap((source) => source.notes ?? []);
     notes.unshift(...unusedFeatureLevels(options.scenario, cluster.real));
+    if (cluster.real === undefined) notes.unshift(...imitatedRelease(options.scenario));
     const ran = {
       plan: parts.injector.recorded(),
       phases: parts.phases,

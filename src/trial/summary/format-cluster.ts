@@ -2,7 +2,7 @@
 
 import { ZOOKEEPER_RELEASE } from "../../model/zookeeper/config.ts";
 import { formatClients } from "../../scenario/clients/format-clients.ts";
-import { formatKafkaRelease } from "../../scenario/cluster/kafka-release.ts";
+import { formatKafkaRelease, releaseOfScenario } from "../../scenario/cluster/kafka-release.ts";
 import { releaseOfStep } from "../../scenario/rollout/steps.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { plural } from "../../util/numbers.ts";
@@ -37,9 +37,10 @@ export function formatBackend(
   const later =
     rollout?.steps.flatMap((step) => (step.kafka && releaseOfStep(step, rollout)) ?? []) ?? [];
   const releases = [real, ...later].filter((one, i, all) => one !== all[i - 1]).join(" to ");
+  const { imitates } = releaseOfScenario({ kafka });
   const brokers =
     real === null
-      ? `${formatKafkaRelease(kafka)} (model)`
+      ? `${formatKafkaRelease(kafka)} (model${imitates === undefined ? "" : ` of ${imitates}`})`
       : `Apache Kafka ${releases}${ensemble} (real)`;
   return clients === undefined ? brokers : `${brokers}, clients on ${formatClients(clients)}`;
 }

@@ -9,7 +9,7 @@ import { probeCluster } from "./cluster.ts";
 import { probeCoordinators } from "./coordinators.ts";
 import { logSettings, probeLog } from "./log.ts";
 import { Prober } from "./prober.ts";
-import { probeRecords, STRICT_SETTINGS } from "./records.ts";
+import { probeRecords, strictSettings } from "./records.ts";
 import { isScript, runScript, SCRIPT_NAMES, type ScriptedCluster } from "./scripts/index.ts";
 import { probeSettings } from "./settings.ts";
 import { withTemporaryTopic } from "./temporary-topic.ts";
@@ -53,21 +53,21 @@ export function* probe(
   if (what === "znodes") {
     return yield* withZooKeeper(context, cluster.zooKeepers, (one) => probeZnodes(context, one));
   }
-  if (what === "coordinators") yield* probeCoordinators(context, admin);
+  if (what === "coordinators") yield* probeCoordinators(context, admin, cluster.release);
   else yield* withTopic(context, cluster, what);
   return null;
 }
 
 function withTopic(
   context: ProcessContext,
-  { addresses, isKRaft }: ProbedCluster,
+  { addresses, isKRaft, release }: ProbedCluster,
   what: keyof typeof WITH_TOPIC,
 ): Flow<void> {
-  const settings = what === "log" ? logSettings(context.random) : STRICT_SETTINGS;
+  const settings = what === "log" ? logSettings(context.random) : strictSettings(release);
   const layout = { partitions: 1, replicationFactor: 1, settings };
   return withTemporaryTopic(context, addresses, layout, ({ topic, replicas, transport }) =>
     WITH_TOPIC[what](
-      new Prober(context, transport, { isKRaft, topic, broker: replicas[0] as number }),
+      new Prober(context, transport, { isKRaft, release, topic, broker: replicas[0] as number }),
     ),
   );
 }

@@ -5,6 +5,7 @@ import { EARLIEST_TIMESTAMP, LATEST_TIMESTAMP, MAX_TIMESTAMP } from "../../proto
 import { ErrorCode, errorName } from "../../protocol/errors.ts";
 import { newBatch, type RecordBatch } from "../../protocol/records.ts";
 import type { Flow, RandomStream } from "../../sim/index.ts";
+import { supports } from "../older-releases.ts";
 import { gzipped } from "./gzip.ts";
 import { type Prober, TIMEOUT_MS } from "./prober.ts";
 
@@ -113,8 +114,9 @@ class KnownLog {
     const cases = new Map([
       [EARLIEST_TIMESTAMP, [start, -1, 0]],
       [LATEST_TIMESTAMP, [END, -1, 0]],
-      [MAX_TIMESTAMP, found(Math.max(...TIMES))],
     ]);
+    if (supports(prober.release, "max-timestamp"))
+      cases.set(MAX_TIMESTAMP, found(Math.max(...TIMES)));
     // Kafka searches only the first segment that matches, even if its records have been deleted.
     for (const time of TIMES.slice(start))
       for (const least of [time, time + 1]) cases.set(this.#origin + least, found(least));

@@ -6,6 +6,7 @@ import { LATEST_TIMESTAMP } from "../../protocol/constants.ts";
 import { ErrorCode, errorName } from "../../protocol/errors.ts";
 import type { RecordBatch } from "../../protocol/records.ts";
 import { type Flow, MILLISECOND, type ProcessContext } from "../../sim/index.ts";
+import type { RealRelease } from "../older-releases.ts";
 
 export type ErrorName = keyof typeof ErrorCode;
 export type Expected = ErrorName | readonly ErrorName[];
@@ -41,6 +42,7 @@ export class Prober {
   readonly context: ProcessContext;
   readonly #transport: AdminTransport;
   readonly isKRaft: boolean;
+  readonly release: RealRelease;
   /** A topic that nobody else uses. It has one partition and no records. */
   readonly topic: string;
   /** The topic's only replica. */
@@ -49,11 +51,12 @@ export class Prober {
   constructor(
     context: ProcessContext,
     transport: AdminTransport,
-    { isKRaft, topic, broker }: Pick<Prober, "isKRaft" | "topic" | "broker">,
+    { isKRaft, release, topic, broker }: Pick<Prober, "isKRaft" | "release" | "topic" | "broker">,
   ) {
     this.context = context;
     this.#transport = transport;
     this.isKRaft = isKRaft;
+    this.release = release;
     this.topic = topic;
     this.broker = broker;
   }

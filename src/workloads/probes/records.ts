@@ -3,6 +3,7 @@ import type { ResponseBody } from "../../protocol/apis.ts";
 import { ErrorCode } from "../../protocol/errors.ts";
 import { newBatch, type RecordBatch } from "../../protocol/records.ts";
 import type { Flow } from "../../sim/index.ts";
+import { type RealRelease, timestampBounds } from "../older-releases.ts";
 import { gzipped } from "./gzip.ts";
 import { type Case, endRequest, NO_SUCH_TOPIC, type Prober, TIMEOUT_MS } from "./prober.ts";
 
@@ -10,13 +11,14 @@ const DAY_MS = 86_400_000;
 const YEAR_MS = 365 * DAY_MS;
 
 /** The settings of the prober's topic, which the probes violate. */
-export const STRICT_SETTINGS = {
-  "cleanup.policy": "compact,delete",
-  "max.message.bytes": "200",
-  "message.timestamp.type": "CreateTime",
-  "message.timestamp.before.max.ms": `${DAY_MS}`,
-  "message.timestamp.after.max.ms": `${DAY_MS}`,
-};
+export function strictSettings(release: RealRelease): { readonly [key: string]: string } {
+  return {
+    "cleanup.policy": "compact,delete",
+    "max.message.bytes": "200",
+    "message.timestamp.type": "CreateTime",
+    ...timestampBounds(release, DAY_MS),
+  };
+}
 
 export function* probeRecords(prober: Prober): Flow<void> {
   yield* prober.awaitLeader();

@@ -9,6 +9,7 @@ import {
 } from "../../protocol/constants.ts";
 import type { AlterableResource } from "../../protocol/messages/admin.ts";
 import type { Flow } from "../../sim/index.ts";
+import { supports } from "../older-releases.ts";
 import { type Expected, NO_SUCH_NODE, NO_SUCH_TOPIC, type Prober } from "./prober.ts";
 
 type Resource = Omit<AlterableResource, "configs">;
@@ -105,7 +106,12 @@ function* alter(
   const body = { resources: [{ ...resource, configs }], validateOnly };
   const { responses } = yield* prober.send(prober.broker, "IncrementalAlterConfigs", body);
   const request = `IncrementalAlterConfigs for "${resource.resourceName}" (${operation} ${name}=${value})`;
-  prober.expectError(request, responses[0], expected);
+  const hasOlderCode = expected === "INVALID_CONFIG" && !supports(prober.release, expected);
+  prober.expectError(
+    request,
+    responses[0],
+    hasOlderCode ? [expected, "INVALID_REQUEST"] : expected,
+  );
 }
 
 function* read(prober: Prober, resource: Resource, name: string): Flow<string | undefined> {

@@ -35,6 +35,8 @@ const NOT_REGISTERED = "unable to register with the controller quorum";
 const COPY_ABORTED = "Aborting the ZK migration";
 const DEPOSED = "NotControllerException";
 const FAILED_START = "Fatal error during KafkaServer startup";
+/** After a failed start, older releases announce their exit without the exception. */
+const BARE_EXIT = "Exiting Kafka.";
 /** After a failed start, a ZooKeeper-mode broker closes an acceptor that never opened its socket. */
 const UNOPENED_ACCEPTOR = /^ERROR DataPlaneAcceptor .*Acceptor\.serverChannel\(\)" is null/;
 /** The controller can confirm a move between log directories that has already ended. Kafka only logs that. */
@@ -63,7 +65,7 @@ interface Incarnation {
   isStopping: boolean;
   hasRejectedWrite: boolean;
   hasGivenUpRegistering: boolean;
-  hasFailedToStart: boolean;
+  startError: LoggedError | null;
 }
 
 export class FailureWatcher {
@@ -98,15 +100,17 @@ export class FailureWatcher {
     const incarnation = this.#incarnation(node.id);
     if (REJECTED_WRITE.test(line)) incarnation.hasRejectedWrite = true;
     if (line.includes(NOT_REGISTERED)) incarnation.hasGivenUpRegistering = true;
-    if (line.includes(FAILED_START)) incarnation.hasFailedToStart = true;
     const previous = incarnation.errors.last;
     const error = incarnation.errors.add(line);
     if (error === null) return;
     if (error.message.includes(COPY_ABORTED) && previous?.logger === "KRaftMigrationDriver")
       error.trace.push(...previous.trace);
     // The broker continues its shutdown, and the exit that follows is checked.
-    if (incarnation.hasFailedToStart && UNOPENED_ACCEPTOR.test(line)) return;
-    if (error.logger === MAIN) incarnation.exitError ??= error;
+    if (incarnation.startError !== null && UNOPENED_ACCEPTOR.test(line)) return;
+    if (line.includes(FAILED_START)) incarnation.startError = error;
+    if (error.logger === MAIN)
+      incarnation.exitError ??=
+        error.message.trim() === BARE_EXIT ? (incarnation.startError ?? error) : error;
     const [, api] = FAILED_REQUEST.exec(error.message) ?? [];
     if (api !== undefined)
       incarnation.failedRequests.set(keyOf(api), { at: this.#world.now, error });
@@ -183,7 +187,7 @@ export class FailureWatcher {
 
   #isExplained(node: SimNode, error: LoggedError | null): boolean {
     // All servers boot at once, and a broker's first attempt to connect can use up a short timeout.
-    const isBooting = node.incarnation === 1 && this.#incarnation(node.id).hasFailedToStart;
+    const isBooting = node.incarnation === 1 && this.#incarnation(node.id).startError !== null;
     if (isBooting && error?.trace.some((line) => NOT_CONNECTED.test(line))) return true;
     if (!this.#hasFaults) return false;
     const { hasRejectedWrite, hasGivenUpRegistering } = this.#incarnation(node.id);
@@ -206,7 +210,7 @@ export class FailureWatcher {
       isStopping: false,
       hasRejectedWrite: false,
       hasGivenUpRegistering: false,
-      hasFailedToStart: false,
+      startError: null,
     }));
   }
 }

@@ -91,6 +91,21 @@ describe("a real follower", () => {
     expect(found()).toMatch(/kept fetching without truncating to offset 2/);
   });
 
+  it.each([
+    [2, ""],
+    [1, `${NAME}: broker 1 truncated from offset 3 to 1 instead of 2`],
+  ])("that waits for a sync truncates to %i in the next epoch", (to, finding) => {
+    const { stream, followers, report, request, respond, truncate, found } = follower();
+    request({});
+    respond(DIVERGES);
+    report(2, 3);
+    stream.follow(1, 2, 2);
+    followers.turnEnded(true);
+    report(2, to);
+    truncate(to);
+    expect(found()).toBe(finding);
+  });
+
   it("must send the last epoch of its log", () => {
     const { request, respond, found } = follower();
     request({ lastFetchedEpoch: 1 });

@@ -37,6 +37,8 @@ interface Follower {
   derived: DerivedState | null;
   /** The last response, if it must be discarded. */
   stale: Response | null;
+  /** The last response, if it is valid and has a diverging epoch, until the log has changed. */
+  diverging: Response | null;
   /** True from the arrival of a valid response with records until the log has grown. */
   awaitsAppend: boolean;
   /** The highest log start offset that a leader has sent. */
@@ -92,10 +94,13 @@ export class FollowerSteps {
     const hasNewRole = state.leader !== before.leader || state.leaderEpoch !== before.leaderEpoch;
     const growth = state.logEndOffset - before.logEndOffset;
     const follower = this.#followerOf(name);
+    // A fetcher that waits for a sync completes its truncation in the next leader epoch.
+    if (hasNewRole && growth === 0) follower.stale ??= follower.diverging;
     const { stale, awaitsAppend } = follower;
     if (hasNewRole) this.#isChangingRoles = true;
     if (growth === 0) return;
     follower.stale = null;
+    follower.diverging = null;
     follower.awaitsAppend = false;
     if (stale === null || state.leader === this.#sources.broker) return;
     const isApplied =
@@ -121,6 +126,7 @@ export class FollowerSteps {
       fetchOffset === state.logEndOffset;
     follower.leaderStart = Math.max(follower.leaderStart, response.logStartOffset);
     follower.stale = isCurrent ? null : response;
+    follower.diverging = isCurrent && response.divergingEpoch !== null ? response : null;
     if (!isCurrent) return;
     follower.awaitsAppend = response.hasRecords;
     this.#applies(state, response, false);
@@ -177,6 +183,7 @@ export class FollowerSteps {
     return getOrCreate(this.#followers, name, () => ({
       derived: null,
       stale: null,
+      diverging: null,
       awaitsAppend: false,
       leaderStart: -1,
     }));

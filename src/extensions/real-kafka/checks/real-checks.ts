@@ -39,6 +39,7 @@ import {
   MODEL_ONLY,
   seesFollowers,
   seesGroups,
+  WITHOUT_DIRECTORY_SYNCS,
   WITHOUT_REPLICATED_TRANSACTIONS,
 } from "./unobservable.ts";
 
@@ -55,7 +56,7 @@ interface Parts {
   readonly report: (finding: Finding) => void;
 }
 
-const WITHOUT_FENCED_RESPONSES = /^(3\.9|4\.0)\.0\b/;
+const WITHOUT_FENCED_RESPONSES = /^(2\.|3\.[0-8]\.|(3\.9|4\.0)\.0\b)/;
 const COMPACTS = /cleanup\.policy":"[^"]*compact/;
 
 export class RealChecks {
@@ -68,6 +69,7 @@ export class RealChecks {
   readonly ofGroups: readonly (OffsetsWatcher | GroupWatcher | GroupRequests)[];
   /** Derive from JoinGroup requests what the waivers of known bugs need. */
   readonly ofJoins: readonly [StaticMembers, TimedOutJoins];
+  readonly suspended = new Map<string, string>();
   readonly #parts: Parts;
   readonly #damage: DiskDamage;
   readonly #mayBeCompacted: (topic: string) => boolean;
@@ -125,11 +127,13 @@ export class RealChecks {
     const version = versionOf(id);
     const step: PropertiesRead = { kind: "PropertiesRead", broker: id, config: configOf(id) };
     world.observeStep(step, node.id);
+    const syncsDirectories = !version.startsWith("2.");
+    if (!syncsDirectories) this.suspended.set(...WITHOUT_DIRECTORY_SYNCS);
     const rules = new BrokerRules({
       ...{ id, node, world, shadow, ...brokers.sourcesOf(id) },
       fencesResponses: !WITHOUT_FENCED_RESPONSES.test(version),
-      seesFollowers: seesFollowers(scenario, version),
-      syncsDirectories: !version.startsWith("2."),
+      seesFollowers: seesFollowers(scenario),
+      syncsDirectories,
       checkIntervalMs: configOf(id)["transaction.abort.timed.out.transaction.cleanup.interval.ms"],
       mayBeCompacted: this.#mayBeCompacted,
     });

@@ -10,6 +10,7 @@ import { LOG_STATE } from "../../../checks/invariants/steps/log-state.ts";
 import { propertyNames } from "../../../scenario/real/real-settings.ts";
 import { hasDynamicVoters } from "../../../scenario/rollout/steps.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
+import { isOlder } from "../../../util/versions.ts";
 
 /** Invariants that would run on real Kafka, but on data that cannot show a violation or is incomplete. */
 export const UNOBSERVABLE: ReadonlyMap<string, string> = new Map([
@@ -19,16 +20,15 @@ export const UNOBSERVABLE: ReadonlyMap<string, string> = new Map([
   ["ZabMonotonicReads", "a real client does not show the zxids of its replies"],
 ]);
 
-/** Before 3.9, and with an older inter-broker protocol, followers truncate in other ways. */
-export function seesFollowers({ cluster }: Scenario, version: string): boolean {
-  const isOld = /^(2\.|3\.[0-8]\.)/.test(version);
+/** Before inter-broker protocol 2.8, followers may truncate without a Fetch response. */
+export function seesFollowers({ cluster }: Scenario): boolean {
   const sections = [
     cluster.config,
     cluster.properties,
     ...Object.values(cluster.brokerProperties ?? {}),
   ];
   const protocols = sections.flatMap((one) => one?.["inter.broker.protocol.version"] ?? []);
-  return !isOld && protocols.every((protocol) => String(protocol).startsWith("3.9"));
+  return !protocols.some((protocol) => isOlder(String(protocol), "2.8"));
 }
 
 const FROM_GROUP_LOGS = ["GroupRequestsApplied", "SilentMembersRemoved"];
@@ -46,8 +46,9 @@ export function unobservableIn(scenario: Scenario, version: string): ReadonlyMap
     skipped.set("OnlyVotersStand", "in a static quorum, all controllers are voters");
   for (const check of seesGroups(scenario, version) ? [] : FROM_GROUP_LOGS)
     skipped.set(check, "a group's state is derived only since Kafka 4.4, without an append linger");
-  if (seesFollowers(scenario, version)) return skipped;
-  const reason = "the responses that a follower applies are derived only since Kafka 3.9";
+  if (seesFollowers(scenario)) return skipped;
+  const reason =
+    "the responses that a follower applies are derived only since inter-broker protocol 2.8";
   const ofFollowers = Object.keys(FOLLOWER_STEPS.guarantees).map((one) => [one, reason] as const);
   return new Map([...skipped, ...ofFollowers]);
 }
@@ -91,6 +92,11 @@ export const WITHOUT_REPLICATED_TRANSACTIONS: Skipped = [
   check,
   "with transaction.state.log.min.isr=1, a real coordinator's transitions are too quick to observe",
 ]);
+
+export const WITHOUT_DIRECTORY_SYNCS = [
+  "RecoveryPointSynced",
+  "for a new segment's directory, which Kafka syncs only since 3.0",
+] as const;
 
 const NOT_COMPARED = "for SCRAM credentials and delegation tokens";
 const BEFORE_KRAFT = "while ZooKeeper is in charge, and on brokers in ZooKeeper mode";

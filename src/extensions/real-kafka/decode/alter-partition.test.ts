@@ -34,6 +34,20 @@ test("decodes the ISR that a leader proposes", () => {
   ]);
 });
 
+test.each([
+  [0, "03 6162", "", { topic: "ab" }],
+  [1, "03 6162", "00", { topic: "ab" }],
+  [2, TOPIC, "00", { topicId: TOPIC_ID }],
+])("decodes version %i, which has no broker epochs", (version, topic, recovery, name) => {
+  const bytes = message(
+    `0038 000${version} 00000007 0002 6231 00 00000001 0000000000000009 02`,
+    `${topic} 02 00000005 00000004 03 00000001 00000003 ${recovery} 00000006 00 00 00`,
+  );
+  expect(proposedIsrs(bytes)).toMatchObject([
+    { ...name, partition: 5, isr: [1, 3], withoutEpoch: [], leaderEpoch: 4, partitionEpoch: 6 },
+  ]);
+});
+
 test("decodes the incarnation id of a broker registration", () => {
   const bytes = message(
     "003e 0004 00000001 0001 31 00", // the header

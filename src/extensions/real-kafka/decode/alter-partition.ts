@@ -1,10 +1,12 @@
 /** Decodes AlterPartition requests, in which a real leader proposes an ISR. */
 import { Reader } from "../../../protocol/reader.ts";
-import { array, int8, int32, int64, struct, uuid } from "../../../protocol/schema.ts";
+import { array, int8, int32, int64, string, struct, uuid } from "../../../protocol/schema.ts";
 import { bodyOfRequest } from "./controller-requests.ts";
 
 export interface Proposal {
-  readonly topicId: string;
+  /** The topic's name before version 2, or its id from then on. The other is absent. */
+  readonly topic?: string;
+  readonly topicId?: string;
   readonly partition: number;
   readonly isr: readonly number[];
   readonly leaderEpoch: number;
@@ -14,20 +16,23 @@ export interface Proposal {
 }
 
 /** The version that all releases from 3.5 on use. */
-const VERSION = { number: 3, flexible: true };
+const NEWEST = 3;
+const WITH_TOPIC_IDS = 2;
 
 const request = struct({
   brokerId: int32,
   brokerEpoch: int64,
   topics: array(
     struct({
-      topicId: uuid,
+      topic: string.until(WITH_TOPIC_IDS - 1),
+      topicId: uuid.since(WITH_TOPIC_IDS),
       partitions: array(
         struct({
           partition: int32,
           leaderEpoch: int32,
-          isr: array(struct({ brokerId: int32, brokerEpoch: int64 })),
-          leaderRecoveryState: int8,
+          ids: array(int32).until(NEWEST - 1),
+          members: array(struct({ brokerId: int32, brokerEpoch: int64 })).since(NEWEST),
+          leaderRecoveryState: int8.since(1),
           partitionEpoch: int32,
         }),
       ),
@@ -38,16 +43,18 @@ const request = struct({
 /** The offset of the version in a request with its length prefix. */
 const VERSION_AT = 6;
 
-/** `bytes` is the message with its length prefix. The proposals of Kafka 2.8 are not decoded. */
+/** `bytes` is the message with its length prefix. */
 export function proposedIsrs(bytes: Uint8Array): Proposal[] {
-  if (new Reader(bytes, VERSION_AT).int16() < VERSION.number) return [];
-  return request.codec
-    .read(bodyOfRequest(bytes), VERSION)
-    .topics.flatMap(({ topicId, partitions }) =>
-      partitions.map(({ isr, ...partition }) => {
-        const ids = (members: typeof isr) => members.map(({ brokerId }) => brokerId);
-        const withoutEpoch = ids(isr.filter(({ brokerEpoch }) => brokerEpoch === -1));
-        return { topicId, ...partition, isr: ids(isr), withoutEpoch };
-      }),
-    );
+  const number = Math.min(new Reader(bytes, VERSION_AT).int16(), NEWEST);
+  const { topics } = request.codec.read(bodyOfRequest(bytes), { number, flexible: true });
+  return topics.flatMap(({ topic, topicId, partitions }) =>
+    partitions.map(({ ids, members, ...partition }) => ({
+      ...(number < WITH_TOPIC_IDS ? { topic } : { topicId }),
+      ...partition,
+      isr: number < NEWEST ? ids : members.map(({ brokerId }) => brokerId),
+      withoutEpoch: members
+        .filter(({ brokerEpoch }) => brokerEpoch === -1)
+        .map(({ brokerId }) => brokerId),
+    })),
+  );
 }

@@ -19,6 +19,7 @@ import { publish } from "../../runtime/cache-folder.ts";
 import { installation as findAgent } from "../../runtime/jvm/index.ts";
 import { temporaryFolder } from "../../runtime/temporary-folder.ts";
 import { RealCluster } from "../cluster.ts";
+import { isBeforeKafka39 } from "../limits.ts";
 import { HEAP, type Installation } from "../nodes/kafka-jvm.ts";
 
 /** The archive works only in JVMs with the same options. */
@@ -26,11 +27,11 @@ const LIKE_TRIALS = ["-XX:+UseSerialGC", HEAP];
 const LIST = "classes.lst";
 const SEED = "archive";
 const BOOT_LIMIT = 30 * SECOND;
-const TRAINING = `
+const trainingWith = (servers: "controllers" | "zookeeper"): string => `
 name: class-archive
 description: Boots a broker and a controller.
 duration: 1s
-cluster: { brokers: 1, controllers: 1 }
+cluster: { brokers: 1, ${servers}: 1 }
 topics: [{ name: unused, replicationFactor: 1 }]
 `;
 
@@ -64,9 +65,12 @@ export function createArchive(installation: Installation, path: string): void {
   }
 }
 
-/** Boots one controller and one broker, and returns the classes that they load. */
+/** Boots one controller or ZooKeeper server and one broker, and returns the classes that they load. */
 function loadedClasses(installation: Installation, logs: string): string[] {
-  const { scenario } = resolveScenario(parseScenarioFile(TRAINING, "class-archive.yaml"), SEED);
+  const training = trainingWith(
+    isBeforeKafka39(installation.version) ? "zookeeper" : "controllers",
+  );
+  const { scenario } = resolveScenario(parseScenarioFile(training, "class-archive.yaml"), SEED);
   const recording = { ...installation, sharing: [`-XX:DumpLoadedClassList=${LIST}`] };
   const cluster = new Cluster({
     seed: SEED,

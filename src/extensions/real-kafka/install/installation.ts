@@ -14,6 +14,7 @@ import { stampOf } from "../../runtime/jvm/cache.ts";
 import { type ChangedClasses, changedClasses } from "../../runtime/jvm/changed-classes.ts";
 import { installation as findAgent, NoImage } from "../../runtime/jvm/index.ts";
 import { sameStartImage } from "../../runtime/jvm/same-start.ts";
+import { isBeforeKafka39 } from "../limits.ts";
 import { TEMPLATE_CLUSTER_ID } from "../nodes/format-disk.ts";
 import { type Installation, jvmStartOf } from "../nodes/kafka-jvm.ts";
 import { normalCheckpoint } from "./checkpoint.ts";
@@ -29,7 +30,6 @@ import {
   runTool,
 } from "./kafka-jars.ts";
 import { log4j, log4j2, loggingOptions, writeLogging } from "./logging.ts";
-import { isForTrials } from "./releases.ts";
 import { checkPlatform } from "./required-tools.ts";
 import { redefinedImage, warmImage } from "./warm-image.ts";
 import { ensembleImage, zooKeeperFiles } from "./zookeeper.ts";
@@ -198,7 +198,7 @@ export async function installFiles(
     firstJar === undefined ? releaseFolder(isFolder ? "own" : kafka) : dirname(firstJar);
   const made = join(folder, `trial-${digest.digest("hex").slice(0, 12)}`);
   if (!isCached(made)) {
-    const hasKRaft = isFolder || isForTrials(kafka);
+    const hasKRaft = !isBeforeKafka39(version);
     if (hasKRaft) say("formatting disks (once)");
     await make(made, (at) => prepare(at, jars, java.command, hasKRaft));
   }

@@ -9,8 +9,8 @@ import { classPathOf, KAFKA_JAR } from "./kafka-jars.ts";
  * Returns the path of a cached jar whose classes may use the agent's. Folders may be relative to the `java`
  * folder. Throws NoJava if the compiler reports an error or a warning.
  */
-export function compiledJar(sources: JavaSources): string {
-  return jarWithAgent({ ...sources, folders: sources.folders.map(placeOf) });
+export function compiledJar(sources: JavaSources, adapt?: (text: string) => string): string {
+  return jarWithAgent({ ...sources, folders: sources.folders.map(placeOf) }, adapt);
 }
 
 const RECORDS = "org.apache.kafka.common.record.";

@@ -3,6 +3,8 @@ import { findRelease } from "../../../scenario/cluster/kafka-release.ts";
 import { releaseNamed } from "./releases.ts";
 
 test.each([
+  ["2.8.0", "2.8.0"],
+  ["3.4", "3.4.1"],
   ["3.9", "3.9.2"],
   ["3.9.0", "3.9.0"],
   ["4.0", "4.0.0"],
@@ -13,7 +15,7 @@ test.each([
   expect(releaseNamed(name)).toBe(version);
 });
 
-test.each(["3.8.1", "3.6", "5.0", "4.4.x", "4.4./../.."])(
+test.each(["2.7.2", "3.10", "5.0", "4.4.x", "4.4./../.."])(
   "--real --kafka %s is refused",
   (name) => {
     expect(() => releaseNamed(name)).toThrow("the releases supported on real Kafka are");

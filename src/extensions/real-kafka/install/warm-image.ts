@@ -6,6 +6,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { TIMEOUTS } from "../../../scenario/cluster/timeouts.ts";
 import { World } from "../../../sim/index.ts";
+import { isOlder } from "../../../util/versions.ts";
 import {
   cachedImage,
   cachedSmallImage,
@@ -14,6 +15,7 @@ import {
   NoImage,
   NoJava,
 } from "../../runtime/jvm/index.ts";
+import { isBeforeKafka4, isBeforeKafka39 } from "../limits.ts";
 import {
   FEW_THREADS,
   propertiesOf,
@@ -38,6 +40,9 @@ const KRAFT = "KRaftNodes";
 const ZOOKEEPER = "ZooKeeperNodes";
 const portOf = (node: number, kind = 0) => 9000 + 100 * kind + node;
 export const ENSEMBLE = SERVERS.map((id) => `localhost:${portOf(id)}`).join();
+
+/** The package of KafkaYammerMetrics since 3.3. */
+const METRICS_PACKAGE = "org.apache.kafka.server.metrics";
 
 const REDEFINER = "kafkatrial.changes.Redefiner";
 
@@ -71,7 +76,7 @@ export async function warmImage(
   cache: typeof cachedImage | typeof cachedSmallImage = cachedImage,
 ): Promise<JvmImage> {
   const { words, prepare } = clustersOf(kafka);
-  const classPath = `${kafka.jars}:${compileWarmUp(kafka, words.includes(ZOOKEEPER))}`;
+  const classPath = `${kafka.jars}:${compileWarmUp(kafka)}`;
   const options = imageOptions(kafka, classPath);
   return cache({ options, command: ["WarmUp", ...words], prepare }, reporter);
 }
@@ -106,13 +111,18 @@ export function redefinedImage(
   }
 }
 
+function modesOf(version: string): string[] {
+  if (isBeforeKafka39(version)) return [ZOOKEEPER];
+  return isBeforeKafka4(version) ? [KRAFT, ZOOKEEPER] : [KRAFT];
+}
+
 /** Returns a warm-up's arguments, and the function that writes the files of its clusters. */
 function clustersOf(kafka: Installation): { words: string[]; prepare: (disk: string) => void } {
   const major = Number.parseInt(kafka.version, 10);
-  const modes = major < 4 ? [KRAFT, ZOOKEEPER] : [KRAFT];
+  const modes = modesOf(kafka.version);
   const prepare = (disk: string): void => {
     for (const round of ROUNDS) {
-      prepareKRaft(disk, `${round}/${KRAFT}`, kafka.formatted);
+      if (modes.includes(KRAFT)) prepareKRaft(disk, `${round}/${KRAFT}`, kafka.formatted);
       if (modes.includes(ZOOKEEPER)) prepareZooKeeper(disk, `${round}/${ZOOKEEPER}`);
     }
   };
@@ -120,16 +130,24 @@ function clustersOf(kafka: Installation): { words: string[]; prepare: (disk: str
 }
 
 /** Returns the path of the warm-up's jar. Throws NoImage if it does not compile against these jars. */
-function compileWarmUp({ jars, formatted }: Installation, hasZooKeeper: boolean): string {
+function compileWarmUp({ jars, formatted, version }: Installation): string {
+  const modes = modesOf(version);
+  const sources = {
+    name: "warm-up",
+    folders: [
+      "warm-up",
+      "warm-up/watches",
+      ...(modes.includes(ZOOKEEPER) ? ["warm-up/zookeeper"] : []),
+    ],
+    excluded: modes.includes(KRAFT) ? [] : [`${KRAFT}.java`],
+    classPath: jars,
+    // The path of the formatted disks changes whenever a jar does.
+    classPathKey: formatted,
+    javacOptions: JAVAC_OPTIONS,
+  };
+  const metrics = isOlder(version, "3.3") ? "kafka.metrics" : METRICS_PACKAGE;
   try {
-    return compiledJar({
-      name: "warm-up",
-      folders: ["warm-up", "warm-up/watches", ...(hasZooKeeper ? ["warm-up/zookeeper"] : [])],
-      classPath: jars,
-      // The path of the formatted disks changes whenever a jar does.
-      classPathKey: formatted,
-      javacOptions: JAVAC_OPTIONS,
-    });
+    return compiledJar(sources, (text) => text.replace(METRICS_PACKAGE, metrics));
   } catch (error) {
     throw error instanceof NoJava ? new NoImage(error.message) : error;
   }

@@ -10,6 +10,12 @@ import type { AnyApi, ApiName, RequestBody, ResponseBody } from "../../../protoc
 import { FrameSplitter, readResponseBody, writeRequest } from "../../../protocol/frame.ts";
 import { Reader } from "../../../protocol/reader.ts";
 import type { CloseReason, Connection, ConnectionHandler } from "../../../sim/index.ts";
+import {
+  apiVersionsRequest,
+  negotiate,
+  readVersionRanges,
+  type VersionRange,
+} from "./api-versions.ts";
 import { modelResponse, wireRequest } from "./client-protocol.ts";
 
 const LARGEST = 1 << 30;
@@ -30,6 +36,11 @@ export class UnsupportedRequest extends Error {}
 
 /** The hooks that depend on the broker at the other end. */
 export interface Listener {
+  /**
+   * False since Kafka 3.9, which has all the versions that the clients prefer. An ApiVersions request would
+   * only change the trials in stored failure files.
+   */
+  readonly negotiates: boolean;
   readonly requested: (frame: RequestFrame) => void;
   readonly responded: ResponseListener;
   readonly disconnected: (step: ProducerDisconnected) => void;
@@ -45,6 +56,10 @@ export class ClientConnection implements ConnectionHandler<Frame>, VirtualSocket
   readonly #splitter = new FrameSplitter(LARGEST, SHORTEST);
   readonly #inFlight = new Map<number, InFlight>();
   readonly #listener: Listener;
+  /** The broker's versions, once it has reported them. */
+  #ranges: readonly VersionRange[] | null = null;
+  /** What the client has done while ApiVersions is in flight. */
+  readonly #deferred: (() => void)[] = [];
   #isClosed = false;
   /** The broker's end. The creator sets it immediately. */
   socket: SocketHandler | null = null;
@@ -55,11 +70,22 @@ export class ClientConnection implements ConnectionHandler<Frame>, VirtualSocket
   }
 
   onMessage(_connection: Connection<Frame>, frame: Frame): void {
-    const { api: name, correlationId, clientId } = frame;
     if (frame.response) return;
+    if (!this.#listener.negotiates || this.#ranges !== null) {
+      this.#send(frame);
+      return;
+    }
+    this.#deferred.push(() => this.#send(frame));
+    if (this.#deferred.length === 1) this.socket?.received(apiVersionsRequest(frame.clientId));
+  }
+
+  #send(frame: RequestFrame): void {
+    const { api: name, correlationId, clientId } = frame;
     const request = wireRequest(name, this.#meant(frame));
     if (request === null) throw new UnsupportedRequest(`${name} cannot be sent to a real broker`);
-    const { api, version, body } = request;
+    const { api, body } = request;
+    const version =
+      this.#ranges === null ? request.version : negotiate(name, request, this.#ranges);
     this.#inFlight.set(correlationId, { frame, api, version });
     this.#listener.requested(frame);
     this.socket?.received(writeRequest(api, { version, correlationId, clientId }, body));
@@ -74,13 +100,19 @@ export class ClientConnection implements ConnectionHandler<Frame>, VirtualSocket
 
   onClose(_connection: Connection<Frame>, reason: CloseReason): void {
     this.#isClosed = true;
-    this.socket?.ended(reason);
+    if (this.#deferred.length === 0) this.socket?.ended(reason);
+    else this.#deferred.push(() => this.socket?.ended(reason));
   }
 
   write(bytes: Uint8Array): void {
     for (const frame of this.#splitter.push(bytes)) {
       const reader = new Reader(frame);
       const correlationId = reader.int32();
+      if (this.#deferred.length > 0) {
+        this.#ranges = readVersionRanges(reader);
+        for (const action of this.#deferred.splice(0)) action();
+        continue;
+      }
       const pending = this.#inFlight.get(correlationId);
       if (pending === undefined) continue;
       this.#inFlight.delete(correlationId);

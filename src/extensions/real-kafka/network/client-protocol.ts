@@ -1,6 +1,7 @@
 /**
  * Translates between the built-in clients' messages and the protocol versions that every release
- * from 3.9 on supports. Only the fields that differ are handled here.
+ * from 3.9 on supports. Only the fields that differ are handled here, and `api-versions.ts` lowers the
+ * versions for older releases.
  */
 import { controllerName } from "../../../observe/state/roles.ts";
 import {

@@ -45,7 +45,7 @@ export function smallSegments(version: string, config: BrokerConfig): number | n
 
 /** The topic setting that accepts a small segment size. The public one has a minimum since 4.1. */
 export function smallSegmentKey(version: string): string {
-  return /^(3|4\.0)\./.test(version) ? "segment.bytes" : "internal.segment.bytes";
+  return /^(2|3|4\.0)\./.test(version) ? "segment.bytes" : "internal.segment.bytes";
 }
 
 /** Translates a new topic's settings for a broker of this version. */

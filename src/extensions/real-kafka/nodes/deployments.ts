@@ -6,16 +6,21 @@ import type { ClusterView } from "../../../observe/state/cluster-view.ts";
 import { settingsOfLevels } from "../../../scenario/cluster/feature-levels.ts";
 import { findRelease } from "../../../scenario/cluster/kafka-release.ts";
 import { brokerConfigs, featuresOf } from "../../../scenario/facts.ts";
+import type { Fields } from "../../../scenario/fields.ts";
 import type { NodeMode } from "../../../scenario/rollout/schema.ts";
 import { firstMode, releaseOfStep, serversIn } from "../../../scenario/rollout/steps.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
 import { getOrCreate } from "../../../util/maps.ts";
+import { minorOf } from "../../../util/versions.ts";
 import { unobservableIn } from "../checks/unobservable.ts";
+import { PROTOCOL_VERSION } from "../runbook/guide.ts";
 import type { Installation } from "./kafka-jvm.ts";
 
 interface Deployment {
   readonly mode: NodeMode;
   readonly installation: Installation;
+  /** What the rollout's steps have changed in the node's settings. */
+  readonly settings?: { readonly [key: string]: string };
 }
 
 export type Install = (release: string) => Installation;
@@ -80,12 +85,26 @@ export class Deployments {
   }
 
   /** Changes what the node runs from its next start on. */
-  plan(node: string, mode: NodeMode | undefined, release: string | null): void {
+  plan(node: string, mode: NodeMode | undefined, release: string | null, protocol?: string): void {
     const before = this.#planned.get(node) ?? this.of(node);
     const installation = release === null ? before.installation : this.installation(release);
     if (release !== null && mode === undefined && installation === before.installation)
       this.warnings.push(`the rollout did not upgrade ${node}, which already ran ${release}`);
-    this.#planned.set(node, { mode: mode ?? before.mode, installation });
+    const version = protocol === "current" ? this.#protocolOf(node, before) : protocol;
+    const settings = version !== undefined && { settings: { [PROTOCOL_VERSION]: version } };
+    this.#planned.set(node, { ...before, mode: mode ?? before.mode, installation, ...settings });
+  }
+
+  /** A broker without the setting uses its release's protocol. */
+  #protocolOf(broker: string, { settings, installation }: Deployment): string {
+    const { config, properties, brokerProperties } = this.#scenario.cluster;
+    const all: Fields = {
+      ...config,
+      ...properties,
+      ...brokerProperties?.[broker.slice(1)],
+      ...settings,
+    };
+    return String(all[PROTOCOL_VERSION] ?? minorOf(installation.version));
   }
 
   starting(node: string): void {

@@ -9,6 +9,7 @@ import type { Micros, Process, ProcessContext, World } from "../../../sim/index.
 import type { JvmNetwork } from "../../runtime/jvm/index.ts";
 import { type Report, readReport } from "../decode/probe-reports.ts";
 import { PROBE_MAIN, withProbe } from "../install/probe.ts";
+import { isBeforeKafka39 } from "../limits.ts";
 import type { OutboundListener, TrafficListener } from "../network/broker-traffic.ts";
 import {
   ClientConnection,
@@ -135,11 +136,12 @@ export class RealMachine {
 function networkOf(
   world: World,
   context: ProcessContext,
-  { watcher, topicSettings, transactionVersion }: MachineSpec,
+  { watcher, topicSettings, transactionVersion, installation }: MachineSpec,
 ): JvmNetwork {
   const { requested = () => {}, responded = () => {}, heard, served, listening } = watcher;
   const disconnected: Listener["disconnected"] = (step) => world.observeStep(step, context.node);
   const listener: Listener = {
+    negotiates: isBeforeKafka39(installation().version),
     requested,
     responded,
     disconnected,

@@ -8,7 +8,12 @@ import type { RolloutEvent } from "../../../observe/rollout.ts";
 import type { ClusterView } from "../../../observe/state/cluster-view.ts";
 import { MigrationState } from "../../../observe/state/control-planes.ts";
 import type { RolloutPlan, RolloutStep } from "../../../scenario/rollout/schema.ts";
-import { formatStep, releaseOfStep, serversIn } from "../../../scenario/rollout/steps.ts";
+import {
+  formatStep,
+  protocolOfStep,
+  releaseOfStep,
+  serversIn,
+} from "../../../scenario/rollout/steps.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
 import {
   formatTime,
@@ -182,7 +187,7 @@ export class Operator {
     yield* waitFor(() => this.#unhealthy());
     for (const node of this.#nodes(target)) {
       yield* this.#recover();
-      deployments.plan(node.name, step.mode, releaseOfStep(step, plan));
+      deployments.plan(node.name, step.mode, releaseOfStep(step, plan), protocolOfStep(step, plan));
       if (node.isHeld) continue;
       yield* this.#shutDown([node]);
       yield* this.#release(node);

@@ -1,5 +1,6 @@
 /** Follows each of the user's files through the steps of a rollout. */
 import type { FileEdit } from "../../../cluster/runbook.ts";
+import { releaseOfScenario } from "../../../scenario/cluster/kafka-release.ts";
 import {
   mergedProperties,
   type Properties,
@@ -8,10 +9,16 @@ import {
   serverFiles,
 } from "../../../scenario/rollout/files.ts";
 import type { NodeMode, RolloutPlan } from "../../../scenario/rollout/schema.ts";
-import { firstMode, releaseOfStep, serversIn } from "../../../scenario/rollout/steps.ts";
+import {
+  firstMode,
+  protocolOfStep,
+  releaseOfStep,
+  serversIn,
+} from "../../../scenario/rollout/steps.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
+import { minorOf } from "../../../util/versions.ts";
 import { type EditedFile, writtenMode } from "./edited-file.ts";
-import { brokerFile, controllerFile, finalizedFile } from "./guide.ts";
+import { brokerFile, controllerFile, finalizedFile, PROTOCOL_VERSION } from "./guide.ts";
 import { quorumOf } from "./quorum.ts";
 
 /** A complete file with which a step starts a server. */
@@ -27,6 +34,8 @@ export interface Stage extends ServerFile {
 interface Start extends Pick<Stage, "step" | "release"> {
   readonly mode: NodeMode;
   readonly hasMigrated: boolean;
+  /** The inter-broker protocol that a step has set. */
+  readonly protocol?: string | undefined;
 }
 
 /** Returns the stages in the order of their steps. Servers that go through the same stage share it. */
@@ -36,9 +45,11 @@ export function stagesOf(scenario: Scenario, plan: RolloutPlan): Stage[] {
     for (const file of filesOf(plan, role)) {
       for (const server of serversIn(`${role}s`, scenario)) {
         let previous = file.properties;
-        for (const start of startsOf(server, scenario, plan)) {
+        for (const start of startsOf(server, scenario, plan, file.properties)) {
           const { step, release } = start;
           const edited = fileAt(scenario, role, file.properties, start);
+          if (start.protocol !== undefined && start.mode !== "kraft")
+            edited.properties[PROTOCOL_VERSION] = start.protocol;
           const edits = editsBetween(previous, edited, { step, file: file.name });
           const stage = { name: file.name, properties: edited.properties, step, release, edits };
           stages.set(JSON.stringify(stage), stage);
@@ -81,7 +92,12 @@ export function fileAt(
   return mode === "migration" ? migrating : finalizedFile(migrating);
 }
 
-function* startsOf(server: string, scenario: Scenario, plan: RolloutPlan): Iterable<Start> {
+function* startsOf(
+  server: string,
+  scenario: Scenario,
+  plan: RolloutPlan,
+  file: Properties,
+): Iterable<Start> {
   let start: Start = {
     step: 0,
     release: null,
@@ -93,7 +109,11 @@ function* startsOf(server: string, scenario: Scenario, plan: RolloutPlan): Itera
   for (const [i, step] of plan.steps.entries()) {
     if (!serversIn(step.start ?? step.roll ?? step.retire ?? "", scenario).includes(server))
       continue;
+    const protocol = protocolOfStep(step, plan) ?? start.protocol;
+    const running = minorOf(start.release ?? releaseOfScenario(scenario).name);
     start = {
+      protocol:
+        protocol === "current" ? (start.protocol ?? file[PROTOCOL_VERSION] ?? running) : protocol,
       step: i + 1,
       release: releaseOfStep(step, plan) ?? start.release,
       mode: step.mode ?? start.mode,

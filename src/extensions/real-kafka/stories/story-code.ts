@@ -8,7 +8,6 @@ import {
 } from "../../real-kafka/install/installation.ts";
 import { compiledForRelease } from "../../real-kafka/install/java-sources.ts";
 import { fetchKafka } from "../../real-kafka/install/kafka-jars.ts";
-import { isForTrials } from "../../real-kafka/install/releases.ts";
 import { checkTools } from "../../real-kafka/install/required-tools.ts";
 import type { Code, Installation } from "../../real-kafka/nodes/kafka-jvm.ts";
 
@@ -38,10 +37,6 @@ export async function installStoryCode(
 async function installServers(release: string, options: InstallOptions): Promise<Installation> {
   const files = await installFiles(release, options.say);
   if (options.start === "cold") return files;
-  if (!isForTrials(release)) {
-    options.say(`JVMs will start cold, because Kafka ${release} is too old for the warm-up`);
-    return files;
-  }
   const image = await imageOf(files, options);
   return image === undefined ? files : { ...files, image };
 }

@@ -425,8 +425,12 @@ export class BrokerWatcher {
     this.#state(broker, { kind: "IsrCommitted", ...replica.place, isr, ...epochs });
   }
 
-  /** Finds a replica by topic id. */
-  #named({ replicas }: Broker, { topicId, partition }: Pick<Proposal, "topicId" | "partition">) {
+  /** Finds a replica by its topic's name or id. */
+  #named(
+    { replicas }: Broker,
+    { topic, topicId, partition }: Pick<Proposal, "topic" | "topicId" | "partition">,
+  ) {
+    if (topic !== undefined) return replicas.get(`${topic}-${partition}`);
     return [...replicas.values()].find(
       (one) => one.topicId === topicId && one.place.partition === partition,
     );

@@ -9,6 +9,8 @@ export interface JavaSources {
   /** Names the jar and its place in the cache. */
   readonly name: string;
   readonly folders: readonly string[];
+  /** The names of files in those folders that are not compiled. */
+  readonly excluded?: readonly string[];
   /** The jars that the sources need. */
   readonly classPath?: string;
   /** Changes whenever a jar on that class path does. */
@@ -17,9 +19,10 @@ export interface JavaSources {
 }
 
 /** Like `cachedJar`, for classes that use the agent's. */
-export function jarWithAgent(sources: JavaSources): string {
+export function jarWithAgent(sources: JavaSources, adapt?: (text: string) => string): string {
   const agent = join(dirname(installation().library), "machine.jar");
-  return cachedJar({ ...sources, classPath: [sources.classPath, agent].filter(Boolean).join(":") });
+  const classPath = [sources.classPath, agent].filter(Boolean).join(":");
+  return cachedJar({ ...sources, classPath }, adapt);
 }
 
 /** Returns the jar's path. Throws NoJava if the compiler reports an error or a warning. */
@@ -27,11 +30,14 @@ export function cachedJar(sources: JavaSources, adapt = (text: string): string =
   const {
     name,
     folders,
+    excluded = [],
     classPath = "",
     classPathKey = "",
     javacOptions = ["-Xlint:all"],
   } = sources;
-  const originals = folders.flatMap(javaFilesIn);
+  const originals = folders
+    .flatMap(javaFilesIn)
+    .filter((path) => !excluded.includes(basename(path)));
   const texts = originals.map((path) => adapt(readFileSync(path, "utf8")));
   const folder = cached(`${name}s`, [classPath, classPathKey, ...texts], (into) => {
     mkdirSync(join(into, "sources"));

@@ -3,7 +3,10 @@
 import { shellWord } from "../../../campaign/shell-word.ts";
 import { isOfNemesis, type Override } from "../../../scenario/overrides.ts";
 import { isFitReal } from "../../../scenario/real/fit.ts";
+import { newerReleaseFor } from "../../../trial/replay/newer-release.ts";
+import type { TrialResult } from "../../../trial/result.ts";
 import { LABEL } from "../../../trial/summary/labels.ts";
+import { isOlder } from "../../../util/versions.ts";
 import { INDENT } from "./fields.ts";
 
 export interface TrialName {
@@ -117,25 +120,40 @@ export function screenCommands(commands: Commands): Commands {
 /** Returns the equivalent trial on the model. */
 function inModel(trial: TrialName): TrialName {
   const own = trial.overrides.filter(({ key }) => !REAL_FLAGS.includes(key));
-  const hasZooKeeper = own.some(({ key, value }) => key === "mode" && value === "zookeeper");
+  const hasZooKeeper = own.some(
+    ({ key, value }) =>
+      (key === "mode" && value === "zookeeper") || (key === "kafka" && isOlder(value, "3.9")),
+  );
   const like = [
     { key: "kafka", value: hasZooKeeper ? "3.9" : "4.4" },
-    { key: "mode", value: "kraft" },
+    { key: "mode", value: hasZooKeeper ? "zookeeper" : "kraft" },
   ].filter(({ key }) => !own.some((one) => one.key === key));
   return { ...trial, overrides: [...like, ...own] };
 }
 
 /** Commands for a trial that can only be repeated from its failure file. */
-export function replayCommands(file: string, patch?: string): Commands {
-  // `trial view` would show the trial without the patch.
-  if (patch !== undefined)
-    return [["Replay", `${replayCommand(file)} --patch ${shellWord(patch)}`]];
+export function replayCommands(file: string, patch?: string, kafka?: string): Commands {
   const replay = replayCommand(file);
+  const changes = Object.entries({ kafka, patch }).flatMap(([flag, value]) =>
+    value === undefined ? [] : `--${flag} ${shellWord(value)}`,
+  );
+  // `trial view` would show the trial without these changes.
+  if (changes.length > 0) return [["Replay", [replay, ...changes].join(" ")]];
   return [
     ["Replay", replay],
     ["View", `npx trial view ${shellWord(file)}`],
     [LABEL.log, `${replay} --log short`],
   ];
+}
+
+/** Offers a violation's faults on the newest release with that control plane, which may have a fix. */
+export function newestCommands(result: TrialResult, file: string | null): Commands {
+  return commandsOnRelease(newerReleaseFor(result), file);
+}
+
+export function commandsOnRelease(release: string | undefined, file: string | null): Commands {
+  if (release === undefined || file === null) return [];
+  return [[`On ${release}`, `${replayCommand(file)} --kafka ${release}`]];
 }
 
 export function commandLines(commands: Commands): string[] {

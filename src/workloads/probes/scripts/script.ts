@@ -9,6 +9,7 @@ import type { ProbeAnswered } from "../../../observe/probes.ts";
 import type { ApiName, RequestBody, ResponseBody } from "../../../protocol/apis.ts";
 import { errorName } from "../../../protocol/errors.ts";
 import { Completion, type Flow, MILLISECOND, type ProcessContext } from "../../../sim/index.ts";
+import type { RealRelease } from "../../older-releases.ts";
 import type { ErrorName } from "../prober.ts";
 
 /** How long a calm cluster may take to respond, or to reach an expected state. */
@@ -34,15 +35,22 @@ export function* select<T, Part>(flow: Flow<T>, part: (value: T) => Part): Flow<
 export class Script {
   readonly context: ProcessContext;
   readonly config: BrokerConfig;
+  readonly release: RealRelease;
   readonly addresses: ClusterAddresses;
   /** These are closed when the script ends. */
   readonly clients: { close(): void }[] = [];
   readonly #connections: { readonly broker: number; readonly connection: BrokerConnection }[] = [];
 
-  constructor(context: ProcessContext, addresses: ClusterAddresses, config: BrokerConfig) {
+  constructor(
+    context: ProcessContext,
+    addresses: ClusterAddresses,
+    config: BrokerConfig,
+    release: RealRelease,
+  ) {
     this.context = context;
     this.addresses = addresses;
     this.config = config;
+    this.release = release;
   }
 
   /**

@@ -2,9 +2,12 @@
  * Scripts for transactions, in each protocol version that the cluster has (KIP-98, KIP-360, KIP-447,
  * KIP-890).
  */
+
+import { verifiesTransactions } from "../../../model/kafka/config.ts";
 import type { RequestBody } from "../../../protocol/apis.ts";
 import { raisesEpochs } from "../../../protocol/transaction-version.ts";
 import type { Flow } from "../../../sim/index.ts";
+import { supports } from "../../older-releases.ts";
 import type { ErrorName } from "../prober.ts";
 import { Group, NONMEMBER } from "./group.ts";
 import { PATIENCE_MS } from "./script.ts";
@@ -58,11 +61,13 @@ function* withoutTransaction(producer: TransactionalProducer): Flow<void> {
   yield* script.fails("a commit without a transaction", producer.end(true), "INVALID_TXN_STATE");
   if (raisesEpochs(producer.transactionVersion)) return yield* producer.finish(false);
   yield* script.fails("an abort without a transaction", producer.end(false), "INVALID_TXN_STATE");
-  if (script.config["transaction.partition.verification.enable"])
+  if (verifiesTransactions(script.config))
     yield* script.fails(
       "a write outside its transaction",
       producer.write("stray"),
-      "TRANSACTION_ABORTABLE",
+      supports(script.release, "TRANSACTION_ABORTABLE")
+        ? "TRANSACTION_ABORTABLE"
+        : "INVALID_TXN_STATE",
     );
 }
 
@@ -150,7 +155,8 @@ function* describeOpen(producer: TransactionalProducer): Flow<void> {
     ],
     [{ stateFilters: ["Empty"] }, false],
     [{ producerIdFilters: [OTHER_PRODUCER] }, false],
-    [{ durationFilter: PATIENCE_MS }, false],
+    // An older request has no field for this filter.
+    [{ durationFilter: PATIENCE_MS }, !supports(script.release, "duration-filter")],
   ] as const) {
     yield* script.returns(
       `listing an open transaction with ${JSON.stringify(filters)}`,

@@ -6,12 +6,13 @@ import kafkatrial.Watch;
 /** Reports what a Partition must respect when it leads: its followers, its pending ISR change and its settings. */
 final class Limits extends Watch {
   private static final FieldPath FOLLOWERS = new FieldPath("remoteReplicasMap"), MAX_LAG = new FieldPath("replicaLagTimeMaxMs"),
-      PENDING = new FieldPath("partitionState.lastCommittedState?"),
+      STATE = new FieldPath("partitionState|isrState"),
       // A proposal stays here after a metadata update has replaced it, and blocks the next one.
       UNSENT = new FieldPath("unsentIsrUpdates.baseCount"), ISR_MANAGER = new FieldPath("alterIsrManager"),
-      JOINING = new FieldPath("partitionState.newInSyncReplicaId?"),
-      MIN_ISR = new FieldPath("localLog.config.minInSyncReplicas"), DELETES = new FieldPath("localLog.config.delete"),
-      RETENTION_MS = new FieldPath("localLog.config.retentionMs"), RETENTION_BYTES = new FieldPath("localLog.config.retentionSize");
+      JOINING = new FieldPath("partitionState|isrState.newInSyncReplicaId?"),
+      MIN_ISR = new FieldPath("config.minInSyncReplicas"), DELETES = new FieldPath("config.delete"),
+      RETENTION_MS = new FieldPath("config.retentionMs"), RETENTION_BYTES = new FieldPath("config.retentionSize"),
+      CONFIG = new FieldPath("config"), BOXED = new FieldPath("value");
 
   private final Object partition;
   private final String name;
@@ -25,7 +26,7 @@ final class Limits extends Watch {
     this.name = name;
   }
 
-  /** Called when the replica has another log or role. `log` may be null. */
+  /** Called when the replica has another log or role. `log` is the part with the segments, or null. */
   void restart(Object log) {
     this.log = log;
     invalidate();
@@ -38,11 +39,18 @@ final class Limits extends Watch {
     for (Object node : Tables.nodes(this, object(partition, FOLLOWERS))) line.append(object(node, Tables.KEY)).append(',');
     Object manager = object(partition, ISR_MANAGER);
     // Before inter-broker protocol 2.7, a leader writes its ISR to ZooKeeper and queues nothing.
-    boolean hasQueue = !manager.getClass().getName().endsWith(".ZkAlterPartitionManager");
-    boolean isPending = object(partition, PENDING) != null || hasQueue && number(manager, UNSENT, 0) > 0;
+    boolean hasQueue = !manager.getClass().getName().startsWith("kafka.server.Zk");
+    boolean isPending = isProposal(object(partition, STATE)) || hasQueue && number(manager, UNSENT, 0) > 0;
     line.append(' ').append(isPending).append(' ').append(number(partition, JOINING, -1))
-        .append(' ').append(number(log, MIN_ISR, 0)).append(' ').append(number(partition, MAX_LAG, 0))
-        .append(' ').append(number(log, DELETES, 0) != 0).append(' ').append(number(log, RETENTION_MS, 0))
-        .append(' ').append(number(log, RETENTION_BYTES, 0));
+        .append(' ').append(setting(MIN_ISR)).append(' ').append(number(partition, MAX_LAG, 0))
+        .append(' ').append(number(log, DELETES, 0) != 0).append(' ').append(setting(RETENTION_MS))
+        .append(' ').append(setting(RETENTION_BYTES));
+  }
+
+  static boolean isProposal(Object partitionState) { return partitionState.getClass().getName().contains(".Pending"); }
+
+  /** Before 3.5, LogConfig is a Scala class with boxed numbers. */
+  private long setting(FieldPath path) {
+    return Probe.isScala(object(log, CONFIG)) ? number(object(log, path), BOXED, 0) : number(log, path, 0);
   }
 }

@@ -8,27 +8,29 @@ import kafkatrial.Watch;
  * checked only after a load, a truncation or an election, so the reports end a few appends later.
  */
 final class LogState extends Watch {
-  private static final FieldPath END = new FieldPath("localLog.nextOffsetMetadata.messageOffset"),
+  private static final FieldPath END = new FieldPath("nextOffsetMetadata.messageOffset"),
       // Before 4.0, the cache is in an Option.
       CACHE = new FieldPath("leaderEpochCache"), INSIDE = new FieldPath("value?"), ROOT = new FieldPath("epochs.root"),
       LEFT = new FieldPath("left"), RIGHT = new FieldPath("right"),
       EPOCH = new FieldPath("value.epoch"), START = new FieldPath("value.startOffset"),
       PRODUCERS = new FieldPath("producerStateManager.producers"), PRODUCER_ID = new FieldPath("producerId"),
       PRODUCER_EPOCH = new FieldPath("producerEpoch"), IS_OPEN = new FieldPath("currentTxnFirstOffset.isPresent"),
-      FIRST_OFFSET = new FieldPath("currentTxnFirstOffset.value"), BATCHES = new FieldPath("batchMetadata.elements"),
-      TAIL = new FieldPath("batchMetadata.tail"), LAST_SEQUENCE = new FieldPath("lastSeq");
+      FIRST_OFFSET = new FieldPath("currentTxnFirstOffset.value"), BATCHES = new FieldPath("batchMetadata.elements|array"),
+      TAIL = new FieldPath("batchMetadata.tail|scala$collection$mutable$ArrayDeque$$end"),
+      SCALA_FIRST_OFFSET = new FieldPath("currentTxnFirstOffset.value?.value"), LAST_SEQUENCE = new FieldPath("lastSeq");
   private static final int REPORTED_APPENDS = 4;
 
   private final String name;
-  private Object log;
+  private Object log, local;
   private long end;
   private int appendsLeft;
 
   LogState(String name) { this.name = name; }
 
-  /** Called when the replica has another log or role. `log` may be null. */
-  void restart(Object log) {
+  /** Called when the replica has another log or role. `log` may be null, and `local` is its part with the segments. */
+  void restart(Object log, Object local) {
     this.log = log;
+    this.local = local;
     appendsLeft = REPORTED_APPENDS;
     invalidate();
   }
@@ -36,7 +38,7 @@ final class LogState extends Watch {
   @Override protected void read() {
     if (log == null) return;
     long before = end;
-    end = number(log, END, 0);
+    end = number(local, END, 0);
     if (end < before) appendsLeft = REPORTED_APPENDS;
     else if (end > before && appendsLeft > 0) appendsLeft--;
     if (appendsLeft == 0) return;
@@ -59,6 +61,11 @@ final class LogState extends Watch {
     Object last = element(batches, Math.floorMod(number(producer, TAIL, 0) - 1, batches.length));
     line.append(number(producer, PRODUCER_ID, 0)).append(':').append(number(producer, PRODUCER_EPOCH, 0)).append(':')
         .append(number(last, LAST_SEQUENCE, -1)).append(':')
-        .append(number(producer, IS_OPEN, 0) == 0 ? -1 : number(producer, FIRST_OFFSET, 0)).append(',');
+        .append(transactionStartOf(producer)).append(',');
+  }
+
+  private long transactionStartOf(Object producer) {
+    if (Probe.isScala(producer)) return number(producer, SCALA_FIRST_OFFSET, -1);
+    return number(producer, IS_OPEN, 0) == 0 ? -1 : number(producer, FIRST_OFFSET, 0);
   }
 }

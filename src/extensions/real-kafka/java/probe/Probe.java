@@ -43,6 +43,9 @@ public final class Probe extends Observer {
   /** Starts a line. The caller appends the rest. */
   static StringBuilder line(String kind) { return OUT.append('\n').append(kind).append(' '); }
 
+  /** Kafka's classes leave the package `kafka` when they are rewritten in Java. */
+  static boolean isScala(Object object) { return object.getClass().getName().startsWith("kafka."); }
+
   static Class<?> load(String name) throws ClassNotFoundException {
     return Class.forName(name, false, Probe.class.getClassLoader());
   }

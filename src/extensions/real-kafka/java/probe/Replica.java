@@ -28,7 +28,7 @@ final class Replica extends Watch {
   private final LogState derived;
   private final Limits limits;
   private Object log, firstSegment, committed;
-  /** The part of the log that has the segments. In Kafka 2.8, that is the log itself. */
+  /** The part of the log that has the segments. Before Kafka 3.0, that is the log itself. */
   private Object local;
   private int isrUpdates;
   /** The start of each line. */
@@ -47,10 +47,9 @@ final class Replica extends Watch {
     log = object(partition, LOG);
     offsets.invalidate();
     local = object(log, LOCAL_LOG);
-    // Kafka 2.8 stores its producers and its settings in other types, so they are not reported.
-    derived.restart(local == null ? null : log);
-    limits.restart(local == null ? null : log);
     if (local == null) local = log;
+    derived.restart(log, local);
+    limits.restart(local);
     if (log == null) {
       if (before != null) Probe.line("stopped").append(name);
       return;
@@ -60,8 +59,11 @@ final class Replica extends Watch {
     Object state = object(partition, STATE), underlying = object(state, COMMITTED_STATE);
     // A rejected proposal restores the same object, and an ISR from the controller makes a new one.
     if (underlying != null) state = underlying;
-    if (state != committed) isrUpdates++;
-    committed = state;
+    // Before 3.3, a proposal does not refer to the committed state, but has the same ISR.
+    if (state != committed && !Limits.isProposal(state)) {
+      isrUpdates++;
+      committed = state;
+    }
     // This is a Scala set or a Java set, depending on the release.
     String isr = object(state, ISR).toString().replace(" ", "");
     role = name + " " + object(log, TOPIC_ID) + " " + number(partition, LEADER, NO_ROLE) + " "
