@@ -84,18 +84,47 @@ test.each([
   expect(faultEffects[0].longestDelay > 0).toBe(!isIdle);
 });
 
-test("the time in which a producer sent nothing is not blamed on a fault", () => {
-  const [longest] = causesOf(
+test.each([
+  [[3, 11], []],
+  [[3, 5, 11], [2]],
+  [[3, 7, 11], [8]],
+])("sends that fail at %j seconds show outages of %j seconds", (times, lengths) => {
+  const sends = [0, ...times].map((at) => ({ at: `${at}s`, to: "orders-0" }));
+  const { outcome } =
     run(`topics: [{ name: orders, replicas: [[1, 2]], config: { min.insync.replicas: 2 } }]
-producers:
-  - config: { enable.idempotence: false, retries: 0 }
-    sends: [{ at: 0s, to: orders-0 }, { at: 3s, to: orders-0 }, { at: 11s, to: orders-0 }]
-faults: [{ stop: b2, at: 2s }]`),
+producers: [{ config: { enable.idempotence: false, retries: 0 }, sends: ${JSON.stringify(sends)} }]
+faults: [{ stop: b2, at: 2s }]`);
+  expect(outcome.outages.map(({ from, to }) => Math.round((to - from) / 1e6))).toEqual(lengths);
+});
+
+test.each(["classic", "consumer"])(
+  "a %s group that keeps exceeding its poll interval is told so",
+  (protocol) => {
+    const config = { "max.poll.interval.ms": 2000, "group.protocol": protocol };
+    const { outcome, groups, narrative } = run(`kafka: 4.4\n${ORDERS}\nproducers: [{ rate: 5 }]
+consumers: [{ group: g, count: 2, processing: 1s, config: ${JSON.stringify(config)} }]`);
+    // With KIP-848, this group makes no commit that could be rejected.
+    if (protocol === "classic") expect(outcome.stuck[0].reason).toContain("max.poll.interval.ms");
+    expect(groups[0].unread.to - groups[0].unread.from).toBeGreaterThan(5e6);
+    expect(narrative.map(({ description }) => description).join()).toContain(
+      "max.poll.interval.ms",
+    );
+  },
+);
+
+test.each([
+  ["group: g, commit: before, processing: 300ms", "faults: [{ kill: c1, at: 6s, for: 1s }]", "g"],
+  [
+    "",
+    "faults: [{ pause: c1, at: 2s, for: 5s }]\nadmin: [{ at: 6s, delete-records: orders-0, before: 25 }]",
+    "c1",
+  ],
+])("a skip happens when the reader moves on: %s", (consumer, events, client) => {
+  const { firstHarmed, phases } = run(
+    `${ORDERS}\nproducers: [{ rate: 5 }]\nconsumers: [{ ${consumer} }]\n${events}`,
   );
-  expect(longest).toMatchObject({
-    root: null,
-    reason: expect.stringContaining("no write was tried"),
-  });
+  expect(firstHarmed).toMatchObject([{ harm: "skip", client }]);
+  expect(firstHarmed[0].at).toBeGreaterThan(phases[0].to + 7e6);
 });
 
 test("records that a trial never read back are not called unreadable", () => {

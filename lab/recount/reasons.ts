@@ -278,11 +278,6 @@ const OF_OUTAGES: readonly Rule<Waiting>[] = [
         .some(({ node, acks, at }) => node === producer && acks === 0 && at <= to),
   ],
   [
-    /^no write was tried/,
-    ({ trace, client, to }) =>
-      trace.all("RecordFailed").some(({ node, at }) => node === client && at <= to),
-  ],
-  [
     /knew only|waited for a response from|got no working|had not yet recovered/,
     ({ reason }) => !reason.startsWith("cause unknown"),
   ],

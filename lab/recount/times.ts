@@ -50,7 +50,7 @@ export const bounds = (spans: readonly Span[]): number[] =>
 
 const isAbandoned = ({ error = "" }: Send): boolean => /CRASHED|ABORTED/.test(error);
 
-/** A producer tries to write while a send is in flight, and after a failure until its next send. */
+/** A producer tries to write while a send is in flight, and after a failure if it sends again within five seconds. */
 export function writeGaps(input: RecountInput, records: Records): Gaps[] {
   const own = records.sends.filter(({ isOfRound }) => !isOfRound);
   return [...groupBy(own, ({ producer, partition }) => `${producer} ${partition}`).values()].map(
@@ -81,7 +81,14 @@ export function writeGaps(input: RecountInput, records: Records): Gaps[] {
       const isStartUp = ({ from, to }: Span): boolean =>
         from < first && to - from < 2 * SECOND && ends.includes(to);
       const stalls = outages(waits, ends, []).filter((span) => !isStartUp(span));
-      return { client, partition, spans: outages(stalls, ends, input.stopped(client)) };
+      const flights = sends.map(({ sentAt, endedAt }) => ({ from: sentAt, to: endedAt }));
+      const isQuiet = (at: number): boolean => !flights.some((flight) => has(flight, at));
+      const untried = stalls.length === 0 ? [] : spansWhere([], isQuiet, bounds(flights));
+      const excused = [
+        ...input.stopped(client),
+        ...untried.filter(({ from, to }) => to - from >= 5 * SECOND),
+      ];
+      return { client, partition, spans: outages(stalls, ends, excused) };
     },
   );
 }

@@ -154,6 +154,10 @@ class Account {
     if (account.holders.delete(who) && account.holders.size === 0) account.freeSince = at;
   }
 
+  freedAll(who: string, at: Micros): void {
+    for (const ownership of this.#partitions.values()) this.freed(who, ownership, at);
+  }
+
   assigned(members: GroupAssigned["members"], at: Micros): void {
     const partitions = members.reduce((sum, one) => sum + (one.partitions?.length ?? 0), 0);
     for (const { clientId: member, partitions: own } of members) {
@@ -281,7 +285,10 @@ export class GroupAccounts {
       this.#accounts.get(group)?.assigned(members, at);
     });
     observers.on("MemberRemoved", ({ group, member }, _node, at) => {
-      this.#accounts.get(group)?.busy(member.clientId, at);
+      const account = this.#accounts.get(group);
+      account?.busy(member.clientId, at);
+      // A member that is late learns of its removal only at its next poll.
+      if (this.#late.isOut(member.clientId)) account?.freedAll(member.clientId, at);
     });
     observers.on("InstanceFenced", ({ group, consumer, groupInstanceId: id }) => {
       const fenced = this.#accounts.get(group)?.fenced;

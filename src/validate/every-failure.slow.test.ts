@@ -222,6 +222,7 @@ describe.each(FAILURES)("$kind: $check", (failure) => {
       faults.map((own) => expect.stringContaining(Object.keys(own)[0])),
     );
     expect((await report(shrunk.file)).finding).toMatchObject({ kind, check });
+    expect(shrunk.screen.includes(" Keep ")).toBe(!predicate);
     if (!predicate) {
       const kept = await trial(...shrunk.command.replaceAll("'", "").split(" ").slice(2));
       expect(kept.code === 1).toBe(exitCode === 1);
@@ -243,6 +244,46 @@ describe.each(FAILURES)("$kind: $check", (failure) => {
         screen,
       ).toContain(cure);
   });
+});
+
+test.each(["duplicate", "failed-send", "outage", "lag"])(
+  "a condition on %s keeps its story next to a loss",
+  async (harm) => {
+    const { fault, fields, condition = harm } = HARMS[harm];
+    const faults = [fault, { ...POWER_LOSS, at: "3s" }];
+    // The flush keeps the earlier harm's records out of the loss.
+    const topics = [{ ...ONE_BROKER.topics[0], config: { "flush.messages": 8 } }];
+    folder.write(
+      "both.yaml",
+      JSON.stringify({ ...ONE_BROKER, ...fields, topics, duration: "4s", faults }),
+    );
+    const run = await trial(
+      "run",
+      "both.yaml",
+      "--seed",
+      "1",
+      "--fail-on",
+      condition,
+      "--out",
+      "both.json",
+    );
+    expect(run.outcome.lost, run.screen).toBeGreaterThan(0);
+    for (const { screen } of [run, await trial("replay", "both.json")]) {
+      expect(screen).toMatch(new RegExp(`^FAILED.* Waived .* Story .*${Object.keys(fault)[0]}`));
+      expect(screen).not.toContain(" Cause ");
+    }
+  },
+);
+
+test.each([
+  ["run", "--seed", "1", "--fail-on", "skip"],
+  ["campaign", "--seeds", "1..1", "--workers", "0", "--fail-on", "loss,lag>5"],
+])("%s warns of a condition on consumers if there are none", async (command, ...flags) => {
+  for (const consumers of [[], [{}]]) {
+    folder.write("unread.yaml", JSON.stringify({ ...ONE_BROKER, consumers }));
+    const { screen } = await trial(command, "unread.yaml", ...flags);
+    expect(screen.includes("tests nothing"), screen).toBe(consumers.length === 0);
+  }
 });
 
 describe("a property's code that needs its test", () => {

@@ -89,5 +89,5 @@ export function saveCounterexample(
 export function summaryOf(result: TrialResult, property: PropertyFailure | null): Summary {
   return property === null
     ? summarize(result)
-    : withPropertyFailure(summarize(result), property, "live");
+    : withPropertyFailure(summarize(result, false, { property }), property, "live");
 }

@@ -43,6 +43,7 @@ import type { ScenarioFile } from "../../scenario/scenario-file.ts";
 import { settingWarnings } from "../../scenario/settings/names/relevance.ts";
 import { type SettingNote, warningNote } from "../../scenario/settings/read-settings.ts";
 import type { ServiceEngine } from "../../trial/applications/records.ts";
+import { untestedConditions } from "../../trial/outcome/requirements.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import type { Io } from "../io.ts";
 import { generateSeed, readBudget, readVariant } from "../options.ts";
@@ -259,11 +260,13 @@ function load(
       ({ key }) => historical === null || (key !== "kafka" && key !== "mode"),
     );
     const { notes, scenarioFor } = prepare({ ...under, source, overrides }, file);
-    const { scenario, expected = {} } = scenarioFor(String(range.from));
+    const { scenario, drawn, expected = {} } = scenarioFor(String(range.from));
     const { name, expect, nemesis } = scenario;
     if (scenarios.some((other) => other.name === name)) {
       throw new UsageError(`two scenarios are named "${name}": the second is ${source.file}`);
     }
+    // Another seed of a scenario with random choices may have other clients.
+    const untested = drawn.length === 0 ? untestedConditions(under.failOn, scenario) : [];
     scenarios.push({
       name,
       source,
@@ -272,7 +275,7 @@ function load(
       clients: scenario.clients,
       crashes: crashesOf(scenario),
       overrides,
-      warnings: settingWarnings(notes),
+      warnings: [...settingWarnings(notes), ...untested],
       weight: nemesis === undefined ? 1 : NEMESIS_WEIGHT,
       ...planReruns(knownFailures(cwd, name, { ...under, overrides }), source, cwd, EXTENSIONS),
       expectedOutside: expect.outside,

@@ -275,7 +275,7 @@ function openingFinding(viewed: Viewed, result: TrialResult): TrialFinding | und
 /** Returns the trial's summary, headed by whatever else it fails. */
 export function summaryOf(viewed: Viewed, result: Recording["trial"]): Summary {
   const { file, options } = viewed;
-  const summary = summarize(result);
+  const summary = summarize(result, false, { ...demandsOf(viewed), property: file?.property });
   if (file?.property !== undefined)
     return withPropertyFailure(summary, file.property, repetitionOf(file, options, result));
   const unmet = result.verdict === "held" ? unmetDemands(demandsOf(viewed), result) : [];

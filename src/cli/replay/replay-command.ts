@@ -85,19 +85,14 @@ async function replayFailure(
   const executed = execute(trace?.recording(trial) ?? trial, { log, verify: false }, output);
   const { result, wallMs } = executed;
   const { property } = file;
-  const summary =
-    property &&
-    withPropertyFailure(
-      summarize(result, output.verbose),
-      property,
-      repetitionOf(file, trial, result),
-    );
+  const own = summarize(result, output.verbose, file);
+  const summary = property && withPropertyFailure(own, property, repetitionOf(file, trial, result));
   const failures = unmetDemands(file, result).map(({ observed }) => observed);
   const variations = await runVariations(file, { trial, result }, limits, io);
   if (variations?.failed) failures.push(describeVariations(variations));
   const below = [field("Replayed", compareWithRecording(file, result))];
   const commands = [...replayCommands(path, patch, kafka), ...newestCommands(result, path)];
-  printResult({ ...executed, summary }, trial, commands, output, {
+  printResult({ ...executed, summary: summary ?? own }, trial, commands, output, {
     failures,
     below,
   });

@@ -254,7 +254,15 @@ function writeFiles(
     because: found?.waived?.because ?? null,
   });
   const scenarioFile = isKept ? named : null;
-  return { argument, file, scenarioFile, text: regression, command, story };
+  return {
+    argument,
+    file,
+    scenarioFile,
+    text: regression,
+    command,
+    isOfProperty: Boolean(property),
+    story,
+  };
 }
 
 /** The command that runs a shrunk trial from its scenario file. */

@@ -26,6 +26,7 @@ import {
 import { failureFile, formatFailureFile } from "../../trial/replay/failure-file.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import { headlineOf } from "../../trial/summary/headline.ts";
+import { summarize } from "../../trial/summary/summary.ts";
 import { runJson } from "../../ui/report/files/json.ts";
 import {
   commandLines,
@@ -138,11 +139,11 @@ async function print(
     ...newestCommands(result, file),
   ];
   const { expected = {} } = trial.scenario;
-  const failures = unmetDemands({ failOn: options.failOn, expected }, result).map(
-    ({ observed }) => observed,
-  );
+  const demands = { failOn: options.failOn, expected };
+  const summary = summarize(result, output.verbose, demands);
+  const failures = unmetDemands(demands, result).map(({ observed }) => observed);
   const above = sameTrial === false ? differentTrialLines(wanted, result.fingerprint, colors) : [];
-  printResult(executed, trial, commands, output, { failures, above });
+  printResult({ ...executed, summary }, trial, commands, output, { failures, above });
   // The result is on the screen before any of these writes can fail.
   if (options.history !== undefined) writeHistoryFile(options.history, io.cwd, result.history);
   if (options.history !== undefined && result.znodes !== undefined)

@@ -33,6 +33,17 @@ export function findingsOf(result: FindingsInput, required: Requirements = {}): 
   ];
 }
 
+/** Returns the finding that fails the run, if it is about another harm than the trial's own headline. */
+export function promotedFinding(
+  result: FindingsInput,
+  required: Requirements,
+): TrialFinding | undefined {
+  const [first] = findingsOf(result, required);
+  if (first?.harm === undefined || first.harm === "loss" || result.violations.length > 0)
+    return undefined;
+  return first.harm === findingsOf(result)[0]?.harm ? undefined : first;
+}
+
 /** Presents a violation or a waived finding. */
 export function ofCheck(reported: PublicFinding | OutsideFinding): TrialFinding {
   const common = { ...reported, until: reported.at, reported };

@@ -1,12 +1,13 @@
 /** Finds the first record that came to each kind of harm, which gives that harm its time and subject. */
 import type { Micros } from "../../sim/index.ts";
 import type { HarmedRecord, HarmName } from "../failure/harm-names.ts";
+import type { Misread } from "../outcome/processed.ts";
 import { State } from "../outcome/records.ts";
 import type { FinishedTrial } from "./guarantee-findings.ts";
 import { placeOfRecord } from "./record-account.ts";
 
 export function firstHarmed(trial: FinishedTrial): HarmedRecord[] {
-  const { records, producerNames, firstFailedSend, firstRepeat } = trial.tally;
+  const { records, producerNames, firstFailedSend, firstSkip, firstRepeat } = trial.tally;
   const first = (test: (value: number) => boolean): number =>
     records.state.findIndex((_, value) => test(value));
   const firstIn = (state: number): number =>
@@ -16,7 +17,6 @@ export function firstHarmed(trial: FinishedTrial): HarmedRecord[] {
     ["loss", lost >= 0 ? lost : firstIn(State.Unreadable)],
     ["duplicate", first((value) => records.isDuplicated(value))],
     ["reorder", first((value) => records.isOutOfOrder(value))],
-    ["skip", first((value) => records.isSkipped(value))],
     ["failed-send", firstFailedSend ?? -1],
   ];
   const found = values
@@ -31,7 +31,9 @@ export function firstHarmed(trial: FinishedTrial): HarmedRecord[] {
         ...(client && { client }),
       };
     });
-  if (firstRepeat === undefined) return found;
-  const { value, ...repeat } = firstRepeat;
-  return [...found, { harm: "reprocessed", ...placeOfRecord(value, trial), ...repeat }];
+  const ofReader = (harm: HarmName, misread: Misread | undefined): HarmedRecord[] =>
+    misread
+      ? [{ harm, ...placeOfRecord(misread.value, trial), at: misread.at, client: misread.client }]
+      : [];
+  return [...found, ...ofReader("skip", firstSkip), ...ofReader("reprocessed", firstRepeat)];
 }

@@ -39,11 +39,18 @@ class Progress {
   }
 }
 
+/** A record, its reader, and when that reader repeated or skipped it. */
+export interface Misread {
+  readonly value: number;
+  readonly at: Micros;
+  readonly client: string;
+}
+
 export class Processed implements GroupProcessing {
   processed = 0;
   again = 0;
   /** The first record that was processed again, with the time of that poll. */
-  firstRepeat: { readonly value: number; readonly at: number; readonly client: string } | undefined;
+  firstRepeat: Misread | undefined;
   skipped = 0;
   readonly repeats: Repeat[] = [];
   readonly skips: Skip[] = [];
@@ -185,6 +192,49 @@ export class Processed implements GroupProcessing {
         else if (((this.#marks[value] as number) & Mark.Processed) !== 0) skip = null;
       }
     }
+  }
+
+  /** Returns the first skipped record of each partition. */
+  firstSkips(): Misread[] {
+    return [...this.#reader.partitions].flatMap((partition) => {
+      const value = this.#records
+        .valuesOf(partition)
+        .find((record) => this.#isSkipped(record, partition));
+      if (value === undefined) return [];
+      return { value, at: this.#passedAt(value, partition), client: this.#reader.name };
+    });
+  }
+
+  /** Returns when the reader first went on without a record, or else the time of its last op. */
+  #passedAt(value: number, partition: number): Micros {
+    const ops = this.#ops;
+    const skipped = this.#records.offset[value] as number;
+    let at = this.#records.endedAt[value] as Micros;
+    for (let position = 0; position < ops.length; position++) {
+      const isOwn = this.#readers.of(ops.process[position] as number) === this.#reader;
+      if (!isOwn || ops.typeAt(position) !== Type.Ok || (ops.time[position] as Micros) < at)
+        continue;
+      at = ops.time[position] as Micros;
+      const offsets = this.#offsetsIn(position, partition);
+      if (!offsets.includes(skipped) && offsets.some((offset) => offset > skipped)) break;
+    }
+    return at;
+  }
+
+  /** Returns the offsets that a poll returned from a partition, or the reader's position in it. */
+  #offsetsIn(position: number, partition: number): number[] {
+    const ops = this.#ops;
+    const positions =
+      ops.functionAt(position) === FunctionCode.Position ? ops.extrasAt(position)?.offsets : [];
+    const offsets = (positions ?? [])
+      .filter(({ key }) => ops.keyId(key) === partition)
+      .map(({ offset }) => offset);
+    for (let row = ops.rowStart(position); row < (ops.rowEnd[position] as number); row++) {
+      const value = ~(ops.rowValue[row] as number);
+      if (value >= 0 && ops.values.keys[value] === partition)
+        offsets.push(ops.rowOffset[row] as number);
+    }
+    return offsets;
   }
 
   /** Counts a partition's acknowledged records that the reader has neither processed nor skipped. */

@@ -2,7 +2,7 @@
 
 import type { PublicFinding } from "../../checks/finding.ts";
 import { isUnder } from "../../checks/waivers/table.ts";
-import type { Expected } from "../../scenario/scenario.ts";
+import type { Expected, Scenario } from "../../scenario/scenario.ts";
 import { type Micros, parseDuration } from "../../sim/index.ts";
 import { HARM_NAMES, type HarmName } from "../failure/harm-names.ts";
 import { HARMS } from "../failure/harms.ts";
@@ -74,6 +74,23 @@ export function isVacuous(
   return (
     acknowledged === 0 && refused + indeterminate > 0 && failOn.some(({ of }) => of !== "known-bug")
   );
+}
+
+/** Warns of each condition that cannot be met, because the scenario lacks the clients that it is about. */
+export function untestedConditions(
+  failOn: readonly string[] | undefined,
+  scenario: Scenario,
+): string[] {
+  const { consumers, streams, transfers, apps } = scenario;
+  if (consumers.some(({ count }) => count > 0) || streams || transfers || apps.length > 0)
+    return [];
+  return conditionsIn(failOn)
+    .filter((condition) =>
+      ["skip", "reprocessed", "lag"].includes(parseFailOn(condition)?.of ?? ""),
+    )
+    .map(
+      (condition) => `--fail-on ${condition} tests nothing, because the scenario has no consumer`,
+    );
 }
 
 /** What the command line and the scenario require of a trial. */

@@ -18,7 +18,7 @@ import { HeldSends } from "./held-sends.ts";
 import { type KeyOrder, keyOrderOf } from "./key-order.ts";
 import { Latencies } from "./latencies.ts";
 import type { Cause, Outage, Outcome, StuckClient } from "./outcome.ts";
-import { Processed } from "./processed.ts";
+import { type Misread, Processed } from "./processed.ts";
 import { ReadStalls } from "./read-stalls.ts";
 import { type Reader, Readers } from "./readers.ts";
 import { RecordOutcomes } from "./records.ts";
@@ -113,7 +113,14 @@ export class Tally {
     return [...this.#processed].find(([{ name }]) => name === reader)?.[1].unread(partition);
   }
 
-  get firstRepeat(): Processed["firstRepeat"] {
+  get firstSkip(): Misread | undefined {
+    const skips = [...this.#processed.values()].flatMap((reader) =>
+      reader.skipped > 0 ? reader.firstSkips() : [],
+    );
+    return skips.sort((a, b) => a.at - b.at)[0];
+  }
+
+  get firstRepeat(): Misread | undefined {
     const repeats = [...this.#processed.values()].flatMap(({ firstRepeat }) => firstRepeat ?? []);
     return repeats.sort((a, b) => a.at - b.at)[0];
   }

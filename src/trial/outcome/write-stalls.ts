@@ -21,6 +21,8 @@ interface Writing {
 const FAILOVER_FROM: Micros = 20_000;
 /** The first write to a new partition waits for the followers to find the leader [REP-83]. */
 const NEW_PARTITION: Micros = 2 * SECOND;
+/** A pause this long between a failed send and the next one says nothing about the cluster. */
+const UNTRIED_FROM: Micros = 5 * SECOND;
 
 export class WriteStalls {
   readonly #clients: readonly string[];
@@ -114,7 +116,9 @@ export class WriteStalls {
     if (to - from < OUTAGE_FROM) return;
     const idle = (this.#idle.get(pair) ?? []).filter((span) => span.to > from);
     const stall: Stall = { of: "writes", ...this.#names(pair), from, to, lastGood: from, idle };
-    this.outages.push(...outagesWithin(stall, this.#watch.stoppedSpans(stall.client)));
+    const untried = idle.filter((span) => span.to - span.from >= UNTRIED_FROM);
+    for (const part of outagesWithin(stall, untried))
+      this.outages.push(...outagesWithin(part, this.#watch.stoppedSpans(stall.client)));
   }
 
   #names(pair: number): Pick<Stall, "partition" | "client"> {

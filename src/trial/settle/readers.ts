@@ -119,6 +119,8 @@ export class CatchingUp {
   readonly #readers = new Map<string, AwaitedReader>();
   /** By consumer and partition name: the leader epoch for which the consumer has ignored metadata. */
   readonly #awaitedEpochs = new Map<string, number>();
+  /** The groups that have lost a member to `max.poll.interval.ms` during the wait. */
+  readonly #tooSlow = new Set<string>();
   readonly #from: Micros;
   readonly #limit: Micros;
   #rounds = 0;
@@ -136,6 +138,7 @@ export class CatchingUp {
     world.observers.onStep("OlderEpochReceived", ({ client, topic, partition, cached }) => {
       this.#awaitedEpochs.set(`${client} ${view.partition(topic, partition).name}`, cached);
     });
+    world.observers.on("PollIntervalExceeded", ({ group }) => void this.#tooSlow.add(group));
     parts.readers.onRound = (round) => {
       this.#readers.get(round.reader)?.take(round, view, world.now);
       this.#rounds++;
@@ -235,7 +238,9 @@ export class CatchingUp {
     if (reader.lacksPosition(partition)) return reader.patience.whyNoPosition;
     const isWorking = members.some((one) => readers.working.has(one.name));
     if (isWorking || cluster.world.now - reader.polledAt < reader.patience.failing)
-      return "it was still processing records when the trial ended";
+      return this.#tooSlow.has(name)
+        ? "its members exceed max.poll.interval.ms while they process records, and lose their partitions"
+        : "it was still processing records when the trial ended";
     return members.find(({ delay }) => delay !== undefined)?.delay ?? null;
   }
 

@@ -122,7 +122,10 @@ class ClusterReader {
     this.#hasMajority = false;
     const quorum = world.nodeNamed(node)?.group === "zookeeper" ? "ZooKeeper" : "KRaft";
     const count = `${running} of ${plural(voters.length, quorum === "KRaft" ? "voter" : "server")}`;
-    this.#tell(entry, "quorum", input, `${quorum} has no quorum: ${count} running`);
+    // A short pause ends before any peer notices it.
+    const state =
+      entry.event.kind === "NodePaused" ? "cannot commit during the pause" : "has no quorum";
+    this.#tell(entry, "quorum", input, `${quorum} ${state}: ${count} running`);
   }
 
   #returned(entry: LogEntry, ...wording: Wording): void {

@@ -26,6 +26,7 @@ const ALWAYS_KEPT: readonly ObservationKind[] = [
   "NodePoweredOff",
   "NodeResumed",
   "NodeStarted",
+  "PollIntervalExceeded",
   "QuorumRoleChanged",
   "ReassignmentCompleted",
   "TopicDeleted",

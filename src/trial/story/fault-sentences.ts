@@ -9,7 +9,7 @@ import { plural } from "../../util/numbers.ts";
 import { blame, isSlight } from "../outcome/blame.ts";
 import type { FaultEffect } from "../outcome/traffic/fault-effects.ts";
 import { describeFault, formatFaultDuration } from "../summary/format-fault.ts";
-import { PRIORITY, type Sentence } from "./sentence.ts";
+import { distinct, PRIORITY, type Sentence } from "./sentence.ts";
 import type { StorySources, Subject } from "./subject.ts";
 
 const GROUP_NAMES = {
@@ -28,7 +28,7 @@ export function faultSentences(
   const fired = sources.faults.filter(({ targets }) => targets.length > 0);
   const keyOf = ({ at, end, fault }: AppliedFault): string =>
     `${at} ${end} ${describeFault({ ...fault, target: "" })}`;
-  return [...groupBy(fired, keyOf).values()].flatMap((group): Sentence[] => {
+  const sentences = [...groupBy(fired, keyOf).values()].flatMap((group): Sentence[] => {
     const [first] = group;
     const { at, end, fault } = first;
     const faults = group.map((applied) => blame(applied, sources.faults));
@@ -49,6 +49,7 @@ export function faultSentences(
     };
     return isIdle ? [start] : [start, ...endOf(first, formatNodes(targets, [], sources), sources)];
   });
+  return distinct(sentences);
 }
 
 function describeStart(fault: Fault, targets: readonly string[], sources: StorySources): string {

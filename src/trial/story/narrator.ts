@@ -3,6 +3,7 @@
  * Every story is a selection from this one narrative: the best-ranked events that fit its budget.
  */
 import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../../model/protocol/internal-topics.ts";
+import type { TrialFinding } from "../failure/trial-finding.ts";
 import { topicOfKey } from "../judge/topic-incarnations.ts";
 import type { NarratedEvent, StoryLine, TimelineEvent, TrialResult } from "../result.ts";
 import { mostImportant } from "./budget.ts";
@@ -11,7 +12,7 @@ import { customSentences } from "./custom-lines.ts";
 import { faultSentences } from "./fault-sentences.ts";
 import { leadershipSentences, partitionSentence } from "./partition-sentences.ts";
 import { recordSentence } from "./record-sentences.ts";
-import { PRIORITY, type Sentence } from "./sentence.ts";
+import { distinct, PRIORITY, type Sentence } from "./sentence.ts";
 import { loadEndOf, type StorySources, type Subject, subjectOf } from "./subject.ts";
 
 const STORY_LINES = 6;
@@ -21,7 +22,7 @@ const PENALTY = { otherTime: 3, otherPartition: 6, repetition: 0.6 };
 
 /** Simultaneous events are told from cause to effect. Other kinds come between these. */
 const FIRST: readonly Sentence["kind"][] = ["repair", "fault", "custom", "operation"];
-const LAST: readonly Sentence["kind"][] = ["harm", "record", "finding"];
+const LAST: readonly Sentence["kind"][] = ["election", "isr", "harm", "record", "finding"];
 
 export interface Narration {
   readonly narrative: readonly NarratedEvent[];
@@ -29,21 +30,34 @@ export interface Narration {
   readonly timeline: readonly TimelineEvent[];
 }
 
-export function narrate(result: TrialResult, sources: StorySources): Narration {
-  const subject = subjectOf(result, sources);
+/** A result is plain data, so what it takes to tell it again is kept here, by its narrative. */
+const narrators = new WeakMap<Narration["narrative"], (about: TrialFinding) => Narration>();
+
+/** Ranks a trial's events for another finding. A narrative that was read from a file stays as it is. */
+export function retold(
+  narrative: Narration["narrative"],
+  about: TrialFinding,
+): Narration["narrative"] {
+  return narrators.get(narrative)?.(about).narrative ?? narrative;
+}
+
+export function narrate(
+  result: TrialResult,
+  sources: StorySources,
+  about?: TrialFinding,
+): Narration {
+  const subject = subjectOf(result, sources, about);
   const observed = inOrder(observedSentences(result, sources, subject));
   const isOfSubject = ({ partition = subject.partition }: Sentence): boolean =>
     partition === subject.partition;
   const isRetold = (sentence: Sentence): boolean =>
     isOfSubject(sentence) &&
     subject.sentences.some(({ at, kind }) => at === sentence.at && kind === sentence.kind);
-  const own = new Map(
-    subject.sentences.map((sentence) => [`${sentence.at} ${sentence.description}`, sentence]),
-  );
   const context = observed
     .filter((sentence) => !isRetold(sentence))
     .map((sentence) => ({ ...sentence, priority: priorityIn(subject, sentence, result) }));
-  const narrative = ranked(inOrder([...own.values(), ...context]), subject);
+  const narrative = ranked(inOrder([...distinct(subject.sentences), ...context]), subject);
+  narrators.set(narrative, (finding) => narrate(result, sources, finding));
   const timeline = observed
     .filter(
       (sentence) =>

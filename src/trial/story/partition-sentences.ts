@@ -91,6 +91,8 @@ export function partitionSentence({ event, node, at }: LogEntry): Sentence[] {
         useful,
         `${node} finds ${partition} truncated below its position ${event.position}`,
       );
+    case "PollIntervalExceeded":
+      return tell("client", major, `${event.consumer} exceeds max.poll.interval.ms`);
     case "MemberRemoved": {
       const priority = event.reason === "left" ? useful : major;
       return tell(

@@ -25,3 +25,12 @@ export interface Sentence extends Partial<Pick<NarratedEvent, "faults" | "lost" 
 export function formatBrokers(ids: readonly number[]): string {
   return ids.length === 0 ? "(empty)" : ids.map(brokerName).join(", ");
 }
+
+/** Keeps one of the sentences that say the same at the same time. */
+export function distinct(sentences: readonly Sentence[]): Sentence[] {
+  return [
+    ...new Map(
+      sentences.map((sentence) => [`${sentence.at} ${sentence.description}`, sentence]),
+    ).values(),
+  ];
+}

@@ -1,6 +1,6 @@
 /**
- * Chooses what a story is about: the main loss, or else the headline's finding. Only a loss and an outage
- * blame faults, because nothing that was observed connects a fault with any other finding.
+ * Chooses what a story is about: a given finding, the main loss, or else the headline's finding. Only a loss
+ * and an outage blame faults, because nothing that was observed connects a fault with any other finding.
  */
 import type { Micros, World } from "../../sim/index.ts";
 import { listOf } from "../../util/maps.ts";
@@ -41,26 +41,28 @@ export interface Subject {
   readonly sentences: readonly Sentence[];
 }
 
-export function subjectOf(result: TrialResult, sources: StorySources): Subject {
-  const subject = mainSubject(result, sources);
+export function subjectOf(
+  result: TrialResult,
+  sources: StorySources,
+  about?: TrialFinding,
+): Subject {
+  const subject = mainSubject(result, sources, about);
   const { closeUp } = sources.log;
   if (closeUp === null) return subject;
   const to = Math.min(closeUp.until, result.virtualMicros);
   return { ...subject, from: Math.min(result.phases[0]?.to ?? 0, to), to, leadsUpToEnd: true };
 }
 
-function mainSubject(result: TrialResult, sources: StorySources): Subject {
+function mainSubject(result: TrialResult, sources: StorySources, about?: TrialFinding): Subject {
   const { violations, outcome, phases, scenario } = result;
-  const [finding] = findingsOf(result);
+  const finding = about ?? findingsOf(result)[0];
+  const isAboutLoss = outcome.lost > 0 && about === undefined;
   const loadEnd = loadEndOf(result);
   const outage =
     finding?.outage ?? outcome.outages.find(({ from, to }) => to - from === outcome.longestOutage);
   const followed = sources.log.closeUp?.partition;
   const leadsUpToEnd =
-    finding !== undefined &&
-    finding.harm !== "skip" &&
-    finding.at < result.virtualMicros &&
-    finding.at <= loadEnd;
+    finding !== undefined && finding.at < result.virtualMicros && finding.at <= loadEnd;
   const general: Subject = {
     partition:
       followed ??
@@ -74,7 +76,7 @@ function mainSubject(result: TrialResult, sources: StorySources): Subject {
     blamed: [],
     sentences: finding === undefined ? [] : findingSentences(finding),
   };
-  const [partition, lost] = mainLoss(result, sources) ?? [];
+  const [partition, lost] = (isAboutLoss && mainLoss(result, sources)) || [];
   if (partition && lost && (followed ?? partition) === partition) {
     const loss = lossSubject(general, lost, new PartitionPast(partition, sources));
     const hasOutage = violations.length === 0 && outage !== undefined && outage.from < loss.to;
@@ -83,7 +85,7 @@ function mainSubject(result: TrialResult, sources: StorySources): Subject {
   if (outage === undefined || violations.length > 0) return general;
   const sentences = [...general.sentences, ...recoveryOf(outage, result)];
   const isAboutOutage = finding?.harm === "outage" || finding?.harm === "failed-send";
-  if (!isAboutOutage || outcome.lost > 0) return { ...general, sentences };
+  if (!isAboutOutage || isAboutLoss) return { ...general, sentences };
   const faults = outage.causes.flatMap(({ root }) => root?.faults ?? []);
   const origins = [...faults, ...outage.causes.flatMap(({ operation }) => operation ?? [])];
   const from = Math.min(outage.from, ...origins.map(({ at }) => at));
@@ -105,6 +107,8 @@ function findingSentences(finding: TrialFinding): Sentence[] {
   if (client === undefined) return [];
   const tell = (description: string): Sentence[] => [{ at, kind: "harm", description, priority }];
   if (harm === "reprocessed") return tell(`${client} starts to reprocess ${partitionOf(finding)}`);
+  if (harm === "skip")
+    return tell(`${client} moves past unprocessed records of ${partitionOf(finding)}`);
   if (harm !== "duplicate" && harm !== "reorder") return [];
   return tell(
     `${client}'s send of the first ${harm === "duplicate" ? "duplicated" : "reordered"} record ends`,
@@ -162,7 +166,6 @@ function mainLoss(
   result: TrialResult,
   { account, tally }: StorySources,
 ): [partition: string, lost: LostWrite[]] | undefined {
-  if (result.outcome.lost === 0) return undefined;
   const main = mainFinding(result);
   const [violation] = result.violations;
   const place = `${main?.topic}-${main?.partition}`;

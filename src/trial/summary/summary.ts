@@ -12,14 +12,17 @@ import { formatZnodeCounts } from "../../checks/znodes/counts.ts";
 import { formatTime } from "../../sim/index.ts";
 import { grouped, plural } from "../../util/numbers.ts";
 import { formatWork } from "../applications/work.ts";
+import { promotedFinding, type Requirements, type TrialFinding } from "../failure/findings.ts";
 import { mainFinding, mainWaivedFinding } from "../failure/main-waived.ts";
 import { changeCoverageOf, otherTrialOf } from "../judge/change-coverage.ts";
 import { causeOf, type LostRecords, lostRecordsOf } from "../judge/losses.ts";
 import type { Cause } from "../outcome/outcome.ts";
+import { untestedConditions } from "../outcome/requirements.ts";
 import { whyNotCounted } from "../outside-clients.ts";
-import type { OutsideFinding } from "../result.ts";
+import type { NarratedEvent, OutsideFinding } from "../result.ts";
 import { type LabeledStatus, statusLabel } from "../status.ts";
 import { eventLines, mostImportant, omissionLines } from "../story/budget.ts";
+import { retold } from "../story/narrator.ts";
 import { variantLines } from "../variant/report.ts";
 import { formatCoverage, formatExemptions } from "./format-coverage.ts";
 import {
@@ -52,6 +55,8 @@ export interface SummaryRow {
   readonly brief?: readonly string[];
   /** A still shorter form. */
   readonly briefest?: readonly string[];
+  /** For a story about a requirement's harm, the events that replace the result's narrative. */
+  readonly narrative?: readonly NarratedEvent[];
 }
 
 export interface Summary extends LabeledStatus {
@@ -74,14 +79,22 @@ const FULL: Limits = {
 };
 type Limits = typeof BRIEF;
 
-export function summarize(result: SummaryInput, verbose = false): Summary {
+/** If the trial fails one of `required`, the story and the cause are about that failure. */
+export function summarize(
+  result: SummaryInput,
+  verbose = false,
+  required: Requirements = {},
+): Summary {
   const limits = verbose ? FULL : BRIEF;
   // Next to a violation, side effects would only be in the way.
   const showsEffects = verbose || result.status !== "violated";
-  const story = storyRow(result, limits.events);
+  const about = promotedFinding(result, required);
+  const narrative = about && retold(result.narrative ?? [], about);
+  const story = { ...storyRow(result, limits.events, narrative), ...(narrative && { narrative }) };
   // A full narrative is too long to precede the other rows.
-  const opensWithStory = !verbose && (result.story ?? []).length > 0;
-  const isTold = !verbose && isLossTold(result);
+  const opensWithStory = !verbose && about === undefined && (result.story ?? []).length > 0;
+  const isTold = opensWithStory && isLossTold(result);
+  const untested = untestedConditions(required.failOn, result.scenario);
   const stuck = (result.outcome.stuck ?? []).map(formatStuck);
   const rows = [
     { label: "Must edit", lines: requiredEditLines(result.runbook) },
@@ -97,14 +110,14 @@ export function summarize(result: SummaryInput, verbose = false): Summary {
     },
     { label: "Your variant", lines: variantLines(result.variantReport, verbose) },
     ...serverLogRows(result, verbose),
-    { label: LABEL.warning, lines: [...notCountedLines(result), ...result.warnings] },
-    ...causeRows(result, limits, isTold),
+    { label: LABEL.warning, lines: [...notCountedLines(result), ...result.warnings, ...untested] },
+    ...causeRows(result, limits, isTold, about),
     { label: "Lost", lines: isTold ? [] : lostLines(result, limits) },
     { label: "Stuck", lines: stuck.slice(0, limits.names), brief: stuck.slice(0, 1) },
     { label: "Also damaged", lines: otherDamageLines(result) },
     ...guaranteeRows(result, verbose),
     { label: "No effect", lines: idleFaultLines(result) },
-    ...(showsEffects ? effectRows(result, limits) : []),
+    ...(showsEffects ? [...effectRows(result, limits), outageRow(result, limits, about)] : []),
     { label: "Steps", lines: stepLines(result.steps) },
     { label: "Runbook", lines: runbookLines(result.runbook) },
     { label: "Limits", lines: showsEffects ? notRehearsedLines(result.runbook) : [] },
@@ -125,10 +138,14 @@ export function summarize(result: SummaryInput, verbose = false): Summary {
 }
 
 /** Tells the most important events, or with an infinite budget all of them. */
-export function storyRow({ narrative = [], phases }: SummaryInput, budget: number): SummaryRow {
+export function storyRow(
+  result: SummaryInput,
+  budget: number,
+  narrative: readonly NarratedEvent[] = result.narrative ?? [],
+): SummaryRow {
   const shown = budget === Infinity ? narrative : mostImportant(narrative, budget);
   const omission = omissionLines(narrative, shown);
-  const load = phases.find(({ name }) => name === "chaos");
+  const load = result.phases.find(({ name }) => name === "chaos");
   return {
     label: LABEL.story,
     lines: [...eventLines(shown, load), ...omission],
@@ -237,8 +254,13 @@ function isLossTold(result: SummaryInput): boolean {
   );
 }
 
-function causeRows(result: SummaryInput, limits: Limits, isTold: boolean): SummaryRow[] {
-  const main = mainWaivedFinding(result);
+function causeRows(
+  result: SummaryInput,
+  limits: Limits,
+  isTold: boolean,
+  about: TrialFinding | undefined,
+): SummaryRow[] {
+  const main = about?.waived ?? mainWaivedFinding(result);
   const nameOf = (finding: OutsideFinding): string => waiverName(finding, limits);
   // A known bug is news even if it is not the main finding.
   const listed = result.outside.filter(({ bug }) => limits.verbose || bug !== undefined);
@@ -253,10 +275,12 @@ function causeRows(result: SummaryInput, limits: Limits, isTold: boolean): Summa
   const cause = bug === undefined ? `${nameOf(main)}: ${reason}` : `${formatBug(bug)}: ${reason}`;
   // The headline of a misconfiguration already has its cause.
   const evidence = headlineOf(result).includes(because) ? main.observed : because;
+  const isCause = about === undefined ? explainsHeadline(main, result) : about.waived !== undefined;
+  const isAside = isTold || (about !== undefined && !isCause);
   return [
-    { label: explainsHeadline(main, result) ? "Cause" : "Waived", lines: [cause] },
+    { label: isCause ? "Cause" : "Waived", lines: [cause] },
     // A story does not show the step in which a bug lies.
-    { label: "Evidence", lines: isTold && bug === undefined ? [] : [evidence] },
+    { label: "Evidence", lines: isAside && bug === undefined ? [] : [evidence] },
     { label: LABEL.bugReport, lines: bug === undefined ? [] : [bug.report] },
     { label: "Also waived", lines: others.length === 0 ? [] : [formatNames(others, limits.names)] },
   ];
@@ -367,12 +391,15 @@ function effectRows(result: SummaryInput, limits: Limits): SummaryRow[] {
     { label: "Lag", lines: backlogs.slice(0, limits.outages).map(formatBacklog) },
     { label: "Failed sends", lines: [formatFailedSends(outcome)] },
     { label: "Load", lines: limits.verbose ? [formatUnsent(outcome)] : [] },
-    outageRow(result, limits),
   ];
 }
 
 /** The brief form leaves the faults and the rejections to the story. */
-function outageRow({ outcome }: SummaryInput, limits: Limits): SummaryRow {
+function outageRow(
+  { outcome }: SummaryInput,
+  limits: Limits,
+  about: TrialFinding | undefined,
+): SummaryRow {
   const outages = groupedOutages(outcome);
   const shown = outages.slice(0, limits.outages);
   const others =
@@ -388,6 +415,7 @@ function outageRow({ outcome }: SummaryInput, limits: Limits): SummaryRow {
     lines: [...shown.map(formatOutage), ...others.map((count) => `and ${count}`)],
     brief,
     // Next to a loss, the cause of an outage is secondary.
-    ...(outcome.lost > 0 && { briefest: shown.map((outage) => format(outage, [])) }),
+    ...(outcome.lost > 0 &&
+      about === undefined && { briefest: shown.map((outage) => format(outage, [])) }),
   };
 }

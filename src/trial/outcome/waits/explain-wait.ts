@@ -23,7 +23,7 @@ import {
 import { behindTransaction, WaitingClient } from "./clients.ts";
 import { ASKS_AGAIN, type GroupPlace, unassignedChain } from "./groups.ts";
 import { missingLeader } from "./leadership.ts";
-import { RETRIED_WITHIN } from "./requests.ts";
+import { RETRIED_WITHIN, unreachable, unwritable } from "./requests.ts";
 
 export interface Circumstances extends Recorded {
   readonly recorder: HistoryRecorder;
@@ -41,8 +41,6 @@ export interface ClientWait extends WaitChain {
   readonly subject: "the producer" | "the consumer" | "the group";
 }
 
-/** A longer pause between a producer's sends says nothing about the cluster. */
-const UNTRIED_FROM: Micros = 5_000_000;
 const LIBRARY_BACKOFF: Micros = 60_000_000;
 
 /** Returns an empty list if `name` is not a group. */
@@ -82,8 +80,6 @@ export function explainWait(stall: Stall, at: Micros, circumstances: Circumstanc
     return { subject, ...stated("the partition had no leader yet") };
   if (watch.isDeleted(partition, at)) return { subject, ...deleted(partition, state) };
   const idle = stall.idle?.find(({ from, to }) => from <= at && at < to);
-  if (idle !== undefined && idle.to - idle.from >= UNTRIED_FROM && at >= idle.from + ASKS_AGAIN)
-    return { subject, ...stated("no write was tried between a failed send and the next one") };
   const place = placeOf(stall, circumstances);
   const claim = watch.groups.claimAt(client, partition, at);
   if (claim === undefined ? place.members.length > 0 : !claim.reads)
@@ -152,18 +148,30 @@ function* obstaclesOf(
   yield* client.forOtherWrites(partition);
   yield* client.forMetadata();
   yield sendToDeleted(stall, state, circumstances);
-  const fatal = watch.libraries.fatalSince([node], stall.from).find(({ from }) => from <= at);
-  if (fatal !== undefined)
-    yield { ...stated("its library had reported a fatal error"), error: fatal.code };
-  // A real library may back off for much longer than the model's clients.
   if (circumstances.facts.clientLibrary !== undefined || application !== undefined)
-    yield* new WaitingClient(state, node, Math.max(stall.from, at - LIBRARY_BACKOFF)).forPartition(
-      partition,
-    );
+    yield* obstaclesOfLibrary(stall, node, state);
   if (error !== undefined) yield { ...stated(""), error };
   // A slow client may not get to send anything.
   const machine = watch.hasNode(node) ? state.during(at).nodeFault(node) : null;
   if (machine?.faults?.some(({ kind }) => kind === "slow")) yield rootOnly(machine);
+}
+
+function* obstaclesOfLibrary(
+  { of, partition, from }: Stall,
+  node: string,
+  state: PastState,
+): Generator<WaitChain | null> {
+  const { libraries, traffic } = state.recorded.watch;
+  const fatal = libraries.fatalSince([node], from).find((error) => error.from <= state.at);
+  if (fatal !== undefined)
+    yield { ...stated("its library had reported a fatal error"), error: fatal.code };
+  // A real library may back off for much longer than the model's clients.
+  yield* new WaitingClient(state, node, Math.max(from, state.at - LIBRARY_BACKOFF)).forPartition(
+    partition,
+  );
+  // On its connections to real brokers, the trial sees hindered messages, but not single requests.
+  if (traffic.routesOf(node, partition).length === 0)
+    yield (of === "writes" ? unwritable : unreachable)(state, partition, node);
 }
 
 /** With acks=0, a record counts as acknowledged while it is still on its way to the leader's log. */

@@ -183,6 +183,14 @@ export function completion(state: PastState, home: string): WaitChain | null {
   return firstExplained(obstacles(coordinator));
 }
 
+/** Returns what hindered a node's messages to a partition's leader. */
+export function unreachable(state: PastState, partition: string, sender: string): WaitChain | null {
+  const leader = state.leaderOf(partition);
+  if (leader === null) return null;
+  const root = state.during(state.at - RETRIED_WITHIN).connectionFault(sender, leader);
+  return { waits: [waitForBroker(state, partition, leader)], root };
+}
+
 /** Follows a write whose request is not recorded, such as one between real brokers. */
 export function unwritable(
   state: PastState,
@@ -192,12 +200,9 @@ export function unwritable(
   const leader = state.leaderOf(partition);
   const missing = missingLeader(state, partition);
   if (missing !== null || leader === null) return missing;
-  const link =
-    sender === null
-      ? null
-      : state.during(state.at - RETRIED_WITHIN).connectionFault(sender, leader);
+  const link = sender === null ? null : unreachable(state, partition, sender);
   const cause = firstExplained([
-    rootOnly(link),
+    rootOnly(link?.root ?? null),
     tooFewInSync(state, partition),
     uncommitted(state, partition),
   ]);

@@ -12,6 +12,7 @@ import type { SettingNote } from "../../../scenario/settings/read-settings.ts";
 import { withFailures } from "../../../trial/summary/failed-summary.ts";
 import { formatSkipped } from "../../../trial/summary/format-coverage.ts";
 import { changeLines } from "../../../trial/summary/format-real.ts";
+import type { SummaryRow } from "../../../trial/summary/summary.ts";
 import { formatBug } from "../../../trial/summary/summary.ts";
 import { type CampaignOutcome, campaignOutcome } from "../campaign-outcome.ts";
 import { lossTable, scenarioTable } from "./campaign-table.ts";
@@ -80,7 +81,7 @@ export function campaignLines(screen: CampaignScreen, colors: Paint): string[] {
     showsScenarios ? scenarioTable(summary, colors) : [],
     [
       field("Campaign", screen.title),
-      ...rowLines(outcome.rows),
+      ...rowLines(opening.hasFailed ? outcome.rows.map(withoutRequirements) : outcome.rows),
       ...runLines(summary),
       ...rerunLines(summary, limit("failures")),
     ],
@@ -91,6 +92,12 @@ export function campaignLines(screen: CampaignScreen, colors: Paint): string[] {
   return blocks
     .filter((block) => block.length > 0)
     .flatMap((block, i) => (i === 0 ? block : ["", ...block]));
+}
+
+/** A trial's status comes from the checks, so one that misses a requirement may count as passed. */
+function withoutRequirements(row: SummaryRow): SummaryRow {
+  if (row.label !== "Trials") return row;
+  return { ...row, lines: row.lines.map((line) => `${line}, by Kafka's guarantees alone`) };
 }
 
 function nameOf(

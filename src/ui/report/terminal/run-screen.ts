@@ -66,7 +66,9 @@ function linesIn(layout: Layout, screen: RunScreen, summary: Summary, colors: Pa
   const isShown = (label: string): boolean => !layout.omitted.includes(label);
   const rows = summary.rows
     .filter(({ label }) => isShown(label))
-    .map((row) => (row.label === LABEL.story ? storyRow(result, layout.events) : row))
+    .map((row) =>
+      row.label === LABEL.story ? storyRow(result, layout.events, row.narrative) : row,
+    )
     .map((row) => ({ label: row.label, lines: row[layout.form] ?? row.brief ?? row.lines }));
   const offered = verbose || commands.length === 0 ? commands : screenCommands(commands);
   const shown = offered.filter(([label], i) => i === 0 || isShown(label));

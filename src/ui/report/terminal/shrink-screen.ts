@@ -27,6 +27,8 @@ export interface Shrunk {
   readonly text: string;
   /** The command that reproduces the failure from the scenario file. */
   readonly command: string;
+  /** True if the failure is in a property's own code, which that command does not run. */
+  readonly isOfProperty: boolean;
   readonly story: readonly string[];
 }
 
@@ -70,20 +72,25 @@ export function shrinkLines(screen: ShrinkScreen, colors: Paint): string[] {
   }
   const replay: [string, string][] =
     file === null ? [] : [["Replay", `npx trial replay ${shellWord(file)}`]];
-  const commands = [["Keep", command] as const, ["Log", `${command} --log short`] as const];
+  const label = screen.isOfProperty ? "Trial only" : "Keep";
+  if (screen.isOfProperty) lines.push(field("note", "the scenario file runs without the property"));
+  const commands = [[label, command] as const, ["Log", `${command} --log short`] as const];
   return [...lines, ...commandLines([...replay, ...commands])];
 }
 
 /** The headline: the faults that the failure needs. */
-function formatNeeded({ complete, necessary, plan, fewestFaults }: ShrinkResult): string {
+function formatNeeded({ complete, necessary, plan, fewestFaults, scenario }: ShrinkResult): string {
+  const actions =
+    scenario.admin.length === 0 ? null : plural(scenario.admin.length, "operator action");
   const faults = complete ? necessary : plan.faults;
-  if (faults.length === 0) return "The failure needs no faults";
+  if (faults.length === 0)
+    return `The failure needs no faults${actions ? `, only ${actions}` : ""}`;
   const words = faults.slice(0, FAULTS_LISTED).map(describeFault).join("; ");
   const more = faults.length > FAULTS_LISTED ? `; and ${faults.length - FAULTS_LISTED} more` : "";
   const needs =
     fewestFaults === undefined ? "The failure needs" : "In most timings, the failure needs";
   const verb = complete ? needs : `${needs} at most`;
-  return `${verb} ${plural(faults.length, "fault")}: ${words}${more}`;
+  return `${verb} ${plural(faults.length, "fault")}: ${words}${more}${actions ? ` (with ${actions})` : ""}`;
 }
 
 function faultLines({ necessary, plan, irrelevant, complete }: ShrinkResult): string[] {
