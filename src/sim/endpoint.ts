@@ -67,6 +67,8 @@ export class Endpoint implements Connection<unknown>, ConnectionEnd, Task, HeldS
   #handled = 0;
   /** The latest arrival time scheduled so far, which keeps delivery in order. */
   #lastArrival: Micros = 0;
+  /** How many messages are on their way to the peer. */
+  #inFlight = 0;
   /** Messages written before the handshake was done. */
   #unsent: unknown[] | null = null;
   /** Messages waiting for a broken path, in sequence order. */
@@ -263,6 +265,7 @@ export class Endpoint implements Connection<unknown>, ConnectionEnd, Task, HeldS
     }
     if (at < this.#lastArrival) at = this.#lastArrival;
     this.#lastArrival = at;
+    this.#inFlight++;
     kernel.queue.push(at, EventKind.Deliver, sequence, this.#peer, message);
   }
 
@@ -314,7 +317,7 @@ export class Endpoint implements Connection<unknown>, ConnectionEnd, Task, HeldS
 
   #flush(): void {
     this.#cancelRetry();
-    if (this.#lastArrival > this.#owner.kernel.now && this.#stalled.length > 0) {
+    if (this.#inFlight > 0 && this.#stalled.length > 0) {
       // Wait for messages still in flight. They may be out of order with the held ones, and are
       // merged on arrival.
       this.#retryAt(this.#lastArrival);
@@ -372,7 +375,9 @@ export class Endpoint implements Connection<unknown>, ConnectionEnd, Task, HeldS
   /** Called by the kernel when a message reaches this side. */
   arrive(sequence: number, message: unknown): void {
     const sender = this.#peer;
-    if (sender === null || sender.#stalled.isGone(sequence)) return;
+    if (sender === null) return;
+    sender.#inFlight--;
+    if (sender.#stalled.isGone(sequence)) return;
     if (!sender.link.open || sender.#pathLost || sender.#stalled.length > 0) {
       if (sender.#vanished) sender.#stalled.lose(sequence);
       else sender.#holdBack(sequence, message);

@@ -1,4 +1,5 @@
 /** Tests connections, partitions, packet loss and message rules. */
+import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { ActiveRule, type MessageRule } from "./message-rule.ts";
 import { ECHO, type Text, twoNodes } from "./testing/two-nodes.ts";
@@ -21,6 +22,41 @@ describe("connections", () => {
     world.resume(world.node(1));
     world.runUntil(200_000);
     expect(client.received).toEqual(["open", "a!", "b!"]);
+  });
+
+  it("keeps the order under any mix of delayed messages, clogs and partitions", () => {
+    const step = fc.tuple(
+      fc.constantFrom("send", "delay", "clog", "block"),
+      fc.constantFrom(0, 1_000, 300_000),
+      fc.nat(5),
+    );
+    const property = fc.property(fc.array(step, { minLength: 12 }), (steps) => {
+      const { world, client } = twoNodes();
+      const { network } = world;
+      const responses = ["open"];
+      for (const [i, [kind, pause, tenths]] of steps.entries()) {
+        const message = { text: `${i}` };
+        const action = { kind: "delay", by: tenths * 100_000 };
+        const rule = {
+          type: ECHO.typeOf(message),
+          from: 1,
+          to: 0,
+          action,
+          perMille: 1000,
+          times: 1,
+        };
+        if (kind === "delay") network.rules.push(new ActiveRule(rule));
+        const isCut = kind === "clog" || kind === "block";
+        if (isCut) network[kind](1, 0);
+        client.connection.send(message);
+        responses.push(`${i}!`);
+        world.runUntil(world.now + pause);
+        if (isCut) network[`un${kind}`](1, 0);
+      }
+      world.runUntil(60_000_000);
+      expect(client.received).toEqual(responses);
+    });
+    fc.assert(property, { seed: 1, numRuns: 300 });
   });
 
   it("freezes messages in checked mode", () => {
