@@ -21,7 +21,14 @@ const STORY_LINES = 6;
 const PENALTY = { otherTime: 3, otherPartition: 6, repetition: 0.6 };
 
 /** Simultaneous events are told from cause to effect. Other kinds come between these. */
-const FIRST: readonly Sentence["kind"][] = ["repair", "fault", "custom", "operation"];
+const FIRST: readonly Sentence["kind"][] = [
+  "repair",
+  "fault",
+  "custom",
+  "operation",
+  "rejection",
+  "node",
+];
 const LAST: readonly Sentence["kind"][] = ["election", "isr", "harm", "record", "finding"];
 
 export interface Narration {

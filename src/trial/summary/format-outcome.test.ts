@@ -13,6 +13,6 @@ test("each root is told once, with its longest wait", () => {
     cause(5e6, 7e6, "b3", "p1 waited for b3"),
   ];
   expect(formatCauses(causes)).toBe(
-    "b1 was down. p1 waited for b2. The cause changed at 5.000s: b3 was down. p1 waited for b3",
+    "b1 was down. p1 waited for b2. The cause changed around 5.000s: b3 was down. p1 waited for b3",
   );
 });

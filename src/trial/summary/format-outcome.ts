@@ -252,7 +252,7 @@ const CAUSES_IN_ORDER = 2;
 function formatWithStart(cause: Cause, index: number): string {
   return index === 0
     ? formatCause(cause)
-    : `the cause changed at ${formatTime(cause.from)}: ${formatCause(cause)}`;
+    : `the cause changed around ${formatTime(cause.from)}: ${formatCause(cause)}`;
 }
 
 /** Merges consecutive causes with the same root. The chain that lasted longest stands for them. */

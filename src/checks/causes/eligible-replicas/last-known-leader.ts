@@ -5,7 +5,7 @@ import { onElection, waiveElection } from "../shared/elections.ts";
 export const LAST_KNOWN_LEADER = defineCause({
   name: "last-known-leader",
   clause: "K-31",
-  reason: "no eligible replica was left, so the last known leader was elected",
+  reason: "no replica was known to have kept all records, so the last known leader was elected",
   fact: "the ISR and the eligible leader replicas were both empty, so the controller elected the last known leader, which is allowed even if unclean election is disabled",
   reach:
     "the partition from the first offset that the new leader lacks, until all replicas are in sync again",
