@@ -153,7 +153,7 @@ function withBump(causes: Sentences): Sentences {
   };
 }
 
-const timedOut: Test = saw("RecordFailed", (e) => e.code === "TIMEOUT" && !e.definite);
+const timedOut: Test = saw("RecordFailed", (e) => /TIME(D_)?OUT/.test(e.code) && !e.definite);
 
 const OUT_OF_ORDER_SEQUENCE_NUMBER = 45;
 

@@ -423,6 +423,24 @@ export const REPLICATION_FACTS = {
         ),
     },
   },
+  "epoch-start-compacted": {
+    reason: ({ log }, t) => t.has("LogCleaned", { log }),
+    because: {
+      "broker {broker} still had a record of an earlier epoch at offset {offset} of {log} at {at}, where compaction had removed one of epoch {epoch}":
+        ({ broker, log, offset, epoch }, t) => {
+          const epochIn = (batch: Event<"LogAppended">["batch"]): number =>
+            batch.baseOffset <= offset && offset <= batch.baseOffset + batch.lastOffsetDelta
+              ? batch.partitionLeaderEpoch
+              : Infinity;
+          return (
+            t.has("LogAppended", { broker, log }, ({ batch }) => epochIn(batch) < epoch) &&
+            t.has("LogCleaned", { log }, ({ removed }) =>
+              removed.some(({ batch }) => epochIn(batch) === epoch),
+            )
+          );
+        },
+    },
+  },
   "truncated-inside-batch": {
     reason: saw("Lost", (e, _s, t) =>
       t.last("LogTruncated", { broker: e.broker, log: e.log, to: e.to }, e),

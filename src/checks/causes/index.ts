@@ -36,6 +36,7 @@ import { LATE_JOIN_RELEASES } from "./groups/late-join-releases.ts";
 import { MEMBER_ID_NOT_STORED } from "./groups/member-id-not-stored.ts";
 import { MEMBER_WITHOUT_SESSION } from "./groups/member-without-session.ts";
 import { MEMBERS_FORGOTTEN } from "./groups/members-forgotten.ts";
+import { EPOCH_START_COMPACTED } from "./logs/epoch-start-compacted.ts";
 import { GAP_BETWEEN_SEGMENTS } from "./logs/gap-between-segments.ts";
 import { HIGH_WATERMARK_OF_LONGER_LOG } from "./logs/high-watermark-of-longer-log.ts";
 import { LOG_START_FORGOTTEN } from "./logs/log-start-forgotten.ts";
@@ -210,6 +211,7 @@ export const CAUSES = [
   RENUMBERED_AFTER_TIMEOUT,
   OFFSETS_REOPENED,
   TRUNCATED_INSIDE_BATCH,
+  EPOCH_START_COMPACTED,
   COMPACTED,
   NOT_HANDED_OUT,
   COMPACTED_UNREAD,

@@ -3,6 +3,9 @@ import { defineCause, type Micros, mapIn, type PartitionShadow, time } from "../
 import { Renumberings } from "../shared/renumberings.ts";
 import { SentRecords } from "../shared/sent-records.ts";
 
+/** The second is the error of a request whose batch could no longer be retried. */
+const TIMED_OUT: readonly string[] = ["TIMEOUT", "REQUEST_TIMED_OUT"];
+
 /** A record expired after it had been sent. */
 interface Timeout {
   readonly at: Micros;
@@ -38,7 +41,7 @@ export const RENUMBERED_AFTER_TIMEOUT = defineCause({
       if (producerEpoch <= 0) for (const own of timeouts.values()) own.delete(producer);
     });
     observers.on("RecordFailed", ({ producer, topic, partition, code, definite }, _node, at) => {
-      if (code !== "TIMEOUT" || definite || partition < 0) return;
+      if (!TIMED_OUT.includes(code) || definite || partition < 0) return;
       const producerEpoch = epochs.get(producer) ?? 0;
       mapIn(timeouts, shadow.partition(topic, partition)).set(producer, { at, producerEpoch });
     });

@@ -1,5 +1,6 @@
 /** Uncommitted state that a ZooKeeper server kept in a snapshot [ZAB-24]. */
 import { isCheck } from "../../catalogue.ts";
+import { ZNODE_CHECK_NAMES } from "../../znodes/guarantees.ts";
 import type { Micros, Waiver } from "../cause.ts";
 import { defineCause, ENSEMBLE, STALLED, STATES, time, usesZooKeeper } from "../cause.ts";
 import { isInSync } from "../shared/divergence.ts";
@@ -9,13 +10,16 @@ const OF_SERVERS = ENSEMBLE.filter(
   (check) => !isCheck(check, "ZabSingleLeaderPerEpoch") && !isCheck(check, "EphemeralLifetime"),
 );
 
+/** In the model, the logs stay comparable, so only the checks of the znodes are affected. */
+const OF_TREES = ["ZabServersAgree", ...ZNODE_CHECK_NAMES] as const;
+
 export const ZOOKEEPER_KEPT_UNCOMMITTED = defineCause({
   name: "zookeeper-kept-uncommitted",
   clause: "C-1g",
   reason: "a ZooKeeper server kept uncommitted changes in a snapshot",
   fact: "a ZooKeeper server truncated its log, and kept a snapshot with the truncated changes",
   reach:
-    "the checks of a real ensemble for good; once that server leads or serves a client, the cluster until no server has those changes and a new controller has taken over, and then each partition until it is in sync",
+    "the checks of the servers' znodes for good, and those of a real ensemble's logs; once that server leads or serves a client, the cluster until no server has those changes and a new controller has taken over, and then each partition until it is in sync",
   waives: [...OF_KAFKA, ...OF_SERVERS],
   bug: {
     summary:
@@ -36,12 +40,12 @@ export const ZOOKEEPER_KEPT_UNCOMMITTED = defineCause({
     observers.on("ZkUncommittedKept", ({ server, from, upTo }, _node, at) => {
       const isReal = facts.zooKeeperRelease !== undefined;
       // A leader that truncates committed transactions has another bug.
-      if (isReal && shadow.zooKeeper.zxids.some((zxid) => from < zxid && zxid <= upTo)) return;
+      const wasCommitted = shadow.zooKeeper.zxids.some((zxid) => from < zxid && zxid <= upTo);
+      if (isReal && wasCommitted) return;
       astray.set(server, at);
-      // The model's checks leave such a server out.
-      if (!isReal) return;
+      if (wasCommitted) return;
       const because = `ZooKeeper server ${server} truncated uncommitted transactions at ${time(at)}, and kept a snapshot that has them`;
-      waive({ at, because, checks: OF_SERVERS });
+      waive({ at, because, checks: isReal ? OF_SERVERS : OF_TREES });
     });
     observers.on("ZkSnapshotInstalled", ({ server, source }) => {
       if (source !== "leader") return;

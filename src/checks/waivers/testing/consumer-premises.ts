@@ -41,7 +41,27 @@ function cutInsideBatch(isOneBatch: boolean): Stream {
   return stream.kill(2).restart(2, 1).isr(2, 2, [2]).lead(2, 2, [2]);
 }
 
+/** Broker 2 has a record of epoch 0 at offset 1, where the cleaner of broker 1 removes one of `epoch`. */
+function staleWhereCompacted(epoch: number, isRemoved: boolean, offset: number = 1): string | null {
+  const stream = cluster()
+    .append(2, batchAt(1, "b"), false)
+    .isr(1, 1, [1])
+    .lead(1, 1, [1])
+    .write(1, "x");
+  const batch = { ...batchAt(1, "x"), partitionLeaderEpoch: epoch };
+  emit(stream, "LogCleaned", {
+    broker: 1,
+    removed: [{ batch, positions: isRemoved ? [0] : [], whole: isRemoved }],
+  });
+  return waiverOf(stream.follow(2, 1, 1), "LogMatching", { offset });
+}
+
 export const CONSUMER_PREMISES = {
+  "epoch-start-compacted": {
+    "the removed batch had a later epoch": (premise) => staleWhereCompacted(premise ? 1 : 0, true),
+    "its record was removed": (premise) => staleWhereCompacted(1, premise),
+    "the offset was in that batch": (premise) => staleWhereCompacted(1, true, premise ? 1 : 0),
+  },
   "offsets-reopened": {
     "the leader lost power": (premise) => {
       const stream = retention(cluster().write(1, "x").commit(1, 2), 2);

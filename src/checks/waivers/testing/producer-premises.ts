@@ -196,6 +196,8 @@ faults: [{ clog: b1, peers: c1, at: 1s, for: 3s }]`),
   "renumbered-after-timeout": {
     "the record that expired had been sent": (premise) =>
       resentAfterTimeout({ definite: !premise }),
+    "its error was a timeout": (premise) =>
+      resentAfterTimeout({ code: premise ? "REQUEST_TIMED_OUT" : "CRASHED" }),
     "it was of the same producer": (premise) =>
       resentAfterTimeout({ producer: premise ? "p1" : "p2" }),
     "the retry has a new epoch": (premise) => resentAfterTimeout({}, premise ? 1 : 0),

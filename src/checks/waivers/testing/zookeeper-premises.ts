@@ -96,6 +96,16 @@ export const ZOOKEEPER_PREMISES: PremiseCases = {
       waiverOf(openLogDeleted(premise ? "3.9.3" : "3.9.2"), "ZabCommittedLogDurability"),
   },
   "zookeeper-kept-uncommitted": {
+    "the model had not committed the truncated transactions": (premise) => {
+      const stream = cluster();
+      const { lastZxid } = stream.zooKeeperEnd;
+      emit(stream, "ZkUncommittedKept", {
+        server: 1,
+        from: premise ? lastZxid : 0,
+        upTo: lastZxid + 1,
+      });
+      return waiverOf(stream, "ZnodeVersionsHonored");
+    },
     "a server still has those changes when a new controller takes over": (premise) => {
       const stream = emit(cluster(), "ZkUncommittedKept", { server: 1 });
       for (const server of [1, 2]) {
