@@ -84,7 +84,9 @@ function mainSubject(result: TrialResult, sources: StorySources, about?: TrialFi
   }
   if (outage === undefined || violations.length > 0) return general;
   const sentences = [...general.sentences, ...recoveryOf(outage, result)];
-  const isAboutOutage = finding?.harm === "outage" || finding?.harm === "failed-send";
+  const isAboutOutage =
+    finding?.harm === "outage" ||
+    (finding?.harm === "failed-send" && outage.from <= finding.at && finding.at <= outage.to);
   if (!isAboutOutage || isAboutLoss) return { ...general, sentences };
   const faults = outage.causes.flatMap(({ root }) => root?.faults ?? []);
   const origins = [...faults, ...outage.causes.flatMap(({ operation }) => operation ?? [])];
