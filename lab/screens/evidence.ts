@@ -99,7 +99,7 @@ const CLAIMS: readonly Claim[] = [
     (moment, node) => moment.before("ControllerElected").at(-1)?.node === node,
   ],
   [
-    /^(\w+) has no quorum: (\d) of (\d)/,
+    /^(\w+) (?:has no quorum|cannot commit during the pause): (\d) of (\d)/,
     (moment, quorum, running, all) =>
       moment.running(quorum === "KRaft" ? "ctl" : "zk") === Number(running) &&
       2 * Number(running) <= Number(all),
