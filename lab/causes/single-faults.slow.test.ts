@@ -29,6 +29,15 @@ test("with one fault or operation, every outage has a true cause", () => {
 });
 
 test.each([
+  ["came late", "50073"],
+  ["was lost", "50290"],
+])("a transaction's errors lead to the earlier write that %s", (_, seed) => {
+  const { problems, causes } = gradeOutages(singleFaultScenario(seed), seed);
+  expect(problems).toEqual([]);
+  expect(causes.map(({ error }) => error).join()).toMatch(/OUT_OF_ORDER|ABORTABLE/);
+});
+
+test.each([
   ["3.9", "zookeeper", "had lost its ZooKeeper session"],
   ["4.4", "controllers", "had been fenced"],
 ])(

@@ -1,8 +1,9 @@
 /** Follows one request through the network to its broker, and on to whatever that broker waited for. */
 import { TRANSACTIONS_TOPIC } from "../../../model/protocol/internal-topics.ts";
+import { brokerName } from "../../../observe/state/roles.ts";
 import { ErrorCode, errorName } from "../../../protocol/errors.ts";
 import type { Micros } from "../../../sim/index.ts";
-import { topicOfKey } from "../../judge/topic-incarnations.ts";
+import { partitionOfKey, topicOfKey } from "../../judge/topic-incarnations.ts";
 import type { PastState } from "../past-state.ts";
 import { joinRoots } from "../root-causes.ts";
 import type { Exchange } from "../traffic/connection-log.ts";
@@ -270,6 +271,18 @@ function* reasonsFor(
       if (watch.awaitsIsr(partition, broker, state.at))
         yield outOfTouch(state, broker, state.at - RETRIED_WITHIN);
       break;
+    case ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER:
+    case ErrorCode.INVALID_PRODUCER_EPOCH:
+    case ErrorCode.TRANSACTION_ABORTABLE:
+      // These errors follow from an earlier write, which came late or is no longer in the log.
+      yield rootOnly(
+        state
+          .during(state.span.from - RETRIED_WITHIN)
+          .connectionFault(connection.opener.name, broker),
+      );
+      if (code === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER)
+        yield lostWrites(state, partition, broker);
+      break;
     case ErrorCode.NOT_LEADER_OR_FOLLOWER:
     case ErrorCode.UNKNOWN_LEADER_EPOCH:
     case ErrorCode.NOT_COORDINATOR:
@@ -278,4 +291,22 @@ function* reasonsFor(
       yield outOfTouch(state, broker, state.at - RETRIED_WITHIN);
   }
   yield* heldBy(state, exchange, partition);
+}
+
+/** Returns the stop after which a broker reopened a log without offsets that had been acknowledged. */
+function lostWrites(state: PastState, partition: string, broker: string): WaitChain | null {
+  const { watch } = state.recorded;
+  const load = watch.logs
+    .of(partition)
+    .findLast(
+      (event) =>
+        event.kind === "loaded" && brokerName(event.broker) === broker && event.at <= state.at,
+    );
+  if (load === undefined) return null;
+  const accepted = watch.logs.acceptedIn(topicOfKey(partition), partitionOfKey(partition));
+  const hasLost = accepted.some(
+    (run) => run.broker === load.broker && run.from < load.at && run.lastOffset >= load.end,
+  );
+  const stop = watch.stopsOf(broker).findLast(({ at }) => at <= load.at);
+  return hasLost && stop ? rootOnly(state.stopOf(broker, stop.at)) : null;
 }
