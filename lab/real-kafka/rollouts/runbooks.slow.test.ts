@@ -166,6 +166,14 @@ describe.skipIf(missingTools().length > 0)("Kafka's classes", { timeout: 300_000
     ]);
   });
 
+  test("follow an upgrade from 2.8, with its edits of the protocol", () => {
+    const file = `${BROKER} port=1 authorizer.class.name=kafka.security.auth.SimpleAclAuthorizer`;
+    const plan = planOf(scenarioWith("upgrade", [file], { kafka: "2.8" }), "2.8.2");
+    expect(plan.runbook.edits.map(({ value }) => value)).toEqual(["2.8", "3.9"]);
+    expect(rejectionsIn(plan)).toEqual([expect.stringMatching(/3.9.2 .*no class .*SimpleAcl/)]);
+    expect(plan.warnings).toEqual(["Kafka 3.9.2 itself ignores port in a.properties"]);
+  });
+
   test("of the target release reject a file at the step that upgrades", () => {
     const plan = planOf(scenarioWith("upgrade", [`${BROKER} log.segment.bytes=524288`]));
     expect(rejectionsIn(plan)).toEqual([expect.stringMatching(/^3 Kafka 4.4.0 .*segment.bytes/)]);

@@ -4,6 +4,7 @@ import { ownedBy } from "../../extensions/audit/formats/names/owners.ts";
 import type { SettingsFile } from "../../extensions/audit/formats/settings-file.ts";
 import { type Disk, readSource, type Source } from "../../extensions/audit/formats/sources.ts";
 import { readJavaProperties } from "../../extensions/audit/formats/text/properties.ts";
+import { PROTOCOL_VERSION } from "../../extensions/real-kafka/runbook/guide.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import {
   authorizerSettings,
@@ -83,7 +84,10 @@ function extractedSettings({ overrides, properties }: SettingsFile): Properties 
 
 function withSets(settings: Properties, sets: readonly Override[]): Properties {
   const changes = sets.map(({ key, value }) => [key.replace(BROKER_PATH, ""), value] as const);
-  return { ...settings, ...Object.fromEntries(changes.filter(([name]) => name in settings)) };
+  // The steps edit the protocol, so they have to know it even if the file leaves it out.
+  const applies = (name: string): boolean =>
+    name in settings || (name === PROTOCOL_VERSION && roleOf(settings) === "broker");
+  return { ...settings, ...Object.fromEntries(changes.filter(([name]) => applies(name))) };
 }
 
 function quorumSize({ overrides }: SettingsFile, { isMigration }: RolloutRequest): Override[] {

@@ -41,6 +41,8 @@ interface CellMethods {
   readonly methods: readonly string[];
 }
 
+/** With a probe in every method, the optimizing compiler takes minutes longer than it saves. */
+const QUICK_COMPILER = ["-XX:TieredStopAtLevel=1"];
 const FILE = "methods.json.gz";
 
 /** Has an entry for each cell, so an interrupted command loses none that it has finished. */
@@ -109,13 +111,20 @@ export async function forecastsFor(
 
 async function learn(
   known: OperationMethods,
-  { release, version, jars }: Installation,
+  release: Installation,
   overrides: readonly Override[],
   { say, progress }: InstallOptions,
 ): Promise<void> {
+  const { version, jars } = release;
   const { jar, methods } = probedMethods(jars, say);
   const changedCode = { digest: "", classes: [], methods: [] };
-  const probed = { ...(await installFiles(release, say, jar)), changedJar: jar, changedCode };
+  const probed = {
+    ...release,
+    jars: `${jar}:${jars}`,
+    changedJar: jar,
+    changedCode,
+    jvmOptions: QUICK_COMPILER,
+  };
   const task = `learning which methods of Kafka ${version} each operation runs (once)`;
   // The warm-up and the cells take about half of the time each.
   const reporter = {
@@ -128,7 +137,8 @@ async function learn(
   const { trialFor } = prepare({ source: findScenario("overlaps", probed.formatted), overrides });
   const { missing } = known;
   for (const [i, cell] of missing.entries()) {
-    const { overlap, executed } = runTrial({ ...trialFor(cell.name), ...backend });
+    const { overlap, executed, why } = runTrial({ ...trialFor(cell.name), ...backend });
+    if (overlap === undefined) say(`could not learn the methods of ${cell.name}: ${why}`);
     await known.save(cell, {
       isReached: overlap?.reached === true,
       methods: executed?.probes.flatMap((probe) => methods[probe] ?? []) ?? [],

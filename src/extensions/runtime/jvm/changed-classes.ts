@@ -84,7 +84,7 @@ export function probedMethods(
   const library = compileTool(say);
   const launcher = compileLauncher();
   const folders = [join(toolSources(), "methods")];
-  const tool = jarWithAgent({ name: "method-tool", folders, classPath: library });
+  const tool = jarWithAgent({ name: "method-tool", folders, classPath: `${library}:${launcher}` });
   const key = [tool, launcher, ...classPath.split(":").map(stampOf)];
   const folder = cached("probed-methods", key, (into) => {
     const commandLine = [...TOOL_OPTIONS, "-cp", `${tool}:${library}`, "MethodProbes"];
