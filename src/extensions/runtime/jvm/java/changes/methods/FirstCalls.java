@@ -1,16 +1,11 @@
 package kafkatrial.changes;
 
 import java.util.BitSet;
-import kafkatrial.Observer;
 
 /** Passes the first call of each method in a process on to {@link Probes}. */
 public final class FirstCalls {
-  private static final StackWalker STACK = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
   /** Null until the node starts, so the warm-up does not count. */
   private static BitSet called;
-
-  // Link the walk during the warm-up, so that no node has to.
-  static { isObserving(); }
 
   private FirstCalls() {}
 
@@ -24,6 +19,12 @@ public final class FirstCalls {
 
   /** An observer calls some of Kafka's methods while the agent holds the lock that a report needs. */
   private static boolean isObserving() {
-    return STACK.walk(frames -> frames.anyMatch(frame -> Observer.class.isAssignableFrom(frame.getDeclaringClass())));
+    // A StackWalker would be interpreted in a restored JVM, whereas this is native code.
+    for (StackTraceElement frame : new Throwable().getStackTrace()) {
+      String method = frame.getMethodName();
+      boolean isCallback = method.equals("report") || method.equals("starting");
+      if (isCallback && frame.getClassName().startsWith("kafkatrial.")) return true;
+    }
+    return false;
   }
 }
