@@ -4,7 +4,6 @@ import { readText } from "../../campaign/library.ts";
 import type { NamedText } from "../../extensions/audit/formats/contents.ts";
 import { snapshotText } from "../../extensions/audit/formats/snapshot/snapshot.ts";
 import { readServers } from "../../extensions/serve/client/client.ts";
-import { readCommandConfig } from "../../extensions/serve/client/security/command-config.ts";
 import { takeSnapshot } from "../../extensions/serve/describe/take-snapshot.ts";
 import { orElse } from "../../util/or-else.ts";
 import { UsageError } from "../../util/usage-error.ts";
@@ -35,6 +34,11 @@ export async function readLiveCluster(
       "--bootstrap-server: expected HOST:PORT, or several with commas between them",
     );
   const text = file === undefined ? "" : readText(resolve(cwd, file), file, "properties file");
-  const taken = await takeSnapshot(servers, readCommandConfig(text, file ?? "", cwd));
+  // Only a live audit pays for loading the library that reads key stores.
+  const { readCommandConfig } = await import(
+    "../../extensions/serve/client/security/command-config.ts"
+  );
+  const config = readCommandConfig(text, file ?? "", cwd, process.env["KAFKA_OPTS"]);
+  const taken = await takeSnapshot(servers, config);
   return { file: "the running cluster", text: snapshotText(taken) };
 }

@@ -1,15 +1,18 @@
-/** Reads Java's JKS key stores. */
+/** Reads Java's JKS key stores, and the certificates in JCEKS stores. */
 import { createHash, createPrivateKey, type KeyObject, X509Certificate } from "node:crypto";
-import { Der } from "./der.ts";
-import { type KeyStore, utf16BigEndian } from "./key-store.ts";
+import { childAt, contentOf, parseAsn1 } from "./asn1.ts";
+import { CONVERSION, type KeyStore, KeyStoreError } from "./key-store.ts";
 
 const PRIVATE_KEY_ENTRY = 1;
+const SECRET_KEY_ENTRY = 3;
+const JKS = "feedfeed00000002";
+const JCEKS = "cececece00000002";
 const DIGEST_SIZE = 20;
 /** The format puts this text into its checksum. */
 const CHECKSUM_TEXT = Buffer.from("Mighty Aphrodite");
 
 export function isJks(bytes: Buffer): boolean {
-  return bytes.toString("hex", 0, 8) === "feedfeed00000002";
+  return [JKS, JCEKS].includes(bytes.toString("hex", 0, 8));
 }
 
 /** As in Java, the checksum is verified only if there is a password. */
@@ -28,12 +31,15 @@ export function readJks(bytes: Buffer, password: string | undefined): KeyStore {
   const integer = (size = 4): number => take(size).readUIntBE(0, size);
   const store: KeyStore = { certificates: [], keys: [] };
   for (let entries = integer(); entries > 0; entries--) {
-    const hasKey = integer() === PRIVATE_KEY_ENTRY;
+    const type = integer();
+    if (type === SECRET_KEY_ENTRY) rejectJceksKey();
+    const hasKey = type === PRIVATE_KEY_ENTRY;
     // Skip the alias and the creation time.
     take(integer(2) + 8);
     if (hasKey) {
-      const { content } = new Der(take(integer())).at(1);
-      store.keys.push((keyPassword) => decryptKey(content, utf16BigEndian(keyPassword)));
+      const content = contentOf(childAt(parseAsn1(take(integer())), 1));
+      if (bytes.toString("hex", 0, 8) === JCEKS) store.keys.push(rejectJceksKey);
+      else store.keys.push((keyPassword) => decryptKey(content, utf16BigEndian(keyPassword)));
     }
     for (let chain = hasKey ? integer() : 1; chain > 0; chain--) {
       // Skip the type, which is always X.509.
@@ -56,4 +62,12 @@ function decryptKey(encrypted: Buffer, password: Buffer): KeyObject {
 
 function sha1(...parts: readonly Buffer[]): Buffer {
   return createHash("sha1").update(Buffer.concat(parts)).digest();
+}
+
+function rejectJceksKey(): never {
+  throw new KeyStoreError(`the keys in a JCEKS store are not supported. ${CONVERSION}`);
+}
+
+function utf16BigEndian(text: string): Buffer {
+  return Buffer.from(text, "utf16le").swap16();
 }

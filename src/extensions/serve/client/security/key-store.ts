@@ -10,6 +10,5 @@ export interface KeyStore {
 /** A problem that is more specific than a damaged file. Its message has no secrets. */
 export class KeyStoreError extends Error {}
 
-export function utf16BigEndian(text: string): Buffer {
-  return Buffer.from(text, "utf16le").swap16();
-}
+export const CONVERSION =
+  "Convert it with keytool -importkeystore -srckeystore STORE -destkeystore new.p12 -deststoretype PKCS12";

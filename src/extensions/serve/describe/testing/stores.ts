@@ -26,6 +26,13 @@ tool() { keytool -J-XX:TieredStopAtLevel=1 -noprompt -storepass ${STORE_PASSWORD
 tool -importcert -file root.crt -keystore trust.jks -storetype JKS
 tool -importcert -file root.crt -keystore trust.p12 -storetype PKCS12
 tool -importkeystore -srckeystore client.p12 -srcstorepass ${STORE_PASSWORD} -alias client -keystore client.jks -storetype JKS -destkeypass ${KEY_PASSWORD}
+tool -importcert -file root.crt -keystore trust.jceks -storetype JCEKS
+tool -importkeystore -srckeystore client.p12 -srcstorepass ${STORE_PASSWORD} -keystore client.jceks -storetype JCEKS
+tool -genkeypair -keyalg RSA -alias a -dname CN=stranger -keystore two-keys.p12
+tool -genseckey -keyalg AES -keysize 128 -alias b -keystore two-keys.p12
+tool -importkeystore -srckeystore client.p12 -srcstorepass ${STORE_PASSWORD} -keystore two-keys.p12
+# The outer sequence gets an indefinite length, as Bouncy Castle writes it.
+{ printf '\\060\\200'; tail -c +5 client.p12; printf '\\000\\000'; } > ber.p12
 `;
 
 export function createStores(folder: string): void {
