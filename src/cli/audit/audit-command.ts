@@ -13,31 +13,40 @@ import {
   type LibraryName,
 } from "../../extensions/audit/formats/clients/client-libraries.ts";
 import type { Context } from "../../extensions/audit/formats/contents.ts";
+import { gateOf } from "../../extensions/audit/gate.ts";
 import type { Impact } from "../../extensions/audit/impact.ts";
 import { INCIDENTS } from "../../extensions/audit/incidents.ts";
 import { assemble } from "../../extensions/audit/reading/assemble.ts";
+import { boundsOf } from "../../extensions/audit/reading/bounds.ts";
 import { readFiles } from "../../extensions/audit/reading/files.ts";
 import type { Readings } from "../../extensions/audit/reading/readings.ts";
+import { toolCommands } from "../../extensions/audit/state/tool-commands.ts";
+import type { System } from "../../extensions/audit/system.ts";
 import { scenarioText } from "../../extensions/audit/trials.ts";
 import { EXTENSIONS } from "../../extensions/index.ts";
 import { createRunner } from "../../extensions/jobs.ts";
 import { runningLibrary } from "../../scenario/clients/library-overrides.ts";
 import { isWarning, settingWarnings } from "../../scenario/settings/names/relevance.ts";
-import { brokenBy, type FailOn } from "../../trial/outcome/requirements.ts";
-import { auditReport, type FileOf, unlessGuessed } from "../../ui/report/audit-report.ts";
-import { auditReading, systemReport } from "../../ui/report/audit-system.ts";
+import { asUndecided, auditReport, type FileOf } from "../../ui/report/audit-report.ts";
+import { type AuditReading, auditReading, systemReport } from "../../ui/report/audit-system.ts";
 import { reportHtml, writeReport } from "../../ui/report/files/html-report.ts";
 import { auditLines, readingLines } from "../../ui/report/terminal/audit-lines.ts";
+import {
+  briefAudit,
+  briefReading,
+  exposureLines,
+  heightOf,
+  SCREEN_LINES,
+} from "../../ui/report/terminal/audit-screen.ts";
 import { commandLines } from "../../ui/report/terminal/commands.ts";
 import { settingLines } from "../../ui/report/terminal/setting-lines.ts";
-import { paint } from "../../ui/report/terminal/text.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import { failedLines, readFailOn } from "../campaign/ci-output.ts";
 import { ExitCode } from "../exit-code.ts";
 import type { Io } from "../io.ts";
 import { jsonLine } from "../json.ts";
 import { readWorkers } from "../options.ts";
-import { printerOf } from "../output.ts";
+import { outputOf } from "../output.ts";
 import { readSettingsOptions, type SettingsOptions } from "../request/settings-option.ts";
 import { auditDiskAt } from "./audit-disk.ts";
 import { type LiveOptions, readLiveCluster } from "./live-cluster.ts";
@@ -68,56 +77,82 @@ export async function auditCommandLine(
   const { files, readings } = await readInputs(paths, options, io, {
     library: runningLibrary(overrides),
   });
-  const system = assemble(readings, { overrides, library: readLibrary(options.client) });
-  requireRunnable(system, INCIDENTS, files.join(", "), EXTENSIONS);
+  const given = { overrides, library: readLibrary(options.client) };
+  const read = assemble(readings, given);
+  requireRunnable(read, INCIDENTS, files.join(", "), EXTENSIONS);
+  const bounds = boundsOf(read, readings, given);
   if (options.dryRun === true) {
-    const reading = auditReading(system, readings, overrides);
-    const others = settingLines(
-      system.notes.filter((note) => !isWarning(note) && note.key === null),
-    );
-    if (options.json === true) io.out(jsonLine(reading));
-    else printerOf(io, false)([...readingLines(reading), ...others]);
+    printReading(auditReading(read, readings, overrides, bounds), read, options, io);
     return ExitCode.HELD;
   }
+  const { safe: system, unsafe } = bounds;
   // A folder that cannot be written should not be noticed only after all the trials.
   write(options.write ?? "store", null, options, io);
+  const about = {
+    tool: TOOL,
+    files,
+    seeds: formatSeedRange(range),
+    ...systemReport(system, readings, bounds),
+  };
+  const { say, colors, verbose } = outputOf(options, io);
+  const opening = exposureLines(about, verbose, colors);
+  say(opening);
   const runner = await createRunner(workers);
   const onTrial = () => io.terminal && io.err(".");
   const audit = await runAudit({
     system,
     incidents: INCIDENTS,
+    unsafe: unsafe === system ? undefined : unsafe,
     range,
     runner,
     onTrial,
     now: io.now,
   }).finally(() => runner.close());
   if (io.terminal) io.err("\n");
-  const about = {
-    tool: TOOL,
-    files,
-    seeds: formatSeedRange(range),
-    ...systemReport(system, readings),
-  };
-  const failures = unmet(failOn, audit);
-  const found = auditReport(about, audit, writeScenarios(audit, options, io));
-  const report = failOn.length > 0 && failures.length === 0 ? unlessGuessed(found) : found;
-  const json = options.json === true;
-  const [say, colors] = [printerOf(io, json), paint(io.color && !json)];
-  say([...failedLines(failures, colors), ...auditLines(report, colors, options.verbose)]);
-  if (options.verbose === true)
-    say(["", ...settingLines(system.notes.filter((note) => !isWarning(note)))]);
+  const { failures, isOpen } = gateOf(failOn, audit);
+  const { fileOf, commands } = writeFiles(audit, options, io);
+  const found = auditReport(about, audit, fileOf, commands);
+  const report = isOpen && failures.length === 0 ? asUndecided(found) : found;
   const page = options.report === true ? "audit.html" : options.report;
+  const closing = commandLines(page === undefined ? [] : [["Report", page]]);
+  // The table shows the other incidents that fail.
+  const failed = failedLines(verbose ? failures : failures.slice(0, 1), colors);
+  const room = SCREEN_LINES - heightOf([...opening, ...failed, ...closing]);
+  say([...failed, ...(verbose ? auditLines(report, colors) : briefAudit(report, colors, room))]);
+  if (verbose) say(["", ...settingLines(system.notes.filter((note) => !isWarning(note)))]);
   if (page !== undefined) {
     writeReport(
       resolve(io.cwd, page),
       page,
       reportHtml({ title: `audit · ${files.join(", ")}`, audit: report }),
     );
-    say(["", ...commandLines([["Report", page]])]);
+    say(closing);
   }
-  if (json) io.out(jsonLine({ ...report, demandsNotMet: failures, ...(page && { report: page }) }));
+  if (options.json === true)
+    io.out(jsonLine({ ...report, demandsNotMet: failures, ...(page && { report: page }) }));
   if (report.status === "violated" || failures.length > 0) return ExitCode.VIOLATED;
   return report.status === "inconclusive" ? ExitCode.UNKNOWN : ExitCode.HELD;
+}
+
+function printReading(
+  reading: AuditReading,
+  { notes }: System,
+  options: AuditCommandOptions,
+  io: Io,
+): void {
+  if (options.json === true) {
+    io.out(jsonLine(reading));
+    return;
+  }
+  const { say, colors, verbose } = outputOf(options, io);
+  const opening = exposureLines(reading, verbose, colors);
+  say(opening);
+  if (verbose)
+    say([
+      ...readingLines(reading),
+      ...settingLines(notes.filter((note) => !isWarning(note) && note.key === null)),
+    ]);
+  else say(briefReading(reading, SCREEN_LINES - heightOf(opening)));
 }
 
 /** The snapshot is saved first, so that it exists even if the audit rejects it. */
@@ -143,10 +178,14 @@ function readLibrary(name: string | undefined): LibraryName | undefined {
 }
 
 /**
- * Writes the worst scenario of each incident, so that the printed commands work. The default folder is
- * named after its contents, so a later audit cannot change what an earlier command runs.
+ * Writes the worst scenario of each incident and any reassignment, so that the printed commands work. The
+ * default folder is named after its contents, so a later audit cannot change what an earlier command runs.
  */
-function writeScenarios(audit: Audit, options: AuditCommandOptions, io: Io): FileOf {
+function writeFiles(
+  audit: Audit,
+  options: AuditCommandOptions,
+  io: Io,
+): { fileOf: FileOf; commands: string[] } {
   const { system, impacts, recommended, tradeOffs } = audit;
   const comments = [
     ...(system.assumptions.length > 0 ? [`Assumed: ${system.assumptions.join("; ")}`] : []),
@@ -168,7 +207,18 @@ function writeScenarios(audit: Audit, options: AuditCommandOptions, io: Io): Fil
   const files = new Map<Impact, string>(
     scenarios.map(({ impact, path }) => [impact, join(root, path)]),
   );
-  return (impact) => files.get(impact) as string;
+  const save = (plan: string): string => {
+    const path = join(root, `reassignment-${textDigest(plan).slice(0, 6)}.json`);
+    write(path, plan, options, io);
+    return path;
+  };
+  return {
+    fileOf: (impact) => files.get(impact) as string,
+    commands:
+      recommended && system.deployment.isLive
+        ? toolCommands(system, recommended, options, save)
+        : [],
+  };
 }
 
 /** Writes a file, or creates a folder if `text` is null. */
@@ -181,20 +231,6 @@ function write(path: string, text: string | null, options: AuditCommandOptions, 
     const hint = options.write === undefined ? ". Choose another folder with --write" : "";
     throw new UsageError(`${path}: cannot be written: ${(error as Error).message}${hint}`);
   }
-}
-
-/** Describes the worst trial of each incident that meets each `--fail-on` condition. */
-function unmet(failOn: readonly FailOn[], { impacts }: Audit): string[] {
-  return [...impacts].flatMap(([{ title }, { worst, runs }]) =>
-    failOn.flatMap((condition) =>
-      [worst, ...runs]
-        .flatMap(({ trial, attack }) => {
-          const broken = brokenBy(condition, trial);
-          return broken === null ? [] : `${title}: ${broken} (${attack.target})`;
-        })
-        .slice(0, 1),
-    ),
-  );
 }
 
 function readSeeds(options: AuditCommandOptions): SeedRange {

@@ -14,7 +14,7 @@ test("finds the loss that min.insync.replicas=1 allows, and its commands reprodu
     "audit examples/audit/compose.yaml --seeds 1 --set timeouts=fast --workers 0 --write incidents --fail-on loss --json";
   const { code, out, err } = await folder.trial(...line.split(" "));
   expect(code).toBe(1);
-  expect(err).toMatch(/^FAILED {2}double failure: \d+ acknowledged records lost/);
+  expect(err).toMatch(/^FAILED {2}double failure: \d+ acknowledged records lost/m);
   const { incidents, advice }: AuditReport = JSON.parse(out);
   expect(readdirSync(join(folder.path, "incidents"))).toEqual(
     expect.arrayContaining(incidents.map(({ name }) => `${name}.yaml`)),
@@ -45,15 +45,17 @@ test("recommends acks=all, with the trials in a worker of the built program", ()
   expect(remedies).toMatchObject([{ settings: "acks=all", measures: { lost: 0 } }]);
 });
 
-test("--fail-on does not pass on a cluster that no file describes", async () => {
-  folder.write("safe.properties", "acks=all\n");
+test("--fail-on is undecided if the readings of a value disagree, and one screen says how to settle it", async () => {
+  folder.write("open.properties", `acks=\${LEVEL}\n`);
   const line =
-    "audit safe.properties --seeds 1 --workers 0 --set rate=2 --set timeouts=fast --fail-on loss";
+    "audit open.properties --seeds 1 --workers 0 --set rate=2 --set timeouts=fast --fail-on loss";
   const { code, out } = await folder.trial(...line.split(" "));
-  expect(out).toMatch(/^INCONCLUSIVE +--fail-on cannot pass.*Unknown .*brokers=3/s);
+  expect(out).toMatch(
+    /^INCONCLUSIVE +--fail-on depends.*--kafka\s+4.4.*If unsafe +records are lost/ms,
+  );
+  expect(out).toContain("--set 'producers[*].config.acks=all'");
   expect(code).toBe(2);
-  expect(out).toMatch(/^recommendation$.*^double failure$/ms);
-  expect(out).not.toMatch(/^consumer deployment$/m);
+  expect(out.trimEnd().split("\n").length).toBeLessThanOrEqual(60);
 });
 
 test("--dry-run lists each setting with its origin, and writes no scenarios", async () => {

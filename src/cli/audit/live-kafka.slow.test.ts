@@ -167,6 +167,8 @@ describe.skipIf(lacksTools).each([
     ["trust.p12", "client.p12", ""],
     ["trust.p12", "rc2.p12", ""],
     ["trust.p12", "des.p12", ""],
+    ["trust.jceks", "ber.p12", ""],
+    ["trust.p12", "two-keys.p12", ""],
     ["root.crt", "client.pem", KEY],
     ["broker.crt", "client.pem", KEY],
   ])("connects with %s and %s", async (trusted, own, more) => {
@@ -222,6 +224,7 @@ describe.skipIf(lacksTools).each([
       store("key", "client.jks"),
       /ssl.key.password: expected/,
     ],
+    ["a key in JCEKS", "SSL", "SSL", store("key", "client.jceks"), /JCEKS.*-importkeystore/s],
     ["plaintext on a TLS port", "PLAINTEXT", "SSL", "", /security.protocol=PLAINTEXT/],
     ["a missing login", "SSL", "SASL_SSL", TRUST, /security.protocol=SSL/],
     ["a needless login", "SASL_PLAINTEXT", "PLAINTEXT", login("PLAIN"), /no\sSASL\smechanism/],
@@ -271,6 +274,7 @@ describe.skipIf(lacksTools).each([
         configured.topics.map(({ replicas }) => ({ replicas })),
       );
       expect([snapshot.reassigning, snapshot.underReplicated]).toEqual(isKRaft ? [1, 4] : [0, 3]);
+      expect(snapshot.topics[0]).toMatchObject({ leaders: [0], isr: [[0]] });
       expect(unknown.includes("cluster.racks")).toBe(!isKRaft);
     }, PATIENCE);
   });
@@ -289,6 +293,7 @@ describe.skipIf(lacksTools).each([
       "DESCRIBE_CONFIGS",
       "DESCRIBE_LOG_DIRS",
       ...(isKRaft ? ["DESCRIBE_QUORUM"] : []),
+      "LIST_GROUPS",
       "LIST_PARTITION_REASSIGNMENTS",
       "METADATA",
     ]);

@@ -136,6 +136,9 @@ export const ROW_LABELS: { readonly [label: string]: string } = {
   audit: "Common incidents, run against the cluster that your settings files describe.",
   assumed:
     "What an audit's files left open, and the usual value that it took. Change one with --set.",
+  exposed:
+    "The topics and groups that an audit finds broken now, or unable to spare a broker or a rack.",
+  "if unsafe": "The harms that an audit finds only with the unsafe reading of unknown values.",
   "better with": "What an audit's recommendation changes in one incident, with the same seeds.",
   "until repair":
     "An outage that lasted as long as its fault, unlike a failover, which ends by itself.",

@@ -79,8 +79,8 @@ export function registerAudit({ command, end, io }: Registrar): void {
     .option("--write <folder>", "save the scenarios here instead of in the store")
     .option("--report [file]", "write an HTML report")
     .addOption(repeated("--fail-on <what>", FAIL_ON_HELP))
-    .option("--dry-run", "show what was read, and run nothing")
-    .option("--verbose", "also list the settings that were renamed or have no effect")
+    .option("--dry-run", "show the exposed topics and what was read, and run nothing")
+    .option("--verbose", "show every topic, warning, incident and setting, instead of one screen")
     .option("--json", JSON_HELP)
     .action(async (files: string[], options: AuditCommandOptions) => {
       const { auditCommandLine } = await import("../audit/audit-command.ts");

@@ -2,6 +2,7 @@
  * Runs an audit. After the incidents, it applies every change that the system could need, and takes back
  * each one without which no incident goes worse. What is left is the recommendation.
  */
+
 import type { Extension } from "../../campaign/extension.ts";
 import type { SeedRange } from "../../campaign/planning/seeds.ts";
 import { prepareText } from "../../campaign/trial-request.ts";
@@ -15,7 +16,8 @@ import {
   provesNothing,
   steadyImprovements,
 } from "./impact.ts";
-import { attacksOf, type Incident } from "./incidents.ts";
+import { type Attack, attacksOf, type Incident } from "./incidents.ts";
+import { clientKindsOf } from "./kinds.ts";
 import type { System } from "./system.ts";
 import { timingOf } from "./timing.ts";
 import { type Impacts, scenarioText, type TrialOptions, Trials } from "./trials.ts";
@@ -23,6 +25,8 @@ import { type Impacts, scenarioText, type TrialOptions, Trials } from "./trials.
 export interface AuditOptions extends TrialOptions {
   readonly system: System;
   readonly range: SeedRange;
+  /** The same system under the unsafe reading of its unknown values, if that differs. */
+  readonly unsafe?: System | undefined;
 }
 
 /** A changed system, with the impacts on it and on the system that it is compared with. */
@@ -35,6 +39,8 @@ export interface Audit {
   readonly system: System;
   readonly incidents: readonly Incident[];
   readonly impacts: Impacts;
+  /** The impacts under the unsafe reading, if that differs. */
+  readonly ifUnsafe?: Impacts | undefined;
   /** Null if no change is essential or cures anything. */
   readonly recommended: Tested | null;
   /** The changes that were run and cured nothing. */
@@ -48,7 +54,8 @@ export async function runAudit(options: AuditOptions): Promise<Audit> {
   const trials = new Trials(options, timingOf(system));
   const first = { from: range.from, to: range.from };
   const impacts = await trials.impactsOn(system, range);
-  const needed = await neededChanges(system, trials, range);
+  const ifUnsafe = options.unsafe && (await trials.impactsOn(options.unsafe, range));
+  const needed = await neededChanges(system, impacts, trials, range);
   const changed = applyChanges(system, needed);
   const after = await trials.impactsOn(changed.system, range);
   const isEssential =
@@ -62,34 +69,54 @@ export async function runAudit(options: AuditOptions): Promise<Audit> {
     .applied.filter((one) => recommended === null || !changed.applied.includes(one))
     .map((one) => ({ ...one, ...applyChanges(base, [one]) }))
     .filter(({ edits }) => edits.length > 0);
+  // A client's timeout acts alike on all partitions, so it is tried on the worst target of each incident.
+  const worstTargets = (incident: Incident, attacks: readonly Attack[]): readonly Attack[] => {
+    const worst = (recommended?.after ?? impacts).get(incident)?.worst.attack.target;
+    const same = attacks.filter(({ target }) => target === worst);
+    return same.length > 0 && clientKindsOf(base).length === 1 ? same : attacks;
+  };
   const tradeOffs: (Tested & Change)[] = [];
   for (const tradeOff of TRADE_OFFS) {
     const other = applyChanges(base, [tradeOff]);
     if (other.edits.length === 0 || !isValid(other.system, incidents)) continue;
     const ifHelpful = async (seeds: SeedRange): Promise<Tested | null> => {
-      const before = await trials.impactsOn(base, seeds);
-      const own = await trials.impactsOn(other.system, seeds);
+      const before = await trials.impactsOn(base, seeds, worstTargets);
+      const own = await trials.impactsOn(other.system, seeds, worstTargets);
       const helps = differences(before, own, steadyImprovements).length > 0;
       return helps && isProven(before, own) ? { ...other, before, after: own } : null;
     };
     const tested = (await ifHelpful(first)) && (await ifHelpful(range));
     if (tested !== null) tradeOffs.push({ ...tradeOff, ...tested });
   }
-  return { system, incidents, impacts, recommended, rejected, tradeOffs };
+  return { system, incidents, impacts, ifUnsafe, recommended, rejected, tradeOffs };
 }
 
 /** One seed is enough to keep a change. It is only taken back if it cures nothing with any seed. */
 async function neededChanges(
   system: System,
+  impacts: Impacts,
   trials: Trials,
   range: SeedRange,
 ): Promise<readonly Change[]> {
   let kept = applyChanges(system, CHANGES).applied;
   const helps = async (change: Change, seeds: SeedRange): Promise<boolean> => {
     const others = kept.filter((one) => one !== change);
-    const without = await trials.impactsOn(applyChanges(system, others).system, seeds);
+    const without = applyChanges(system, others).system;
     const withIt = await trials.impactsOn(applyChanges(system, kept).system, seeds);
-    return differences(without, withIt, cures).length > 0;
+    // The first cure settles it, and is likeliest in an incident that the changes cure together.
+    const likely = differences(impacts, withIt, cures).map(({ incident }) => incident);
+    const isFirst = ({ name }: Incident): boolean => name === change.shownBy;
+    for (const next of new Set([
+      ...[...withIt.keys()].filter(isFirst),
+      ...likely,
+      ...withIt.keys(),
+    ])) {
+      const own = await trials.impactsOn(without, seeds, (incident, attacks) =>
+        incident === next ? attacks : [],
+      );
+      if (differences(own, withIt, cures).length > 0) return true;
+    }
+    return false;
   };
   for (const change of kept.filter(({ guardsAgainst }) => guardsAgainst === undefined)) {
     if ((await helps(change, { from: range.from, to: range.from })) || (await helps(change, range)))

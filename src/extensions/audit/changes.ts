@@ -9,6 +9,7 @@ import {
   type Edit,
   PLACEMENT,
   QUORUM_ZONES,
+  RECOVERY,
   type Settings,
   topicEdits,
 } from "./edits.ts";
@@ -56,6 +57,8 @@ export interface Change {
   readonly guardsAgainst?: string;
   /** True if it is recommended even if these incidents show no gain from any change. */
   readonly isEssential?: boolean;
+  /** The incident that usually shows its gain, which is tried first. */
+  readonly shownBy?: string;
   /** The cost that these incidents may not show. */
   readonly risk?: string;
   /** The cost of making the change to a running system. */
@@ -73,6 +76,12 @@ const INTERNAL_TOPICS = {
 /** In the order in which they are applied. Each sees the result of those before it. */
 export const CHANGES: readonly Change[] = [
   {
+    name: "all replicas in sync",
+    guardsAgainst: "the next failure finding no replica to spare",
+    isEssential: true,
+    apply: withRecovery,
+  },
+  {
     name: "persistent storage",
     guardsAgainst: "losing every record when the containers are replaced together",
     isEssential: true,
@@ -82,15 +91,22 @@ export const CHANGES: readonly Change[] = [
   { name: "three replicas", apply: withReplicas },
   {
     name: "a quorum in three zones",
+    shownBy: "lost-zone",
     risk: "the quorum has one member less while a controller moves. Giving the role to another node takes dynamic voters (KIP-853) or a new cluster",
     apply: withSpreadQuorum,
   },
   {
     name: "three zones",
+    shownBy: "lost-zone",
     risk: "replication crosses zones, which adds latency and may be billed",
     apply: withZones,
   },
-  { name: "two replicas in sync", risk: TOPIC_RULES.twoInSync.risk, apply: withMinIsr },
+  {
+    name: "two replicas in sync",
+    shownBy: "double-failure",
+    risk: TOPIC_RULES.twoInSync.risk,
+    apply: withMinIsr,
+  },
   {
     name: "a spare replica for transactions",
     apply(system) {
@@ -109,7 +125,7 @@ export const CHANGES: readonly Change[] = [
     guardsAgainst: "losing records when all in-sync replicas are down at once",
     apply: (system) => withTopicSetting(system, TOPIC_RULES.cleanElections),
   },
-  ofClients(CLIENT_RULES.acksAll),
+  { ...ofClients(CLIENT_RULES.acksAll), shownBy: "network-partition" },
   ofClients(CLIENT_RULES.retries),
   {
     ...ofClients(CLIENT_RULES.idempotence),
@@ -161,6 +177,35 @@ export function applyChanges(system: System, changes: readonly Change[]): Applie
     needs,
     applied,
   };
+}
+
+function withRecovery(system: System): Edited {
+  const absent = new Set(system.brokers.flatMap(({ id = [], isDown }) => (isDown ? id : [])));
+  for (const { replicas, leader, isr } of system.topics.flatMap(({ states = [] }) => states))
+    for (const id of replicas) if (leader < 0 || !isr.includes(id)) absent.add(id);
+  if (absent.size === 0) return { system, edits: [] };
+  const topics = system.topics.map((topic) => ({
+    ...topic,
+    states: topic.states?.map((state) => ({
+      ...state,
+      leader: state.replicas[0] ?? -1,
+      isr: state.replicas,
+    })),
+  }));
+  const value = [...absent].sort((a, b) => a - b).join();
+  return {
+    system: {
+      ...system,
+      topics,
+      brokers: system.brokers.map((broker) => ({ ...broker, isDown: false })),
+    },
+    edits: [{ setting: RECOVERY, value, owner: "cluster", file: null, line: null }],
+  };
+}
+
+/** Lets Kafka place a topic again. */
+function unplaced(topic: Topic): Topic {
+  return { ...topic, assignment: null, states: undefined };
 }
 
 function withDisks(system: System): Changed {
@@ -245,7 +290,7 @@ function withReplicas(system: System): Changed {
   };
   const grown = withBrokers(system, COPIES);
   const widened = (topic: Topic): Topic =>
-    thin.has(topic) ? { ...topic, replicationFactor: COPIES, assignment: null } : topic;
+    thin.has(topic) ? { ...unplaced(topic), replicationFactor: COPIES } : topic;
   return {
     system: {
       ...grown.system,
@@ -260,7 +305,9 @@ function withReplicas(system: System): Changed {
     needs: [
       "disk space for the new replicas, and a reassignment to add them to existing topics",
       ...Object.entries(INTERNAL_TOPICS)
-        .filter(([key]) => key in settings)
+        .filter(
+          ([key, topic]) => key in settings && !system.topics.some(({ name }) => name === topic),
+        )
         .map(
           ([key, topic]) =>
             `a reassignment of ${topic} if it exists, because ${key} applies only when it is created`,
@@ -271,8 +318,8 @@ function withReplicas(system: System): Changed {
 
 /** True if a zone may hold more than its share of a partition's replicas. */
 function isCrowded(system: System): boolean {
-  return topicKindsOf(system).some(({ placements }) =>
-    placements.some(
+  return topicKindsOf(system).some(({ zonePlacements }) =>
+    zonePlacements.some(
       (replicas) => besideLeader(replicas) > Math.ceil(replicas.length / USUAL_ZONES),
     ),
   );
@@ -285,9 +332,7 @@ function withReassignment(system: System): Changed {
       (topic) => topic.assignment !== null && isCrowded({ ...system, topics: [topic] }),
     ),
   );
-  const topics = system.topics.map((topic) =>
-    crowded.has(topic) ? { ...topic, assignment: null } : topic,
-  );
+  const topics = system.topics.map((topic) => (crowded.has(topic) ? unplaced(topic) : topic));
   const names = [...new Set([...crowded].map(({ name }) => name))];
   return {
     system: { ...system, topics },
@@ -362,7 +407,7 @@ function withZones(system: System): Changed {
     ...byRole[i],
     zone: zones[i % zones.length] as string,
   }));
-  const topics = system.topics.map((one) => ({ ...one, assignment: null }));
+  const topics = system.topics.map(unplaced);
   const settings = { ...(count !== brokers.length && { brokers: count }), racks: zones.join() };
   return {
     system: {
@@ -394,7 +439,11 @@ function withMinIsr(system: System): Changed {
     Number(system.config[DEFAULT_FACTOR] ?? 1) < COPIES && system.brokers.length >= COPIES;
   const factor: Settings = isLow ? { [DEFAULT_FACTOR]: COPIES } : {};
   return {
-    system: { ...next, config: { ...next.config, ...factor } },
+    system: {
+      ...next,
+      brokers: next.brokers.map(({ minIsr: _, ...broker }) => broker),
+      config: { ...next.config, ...factor },
+    },
     edits: [...clusterEdits(system, factor), ...edits],
     needs: [
       `three replicas in every topic before ${MIN_ISR} is raised, also in topics that are not in these files`,

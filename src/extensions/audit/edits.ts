@@ -29,6 +29,8 @@ export type Settings = { readonly [setting: string]: Edit["value"] };
 
 /** The setting of an edit that moves replicas, which no file can do. */
 export const PLACEMENT = "placement";
+/** The setting of an edit that brings brokers and replicas back. Its value lists the brokers. */
+export const RECOVERY = "inSync";
 /** The setting of an edit that moves members of the quorum to other zones. */
 export const QUORUM_ZONES = "quorumZones";
 

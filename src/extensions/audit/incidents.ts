@@ -5,27 +5,17 @@ import { SITUATIONS } from "../../scenario/situations/index.ts";
 import { PLATFORM_INCIDENTS } from "../../scenario/situations/library/incidents.ts";
 import { unmetNeed } from "../../scenario/situations/needs.ts";
 import type { Situation } from "../../scenario/situations/situation.ts";
-import { distinctBy } from "../../util/group-by.ts";
-import { besideLeader, clientKindsOf, type Replicas, topicKindsOf } from "./kinds.ts";
-import { miniatureOf, type Subject } from "./miniature.ts";
-import {
-  hasTransactions,
-  minIsrOf,
-  offsetsFactorOf,
-  quorumZonesOf,
-  type System,
-} from "./system.ts";
+import { miniatureOf } from "./miniature.ts";
+import { withUniformQuorum } from "./state/starting-state.ts";
+import type { System } from "./system.ts";
+import { availabilityOf, failureOf, formatTarget, type Target, targetsOf } from "./targets.ts";
 import { FIRST_FAULT, type Timing } from "./timing.ts";
 
 /** The load continues this many seconds after the last fault. */
 const RECOVERY = 30;
 
-interface Target extends Subject {
-  /** True if the fault hits the group's coordinator, and not the leader. */
-  readonly hitsCoordinator?: boolean;
-  /** The zone that fails, if it is not the leader's. */
-  readonly zone?: string;
-}
+/** The incidents whose outages the exposures predict. */
+const PREDICTED = ["broker-crash", "lost-zone"];
 
 export interface Incident extends Definition, Pick<Situation, "needs"> {
   readonly title: string;
@@ -39,6 +29,10 @@ export interface Attack extends Pick<Plan, "description" | "repairAfter"> {
   readonly fields: object;
   /** Present if its faults are too short to show whether an outage would end by itself. */
   readonly prolonged?: Prolonged;
+  /** What arithmetic says about an outage until the repair, if it covers this attack. */
+  readonly prediction?:
+    | { readonly measure: "noWrites" | "noReads"; readonly lasts: boolean }
+    | undefined;
 }
 
 /** The same attack with faults that outlast every timeout. */
@@ -47,62 +41,6 @@ export interface Prolonged extends Attack {
   readonly extra: number;
 }
 
-/** Returns one target for each kind of topic and client, and for each value of `difference`. */
-function targetsBy(system: System, difference: (replicas: Replicas) => unknown): Target[] {
-  const clients = clientKindsOf(system);
-  return topicKindsOf(system).flatMap((kind) =>
-    distinctBy(kind.placements, difference).flatMap((replicas) =>
-      clients.map((pair) => ({ ...pair, kind, replicas })),
-    ),
-  );
-}
-
-function leaders(system: System): Target[] {
-  return targetsBy(system, ([leader]) => leader.isController);
-}
-
-/** The group's coordinator is a target if the offsets have no replica to spare, and that of transactions if they are configured. */
-function leadersAndCoordinator(system: System): Target[] {
-  const targets = leaders(system);
-  const isWeak = offsetsFactorOf(system) <= minIsrOf({ config: {} }, system);
-  const [first] = isWeak && system.brokers.length > 1 ? targets : [];
-  // The last topic has the most replicas, so its own outage does not hide the coordinator's.
-  const transactional =
-    system.brokers.length > 1 && hasTransactions(system) ? targets.slice(-1) : [];
-  return [
-    ...targets,
-    ...(first ? [{ ...first, hitsCoordinator: true }] : []),
-    ...transactional.map((one) => ({ ...one, isTransactional: true })),
-  ];
-}
-
-function zones(system: System): Target[] {
-  const members = quorumZonesOf(system);
-  const hasMajority = (zone: string): boolean =>
-    2 * members.filter((one) => one === zone).length >= members.length;
-  const targets = targetsBy(
-    system,
-    (replicas) => `${besideLeader(replicas)} ${hasMajority(replicas[0].zone)}`,
-  );
-  const zone = system.quorum.zones?.find(
-    (one) => hasMajority(one) && !targets.some(({ replicas }) => replicas[0].zone === one),
-  );
-  return zone && targets[0] ? [...targets, { ...targets[0], zone }] : targets;
-}
-
-/** The incidents of a group's members do not depend on the topic. */
-function groups(system: System): Target[] {
-  return distinctBy(leaders(system), ({ consumer }) => consumer);
-}
-
-const TARGETS: { readonly [Aim in Incident["aim"]]: (system: System) => Target[] } = {
-  leaders,
-  "leaders and coordinator": leadersAndCoordinator,
-  zones,
-  topics: (system) => targetsBy(system, () => null),
-  groups,
-};
-
 export const INCIDENTS: readonly Incident[] = [
   ...SITUATIONS.flatMap(({ incident, needs }) => (incident ? { ...incident, needs } : [])),
   ...PLATFORM_INCIDENTS.map((incident) => ({ ...incident, needs: [] })),
@@ -110,45 +48,57 @@ export const INCIDENTS: readonly Incident[] = [
 
 /** Says why an incident has no attack on this system. */
 export function whyImpossible({ aim, needs }: Incident, system: System): string {
-  const [target] = TARGETS[aim](system);
+  const [target] = targetsOf(aim, system);
   return (target && unmetNeed(needs, miniatureOf(system, target).shape)?.reason) ?? "";
 }
 
 /** Returns an empty list if the incident cannot happen to this system. */
-export function attacksOf(incident: Incident, system: System, timing: Timing): Attack[] {
-  const targets = TARGETS[incident.aim](system).filter(
+export function attacksOf(incident: Incident, audited: System, timing: Timing): Attack[] {
+  const system = withUniformQuorum(audited);
+  const targets = targetsOf(incident.aim, system).filter(
     (target) => unmetNeed(incident.needs, miniatureOf(system, target).shape) === null,
   );
   return targets.map((target) => {
-    const { brokers, fields, shape } = miniatureOf(system, target);
-    const [leader = "", ...followers] = target.replicas.map(
-      (one) => `b${brokers.indexOf(one) + 1}`,
-    );
+    const { brokers, fields, shape, faults: present } = miniatureOf(system, target);
+    const { replicas } = target.internal ?? target;
+    const [leader = "", ...followers] = replicas.map((one) => `b${brokers.indexOf(one) + 1}`);
     const site: Omit<Site, "extra"> = {
       ...timing,
       shape,
       pick: (values) => values[0] as (typeof values)[number],
-      victim: target.isTransactional
-        ? "leader(__transaction_state-0)"
-        : target.hitsCoordinator
-          ? `coordinator(${target.consumer.fields.group})`
-          : leader,
+      victim:
+        target.isTransactional && !target.internal
+          ? "leader(__transaction_state-0)"
+          : target.hitsCoordinator
+            ? `coordinator(${target.consumer.fields.group})`
+            : leader,
       followers: followers.join(", "),
-      zone: target.zone ?? target.replicas[0].zone,
+      zone: target.zone ?? replicas[0].zone,
       deployment: system.deployment,
     };
+    const prediction = predictionFor(incident, target, system);
+    // Running members may read on without a coordinator. Only a rebalance shows that the group is stuck.
+    const rejoins = prediction?.measure === "noReads" && prediction.lasts;
+    const restart = rejoins ? [{ kill: "c1", at: `${FIRST_FAULT}s`, for: "1s" }] : [];
     const attackOf = ({ faults, end, shortFault: _, ...plan }: Plan): Attack => ({
       ...plan,
-      target: formatTarget(target, targets, incident.aim === "zones"),
+      target:
+        formatTarget(target, targets, incident.aim === "zones") +
+        (rejoins ? ", while a member restarts" : ""),
+      prediction,
       fields: {
         name: incident.name,
         duration: `${FIRST_FAULT + end + RECOVERY}s`,
         ...fields,
-        faults: faults.map((one) => ({
-          ...one,
-          at: `${FIRST_FAULT + one.at}s`,
-          for: `${one.for}s`,
-        })),
+        faults: [
+          ...present,
+          ...restart,
+          ...faults.map((fault) => ({
+            ...fault,
+            at: `${FIRST_FAULT + fault.at}s`,
+            for: `${fault.for}s`,
+          })),
+        ],
       },
     });
     const plan = incident.plan({ ...site, extra: 0 });
@@ -160,30 +110,22 @@ export function attacksOf(incident: Incident, system: System, timing: Timing): A
   });
 }
 
-/** Names a target by its topic, and by whatever sets it apart from the others. */
-function formatTarget(target: Target, all: readonly Target[], isZone: boolean): string {
-  const { kind, replicas, producer, consumer, hitsCoordinator } = target;
-  if (target.isTransactional) return "the coordinator of a transactional producer";
-  if (target.zone) return `the controllers in zone ${target.zone}`;
-  if (hitsCoordinator) return `the coordinator of the group ${consumer.fields.group}`;
-  const varies = (part: (one: Target) => unknown): boolean => new Set(all.map(part)).size > 1;
-  const [{ name }, ...others] = kind.topics;
-  const [leader] = replicas;
-  const role = leader.isController
-    ? "a broker that is a controller"
-    : "a broker that is no controller";
-  return [
-    `topic ${name}${others.length > 0 ? ` and ${others.length} like it` : ""}`,
-    isZone &&
-      `with ${besideLeader(replicas)} of ${replicas.length} replicas in zone ${leader.zone}`,
-    !isZone && varies((one) => one.replicas[0].isController) && `led by ${role}`,
-    varies((one) => one.producer) && `written as in ${sourceOf(producer)}`,
-    varies((one) => one.consumer) && `read as in ${sourceOf(consumer)}`,
-  ]
-    .filter(Boolean)
-    .join(", ");
-}
-
-function sourceOf({ file, channel }: Target["producer" | "consumer"]): string {
-  return `${file}${channel ? ` (${channel})` : ""}`;
+function predictionFor(
+  { name, aim }: Incident,
+  target: Target,
+  system: System,
+): Attack["prediction"] {
+  const { internal, hitsCoordinator, isTransactional, zone, producer } = target;
+  if (!PREDICTED.includes(name) || hitsCoordinator || zone || (isTransactional && !internal))
+    return undefined;
+  const failure = failureOf(internal ?? target, aim);
+  const state = availabilityOf(internal ?? target, failure, system);
+  if (internal === undefined) {
+    const waitsForAll = (producer.fields.config["acks"] ?? "all") === "all";
+    return state === "stalled" && !waitsForAll
+      ? undefined
+      : { measure: "noWrites", lasts: state !== "available" };
+  }
+  if (availabilityOf(target, failure, system) !== "available") return undefined;
+  return { measure: isTransactional ? "noWrites" : "noReads", lasts: state !== "available" };
 }

@@ -1,9 +1,12 @@
-/** Groups a system's topics, clients and replica placements into kinds that behave alike in an incident. */
+/** Groups a system's partitions, clients and replica placements into kinds that behave alike in an incident. */
+
 import { distinctBy, groupBy } from "../../util/group-by.ts";
+import { replicaFinder, requiredInSync } from "./state/availability.ts";
 import {
   type Broker,
   type Consumer,
-  minIsrOf,
+  isOfCoordinators,
+  MIN_ISR,
   type Producer,
   type System,
   settingOf,
@@ -15,15 +18,31 @@ import {
 /** A longer retention deletes nothing during an incident. */
 const SHORT_RETENTION_MS = 600_000;
 
-/** A partition's replicas, with the leader first. */
+/** A partition's in-sync replicas, with the leader first. */
 export type Replicas = readonly [Broker, ...Broker[]];
 
+/** Partitions that fare alike. Two of three replicas in sync usually fare like two of two. */
 export interface TopicKind {
-  /** The first one stands for all of them. */
+  /** The topics that have such partitions. The first one stands for all of them. */
   readonly topics: readonly [Topic, ...Topic[]];
-  /** Each way in which one of its partitions can be placed and led, worst first. */
+  /** The number of in-sync replicas, which is 0 without a leader. */
+  readonly inSync: number;
+  /** The replicas that are out of sync, if they make a difference. */
+  readonly lagging: readonly Broker[];
+  readonly down: readonly Broker[];
+  /** Each way in which such a partition can be placed and led, worst first. */
   readonly placements: readonly Replicas[];
+  /** Like `placements`, but as bad as Kafka could make them if the brokers' zones are not known. */
+  readonly zonePlacements: readonly Replicas[];
 }
+
+/** One partition, or all of a topic whose partitions are not described. */
+interface Member extends Pick<TopicKind, "inSync" | "lagging" | "down"> {
+  readonly topic: Topic;
+  readonly placed: readonly Broker[];
+}
+
+const KINDS = new WeakMap<System, readonly TopicKind[]>();
 
 export interface ClientKind {
   readonly producer: Producer;
@@ -34,23 +53,83 @@ export function isCompacted(topic: Topic, system: System): boolean {
   return String(settingOf(topic, "cleanup.policy", system)).includes("compact");
 }
 
-/** Returns the kinds of topics, with the fewest replicas first. */
-export function topicKindsOf(system: System): TopicKind[] {
-  const signatureOf = (topic: Topic): string => {
-    const retention = Number(settingOf(topic, "retention.ms", system));
-    return [
-      topic.replicationFactor,
-      minIsrOf(topic, system),
-      !settingOf(topic, UNCLEAN, system),
-      settingOf(topic, "flush.messages", system),
-      settingOf(topic, "flush.ms", system),
-      isCompacted(topic, system),
-      retention >= 0 && retention < SHORT_RETENTION_MS ? retention : "",
-    ].join();
+/** Returns the kinds of partitions, with the fewest in-sync replicas first. */
+export function topicKindsOf(system: System): readonly TopicKind[] {
+  const kinds =
+    KINDS.get(system) ??
+    [...groupBy(membersOf(system), (member) => signatureOf(member, system))]
+      .sort(([a], [b]) => (a < b ? -1 : 1))
+      .map(([, members]) => kindOf(members, system));
+  KINDS.set(system, kinds);
+  return kinds;
+}
+
+function membersOf(system: System): Member[] {
+  const find = replicaFinder(system);
+  return system.topics.flatMap((topic): Member[] => {
+    if (topic.states === undefined)
+      return [{ topic, inSync: topic.replicationFactor, lagging: [], down: [], placed: [] }];
+    const isUnclean = settingOf(topic, UNCLEAN, system) === true;
+    return topic.states.map(find).map(({ inSync, lagging, down }) => {
+      const isShort = inSync.some(
+        (leader) => inSync.length < requiredInSync(topic, leader, system),
+      );
+      return {
+        topic,
+        inSync: inSync.length,
+        lagging: isShort || isUnclean ? lagging : [],
+        down: isShort ? down : [],
+        placed: inSync,
+      };
+    });
+  });
+}
+
+function signatureOf({ topic, inSync, lagging, down, placed }: Member, system: System): string {
+  const owner = isOfCoordinators(topic) ? topic.name : "";
+  if (inSync === 0) return `0 ${owner}`;
+  const retention = Number(settingOf(topic, "retention.ms", system));
+  return [
+    inSync,
+    requiredInSync(topic, undefined, system),
+    inSync + lagging.length === 1 || !settingOf(topic, UNCLEAN, system),
+    lagging.length,
+    down.length,
+    !(MIN_ISR in topic.config) && placed.some(({ minIsr }) => minIsr),
+    settingOf(topic, "flush.messages", system),
+    settingOf(topic, "flush.ms", system),
+    retention >= 0 && retention < SHORT_RETENTION_MS ? retention : "",
+    owner,
+  ].join();
+}
+
+function kindOf(members: readonly [Member, ...Member[]], system: System): TopicKind {
+  // The plainest topic stands for the others, so that no unusual setting speaks for them.
+  const oddity = ({ topic }: Member): number =>
+    Object.keys(topic.config).filter((key) => key !== MIN_ISR && key !== UNCLEAN).length;
+  const first = members.reduce((best, member) => (oddity(member) < oddity(best) ? member : best));
+  const { topic, inSync } = first;
+  const [, ...others] = distinctBy([first, ...members], (member) => member.topic.name);
+  // A fault cannot hold back a single replica, so each gets a broker of its own.
+  const standIn = (broker?: Broker): Broker => ({
+    zone: broker?.zone || (system.zones[0] as string),
+    isController: false,
+  });
+  const placementsIf = (isKnown: (topic: Topic) => boolean): Replicas[] =>
+    inSync === 0 ? [[standIn()]] : placementsOf(members, isKnown, system);
+  const zonePlacements = placementsIf(({ assignment }) => assignment !== null);
+  const lacksOnlyZones =
+    system.deployment.isLive && members.some((member) => member.topic.assignment === null);
+  return {
+    topics: [topic, ...others.map((member) => member.topic)],
+    inSync,
+    lagging: first.lagging.map(standIn),
+    down: first.down.map((broker) => ({ ...standIn(broker), isDown: true })),
+    placements: lacksOnlyZones
+      ? placementsIf(({ states }) => states !== undefined)
+      : zonePlacements,
+    zonePlacements,
   };
-  return [...groupBy(system.topics, signatureOf)]
-    .sort(([a], [b]) => (a < b ? -1 : 1))
-    .map(([, topics]) => ({ topics, placements: placementsOf(topics, system) }));
 }
 
 /** Pairs the kinds of producers with the kinds of consumers, so that each takes part at least once. */
@@ -70,20 +149,37 @@ export function besideLeader(replicas: Replicas): number {
   return replicas.filter(({ zone }) => zone === replicas[0].zone).length;
 }
 
-function placementsOf(topics: readonly [Topic, ...Topic[]], system: System): Replicas[] {
-  const { brokers } = system;
+/** Returns a function that numbers the brokers by zone, role and minimum ISR. */
+function classifier(system: System): (broker: Broker) => number {
   const zones = zonesBySize(system);
-  const classOf = ({ zone, isController }: Broker): number =>
-    zones.indexOf(zone) * 2 + Number(!isController);
-  const classes = brokers.map(classOf);
+  return ({ zone, isController, minIsr = 0 }) =>
+    (minIsr * zones.length + zones.indexOf(zone)) * 2 + Number(!isController);
+}
+
+/** Returns the worst placement that Kafka might choose under each kind of leader. */
+export function possiblePlacements(factor: number, system: System): Replicas[] {
+  const classOf = classifier(system);
+  const sorted = system.brokers
+    .filter(({ isDown }) => !isDown)
+    .sort((a, b) => classOf(a) - classOf(b));
+  return distinctBy(sorted, classOf).map((leader) =>
+    worstPlacement(leader, sorted, factor, system.isRackAware),
+  );
+}
+
+function placementsOf(
+  members: readonly [Member, ...Member[]],
+  isKnown: (topic: Topic) => boolean,
+  system: System,
+): Replicas[] {
+  const classOf = classifier(system);
+  const known = members.filter(
+    ({ topic, placed }) => isKnown(topic) && placed.every(({ zone }) => zone),
+  );
   const assigned = distinctBy(
-    topics.flatMap(({ assignment }) => assignment ?? []),
-    (positions) =>
-      positions
-        .map((i) => classes[i])
-        .sort()
-        .join(),
-  ).map((positions) => positions.map((i) => brokers[i] as Broker));
+    known.map(({ placed }) => placed),
+    (placed) => placed.map(classOf).sort().join(),
+  );
   const byClass = (some: readonly Broker[]): Broker[] =>
     some.toSorted((a, b) => classOf(a) - classOf(b));
   // Leadership moves, so any replica may be the leader.
@@ -92,12 +188,8 @@ function placementsOf(topics: readonly [Topic, ...Topic[]], system: System): Rep
       (leader): Replicas => [leader, ...byClass(replicas.filter((one) => one !== leader))],
     ),
   );
-  const sorted = byClass(brokers);
-  const possible = topics.some(({ assignment }) => assignment === null)
-    ? distinctBy(sorted, classOf).map((leader) =>
-        worstPlacement(leader, sorted, topics[0].replicationFactor, system.isRackAware),
-      )
-    : [];
+  const possible =
+    known.length < members.length ? possiblePlacements(members[0].inSync, system) : [];
   const keyOf = (replicas: Replicas): string => replicas.map(classOf).join();
   const voters = (replicas: Replicas): number => replicas.filter((one) => one.isController).length;
   return distinctBy([...led, ...possible], keyOf).sort(

@@ -4,20 +4,29 @@
  */
 
 import { BROKER_DEFAULTS } from "../../model/kafka/config.ts";
+import { OFFSETS_TOPIC } from "../../model/protocol/internal-topics.ts";
 import {
   brokerDefaultsOf,
   findRelease,
   NEWEST_KAFKA,
 } from "../../scenario/cluster/kafka-release.ts";
+import type { Fields } from "../../scenario/fields.ts";
 import type { Shape } from "../../scenario/situations/shape.ts";
-import { type ClientKind, isCompacted, type Replicas, type TopicKind } from "./kinds.ts";
+import { type ClientKind, isCompacted } from "./kinds.ts";
+import { allReplicasOf, type PlacedKind, startingState } from "./state/starting-state.ts";
 import {
   type Broker,
   type Config,
+  MIN_ISR,
+  minIsrOf,
   offsetsFactorOf,
   quorumZonesOf,
   type System,
+  settingOf,
+  type Topic,
+  TRANSACTIONS_MIN_ISR,
   transactionLogOf,
+  UNCLEAN,
   zonesBySize,
 } from "./system.ts";
 
@@ -27,9 +36,9 @@ const USUAL_SIZE = 3;
 const TRANSACTIONS = { producers: [], consumers: [], transfers: { count: 1, rate: 2, aborts: 0 } };
 
 /** The topic, replicas and clients of one trial. */
-export interface Subject extends ClientKind {
-  readonly kind: TopicKind;
-  readonly replicas: Replicas;
+export interface Subject extends ClientKind, PlacedKind {
+  /** A coordinator's partition, if that is what the trial is about. */
+  readonly internal?: PlacedKind;
   /** True if a transactional client writes instead of the producer. */
   readonly isTransactional?: boolean;
 }
@@ -40,6 +49,8 @@ export interface Miniature {
   /** The fields of a scenario file, without the values that its release implies. */
   readonly fields: object;
   readonly shape: Shape;
+  /** The faults that the system has before any incident. */
+  readonly faults: readonly Fields[];
 }
 
 export function miniatureOf(system: System, subject: Subject): Miniature {
@@ -48,7 +59,8 @@ export function miniatureOf(system: System, subject: Subject): Miniature {
   const release = findRelease(String(kafka)) ?? NEWEST_KAFKA;
   const brokers = brokersFor(subject, system);
   const [topic] = kind.topics;
-  const ids = replicas.map((one) => brokers.indexOf(one) + 1);
+  const ids = allReplicasOf(subject).map((broker) => brokers.indexOf(broker) + 1);
+  const { admin, faults } = startingState(brokers, subject, subject.internal, system);
   const dedicated = quorum.isCombined ? [] : quorumZonesOf(system);
   const prefix = quorum.kind === "zookeeper" ? "zk" : "ctl";
   const zoneOfNode = [
@@ -66,19 +78,27 @@ export function miniatureOf(system: System, subject: Subject): Miniature {
       ...(isRackAware && { racks: brokers.map(({ zone }) => zone) }),
       config: {
         ...without(system.config, brokerDefaultsOf({ release, from: null })),
+        ...(subject.internal && internalSettings(subject.internal, system)),
         // The group uses only one of them.
         "offsets.topic.num.partitions": 1,
         ...(subject.isTransactional && { "transaction.state.log.num.partitions": 1 }),
       },
       brokerConfig: Object.fromEntries(
-        brokers.flatMap(({ config }, i) => (config ? [[i + 1, config]] : [])),
+        brokers.flatMap(({ config, minIsr }, i) =>
+          config || minIsr ? [[i + 1, { ...(minIsr && { [MIN_ISR]: minIsr }), ...config }]] : [],
+        ),
       ),
       zookeeperConfig: system.zookeeperConfig,
     },
     zones: { names: zonesBySize(system), nodes: Object.fromEntries(zoneOfNode) },
     // The leader of the first partition is a follower of the second.
     topics: [
-      { name: topic.name, replicas: [ids, [...ids.slice(1), ids[0]]], config: topic.config },
+      {
+        // The checks take a name with two leading underscores for one of Kafka's own.
+        name: topic.name.replace(/^__+/, "_"),
+        replicas: [ids, ids.slice(1).toSpliced(replicas.length - 1, 0, ...ids.slice(0, 1))],
+        config: { ...topic.config, ...(subject.internal && protectionOf(topic, system)) },
+      },
     ],
     producers: [
       {
@@ -89,13 +109,35 @@ export function miniatureOf(system: System, subject: Subject): Miniature {
     ],
     consumers: [{ ...consumer.fields, config: without(consumer.fields.config, release.consumer) }],
     ...(subject.isTransactional && TRANSACTIONS),
+    ...(admin.length > 0 && { admin }),
   };
-  return { brokers, fields, shape: shapeOf(system, subject, brokers) };
+  return { brokers, fields, faults, shape: shapeOf(system, subject, brokers) };
+}
+
+function protectionOf(topic: Topic, system: System): Config {
+  return {
+    [MIN_ISR]: minIsrOf(topic, system),
+    [UNCLEAN]: settingOf(topic, UNCLEAN, system) === true,
+  };
+}
+
+/** A coordinator's topic gets its settings from the brokers. */
+function internalSettings(
+  {
+    kind: {
+      topics: [topic],
+    },
+  }: PlacedKind,
+  system: System,
+): Config {
+  return topic.name === OFFSETS_TOPIC
+    ? protectionOf(topic, system)
+    : { [TRANSACTIONS_MIN_ISR]: minIsrOf(topic, system) };
 }
 
 function shapeOf(
   system: System,
-  { kind, replicas, consumer }: Subject,
+  { kind, replicas, consumer, internal }: Subject,
   brokers: readonly Broker[],
 ): Shape {
   const { quorum, kafka } = system;
@@ -105,13 +147,20 @@ function shapeOf(
   return {
     isKRaft: quorum.kind !== "zookeeper",
     isReal: true,
-    brokerIds: brokers.map((_, i) => i + 1),
+    brokerIds: brokers.flatMap((broker, i) =>
+      broker.isDown || !system.brokers.includes(broker) ? [] : i + 1,
+    ),
     servers: quorum.size,
     isCombined: quorum.isCombined,
     zones: zonesBySize(system),
     config: { ...BROKER_DEFAULTS, ...brokerDefaultsOf({ release, from: null }), ...system.config },
     topics: [
-      { name: topic.name, partitions: 2, replicationFactor: replicas.length, config: topic.config },
+      {
+        name: topic.name,
+        partitions: 2,
+        replicationFactor: (internal?.replicas ?? replicas).length,
+        config: topic.config,
+      },
     ],
     isCompacted: isCompacted(topic, system),
     producers: ["p1"],
@@ -123,20 +172,29 @@ function shapeOf(
 }
 
 /** Combined controllers come first, as a scenario requires. */
-function brokersFor({ replicas, isTransactional }: Subject, system: System): Broker[] {
+function brokersFor(subject: Subject, system: System): Broker[] {
+  const { internal, isTransactional } = subject;
+  const needed = [...(internal ? allReplicasOf(internal) : []), ...allReplicasOf(subject)];
+  const standIns = needed.filter((broker) => !system.brokers.includes(broker));
   const zones = zonesBySize(system);
   const all = system.brokers.toSorted((a, b) => zones.indexOf(a.zone) - zones.indexOf(b.zone));
-  const chosen = [
-    ...new Set([...replicas, ...all.filter((one) => one.isController || one.config)]),
-  ];
+  const chosen = [...new Set([...needed, ...all.filter((one) => one.isController || one.config)])];
   const log = isTransactional ? transactionLogOf(system) : null;
-  const size = Math.max(USUAL_SIZE, offsetsFactorOf(system), log?.factor ?? 0);
+  const size =
+    standIns.length +
+    all.filter(({ isDown, isController }) => isDown && isController).length +
+    Math.max(USUAL_SIZE, offsetsFactorOf(system), log?.factor ?? 0);
   const beside = ({ zone }: Broker): number => chosen.filter((one) => one.zone === zone).length;
   for (;;) {
-    const [next] = all.filter((one) => !chosen.includes(one)).sort((a, b) => beside(a) - beside(b));
+    const [next] = all
+      .filter((one) => !chosen.includes(one))
+      .sort(
+        (a, b) => Number(a.isDown ?? false) - Number(b.isDown ?? false) || beside(a) - beside(b),
+      );
     const addsZone =
       next !== undefined &&
       beside(next) === 0 &&
+      !next.isDown &&
       new Set(chosen.map(({ zone }) => zone)).size < size;
     if (next === undefined || (chosen.length >= size && !addsZone)) break;
     chosen.push(next);

@@ -1,10 +1,13 @@
 /** The system that an audit tests, at its full size: its nodes, topics and clients. */
+
 import { BROKER_DEFAULTS, TOPIC_KEYS } from "../../model/kafka/config.ts";
+import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../../model/protocol/internal-topics.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
-import type { SettingNote } from "../../scenario/settings/read-settings.ts";
+import type { SettingNote, Unknown } from "../../scenario/settings/read-settings.ts";
 import type { Deployment } from "./formats/deployment.ts";
 import type { Syntax } from "./formats/text/syntax.ts";
+import type { PartitionState } from "./formats/topics/partition-state.ts";
 
 export const MIN_ISR = "min.insync.replicas";
 export const UNCLEAN = "unclean.leader.election.enable";
@@ -19,6 +22,13 @@ export interface Broker {
   readonly zone: string;
   /** True if its process is also a KRaft controller. */
   readonly isController: boolean;
+  /** Present if a running cluster has described its partitions. */
+  readonly id?: number | undefined;
+  readonly isDown?: boolean;
+  /** True if it votes in a quorum that also has dedicated controllers. */
+  readonly isVoter?: boolean;
+  /** Its own `min.insync.replicas`, if that is higher than another broker's. */
+  readonly minIsr?: number | undefined;
   /** True if a change added it only to give each zone the same number of brokers. */
   readonly isFiller?: boolean;
   /** The settings that only this broker has. */
@@ -48,6 +58,8 @@ export interface Topic extends Defined {
   readonly config: Config;
   /** Each partition's replicas as positions in `brokers`, if they and their zones are known. */
   readonly assignment: readonly (readonly number[])[] | null;
+  /** Its partitions, if a running cluster has described them and no change has moved them. */
+  readonly states?: readonly PartitionState[] | undefined;
 }
 
 export interface Client<Fields> extends Defined {
@@ -72,13 +84,15 @@ export interface NodeFile extends Defined {
 }
 
 /** A value that matters, but was neither read nor supplied by a known source. */
-export interface Guess {
+export interface Guess extends Pick<Unknown, "onlyAdds" | "remedy"> {
   /** Its path in a scenario, or null if what was not read could change anything. */
   readonly key: string | null;
   /** The value that is audited, if there is a single one. */
   readonly value?: string | undefined;
   /** True if `value` is the unsafe reading, and not only a usual value. */
   readonly isUnsafe: boolean;
+  /** The two values that are tried. Absent if none are known to bound its effect. */
+  readonly readings?: { readonly safe: string; readonly unsafe: string } | undefined;
   /** The file that leaves it open. Absent if no file mentions it. */
   readonly from?: string;
   readonly line?: number | undefined;
@@ -93,6 +107,7 @@ export interface System extends Defined, Pick<Scenario, "kafka" | "timeouts" | "
   readonly quorum: Quorum;
   readonly config: Config;
   readonly zookeeperConfig: Config;
+  /** Includes the coordinators' topics if their partitions are described. */
   readonly topics: readonly Topic[];
   readonly producers: readonly Producer[];
   readonly consumers: readonly Consumer[];
@@ -117,6 +132,11 @@ export function settingOf(
 
 export function minIsrOf(topic: Pick<Topic, "config">, system: Pick<System, "config">): number {
   return Number(settingOf(topic, MIN_ISR, system));
+}
+
+/** True for the topics that coordinators write, and clients do not. */
+export function isOfCoordinators({ name }: Pick<Topic, "name">): boolean {
+  return name === OFFSETS_TOPIC || name === TRANSACTIONS_TOPIC;
 }
 
 export function offsetsFactorOf({ config }: Pick<System, "config">): number {

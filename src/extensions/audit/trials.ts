@@ -1,10 +1,12 @@
 /** Runs incidents against a system. A scenario that several configurations share runs only once per seed. */
+
 import { stringify } from "yaml";
 import { Campaign } from "../../campaign/campaign.ts";
 import type { SeedRange } from "../../campaign/planning/seeds.ts";
 import { type Alternative, namedRunner, SweepSchedule } from "../../campaign/sweep.ts";
 import type { BatchRunner, TrialSummary } from "../../campaign/workers/task.ts";
 import { distinctBy } from "../../util/group-by.ts";
+import { getOrCreate } from "../../util/maps.ts";
 import { type Impact, impactOf, needsProlonging, type Run } from "./impact.ts";
 import { type Attack, attacksOf, type Incident } from "./incidents.ts";
 import type { System } from "./system.ts";
@@ -33,15 +35,22 @@ export class Trials {
   /** Is the same for all configurations, so that their results can be compared. */
   readonly #timing: Timing;
   readonly #results = new Map<string, TrialSummary>();
+  readonly #attacks = new Map<System, ReadonlyMap<Incident, readonly Attack[]>>();
 
   constructor(options: TrialOptions, timing: Timing) {
     this.#options = options;
     this.#timing = timing;
   }
 
-  async impactsOn(system: System, range: SeedRange): Promise<Impacts> {
-    const planned = this.#options.incidents
-      .map((incident) => ({ incident, attacks: attacksOf(incident, system, this.#timing) }))
+  /** `select` chooses among an incident's attacks. An incident without any is left out. */
+  async impactsOn(
+    system: System,
+    range: SeedRange,
+    select: (incident: Incident, attacks: readonly Attack[]) => readonly Attack[] = (_, attacks) =>
+      attacks,
+  ): Promise<Impacts> {
+    const planned = [...this.#attacksOn(system)]
+      .map(([incident, attacks]) => ({ incident, attacks: select(incident, attacks) }))
       .filter(({ attacks }) => attacks.length > 0);
     const seeds = Array.from({ length: range.to - range.from + 1 }, (_, i) => range.from + i);
     for (const seed of seeds)
@@ -80,6 +89,20 @@ export class Trials {
     };
     return new Map(
       planned.map(({ incident, attacks }) => [incident, impactOf(attacks.flatMap(withProlonged))]),
+    );
+  }
+
+  #attacksOn(system: System): ReadonlyMap<Incident, readonly Attack[]> {
+    return getOrCreate(
+      this.#attacks,
+      system,
+      () =>
+        new Map(
+          this.#options.incidents.map((incident) => [
+            incident,
+            attacksOf(incident, system, this.#timing),
+          ]),
+        ),
     );
   }
 

@@ -41,6 +41,10 @@ export interface Unknown {
   readonly keys: readonly string[];
   /** True if only their defaults are unknown, so that a value in any file settles them. */
   readonly unlessStated?: boolean;
+  /** True if it can add harm, but cannot prevent any that the rest of the system shows. */
+  readonly onlyAdds?: boolean;
+  /** How to settle them, if neither `--set` nor rendering the file does. */
+  readonly remedy?: string;
   /** The file or the cluster that leaves them open. */
   readonly from?: string;
   readonly line?: number | undefined;

@@ -1,5 +1,6 @@
 /** Converts a scenario's `admin:` entries into operations, and validates them. */
 
+import { isInternal } from "../../model/protocol/internal-topics.ts";
 import { controllerId } from "../../observe/state/roles.ts";
 import { type Micros, parseDuration } from "../../sim/index.ts";
 import { suggestion } from "../../util/nearest.ts";
@@ -121,6 +122,8 @@ export function impossibleOperation(
   for (const field of ["reassign", "cancel-reassignment", "delete-records", "move-logs"] as const) {
     const name = entry[field];
     const topic = name === undefined ? undefined : partitionOf(name).topic;
+    // Kafka creates internal topics on demand.
+    if (field === "reassign" && isInternal(topic ?? "")) continue;
     if (topic !== undefined && !topics.includes(topic)) {
       return { field, message: `no topic "${topic}" for ${name}.${suggestion(topic, topics)}` };
     }

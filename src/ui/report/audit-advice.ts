@@ -1,9 +1,11 @@
 /** An audit's recommendation as plain data: what to change and where, what that brings, and what it costs. */
+
 import type { Audit, Tested } from "../../extensions/audit/audit.ts";
-import { type Edit, PLACEMENT, QUORUM_ZONES } from "../../extensions/audit/edits.ts";
+import { type Edit, PLACEMENT, QUORUM_ZONES, RECOVERY } from "../../extensions/audit/edits.ts";
 import { type Impact, MEASURE_NAMES, type Measure } from "../../extensions/audit/impact.ts";
 import type { Incident } from "../../extensions/audit/incidents.ts";
 import type { Place } from "../../extensions/audit/place.ts";
+import { DYNAMIC_SETTINGS } from "../../extensions/audit/state/tool-commands.ts";
 import type { System } from "../../extensions/audit/system.ts";
 import { costsOf, differenceLines, formatAmount, gainsOf, LABELS } from "./audit-amounts.ts";
 
@@ -12,6 +14,8 @@ export interface Advice {
   readonly summary: string;
   /** Empty if no change is recommended. */
   readonly changes: readonly (Edit & { readonly text: string })[];
+  /** For a running cluster, the commands of Kafka's tools that make the changes, in order. */
+  readonly commands: readonly string[];
   readonly needs: readonly string[];
   /** Each measure that the changes make notably better or worse. */
   readonly comparison: readonly ComparisonRow[];
@@ -43,7 +47,7 @@ export interface TradeOffReport {
 
 const TOPICS_MAX = 10;
 
-export function adviceOf(audit: Audit): Advice {
+export function adviceOf(audit: Audit, commands: readonly string[] = []): Advice {
   const { recommended, rejected, tradeOffs } = audit;
   const { system, after } = recommended ?? { system: audit.system, after: audit.impacts };
   const seeds = new Set(
@@ -54,7 +58,11 @@ export function adviceOf(audit: Audit): Advice {
       recommended === null
         ? "No change is recommended: none prevents a loss or a lasting outage in these incidents."
         : `Make these changes together. They were run on every incident${seeds.size === 1 ? ", but with one seed, so a difference may be chance" : ""}.`,
-    changes: (recommended?.edits ?? []).map((edit) => ({ ...edit, text: formatEdit(edit) })),
+    changes: (recommended?.edits ?? []).map((edit) => ({
+      ...edit,
+      text: formatEdit(edit, system),
+    })),
+    commands,
     needs: recommended?.needs ?? [],
     comparison: recommended === null ? [] : comparisonOf(recommended),
     price: recommended === null ? [] : priceOf(recommended),
@@ -67,7 +75,7 @@ export function adviceOf(audit: Audit): Advice {
       ),
     ],
     tradeOffs: tradeOffs.map((one) => ({
-      settings: one.edits.map(formatEdit).join("; "),
+      settings: one.edits.map((edit) => formatEdit(edit, system)).join("; "),
       gains: differenceLines(gainsOf(one), one),
       price: priceOf(one),
     })),
@@ -88,10 +96,12 @@ export function formatSettings(edits: readonly Edit[]): string {
 }
 
 /** For example `acks=all for the producer (client.conf:3, request.required.acks)`. */
-function formatEdit(edit: Edit): string {
+function formatEdit(edit: Edit, { deployment }: System): string {
   const { setting, value, owner, topics = [], file, isPerBroker, isForControllers } = edit;
   const more = topics.length > TOPICS_MAX ? ` and ${topics.length - TOPICS_MAX} more` : "";
   const names = topics.slice(0, TOPICS_MAX).join(", ") + more;
+  if (setting === RECOVERY)
+    return `bring the replicas on broker${String(value).includes(",") ? "s" : ""} ${String(value).replaceAll(",", ", ")} back in sync`;
   if (setting === PLACEMENT)
     return `a reassignment that spreads each partition of ${names} over the racks (with kafka-reassign-partitions)`;
   if (setting === QUORUM_ZONES)
@@ -106,6 +116,10 @@ function formatEdit(edit: Edit): string {
     producer: " for the producer",
     consumer: " for the consumer",
   }[owner];
+  if (deployment.isLive && (owner === "topics" || (owner === "cluster" && setting.includes(".")))) {
+    const needsRestart = owner === "cluster" && !DYNAMIC_SETTINGS.includes(setting);
+    return `${formatSettings([edit])}${whose}${needsRestart ? " (in its file, with a restart)" : ""}`;
+  }
   if (setting !== "racks") return `${formatSettings([edit])}${whose} (${formatPlaces(edit)})`;
   // Operators and providers set broker.rack themselves.
   if (!/broker[._]rack/i.test(edit.spelling ?? "broker.rack"))

@@ -21,7 +21,7 @@ test("a partition without a leader until the repair comes first, and is the caus
   const audit = {
     incidents: [INCIDENTS[0]],
     impacts: new Map([[INCIDENTS[0], impactOf(runs)]]),
-    system: { quorum: {} },
+    system: { quorum: {}, guesses: [] },
     recommended: null,
     rejected: [],
     tradeOffs: [],

@@ -30,6 +30,7 @@ import {
   LABELS,
 } from "./audit-amounts.ts";
 import { causesOf } from "./audit-causes.ts";
+import { confirmationOf } from "./audit-exposure.ts";
 import type { SystemReport } from "./audit-system.ts";
 import { runCommand } from "./terminal/commands.ts";
 
@@ -87,6 +88,8 @@ export interface RemedyReport extends Result {
 /** Returns the file that has the worst scenario behind an impact. */
 export type FileOf = (impact: Impact) => string;
 
+const DAMAGE: readonly Measure[] = ["lost", "unreadable", "skipped", "duplicated", "outOfOrder"];
+
 /** The other measures get a column only if they occurred. */
 const ALWAYS: readonly Measure[] = ["lost", "duplicated", "noWrites", "noReads"];
 
@@ -94,7 +97,10 @@ export function auditReport(
   about: Pick<AuditReport, "tool" | "files" | "seeds"> & SystemReport,
   audit: Audit,
   fileOf: FileOf,
+  commands: readonly string[] = [],
 ): AuditReport {
+  const confirmation = confirmationOf(audit.impacts);
+  const ifUnsafe = unsafeLines(audit);
   const impacts = [...audit.impacts.values()];
   const shown = MEASURE_NAMES.filter(
     (name) => ALWAYS.includes(name) || impacts.some((one) => one[name] > 0),
@@ -122,21 +128,67 @@ export function auditReport(
     ...about,
     status:
       STATUSES.find((status) => impacts.some((one) => one.status === status)) ?? "inconclusive",
-    headline: headlineOf(audit),
-    warnings: [...new Set([...about.warnings, ...trials.flatMap(({ warnings }) => warnings)])],
-    rows: [...about.rows, { label: "Checked", lines: [formatCoverage(coverage.coverage())] }],
+    headline: qualifierOf(audit, ifUnsafe) + headlineOf(audit),
+    warnings: [
+      ...new Set([
+        ...confirmation.warnings,
+        ...about.warnings,
+        ...trials.flatMap(({ warnings }) => warnings),
+      ]),
+    ],
+    rows: [
+      ...about.rows,
+      ...(audit.ifUnsafe
+        ? [{ label: "If unsafe", lines: ifUnsafe.length > 0 ? ifUnsafe : [SAME_IF_UNSAFE] }]
+        : []),
+      { label: "Confirmed", lines: [confirmation.summary] },
+      { label: "Checked", lines: [formatCoverage(coverage.coverage())] },
+    ],
     columns: shown.map((measure) => ({ measure, label: LABELS[measure] })),
     incidents: audit.incidents.map((incident) => incidentReport(incident, audit, resultOf)),
-    advice: adviceOf(audit),
+    advice: adviceOf(audit, commands),
   };
 }
 
-/** Makes a result that would pass `--fail-on` inconclusive if it rests on a guess. */
-export function unlessGuessed(report: AuditReport): AuditReport {
-  if (report.unknown.length === 0 || provesNothing(report.status)) return report;
-  const headline =
-    "--fail-on cannot pass while values are unknown. Give them with --set, or audit the running cluster or the rendered files";
-  return { ...report, status: "inconclusive", headline };
+const SAME_IF_UNSAFE = "the unsafe reading adds no damage and no lasting outage";
+
+/** Lists the harms that only the unsafe reading has. Their amounts would be guesses, so they are left out. */
+function unsafeLines({ impacts, ifUnsafe }: Audit): string[] {
+  const harmsOf = (impact: Impact | undefined): string[] =>
+    impact === undefined
+      ? []
+      : [
+          ...(provesNothing(impact.status) ? [`the trial is ${impact.status}`] : []),
+          ...DAMAGE.filter((name) => impact[name] > 0).map((name) => `records are ${LABELS[name]}`),
+          ...impact.untilRepair.map((name) => `${LABELS[name]} until the repair`),
+        ];
+  const added = [...(ifUnsafe ?? [])].flatMap(([incident, impact]) =>
+    harmsOf(impact)
+      .filter((harm) => !harmsOf(impacts.get(incident)).includes(harm))
+      .map((harm) => ({ harm, title: incident.title, isLoss: impact.lost > 0 })),
+  );
+  const byHarm = groupBy(
+    added.sort((a, b) => Number(b.isLoss) - Number(a.isLoss)),
+    ({ harm }) => harm,
+  );
+  return [...byHarm].map(([harm, own]) => `${harm} (${own.map(({ title }) => title).join(", ")})`);
+}
+
+function qualifierOf({ system: { guesses } }: Audit, ifUnsafe: readonly string[]): string {
+  if (ifUnsafe.length > 0) return "if the unknown values are safe, ";
+  return guesses.some(({ readings }) => readings === undefined)
+    ? "as far as it could be read, "
+    : "";
+}
+
+/** Makes a result inconclusive, because `--fail-on` depends on an unknown value. */
+export function asUndecided(report: AuditReport): AuditReport {
+  if (provesNothing(report.status)) return report;
+  return {
+    ...report,
+    status: "inconclusive",
+    headline: `--fail-on depends on unknown values: ${report.headline}`,
+  };
 }
 
 function incidentReport(

@@ -1,9 +1,13 @@
 /** Describes the system that an audit read from the files. */
 
-import { clientKindsOf, topicKindsOf } from "../../extensions/audit/kinds.ts";
+import type { AccountedPart } from "../../extensions/audit/formats/contents.ts";
+import { clientKindsOf } from "../../extensions/audit/kinds.ts";
 import { inForce } from "../../extensions/audit/reading/assemble.ts";
+import type { Bounds } from "../../extensions/audit/reading/bounds.ts";
 import type { Reading, Readings, Skipped } from "../../extensions/audit/reading/readings.ts";
+import { settlingSteps } from "../../extensions/audit/reading/settling.ts";
 import { shortName, UNSAFE_READING } from "../../extensions/audit/reading/unknowns.ts";
+import { exposuresOf } from "../../extensions/audit/state/exposure.ts";
 import { type Guess, minIsrOf, type System } from "../../extensions/audit/system.ts";
 import { PRODUCER_DEFAULTS } from "../../model/clients/config.ts";
 import type { Override } from "../../scenario/overrides.ts";
@@ -12,6 +16,7 @@ import { formatBackend } from "../../trial/summary/format-cluster.ts";
 import type { SummaryRow } from "../../trial/summary/summary.ts";
 import { groupBy } from "../../util/group-by.ts";
 import { grouped, plural } from "../../util/numbers.ts";
+import { type ExposureReport, exposureReport } from "./audit-exposure.ts";
 
 export interface SystemReport {
   readonly warnings: readonly string[];
@@ -20,6 +25,12 @@ export interface SystemReport {
   readonly skipped: readonly Skipped[];
   /** The values that matter and could not be determined. */
   readonly unknown: readonly Guess[];
+  /** The flags and commands that would determine them. */
+  readonly settle: readonly string[];
+  /** The topics and groups that are broken now, or that cannot spare a broker or a rack. */
+  readonly exposed: readonly ExposureReport[];
+  /** What became of each resource and service in the files. */
+  readonly parts: readonly AccountedPart[];
 }
 
 /** What `--dry-run` shows. */
@@ -33,7 +44,12 @@ export interface AuditReading extends SystemReport {
 
 const NAMES_MAX = 6;
 
-export function systemReport(system: System, { readings, skipped }: Readings): SystemReport {
+export function systemReport(
+  system: System,
+  files: Readings,
+  { safe, unsafe }: Bounds = { safe: system, unsafe: system },
+): SystemReport {
+  const { readings, skipped } = files;
   // A file may take settings from another, such as a Terraform module or a mounted properties file.
   const filesOf = ({ source, overrides, nodeOrigins }: Reading): string[] => [
     ...source.files.map(({ file }) => file),
@@ -47,7 +63,7 @@ export function systemReport(system: System, { readings, skipped }: Readings): S
   );
   const rows = [
     { label: "Cluster", lines: [formatSystem(system)] },
-    { label: "Unknown", lines: guessLines(system.guesses) },
+    { label: "Unknown", lines: guessLines(safe.guesses) },
     { label: "Assumed", lines: [system.assumptions.join("; ")].filter(Boolean) },
     { label: "Files read", lines: read.length + skipped.length > 1 ? [listed(read)] : [] },
     { label: "Left out", lines: unread },
@@ -56,7 +72,10 @@ export function systemReport(system: System, { readings, skipped }: Readings): S
     warnings: settingWarnings(system.notes),
     rows: rows.filter(({ lines }) => lines.length > 0),
     skipped,
-    unknown: system.guesses,
+    unknown: safe.guesses,
+    settle: settlingSteps(safe.guesses, files),
+    exposed: exposuresOf(safe, unsafe).map(exposureReport),
+    parts: readings.flatMap(({ parts = [] }) => parts),
   };
 }
 
@@ -65,6 +84,7 @@ export function auditReading(
   system: System,
   readings: Readings,
   given: readonly Override[],
+  bounds?: Bounds,
 ): AuditReading {
   const originOf = ({ from = "the command line", line, name, isDefault }: Override) =>
     isDefault || name === UNSAFE_READING ? (name ?? "assumed") : `${from}${line ? `:${line}` : ""}`;
@@ -80,7 +100,7 @@ export function auditReading(
     inForce([...own, ...given]).filter((one) => !given.includes(one)),
   );
   return {
-    ...systemReport(system, readings),
+    ...systemReport(system, readings, bounds),
     settings: [...ofFiles, ...inForce(given)].map((one) => ({
       key: one.key,
       value: one.value,
@@ -94,14 +114,17 @@ function guessLines(guesses: readonly Guess[]): string[] {
   const placeOf = ({ from, line }: Guess): string => `${from}${line ? `:${line}` : ""}`;
   const groups = groupBy(
     guesses,
-    ({ key, value, isUnsafe, from }) => key && `${from} ${isUnsafe} ${!value}`,
+    ({ key, value, isUnsafe, from, readings }) =>
+      key && `${!readings} ${from} ${isUnsafe} ${!value}`,
   );
   return [...groups.values()].map((own) => {
     const [{ key, value, isUnsafe, from }] = own;
     const list = (text: (guess: Guess) => string): string => listed([...new Set(own.map(text))]);
     if (key === null) return `what the warnings about ${list(placeOf)} leave open`;
     const names = list((one) => shortName(one.key ?? "") + (value ? `=${one.value}` : ""));
-    const where = from === undefined ? "not in any file" : list(placeOf);
+    const where = from === undefined ? "not read from any file" : list(placeOf);
+    if (own[0].readings !== undefined)
+      return `${list((guess) => `${shortName(guess.key ?? "")}=${guess.readings?.safe} or ${guess.readings?.unsafe}`)} (${where})`;
     if (value === undefined) return `${names} (${where})`;
     return `audited with ${isUnsafe ? "the unsafe reading" : "the usual"} ${names} (${where})`;
   });
@@ -118,22 +141,29 @@ function formatSystem(system: System): string {
     quorum.size,
     quorum.kind === "zookeeper" ? "ZooKeeper server" : "controller",
   );
+  const down = brokers.flatMap(({ id, isDown }) => (isDown ? `${id}` : []));
   const nodes = [
     formatBackend(system, null),
-    plural(brokers.length, "broker"),
+    plural(brokers.length, "broker") + (down.length > 0 ? ` (down: ${listed(down)})` : ""),
     `${members}${quorum.isCombined ? " among them" : ""}`,
     ...(isRackAware ? [plural(new Set(brokers.map(({ zone }) => zone)).size, "rack")] : []),
     ...(deployment.isEphemeral === true ? ["ephemeral storage"] : []),
   ];
   const isFew = system.topics.length <= NAMES_MAX;
-  const sizes = topicKindsOf(system).flatMap(({ topics }) =>
-    topics.slice(0, isFew ? NAMES_MAX : 1).map((topic) => {
-      const { name, partitions, replicationFactor } = topic;
-      const others =
-        isFew || topics.length === 1 ? "" : ` and ${grouped(topics.length - 1)} like it`;
-      return `${name} (${partitions} x RF ${replicationFactor}, min ISR ${minIsrOf(topic, system)})${others}`;
-    }),
+  const alike = groupBy(
+    system.topics,
+    (topic) => `${topic.replicationFactor} ${minIsrOf(topic, system)}`,
   );
+  const sizes = [...alike]
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .flatMap(([, topics]) =>
+      topics.slice(0, isFew ? NAMES_MAX : 1).map((topic) => {
+        const { name, partitions, replicationFactor } = topic;
+        const others =
+          isFew || topics.length === 1 ? "" : ` and ${grouped(topics.length - 1)} like it`;
+        return `${name} (${partitions} x RF ${replicationFactor}, min ISR ${minIsrOf(topic, system)})${others}`;
+      }),
+    );
   const clients = clientKindsOf(system);
   const acks = new Set(
     clients.map(
@@ -143,5 +173,5 @@ function formatSystem(system: System): string {
   const load = `${system.producers[0]?.fields.rate} records a second with ${[...acks].join(" or ")}`;
   const readers = plural(system.consumers[0]?.fields.count ?? 0, "group member");
   const kinds = clients.length > 1 ? `, for each of ${clients.length} kinds of clients` : "";
-  return [nodes.join(", "), sizes.join(", "), `${load}, read by ${readers}${kinds}`].join("; ");
+  return [nodes.join(", "), listed(sizes), `${load}, read by ${readers}${kinds}`].join("; ");
 }

@@ -16,7 +16,8 @@ import type { Pool } from "./pools.ts";
 import type { Syntaxes } from "./text/syntax.ts";
 import type { Tree } from "./text/tree.ts";
 import type { Variables } from "./text/variables.ts";
-import { ANYTHING, type Unknown, unknownSetting } from "./unknown.ts";
+import type { PartitionState } from "./topics/partition-state.ts";
+import { MORE_PARTS, type Unknown, unknownSetting } from "./unknown.ts";
 
 /** The files that a settings file may refer to. Paths are relative to its folder. */
 export interface Neighbors {
@@ -92,6 +93,14 @@ export interface Context {
   readonly library?: string | undefined;
 }
 
+/** A resource or a service in a file, and what became of it. */
+export interface AccountedPart {
+  readonly name: string;
+  readonly status: "read" | "irrelevant" | "unknown";
+  readonly file: string;
+  readonly line: number;
+}
+
 /** Collects what a reader finds in one file, or in several that a tool reads as one. */
 export class FileContents {
   readonly entries: Placed[] = [];
@@ -103,8 +112,8 @@ export class FileContents {
   readonly notes: SettingNote[] = [];
   /** The nodes, which add up over several files. */
   readonly pools: Pool[] = [];
-  /** The broker ids of each partition's replicas, by topic. */
-  readonly assignments = new Map<string, readonly (readonly number[])[]>();
+  /** The partitions that a running cluster has described, by topic. */
+  readonly assignments = new Map<string, readonly PartitionState[]>();
   /** Each node's own settings, if the file configures its nodes one by one. */
   readonly nodeOrigins: NodeOrigins[] = [];
   /** The output of the templates that the file renders, by path. */
@@ -114,6 +123,8 @@ export class FileContents {
   /** The Kafka version that the file names. */
   version: string | undefined;
   deployment: Deployment = {};
+  /** True if the file defines topics, but creates none with the current variables. */
+  hasOnlyDisabledTopics = false;
   readonly syntax: Syntaxes = {};
   readonly file: string;
   readonly variables: Variables;
@@ -124,8 +135,12 @@ export class FileContents {
   readonly profileKeys = new Set<string>();
   /** The lines that are not applied for a known reason. */
   readonly accounted = new Set<number>();
+  /** Every resource and service, with its line in the merged files. */
+  readonly parts: Omit<AccountedPart, "file">[] = [];
+  /** The replication factor of each topic, by file and name. */
+  readonly #factors = new Map<string, string | undefined>();
   /** Merged files share one sequence of line numbers. Each has the lines after `before`. */
-  readonly #parts: { readonly file: string; readonly before: number }[] = [];
+  readonly #files: { readonly file: string; readonly before: number }[] = [];
   readonly #rows: string[] = [];
 
   constructor(file: string, variables: Variables, neighbors: Neighbors, context: Context = {}) {
@@ -136,7 +151,7 @@ export class FileContents {
   }
 
   get files(): string[] {
-    return this.#parts.map(({ file }) => file);
+    return this.#files.map(({ file }) => file);
   }
 
   get rows(): readonly string[] {
@@ -163,7 +178,7 @@ export class FileContents {
   /** Numbers the lines of a merged file. Returns the number of lines before it. */
   append(file: string, text: string): number {
     const before = this.#rows.length;
-    this.#parts.push({ file, before });
+    this.#files.push({ file, before });
     for (const row of text.split("\n")) this.#rows.push(row);
     return before;
   }
@@ -171,7 +186,7 @@ export class FileContents {
   /** Like `append`, for a neighbor that the file refers to. */
   include(path: string, text: string): number {
     const file = pathFrom(this.file, path);
-    return this.#parts.find((one) => one.file === file)?.before ?? this.append(file, text);
+    return this.#files.find((one) => one.file === file)?.before ?? this.append(file, text);
   }
 
   /** Returns the text of a line. */
@@ -194,7 +209,7 @@ export class FileContents {
 
   /** Returns the file that a line is in, and its number there. */
   locate(line: number): { readonly file: string; readonly line: number } {
-    const { file = this.file, before = 0 } = this.#parts.findLast((one) => one.before < line) ?? {};
+    const { file = this.file, before = 0 } = this.#files.findLast((one) => one.before < line) ?? {};
     return { file, line: line - before };
   }
 
@@ -246,6 +261,14 @@ export class FileContents {
   /** Records a topic. A missing replication factor is the brokers' default. */
   addTopic(topic: string, line: number, partitions?: Tree, factor?: Tree): void {
     const before = this.shape.length;
+    const definition = `${this.locate(line).file} ${topic}`;
+    if (this.#factors.has(definition) && this.#factors.get(definition) !== factor?.text)
+      this.unknown(
+        { keys: [`topics[${topic}].replicationFactor`] },
+        line,
+        `${topic} is defined with different replication factors`,
+      );
+    this.#factors.set(definition, factor?.text);
     this.setCount(`topics[${topic}].partitions`, partitions, "partitions");
     this.setCount(`topics[${topic}].replicationFactor`, factor, "replicationFactor");
     if (this.shape.length === before) this.set(`topics[${topic}].name`, topic, "name", line);
@@ -272,7 +295,11 @@ export class FileContents {
   }
 
   warnEphemeralQuorum(line: number): void {
-    this.unknown(ANYTHING, line, "the quorum's ephemeral storage is not simulated");
+    this.unknown(
+      { ...MORE_PARTS, remedy: "give the quorum persistent storage" },
+      line,
+      "the quorum's ephemeral storage is not simulated",
+    );
   }
 
   /** Records that the platform assigns the racks. */
@@ -293,7 +320,7 @@ export class FileContents {
   warnOtherClusters(chosen: string, others: readonly string[]): void {
     if (others.length === 0) return;
     this.unknown(
-      ANYTHING,
+      { ...MORE_PARTS, remedy: "put each cluster in a file of its own, and audit each" },
       null,
       `only the cluster ${chosen} is simulated, and not ${others.join(" or ")}`,
     );

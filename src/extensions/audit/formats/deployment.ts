@@ -8,6 +8,10 @@ export interface Deployment {
   readonly unit?: NodeUnit;
   readonly zookeeperUnit?: NodeUnit;
   readonly isStrimzi?: boolean;
+  /** True if a running cluster has described itself. */
+  readonly isLive?: boolean;
+  /** The consumer groups that it has listed. */
+  readonly groups?: readonly string[];
   /** The name of an operator's `Kafka` resource. */
   readonly cluster?: string;
   /** The chart or operator that chose the release, if the files name none. */

@@ -4,9 +4,10 @@
  */
 
 import { anyOf } from "../../../scenario/settings/names/patterns.ts";
+import { settingOf } from "../../../scenario/settings/names/spelling.ts";
 import { groupBy } from "../../../util/group-by.ts";
 import type { FileContents } from "./contents.ts";
-import { ANYTHING, RACKS, type Unknown } from "./unknown.ts";
+import { ANYTHING, RACKS, type Unknown, unknownSetting } from "./unknown.ts";
 
 interface Subject {
   readonly name: RegExp;
@@ -64,6 +65,8 @@ const OF_OTHER_SERVER = anyOf(
   checkpoint heartbeat syncs sample`,
   "i",
 );
+const SETTING_NAME = /(?<![\w.${-])(\w*KAFKA_\w+|[a-z]+(\.[a-z]+)+)(?=["']?\s*([=:]|$))/g;
+const OWNERS = ["producer", "consumer", "broker", "topic"] as const;
 const VALUE_ROW = /^\s*value(:.*)/;
 const RACK = /broker[._]rack\b|RACK_COMMAND/i;
 const PINNED_ZONE = /\bkey"?: *"?\S*kubernetes\.io\/zone|kubernetes\.io\/zone"?:/;
@@ -101,20 +104,25 @@ export function unknownsOf(mentions: readonly Mention[]): Unknown[] {
   return [ANYTHING, ...groups.map((own) => ({ keys: own }))];
 }
 
+/** Such a mention is bounded by the readings of its own setting. */
+function isOfProducer({ subject, value }: Mention): boolean {
+  return subject.key.startsWith("producers") && !subject.safe?.test(value);
+}
+
 /** Call this after a file has been read. `hasVariables` is true if its format passes values on under other names. */
 export function addUnreadMentions(contents: FileContents, hasVariables: boolean): void {
   const { entries, shape, rows, accounted } = contents;
   const lines = new Set([...accounted, ...[...entries, ...shape].map(({ line }) => line)]);
   const all = mentionsIn(rows);
   const read = all.filter(({ line }) => lines.has(line));
+  const hasTopics =
+    shape.some(({ key }) => key.endsWith("Factor")) || contents.hasOnlyDisabledTopics;
   const fileOf = ({ line }: Mention): string => contents.locate(line).file;
   // A line may also define a value that is read elsewhere, or be overridden by a service or a later file.
   const isExplained = (mention: Mention): boolean =>
     lines.has(mention.line) ||
     (lines.has(mention.line + 1) && VALUE_ROW.test(contents.row(mention.line + 1))) ||
-    (hasVariables &&
-      /factor/i.test(mention.name) &&
-      shape.some(({ key }) => key.endsWith("Factor"))) ||
+    (hasVariables && /factor/i.test(mention.name) && hasTopics) ||
     read.some(
       (other) =>
         (hasVariables && other.subject === mention.subject) ||
@@ -134,10 +142,34 @@ export function addUnreadMentions(contents: FileContents, hasVariables: boolean)
     if (OF_OTHER_SERVER.test(name))
       contents.warn(line, `the internal topics of other servers are not audited: ${names}`);
     else
-      for (const unknown of unknownsOf(own))
+      for (const unknown of unknownsOf(own).filter(
+        ({ keys }) => keys.length > 0 || !own.every(isOfProducer),
+      ))
         contents.unknown(unknown, line, `mentioned in a form that is not read: ${names}`);
   }
+  addUnreadSettings(lines, contents);
   addUnreadRacks(contents);
+}
+
+/** Any other simulated setting is unknown if it is assigned on a line that no reader has accounted for. */
+function addUnreadSettings(read: ReadonlySet<number | undefined>, contents: FileContents): void {
+  const known = new Set(
+    [...contents.entries, ...contents.notes].map(({ name }) => settingOf(name)),
+  );
+  contents.rows.forEach((row, i) => {
+    if (read.has(i + 1) || HINT.test(row)) return;
+    for (const name of row.replace(COMMENT, "").match(SETTING_NAME) ?? []) {
+      const setting = settingOf(
+        name.replace(/^\w*?KAFKA_+((CFG|PRODUCER|CONSUMER|PROPERTIES)_)*/, ""),
+      );
+      if (/\.(id|dirs?)$/.test(setting) || [...known].some((other) => other.endsWith(setting)))
+        continue;
+      const unknown = OWNERS.map((place) => unknownSetting(setting, { place })).find(Boolean);
+      if (unknown === undefined) continue;
+      known.add(setting);
+      contents.unknown(unknown, i + 1, `mentioned in a form that is not read: ${name}`);
+    }
+  });
 }
 
 function addUnreadRacks(contents: FileContents): void {

@@ -11,6 +11,9 @@ export interface Pool {
   readonly line: number;
   readonly id?: number;
   readonly rack?: string;
+  /** Only a running cluster reports these two. */
+  readonly isDown?: boolean;
+  readonly minIsr?: number;
   /** Is the same for all nodes of one cluster. */
   readonly quorum?: string;
 }

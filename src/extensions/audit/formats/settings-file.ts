@@ -32,6 +32,8 @@ import {
   warningNote,
 } from "../../../scenario/settings/read-settings.ts";
 import { misspelt, nearest } from "../../../util/nearest.ts";
+import { retractTemplated } from "./accounting/expressions.ts";
+import { closeAccount } from "./accounting/parts.ts";
 import { addInventory } from "./ansible/ansible.ts";
 import {
   addLibraryDefaults,
@@ -40,6 +42,7 @@ import {
 } from "./clients/client-libraries.ts";
 import { addApplication, applicationEntries } from "./clients/profiles.ts";
 import {
+  type AccountedPart,
   type ClientPart,
   type Context,
   FileContents,
@@ -84,6 +87,7 @@ export interface SettingsFile {
   readonly syntax: Syntaxes;
   /** The clients that `Context.client` can select. Without it, their settings are merged. */
   readonly clients?: readonly ClientPart[];
+  readonly parts?: readonly AccountedPart[];
   readonly profileKeys?: FileContents["profileKeys"];
 }
 
@@ -131,6 +135,11 @@ export function readSettingsFile(
     options.context,
   );
   addFiles({ file, text }, place, options, contents);
+  // A running cluster's own description has nothing to evaluate.
+  const isDescription = isSnapshot(text) || contents.assignments.size > 0;
+  const isAccounted = options.isDeployed === true && !isDescription;
+  if (isAccounted && !file.endsWith(".tf")) retractTemplated(contents);
+  const parts = isAccounted ? closeAccount(contents) : [];
   const { entries: written, shape, values, notes } = contents;
   notes.push(...frameworkOptions(Object.keys(values)).map(optionNote));
   if (
@@ -144,10 +153,18 @@ export function readSettingsFile(
   const meant = recognized(written, options.isDeployed === true, contents).flatMap((entry) =>
     withVariables(entry, known, options.isDeployed === true, contents),
   );
-  // A running cluster's own description has nothing to evaluate.
-  const isDescription = isSnapshot(text) || contents.assignments.size > 0;
-  if (options.isDeployed && !isDescription && !contents.context.client)
+  if (isAccounted && !contents.context.client)
     addUnreadMentions(contents, file.endsWith(".tf") || contents.deployment.unit === "host");
+  const isOwnFile = !isYaml({ file, text });
+  return { ...settingsFileOf(meant, isOwnFile, contents), ...(parts.length > 0 && { parts }) };
+}
+
+function settingsFileOf(
+  meant: readonly Placed[],
+  isOwnFile: boolean,
+  contents: FileContents,
+): SettingsFile {
+  const { file, shape, notes } = contents;
   const { overrides, counted } = overridesOf(meant, contents);
   const library = addLibraryDefaults(meant, contents);
   const defaults = contents.defaults.filter(
@@ -168,7 +185,7 @@ export function readSettingsFile(
   const isApplied = (name: string) =>
     counted.has(name) || (hasRacks && settingOf(name) === "broker.rack");
   const told = notes.filter(({ name, key }) => key !== null || !isApplied(name));
-  const node = nodeIn(meant, contents, !isYaml({ file, text }));
+  const node = nodeIn(meant, contents, isOwnFile);
   const pools = contents.pools.length > 0 ? contents.pools : node.pools;
   return {
     overrides: all.map((one) => (one.line === undefined ? one : located(one, one.line, contents))),
@@ -237,7 +254,10 @@ function recognized(
   contents: FileContents,
 ): Placed[] {
   const unknown = new Set(entries.filter(({ name, place }) => meaningOf(name, place) === null));
-  const isUnrelated = unknown.size === entries.length && contents.shape.length === 0;
+  const isUnrelated =
+    unknown.size === entries.length &&
+    contents.shape.length === 0 &&
+    !contents.notes.some((note) => note.unknown);
   const isWrong = (entry: Placed) =>
     (isUnrelated && !isVariable(entry.name) && entry.rank === undefined) ||
     (!isDeployed && nearestOf(entry) !== null);
@@ -357,7 +377,8 @@ function addContents(
   else if (format === "application" && place === null) {
     addApplication(parts.flatMap(documentsOf), contents);
   } else if (isYaml(first)) addYaml(parts, place, contents);
-  else if (format === "topic description") addTopicDescription(first.text, contents);
+  else if (format === "topic description")
+    addTopicDescription(first.text, options.isDeployed === true, contents);
   else if (format === "terraform") addTerraform(parts, options.valueFiles ?? [], contents);
   else if (format === "ansible") addInventory(first.text, contents);
   else addProperties(first.text, place, options.isDeployed === true, contents);

@@ -113,7 +113,7 @@ function isOnlyOverlay({ file, text }: NamedText): boolean {
   }
 }
 
-function servicesOf({ file, text }: NamedText): string[] {
+export function servicesOf({ file, text }: NamedText): string[] {
   return yamlTrees(text, file).flatMap((tree) =>
     fieldsOf(at(tree, "services")).map(([name]) => name),
   );

@@ -8,6 +8,8 @@ export type { Unknown };
 
 /** Something that may change any part of the system. */
 export const ANYTHING: Unknown = { keys: [] };
+/** Something that may add to the system, but leaves the parts that were read as they are. */
+export const MORE_PARTS: Unknown = { keys: [], onlyAdds: true };
 /** There may be more topics than were read. */
 export const MORE_TOPICS: Unknown = { keys: ["topics"] };
 export const RACKS: Unknown = { keys: ["cluster.racks"] };
@@ -27,6 +29,11 @@ export function topicSettings(topic: string): Unknown {
   return { keys: PROTECTIVE.map((name) => `topics[${topic}].config.${name}`), unlessStated: true };
 }
 
+/** A topic that is created only under a condition. */
+export function topicExists(topic: string): Unknown {
+  return { keys: [`topics[${topic}].name`] };
+}
+
 /** Returns the path of the section that holds an owner's settings. */
 export function sectionOf({ place, topic = "*" }: Pick<Placed, "place" | "topic">): string {
   return place === "broker" ? "cluster.config" : `${place}s[${topic}].config`;
@@ -42,7 +49,7 @@ export function unknownSetting(
   return { keys: [`${sectionOf(owner)}.${meaning.alias.key}`] };
 }
 
-/** Every command shows `warning`, which says why. An audit also lists the values and takes their unsafe reading. */
+/** Every command shows `warning`, which says why. An audit also lists the values and tries their readings. */
 export function unknownNote(unknown: Unknown, warning: string): SettingNote {
   return { name: "file", key: null, warning, unknown };
 }

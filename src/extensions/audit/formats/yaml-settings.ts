@@ -6,6 +6,7 @@
 import { CLIENTS } from "../../../scenario/settings/clients/frameworks.ts";
 import { isRelevantName } from "../../../scenario/settings/names/relevance.ts";
 import { meaningOf } from "../../../scenario/settings/names/spelling.ts";
+import { account } from "./accounting/parts.ts";
 import { addInventory, isYamlInventory } from "./ansible/ansible.ts";
 import { libraryOf } from "./clients/client-libraries.ts";
 import { addApplication, applicationEntries } from "./clients/profiles.ts";
@@ -15,7 +16,7 @@ import { isSettingVariable } from "./containers/images.ts";
 import { baseName, type FileContents, type Part } from "./contents.ts";
 import { addHelmValues } from "./kubernetes/helm.ts";
 import { declaredIn } from "./kubernetes/installations.ts";
-import { addWorkloads } from "./kubernetes/kubernetes.ts";
+import { addWorkloads, WORKLOADS } from "./kubernetes/kubernetes.ts";
 import { addOperatorResources } from "./kubernetes/operators.ts";
 import { areOfClient, inKafkaSections } from "./mixed-files.ts";
 import { isOfApplication, ownedBy, type Placed, type SettingsPlace } from "./names/owners.ts";
@@ -34,6 +35,9 @@ import {
 } from "./text/tree.ts";
 import { addTopicLists } from "./topics/topic-lists.ts";
 import { ANYTHING, BROKER_SETTINGS } from "./unknown.ts";
+
+/** The containers of workloads are accounted for one by one. */
+const READ_KINDS = /^(Kafka(Topic|NodePool)?|KRaftController|Zookeeper|ConfigMap|Secret)$/;
 
 export function treesOf({ file, text, before }: Part): Tree[] {
   const trees = yamlTrees(text, file);
@@ -61,7 +65,7 @@ export function addYaml(
   addOperatorResources(resources, contents);
   const used = addWorkloads(resources, contents);
   for (const resource of resources) {
-    const kind = textAt(resource, "kind");
+    const kind = textAt(resource, "kind") ?? "";
     if (kind === "ConfigMap" || kind === "Secret") {
       const data = fieldsOf(at(resource, kind === "Secret" ? "stringData" : "data"));
       addData(
@@ -70,7 +74,19 @@ export function addYaml(
         contents,
       );
     }
-    addRelease(resource, contents);
+    const isRelease = addRelease(resource, contents);
+    if (WORKLOADS.includes(kind)) continue;
+    const isRead = READ_KINDS.test(kind) || isRelease;
+    const name = `${kind} ${textAt(resource, "metadata", "name") ?? ""}`.trim();
+    const describe = (): string =>
+      leavesOf(resource)
+        .flatMap((leaf) =>
+          /metadata|namespace/i.test(leaf.name) || /operator/.test(leaf.value)
+            ? []
+            : [leaf.key, leaf.value],
+        )
+        .join(" ");
+    account("kubernetes", { name, line: resource.line, isRead, kind, describe }, contents);
   }
 }
 
@@ -80,13 +96,15 @@ function unwrapped(document: Tree): readonly Tree[] {
   return isWrapper ? itemsOf(at(document, "items") ?? at(document, "objects")) : [document];
 }
 
-/** Reads the values that a Flux `HelmRelease` or an Argo CD `Application` gives to a Kafka chart. */
-function addRelease(resource: Tree, contents: FileContents): void {
+/** Reads the values that a Flux `HelmRelease` or an Argo CD `Application` gives to a Kafka chart, if it has one. */
+function addRelease(resource: Tree, contents: FileContents): boolean {
   const spec = at(resource, "spec");
   if (spec === undefined || !/^(HelmRelease|Application)$/.test(textAt(resource, "kind") ?? ""))
-    return;
+    return false;
+  let hasChart = false;
   for (const source of itemsOf(at(spec, "sources") ?? at(spec, "source") ?? spec)) {
     const [chart] = declaredIn(source, contents.file);
+    hasChart ||= chart !== undefined;
     const tree =
       at(source, "values") ?? at(source, "helm", "valuesObject") ?? at(source, "helm", "values");
     if (chart?.product !== "kafka" || (tree === undefined && chart.valueFiles.length > 0)) continue;
@@ -101,6 +119,7 @@ function addRelease(resource: Tree, contents: FileContents): void {
         "this is not applied to the chart. Audit the output of helm template",
       );
   }
+  return hasChart;
 }
 
 /** Pads the text with blank lines, so that line numbers match the enclosing file. */

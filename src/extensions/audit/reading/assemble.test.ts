@@ -14,7 +14,7 @@ function read(files: Files, named = Object.keys(files), library = undefined) {
   };
   return {
     ...system,
-    guessed: system.guesses.map(({ key, value }) => `${key}=${value}`),
+    defaults: system.notes[0]?.warning,
     originOf,
     racks: system.brokers.map(({ zone }) => zone),
     producer: system.producers[0].fields.config,
@@ -46,7 +46,7 @@ describe("nodes", () => {
 
   test("one broker's file and one controller's stand for a usual cluster", () => {
     const voters = "controller.quorum.voters=7@x:1,8@y:1,9@z:1";
-    const { brokers, quorum, guessed } = read({
+    const { brokers, quorum, defaults } = read({
       b: `process.roles=broker\nnode.id=1\n${voters}`,
       c: `process.roles=controller\nnode.id=7\n${voters}`,
     });
@@ -54,7 +54,7 @@ describe("nodes", () => {
       3,
       { kind: "controllers", size: 3, isCombined: false },
     ]);
-    expect(guessed).toContain("cluster.brokers=3");
+    expect(defaults).toContain("--set brokers=3");
   });
 
   test("replicas are matched with racks by broker id, and a short partition is a separate topic", () => {
@@ -79,13 +79,11 @@ describe("nodes", () => {
 });
 
 describe("clients", () => {
-  test("a client's file gets a usual cluster, and every guess is listed", () => {
-    const { guessed, consumers } = read({
+  test("a client's file gets a usual cluster, and a warning has the flags that change it", () => {
+    const { defaults, consumers } = read({
       "c.properties": "group.id=billing\ngroup.instance.id=host-1",
     });
-    expect(guessed).toEqual(
-      expect.arrayContaining(["cluster.brokers=3", `cluster.config.${MIN_ISR}=2`]),
-    );
+    expect(defaults).toContain(`--kafka 4.4 --set ${MIN_ISR}=2 --set brokers=3`);
     expect(consumers[0].fields).toMatchObject({
       group: "billing",
       static: true,

@@ -16,8 +16,9 @@ import type { LibraryName } from "../formats/clients/client-libraries.ts";
 import { type Deployment, RACKS_NOTE, STORAGE_NOTE, USUAL_ZONES } from "../formats/deployment.ts";
 import { brokersOf, prevailing } from "../formats/node-settings.ts";
 import { BROKER_SETTINGS } from "../formats/unknown.ts";
-import { hasTransactions, MIN_ISR, type System, transactionLogOf } from "../system.ts";
+import { type Guess, hasTransactions, MIN_ISR, type System, transactionLogOf } from "../system.ts";
 import { LOAD_START } from "../timing.ts";
+import { filesOf, isCluster } from "./choice.ts";
 import {
   clientsIn,
   type DescribedClient,
@@ -29,12 +30,14 @@ import { addUpNodes, impliedRelease, type Nodes, nodeFilesOf, placeNodes } from 
 import type { Reading, Readings } from "./readings.ts";
 import { Remarks } from "./remarks.ts";
 import { ASSUMED_TOPIC, addUpTopics, fieldOf, type Topics, topicsOf } from "./topics.ts";
-import { shortName, withUnsafeReadings } from "./unknowns.ts";
+import { type SafeLimits, shortName, withReadings } from "./unknowns.ts";
 
 /** The values that the command line adds to the files. */
 export interface Given {
   readonly overrides: readonly Override[];
   readonly library?: LibraryName | undefined;
+  /** Selects the safe reading of unknown settings, instead of the unsafe one. */
+  readonly safe?: SafeLimits;
 }
 
 /** Records per second. */
@@ -44,6 +47,7 @@ const MAX_OPEN = 10_000;
 const USUAL_BROKERS = 3;
 const USUAL_PARTITIONS = 3;
 const GENERATED = "the audited system";
+const DEPLOYING_FORMATS = ["ansible", "compose", "helm", "kubernetes", "snapshot", "terraform"];
 const DEFAULT_FACTOR = "default.replication.factor";
 const DESCRIBES_BROKERS =
   /^(mode|cluster\.(brokers|controllers|zookeeper|config\.auto\.create\.topics\.enable))$/;
@@ -57,22 +61,32 @@ interface Parts {
   readonly producers: readonly DescribedClient[];
   readonly consumers: readonly DescribedClient[];
   readonly brokersNeeded: number;
+  /** The files in which a running cluster describes itself. */
+  readonly reports: readonly string[];
   readonly deployment: Deployment;
   /** True if the files describe the brokers, and not only a few of their settings. */
   readonly hasBrokers: boolean;
+  /** True if they are of a kind that decides the release and the number of nodes. */
+  readonly deploysNodes: boolean;
 }
 
 /** Throws ScenarioError if the files describe an impossible cluster. */
 export function assemble(files: Omit<Readings, "skipped">, given: Given): System {
   const remarks = new Remarks();
 
-  const readings = withUnsafeReadings(files, given.overrides, given.library !== undefined, remarks);
+  const readings = withReadings(files, given, remarks);
   const { parts, nodes, ofCluster, stated, knowsBrokers } = partsOf(readings, given, remarks);
   const { from, topics, producers, consumers, deployment } = parts;
   const { scenario, notes: left } = resolve(parts, knowsBrokers, remarks);
-  const placement = placeNodes(scenario.cluster, nodes.pools, deployment, remarks);
+  const placement = placeNodes(
+    scenario.cluster,
+    nodes.pools,
+    deployment,
+    topics.brokerIds,
+    remarks,
+  );
   const { ids: _, ...placed } = placement;
-  const all = topicsOf(topics, scenario.topics, placement, remarks);
+  const all = topicsOf(topics, scenario, placement, remarks);
   for (const { origins } of topics.described) warnOfDisagreements(origins, remarks);
   if (stated.length + given.overrides.length + topics.described.length === 0) {
     remarks.warn(`no setting in ${from} is simulated, so the whole system is assumed`);
@@ -110,8 +124,12 @@ export function assemble(files: Omit<Readings, "skipped">, given: Given): System
     nodeFiles: nodeFilesOf(readings),
     origins,
     assumptions: remarks.assumptions,
-    guesses: distinctBy(remarks.guesses, (one) => JSON.stringify(one)),
-    notes: [...own.filter((note) => !isAccountedFor(note, placed.isRackAware)), ...remarks.notes],
+    guesses: distinctGuesses(remarks.guesses),
+    notes: [
+      ...remarks.defaultNotes(),
+      ...own.filter((note) => !isAccountedFor(note, placed.isRackAware)),
+      ...remarks.notes,
+    ],
   };
 }
 
@@ -130,7 +148,12 @@ function warnOfDoubts(parts: Parts, readings: readonly Reading[], remarks: Remar
   const isGuessed = [...producers, ...consumers].some(({ isGuess }) => isGuess);
   for (const { source, library } of isGuessed ? readings : []) {
     if (library?.isGuess !== true) continue;
-    remarks.guess({ key: null, from: source.files[0].file, isUnsafe: false });
+    remarks.guess({
+      key: null,
+      from: source.files[0].file,
+      isUnsafe: false,
+      remedy: `--client ${library.name}`,
+    });
     remarks.warn(
       `${source.files[0].file} is taken for a client of ${library.name}, only because of how it spells a setting. To confirm or correct that, name the library with --client`,
     );
@@ -178,7 +201,12 @@ function agreed(
     }
     if (lacking.length > 0 && setting !== "log.dirs") {
       if (BROKER_SETTINGS.keys.includes(key))
-        remarks.guess({ key: null, from: lacking.join(", "), isUnsafe: false });
+        remarks.guess({
+          key: null,
+          from: lacking.join(", "),
+          isUnsafe: false,
+          remedy: `set ${setting} in the file of every broker`,
+        });
       remarks.warn(
         `${setting}=${winner.value} is not set in ${lacking.join(", ")}, but applies to all nodes in this audit`,
       );
@@ -203,13 +231,13 @@ function warnOfDisagreements(overrides: readonly Override[], remarks: Remarks): 
 
 /** Validates the parts as one scenario, which also fills in the defaults of its release. */
 function resolve(parts: Parts, knowsBrokers: boolean, remarks: Remarks) {
-  const { from, overrides, topics, producers, consumers, brokersNeeded } = parts;
+  const { overrides, topics, producers, consumers, brokersNeeded } = parts;
   const has = (pattern: RegExp): boolean => overrides.some(({ key }) => pattern.test(key));
   const isSized = has(/^(cluster\.)?brokers$/);
   const config: { [key: string]: number } = {};
   if (!knowsBrokers && !has(/min\.insync\.replicas$/)) {
     config[MIN_ISR] = 2;
-    remarks.guessUsual(`cluster.config.${MIN_ISR}`, 2);
+    remarks.takeDefault(`--set ${MIN_ISR}=2`);
   }
   const models = topics.described.filter(({ name, like }) => name === like);
   const isOpen = models.some(
@@ -241,22 +269,49 @@ function resolve(parts: Parts, knowsBrokers: boolean, remarks: Remarks) {
     })),
     consumers: consumers.map((one) => ({ count: 2, group: groupOf(one), processing: "2ms" })),
   };
-  const { scenario, notes = [] } = resolved(written, overrides, from);
+  const { scenario, notes = [] } = resolvedAsReported(written, parts, remarks);
   const { cluster } = scenario;
-  if (!isSized) remarks.guessUsual("cluster.brokers", cluster.brokers);
+  if (!isSized) takeUsualCount("brokers", cluster.brokers, parts, remarks);
   if (!has(/^(cluster\.)?(zookeeper|controllers)$/)) {
     const kind = cluster.zookeeper > 0 ? "zookeeper" : "controllers";
     // A provider runs the quorum, and does not say how.
     if (parts.deployment.isManaged) remarks.assume(formatControlPlane(cluster));
-    else remarks.guessUsual(`cluster.${kind}`, cluster[kind] ?? 0);
+    else takeUsualCount(kind, cluster[kind] ?? 0, parts, remarks);
   }
   const how = isAutomatic ? `, created automatically with Kafka's default ${DEFAULT_FACTOR}=1` : "";
   if (models.length === 0) remarks.assume(`a topic named ${ASSUMED_TOPIC}${how}`);
   if ((isOpen || models.length === 0) && !hasFactor && !(DEFAULT_FACTOR in config)) {
-    remarks.guessUsual("topics[*].replicationFactor", Math.min(USUAL_BROKERS, cluster.brokers));
+    remarks.takeDefault(`--set replicationFactor=${Math.min(USUAL_BROKERS, cluster.brokers)}`);
   }
   assumeDefaults(scenario, parts, remarks);
   return { scenario, notes };
+}
+
+function takeUsualCount(
+  field: string,
+  count: number,
+  { deploysNodes }: Parts,
+  remarks: Remarks,
+): void {
+  const value = `${count}`;
+  // More brokers are not always safer, so two counts of them would bound nothing.
+  const readings = field === "brokers" ? undefined : { safe: value, unsafe: "1" };
+  if (deploysNodes) remarks.guess({ key: `cluster.${field}`, value, isUnsafe: false, readings });
+  else remarks.takeDefault(`--set ${field}=${value}`);
+}
+
+/** A reader may have found the place of a value that later got its readings or its usual value. */
+function distinctGuesses(guesses: readonly Guess[]): Guess[] {
+  const usual = new Map(
+    guesses.flatMap((guess) => (guess.key && !guess.from ? [[guess.key, guess]] : [])),
+  );
+  const located = guesses
+    .filter(({ from }) => from)
+    .map((guess) => ({ ...guess, ...usual.get(guess.key ?? "") }));
+  const others = guesses.filter(
+    ({ key, from }) => !from && !located.some((guess) => guess.key === key),
+  );
+  return distinctBy([...located, ...others], (guess) => JSON.stringify(guess));
 }
 
 /** True if the brokers create a topic on its first use, and such a topic would accept writes. */
@@ -280,6 +335,33 @@ function located(problem: Problem, overrides: readonly Override[]): Problem | un
   const size = settings.find((one) => one.key === "cluster.brokers");
   const where = size?.line === undefined ? "" : `, which ${size.from}:${size.line} sets`;
   return { file, line, field: name, message: problem.message + where };
+}
+
+/** A running cluster is right about itself, so a setting of it that the model rejects gets only a warning. */
+function resolvedAsReported(
+  written: object,
+  parts: Parts,
+  remarks: Remarks,
+): ReturnType<typeof resolved> {
+  const { overrides, from, reports } = parts;
+  try {
+    return resolved(written, overrides, from);
+  } catch (error) {
+    const [problem] = error instanceof ScenarioError ? error.problems : [];
+    if (problem === undefined) throw error;
+    const words = `${problem.field} ${problem.message}`.split(/[^\w.-]+/);
+    const named = overrides.filter(({ key }) => words.includes(key.replace(/.*\.config\./, "")));
+    const reported = named.filter(
+      ({ key, from: file = "" }) => key.includes(".config.") && reports.includes(file),
+    );
+    const rejected = reported.findLast(({ value }) => words.includes(value)) ?? reported[0];
+    if (rejected === undefined || named.some((setting) => setting.from === undefined)) throw error;
+    remarks.warn(
+      `the model cannot take ${shortName(rejected.key)}=${rejected.value}, so the default applies: ${problem.message}`,
+    );
+    const others = overrides.filter((setting) => setting !== rejected);
+    return resolvedAsReported(written, { ...parts, overrides: others }, remarks);
+  }
 }
 
 function resolved(written: object, overrides: readonly Override[], from: string) {
@@ -347,6 +429,10 @@ function isAccountedFor(
   );
 }
 
+function deploys(reading: Reading): boolean {
+  return DEPLOYING_FORMATS.includes(reading.source.format) && isCluster(reading);
+}
+
 function partsOf(
   readings: readonly Reading[],
   given: Given,
@@ -375,7 +461,17 @@ function partsOf(
     ...overridesOf(producers),
     ...overridesOf(consumers),
   ];
-  const implied = impliedRelease([...stated, ...given.overrides], deployment, from, remarks);
+  const deploysNodes = readings.some(deploys);
+  const hasRelease = readings.some(
+    (reading) => deploys(reading) && reading.source.format !== "ansible",
+  );
+  const implied = impliedRelease(
+    [...stated, ...given.overrides],
+    deployment,
+    from,
+    hasRelease,
+    remarks,
+  );
   // `implied` has replaced the release that a file only suggests.
   const isKept = ({ key, isDefault }: Override): boolean => key !== "kafka" || !isDefault;
   const overrides = [...implied, ...stated.filter(isKept), ...given.overrides];
@@ -392,6 +488,10 @@ function partsOf(
     brokersNeeded,
     deployment,
     hasBrokers,
+    deploysNodes,
+    reports: readings
+      .filter(({ source }) => ["snapshot", "topic description"].includes(source.format))
+      .flatMap(filesOf),
   };
   return { parts, nodes, ofCluster: ofCluster.filter(isKept), stated, knowsBrokers };
 }

@@ -4,7 +4,7 @@ import { distinctBy, groupBy } from "../../../util/group-by.ts";
 import { folderOf } from "../formats/contents.ts";
 import { brokersOf } from "../formats/node-settings.ts";
 import { totalOf } from "../formats/pools.ts";
-import { listed } from "./leftovers.ts";
+import { listed } from "../formats/text/listed.ts";
 import type { Reading } from "./readings.ts";
 
 const PRODUCTION = /(?<![a-z]|(non|pre).?)prod(uction)?(?![a-z])/i;

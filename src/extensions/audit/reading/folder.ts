@@ -1,5 +1,6 @@
 /** Finds one system among the files of a folder, which may hold several environments and much else. */
 
+import { shellWord } from "../../../campaign/shell-word.ts";
 import { ScenarioError } from "../../../scenario/scenario-error.ts";
 import { type SettingNote, warningNote } from "../../../scenario/settings/read-settings.ts";
 import { MalformedYaml } from "../../../scenario/validation/yaml-errors.ts";
@@ -13,10 +14,10 @@ import { SCRIPT } from "../formats/kubernetes/here-documents.ts";
 import { mentionsIn } from "../formats/mentions.ts";
 import { UnrelatedFileError } from "../formats/settings-file.ts";
 import { isSnapshot } from "../formats/snapshot/snapshot.ts";
-import { type Disk, namedText, readSource, type Source } from "../formats/sources.ts";
+import { type Disk, namedText, readSource, type Source, servicesOf } from "../formats/sources.ts";
 import { COMPUTED } from "../formats/terraform/hcl-values.ts";
 import { renderedTemplates } from "../formats/terraform/terraform.ts";
-import { unreadNote } from "../formats/unknown.ts";
+import { MORE_PARTS, unknownNote, unreadNote } from "../formats/unknown.ts";
 import { chooseCluster, filesOf } from "./choice.ts";
 import { confirmClient } from "./evidence.ts";
 import { isKustomization, patchesOf } from "./kustomize.ts";
@@ -107,7 +108,18 @@ export function readFolder(paths: readonly string[], disk: Disk): FolderReadings
   const used = new Set(readings.flatMap(filesOf));
   const unused = [...new Set(others.flatMap(filesOf))].filter((file) => !used.has(file));
   for (const file of unused) reasons.set(file, "a sample, or another cluster or environment");
-  notes.push(...warnings.map((text) => unreadNote("the folder", text)));
+  notes.push(
+    ...warnings.map((text) =>
+      unknownNote(
+        {
+          ...MORE_PARTS,
+          from: "the folder",
+          remedy: `npx trial audit ${[...used].map(shellWord).join(" ")}`,
+        },
+        text,
+      ),
+    ),
+  );
   const active = new Set(sources.flatMap(({ files }) => files.map(({ file }) => file)));
   const profiles = found.filter((one) => one.format === "application" && !active.has(one.file));
   for (const { file, text } of profiles.filter(({ text }) => /kafka/i.test(text))) {
@@ -271,14 +283,41 @@ function groupsOf(files: readonly NamedText[], format: Format, disk: Disk): Name
       return [base, ...besides(base).map((overlay) => [...base, overlay])];
     }
     case "compose":
-      return named((name) => !name.includes(".override.")).map((main) => {
-        const override = overrideFileOf(
-          baseName(main.file),
-          (name) => named((one) => one === name).length > 0,
-        );
-        return [main, ...named((name) => name === override)];
-      });
+      return withTheirQuorums(
+        named((name) => !name.includes(".override.")).map((main) => {
+          const override = overrideFileOf(
+            baseName(main.file),
+            (name) => named((one) => one === name).length > 0,
+          );
+          return [main, ...named((name) => name === override)];
+        }),
+      );
     default:
       return files.map((one) => [one]);
   }
+}
+
+/** Joins each Compose project with those that have the only service of a name that its nodes connect to. */
+function withTheirQuorums(projects: readonly NamedText[][]): NamedText[][] {
+  if (projects.length < 2) return [...projects];
+  const services = new Map(projects.map((files) => [files, files.flatMap(servicesOf)]));
+  const joined = projects.map((files) => {
+    const lists = files.flatMap(
+      ({ text }) => text.match(/(ZOOKEEPER_CONNECT|QUORUM_\w+)\b.*/g) ?? [],
+    );
+    const apart = projects.filter(
+      (other) => !services.get(other)?.some((name) => services.get(files)?.includes(name)),
+    );
+    const providers = (lists.join().match(/[\w.-]+(?=:\d)/g) ?? []).flatMap((host) => {
+      const having = apart.filter((other) => services.get(other)?.includes(host));
+      return having.length === 1 ? having : [];
+    });
+    return [...new Set([files, ...providers].flat())];
+  });
+  const covers = (all: NamedText[], some: NamedText[]): boolean =>
+    some.every((file) => all.includes(file));
+  return joined.filter(
+    (files, i) =>
+      !joined.some((other, j) => covers(other, files) && (other.length > files.length || j < i)),
+  );
 }

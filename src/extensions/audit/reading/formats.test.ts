@@ -147,7 +147,9 @@ kafka-topics --create --topic "$1"`;
     );
     expect(system).toMatchObject({
       brokers: 3,
-      guesses: expect.arrayContaining([{ key: "cluster.zookeeper", value: "3", isUnsafe: false }]),
+      guesses: expect.arrayContaining([
+        expect.objectContaining({ key: "cluster.zookeeper", readings: { safe: "3", unsafe: "1" } }),
+      ]),
     });
     expect(system.warnings).toContain("needs 3 brokers");
   });
@@ -494,10 +496,12 @@ describe("clients", () => {
   });
 });
 
-test("broker ids that follow the controllers' add no brokers, and missing replicas get a warning", () => {
+test("broker ids that follow the controllers' add no brokers, and the ISR is kept", () => {
   const text = `Topic: t PartitionCount: 1 ReplicationFactor: 3 Configs: cleanup.policy=compact, delete
   Partition: 0 Leader: 5 Replicas: 5,6,4 Isr: 5,6`;
   const system = read({ "topics.txt": text });
   expect(system).toMatchObject({ brokers: 3, topicConfig: { "cleanup.policy": "compact,delete" } });
-  expect(system.warnings).toContain("under-replicated");
+  expect(systemIn({ "topics.txt": text }).topics[0].states).toMatchObject([
+    { leader: 5, isr: [5, 6] },
+  ]);
 });

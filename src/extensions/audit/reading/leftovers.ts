@@ -7,6 +7,7 @@ import type { LibraryName } from "../formats/clients/client-libraries.ts";
 import { baseName, folderOf, pathFrom } from "../formats/contents.ts";
 import { mentionsIn } from "../formats/mentions.ts";
 import type { Disk, Source } from "../formats/sources.ts";
+import { listed } from "../formats/text/listed.ts";
 import { ANYTHING, MORE_TOPICS, type Unknown, unknownNote } from "../formats/unknown.ts";
 import { NO_SETTINGS, type Skipped } from "./readings.ts";
 
@@ -48,7 +49,6 @@ const OTHER_CLIENTS = anyOf(
 );
 const REDPANDA = /(redpandadata|vectorized)\/redpanda(?![\w-])/;
 const IN_CODE = "the client's settings in source code are not read. Give them with";
-const NAMES_MAX = 5;
 
 /** Returns a disk that records the other files that a source refers to, such as a mounted properties file. */
 export function watched(disk: Disk, { files }: Source, referenced: Set<string>): Disk {
@@ -64,11 +64,6 @@ export function watched(disk: Disk, { files }: Source, referenced: Set<string>):
       return { ...neighbors, read };
     },
   };
-}
-
-export function listed(files: readonly string[]): string {
-  const more = files.length - NAMES_MAX;
-  return files.slice(0, NAMES_MAX).join(", ") + (more > 0 ? ` and ${more} more` : "");
 }
 
 /** Warns about the files that seem to matter, although no reader found a setting in them. */

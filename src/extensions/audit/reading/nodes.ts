@@ -8,14 +8,14 @@ import { plural } from "../../../util/numbers.ts";
 import { type Deployment, USUAL_ZONES } from "../formats/deployment.ts";
 import { brokersOf } from "../formats/node-settings.ts";
 import { type Pool, totalOf } from "../formats/pools.ts";
-import type { NodeFile, System } from "../system.ts";
-import { quorumZonesOf } from "../system.ts";
+import { SIZES_MAX } from "../formats/topics/reported.ts";
+import { type Broker, MIN_ISR, type NodeFile, quorumZonesOf, type System } from "../system.ts";
 import type { Reading } from "./readings.ts";
 import type { Remarks } from "./remarks.ts";
 
 const ZONE_NAMES = ["a", "b", "c"];
-/** The eligible leader replicas of later releases would hide a loss. */
-const WITHOUT_ELIGIBLE_LEADERS = "4.0";
+/** Later releases can hide a loss, with eligible leader replicas or with a stricter high watermark. */
+const LESS_SAFE_RELEASES = { kraft: "4.0", zookeeper: "3.6" };
 const NODE_COUNT = /^cluster\.(brokers|controllers|combined|racks)$/;
 
 export interface Nodes {
@@ -123,11 +123,15 @@ function countsOf(
   ];
 }
 
-/** Returns the control plane and the release that follow from the files together. Explicit values win. */
+/**
+ * Returns the control plane and the release that follow from the files together. Explicit values win.
+ * `isDecided` is true if files of this kind choose the release.
+ */
 export function impliedRelease(
   overrides: readonly Override[],
   { zookeeperHosts = 0, releaseSource }: Deployment,
   from: string,
+  isDecided: boolean,
   remarks: Remarks,
 ): Override[] {
   const given = (name: string) =>
@@ -137,13 +141,12 @@ export function impliedRelease(
   const release = findRelease(named?.value ?? given("kafka") ?? "");
   const hasZooKeeper = zookeeperHosts > 0 || given("zookeeper") !== undefined;
   const mode = given("mode") ?? (hasZooKeeper ? "zookeeper" : (release?.modes[0] ?? "kraft"));
-  const hasCluster = overrides.some(
-    ({ key, from: file }) => file && /^(cluster\.|mode$)/.test(key),
-  );
-  const usual = release?.name ?? (mode === "kraft" ? NEWEST_KAFKA.name : "3.9");
-  const isUnsafe = named === undefined && hasCluster && usual === NEWEST_KAFKA.name;
-  const kafka = isUnsafe ? WITHOUT_ELIGIBLE_LEADERS : usual;
-  if (named === undefined) remarks.guess({ key: "kafka", value: kafka, isUnsafe });
+  const kafka = release?.name ?? (mode === "kraft" ? NEWEST_KAFKA.name : "3.9");
+  const older = LESS_SAFE_RELEASES[mode === "kraft" ? "kraft" : "zookeeper"];
+  const readings = { safe: kafka, unsafe: older < kafka ? older : kafka };
+  if (named === undefined && isDecided)
+    remarks.guess({ key: "kafka", value: kafka, isUnsafe: false, readings });
+  else if (named === undefined) remarks.takeDefault(`--kafka ${kafka}`);
   else if (named.from && releaseSource) remarks.assume(releaseSource);
   const servers = mode === "zookeeper" && zookeeperHosts > 1;
   return [
@@ -163,19 +166,19 @@ export function placeNodes(
   cluster: Scenario["cluster"],
   pools: readonly Pool[],
   deployment: Deployment,
+  brokerIds: readonly number[],
   remarks: Remarks,
 ): Placement {
-  const { brokers: count, zookeeper, controllers = 0, combined = false, firstBroker = 1 } = cluster;
+  const { zookeeper, controllers = 0, combined = false, firstBroker = 1 } = cluster;
   const listed = brokersOf(pools).flatMap((pool) =>
     Array.from({ length: pool.replicas }, () => pool),
   );
+  const count =
+    deployment.isLive && cluster.brokers === SIZES_MAX["brokers"] ? listed.length : cluster.brokers;
   const isComplete = listed.length === count;
   const racks = listed.flatMap(({ rack }) => rack ?? []);
   const isPartial = racks.length > 0 && racks.length < listed.length;
-  if (isPartial && new Set(listed.map(({ from }) => from)).size > 1) {
-    remarks.warn("only some brokers have a rack, so this audit has none");
-    if (cluster.racks === undefined) remarks.guess({ key: "cluster.racks", isUnsafe: false });
-  }
+  if (isPartial) warnOfMissingRacks(listed, cluster, remarks);
   const named = cluster.racks ?? (racks.length === count ? racks : undefined);
   const isRackAware =
     named !== undefined || deployment.zones !== undefined || (racks.length > 0 && !isPartial);
@@ -185,25 +188,25 @@ export function placeNodes(
       `${plural(usual.length, "zone")}, ${isRackAware ? "each a rack" : "which Kafka does not know"}`,
     );
   }
-  const ofControllers = (combined || zookeeper > 0 || named === undefined ? [] : pools)
-    .flatMap(({ roles, rack, replicas }) =>
-      rack && roles.includes("controller") ? Array<string>(replicas).fill(rack) : [],
-    )
-    .slice(0, controllers);
+  const ofControllers = named === undefined ? [] : controllerRacksOf(pools, cluster);
   const names = zoneNames([...(named ?? usual), ...ofControllers]);
   const pattern = names.slice(0, (named ?? usual).length);
   const placed = names.slice(pattern.length);
   const zones = deployment.isManaged && named === undefined ? ZONE_NAMES : [...new Set(names)];
   const voters = listed.flatMap(({ roles }, i) => (roles.includes("controller") ? i : []));
   const votes = (i: number): boolean =>
-    named !== undefined && isComplete && voters.length === controllers
+    (named !== undefined || brokerIds.length > 0) && isComplete && voters.length === controllers
       ? voters.includes(i)
       : i < controllers;
+  const hasIds = (isComplete || deployment.isLive) && listed.every(({ id }) => id !== undefined);
+  const ids = hasIds ? listed.map(({ id }) => id) : brokerIds;
   const placement: Placement = {
     brokers: Array.from({ length: count }, (_, i) => ({
       zone: pattern[i % pattern.length] as string,
       isController: combined && votes(i),
       config: cluster.brokerConfig[firstBroker + i],
+      ...(brokerIds.length > 0 &&
+        stateOf(isComplete || deployment.isLive ? listed[i] : undefined, ids[i], cluster)),
     })),
     zones,
     isRackAware,
@@ -222,6 +225,41 @@ export function placeNodes(
   if (!combined && named !== undefined && zones.length > 1 && unplaced.length > 0)
     remarks.assume(`the quorum's members without a rack are in the zones ${unplaced.join(", ")}`);
   return placement;
+}
+
+function warnOfMissingRacks(
+  brokers: readonly Pool[],
+  { racks }: Scenario["cluster"],
+  remarks: Remarks,
+): void {
+  if (new Set(brokers.map(({ from }) => from)).size === 1) return;
+  remarks.warn("only some brokers have a rack, so this audit has none");
+  if (racks === undefined) remarks.guess({ key: "cluster.racks", isUnsafe: false });
+}
+
+function controllerRacksOf(
+  pools: readonly Pool[],
+  { combined, controllers = 0 }: Scenario["cluster"],
+): string[] {
+  return (combined ? [] : pools)
+    .flatMap(({ roles, rack, replicas }) =>
+      rack && roles.includes("controller") ? Array<string>(replicas).fill(rack) : [],
+    )
+    .slice(0, controllers);
+}
+
+function stateOf(
+  pool: Pool | undefined,
+  id: number | undefined,
+  { combined, config }: Scenario["cluster"],
+): Partial<Broker> {
+  const { isDown, roles = [], minIsr = 0 } = pool ?? {};
+  return {
+    id,
+    ...(isDown && { isDown }),
+    ...(!combined && pool?.id !== undefined && roles.includes("controller") && { isVoter: true }),
+    ...(minIsr > Number(config[MIN_ISR] ?? 1) && { minIsr }),
+  };
 }
 
 /** Replaces the characters that a zone's name cannot have, and keeps different racks apart. */

@@ -67,7 +67,7 @@ test("an application's main file is not another profile", () => {
 
 test.each([
   ["acme/our-kafka:3.9.1", "3.9"],
-  ["acme/our-kafka:1.2.0", "4.0"],
+  ["acme/our-kafka:1.2.0", "4.4"],
 ])("the image %s runs Kafka %s", (image, expected) => {
   const text = `services: { k: { image: "${image}", environment: [KAFKA_NODE_ID=1, "KAFKA_PROCESS_ROLES=broker,controller", KAFKA_LISTENERS=x] } }`;
   expect(read({ "compose.yaml": text }).kafka).toBe(expected);
@@ -87,10 +87,11 @@ const warnings = ({ notes }) => notes.map(({ warning }) => warning).join("\n");
 const strimzi = (replicas, minIsr) =>
   `apiVersion: kafka.strimzi.io/v1beta2\nkind: Kafka\nspec:\n  zookeeper: { replicas: 3 }\n  kafka:\n    replicas: ${replicas}\n    config:\n      min.insync.replicas: ${minIsr}`;
 
-test("an error names the line of the topic that has it", () => {
+test("a value that the model cannot take is reported with its topic and line", () => {
   const topic = (name, factor, minIsr) =>
     `Topic: ${name} PartitionCount: 1 ReplicationFactor: ${factor} Configs: min.insync.replicas=${minIsr}`;
-  expect(() => read({ "t.txt": `${topic("a", 3, 0)}\n${topic("b", 2, 2)}` })).toThrow("t.txt:1:");
+  const text = `${topic("a", 3, 0)}\n${topic("b", 2, 2)}`;
+  expect(warnings(read({ "t.txt": text }))).toMatch(/t.txt:1: .*"0" of a,/);
 });
 
 test("a container's settings keep their line in an env_file and in a script", () => {

@@ -6,6 +6,8 @@ import type { Guess } from "../system.ts";
 export class Remarks {
   readonly assumptions: string[] = [];
   readonly guesses: Guess[] = [];
+  /** The flags that would state the defaults that were taken. */
+  readonly defaults: string[] = [];
   readonly notes: SettingNote[] = [];
 
   /** Records a value that the files left open. */
@@ -13,14 +15,19 @@ export class Remarks {
     this.assumptions.push(text);
   }
 
-  /** Records an unknown value that matters. `--fail-on` does not pass while there is one. */
+  /** Records an unknown value that matters.  */
   guess(guess: Guess): void {
     this.guesses.push(guess);
   }
 
-  /** Like `guess`, for a value that no file mentions and that gets a usual value. */
-  guessUsual(key: string, value: number): void {
-    this.guess({ key, value: `${value}`, isUnsafe: false });
+  /** Records the default for a value that files of this kind never state. */
+  takeDefault(flag: string): void {
+    this.defaults.push(flag);
+  }
+
+  defaultNotes(): SettingNote[] {
+    const warning = `the files leave out values, which get their defaults. To state them, adjust and pass ${this.defaults.join(" ")}`;
+    return this.defaults.length > 0 ? [warningNote("file", warning)] : [];
   }
 
   warn(text: string): void {

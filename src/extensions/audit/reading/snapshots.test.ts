@@ -68,7 +68,7 @@ test("the least safe broker stands for all", () => {
   expect(systemOf({ brokers }).config[MIN_ISR]).toBe(1);
 });
 
-test("a broker that is down gets the unsafe rack and settings, until they are known", () => {
+test("a broker that is down gets the unsafe rack, and does not weaken the settings of the others", () => {
   const changes = {
     brokers: BROKERS.with(3, { id: 1001, rack: DOWN, config: DOWN }),
     topics: orders([5, 1001]),
@@ -76,8 +76,8 @@ test("a broker that is down gets the unsafe rack and settings, until they are kn
   const guessed = systemOf(changes);
   expect([guessed.brokers[3].zone, guessed.config[MIN_ISR], guessed.guesses.length]).toEqual([
     "b",
-    1,
     2,
+    1,
   ]);
   const known = systemOf({ ...changes, clusterWide: [MIN_ISR] }, { racks: "a,b,c,c" });
   expect([known.brokers[3].zone, known.config[MIN_ISR], known.guesses]).toEqual(["c", 2, []]);

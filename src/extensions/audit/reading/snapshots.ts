@@ -13,8 +13,8 @@ export function preferSnapshot(readings: readonly Reading[]): readonly Reading[]
   if (snapshot === undefined) return readings;
   const others = readings.filter((reading) => reading !== snapshot);
   const deployment = others.some((other) => isCluster(other) && !isOfSnapshot(other))
-    ? {}
-    : { storageDoubt: STORAGE_DOUBT };
+    ? snapshot.deployment
+    : { ...snapshot.deployment, storageDoubt: STORAGE_DOUBT };
   return [{ ...snapshot, deployment }, ...others.map((other) => withoutCluster(other, snapshot))];
 }
 
@@ -42,6 +42,7 @@ function withoutCluster(reading: Reading, snapshot: Reading): Reading {
   if (overrides.length === reading.overrides.length && reading.pools.length === 0) return reading;
   const {
     zones: _,
+    groups: _groups,
     zookeeperHosts: __,
     releaseSource: _source,
     ...deployment

@@ -7,9 +7,11 @@ import { isSimulated, settingOf } from "../../../scenario/settings/names/spellin
 import { groupBy } from "../../../util/group-by.ts";
 import { baseName, type NamedText } from "../formats/contents.ts";
 import { type Disk, readSource, type Source } from "../formats/sources.ts";
+import { isConditional, linesInBlocks } from "../formats/text/blocks.ts";
+import { listed } from "../formats/text/listed.ts";
 import { expanded, variablesIn } from "../formats/topics/shell.ts";
 import { unknownNote, unknownSetting, unreadNote } from "../formats/unknown.ts";
-import { listed, textOf } from "./leftovers.ts";
+import { textOf } from "./leftovers.ts";
 import type { Reading } from "./readings.ts";
 
 const TEMPLATE = /\.(sh|bash|j2|t\w*pl|template|erb)$|(^|\/)templates\/.*\.properties$/;
@@ -50,14 +52,21 @@ function settingsIn(text: string, ofAnsible: ReadonlyMap<string, string | null>)
     );
     return /^[\w.,:@-]+$/.test(result) ? result : null;
   };
+  const conditional = linesInBlocks(text.split("\n"));
+  let end = 0;
   const found = text.split("\n").flatMap((row, i) => {
+    const start = end;
+    end += row.length + 1;
     const all = /^\s*#/.test(row) ? [] : [...row.matchAll(ASSIGNMENT)];
     // Only the replacement in a sed command is a value.
-    return (/\bsed\b/.test(row) ? all.slice(-1) : all).map(([, name = "", value = ""]) => ({
-      name: settingOf(name),
-      value: resolved(value),
-      line: i + 1,
-    }));
+    return (/\bsed\b/.test(row) ? all.slice(-1) : all).map(
+      ({ 1: name = "", 2: value = "", index }) => ({
+        name: settingOf(name),
+        value:
+          conditional.has(i + 1) || isConditional(text, start + index) ? null : resolved(value),
+        line: i + 1,
+      }),
+    );
   });
   const relevant = found.filter(
     ({ name }) => QUORUM.test(name) || (isSimulated(name, "broker") && !name.startsWith("log.dir")),

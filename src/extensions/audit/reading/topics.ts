@@ -3,12 +3,16 @@
 import type { Override } from "../../../scenario/overrides.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
 import { groupBy } from "../../../util/group-by.ts";
+import type { PartitionState } from "../formats/topics/partition-state.ts";
 import {
+  type Config,
+  isOfCoordinators,
   MIN_ISR,
   OFFSETS_FACTOR,
   type Topic,
   TRANSACTIONS_FACTOR,
   TRANSACTIONS_MIN_ISR,
+  UNCLEAN,
 } from "../system.ts";
 import type { Placement } from "./nodes.ts";
 import type { Reading } from "./readings.ts";
@@ -28,8 +32,7 @@ const INTERNAL: { readonly [key: string]: string } = {
 export interface DescribedTopic {
   readonly name: string;
   readonly origins: readonly Override[];
-  /** The broker ids of each partition's replicas. */
-  readonly replicas: readonly (readonly number[])[] | undefined;
+  readonly states: readonly PartitionState[] | undefined;
   /** The name of the first topic that has the same replication factor and settings. */
   readonly like: string;
 }
@@ -39,6 +42,8 @@ export interface Topics {
   readonly described: readonly DescribedTopic[];
   /** For the topics that others are like, and for Kafka's own. */
   readonly overrides: readonly Override[];
+  /** The coordinators' topics, if their partitions are described. */
+  readonly internal: readonly DescribedTopic[];
   readonly brokerIds: readonly number[];
 }
 
@@ -61,7 +66,7 @@ export function addUpTopics(readings: readonly Reading[], given: readonly Overri
   );
   const byName = groupBy(all, nameOf);
   const names = [...new Set([...byName.keys(), ...singledOut])].flatMap((name) =>
-    name === undefined || name.startsWith("__") ? [] : name,
+    name === undefined || isOfCoordinators({ name }) ? [] : name,
   );
   const firsts = new Map<string, string>();
   const described = names.sort().map((name): DescribedTopic => {
@@ -73,7 +78,7 @@ export function addUpTopics(readings: readonly Reading[], given: readonly Overri
     return {
       name,
       origins,
-      replicas: assignments.get(name),
+      states: assignments.get(name),
       like: firsts.get(signature) as string,
     };
   });
@@ -88,45 +93,79 @@ export function addUpTopics(readings: readonly Reading[], given: readonly Overri
       ...(byName.get(undefined) ?? []),
       ...own.filter((one) => !["replicas", "name"].includes(fieldOf(one))),
     ],
-    brokerIds: [...new Set([...assignments.values()].flat(2))].sort((a, b) => a - b),
+    internal: [...assignments].flatMap(([name, states]) =>
+      isOfCoordinators({ name })
+        ? { name, states, like: name, origins: byName.get(name) ?? [] }
+        : [],
+    ),
+    brokerIds: [
+      ...new Set([...assignments.values()].flat().flatMap(({ replicas }) => replicas)),
+    ].sort((a, b) => a - b),
   };
 }
 
 /** Returns every topic. One whose partitions differ in size appears once for each size. */
 export function topicsOf(
-  { described, brokerIds }: Topics,
-  resolved: Scenario["topics"],
+  { described, internal, brokerIds }: Topics,
+  { topics: resolved, cluster }: Scenario,
   { ids }: Placement,
   remarks: Remarks,
 ): Topic[] {
-  if (described.length === 0)
-    return resolved.map((one) => ({ ...one, assignment: null, origins: [] }));
-  const byName = new Map(resolved.map((one) => [one.name, one]));
+  const assumed =
+    described.length > 0
+      ? []
+      : resolved.map((topic) => ({ ...topic, assignment: null, origins: [] }));
+  const models = [...resolved, ...internal.map((topic) => internalModel(topic, cluster.config))];
+  const byName = new Map(models.map((model) => [model.name, model]));
   const order = ids?.includes(undefined) && brokerIds.length === ids.length ? brokerIds : ids;
   const isPlaced = order !== null && brokerIds.every((id) => order.includes(id));
   if (!isPlaced && brokerIds.length > 0) {
     remarks.assume(
-      "the replicas are wherever Kafka could put them, because their brokers' zones are not known",
+      "in a lost zone, the replicas are wherever Kafka could put them, because their brokers' zones are not known",
     );
   }
-  return described.flatMap(({ name, like, origins, replicas }): Topic[] => {
-    const { config, ...model } = byName.get(like) as Scenario["topics"][number];
+  const topics = [...described, ...internal].flatMap(({ name, like, origins, states }): Topic[] => {
+    const { config, ...model } = byName.get(like) as Model;
     const stated = (field: string): number =>
       Number(origins.findLast((one) => fieldOf(one) === field)?.value);
     const { replicationFactor } = model;
     // The command line may have changed the replication factor.
-    if (replicas === undefined || stated("replicationFactor") !== replicationFactor) {
+    if (states === undefined || stated("replicationFactor") !== replicationFactor) {
       const partitions = stated("partitions") || model.partitions;
       return [{ name, partitions, replicationFactor, config, assignment: null, origins }];
     }
-    const sizes = groupBy(replicas, ({ length }) => length);
+    const sizes = groupBy(states, ({ replicas }) => replicas.length);
     return [...sizes].map(([size, own]) => ({
       name,
       partitions: sizes.size === 1 ? stated("partitions") : own.length,
       replicationFactor: size,
       config,
-      assignment: isPlaced ? own.map((some) => some.map((id) => order.indexOf(id))) : null,
+      assignment: isPlaced
+        ? own.map(({ replicas }) => replicas.map((id) => order.indexOf(id)))
+        : null,
+      states: own,
       origins,
     }));
   });
+  return [...assumed, ...topics];
+}
+
+type Model = Pick<Topic, "name" | "partitions" | "replicationFactor" | "config">;
+
+/** A trial creates a coordinator's topic from the brokers' settings, which the command line may have changed. */
+function internalModel({ name, origins }: DescribedTopic, brokers: Config): Model {
+  const own = (field: string): unknown =>
+    brokers[INTERNAL[`topics[${name}].${field}`] ?? ""] ??
+    origins.findLast((origin) => fieldOf(origin) === field)?.value;
+  const minIsr = own(`config.${MIN_ISR}`);
+  const unclean = own(`config.${UNCLEAN}`);
+  return {
+    name,
+    partitions: Number(own("partitions")),
+    replicationFactor: Number(own("replicationFactor")),
+    config: {
+      ...(minIsr !== undefined && { [MIN_ISR]: Number(minIsr) }),
+      ...(unclean !== undefined && { [UNCLEAN]: unclean === "true" }),
+    },
+  };
 }

@@ -1,8 +1,9 @@
-/** Decides which unknown values matter to an audit, and gives each its unsafe reading if it has one. */
+/** Decides which unknown values matter to an audit, and gives each its safe or its unsafe reading. */
 
 import type { Override } from "../../../scenario/overrides.ts";
 import type { SettingNote } from "../../../scenario/settings/read-settings.ts";
 import type { Unknown } from "../formats/unknown.ts";
+import { COPIES } from "../setting-rules.ts";
 import { type Guess, MIN_ISR, UNCLEAN } from "../system.ts";
 import type { Reading, Readings } from "./readings.ts";
 import { emptied } from "./readings.ts";
@@ -11,17 +12,24 @@ import type { Remarks } from "./remarks.ts";
 /** The name of an override that stands for an unknown value. */
 export const UNSAFE_READING = "unknown, so the unsafe reading";
 
-const UNSAFE: { readonly [setting: string]: string } = {
-  [MIN_ISR]: "1",
-  [UNCLEAN]: "true",
-  "transaction.state.log.min.isr": "1",
-  "eligible.leader.replicas.enable": "false",
-  acks: "1",
-  "enable.idempotence": "false",
-  retries: "0",
-  "enable.auto.commit": "true",
-  "auto.offset.reset": "latest",
+const READINGS: { readonly [setting: string]: Guess["readings"] } = {
+  [MIN_ISR]: { safe: "2", unsafe: "1" },
+  [UNCLEAN]: { safe: "false", unsafe: "true" },
+  "transaction.state.log.min.isr": { safe: "2", unsafe: "1" },
+  "eligible.leader.replicas.enable": { safe: "true", unsafe: "false" },
+  acks: { safe: "all", unsafe: "1" },
+  "enable.idempotence": { safe: "true", unsafe: "false" },
+  retries: { safe: "2147483647", unsafe: "0" },
+  "enable.auto.commit": { safe: "false", unsafe: "true" },
+  "auto.offset.reset": { safe: "earliest", unsafe: "latest" },
 };
+
+/** What the rest of the system allows the safe reading to be. */
+export interface SafeLimits {
+  readonly brokers: number;
+  readonly allowsIdempotence: boolean;
+}
+
 const FACTOR = /replication\.?factor$/i;
 /** Sizes and long periods play no part in a miniature. Any other simulated setting matters. */
 const HARMLESS = /partitions$|retention|segment|roll\.|bytes$|\.size$|memory$|^delete\.topic/;
@@ -42,7 +50,7 @@ function settingIn(key: string): string {
 }
 
 export function hasUnsafeReading(key: string): boolean {
-  return settingIn(key) in UNSAFE;
+  return settingIn(key) in READINGS;
 }
 
 function statedIn(readings: readonly Reading[]): Map<string, string> {
@@ -100,8 +108,21 @@ class Certainties {
     );
   }
 
-  unsafeValueOf(key: string): string | undefined {
-    if (!FACTOR.test(key)) return UNSAFE[settingIn(key)];
+  readingsOf(
+    key: string,
+    { brokers = COPIES, allowsIdempotence = true }: Partial<SafeLimits> = {},
+  ): Guess["readings"] {
+    const setting = settingIn(key);
+    if (setting === "name")
+      return { safe: "absent", unsafe: key.slice("topics[".length, -"].name".length) };
+    if (setting === "enable.idempotence" && !allowsIdempotence)
+      return { safe: "false", unsafe: "false" };
+    if (!FACTOR.test(key)) return READINGS[setting];
+    const unsafe = this.#fewestReplicas(key);
+    return { safe: `${Math.max(Number(unsafe), Math.min(COPIES, brokers))}`, unsafe };
+  }
+
+  #fewestReplicas(key: string): string {
     // With fewer replicas than have to be in sync, the topic would never have accepted a write.
     const least = key.includes("transaction") ? "transaction.state.log.min.isr" : MIN_ISR;
     return (
@@ -114,42 +135,64 @@ class Certainties {
 }
 
 /**
- * Returns the readings with the unsafe values added, and records each guess. `given` is the command line, and
- * `hasLibrary` is true if it names a library, whose defaults the clients then have.
+ * Returns the readings with a value for each unknown setting, and records each guess. The clients have the
+ * defaults of `library`, if the command line names one.
  */
-export function withUnsafeReadings(
+export function withReadings(
   { readings, notes }: Omit<Readings, "skipped">,
-  given: readonly Override[],
-  hasLibrary: boolean,
+  {
+    overrides,
+    library,
+    safe,
+  }: {
+    readonly overrides: readonly Override[];
+    readonly library?: string | undefined;
+    readonly safe?: SafeLimits;
+  },
   remarks: Remarks,
 ): Reading[] {
-  const known = new Certainties(readings, given);
+  if (![...notes, ...readings.flatMap((reading) => reading.notes)].some(({ unknown }) => unknown))
+    return [...readings];
+  const known = new Certainties(readings, overrides);
   const guessesOf = ({ unknown }: SettingNote, reading: Reading): Guess[] => {
     if (unknown === undefined) return [];
-    const { keys, from = reading.source.files[0].file, line } = unknown;
-    if (keys.length === 0) return [{ key: null, from, line, isUnsafe: false }];
+    const { keys, from = reading.source.files[0].file, line, unlessStated: _, ...advice } = unknown;
+    if (keys.length === 0) return [{ key: null, from, line, isUnsafe: false, ...advice }];
     return keys
       .filter((key) => !known.settles(key, unknown, reading))
-      .filter((key) => !(hasLibrary && unknown.unlessStated && key.startsWith("producers")))
+      .filter((key) => !(library && unknown.unlessStated && key.startsWith("producers")))
       .map((key) => {
-        const value = known.unsafeValueOf(key);
-        return { key, value, from, line, isUnsafe: value !== undefined };
+        const both = known.readingsOf(key, safe);
+        return {
+          key,
+          value: both?.unsafe,
+          from,
+          line,
+          isUnsafe: both !== undefined,
+          readings: both,
+          ...advice,
+        };
       });
   };
   const completed = (reading: Reading): Reading => {
-    const unsafe = reading.notes.flatMap((note) =>
+    const added = reading.notes.flatMap((note) =>
       guessesOf(note, reading).flatMap((guess): Override[] => {
         remarks.guess(guess);
-        const { key, value, from } = guess;
+        const { key, from } = guess;
+        const value = safe ? guess.readings?.safe : guess.value;
         // Only a single setting is written on the line that leaves it open.
         const line =
           note.unknown?.keys.length === 1 && !note.unknown.unlessStated ? guess.line : undefined;
         return key && value ? [{ key, value, from, line, name: UNSAFE_READING }] : [];
       }),
     );
-    const keys = new Set(unsafe.map(({ key }) => key));
+    const keys = new Set(added.map(({ key }) => key));
     const kept = reading.overrides.filter(({ key }) => !keys.has(key));
-    return { ...reading, overrides: [...kept, ...unsafe] };
+    const absent = [...keys].flatMap((key) =>
+      safe && settingIn(key) === "name" ? key.replace(/name$/, "") : [],
+    );
+    const exists = ({ key }: Override): boolean => !absent.some((topic) => key.startsWith(topic));
+    return { ...reading, overrides: [...kept, ...added].filter(exists) };
   };
   // What the folder's other files leave open counts as one more source, and so as a client of its own.
   const others = readings

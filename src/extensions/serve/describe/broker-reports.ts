@@ -16,6 +16,8 @@ export interface BrokerReport {
   readonly settings: Settings | Unread;
   /** The topics in its log directories. They are not read if it has no authorizer that could hide any. */
   readonly stored: readonly string[] | Unread;
+  /** The groups that it coordinates. They only give names to the partitions of `__consumer_offsets`. */
+  readonly groups: readonly string[];
 }
 
 export function settingsOf(result: DescribedConfig | undefined): Settings | Unread {
@@ -29,9 +31,11 @@ export async function reportOf(id: number, broker: Describer): Promise<BrokerRep
     const settings = settingsOf((await broker.configs(BROKER_RESOURCE, [`${id}`], true))[0]);
     const known = isUnread(settings) ? [] : settings;
     const stored = hasNoAuthorizer(known) ? [] : await storedTopics(broker).catch(unread);
-    return { release: releaseOf(versions, known), settings, stored };
+    const listed = await broker.describe("ListGroups").catch(unread);
+    const groups = isUnread(listed) ? [] : listed.groups.map(({ groupId }) => groupId);
+    return { release: releaseOf(versions, known), settings, stored, groups };
   } catch (error) {
-    return { release: undefined, settings: unread(error), stored: unread(error) };
+    return { release: undefined, settings: unread(error), stored: unread(error), groups: [] };
   } finally {
     broker.close();
   }
@@ -89,8 +93,9 @@ function ensembleOf(hosts: readonly string[]): number | Unread {
   return { unknown: "zookeeper.connect has one address, which may stand for several" };
 }
 
-async function votersOf(broker: Describer): Promise<number[]> {
+async function votersOf(broker: Describer): Promise<number[] | Unread> {
   const partition = (await broker.describe("DescribeQuorum")).topics[0]?.partitions[0];
   check(partition?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR);
-  return partition?.currentVoters.map(({ replicaId }) => replicaId) ?? [];
+  const voters = partition?.currentVoters.map(({ replicaId }) => replicaId) ?? [];
+  return voters.length > 0 ? voters : { unknown: "none are listed" };
 }

@@ -20,6 +20,7 @@ const REQUESTS = {
   DescribeQuorum: {
     topics: [{ topicName: "__cluster_metadata", partitions: [{ partitionIndex: 0 }] }],
   },
+  ListGroups: {},
   ListPartitionReassignments: { topics: null },
 } as const;
 

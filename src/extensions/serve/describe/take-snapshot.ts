@@ -1,8 +1,11 @@
 /** Reads a running cluster's brokers, quorum, features, settings and topics. */
+
 import { DYNAMIC_DEFAULT_BROKER_CONFIG, TOPIC_RESOURCE } from "../../../protocol/constants.ts";
 import { ErrorCode } from "../../../protocol/errors.ts";
 import { UsageError } from "../../../util/usage-error.ts";
+import { TOPIC_NAME } from "../../audit/formats/contents.ts";
 import {
+  DOWN,
   isUnread,
   type Snapshot,
   type SnapshotBroker,
@@ -26,7 +29,6 @@ import { KeptSettings, type Settings } from "./kept-settings.ts";
 
 /** Keeps each response to a few hundred kilobytes. */
 const TOPICS_PER_REQUEST = 200;
-const DOWN: Unread = { unknown: "down" };
 
 interface Bootstrap {
   readonly broker: Describer;
@@ -61,6 +63,8 @@ export async function takeSnapshot(
       broker.close();
     }
   }
+  const [tls, ...otherTls] = config.otherTls;
+  if (tls !== undefined) return takeSnapshot(servers, { ...config, tls, otherTls });
   const stores = config.tls === undefined ? "" : ", and check the stores";
   const hint = `Check that this is a broker's listener for security.protocol=${config.protocol}${stores}. --command-config gives these settings`;
   throw new UsageError(`cannot read the cluster: ${[...failures, hint].join("\n")}`);
@@ -104,6 +108,7 @@ async function snapshotOf(bootstrap: Bootstrap, config: CommandConfig): Promise<
       (a, b) => a.id - b.id,
     ),
     topics,
+    groups: [...new Set(reports.flatMap(({ groups }) => groups))].sort(),
   };
 }
 
@@ -134,7 +139,9 @@ async function topicsOf(
   kept: KeptSettings,
 ): Promise<SnapshotTopic[]> {
   const listed = metadata.topics
-    .flatMap(({ name, partitions }) => (name && partitions.length > 0 ? { name, partitions } : []))
+    .flatMap(({ name, partitions }) =>
+      name && TOPIC_NAME.test(name) && partitions.length > 0 ? { name, partitions } : [],
+    )
     .sort((a, b) => (a.name < b.name ? -1 : 1));
   const former = isUnread(reassignments) ? null : reassignments;
   const topics: SnapshotTopic[] = [];
@@ -153,20 +160,25 @@ async function topicsOf(
       const settings = isUnread(results)
         ? results
         : settingsOf(results.find(({ resourceName }) => resourceName === name));
-      const replicas = partitions
-        .toSorted((a, b) => a.partitionIndex - b.partitionIndex)
-        .map(
-          ({ partitionIndex, replicaNodes }) =>
-            former?.get(`${name}-${partitionIndex}`) ?? replicaNodes,
-        );
+      const ordered = partitions.toSorted((a, b) => a.partitionIndex - b.partitionIndex);
+      const replicas = ordered.map(({ partitionIndex, replicaNodes, isrNodes }) =>
+        brokersAmong([...(former?.get(`${name}-${partitionIndex}`) ?? replicaNodes), ...isrNodes]),
+      );
       topics.push({
         name,
         replicas,
+        leaders: ordered.map(({ leaderId }) => leaderId),
+        isr: ordered.map(({ isrNodes }) => brokersAmong(isrNodes)),
         config: isUnread(settings) ? settings : kept.ofTopic(settings),
       });
     }
   }
   return topics;
+}
+
+/** A hosted service may list placeholders. */
+function brokersAmong(ids: readonly number[]): number[] {
+  return [...new Set(ids)].filter((id) => id >= 0);
 }
 
 /** Metadata leaves out the topics that the user may not describe, without any sign that it does. */
@@ -178,7 +190,7 @@ function hiddenTopicsOf(
   const lists = hasNoAuthorizer(settings) ? [] : reports.map(({ stored }) => stored);
   const hidden = new Set<string | null>(lists.flatMap((names) => (isUnread(names) ? [] : names)));
   for (const { name, partitions } of topics) {
-    if (partitions.length > 0) hidden.delete(name);
+    if (partitions.length > 0 && TOPIC_NAME.test(name ?? "")) hidden.delete(name);
     else hidden.add(name);
   }
   return lists.find(isUnread) ?? hidden.size;

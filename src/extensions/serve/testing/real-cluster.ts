@@ -28,6 +28,10 @@ export interface ClusterPlan {
   /** The protocols of the brokers' listeners besides PLAINTEXT. */
   readonly protocols?: readonly string[];
   readonly logsRequests?: boolean;
+  /** How long a KRaft controller waits for a broker's heartbeat. */
+  readonly sessionMs?: number;
+  /** More options for the servers' JVMs. */
+  readonly javaOptions?: readonly string[];
   /** A folder with the class `OneJvm`, which then runs all nodes in one process. */
   readonly launcher?: string;
 }
@@ -56,6 +60,7 @@ export class RealCluster {
   readonly #keeper = new Keeper(this.#folder);
   readonly #addresses = new Map<string, string | undefined>();
   readonly #processes = new Map<ProcessName, ChildProcess>();
+  readonly #commands = new Map<ProcessName, string[]>();
   readonly #plan: ClusterPlan;
 
   private constructor(plan: ClusterPlan) {
@@ -86,6 +91,16 @@ export class RealCluster {
   /** Shuts a broker down gracefully, and waits until the others have noticed. */
   async stopBroker(id: number): Promise<void> {
     await this.#end(id, "SIGTERM");
+    await this.#awaitBrokers();
+  }
+
+  killBroker(id: number): Promise<void> {
+    return this.#end(id, "SIGKILL");
+  }
+
+  /** Starts a broker again, and waits until the others have noticed. */
+  async restartBroker(id: number): Promise<void> {
+    this.#run(id);
     await this.#awaitBrokers();
   }
 
@@ -170,15 +185,23 @@ export class RealCluster {
     servers: Map<ProcessName, string[]>,
   ): Promise<void> {
     const run = (args: string[], name: ProcessName): void => {
-      const child = spawn("java", [...java, ...args], { detached: true, stdio: "ignore" });
-      this.#keeper.keep(child);
-      this.#processes.set(name, child);
+      this.#commands.set(name, [...(this.#plan.javaOptions ?? []), ...java, ...args]);
+      this.#run(name);
     };
     if (this.#plan.launcher === undefined) {
       await Promise.all(tools.map((args) => promisify(execFile)("java", [...java, ...args])));
       servers.forEach(run);
     } else
       run(["OneJvm", ...[...tools, ...servers.values()].map((args) => args.join("\n"))], "all");
+  }
+
+  #run(name: ProcessName): void {
+    const child = spawn("java", this.#commands.get(name) ?? [], {
+      detached: true,
+      stdio: "ignore",
+    });
+    this.#keeper.keep(child);
+    this.#processes.set(name, child);
   }
 
   #write(name: string, settings: object): string {
@@ -214,7 +237,7 @@ export class RealCluster {
       "initial.broker.registration.timeout.ms": WAIT_MS,
       "controller.quorum.fetch.timeout.ms": 5000,
       "controller.quorum.retry.backoff.ms": 500,
-      "broker.session.timeout.ms": 60_000,
+      "broker.session.timeout.ms": this.#plan.sessionMs ?? 60_000,
       "process.roles": [broker && "broker", isVoter && "controller"].filter(Boolean),
       "controller.listener.names": "CONTROLLER",
       "listener.security.protocol.map": [

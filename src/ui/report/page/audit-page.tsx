@@ -26,6 +26,15 @@ export function AuditPage({ report }: { readonly report: AuditReport }) {
         <SummaryRows
           rows={warnings.length > 0 ? [{ label: LABEL.warning, lines: warnings }, ...rows] : rows}
         />
+        <Commands label="Settle with" commands={report.settle} />
+        {report.exposed.length > 0 && (
+          <section class="panel" id="exposed">
+            <header>
+              <h2>Exposed topics and groups</h2>
+            </header>
+            <Rows rows={[{ label: "Exposed", lines: report.exposed.map(({ text }) => text) }]} />
+          </section>
+        )}
         <section class="panel">
           <header>
             <h2>Incidents</h2>
@@ -108,6 +117,7 @@ function Recommendation({ advice }: { readonly advice: Advice }) {
           { label: "Remains", lines: remaining },
         ]}
       />
+      <Commands label="Run" commands={advice.commands} />
       {comparison.length > 0 && <Comparison rows={comparison} />}
       {tradeOffs.map(({ settings, gains, price: own }) => (
         <Rows
@@ -120,6 +130,23 @@ function Recommendation({ advice }: { readonly advice: Advice }) {
         />
       ))}
     </section>
+  );
+}
+
+function Commands({
+  label,
+  commands,
+}: {
+  readonly label: string;
+  readonly commands: readonly string[];
+}) {
+  if (commands.length === 0) return null;
+  return (
+    <ul class="commands">
+      {commands.map((command) => (
+        <Command key={command} label={label} command={command} />
+      ))}
+    </ul>
   );
 }
 

@@ -1,4 +1,6 @@
-/** Formats an audit: the headline, one table row per incident, the recommendation, and the causes. */
+/** Formats an audit in full: the headline, one table row per incident, the recommendation, and the causes. */
+
+import type { SummaryRow } from "../../../trial/summary/summary.ts";
 import type { Advice } from "../audit-advice.ts";
 import type { AuditReport, IncidentReport } from "../audit-report.ts";
 import type { AuditReading } from "../audit-system.ts";
@@ -8,28 +10,50 @@ import { colored, headlineLine, rowLines } from "./summary-lines.ts";
 import { type Paint, screenWidth, wrap } from "./text.ts";
 
 const GAP = "  ";
+const FIRST_COLUMNS = ["lost", "noWrites", "noReads"];
 
-export function auditLines(report: AuditReport, colors: Paint, isVerbose = false): string[] {
+export function auditLines(report: AuditReport, colors: Paint): string[] {
   return [
     headlineLine(report, colors),
     "",
     ...items("Warning", report.warnings),
     ...rowLines(report.rows),
+    ...commandRow({ label: "Settle with", lines: report.settle }),
     "",
     ...tableLines(report, colors),
     ...adviceLines(report.advice, colors),
-    ...report.incidents
-      .filter(({ isHarmless }) => isVerbose || !isHarmless)
-      .flatMap((incident) => incidentLines(incident, colors)),
+    ...report.incidents.flatMap((incident) => incidentLines(incident, colors)),
   ];
 }
 
-export function readingLines({ warnings, rows, settings }: AuditReading): string[] {
-  const listed = settings.map(({ key, value, origin }) => `${key}=${value} (${origin})`);
-  return [...items("Warning", warnings), ...rowLines(rows), ...items("Settings", listed)];
+export function readingLines({ warnings, rows, settings, settle, parts }: AuditReading): string[] {
+  return [
+    ...items("Warning", warnings),
+    ...rowLines(rows),
+    ...commandRow({ label: "Settle with", lines: settle }),
+    ...items(
+      "Resources",
+      parts.map(({ name, status, file, line }) => `${name}: ${status} (${file}:${line})`),
+    ),
+    ...items("Settings", settingTexts(settings)),
+  ];
 }
 
-function tableLines({ columns, incidents, seeds }: AuditReport, colors: Paint): string[] {
+export function settingTexts(settings: AuditReading["settings"]): string[] {
+  return settings.map(({ key, value, origin }) => `${key}=${value} (${origin})`);
+}
+
+/** Commands are not wrapped, so that they can be pasted. */
+export function commandRow({ label, lines }: SummaryRow): string[] {
+  return commandLines(lines.map((line, i) => [i === 0 ? label : "", line] as const));
+}
+
+/** A brief table has the losses, the outages and the other columns that fit beside them. */
+export function tableLines(
+  { columns, incidents, seeds }: AuditReport,
+  colors: Paint,
+  isBrief = false,
+): string[] {
   const corner = seeds.includes("..") ? `worst of seeds ${seeds}` : `only seed ${seeds}`;
   const first = Math.max(corner.length, ...incidents.map(({ title }) => title.length));
   const widths = columns.map(({ label }, i) =>
@@ -38,15 +62,19 @@ function tableLines({ columns, incidents, seeds }: AuditReport, colors: Paint): 
   // Columns that do not fit the screen continue in a second table.
   const blocks: number[][] = [];
   let left = 0;
-  widths.forEach((width, i) => {
+  const rank = (i: number): number =>
+    Number(isBrief && !FIRST_COLUMNS.includes(columns[i]?.measure ?? ""));
+  for (const [i, width] of [...widths.entries()].sort(([a], [b]) => rank(a) - rank(b))) {
     if (width + GAP.length > left) {
       blocks.push([]);
       left = screenWidth() - GAP.length - first;
     }
     blocks.at(-1)?.push(i);
     left -= width + GAP.length;
-  });
-  return blocks.flatMap((block, index) => {
+  }
+  const omitted = (isBrief ? blocks.splice(1).flat() : []).map((i) => columns[i]?.label);
+  const tables = blocks.flatMap((block, index) => {
+    block.sort((a, b) => a - b);
     const row = (title: string, cell: (i: number) => string) =>
       GAP + [title.padEnd(first), ...block.map((i) => cell(i).padStart(widths[i] ?? 0))].join(GAP);
     return [
@@ -60,6 +88,9 @@ function tableLines({ columns, incidents, seeds }: AuditReport, colors: Paint): 
       }),
     ];
   });
+  const note =
+    GAP + wrap(`--verbose also counts: ${omitted.join(", ")}`, screenWidth(), GAP.length);
+  return omitted.length > 0 ? [...tables, note] : tables;
 }
 
 function incidentLines(incident: IncidentReport, colors: Paint): string[] {
@@ -86,6 +117,7 @@ function adviceLines(advice: Advice, colors: Paint): string[] {
       "Change",
       changes.map(({ text }) => text),
     ),
+    ...commandRow({ label: "Run", lines: advice.commands }),
     ...comparisonLines(advice, colors),
     ...items("Needs", needs),
     ...items("Price", price),

@@ -6,7 +6,7 @@ import { ofApplication } from "../names/owners.ts";
 import type { Entry } from "../text/properties.ts";
 import { fieldsOf, leavesOf, type Tree } from "../text/tree.ts";
 import { interpolate } from "../text/variables.ts";
-import { ANYTHING, unknownSetting } from "../unknown.ts";
+import { ANYTHING, MORE_PARTS, unknownSetting } from "../unknown.ts";
 import { entriesInUse } from "./channels.ts";
 
 export const SPRING_FILE = /^(?:application|bootstrap)(?:-([\w-]+))?\.(?:ya?ml|properties)$/;
@@ -120,7 +120,7 @@ export function addApplication(
   const streams = entries.find(({ name }) => STREAMS.test(name));
   if (streams !== undefined)
     contents.unknown(
-      ANYTHING,
+      MORE_PARTS,
       streams.line,
       "the settings and defaults of Kafka Streams are not applied",
     );

@@ -81,9 +81,10 @@ function serviceOf(
     isBuilt: service.build !== null,
     command: {
       name: "command",
-      value: [typed, ...scripts].join("\n"),
+      value: [typed, ...scripts.values()].join("\n"),
       line: parts.findLast(Boolean)?.line ?? line,
     },
+    scripts: [...scripts.keys()],
     replicas: Math.min(service.replicas, REPLICAS_MAX),
     environment,
     mounted,
@@ -104,7 +105,7 @@ function readMounts(
   contents: FileContents,
 ) {
   const mounted: Entry[] = [];
-  const scripts: string[] = [];
+  const scripts = new Map<string, string>();
   const used = command.match(/[\w./-]+\.(sh|properties)\b/g) ?? [];
   for (const { source: path, target } of mounts) {
     const inside = used.filter((one) => one.startsWith(`${target.replace(/\/$/, "")}/`));
@@ -127,7 +128,7 @@ function readMounts(
       const text = contents.neighbors.read(file);
       if (text === null) unread.push(`the mounted file ${file.replace(/^(\.\/)+/, "")}`);
       else if (isScript) {
-        scripts.push(text);
+        scripts.set(name, text);
         contents.include(file, text);
       } else mounted.push(...readProperties(text, contents.include(file, text) + 1));
     }

@@ -2,6 +2,7 @@
 
 import { isRelevantName } from "../../../../scenario/settings/names/relevance.ts";
 import { isSimulated, meaningOf, settingOf } from "../../../../scenario/settings/names/spelling.ts";
+import { account } from "../accounting/parts.ts";
 import type { FileContents, NodeOrigins } from "../contents.ts";
 import type { NodeUnit } from "../deployment.ts";
 import {
@@ -14,9 +15,10 @@ import {
   isComputed,
 } from "../node-settings.ts";
 import { nodesOf, totalOf } from "../pools.ts";
+import { isConditional } from "../text/blocks.ts";
 import type { Entry } from "../text/properties.ts";
 import type { Syntax } from "../text/syntax.ts";
-import { addCreatedTopics, addListedTopics } from "../topics/created-topics.ts";
+import { addCreatedTopics, addListedTopics, unreadCommands } from "../topics/created-topics.ts";
 import { expanded, plainScript, variablesIn } from "../topics/shell.ts";
 import { ANYTHING, BROKER_SETTINGS, MORE_TOPICS } from "../unknown.ts";
 import {
@@ -40,6 +42,8 @@ export interface Container {
   readonly isBuilt?: boolean;
   /** The entry point, the command and the scripts that they run. Empty if the image's own are used. */
   readonly command: Entry;
+  /** The names of the scripts that `command` includes. */
+  readonly scripts: readonly string[];
   readonly replicas: number;
   readonly environment: readonly Entry[];
   /** The settings in a mounted `server.properties`. */
@@ -90,6 +94,11 @@ export function addContainers<Of extends Container>(
       contents.accounted.add(line);
   }
   for (const container of containers) {
+    accountFor(
+      container,
+      servers.includes(container) || all.some((node) => node.container === container),
+      contents,
+    );
     if (others.flat().some((one) => one.container === container)) continue;
     const isNode = nodes.some((one) => one.container === container);
     addCreatedTopics(container.command, container.environment, contents, foreign);
@@ -128,6 +137,38 @@ export function addContainers<Of extends Container>(
   addNodes(nodes, servers, others.length > 0, contents);
   contents.pools.push(...nodes);
   return nodes;
+}
+
+/** A job on one of Kafka's images is read if each of its commands is. */
+function accountFor(container: Container, isServer: boolean, contents: FileContents): void {
+  const { name, line, image, command, environment, replicas, isBuilt, unit, scripts } = container;
+  const unread = unreadCommands(command, environment, scripts).join("\n");
+  const isJob =
+    command.value !== "" && (BROKER_IMAGE.test(image) || /kafka-topics/.test(command.value));
+  // An application's variables only tell it where Kafka is. Its settings are accounted for one by one.
+  const variables = environment.filter((variable) =>
+    /CREATE_TOPICS|LISTENERS$/.test(variable.name),
+  );
+  const isSetup = (isBuilt || unread !== "") && /init|setup|creat|provision|topic/i.test(name);
+  const describe = (): string =>
+    [
+      unread.replace(/\S+:\d+|--topic\S*/g, ""),
+      isSetup ? name : "",
+      ...variables.map((variable) => variable.name),
+    ].join(" ");
+  const isRead =
+    isServer || replicas === 0 || (image === "" && !isBuilt) || (isJob && unread === "");
+  account(
+    "image",
+    {
+      name: `${unit === "service" ? unit : "workload"} ${name}`,
+      line,
+      isRead,
+      kind: image,
+      describe,
+    },
+    contents,
+  );
 }
 
 /** Moves the settings that a node's command gives from the command's first line to their own. */
@@ -230,7 +271,10 @@ function nodeOf<Of extends Container>(container: Of, from: string): KafkaNode<Of
     const value = one.value === "combined" ? "broker,controller" : one.value;
     return setting === undefined ? [] : { ...one, name: setting, value };
   });
-  const roles = image?.defaults(hasVariable(container))["process.roles"];
+  // An image has default roles only if it runs as a server.
+  const isServer =
+    command.value === "" || STARTS_BROKER.test(command.value) || variables.length > 0;
+  const roles = isServer && image?.defaults(hasVariable(container))["process.roles"];
   const overrides = overridesIn(container);
   const entries = [
     ...(roles && mounted.length === 0 ? [{ name: "process.roles", value: `${roles}`, line }] : []),
@@ -295,9 +339,9 @@ function overridesIn({ command, environment }: Container): Entry[] {
     ([, name = "", value = ""]) =>
       meaningOf(name, "broker") !== null && !(IDENTITY.test(name) && value.includes("$")),
   );
-  return [...written, ...flags].map(([, name = "", value = ""]) => ({
+  return [...written, ...flags].map(({ 1: name = "", 2: value = "", index }) => ({
     name,
-    value,
+    value: isConditional(script, index) && !IDENTITY.test(name) ? "$(conditional)" : value,
     line: command.line,
   }));
 }
@@ -491,6 +535,8 @@ function warnClientSettings({ name, line, environment }: Container, contents: Fi
     .map((one) => one.name)
     .filter((variable) => /KAFKA|^(CONNECT|KSQL)_(PRODUCER|CONSUMER)_/.test(variable))
     .filter(isRelevantName);
-  if (names.length > 0)
-    contents.warn(line, `the client settings of ${name} are not applied: ${names.join(", ")}`);
+  if (names.length === 0) return;
+  contents.warn(line, `the client settings of ${name} are not applied: ${names.join(", ")}`);
+  // The variables may be on this line, and have yet to become unknown.
+  contents.accounted.delete(line);
 }

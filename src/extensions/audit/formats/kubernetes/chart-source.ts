@@ -81,8 +81,11 @@ export function addDoubts(
     for (const unknown of [ANYTHING, BROKER_SETTINGS])
       doubt("the chart is not recognized, so its templates and defaults are not applied", unknown);
   } else if (!source?.origin.includes("bitnami") || ordinalOf(source.version) === undefined) {
-    doubt(
-      `these values are taken for Bitnami's chart ${majorOf(version)}, but no file pins that, and other versions ignore some of its keys`,
+    // A file of values never states its chart, so only what installs it can leave that open.
+    contents.unknown(
+      source && ANYTHING,
+      null,
+      `these values are taken for Bitnami's chart ${majorOf(version)}, but no file pins that, and other versions ignore some of its keys. Audit the output of helm template`,
     );
   } else if (version > NEWEST_CHART)
     doubt(`Bitnami's chart is known only up to version ${majorOf(NEWEST_CHART)}`);

@@ -16,7 +16,7 @@ interface PodContainer extends Container {
 
 type Maps = ReadonlyMap<string | undefined, Tree | undefined>;
 
-const WORKLOADS = [
+export const WORKLOADS = [
   "StatefulSet",
   "Deployment",
   "DeploymentConfig",
@@ -100,6 +100,7 @@ function containersOf(resource: Tree, index: number, maps: Maps): PodContainer[]
         value: [typed, ...scripts.map(([, { text }]) => text)].join("\n"),
         line: parts.findLast(Boolean)?.line ?? container.line,
       },
+      scripts: scripts.map(([name]) => name),
       replicas: count,
       environment: [
         ...shared.map(([name, { text = "", line }]) => ({ name, value: text, line })),

@@ -107,7 +107,7 @@ function addTopic(resource: Tree, contents: FileContents): void {
   const spec = at(resource, "spec");
   const topic = textAt(spec, "topicName") ?? textAt(spec, "name") ?? nameOf(resource);
   if (topic === undefined) {
-    if (at(resource, "metadata", "name"))
+    if (at(resource, "metadata") ?? at(spec, "replicas"))
       contents.warnComputed(resource.line, "the topic's name", MORE_TOPICS);
     addSettings(at(spec, "config"), { place: "topic" }, contents);
     return;

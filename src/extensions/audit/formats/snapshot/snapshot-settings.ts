@@ -1,18 +1,29 @@
 /** Reads a cluster's snapshot as a settings file. */
 
+import { BROKER_RANGES } from "../../../../scenario/settings/setting-ranges.ts";
 import { groupBy } from "../../../../util/group-by.ts";
 import { plural } from "../../../../util/numbers.ts";
 import type { FileContents } from "../contents.ts";
 import { addNodeSettings, type ConfiguredNode } from "../node-settings.ts";
 import { nodesOf } from "../pools.ts";
+import { listed } from "../text/listed.ts";
 import type { Entry } from "../text/properties.ts";
+import type { PartitionState } from "../topics/partition-state.ts";
+import { adaptReportedSettings } from "../topics/reported.ts";
 import { RACKS } from "../unknown.ts";
-import { isUnread, parseSnapshot, type Snapshot, type SnapshotBroker } from "./snapshot.ts";
+import {
+  DOWN,
+  isUnread,
+  parseSnapshot,
+  type Snapshot,
+  type SnapshotBroker,
+  type SnapshotTopic,
+} from "./snapshot.ts";
 import { addUnknowns } from "./snapshot-unknowns.ts";
 
 /** Changes are made in the cluster, so no message points to a line of its snapshot. */
 const NO_LINE = 0;
-const LEVELS = ["kraft.version", "group.version", "transaction.version"];
+const LEVELS = ["kraft.version", "group.version", "transaction.version"] as const;
 
 /**
  * An audit numbers the brokers by their IDs. In a scenario, those that are also controllers have to come
@@ -31,8 +42,11 @@ export function addSnapshot(text: string, isAudit: boolean, contents: FileConten
     contents.set("cluster.zookeeper", quorum.servers, "zookeeper");
   addNodes(brokers, voters, contents);
   addRacks(brokers, snapshot, contents);
-  addTopics(brokers, snapshot, contents);
+  addTopics(brokers, snapshot, isAudit, contents);
   addUnknowns(snapshot, voters, contents);
+  adaptReportedSettings(contents);
+  contents.deployment = { isLive: true, groups: snapshot.groups ?? [] };
+  warnOfLostState(snapshot, isAudit, contents);
 }
 
 function entriesOf(config: SnapshotBroker["config"]): Entry[] {
@@ -46,7 +60,17 @@ function addFeatures({ kafka, features }: Snapshot, contents: FileContents): voi
     if (value || isUnread(kafka) || Number.parseInt(kafka, 10) >= 4)
       contents.set(`cluster.config.${name}`, value, name);
   };
-  for (const name of LEVELS) set(name, features[name] ?? 0);
+  for (const name of LEVELS) {
+    const level = features[name] ?? 0;
+    const { most } = BROKER_RANGES[name];
+    set(name, Math.min(level, most));
+    if (level > most)
+      contents.unknown(
+        { keys: [`cluster.config.${name}`] },
+        null,
+        `${name}=${level} is newer than the model, which runs level ${most}`,
+      );
+  }
   set("eligible.leader.replicas.enable", Boolean(features["eligible.leader.replicas.version"]));
 }
 
@@ -56,18 +80,24 @@ function addNodes(
   contents: FileContents,
 ): void {
   const configs = new Map(brokers.map(({ id, config }) => [id, config]));
+  const minima = new Set(
+    brokers.flatMap(({ config }) => (isUnread(config) ? [] : config["min.insync.replicas"])),
+  );
   const nodes = [...new Set([...configs.keys(), ...voters])].map((id): ConfiguredNode => {
     const roles = [
       ...(configs.has(id) ? ["broker"] : []),
       ...(voters.includes(id) ? ["controller"] : []),
     ];
     const settings = new Map(entriesOf(configs.get(id) ?? {}).map((entry) => [entry.name, entry]));
+    const minIsr = Number(settings.get("min.insync.replicas")?.value);
     return {
       id,
       name: `${roles[0]} ${id}`,
       roles,
       settings,
       replicas: 1,
+      ...(configs.get(id)?.unknown === DOWN.unknown && { isDown: true }),
+      ...(minIsr > 0 && minima.size > 1 && { minIsr }),
       from: contents.file,
       line: NO_LINE,
     };
@@ -127,24 +157,68 @@ function worstRack(
 function addTopics(
   brokers: readonly SnapshotBroker[],
   { topics }: Snapshot,
+  isAudit: boolean,
   contents: FileContents,
 ): void {
   const positions = new Map(brokers.map(({ id }, i) => [id, i + 1]));
-  for (const { name: topic, replicas, config } of topics) {
+  const down = new Set(
+    brokers.flatMap(({ id, config }) => (config.unknown === DOWN.unknown ? id : [])),
+  );
+  const unplaced: string[] = [];
+  for (const described of topics) {
+    const { name: topic, replicas, config } = described;
     const set = (field: string, value: unknown): void =>
       contents.set(`topics[${topic}].${field}`, value, field);
     const sizes = [...groupBy(replicas, ({ length }) => length).keys()];
     const factor = Math.min(...sizes);
     set("partitions", replicas.length);
+    for (const entry of entriesOf(config))
+      contents.entries.push({ ...entry, place: "topic", topic });
+    if (factor === 0) {
+      unplaced.push(topic);
+      continue;
+    }
     set("replicationFactor", factor);
     if (sizes.length === 1)
       set("replicas", JSON.stringify(replicas.map((ids) => ids.map((id) => positions.get(id)))));
-    else {
+    else if (!isAudit) {
       const text = `not every partition of ${topic} has ${plural(factor, "replica")}. Only an audit takes that into account`;
       contents.warn(null, text);
     }
-    contents.assignments.set(topic, replicas);
-    for (const entry of entriesOf(config))
-      contents.entries.push({ ...entry, place: "topic", topic });
+    contents.assignments.set(topic, statesOf(described, down));
   }
+  if (unplaced.length === 0) return;
+  const keys = unplaced.map((topic) => `topics[${topic}].replicationFactor`);
+  contents.unknown({ keys }, null, `the cluster does not list the replicas of ${listed(unplaced)}`);
+}
+
+/** In an older snapshot, every replica on a running broker counts as in sync. */
+function statesOf(
+  { replicas, leaders, isr }: SnapshotTopic,
+  down: ReadonlySet<number>,
+): PartitionState[] {
+  return replicas.map((ids, partition) => {
+    const running = ids.filter((id) => !down.has(id));
+    return {
+      partition,
+      replicas: ids,
+      leader: leaders?.[partition] ?? running[0] ?? -1,
+      isr: isr?.[partition] ?? running,
+    };
+  });
+}
+
+function warnOfLostState(
+  { underReplicated, topics }: Snapshot,
+  isAudit: boolean,
+  contents: FileContents,
+): void {
+  if (underReplicated === 0 || (isAudit && topics.every(({ isr }) => isr))) return;
+  const reason = isAudit
+    ? "this older snapshot has no ISRs, so every running replica counts as in sync. Save it again"
+    : "each trial starts with all brokers up and in sync";
+  contents.warn(
+    null,
+    `the cluster has ${plural(underReplicated, "under-replicated partition")}, but ${reason}`,
+  );
 }

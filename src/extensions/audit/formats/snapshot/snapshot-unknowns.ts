@@ -1,9 +1,16 @@
-/** Reports what a snapshot leaves unknown, and how the cluster's state differs from the start of a trial. */
+/** Reports what a snapshot leaves unknown. */
+
 import { groupBy } from "../../../../util/group-by.ts";
 import { plural } from "../../../../util/numbers.ts";
 import type { FileContents } from "../contents.ts";
-import { ANYTHING, BROKER_SETTINGS, MORE_TOPICS, topicSettings, type Unknown } from "../unknown.ts";
-import { isUnread, type Snapshot } from "./snapshot.ts";
+import {
+  BROKER_SETTINGS,
+  MORE_PARTS,
+  MORE_TOPICS,
+  topicSettings,
+  type Unknown,
+} from "../unknown.ts";
+import { DOWN, isUnread, type Snapshot } from "./snapshot.ts";
 
 const MIN_ISR = "min.insync.replicas";
 const UNCLEAN = "unclean.leader.election.enable";
@@ -13,7 +20,7 @@ export function addUnknowns(
   voters: readonly number[],
   contents: FileContents,
 ): void {
-  const { kafka, quorum, topics, hiddenTopics, reassigning, underReplicated } = snapshot;
+  const { kafka, quorum, topics, hiddenTopics, reassigning } = snapshot;
   const ifUnread = (value: unknown, values: Unknown, what: string): void => {
     if (isUnread(value)) contents.unknown(values, null, `cannot read ${what} (${value.unknown})`);
   };
@@ -28,22 +35,32 @@ export function addUnknowns(
     const others = group.length > 1 ? ` and ${plural(group.length - 1, "other topic")}` : "";
     ifUnread(config, { keys }, `the settings of ${name}${others}`);
   }
-  ifUnread(hiddenTopics, MORE_TOPICS, "the log directories, so ACLs may hide some topics");
+  ifUnread(
+    hiddenTopics,
+    { ...MORE_TOPICS, remedy: vouching("hiddenTopics", "this user sees every topic") },
+    "the log directories, so ACLs may hide some topics",
+  );
   if (!isUnread(hiddenTopics) && hiddenTopics > 0)
-    contents.unknown(MORE_TOPICS, null, `cannot describe ${plural(hiddenTopics, "topic")}`);
-  ifUnread(reassigning, ANYTHING, "the reassignments, so some replicas may be temporary");
+    contents.unknown(
+      { ...MORE_TOPICS, remedy: "grant Describe on all topics" },
+      null,
+      `cannot describe ${plural(hiddenTopics, "topic")}`,
+    );
+  ifUnread(
+    reassigning,
+    { ...MORE_PARTS, remedy: vouching("reassigning", "no partition is moving") },
+    "the reassignments, so some replicas may be temporary",
+  );
   if (!isUnread(reassigning) && reassigning > 0)
     contents.warn(
       null,
-      `the replicas that are being added to ${plural(reassigning, "partition")} are left out`,
+      `the replicas that are being added to ${plural(reassigning, "partition")} are left out until they are in sync`,
     );
-  if (underReplicated > 0) {
-    const count = plural(underReplicated, "under-replicated partition");
-    contents.warn(
-      null,
-      `the cluster has ${count}, but each trial starts with all brokers up and in sync`,
-    );
-  }
+}
+
+/** A hosted service may reject a request whatever the ACLs are. */
+function vouching(field: keyof Snapshot, fact: string): string {
+  return `grant Describe on the cluster. If you cannot, and ${fact}, save a --snapshot, set "${field}": 0 in it, and audit that file`;
 }
 
 function unreadByReason<Item extends { readonly config: object }>(
@@ -66,12 +83,13 @@ function addUnknownSettings(
     const mayControl = quorum.mode === "zookeeper" || ids.some((id) => voters.includes(id));
     const keys = mayControl ? keysOf(MIN_ISR, UNCLEAN) : keysOf(MIN_ISR);
     const text = `cannot read the settings of broker${ids.length > 1 ? "s" : ""} ${ids.join(", ")} (${group[0].config.unknown})`;
-    contents.unknown(keys.length > 0 ? { keys } : undefined, null, text);
+    // A broker that is down stays down in the incidents, so its settings decide nothing.
+    const isDown = group[0].config.unknown === DOWN.unknown;
+    contents.unknown(keys.length > 0 && !isDown ? { keys } : undefined, null, text);
   }
   // A hosted service may describe only a few settings.
   if (!brokers.some(({ config }) => MIN_ISR in config && UNCLEAN in config)) {
-    for (const values of [BROKER_SETTINGS, ANYTHING])
-      contents.unknown(values, null, "no broker describes all of its settings");
+    contents.unknown(BROKER_SETTINGS, null, "no broker describes all of its settings");
   }
   const isCombined =
     voters.length > 0 && voters.every((voter) => brokers.some(({ id }) => id === voter));

@@ -8,6 +8,9 @@ export interface Unread {
   readonly unknown: string;
 }
 
+/** Stands for what a broker would report if it were running. */
+export const DOWN: Unread = { unknown: "down" };
+
 export function isUnread(value: unknown): value is Unread {
   return typeof value === "object" && value !== null && "unknown" in value;
 }
@@ -16,14 +19,17 @@ function schema() {
   const orUnread = <Type extends z.ZodType>(type: Type, expected: string) =>
     z.union([type, z.strictObject({ unknown: z.string() })], `expected ${expected}`);
   const natural = z.int().min(0);
-  const ids = z.array(natural).min(1).readonly();
+  const ids = z.array(natural).readonly();
   const config = orUnread(z.record(z.string(), z.string()), "settings with quoted values");
   return z.object({
     clusterSnapshot: z.literal(1, "expected 1. A newer kafka-trial may have written this file"),
     kafka: orUnread(z.string().regex(/^\d+\.\d+$/), 'a release, such as "4.4"'),
     features: z.record(z.string(), natural),
     quorum: z.discriminatedUnion("mode", [
-      z.object({ mode: z.literal("kraft"), voters: orUnread(ids, "a list of node IDs") }),
+      z.object({
+        mode: z.literal("kraft"),
+        voters: orUnread(z.array(natural).min(1).readonly(), "a list of node IDs"),
+      }),
       z.object({ mode: z.literal("zookeeper"), servers: orUnread(natural.min(1), "a count") }),
     ]),
     /** The broker settings that have a dynamic default, which overrides every node's file. */
@@ -42,9 +48,13 @@ function schema() {
       z.object({
         name: z.string().regex(TOPIC_NAME, "expected a legal topic name"),
         replicas: z.array(ids).min(1),
+        /** A partition without a leader has -1. Older snapshots lack the leaders, ISRs and groups. */
+        leaders: z.array(z.int()).optional(),
+        isr: z.array(ids).optional(),
         config,
       }),
     ),
+    groups: z.array(z.string()).optional(),
   });
 }
 
@@ -76,7 +86,11 @@ export function parseSnapshot(text: string, file: string): Snapshot {
   if (ids.size < brokers.length) throw invalid(["brokers"], "expected each ID only once");
   if (new Set(topics.map(({ name }) => name)).size < topics.length)
     throw invalid(["topics"], "expected each name only once");
-  for (const [i, { replicas }] of topics.entries()) {
+  for (const [i, { replicas, leaders = replicas, isr = replicas }] of topics.entries()) {
+    if (leaders.length !== replicas.length || isr.length !== replicas.length)
+      throw invalid(["topics", i], "expected a leader and an ISR for each partition");
+    if (isr.some((own, partition) => own.some((id) => !replicas[partition]?.includes(id))))
+      throw invalid(["topics", i, "isr"], "expected only replicas of the partition");
     if (replicas.some((own) => new Set(own.filter((id) => ids.has(id))).size < own.length))
       throw invalid(
         ["topics", i, "replicas"],

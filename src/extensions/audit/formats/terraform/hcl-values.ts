@@ -11,10 +11,20 @@ export const ITEMS_MAX = 1_000;
 
 export const scalar = (value: string | number | boolean): Tree => ({ line: 0, text: `${value}` });
 export const list = (items: readonly Tree[]): Tree => ({ line: 0, items });
-export const map = (fields: readonly (readonly [string, Tree])[]): Tree => ({
-  line: 0,
-  fields: new Map(fields),
-});
+
+/** Two computed keys may differ, so neither replaces the other. */
+export function map(pairs: readonly (readonly [string, Tree])[]): Tree {
+  const fields = new Map<string, Tree>();
+  for (const [key, value] of pairs)
+    fields.set(key.includes(COMPUTED) && fields.has(key) ? `${key}${fields.size}` : key, value);
+  return { line: 0, fields };
+}
+
+/** Keeps a block's structure, and makes each of its values unknown. */
+export function obscured(tree: Tree): Tree {
+  const fields = fieldsOf(tree).map(([name, value]) => [name, obscured(value)] as const);
+  return { ...(tree.fields ? map(fields) : UNKNOWN), line: tree.line };
+}
 
 export function isUnknown(tree: Tree | undefined): boolean {
   return tree?.text?.includes(COMPUTED) === true;
@@ -26,7 +36,11 @@ export function isNull({ text, items, fields }: Tree): boolean {
 
 export function member(tree: Tree, key: Tree): Tree {
   if (isUnknown(tree) || isUnknown(key)) return UNKNOWN;
-  return tree.fields?.get(key.text ?? "") ?? tree.items?.[Number(key.text)] ?? MISSING;
+  const found = tree.fields?.get(key.text ?? "") ?? tree.items?.[Number(key.text)];
+  return (
+    found ??
+    (tree.isOpen || fieldsOf(tree).some(([name]) => name.includes(COMPUTED)) ? UNKNOWN : MISSING)
+  );
 }
 
 /** Returns the keys and values that a `for` expression visits. */

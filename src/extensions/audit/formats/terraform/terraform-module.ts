@@ -1,8 +1,9 @@
 /** Evaluates a Terraform module's variables, locals and resources, as far as they are known before it runs. */
+
 import { ScenarioError } from "../../../../scenario/scenario-error.ts";
 import { type FileContents, type Neighbors, pathFrom, pathIn } from "../contents.ts";
 import { fieldsOf, type Tree, withLines, yamlTrees } from "../text/tree.ts";
-import { type Block, parseHcl, parseTemplate, type Scope, within } from "./hcl.ts";
+import { type Block, type Expression, parseHcl, parseTemplate, type Scope, within } from "./hcl.ts";
 import {
   COMPUTED,
   call,
@@ -11,6 +12,7 @@ import {
   isUnknown,
   list,
   map,
+  obscured,
   pairsOf,
   scalar,
   UNKNOWN,
@@ -27,6 +29,8 @@ export interface Instance {
   readonly line: number;
   /** True if `count` or `for_each` creates nothing with the given variables. */
   readonly isDisabled: boolean;
+  /** True if `count` or `for_each` is not known, so that it stands for any number of instances. */
+  readonly isOptional: boolean;
 }
 
 /** Limits chains of local modules, which may be circular. */
@@ -65,6 +69,29 @@ function orElse<Result>(parse: () => Result, fallback: Result): Result {
   }
 }
 
+function hasOptionalDefaults(type: Expression | undefined): boolean {
+  let isFound = false;
+  type?.({
+    resolve: () => UNKNOWN,
+    call(name, values) {
+      isFound ||= name === "optional" && values.length > 1;
+      return UNKNOWN;
+    },
+  });
+  return isFound;
+}
+
+/** The defaults in a variable's type are not applied, so an attribute that its value lacks is unknown. */
+function withOpenMaps(tree: Tree): Tree {
+  if (tree.items) return { ...tree, items: tree.items.map(withOpenMaps) };
+  if (!tree.fields) return tree;
+  return {
+    ...tree,
+    isOpen: true,
+    fields: new Map(fieldsOf(tree).map(([name, value]) => [name, withOpenMaps(value)])),
+  };
+}
+
 export class Module implements Scope {
   readonly #blocks: readonly Block[];
   readonly #inputs: ReadonlyMap<string, Tree>;
@@ -89,9 +116,15 @@ export class Module implements Scope {
     return this.#blocks.flatMap((block) => {
       const [kind, type = "", label = type] = block.words;
       if (kind !== "resource" && kind !== "module") return [];
-      const { scopes, isDisabled } = this.#repetitions(block);
+      const { scopes, isDisabled, isKnown } = this.#repetitions(block);
       return scopes.flatMap(([, scope]) => {
-        const own = { type: kind === "module" ? kind : type, label, line: block.line, isDisabled };
+        const own = {
+          type: kind === "module" ? kind : type,
+          label,
+          line: block.line,
+          isDisabled,
+          isOptional: !isKnown,
+        };
         const tree = this.#attributes(block, scope);
         const source = tree.fields?.get("source")?.text ?? "";
         const folder = pathIn(this.#folder, source);
@@ -112,6 +145,7 @@ export class Module implements Scope {
           ...one,
           line: block.line,
           isDisabled: isDisabled || one.isDisabled,
+          isOptional: !isKnown || one.isOptional,
         }));
       });
     });
@@ -153,7 +187,8 @@ export class Module implements Scope {
       // A variable that is not nullable takes its default in place of null.
       const isRefused =
         given !== undefined && isNull(given) && declared?.get("nullable")?.(this).text === "false";
-      return (isRefused ? undefined : given) ?? declared?.get("default")?.(this) ?? UNKNOWN;
+      const value = (isRefused ? undefined : given) ?? declared?.get("default")?.(this) ?? UNKNOWN;
+      return hasOptionalDefaults(declared?.get("type")) ? withOpenMaps(value) : value;
     }
     if (first === "local") {
       const holder = this.#blocks.find(
@@ -172,7 +207,7 @@ export class Module implements Scope {
       const known = subnets.flatMap(([name, items]) =>
         items ? [[name, list(items)] as const] : [],
       );
-      return known.length > 0 ? map(known) : UNKNOWN;
+      return known.length > 0 ? { ...map(known), isOpen: true } : UNKNOWN;
     }
     const block = find("resource", first, second);
     if (block === undefined) return UNKNOWN;
@@ -227,10 +262,8 @@ export class Module implements Scope {
               ["key", scalar(key)],
               ["value", value],
             ]);
-      return [
-        generated,
-        this.#attributes(content, within(scope, new Map([[generated, item]]))),
-      ] as const;
+      const tree = this.#attributes(content, within(scope, new Map([[generated, item]])));
+      return [generated, isUnknown(source) ? obscured(tree) : tree] as const;
     });
     const own = [...attributes].map(([name, value]) => [name, value(scope)] as const);
     return { ...map([...identity, ...nested, ...own]), line };

@@ -5,32 +5,29 @@
  */
 
 import { isSimulated } from "../../../../scenario/settings/names/spelling.ts";
-import {
-  baseName,
-  FileContents,
-  type NamedText,
-  type Neighbors,
-  type Part,
-  TOPIC_NAME,
-} from "../contents.ts";
+import { account } from "../accounting/parts.ts";
+import { baseName, FileContents, type NamedText, type Neighbors, type Part } from "../contents.ts";
 import { USUAL_ZONES } from "../deployment.ts";
 import type { Placed } from "../names/owners.ts";
 import { readProperties } from "../text/properties.ts";
-import { at, fieldsOf, itemsOf, type Tree, textAt } from "../text/tree.ts";
+import { at, fieldsOf, itemsOf, leavesOf, type Tree, textAt } from "../text/tree.ts";
 import {
   ANYTHING,
   BROKER_SETTINGS,
   MORE_TOPICS,
+  topicExists,
   topicSettings,
   unknownSetting,
 } from "../unknown.ts";
 import { parseHcl } from "./hcl.ts";
-import { COMPUTED, isNull, isUnknown } from "./hcl-values.ts";
+import { COMPUTED, isNull } from "./hcl-values.ts";
 import { filesIn, type Instance, Module } from "./terraform-module.ts";
 
 const TOPIC = /(^|_)(kafka|msk)_topic$/;
 /** Providers' clusters whose size and settings are not read. */
 const OTHER_CLUSTER = /kafka_(cluster|instance)$|msk_serverless_cluster$/;
+const CONFIGURATION = /^(aws_msk_configuration|confluent_kafka_cluster_config)$/;
+const UNREAD_FILE = /\.tf(vars)?\.json$|(^|_)override\.tf$/;
 const AUTOMATIC_VALUES = /^terraform\.tfvars$|\.auto\.tfvars$/;
 const BROKER_COUNT =
   /^(\w+_)?(num(ber)?(_of)?_\w*(brokers?|nodes|instances)|brokers?_(nodes?_)?(count|number)|broker_nodes)$/;
@@ -47,6 +44,7 @@ export function addTerraform(
   const listed = all.filter(({ type, line }) => line > 0 && TOPIC.test(type));
   const topics =
     named.length > 0 ? listed.filter(({ isDisabled }) => !isDisabled) : preferEnabled(listed);
+  contents.hasOnlyDisabledTopics = listed.length > 0 && topics.length === 0;
   const configuration = all.find(({ type, line }) => type === "aws_msk_configuration" && line > 0);
   // A file of topics or settings belongs to the cluster that the rest of the folder defines.
   const isPart = topics.length > 0 || configuration !== undefined;
@@ -74,9 +72,10 @@ export function addTerraform(
       (id !== undefined && id === textAt(one?.tree, "id"))
     );
   };
+  const names = new Set<string>();
   for (const topic of topics) {
     if (isOf(topic, cluster) || !others.some((other) => isOf(topic, other)))
-      addTopic(topic, contents);
+      addTopic(topic, names, contents);
   }
   if (cluster === undefined && topics.some(({ type }) => type.startsWith("confluent")))
     addConfluentCloud(undefined, contents);
@@ -140,13 +139,18 @@ function instancesOf(
   return new Module(files, inputs, ".", contents).instances();
 }
 
-/** Names the charts and modules that may define a cluster or topics. */
+/** Accounts for each instance, and names what may define a cluster or topics but is not read. */
 function warnUnread(
   all: readonly Instance[],
   clusters: readonly Instance[],
   contents: FileContents,
 ): void {
-  for (const { type, label, tree, line } of all) {
+  for (const name of contents.neighbors.list(".").filter((file) => UNREAD_FILE.test(file)))
+    if (all.some((instance) => isCluster(instance) || TOPIC.test(instance.type)))
+      contents.unknown(ANYTHING, null, `Terraform also applies ${name}, but this audit does not`);
+  for (const instance of all) {
+    const { type, label, tree, line } = instance;
+    if (line > 0) accountFor(instance, contents);
     const isChart = type === "helm_release" && /(^|\/)kafka$/.test(textAt(tree, "chart") ?? "");
     const isModule = type === "module" && /kafka|msk|topic/.test(textAt(tree, "source") ?? "");
     const hasTopics =
@@ -160,6 +164,27 @@ function warnUnread(
       );
     }
   }
+}
+
+function accountFor(instance: Instance, contents: FileContents): void {
+  const { type, label, tree, line, isDisabled } = instance;
+  // A file that Terraform installs is accounted for as a file. Operators and dashboards have no brokers.
+  const bodyLine = at(tree, "yaml_body")?.textLine ?? line;
+  const isPassedOn =
+    contents.locate(bodyLine).file !== contents.locate(line).file ||
+    /operator|-ui|exporter/.test(textAt(tree, "chart") ?? "");
+  const isRead =
+    isDisabled || isPassedOn || isCluster(instance) || TOPIC.test(type) || CONFIGURATION.test(type);
+  const describe = (): string =>
+    leavesOf(tree)
+      .filter(
+        ({ name }) =>
+          !/tags|labels|description|(^|[._])(name|id|arn|profile|group)s?$|depends_on/.test(name),
+      )
+      .map(({ key, value }) => `${key} ${value}`)
+      .join(" ");
+  const kind = type === "module" ? (textAt(tree, "source") ?? "") : type;
+  account("terraform", { name: `${type}.${label}`, line, isRead, kind, describe }, contents);
 }
 
 function preferEnabled(instances: readonly Instance[]): readonly Instance[] {
@@ -249,13 +274,13 @@ function addSettings(
   ];
   for (const entry of entries) {
     const { name, value, line } = entry;
-    if (name.includes(COMPUTED))
-      contents.warnComputed(
-        line,
-        owner.place === "broker" ? "server_properties" : "config",
-        owner.topic ? topicSettings(owner.topic) : BROKER_SETTINGS,
-      );
-    else if (!value.includes(COMPUTED))
+    if (name.includes(COMPUTED)) {
+      const section = owner.place === "broker" ? "server_properties" : "config";
+      for (const unknown of owner.topic
+        ? [topicSettings(owner.topic)]
+        : [BROKER_SETTINGS, ANYTHING])
+        contents.warnComputed(line, section, unknown);
+    } else if (!value.includes(COMPUTED))
       contents.entries.push({ ...entry, value: value.replaceAll("$", "$$$$"), ...owner });
     else if (isSimulated(name, owner.place))
       contents.warnComputed(line, name, unknownSetting(name, owner));
@@ -368,16 +393,30 @@ function addConfluentCloud(cluster: Instance | undefined, contents: FileContents
   );
 }
 
-function addTopic({ label, tree, line }: Instance, contents: FileContents): void {
+/** `names` has those of the topics so far. */
+function addTopic(
+  { label, tree, line, isOptional }: Instance,
+  names: Set<string>,
+  contents: FileContents,
+): void {
   const own = (pattern: RegExp) => {
     const [, value] = fieldsOf(tree).find(([name]) => pattern.test(name)) ?? [];
     return value && { ...value, line: value.line || line };
   };
   const named = own(/^(topic_(name|id)|name)$/);
-  // A computed name is replaced with the resource's label.
-  const topic =
-    !isUnknown(named) && TOPIC_NAME.test(named?.text ?? "") ? (named?.text as string) : label;
-  contents.addTopic(topic, line, own(/^partitions?(_count)?$/), own(/^replication(_factor)?$/));
+  // The resource's label stands for the computed parts of a name.
+  const stem = (named?.text || COMPUTED).replaceAll(COMPUTED, label).replace(/[^\w.-]/g, "_");
+  let topic = stem;
+  for (let copy = 2; stem !== named?.text && names.has(topic); copy++) topic = `${stem}-${copy}`;
+  names.add(topic);
+  if (isOptional)
+    contents.unknown(topicExists(topic), line, `the number of instances of ${label} is computed`);
+  contents.addTopic(
+    topic,
+    line,
+    own(/^partitions?(_count)?$/),
+    own(/^(replication(_factor)?|replicas|replica_num)$/),
+  );
   for (const config of itemsOf(own(/^(topic_)?configs?$/))) {
     addSettings({ ...config, line: config.line || line }, { place: "topic", topic }, contents);
   }

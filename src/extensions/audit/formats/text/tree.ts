@@ -26,6 +26,8 @@ export interface Tree {
   readonly numeral?: string;
   readonly items?: readonly Tree[];
   readonly fields?: ReadonlyMap<string, Tree>;
+  /** True for a map that may have more fields than are known. */
+  readonly isOpen?: boolean;
   /** Compose's tags, for a value that removes or replaces the one that it would be merged with. */
   readonly tag?: "!reset" | "!override";
 }

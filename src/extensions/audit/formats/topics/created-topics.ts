@@ -1,9 +1,43 @@
 /** Reads the topics that a setup job creates, from `kafka-topics --create` and `KAFKA_CREATE_TOPICS`. */
 
+import { anyOf } from "../../../../scenario/settings/names/patterns.ts";
 import { type FileContents, TOPIC_NAME } from "../contents.ts";
+import { isConditional } from "../text/blocks.ts";
 import type { Entry } from "../text/properties.ts";
-import { MORE_TOPICS, topicSettings, unknownSetting } from "../unknown.ts";
+import { MORE_TOPICS, topicExists, topicSettings, unknownSetting } from "../unknown.ts";
 import { expanded, plainScript, unrolled, variablesIn } from "./shell.ts";
+
+const SEPARATOR = /[;&|\n]|(?=kafka-(?:topics|configs))/;
+/** The words that come before a command's name. */
+const PREFIX =
+  /^([\s"'({!]+|(\S*\/)?(ba|a)?sh\s+(-\w+\s+)*|(if|elif|then|else|while|until|do|exec)\b|\w+=(\$\(|"[^"]*"|\([^)]*\)|\S*)|\$\(|\S*\/)*/;
+/** These change neither brokers nor topics, or are read. */
+const KNOWN_COMMAND = anyOf(
+  String.raw`^(echo|printf|sleep|tail|cat|grep|nc|cub|set|export|cd|chmod|chown|mkdir|wc|test|true|exit|break|wait)\b
+  ^(for|done|fi|case|esac)\b ^[^a-z$]*$ ^[[>\d] ^kafka-(topics|configs|acls|storage|console|consumer|producer|broker-api|cluster)`,
+  "i",
+);
+
+/** YAML may have folded a command onto several lines, or several commands onto one. */
+function flattened(script: Entry, environment: readonly Entry[]): string {
+  const text = unrolled(expanded(plainScript(script.value), variablesIn(script, environment)));
+  return text.replace(/\n\s*(?=--)/g, " ");
+}
+
+/** Returns the commands whose effect is not known. `included` names the scripts whose text is there too. */
+export function unreadCommands(
+  script: Entry,
+  environment: readonly Entry[],
+  included: readonly string[],
+): string[] {
+  return flattened(script, environment)
+    .split(SEPARATOR)
+    .map((command) => command.replace(PREFIX, ""))
+    .filter(
+      (command) =>
+        !KNOWN_COMMAND.test(command) && !included.some((name) => command.startsWith(name)),
+    );
+}
 
 /** `foreign` are the hosts of other clusters, whose topics are skipped. */
 export function addCreatedTopics(
@@ -13,10 +47,11 @@ export function addCreatedTopics(
   foreign: readonly string[] = [],
 ): void {
   const { line } = script;
-  const text = unrolled(expanded(plainScript(script.value), variablesIn(script, environment)));
-  // YAML may have folded a command onto several lines, or several commands onto one.
-  const commands = text.replace(/\n\s*(?=--)/g, " ").split(/[;&|\n]|(?=kafka-(?:topics|configs))/);
-  for (const command of commands) {
+  const text = flattened(script, environment);
+  const created = new Map<string, string>();
+  let position = 0;
+  for (const command of text.split(SEPARATOR)) {
+    position = text.indexOf(command, position) + command.length;
     const words = command.replace(/["'\\]/g, "").split(/\s+|(?<=(?:^|\s)--[\w-]+)=/);
     const after = (flag: string) => words.filter((_, i) => words[i - 1] === flag);
     const [address = ""] = [...after("--bootstrap-server"), ...after("--zookeeper")];
@@ -30,8 +65,15 @@ export function addCreatedTopics(
       );
     }
     const [topic] = after("--topic");
-    if (!words.includes("--create") || topic === undefined) continue;
-    if (!TOPIC_NAME.test(topic)) {
+    const hasHiddenFlags = words.some(
+      (word, i) =>
+        i > 0 && /^[$`]/.test(word) && !/^--(?!create|if-not)|^$/.test(words[i - 1] ?? ""),
+    );
+    const isTool = command.startsWith("kafka-topics");
+    if (isTool && hasHiddenFlags && !/--(list|describe)/.test(command))
+      contents.warnComputed(line, "a part of this command", MORE_TOPICS);
+    if (!words.includes("--create") || (topic === undefined && !isTool)) continue;
+    if (topic === undefined || !TOPIC_NAME.test(topic)) {
       contents.unknown(
         MORE_TOPICS,
         line,
@@ -44,25 +86,33 @@ export function addCreatedTopics(
       lines.find((one) => contents.row(one).includes(word)) ?? lines[0] ?? line;
     const size = (flag: string) => after(flag).map((text) => ({ text, line: lineOf(flag) }))[0];
     contents.addTopic(topic, lineOf("--topic"), size("--partitions"), size("--replication-factor"));
-    for (const pair of after("--config")) {
-      const [, name, value = ""] = /^([\w.]+)=(.+)$/.exec(pair) ?? [];
-      if (name === undefined || value.includes("$"))
-        contents.warnComputed(
-          line,
-          name ?? "--config",
-          name ? unknownSetting(name, { place: "topic", topic }) : topicSettings(topic),
-        );
-      else
-        contents.entries.push({
-          name,
-          value,
-          line: lineOf(name),
-          place: "topic",
-          topic,
-          isVerbatim: true,
-        });
-    }
+    if (isConditional(text, position))
+      contents.unknown(topicExists(topic), line, `${topic} is created only under a condition`);
+    const settings = after("--config").join();
+    if ((created.get(topic) ?? settings) !== settings)
+      contents.unknown(
+        { keys: topicSettings(topic).keys },
+        line,
+        `${topic} is created with different settings`,
+      );
+    created.set(topic, settings);
+    for (const pair of after("--config")) addSetting(topic, pair, lineOf, contents);
   }
+}
+
+function addSetting(
+  topic: string,
+  pair: string,
+  lineOf: (word: string) => number,
+  contents: FileContents,
+): void {
+  const [, name, value = ""] = /^([\w.]+)=(.+)$/.exec(pair) ?? [];
+  const owner = { place: "topic", topic } as const;
+  if (name === undefined)
+    contents.warnComputed(lineOf("--config"), "--config", topicSettings(topic));
+  else if (/[$`]/.test(value))
+    contents.warnComputed(lineOf(name), name, unknownSetting(name, owner));
+  else contents.entries.push({ name, value, line: lineOf(name), ...owner, isVerbatim: true });
 }
 
 /** Returns the lines of the command that creates `topic`, in a script that starts at `start`. */
@@ -82,6 +132,8 @@ function linesOfCommand(topic: string, start: number, contents: FileContents): n
 
 /** Reads a list of `name:partitions:replicas`, each with an optional `:cleanup.policy`. */
 export function addListedTopics({ value, line }: Entry, contents: FileContents): void {
+  if (/[$`{]/.test(value))
+    contents.warnComputed(line, "a part of this list of topics", MORE_TOPICS);
   for (const item of value.replace(/["']/g, "").split(/[\s,;]+(?=[\w.-]+:)/)) {
     const [topic = "", partitions, factor, policy] = item.trim().replace(/,$/, "").split(":");
     if (!TOPIC_NAME.test(topic)) continue;

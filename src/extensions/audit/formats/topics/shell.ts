@@ -1,4 +1,6 @@
 /** Follows the variables and `for` loops of a shell script, as far as they are constant. */
+
+import { isConditional } from "../text/blocks.ts";
 import type { Entry } from "../text/properties.ts";
 
 export interface ShellVariable extends Entry {
@@ -19,10 +21,11 @@ export function plainScript(script: string): string {
 export function variablesIn(script: Entry, environment: readonly Entry[]): ShellVariable[] {
   const variables: ShellVariable[] = [...environment];
   const assigned = new Set<string>();
-  for (const [, exported, name = "", text = ""] of plainScript(script.value).matchAll(ASSIGNMENT)) {
+  const plain = plainScript(script.value);
+  for (const { 1: exported, 2: name = "", 3: text = "", index } of plain.matchAll(ASSIGNMENT)) {
     const value = expanded(text.replace(/^\(|\)$|["']/g, "").replace(/\s+/g, " "), variables);
-    // A variable that is assigned twice depends on the script's control flow.
-    const known = assigned.has(name) ? `$${name}` : value;
+    // A variable that is assigned twice or under a condition depends on the script's control flow.
+    const known = assigned.has(name) || isConditional(plain, index + 1) ? `$${name}` : value;
     variables.push({ name, value: known, line: script.line, isExported: exported !== undefined });
     assigned.add(name);
   }

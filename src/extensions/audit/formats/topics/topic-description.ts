@@ -1,12 +1,15 @@
 /** Reads the output of `kafka-topics --describe`. */
+
 import type { FileContents } from "../contents.ts";
+import type { PartitionState } from "./partition-state.ts";
+import { adaptReportedSettings } from "./reported.ts";
 
 const TOPIC_LINE =
   /Topic:\s*(\S+)\s.*PartitionCount:\s*(\d+)\s+ReplicationFactor:\s*(\d+)(?:\s+Configs:[ \t]*((?:, |\S)*))?/;
 
 /** Matches a topic's name, or one of its partitions. */
 const TOPIC_OR_PARTITION =
-  /Topic:\s*([\w.-]+)|Partition:\s*(\d+)\s.*?Replicas:\s*([\d,]*\d)(?:.*Adding Replicas: ?([\d,]*))?/g;
+  /Topic:\s*([\w.-]+)|Partition:\s*(\d+)\s+(?:Leader:\s*(\S+))?.*?Replicas:\s*([\d,]*\d)(?:\s+Isr:[ \t]*([\d,]*))?(?:.*Adding Replicas: ?([\d,]*))?/g;
 
 /** If more ids than this are unused, the ids are labels such as 11 or 1001, and not positions. */
 const UNUSED_IDS_MAX = 6;
@@ -21,7 +24,7 @@ export function isTopicDescription(text: string): boolean {
   return text.includes("PartitionCount") && text.split("\n").some((line) => TOPIC_LINE.test(line));
 }
 
-export function addTopicDescription(text: string, contents: FileContents): void {
+export function addTopicDescription(text: string, isAudit: boolean, contents: FileContents): void {
   const headers = new Map<string, Header>();
   text.split("\n").forEach((row, i) => {
     if (!row.includes("PartitionCount")) return;
@@ -38,10 +41,11 @@ export function addTopicDescription(text: string, contents: FileContents): void 
     }
   });
   addAssignments(text, headers, contents);
-  const states = [...text.matchAll(/Replicas:\s*([\d,]+)\s+Isr:[ \t]*([\d,]*)/g)];
-  const count = (ids = "") => ids.match(/\d+/g)?.length ?? 0;
-  const behind = states.filter(([, replicas, isr]) => count(isr) < count(replicas)).length;
-  if (behind > 0) {
+  adaptReportedSettings(contents);
+  const behind = [...contents.assignments.values()]
+    .flat()
+    .filter(({ isr, replicas }) => isr.length < replicas.length).length;
+  if (behind > 0 && !isAudit) {
     contents.warn(
       null,
       `${behind} of the partitions are under-replicated, but this trial starts with all replicas in sync`,
@@ -55,15 +59,18 @@ function addAssignments(
   headers: ReadonlyMap<string, Header>,
   contents: FileContents,
 ): void {
-  const topics = replicasIn(text);
-  const ids = [...new Set([...topics.values()].flat(2))].sort((a, b) => a - b);
+  const topics = partitionsIn(text);
+  const ids = [...new Set([...topics.values()].flat().flatMap(({ replicas }) => replicas))].sort(
+    (a, b) => a - b,
+  );
   // In KRaft mode, the first ids often belong to the controllers.
   const isLabeled = (ids[0] ?? 0) > 3 || (ids.at(-1) ?? 0) - ids.length > UNUSED_IDS_MAX;
   const position = (id: number) => (isLabeled ? ids.indexOf(id) + 1 : id + (ids[0] === 0 ? 1 : 0));
   for (const [topic, { partitions, factor, line }] of headers) {
-    const replicas = topics.get(topic);
-    if (replicas === undefined) continue;
-    contents.assignments.set(topic, replicas);
+    const states = topics.get(topic);
+    if (states === undefined) continue;
+    contents.assignments.set(topic, states);
+    const replicas = states.map((state) => state.replicas);
     const odd = replicas.find(({ length }) => length !== factor);
     if (odd !== undefined) {
       const text = `not every partition of ${topic} has ${factor} replicas: one has ${odd.length}. Only an audit takes that into account`;
@@ -75,18 +82,24 @@ function addAssignments(
   }
 }
 
-/** Returns the replicas of each topic's partitions, without those that a reassignment is still adding. */
-function replicasIn(text: string): Map<string, number[][]> {
-  const topics = new Map<string, Map<number, number[]>>();
+/** Returns each topic's partitions. A replica that a reassignment adds counts only when it is in sync. */
+function partitionsIn(text: string): Map<string, PartitionState[]> {
+  const topics = new Map<string, Map<number, PartitionState>>();
+  const idsIn = (list = ""): number[] => list.match(/\d+/g)?.map(Number) ?? [];
   let topic = "";
-  for (const [, name, partition, ids, adding] of text.matchAll(TOPIC_OR_PARTITION)) {
+  for (const [, name, index, led, ids, inSync, adding] of text.matchAll(TOPIC_OR_PARTITION)) {
     topic = name ?? topic;
     if (ids === undefined) continue;
-    const settled = ids.split(",").filter((id) => !adding?.split(",").includes(id));
-    const partitions = topics.get(topic) ?? new Map<number, number[]>();
-    topics.set(topic, partitions.set(Number(partition), settled.map(Number)));
+    const replicas = idsIn(ids).filter(
+      (id) => !idsIn(adding).includes(id) || idsIn(inSync).includes(id),
+    );
+    const isr = replicas.filter((id) => idsIn(inSync ?? ids).includes(id));
+    const leader = led === "none" ? -1 : Number(led ?? isr[0] ?? -1);
+    const partition = Number(index);
+    const partitions = topics.get(topic) ?? new Map<number, PartitionState>();
+    topics.set(topic, partitions.set(partition, { partition, replicas, leader, isr }));
   }
-  const inOrder = (partitions: Map<number, number[]>): number[][] =>
-    [...partitions].sort(([a], [b]) => a - b).map(([, replicas]) => replicas);
+  const inOrder = (partitions: Map<number, PartitionState>): PartitionState[] =>
+    [...partitions.values()].sort((a, b) => a.partition - b.partition);
   return new Map([...topics].map(([name, partitions]) => [name, inOrder(partitions)]));
 }

@@ -66,7 +66,7 @@ export function assertReadBack(text: string, configured: Configuration): void {
   const { release, brokers, voters, topics, common, clusterWide } = configured;
   const snapshot = parseSnapshot(text, "cluster.json");
   assert.deepEqual(
-    snapshot.topics,
+    snapshot.topics.map(({ name, replicas, config }) => ({ name, replicas, config })),
     topics.map((topic) => ({
       ...topic,
       config: Object.fromEntries(pairsOf(topic.config).map(Object.values)),
@@ -92,11 +92,7 @@ export function assertReadBack(text: string, configured: Configuration): void {
       system.isRackAware ? zone : undefined,
       isController,
     ]),
-    // Without racks, an audit's brokers are interchangeable, and the controllers come first.
-    brokers.map(({ id, config }, i) => [
-      config["broker.rack"],
-      system.isRackAware ? voters.includes(id) : isCombined && i < voters.length,
-    ]),
+    brokers.map(({ id, config }) => [config["broker.rack"], voters.includes(id)]),
   );
   const unclean = "unclean.leader.election.enable";
   const unknown =

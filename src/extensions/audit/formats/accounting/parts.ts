@@ -1,0 +1,70 @@
+/**
+ * Accounts for every resource and service. One that no reader has read is unknown, unless it says nothing
+ * about Kafka or is of a kind that cannot change a broker or a topic.
+ */
+import { anyOf } from "../../../../scenario/settings/names/patterns.ts";
+import { distinctBy } from "../../../../util/group-by.ts";
+import type { AccountedPart, FileContents } from "../contents.ts";
+import { MORE_PARTS, MORE_TOPICS } from "../unknown.ts";
+
+const ABOUT_KAFKA = /kafka|msk|zookeeper|strimzi|redpanda|topic|\brpk\b|julie|jikkou/i;
+
+/** Networks, permissions, monitoring, and Kafka's neighbors. */
+const HARMLESS = {
+  terraform: anyOf(
+    String.raw`(^|[_/-])(acls?|iam|user|role|policy|kms|key|secrets?|secretsmanager|ssm|acm\w*|certificate|account)($|[_/-])
+    (^|[_/-])(vpc|subnet|security.group|route\w*|gateway|eip|network|firewall|dns|lb|endpoint|namespace)($|[_/-])
+    (^|[_/-])(cloudwatch|s3|sns|pubsub|glue|lambda|firehose|appautoscaling|schema|quota|\w*connect\w*)($|[_/-])
+    ^(random|time|tls|datadog|grafana)_ _(environment|integration|service|service_v1)$`,
+  ),
+  kubernetes: anyOf(
+    String.raw`^(Service\w*|Endpoint\w*|Ingress\w*|\w*Route|Gateway|VirtualService|DestinationRule|NetworkPolicy)$
+    ^(Namespace|\w*Role(Binding|binding)?|Certificate|\w*Issuer|\w+Secret|CustomResourceDefinition|Kustomization)$
+    ^(PersistentVolume\w*|StorageClass|PodDisruptionBudget|\w+Monitor|Prometheus\w*|Grafana\w*|\w+Repository)$
+    ^(Subscription|OperatorGroup|ScaledObject|TriggerAuthentication|Connect\w*|Schema\w*|KsqlDB|ControlCenter)$
+    ^Kafka(User|Connect\w*|Bridge|MirrorMaker2?|Rebalance|Access|Rest\w*|Source|Sink)$`,
+  ),
+  image: anyOf(
+    String.raw`[-_]ui\b exporter connect registry rest manager console kafdrop akhq ksql control-center operator
+    magic monitor minion eagle kafka-map kafkacat kcat navigator flink spark`,
+  ),
+};
+
+interface Part {
+  readonly name: string;
+  readonly line: number;
+  readonly isRead: boolean;
+  /** Its resource type or image. */
+  readonly kind: string;
+  /** Returns what it does, without its labels. */
+  describe(): string;
+}
+
+export function account(
+  family: keyof typeof HARMLESS,
+  { name, line, isRead, kind, describe }: Part,
+  contents: FileContents,
+): void {
+  const isIrrelevant = (): boolean =>
+    HARMLESS[family].test(kind) || !ABOUT_KAFKA.test(`${kind} ${describe()}`);
+  contents.parts.push({
+    name,
+    line,
+    status: isRead ? "read" : isIrrelevant() ? "irrelevant" : "unknown",
+  });
+}
+
+/** Notes each unknown part that has no note yet, and returns all parts. */
+export function closeAccount(contents: FileContents): AccountedPart[] {
+  const parts = distinctBy(contents.parts, ({ name, line, status }) => `${name} ${line} ${status}`);
+  const noted = new Set(contents.notes.map(({ unknown }) => `${unknown?.from} ${unknown?.line}`));
+  return parts.map(({ name, status, line }) => {
+    const place = contents.locate(line);
+    if (status === "unknown" && !noted.has(`${place.file} ${place.line}`)) {
+      const remedy = `audit the running cluster, or a copy of ${place.file} without the unread parts`;
+      const unknown = /topic/i.test(name) ? MORE_TOPICS : { ...MORE_PARTS, remedy };
+      contents.unknown(unknown, line, `${name} refers to Kafka, but is not read`);
+    }
+    return { name, status, ...place };
+  });
+}

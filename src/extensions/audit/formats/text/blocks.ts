@@ -1,0 +1,37 @@
+/** Finds the parts of a template or a script that apply only under a condition, or in a loop. */
+
+/** The directives of Jinja, Go, Mustache, Terraform and ERB. Any that has an `end` opens a block. */
+const DIRECTIVE = /\{%.*?%\}|\{\{.*?\}\}|%\{.*?\}|<%.*?%>|\{#|#\}/g;
+const OPENS =
+  /^\W+(if|unless|for|range|with|define|block|macro|call|case|while)\b|^\{\{?[#^]|(\bdo|\{)( *\|.*\|)? *-?%>$/;
+const CLOSES = /^\W+end(if|for|with|block|macro|call)?\b|^\{\{\/\w|^<%-? *\}|^#\}/;
+
+/** Returns the numbers of the lines that are in a template's block. */
+export function linesInBlocks(rows: readonly string[]): Set<number> {
+  const lines = new Set<number>();
+  let depth = 0;
+  rows.forEach((row, i) => {
+    if (depth > 0) lines.add(i + 1);
+    // A shell's `${#name}` is not a comment of Jinja's.
+    for (const directive of row.replaceAll("${#", "").match(DIRECTIVE) ?? []) {
+      if (CLOSES.test(directive)) depth = Math.max(0, depth - 1);
+      if (!OPENS.test(directive)) continue;
+      depth++;
+      lines.add(i + 1);
+    }
+  });
+  return lines;
+}
+
+const KEYWORD =
+  /(?<=^|[;&|({\n]|\b(?:then|else|do)\s|-\w*c\s+["']?)[ \t]*(?:(if|case|for|while|until)\s|(?:fi|esac|done)\b)/g;
+const GUARDED = /(\|\||(\s\]\]?|\b(test|grep)\s[^;\n&]*)\s*&&)\s*(\{[^}]*|[^;\n]*)$/;
+
+/** True if a shell script may not run what is at this position. */
+export function isConditional(script: string, position: number): boolean {
+  const before = script.slice(0, position);
+  let depth = 0;
+  for (const [, opening] of before.matchAll(KEYWORD))
+    depth = Math.max(0, depth + (opening ? 1 : -1));
+  return depth > 0 || GUARDED.test(before.replace(/\|\|\s*(true|exit \d)/g, ""));
+}

@@ -1,0 +1,81 @@
+/** Decides `--fail-on`. An unknown value counts only if it could change the answer. */
+
+import { brokenBy, type FailOn } from "../../trial/outcome/requirements.ts";
+import type { Audit } from "./audit.ts";
+import { provesNothing } from "./impact.ts";
+import type { Incident } from "./incidents.ts";
+import type { Guess, System } from "./system.ts";
+import type { Impacts } from "./trials.ts";
+
+export interface Gate {
+  /** The conditions that are met however the unknown values are read, with the worst trial of each incident. */
+  readonly failures: readonly string[];
+  /** True if some condition depends on an unknown value. */
+  readonly isOpen: boolean;
+}
+
+export function gateOf(
+  failOn: readonly FailOn[],
+  { system, impacts, ifUnsafe = impacts }: Audit,
+): Gate {
+  const unbounded = system.guesses.filter(({ readings }) => readings === undefined);
+  const isUnproven =
+    ifUnsafe !== impacts && [...ifUnsafe.values()].some(({ status }) => provesNothing(status));
+  const gates = failOn.map((condition): Gate => {
+    const failures = unmet(condition, impacts);
+    const failsIfUnsafe = unmet(condition, ifUnsafe).length > 0;
+    const standing = [...impacts].filter(
+      ([incident]) =>
+        !unbounded.some(
+          (guess) => mayPrevent(guess, incident, system) && mayCause(guess, condition),
+        ),
+    );
+    const certain =
+      failsIfUnsafe && !restsOnAssumedTopic(system) ? unmet(condition, new Map(standing)) : [];
+    if (failures.length > 0) return { failures: certain, isOpen: certain.length === 0 };
+    return {
+      failures,
+      isOpen: failsIfUnsafe || isUnproven || unbounded.some((guess) => mayCause(guess, condition)),
+    };
+  });
+  return {
+    failures: gates.flatMap(({ failures }) => failures),
+    isOpen: gates.some(({ isOpen }) => isOpen),
+  };
+}
+
+function isOfClient({ key }: Guess): boolean {
+  return /^(producers|consumers)\[/.test(key ?? "");
+}
+
+/** Of a client's settings, only those with two readings decide whether an acknowledged record survives. */
+function mayCause(guess: Guess, { of }: FailOn): boolean {
+  return of !== "loss" || !isOfClient(guess) || guess.isUnsafe;
+}
+
+function mayPrevent({ key, onlyAdds }: Guess, { aim }: Incident, { deployment }: System): boolean {
+  // A log directory that is not known is already taken to be durable.
+  if (onlyAdds || key === "topics" || key === "cluster.config.log.dirs") return false;
+  // No file changes what a running cluster has reported.
+  if (key === null) return !deployment.isLive;
+  return aim === "zones" || (key !== "cluster.racks" && key !== "cluster.brokers");
+}
+
+/** True if the files have topics, but none is known for certain. */
+function restsOnAssumedTopic({ topics, guesses }: System): boolean {
+  return (
+    topics.every(({ origins }) => origins.length === 0) &&
+    guesses.some(({ key }) => key?.startsWith("topics"))
+  );
+}
+
+function unmet(condition: FailOn, impacts: Impacts): string[] {
+  return [...impacts].flatMap(([{ title }, { worst, runs }]) =>
+    [worst, ...runs]
+      .flatMap(({ trial, attack }) => {
+        const broken = brokenBy(condition, trial);
+        return broken === null ? [] : `${title}: ${broken} (${attack.target})`;
+      })
+      .slice(0, 1),
+  );
+}

@@ -1,0 +1,12 @@
+/** Wraps the values of each format in conditions, loops and variables. None may be certain, or be dropped. */
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { FORMATS, outcomeOf, wrappedValues } from "../testing/wrapped.ts";
+
+test.each(FORMATS)("$name", (format) => {
+  const property = fc.property(wrappedValues(format), ({ plain, wrapped, setting }) => {
+    expect(outcomeOf(plain, setting)).toBe("certain");
+    expect(["unknown", "rejected"]).toContain(outcomeOf(wrapped, setting, plain));
+  });
+  fc.assert(property, { numRuns: 15 });
+});

@@ -1,0 +1,166 @@
+/** The default screen of an audit, which shows as much of each part as fits into 60 lines. */
+import type { SummaryRow } from "../../../trial/summary/summary.ts";
+import { grouped } from "../../../util/numbers.ts";
+import type { AuditReport } from "../audit-report.ts";
+import type { AuditReading, SystemReport } from "../audit-system.ts";
+import { commandRow, settingTexts, tableLines } from "./audit-lines.ts";
+import { field, items } from "./fields.ts";
+import { headlineLine, rowLines } from "./summary-lines.ts";
+import { type Paint, screenWidth, wrap } from "./text.ts";
+
+export const SCREEN_LINES = 60;
+const EXPOSURE_LINES = 12;
+
+/** Formatted entries, of which the first ones are shown. */
+interface Section {
+  readonly label: string;
+  readonly entries: readonly string[];
+  /** It gets one entry in this round, and another in each later one. */
+  readonly round: number;
+}
+
+/** The rows that are not listed here get the room that is left. */
+const ROUNDS: { readonly [label: string]: number } = {
+  Change: -2,
+  Unknown: -2,
+  "Settle with": -2,
+  "If unsafe": -1,
+  Warning: -1,
+  Run: -1,
+  Cluster: 0,
+  Confirmed: 1,
+  Price: 2,
+  Needs: 2,
+  Assumed: 2,
+  Worst: 3,
+  Reproduce: 3,
+};
+const LAST_ROUND = 5;
+
+export function heightOf(entries: readonly string[]): number {
+  return entries.reduce((sum, entry) => sum + entry.split("\n").length, 0);
+}
+
+/** Opens an audit, before any trial has run. */
+export function exposureLines(
+  { exposed }: SystemReport,
+  isVerbose: boolean,
+  colors: Paint,
+): string[] {
+  if (exposed.length === 0)
+    return [wrap("None of the topics that were read is exposed.", screenWidth(), 0), ""];
+  const lines: string[] = [];
+  for (const { text } of exposed) {
+    const line = `  ${wrap(text, screenWidth(), 4)}`;
+    if (!isVerbose && heightOf([...lines, line]) > EXPOSURE_LINES) break;
+    lines.push(line);
+  }
+  const more = exposed.length - lines.length;
+  return [
+    colors.bold("exposed"),
+    ...lines,
+    ...(more > 0 ? [`  and ${grouped(more)} more, which --verbose lists`] : []),
+    "",
+  ];
+}
+
+/** `room` is the number of lines that are left. */
+export function briefReading(reading: AuditReading, room: number): string[] {
+  const settings = settingTexts(reading.settings.slice(0, room));
+  return fitted(
+    [...systemSections(reading), section({ label: "Settings", lines: settings })],
+    room,
+    "--verbose shows",
+  );
+}
+
+export function briefAudit(report: AuditReport, colors: Paint, room: number): string[] {
+  const { summary, changes, commands, needs, price, remaining, tradeOffs } = report.advice;
+  const fixed = (...entries: string[]): Section => ({
+    label: "",
+    entries: [entries.join("\n")],
+    round: -SCREEN_LINES,
+  });
+  const worst =
+    report.incidents.find(
+      ({ result }) => result?.status === report.status && report.status !== "expected",
+    ) ??
+    report.incidents.find(({ result }) => result?.measures.lost) ??
+    report.incidents.find(({ result }) => result?.untilRepair.length);
+  const told = worst?.result && !worst.isHarmless ? [worst] : [];
+  return fitted(
+    [
+      fixed(headlineLine(report, colors)),
+      ...systemSections(report),
+      fixed("", ...tableLines(report, colors, true)),
+      section({
+        label: "Worst",
+        lines: told.map(({ title, targets, causes }) =>
+          [`${title}: ${targets[0]?.target}`, ...causes.slice(0, 1)].join("; "),
+        ),
+      }),
+      section(
+        { label: "Reproduce", lines: told.flatMap(({ result }) => result?.command ?? []) },
+        commandRow,
+      ),
+      fixed("", colors.bold("recommendation"), `  ${wrap(summary, screenWidth(), 2)}`),
+      section({ label: "Change", lines: changes.map(({ text }) => text) }),
+      section({ label: "Run", lines: commands }, commandRow),
+      section({ label: "Needs", lines: needs }),
+      section({ label: "Price", lines: price }),
+      section({ label: "Remains", lines: remaining }),
+      {
+        ...section({ label: "Optional", lines: tradeOffs.map(({ settings }) => settings) }),
+        round: Number.POSITIVE_INFINITY,
+      },
+    ],
+    room,
+    "--verbose and --report show each incident in full, and",
+  );
+}
+
+function systemSections({ warnings, rows, settle }: SystemReport): Section[] {
+  return [
+    section({ label: "Warning", lines: warnings }),
+    ...rows.map((row) => section(row, (own) => rowLines([own]))),
+    section({ label: "Settle with", lines: settle }, commandRow),
+  ];
+}
+
+function listRow({ label, lines }: SummaryRow): string[] {
+  return items(label, lines);
+}
+
+function section(
+  { label, lines }: SummaryRow,
+  format: (row: SummaryRow) => string[] = listRow,
+): Section {
+  return {
+    label,
+    entries: format({ label, lines: lines.slice(0, SCREEN_LINES) }),
+    round: ROUNDS[label] ?? LAST_ROUND,
+  };
+}
+
+/** Shows the most urgent entries that fit, and names the rows that have more. */
+function fitted(sections: readonly Section[], room: number, where: string): string[] {
+  const counts = sections.map(() => 0);
+  const render = (): string[] => {
+    const cut = sections
+      .filter(({ entries }, i) => entries.length !== counts[i])
+      .map(({ label }) => label);
+    return [
+      ...sections.flatMap(({ entries }, i) => entries.slice(0, counts[i])),
+      ...(cut.length > 0 ? [field("More", `${where} the rest of: ${cut.join(", ")}`)] : []),
+    ];
+  };
+  for (let round = -SCREEN_LINES; round < SCREEN_LINES; round++) {
+    for (const [i, { entries, round: first }] of sections.entries()) {
+      const count = counts[i] ?? 0;
+      if (round !== first + count || count === entries.length) continue;
+      counts[i] = count + 1;
+      if (round > -SCREEN_LINES && heightOf(render()) > room) counts[i] = count;
+    }
+  }
+  return render();
+}
