@@ -1,0 +1,89 @@
+/**
+ * Compares the CPU time of the built `trial audit` with that of another build, on the same snapshots. Run
+ * `npm run bench -- audit-cost --base FOLDER`, where the folder has a build of release 8caa64f1.
+ *
+ * - `--only first` measures the first answer for 5,000 topics. It may cost twice as much as that release's
+ *   `--dry-run`, which only reads them, and twice as much as this build's readers alone.
+ * - `--only full` measures an audit of six topics with one seed, which may cost half as much.
+ */
+import { spawnSync } from "node:child_process";
+import { writeFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { parseArgs } from "node:util";
+import { requireRunnable } from "../../../src/extensions/audit/audit.ts";
+import { INCIDENTS } from "../../../src/extensions/audit/incidents.ts";
+import { assemble } from "../../../src/extensions/audit/reading/assemble.ts";
+import { readFiles } from "../../../src/extensions/audit/reading/files.ts";
+import { MIN_ISR, UNCLEAN } from "../../../src/extensions/audit/system.ts";
+import { memoryDisk } from "../../../src/extensions/audit/testing/memory-disk.ts";
+import { snapshotOf, topicOf } from "../../../src/extensions/audit/testing/snapshots.ts";
+import { temporaryFolder } from "../../../src/extensions/runtime/temporary-folder.ts";
+import { systemReport } from "../../../src/ui/report/audit-system.ts";
+
+const { values } = parseArgs({ options: { base: { type: "string" }, only: { type: "string" } } });
+const { base, only } = values;
+if (base === undefined) throw new Error("expected --base FOLDER");
+const folder = temporaryFolder("audit-cost");
+const OFFSETS = topicOf("__consumer_offsets", "123 234 321", { "cleanup.policy": "compact" });
+const TOPICS = [
+  topicOf("orders", "123 234 321"),
+  topicOf("payments", "123/12 234 321"),
+  topicOf("clicks", "4 2 1"),
+  topicOf("prices", "142 231", { "cleanup.policy": "compact" }),
+  topicOf("logs", "12 34", { [MIN_ISR]: "1", [UNCLEAN]: "true" }),
+  topicOf("sessions", "23 41"),
+];
+
+function secondsOf(build: string, snapshot: string, flags: string): number {
+  writeFileSync(join(folder.path, "cluster.json"), snapshot);
+  const script = `TIMEFORMAT="%U %S"; time node "$0" audit cluster.json ${flags}`;
+  const options = { cwd: folder.path, encoding: "utf8", maxBuffer: 2 ** 28 } as const;
+  const { status, stdout, stderr } = spawnSync(
+    "bash",
+    ["-c", script, resolve(build, "bin/trial.js")],
+    options,
+  );
+  if (status !== 0) throw new Error(stdout + stderr);
+  const seconds = stderr
+    .trim()
+    .split(/\s/)
+    .slice(-2)
+    .reduce((sum, time) => sum + Number(time), 0);
+  console.log(
+    `  ${build} ${flags}: ${seconds.toFixed(1)} CPU seconds, ${stdout.split("\n").length - 1} lines`,
+  );
+  return seconds;
+}
+
+function report(what: string, ratio: number, most: number): void {
+  console.log(`${what}: ${ratio.toFixed(2)} times (at most ${most})`);
+  if (!(ratio <= most)) process.exitCode = 1;
+}
+
+if (only !== "full") {
+  const topics = Array.from({ length: 5_000 }, (_, i) => ({
+    ...(TOPICS[i % TOPICS.length] ?? OFFSETS),
+    name: `topic-${i}`,
+  }));
+  const text = snapshotOf("abca", [OFFSETS, ...topics]);
+  const start = process.cpuUsage();
+  const files = readFiles(["cluster.json"], memoryDisk({ "cluster.json": text }));
+  const system = assemble(files, { overrides: [] });
+  const reading = process.cpuUsage(start).user;
+  requireRunnable(system, INCIDENTS, "cluster.json");
+  const { exposed } = systemReport(system, files);
+  report(
+    `${exposed.length} of 5,000 topics exposed, against reading them`,
+    process.cpuUsage(start).user / reading,
+    2,
+  );
+  const best = (build: string): number =>
+    Math.min(...[1, 2].map(() => secondsOf(build, text, "--dry-run")));
+  report("the whole command, against the base", best(".") / best(base), 2);
+}
+if (only !== "first") {
+  const audit = (build: string): number =>
+    secondsOf(build, snapshotOf("abca", [OFFSETS, ...TOPICS]), "--seeds 1 --workers 1");
+  report("a full audit of six topics, against the base", audit(".") / audit(base), 0.5);
+}
+folder.remove();
