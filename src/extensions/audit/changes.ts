@@ -19,7 +19,6 @@ import { besideLeader, topicKindsOf } from "./kinds.ts";
 import {
   CLIENT_RULES,
   type ClientRule,
-  COPIES,
   clientSettings,
   internalReplication,
   TOPIC_RULES,
@@ -27,6 +26,7 @@ import {
 } from "./setting-rules.ts";
 import {
   type Broker,
+  COPIES,
   MIN_ISR,
   OFFSETS_FACTOR,
   offsetsFactorOf,

@@ -8,7 +8,7 @@ import type { Guess, System } from "./system.ts";
 import type { Impacts } from "./trials.ts";
 
 export interface Gate {
-  /** The conditions that are met however the unknown values are read, with the worst trial of each incident. */
+  /** The conditions that are met under every reading, with the worst trial of each incident. */
   readonly failures: readonly string[];
   /** True if some condition depends on an unknown value. */
   readonly isOpen: boolean;

@@ -1,4 +1,5 @@
 /** The changes to a scenario that are worth trying against a finding: the audit's, and some that it never advises. */
+
 import { BROKER_DEFAULTS, TOPIC_KEYS } from "../../model/kafka/config.ts";
 import { brokerIds } from "../../scenario/cluster/broker-ids.ts";
 import { brokerDefaultsOf, findRelease } from "../../scenario/cluster/kafka-release.ts";
@@ -11,13 +12,12 @@ import type { Edit, Settings } from "./edits.ts";
 import {
   CLIENT_RULES,
   type ClientRule,
-  COPIES,
   clientSettings,
   internalReplication,
   TOPIC_RULES,
   type TopicRule,
 } from "./setting-rules.ts";
-import { type Config, settingOf } from "./system.ts";
+import { COPIES, type Config, settingOf } from "./system.ts";
 
 export type Setting = Pick<Edit, "owner" | "setting" | "value">;
 

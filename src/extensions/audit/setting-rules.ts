@@ -1,9 +1,11 @@
 /** Rules for single settings. An audit applies them to a system, and `explain --why` to a scenario. */
+
 import { CONSUMER_DEFAULTS, PRODUCER_DEFAULTS } from "../../model/clients/config.ts";
 import type { TOPIC_KEYS } from "../../model/kafka/config.ts";
 import { TIMEOUTS } from "../../scenario/cluster/timeouts.ts";
 import type { Edit, Settings } from "./edits.ts";
 import {
+  COPIES,
   type Config,
   MIN_ISR,
   OFFSETS_FACTOR,
@@ -12,7 +14,6 @@ import {
   UNCLEAN,
 } from "./system.ts";
 
-export const COPIES = 3;
 const FEW_RETRIES = 100;
 const SHORT_TIMEOUT_MS = 10_000;
 const IN_FLIGHT = "max.in.flight.requests.per.connection";

@@ -16,6 +16,9 @@ export const OFFSETS_FACTOR = "offsets.topic.replication.factor";
 export const TRANSACTIONS_FACTOR = "transaction.state.log.replication.factor";
 export const TRANSACTIONS_MIN_ISR = "transaction.state.log.min.isr";
 
+/** The number of replicas that an audit recommends. */
+export const COPIES = 3;
+
 export type Config = Scenario["cluster"]["config"];
 
 export interface Broker {

@@ -101,7 +101,9 @@ export function assemble(files: Omit<Readings, "skipped">, given: Given): System
     remarks.warn(
       "__transaction_state needs more brokers or replicas than it has, so no transaction can start",
     );
-  const own = [...files.notes, ...readings.flatMap((one) => one.notes), ...left];
+  // A running cluster reports every default, whether or not a topic overrides it.
+  const told = left.filter(({ overriddenBy }) => !(deployment.isLive && overriddenBy === "topic"));
+  const own = [...files.notes, ...readings.flatMap((reading) => reading.notes), ...told];
   return {
     kafka: scenario.kafka,
     ...(scenario.clients && { clients: scenario.clients }),

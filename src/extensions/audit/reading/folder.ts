@@ -108,18 +108,7 @@ export function readFolder(paths: readonly string[], disk: Disk): FolderReadings
   const used = new Set(readings.flatMap(filesOf));
   const unused = [...new Set(others.flatMap(filesOf))].filter((file) => !used.has(file));
   for (const file of unused) reasons.set(file, "a sample, or another cluster or environment");
-  notes.push(
-    ...warnings.map((text) =>
-      unknownNote(
-        {
-          ...MORE_PARTS,
-          from: "the folder",
-          remedy: `npx trial audit ${[...used].map(shellWord).join(" ")}`,
-        },
-        text,
-      ),
-    ),
-  );
+  notes.push(...warnings.map((text) => choiceNote(text, [...used])));
   const active = new Set(sources.flatMap(({ files }) => files.map(({ file }) => file)));
   const profiles = found.filter((one) => one.format === "application" && !active.has(one.file));
   for (const { file, text } of profiles.filter(({ text }) => /kafka/i.test(text))) {
@@ -136,6 +125,11 @@ export function readFolder(paths: readonly string[], disk: Disk): FolderReadings
     .filter((file) => !used.has(file) && (!referenced.has(file) || reasons.has(file)))
     .map((file): Skipped => ({ file, reason: reasons.get(file) ?? NO_SETTINGS }));
   return { readings, skipped, notes: [...failureNotes(failures), ...notes], referenced, failures };
+}
+
+function choiceNote(warning: string, chosen: readonly string[]): SettingNote {
+  const remedy = `npx trial audit ${chosen.map(shellWord).join(" ")}`;
+  return unknownNote({ ...MORE_PARTS, from: "the folder", remedy }, warning);
 }
 
 function ifRelevant(named: NamedText): FoundFile[] {

@@ -3,8 +3,7 @@
 import type { Override } from "../../../scenario/overrides.ts";
 import type { SettingNote } from "../../../scenario/settings/read-settings.ts";
 import type { Unknown } from "../formats/unknown.ts";
-import { COPIES } from "../setting-rules.ts";
-import { type Guess, MIN_ISR, UNCLEAN } from "../system.ts";
+import { COPIES, type Guess, MIN_ISR, UNCLEAN } from "../system.ts";
 import type { Reading, Readings } from "./readings.ts";
 import { emptied } from "./readings.ts";
 import type { Remarks } from "./remarks.ts";

@@ -13,7 +13,7 @@ export function newBrokerIds({ brokers }: System): number[] {
   return brokers.filter(({ id }) => id === undefined).map((_, i) => highest + i + 1);
 }
 
-/** Spreads each partition over the racks. It keeps as many replicas as it can, and adds to the emptiest brokers. */
+/** Spreads each partition over the racks. It moves few replicas, and adds to the emptiest brokers. */
 export function reassignmentOf(before: System, after: System): Move[] {
   const fresh = newBrokerIds(after);
   const loads = new Map<number, number>();

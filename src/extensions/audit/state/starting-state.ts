@@ -6,9 +6,9 @@ import { type Broker, offsetsFactorOf, type System } from "../system.ts";
 import { LOAD_START } from "../timing.ts";
 import { dedicatedZonesOf } from "./availability.ts";
 
-/** All times are in seconds. By then, the clients have made the brokers create the coordinators' topics. */
-const REASSIGNMENT = 4;
-const ELECTION = 7;
+/** All times are in seconds. By then, the coordinators' topics exist and the group has its positions. */
+const REASSIGNMENT = LOAD_START - 2;
+const ELECTION = LOAD_START - 1;
 /** Every partition has some records by then. */
 const DROP_OUT = LOAD_START + 2;
 

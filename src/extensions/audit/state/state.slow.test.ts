@@ -42,6 +42,12 @@ test.each([
     "noReads",
   ],
   [
+    "offsets without a spare replica",
+    "broker-crash",
+    snapshotOf("abca", [SOUND, topicOf("__consumer_offsets", "421/42")]),
+    "noReads",
+  ],
+  [
     "a thin transaction log",
     "broker-crash",
     snapshotOf("abc", [SOUND, topicOf("__transaction_state", "123/23")]),
@@ -58,6 +64,7 @@ test.each([
     [],
   );
   expect([...impact.untilRepair, impact.lost > 0 && "lost"]).toContain(harm);
+  if (harm !== "lost" && name !== "lost-zone") expect(impact.skipped).toBe(0);
   for (const run of impact.runs.filter(({ attack }) => attack.prediction)) {
     const { measure, lasts } = run.attack.prediction;
     expect(impactOf([run]).untilRepair.includes(measure), run.attack.target).toBe(lasts);

@@ -9,7 +9,7 @@ import { headlineLine, rowLines } from "./summary-lines.ts";
 import { type Paint, screenWidth, wrap } from "./text.ts";
 
 export const SCREEN_LINES = 60;
-const EXPOSURE_LINES = 12;
+const EXPOSURE_LINES = 10;
 
 /** Formatted entries, of which the first ones are shown. */
 interface Section {
@@ -21,19 +21,19 @@ interface Section {
 
 /** The rows that are not listed here get the room that is left. */
 const ROUNDS: { readonly [label: string]: number } = {
-  Change: -2,
-  Unknown: -2,
-  "Settle with": -2,
-  "If unsafe": -1,
+  Unknown: -4,
+  "Settle with": -4,
+  Change: -3,
+  "If unsafe": -3,
   Warning: -1,
   Run: -1,
   Cluster: 0,
-  Confirmed: 1,
-  Price: 2,
+  Confirmed: 0,
+  Price: 1,
   Needs: 2,
   Assumed: 2,
-  Worst: 3,
-  Reproduce: 3,
+  Worst: 2,
+  Reproduce: 1,
 };
 const LAST_ROUND = 5;
 
@@ -49,12 +49,9 @@ export function exposureLines(
 ): string[] {
   if (exposed.length === 0)
     return [wrap("None of the topics that were read is exposed.", screenWidth(), 0), ""];
-  const lines: string[] = [];
-  for (const { text } of exposed) {
-    const line = `  ${wrap(text, screenWidth(), 4)}`;
-    if (!isVerbose && heightOf([...lines, line]) > EXPOSURE_LINES) break;
-    lines.push(line);
-  }
+  const lines = exposed
+    .slice(0, isVerbose ? undefined : EXPOSURE_LINES)
+    .map(({ text }) => `  ${text}`);
   const more = exposed.length - lines.length;
   return [
     colors.bold("exposed"),

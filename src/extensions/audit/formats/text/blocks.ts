@@ -1,9 +1,13 @@
 /** Finds the parts of a template or a script that apply only under a condition, or in a loop. */
 
+import { anyOf } from "../../../../scenario/settings/names/patterns.ts";
+
 /** The directives of Jinja, Go, Mustache, Terraform and ERB. Any that has an `end` opens a block. */
 const DIRECTIVE = /\{%.*?%\}|\{\{.*?\}\}|%\{.*?\}|<%.*?%>|\{#|#\}/g;
-const OPENS =
-  /^\W+(if|unless|for|range|with|define|block|macro|call|case|while)\b|^\{\{?[#^]|(\bdo|\{)( *\|.*\|)? *-?%>$/;
+const OPENS = anyOf(
+  String.raw`^\W+(if|unless|for|range|with|define|block|macro|call|case|while)\b
+  ^\{\{?[#^] (\bdo|\{)(\s*\|.*\|)?\s*-?%>$`,
+);
 const CLOSES = /^\W+end(if|for|with|block|macro|call)?\b|^\{\{\/\w|^<%-? *\}|^#\}/;
 
 /** Returns the numbers of the lines that are in a template's block. */

@@ -8,8 +8,11 @@ const TOPIC_LINE =
   /Topic:\s*(\S+)\s.*PartitionCount:\s*(\d+)\s+ReplicationFactor:\s*(\d+)(?:\s+Configs:[ \t]*((?:, |\S)*))?/;
 
 /** Matches a topic's name, or one of its partitions. */
-const TOPIC_OR_PARTITION =
-  /Topic:\s*([\w.-]+)|Partition:\s*(\d+)\s+(?:Leader:\s*(\S+))?.*?Replicas:\s*([\d,]*\d)(?:\s+Isr:[ \t]*([\d,]*))?(?:.*Adding Replicas: ?([\d,]*))?/g;
+const TOPIC_OR_PARTITION = new RegExp(
+  String.raw`Topic:\s*([\w.-]+)|Partition:\s*(\d+)\s+(?:Leader:\s*(\S+))?.*?Replicas:\s*([\d,]*\d)` +
+    String.raw`(?:\s+Isr:[ \t]*([\d,]*))?(?:.*Adding Replicas: ?([\d,]*))?`,
+  "g",
+);
 
 /** If more ids than this are unused, the ids are labels such as 11 or 1001, and not positions. */
 const UNUSED_IDS_MAX = 6;
