@@ -19,7 +19,7 @@ function hidesSettings(row: string): boolean {
 /** Call this after a file has been read. Terraform's reader evaluates its own expressions. */
 export function retractTemplated(contents: FileContents): void {
   const { entries, shape, rows, accounted } = contents;
-  if (entries.length + shape.length + contents.defaults.length === 0) return;
+  if (entries.length + shape.length + contents.clients.length === 0) return;
   const conditional = linesInBlocks(rows);
   const reason = "is in a condition or a loop, so it is not certain";
   for (const entry of entries.splice(0)) {

@@ -15,15 +15,18 @@ const HARMLESS = {
     String.raw`(^|[_/-])(acls?|iam|user|role|policy|kms|key|secrets?)($|[_/-])
     (^|[_/-])(secretsmanager|ssm|acm\w*|certificate|account|dns|lb|endpoint|namespace)($|[_/-])
     (^|[_/-])(vpc|subnet|security.group|route\w*|gateway|eip|network|firewall)($|[_/-])
-    (^|[_/-])(cloudwatch|s3|sns|pubsub|glue|lambda|firehose|appautoscaling|schema|quota|\w*connect\w*)($|[_/-])
+    (^|[_/-])(cloudwatch|s3|sns|pubsub|glue|lambda|firehose)($|[_/-])
+    (^|[_/-])(appautoscaling|schema|quota|\w*connect\w*)($|[_/-])
     ^(random|time|tls|datadog|grafana)_ _(environment|integration|service|service_v1)$`,
   ),
   kubernetes: anyOf(
     String.raw`^(Service\w*|Endpoint\w*|Ingress\w*|\w*Route|Gateway)$
     ^(VirtualService|DestinationRule|NetworkPolicy|Prometheus\w*|Grafana\w*)$
-    ^(Namespace|\w*Role(Binding|binding)?|Certificate|\w*Issuer|\w+Secret|CustomResourceDefinition|Kustomization)$
+    ^(Namespace|\w*Role(Binding|binding)?|Certificate|\w*Issuer|\w+Secret)$
+    ^(CustomResourceDefinition|Kustomization)$
     ^(PersistentVolume\w*|StorageClass|PodDisruptionBudget|\w+Monitor|\w+Repository)$
-    ^(Subscription|OperatorGroup|ScaledObject|TriggerAuthentication|Connect\w*|Schema\w*|KsqlDB|ControlCenter)$
+    ^(Subscription|OperatorGroup|ScaledObject|TriggerAuthentication)$
+    ^(Connect\w*|Schema\w*|KsqlDB|ControlCenter)$
     ^Kafka(User|Connect\w*|Bridge|MirrorMaker2?|Rebalance|Access|Rest\w*|Source|Sink)$`,
   ),
   image: anyOf(
