@@ -1,4 +1,5 @@
 /** The facts of the waivers for records that replicas lost. */
+import type { RecordBatch } from "../../src/protocol/records.ts";
 import { brokerOf, failed, hadBadDisk, lostBy } from "./disks.ts";
 import type { Event, Evidence } from "./evidence.ts";
 import { brokerValues, topicValues } from "./settings.ts";
@@ -428,7 +429,7 @@ export const REPLICATION_FACTS = {
     because: {
       "broker {broker} still had a record of an earlier epoch at offset {offset} of {log} at {at}, where compaction had removed one of epoch {epoch}":
         ({ broker, log, offset, epoch }, t) => {
-          const epochIn = (batch: Event<"LogAppended">["batch"]): number =>
+          const epochIn = (batch: RecordBatch): number =>
             batch.baseOffset <= offset && offset <= batch.baseOffset + batch.lastOffsetDelta
               ? batch.partitionLeaderEpoch
               : Infinity;

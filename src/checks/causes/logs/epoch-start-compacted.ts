@@ -19,7 +19,7 @@ export const EPOCH_START_COMPACTED = defineCause({
     command: "trial run epoch-start-compacted --seed 1 --real",
   },
   watch({ observers, shadow, waive }) {
-    /** By offset: the leader epoch of a removed record. The cleaner may drop its empty batch in a later pass. */
+    /** By offset: the leader epoch of a removed record. Its empty batch may go in a later pass. */
     const removedIn = perIncarnation(() => new Map<number, number>());
     observers.on("LogCleaned", ({ topic, partition, removed }, _node, at) => {
       const epochs = removedIn(shadow.partition(topic, partition), at);
