@@ -55,7 +55,7 @@ test.each([
 test("a quorum in another Compose file is read with its brokers", () => {
   const { quorum, guesses } = systemIn(
     {
-      "a.yml": "services:\n  z: { image: zookeeper }\n  ui: { image: kafka-ui }",
+      "a.yml": "services:\n  z: { image: zookeeper }",
       "b.yml":
         "services:\n  k: { image: confluentinc/cp-kafka:7.6.0, environment: [KAFKA_ZOOKEEPER_CONNECT=z:2181] }",
     },
