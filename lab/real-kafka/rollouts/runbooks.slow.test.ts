@@ -74,6 +74,29 @@ test.each([
     [`${BROKER} listeners=SSL://:1 security.inter.broker.protocol=SSL`, CONTROLLER],
     ["2 inter.broker.listener.name"],
   ],
+  [
+    [`${BROKER} controller.quorum.voters=8@c.invalid:9093`, CONTROLLER],
+    ["3 controller.quorum.voters"],
+  ],
+  [
+    [`${BROKER} listener.security.protocol.map=PLAINTEXT:PLAINTEXT,C:SSL`, CONTROLLER],
+    ["3 listener.security.protocol.map"],
+  ],
+  [
+    [
+      `${BROKER} listeners=SSL://:1 security.inter.broker.protocol=SSL listener.name.ssl.ssl.keystore.location=/a`,
+    ],
+    [2, 3].map((step) => `${step} listener.name.controller.ssl.keystore.location`),
+  ],
+  [
+    [
+      `${BROKER} listeners=SASL_SSL://:1 security.inter.broker.protocol=SASL_SSL sasl.mechanism.inter.broker.protocol=SCRAM-SHA-256`,
+    ],
+    expect.arrayContaining([
+      "2 sasl.mechanism.controller.protocol",
+      "3 listener.name.controller.plain.sasl.jaas.config",
+    ]),
+  ],
 ])("the files %j must have the edits %j", (files, edits) => {
   expect(requiredIn(scenarioWith("migration", files))).toEqual(edits);
 });
@@ -106,9 +129,20 @@ rollout: { controllers: 1, steps: [{ wait: 1s }] }`,
 test("the scenario keeps no secret", () => {
   const secrets = `ssl.keystore.key=hunter2 listener.name.a.plain.sasl.jaas.config=hunter2
     acme.login=hunter2 confluent.license=hunter2 password.encoder.secret=hunter2
-    sasl.oauthbearer.jwks.endpoint.url=https://a:hunter2@b.invalid`;
+    sasl.oauthbearer.jwks.endpoint.url=https://a:hunter2@b.invalid
+    metrics.context.apikey=hunter2 metrics.reporter.url=https://a:hunter2@b.invalid hunter2 a/hunter2+b== my.hunter2`;
   const files = [`${BROKER} ${secrets}`, `${CONTROLLER} ${secrets}`];
   expect(JSON.stringify(scenarioWith("migration", files))).not.toContain("hunter2");
+});
+
+test.each([
+  "kafka.message.max.bytes",
+  "Message.Max.Bytes",
+  "KAFKA_MESSAGE_MAX_BYTES",
+  "num-io-threads",
+])("no server runs with %s, which Kafka ignores", (name) => {
+  const clusterWith = (file) => scenarioWith("migration", [file]).cluster;
+  expect(clusterWith(`${BROKER} ${name}=10`)).toEqual(clusterWith(BROKER));
 });
 
 test("a printed command tells the ensemble's size from its release", () => {
@@ -164,6 +198,19 @@ describe.skipIf(missingTools().length > 0)("Kafka's classes", { timeout: 300_000
       expect.stringMatching(/^2 node.id=9 in c.properties .* b.properties/),
       expect.stringMatching(/^6 .* b.properties: .*must not be included in the set of voters/),
     ]);
+  });
+
+  test("reject what only one broker's file has", () => {
+    const files = [
+      `${BROKER} inter.broker.protocol.version=3.6 remote.log.storage.system.enable=true`,
+      `${BROKER} broker.id=5 inter.broker.protocol.version=3.9`,
+    ];
+    const plan = planOf(scenarioWith("migration", files));
+    expect(rejectionsIn(plan)).toEqual([
+      expect.stringMatching(/^0 .* needs remote.log.storage.manager/),
+      expect.stringMatching(/^3 inter.broker.protocol.version in a.properties/),
+    ]);
+    expect(plan.warnings.join()).toContain("another file's inter.broker.protocol.version");
   });
 
   test("follow an upgrade from 2.8, with its edits of the protocol", () => {

@@ -3,7 +3,7 @@
 import { ownedBy } from "../../extensions/audit/formats/names/owners.ts";
 import type { SettingsFile } from "../../extensions/audit/formats/settings-file.ts";
 import { type Disk, readSource, type Source } from "../../extensions/audit/formats/sources.ts";
-import { readJavaProperties } from "../../extensions/audit/formats/text/properties.ts";
+import { type Entry, readJavaProperties } from "../../extensions/audit/formats/text/properties.ts";
 import { PROTOCOL_VERSION } from "../../extensions/real-kafka/runbook/guide.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import {
@@ -12,7 +12,12 @@ import {
   roleOf,
   withoutSecrets,
 } from "../../scenario/rollout/files.ts";
-import { isSimulated, isVariable } from "../../scenario/settings/names/spelling.ts";
+import {
+  isSimulated,
+  isVariable,
+  meaningOf,
+  properName,
+} from "../../scenario/settings/names/spelling.ts";
 import { isAssigned, whyWithheld } from "../../scenario/settings/names/withheld.ts";
 import { warningNote } from "../../scenario/settings/read-settings.ts";
 
@@ -32,8 +37,18 @@ export function readRolloutFile(
   request: RolloutRequest,
 ): SettingsFile {
   const [{ file }] = source.files;
-  const whole = wholeFile(source);
-  const read = readSource(source, disk, whole !== null);
+  const entries = serverEntries(source);
+  const strays = entries?.filter(isStray).map(({ line }) => line) ?? [];
+  const whole =
+    entries &&
+    Object.fromEntries(
+      entries.filter((entry) => !isStray(entry)).map(({ name, value }) => [name, value]),
+    );
+  const read = readSource(
+    entries === null ? source : asKafkaReads(source, entries),
+    disk,
+    whole !== null,
+  );
   const settings = whole ?? extractedSettings(read);
   if (Object.keys(settings).length === 0) return read;
   const from = source.owner === undefined ? file : `${source.owner}=${file}`;
@@ -58,17 +73,47 @@ export function readRolloutFile(
     notes:
       whole === null
         ? [...read.notes, warningNote("file", partly)]
-        : read.notes.filter(({ warning }) => warning !== undefined),
+        : [
+            ...read.notes.filter(({ warning }) => warning !== undefined),
+            ...strays.map((line) =>
+              warningNote("file", `${file}:${line}: Kafka ignores this line`),
+            ),
+          ],
   };
 }
 
 /** Returns null unless Kafka itself would read this file. */
-function wholeFile({ format, owner, files: [{ text }] }: Source): Properties | null {
+function serverEntries({ format, owner, files: [{ text }] }: Source): Entry[] | null {
   if (format !== "properties") return null;
   const entries = readJavaProperties(text).filter(({ name }) => name !== "");
   if (entries.every(({ name }) => isVariable(name))) return null;
   if (!ownedBy(entries, owner ?? null).some(({ place }) => place === "broker")) return null;
-  return Object.fromEntries(entries.map(({ name, value }) => [name, value]));
+  return entries;
+}
+
+/** A line that sets nothing may be the rest of a key or a password, so its text is never shown. */
+function isStray({ name, value }: Entry): boolean {
+  if (meaningOf(name, "broker") !== null || isAssigned(name)) return false;
+  return /^=*$/.test(value) || !/^[\w-]+(\.[\w-]+)+$/.test(name);
+}
+
+/** Blanks the lines that Kafka ignores, because our own reader would correct their spelling. */
+function asKafkaReads(source: Source, entries: readonly Entry[]): Source {
+  const [written] = source.files;
+  const isRead = (entry: Entry): boolean => {
+    const meaning = meaningOf(entry.name, "broker");
+    // These prefixes configure the trial's clients.
+    if (meaning === null) return /^(producer|consumer)\./.test(entry.name);
+    if (isVariable(entry.name)) return false;
+    return "alias" in meaning
+      ? properName(entry.name, "broker") === null
+      : meaning.withoutEffect === entry.name;
+  };
+  if (!entries.some(isRead)) return source;
+  const lines = written.text.split(/\r\n?|\n/);
+  for (const [i, entry] of entries.entries())
+    if (!isRead(entry)) lines.fill("", entry.line - 1, (entries[i + 1]?.line ?? Infinity) - 1);
+  return { ...source, files: [{ ...written, text: lines.join("\n") }] };
 }
 
 /** In other formats, an image or an operator completes the addresses, and they differ between nodes. */

@@ -9,7 +9,7 @@ import { type Disk, readSource, sourcesOf } from "../../extensions/audit/formats
 import { runningLibrary } from "../../scenario/clients/library-overrides.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import { withheldNotes } from "../../scenario/real/real-settings.ts";
-import { whyWithheld } from "../../scenario/settings/names/withheld.ts";
+import { whyWithheldFromFile } from "../../scenario/settings/names/withheld.ts";
 import type { SettingNote } from "../../scenario/settings/read-settings.ts";
 import { orElse } from "../../util/or-else.ts";
 import { UsageError } from "../../util/usage-error.ts";
@@ -52,7 +52,7 @@ export function readSettingsOptions(
   );
   const properties = isReal ? files.flatMap(({ properties }) => properties) : [];
   const passed = properties
-    .filter(({ setting, value }) => whyWithheld(setting, value) === null)
+    .filter(({ setting, value }) => whyWithheldFromFile(setting, value) === null)
     .map(({ setting: _, ...override }) => override);
   const isOutdated = ({ name, key }: SettingNote): boolean =>
     key === null && properties.some((one) => one.name === name);
@@ -60,7 +60,10 @@ export function readSettingsOptions(
     overrides: [...files.flatMap(({ overrides }) => overrides), ...passed, ...flags],
     notes: [
       ...files.flatMap(({ notes }) => notes).filter((note) => !isOutdated(note)),
-      ...withheldNotes(properties.map(({ setting, value }) => [setting, value])),
+      ...withheldNotes(
+        properties.map(({ setting, value }) => [setting, value]),
+        whyWithheldFromFile,
+      ),
     ],
     brokerIds: brokersOf(files.flatMap(({ pools }) => pools)).flatMap(({ id }) => id ?? []),
   };

@@ -21,8 +21,11 @@ export function propertyOf(name: string, owner: Owner): string | null {
 }
 
 /** Names the settings that real Kafka does not get, with one warning for each reason. */
-export function withheldNotes(settings: readonly (readonly [string, unknown])[]): SettingNote[] {
-  const reasons = settings.map(([key, value]) => whyWithheld(key, value));
+export function withheldNotes(
+  settings: readonly (readonly [string, unknown])[],
+  why: typeof whyWithheld = whyWithheld,
+): SettingNote[] {
+  const reasons = settings.map(([key, value]) => why(key, value));
   return [...new Set(reasons)].flatMap((reason) => {
     const keys = new Set(settings.filter((_, i) => reasons[i] === reason).map(([key]) => key));
     if (reason === null) return [];

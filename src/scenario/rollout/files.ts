@@ -4,7 +4,7 @@ import { TIMEOUTS } from "../cluster/timeouts.ts";
 import type { Fields } from "../fields.ts";
 import type { ParsedScenario } from "../schema/scenario-schema.ts";
 import { isSimulated, meaningOf, properName } from "../settings/names/spelling.ts";
-import { isAssigned } from "../settings/names/withheld.ts";
+import { isAssigned, looksSecret } from "../settings/names/withheld.ts";
 import { readSettings } from "../settings/read-settings.ts";
 import type { RolloutPlan } from "./schema.ts";
 
@@ -21,8 +21,6 @@ export const HIDDEN = "<hidden>";
 /** A part of a value that a config provider or a template fills in. */
 export const REFERENCE = /\$\{[^}]*\}|\{\{.*?\}\}/g;
 
-const SECRET_NAME = /(pass(word|wd|phrase)?|pwd|pin|secret|key|token|jaas\.config|user\.info)$/i;
-const SECRET_VALUE = /:\/\/[^/,]*@|(password|secret|token|key)=/i;
 /** Plugins choose their own names below these prefixes, so any of their values may be a secret. */
 const OF_PLUGIN = /^(confluent|schema|spring|basic|telemetry|rsm|rlmm|config\.providers)\./;
 const CLASS = /\.class(\.name)?$/;
@@ -36,9 +34,7 @@ export function withoutSecrets(settings: Fields): Properties {
     const isKnown = meaningOf(bare, "broker") !== null || isAssigned(bare) || CLASS.test(bare);
     const isForeign = !isKnown || OF_PLUGIN.test(bare);
     const isSecret =
-      SECRET_NAME.test(name) ||
-      SECRET_VALUE.test(value) ||
-      (isForeign && !/^(-?[\d.]+|true|false)$/i.test(value));
+      looksSecret(name, value) || (isForeign && !/^(-?[\d.]+|true|false)$/i.test(value));
     return [name, isSecret && value !== "" ? HIDDEN : value];
   });
   return Object.fromEntries(entries);

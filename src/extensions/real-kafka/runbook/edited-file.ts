@@ -45,7 +45,9 @@ export class EditedFile {
   }
 
   mapListener(listener: string, protocol: string, reason = this.#defaultReason): void {
-    if (protocolOf(this.properties, listener) === protocol) return;
-    this.set(PROTOCOL_MAP, mapWith(this.properties, listener, protocol), reason);
+    const written = protocolOf(this.properties, listener);
+    if (written === protocol) return;
+    const conflict = written && `the other servers use ${protocol} on ${listener}`;
+    this.set(PROTOCOL_MAP, mapWith(this.properties, listener, protocol), conflict ?? reason);
   }
 }

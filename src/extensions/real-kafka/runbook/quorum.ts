@@ -78,8 +78,35 @@ function addressesOf(
 export function addQuorum(file: EditedFile, quorum: Quorum): void {
   const { properties } = file;
   if (!properties[VOTERS] && !properties[BOOTSTRAP_SERVERS]) file.set(...quorum.addresses);
+  const idsIn = (voters: string | undefined): string =>
+    itemsOf(voters)
+      .map((voter) => voter.replace(/@.*/, ""))
+      .sort()
+      .join();
+  const [name, addresses] = quorum.addresses;
+  if (name === VOTERS && properties[VOTERS] && idsIn(properties[VOTERS]) !== idsIn(addresses))
+    file.set(VOTERS, addresses, "the other servers list these voters");
   if (quorum.mechanism !== undefined) file.setIfAbsent(MECHANISM, quorum.mechanism);
   if (CONTROLLER_LISTENERS in properties) return;
   file.set(CONTROLLER_LISTENERS, quorum.listener);
   file.mapListener(quorum.listener, quorum.protocol);
+  secureListener(file, quorum);
+}
+
+/** A new listener does not inherit the credentials of the one whose protocol it takes. */
+function secureListener(file: EditedFile, { listener, protocol, mechanism, size }: Quorum): void {
+  if (protocol === "PLAINTEXT") return;
+  const prefixOf = (name: string): string => `listener.name.${name.toLowerCase()}.`;
+  const [model, own] = [prefixOf(interBrokerListener(file.properties)), prefixOf(listener)];
+  const needsPlain = size > 1 && mechanism?.startsWith("SCRAM") === true;
+  const reason = `the listener ${listener} needs its own credentials`;
+  for (const [name, value] of Object.entries(file.properties)) {
+    const copy = name.replace(model, own);
+    if (!(copy in file.properties) && !(needsPlain && name.includes("sasl.")))
+      file.set(copy, value, reason);
+  }
+  if (!needsPlain) return;
+  file.set(MECHANISM, "PLAIN", "controllers cannot use SCRAM before they have elected a leader");
+  file.set(`${own}sasl.enabled.mechanisms`, "PLAIN", reason);
+  file.set(`${own}plain.sasl.jaas.config`, "<login>", reason);
 }

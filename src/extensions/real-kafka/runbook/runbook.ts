@@ -5,6 +5,7 @@ import {
   authorizerSettings,
   idOf,
   mergedProperties,
+  roleOf,
   serverFiles,
 } from "../../../scenario/rollout/files.ts";
 import type { RolloutPlan } from "../../../scenario/rollout/schema.ts";
@@ -13,8 +14,10 @@ import type { Scenario } from "../../../scenario/scenario.ts";
 import { isControllerOnly } from "../../../scenario/settings/control-plane.ts";
 import { anyOf } from "../../../scenario/settings/names/patterns.ts";
 import { meaningOf } from "../../../scenario/settings/names/spelling.ts";
+import { whyWithheld } from "../../../scenario/settings/names/withheld.ts";
 import type { Installation } from "../nodes/kafka-jvm.ts";
-import { ANONYMOUS } from "./guide.ts";
+import { writtenMode } from "./edited-file.ts";
+import { ANONYMOUS, MIGRATION_PROTOCOL, PROTOCOL_VERSION } from "./guide.ts";
 import { type Stage, stagesOf } from "./stages.ts";
 import { type Validation, validate } from "./validation.ts";
 
@@ -46,14 +49,18 @@ export function planRunbook(
     return own.map((stage, i) => ({ ...stage, ...(results[i] as Validation), version }));
   });
   stages.sort((a, b) => a.step - b.step);
-  const rejections = [...rejectionsOf(stages), ...sharedIds(plan, stages)];
+  const rejections = [
+    ...rejectionsOf(stages),
+    ...sharedIds(plan, stages),
+    ...mixedProtocols(stages),
+  ];
   return {
     runbook: {
       edits: stages.flatMap(({ edits }) => edits),
       rejections: rejections.sort((a, b) => a.step - b.step),
       notRehearsed: notRehearsed(scenario, plan, stages),
     },
-    warnings: [...stageWarnings(stages), ...missingOnControllers(plan)],
+    warnings: [...stageWarnings(stages), ...missingOnControllers(plan), ...replacedValues(plan)],
   };
 }
 
@@ -86,6 +93,36 @@ function sharedIds(plan: RolloutPlan, stages: readonly Stage[]): FileRejection[]
     const reason = `node.id=${id} in ${name} is also the broker's ID in ${broker.name}, but brokers and controllers need distinct IDs`;
     return { step, reason };
   });
+}
+
+/** The controllers accept only one version, but the trial's brokers all run with that of the last file. */
+function mixedProtocols(stages: readonly Stage[]): FileRejection[] {
+  const migrating = stages.filter(
+    ({ properties }) => roleOf(properties) === "broker" && writtenMode(properties) === "migration",
+  );
+  const older = migrating.filter(
+    ({ properties }) =>
+      /^\d+\.\d+/.test(properties[PROTOCOL_VERSION] ?? "") &&
+      !properties[PROTOCOL_VERSION]?.startsWith(MIGRATION_PROTOCOL),
+  );
+  if (older.length === migrating.length) return [];
+  return older.map(({ step, name }) => ({
+    step,
+    reason: `${PROTOCOL_VERSION} in ${name} must be ${MIGRATION_PROTOCOL}, as on the other brokers. Change it in a roll of its own`,
+  }));
+}
+
+function* replacedValues(plan: RolloutPlan): Iterable<string> {
+  for (const role of ["broker", "controller"] as const) {
+    const running = Object.entries(mergedProperties(plan, role));
+    for (const { name, properties } of serverFiles(plan, role)) {
+      const keys = running
+        .filter(([key, value]) => properties[key] !== value && whyWithheld(key, value) === null)
+        .map(([key]) => key);
+      if (keys.length > 0)
+        yield `all ${role}s ran with another file's ${keys.join(", ")}, unlike ${name}`;
+    }
+  }
 }
 
 function* stageWarnings(stages: readonly ValidatedStage[]): Iterable<string> {

@@ -41,3 +41,15 @@ export function whyWithheld(key: string, value: unknown): string | null {
 export function isAssigned(key: string): boolean {
   return ASSIGNED.test(key);
 }
+
+const SECRET_NAME = /(pass(word|wd|phrase)?|pwd|pin|secret|key|token|jaas\.config|user\.info)$/i;
+const SECRET_VALUE = /:\/\/[^/,]*@|(password|secret|token|key)=/i;
+
+export function looksSecret(key: string, value: unknown): boolean {
+  return SECRET_NAME.test(key) || SECRET_VALUE.test(String(value));
+}
+
+/** Like `whyWithheld`, for a file that was written for a real server. A failure file stores what is passed. */
+export function whyWithheldFromFile(key: string, value: unknown): string | null {
+  return whyWithheld(key, value) ?? (looksSecret(key, value) ? "the value may be a secret" : null);
+}

@@ -27,6 +27,10 @@ public final class ValidateConfig {
   /** Before 3.0, an authorizer may implement this instead. */
   private static final String FORMER_AUTHORIZER = "kafka.security.auth.Authorizer";
 
+  private static final String STORAGE_MANAGER = "remote.log.storage.manager.class.name";
+  /** Only the releases with tiered storage have this class. */
+  private static final String REMOTE_FETCH = "org.apache.kafka.storage.internals.log.RemoteStorageFetchInfo";
+
   private final Properties file = new Properties();
   private final List<String> result = new ArrayList<>();
 
@@ -53,6 +57,11 @@ public final class ValidateConfig {
   }
 
   private void run(ConfigDef definitions, String unknownValue) {
+    // KafkaConfig accepts this, and RemoteLogManager then fails to start.
+    boolean hasRemoteStorage = Boolean.parseBoolean(file.getProperty("remote.log.storage.system.enable"));
+    boolean isBroker = !"controller".equals(file.getProperty("process.roles"));
+    if (hasRemoteStorage && isBroker && find(REMOTE_FETCH) != null && !file.containsKey(STORAGE_MANAGER))
+      report("error", "remote.log.storage.system.enable=true needs " + STORAGE_MANAGER);
     for (String name : new TreeSet<>(file.stringPropertyNames())) {
       ConfigDef.ConfigKey key = definitions.configKeys().get(name);
       boolean isUnknown = file.getProperty(name).equals(unknownValue);
