@@ -268,6 +268,8 @@ export interface FetchResponseApplied extends ReplicaStep {
   readonly isDiverging: boolean;
   /** True after a move between log directories. The previous response may have updated the old log's offsets. */
   readonly hasLogMoved?: boolean;
+  /** Set on real Kafka if an earlier response in this leader epoch confirmed the last fetched epoch. */
+  readonly wasReconciled?: boolean;
   readonly highWatermark: number;
   readonly logStartOffset: number;
   readonly epochs: readonly EpochEntry[];

@@ -154,7 +154,7 @@ function omissionOf(
 }
 
 function reconciliationProblem(
-  { lastFetchedEpoch, epochs }: FetchResponseApplied,
+  { lastFetchedEpoch, epochs, wasReconciled }: FetchResponseApplied,
   { truncateTo, isReconciled }: Follower,
   { log, leaderEpoch, logStartOffset }: ReplicaShadow,
 ): Problem | null {
@@ -166,7 +166,8 @@ function reconciliationProblem(
     const text = `sent ${lastFetchedEpoch} as its last fetched epoch, but its log ends with epoch ${lastEpoch}`;
     return failure("wrong-last-epoch", text);
   }
-  if (isReconciled || lastEpoch < 0 || log.end <= logStartOffset) return null;
+  if (isReconciled || wasReconciled === true || lastEpoch < 0 || log.end <= logStartOffset)
+    return null;
   const text = `applied fetched data in leader epoch ${leaderEpoch} before checking its log for divergence`;
   return failure("not-reconciled", text);
 }

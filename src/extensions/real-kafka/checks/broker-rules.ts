@@ -65,6 +65,7 @@ export class BrokerRules {
   readonly #leaderSources: LeaderSources;
   /** DeleteRecords moves a log start offset just as retention does. */
   #hasDeletedRecords = false;
+  #isHandlingLeaderAndIsr = false;
   #reviewedAt: Micros = 0;
   /** The highest value that its wall clock has had, in milliseconds. */
   #latestWall = 0;
@@ -119,6 +120,8 @@ export class BrokerRules {
 
   served(message: Message, request?: Message): void {
     if (message.type === "DeleteRecords.request") this.#hasDeletedRecords = true;
+    if (message.type.startsWith("LeaderAndIsr."))
+      this.#isHandlingLeaderAndIsr = message.type.endsWith(".request");
     this.#fetches.served(message, request);
   }
 
@@ -137,10 +140,12 @@ export class BrokerRules {
   }
 
   turnEnded(): void {
-    const { world, node } = this.#parts;
+    const { id, world, node, shadow } = this.#parts;
     const wall = this.#readWall();
     const isBlocked = isHeldUp(node);
-    this.time.turnEnded(world.now, isBlocked);
+    // It reads a new log's settings from ZooKeeper under the partition's lock, which periodic tasks need.
+    const awaitsSession = this.#isHandlingLeaderAndIsr && !shadow.view.liveBrokers.has(id);
+    this.time.turnEnded(world.now, isBlocked || awaitsSession);
     this.followers?.turnEnded(isBlocked);
     if (world.now - this.#reviewedAt < REVIEW_EVERY) return;
     this.#reviewedAt = world.now;

@@ -27,7 +27,7 @@ const MAIN = "Kafka$";
 const REJECTED_WRITE = /No space left on device|Input\/output error/;
 /** ZooKeeper is unreachable, has expired the session, or still has the previous incarnation's. */
 const ZOOKEEPER_SESSION =
-  /ZooKeeperClient(Timeout|Expired)Exception|KeeperException\$(NodeExists|SessionExpired|ConnectionLoss)/;
+  /ZooKeeperClient(Timeout|Expired)Exception|KeeperException\$(NodeExists|SessionExpired|ConnectionLoss)|Timed out .* for FeatureCache to be updated/;
 const NOT_CONNECTED = /ZooKeeperClientTimeoutException: Timed out waiting for connection/;
 /** A broker exits after `initial.broker.registration.timeout.ms`. */
 const NOT_REGISTERED = "unable to register with the controller quorum";
@@ -119,9 +119,10 @@ export class FailureWatcher {
   }
 
   reported(node: SimNode, report: Report): void {
-    const { reported, isStopping } = this.#incarnation(node.id);
+    const { reported, isStopping, startError } = this.#incarnation(node.id);
     if (report.kind === "died") reported.push(`lost the thread ${report.thread}`);
-    else if (report.kind === "uncleanable" && !isStopping)
+    // A broker also shuts down after a failed start, and the exit that follows is checked.
+    else if (report.kind === "uncleanable" && !isStopping && startError === null)
       reported.push("marked a partition as uncleanable");
   }
 

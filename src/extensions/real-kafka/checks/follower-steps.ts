@@ -41,6 +41,8 @@ interface Follower {
   diverging: Response | null;
   /** True from the arrival of a valid response with records until the log has grown. */
   awaitsAppend: boolean;
+  /** The last leader epoch in which the leader found no divergence in its log, or -1. */
+  reconciledIn: number;
   /** The highest log start offset that a leader has sent. */
   leaderStart: number;
 }
@@ -130,6 +132,8 @@ export class FollowerSteps {
     if (!isCurrent) return;
     follower.awaitsAppend = response.hasRecords;
     this.#applies(state, response, false);
+    if (response.requested.lastFetchedEpoch >= 0 && response.divergingEpoch === null)
+      follower.reconciledIn = currentLeaderEpoch;
   }
 
   /** If `isExcused`, the response only explains a truncation, and is not itself checked. */
@@ -149,6 +153,9 @@ export class FollowerSteps {
         ...place,
         ...{ leader, currentLeaderEpoch, fetchOffset, lastFetchedEpoch },
         ...{ highWatermark, logStartOffset, epochs, fencesResponses },
+        ...(this.#followerOf(nameOf(state)).reconciledIn === state.leaderEpoch && {
+          wasReconciled: true,
+        }),
         isDiverging: divergingEpoch !== null,
         ...(this.#moved.delete(nameOf(state)) && { hasLogMoved: true }),
       });
@@ -185,6 +192,7 @@ export class FollowerSteps {
       stale: null,
       diverging: null,
       awaitsAppend: false,
+      reconciledIn: -1,
       leaderStart: -1,
     }));
   }

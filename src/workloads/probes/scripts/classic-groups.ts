@@ -4,6 +4,7 @@
  */
 import type { JoinGroupRequest } from "../../../protocol/messages/groups.ts";
 import type { Flow } from "../../../sim/index.ts";
+import { supports } from "../../older-releases.ts";
 import type { ErrorName } from "../prober.ts";
 import { committed, Group, type Member, NONMEMBER, STRANGER } from "./group.ts";
 import { select } from "./script.ts";
@@ -224,7 +225,7 @@ function* staticMembers(group: Group): Flow<void> {
   script.expect(
     "a static leader's return",
     [current.generationId, current.skipAssignment],
-    [1, true],
+    [1, supports(script.release, "skipAssignment")],
   );
   const kept = select(group.sync(current), ({ assignment }) => [assignment]);
   yield* script.returns("a returned member's SyncGroup", kept, [group.assignment(0, 1)]);
