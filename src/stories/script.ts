@@ -28,6 +28,8 @@ export interface Setting {
   /** The feature switches of its producers. */
   readonly producer?: Features;
   readonly mode: Mode;
+  /** The version on Maven Central. */
+  readonly release?: string;
 }
 
 /** Commands that need ZooKeeper, or a controller that sends requests to brokers. */
@@ -58,7 +60,8 @@ const MODEL_ONLY = /^\s*# only in the model: (.+)$/;
  * known bug. A ZooKeeper story can be translated to KRaft. Of several clusters, only the one that
  * matches the version runs. Throws StoryError.
  */
-export function runScript(text: string, { features, producer = {}, mode }: Setting): ScriptStep[] {
+export function runScript(text: string, setting: Setting): ScriptStep[] {
+  const { features, producer = {}, mode, release = "" } = setting;
   const lines = text.split("\n");
   const commands = commandsOf(text);
   const selected = clusterOf(text, features);
@@ -87,6 +90,8 @@ export function runScript(text: string, { features, producer = {}, mode }: Setti
     if (createsCluster) command = `${inMode(command, mode, controllers)}${optionsOf(features)}`;
     else if (mode === "kraft") command = inKRaftTerms(command).replace(/\bzk(?=\d)/g, "ctl");
     if (command.startsWith("producer ")) command += optionsOf(producer);
+    if (command.startsWith("producer ") && release.startsWith("2."))
+      command = withDefaultsOf3(command);
     // Only the model can narrate events.
     command = command.replace(/ telling \S+/, "");
     const printed = interpreter.run({ line, text: command });
@@ -97,6 +102,19 @@ export function runScript(text: string, { features, producer = {}, mode }: Setti
   const last = steps.pop();
   if (last !== undefined) steps.push({ ...last, violated: [...last.violated, ...newViolations()] });
   return steps;
+}
+
+/** Stories rely on the producer's defaults since Kafka 3.0 (KIP-679), which an older one must be given. */
+function withDefaultsOf3(command: string): string {
+  const isDecided =
+    / (enable\.idempotence=|acks=[01]|retries=0|max\.in\.flight\S+=([6-9]|\d\d))/.test(command);
+  return (
+    command +
+    optionsOf({
+      ...(!command.includes(" acks=") && { acks: "all" }),
+      ...(!isDecided && { "enable.idempotence": true }),
+    })
+  );
 }
 
 function optionsOf(features: Features): string {

@@ -6,6 +6,8 @@ const ADDED_IN = {
   "max-timestamp": "3.0",
   /** KIP-664, which also added ListTransactions. */
   DescribeTransactions: "3.0",
+  /** Earlier coordinators ignore a `group.instance.id` that they do not know, except in JoinGroup. */
+  "unknown-instances": "3.0",
   /** KIP-814 */
   skipAssignment: "3.2",
   /** KAFKA-13899. Earlier releases reject most invalid values with INVALID_REQUEST. */

@@ -52,7 +52,7 @@ function follower() {
   };
   take("observed");
   const found = () => take("observed");
-  return { stream, steps, followers, report, request, respond, truncate, found };
+  return { stream, steps, observe, followers, report, request, respond, truncate, found };
 }
 
 const DIVERGES = { divergingEpoch: { epoch: 0, endOffset: 2 } };
@@ -104,6 +104,21 @@ describe("a real follower", () => {
     report(2, to);
     truncate(to);
     expect(found()).toBe(finding);
+  });
+
+  it.each([
+    [0, /^$/],
+    [-1, /before checking its log for divergence/],
+  ])("may omit its last epoch only after the leader has confirmed it (%i)", (first, finding) => {
+    const { steps, observe, request, respond, found } = follower();
+    request({ lastFetchedEpoch: first });
+    respond({});
+    found();
+    // A sync has delayed the inspection of the loaded log.
+    observe(steps[0]);
+    request({ lastFetchedEpoch: -1 });
+    respond(RECORDS);
+    expect(found()).toMatch(finding);
   });
 
   it("must send the last epoch of its log", () => {

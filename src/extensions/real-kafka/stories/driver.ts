@@ -31,6 +31,8 @@ import { RealMember, RealProducer, realConsumer } from "./clients.ts";
 import { fromJava, toJava, UPGRADE_KRAFT_VERSION } from "./requests.ts";
 import type { StoryCode } from "./story-code.ts";
 
+const SHUTDOWN = 10_000 * MILLISECOND;
+
 const TOPIC_RESOURCE = 2;
 const SET_CONFIG = 0;
 
@@ -55,6 +57,8 @@ export interface RealDriverOptions {
 }
 
 export class RealDriver extends ClusterDriver {
+  /** By node: the last incarnation that was told to shut down. */
+  readonly #stopped = new Map<number, number>();
   readonly #backend: RealCluster;
   readonly #jvms: ClientJvms;
   /** The ZooKeeper servers or the controllers, in the order in which a story numbers them. */
@@ -161,6 +165,13 @@ export class RealDriver extends ClusterDriver {
 
   override start(...targets: T.Target[]): void {
     for (const node of targets.flatMap((target) => this.nodes(target))) {
+      // An older broker takes several seconds to exit after it has unregistered.
+      if (
+        node.running &&
+        node.group === "broker" &&
+        this.#stopped.get(node.id) === node.incarnation
+      )
+        this.waitFor(() => !node.running, SHUTDOWN);
       if (node.running) continue;
       this.world.start(node);
       const client = this.clients.get(node.name);
@@ -173,6 +184,8 @@ export class RealDriver extends ClusterDriver {
   }
 
   override stop(...targets: T.Target[]): void {
+    for (const { id, incarnation } of targets.flatMap((target) => this.nodes(target)))
+      this.#stopped.set(id, incarnation);
     super.stop(...this.#reportFault("stop", targets));
   }
 

@@ -57,6 +57,12 @@ const TRANSLATIONS: { readonly [A in ApiName]?: Translation<A> } = {
   DescribeQuorum: () => ({
     body: { topics: [{ topicName: "__cluster_metadata", partitions: [{ partitionIndex: 0 }] }] },
   }),
+  ElectLeaders(body) {
+    // In Kafka 2.8, the partitions were called partitionId.
+    const topicPartitions =
+      body.topicPartitions?.map((topic) => ({ ...topic, partitionId: topic.partitions })) ?? null;
+    return { body: { ...body, topicPartitions } };
+  },
   RemoveRaftVoter: ({ voterId, voterDirectoryId }) => ({
     body: { clusterId: null, voterId, voterDirectoryId: voterDirectoryId || UNKNOWN_DIRECTORY },
   }),

@@ -236,12 +236,13 @@ function* staticMembers(group: Group): Flow<void> {
     group.leave(former),
     "FENCED_INSTANCE_ID",
   );
-  yield* expectFenced(
-    group,
-    "from an unknown instance",
-    { ...current, groupInstanceId: "b" },
-    "UNKNOWN_MEMBER_ID",
-  );
+  if (supports(script.release, "unknown-instances"))
+    yield* expectFenced(
+      group,
+      "from an unknown instance",
+      { ...current, groupInstanceId: "b" },
+      "UNKNOWN_MEMBER_ID",
+    );
   for (const absent of [b, NONMEMBER])
     yield* script.fails("removing an unknown instance", group.leave(absent), "UNKNOWN_MEMBER_ID");
 
