@@ -45,7 +45,7 @@ export function producerFeaturesOf({ producer }: KafkaRelease): Features {
 
 /**
  * KAFKA-18991 is modeled as a variant here. Its feature switch behaves the same, but also exempts the
- * affected replicas from checks, based on a step that real Kafka does not report.
+ * affected replicas from the checks that a story is meant to show failing.
  */
 const withZooKeeper = (name: string): Known => {
   const release = findRelease(name) as KafkaRelease;

@@ -18,6 +18,7 @@ import {
   type SimNode,
   type World,
 } from "../../../sim/index.ts";
+import { isBeforeKafka39 } from "../limits.ts";
 import { DiskDamage } from "../nodes/disk-damage.ts";
 import type { BrokerWatcher } from "../watchers/broker-watcher.ts";
 import { GroupLogs } from "../watchers/group-logs.ts";
@@ -56,7 +57,7 @@ interface Parts {
   readonly report: (finding: Finding) => void;
 }
 
-const WITHOUT_FENCED_RESPONSES = /^(2\.|3\.[0-8]\.|(3\.9|4\.0)\.0\b)/;
+const WITHOUT_FENCED_RESPONSES = /^(3\.9|4\.0)\.0\b/;
 const COMPACTS = /cleanup\.policy":"[^"]*compact/;
 
 export class RealChecks {
@@ -131,7 +132,9 @@ export class RealChecks {
     if (!syncsDirectories) this.suspended.set(...WITHOUT_DIRECTORY_SYNCS);
     const rules = new BrokerRules({
       ...{ id, node, world, shadow, ...brokers.sourcesOf(id) },
-      fencesResponses: !WITHOUT_FENCED_RESPONSES.test(version),
+      fencesResponses: isBeforeKafka39(version)
+        ? configOf(id)["feature.fetchAnswersFenced"]
+        : !WITHOUT_FENCED_RESPONSES.test(version),
       seesFollowers: seesFollowers(scenario),
       syncsDirectories,
       checkIntervalMs: configOf(id)["transaction.abort.timed.out.transaction.cleanup.interval.ms"],
