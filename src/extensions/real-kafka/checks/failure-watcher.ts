@@ -27,7 +27,9 @@ const MAIN = "Kafka$";
 const REJECTED_WRITE = /No space left on device|Input\/output error/;
 /** ZooKeeper is unreachable, has expired the session, or still has the previous incarnation's. */
 const ZOOKEEPER_SESSION =
-  /ZooKeeperClient(Timeout|Expired)Exception|KeeperException\$(NodeExists|SessionExpired|ConnectionLoss)|Timed out .* for FeatureCache to be updated/;
+  /ZooKeeperClient(Timeout|Expired)Exception|KeeperException\$(NodeExists|SessionExpired|ConnectionLoss)/;
+/** A starting broker has waited too long for ZooKeeper to return /feature. */
+const FEATURES_UNREAD = /Timed out .* for FeatureCache to be updated/;
 const NOT_CONNECTED = /ZooKeeperClientTimeoutException: Timed out waiting for connection/;
 /** A broker exits after `initial.broker.registration.timeout.ms`. */
 const NOT_REGISTERED = "unable to register with the controller quorum";
@@ -195,7 +197,8 @@ export class FailureWatcher {
     const { full, failing, failingPrefixes } = node.disk;
     if (hasRejectedWrite || full || failing || failingPrefixes.length > 0) return true;
     if (hasGivenUpRegistering) return true;
-    if (error?.trace.some((line) => ZOOKEEPER_SESSION.test(line))) return true;
+    if (error?.trace.some((line) => ZOOKEEPER_SESSION.test(line) || FEATURES_UNREAD.test(line)))
+      return true;
     if (error?.message.includes(COPY_ABORTED) && error.trace.some((line) => line.includes(DEPOSED)))
       return true;
     return this.#damage.affects(node);
