@@ -9,6 +9,7 @@ checkRecovery: true
 cluster:
   zookeeper: 1
   config:
+    feature.verifiesTransactions: true
     auto.create.topics.enable: false
     min.insync.replicas: 2
     replica.lag.time.max.ms: 1000

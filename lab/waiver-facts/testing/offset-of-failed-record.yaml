@@ -8,6 +8,7 @@ checkRecovery: true
 cluster:
   zookeeper: 1
   config:
+    feature.verifiesTransactions: true
     auto.create.topics.enable: false
     replica.lag.time.max.ms: 1000
     log.cleaner.backoff.ms: 500
