@@ -30,6 +30,25 @@ export function leavesKillsOpen(saved: Json): boolean {
   return clients !== false && listOf(kinds).includes("kill");
 }
 
+/**
+ * Most of a trial's events would create the 50 partitions of each internal topic, or be the empty fetches
+ * of their followers. A follower's fetch still returns as soon as there is a record.
+ */
+const UNDISTURBED_CLUSTER = {
+  config: {
+    "offsets.topic.num.partitions": 1,
+    "transaction.state.log.num.partitions": 1,
+    "replica.fetch.wait.max.ms": 2_000,
+  },
+};
+
+/** True if the user says nothing about the brokers, and aims no fault at them. */
+export function sparesBrokers(saved: Json): boolean {
+  const fields = ["cluster", "timeouts", "faults", "maintenance", "admin", "rollout"];
+  if (fields.some((name) => name in saved)) return false;
+  return !("nemesis" in saved) || objectOf(saved["nemesis"])["clients"] === "only";
+}
+
 export class Draft {
   readonly #root: string;
   /** The fields that the user has written. */
@@ -82,6 +101,7 @@ export class Draft {
     const value = {
       ...defaults,
       ...("faults" in saved && { nemesis: undefined }),
+      ...(sparesBrokers(saved) && { cluster: UNDISTURBED_CLUSTER }),
       ...saved,
       ...(isStub && { duration: defaults.duration }),
       topics,

@@ -11,7 +11,7 @@ import { orElse } from "../../../util/or-else.ts";
 import { UsageError } from "../../../util/usage-error.ts";
 import { stampOf } from "../../runtime/jvm/cache.ts";
 import { isJava, stampsOfJava } from "../jvm/application.ts";
-import { leavesKillsOpen } from "./draft.ts";
+import { leavesKillsOpen, sparesBrokers } from "./draft.ts";
 import { OWN_FOLDER } from "./own-folder.ts";
 import { listOf, objectOf, ProjectFiles } from "./project-files.ts";
 import { PROJECT_SCENARIO } from "./starter.ts";
@@ -49,7 +49,7 @@ export function projectKey(files: ProjectFiles, { value }: ScenarioFile): string
       .map((written) => schemaFileOf(String(written)).path),
     ...referencesIn(value).flatMap(({ file }) => file ?? []),
   ].map((path) => stampOf(resolve(files.root, String(path))));
-  const settings = JSON.stringify([fields, leavesKillsOpen(value)]);
+  const settings = JSON.stringify([fields, leavesKillsOpen(value), sparesBrokers(value)]);
   const tool = [TOOL.version, TOOL.build];
   return digestOf([...tool, files.root, settings, ...stampsIn(files), ...named]);
 }

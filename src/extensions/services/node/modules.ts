@@ -137,7 +137,6 @@ export class Modules {
   #newModule(path: string, kind: CompiledModule["kind"]): Module {
     const require = this.requireFrom(path, kind === "module");
     const { Promise: Inner } = this.#realm.global;
-    const asModule = this.requireFrom(path, true);
     const filename = this.#paths.shown(path);
     return {
       id: filename,
@@ -145,12 +144,12 @@ export class Modules {
       exports: this.#newObject(),
       loaded: false,
       kind,
-      meta: { url: pathToFileURL(filename).href, filename, dirname: dirname(filename) },
+      meta: { ...getOrCreate(metas, filename, () => metaOf(filename)) },
       // This also accepts `import(new URL(...))`.
       import: (name) =>
         Inner.resolve()
           .then(() => this.#loadInTurn(this.#awaitedFor(this.#placeOf(path, String(name)))))
-          .then(() => asModule(String(name))),
+          .then(() => this.requireFrom(path, true)(String(name))),
       require,
       children: [],
       paths: [],
@@ -238,6 +237,13 @@ export class Modules {
   }
 }
 
+/** By the path that a module sees, across all trials in this process. */
+const metas = new Map<string, Module["meta"]>();
+
+function metaOf(filename: string): Module["meta"] {
+  return { url: pathToFileURL(filename).href, filename, dirname: dirname(filename) };
+}
+
 function placeOf(from: string, name: string): string {
   if (name !== "bcrypt")
     return OWN_TWINS[name] ?? (name.startsWith("node:") ? name : resolved(from, name));
@@ -256,15 +262,13 @@ function isPath(place: string): boolean {
   return place.startsWith("/") || /^[A-Za-z]:\\/.test(place);
 }
 
-/** Caches resolutions by importing folder and name, across all trials in this process. */
-const places = new Map<string, string>();
+/** Caches resolutions by importing module and name, across all trials in this process. */
+const places = new Map<string, Map<string, string>>();
 
 /** Resolves to a path or a built-in module's name. Throws like Node if there is none. */
 function resolved(from: string, name: string): string {
-  const question = `${dirname(from)}\0${name}`;
-  return getOrCreate(places, question, () =>
-    resolveAgain(nodeModule.createRequire(from), from, name),
-  );
+  const ofModule = getOrCreate(places, from, () => new Map<string, string>());
+  return getOrCreate(ofModule, name, () => resolveAgain(nodeModule.createRequire(from), from, name));
 }
 
 function resolveAgain(require: NodeJS.Require, from: string, name: string): string {

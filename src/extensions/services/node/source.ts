@@ -179,9 +179,12 @@ function wrapped(
 ): Script {
   const words = WORDS[kind];
   const begin = `${waits ? "async " : ""}function (${words})`;
+  // Each realm looks these up for each module, so those that the code cannot read are left out.
+  const mayReadAny = /\beval\s*\(/.test(code);
+  const values = GLOBALS.map((name) => (mayReadAny || code.includes(name) ? name : "null"));
   // Keep the wrapper on the first line, so that line numbers are unchanged.
   return new Script(
-    `(function (${GLOBALS.join(", ")}) { return ${begin} {${code}\n}; })(${GLOBALS.join(", ")})`,
+    `(function (${GLOBALS.join(", ")}) { return ${begin} {${code}\n}; })(${values.join(", ")})`,
     {
       filename: path,
     },
