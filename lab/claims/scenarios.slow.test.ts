@@ -158,7 +158,7 @@ describe("docs/reference/faults.md", () => {
     expect(FAULT_KINDS.filter((kind) => !faults.some((fault) => fault.kind === kind))).toEqual([]);
   });
 
-  const ofModel = faults.filter(({ kind }) => !KINDS[kind].needsReal);
+  const ofModel = faults.filter(({ kind }) => !KINDS[kind].needsReal && !KINDS[kind].needsService);
   it.each(ofModel.map((fault, i) => [`${i + 1}: ${fault.kind}`, fault] as const))(
     "runs example %s",
     (_, fault) => {

@@ -186,30 +186,82 @@ describe("the comparison with a twin", () => {
     expect(compare(work, { producers, compare: { ignore: ["stock"] } }).status).toBe("passed");
   });
 
-  test("lists times, random IDs and what depends on order, and allows a repeated record", () => {
+  test("lists times and random IDs, and allows a repeated record", () => {
     const { status, warnings } = compare(
-      "await send({ id, at: Date.now(), random: Math.random(), after: globalThis.last ?? 0 }); globalThis.last = id.slice(0, 3)",
+      "await send({ id, at: Date.now(), random: Math.random() })",
     );
     expect(status).toBe("passed");
-    expect(warnings.join("\n")).toMatch(
-      /done got repeats.*\n.*value.after, .*value.at, .*value.random/,
-    );
+    expect(warnings.join("\n")).toMatch(/done got repeats.*\n.*value.at, .*value.random/);
   });
 
-  test.each(["send-done.before", "write-insert-seen.after"])(
-    "allows a request that fails at %s to count or not",
-    (name) => {
-      const work = `if (id[0] !== "/") return commit();
-      await db.collection("seen").insertOne({}); await take(); await send(id); commit()`;
-      const http = { requests: [{ post: "/{{id}}", rate: 2 }] };
-      const result = run(work, `shop.${name}`, { compare: {}, http });
-      expect(result.http.requests.some(({ status }) => status === null)).toBe(true);
-      expect([result.status, result.coverage.evaluated.includes("state-differs")]).toEqual([
-        "passed",
-        true,
-      ]);
-    },
-  );
+  test.each([
+    [
+      "depends on the order",
+      "await send({ id, after: globalThis.last ?? 'none' }); globalThis.last = id.slice(0, 3)",
+    ],
+    [
+      "fell",
+      'await db.collection("stock").updateOne({}, { $inc: { left: -1 } }, { upsert: true }); await send(id)',
+    ],
+  ])("does not excuse a wrong value that %s", (name, work) => {
+    const [{ check, description }] = compare(work).violations;
+    expect(check).toBe("state-differs");
+    if (name === "fell") expect(description).not.toContain("ignore");
+  });
+
+  test.each([
+    ["passed", "before", ""],
+    ["passed", "after", ""],
+    ["violated", "after", "await take();"],
+  ])("is %s if a request fails %s its first write, and then runs %j", (status, moment, rest) => {
+    const work = `if (id[0] !== "/") return commit();
+      await db.collection("seen").insertOne({}); ${rest} commit()`;
+    const http = { requests: [{ post: "/{{id}}", rate: 2 }] };
+    const result = run(work, `shop.write-insert-seen.${moment}`, { compare: {}, http });
+    expect(result.http.requests.some(({ status }) => status === null)).toBe(true);
+    expect(result.status, result.why).toBe(status);
+    expect(result.coverage.evaluated).toContain("state-differs");
+  });
+
+  test.each([
+    ["violated", ""],
+    [
+      "passed",
+      'return producer.send({ topic: "orders-dlq", messages: [{ value: id }] }).then(commit)',
+    ],
+  ])("is %s if a failed call leads to %j", (status, reaction) => {
+    const work = `if (!(await fetch("http://bank/pay", { method: "POST", body: id })).ok) { ${reaction} }
+      await take(); await commit()`;
+    const topics = [{ name: "orders" }, { name: "orders-dlq" }];
+    const result = run(work, "shop.call-post-http-bank-pay.error", { compare: {}, topics });
+    expect(result.status, result.why).toBe(status);
+  });
+
+  test("gets a mock's first response again for the same idempotency key", () => {
+    const work = `const body = JSON.stringify({ idempotencyKey: id });
+      await fetch("http://bank/pay", { method: "POST", body }); await send(id)`;
+    const { http } = compare(work, {
+      http: { answers: { "POST http://bank/pay": { body: "{{id}}" } } },
+    });
+    expect([http.calls.length, new Set(http.calls.map(({ answer }) => answer)).size]).toEqual([
+      7, 6,
+    ]);
+  });
+
+  test("finds an output that two transactions have committed", () => {
+    const work = `globalThis.writer ??= kafka.producer({ transactionalId: "shop" }); await writer.connect();
+      const transaction = await writer.transaction();
+      await transaction.send({ topic: "done", messages: [{ value: id }] });
+      await transaction.commit(); await commit()`;
+    const cluster = {
+      config: { "offsets.topic.num.partitions": 1, "transaction.state.log.num.partitions": 1 },
+    };
+    const at = (step) => run(work, `shop.${step}`, { compare: {}, cluster });
+    expect(at("commit-offset-of-orders.before").violations[0].description).toContain(
+      "each output once",
+    );
+    expect(at("send-done.after").status).toBe("passed");
+  });
 
   test("keeps a private value out of the failure file", () => {
     const result = compare(`const notes = db.collection("notes");
@@ -268,7 +320,7 @@ describe.each(["embedded", ...(isMissing("redis") ? [] : ["real"])])("%s Redis",
     ]);
   });
 
-  test("idempotent writes, keys that expire and a gap in a cache pass", () => {
+  test("idempotent writes, keys that expire and a gap in a declared cache pass", () => {
     const services = [
       { redis: 7, engine },
       { mongodb: 7, engine: "embedded" },
@@ -278,10 +330,10 @@ describe.each(["embedded", ...(isMissing("redis") ? [] : ["real"])])("%s Redis",
       await redis.incr("rate"); await redis.expire("rate", 5);
       await redis.set("copy", await redis.get("rate"), "EX", 9000); ${GAP}`,
       undefined,
-      { services },
+      { services, compare: { redis: true, ignore: ["Redis cache:*"] } },
     );
     expect(status).toBe("passed");
-    expect(warnings.join()).toMatch(/expire, such as Redis copy.*a cache: Redis cache:\*/);
+    expect(warnings.join()).toMatch(/expire: Redis copy.*names them: Redis cache:\*/);
   });
 
   test("what a restart of Redis loses is not blamed on the service", () => {

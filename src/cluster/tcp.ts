@@ -33,13 +33,13 @@ export function tcpService(port: number): Service<string> {
 /** One side of a connection, as the socket of a process. */
 class Side implements VirtualSocket {
   readonly #handler: () => SocketHandler;
-  readonly #onWrite: (() => void) | undefined;
+  readonly #onWrite: ((bytes: Uint8Array) => void) | undefined;
   #connection: Connection<string> | null = null;
   /** Whether this side, and the peer, have stopped sending. */
   #silent = false;
   #peerSilent = false;
 
-  constructor(handler: () => SocketHandler, onWrite?: () => void) {
+  constructor(handler: () => SocketHandler, onWrite?: (bytes: Uint8Array) => void) {
     this.#onWrite = onWrite;
     this.#handler = handler;
   }
@@ -49,7 +49,7 @@ class Side implements VirtualSocket {
   }
 
   write(bytes: Uint8Array): void {
-    this.#onWrite?.();
+    this.#onWrite?.(bytes);
     if (!this.#silent && bytes.length > 0) this.#connection?.send(bytesToText(bytes));
   }
 
@@ -105,7 +105,7 @@ export function openTcp(
   context: ProcessContext,
   to: { readonly node: number; readonly port: number },
   handler: SocketHandler,
-  onWrite?: () => void,
+  onWrite?: (bytes: Uint8Array) => void,
 ): VirtualSocket {
   const side = new Side(() => handler, onWrite);
   side.attach(context.connect(to.node, tcpService(to.port), side));

@@ -48,6 +48,7 @@ const FORMS: { readonly [Kind in FaultKind]: readonly object[] } = {
   "disk-hang": [{}],
   "slow-recovery": [{ by: "20s" }, { by: "20s", restartAfter: "3s" }],
   "new-address": [{}, { old: "reused" }],
+  "reject-requests": [{}],
 };
 
 export interface FaultForm {

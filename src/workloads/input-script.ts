@@ -2,7 +2,7 @@
  * Numbers a trial's inputs, and derives each one from its number alone. A twin can therefore deliver the
  * same inputs, some of them, or all of them in another order, whatever else differs.
  */
-import { RandomStream } from "../sim/index.ts";
+import { type Micros, RandomStream } from "../sim/index.ts";
 import { type Filling, filled } from "./template.ts";
 
 export interface Input {
@@ -14,22 +14,40 @@ export interface Input {
   readonly ids: readonly string[];
 }
 
+/** The inputs that a twin gets, one after the other. */
+export interface Delivery {
+  readonly inputs: readonly Input[];
+  /** The least time between two inputs, whichever sources send them. */
+  readonly gap: Micros;
+}
+
 export class InputScript {
   readonly sent: Input[] = [];
+  /** The name of the partition that the workload chose for each record. */
+  readonly partitions = new Map<Input, string>();
   readonly seed: string;
-  readonly #left: Input[] | undefined;
+  readonly #delivery: Delivery | undefined;
   readonly #counts = new Map<string, number>();
+  #dueAt: Micros = 0;
 
-  /** Without `inputs`, each source sends for as long as the load lasts. */
-  constructor(seed: string, inputs?: readonly Input[]) {
+  /** Without `delivery`, each source sends for as long as the load lasts. */
+  constructor(seed: string, delivery?: Delivery) {
     this.seed = seed;
-    this.#left = inputs && [...inputs];
+    this.#delivery = delivery;
   }
 
-  /** Returns null if the source has sent all of its inputs. */
-  next(source: string, template: string): (Filling & { readonly text: string }) | null {
-    const number = this.#nextNumber(source);
-    if (number === undefined) return null;
+  /** False if the source has to wait for its turn, or has sent all of its inputs. */
+  isDue(source: string, now: Micros): boolean {
+    if (this.#delivery === undefined) return true;
+    return now >= this.#dueAt && this.#delivery.inputs[this.sent.length]?.source === source;
+  }
+
+  /** Returns the next input of a source that is due. */
+  next(source: string, template: string, now: Micros): Filling & { readonly text: string } {
+    const number =
+      this.#delivery?.inputs[this.sent.length]?.number ?? (this.#counts.get(source) ?? 0) + 1;
+    this.#counts.set(source, number);
+    this.#dueAt = now + (this.#delivery?.gap ?? 0);
     const random = new RandomStream(`inputs/${source}/${number}`, this.seed);
     const names = ["id", "uuid", "integer"].filter((name) =>
       new RegExp(`\\{\\{\\s*${name}\\s*\\}\\}`).test(template),
@@ -41,10 +59,8 @@ export class InputScript {
     return { random, number, text: lines.join("\n") };
   }
 
-  #nextNumber(source: string): number | undefined {
-    if (this.#left === undefined)
-      return this.#counts.set(source, (this.#counts.get(source) ?? 0) + 1).get(source);
-    const index = this.#left.findIndex((input) => input.source === source);
-    return index < 0 ? undefined : this.#left.splice(index, 1)[0]?.number;
+  /** Records the partition of the latest input. */
+  placed(partition: string): void {
+    this.partitions.set(this.sent.at(-1) as Input, partition);
   }
 }

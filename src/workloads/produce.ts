@@ -283,8 +283,9 @@ class ProduceProcess {
 
   #sendOne(): void {
     const options = this.#options;
-    const input = options.script?.next(options.name, this.#template);
-    if (input === null) return;
+    const { now } = this.#context.kernel;
+    if (options.script?.isDue(options.name, now) === false) return;
+    const input = options.script?.next(options.name, this.#template, now);
     if (input !== undefined) this.#turn = input.number - 1;
     const { random } = input ?? this.#context;
     const topic = options.topics[
@@ -300,6 +301,7 @@ class ProduceProcess {
       key === null
         ? Math.floor(this.#turn / options.topics.length) % count
         : partitionForKey(this.#encoded.get(key) ?? key, count);
+    options.script?.placed(this.#names.of(topic.name, partition));
     this.#send(topic.name, partition, key, given);
   }
 

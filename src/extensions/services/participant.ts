@@ -20,6 +20,8 @@ interface Twins {
   /** Null if a twin cannot repeat the trial's load. */
   readonly runTwin: RunTwin | null;
   readonly crash: AimedCrash | null;
+  /** True if this run is the twin that shows which fields a sequence numbers. */
+  readonly advancesSequences: boolean;
 }
 
 export class ApplicationsParticipant implements Participant {
@@ -51,6 +53,7 @@ export class ApplicationsParticipant implements Participant {
 
   boot(isStopped: () => boolean): void {
     this.applications.startAhead(isStopped);
+    if (this.#twins.advancesSequences) this.applications.advanceSequences();
   }
 
   startLoad(): void {

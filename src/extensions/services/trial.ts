@@ -11,7 +11,7 @@ import { RecordSchemas } from "./host/schemas/record-schemas.ts";
 import { nodeRuntime } from "./node-runtime.ts";
 import { ApplicationsParticipant } from "./participant.ts";
 import { AimedCrash } from "./twins/aimed-crash.ts";
-import { type ServiceRun, twinsOf } from "./twins/service-run.ts";
+import { type ServiceRun, type TwinChanges, twinsOf } from "./twins/service-run.ts";
 
 /** The options of `runTrial` and `Trial`. */
 export type TrialOptions = OptionsOf<Trial>;
@@ -37,7 +37,11 @@ export function servicesOn(runtime: ApplicationRuntime): TrialExtension {
   return { planTrial: (options) => planTrial(options, runtime) };
 }
 
-function planTrial(options: OptionsOf<never>, runtime: ApplicationRuntime): PlannedTrial {
+function planTrial(
+  options: OptionsOf<never> & Pick<TwinChanges, "advancesSequences">,
+  runtime: ApplicationRuntime,
+): PlannedTrial {
+  const { advancesSequences = false } = options;
   const crash = AimedCrash.of(options, twinsOf(options, runWithoutReview));
   const hasOwnLoad = options.outside !== undefined || (options.own?.workloads ?? []).length > 0;
   const runTwin = hasOwnLoad ? null : twinsOf(options, runWithoutReview);
@@ -52,7 +56,11 @@ function planTrial(options: OptionsOf<never>, runtime: ApplicationRuntime): Plan
         encodersOf: (index, topics) => schemas.encodersOf(index, topics),
         participants() {
           const applications = new Applications({ ...parts, runtime, schemas });
-          const participant = new ApplicationsParticipant(applications, parts, { runTwin, crash });
+          const participant = new ApplicationsParticipant(applications, parts, {
+            runTwin,
+            crash,
+            advancesSequences,
+          });
           return drivers ? [drivers, participant] : [participant];
         },
       };

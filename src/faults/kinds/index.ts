@@ -16,6 +16,7 @@ import {
   SLOW,
   STOP,
 } from "./processes.ts";
+import { REJECT_REQUESTS } from "./requests.ts";
 import { THREAD_STALL } from "./threads.ts";
 
 /** The order matters: the nemesis generates faults in this order, so changing it changes every plan. */
@@ -55,6 +56,7 @@ const ALL = [
   DISK_HANG,
   SLOW_RECOVERY,
   NEW_ADDRESS,
+  REJECT_REQUESTS,
 ];
 
 /** One fault as a plan stores it: its kind, target, times in microseconds, and the fields of its kind. */
@@ -71,12 +73,12 @@ export const KINDS = Object.fromEntries(ALL.map((one) => [one.kind, one])) as {
 
 /** The kinds that generators choose from, so that a seed has the same plan on both backends. */
 export const MODEL_FAULT_KINDS: readonly FaultKind[] = FAULT_KINDS.filter(
-  (kind) => !KINDS[kind].needsReal,
+  (kind) => !KINDS[kind].needsReal && !KINDS[kind].needsService,
 );
 
 /** The kinds that do not need a broker, so that a generator can aim them at any server. */
 export const GENERAL_FAULT_KINDS: readonly FaultKind[] = FAULT_KINDS.filter(
-  (kind) => !KINDS[kind].needsBroker,
+  (kind) => !KINDS[kind].needsBroker && !KINDS[kind].needsService,
 );
 
 export function isFaultKind(word: string): word is FaultKind {

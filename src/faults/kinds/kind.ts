@@ -77,6 +77,8 @@ interface Common<K extends string, F> {
   readonly needsReal?: true;
   /** Only a broker can have this fault. It does nothing to other nodes. */
   readonly needsBroker?: true;
+  /** Only a database or an HTTP mock can have this fault, so generators leave it out. */
+  readonly needsService?: true;
   /** A nemesis uses this kind by default. */
   readonly usual?: true;
   /** Set if the fault can hold up a running process. */

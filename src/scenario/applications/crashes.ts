@@ -3,7 +3,7 @@ import type { Drawn } from "../random/draw.ts";
 import type { ParsedScenario } from "../schema/scenario-schema.ts";
 import type { Step } from "./effects-schema.ts";
 
-export const CRASH_KINDS = ["before", "after", "paused", "outage"] as const;
+export const CRASH_KINDS = ["before", "after", "paused", "error", "outage"] as const;
 
 export interface Crash {
   /** For example, `billing.send-invoices.before`. */
@@ -29,6 +29,11 @@ export function formatStep({ kind, place, nth }: Step): string {
   return `${kind} ${place}${nth === undefined ? "" : ` #${nth}`}`;
 }
 
+/** A call with GET changes nothing, so only its failure is of interest. */
+export function isLookup({ kind, place }: Step): boolean {
+  return kind === "call" && place.startsWith("GET ");
+}
+
 export function crashesOf({ effects }: Pick<ParsedScenario, "effects">): Crash[] {
   const steps = typeof effects === "object" ? (effects.steps ?? []) : [];
   const names = steps.map((step) => {
@@ -40,11 +45,13 @@ export function crashesOf({ effects }: Pick<ParsedScenario, "effects">): Crash[]
   });
   return steps.flatMap((step, i) => {
     const own = steps.filter(({ application }) => application === step.application);
+    const isServed = step.kind === "write" || step.kind === "call";
     const applies = {
-      before: true,
-      after: true,
-      paused: own.some(({ kind }) => kind === "fetch"),
-      outage: step.kind === "send",
+      before: !isLookup(step),
+      after: !isLookup(step),
+      paused: !isLookup(step) && own.some(({ kind }) => kind === "fetch"),
+      error: isServed,
+      outage: isServed || step.kind === "send",
     };
     const name = names.indexOf(names[i] as string) === i ? names[i] : `${names[i]}-step-${i + 1}`;
     return CRASH_KINDS.filter((kind) => applies[kind]).map((kind) => ({

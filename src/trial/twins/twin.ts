@@ -4,7 +4,7 @@ import type { FaultInjector } from "../../faults/injector.ts";
 import type { FaultPlan } from "../../faults/plan.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { Micros, World } from "../../sim/index.ts";
-import { type Input, InputScript } from "../../workloads/input-script.ts";
+import { type Delivery, InputScript } from "../../workloads/input-script.ts";
 import type { OptionsOf } from "../options.ts";
 import type { Variant } from "../variant/variant.ts";
 
@@ -30,7 +30,7 @@ export interface Twin {
   /** At this time, all faults are healed and the later ones are dropped. */
   readonly faultsEndAt?: Micros;
   /** The inputs to deliver, in this order, and the seed of the trial that generated them. */
-  readonly load?: { readonly seed: string; readonly inputs: readonly Input[] };
+  readonly load?: Delivery & { readonly seed: string };
 }
 
 export type TwinOptions = OptionsOf<{ readonly world: World; readonly injector: FaultInjector }>;
@@ -44,7 +44,7 @@ export function twinOptions(
     ...backend,
     ...twin,
     allowUnchanged: true,
-    ...(load && { script: new InputScript(load.seed, load.inputs) }),
+    ...(load && { script: new InputScript(load.seed, load) }),
     scenario: { scenario, drawn: [] },
     onWorld({ world, injector }) {
       applyTiming(world, timing);

@@ -1,4 +1,5 @@
 /** The parts of the Postgres wire protocol (version 3) that a trial needs. */
+import { REJECTED } from "../host/neighbors/rejections.ts";
 
 /** Special codes sent in place of the protocol version in the first message. */
 export const SSL_REQUEST = 80_877_103;
@@ -13,6 +14,9 @@ export type Status = "I" | "T" | "E" | "busy";
 
 /** Matches the command tag of a statement that changed rows. */
 export const WRITE_TAG = /^(INSERT 0|UPDATE|DELETE|MERGE|COPY) [1-9]/;
+
+/** Matches the tag of a statement that may have run a routine. Only the server knows whether it wrote. */
+export const ROUTINE_TAG = /^(SELECT|CALL|DO)\b/;
 
 /** A client message: a type byte followed by a length. */
 export interface ClientMessage {
@@ -112,6 +116,22 @@ export function sqlOf(
   return type === "Q" ? first : null;
 }
 
+const UNKNOWN_NAME = "kafka_trial_rejected";
+
+/** Replaces a Query or Bind with one that fails, so that the server itself aborts the transaction. */
+export function failingRequest(type: string): Buffer {
+  if (type === "Q") return message("Q", `select ${UNKNOWN_NAME}`);
+  // The three counts of formats and parameters take six zero bytes.
+  return message("B", "", UNKNOWN_NAME, "\0".repeat(5));
+}
+
+/** Turns the error for a `failingRequest` into an I/O error, and returns any other response as it is. */
+export function asRejection(response: Buffer): Buffer {
+  if (response.toString("latin1", 0, 1) !== "E" || !response.includes(UNKNOWN_NAME))
+    return response;
+  return message("E", "SERROR", "VERROR", "C58030", `M${REJECTED}`, "");
+}
+
 /** A parsed response: the session status and the commands that completed. */
 export interface Answered {
   readonly status: Status;
@@ -146,7 +166,7 @@ export function responseIn(bytes: Buffer): Answered {
     if (type === "A") {
       const channel = one.toString("utf8", 9, one.indexOf(0, 9));
       notifications.push({ channel, bytes: one });
-    } else kept.push(one);
+    } else kept.push(asRejection(one));
     at = end;
   }
   return {
@@ -154,7 +174,7 @@ export function responseIn(bytes: Buffer): Answered {
     tags,
     error,
     notifications,
-    bytes: notifications.length > 0 ? Buffer.concat(kept) : bytes,
+    bytes: notifications.length > 0 || error !== null ? Buffer.concat(kept) : bytes,
   };
 }
 

@@ -40,8 +40,8 @@ export interface Role
   readonly input?: () => string;
   /** Absent if the module's activity is not tracked. */
   readonly account?: InstanceAccount;
-  /** Called when it writes to a machine that is not a broker. */
-  readonly sent?: (neighbor: string) => void;
+  /** Returns the listener for what it writes on a new connection to a machine that is not a broker. */
+  readonly connected?: (neighbor: string) => (bytes: Uint8Array) => void;
   readonly printed?: (line: Line) => void;
 }
 
@@ -138,8 +138,11 @@ export class ApplicationMachines {
         if (account !== undefined && this.#isHidden(neighbour, host, target.port)) return null;
         const socket =
           broker === null
-            ? openTcp(context, { node: neighbour.id, port: target.port }, handler, () =>
-                role.sent?.(neighbour.name),
+            ? openTcp(
+                context,
+                { node: neighbour.id, port: target.port },
+                handler,
+                role.connected?.(neighbour.name),
               )
             : this.#connect(broker, handler, history, context, role);
         const peer = broker === null ? peerOf(neighbour) : "broker";

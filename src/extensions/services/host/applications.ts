@@ -122,7 +122,7 @@ export class Applications {
     this.#parts = parts;
     const { cluster, scenario, seed } = parts;
     const { apps, checks } = scenario;
-    this.steps = new StepLog(cluster.world);
+    this.steps = new StepLog(cluster.world, parts.script);
     this.script = parts.script;
     const isUsed = apps.length + checks.length + scenario.services.length > 0;
     this.#host = isUsed ? this.#prepare(cluster, seed) : null;
@@ -319,6 +319,12 @@ export class Applications {
     }
   }
 
+  /** Leaves a gap in each sequence of the SQL databases. */
+  advanceSequences(): void {
+    const failure = this.#neighbours?.services.advanceSequences() ?? null;
+    if (failure !== null) this.#giveUp(obstacleOf(failure));
+  }
+
   /** Starts the load, and the applications that have not started ahead of it. */
   start(): void {
     for (const { node, account } of this.#instances) {
@@ -444,6 +450,7 @@ export class Applications {
       output: this.#output,
       lastWrites: this.#neighbours?.services.lastWrites ?? new Map<string, number>(),
       startDate,
+      inputIds: this.script?.sent.flatMap(({ ids }) => ids.slice(0, 1)) ?? [],
       rules: scenario.effects,
       names: new EffectNames(secrets, scenario.effects),
     };
@@ -482,7 +489,7 @@ export class Applications {
     const node = this.#addMachine(name, isTarget ? "application" : "load", {
       ...application,
       account,
-      sent: (neighbor) => this.steps.sentBytes(name, neighbor),
+      connected: (neighbor) => this.steps.connected(name, neighbor),
       printed: (line) => {
         if (scenario.effects === undefined) return;
         const [{ text }, tone] = [line, toneOf(line)];

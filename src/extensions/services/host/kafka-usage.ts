@@ -25,6 +25,8 @@ export class KafkaUsage {
   /** True once it has sent any request to a broker. */
   hasConnected = false;
   readonly written = new Set<string>();
+  /** The topics that it has written in a transaction. */
+  readonly transactional = new Set<string>();
   readonly created = new Set<string>();
   /** By partition name. */
   readonly positions = new Map<string, Position>();
@@ -48,7 +50,11 @@ export class KafkaUsage {
     this.hasConnected = true;
     if (api === "Fetch") return this.#fetches(request as RequestBody["Fetch"]);
     if (api === "Produce") {
-      for (const { name } of (request as RequestBody["Produce"]).topicData) this.written.add(name);
+      const { topicData, transactionalId } = request as RequestBody["Produce"];
+      for (const { name } of topicData) {
+        this.written.add(name);
+        if (transactionalId !== null) this.transactional.add(name);
+      }
     } else if (api === "CreateTopics") {
       for (const { name } of (request as RequestBody["CreateTopics"]).topics)
         this.created.add(name);

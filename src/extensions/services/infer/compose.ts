@@ -7,6 +7,7 @@ import { ScenarioError } from "../../../scenario/scenario-error.ts";
 import { type ComposeDefinition, isActive } from "../../audit/formats/containers/compose-file.ts";
 import { withEnvFile } from "../../audit/formats/containers/env-file.ts";
 import type { Variables } from "../../audit/formats/text/variables.ts";
+import { argumentsOf, commandIn } from "../secrets/compose-command.ts";
 import {
   type ComposeProject,
   type Files,
@@ -15,7 +16,8 @@ import {
   projectAt,
   readProject,
 } from "../secrets/compose-project.ts";
-import { type Copy, imageOf, splitCommand } from "./dockerfile.ts";
+import type { NamedValue } from "../secrets/named-values.ts";
+import { type Copy, imageOf } from "./dockerfile.ts";
 import type { ProjectFiles } from "./project-files.ts";
 
 export type Environment = { readonly [name: string]: string };
@@ -43,6 +45,8 @@ export interface ComposeService {
   readonly image: string;
   /** Null if it runs an existing image. */
   readonly build: Build | null;
+  /** The words of its own `entrypoint` and `command`. */
+  readonly words: readonly NamedValue[];
   readonly hostNames: readonly string[];
   readonly replicas: number;
   /** The conditions of `depends_on`, by service. */
@@ -175,11 +179,8 @@ function serviceOf(
 ): Omit<ComposeService, "file" | "origin" | "isActive" | "env" | "sources"> {
   const { name, build, mounts, ports, hostNames, replicas, restartPolicy } = service;
   const built = build === null ? [] : [posix.dirname(build.dockerfile), build.context];
-  const [entrypoint, command] = ["entrypoint", "command"].map((key) => {
-    const { items, text } = service.field(key) ?? {};
-    if (items !== undefined) return items.map((item) => service.expand(item.text));
-    return text === undefined ? undefined : splitCommand(service.expand(text));
-  });
+  const entrypoint = commandIn(service, "entrypoint");
+  const command = commandIn(service, "command");
   const target = service.text("build", "target");
   const dockerfile = build === null ? "" : files.text(inProject(build.dockerfile));
   const image = imageOf(dockerfile, { target, entrypoint, command });
@@ -198,6 +199,7 @@ function serviceOf(
       folders: built.map(inProject),
       isOverridden: (entrypoint ?? command) !== undefined,
     },
+    words: argumentsOf(service),
     hostNames,
     replicas,
     conditions: service.conditions,

@@ -14,6 +14,8 @@ interface Located extends NamedValue {
 
 /** A shorter value would also match by coincidence. */
 const SHORTEST_PART = 4;
+/** An option without its value, such as `--api-key`, or nothing. */
+const OPTION_NAME = /^(-[a-zA-Z]|--[a-z-]*=?)?$/;
 /** Headers that describe a request, and never grant access. */
 const PLAIN_HEADER = /^(content-|accept|cache-control|origin|referer)|idempoten|request-id/i;
 
@@ -71,16 +73,27 @@ function valuesOf(
   return { own, interpolated };
 }
 
-/** Refers to the values that Compose has put into a command. Only `args` can hold references. */
+/** Refers to the arguments that Compose gives a program. Only `args` can hold references. */
 export function concealedStart(
   files: ProjectFiles,
-  { command = [], args = [] }: Pick<RunnableModule, "command" | "args">,
+  { command = [], args = [], folder }: RunnableModule,
   service: ComposeService | undefined,
 ): Pick<RunnableModule, "command" | "args"> {
   const secrets = service?.build?.isOverridden ? valuesOf(files, service).interpolated : [];
-  const words = [...command, ...args].map((word, i) =>
-    i === 0 && command.length > 0 ? word : withReferences(word, secrets, false),
-  );
+  const words = [...command, ...args].map((word, i, all) => {
+    if (i === 0 && command.length > 0) return word;
+    const isProgram =
+      i < command.length && (all[i - 1] === "-m" || files.has(posix.join(folder, word)));
+    const stated = service?.words.find(({ value }) => value === word);
+    const partly = withReferences(word, secrets, false);
+    const isPublic = OPTION_NAME.test(partly.replace(/\{\{secret [^}]*\}\}$/, ""));
+    if (service === undefined || stated === undefined || isProgram || isPublic) return partly;
+    // A variable that is missing would also shift the words after it.
+    const needs = secrets
+      .filter((part) => service.words.some(({ value }) => value.includes(part.value)))
+      .map(({ name }) => name);
+    return formatReference({ ...stated, file: service.origin, service: service.name, needs });
+  });
   const changed = command.findIndex((word, i) => word !== words[i]);
   const end = changed < 0 ? command.length : changed;
   return {

@@ -1,6 +1,7 @@
 /** Reads the command that a Dockerfile's image starts with. */
 import { posix } from "node:path";
 import { jsonOf } from "../../../util/or-else.ts";
+import { splitCommand } from "../secrets/compose-command.ts";
 import type { ProjectFiles } from "./project-files.ts";
 
 const SEPARATOR = /^&&$|;$/;
@@ -29,18 +30,6 @@ interface Overrides {
   readonly target?: string;
   readonly entrypoint?: string[] | undefined;
   readonly command?: string[] | undefined;
-}
-
-/** Splits a command as Compose does, which knows quotes but no other syntax of a shell. */
-export function splitCommand(text: string): string[] {
-  const quoted = /"((?:\\.|[^"\\])*)"|'([^']*)'|\\(.)/gs;
-  const words = text.match(new RegExp(`(?:${quoted.source}|\\S)+`, "gs")) ?? [];
-  return words.map((word) =>
-    word.replace(
-      quoted,
-      (_, double, single, escaped) => double?.replace(/\\(["\\])/g, "$1") ?? single ?? escaped,
-    ),
-  );
 }
 
 /** In a shell's script such as `migrate && serve`, the last command is the one that keeps running. */

@@ -177,7 +177,11 @@ it("takes every service that Compose builds, with its command, addresses and res
   });
   expect(text).not.toContain("k3yQ");
   expect(scenarioOf(text).apps).toMatchObject([
-    { name: "sweeper", command: ["../.trial/bin/tool"], args: ["sweep"] },
+    {
+      name: "sweeper",
+      command: ["../.trial/bin/tool"],
+      args: ["{{secret compose.yaml#sweeper/command.1}}"],
+    },
     {
       module: "./shop/api.js",
       args: ["admin"],
@@ -187,7 +191,7 @@ it("takes every service that Compose builds, with its command, addresses and res
     },
     {
       module: "./shop/admin.js",
-      args: ["-t{{secret .env#TOKEN}}", "a b"],
+      args: ["-t{{secret .env#TOKEN}}", expect.stringMatching(/command\.\d needs TOKEN/)],
       count: 2,
       restartPolicy: "on-failure:3",
     },
@@ -220,7 +224,7 @@ it.each([
   ["COPY --chown=app conf/a.ini conf/b.ini /etc/", "", "./conf/a.ini"],
   ['WORKDIR /etc\nCOPY ["conf", "."]\nWORKDIR /app', "", "./conf/a.ini"],
   ["COPY conf /etc", "./tool/conf/b.ini:/etc/a.ini", "./conf/b.ini"],
-  ["COPY --from=build conf /etc", "", "/etc/a.ini"],
+  ["COPY --from=build conf /etc", "", null],
 ])("finds the source of an argument after %j", (copy, mount, path) => {
   const text = starter({
     "compose.yaml": `services: { tool: { build: tool, command: [/tool, /etc/a.ini, -f=/etc/a.ini], volumes: [${mount}] } }`,

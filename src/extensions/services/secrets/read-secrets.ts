@@ -15,6 +15,7 @@ import { orElse } from "../../../util/or-else.ts";
 import type { Variables } from "../../audit/formats/text/variables.ts";
 import type { MaskedTexts } from "../host/masks.ts";
 import type { SecretValues } from "../host/secrets.ts";
+import { argumentsOf } from "./compose-command.ts";
 import { listedProject, projectAt, readProject } from "./compose-project.ts";
 import { encodingsOf } from "./encodings.ts";
 import { credentialsIn, type NamedValue, namedValues } from "./named-values.ts";
@@ -42,7 +43,7 @@ function textOf(path: string): string {
 
 const valuesIn = (path: string): NamedValue[] => orElse(() => namedValues(path, textOf(path)), []);
 
-/** The environment that Compose gives a service. `origin` is the file that defines the project. */
+/** The environment and arguments that Compose gives a service. `origin` is the file that defines the project. */
 function valuesOfService(origin: string, service: string, shell: Variables): NamedValue[] {
   const files = { root: ".", has: existsSync, text: textOf };
   const ignore = (): void => {};
@@ -50,8 +51,13 @@ function valuesOfService(origin: string, service: string, shell: Variables): Nam
     basename(origin) === ".env" ? listedProject(files, origin, ignore) : [projectAt(files, origin)];
   if (project === undefined) return [];
   const { services } = readProject(files, project, shell, { warn: ignore, onUnset: ignore });
-  const { values = {} } = services.find(({ name }) => name === service)?.environment() ?? {};
-  return Object.entries(values).map(([name, value]) => ({ name, value, nth: 1 }));
+  const definition = services.find(({ name }) => name === service);
+  if (definition === undefined) return [];
+  const variables = Object.entries(definition.environment().values);
+  return [
+    ...variables.map(([name, value]) => ({ name, value, nth: 1 })),
+    ...argumentsOf(definition),
+  ];
 }
 
 const variableOf = ({ name }: SecretReference): string => name.replace(/\W/g, "_");

@@ -93,6 +93,7 @@ export class AimedCrash {
       return "no input of this seed took the step without faults";
     const miss = whyUnfired(fault, injector);
     if (miss !== null) return `the fault ${miss.outcome}: ${miss.reason}`;
+    if (fault.kind === "reject-requests") return null;
     const { taken } = applications.steps;
     const begun = (steps: readonly TakenStep[]): number =>
       steps.filter((step) => stepKey(step) === stepKey(target) && step.began < fault.at).length;
@@ -124,6 +125,8 @@ export class AimedCrash {
     const { sessionTimeout } = twin.applications.steps;
     if (kind === "paused")
       return [{ kind: "pause", target, at, duration: sessionTimeout + HANDOVER }];
+    if (step.server !== undefined && (kind === "error" || kind === "outage"))
+      return [rejectionAt(step, step.server, kind === "error", twin)];
     const rule = { type: "Produce.request", perMille: 1000, times: null };
     if (kind === "before" && mayRespondAt(step, twin)) {
       // The instance lives through that instant, so that its response leaves, but the step is lost.
@@ -147,6 +150,25 @@ export class AimedCrash {
       { kind: "reset", target: peers, peers: "brokers", at: at + OUTAGE, duration: 0 },
     ];
   }
+}
+
+/** A transaction's step is its commit, so the fault starts when the previous step at that server has ended. */
+function rejectionAt(step: TakenStep, server: string, isOnce: boolean, twin: ServiceRun): Fault {
+  const previous = twin.applications.steps.taken.findLast(
+    (other) =>
+      other.server === server &&
+      other.instance === step.instance &&
+      (other.tookEffect as Micros) < step.began,
+  );
+  const at = Math.max(previous?.tookEffect ?? 0, loadOf(twin).from);
+  return {
+    kind: "reject-requests",
+    target: server,
+    request: step.request ?? step.place,
+    at,
+    duration: step.began - at + (isOnce ? SECOND : OUTAGE),
+    times: isOnce ? 1 : null,
+  };
 }
 
 /** True if the instance may respond to an HTTP request just as it begins a write, call or send. */

@@ -13,15 +13,16 @@ export interface ServiceRun {
 }
 
 /** What a twin changes. By default, it has no faults and the trial's seed and date. */
-export type TwinChanges = Partial<Twin> & Pick<Twin, "scenario">;
+export type TwinChanges = Partial<Twin> &
+  Pick<Twin, "scenario"> & { readonly advancesSequences?: boolean };
 
 export type RunTwin = (changes: TwinChanges) => ServiceRun;
 
 /** The twins that have run with the applications' present code. The most recently used one is last. */
 export type KnownTwins = Map<string, ServiceRun>;
 
-/** A twin, its three controls, and one with other inputs. */
-const TWINS_KEPT = 5;
+/** A twin, its controls, and a few with other inputs or another order. */
+const TWINS_KEPT = 10;
 
 /** A twin has the backend of its trial, but none of its listeners, limits or custom parts. */
 export function twinsOf(

@@ -1,35 +1,43 @@
 /**
- * Compares what a trial's applications left behind with a twin that gets the same inputs and no faults.
+ * Asks whether a run without faults produces the state that a trial's applications left behind.
  * Nothing of the twin is stored. It runs the present code, so a failure file also judges a fix.
  */
 
 import type { Finding } from "../../../checks/finding.ts";
-import type { HttpExchange } from "../../../trial/applications/records.ts";
 import { distinctBy } from "../../../util/group-by.ts";
-import { getOrCreate } from "../../../util/maps.ts";
 import type { Input } from "../../../workloads/input-script.ts";
 import {
   type Difference,
-  differencesOf,
   formatDifference,
-  isAllowedRepeat,
-  isSequence,
-  labelOf,
+  hasOnlyGrown,
+  isRepeat,
+  mayRepeat,
+  without,
 } from "../host/comparison/differences.ts";
-import {
-  COUNT,
-  type EndState,
-  endStateOf,
-  inputsIn,
-  SHARED,
-} from "../host/comparison/end-state.ts";
+import { COUNT, type EndState, type Entry, endStateOf } from "../host/comparison/end-state.ts";
 import { NO_EFFECTS } from "../host/effects/gaps.ts";
-import type { Item } from "../host/effects/items.ts";
-import type { RunTwin, ServiceRun, TwinChanges } from "./service-run.ts";
-import { controlsOf, redelivery, whyUnrepeatable } from "./twin-loads.ts";
+import { succeeded } from "../host/neighbors/earlier-responses.ts";
+import { TrialAllowances } from "./allowances.ts";
+import { InputOrder } from "./input-order.ts";
+import {
+  deliveredIn,
+  exchangesIn,
+  hasChainedRequests,
+  keyOf,
+  keyOfOrder,
+  sentIn,
+} from "./run-inputs.ts";
+import type { RunTwin, ServiceRun } from "./service-run.ts";
+import { whyUnrepeatable } from "./twin-loads.ts";
+import { type Attempt, NotComparable, Witnesses, whyUnsettled } from "./witnesses.ts";
 
 export const STATE_DIFFERS = "state-differs";
 const DESCRIPTION = "The same inputs leave the same rows, records and calls as without faults";
+const EXACTLY_ONCE = "A service that writes in Kafka transactions commits each output once";
+/** With more inputs of unknown outcome, only the likely combinations are tried. */
+const MOST_UNKNOWN = 2;
+const MOST_ATTEMPTS = 12;
+const BROKEN_CHAIN = "a request failed in a sequence of dependent ones";
 
 export interface Compared {
   readonly findings: readonly Finding[];
@@ -39,9 +47,6 @@ export interface Compared {
   /** Why the trial cannot pass without the comparison. */
   readonly doubt?: string | null;
 }
-
-/** Its message is the reason. */
-class NotComparable extends Error {}
 
 /** True if the trial has held, or lacks only the evidence that the comparison gives. */
 export function hasHeldSoFar({ result, applications }: ServiceRun): boolean {
@@ -68,18 +73,27 @@ function tryComparison(trial: ServiceRun, runTwin: RunTwin, known: ServiceRun | 
   if (!hasHeldSoFar(trial)) return { ...nothing, skipped: "the trial had failed already" };
   if (plan.faults.length === 0) return { ...nothing, skipped: "the trial had no faults" };
   try {
-    return new Comparison(trial, runTwin).run(known);
+    return new Comparison(trial, runTwin, known).run();
   } catch (error) {
     if (!(error instanceof NotComparable)) throw error;
     const note = `Not covered: the comparison with a run without faults, because ${error.message}`;
-    return { findings: [], notes: [note], skipped: error.message, doubt: whyNeeded(trial) };
+    return {
+      findings: [],
+      notes: [note],
+      skipped: error.message,
+      doubt: whyNeeded(trial, error.message),
+    };
   }
 }
 
 /** A consumer's table that no input is followed to, such as one of totals, has no other check. */
-function whyNeeded({ applications, result: { scenario } }: ServiceRun): string | null {
-  const obstacle = whyUnrepeatable(scenario);
-  if (obstacle === null || scenario.effects === "learn") return null;
+function whyNeeded(trial: ServiceRun, obstacle: string): string | null {
+  const { applications, result } = trial;
+  const { scenario } = result;
+  const isRepeatable = whyUnrepeatable(scenario) === null;
+  // These obstacles come from the faults of one trial, and other trials do compare the table.
+  const isIncidental = result.outcome.lost > 0 || obstacle === BROKEN_CHAIN;
+  if ((isRepeatable && isIncidental) || scenario.effects === "learn") return null;
   const { ignore = [] } = scenario.compare || {};
   const bare = (table: string): string => table.replace(/.*[ .]/, "").toLowerCase();
   const followed = (scenario.effects?.flows ?? [])
@@ -95,245 +109,240 @@ function whyNeeded({ applications, result: { scenario } }: ServiceRun): string |
   if (unchecked.size === 0 || scenario.checks.length > 0) return null;
   return (
     `nothing checks the writes to ${[...unchecked].join(", ")}, because ${obstacle}. ` +
-    "Use producers with a value instead, write a check, or list the tables in compare.ignore"
+    `${isRepeatable ? "Write" : "Use producers with a value instead, write"} a check, or list the tables in compare.ignore`
   );
 }
 
-const keyOf = ({ source, number }: Input): string => `${source} ${number}`;
-const sentIn = ({ applications }: ServiceRun): readonly Input[] => applications.script?.sent ?? [];
-const itemsIn = ({ applications }: ServiceRun): readonly Item[] =>
-  applications.effects?.items ?? [];
-
-/** The exchange of each input that is a request, by the input's key. */
-function exchangesIn(run: ServiceRun): Map<string, HttpExchange | undefined> {
-  return new Map(
-    run.applications.requests.flatMap(({ exchanges }, i) =>
-      sentIn(run)
-        .filter(({ source }) => source === `http${i + 1}`)
-        .map((input, j) => [keyOf(input), exchanges[j]] as const),
-    ),
-  );
+function unreadKeys({ applications: { keys }, result }: ServiceRun): string[] {
+  if (result.scenario.services.every(({ redis }) => redis === undefined)) return [];
+  if (typeof keys === "string") return [`Not covered: the values in Redis, because ${keys}`];
+  const places = [...new Set(keys.flatMap(({ place, fields }) => (fields ? [] : place)))];
+  return places.length === 0
+    ? []
+    : [`Not covered: streams and keys that expire: ${places.join(", ")}`];
 }
 
-function whyUnsettled({
-  applications: { effects, activities },
-  result,
-}: ServiceRun): string | null {
-  if (effects === null) return result.why ?? "a run ended early";
-  if (!effects.wasQuiet) return "the applications never became idle";
-  if (result.outcome.lost > 0) return "Kafka lost records";
-  const late = activities.find(({ kafka }) =>
-    [...kafka.positions.values()].some(({ first }) => first > 0),
-  );
-  return late === undefined ? null : `${late.name} started to read after the first records`;
+function allValues(state: EndState, name: string): string[] {
+  return [...(state.get(name)?.values.values() ?? [])].flat().sort();
 }
 
 class Comparison {
   readonly #trial: ServiceRun;
-  readonly #runTwin: RunTwin;
-  /** The inputs that may have reached an application. */
+  readonly #witnesses: Witnesses;
+  readonly #allowances: TrialAllowances;
   readonly #inputs: readonly Input[];
-  readonly #notes: string[] = [];
-  readonly #controls = new Map<number, EndState>();
-  readonly #mask = (text: string): string => this.#trial.applications.effects?.mask(text) ?? "";
+  /** The requests that failed and the inputs that were set aside, which may have taken effect or not. */
+  readonly #unknown: readonly Input[];
+  readonly #actual: readonly Entry[];
+  /** By the order of their inputs. */
+  readonly #attempts = new Map<string, Attempt>();
 
-  constructor(trial: ServiceRun, runTwin: RunTwin) {
-    this.#trial = trial;
-    this.#runTwin = runTwin;
+  /** Throws NotComparable. */
+  constructor(trial: ServiceRun, runTwin: RunTwin, known: ServiceRun | null) {
     const obstacle = whyUnrepeatable(trial.result.scenario) ?? whyUnsettled(trial);
     if (obstacle !== null) throw new NotComparable(obstacle);
-    const exchanges = exchangesIn(trial);
-    const records = itemsIn(trial).filter(({ kind }) => kind === "record");
-    this.#inputs = sentIn(trial).filter((input) => {
-      const exchange = exchanges.get(keyOf(input));
-      if (exchange !== undefined) return trial.applications.wasDelivered(exchange);
-      return input.ids.length === 0 || records.some((item) => inputsIn(item, [input]).length > 0);
+    this.#trial = trial;
+    this.#inputs = deliveredIn(trial);
+    const isChained = hasChainedRequests(trial);
+    if (isChained && this.#inputs.length < sentIn(trial).length)
+      throw new NotComparable(BROKEN_CHAIN);
+    this.#witnesses = new Witnesses(trial, runTwin, known);
+    this.#actual = this.#witnesses.entriesIn(trial);
+    const twin = this.#witnesses.twin(this.#inputs);
+    this.#allowances = new TrialAllowances(trial, twin);
+    const own = exchangesIn(trial);
+    const others = exchangesIn(twin);
+    this.#unknown = this.#inputs.filter((input) => {
+      const exchange = own.get(keyOf(input));
+      const hasFailed =
+        exchange !== undefined &&
+        !succeeded(exchange) &&
+        exchange.status !== others.get(keyOf(input))?.status;
+      return hasFailed || this.#allowances.setAside.includes(input);
     });
+    if (isChained && this.#unknown.length > 0) throw new NotComparable(BROKEN_CHAIN);
   }
 
-  run(known: ServiceRun | null): Compared {
-    const { result } = this.#trial;
-    const inputs = this.#inputs;
-    const isSame = known !== null && `${sentIn(known).map(keyOf)}` === `${inputs.map(keyOf)}`;
-    const twin = isSame && whyUnsettled(known) === null ? known : this.#twin(inputs);
-    const [actual, expected] = [this.#stateOf(this.#trial), this.#stateOf(twin)];
-    const all = differencesOf(actual, expected);
-    for (const repeat of all.filter(isAllowedRepeat)) {
-      if (repeat.path === COUNT && result.followed?.repeated === undefined)
-        this.#notes.push(`${repeat.place} got repeats, which at-least-once delivery allows`);
+  run(): Compared {
+    let found: Attempt | Compared;
+    try {
+      found = this.#search();
+    } catch (error) {
+      if (!(error instanceof NotComparable)) throw error;
+      const doubt = `the state differs from that without faults, and a further run could not explain it: ${error.message}`;
+      return { findings: [], notes: [], skipped: error.message, doubt };
     }
-    this.#noteUnreadKeys();
-    const { ignore = [] } = result.scenario.compare || {};
-    const isIgnored = (difference: Difference): boolean =>
-      ignore.some((name) => `${this.#mask(labelOf(difference))}.`.startsWith(`${name}.`));
-    let left = all.filter((difference) => !isAllowedRepeat(difference));
-    left = this.#leaveOut(left, "compare.ignore names them", isIgnored);
-    left = this.#allowForCaches(left);
-    left = this.#leaveOut(left, "only faults give them a value", ({ name }) => !expected.has(name));
-    left = this.#allowForUnknown(left, twin, actual);
-    left = this.#leaveOut(left, "a sequence numbers them", ({ name }) =>
-      isSequence(name, actual, expected),
-    );
-    left = this.#allowForVariation(left, expected);
-    if (left.length === 0 && this.#trial.applications.needsComparison)
-      this.#requireSensitivity(
-        expected,
-        (field) => isIgnored(field) || all.some(({ name }) => name === field.name),
+    if ("findings" in found) return found;
+    const evidence = this.#trial.applications.needsComparison ? [this.#sensitivity(found)] : [];
+    return { findings: [], notes: [...evidence, ...this.#notesOn(found)], skipped: null };
+  }
+
+  /** Returns a witness, or else the result of a trial that has none. */
+  #search(): Attempt | Compared {
+    const order = new InputOrder(this.#trial);
+    const omissions = this.#omissions(order);
+    const loadsOf = (orders: readonly (readonly Input[])[]): Input[][] =>
+      distinctBy(
+        orders.flatMap((inputs) =>
+          omissions.map((omitted) => inputs.filter((input) => !omitted.includes(input))),
+        ),
+        keyOfOrder,
       );
-    const isCrash = result.plan.faults.length === 1 && result.plan.faults[0]?.kind === "kill";
-    const findings = distinctBy(left, ({ place }) => place).map(
+    // The trials of a campaign share the twin with the original order, so it comes first.
+    const loads = loadsOf([this.#inputs, ...order.recovered()]);
+    const witness = this.#firstWitness(loads.slice(0, MOST_ATTEMPTS));
+    if (witness !== undefined) return witness;
+    const isExhaustive = this.#unknown.length <= MOST_UNKNOWN && loads.length <= MOST_ATTEMPTS;
+    const attempts = [...this.#attempts.values()];
+    const closest = attempts.reduce((best, next) =>
+      next.unexplained.length < best.unexplained.length ? next : best,
+    );
+    const isCertain =
+      isExhaustive && order.isCertain && attempts.every(({ isInOrder }) => isInOrder);
+    if (isCertain) {
+      // If the steps saw different orders, each may explain a part of the state, and no twin all of it.
+      const lasting = closest.unexplained.filter(
+        ({ name }) =>
+          loads.length === omissions.length ||
+          attempts.every(({ unexplained }) => unexplained.some((other) => other.name === name)),
+      );
+      if (lasting.length > 0) return this.#violation(closest, lasting);
+    }
+    const lucky = this.#firstWitness(loadsOf(order.extremes()).slice(0, MOST_ATTEMPTS));
+    if (lucky !== undefined) return lucky;
+    const fixed = closest.unexplained.filter((field) => this.#differsInAnyOrder(field));
+    if (fixed.length > 0) return this.#violation(closest, fixed);
+    const reason =
+      this.#unknown.length > MOST_UNKNOWN
+        ? "the outcome of several inputs is unknown"
+        : "no single order of the inputs could be recovered";
+    const doubt = `${this.#format(closest.unexplained[0] as Difference)}, but ${reason}`;
+    return { findings: [], notes: this.#notesOn(closest), skipped: reason, doubt };
+  }
+
+  #firstWitness(loads: readonly (readonly Input[])[]): Attempt | undefined {
+    for (const inputs of loads) {
+      if (this.#attempts.has(keyOfOrder(inputs))) continue;
+      const attempt = this.#witnesses.attempt(this.#actual, inputs, this.#allowances);
+      if (attempt.unexplained.length === 0) return attempt;
+      this.#attempts.set(keyOfOrder(inputs), attempt);
+    }
+    return undefined;
+  }
+
+  /** The sets of inputs that may have had no effect, the likeliest first. */
+  #omissions(order: InputOrder): (readonly Input[])[] {
+    const unknown = this.#unknown;
+    const isStored = ({ ids }: Input): boolean =>
+      this.#actual.some(
+        ({ owner, kind, place }) =>
+          owner === ids[0] && kind !== "record" && this.#allowances.isUsual(place),
+      );
+    const likely = [
+      unknown.filter((input) => !order.hasProgressed(input)),
+      unknown.filter((input) => !isStored(input)),
+    ];
+    const singles = unknown.length > MOST_UNKNOWN ? [] : unknown.map((input) => [input]);
+    return distinctBy([...likely, [], unknown, ...singles], keyOfOrder);
+  }
+
+  /** True if all twins agree on a field's values, whichever input has which, and the trial has others. */
+  #differsInAnyOrder(difference: Difference): boolean {
+    const { name, owner, path } = difference;
+    const attempts = [...this.#attempts.values()];
+    const hasSameCount = ({ unexplained }: Attempt): boolean =>
+      unexplained.some((other) => other.name === name && other.owner === owner && isRepeat(other));
+    if (path === COUNT && attempts.every(hasSameCount)) return true;
+    const [usual = [], ...others] = attempts.map(({ expected }) => allValues(expected, name));
+    if (others.some((values) => JSON.stringify(values) !== JSON.stringify(usual))) return false;
+    const own = allValues(endStateOf(this.#actual), name);
+    const extra = without(own, usual).filter(
+      (value) => !mayRepeat(difference) || !usual.includes(value),
+    );
+    return without(usual, own).length + extra.length > 0;
+  }
+
+  #violation(attempt: Attempt, differences: readonly Difference[]): Compared {
+    const findings = distinctBy(differences, ({ place }) => place).map(
       (difference): Finding => ({
         check: STATE_DIFFERS,
-        at: result.virtualMicros,
-        description: this.#guaranteeOf(difference),
+        at: this.#trial.result.virtualMicros,
+        description: this.#guaranteeOf(difference, attempt),
         detail: this.#mask(difference.name),
-        observed: formatDifference(difference, isCrash ? "the crash" : "the faults", this.#mask),
+        observed: this.#format(difference),
       }),
     );
-    return { findings, notes: [...new Set(this.#notes)], skipped: null };
+    return { findings, notes: this.#notesOn(attempt), skipped: null };
   }
 
-  /** Equal states are evidence only if a field that was compared changes when an input is lost. */
-  #requireSensitivity(expected: EndState, isLeftOut: (field: Difference) => boolean): void {
-    const fewer = this.#inputs.toSpliced(this.#inputs.length >> 1, 1);
-    const changed = differencesOf(this.#stateOf(this.#twin(fewer)), expected).filter(
-      (field) => (field.kind === "row" || field.kind === "value") && !isLeftOut(field),
-    );
-    const labels = this.#allowForVariation(changed, expected).map((field) =>
-      this.#mask(labelOf(field)),
-    );
-    if (labels.length === 0) throw new NotComparable("no stored field would show a lost input");
-    this.#notes.unshift(
-      `No input could be followed by its ID, so the result rests on comparing ${[...new Set(labels)].join(", ")} with a run without faults`,
-    );
+  #mask(text: string): string {
+    return this.#trial.applications.effects?.mask(text) ?? "";
+  }
+
+  #format(difference: Difference): string {
+    const { faults } = this.#trial.result.plan;
+    const cause = faults.length === 1 && faults[0]?.kind === "kill" ? "the crash" : "the faults";
+    return formatDifference(difference, cause, (text) => this.#mask(text));
   }
 
   /** No experiment tells a count of attempts from a total that was raised twice, so the user has to. */
-  #guaranteeOf(difference: Difference): string {
-    const { path, actual, expected } = difference;
-    const isRaised = path !== COUNT && Number(actual[0]) > Number(expected[0]);
-    if (!isRaised) return DESCRIPTION;
-    const label = JSON.stringify(this.#mask(labelOf(difference)));
-    return `${DESCRIPTION}. If this field only counts attempts, add compare: { ignore: [${label}] }`;
+  #guaranteeOf(difference: Difference, { differences, unexplained }: Attempt): string {
+    if (this.#allowances.isCommittedTwice(difference, differences)) return EXACTLY_ONCE;
+    const { name, kind, path, place } = difference;
+    const isOutput =
+      path === COUNT && (kind === "call" || kind === "record") && this.#allowances.isUsual(place);
+    const covered = unexplained.filter((other) => `${other.name}.`.startsWith(`${name}.`));
+    if (isOutput || !covered.every(hasOnlyGrown)) return DESCRIPTION;
+    const label = this.#allowances.label(name);
+    return (
+      `${DESCRIPTION}. Is ${label} only bookkeeping, such as a count of attempts? ` +
+      `If so, add compare: { ignore: [${JSON.stringify(label)}] }`
+    );
   }
 
-  #twin(
-    inputs: readonly Input[],
-    changes: TwinChanges = redelivery(this.#trial.result, inputs),
-  ): ServiceRun {
-    const twin = this.#runTwin(changes);
-    const obstacle = whyUnsettled(twin);
-    if (obstacle !== null) throw new NotComparable(`in that run, ${obstacle}`);
-    if (sentIn(twin).length === inputs.length) return twin;
-    throw new NotComparable("that run could not deliver the same inputs");
-  }
-
-  #stateOf(run: ServiceRun): EndState {
-    const instances = run.applications.nodes.map(({ name }) => name);
-    const keys = typeof this.#trial.applications.keys === "string" ? [] : run.applications.keys;
-    if (typeof keys === "string") throw new NotComparable(`in that run, ${keys}`);
-    const values = keys.filter(({ fields }) => fields !== undefined);
-    return endStateOf([...itemsIn(run), ...values], sentIn(this.#trial), instances);
-  }
-
-  #noteUnreadKeys(): void {
-    const { applications, result } = this.#trial;
-    const { keys } = applications;
-    if (result.scenario.services.every(({ redis }) => redis === undefined)) return;
-    if (typeof keys === "string") {
-      this.#notes.push(`Not covered: the values in Redis, because ${keys}`);
-      return;
+  /** Equal states are evidence only if a compared field changes when an input is lost. Throws NotComparable. */
+  #sensitivity(witness: Attempt): string {
+    const inputs = this.#inputs;
+    // The loss of an input in the middle does not show in a latest value.
+    for (const lost of [inputs.length >> 1, inputs.length - 1]) {
+      const fewer = this.#witnesses.entriesIn(this.#witnesses.twin(inputs.toSpliced(lost, 1)));
+      const labels = this.#witnesses
+        .attempt(fewer, inputs, this.#allowances)
+        .unexplained.filter(({ kind }) => kind === "row" || kind === "value")
+        .filter(({ name }) => !witness.differences.some((other) => other.name === name))
+        .map(({ name }) => this.#allowances.label(name));
+      if (labels.length > 0)
+        return `No input could be followed by its ID, so the result rests on comparing ${[...new Set(labels)].join(", ")} with a run without faults`;
     }
-    const places = new Set(keys.flatMap(({ place, fields }) => (fields ? [] : place)));
-    if (places.size > 0)
-      this.#notes.push(
-        `Not covered: streams and keys that expire, such as ${[...places].slice(0, 3).join(", ")}`,
+    throw new NotComparable("no stored field would show a lost input");
+  }
+
+  #notesOn({ differences, noise, unexplained }: Attempt): string[] {
+    const allowances = this.#allowances;
+    const listed = (reason: string, omitted: readonly Difference[]): string[] => {
+      const places = new Set(omitted.flatMap(({ path, place }) => (path === COUNT ? place : [])));
+      const labels = new Set(
+        omitted.map(({ name, place }) => allowances.label(places.has(place) ? place : name)),
       );
-  }
-
-  /**
-   * A crash may leave a key behind, or leave an entry of a cache unwritten. Without another database
-   * to fill it from, Redis is no cache, and a missing key is lost data.
-   */
-  #allowForCaches(differences: readonly Difference[]): Difference[] {
-    const mayBeCache = this.#trial.result.scenario.services.some(
-      ({ redis }) => redis === undefined,
-    );
-    const unpaired = differences.filter(
-      ({ kind, path, actual, expected }) =>
-        kind === "value" && path === COUNT && (mayBeCache || actual.length > expected.length),
-    );
-    return this.#leaveOut(
-      differences,
-      "only one run has the key, as in a cache",
-      ({ place, owner }) => unpaired.some((key) => key.place === place && key.owner === owner),
-    );
-  }
-
-  #leaveOut(
-    differences: readonly Difference[],
-    reason: string,
-    applies: (difference: Difference) => boolean,
-  ): Difference[] {
-    const omitted = new Set(differences.filter(applies));
-    const places = new Set(
-      [...omitted].flatMap(({ path, place }) => (path === COUNT ? place : [])),
-    );
-    const labels = [...omitted].map(({ name, place }) =>
-      this.#mask(labelOf({ name: places.has(place) ? place : name })),
-    );
-    if (labels.length > 0)
-      this.#notes.push(
-        `Not compared, because ${reason}: ${[...new Set(labels)].sort().join(", ")}`,
-      );
-    return differences.filter((difference) => !omitted.has(difference));
-  }
-
-  /**
-   * A request that failed, or an input that was set aside in a dead letter topic, may have taken effect or
-   * not. If there is one such input, each field must be as it is with that input or without it.
-   */
-  #allowForUnknown(differences: Difference[], twin: ServiceRun, actual: EndState): Difference[] {
-    const trial = this.#trial;
-    const [own, others] = [exchangesIn(trial), exchangesIn(twin)];
-    const usual = new Set(itemsIn(twin).map(({ place }) => place));
-    const diverted = itemsIn(trial)
-      .filter(({ kind, place }) => (kind === "record" || kind === "row") && !usual.has(place))
-      .flatMap((item) => inputsIn(item, this.#inputs));
-    const unknown = this.#inputs.filter(
-      (input) =>
-        diverted.includes(input) ||
-        own.get(keyOf(input))?.status !== others.get(keyOf(input))?.status,
-    );
-    const isChained = trial.result.scenario.http?.requests.some(({ name, once }) => name && !once);
-    if (isChained && (unknown.length > 0 || this.#inputs.length < sentIn(trial).length))
-      throw new NotComparable("a request failed in a sequence of dependent ones");
-    const left = differences.filter(({ owner }) => !unknown.some(({ ids }) => ids[0] === owner));
-    if (unknown.length === 0 || left.length === 0) return left;
-    const without = this.#stateOf(
-      this.#twin(this.#inputs.filter((input) => !unknown.includes(input))),
-    );
-    const remaining = differencesOf(actual, without).filter((other) => !isAllowedRepeat(other));
-    return this.#leaveOut(
-      left.filter(({ name, owner }) =>
-        remaining.some((other) => other.name === name && other.owner === owner),
+      return labels.size === 0
+        ? []
+        : [`Not compared, because ${reason}: ${[...labels].sort().join(", ")}`];
+    };
+    const repeats = differences
+      .filter((count) => count.path === COUNT && isRepeat(count) && !unexplained.includes(count))
+      .map(({ place }) => `${place} got repeats, which at-least-once delivery allows`);
+    return [
+      ...(this.#trial.result.followed?.repeated === undefined ? new Set(repeats) : []),
+      ...unreadKeys(this.#trial),
+      ...listed(
+        "compare.ignore names them",
+        differences.filter(({ name }) => allowances.isIgnored(name)),
       ),
-      "the outcome of several inputs is unknown",
-      ({ owner }) => unknown.length > 1 && owner === SHARED,
-    );
-  }
-
-  /** The controls run only for as long as a difference is unexplained. */
-  #allowForVariation(differences: readonly Difference[], expected: EndState): Difference[] {
-    const varying = new Set<string>();
-    const varies = ({ name }: Difference): boolean => varying.has(name);
-    for (const [i, control] of controlsOf(this.#trial.result, this.#inputs).entries()) {
-      if (differences.every(varies)) break;
-      const state = getOrCreate(this.#controls, i, () =>
-        this.#stateOf(this.#twin(this.#inputs, control)),
-      );
-      for (const { name } of differencesOf(state, expected)) varying.add(name);
-    }
-    return this.#leaveOut(differences, "they also vary without faults", varies);
+      ...listed(
+        "they belong to inputs that were set aside",
+        differences.filter((field) => allowances.isDeferred(field, differences)),
+      ),
+      ...listed("they also vary without faults", noise),
+    ];
   }
 }

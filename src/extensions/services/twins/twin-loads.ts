@@ -2,15 +2,13 @@
 
 import { worldSeed } from "../../../scenario/applications/crashes.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
-import { type Micros, parseDuration, RandomStream, SECOND } from "../../../sim/index.ts";
+import { type Micros, parseDuration, SECOND } from "../../../sim/index.ts";
 import type { TrialResult } from "../../../trial/result.ts";
 import type { Input } from "../../../workloads/input-script.ts";
 import type { TwinChanges } from "./service-run.ts";
 
 /** A day, an hour, a minute and a second, so that a time differs at each precision. */
 const LATER_MS = 90_061_001;
-/** Inputs that piled up during a fault are processed in batches. */
-const BURST = 20;
 
 /** Returns why a twin cannot get the same inputs, or null. */
 export function whyUnrepeatable({ apps, producers, http, effects }: Scenario): string | null {
@@ -21,40 +19,56 @@ export function whyUnrepeatable({ apps, producers, http, effects }: Scenario): s
   return isOpen ? "a producer has no value, or lists its sends" : null;
 }
 
-/** `pace` multiplies every rate. The load lasts long enough for the last input. */
-export function redelivery(trial: TrialResult, inputs: readonly Input[], pace = 1): TwinChanges {
+/** Sends the inputs in this order, at least `pause` apart. The load lasts long enough for the last one. */
+export function redelivery(
+  trial: TrialResult,
+  inputs: readonly Input[],
+  pause: Micros,
+): TwinChanges {
   const { healAfter: _, ...scenario } = trial.scenario;
-  const { producers, http, duration } = scenario;
-  const paced = <Source extends { readonly rate: number }>(sources: readonly Source[]): Source[] =>
-    sources.map((source) => ({ ...source, rate: source.rate * pace }));
-  const slowest = Math.min(...[...producers, ...(http?.requests ?? [])].map(({ rate }) => rate));
-  const seconds = (parseDuration(duration) as Micros) / SECOND + 2 / slowest;
+  const { producers, http } = scenario;
+  const requests = http?.requests ?? [];
+  // Each source is ready as often as all of them together send, and waits for its turn.
+  const perSecond = [
+    ...producers.map(({ rate, count }) => rate * count),
+    ...requests.map(({ rate }) => rate),
+  ];
+  const rate = perSecond.reduce((sum, part) => sum + part, 0);
+  const period = Math.floor(SECOND / rate);
+  const gap = Math.max(pause, Math.floor(period / 2));
+  const isSteady = pause === 0 && new Set(inputs.map(({ source }) => source)).size <= 1;
+  const delay = Math.max(0, ...producers.map(({ start = "0s" }) => parseDuration(start) as Micros));
+  const needed = delay + (inputs.length + 2) * (isSteady ? period : period + gap);
+  const duration = Math.max(needed, parseDuration(scenario.duration) as Micros);
   return {
-    load: { seed: worldSeed(trial.seed, scenario), inputs },
+    load: { seed: worldSeed(trial.seed, scenario), inputs, gap },
     scenario: {
       ...scenario,
-      duration: `${Math.ceil(seconds / Math.min(1, pace))}s`,
-      producers: paced(producers),
-      ...(http && { http: { ...http, requests: paced(http.requests) } }),
+      duration: `${Math.ceil(duration / SECOND)}s`,
+      producers: producers.map((producer) => ({ ...producer, rate })),
+      ...(http && {
+        http: { ...http, requests: requests.map((request) => ({ ...request, rate })) },
+      }),
     },
   };
 }
 
 /**
- * The controls show which fields vary without any fault. Each has another date and other random numbers,
- * and changes what a fault may change harmlessly: the order, the pace, and how long the applications run.
+ * A control is a twin with the same inputs in the same order, but with other clocks and random numbers, or
+ * with other numbers from its sequences. The last one also runs for as long as the trial did.
  */
-export function controlsOf(trial: TrialResult, inputs: readonly Input[]): TwinChanges[] {
-  const random = new RandomStream("controls", worldSeed(trial.seed, trial.scenario));
-  const slow = redelivery(trial, random.shuffle(inputs), 0.5);
+export function controlsOf(trial: TrialResult, twin: TwinChanges): TwinChanges[] {
+  const { scenario } = twin;
+  const withOtherClocks = (number: number): TwinChanges => ({
+    ...twin,
+    seed: `${worldSeed(trial.seed, scenario)}/control-${number}`,
+    startDate: (trial.startDate ?? 0) + number * LATER_MS,
+  });
+  const hasSql = scenario.services.some(({ redis, mongodb }) => (redis ?? mongodb) === undefined);
   const healAfter = `${Math.ceil(trial.virtualMicros / (60 * SECOND))}m`;
   return [
-    redelivery(trial, inputs.toReversed()),
-    redelivery(trial, random.shuffle(inputs), BURST),
-    { ...slow, scenario: { ...slow.scenario, healAfter } },
-  ].map((control, i) => ({
-    ...control,
-    seed: `${worldSeed(trial.seed, trial.scenario)}/control-${i + 1}`,
-    startDate: (trial.startDate ?? 0) + (i + 1) * LATER_MS,
-  }));
+    withOtherClocks(1),
+    ...(hasSql ? [{ ...twin, advancesSequences: true }] : []),
+    { ...withOtherClocks(2), scenario: { ...scenario, healAfter } },
+  ];
 }

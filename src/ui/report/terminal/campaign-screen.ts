@@ -162,11 +162,15 @@ function warningLines(
       ({ warning, trials, scenario, seed }) =>
         `${warning} (${plural(trials, "trial")}, such as ${scenario} seed ${seed})`,
     );
+  // What a pass leaves out is never cut.
+  const gaps = ofTrials.filter((warning) => /^Not (compared|covered)\b/.test(warning));
+  const others = ofTrials.filter((warning) => !gaps.includes(warning));
   const warnings = [
     end?.reason === "interrupted" ? ["the campaign was interrupted"] : [],
     idle > 0 && summary.trials > 0 ? [`${plural(idle, "scenario")} did not run`] : [],
     unfinished.length > 0 ? [`not finished: ${unfinished.join(", ")}`] : [],
-    limited(ofTrials, limit, "other warning"),
+    gaps,
+    limited(others, limit, "other warning"),
   ];
   return items("Warning", warnings.flat());
 }

@@ -9,38 +9,41 @@ const TITLES = {
   before: "Kill before",
   after: "Kill after",
   paused: "Long pause",
+  error: "Error",
   outage: "Outage",
 };
 const STEP_WIDTH = 26;
-const CELL_WIDTH = 12;
+const TABLE_WIDTH = 78;
 
 function textOf(cell: CrashResult | undefined): string {
   return cell?.result === "violated" ? "VIOLATED" : (cell?.result.replace("-", " ") ?? "-");
 }
 
-/** A long name gets a line of its own. */
-function row(name: string, texts: readonly string[]): string[] {
-  if (name.length > STEP_WIDTH) return [`  ${name}`, ...row("", texts)];
-  const cells = texts.map((text) => text.padEnd(CELL_WIDTH));
-  return [`  ${name.padEnd(STEP_WIDTH)} ${cells.join(" ")}`.trimEnd()];
+/** Each column is as wide as its texts. A long name gets a line of its own. */
+function tableOf(application: string, cells: readonly CrashResult[]): string[] {
+  const rows = [
+    { name: `Steps of ${application}`, texts: CRASH_KINDS.map((kind) => TITLES[kind]) },
+    ...[...groupBy(cells, ({ step }) => step)].map(([name, ofStep]) => ({
+      name,
+      texts: CRASH_KINDS.map((kind) => textOf(ofStep.find((cell) => cell.kind === kind))),
+    })),
+  ];
+  const widthOf = (column: number): number =>
+    Math.max(...rows.map(({ texts }) => texts[column]?.length ?? 0));
+  return rows.flatMap(({ name, texts }) => {
+    const results = texts.map((text, i) => `  ${text.padEnd(widthOf(i))}`).join("");
+    const width = Math.min(STEP_WIDTH, TABLE_WIDTH - results.length);
+    const lines =
+      name.length > width ? [name, " ".repeat(width) + results] : [name.padEnd(width) + results];
+    return lines.map((line) => `  ${line}`.trimEnd());
+  });
 }
 
 export function stepLines({ cells }: CrashTally): string[] {
   const applications = groupBy(cells, ({ scenario, application }) => `${scenario} ${application}`);
   const missed = cells.filter(({ reached }) => reached === false);
   return [
-    ...[...applications.values()].flatMap((own) => [
-      ...row(
-        `Steps of ${own[0].application}`,
-        CRASH_KINDS.map((kind) => TITLES[kind]),
-      ),
-      ...[...groupBy(own, ({ step }) => step)].flatMap(([step, ofStep]) =>
-        row(
-          step,
-          CRASH_KINDS.map((kind) => textOf(ofStep.find((cell) => cell.kind === kind))),
-        ),
-      ),
-    ]),
+    ...[...applications.values()].flatMap((own) => tableOf(own[0].application, own)),
     ...items(
       "Not reached",
       missed.map(({ seed, reason }) => `${seed}: ${reason}`),

@@ -9,6 +9,7 @@
 import type { SocketHandler, VirtualSocket } from "../../../../cluster/sockets.ts";
 import type { Login } from "../../../../cluster/wire/wire-login.ts";
 import { type Flow, MILLISECOND, type Process } from "../../../../sim/index.ts";
+import { REJECTED } from "../../host/neighbors/rejections.ts";
 import type { Row, ServiceData, ServiceHost } from "../../host/neighbors/service-host.ts";
 import { mongoLogin } from "../mongodb-login.ts";
 import { Catalog, MongoError } from "./mongodb-collections.ts";
@@ -77,6 +78,12 @@ export class MongoData implements ServiceData {
     const replyTo = (name: string, request: Request): Document => {
       const { command } = request;
       if (/^(hello|ismaster)$/i.test(name)) return hello(`${context.name}:${host.port}`);
+      if (host.rejects(`${name} ${command[name]}`)) {
+        const { commitTransaction, ...session } = command;
+        const abort = { ...request, command: { abortTransaction: 1, ...session } };
+        if (commitTransaction !== undefined) this.#run(host, "abortTransaction", abort, isJava);
+        return { ok: 0, code: 1, errmsg: REJECTED };
+      }
       if (name === "saslStart") login = mongoLogin(String(command["mechanism"]), host, client);
       return name.startsWith("sasl")
         ? saslStep(login, command)

@@ -16,7 +16,7 @@ import {
   SECOND,
 } from "../../../../sim/index.ts";
 import type { SocketHandler, VirtualSocket } from "../../host/application-runtime.ts";
-import type { ServiceHost } from "../../host/neighbors/service-host.ts";
+import type { Row, ServiceHost } from "../../host/neighbors/service-host.ts";
 import { brief } from "../../host/neighbors/statements.ts";
 import { allRows, POSTGRES_QUERIES } from "../all-rows.ts";
 import {
@@ -24,6 +24,7 @@ import {
   CANCEL_REQUEST,
   type ClientMessage,
   exchangesOf,
+  failingRequest,
   GSS_REQUEST,
   message,
   parametersOf,
@@ -35,6 +36,7 @@ import {
   WRITE_TAG,
   withOwnNames,
 } from "../postgres-messages.ts";
+import { advanceSequences, POSTGRES_SEQUENCES } from "../sequences.ts";
 import { type PostgresEngine, postgresEngine } from "./postgres-engine.ts";
 import { MISSING_FEATURE, SessionFeatures } from "./postgres-gaps.ts";
 
@@ -66,6 +68,10 @@ const COMMENT = /^\s*\/\*.*?\*\//s;
 const IF_UNTOUCHED = `select where pg_current_xact_id_if_assigned() is null
   and current_setting('transaction_isolation') = 'read committed'
   and not exists (select from pg_cursors where name <> '')`;
+/** The project's own routines that a statement can call, and that are allowed to write. */
+const WRITING_ROUTINES = `select proname from pg_proc p
+  where provolatile = 'v' and prorettype <> 'trigger'::regtype and oid >= 16384
+  and not exists (select from pg_depend where objid = p.oid and deptype = 'e') order by 1`;
 const TRANSACTION_LOCK = /pg_(try_)?advisory_xact_lock/i;
 const BLOCKING_LOCK = /pg_advisory_xact_lock\s*\(\s*\d/i;
 const FLYWAY_HISTORY = /"installed_rank"/;
@@ -173,7 +179,10 @@ class Server implements Process {
       return;
     }
     this.#host.listen((socket, from) => this.#accept(socket, from));
-    this.#host.offerRows(() => allRows(POSTGRES_QUERIES, (sql) => this.#committedValues(sql)));
+    this.#host.offerRows(() => this.#rows());
+    this.#host.offerSequences(() =>
+      advanceSequences(POSTGRES_SEQUENCES, (sql) => this.#committedValues(sql)),
+    );
   }
 
   /**
@@ -220,6 +229,13 @@ class Server implements Process {
 
   #sql(text: string): ReturnType<typeof responseIn> {
     return responseIn(this.#data.ask(this.#host, message("Q", text)).bytes);
+  }
+
+  *#rows(): Flow<Row[]> {
+    const rows = yield* allRows(POSTGRES_QUERIES, (sql) => this.#committedValues(sql));
+    const routines = yield* this.#committedValues(WRITING_ROUTINES);
+    if (routines.length > 0) this.#host.unseen(`what ${routines.join(", ")} may write`);
+    return rows;
   }
 
   /** Waits until no transaction is open, because the engine would run the query inside it. */
@@ -293,9 +309,18 @@ class Server implements Process {
 
   #received(session: Session, messages: readonly ClientMessage[]): void {
     const ends = messages.some(({ type }) => type === "X");
-    const requested = messages.filter(({ type }) => type !== "X");
     const since = this.#host.context.now();
-    const statements = requested.flatMap((one) => sqlOf(one, session.prepared) ?? []);
+    const statements: string[] = [];
+    const requested = messages
+      .filter(({ type }) => type !== "X")
+      .map((request) => {
+        const sql = sqlOf(request, session.prepared);
+        if (sql === null) return request;
+        statements.push(sql);
+        return this.#host.rejects(sql)
+          ? { ...request, bytes: failingRequest(request.type) }
+          : request;
+      });
     if (requested.length > 0)
       this.#waiting.push({ session, statements, messages: requested, since, behind: null });
     if (ends) this.#close(session);

@@ -10,6 +10,7 @@
 import type { SocketHandler, VirtualSocket } from "../../../../cluster/sockets.ts";
 import { bytesToText, textToBytes } from "../../../../protocol/bytes.ts";
 import { type Flow, MILLISECOND, type Process } from "../../../../sim/index.ts";
+import { REJECTED } from "../../host/neighbors/rejections.ts";
 import type { ServiceData, ServiceHost, StoredKey } from "../../host/neighbors/service-host.ts";
 import { allKeys } from "../all-keys.ts";
 import {
@@ -46,6 +47,8 @@ interface Session {
   store: Store;
   /** Commands queued since MULTI, or null outside a transaction. */
   queue: string[][] | null;
+  /** True if a command was rejected since MULTI. */
+  isAborted: boolean;
   /** For each watched key, a function that returns whether it has changed. */
   readonly watched: (() => boolean)[];
   readonly channels: Set<string>;
@@ -137,6 +140,7 @@ class Server {
       id: this.#next++,
       store: this.#stores[0] as Store,
       queue: null,
+      isAborted: false,
       watched: [],
       channels: new Set(),
       patterns: new Set(),
@@ -179,6 +183,11 @@ class Server {
     const isSubscribed = session.channels.size + session.patterns.size > 0 && session.version < 3;
     if (isSubscribed && name === "PING") {
       this.#send(session, ["pong", args[1] ?? ""]);
+      return;
+    }
+    if (this.#host.rejects(name.startsWith("EVAL") ? null : name)) {
+      session.isAborted = true;
+      this.#send(session, new RedisError(`ERR ${REJECTED}`));
       return;
     }
     if (session.queue !== null && !["EXEC", "DISCARD", "MULTI", "WATCH"].includes(name)) {
@@ -300,6 +309,7 @@ class Server {
       case "MULTI":
         if (queue !== null) throw new RedisError("ERR MULTI calls can not be nested");
         session.queue = [];
+        session.isAborted = false;
         return OK;
       case "DISCARD":
       case "EXEC": {
@@ -307,6 +317,8 @@ class Server {
         const changed = watched.splice(0).some((hasChanged) => hasChanged());
         session.queue = null;
         if (name === "DISCARD") return OK;
+        if (session.isAborted)
+          throw new RedisError("EXECABORT Transaction discarded because of previous errors.");
         if (queue.some(([first = ""]) => /^(select|hello)$|subscribe$/i.test(first))) {
           throw new Unsupported("cannot change the connection inside MULTI");
         }

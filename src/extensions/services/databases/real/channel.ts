@@ -55,15 +55,24 @@ export class Channel implements SocketHandler {
     }
   }
 
-  /** Forwards all further messages and the end of the stream. `filter` returns what to send, or null. */
-  pipe(to: Channel, framing: Framing, filter: (message: Buffer) => Buffer | null): void {
+  /**
+   * Forwards all further messages and the end of the stream. `filter` returns what to send, or null.
+   * While `isEarly` is true, the output waits for the next message.
+   */
+  pipe(
+    to: Channel,
+    framing: Framing,
+    filter: (message: Buffer) => Buffer | null,
+    isEarly = (): boolean => false,
+  ): void {
+    const output: Buffer[] = [];
     this.#onChange = () => {
-      const output: Buffer[] = [];
       for (let message = this.#take(framing); message !== null; message = this.#take(framing)) {
         const forwarded = filter(message);
         if (forwarded !== null) output.push(forwarded);
       }
-      if (output.length > 0) to.write(Buffer.concat(output));
+      const waits = this.#state === "open" && isEarly();
+      if (output.length > 0 && !waits) to.write(Buffer.concat(output.splice(0)));
       if (this.#state === "finished") to.#socket.finish();
       if (this.#state === "ended") to.close();
     };

@@ -6,6 +6,7 @@ import type { Login } from "../../../../cluster/wire/wire-login.ts";
 import type { ServiceSpec } from "../../../../scenario/applications/services-schema.ts";
 import { type Flow, MILLISECOND } from "../../../../sim/index.ts";
 import { type NativeProgram, OWN_FOLDER } from "../../../runtime/native/native-process.ts";
+import { REJECTED } from "../../host/neighbors/rejections.ts";
 import type { Row } from "../../host/neighbors/service-host.ts";
 import { mongoLogin } from "../mongodb-login.ts";
 import { type BsonDocument, decodeBson, encodeBson, int32 } from "./bson.ts";
@@ -182,6 +183,10 @@ class MongoGateway implements Gateway {
       }
       const commits =
         command["autocommit"] === false ? name === "commitTransaction" : WRITES.test(name);
+      if (commits && host.rejects(`${name} ${command[name]}`)) {
+        client.write(messageOf(request.readInt32LE(4), { ok: 0, code: 1, errmsg: REJECTED }));
+        return null;
+      }
       if (commits) writes.set(request.readInt32LE(4), `${name} ${command[name]}`);
       return request;
     });

@@ -7,14 +7,17 @@ import { dirname, join } from "node:path";
 import type { ServiceSpec } from "../../../../scenario/applications/services-schema.ts";
 import type { Flow } from "../../../../sim/index.ts";
 import { type NativeProgram, OWN_FOLDER } from "../../../runtime/native/native-process.ts";
+import { REJECTED } from "../../host/neighbors/rejections.ts";
 import type { Row } from "../../host/neighbors/service-host.ts";
 import { allRows, MYSQL_QUERIES } from "../all-rows.ts";
+import { advanceSequences, MYSQL_SEQUENCES } from "../sequences.ts";
 import { Admissions } from "./admission.ts";
 import type { Channel } from "./channel.ts";
 import { runInitScripts } from "./init-scripts.ts";
 import {
   batchesOfScript,
   COM_QUERY,
+  ERROR,
   HEADER,
   identifier,
   LOGIN_PREFIX,
@@ -115,6 +118,9 @@ function bootstrapScript(executable: string): string {
 const INITIAL = "trial_initial";
 const [CLIENT_CONNECT_WITH_DB, CLIENT_COMPRESS, CLIENT_ZSTD] = [0x8, 0x20, 1 << 26];
 
+/** ER_UNKNOWN_ERROR, whose number is 1105. It fails the statement, and leaves its transaction open. */
+const REJECTION = packetOf(1, Buffer.of(ERROR, 0x51, 0x04), Buffer.from(`#HY000${REJECTED}`));
+
 class MysqlGateway implements Gateway {
   readonly #spec: ServiceSpec;
   readonly #server: RunningServer;
@@ -156,6 +162,12 @@ class MysqlGateway implements Gateway {
     return rows;
   }
 
+  *advanceSequences(): Flow<void> {
+    const admin = yield* MysqlSession.open(this.#server);
+    yield* advanceSequences(MYSQL_SEQUENCES, (sql) => admin.query(sql));
+    admin.close();
+  }
+
   *serve(client: Channel, from: string): Flow<void> {
     const server = this.#server.connectAsClient();
     try {
@@ -172,7 +184,11 @@ class MysqlGateway implements Gateway {
         const sequence = packet[3] as number;
         isLoggingIn &&= sequence > 0;
         // The server may ask for the password again, for another plugin.
-        return isLoggingIn && isOpen ? packetOf(sequence) : commits.request(packet);
+        if (isLoggingIn && isOpen) return packetOf(sequence);
+        const sql = commits.statementOf(packet);
+        if (sql === null || !this.#server.host.rejects(sql)) return commits.request(packet);
+        client.write(REJECTION);
+        return null;
       });
       server.pipe(client, mysqlPacket, (packet) => commits.response(packet));
     } catch (error) {
@@ -238,6 +254,11 @@ const [COM_PREPARE, COM_EXECUTE, COM_SEND_DATA, COM_CLOSE, COM_RESET] = [
 ];
 const IN_TRANSACTION = 0x1;
 
+/** MySQL 8 puts a count of attributes, 0 and 1, before the text of a query. */
+function textOf(request: Buffer): string {
+  return request.toString("utf8", HEADER + 1).replace("\0\x01", "");
+}
+
 /** Watches one connection for transactions that write and commit. */
 class Commits {
   readonly #report: (statements: readonly string[]) => void;
@@ -248,6 +269,14 @@ class Commits {
 
   constructor(report: (statements: readonly string[]) => void) {
     this.#report = report;
+  }
+
+  /** Returns null unless the packet executes a statement. */
+  statementOf(packet: Buffer): string | null {
+    const command = packet[3] === 0 ? packet[HEADER] : null;
+    if (command === COM_QUERY) return textOf(packet);
+    if (command !== COM_EXECUTE) return null;
+    return this.#prepared.get(packet.readUInt32LE(HEADER + 1)) ?? "a statement";
   }
 
   request(packet: Buffer): Buffer {
@@ -261,17 +290,11 @@ class Commits {
     const request = packet[3] === 1 ? this.#pending.shift() : undefined;
     if (request === undefined || packet[HEADER] !== OK) return packet;
     const command = request[HEADER];
-    // MySQL 8 puts a count of attributes, 0 and 1, before the text of a query.
-    const text = request.toString("utf8", HEADER + 1).replace("\0\x01", "");
-    if (command === COM_PREPARE) this.#prepared.set(packet.readUInt32LE(HEADER + 1), text);
-    else if (command === COM_QUERY) this.#completed(text, packet);
+    const sql = this.statementOf(request);
+    if (sql !== null) this.#completed(sql, packet);
+    else if (command === COM_PREPARE)
+      this.#prepared.set(packet.readUInt32LE(HEADER + 1), textOf(request));
     else if (command === COM_RESET) this.#writes = [];
-    else if (command === COM_EXECUTE) {
-      this.#completed(
-        this.#prepared.get(request.readUInt32LE(HEADER + 1)) ?? "a statement",
-        packet,
-      );
-    }
     return packet;
   }
 

@@ -14,20 +14,19 @@ import {
   GSS_REQUEST,
   parametersOf,
   SSL_REQUEST,
-  sqlOf,
   startupOf,
-  WRITE_TAG,
 } from "../postgres-messages.ts";
+import { advanceSequences, POSTGRES_SEQUENCES } from "../sequences.ts";
 import { Admissions } from "./admission.ts";
 import type { Channel, Framing } from "./channel.ts";
 import { runInitScripts } from "./init-scripts.ts";
+import { PostgresCommits, WITH_DEBUG_NOTICES } from "./postgres-commits.ts";
 import {
   identifier,
   literal,
   PostgresError,
   PostgresSession,
   typedMessage,
-  typeOf,
 } from "./postgres-session.ts";
 import { stepsOfScript } from "./psql-script.ts";
 import { type Gateway, type RunningServer, type ServerKind, settingsOf } from "./server-kind.ts";
@@ -118,6 +117,18 @@ class PostgresGateway implements Gateway {
     return rows.flat();
   }
 
+  /** A database that an application opens later starts as a copy of the initial one. */
+  *advanceSequences(): Flow<void> {
+    const admin = yield* PostgresSession.open(this.#server, ADMIN, "template1");
+    const databases = yield* admin.query("select datname from pg_database where not datistemplate");
+    admin.close();
+    for (const database of databases) {
+      const session = yield* PostgresSession.open(this.#server, ADMIN, database);
+      yield* advanceSequences(POSTGRES_SEQUENCES, (sql) => session.query(sql));
+      session.close();
+    }
+  }
+
   *#awaitStartup(): Flow<PostgresSession> {
     for (;;) {
       yield* this.#server.context.sleep(20 * MILLISECOND);
@@ -160,10 +171,15 @@ class PostgresGateway implements Gateway {
       return;
     }
     const server = this.#server.connectAsClient();
-    const commits = new Commits((statements) => this.#server.host.committed(from, statements));
+    const commits = new PostgresCommits(this.#server.host, from);
     server.write(startup);
     client.pipe(server, typedMessage, (request) => commits.request(request));
-    server.pipe(client, typedMessage, (response) => commits.response(response));
+    server.pipe(
+      client,
+      typedMessage,
+      (response) => commits.response(response),
+      () => commits.hasFlushedEarly,
+    );
   }
 
   /** The server has no TLS. JavaScript clients in a trial only pretend to encrypt, so they may continue. */
@@ -187,7 +203,7 @@ class PostgresGateway implements Gateway {
       this.#provide(user, wanted || user, isCheck),
     );
     if (!isCheck && !this.#opened.includes(database)) this.#opened.push(database);
-    return database === wanted ? startup : startupOf({ ...parameters, database });
+    return startupOf({ ...parameters, ...WITH_DEBUG_NOTICES, database });
   }
 
   /**
@@ -212,41 +228,5 @@ class PostgresGateway implements Gateway {
     }
     admin.close();
     return database;
-  }
-}
-
-/** Watches one connection for transactions that write and commit. */
-class Commits {
-  readonly #report: (statements: readonly string[]) => void;
-  readonly #prepared = new Map<string, string>();
-  #statements: string[] = [];
-  #hasWritten = false;
-  /** True if the last command failed or rolled back. */
-  #isAborted = false;
-
-  constructor(report: (statements: readonly string[]) => void) {
-    this.#report = report;
-  }
-
-  request(bytes: Buffer): Buffer {
-    const type = typeOf(bytes);
-    const sql = "QPB".includes(type) ? sqlOf({ type, bytes }, this.#prepared) : null;
-    if (sql !== null) this.#statements.push(sql);
-    return bytes;
-  }
-
-  response(bytes: Buffer): Buffer {
-    const type = typeOf(bytes);
-    if (type === "E") this.#isAborted = true;
-    else if (type === "C") {
-      const tag = bytes.toString("latin1", 5, bytes.length - 1);
-      this.#hasWritten ||= WRITE_TAG.test(tag);
-      this.#isAborted = tag === "ROLLBACK";
-    } else if (type === "Z" && bytes.toString("latin1", 5) === "I") {
-      if (this.#hasWritten && !this.#isAborted) this.#report(this.#statements);
-      this.#hasWritten = false;
-      this.#statements = [];
-    }
-    return bytes;
   }
 }

@@ -107,6 +107,8 @@ export class RealService implements ServiceData {
     this.disk.cell(INITIALIZED);
     if (gateway.rows !== undefined) host.offerRows(gateway.rows.bind(gateway));
     if (gateway.keys !== undefined) host.offerKeys(gateway.keys.bind(gateway));
+    if (gateway.advanceSequences !== undefined)
+      host.offerSequences(gateway.advanceSequences.bind(gateway));
     host.listen((socket, from) => {
       const client = new Channel(() => socket);
       // The flow must not run before the network knows the connection's handler.

@@ -3,6 +3,7 @@
 import type { ServiceSpec } from "../../../../scenario/applications/services-schema.ts";
 import { type Flow, MILLISECOND } from "../../../../sim/index.ts";
 import { OWN_FOLDER } from "../../../runtime/native/native-process.ts";
+import { REJECTED } from "../../host/neighbors/rejections.ts";
 import type { ServiceHost, StoredKey } from "../../host/neighbors/service-host.ts";
 import { allKeys } from "../all-keys.ts";
 import { commandOf, written } from "../redis-protocol.ts";
@@ -67,6 +68,8 @@ const encode = (args: readonly string[]) => Buffer.from(written(args, 2), "latin
 /** Errors, nil and zero, which mean that a command changed nothing. */
 const NO_EFFECT = /^(-|_|[$*]-1|:0\r)/;
 const SCRIPTS = ["eval", "evalsha", "fcall"];
+/** It replaces a rejected command, so that replies stay in order and the server aborts a MULTI. */
+const UNKNOWN_COMMAND = "KAFKA-TRIAL-REJECTED";
 
 class RedisGateway implements Gateway {
   readonly #spec: ServiceSpec;
@@ -130,6 +133,13 @@ class RedisGateway implements Gateway {
     const isOpen = password === undefined && !("requirepass" in config || "user" in config);
     client.pipe(server, redisValue, (request) => {
       const args = commandOf(request.toString("latin1"))?.args ?? [];
+      const [name = ""] = args;
+      if (
+        this.#server.host.rejects(SCRIPTS.includes(name.toLowerCase()) ? null : name.toUpperCase())
+      ) {
+        commits.request([UNKNOWN_COMMAND]);
+        return encode([UNKNOWN_COMMAND]);
+      }
       commits.request(args);
       return (isOpen ? asDefaultUser(args) : null) ?? request;
     });
@@ -197,6 +207,7 @@ class Commits {
     if (/^(-|\*-1)/.test(start)) for (const { retract } of writes) retract();
     if (writes.length > 0 && !NO_EFFECT.test(start))
       this.#host.committed(this.#client, writes.map(({ what }) => what).join("; "));
-    return bytes;
+    const isRejection = start.startsWith("-") && bytes.includes(UNKNOWN_COMMAND);
+    return isRejection ? Buffer.from(`-ERR ${REJECTED}\r\n`) : bytes;
   }
 }

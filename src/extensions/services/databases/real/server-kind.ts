@@ -45,6 +45,8 @@ export interface Gateway {
   serve(client: Channel, from: string): Flow<void>;
   /** Reads all committed rows. Throws SetupError. */
   rows?: () => Flow<Row[]>;
+  /** Leaves a gap in every sequence. Throws SetupError. */
+  advanceSequences?: () => Flow<void>;
   /** Reads all keys. Throws SetupError. */
   keys?: () => Flow<StoredKey[]>;
 }

@@ -11,10 +11,9 @@ export interface Difference extends Omit<Field, "values"> {
 }
 
 const LONGEST_VALUE = 40;
-const SHORTEST_SEQUENCE = 5;
 
 /** Returns the values of `list` that are left once each of `others` has cancelled one. */
-function without(list: readonly string[], others: readonly string[]): string[] {
+export function without(list: readonly string[], others: readonly string[]): string[] {
   const counts = new Map<string, number>();
   for (const value of others) counts.set(value, (counts.get(value) ?? 0) + 1);
   return list.filter((value) => {
@@ -38,27 +37,28 @@ export function differencesOf(trial: EndState, twin: EndState): Difference[] {
 }
 
 /** At-least-once delivery may repeat a record, and HTTP allows a repeated PUT or DELETE. */
-export function isAllowedRepeat({ kind, place, actual, expected }: Difference): boolean {
-  const mayRepeat = kind === "record" || /^(PUT|DELETE) /.test(place);
+export function mayRepeat({ kind, place }: Difference): boolean {
+  return kind === "record" || /^(PUT|DELETE) /.test(place);
+}
+
+/** True if the trial only has more copies of the expected values, in a place that may get repeats. */
+export function isRepeat(difference: Difference): boolean {
+  const { actual, expected } = difference;
   const known = new Set(expected);
   return (
-    mayRepeat && actual.every((value) => known.has(value)) && without(expected, actual).length === 0
+    mayRepeat(difference) &&
+    actual.every((value) => known.has(value)) &&
+    without(expected, actual).length === 0
   );
 }
 
-/** True if the field is numbered by a sequence, in which a rollback or a conflict has left a gap. */
-export function isSequence(name: string, trial: EndState, twin: EndState): boolean {
-  const numbersIn = (state: EndState): number[] =>
-    [...(state.get(name)?.values.values() ?? [])]
-      .flat()
-      .map((value) => Number(/^\D*(\d+)$/.exec(value)?.[1]));
-  const all = numbersIn(twin);
-  const distinct = [...new Set(all)].sort((a, b) => a - b);
-  const [first = Number.NaN] = distinct;
-  return (
-    distinct.every((number, i) => number === first + i) &&
-    new Set(numbersIn(trial)).size === distinct.length &&
-    (distinct.length >= SHORTEST_SEQUENCE || (first === 1 && distinct.length === all.length))
+/** True if the trial has only added values or raised numbers, as a count of attempts would. */
+export function hasOnlyGrown({ actual, expected }: Difference): boolean {
+  const descending = (values: readonly string[]): number[] =>
+    values.map(Number).sort((a, b) => b - a);
+  const added = descending(without(actual, expected));
+  return descending(without(expected, actual)).every(
+    (value, i) => (added[i] ?? Number.NaN) > value,
   );
 }
 

@@ -6,6 +6,8 @@ import { type Item, idsIn } from "../effects/items.ts";
 
 /** The path of the field that has one value for each row, record or call. */
 export const COUNT = "#";
+/** The path of the field that joins all the others. */
+export const WHOLE = "(all fields)";
 /** The owner of the items that name no input, or several. */
 export const SHARED = "";
 
@@ -30,32 +32,62 @@ function generalized(path: string): string {
   return path.replace(/[^.]+/g, (part) => (isKey(part) ? "*" : part));
 }
 
+/** A row, record, call or value. */
+export interface Entry extends Pick<Item, "kind" | "place"> {
+  readonly owner: string;
+  readonly fields: readonly (readonly [path: string, text: string])[];
+}
+
 /** It does not matter which of the `instances` did the work, so their names count as equal. */
-export function endStateOf(
+export function entriesOf(
   items: readonly Item[],
   inputs: readonly Input[],
   instances: readonly string[],
-): EndState {
-  const state = new Map<string, Field>();
+): Entry[] {
   const anyInstance = new RegExp(`\\b(${instances.join("|")})\\b`, "g");
   const calls = new Set<string>();
-  for (const item of items) {
-    const { kind, place, fields = [], idempotencyKey } = item;
-    if (!["row", "record", "call", "value"].includes(kind) || STATE.test(place)) continue;
+  return items.flatMap((item) => {
+    const { kind, place, idempotencyKey } = item;
+    if (!["row", "record", "call", "value"].includes(kind) || STATE.test(place)) return [];
     if (kind === "call" && idempotencyKey !== undefined) {
-      if (calls.has(`${place} ${idempotencyKey}`)) continue;
+      if (calls.has(`${place} ${idempotencyKey}`)) return [];
       calls.add(`${place} ${idempotencyKey}`);
     }
     const named = inputsIn(item, inputs);
     const owner = named.length === 1 ? (named[0]?.ids[0] as string) : SHARED;
-    for (const [spelled, text] of [[COUNT, ""] as const, ...fields]) {
-      if (kind === "call" && /^(headers|response)\b/.test(spelled)) continue;
-      const path = generalized(spelled);
+    const fields = (item.fields ?? [])
+      .filter(([path]) => kind !== "call" || !/^(headers|response)\b/.test(path))
+      .map(([path, text]) => [generalized(path), text.replace(anyInstance, "[instance]")] as const);
+    return { kind, place, owner, fields };
+  });
+}
+
+export function endStateOf(entries: readonly Entry[]): EndState {
+  const state = new Map<string, Field>();
+  for (const { kind, place, owner, fields } of entries) {
+    for (const [path, text] of [[COUNT, ""] as const, ...fields]) {
       const name = path === COUNT ? place : `${place}.${path}`;
       const { values } = getOrCreate(state, name, () => ({ kind, place, path, values: new Map() }));
-      getOrCreate(values, owner, (): string[] => []).push(text.replace(anyInstance, "[instance]"));
+      getOrCreate(values, owner, (): string[] => []).push(text);
     }
   }
   for (const { values } of state.values()) for (const list of values.values()) list.sort();
   return state;
+}
+
+/** Joins the compared fields of each entry into one, which shows values that have swapped rows. */
+export function wholeEntries(
+  entries: readonly Entry[],
+  isCompared: (name: string) => boolean,
+): EndState {
+  return endStateOf(
+    entries.map((entry) => {
+      const fields = entry.fields.filter(([path]) => isCompared(`${entry.place}.${path}`));
+      const text = fields
+        .map((field) => field.join("="))
+        .sort()
+        .join(" ");
+      return { ...entry, fields: [[WHOLE, text]] };
+    }),
+  );
 }

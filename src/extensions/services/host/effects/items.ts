@@ -59,12 +59,15 @@ export interface Evidence {
   readonly lastWrites: ReadonlyMap<string, number>;
   /** The wall time at virtual time 0, in milliseconds. */
   readonly startDate: number;
+  /** The IDs that the load has generated. */
+  readonly inputIds?: readonly string[];
   readonly names?: EffectNames;
   readonly rules?: Pick<EffectRules, "ids" | "fanOut">;
 }
 
-/** A value of a scenario's producer, a UUID, or a run of letters and digits. */
-const CANDIDATE = /p\d+:[\w-]+:\d+|[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|[0-9a-z]{8,}/g;
+const UUID = "[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}";
+/** A value of a scenario's producer, a UUID, or a run of letters and digits up to the next UUID. */
+const CANDIDATE = new RegExp(`p\\d+:[\\w-]+:\\d+|${UUID}|(?:(?!${UUID})[0-9a-z]){8,}`, "g");
 const TIMESTAMP = /^\d{10,14}$/;
 const HEX = /^[0-9a-f-]+$/;
 const UUID_AS_BYTES = /^([0-9a-f]{8})([0-9a-f]{4})([0-9a-f]{4})([0-9a-f]{4})([0-9a-f]{12})$/;
@@ -162,6 +165,14 @@ export function endpointOf(url: string): string {
   return url.replace(/(?<=\w\/)[^/]*\d[^/]*\d[^/]*(?=\/|$)|(?<=\w\/)\d(?=\/|$)/g, "*");
 }
 
+/** The key in a call's headers or body with which its receiver can recognize a repetition. */
+export function idempotencyKeyOf({
+  headers,
+  body,
+}: Pick<OutsideCall, "headers" | "body">): string | undefined {
+  return contentOf({ headers, body }, "").idempotencyKey;
+}
+
 const lastWord = (path: string): string =>
   /([a-z]+)\W*$/i.exec(path.replace(/\?.*/, ""))?.[1] ?? "";
 
@@ -221,7 +232,8 @@ export function itemsOfKeys(
     at: null,
     ids: new Map(),
     text: key.toLowerCase(),
-    ...(value !== null && (!expires || totals.has(key)) && { fields: [...leaves(value, "value")] }),
+    ...(value !== null &&
+      (!expires || totals.has(key)) && { fields: [...leaves({ value, key }, "")] }),
   }));
 }
 
@@ -236,6 +248,12 @@ function withNamedFields(item: Item, names: EffectNames): Item {
 function rawIds(record: object, topic: string, { rules }: Evidence): [string, string][] {
   const named = [rules?.ids, rules?.fanOut].flatMap((paths) => paths?.[`topic ${topic}`] ?? []);
   return [...contentOf(record, topic).ids].filter(([path]) => named.includes(path));
+}
+
+/** In a binary format without a registered schema, the bytes around an ID may look like a part of it. */
+function embeddedIds(text: string, { inputIds = [] }: Evidence): [string, string][] {
+  const [id, other] = inputIds.filter((known) => text.includes(known));
+  return id === undefined || other !== undefined ? [] : [["bytes", id]];
 }
 
 export function itemsOf(evidence: Evidence): Item[] {
@@ -265,6 +283,7 @@ export function itemsOf(evidence: Evidence): Item[] {
       const ids = new Map([
         ...(decoded ? rawIds(raw, topic, evidence) : []),
         ...content.ids,
+        ...(typeof parsed(value) === "string" ? embeddedIds(content.text, evidence) : []),
         ...bareSerial(value, owner, tables),
       ]);
       const labels = labelsOf(value);

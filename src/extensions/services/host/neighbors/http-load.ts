@@ -148,6 +148,7 @@ export class HttpLoad {
       if (node === null) return;
       const sent = this.#sent.get(request) ?? [];
       if (request.once && sent.some((one) => one.ended === null || succeeded(one))) return;
+      if (this.#parts.script?.isDue(context.name, context.now()) === false) return;
       // Expand all parts as one template, so that an ID has the same value in each.
       const template = this.#earlier
         .get(request)
@@ -155,8 +156,7 @@ export class HttpLoad {
       if (template == null) return;
       number++;
       const filling = { random: context.random, number };
-      const input = this.#parts.script?.next(context.name, template);
-      if (input === null) return;
+      const input = this.#parts.script?.next(context.name, template, context.now());
       const whole = input?.text ?? filled(template, filling);
       const [own = "", headers = "{}", ...lines] = whole.split("\n");
       const exchange: HttpExchange = {

@@ -18,13 +18,16 @@ import {
   type SimNode,
 } from "../../../../sim/index.ts";
 import type { OutsideCall } from "../../../../trial/applications/records.ts";
+import { getOrCreate } from "../../../../util/maps.ts";
 import { jsonOf } from "../../../../util/or-else.ts";
 import { filled, textOfTemplate } from "../../../../workloads/template.ts";
+import { endpointOf, idempotencyKeyOf } from "../effects/items.ts";
 import type { RecordSchemas } from "../schemas/record-schemas.ts";
 import type { Secrets } from "../secrets.ts";
 import { type Addresses, isLoopback } from "./addresses.ts";
 import { typeOfBody } from "./http-load.ts";
 import { type HttpHead, HttpReader, HttpSyntaxError } from "./http-reader.ts";
+import { isRejected } from "./rejections.ts";
 import type { RegistryRequest, SchemaRegistry } from "./schema-registry.ts";
 
 /** An external service has handled an application's request. */
@@ -63,6 +66,8 @@ export class HttpOutside {
   readonly node: SimNode;
   readonly calls: OutsideCall[] = [];
   readonly #known: readonly Known[];
+  /** The first response, by endpoint and idempotency key. */
+  readonly #responses = new Map<string, string>();
   readonly #cluster: Cluster;
   readonly #secrets: Secrets;
 
@@ -172,13 +177,21 @@ export class HttpOutside {
     );
     const { random } = context;
     const response = found?.answer;
-    const fails = response !== undefined && random.chance(response.errors, 100);
+    const url = `${port === 443 ? "https" : "http"}://${host}${[80, 443].includes(port) ? "" : `:${port}`}${head.url}`;
+    const endpoint = endpointOf(
+      `${head.method} ${this.#secrets.traffic.mask(url)}`.replace(/\?.*/, ""),
+    );
+    const fails =
+      response !== undefined &&
+      (random.chance(response.errors, 100) || isRejected(context, endpoint));
     const lost = response !== undefined && random.chance(response.lost, 100);
     const status = response === undefined ? 404 : fails ? 503 : response.status;
     const number = this.calls.length + 1;
     const request = jsonOf(body);
-    const text = fails ? "" : filled(textOfTemplate(response?.body), { random, number, request });
-    const url = `${port === 443 ? "https" : "http"}://${host}${[80, 443].includes(port) ? "" : `:${port}`}${head.url}`;
+    const fresh = fails ? "" : filled(textOfTemplate(response?.body), { random, number, request });
+    const key = fails ? undefined : idempotencyKeyOf({ headers, body });
+    const text =
+      key === undefined ? fresh : getOrCreate(this.#responses, `${endpoint} ${key}`, () => fresh);
     const call = { at: context.now(), from: client, method: head.method, url, headers, body };
     const recorded = this.#masked({ ...call, status, answer: text, lost });
     this.calls.push(recorded);

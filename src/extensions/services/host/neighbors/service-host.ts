@@ -6,6 +6,9 @@ import type { Scenario } from "../../../../scenario/scenario.ts";
 import type { Disk, Flow, Process, ProcessContext } from "../../../../sim/index.ts";
 import type { ServiceEngine } from "../../../../trial/applications/records.ts";
 
+/** No trial counts this far, so a number that has grown by this much comes from a sequence. */
+export const SEQUENCE_GAP = 1_000_000;
+
 export interface ChosenEngine extends ServiceEngine {
   /** Settings that do not take effect on this engine. */
   readonly warnings: readonly string[];
@@ -29,6 +32,8 @@ export interface ServiceHost {
   print(text: string): void;
   /** Reports that a client's write has been committed: a command, or the SQL statements of a transaction. */
   committed(client: string, write: string | readonly string[]): void;
+  /** True if a fault rejects this statement or command. Null stands for a script. */
+  rejects(statement: string | null): boolean;
   /** Reports a client's write to a key. Call the result if the server then refuses it. */
   wroteKey(client: string, command: readonly string[]): () => void;
   /** Ends the trial as inconclusive. */
@@ -45,8 +50,12 @@ export interface ServiceHost {
    * same, but it can no longer pass.
    */
   delayed(what: string): void;
+  /** Reports writes that a stand-in cannot see, and at which no fault is therefore aimed. */
+  unseen(what: string): void;
   /** Lets the trial read all committed rows. A cache such as Redis does not call this. */
   offerRows(read: () => Flow<Row[]>): void;
+  /** Lets a twin advance every sequence by `SEQUENCE_GAP`. */
+  offerSequences(advance: () => Flow<void>): void;
   /** Lets the trial read all keys of Redis. */
   offerKeys(read: () => Flow<StoredKey[]>): void;
 }

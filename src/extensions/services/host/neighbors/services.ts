@@ -19,6 +19,7 @@ import type { ServiceEngine } from "../../../../trial/applications/records.ts";
 import type { ApplicationRuntime } from "../application-runtime.ts";
 import type { Secrets } from "../secrets.ts";
 import type { Addresses } from "./addresses.ts";
+import { isRejected } from "./rejections.ts";
 import type {
   ChosenEngine,
   KeyWrite,
@@ -28,7 +29,7 @@ import type {
   ServiceWritten,
   StoredKey,
 } from "./service-host.ts";
-import { describeTransaction, writesIn } from "./statements.ts";
+import { describeTransaction, requestName, writesIn } from "./statements.ts";
 
 interface ServicesParts {
   readonly cluster: Cluster;
@@ -59,11 +60,13 @@ export class Services {
   readonly lastWrites = new Map<string, number>();
   readonly #services: readonly Service[];
   readonly #parts: ServicesParts;
+  readonly #unseen: string[] = [];
   #whyUnfaithful: string | null = null;
   /** By machine name: how to read the rows of its latest incarnation. */
   readonly #readers = new Map<string, Reader<Row>>();
   /** By machine name: how to read the keys of its first incarnation. */
   readonly #keyReaders = new Map<string, Reader<StoredKey>>();
+  readonly #sequences = new Map<string, Reader<never>>();
 
   constructor(parts: ServicesParts) {
     this.#parts = parts;
@@ -97,9 +100,9 @@ export class Services {
     return services.filter((one) => kindOfService(one) === "redis").map(machineOfService);
   }
 
-  /** Notes on settings that did not take effect. */
+  /** Notes on settings that did not take effect, and on writes that were not seen. */
   get notes(): readonly string[] {
-    return this.#services.flatMap(({ engine }) => engine.warnings);
+    return [...this.#services.flatMap(({ engine }) => engine.warnings), ...this.#unseen];
   }
 
   /** The machine of a service that is still starting, or null. */
@@ -122,6 +125,12 @@ export class Services {
     const [restarted] = [...this.#keyReaders].find(([, { context }]) => !context.alive) ?? [];
     if (restarted !== undefined) return `${restarted} was restarted, and may have lost keys`;
     return this.#readAll(this.#keyReaders, "keys");
+  }
+
+  /** Leaves a gap in each sequence of the SQL databases. Returns why that failed, or null. */
+  advanceSequences(): string | null {
+    const result = this.#readAll(this.#sequences, "sequences");
+    return typeof result === "string" ? result : null;
   }
 
   #readAll<T>(readers: ReadonlyMap<string, Reader<T>>, what: string): T[] | string {
@@ -197,6 +206,15 @@ export class Services {
         this.lastWrites.set(client, context.now());
         context.observe(fact);
       },
+      rejects: (statement) =>
+        isRejected(context, statement && requestName(secrets.mask(statement))),
+      offerSequences: (advance) => {
+        function* read(): Flow<never[]> {
+          yield* advance();
+          return [];
+        }
+        this.#sequences.set(name, { context, read });
+      },
       wroteKey: (client, command) => {
         const write = {
           client,
@@ -213,6 +231,8 @@ export class Services {
       inconclusive: stuck,
       failed: (why) => stuck(`${name} cannot start: ${why}`),
       unsupported: (what) => stuck(gap(what)),
+      unseen: (what) =>
+        void this.#unseen.push(`Not covered: some steps, because ${gap(`cannot see ${what}`)}`),
       delayed: (what) => {
         this.#whyUnfaithful ??= gap(what);
       },

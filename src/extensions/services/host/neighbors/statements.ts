@@ -26,3 +26,13 @@ export function writesIn(statement: string): string[] {
     ([, verb = "", table = ""]) => `${verb.toLowerCase()} ${table.replace(/["`]/g, "")}`,
   );
 }
+
+const ROUTINE = /^(select|call) (?:.*? from )?([\w."`]+) ?\(/i;
+
+/** Names a request without its values: by its last write, the routine that it calls, or its first word. */
+export function requestName(statement: string): string {
+  const code = brief(statement.replace(LITERAL_OR_COMMENT, " "));
+  const [, verb, routine] = ROUTINE.exec(code) ?? [];
+  const name = routine === undefined ? /^\w*/.exec(code)?.[0] : `${verb} ${routine}`;
+  return writesIn(statement).at(-1) ?? name ?? "";
+}

@@ -1,12 +1,15 @@
 /** Records when each instance began each of its steps, and when it could first know the result. */
 import type { CommitRequested } from "../../../../faults/triggers/applications.ts";
 import type { ApiName, RequestBody, ResponseBody } from "../../../../protocol/apis.ts";
+import { bytesToText } from "../../../../protocol/bytes.ts";
 import type { Step } from "../../../../scenario/applications/effects-schema.ts";
 import { MILLISECOND, type Micros, SECOND, type World } from "../../../../sim/index.ts";
 import { partitionName } from "../../../../workloads/history-recorder.ts";
+import type { Input, InputScript } from "../../../../workloads/input-script.ts";
 import { endpointOf } from "../effects/items.ts";
 import type { OutsideAsked } from "../neighbors/http-outside.ts";
 import type { ServiceWritten } from "../neighbors/service-host.ts";
+import { requestName } from "../neighbors/statements.ts";
 
 export interface TakenStep extends Omit<Step, "nth"> {
   readonly instance: string;
@@ -22,7 +25,24 @@ export interface TakenStep extends Omit<Step, "nth"> {
   readonly server?: string;
   /** For a write, the tables or collections that it names. */
   readonly tables?: readonly string[];
+  /** For a write, the name by which a fault can reject it. */
+  readonly request?: string;
+  /** The inputs whose IDs its request has, in that order. */
+  readonly inputs?: readonly Input[];
+  /** For a commit, the offsets that it advanced, by partition name. */
+  readonly offsets?: ReadonlyMap<string, number>;
+  readonly incarnation: number;
 }
+
+/** What an instance has sent on one connection since the last write that was committed on it. */
+interface SentBytes {
+  at: Micros;
+  text: string;
+  isCommitted: boolean;
+}
+
+/** A connection that only reads would otherwise keep all of its requests. */
+const MOST_BYTES_KEPT = 65_536;
 
 /** The session timeout of the consumer protocol, which no request states. */
 const DEFAULT_SESSION = 45 * SECOND;
@@ -32,9 +52,12 @@ function describeWrite({
   service,
   what,
   writes,
-}: ServiceWritten): Pick<TakenStep, "place" | "tables"> {
+}: ServiceWritten): Pick<TakenStep, "place" | "tables" | "request"> {
+  const names = what.split("; ").map(requestName);
+  const request = writes.at(-1) ?? names.findLast((name) => name.includes(" ")) ?? names[0] ?? "";
   return {
-    place: writes.join(", ") || `${service} ${/^\w*/.exec(what)?.[0]}`,
+    request,
+    place: writes.join(", ") || `${service} ${request}`,
     tables: [...new Set(writes.map((write) => write.slice(write.indexOf(" ") + 1)))],
   };
 }
@@ -46,20 +69,22 @@ export class StepLog {
   readonly #world: World;
   /** The application of each instance whose steps are recorded. */
   readonly #applications = new Map<string, string>();
-  /** When an instance last wrote to a socket, by the names of both machines. */
-  readonly #lastSent = new Map<string, Micros>();
+  /** The connection that an instance last wrote to, by the names of both machines. */
+  readonly #lastSent = new Map<string, SentBytes>();
+  readonly #script: InputScript | undefined;
   readonly #inFlight = new WeakMap<object, readonly TakenStep[]>();
   /** By instance, group and partition. */
   readonly #committed = new Map<string, number>();
 
-  constructor(world: World) {
+  constructor(world: World, script: InputScript | undefined) {
+    this.#script = script;
     this.#world = world;
     world.observers.on<ServiceWritten>("ServiceWritten", (fact, node) =>
       this.#served(fact.client, node, { kind: "write", ...describeWrite(fact) }),
     );
-    world.observers.on<OutsideAsked>("OutsideAsked", ({ client, what }, node) => {
+    world.observers.on<OutsideAsked>("OutsideAsked", ({ client, what, body }, node) => {
       const place = endpointOf(what.replace(/\?.*/, ""));
-      if (!what.startsWith("GET ")) this.#served(client, node, { kind: "call", place });
+      this.#served(client, node, { kind: "call", place }, `${what} ${body}`);
     });
   }
 
@@ -71,8 +96,24 @@ export class StepLog {
     this.#applications.set(instance, application);
   }
 
-  sentBytes(instance: string, neighbor: string): void {
-    this.#lastSent.set(`${instance} ${neighbor}`, this.#world.now);
+  /** Returns the listener for the bytes that the instance writes to a new connection. */
+  connected(instance: string, neighbor: string): (bytes: Uint8Array) => void {
+    const sent: SentBytes = { at: 0, text: "", isCommitted: false };
+    return (bytes) => {
+      if (this.#script !== undefined)
+        sent.text =
+          (sent.isCommitted ? "" : sent.text.slice(-MOST_BYTES_KEPT)) + bytesToText(bytes);
+      sent.at = this.#world.now;
+      sent.isCommitted = false;
+      this.#lastSent.set(`${instance} ${neighbor}`, sent);
+    };
+  }
+
+  #inputsIn(text: string): Input[] {
+    const positionOf = ({ ids }: Input): number =>
+      Math.max(...ids.map((id) => text.lastIndexOf(id)));
+    const named = this.#script?.sent.filter((input) => positionOf(input) >= 0) ?? [];
+    return named.sort((a, b) => positionOf(a) - positionOf(b));
   }
 
   fetched(instance: string, partition: string, records: number): void {
@@ -105,6 +146,9 @@ export class StepLog {
         kind: "send",
         place: name,
         records: partitionData.reduce((sum, { records }) => sum + records.records.length, 0),
+        inputs: partitionData
+          .flatMap(({ records }) => records.records)
+          .flatMap(({ key, value }) => this.#inputsIn(`${key} ${value}`)),
         tookEffect: acks === 0 ? this.#world.now + 1 : null,
       }),
     );
@@ -115,21 +159,32 @@ export class StepLog {
     const step: CommitRequested = { kind: "CommitRequested", request };
     this.#world.observeStep(step, this.#world.nodeNamed(instance)?.id ?? -1);
     return request.topics.flatMap(({ name, partitions }) => {
-      let hasAdvanced = false;
+      const offsets = new Map<string, number>();
       for (const { partitionIndex, committedOffset } of partitions) {
-        const key = `${instance} ${request.groupId} ${partitionName(name, partitionIndex)}`;
-        hasAdvanced ||= committedOffset > (this.#committed.get(key) ?? 0);
+        const partition = partitionName(name, partitionIndex);
+        const key = `${instance} ${request.groupId} ${partition}`;
+        if (committedOffset > (this.#committed.get(key) ?? 0))
+          offsets.set(partition, committedOffset);
         this.#committed.set(key, committedOffset);
       }
-      return hasAdvanced ? this.#add(instance, { kind: "commit", place: `offset of ${name}` }) : [];
+      return offsets.size > 0
+        ? this.#add(instance, { kind: "commit", place: `offset of ${name}`, offsets })
+        : [];
     });
   }
 
-  #served(instance: string, node: number, step: Pick<TakenStep, "kind" | "place">): void {
+  #served(
+    instance: string,
+    node: number,
+    step: Pick<TakenStep, "kind" | "place">,
+    text?: string,
+  ): void {
     const { now } = this.#world;
     const server = this.#world.node(node).name;
-    const began = this.#lastSent.get(`${instance} ${server}`) ?? now;
-    this.#add(instance, { ...step, server, began, tookEffect: now + 1 });
+    const sent = this.#lastSent.get(`${instance} ${server}`);
+    if (sent !== undefined) sent.isCommitted = true;
+    const inputs = this.#inputsIn(text ?? sent?.text ?? "");
+    this.#add(instance, { ...step, server, inputs, began: sent?.at ?? now, tookEffect: now + 1 });
   }
 
   /** Returns nothing for an instance that is not followed. */
@@ -139,7 +194,15 @@ export class StepLog {
   ): TakenStep[] {
     const application = this.#applications.get(instance);
     if (application === undefined) return [];
-    const step = { application, instance, began: this.#world.now, tookEffect: null, ...parts };
+    const incarnation = this.#world.nodeNamed(instance)?.incarnation ?? 0;
+    const step = {
+      application,
+      instance,
+      incarnation,
+      began: this.#world.now,
+      tookEffect: null,
+      ...parts,
+    };
     this.taken.push(step);
     return [step];
   }

@@ -1,4 +1,6 @@
 /** Counts what an application read and wrote, from the steps that it took. */
+
+import { isLookup } from "../../../../scenario/applications/crashes.ts";
 import { type ApplicationWork, type Counts, summed } from "../../../../trial/applications/work.ts";
 import type { TakenStep } from "./step-log.ts";
 
@@ -7,6 +9,7 @@ export function workOf(name: string, taken: readonly TakenStep[]): ApplicationWo
     summed(
       taken
         .filter((step) => step.application === name && step.kind === kind && step.tookEffect)
+        .filter((step) => !isLookup(step))
         .flatMap(({ place, tables = [], records = 1 }) =>
           (tables.length > 0 ? tables : [place]).map((target) => [target, records] as const),
         ),

@@ -1,0 +1,84 @@
+// Applies each order to a state in Redis, and reports the result. CHOICES says how, as in choices.ts.
+const { Kafka } = require("kafkajs");
+const redis = require("./redis.cjs");
+
+const { state, write, marker, errors, output, bookkeeping } = JSON.parse(process.env.CHOICES);
+const STOCK = 14;
+const kafka = new Kafka({ brokers: ["b1:9092"], logLevel: 0 });
+const consumer = kafka.consumer({ groupId: "shop", sessionTimeout: 12_000 });
+const producer = kafka.producer();
+
+const SCRIPT = `
+  local state, version, checks, marks = ARGV[1], ARGV[2], ARGV[3], ARGV[4]
+  local known = checks == "true" and redis.call("GET", KEYS[2])
+  if known then return known end
+  local value = tonumber(redis.call("GET", KEYS[1]) or "0")
+  local result = (state == "stock" and value >= ${STOCK}) and "refused" or "accepted"
+  if state == "latest" then value = version elseif result == "accepted" then value = value + 1 end
+  if marks == "true" then redis.call("MSET", KEYS[1], value, KEYS[2], result)
+  else redis.call("MSET", KEYS[1], value) end
+  return result`;
+
+async function change({ account, version }, done) {
+  const key = state === "latest" ? `latest:${account}` : state;
+  const checks = marker === "atomic" || marker === "after";
+  const marks = marker === "atomic";
+  if (write === "script") return redis("EVAL", SCRIPT, 2, key, done, state, version, checks, marks);
+  for (;;) {
+    if (write === "watched") await redis("WATCH", key, done);
+    const [stored, known] = await redis("MGET", key, done);
+    if (checks && known !== null) return known;
+    const result = state === "stock" && Number(stored) >= STOCK ? "refused" : "accepted";
+    const value = state === "latest" ? version : Number(stored) + Number(result === "accepted");
+    const pairs = [key, value, ...(marks ? [done, result] : [])];
+    const update = ["MSET", ...pairs];
+    const commands = write === "watched" ? [["MULTI"], update, ["EXEC"]] : [update];
+    const replies = await Promise.all(commands.map((command) => redis(...command)));
+    if (replies.at(-1) !== null) return result;
+  }
+}
+
+function report(id, result) {
+  const value = JSON.stringify({ id, result, at: Date.now() });
+  if (output === "record") return producer.send({ topic: "results", messages: [{ key: id, value }] });
+  return new Promise((resolve, reject) => {
+    const options = { method: "POST", headers: { "Idempotency-Key": id } };
+    const request = require("node:http").request("http://partner/results", options, (response) => {
+      response.resume();
+      if (response.statusCode === 200) resolve();
+      else reject(new Error(`status ${response.statusCode}`));
+    });
+    request.on("error", reject).end(value);
+  });
+}
+
+async function handle(order) {
+  const done = `done:${order.id}`;
+  if (bookkeeping) await redis("INCR", "attempts");
+  if (marker === "before" && (await redis("SET", done, "started", "NX")) === null) return;
+  const result = await change(order, done);
+  if (marker === "after") await redis("SET", done, result);
+  await report(order.id, result);
+}
+
+async function eachMessage({ message, heartbeat }) {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await handle(JSON.parse(message.value));
+    } catch {
+      if (errors === "crash") process.exit(1);
+      if (errors === "ignore" || (errors === "give-up" && attempt === 3)) return;
+      await new Promise((resolve) => setTimeout(resolve, 8000));
+      await heartbeat();
+    }
+  }
+}
+
+async function main() {
+  consumer.on(consumer.events.CRASH, () => process.exit(1));
+  if (output === "record") await producer.connect();
+  await consumer.subscribe({ topic: "orders", fromBeginning: true });
+  await consumer.run({ eachMessage });
+}
+
+main();

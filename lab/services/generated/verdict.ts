@@ -1,0 +1,72 @@
+/** Learns a generated service's effects and steps, and runs its crash table as a campaign would. */
+import { resolve } from "node:path";
+import { probeFully } from "../../../src/extensions/services/scenarios/application-probe.ts";
+import { SMALL_CLUSTER } from "../../../src/extensions/services/testing/small-cluster.ts";
+import { runTrial } from "../../../src/extensions/trials.ts";
+import { crashesOf } from "../../../src/scenario/applications/crashes.ts";
+import { learnedComparison } from "../../../src/scenario/applications/effects-schema.ts";
+import { resolveScenario } from "../../../src/scenario/scenario.ts";
+import { parseScenarioFile } from "../../../src/scenario/scenario-file.ts";
+import type { Choices } from "./choices.ts";
+
+export interface Verdict {
+  readonly status: "passed" | "violated" | "inconclusive";
+  readonly trials: number;
+  readonly reason: string;
+}
+
+function scenarioOf(choices: Choices): object {
+  const module = resolve("lab/services/generated/service.cjs");
+  const env = { CHOICES: JSON.stringify(choices) };
+  // The accounts are in different partitions, so a fault can change the order of the inputs.
+  const producers = ["ann", "dan"].map((account) => ({
+    topics: ["orders"],
+    rate: 2,
+    key: account,
+    value: { id: "{{id}}", account, version: "{{number}}" },
+  }));
+  return {
+    name: "generated",
+    description: "A generated service",
+    duration: "4s",
+    cluster: SMALL_CLUSTER,
+    apps: [{ name: "shop", module, count: choices.instances, env, idle: "25s", restart: "2m" }],
+    services: [{ redis: 7, engine: "embedded" }],
+    topics: [{ name: "orders", partitions: 2 }, { name: "results" }],
+    http: { answers: { "POST http://partner/results": {} } },
+    producers,
+  };
+}
+
+/** Stops at the first violation. */
+export function verdictOf(choices: Choices): Verdict {
+  const written = parseScenarioFile(JSON.stringify(scenarioOf(choices)), "generated.yaml");
+  const { problem, lesson, steps } = probeFully(written);
+  if (problem !== null || lesson === null || lesson.problems.length > 0)
+    return { status: "inconclusive", trials: 0, reason: problem?.message ?? `${lesson?.problems}` };
+  const effects = { ...lesson.rules, steps: [...steps] };
+  const compare = learnedComparison(choices.bookkeeping ? { ignore: ["Redis attempts"] } : {});
+  const file = { ...written, value: { ...written.value, effects, compare } };
+  const shared = { knownTwins: new Map() };
+  const crashes = crashesOf({ effects });
+  const doubts: string[] = [];
+  for (const [i, { seed }] of crashes.entries()) {
+    const { status, violations, why } = runTrial({
+      scenario: resolveScenario(file, seed),
+      seed,
+      ...shared,
+    });
+    if (status === "violated")
+      return {
+        status,
+        trials: i + 1,
+        reason: `${seed}: ${violations[0]?.check}: ${violations[0]?.observed}`,
+      };
+    if (status === "inconclusive") doubts.push(`${seed}: ${why}`);
+  }
+  return {
+    status: doubts.length > 0 ? "inconclusive" : "passed",
+    trials: crashes.length,
+    reason: doubts.join("; "),
+  };
+}

@@ -1,0 +1,21 @@
+/** Leaves a gap in every sequence, as a rollback does, so that a twin shows which fields they number. */
+import type { Flow } from "../../../sim/index.ts";
+import { SEQUENCE_GAP } from "../host/neighbors/service-host.ts";
+
+/** Each of these generates one statement per sequence that has room for the gap. */
+export const POSTGRES_SEQUENCES = `select format('select setval(%L, %s)',
+    format('%I.%I', schemaname, sequencename), coalesce(last_value, start_value) + ${SEQUENCE_GAP})
+  from pg_sequences where max_value - ${2 * SEQUENCE_GAP} > coalesce(last_value, start_value) order by 1`;
+
+export const MYSQL_SEQUENCES = `select concat('alter table \`', table_schema, '\`.\`', table_name,
+    '\` auto_increment = ', coalesce(t.auto_increment, 1) + ${SEQUENCE_GAP})
+  from information_schema.columns c join information_schema.tables t using (table_schema, table_name)
+  where c.extra like '%auto_increment%' and c.data_type in ('mediumint', 'int', 'bigint')
+    and table_schema not in ('mysql', 'sys') order by 1`;
+
+export function* advanceSequences(
+  statements: string,
+  query: (sql: string) => Flow<string[]>,
+): Flow<void> {
+  for (const sql of yield* query(statements)) yield* query(sql);
+}

@@ -1,0 +1,92 @@
+/** The differences that need no witness: those that the scenario declares, and Kafka's own redeliveries. */
+import type { Input } from "../../../workloads/input-script.ts";
+import { type Difference, isRepeat, labelOf } from "../host/comparison/differences.ts";
+import { COUNT, inputsIn, SHARED } from "../host/comparison/end-state.ts";
+import { DEAD_LETTERS } from "../host/effects/baseline.ts";
+import { exchangesIn, itemsIn, keyOf, sentIn } from "./run-inputs.ts";
+import type { ServiceRun } from "./service-run.ts";
+import type { Allowances } from "./witnesses.ts";
+
+const RETRIES = /^topic .*(\b|_)retry(\b|_)/i;
+
+export class TrialAllowances implements Allowances {
+  /** The inputs that are in a dead letter topic, or in an ignored place that only faults fill. */
+  readonly setAside: readonly Input[];
+  readonly #trial: ServiceRun;
+  /** The places that a run without faults uses. */
+  readonly #usual: ReadonlySet<string>;
+
+  constructor(trial: ServiceRun, twin: ServiceRun) {
+    this.#trial = trial;
+    this.#usual = new Set(itemsIn(twin).map(({ place }) => place));
+    const letters = itemsIn(trial).filter(
+      ({ kind, place }) =>
+        (kind === "record" || kind === "row") &&
+        !this.#usual.has(place) &&
+        (DEAD_LETTERS.test(place) || this.isIgnored(place)),
+    );
+    this.setAside = [...new Set(letters.flatMap((item) => inputsIn(item, sentIn(trial))))];
+  }
+
+  /** The name that users see, and write in `compare.ignore`. */
+  label(name: string): string {
+    return this.#trial.applications.effects?.mask(labelOf({ name })) ?? "";
+  }
+
+  isIgnored(name: string): boolean {
+    const { ignore = [] } = this.#trial.result.scenario.compare || {};
+    return ignore.some((ignored) => `${this.label(name)}.`.startsWith(`${ignored}.`));
+  }
+
+  isUsual(place: string): boolean {
+    return this.#usual.has(place);
+  }
+
+  /** True for the copies of failed inputs, and for what an input that was set aside has left unfinished. */
+  isDeferred({ place, owner }: Difference, all: readonly Difference[]): boolean {
+    if (!this.#usual.has(place) && (DEAD_LETTERS.test(place) || RETRIES.test(place))) return true;
+    if (!this.setAside.some(({ ids }) => ids[0] === owner)) return false;
+    return all.some(
+      (count) =>
+        count.owner === owner &&
+        count.path === COUNT &&
+        this.#usual.has(count.place) &&
+        (count.expected.length === 0 || count.actual.length < count.expected.length),
+    );
+  }
+
+  /** True if a record was committed in a transaction more often than its writer got the input. */
+  isCommittedTwice(difference: Difference, all: readonly Difference[]): boolean {
+    const { path, place, owner } = difference;
+    if (path !== COUNT || !isRepeat(difference)) return false;
+    const writers = this.#trial.applications.activities.filter(({ kafka }) =>
+      kafka.transactional.has(place.replace(/^topic /, "")),
+    );
+    if (writers.length === 0) return false;
+    const sources = writers.flatMap(({ topicsRead }) =>
+      topicsRead.map((topic) => `topic ${topic}`),
+    );
+    const isSameInput = (other: string | undefined): boolean => owner === SHARED || other === owner;
+    const wasRepeated = all.some(
+      (input) =>
+        input.place !== place &&
+        sources.includes(input.place) &&
+        isSameInput(input.owner) &&
+        isRepeat(input),
+    );
+    const exchanges = exchangesIn(this.#trial);
+    const wasRetried = sentIn(this.#trial).some(
+      (input) => isSameInput(input.ids[0]) && (exchanges.get(keyOf(input))?.attempts ?? 1) > 1,
+    );
+    return !wasRepeated && !wasRetried;
+  }
+
+  notAllowed(all: readonly Difference[]): Difference[] {
+    return all.filter(
+      (difference) =>
+        !this.isIgnored(difference.name) &&
+        !this.isDeferred(difference, all) &&
+        (!isRepeat(difference) || this.isCommittedTwice(difference, all)),
+    );
+  }
+}

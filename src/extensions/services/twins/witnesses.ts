@@ -1,0 +1,153 @@
+/** Runs twins with given inputs, and finds what a trial's state has that theirs does not explain. */
+import { type Micros, SECOND } from "../../../sim/index.ts";
+import { getOrCreate } from "../../../util/maps.ts";
+import type { Input } from "../../../workloads/input-script.ts";
+import { type Difference, differencesOf, isRepeat } from "../host/comparison/differences.ts";
+import {
+  type EndState,
+  type Entry,
+  endStateOf,
+  entriesOf,
+  wholeEntries,
+} from "../host/comparison/end-state.ts";
+import { Noise } from "../host/comparison/noise.ts";
+import { InputOrder } from "./input-order.ts";
+import { itemsIn, keyOfOrder, sentIn } from "./run-inputs.ts";
+import type { RunTwin, ServiceRun, TwinChanges } from "./service-run.ts";
+import { controlsOf, redelivery } from "./twin-loads.ts";
+
+/** The time that each input gets if they overtake each other at the scenario's own pace. */
+const PAUSE = 4 * SECOND;
+const LONGEST_LOAD = 600 * SECOND;
+
+/** Its message is the reason. */
+export class NotComparable extends Error {}
+
+/** The differences that the scenario or Kafka's delivery allows. */
+export interface Allowances {
+  isIgnored(name: string): boolean;
+  /** Returns the differences that are not allowed. */
+  notAllowed(differences: readonly Difference[]): Difference[];
+}
+
+/** One twin, compared with the trial. It is a witness if nothing is unexplained. */
+export interface Attempt {
+  readonly expected: EndState;
+  readonly differences: readonly Difference[];
+  readonly noise: readonly Difference[];
+  readonly unexplained: readonly Difference[];
+  /** False if the twin or a control processed its inputs in another order than it got them. */
+  readonly isInOrder: boolean;
+}
+
+export function whyUnsettled({
+  applications: { effects, activities },
+  result,
+}: ServiceRun): string | null {
+  if (effects === null) return result.why ?? "a run ended early";
+  if (!effects.wasQuiet) return "the applications never became idle";
+  if (result.outcome.lost > 0) return "Kafka lost records";
+  const late = activities.find(({ kafka }) =>
+    [...kafka.positions.values()].some(({ first }) => first > 0),
+  );
+  return late === undefined ? null : `${late.name} started to read after the first records`;
+}
+
+export class Witnesses {
+  readonly #trial: ServiceRun;
+  readonly #runTwin: RunTwin;
+  /** By pause and order. */
+  readonly #twins = new Map<string, ServiceRun>();
+  /** The fields that have varied in the first attempt, or null before it. */
+  #varying: ReadonlySet<string> | null = null;
+
+  /** `known` is a twin that has run already. */
+  constructor(trial: ServiceRun, runTwin: RunTwin, known: ServiceRun | null) {
+    this.#trial = trial;
+    this.#runTwin = runTwin;
+    if (known !== null && whyUnsettled(known) === null)
+      this.#twins.set(`0 ${keyOfOrder(sentIn(known))}`, known);
+  }
+
+  /** This and the other methods throw NotComparable. */
+  twin(inputs: readonly Input[], pause: Micros = 0): ServiceRun {
+    return getOrCreate(this.#twins, `${pause} ${keyOfOrder(inputs)}`, () =>
+      this.#run(redelivery(this.#trial.result, inputs, pause)),
+    );
+  }
+
+  entriesIn(run: ServiceRun): Entry[] {
+    const { applications } = run;
+    const keys = typeof this.#trial.applications.keys === "string" ? [] : applications.keys;
+    if (typeof keys === "string") throw new NotComparable(`in that run, ${keys}`);
+    const values = keys.filter(({ fields }) => fields !== undefined);
+    const instances = applications.nodes.map(({ name }) => name);
+    return entriesOf([...itemsIn(run), ...values], sentIn(this.#trial), instances);
+  }
+
+  /** Compares a state with that of a twin that gets these inputs in this order. */
+  attempt(actual: readonly Entry[], inputs: readonly Input[], allowances: Allowances): Attempt {
+    const first = this.#attempt(actual, inputs, allowances, 0);
+    if (first.isInOrder || first.unexplained.length === 0) return first;
+    return this.#attempt(
+      actual,
+      inputs,
+      allowances,
+      Math.min(PAUSE, Math.ceil(LONGEST_LOAD / inputs.length)),
+    );
+  }
+
+  #attempt(
+    actual: readonly Entry[],
+    inputs: readonly Input[],
+    allowances: Allowances,
+    pause: Micros,
+  ): Attempt {
+    const { result } = this.#trial;
+    const twin = this.twin(inputs, pause);
+    const entries = this.entriesIn(twin);
+    const expected = endStateOf(entries);
+    const differences = differencesOf(endStateOf(actual), expected);
+    const suspects = allowances.notAllowed(differences);
+    const noise = new Noise(expected);
+    const differing = new Set(
+      differences.filter((field) => !isRepeat(field)).map(({ name }) => name),
+    );
+    const isCompared = (name: string): boolean =>
+      !differing.has(name) && !noise.fields.has(name) && !allowances.isIgnored(name);
+    let isInOrder = new InputOrder(twin).isAsSent;
+    const outcome = (): Attempt => {
+      const explained = noise.among(suspects);
+      let unexplained = suspects.filter((field) => !explained.includes(field));
+      if (unexplained.length === 0)
+        unexplained = differencesOf(
+          wholeEntries(actual, isCompared),
+          wholeEntries(entries, isCompared),
+        ).filter((entry) => !isRepeat(entry) && isCompared(entry.place));
+      return { expected, differences, noise: explained, unexplained, isInOrder };
+    };
+    // The controls of a later attempt are worth their cost only if they could explain everything.
+    const stable = suspects.filter(
+      ({ name, place }) => this.#varying?.has(name) === false && !this.#varying.has(place),
+    );
+    if (stable.length > 0) return { ...outcome(), unexplained: stable };
+    for (const changes of controlsOf(result, redelivery(result, inputs, pause))) {
+      if (outcome().unexplained.length === 0 || (!isInOrder && pause === 0)) return outcome();
+      const control = this.#run(changes);
+      isInOrder &&= new InputOrder(control).isAsSent;
+      // Whatever depends on the order would look like noise.
+      if (!isInOrder && pause === 0) return outcome();
+      noise.add(endStateOf(this.entriesIn(control)), changes.advancesSequences === true);
+    }
+    this.#varying ??= noise.fields;
+    return outcome();
+  }
+
+  #run(changes: TwinChanges): ServiceRun {
+    const twin = this.#runTwin(changes);
+    const obstacle = whyUnsettled(twin);
+    if (obstacle !== null) throw new NotComparable(`in that run, ${obstacle}`);
+    if (sentIn(twin).length === changes.load?.inputs.length) return twin;
+    throw new NotComparable("that run could not deliver the same inputs");
+  }
+}
