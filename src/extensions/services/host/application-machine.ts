@@ -136,14 +136,10 @@ export class ApplicationMachines {
         if (target === null) return null;
         const neighbour = target.node;
         if (account !== undefined && this.#isHidden(neighbour, host, target.port)) return null;
+        const address = { node: neighbour.id, port: target.port };
         const socket =
           broker === null
-            ? openTcp(
-                context,
-                { node: neighbour.id, port: target.port },
-                handler,
-                role.connected?.(neighbour.name),
-              )
+            ? openTcp(context, address, handler, role.connected?.(neighbour.name))
             : this.#connect(broker, handler, history, context, role);
         const peer = broker === null ? peerOf(neighbour) : "broker";
         if (command === undefined || peer === null) return socket;

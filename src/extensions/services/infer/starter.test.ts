@@ -234,7 +234,9 @@ it.each([
     "tool/conf/a.ini": "",
     "tool/conf/b.ini": "",
   });
-  expect(scenarioOf(text).apps[0].args).toEqual([path, `-f=${path}`]);
+  const reference = expect.stringContaining("{{secret compose.yaml#");
+  const args = path === null ? [reference, reference] : [path, `-f=${path}`];
+  expect(scenarioOf(text).apps[0].args).toEqual(args);
 });
 
 it("keeps Compose's databases apart, each with all of its addresses", () => {

@@ -4,7 +4,7 @@
  */
 
 import type { Finding } from "../../../checks/finding.ts";
-import { distinctBy } from "../../../util/group-by.ts";
+import { distinctBy, groupBy } from "../../../util/group-by.ts";
 import type { Input } from "../../../workloads/input-script.ts";
 import {
   type Difference,
@@ -126,6 +126,12 @@ function allValues(state: EndState, name: string): string[] {
   return [...(state.get(name)?.values.values() ?? [])].flat().sort();
 }
 
+function shareDifference([first, ...others]: readonly [Attempt, ...Attempt[]]): boolean {
+  return first.unexplained.some(({ name }) =>
+    others.every(({ unexplained }) => unexplained.some((other) => other.name === name)),
+  );
+}
+
 class Comparison {
   readonly #trial: ServiceRun;
   readonly #witnesses: Witnesses;
@@ -199,15 +205,10 @@ class Comparison {
     );
     const isCertain =
       isExhaustive && order.isCertain && attempts.every(({ isInOrder }) => isInOrder);
-    if (isCertain) {
-      // If the steps saw different orders, each may explain a part of the state, and no twin all of it.
-      const lasting = closest.unexplained.filter(
-        ({ name }) =>
-          loads.length === omissions.length ||
-          attempts.every(({ unexplained }) => unexplained.some((other) => other.name === name)),
-      );
-      if (lasting.length > 0) return this.#violation(closest, lasting);
-    }
+    // If the steps saw different orders, each may explain a part of the state, and no twin all of it.
+    const ofSameInputs = groupBy(attempts, ({ inputs }) => inputs.map(keyOf).sort().join());
+    if (isCertain && [...ofSameInputs.values()].every(shareDifference))
+      return this.#violation(closest, closest.unexplained);
     const lucky = this.#firstWitness(loadsOf(order.extremes()).slice(0, MOST_ATTEMPTS));
     if (lucky !== undefined) return lucky;
     const fixed = closest.unexplained.filter((field) => this.#differsInAnyOrder(field));
@@ -300,7 +301,7 @@ class Comparison {
     );
   }
 
-  /** Equal states are evidence only if a compared field changes when an input is lost. Throws NotComparable. */
+  /** Equal states are evidence only if a compared field changes when an input is lost. */
   #sensitivity(witness: Attempt): string {
     const inputs = this.#inputs;
     // The loss of an input in the middle does not show in a latest value.

@@ -32,6 +32,7 @@ export interface Allowances {
 
 /** One twin, compared with the trial. It is a witness if nothing is unexplained. */
 export interface Attempt {
+  readonly inputs: readonly Input[];
   readonly expected: EndState;
   readonly differences: readonly Difference[];
   readonly noise: readonly Difference[];
@@ -124,7 +125,7 @@ export class Witnesses {
           wholeEntries(actual, isCompared),
           wholeEntries(entries, isCompared),
         ).filter((entry) => !isRepeat(entry) && isCompared(entry.place));
-      return { expected, differences, noise: explained, unexplained, isInOrder };
+      return { inputs, expected, differences, noise: explained, unexplained, isInOrder };
     };
     // The controls of a later attempt are worth their cost only if they could explain everything.
     const stable = suspects.filter(

@@ -17,7 +17,7 @@ export class Noise {
   /** The names of the fields that have varied. */
   readonly fields = new Set<string>();
   readonly #twin: EndState;
-  /** By scope: the values that only one of two runs had. A total next to a time in one column is not among them. */
+  /** By scope: the values that only one of two runs had. One column may hold both a time and a total. */
   readonly #values = new Map<string, Set<string>>();
   /** The scopes in which the number of values has varied. */
   readonly #counts = new Set<string>();
