@@ -15,10 +15,17 @@ export class TrialAllowances implements Allowances {
   readonly #trial: ServiceRun;
   /** The places that a run without faults uses. */
   readonly #usual: ReadonlySet<string>;
+  /** The topics that it writes once the load has started. A record at each startup is no repeated output. */
+  readonly #outputs: ReadonlySet<string>;
 
   constructor(trial: ServiceRun, twin: ServiceRun) {
     this.#trial = trial;
     this.#usual = new Set(itemsIn(twin).map(({ place }) => place));
+    const from = twin.result.phases[0]?.to ?? 0;
+    const sends = twin.applications.steps.taken.filter(
+      ({ kind, began }) => kind === "send" && began >= from,
+    );
+    this.#outputs = new Set(sends.map(({ place }) => `topic ${place}`));
     const letters = itemsIn(trial).filter(
       ({ kind, place }) =>
         (kind === "record" || kind === "row") &&
@@ -58,7 +65,7 @@ export class TrialAllowances implements Allowances {
   /** True if a record was committed in a transaction more often than its writer got the input. */
   isCommittedTwice(difference: Difference, all: readonly Difference[]): boolean {
     const { path, place, owner } = difference;
-    if (path !== COUNT || !isRepeat(difference)) return false;
+    if (path !== COUNT || !isRepeat(difference) || !this.#outputs.has(place)) return false;
     const writers = this.#trial.applications.activities.filter(({ kafka }) =>
       kafka.transactional.has(place.replace(/^topic /, "")),
     );
