@@ -1,4 +1,4 @@
-/** What the operator's requests must leave out on older releases of real Kafka. The model has all of it. */
+/** The requests, fields and error codes that older releases of real Kafka lack. The model has them all. */
 import { isOlder } from "../util/versions.ts";
 
 const ADDED_IN = {

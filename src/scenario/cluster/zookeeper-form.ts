@@ -5,7 +5,7 @@
 import { type Fields, isFields } from "../fields.ts";
 import { newestWith } from "./kafka-release.ts";
 
-/** What brokers receive in place of the messages that only KRaft has, or that it sends to controllers. */
+/** Brokers receive these in place of the messages that only KRaft has, or that it sends to controllers. */
 const MESSAGES = new Map<unknown, string>([
   ["Vote.request", "LeaderAndIsr.request"],
   ["AlterPartition.request", "AlterPartition.request"],
