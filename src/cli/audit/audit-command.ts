@@ -16,9 +16,10 @@ import type { Context } from "../../extensions/audit/formats/contents.ts";
 import { gateOf } from "../../extensions/audit/gate.ts";
 import type { Impact } from "../../extensions/audit/impact.ts";
 import { INCIDENTS } from "../../extensions/audit/incidents.ts";
-import { assemble } from "../../extensions/audit/reading/assemble.ts";
+import { assemble, type Given } from "../../extensions/audit/reading/assemble.ts";
 import { boundsOf } from "../../extensions/audit/reading/bounds.ts";
 import { readFiles } from "../../extensions/audit/reading/files.ts";
+import { withPossibleTopics } from "../../extensions/audit/reading/possible-topics.ts";
 import type { Readings } from "../../extensions/audit/reading/readings.ts";
 import { toolCommands } from "../../extensions/audit/state/tool-commands.ts";
 import type { System } from "../../extensions/audit/system.ts";
@@ -78,7 +79,7 @@ export async function auditCommandLine(
     library: runningLibrary(overrides),
   });
   const given = { overrides, library: readLibrary(options.client) };
-  const read = assemble(readings, given);
+  const read = readSystem(readings, given, options, io);
   requireRunnable(read, INCIDENTS, files.join(", "), EXTENSIONS);
   const bounds = boundsOf(read, readings, given);
   if (options.dryRun === true) {
@@ -132,6 +133,19 @@ export async function auditCommandLine(
     io.out(jsonLine({ ...report, demandsNotMet: failures, ...(page && { report: page }) }));
   if (report.status === "violated" || failures.length > 0) return ExitCode.VIOLATED;
   return report.status === "inconclusive" ? ExitCode.UNKNOWN : ExitCode.HELD;
+}
+
+/** A topic that cannot be created is an error in the files, but does not hide how exposed the others are. */
+function readSystem(files: Readings, given: Given, options: AuditCommandOptions, io: Io): System {
+  try {
+    return assemble(files, given);
+  } catch (error) {
+    const rest = withPossibleTopics(error, files, given);
+    const report = rest && systemReport(rest.safe, files, rest);
+    const { say, colors, verbose } = outputOf(options, io);
+    if (report?.exposed.length) say(exposureLines(report, verbose, colors));
+    throw error;
+  }
 }
 
 function printReading(

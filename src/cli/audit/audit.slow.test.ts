@@ -77,3 +77,19 @@ test.each([
   const { code, err } = await folder.trial("audit", ...line.split(" "));
   expect({ code, err }).toEqual({ code: 64, err: expect.stringContaining(message) });
 });
+
+test.each([[[1, 5]], [[4, 1, 9]]])(
+  "impossible topics among %j do not hide the others",
+  async (factors) => {
+    const topics = factors.map(
+      (factor) => `kind: KafkaTopic\nmetadata: { name: t${factor} }\nspec: { replicas: ${factor} }`,
+    );
+    folder.write(
+      "wide.yaml",
+      ["kind: Kafka\nspec: { kafka: { replicas: 3 } }", ...topics].join("\n---\n"),
+    );
+    const { code, out, err } = await folder.trial("audit", "wide.yaml", "--dry-run");
+    expect(out).toContain("t1: stops and can lose records");
+    expect({ code, err }).toEqual({ code: 64, err: expect.stringContaining("exceeds the number") });
+  },
+);

@@ -2,7 +2,7 @@
 
 import { brokenBy, type FailOn } from "../../trial/outcome/requirements.ts";
 import type { Audit } from "./audit.ts";
-import { provesNothing } from "./impact.ts";
+import { type Impact, provesNothing } from "./impact.ts";
 import type { Incident } from "./incidents.ts";
 import type { Guess, System } from "./system.ts";
 import type { Impacts } from "./trials.ts";
@@ -19,8 +19,7 @@ export function gateOf(
   { system, impacts, ifUnsafe = impacts }: Audit,
 ): Gate {
   const unbounded = system.guesses.filter(({ readings }) => readings === undefined);
-  const isUnproven =
-    ifUnsafe !== impacts && [...ifUnsafe.values()].some(({ status }) => provesNothing(status));
+  const isUnproven = ifUnsafe !== impacts && [...ifUnsafe.values()].some(boundsNothing);
   const gates = failOn.map((condition): Gate => {
     const failures = unmet(condition, impacts);
     const failsIfUnsafe = unmet(condition, ifUnsafe).length > 0;
@@ -42,6 +41,11 @@ export function gateOf(
     failures: gates.flatMap(({ failures }) => failures),
     isOpen: gates.some(({ isOpen }) => isOpen),
   };
+}
+
+/** A reading under which no write succeeds loses nothing, although a value between the two readings might. */
+function boundsNothing({ status, runs }: Impact): boolean {
+  return provesNothing(status) || runs.some(({ trial }) => trial.outcome?.acknowledged === 0);
 }
 
 function isOfClient({ key }: Guess): boolean {

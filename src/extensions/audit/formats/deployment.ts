@@ -45,3 +45,8 @@ export const EPHEMERAL_WARNING =
 export const RACKS_WARNING = "the racks depend on the platform. Set cluster.racks in the scenario";
 /** Platforms that assign racks usually have this many zones. */
 export const USUAL_ZONES = 3;
+
+export const SOME_RACKS_WARNING =
+  "only some brokers have a rack, so an audit gives each of the others a zone of its own, and other trials have no racks";
+/** Starts the name of such a zone. */
+export const NO_RACK = "no-rack-";

@@ -2,6 +2,7 @@
 
 import { isSimulated } from "../../../scenario/settings/names/spelling.ts";
 import type { FileContents } from "./contents.ts";
+import { SOME_RACKS_WARNING } from "./deployment.ts";
 import type { Pool } from "./pools.ts";
 import type { Entry } from "./text/properties.ts";
 import { ANYTHING, RACKS, unknownSetting } from "./unknown.ts";
@@ -110,7 +111,7 @@ export function addRacks(nodes: readonly ConfiguredNode[], contents: FileContent
     contents.setRackAware(computed.line);
     contents.warnComputed(computed.line, "broker.rack", RACKS);
   } else if (some !== undefined && given.includes(undefined)) {
-    contents.unknown(RACKS, some.line, "only some brokers have a rack, so this trial has none");
+    contents.unknown(RACKS, some.line, SOME_RACKS_WARNING);
   } else if (some !== undefined) {
     const racks = given.map((one) => one?.value).join(",");
     contents.set("cluster.racks", racks, "broker.rack", some.line);

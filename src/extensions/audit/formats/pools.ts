@@ -11,8 +11,8 @@ export interface Pool {
   readonly line: number;
   readonly id?: number;
   readonly rack?: string;
-  /** Only a running cluster reports these two. */
   readonly isDown?: boolean;
+  /** Only a running cluster reports this. */
   readonly minIsr?: number;
   /** Is the same for all nodes of one cluster. */
   readonly quorum?: string;

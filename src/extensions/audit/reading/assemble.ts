@@ -283,7 +283,10 @@ function resolve(parts: Parts, knowsBrokers: boolean, remarks: Remarks) {
   const how = isAutomatic ? `, created automatically with Kafka's default ${DEFAULT_FACTOR}=1` : "";
   if (models.length === 0) remarks.assume(`a topic named ${ASSUMED_TOPIC}${how}`);
   if ((isOpen || models.length === 0) && !hasFactor && !(DEFAULT_FACTOR in config)) {
-    remarks.takeDefault(`--set replicationFactor=${Math.min(USUAL_BROKERS, cluster.brokers)}`);
+    const factor = `replicationFactor=${Math.min(USUAL_BROKERS, cluster.brokers)}`;
+    if (parts.reports.length > 0 && models.length === 0)
+      remarks.assume(`${factor} for it, because the cluster lists no topic for clients`);
+    else remarks.takeDefault(`--set ${factor}`);
   }
   assumeDefaults(scenario, parts, remarks);
   return { scenario, notes };
@@ -336,7 +339,7 @@ function located(problem: Problem, overrides: readonly Override[]): Problem | un
   const { from: file = "--set", line = null, key, name = key } = origin;
   const size = settings.find((one) => one.key === "cluster.brokers");
   const where = size?.line === undefined ? "" : `, which ${size.from}:${size.line} sets`;
-  return { file, line, field: name, message: problem.message + where };
+  return { ...problem, file, line, field: name, message: problem.message + where };
 }
 
 /** A running cluster is right about itself, so a setting of it that the model rejects gets only a warning. */

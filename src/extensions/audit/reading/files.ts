@@ -4,6 +4,7 @@ import { ScenarioError } from "../../../scenario/scenario-error.ts";
 import { warningNote } from "../../../scenario/settings/read-settings.ts";
 import { UnrelatedFileError } from "../formats/settings-file.ts";
 import { type Disk, readSource, sourcesOf } from "../formats/sources.ts";
+import { ONLY_PARTITIONS } from "../formats/topics/topic-description.ts";
 import { channelNotes, profileNotes, withOutsideSettings } from "./applications.ts";
 import { filesOf, isCluster } from "./choice.ts";
 import { splitClients } from "./clients.ts";
@@ -46,6 +47,7 @@ export function readFiles(paths: readonly string[], given: AuditDisk): Readings 
       unrelated.push(...source.files.map(({ file }) => file));
     }
   }
+  requireWholeTopics(whole);
   const split = ofOneCluster(whole, disk).flatMap((one) => splitClients(one, disk));
   const readings = withOutsideSettings(split, [...named, ...inFolders], disk);
   const hasCluster = readings.some(isCluster);
@@ -85,6 +87,14 @@ export function readFiles(paths: readonly string[], given: AuditDisk): Readings 
     ...hints,
   ].join("\n");
   throw refusal ?? new ScenarioError(paths.join(", "), null, "", message);
+}
+
+/** Beside other files, a filtered description of topics gets only a warning. */
+function requireWholeTopics(readings: readonly Reading[]): void {
+  const isFiltered = ({ source, overrides }: Reading): boolean =>
+    source.format === "topic description" && overrides.length === 0;
+  if (readings.length > 0 && readings.every(isFiltered))
+    throw new ScenarioError(readings.flatMap(filesOf).join(", "), null, "", ONLY_PARTITIONS);
 }
 
 /** An operator's topics and node pools may be in other folders than the cluster that they name. */

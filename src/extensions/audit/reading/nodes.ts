@@ -5,7 +5,12 @@ import type { Override } from "../../../scenario/overrides.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
 import { groupBy } from "../../../util/group-by.ts";
 import { plural } from "../../../util/numbers.ts";
-import { type Deployment, USUAL_ZONES } from "../formats/deployment.ts";
+import {
+  type Deployment,
+  NO_RACK,
+  SOME_RACKS_WARNING,
+  USUAL_ZONES,
+} from "../formats/deployment.ts";
 import { brokersOf } from "../formats/node-settings.ts";
 import { type Pool, totalOf } from "../formats/pools.ts";
 import { SIZES_MAX } from "../formats/topics/reported.ts";
@@ -179,7 +184,7 @@ export function placeNodes(
   const racks = listed.flatMap(({ rack }) => rack ?? []);
   const isPartial = racks.length > 0 && racks.length < listed.length;
   if (isPartial) warnOfMissingRacks(listed, cluster, remarks);
-  const named = cluster.racks ?? (racks.length === count ? racks : undefined);
+  const named = cluster.racks ?? (isComplete && racks.length > 0 ? listed.map(zoneOf) : undefined);
   const isRackAware =
     named !== undefined || deployment.zones !== undefined || (racks.length > 0 && !isPartial);
   const usual = ZONE_NAMES.slice(0, deployment.zones ?? USUAL_ZONES);
@@ -205,7 +210,7 @@ export function placeNodes(
       zone: pattern[i % pattern.length] as string,
       isController: combined && votes(i),
       config: cluster.brokerConfig[firstBroker + i],
-      ...(brokerIds.length > 0 &&
+      ...((brokerIds.length > 0 || listed.some(({ isDown }) => isDown)) &&
         stateOf(isComplete || deployment.isLive ? listed[i] : undefined, ids[i], cluster)),
     })),
     zones,
@@ -227,13 +232,17 @@ export function placeNodes(
   return placement;
 }
 
+function zoneOf({ rack }: Pool, position: number): string {
+  return rack ?? `${NO_RACK}${position + 1}`;
+}
+
 function warnOfMissingRacks(
   brokers: readonly Pool[],
   { racks }: Scenario["cluster"],
   remarks: Remarks,
 ): void {
   if (new Set(brokers.map(({ from }) => from)).size === 1) return;
-  remarks.warn("only some brokers have a rack, so this audit has none");
+  remarks.warn(SOME_RACKS_WARNING);
   if (racks === undefined) remarks.guess({ key: "cluster.racks", isUnsafe: false });
 }
 

@@ -7,9 +7,10 @@ import { isSimulated, settingOf } from "../../../scenario/settings/names/spellin
 import { groupBy } from "../../../util/group-by.ts";
 import { baseName, type NamedText } from "../formats/contents.ts";
 import { type Disk, readSource, type Source } from "../formats/sources.ts";
-import { isConditional, linesInBlocks } from "../formats/text/blocks.ts";
+import { linesInBlocks } from "../formats/text/blocks.ts";
 import { listed } from "../formats/text/listed.ts";
 import { expanded, variablesIn } from "../formats/topics/shell.ts";
+import { ShellScript } from "../formats/topics/shell-syntax.ts";
 import { unknownNote, unknownSetting, unreadNote } from "../formats/unknown.ts";
 import { textOf } from "./leftovers.ts";
 import type { Reading } from "./readings.ts";
@@ -44,7 +45,10 @@ function ansibleVariables(paths: readonly string[], disk: Disk): Map<string, str
   );
 }
 
-function settingsIn(text: string, ofAnsible: ReadonlyMap<string, string | null>): Setting[] {
+function settingsIn(
+  { file, text }: NamedText,
+  ofAnsible: ReadonlyMap<string, string | null>,
+): Setting[] {
   const ofShell = variablesIn({ name: "", value: text, line: 0 }, []);
   const resolved = (value: string): string | null => {
     const result = expanded(value, ofShell).replace(JINJA, (whole, name, fallback) =>
@@ -53,8 +57,9 @@ function settingsIn(text: string, ofAnsible: ReadonlyMap<string, string | null>)
     return /^[\w.,:@-]+$/.test(result) ? result : null;
   };
   const conditional = linesInBlocks(text.split("\n"));
+  const script = file.includes(".properties") ? null : new ShellScript(text);
   let end = 0;
-  const found = text.split("\n").flatMap((row, i) => {
+  const found = (script?.withoutComments() ?? text).split("\n").flatMap((row, i) => {
     const start = end;
     end += row.length + 1;
     const all = /^\s*#/.test(row) ? [] : [...row.matchAll(ASSIGNMENT)];
@@ -63,7 +68,7 @@ function settingsIn(text: string, ofAnsible: ReadonlyMap<string, string | null>)
       ({ 1: name = "", 2: value = "", index }) => ({
         name: settingOf(name),
         value:
-          conditional.has(i + 1) || isConditional(text, start + index) ? null : resolved(value),
+          conditional.has(i + 1) || script?.isConditional(start + index) ? null : resolved(value),
         line: i + 1,
       }),
     );
@@ -100,7 +105,7 @@ export function readTemplate(paths: readonly string[], disk: Disk): Reading | nu
     .filter((path) => TEMPLATE.test(path) && !OF_YAML.test(baseName(path)))
     .map((file) => ({ file, text: textOf(file, disk) }))
     .filter(({ text }) => /zookeeper.connect|process.roles/i.test(text))
-    .map(({ file, text }) => ({ file, settings: settingsIn(text, variables) }))
+    .map(({ file, text }) => ({ file, settings: settingsIn({ file, text }, variables) }))
     .filter(({ settings }) => settings.some(({ name }) => QUORUM.test(name)))
     .sort((a, b) => b.settings.length - a.settings.length);
   if (best === undefined) return null;

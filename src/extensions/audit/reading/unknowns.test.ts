@@ -48,7 +48,7 @@ test.each(Object.entries(FORMATS))(
 test("unknown defaults leave the stated values alone", () => {
   const system = systemIn({ "values.yaml": `kafka:\n  replicas: 3\n  config: { ${MIN_ISR}: 2 }` });
   expect(minIsrOf(system.topics[0], system)).toBe(2);
-  expect(system.config).toMatchObject({ [UNCLEAN]: true, "default.replication.factor": 2 });
+  expect(system.config).toMatchObject({ [UNCLEAN]: true, "default.replication.factor": 1 });
 });
 
 test("unknown acks are 1, unless the producer would not start with that", () => {

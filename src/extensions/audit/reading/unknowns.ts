@@ -117,12 +117,11 @@ class Certainties {
     if (setting === "enable.idempotence" && !allowsIdempotence)
       return { safe: "false", unsafe: "false" };
     if (!FACTOR.test(key)) return READINGS[setting];
-    const unsafe = this.#fewestReplicas(key);
-    return { safe: `${Math.max(Number(unsafe), Math.min(COPIES, brokers))}`, unsafe };
+    const safe = Math.max(Number(this.#minIsrOf(key)), Math.min(COPIES, brokers));
+    return { safe: `${safe}`, unsafe: "1" };
   }
 
-  #fewestReplicas(key: string): string {
-    // With fewer replicas than have to be in sync, the topic would never have accepted a write.
+  #minIsrOf(key: string): string {
     const least = key.includes("transaction") ? "transaction.state.log.min.isr" : MIN_ISR;
     return (
       this.#given.get(least) ??

@@ -1,4 +1,5 @@
 /** Works out, without a trial, which topics and groups are broken now or cannot spare a broker or a rack. */
+
 import {
   javaHash,
   OFFSETS_TOPIC,
@@ -6,6 +7,7 @@ import {
 } from "../../../model/protocol/internal-topics.ts";
 import { groupBy } from "../../../util/group-by.ts";
 import { getOrCreate } from "../../../util/maps.ts";
+import { NO_RACK } from "../formats/deployment.ts";
 import { possiblePlacements } from "../kinds.ts";
 import {
   type Broker,
@@ -172,7 +174,9 @@ function outlookOf(topic: Topic, replicas: ReplicaStates, system: System): Outlo
   const hasRacks = topic.states === undefined ? system.isRackAware : topic.assignment !== null;
   const failures: Failure[] = [
     ...inSync,
-    ...new Set(hasRacks ? inSync.map(({ zone }) => zone) : []),
+    ...new Set(
+      hasRacks ? inSync.flatMap(({ zone }) => (zone.startsWith(NO_RACK) ? [] : zone)) : [],
+    ),
   ];
   const lostWith = failures.filter((failure) => inSync.every((broker) => hits(failure, broker)));
   const now = availabilityAfter(null, topic, replicas, system);

@@ -40,6 +40,10 @@ const SHELL: Language = {
     "case §STAGE in\nprod)\n@@\n;;\nesac",
     "[ -f /strict ] && @@",
     "probe || @@",
+    "unused() {\n@@\n}",
+    "function unused {\n@@\n}",
+    "(( STRICT )) && @@",
+    "! probe && @@",
   ],
 };
 const HCL_VALUES = [
@@ -64,6 +68,24 @@ const HCL_TEXT: Language = {
 const VARIABLES: Language = {
   values: ["§{LEVEL}", "§{LEVEL:-§{OTHER}}"],
   statements: JINJA.statements.slice(0, 3),
+};
+const SPRING: Language = {
+  values: ["§{LEVEL}"],
+  statements: ["on-cloud-platform", "onCloudPlatform", "on-anything"].map(
+    (name) => `#---\nspring.config.activate.${name}=heroku\n@@`,
+  ),
+};
+const ANNOTATIONS: Language = {
+  values: ["§{LEVEL}"],
+  statements: ['managed: "false"', "pause-reconciliation: true", "managed: §{MANAGED}"].map(
+    (annotation) => `  strimzi.io/${annotation}\n@@`,
+  ),
+};
+const SERVERS: Language = {
+  values: ["§§LEVEL"],
+  statements: ["other:9092", "k.example.com:9092", "§§SERVER"].map(
+    (address) => `--bootstrap-server ${address} @@`,
+  ),
 };
 
 const MIN_ISR: Setting = ["min.insync.replicas", "2"];
@@ -138,6 +160,27 @@ export const FORMATS: readonly Format[] = [
     JINJA,
     ACKS,
     "spring.kafka.producer.retries=9\n<<spring.kafka.producer.acks=<value>>>",
+  ),
+  formatOf(
+    "Spring documents",
+    "application.properties",
+    SPRING,
+    ACKS,
+    "spring.kafka.producer.retries=9\n<<spring.kafka.producer.acks=<value>>>",
+  ),
+  formatOf(
+    "Strimzi annotations",
+    "k.yaml",
+    ANNOTATIONS,
+    FACTORS,
+    "kind: KafkaTopic\nmetadata:\n name: a\n annotations:\n<<spec: { replicas: '<value>' }>>",
+  ),
+  formatOf(
+    "setup job's server",
+    "compose.yaml",
+    SERVERS,
+    FACTORS,
+    `${SERVICE}  job:\n    image: apache/kafka\n    command: >\n      ${CREATE}\n      <<--replication-factor <value>>>`,
   ),
   formatOf(
     "Quarkus",
@@ -269,6 +312,17 @@ function written(
       ofStatement.reduce(wrap, statement).replace(/^/gm, indent),
     );
   return { [file]: `${whole.replaceAll("§", "$")}\n` };
+}
+
+/** Returns a script's files with the statement in each kind of comment. Empty for other formats. */
+export function commentedValues(format: Format, setting: Setting): Files[] {
+  const comments = format.language === SHELL ? ["# @@", "true # @@", "echo ' # ';# it's @@"] : [];
+  return comments.map((comment) => written(format, setting, "@@", [comment]));
+}
+
+/** Returns the files with each single wrapper, which a small sample could miss. */
+export function singlyWrapped(format: Format, setting: Setting): Files[] {
+  return format.language.statements.map((statement) => written(format, setting, "@@", [statement]));
 }
 
 export function wrappedValues(

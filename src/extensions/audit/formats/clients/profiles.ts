@@ -11,6 +11,7 @@ import { entriesInUse } from "./channels.ts";
 
 export const SPRING_FILE = /^(?:application|bootstrap)(?:-([\w-]+))?\.(?:ya?ml|properties)$/;
 const CONDITION = /^spring\.(config\.activate\.on-?profile|profiles)$/i;
+const ACTIVATION = /^spring\.config\.activate\./i;
 const IMPORT =
   /^(spring\.(config\.import|cloud\.config\.uri|profiles\.include)|quarkus\.config\.locations)$/;
 /** The profiles that are read if none is active. */
@@ -25,7 +26,8 @@ const STREAMS = /^(spring\.(cloud\.stream\.)?kafka\.streams|(quarkus\.)?kafka-st
 export function applicationEntries(document: Tree): Entry[] {
   const lists = listsIn(document, "").filter(
     ({ name }) =>
-      name === ACTIVE || [CONDITION, IMPORT, GROUP].some((pattern) => pattern.test(name)),
+      name === ACTIVE ||
+      [CONDITION, ACTIVATION, IMPORT, GROUP].some((pattern) => pattern.test(name)),
   );
   return [...leavesOf(document), ...lists];
 }
@@ -66,6 +68,27 @@ function addProfileKeys(document: readonly Entry[], contents: FileContents): voi
   }));
   for (const entry of ofApplication(plain).filter(({ line }) => lines.has(line)))
     for (const key of unknownSetting(entry.name, entry)?.keys ?? []) contents.profileKeys.add(key);
+}
+
+/** Only profiles are evaluated, so a document with any other condition is unknown if it matters. */
+function unconditional(documents: readonly (readonly Entry[])[], contents: FileContents): Entry[] {
+  const all = documents.flat();
+  const hasClients = all.some(({ name }) => isAboutKafka(name));
+  const matters = ({ name }: Entry): boolean =>
+    isAboutKafka(name) || IMPORT.test(name) || all.some(({ value }) => value.includes(`{${name}`));
+  return documents.flatMap((document) => {
+    const condition = document.find(({ name }) => ACTIVATION.test(name) && !CONDITION.test(name));
+    if (condition === undefined || !hasClients || !document.some(matters)) return document;
+    const { name, line } = condition;
+    for (const entry of document) contents.accounted.add(entry.line);
+    const remedy = `audit a copy of ${contents.locate(line).file} with only the documents that apply, and without ${name}`;
+    contents.unknown(
+      { ...ANYTHING, remedy },
+      line,
+      `${name} is not evaluated, so its document is not applied`,
+    );
+    return [];
+  });
 }
 
 /** Applies the documents of the active profiles in order, and warns about the others. */
@@ -109,7 +132,7 @@ export function addApplication(
       `the profile ${value} is not applied. Select it with SPRING_PROFILES_ACTIVE`,
     );
   }
-  const entries = entriesInUse(read.flat(), contents);
+  const entries = entriesInUse(unconditional(read, contents), contents);
   const imported = entries.find(({ name }) => IMPORT.test(name));
   if (imported !== undefined && relevant.length > 0)
     contents.unknown(

@@ -50,7 +50,9 @@ function started(services: readonly Service[], contents: FileContents): readonly
     const text = `${one.name} is left out, because its profile is not active. Set COMPOSE_PROFILES=${one.profiles[0]} to include it`;
     contents.warn(one.line, text);
   }
-  return services.filter(isStarted);
+  return services
+    .filter((service) => isStarted(service) || rolesOf(service).length > 0)
+    .map((service) => (isStarted(service) ? service : { ...service, replicas: 0 }));
 }
 
 function serviceOf(

@@ -15,12 +15,13 @@ import {
   isComputed,
 } from "../node-settings.ts";
 import { nodesOf, totalOf } from "../pools.ts";
-import { isConditional } from "../text/blocks.ts";
 import type { Entry } from "../text/properties.ts";
 import type { Syntax } from "../text/syntax.ts";
 import { addCreatedTopics, addListedTopics, unreadCommands } from "../topics/created-topics.ts";
 import { expanded, plainScript, variablesIn } from "../topics/shell.ts";
-import { ANYTHING, BROKER_SETTINGS, MORE_TOPICS } from "../unknown.ts";
+import { ShellScript } from "../topics/shell-syntax.ts";
+import { ANYTHING, BROKER_SETTINGS, MORE_TOPICS, RACKS } from "../unknown.ts";
+import { type Addresses, hostsIn } from "./addresses.ts";
 import {
   BROKER_IMAGE,
   imageOf,
@@ -36,6 +37,8 @@ export interface Container {
   readonly unit: NodeUnit;
   /** The names by which other containers reach it. */
   readonly hosts: readonly string[];
+  /** The Services that select its pod. */
+  readonly services?: readonly string[];
   readonly line: number;
   /** Empty if the image is built, or named in another file. */
   readonly image: string;
@@ -73,22 +76,23 @@ const IDENTITY =
 const OWN_BROKER_IMAGE = /(^|\/)kafka-(kraft|broker|server)(:|@|$)/;
 const FACTORS = ["default.replication.factor", "offsets.topic.replication.factor"];
 
-/** Records the cluster that the containers run, and returns its nodes. */
+/** Records the cluster that the containers run, and returns its nodes. An operator creates `services`. */
 export function addContainers<Of extends Container>(
   containers: readonly Of[],
   contents: FileContents,
+  services: readonly string[] = [],
 ): KafkaNode<Of>[] {
   const servers = containers.filter(isZooKeeper);
-  const all = containers
-    .filter((one) => !servers.includes(one) && one.replicas > 0)
-    .map((one) => nodeOf(one, contents.file))
-    .filter(isKafka)
-    .map((one) => withScriptLines(one, contents));
+  const defined = containers
+    .filter((container) => !servers.includes(container))
+    .map((container) => nodeOf(container, contents.file))
+    .filter(isKafka);
+  const all = membersOf(defined, contents).map((node) => withScriptLines(node, contents));
   const [nodes = [], ...others] = clustersOf(all, servers);
   const label = (some: readonly KafkaNode[]) => some.map(({ name }) => name).join("+");
   contents.warnOtherClusters(label(nodes), others.map(label));
-  const foreign = others.flat().flatMap(({ container }) => container.hosts);
-  for (const { settings, container } of all) {
+  const addresses = addressesOf(nodes, others.flat(), servers, services);
+  for (const { settings, container } of [...defined, ...all]) {
     const variables = container.environment.filter(isSettingVariable);
     for (const { line } of [...settings.values(), ...container.mounted, ...variables])
       contents.accounted.add(line);
@@ -99,9 +103,10 @@ export function addContainers<Of extends Container>(
       servers.includes(container) || all.some((node) => node.container === container),
       contents,
     );
-    if (others.flat().some((one) => one.container === container)) continue;
+    if (container.replicas === 0 || others.flat().some((one) => one.container === container))
+      continue;
     const isNode = nodes.some((one) => one.container === container);
-    addCreatedTopics(container.command, container.environment, contents, foreign);
+    addCreatedTopics(container.command, container.environment, contents, addresses);
     if (isNode) addTopicList(container, contents);
     else if (!servers.includes(container)) warnClientSettings(container, contents);
     if (!isNode && !BROKER_IMAGE.test(container.image)) continue;
@@ -137,6 +142,41 @@ export function addContainers<Of extends Container>(
   addNodes(nodes, servers, others.length > 0, contents);
   contents.pools.push(...nodes);
   return nodes;
+}
+
+/** A node that is not started still belongs to the cluster if the others list it as a voter. */
+function membersOf<Node extends KafkaNode>(nodes: readonly Node[], contents: FileContents): Node[] {
+  const voters = nodes
+    .filter(({ replicas }) => replicas > 0)
+    .flatMap(({ settings }) => hostsIn(settings.get("controller.quorum.voters")?.value));
+  return nodes.flatMap((node) => {
+    const { name, line, replicas, roles, container } = node;
+    if (replicas > 0) return [node];
+    if (!container.hosts.some((host) => voters.includes(host))) return [];
+    const text = `the voter ${name} is not started`;
+    if (roles.includes("broker")) contents.warn(line, `${text}, but only an audit keeps it down`);
+    else contents.unknown(ANYTHING, line, `${text}, but runs in this trial`);
+    return [{ ...node, replicas: 1, isDown: true }];
+  });
+}
+
+function addressesOf(
+  nodes: readonly KafkaNode[],
+  others: readonly KafkaNode[],
+  servers: readonly Container[],
+  services: readonly string[],
+): Addresses {
+  const own = nodes.flatMap((node) => [node.container, ...serversOf(node, servers)]);
+  const named = nodes.flatMap(({ settings }) =>
+    ["advertised.listeners", "zookeeper.connect"].flatMap((name) =>
+      hostsIn(settings.get(name)?.value),
+    ),
+  );
+  return {
+    own: [...named, ...own.flatMap(({ hosts }) => hosts)],
+    services: [...services, ...own.flatMap((container) => container.services ?? [])],
+    foreign: others.flatMap(({ container }) => container.hosts),
+  };
 }
 
 /** A job on one of Kafka's images is read if each of its commands is. */
@@ -339,17 +379,12 @@ function overridesIn({ command, environment }: Container): Entry[] {
     ([, name = "", value = ""]) =>
       meaningOf(name, "broker") !== null && !(IDENTITY.test(name) && value.includes("$")),
   );
+  const parsed = new ShellScript(script);
   return [...written, ...flags].map(({ 1: name = "", 2: value = "", index }) => ({
     name,
-    value: isConditional(script, index) && !IDENTITY.test(name) ? "$(conditional)" : value,
+    value: parsed.isConditional(index) && !IDENTITY.test(name) ? "$(conditional)" : value,
     line: command.line,
   }));
-}
-
-function hostsIn(list: string | undefined): string[] {
-  return [...(list ?? "").matchAll(/([\w.-]+):\d+(?::\d+)*(?:;\d+)?/g)].map(
-    ([, host = ""]) => host,
-  );
 }
 
 function ensembleOf({ environment }: Container): string[] {
@@ -454,6 +489,8 @@ function addNodes(
       ...shape.filter(({ key }) => key === "cluster.combined" || (key !== size.key && voters)),
     );
   }
+  if (first?.rack && Number(shape[0]?.value) > totalOf(brokersOf(nodes)))
+    contents.unknown(RACKS, null, "the racks of the brokers that this file lacks are not known");
   contents.shape.push(...shape);
   contents.notes.push(...notes);
   if (nodes.some(({ settings }) => settings.has("process.roles"))) return;

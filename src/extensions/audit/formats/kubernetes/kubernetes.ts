@@ -24,6 +24,8 @@ export const WORKLOADS = [
   "Job",
   "Pod",
 ];
+/** What operators append to a cluster's name to name its Services. */
+const OPERATOR_SERVICES = ["", "-kafka-bootstrap", "-kafka-brokers"];
 /** Stands for a value that only the running pod knows. */
 const COMPUTED = "$(computed)";
 
@@ -34,8 +36,14 @@ export function addWorkloads(resources: readonly Tree[], contents: FileContents)
   const maps = new Map(
     ofKind("ConfigMap").map((one) => [textAt(one, "metadata", "name"), at(one, "data")]),
   );
-  const containers = ofKind(...WORKLOADS).flatMap((one, i) => containersOf(one, i, maps));
-  const nodes = addContainers(containers, contents);
+  const containers = ofKind(...WORKLOADS).flatMap((workload, i) => {
+    const services = servicesOf(workload, ofKind("Service"));
+    return containersOf(workload, i, maps).map((container) => ({ ...container, services }));
+  });
+  const ofOperators = ofKind("Kafka").flatMap((kafka) =>
+    OPERATOR_SERVICES.map((suffix) => textAt(kafka, "metadata", "name") + suffix),
+  );
+  const nodes = addContainers(containers, contents, ofOperators);
   for (const node of nodes) {
     const { container, roles, line } = node;
     if (roles.includes("broker")) {
@@ -47,6 +55,16 @@ export function addWorkloads(resources: readonly Tree[], contents: FileContents)
   const volatile = containers.find(({ line, isDurable }) => line === servers?.line && !isDurable);
   if (volatile !== undefined) contents.warnEphemeralQuorum(volatile.line);
   return nodes.flatMap(({ container }) => container.used);
+}
+
+function servicesOf(workload: Tree, services: readonly Tree[]): string[] {
+  const labels = at(at(workload, "spec", "template") ?? workload, "metadata", "labels");
+  const selecting = services.filter((service) => {
+    const selector = fieldsOf(at(service, "spec", "selector"));
+    return selector.length > 0 && selector.every(([key, { text }]) => textAt(labels, key) === text);
+  });
+  const names = selecting.map((service) => textAt(service, "metadata", "name"));
+  return [...names, textAt(workload, "spec", "serviceName")].flatMap((name) => name ?? []);
 }
 
 function containersOf(resource: Tree, index: number, maps: Maps): PodContainer[] {

@@ -6,12 +6,26 @@ import type { Placed } from "../names/owners.ts";
 import { nodesOf, type Pool } from "../pools.ts";
 import { readProperties } from "../text/properties.ts";
 import { at, fieldsOf, itemsOf, leavesOf, type Tree, textAt } from "../text/tree.ts";
-import { ANYTHING, BROKER_SETTINGS, MORE_TOPICS, unknownSetting } from "../unknown.ts";
+import {
+  ANYTHING,
+  BROKER_SETTINGS,
+  MORE_TOPICS,
+  topicExists,
+  topicSettings,
+  unknownSetting,
+} from "../unknown.ts";
 import { addDefaultRelease, allowedByStrimzi } from "./strimzi.ts";
 
 const nameOf = (resource: Tree | undefined) => textAt(resource, "metadata", "name");
 const apiOf = (resource: Tree) => textAt(resource, "apiVersion") ?? "";
 const isConfluent = (resource: Tree) => apiOf(resource).startsWith("platform.confluent.io/");
+
+/** With any other value of these annotations, the operator does not apply a topic's resource. */
+const RECONCILED = {
+  "strimzi.io/managed": "true",
+  "strimzi.io/pause-reconciliation": "false",
+  "platform.confluent.io/block-reconcile": "false",
+};
 
 const NO_POOLS =
   "the node pools are in another file. List it too, or their size and storage are assumed";
@@ -124,6 +138,20 @@ function addTopic(resource: Tree, contents: FileContents): void {
     at(spec, "replicas") ?? at(spec, "replicationFactor"),
   );
   addSettings(at(spec, "config") ?? at(spec, "configs"), { place: "topic", topic }, contents);
+  for (const [name, usual] of Object.entries(RECONCILED)) {
+    const annotation = at(resource, "metadata", "annotations", name);
+    if (annotation === undefined || annotation.text === usual) continue;
+    const keys = [
+      ...topicExists(topic).keys,
+      `topics[${topic}].replicationFactor`,
+      ...topicSettings(topic).keys,
+    ];
+    contents.unknown(
+      { keys },
+      annotation.line,
+      `${topic} may differ from its resource, because of ${name}`,
+    );
+  }
 }
 
 function addStrimziCluster(

@@ -4,6 +4,7 @@ import { BROKER_RANGES } from "../../../../scenario/settings/setting-ranges.ts";
 import { groupBy } from "../../../../util/group-by.ts";
 import { plural } from "../../../../util/numbers.ts";
 import type { FileContents } from "../contents.ts";
+import { SOME_RACKS_WARNING } from "../deployment.ts";
 import { addNodeSettings, type ConfiguredNode } from "../node-settings.ts";
 import { nodesOf } from "../pools.ts";
 import { listed } from "../text/listed.ts";
@@ -80,6 +81,8 @@ function addNodes(
   contents: FileContents,
 ): void {
   const configs = new Map(brokers.map(({ id, config }) => [id, config]));
+  // Otherwise, `addRacks` records them.
+  const lacksRacks = brokers.some(({ rack }) => rack === null);
   const minima = new Set(
     brokers.flatMap(({ config }) => (isUnread(config) ? [] : config["min.insync.replicas"])),
   );
@@ -90,8 +93,10 @@ function addNodes(
     ];
     const settings = new Map(entriesOf(configs.get(id) ?? {}).map((entry) => [entry.name, entry]));
     const minIsr = Number(settings.get("min.insync.replicas")?.value);
+    const rack = brokers.find((broker) => broker.id === id)?.rack;
     return {
       id,
+      ...(lacksRacks && typeof rack === "string" && { rack }),
       name: `${roles[0]} ${id}`,
       roles,
       settings,
@@ -122,7 +127,7 @@ function addRacks(
   );
   if (racks.size === 0) return;
   if (brokers.some(({ rack }) => rack === null)) {
-    contents.unknown(RACKS, null, "only some brokers have a rack, so this trial has none");
+    contents.unknown(RACKS, null, SOME_RACKS_WARNING);
     return;
   }
   for (const { id, rack } of brokers) {

@@ -30,6 +30,10 @@ export interface Block {
   readonly blocks: readonly Block[];
 }
 
+export interface HclFile extends Block {
+  readonly file: string;
+}
+
 /** Returns a scope with additional names. */
 export function within(scope: Scope, bound: ReadonlyMap<string, Tree>): Scope {
   return {
@@ -46,8 +50,8 @@ export function within(scope: Scope, bound: ReadonlyMap<string, Tree>): Scope {
 type Lines = "none" | "attribute" | "origin";
 
 /** Throws ScenarioError. */
-export function parseHcl(text: string, file: string, lines: Lines): Block {
-  return new Parser(text, file, lines).body([], /$/y);
+export function parseHcl(text: string, file: string, lines: Lines): HclFile {
+  return { ...new Parser(text, file, lines).body([], /$/y), file };
 }
 
 /** Parses a file for `templatefile`. Throws ScenarioError. */

@@ -3,7 +3,15 @@
 import { ScenarioError } from "../../../../scenario/scenario-error.ts";
 import { type FileContents, type Neighbors, pathFrom, pathIn } from "../contents.ts";
 import { fieldsOf, type Tree, withLines, yamlTrees } from "../text/tree.ts";
-import { type Block, type Expression, parseHcl, parseTemplate, type Scope, within } from "./hcl.ts";
+import {
+  type Block,
+  type Expression,
+  type HclFile,
+  parseHcl,
+  parseTemplate,
+  type Scope,
+  within,
+} from "./hcl.ts";
 import {
   COMPUTED,
   call,
@@ -17,6 +25,7 @@ import {
   scalar,
   UNKNOWN,
 } from "./hcl-values.ts";
+import { mergedBlocks } from "./override-files.ts";
 
 /** One instance of a resource, or one call of a module whose source is not available. */
 export interface Instance {
@@ -48,7 +57,7 @@ export function filesIn(
   isWanted: (name: string) => boolean,
   neighbors: Neighbors,
   include?: Files["include"],
-): Block[] {
+): HclFile[] {
   return neighbors
     .list(folder)
     .filter(isWanted)
@@ -100,12 +109,12 @@ export class Module implements Scope {
   readonly #known = new Map<string, Tree>();
 
   constructor(
-    files: readonly Block[],
+    files: readonly HclFile[],
     inputs: ReadonlyMap<string, Tree>,
     folder: string,
     others: Files,
   ) {
-    this.#blocks = files.flatMap(({ blocks }) => blocks);
+    this.#blocks = mergedBlocks(files);
     this.#inputs = inputs;
     this.#folder = folder;
     this.#files = others;

@@ -21,13 +21,14 @@ import {
 } from "../unknown.ts";
 import { parseHcl } from "./hcl.ts";
 import { COMPUTED, isNull } from "./hcl-values.ts";
+import { OVERRIDE_FILE } from "./override-files.ts";
 import { filesIn, type Instance, Module } from "./terraform-module.ts";
 
 const TOPIC = /(^|_)(kafka|msk)_topic$/;
 /** Providers' clusters whose size and settings are not read. */
 const OTHER_CLUSTER = /kafka_(cluster|instance)$|msk_serverless_cluster$/;
 const CONFIGURATION = /^(aws_msk_configuration|confluent_kafka_cluster_config)$/;
-const UNREAD_FILE = /\.tf(vars)?\.json$|(^|_)override\.tf$/;
+const UNREAD_FILE = /\.tf(vars)?\.json$/;
 const AUTOMATIC_VALUES = /^terraform\.tfvars$|\.auto\.tfvars$/;
 const BROKER_COUNT =
   /^(\w+_)?(num(ber)?(_of)?_\w*(brokers?|nodes|instances)|brokers?_(nodes?_)?(count|number)|broker_nodes)$/;
@@ -145,7 +146,11 @@ function warnUnread(
   clusters: readonly Instance[],
   contents: FileContents,
 ): void {
-  for (const name of contents.neighbors.list(".").filter((file) => UNREAD_FILE.test(file)))
+  const { neighbors } = contents;
+  const isUnread = (file: string): boolean =>
+    UNREAD_FILE.test(file) ||
+    (OVERRIDE_FILE.test(file) && filesIn(".", (name) => name === file, neighbors).length === 0);
+  for (const name of neighbors.list(".").filter(isUnread))
     if (all.some((instance) => isCluster(instance) || TOPIC.test(instance.type)))
       contents.unknown(ANYTHING, null, `Terraform also applies ${name}, but this audit does not`);
   for (const instance of all) {

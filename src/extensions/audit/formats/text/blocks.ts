@@ -1,4 +1,4 @@
-/** Finds the parts of a template or a script that apply only under a condition, or in a loop. */
+/** Finds the parts of a template that apply only under a condition, or in a loop. */
 
 import { anyOf } from "../../../../scenario/settings/names/patterns.ts";
 
@@ -25,17 +25,4 @@ export function linesInBlocks(rows: readonly string[]): Set<number> {
     }
   });
   return lines;
-}
-
-const KEYWORD =
-  /(?<=^|[;&|({\n]|\b(?:then|else|do)\s|-\w*c\s+["']?)[ \t]*(?:(if|case|for|while|until)\s|(?:fi|esac|done)\b)/g;
-const GUARDED = /(\|\||(\s\]\]?|\b(test|grep)\s[^;\n&]*)\s*&&)\s*(\{[^}]*|[^;\n]*)$/;
-
-/** True if a shell script may not run what is at this position. */
-export function isConditional(script: string, position: number): boolean {
-  const before = script.slice(0, position);
-  let depth = 0;
-  for (const [, opening] of before.matchAll(KEYWORD))
-    depth = Math.max(0, depth + (opening ? 1 : -1));
-  return depth > 0 || GUARDED.test(before.replace(/\|\|\s*(true|exit \d)/g, ""));
 }

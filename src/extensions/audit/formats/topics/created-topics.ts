@@ -1,20 +1,21 @@
 /** Reads the topics that a setup job creates, from `kafka-topics --create` and `KAFKA_CREATE_TOPICS`. */
 
 import { anyOf } from "../../../../scenario/settings/names/patterns.ts";
+import { type Addresses, destinationOf } from "../containers/addresses.ts";
 import { type FileContents, TOPIC_NAME } from "../contents.ts";
-import { isConditional } from "../text/blocks.ts";
 import type { Entry } from "../text/properties.ts";
 import { MORE_TOPICS, topicExists, topicSettings, unknownSetting } from "../unknown.ts";
 import { expanded, plainScript, unrolled, variablesIn } from "./shell.ts";
+import { type ShellCommand, ShellScript } from "./shell-syntax.ts";
 
-const SEPARATOR = /[;&|\n]|(?=kafka-(?:topics|configs))/;
-/** The words that come before a command's name. */
-const PREFIX =
-  /^([\s"'({!]+|(\S*\/)?(ba|a)?sh\s+(-\w+\s+)*|(if|elif|then|else|while|until|do|exec)\b|\w+=(\$\(|"[^"]*"|\([^)]*\)|\S*)|\$\(|\S*\/)*/;
+const TOOL = /^(\S*\/)?kafka-(topics|configs)(\.sh)?$/;
+const CHANGES_TOPICS = /kafka-(?:topics|configs).*?--(?:create|alter)\b/g;
+/** What comes before a command's name. */
+const PREFIX = /^(exec )?((\S*\/)?(ba|a)?sh (-\w+ )*)?(\S*\/)?/;
 /** These change neither brokers nor topics, or are read. */
 const KNOWN_COMMAND = anyOf(
   String.raw`^(echo|printf|sleep|tail|cat|grep|nc|cub|set|export|cd|chmod|chown|mkdir|wc|test|true|exit|break|wait)\b
-  ^(for|done|fi|case|esac)\b ^[^a-z$]*$ ^[[>\d] ^kafka-(topics|configs|acls|storage|console|consumer|producer|broker-api|cluster)`,
+  ^[^a-z$]*$ ^[[>\d] ^kafka-(topics|configs|acls|storage|console|consumer|producer|broker-api|cluster)`,
   "i",
 );
 
@@ -30,32 +31,68 @@ export function unreadCommands(
   environment: readonly Entry[],
   included: readonly string[],
 ): string[] {
-  return flattened(script, environment)
-    .split(SEPARATOR)
-    .map((command) => command.replace(PREFIX, ""))
+  return new ShellScript(flattened(script, environment)).commands
+    .map(({ words }) => words.join(" ").replace(PREFIX, ""))
     .filter(
       (command) =>
         !KNOWN_COMMAND.test(command) && !included.some((name) => command.startsWith(name)),
     );
 }
 
-/** `foreign` are the hosts of other clusters, whose topics are skipped. */
+function prints({ words: [name] }: ShellCommand): boolean {
+  return name === "echo" || name === "printf";
+}
+
+function runsTool(command: ShellCommand): boolean {
+  return (
+    !prints(command) &&
+    command.words.some((word) => TOOL.test(word) || word === "--create" || word === "--alter")
+  );
+}
+
+/** Returns the calls of Kafka's tools. One that is only text is unknown, unless it is just printed. */
+function toolCalls(
+  text: string,
+  line: number,
+  contents: FileContents,
+): { command: string; isConditional: boolean }[] {
+  const script = new ShellScript(text);
+  const understood = script.commands.filter(
+    (command) =>
+      runsTool(command) || command.words.length === 0 || (prints(command) && !command.isCaptured),
+  );
+  const isHidden = [...text.matchAll(CHANGES_TOPICS)].some(
+    ({ index }) => !understood.some(({ pos, end }) => pos <= index && index < end),
+  );
+  if (isHidden || understood.some(({ words }) => words[0] === "xargs"))
+    contents.unknown(
+      MORE_TOPICS,
+      line,
+      "this script builds commands for topics, which are not applied",
+    );
+  return understood.filter(runsTool).flatMap(({ words, pos }) =>
+    words
+      .join(" ")
+      .split(/(?=kafka-(?:topics|configs))/)
+      .map((command) => ({ command, isConditional: script.isConditional(pos) })),
+  );
+}
+
 export function addCreatedTopics(
   script: Entry,
   environment: readonly Entry[],
   contents: FileContents,
-  foreign: readonly string[] = [],
+  addresses: Addresses,
 ): void {
   const { line } = script;
   const text = flattened(script, environment);
   const created = new Map<string, string>();
-  let position = 0;
-  for (const command of text.split(SEPARATOR)) {
-    position = text.indexOf(command, position) + command.length;
+  for (const { command, isConditional } of toolCalls(text, line, contents)) {
     const words = command.replace(/["'\\]/g, "").split(/\s+|(?<=(?:^|\s)--[\w-]+)=/);
     const after = (flag: string) => words.filter((_, i) => words[i - 1] === flag);
     const [address = ""] = [...after("--bootstrap-server"), ...after("--zookeeper")];
-    if (foreign.includes(address.replace(/:.*/, ""))) continue;
+    const destination = destinationOf(address, addresses);
+    if (destination === "other") continue;
     const isAltering = words.includes("--alter") && !/SCRAM|users|clients/.test(command);
     if (isAltering || words.includes("--replica-assignment")) {
       contents.unknown(
@@ -72,8 +109,8 @@ export function addCreatedTopics(
     const isTool = command.startsWith("kafka-topics");
     if (isTool && hasHiddenFlags && !/--(list|describe)/.test(command))
       contents.warnComputed(line, "a part of this command", MORE_TOPICS);
-    if (!words.includes("--create") || (topic === undefined && !isTool)) continue;
-    if (topic === undefined || !TOPIC_NAME.test(topic)) {
+    if (!words.includes("--create") || topic === undefined) continue;
+    if (!TOPIC_NAME.test(topic)) {
       contents.unknown(
         MORE_TOPICS,
         line,
@@ -86,7 +123,13 @@ export function addCreatedTopics(
       lines.find((one) => contents.row(one).includes(word)) ?? lines[0] ?? line;
     const size = (flag: string) => after(flag).map((text) => ({ text, line: lineOf(flag) }))[0];
     contents.addTopic(topic, lineOf("--topic"), size("--partitions"), size("--replication-factor"));
-    if (isConditional(text, position))
+    if (destination === "unknown")
+      contents.unknown(
+        topicExists(topic),
+        line,
+        `${topic} is created on ${address}, which may be another cluster`,
+      );
+    else if (isConditional)
       contents.unknown(topicExists(topic), line, `${topic} is created only under a condition`);
     const settings = after("--config").join();
     if ((created.get(topic) ?? settings) !== settings)

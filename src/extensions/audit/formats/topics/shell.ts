@@ -1,7 +1,7 @@
 /** Follows the variables and `for` loops of a shell script, as far as they are constant. */
 
-import { isConditional } from "../text/blocks.ts";
 import type { Entry } from "../text/properties.ts";
+import { ShellScript, withoutLauncher } from "./shell-syntax.ts";
 
 export interface ShellVariable extends Entry {
   readonly isExported?: boolean;
@@ -12,9 +12,11 @@ const ASSIGNMENT =
 const REFERENCE = /\$\{(\w+)(?:\[[@*]\])?(?::?-([^}$]*))?\}|\$(\w+)|\$\(([A-Z_]\w*)\)/g;
 const LOOP = /\bfor +(\w+) +in +([^;\n]*)[;\s]+do\b((?:(?!\bdo\b)[\s\S])*?)\bdone\b/g;
 
-/** Removes comments, and joins continued lines. */
+/** Removes `sh -c` and comments, and joins continued lines. */
 export function plainScript(script: string): string {
-  return script.replace(/^[ \t]*#.*$/gm, "").replace(/\\[ \t]*\n|\\ /g, " ");
+  // A here-document has comments too, although not for the shell.
+  const text = withoutLauncher(script).replace(/^[ \t]*#.*$/gm, "");
+  return new ShellScript(text).withoutComments().replace(/\\[ \t]*\n|\\ /g, " ");
 }
 
 /** Returns the environment, followed by the variables that the script assigns. */
@@ -22,10 +24,11 @@ export function variablesIn(script: Entry, environment: readonly Entry[]): Shell
   const variables: ShellVariable[] = [...environment];
   const assigned = new Set<string>();
   const plain = plainScript(script.value);
+  const parsed = new ShellScript(plain);
   for (const { 1: exported, 2: name = "", 3: text = "", index } of plain.matchAll(ASSIGNMENT)) {
     const value = expanded(text.replace(/^\(|\)$|["']/g, "").replace(/\s+/g, " "), variables);
     // A variable that is assigned twice or under a condition depends on the script's control flow.
-    const known = assigned.has(name) || isConditional(plain, index + 1) ? `$${name}` : value;
+    const known = assigned.has(name) || parsed.isConditional(index + 1) ? `$${name}` : value;
     variables.push({ name, value: known, line: script.line, isExported: exported !== undefined });
     assigned.add(name);
   }
@@ -45,6 +48,7 @@ export function unrolled(script: string): string {
   return script.replace(LOOP, (whole, name: string, list: string, body: string) => {
     if (/[$`*{]/.test(list)) return whole;
     const words = list.replace(/["']/g, "").trim().split(/\s+/);
-    return words.map((value) => expanded(body, [{ name, value, line: 0 }])).join("\n");
+    const bodies = words.map((value) => expanded(body, [{ name, value, line: 0 }]));
+    return `{ ${bodies.join("\n")}\n}`;
   });
 }

@@ -1,6 +1,9 @@
 /** Reads the output of `kafka-topics --describe`. */
 
+import { ScenarioError } from "../../../../scenario/scenario-error.ts";
 import type { FileContents } from "../contents.ts";
+import { listed } from "../text/listed.ts";
+import { MORE_TOPICS } from "../unknown.ts";
 import type { PartitionState } from "./partition-state.ts";
 import { adaptReportedSettings } from "./reported.ts";
 
@@ -14,6 +17,10 @@ const TOPIC_OR_PARTITION = new RegExp(
   "g",
 );
 
+const PARTITION_LINE = /^[ \t]*Topic:\s*\S+\s+Partition:\s*\d+\s+Leader:/m;
+export const ONLY_PARTITIONS =
+  "has partitions without their topics' sizes and settings, as with --under-replicated-partitions. Run kafka-topics --describe without such a filter";
+
 /** If more ids than this are unused, the ids are labels such as 11 or 1001, and not positions. */
 const UNUSED_IDS_MAX = 6;
 
@@ -24,6 +31,7 @@ interface Header {
 }
 
 export function isTopicDescription(text: string): boolean {
+  if (PARTITION_LINE.test(text)) return true;
   return text.includes("PartitionCount") && text.split("\n").some((line) => TOPIC_LINE.test(line));
 }
 
@@ -43,6 +51,8 @@ export function addTopicDescription(text: string, isAudit: boolean, contents: Fi
       if (name !== undefined) contents.entries.push({ name, value, line, place: "topic", topic });
     }
   });
+  if (headers.size === 0 && !isAudit)
+    throw new ScenarioError(contents.file, null, "", ONLY_PARTITIONS);
   addAssignments(text, headers, contents);
   adaptReportedSettings(contents);
   const behind = [...contents.assignments.values()]
@@ -63,6 +73,9 @@ function addAssignments(
   contents: FileContents,
 ): void {
   const topics = partitionsIn(text);
+  const unread = [...topics.keys()].filter((topic) => !headers.has(topic));
+  if (unread.length > 0)
+    contents.unknown(MORE_TOPICS, null, `${ONLY_PARTITIONS}, to include ${listed(unread)}`);
   const ids = [...new Set([...topics.values()].flat().flatMap(({ replicas }) => replicas))].sort(
     (a, b) => a - b,
   );
