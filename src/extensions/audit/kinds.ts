@@ -30,9 +30,9 @@ export interface TopicKind {
   /** The replicas that are out of sync, if they make a difference. */
   readonly lagging: readonly Broker[];
   readonly down: readonly Broker[];
-  /** Each way in which such a partition can be placed and led, worst first. */
+  /** Each way in which such a partition can be placed and led, with the most controllers first. */
   readonly placements: readonly Replicas[];
-  /** Like `placements`, but as bad as Kafka could make them if the brokers' zones are not known. */
+  /** Like `placements`, but the most crowded first, and as bad as Kafka could make them in unknown zones. */
   readonly zonePlacements: readonly Replicas[];
 }
 
@@ -107,7 +107,11 @@ function kindOf(members: readonly [Member, ...Member[]], system: System): TopicK
   // The plainest topic stands for the others, so that no unusual setting speaks for them.
   const oddity = ({ topic }: Member): number =>
     Object.keys(topic.config).filter((key) => key !== MIN_ISR && key !== UNCLEAN).length;
-  const first = members.reduce((best, member) => (oddity(member) < oddity(best) ? member : best));
+  // A topic that no change has moved comes next, because its trials have already run.
+  const moved = ({ topic }: Member): number => Number(topic.states === undefined);
+  const first = members.reduce((best, member) =>
+    (oddity(member) - oddity(best) || moved(member) - moved(best)) < 0 ? member : best,
+  );
   const { topic, inSync } = first;
   const [, ...others] = distinctBy([first, ...members], (member) => member.topic.name);
   // A fault cannot hold back a single replica, so each gets a broker of its own.
@@ -117,7 +121,7 @@ function kindOf(members: readonly [Member, ...Member[]], system: System): TopicK
   });
   const placementsIf = (isKnown: (topic: Topic) => boolean): Replicas[] =>
     inSync === 0 ? [[standIn()]] : placementsOf(members, isKnown, system);
-  const zonePlacements = placementsIf(({ assignment }) => assignment !== null);
+  const inZones = placementsIf(({ assignment }) => assignment !== null);
   const lacksOnlyZones =
     system.deployment.isLive && members.some((member) => member.topic.assignment === null);
   return {
@@ -125,10 +129,8 @@ function kindOf(members: readonly [Member, ...Member[]], system: System): TopicK
     inSync,
     lagging: first.lagging.map(standIn),
     down: first.down.map((broker) => ({ ...standIn(broker), isDown: true })),
-    placements: lacksOnlyZones
-      ? placementsIf(({ states }) => states !== undefined)
-      : zonePlacements,
-    zonePlacements,
+    placements: lacksOnlyZones ? placementsIf(({ states }) => states !== undefined) : inZones,
+    zonePlacements: inZones.toSorted((a, b) => besideLeader(b) - besideLeader(a)),
   };
 }
 
@@ -193,8 +195,7 @@ function placementsOf(
   const keyOf = (replicas: Replicas): string => replicas.map(classOf).join();
   const voters = (replicas: Replicas): number => replicas.filter((one) => one.isController).length;
   return distinctBy([...led, ...possible], keyOf).sort(
-    (a, b) =>
-      besideLeader(b) - besideLeader(a) || voters(b) - voters(a) || (keyOf(a) < keyOf(b) ? -1 : 1),
+    (a, b) => voters(b) - voters(a) || (keyOf(a) < keyOf(b) ? -1 : 1),
   );
 }
 
