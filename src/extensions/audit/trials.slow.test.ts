@@ -1,7 +1,9 @@
 /** Tests that short faults, like long ones, separate an outage that ends by itself from one that does not. */
+
 import { expect, test } from "vitest";
 import { inlineRunner } from "../../campaign/workers/runners.ts";
 import { runAudit } from "./audit.ts";
+import { gateOf } from "./gate.ts";
 import { INCIDENTS } from "./incidents.ts";
 import { systemIn } from "./testing/memory-disk.ts";
 import { timingOf } from "./timing.ts";
@@ -54,4 +56,18 @@ test("logs outside the volume are moved, even if no incident shows a gain", asyn
   expect(recommended.edits).toMatchObject([
     { spelling: "KAFKA_LOG_DIRS", value: "/data/kafka-logs" },
   ]);
+});
+
+test("an unsafe reading that accepts no write does not show that nothing can be lost", async () => {
+  const broker = {
+    "compose.yaml":
+      "services: { k: { image: confluentinc/cp-kafka:7.6.0, scale: 3, environment: [KAFKA_ZOOKEEPER_CONNECT=z:1] } }",
+  };
+  const impactsWith = async (factor) =>
+    new Map([[INCIDENTS[0], await impact(INCIDENTS[0].name, factor, 2, broker)]]);
+  const audit = { system: { guesses: [] }, impacts: await impactsWith(3) };
+  const ifUnsafe = await impactsWith(1);
+  expect(ifUnsafe.get(INCIDENTS[0]).worst.trial.outcome.acknowledged).toBe(0);
+  expect(gateOf([{ of: "loss" }], audit).isOpen).toBe(false);
+  expect(gateOf([{ of: "loss" }], { ...audit, ifUnsafe }).isOpen).toBe(true);
 });

@@ -160,10 +160,13 @@ function addSetting(
 
 /** Returns the lines of the command that creates `topic`, in a script that starts at `start`. */
 function linesOfCommand(topic: string, start: number, contents: FileContents): number[] {
-  const nameIn = (row: string) => /--topic[\s=",']+([^\s"';,]+)/.exec(row)?.[1];
+  const namesIn = (row: string): string[] =>
+    [...row.matchAll(/--topic[\s=",']+([^\s"';,]+)/g)].map(([, name = ""]) => name);
   const found =
-    contents.lineWith((row) => nameIn(row) === topic && !/--(describe|delete)/.test(row), start) ??
-    contents.lineWith((row) => nameIn(row)?.includes("$") === true, start);
+    contents.lineWith(
+      (row) => namesIn(row).includes(topic) && !/--(describe|delete)/.test(row),
+      start,
+    ) ?? contents.lineWith((row) => namesIn(row).some((name) => name.includes("$")), start);
   if (found === undefined) return [];
   const continues = (line: number): boolean =>
     /\\\s*$/.test(contents.row(line - 1)) || /^\s*--/.test(contents.row(line));
