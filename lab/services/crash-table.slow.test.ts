@@ -237,6 +237,36 @@ describe("the comparison with a twin", () => {
     expect(result.status, result.why).toBe(status);
   });
 
+  test("finds a failed GET that was ignored", () => {
+    const place = "GET http://bank/rate";
+    const work =
+      'await send({ id, rate: await (await fetch("http://bank/rate")).text() }); await commit()';
+    const { violations } = run(work, "shop.call-get-http-bank-rate.error", {
+      compare: {},
+      http: { answers: { [place]: "200 7" } },
+      effects: {
+        readers: { shop: ["orders"] },
+        steps: [{ application: "shop", kind: "call", place }],
+      },
+    });
+    expect(violations[0].observed).toContain("done.value.rate");
+  });
+
+  test.for([
+    ["postgres", "embedded", 'new (require("pg").Pool)({ host: "postgres", user: "postgres" })'],
+    ["mysql", "real", 'require("mysql2/promise").createPool("mysql://root@mysql/shop")'],
+  ])("allows a gap in a sequence of %s", { timeout: 400_000 }, ([kind, engine, pool], { skip }) => {
+    skip(engine === "real" && isMissing(kind));
+    const schema = join(folder.path, "numbered.sql");
+    writeFileSync(schema, "create table numbered (n serial, id varchar(40) unique);");
+    const work = `await (globalThis.pool ??= ${pool}).query("insert into numbered (id) values ('" + id + "')")
+      .catch(() => {}); await send(id)`;
+    const services = [{ [kind]: "latest", engine, database: "shop", init: [schema] }];
+    const { status, why, warnings } = compare(work, { services, duration: "5s" });
+    expect(status, why).toBe("passed");
+    expect(warnings.join()).toContain("vary without faults: numbered.n");
+  });
+
   test("gets a mock's first response again for the same idempotency key", () => {
     const work = `const body = JSON.stringify({ idempotencyKey: id });
       await fetch("http://bank/pay", { method: "POST", body }); await send(id)`;

@@ -7,6 +7,10 @@ import { COUNT, type EndState, SHARED } from "./end-state.ts";
 /** What varies for one input may vary for any other, but says nothing about the shared entries. */
 const scopeOf = ({ name, owner }: Difference): string => `${name} ${owner === SHARED}`;
 
+function isAbsence({ path, actual, expected }: Difference): boolean {
+  return path !== COUNT && (actual.length === 0 || expected.length === 0);
+}
+
 function isRenumbered({ actual, expected }: Difference): boolean {
   const hasGap = (value: string): boolean =>
     value.match(/\d+/g)?.some((digits) => Number(digits) >= SEQUENCE_GAP) === true;
@@ -37,6 +41,8 @@ export class Noise {
       this.fields.add(name);
       if (actual.length !== expected.length) this.#counts.add(scopeOf(difference));
       const values = getOrCreate(this.#values, scopeOf(difference), () => new Set<string>());
+      // A field that is named after the date is absent in the control, whatever its value.
+      if (isAbsence(difference)) continue;
       for (const value of [...without(expected, actual), ...without(actual, expected)])
         values.add(value);
     }
@@ -56,6 +62,7 @@ export class Noise {
     const { actual, expected } = difference;
     const values = this.#values.get(scopeOf(difference));
     if (values === undefined) return false;
+    if (isAbsence(difference)) return this.#counts.has(scopeOf(difference));
     const surplus = actual.length - expected.length;
     const hasUsualCount =
       surplus === 0 || (surplus > 0 && expected.length > 0 && mayRepeat(difference));
