@@ -1,6 +1,6 @@
 /**
- * Eight bugs from Kafka's history, and the search that has to find them. Both were fixed before any trial had
- * run on these releases. The bugs were chosen from the commit messages of their fixes.
+ * Eight bugs from Kafka's history, and the search that has to find them. The list and the budget were set before
+ * any trial had run on these releases. The bugs were chosen from the commit messages of their fixes.
  */
 
 export interface HistoricalBug {
