@@ -26,5 +26,11 @@ it("reads nothing at the start that can change during a trial", () => {
   const facts = new Proxy({}, { get: (_, name) => void read.add(name) });
   const observers = new Observers();
   new Waivers(observers, facts, new KafkaShadow(observers));
-  expect([...read].sort()).toEqual(["groupLimit", "streams", "unserved", "writeLimits"]);
+  expect([...read].sort()).toEqual([
+    "clientLibrary",
+    "groupLimit",
+    "streams",
+    "unserved",
+    "writeLimits",
+  ]);
 });

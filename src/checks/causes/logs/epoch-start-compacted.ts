@@ -8,7 +8,12 @@ export const EPOCH_START_COMPACTED = defineCause({
   reason: "compaction hid the start of a leader epoch, so a follower kept diverged records",
   fact: "a follower's log ends with records of an earlier epoch, at offsets where compaction has removed the records of a later one",
   reach: "those offsets",
-  waives: [...LACKS, ...LOGS_DIFFER, "inconsistent-offsets"],
+  // The committed record had been compacted, so no acknowledged write is lost.
+  waives: [
+    ...LACKS.filter((check) => check !== "NoAcknowledgedWriteLost"),
+    ...LOGS_DIFFER,
+    "inconsistent-offsets",
+  ],
   bug: {
     summary:
       "A replica that copies a compacted log can record too late a start for a leader epoch. As leader, it lets a diverged follower keep records that were never committed.",
