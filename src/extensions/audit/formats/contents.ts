@@ -13,6 +13,7 @@ import {
 import type { Installation } from "./kubernetes/installations.ts";
 import type { Placed } from "./names/owners.ts";
 import type { Pool } from "./pools.ts";
+import type { Entry } from "./text/properties.ts";
 import type { Syntaxes } from "./text/syntax.ts";
 import type { Tree } from "./text/tree.ts";
 import type { Variables } from "./text/variables.ts";
@@ -135,8 +136,8 @@ export class FileContents {
   readonly profileKeys = new Set<string>();
   /** The lines that are not applied for a known reason. */
   readonly accounted = new Set<number>();
-  /** Every resource and service, with its line in the merged files. */
-  readonly parts: Omit<AccountedPart, "file">[] = [];
+  /** Every resource and service, with its line in the merged files. An irrelevant one has its values. */
+  readonly parts: (Omit<AccountedPart, "file"> & { readonly values?: readonly Entry[] })[] = [];
   /** The replication factor of each topic, by file and name. */
   readonly #factors = new Map<string, string | undefined>();
   /** Merged files share one sequence of line numbers. Each has the lines after `before`. */

@@ -18,7 +18,13 @@ interface Subject {
 }
 
 const REPLICATED = /^[3-9]$/;
+/** A connector creates topics with settings of its own, whatever the brokers' defaults are. */
+const CONNECTOR_TOPICS: Subject = {
+  name: /(topic.creation|deadletterqueue).*(factor|insync.replicas|election.enable)$/i,
+  key: "topics",
+};
 const SUBJECTS: readonly Subject[] = [
+  CONNECTOR_TOPICS,
   {
     name: /state.?log.?min.?isr$/i,
     safe: /^2$/,
@@ -65,7 +71,10 @@ const OF_OTHER_SERVER = anyOf(
   checkpoint heartbeat syncs sample`,
   "i",
 );
-const SETTING_NAME = /(?<![\w.${-])(\w*KAFKA_\w+|[a-z]+(\.[a-z]+)+)(?=["']?\s*([=:]|$))/g;
+const SETTING_NAME =
+  /(?<![\w.${-])(\w*KAFKA_\w+|(CONNECT|KSQL)_(PRODUCER|CONSUMER)_\w+|[a-z]+(\.[a-z]+)+)(?=["']?\s*([=:]|$))/g;
+const SETTING_PREFIX =
+  /^(\w*?KAFKA|CONNECT|KSQL)_+((CFG|PRODUCER|CONSUMER|PROPERTIES)_)*|^(producer|consumer)\.override\./;
 const OWNERS = ["producer", "consumer", "broker", "topic"] as const;
 const VALUE_ROW = /^\s*value(:.*)/;
 const RACK = /broker[._]rack\b|RACK_COMMAND/i;
@@ -96,7 +105,7 @@ export function mentionsIn(rows: readonly string[]): Mention[] {
 /** Returns what these mentions leave open if they are not applied. */
 export function unknownsOf(mentions: readonly Mention[]): Unknown[] {
   const unsafe = mentions.filter(
-    ({ name, value, subject }) => !subject.safe?.test(value) && !OF_OTHER_SERVER.test(name),
+    (mention) => !mention.subject.safe?.test(mention.value) && !staysInOtherServer(mention),
   );
   const keys = [...new Set(unsafe.map(({ subject }) => subject.key))];
   // A snapshot settles only those of the cluster.
@@ -104,13 +113,29 @@ export function unknownsOf(mentions: readonly Mention[]): Unknown[] {
   return [ANYTHING, ...groups.map((own) => ({ keys: own }))];
 }
 
-/** Such a mention is bounded by the readings of its own setting. */
-function isOfProducer({ subject, value }: Mention): boolean {
-  return subject.key.startsWith("producers") && !subject.safe?.test(value);
+/** Such a mention leaves only its own key open. */
+export function isBounded({ subject, value }: Mention): boolean {
+  return (
+    subject === CONNECTOR_TOPICS ||
+    (subject.key.startsWith("producers") && !subject.safe?.test(value))
+  );
 }
 
-/** Call this after a file has been read. `hasVariables` is true if its format passes values on under other names. */
-export function addUnreadMentions(contents: FileContents, hasVariables: boolean): void {
+/** Like `unknownsOf`, but leaves the rest of the system certain if every mention is bounded. */
+export function narrowUnknownsOf(mentions: readonly Mention[]): Unknown[] {
+  return unknownsOf(mentions).filter(({ keys }) => keys.length > 0 || !mentions.every(isBounded));
+}
+
+/** Another server's producers and connectors write the user's records, so their settings do matter. */
+function staysInOtherServer(mention: Mention): boolean {
+  return OF_OTHER_SERVER.test(mention.name) && !isBounded(mention);
+}
+
+/**
+ * Call this after a file has been read. `hasVariables` is true if its format passes values on under other
+ * names. Returns the lines whose settings became unknown.
+ */
+export function addUnreadMentions(contents: FileContents, hasVariables: boolean): number[] {
   const { entries, shape, rows, accounted } = contents;
   const lines = new Set([...accounted, ...[...entries, ...shape].map(({ line }) => line)]);
   const all = mentionsIn(rows);
@@ -122,7 +147,10 @@ export function addUnreadMentions(contents: FileContents, hasVariables: boolean)
   const isExplained = (mention: Mention): boolean =>
     lines.has(mention.line) ||
     (lines.has(mention.line + 1) && VALUE_ROW.test(contents.row(mention.line + 1))) ||
-    (hasVariables && /factor/i.test(mention.name) && hasTopics) ||
+    (hasVariables &&
+      mention.subject !== CONNECTOR_TOPICS &&
+      /factor/i.test(mention.name) &&
+      hasTopics) ||
     read.some(
       (other) =>
         (hasVariables && other.subject === mention.subject) ||
@@ -132,44 +160,52 @@ export function addUnreadMentions(contents: FileContents, hasVariables: boolean)
             other.value === "" ||
             fileOf(other) !== fileOf(mention))),
     );
-  const unread = groupBy(
-    all.filter((one) => !isExplained(one)),
-    (one) => `${fileOf(one)} ${OF_OTHER_SERVER.test(one.name)}`,
-  );
-  for (const own of unread.values()) {
-    const [{ line, name }] = own;
-    const names = [...new Set(own.map((one) => one.name))].join(", ");
-    if (OF_OTHER_SERVER.test(name))
-      contents.warn(line, `the internal topics of other servers are not audited: ${names}`);
-    else
-      for (const unknown of unknownsOf(own).filter(
-        ({ keys }) => keys.length > 0 || !own.every(isOfProducer),
-      ))
-        contents.unknown(unknown, line, `mentioned in a form that is not read: ${names}`);
+  const unread = all.filter((mention) => !isExplained(mention));
+  const reasonFor = (mention: Mention): string => {
+    if (!staysInOtherServer(mention)) return "mentioned in a form that is not read";
+    const what = mention.subject.key.startsWith("producers") ? "producers" : "internal topics";
+    return `the ${what} of other servers are not audited`;
+  };
+  for (const own of groupBy(
+    unread,
+    (mention) => `${fileOf(mention)} ${reasonFor(mention)}`,
+  ).values()) {
+    const [first] = own;
+    const text = `${reasonFor(first)}: ${[...new Set(own.map(({ name }) => name))].join(", ")}`;
+    if (staysInOtherServer(first)) contents.warn(first.line, text);
+    else for (const unknown of narrowUnknownsOf(own)) contents.unknown(unknown, first.line, text);
   }
-  addUnreadSettings(lines, contents);
+  const others = addUnreadSettings(lines, contents);
   addUnreadRacks(contents);
+  return [
+    ...unread.flatMap((mention) => (staysInOtherServer(mention) ? [] : mention.line)),
+    ...others,
+  ];
 }
 
 /** Any other simulated setting is unknown if it is assigned on a line that no reader has accounted for. */
-function addUnreadSettings(read: ReadonlySet<number | undefined>, contents: FileContents): void {
+function addUnreadSettings(
+  read: ReadonlySet<number | undefined>,
+  contents: FileContents,
+): number[] {
+  const lines: number[] = [];
   const known = new Set(
     [...contents.entries, ...contents.notes].map(({ name }) => settingOf(name)),
   );
   contents.rows.forEach((row, i) => {
     if (read.has(i + 1) || HINT.test(row)) return;
     for (const name of row.replace(COMMENT, "").match(SETTING_NAME) ?? []) {
-      const setting = settingOf(
-        name.replace(/^\w*?KAFKA_+((CFG|PRODUCER|CONSUMER|PROPERTIES)_)*/, ""),
-      );
+      const setting = settingOf(name.replace(SETTING_PREFIX, ""));
       if (/\.(id|dirs?)$/.test(setting) || [...known].some((other) => other.endsWith(setting)))
         continue;
       const unknown = OWNERS.map((place) => unknownSetting(setting, { place })).find(Boolean);
       if (unknown === undefined) continue;
       known.add(setting);
+      lines.push(i + 1);
       contents.unknown(unknown, i + 1, `mentioned in a form that is not read: ${name}`);
     }
   });
+  return lines;
 }
 
 function addUnreadRacks(contents: FileContents): void {

@@ -92,6 +92,11 @@ export function addNodeSettings(nodes: readonly ConfiguredNode[], contents: File
     const text = isOfControllers
       ? "is set only on the controllers"
       : `is not set that way on ${names}`;
+    if (setting === "min.insync.replicas" && odd.every(({ minIsr }) => minIsr !== undefined)) {
+      const rule = "An audit applies each broker's own value, and other commands apply the lowest";
+      contents.warn(entry.line, `${entry.name}=${entry.value} ${text}. ${rule}`);
+      continue;
+    }
     const isOpen = setting in SAFETY && odd.some(({ settings }) => !settings.has(setting));
     const warning = `${entry.name}=${entry.value} ${text}, but applies to all nodes`;
     // A broker without this setting has the unsafe value, unless its image has another default.

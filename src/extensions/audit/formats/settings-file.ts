@@ -33,7 +33,7 @@ import {
 } from "../../../scenario/settings/read-settings.ts";
 import { misspelt, nearest } from "../../../util/nearest.ts";
 import { retractTemplated } from "./accounting/expressions.ts";
-import { closeAccount } from "./accounting/parts.ts";
+import { accountedParts, closeAccount } from "./accounting/parts.ts";
 import { addInventory } from "./ansible/ansible.ts";
 import {
   addLibraryDefaults,
@@ -139,7 +139,7 @@ export function readSettingsFile(
   const isDescription = isSnapshot(text) || contents.assignments.size > 0;
   const isAccounted = options.isDeployed === true && !isDescription;
   if (isAccounted && !file.endsWith(".tf")) retractTemplated(contents);
-  const parts = isAccounted ? closeAccount(contents) : [];
+  if (isAccounted) closeAccount(contents);
   const { entries: written, shape, values, notes } = contents;
   notes.push(...frameworkOptions(Object.keys(values)).map(optionNote));
   if (
@@ -153,8 +153,10 @@ export function readSettingsFile(
   const meant = recognized(written, options.isDeployed === true, contents).flatMap((entry) =>
     withVariables(entry, known, options.isDeployed === true, contents),
   );
-  if (isAccounted && !contents.context.client)
-    addUnreadMentions(contents, file.endsWith(".tf") || contents.deployment.unit === "host");
+  const hasVariables = file.endsWith(".tf") || contents.deployment.unit === "host";
+  const unread =
+    isAccounted && !contents.context.client ? addUnreadMentions(contents, hasVariables) : [];
+  const parts = isAccounted ? accountedParts(contents, unread) : [];
   const isOwnFile = !isYaml({ file, text });
   return { ...settingsFileOf(meant, isOwnFile, contents), ...(parts.length > 0 && { parts }) };
 }

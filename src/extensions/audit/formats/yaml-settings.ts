@@ -86,7 +86,11 @@ export function addYaml(
             : [leaf.key, leaf.value],
         )
         .join(" ");
-    account("kubernetes", { name, line: resource.line, isRead, kind, describe }, contents);
+    account(
+      "kubernetes",
+      { name, line: resource.line, isRead, kind, describe, values: () => leavesOf(resource) },
+      contents,
+    );
   }
 }
 

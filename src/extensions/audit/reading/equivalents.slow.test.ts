@@ -2,8 +2,9 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { exposuresOf } from "../state/exposure.ts";
-import { systemIn } from "../testing/memory-disk.ts";
+import { memoryDisk, systemIn } from "../testing/memory-disk.ts";
 import { snapshotOf, topicOf } from "../testing/snapshots.ts";
+import { readFiles } from "./files.ts";
 
 function compose(command, changes = {}, release = "4.1.0") {
   const brokers = [1, 2, 3].map((id) => [
@@ -128,4 +129,132 @@ test("a cluster without topics is not said to leave out values", () => {
     expect(JSON.stringify(notes)).not.toContain("leave out");
     expect(assumptions.join()).toContain("lists no topic");
   }
+});
+
+const keysOf = ({ guesses }) => guesses.map(({ key }) => key);
+const statusOf = (files, name) =>
+  readFiles(["."], memoryDisk(files))
+    .readings.flatMap(({ parts = [] }) => parts)
+    .find((part) => part.name.endsWith(name)).status;
+const configuration = (label, minIsr) =>
+  `resource "aws_msk_configuration" "${label}" {\nserver_properties = <<E\nmin.insync.replicas=${minIsr}\nreplica.lag.time.max.ms=9000\nE\n}\n`;
+const msk = (body) =>
+  `resource "aws_msk_cluster" "bus" {\nkafka_version = "3.9.x"\nnumber_of_broker_nodes = 6\n${body}\n}\n`;
+const dynamic = (each) =>
+  `dynamic "configuration_info" {\nfor_each = ${each}\ncontent { arn = aws_msk_configuration.strict.arn }\n}\n`;
+
+test.each([
+  ...["var.xs", "[for x in var.xs : x]", "data.a.b.c ? { a = 1 } : {}"].map(dynamic),
+  dynamic("var.xs") + dynamic("[]"),
+  "configuration_info { arn = var.a ? aws_msk_configuration.strict.arn : var.b }",
+])("a configuration that may be attached is unknown (%#)", (body) => {
+  const system = systemIn({ "a.tf": configuration("strict", 3) + msk(body) });
+  expect(keysOf(system)).toContain("cluster.config.min.insync.replicas");
+});
+
+test.each([msk(""), msk(dynamic("[]")), configuration("strict", 3) + msk(dynamic("[1]"))])(
+  "a configuration that is not attached changes nothing (%#)",
+  (text) => {
+    const files = { "a.tf": text + configuration("spare", 1) };
+    const { config, guesses } = systemIn(files);
+    expect([config, guesses]).toEqual([systemIn({ "a.tf": text }).config, []]);
+    expect(statusOf(files, "spare")).toBe("irrelevant");
+  },
+);
+
+test.each([
+  ["topic.creation.default.replication.factor", 2, "topics"],
+  ["topic.creation.metrics.min.insync.replicas", 1, "topics"],
+  ["producer.override.acks", 0, "producers[*].config.acks"],
+])("a connector's %s is unknown in any file", (name, value, key) => {
+  const config = { "connector.class": "FileStreamSource", [name]: value };
+  const topic = 'resource "kafka_topic" "t" {\nname = "t"\nreplication_factor = 3\n}\n';
+  const resources = {
+    "c.yaml": `kind: KafkaTopic\nmetadata: { name: u }\nspec: { replicas: 3 }\n---\nkind: KafkaConnector\nmetadata: { name: feed }\nspec:\n config: ${JSON.stringify(config)}`,
+    "c.tf": `resource "aws_mskconnect_connector" "feed" {\nconnector_configuration = ${JSON.stringify(config)}\n}`,
+  };
+  for (const [file, text] of Object.entries({
+    ...resources,
+    "nested.json": JSON.stringify({ config }),
+    "flat.json": JSON.stringify(config, null, 1),
+    "c.properties": `connector.class=FileStreamSource\n${name}=${value}`,
+  })) {
+    const files = { "a.tf": msk("") + topic, [file]: text };
+    for (const named of [["."], undefined])
+      expect.soft(keysOf(systemIn(files, named)), file).toEqual([key]);
+    expect
+      .soft(JSON.stringify(readFiles(["."], memoryDisk(files)).skipped))
+      .not.toContain("no Kafka");
+    if (file in resources) expect.soft(statusOf(files, "feed"), file).toBe("unknown");
+  }
+});
+
+test.each([
+  ["CONNECT_PRODUCER_ENABLE_IDEMPOTENCE=false", ["producers[*].config.enable.idempotence"]],
+  ["KSQL_PRODUCER_ACKS=0", ["producers[*].config.acks"]],
+  ["CONNECT_PRODUCER_RETRIES=0", ["producers[*].config.retries"]],
+  ["CONNECT_PRODUCER_ACKS=all", []],
+])("%s is a client's setting", (variable, keys) => {
+  const files = {
+    "compose.yaml": `services:\n k: { image: apache/kafka:4.1.0 }\n worker:\n  image: debezium/connect\n  environment:\n  - ${variable}`,
+  };
+  const system = systemIn(files);
+  expect(keysOf(system)).toEqual(keys);
+  expect(JSON.stringify(system.notes)).not.toContain("internal topics");
+  expect(statusOf(files, "worker")).toBe(keys.length > 0 ? "unknown" : "irrelevant");
+});
+
+test("an assignment gives a topic its size", () => {
+  const assigned = (list) =>
+    compose(`kafka-topics --create --topic a --replica-assignment ${list}`);
+  for (const replicas of ["3", "3:1", "2 : 3 : 1"])
+    for (const partitions of [1, 4])
+      expect(assigned(`'${Array(partitions).fill(replicas)}'`).topics).toMatchObject([
+        { partitions, replicationFactor: replicas.split(":").length },
+      ]);
+  expect(keysOf(assigned("$$PLAN"))).toContain("topics[a].replicationFactor");
+});
+
+test.each(["old", "'ol.*'", "x,old", "$$NAME"])("deleting %s leaves a topic in doubt", (name) => {
+  const [made, deleted] = [create("old", 2), `kafka-topics --delete --topic ${name}`];
+  expect(keysOf(compose(`${made}; ${deleted}`))).toContain("topics[old].name");
+  const elsewhere = { 1: { command: `/etc/kafka/docker/run & ${deleted}` } };
+  expect(keysOf(compose(made, elsewhere))).toContain("topics[old].name");
+  expect(keysOf(compose(`${deleted}; ${made}`))).toEqual([]);
+});
+
+test("an observer counts as a replica only while it is in the ISR", () => {
+  const exposures = (replicas, isr, rest = "") =>
+    exposuresOf(
+      systemIn({
+        "t.txt": `Topic: t PartitionCount: 1 ReplicationFactor: ${replicas.split(",").length}\n Topic: t Partition: 0 Leader: 1 Replicas: ${replicas} Isr: ${isr} ${rest}`,
+      }),
+    );
+  for (const [isr, replicas] of [
+    ["1,2", "1,2"],
+    ["1", "1,2"],
+    ["1,3", "1,2,3"],
+  ])
+    expect(exposures("1,2,3,5", isr, "Observers: 3,5")).toEqual(exposures(replicas, isr));
+});
+
+test.each([
+  ["overrideConfiguration: { num.partitions: 2 }", "4.0"],
+  ["extraConfig: num.partitions=2", "3.9"],
+  ["extraConfig: num.partitions=2\nimage: { tag: 4.1.0 }", "4.1"],
+])("values with %j get the release of their chart or image", (text, kafka) => {
+  const system = systemIn({ "values.yaml": `controller: { replicaCount: 5 }\n${text}` });
+  expect([system.kafka, system.quorum.size]).toEqual([kafka, 5]);
+});
+
+test.each(["112", "321"])("running brokers are said to keep their min ISR of %s", (minima) => {
+  const brokers = [...minima].map((value, i) => ({
+    id: i + 1,
+    rack: null,
+    config: { "min.insync.replicas": value },
+  }));
+  const system = systemIn({ "c.json": snapshotOf("", [topicOf("t", "123")], { brokers }) });
+  expect(system.brokers.map(({ minIsr = 1 }) => minIsr).join("")).toBe(minima);
+  expect(JSON.stringify(system.notes)).toContain("each broker's own value");
+  expect(JSON.stringify(system.notes)).not.toContain("applies to all nodes");
 });

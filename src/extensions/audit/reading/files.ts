@@ -10,8 +10,8 @@ import { filesOf, isCluster } from "./choice.ts";
 import { splitClients } from "./clients.ts";
 import { readFolder } from "./folder.ts";
 import { findInstallations, installationNotes } from "./installed.ts";
-import { leftoverNotes, watched } from "./leftovers.ts";
-import { NO_SETTINGS, type Reading, type Readings } from "./readings.ts";
+import { connectorNotes, leftoverNotes, watched } from "./leftovers.ts";
+import { NO_SETTINGS, type Reading, type Readings, type Skipped } from "./readings.ts";
 import { preferSnapshot, unlessDescribed } from "./snapshots.ts";
 import { readTemplate } from "./templates.ts";
 
@@ -54,16 +54,20 @@ export function readFiles(paths: readonly string[], given: AuditDisk): Readings 
   const template = hasCluster ? null : readTemplate(inFolders, disk);
   if (template !== null) readings.push(template);
   const used = readings.flatMap(filesOf);
-  const skipped = [
-    ...found.skipped.filter(({ file }) => file !== template?.source.files[0].file),
-    ...unrelated.flatMap((file) =>
-      referenced.has(file.replace(/^\.\//, "")) ? [] : { file, reason: NO_SETTINGS },
-    ),
-  ];
+  const { skipped, notes: ofConnectors } = withConnectors(
+    [
+      ...found.skipped.filter(({ file }) => file !== template?.source.files[0].file),
+      ...unrelated.flatMap((file) =>
+        referenced.has(file.replace(/^\.\//, "")) ? [] : { file, reason: NO_SETTINGS },
+      ),
+    ],
+    disk,
+  );
   // A file that another refers to was of no use if they gave no cluster.
   const read = new Set([...used, ...(hasCluster ? [...found.referenced, ...referenced] : [])]);
   const notes = [
     ...found.notes,
+    ...ofConnectors,
     ...installationNotes(installations, read, inFolders),
     ...channelNotes(inFolders, disk),
     ...profileNotes(whole, [...named, ...inFolders], disk),
@@ -87,6 +91,18 @@ export function readFiles(paths: readonly string[], given: AuditDisk): Readings 
     ...hints,
   ].join("\n");
   throw refusal ?? new ScenarioError(paths.join(", "), null, "", message);
+}
+
+/** A connector's file has Kafka settings, although no reader applies them. */
+function withConnectors(all: readonly Skipped[], disk: Disk): Omit<Readings, "readings"> {
+  const unrelated = all.flatMap(({ file, reason }) => (reason === NO_SETTINGS ? file : []));
+  const notes = connectorNotes(unrelated, disk);
+  const noted = new Set(notes.map(({ unknown }) => unknown?.from));
+  const skipped = all.map(({ file, reason }) => ({
+    file,
+    reason: noted.has(file) ? "a connector, whose effect is unknown" : reason,
+  }));
+  return { skipped, notes };
 }
 
 /** Beside other files, a filtered description of topics gets only a warning. */

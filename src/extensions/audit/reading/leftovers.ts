@@ -5,7 +5,7 @@ import type { SettingNote } from "../../../scenario/settings/read-settings.ts";
 import { UsageError } from "../../../util/usage-error.ts";
 import type { LibraryName } from "../formats/clients/client-libraries.ts";
 import { baseName, folderOf, pathFrom } from "../formats/contents.ts";
-import { mentionsIn } from "../formats/mentions.ts";
+import { isBounded, mentionsIn, narrowUnknownsOf } from "../formats/mentions.ts";
 import type { Disk, Source } from "../formats/sources.ts";
 import { listed } from "../formats/text/listed.ts";
 import { ANYTHING, MORE_TOPICS, type Unknown, unknownNote } from "../formats/unknown.ts";
@@ -21,7 +21,8 @@ const DEFINES_CLUSTER = anyOf(
 );
 /** These libraries wait for all replicas by default. */
 const WITH_ALL_ACKS = ["kafkajs", "librdkafka"];
-const ABOUT_KAFKA = /kafka|msk|in.?sync|unclean|broker/i;
+const ABOUT_KAFKA = /kafka|msk|in.?sync|unclean|broker|connector\.class/i;
+const CONNECTOR = /connector\.class|topic\.creation\.|producer\.override\./;
 const TEMPLATE = /(server|kafka|broker)[\w.-]*\.(properties\.\w+|ya?ml\.(j2|t\w*pl|template))$/;
 const SCRIPT = /\.(sh|bash|bat|cmd|ps1|j2|t\w*pl)$|^(Dockerfile|Makefile|Vagrantfile)/;
 export const MANIFEST =
@@ -64,6 +65,15 @@ export function watched(disk: Disk, { files }: Source, referenced: Set<string>):
       return { ...neighbors, read };
     },
   };
+}
+
+/** Notes what the connectors in files that no reader has read leave open. */
+export function connectorNotes(files: readonly string[], disk: Disk): SettingNote[] {
+  return searcherOf(disk)(files, CONNECTOR).flatMap((from) => {
+    const mentions = mentionsIn(textOf(from, disk).split("\n")).filter(isBounded);
+    const text = `${from}: a connector's settings are not read: ${listed(mentions.map(({ name }) => name))}`;
+    return narrowUnknownsOf(mentions).map((unknown) => unknownNote({ ...unknown, from }, text));
+  });
 }
 
 /** Warns about the files that seem to matter, although no reader found a setting in them. */

@@ -5,6 +5,7 @@
 import { anyOf } from "../../../../scenario/settings/names/patterns.ts";
 import { distinctBy } from "../../../../util/group-by.ts";
 import type { AccountedPart, FileContents } from "../contents.ts";
+import type { Entry } from "../text/properties.ts";
 import { MORE_PARTS, MORE_TOPICS } from "../unknown.ts";
 
 const ABOUT_KAFKA = /kafka|msk|zookeeper|strimzi|redpanda|topic|\brpk\b|julie|jikkou/i;
@@ -43,33 +44,42 @@ interface Part {
   readonly kind: string;
   /** Returns what it does, without its labels. */
   describe(): string;
+  values(): readonly Entry[];
 }
 
 export function account(
   family: keyof typeof HARMLESS,
-  { name, line, isRead, kind, describe }: Part,
+  { name, line, isRead, kind, describe, values }: Part,
   contents: FileContents,
 ): void {
   const isIrrelevant = (): boolean =>
     HARMLESS[family].test(kind) || !ABOUT_KAFKA.test(`${kind} ${describe()}`);
-  contents.parts.push({
-    name,
-    line,
-    status: isRead ? "read" : isIrrelevant() ? "irrelevant" : "unknown",
-  });
+  const status = isRead ? "read" : isIrrelevant() ? "irrelevant" : "unknown";
+  contents.parts.push({ name, line, status, values: status === "irrelevant" ? values() : [] });
 }
 
-/** Notes each unknown part that has no note yet, and returns all parts. */
-export function closeAccount(contents: FileContents): AccountedPart[] {
-  const parts = distinctBy(contents.parts, ({ name, line, status }) => `${name} ${line} ${status}`);
+function distinctParts({ parts }: FileContents): FileContents["parts"] {
+  return distinctBy(parts, ({ name, line, status }) => `${name} ${line} ${status}`);
+}
+
+/** Whatever its kind, a part is not irrelevant if it has a setting on one of the `unread` lines. */
+export function accountedParts(contents: FileContents, unread: readonly number[]): AccountedPart[] {
+  return distinctParts(contents).map(({ name, status, line, values = [] }) => ({
+    name,
+    status: values.some((value) => unread.includes(value.line)) ? "unknown" : status,
+    ...contents.locate(line),
+  }));
+}
+
+/** Notes each unknown part that has no note yet. */
+export function closeAccount(contents: FileContents): void {
   const noted = new Set(contents.notes.map(({ unknown }) => `${unknown?.from} ${unknown?.line}`));
-  return parts.map(({ name, status, line }) => {
+  for (const { name, status, line } of distinctParts(contents)) {
     const place = contents.locate(line);
     if (status === "unknown" && !noted.has(`${place.file} ${place.line}`)) {
       const remedy = `audit the running cluster, or a copy of ${place.file} without the unread parts`;
       const unknown = /topic/i.test(name) ? MORE_TOPICS : { ...MORE_PARTS, remedy };
       contents.unknown(unknown, line, `${name} refers to Kafka, but is not read`);
     }
-    return { name, status, ...place };
-  });
+  }
 }

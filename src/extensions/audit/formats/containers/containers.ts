@@ -18,6 +18,7 @@ import { nodesOf, totalOf } from "../pools.ts";
 import type { Entry } from "../text/properties.ts";
 import type { Syntax } from "../text/syntax.ts";
 import { addCreatedTopics, addListedTopics, unreadCommands } from "../topics/created-topics.ts";
+import { addDeletions, type Deletion } from "../topics/deleted-topics.ts";
 import { expanded, plainScript, variablesIn } from "../topics/shell.ts";
 import { ShellScript } from "../topics/shell-syntax.ts";
 import { ANYTHING, BROKER_SETTINGS, MORE_TOPICS, RACKS } from "../unknown.ts";
@@ -97,6 +98,7 @@ export function addContainers<Of extends Container>(
     for (const { line } of [...settings.values(), ...container.mounted, ...variables])
       contents.accounted.add(line);
   }
+  const deletions: Deletion[] = [];
   for (const container of containers) {
     accountFor(
       container,
@@ -106,19 +108,13 @@ export function addContainers<Of extends Container>(
     if (container.replicas === 0 || others.flat().some((one) => one.container === container))
       continue;
     const isNode = nodes.some((one) => one.container === container);
-    addCreatedTopics(container.command, container.environment, contents, addresses);
+    const { command, environment } = container;
+    deletions.push(...addCreatedTopics(command, environment, contents, addresses));
     if (isNode) addTopicList(container, contents);
     else if (!servers.includes(container)) warnClientSettings(container, contents);
-    if (!isNode && !BROKER_IMAGE.test(container.image)) continue;
-    if (isNode && container.unread.length > 0)
-      contents.unknown(ANYTHING, container.line, `${container.unread[0]} is not read`);
-    for (const part of container.unread)
-      contents.unknown(
-        isNode ? BROKER_SETTINGS : MORE_TOPICS,
-        container.line,
-        `${part} is not read`,
-      );
+    if (isNode || BROKER_IMAGE.test(container.image)) addUnread(container, isNode, contents);
   }
+  addDeletions(deletions, contents);
   if (nodes.length > 0) {
     addNodeSettings(nodes, contents);
     contents.nodeOrigins.push(...nodes.map((one) => originsOf(one, contents)));
@@ -142,6 +138,12 @@ export function addContainers<Of extends Container>(
   addNodes(nodes, servers, others.length > 0, contents);
   contents.pools.push(...nodes);
   return nodes;
+}
+
+function addUnread({ unread, line }: Container, isNode: boolean, contents: FileContents): void {
+  if (isNode && unread.length > 0) contents.unknown(ANYTHING, line, `${unread[0]} is not read`);
+  for (const part of unread)
+    contents.unknown(isNode ? BROKER_SETTINGS : MORE_TOPICS, line, `${part} is not read`);
 }
 
 /** A node that is not started still belongs to the cluster if the others list it as a voter. */
@@ -206,6 +208,7 @@ function accountFor(container: Container, isServer: boolean, contents: FileConte
       isRead,
       kind: image,
       describe,
+      values: () => environment,
     },
     contents,
   );

@@ -179,7 +179,7 @@ export function addHelmValues(
   addTopics(chart, at(values, "topics") ?? (isDeclared ? undefined : at(root, "topics")));
   contents.version ??=
     textAt(values, "version") ?? textAt(values, "kafkaVersion") ?? releaseOfImage(imageIn(values));
-  if (isDeclared && at(values, "image", "tag") === undefined)
+  if (version !== undefined && at(values, "image", "tag") === undefined)
     contents.setDefaultRelease(`Bitnami's chart ${majorOf(version)}`, releaseOfChart(version));
   const pools = leavesOf(root).filter(({ name }) => /^(kafka)?nodePools?\./i.test(name));
   for (const leaf of new Set([...leaves, ...pools])) warnIfUnread(leaf, chart);

@@ -275,6 +275,8 @@ export class Module implements Scope {
       return [generated, isUnknown(source) ? obscured(tree) : tree] as const;
     });
     const own = [...attributes].map(([name, value]) => [name, value(scope)] as const);
-    return { ...map([...identity, ...nested, ...own]), line };
+    // A dynamic block that generates nothing must not replace another of its name.
+    const present = nested.filter(([, tree]) => !isNull(tree));
+    return { ...map([...identity, ...nested, ...present, ...own]), line };
   }
 }

@@ -9,7 +9,7 @@ import { account } from "../accounting/parts.ts";
 import { baseName, FileContents, type NamedText, type Neighbors, type Part } from "../contents.ts";
 import { USUAL_ZONES } from "../deployment.ts";
 import type { Placed } from "../names/owners.ts";
-import { readProperties } from "../text/properties.ts";
+import { type Entry, readProperties } from "../text/properties.ts";
 import { at, fieldsOf, itemsOf, leavesOf, type Tree, textAt } from "../text/tree.ts";
 import {
   ANYTHING,
@@ -155,7 +155,8 @@ function warnUnread(
       contents.unknown(ANYTHING, null, `Terraform also applies ${name}, but this audit does not`);
   for (const instance of all) {
     const { type, label, tree, line } = instance;
-    if (line > 0) accountFor(instance, contents);
+    if (isUnattached(instance, all)) accountForUnattached(instance, contents);
+    else if (line > 0) accountFor(instance, contents);
     const isChart = type === "helm_release" && /(^|\/)kafka$/.test(textAt(tree, "chart") ?? "");
     const isModule = type === "module" && /kafka|msk|topic/.test(textAt(tree, "source") ?? "");
     const hasTopics =
@@ -189,7 +190,11 @@ function accountFor(instance: Instance, contents: FileContents): void {
       .map(({ key, value }) => `${key} ${value}`)
       .join(" ");
   const kind = type === "module" ? (textAt(tree, "source") ?? "") : type;
-  account("terraform", { name: `${type}.${label}`, line, isRead, kind, describe }, contents);
+  account(
+    "terraform",
+    { name: `${type}.${label}`, line, isRead, kind, describe, values: () => leavesOf(tree) },
+    contents,
+  );
 }
 
 function preferEnabled(instances: readonly Instance[]): readonly Instance[] {
@@ -233,36 +238,52 @@ function addCluster(cluster: Instance, all: readonly Instance[], contents: FileC
   else if (OTHER_CLUSTER.test(type))
     contents.unknown(BROKER_SETTINGS, line, `the size and settings of ${type} are not read`);
   else {
-    const reference =
-      textAt(tree, "configuration_info", "arn") ?? textAt(tree, "configuration_arn");
-    const configurations = all.filter((one) => one.type === "aws_msk_configuration");
-    const isLinked = (one: Instance) => textAt(one.tree, "arn") === reference;
-    const isSole =
-      configurations.length === 1 &&
-      (reference?.includes(COMPUTED) || all.filter(isCluster).length === 1);
-    const guess = isSole ? configurations[0] : undefined;
-    const configuration =
-      configurations.find(isLinked) ?? (reference === undefined ? undefined : guess);
+    const reference = referenceOf(cluster);
+    const configuration = configurationOf(cluster, all);
     if (reference !== undefined && configuration === undefined)
       contents.unknown(BROKER_SETTINGS, line, "the cluster's configuration is not read");
-    if (reference === undefined && guess !== undefined && !guess.isDisabled) {
-      contents.warn(
-        guess.line,
-        `the cluster has no configuration_info, so ${guess.label} is not applied`,
-      );
-    }
     addMsk(cluster, configuration ?? cluster, contents);
   }
 }
 
-/** Reads a map of settings, or the text of a properties file. */
-function addSettings(
-  tree: Tree | undefined,
-  owner: Omit<Placed, "name" | "value" | "line">,
+function referenceOf({ tree }: Instance): string | undefined {
+  return textAt(tree, "configuration_info", "arn") ?? textAt(tree, "configuration_arn");
+}
+
+function configurationOf(cluster: Instance, all: readonly Instance[]): Instance | undefined {
+  return all.find(
+    ({ type, tree }) =>
+      type === "aws_msk_configuration" && textAt(tree, "arn") === referenceOf(cluster),
+  );
+}
+
+/** True for an MSK configuration if every cluster certainly has another one, or none. */
+function isUnattached({ type, tree }: Instance, all: readonly Instance[]): boolean {
+  if (type !== "aws_msk_configuration") return false;
+  const clusters = all.filter(isCluster);
+  const doesWithout = (cluster: Instance): boolean =>
+    cluster.type === "aws_msk_cluster" &&
+    referenceOf(cluster) !== textAt(tree, "arn") &&
+    (referenceOf(cluster) === undefined || configurationOf(cluster, all) !== undefined);
+  return clusters.length > 0 && clusters.every(doesWithout);
+}
+
+function accountForUnattached(
+  { type, label, tree, line, isDisabled }: Instance,
   contents: FileContents,
 ): void {
-  if (tree === undefined) return;
-  const entries = [
+  if (!isDisabled)
+    contents.warn(line, `the cluster has no configuration_info for it, so ${label} is not applied`);
+  if (line === 0) return;
+  contents.parts.push({ name: `${type}.${label}`, line, status: "irrelevant" });
+  for (const entry of settingsIn(find(tree, /^server_properties$/, line), contents))
+    contents.accounted.add(entry.line);
+}
+
+/** Reads a map of settings, or the text of a properties file. */
+function settingsIn(tree: Tree | undefined, contents: FileContents): Entry[] {
+  if (tree === undefined) return [];
+  return [
     // A heredoc's text starts with the line break after its marker.
     ...(tree.items ?? [tree]).flatMap(({ text = "", textLine = tree.line }) =>
       readProperties(text, textLine).map((one) => {
@@ -277,7 +298,14 @@ function addSettings(
       return value === undefined ? [] : { name, value, line: one.line || tree.line };
     }),
   ];
-  for (const entry of entries) {
+}
+
+function addSettings(
+  tree: Tree | undefined,
+  owner: Omit<Placed, "name" | "value" | "line">,
+  contents: FileContents,
+): void {
+  for (const entry of settingsIn(tree, contents)) {
     const { name, value, line } = entry;
     if (name.includes(COMPUTED)) {
       const section = owner.place === "broker" ? "server_properties" : "config";

@@ -4,12 +4,14 @@ import { anyOf } from "../../../../scenario/settings/names/patterns.ts";
 import { type Addresses, destinationOf } from "../containers/addresses.ts";
 import { type FileContents, TOPIC_NAME } from "../contents.ts";
 import type { Entry } from "../text/properties.ts";
+import type { Tree } from "../text/tree.ts";
 import { MORE_TOPICS, topicExists, topicSettings, unknownSetting } from "../unknown.ts";
+import type { Deletion } from "./deleted-topics.ts";
 import { expanded, plainScript, unrolled, variablesIn } from "./shell.ts";
 import { type ShellCommand, ShellScript } from "./shell-syntax.ts";
 
 const TOOL = /^(\S*\/)?kafka-(topics|configs)(\.sh)?$/;
-const CHANGES_TOPICS = /kafka-(?:topics|configs).*?--(?:create|alter)\b/g;
+const CHANGES_TOPICS = /kafka-(?:topics|configs).*?--(?:create|alter|delete)\b/g;
 /** What comes before a command's name. */
 const PREFIX = /^(exec )?((\S*\/)?(ba|a)?sh (-\w+ )*)?(\S*\/)?/;
 /** These change neither brokers nor topics, or are read. */
@@ -78,37 +80,27 @@ function toolCalls(
   );
 }
 
+/** Returns the deletions in the script, which may also affect the topics of other jobs. */
 export function addCreatedTopics(
   script: Entry,
   environment: readonly Entry[],
   contents: FileContents,
   addresses: Addresses,
-): void {
+): Deletion[] {
   const { line } = script;
+  const deletions: Deletion[] = [];
   const text = flattened(script, environment);
   const created = new Map<string, string>();
   for (const { command, isConditional } of toolCalls(text, line, contents)) {
-    const words = command.replace(/["'\\]/g, "").split(/\s+|(?<=(?:^|\s)--[\w-]+)=/);
+    const words = wordsOf(command);
     const after = (flag: string) => words.filter((_, i) => words[i - 1] === flag);
     const [address = ""] = [...after("--bootstrap-server"), ...after("--zookeeper")];
     const destination = destinationOf(address, addresses);
     if (destination === "other") continue;
-    const isAltering = words.includes("--alter") && !/SCRAM|users|clients/.test(command);
-    if (isAltering || words.includes("--replica-assignment")) {
-      contents.unknown(
-        MORE_TOPICS,
-        line,
-        `${isAltering ? "--alter" : "--replica-assignment"} in this command is not applied`,
-      );
-    }
+    addUnreadFlags(command, line, contents);
     const [topic] = after("--topic");
-    const hasHiddenFlags = words.some(
-      (word, i) =>
-        i > 0 && /^[$`]/.test(word) && !/^--(?!create|if-not)|^$/.test(words[i - 1] ?? ""),
-    );
-    const isTool = command.startsWith("kafka-topics");
-    if (isTool && hasHiddenFlags && !/--(list|describe)/.test(command))
-      contents.warnComputed(line, "a part of this command", MORE_TOPICS);
+    if (words.includes("--delete"))
+      deletions.push({ pattern: topic ?? "", line, recreated: new Set() });
     if (!words.includes("--create") || topic === undefined) continue;
     if (!TOPIC_NAME.test(topic)) {
       contents.unknown(
@@ -122,7 +114,11 @@ export function addCreatedTopics(
     const lineOf = (word: string): number =>
       lines.find((one) => contents.row(one).includes(word)) ?? lines[0] ?? line;
     const size = (flag: string) => after(flag).map((text) => ({ text, line: lineOf(flag) }))[0];
-    contents.addTopic(topic, lineOf("--topic"), size("--partitions"), size("--replication-factor"));
+    const [partitions = size("--partitions"), factor = size("--replication-factor")] = sizesOf(
+      size("--replica-assignment"),
+    );
+    contents.addTopic(topic, lineOf("--topic"), partitions, factor);
+    for (const { recreated } of deletions) recreated.add(topic);
     if (destination === "unknown")
       contents.unknown(
         topicExists(topic),
@@ -141,6 +137,42 @@ export function addCreatedTopics(
     created.set(topic, settings);
     for (const pair of after("--config")) addSetting(topic, pair, lineOf, contents);
   }
+  return deletions;
+}
+
+/** An assignment stays one word, even if it has spaces. */
+function wordsOf(command: string): string[] {
+  return command
+    .replace(/["'\\]/g, "")
+    .replace(/(?<=\d) *([:,]) *(?=\d)/g, "$1")
+    .split(/\s+|(?<=(?:^|\s)--[\w-]+)=/);
+}
+
+/** Returns the number of partitions and the replication factor. Both are computed if the assignment is. */
+function sizesOf(assignment: Tree | undefined): Tree[] {
+  if (assignment === undefined) return [];
+  const { text = "", line } = assignment;
+  if (!/^\d+([:,]\d+)*$/.test(text)) return [assignment, assignment];
+  const factors = text.split(",").map((replicas) => replicas.split(":").length);
+  return [factors.length, Math.min(...factors)].map((count) => ({ text: `${count}`, line }));
+}
+
+function addUnreadFlags(command: string, line: number, contents: FileContents): void {
+  const words = wordsOf(command);
+  const isAltering = words.includes("--alter") && !/SCRAM|users|clients/.test(command);
+  if (isAltering || words.includes("--replica-assignment")) {
+    contents.unknown(
+      MORE_TOPICS,
+      line,
+      `${isAltering ? "--alter" : "the placement of --replica-assignment"} in this command is not applied`,
+    );
+  }
+  const hasHiddenFlags = words.some(
+    (word, i) => i > 0 && /^[$`]/.test(word) && !/^--(?!create|if-not)|^$/.test(words[i - 1] ?? ""),
+  );
+  const isTool = command.startsWith("kafka-topics");
+  if (isTool && hasHiddenFlags && !/--(list|describe)/.test(command))
+    contents.warnComputed(line, "a part of this command", MORE_TOPICS);
 }
 
 function addSetting(

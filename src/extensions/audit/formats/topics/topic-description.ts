@@ -13,7 +13,8 @@ const TOPIC_LINE =
 /** Matches a topic's name, or one of its partitions. */
 const TOPIC_OR_PARTITION = new RegExp(
   String.raw`Topic:\s*([\w.-]+)|Partition:\s*(\d+)\s+(?:Leader:\s*(\S+))?.*?Replicas:\s*([\d,]*\d)` +
-    String.raw`(?:\s+Isr:[ \t]*([\d,]*))?(?:.*Adding Replicas: ?([\d,]*))?`,
+    String.raw`(?:\s+Isr:[ \t]*([\d,]*))?(?=(?:.*\bObservers: ?([\d,]*))?)` +
+    String.raw`(?:.*Adding Replicas: ?([\d,]*))?`,
   "g",
 );
 
@@ -37,11 +38,13 @@ export function isTopicDescription(text: string): boolean {
 
 export function addTopicDescription(text: string, isAudit: boolean, contents: FileContents): void {
   const headers = new Map<string, Header>();
+  const { topics, observed } = partitionsIn(text);
   text.split("\n").forEach((row, i) => {
     if (!row.includes("PartitionCount")) return;
-    const [, topic, partitions, factor, configs = ""] = TOPIC_LINE.exec(row) ?? [];
+    const [, topic, partitions, stated, configs = ""] = TOPIC_LINE.exec(row) ?? [];
     if (topic === undefined) return;
     const line = i + 1;
+    const factor = observed.has(topic) ? topics.get(topic)?.[0]?.replicas.length : stated;
     headers.set(topic, { partitions: Number(partitions), factor: Number(factor), line });
     contents.set(`topics[${topic}].partitions`, partitions, "PartitionCount", line);
     contents.set(`topics[${topic}].replicationFactor`, factor, "ReplicationFactor", line);
@@ -53,7 +56,12 @@ export function addTopicDescription(text: string, isAudit: boolean, contents: Fi
   });
   if (headers.size === 0 && !isAudit)
     throw new ScenarioError(contents.file, null, "", ONLY_PARTITIONS);
-  addAssignments(text, headers, contents);
+  addAssignments(topics, headers, contents);
+  if (observed.size > 0)
+    contents.warn(
+      null,
+      `the observers of ${listed([...observed])} count as replicas only if they are in the ISR. Their promotion is not simulated`,
+    );
   adaptReportedSettings(contents);
   const behind = [...contents.assignments.values()]
     .flat()
@@ -68,11 +76,10 @@ export function addTopicDescription(text: string, isAudit: boolean, contents: Fi
 
 /** Records each topic's replicas. A scenario gets them if they are complete, with brokers numbered from 1. */
 function addAssignments(
-  text: string,
+  topics: ReadonlyMap<string, readonly PartitionState[]>,
   headers: ReadonlyMap<string, Header>,
   contents: FileContents,
 ): void {
-  const topics = partitionsIn(text);
   const unread = [...topics.keys()].filter((topic) => !headers.has(topic));
   if (unread.length > 0)
     contents.unknown(MORE_TOPICS, null, `${ONLY_PARTITIONS}, to include ${listed(unread)}`);
@@ -98,16 +105,27 @@ function addAssignments(
   }
 }
 
-/** Returns each topic's partitions. A replica that a reassignment adds counts only when it is in sync. */
-function partitionsIn(text: string): Map<string, PartitionState[]> {
+/**
+ * Returns each topic's partitions, and the topics that have Confluent's observers. An observer, or a replica
+ * that a reassignment adds, counts only when it is in sync.
+ */
+function partitionsIn(text: string): {
+  topics: Map<string, PartitionState[]>;
+  observed: Set<string>;
+} {
+  const observed = new Set<string>();
   const topics = new Map<string, Map<number, PartitionState>>();
   const idsIn = (list = ""): number[] => list.match(/\d+/g)?.map(Number) ?? [];
   let topic = "";
-  for (const [, name, index, led, ids, inSync, adding] of text.matchAll(TOPIC_OR_PARTITION)) {
+  for (const [, name, index, led, ids, inSync, observers, adding] of text.matchAll(
+    TOPIC_OR_PARTITION,
+  )) {
     topic = name ?? topic;
     if (ids === undefined) continue;
+    if (observers) observed.add(topic);
+    const optional = [...idsIn(adding), ...idsIn(observers)];
     const replicas = idsIn(ids).filter(
-      (id) => !idsIn(adding).includes(id) || idsIn(inSync).includes(id),
+      (id) => !optional.includes(id) || idsIn(inSync).includes(id),
     );
     const isr = replicas.filter((id) => idsIn(inSync ?? ids).includes(id));
     const leader = led === "none" ? -1 : Number(led ?? isr[0] ?? -1);
@@ -117,5 +135,8 @@ function partitionsIn(text: string): Map<string, PartitionState[]> {
   }
   const inOrder = (partitions: Map<number, PartitionState>): PartitionState[] =>
     [...partitions.values()].sort((a, b) => a.partition - b.partition);
-  return new Map([...topics].map(([name, partitions]) => [name, inOrder(partitions)]));
+  return {
+    topics: new Map([...topics].map(([name, partitions]) => [name, inOrder(partitions)])),
+    observed,
+  };
 }
