@@ -41,6 +41,7 @@ kafka:
         config: { min.insync.replicas: 2 }
       - name: clicks`);
   expect(set).toEqual({
+    kafka: "3.6",
     mode: "zookeeper",
     brokers: "4",
     zookeeper: "1",

@@ -143,7 +143,11 @@ describe("files that a tool reads together", () => {
       "more.yaml": `controller: { persistence: { enabled: true } }\nextraConfig: |\n  ${MIN_ISR}=2`,
       "large.yaml": "broker: { replicaCount: 2 }",
     });
-    expect([brokers.length, deployment, originOf(MIN_ISR)]).toEqual([5, {}, "more.yaml:3"]);
+    expect([brokers.length, deployment, originOf(MIN_ISR)]).toEqual([
+      5,
+      { releaseSource: "Kafka 3.9, which Bitnami's chart 31 ships" },
+      "more.yaml:3",
+    ]);
   });
 
   test("Ansible's variables follow its precedence, and maps are merged", () => {

@@ -298,7 +298,9 @@ broker: { persistence: { enabled: false }, extraConfig: "${MIN_ISR}=3" }
 numPartitions: 5
 extraEnvVars: [{ name: KAFKA_CFG_MIN_INSYNC_REPLICAS, value: "2" }]`);
     expect(Object.keys(system.config).filter((key) => /insync|partitions/.test(key))).toEqual([]);
-    expect(system.deployment).toEqual({});
+    expect(system.deployment).toEqual({
+      releaseSource: "Kafka 3.9, which Bitnami's chart 31 ships",
+    });
     expect(system.warnings).toMatch(
       /ignores numPartitions.*ignores KAFKA_CFG_MIN_INSYNC.*broker.extraConfig/s,
     );
