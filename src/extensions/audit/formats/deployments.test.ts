@@ -53,7 +53,11 @@ kafka:
     "topics[clicks].partitions": "1",
     "topics[orders].partitions": "1",
   });
-  expect(deployment).toEqual({ isEphemeral: true, ephemeralIn: ["values.yaml"] });
+  expect(deployment).toEqual({
+    isEphemeral: true,
+    ephemeralIn: ["values.yaml"],
+    releaseSource: "Kafka 3.4, which Bitnami's chart 21 ships",
+  });
 });
 
 test("Confluent's chart", () => {

@@ -258,3 +258,16 @@ test.each(["112", "321"])("running brokers are said to keep their min ISR of %s"
   expect(JSON.stringify(system.notes)).toContain("each broker's own value");
   expect(JSON.stringify(system.notes)).not.toContain("applies to all nodes");
 });
+
+test.each(["KafkaConnector", "KafkaMirrorMaker2"])(
+  "no label hides the settings of a %s",
+  (kind) => {
+    for (const label of ["bus", "workers"]) {
+      const files = {
+        "k.yaml": `kind: Kafka\nmetadata: { name: bus }\nspec: { kafka: { replicas: 3 } }\n---\nkind: ${kind}\nmetadata: { name: feed, labels: { strimzi.io/cluster: ${label} } }\nspec: { config: { producer.override.retries: 0 } }`,
+      };
+      expect(keysOf(systemIn(files))).toContain("producers[*].config.retries");
+      expect(statusOf(files, "feed")).toBe("unknown");
+    }
+  },
+);

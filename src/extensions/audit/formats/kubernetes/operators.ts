@@ -74,12 +74,12 @@ export function addOperatorResources(all: readonly Tree[], contents: FileContent
   const name = nameOf(kafka) ?? contents.context.cluster;
   if (name !== undefined) contents.deployment = { ...contents.deployment, cluster: name };
   const isForeign = (one: Tree): boolean => {
+    // On other kinds, the label may name a Connect cluster.
+    if (!/^Kafka(Topic|NodePool)$/.test(textAt(one, "kind") ?? "")) return false;
     const named = textAt(one, "metadata", "labels", "strimzi.io/cluster");
     return named !== name && [named, name].every((text) => TOPIC_NAME.test(text ?? ""));
   };
-  const [foreign, ...more] = [...ofKind(all, "KafkaTopic"), ...ofKind(all, "KafkaNodePool")].filter(
-    isForeign,
-  );
+  const [foreign, ...more] = all.filter(isForeign);
   if (foreign !== undefined) {
     const subject = more.length > 0 ? `and ${more.length} more resources are` : "is";
     contents.warn(
