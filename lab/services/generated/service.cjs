@@ -40,7 +40,8 @@ async function change({ account, version }, done) {
 
 function report(id, result) {
   const value = JSON.stringify({ id, result, at: Date.now() });
-  if (output === "record") return producer.send({ topic: "results", messages: [{ key: id, value }] });
+  if (output === "record")
+    return producer.send({ topic: "results", messages: [{ key: id, value }] });
   return new Promise((resolve, reject) => {
     const options = { method: "POST", headers: { "Idempotency-Key": id } };
     const request = require("node:http").request("http://partner/results", options, (response) => {

@@ -268,7 +268,9 @@ const places = new Map<string, Map<string, string>>();
 /** Resolves to a path or a built-in module's name. Throws like Node if there is none. */
 function resolved(from: string, name: string): string {
   const ofModule = getOrCreate(places, from, () => new Map<string, string>());
-  return getOrCreate(ofModule, name, () => resolveAgain(nodeModule.createRequire(from), from, name));
+  return getOrCreate(ofModule, name, () =>
+    resolveAgain(nodeModule.createRequire(from), from, name),
+  );
 }
 
 function resolveAgain(require: NodeJS.Require, from: string, name: string): string {
