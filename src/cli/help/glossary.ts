@@ -120,6 +120,9 @@ export const ROW_LABELS: { readonly [label: string]: string } = {
   findings: "The first finding of each check that a waiver covered.",
   lost: "Acknowledged records that were missing at the end. Retention and compaction do not count.",
   steps: "Each step of a migration or an upgrade, with its duration and what the clients noticed.",
+  "must edit": "The settings that you have to change for the migration or the upgrade to work.",
+  runbook: "The edits that each step of the rollout made to each file.",
+  limits: "What the rollout did not rehearse.",
   "failed sends":
     "Sends that were not acknowledged. A rejected record was not stored; one with an unknown result may have been.",
   lag: "The most acknowledged records that a consumer or group had yet to read, and when it was down to 5% of that.",
