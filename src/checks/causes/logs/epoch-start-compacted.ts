@@ -1,4 +1,5 @@
 /** A replica takes the first batch that it fetches in a leader epoch for the start of that epoch. */
+import { isCheck } from "../../catalogue.ts";
 import type { Micros, OfReplica } from "../cause.ts";
 import { defineCause, LACKS, LOGS_DIFFER, perIncarnation, time } from "../cause.ts";
 
@@ -10,7 +11,7 @@ export const EPOCH_START_COMPACTED = defineCause({
   reach: "those offsets",
   // The committed record had been compacted, so no acknowledged write is lost.
   waives: [
-    ...LACKS.filter((check) => check !== "NoAcknowledgedWriteLost"),
+    ...LACKS.filter((check) => !isCheck(check, "NoAcknowledgedWriteLost")),
     ...LOGS_DIFFER,
     "inconsistent-offsets",
   ],
