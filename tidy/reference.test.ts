@@ -11,6 +11,7 @@ import { unnamedCodes } from "./reference/clause-names.ts";
 import { commandsPage } from "./reference/commands.ts";
 import { exportsPages } from "./reference/exports.ts";
 import { faultKindsPage } from "./reference/fault-kinds.ts";
+import { glossaryPage } from "./reference/glossary.ts";
 import { anchorOf } from "./reference/markdown.ts";
 import { observationsPage } from "./reference/observations.ts";
 import { scenarioFieldsPage } from "./reference/scenario-fields.ts";
@@ -22,6 +23,7 @@ const { exports, supporting, decisions } = exportsPages(ROOT);
 const observations = observationsPage(ROOT);
 const PAGES = {
   "observations.md": observations,
+  "glossary.md": glossaryPage(),
   "commands.md": commandsPage(),
   "scenario-fields.md": scenarioFieldsPage(),
   "fault-kinds.md": faultKindsPage(readFileSync(join(FOLDER, "faults.md"), "utf8")),

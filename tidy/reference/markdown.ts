@@ -7,7 +7,7 @@ export interface Page {
   readonly undescribed: readonly string[];
 }
 
-const NOTICE =
+export const NOTICE =
   "<!-- Generated from the definitions by REWRITE=1 npx vitest run tidy/reference.test.ts -->";
 
 /** Joins blocks such as headings, paragraphs and tables, and leaves out the empty ones. */

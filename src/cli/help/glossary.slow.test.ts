@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { STATUS_LABELS, STATUSES } from "../../trial/status.ts";
 import { allEntries, entriesNamed } from "./lookup.ts";
+import { CORE_TERMS, TERM_SECTIONS } from "./terms.ts";
 
 const entries = allEntries(".");
 
@@ -39,4 +40,17 @@ test.each(STATUSES)("the status %s is explained by its name and by its label", (
     const statuses = entriesNamed(word, entries).filter(({ section }) => section === "statuses");
     expect(statuses).toMatchObject([{ item: { name } }]);
   }
+});
+
+test("explains each term with its definition in the glossary", () => {
+  for (const [name, description] of Object.values(TERM_SECTIONS).flatMap(Object.entries)) {
+    expect(entriesNamed(name, entries)).toContainEqual({
+      section: "words",
+      item: { name, description },
+    });
+  }
+});
+
+test("has at most 15 terms for the core", () => {
+  expect(Object.keys(CORE_TERMS).length).toBeLessThanOrEqual(15);
 });

@@ -1,10 +1,6 @@
-/** Definitions of the terms used on screens and in reports, for `trial explain`. */
+/** The words on screens and in reports that `trial explain` defines, besides the manual's terms. */
 
 export const GLOSSARY: { readonly [word: string]: string } = {
-  scenario:
-    "a file that describes the cluster, topics, configuration, workload, faults and expected result",
-  trial: "one run of one scenario with one seed; it ends in a verdict",
-  seed: "a number or string that determines every random choice in a trial",
   verdict:
     "the result of a trial: held (passed), violated (a check failed) or unknown (inconclusive)",
   outside:
@@ -17,7 +13,6 @@ export const GLOSSARY: { readonly [word: string]: string } = {
   exempt:
     "The share of a run in which a waiver would have covered a loss, a stall or a duplicate. A pass says nothing about that part.",
   waived: "A failed check is waived if its cause is a documented limit or a known bug of Kafka.",
-  finding: "One failure of a check. It is a violation unless a waiver covers it.",
   guarantee: "The sentence that a check verifies.",
   outage:
     "A second or more in which a client tried to write or read a partition and made no progress.",
@@ -26,50 +21,24 @@ export const GLOSSARY: { readonly [word: string]: string } = {
   duplicated: "A record that clients saw at more than one offset.",
   reprocessed:
     "A record that a consumer group processed again. It counts each time, and a new record at a reused offset does not count.",
-  story:
-    "In a result, the observed events that explain it best. For trial stories, a scripted protocol test.",
   timeline: "In an HTML report, the clients, faults, leaders and logs over time.",
   "planted bug": "A variant: a known-wrong behavior that is put into the model to test the checks.",
   "self-test":
     "A campaign repeats some trials to verify determinism, and runs one with a planted bug.",
-  journal: "A campaign's results, one line per trial. --resume and trial merge read it.",
-  model: "The fast simulation of Kafka in TypeScript. --real runs Apache Kafka instead.",
   "fast timeouts":
     "A preset that shortens Kafka's timeouts in proportion, so that trials are shorter.",
   RF: "Replication factor: the number of replicas of each partition.",
-  clause:
-    "the code of an exemption, such as C-8; it identifies why a finding does not fail the trial",
-  waiver:
-    "an exemption from a check, opened by a cause such as an unclean election; the findings it covers are reported as *outside*",
   claim:
     "a common statement about Kafka that `trial claims` tests; claims share their codes, such as C-8, with clauses",
   rule: "one documented detail of Kafka's behavior, with a code such as [REP-41]; the model lists the rules it follows",
-  fingerprint:
-    "a 64-bit digest of every event in a trial; the same scenario, seed and build always give the same one",
-  history:
-    "the operations that clients performed: each has an invoke, followed by ok, fail or info (outcome unknown)",
   indeterminate: "a send for which the client cannot know whether the record was stored",
-  observation:
-    "an event that reports a state change, such as a leader election or a log truncation",
-  invariant: "a check on observations, evaluated as they happen",
-  checker: "a check on the history, evaluated at the end of a trial",
-  goal: "a situation worth testing; a campaign lists the goals that it never reached",
   boot: "the first phase of a trial: the cluster starts, and topics are created",
   chaos: "the phase in which clients run while faults are injected",
-  heal: "the phase in which faults end and failed nodes are restored",
   converge:
     "the phase in which the cluster must recover fully; if it does not, the verdict lists what is still pending",
   "final reads": "the last phase: every partition is read back",
   "fault plan": "the explicit list of faults in one trial",
-  nemesis:
-    "generates a fault plan from the seed, and can time faults to hit the cluster when it is most vulnerable",
-  variant:
-    "a change to the model's decisions: your own proposal, or a planted bug that the checks must catch",
   services: "the databases next to a scenario's applications, and the engine that ran each",
-  engine: "what runs a service: the real, installed server, or an embedded stand-in",
-  rollout:
-    "the steps of a migration or an upgrade, which an operator takes on real Kafka under load",
-  campaign: "many seeds of one or more scenarios",
   LEO: "log end offset: the offset that the next record will get",
   HW: "high watermark: the offset below which records are known to be committed",
   zombie: "a leader or controller that was replaced and has not noticed",
@@ -121,7 +90,6 @@ export const ROW_LABELS: { readonly [label: string]: string } = {
   lost: "Acknowledged records that were missing at the end. Retention and compaction do not count.",
   steps: "Each step of a migration or an upgrade, with its duration and what the clients noticed.",
   "must edit": "The settings that you have to change for the migration or the upgrade to work.",
-  runbook: "The edits that each step of the rollout made to each file.",
   limits: "What the rollout did not rehearse.",
   "failed sends":
     "Sends that were not acknowledged. A rejected record was not stored; one with an unknown result may have been.",
@@ -135,8 +103,6 @@ export const ROW_LABELS: { readonly [label: string]: string } = {
   "behaves like":
     "The older Kafka whose behavior the scenario's feature settings bring back, whatever release it names.",
   "in part": "The checks that were evaluated without some of their rules.",
-  effect: "With --with, the most serious difference between runs that differ only in that setting.",
-  audit: "Common incidents, run against the cluster that your settings files describe.",
   assumed:
     "What an audit's files left open, and the usual value that it took. Change one with --set.",
   exposed:

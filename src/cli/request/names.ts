@@ -18,6 +18,7 @@ import { WORKLOADS } from "../../workloads/catalogue.ts";
 import { GLOSSARY, ROW_LABELS } from "../help/glossary.ts";
 import OBSERVATIONS from "../help/observations.json" with { type: "json" };
 import { kafkaSettings } from "../help/setting-names.ts";
+import { TERMS } from "../help/terms.ts";
 
 export interface Item {
   readonly name: string;
@@ -137,10 +138,12 @@ export const NAMED: { readonly [section: string]: Section } = {
       description: `Kafka's error code ${code}${isRetriable(code) ? ", retriable" : ""}`,
     })),
   words: () =>
-    Object.entries({ ...en.words, ...GLOSSARY, ...ROW_LABELS }).map(([name, description]) => ({
-      name,
-      description,
-    })),
+    Object.entries({ ...en.words, ...TERMS, ...GLOSSARY, ...ROW_LABELS }).map(
+      ([name, description]) => ({
+        name,
+        description,
+      }),
+    ),
 };
 
 function catalogue(modality: string): Item[] {
