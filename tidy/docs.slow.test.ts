@@ -16,6 +16,7 @@ import { missingLine, rewritten, shownIn } from "./shown-output.ts";
 const ROOT = resolve(import.meta.dirname, "..");
 const FILES = [
   "README.md",
+  "CHANGELOG.md",
   "CONTRIBUTING.md",
   ...["docs", "docs/guides", "docs/reference", "docs/design"].flatMap((folder) =>
     readdirSync(join(ROOT, folder))

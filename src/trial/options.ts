@@ -44,7 +44,7 @@ export interface OptionsOf<Trial> {
   /** Idle time between settling and the final reads, in microseconds. It should change no count. */
   readonly idleBeforeFinalReads?: number;
   /**
-   * Ends the trial as releases up to c79291e0 did, to repeat a fingerprint that they recorded. Its counts
+   * Ends the trial as the first five releases did, to repeat a fingerprint that they recorded. Its counts
    * may be wrong.
    */
   readonly endsUnsettled?: boolean;

@@ -1,0 +1,43 @@
+/** Keeps the manual short, and about the present release. */
+import { readdirSync, readFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { expect, it } from "vitest";
+import { NOTICE } from "./reference/markdown.ts";
+
+const ROOT = resolve(import.meta.dirname, "..");
+const PAGES = [
+  "README.md",
+  ...readdirSync(join(ROOT, "docs"), { recursive: true })
+    .filter((path) => path.endsWith(".md"))
+    .map((path) => `docs/${path}`),
+];
+
+const read = (path) => readFileSync(join(ROOT, path), "utf8");
+/** Counts as `wc -w` does. */
+const wordsIn = (pages) => pages.map(read).join("\n").match(/\S+/g).length;
+
+/** Code blocks may show fingerprints, and a page about a bug may cite a commit of Apache's. */
+function commitHashes(text) {
+  const prose = text.replace(/^```[\s\S]*?^```/gm, "").replace(/https:\S+/g, "");
+  const words = prose.match(/\b[0-9a-f]{7,40}\b(?!\s+of\s+apache\/)/g) ?? [];
+  return words.filter((word) => /\d/.test(word) && /[a-f]/.test(word));
+}
+
+it("has at most 50,000 handwritten words, apart from the pages about bugs", () => {
+  const handwritten = PAGES.filter(
+    (page) => !page.startsWith("docs/finds/") && !read(page).includes(NOTICE),
+  );
+  expect(wordsIn(handwritten)).toBeLessThanOrEqual(50_000);
+});
+
+it("has commit hashes only on the compatibility page", () => {
+  const pages = [...PAGES, "CHANGELOG.md", "CONTRIBUTING.md"];
+  const withHashes = pages.filter((page) => commitHashes(read(page)).length > 0);
+  expect(withHashes).toEqual(["docs/reference/compatibility.md"]);
+});
+
+it("starts the changelog with the package's version", () => {
+  const { version } = JSON.parse(read("package.json"));
+  expect(/^## (\S+)/m.exec(read("CHANGELOG.md"))[1]).toBe(version);
+  expect(JSON.parse(read("package-lock.json")).version).toBe(version);
+});
