@@ -144,7 +144,7 @@ export const CONTROL_PLANE_VARIANTS = {
   "removed-replica-stays-in-isr": {
     description: "A reassignment stops the replicas that it removes but leaves them in the ISR",
     source: "KAFKA-9672, KAFKA-1097",
-    caughtBy: ["Convergence", "HighWatermarkBelowIsr"],
+    caughtBy: ["ReassignmentInSync", "Convergence", "HighWatermarkBelowIsr"],
     tier: 2,
     needs: [],
     replaces: {

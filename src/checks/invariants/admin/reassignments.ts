@@ -18,7 +18,7 @@ export const REASSIGNMENTS = {
   guarantees: {
     ReassignmentInSync: {
       description:
-        "A reassignment drops the old replicas only when all the new ones are in the ISR. With KRaft, it then completes at once.",
+        "A reassignment drops the old replicas, also from the ISR, but only when all the new ones are in the ISR. With KRaft, it then completes at once.",
       source: "[CTL-83], [CTL-84], KIP-455",
       promisedWhen: ALWAYS,
       clauses: [],
@@ -29,6 +29,17 @@ export const REASSIGNMENTS = {
     watchFinishedReassignments(context);
   },
 } satisfies Invariants;
+
+/** False for a replica that was the last member of the ISR, which is never removed [CTL-51]. */
+function staysInIsr(broker: number, partition: PartitionShadow, since: Micros): boolean {
+  return isrsSince(partition, since).every((isr) => isr.length > 1 && isr.includes(broker));
+}
+
+/** The last write before `since` was the ISR at that time. */
+function isrsSince({ writes }: PartitionShadow, since: Micros): (readonly number[])[] {
+  const first = writes.findLastIndex(({ at }) => at < since);
+  return writes.slice(Math.max(0, first)).map(({ state }) => state.isr);
+}
 
 function watchReassignments(context: CheckContext): void {
   const { kafka, observers, facts } = context;
@@ -56,12 +67,15 @@ function watchReassignments(context: CheckContext): void {
     const awaited = isAddedEnough ? o.replicas.filter((id) => added.includes(id)) : o.replicas;
     if (partition.writes.length === 0) return;
     check.evaluated++;
-    for (let i = partition.writes.length - 1; i >= 0; i--) {
-      const write = partition.writes[i] as (typeof partition.writes)[number];
-      if (awaited.every((id) => write.state.isr.includes(id))) return;
-      // The last write before `since` was the ISR at that time.
-      if (write.at < since) break;
+    // KRaft changes the replicas and the ISR in one record.
+    const kept = facts.features.kraft
+      ? []
+      : removed.filter((id) => staysInIsr(id, partition, since));
+    if (kept.length > 0) {
+      const observed = `${partition.name} was reassigned to [${o.replicas.join(", ")}], but [${kept.join(", ")}] never left the ISR`;
+      check.fail(at, observed, { partition, brokers: kept });
     }
+    if (isrsSince(partition, since).some((isr) => awaited.every((id) => isr.includes(id)))) return;
     const isr = partition.state?.isr ?? [];
     const late = awaited.filter((id) => !isr.includes(id));
     const observed =

@@ -25,8 +25,13 @@ describe("ReassignmentInSync", () => {
       .fetch(4, 1);
 
   it("reports nothing if the new replica was in the ISR, even briefly [CTL-84]", () => {
-    const stream = begun().isr(1, 0, [1, 2, 3, 4]).isr(1, 0, [1, 2, 3]);
+    const stream = begun().isr(1, 0, [1, 2, 3, 4]).isr(2, 1, [2, 3]);
     expect(complete(stream, 4, 2, 3).caught).not.toContain("ReassignmentInSync");
+  });
+
+  it("catches a removed replica that stays in the ISR [CTL-84]", () => {
+    const stream = begun().isr(1, 0, [1, 2, 3, 4]).isr(2, 1, [1, 2, 3, 4]);
+    expect(complete(stream, 4, 2, 3).caught).toContain("ReassignmentInSync");
   });
 
   it("catches completion before the new replica is in sync [CTL-83]", () => {
@@ -38,7 +43,7 @@ describe("ReassignmentInSync", () => {
     const moved = (removing: number[]) => {
       const stream = new Stream({ features }).committed("a").assign(4, 2, 3, 1);
       start(stream, [4], removing).follow(4, 1, 0).fetch(4, 1).isr(1, 0, [1, 4]);
-      return complete(stream, 4, 2).caught;
+      return complete(stream.isr(4, 1, [4]), 4, 2).caught;
     };
     expect(moved([1])).not.toContain("ReassignmentInSync");
     expect(moved([1, 3])).toContain("ReassignmentInSync");
@@ -57,7 +62,7 @@ describe("ReassignmentInSync", () => {
   });
 
   it("ignores a replica that was in sync only before the previous reassignment completed [CTL-84]", () => {
-    const stream = complete(begun().isr(1, 0, [1, 2, 3, 4]), 4, 2, 3);
+    const stream = complete(begun().isr(1, 0, [1, 2, 3, 4]).isr(2, 1, [2, 3, 4]), 4, 2, 3);
     stream.isr(1, 0, [1, 2, 3]).isr(1, 0, [2, 3, 1]).isr(1, 0, [1, 2, 3]);
     complete(start(stream, [1], [4]), 1, 2, 3);
     expect(stream.caught).not.toContain("ReassignmentInSync");
