@@ -6,6 +6,7 @@
  */
 import type { Frame } from "../../model/protocol/frame.ts";
 import type { Micros, World } from "../../sim/index.ts";
+import { expectsResponse } from "../outcome/traffic/frames.ts";
 
 export interface InFlight {
   readonly from: string;
@@ -74,6 +75,7 @@ export class InFlightWatch {
     }
     if (frame === null) return;
     if (!frame.response) {
+      if (!expectsResponse(frame)) return;
       const open = this.#requests.get(receiver) ?? new Map<number, SentRequest>();
       open.set(frame.correlationId, sent);
       this.#requests.set(receiver, open);

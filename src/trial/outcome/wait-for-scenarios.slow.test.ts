@@ -48,6 +48,19 @@ faults: [{ power-off: b2, at: 8s, for: 40s }]`);
     expect(reads?.causes.at(-1)?.reason).toMatch(/^b2 was down. The consumer .*waited .* b2/);
   });
 
+  test.each([
+    ["duplicate-messages", "{ group: billing }"],
+    ["reorder-messages", "{ count: 1 }"],
+  ])("follows a record that %s holds after its acks=0 send has succeeded", (kind, consumer) => {
+    const { outage, screen } = trial(`duration: 20s
+${ORDERS}
+producers: [{ rate: 0.5, config: { acks: 0 } }]
+consumers: [${consumer}]
+faults: [{ ${kind}: b1, type: Produce.request, by: 6s, at: 6s, for: 8s }]`);
+    expect(outage).toContain("waited for records that p1 had sent to b1 with acks=0");
+    expect(screen).not.toMatch(/acknowledged record|cause unknown/i);
+  });
+
   test("blames min.insync.replicas for reads that stop while acks=1 still writes", () => {
     const { result } = trial(`kafka: 4.4
 timeouts: fast

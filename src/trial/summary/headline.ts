@@ -54,12 +54,26 @@ function outcomeHeadline(result: SummaryInput): string {
   const others = outcome.stuck?.filter(
     (one) => !outcome.silent?.some(({ client }) => client === one.client),
   );
-  return joined([stuckPhrase(others ?? []), otherDamage(result).join(", "), keptPhrase(outcome)]);
+  return joined([stuckPhrase(others ?? []), otherDamage(result).join(", "), keptPhrase(result)]);
+}
+
+/** The producers' `acks`, if they all have the same and no other client writes. */
+function commonAcks({ scenario, inputs = [] }: SummaryInput): number | "all" | undefined {
+  if (scenario.apps.length + inputs.length > 0) return undefined;
+  const { producers } = clusterFacts(scenario);
+  const [level, other] = new Set(producers.map(({ acks }) => (acks === -1 ? "all" : acks)));
+  return other === undefined ? level : undefined;
+}
+
+/** With acks=0, a send succeeds although no broker has acknowledged it. */
+function countedRecords(count: number, result: SummaryInput): string {
+  return plural(count, commonAcks(result) === 0 ? "sent record" : "acknowledged record");
 }
 
 /** A record that could not be read back may be lost too. */
-function keptPhrase({ acknowledged, unreadable }: SummaryInput["outcome"]): string {
-  return unreadable > 0 ? "" : `none of ${plural(acknowledged, "acknowledged record")} was lost`;
+function keptPhrase(result: SummaryInput): string {
+  const { acknowledged, unreadable } = result.outcome;
+  return unreadable > 0 ? "" : `none of ${countedRecords(acknowledged, result)} was lost`;
 }
 
 function findingHeadline(result: SummaryInput): string {
@@ -103,8 +117,8 @@ function findingHeadline(result: SummaryInput): string {
   }
   if (result.followed !== undefined) return joined([formatFollowed(result.followed), ...others]);
   if (outcome.acknowledged === 0) return "no records were written";
-  const records = plural(outcome.acknowledged, "acknowledged record");
-  if (others.length > 0) return joined([others.join(", "), keptPhrase(outcome)]);
+  const records = countedRecords(outcome.acknowledged, result);
+  if (others.length > 0) return joined([others.join(", "), keptPhrase(result)]);
 
   const deleted = outcome.deleted === 0 ? "" : `${grouped(outcome.deleted)} deleted as configured`;
   const intact = `${records}, ${intactPhrase(outcome)}`;
@@ -163,7 +177,7 @@ function ownLossPhrase(result: SummaryInput): string {
   if (records === result.outcome.lost) return lossPhrase(result);
   if (records === 0) return "";
   const causes = own.map(({ cause }) => cause).join(" and ");
-  return `${plural(records, "acknowledged record")} lost to ${result.status === "violated" ? "a violation" : causes}`;
+  return `${countedRecords(records, result)} lost to ${result.status === "violated" ? "a violation" : causes}`;
 }
 
 /** Describes the records that were lost for a less serious reason than the status names. */
@@ -173,7 +187,7 @@ function otherLossPhrase(result: SummaryInput): string {
   const records = countOf(others);
   const causes = others.map(({ cause }) => cause).join(" and ");
   const how = others.every(({ status }) => status === "expected") ? "as expected" : "otherwise";
-  return `${plural(records, "acknowledged record")} lost ${how} (${causes})`;
+  return `${countedRecords(records, result)} lost ${how} (${causes})`;
 }
 
 /** For example `54 of 240 acknowledged records were lost (acks=all, min.insync.replicas=2)`. */
@@ -181,18 +195,18 @@ function lossPhrase(result: SummaryInput): string {
   const { lost, acknowledged } = result.outcome;
   if (lost === 0) return "";
   const settings = durabilitySettings(result);
-  const records = `${grouped(lost)} of ${plural(acknowledged, "acknowledged record")}`;
+  const records = `${grouped(lost)} of ${countedRecords(acknowledged, result)}`;
   return `${records} ${lost === 1 ? "was" : "were"} lost${settings === "" ? "" : ` (${settings})`}`;
 }
 
 /** Names only the settings that had a single value for all of the lost records. */
-function durabilitySettings({ scenario, outcome, inputs = [] }: SummaryInput): string {
-  const { producers, topics } = clusterFacts(scenario);
+function durabilitySettings(result: SummaryInput): string {
+  const { scenario, outcome } = result;
+  const { topics } = clusterFacts(scenario);
   const hit = outcome.partitions.filter(({ lost }) => lost > 0);
   const names = hit.map(({ partition }) => topicOfKey(partition));
-  const acks = new Set(producers.map(({ acks }) => (acks === -1 ? "all" : acks)));
-  if (acks.size !== 1 || scenario.apps.length + inputs.length > 0) return "";
-  const [level] = acks;
+  const level = commonAcks(result);
+  if (level === undefined) return "";
   const minIsr = new Set(
     names.map((name) => topics.find((topic) => topic.name === name)?.minInsyncReplicas),
   );

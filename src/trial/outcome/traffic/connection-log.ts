@@ -13,7 +13,7 @@ import {
   type World,
 } from "../../../sim/index.ts";
 import type { Span } from "../spans.ts";
-import { firstError } from "./frames.ts";
+import { expectsResponse, firstError } from "./frames.ts";
 import type { Routes } from "./routes.ts";
 import type { SpanLog } from "./span-log.ts";
 
@@ -65,6 +65,7 @@ export class ConnectionLog implements ConnectionWatcher {
   readonly #isKafka: boolean;
   readonly #isFromBroker: boolean;
   #isConnecting = true;
+  #hasAcksZero = false;
   /** The requests without a response, oldest first. */
   readonly #pending: { readonly request: RequestFrame; readonly at: Micros }[] = [];
   /** The latest holdup of each kind and direction. */
@@ -102,7 +103,8 @@ export class ConnectionLog implements ConnectionWatcher {
     if (!this.#isFromBroker) this.#traffic.routes.note(request, this.acceptor.name, at);
     // Replication and the control plane are followed through observations, which real servers have too.
     else if (request.api !== "WriteTxnMarkers" && request.api !== "AddPartitionsToTxn") return;
-    if (request.api !== "Produce" || request.body.acks !== 0) this.#pending.push({ request, at });
+    if (expectsResponse(request)) this.#pending.push({ request, at });
+    else this.#hasAcksZero = true;
   }
 
   received(message: unknown): void {
@@ -176,7 +178,11 @@ export class ConnectionLog implements ConnectionWatcher {
     this.to = this.#world.now;
     this.#recordPending(isByOpener && !this.#isConnecting && this.opener.running);
     this.#pending.length = 0;
-    for (const holdup of this.#holdups) this.#end(holdup);
+    for (const holdup of this.#holdups) {
+      // The late request still arrives. It is not sent again, so consumers keep waiting for its records.
+      const isAwaited = this.#hasAcksZero && holdup.hindrance === "break" && holdup.isFromOpener;
+      if (!isAwaited) this.#end(holdup);
+    }
   }
 
   #end(holdup: Holdup): void {

@@ -113,3 +113,7 @@ export function coordinatorKeyOf({ api, body }: RequestFrame): CoordinatorKey | 
       return "groupId" in body ? keyIn(OFFSETS_TOPIC, body.groupId) : null;
   }
 }
+
+export function expectsResponse(request: RequestFrame): boolean {
+  return request.api !== "Produce" || request.body.acks !== 0;
+}
