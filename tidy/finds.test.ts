@@ -1,7 +1,7 @@
 /**
  * Each program in `docs/finds` is self-contained, so the parts that they share must be identical.
- * The reports must refer to files that exist. `REWRITE=1` copies the shared parts from the first
- * file that has them, and generates the table of docs/finds.md.
+ * The reports must follow one template, and refer to files that exist. `REWRITE=1` copies the shared
+ * parts from the first file that has them, and generates the table of docs/finds.md.
  */
 import { execFileSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -18,6 +18,25 @@ const filesOf = (ending: string) =>
     .filter((name) => name.endsWith(ending))
     .sort();
 const textOf = (name: string) => readFileSync(join(FOLDER, name), "utf8");
+
+/**
+ * The template of a report: a title, a table with these fields, any summary, and these sections, in this
+ * order. A page leaves out what is not known, unless it is required.
+ */
+const FIELDS = ["Name", "Affects", "Component", "Severity", "How likely"];
+const SECTIONS = ["Steps", "Harm", "Reproduce", "Cause", "Fix", "Workaround", "Test", "Related"];
+const TEMPLATE = [...FIELDS, ...SECTIONS];
+const REQUIRED = ["Name", "Affects", "Reproduce", "Cause", "Workaround"];
+
+/** The page of a bug's former name has only this line. */
+const REDIRECT = /^This bug is described in \S+\n$/;
+
+/** The names of a report's fields and sections, in the order in which it has them. */
+function partsOf(text: string): string[] {
+  const [, table = ""] = /^# .+\n\n\| \| \|\n\|---\|---\|\n((?:\|.+\n)+)/.exec(text) ?? [];
+  const matches = [...table.matchAll(/^\| (.+?) \|/gm), ...text.matchAll(/^## (.+)/gm)];
+  return matches.map(([, name = ""]) => name);
+}
 
 /** The text of a nested class, from its comment to its closing brace. */
 function shared(text: string, name: string): string | null {
@@ -60,7 +79,8 @@ describe("programs of docs/finds", () => {
 });
 
 describe("reports of docs/finds", () => {
-  const withProgram = filesOf(".md").filter((file) => /\]\(\w+\.java\)/.test(textOf(file)));
+  const reports = filesOf(".md").filter((file) => !REDIRECT.test(textOf(file)));
+  const withProgram = reports.filter((file) => /\]\(\w+\.java\)/.test(textOf(file)));
 
   it("are listed in docs/finds.md as in the catalog", () => {
     const text = readFileSync(INDEX, "utf8");
@@ -69,13 +89,30 @@ describe("reports of docs/finds", () => {
     else expect(text).toBe(current);
   });
 
-  it.each(withProgram)("%s has all sections and can be pasted into JIRA", (file) => {
+  it.each(reports)("%s follows the template", (file) => {
     const text = textOf(file);
-    const sections = [...text.matchAll(/^## (\w+)/gm)].map((match) => match[1]);
-    const wanted = ["Steps", "Reproduce", "Cause", "Fix", "Workaround", "Test", "Related"];
-    expect(
-      wanted.filter((one) => !sections.includes(one) && !sections.includes(`${one}s`)),
-    ).toEqual([]);
+    const parts = partsOf(text);
+    expect(parts).toEqual(
+      TEMPLATE.filter((part) => REQUIRED.includes(part) || parts.includes(part)),
+    );
+    expect(text).toContain(`| Name | \`${file.slice(0, -".md".length)}\` |`);
+    expect(text, "an empty section").not.toMatch(/\n## .+\n+(## |$)/);
+    expect(text, "a list item in place of a section").not.toMatch(/^- \*\*.+\*\*:/m);
+  });
+
+  it.each(KNOWN_BUGS.filter(({ evidence }) => evidence !== "upstream"))(
+    "$name has a page with the catalog's commands",
+    ({ name, command = "" }) => {
+      const text = textOf(`${name}.md`);
+      for (const line of command.split(" && ")) {
+        expect(text).toContain(line.replace(/^java .*\//, ""));
+      }
+    },
+  );
+
+  it.each(withProgram)("%s has all sections and can be pasted into JIRA", (file) => {
+    // In these reports, the steps end with the harm.
+    expect(partsOf(textOf(file))).toEqual(TEMPLATE.filter((part) => part !== "Harm"));
     const issue = execFileSync("node", [join(FOLDER, "jira.mjs"), file.slice(0, -3)], {
       encoding: "utf8",
     });
@@ -97,11 +134,6 @@ describe("reports of docs/finds", () => {
     if (findBug(name)?.aliases?.includes(name) || name in RETIRED_BUGS) return;
     expect(readFileSync(INDEX, "utf8")).toContain(`(finds/${file})`);
   });
-
-  it.each(KNOWN_BUGS.filter(({ evidence }) => evidence !== "upstream"))(
-    "$name has a page that names it",
-    ({ name }) => expect(textOf(`${name}.md`)).toContain(name),
-  );
 });
 
 it("names two releases only for a bug whose page reports a reproduction on both", () => {
