@@ -19,7 +19,7 @@ import { scenarioFieldsPage } from "./reference/scenario-fields.ts";
 const ROOT = resolve(import.meta.dirname, "..");
 const FOLDER = join(ROOT, "docs", "reference");
 
-const { exports, supporting, decisions } = exportsPages(ROOT);
+const { exports, decisions } = exportsPages(ROOT);
 const observations = observationsPage(ROOT);
 const PAGES = {
   "observations.md": observations,
@@ -30,7 +30,6 @@ const PAGES = {
   "checks.md": checksPage(),
   "decisions.md": decisions,
   "exports.md": exports,
-  "supporting-types.md": supporting,
 };
 
 describe.each(Object.entries(PAGES))("docs/reference/%s", (file, { text, undescribed }) => {

@@ -1,4 +1,4 @@
-/** docs/reference/exports.md and supporting-types.md, generated from the package's entry points. */
+/** docs/reference/exports.md and decisions.md, generated from the package's entry points. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { OBSERVATION_KINDS } from "../../src/trial/observation-kinds.ts";
@@ -6,12 +6,11 @@ import { type Declaration, moduleAt } from "./declarations.ts";
 import * as md from "./markdown.ts";
 import { type Member, shapeOf } from "./signatures.ts";
 
-const EXPORTS_TEXT = `This page lists everything that the package exports, by entry point. [Supporting types](supporting-types.md) lists the types that appear in
-these signatures but cannot be imported by name. All times are virtual, and a value of type \`Micros\` is an integer number of microseconds. Fields are shown
-without \`readonly\`.`;
+const EXPORTS_TEXT = `This page lists everything that the package exports, by entry point. All times are virtual, and a value of type \`Micros\` is an integer number of
+microseconds. Fields are shown without \`readonly\`.
 
-const SUPPORTING_TEXT = `These types appear in the signatures of the package's [exports](exports.md), but cannot be imported by name. The simulator's internals,
-which \`Trial\`, \`World\` and some observations also expose, are left out.`;
+Options and results also list the fields of the objects that they contain. A type without an entry cannot be imported by name. Your editor shows
+its definition, which is in the package's \`dist/types\`.`;
 
 const DECISIONS_TEXT = `This page lists the decisions that [your variant](variants.md) can replace, followed by their inputs. All of these types can be imported
 from \`kafka-trial\`. Every field is read-only, and an input also has the fields of the one that it extends.`;
@@ -20,14 +19,17 @@ const DECISIONS_MODULE = "src/model/variants/custom/decisions.ts";
 
 /** Declarations that another page explains better than their source does. */
 const ELSEWHERE: { readonly [name: string]: string } = {
+  ACTIONS: "scenario-fields.md#admin",
   ALL: "fault-kinds.md",
   AdminEntry: "scenario-fields.md#admin",
   AllSettings: "scenario-fields.md#kafka-settings",
   AnomalyName: "checks.md#history-checkers",
+  COMMIT_POLICIES: "scenario-fields.md#consumerscommit",
   ConsumerConfig: "scenario-fields.md#consumer-settings",
   ParsedScenario: "scenario-fields.md",
   ProducerConfig: "scenario-fields.md#producer-settings",
   ScenarioInput: "scenario-fields.md",
+  TimeoutName: "scenario-fields.md#timeouts",
   WrittenFields: "fault-kinds.md",
 };
 
@@ -36,25 +38,15 @@ function pageOf(name: string): string | undefined {
   return /.Observation$/.test(name) ? "observations.md" : ELSEWHERE[name];
 }
 
-/** The classes that are not exported, but that a user's code has to call. */
-const USED_CLASSES = ["RandomStream", "Timer", "NodeClock"];
-
-/** Interfaces and constants that only the simulator's own code uses. */
-// biome-ignore format: a table
-const INTERNAL = [
-  "Acceptor", "AddPartitionsToTxnRequest", "AttemptOptions", "BUGS", "CLAUSES", "ClusterBackend",
-  "ClusterFacts", "Connection", "ConnectionEnd", "ConnectionHandler", "Decisions", "Evidence",
-  "IndexedHistory", "InvariantSet", "Kernel", "Liveness", "Machine", "MetadataRecord", "NemesisDraw",
-  "NodeOptions", "OutsideClients", "Process", "ProcessFactory", "Replaced", "ReplacedByVariant", "Service",
-  "Task", "TimerOwner", "TrialExtension", "Txn", "VARIANTS", "WaiverRow", "WorldOptions",
-];
+/** Types in options and results that only the simulator's own code uses. */
+const INTERNAL = ["ClusterBackend", "Decisions", "NemesisDraw", "OutsideClients", "TrialExtension"];
 
 /** Options and results, whose fields must all have a description. */
 const WITH_FIELDS =
   /(Options|OptionsOf|Choices|Request|Result|Outcome|Progress|Verdict|File|Decisions)$/;
 
 interface Place {
-  readonly page: "exports.md" | "supporting-types.md" | "decisions.md";
+  readonly page: "exports.md" | "decisions.md";
   readonly heading: string;
 }
 
@@ -62,7 +54,6 @@ type Places = ReadonlyMap<Declaration, Place>;
 
 export function exportsPages(root: string): {
   exports: md.Page;
-  supporting: md.Page;
   decisions: md.Page;
 } {
   const entryPoints = entryPointsOf(root);
@@ -83,12 +74,13 @@ export function exportsPages(root: string): {
       ...own.flatMap((one) => entryOf(one, places)),
     ];
   });
-  const others = [...places.keys()].filter((one) => !shown.has(one)).sort(byName);
   const index = md.bullets(entryPoints.map(({ name }) => md.link(name)));
   return {
     exports: {
       text: md.pageText("Exports", [EXPORTS_TEXT, index, ...sections]),
-      undescribed: [...shown].flatMap(undescribedIn),
+      undescribed: [...shown]
+        .flatMap((type) => [type, ...partsOf(type, places)])
+        .flatMap(undescribedIn),
     },
     decisions: {
       text: md.pageText("Decisions", [
@@ -97,18 +89,7 @@ export function exportsPages(root: string): {
       ]),
       undescribed: decisions.flatMap(undescribedIn),
     },
-    supporting: {
-      text: md.pageText("Supporting types", [
-        SUPPORTING_TEXT,
-        ...others.flatMap((one) => entryOf(one, places)),
-      ]),
-      undescribed: others.flatMap(undescribedIn),
-    },
   };
-}
-
-function byName(a: Declaration, b: Declaration): number {
-  return a.name.localeCompare(b.name, "en");
 }
 
 function isType({ node }: Declaration): boolean {
@@ -133,17 +114,17 @@ function entryPointsOf(root: string) {
   });
 }
 
-/** Gives a heading with an anchor of its own to each export, and to each type that an export leads to. */
+/** Gives a heading with an anchor of its own to each export. */
 function placesOf(
   exports: readonly (readonly [string, Declaration])[],
   decisions: readonly Declaration[],
 ): Places {
   const places = new Map<Declaration, Place>();
   const taken = new Set<string>();
-  const add = (name: string, declaration: Declaration, page: Place["page"], user = "") => {
+  const add = (name: string, declaration: Declaration, page: Place["page"]) => {
     if (places.has(declaration)) return;
     const isTaken = taken.has(`${page}#${md.anchorOf(name)}`);
-    const heading = `${md.code(name)}${isTaken ? ` (${user ? `of ${user}` : "type"})` : ""}`;
+    const heading = `${md.code(name)}${isTaken ? " (type)" : ""}`;
     taken.add(`${page}#${md.anchorOf(heading)}`);
     places.set(declaration, { page, heading });
   };
@@ -151,17 +132,41 @@ function placesOf(
   for (const [name, declaration] of exports) {
     if (!pageOf(name)?.startsWith("observations")) add(name, declaration, "exports.md");
   }
-  for (const user of places.keys()) {
-    for (const used of shapeOf(user).uses.filter(isWorthShowing)) {
-      add(used.name, used, "supporting-types.md", user.name);
-    }
-  }
   return places;
 }
 
-function isWorthShowing({ name, node }: Declaration): boolean {
-  if (node.type === "ClassDeclaration") return USED_CLASSES.includes(name);
-  return pageOf(name) === undefined && !INTERNAL.includes(name);
+/** The types that a signature names, and that have no entry on any page. */
+function unlistedIn(
+  signature: string,
+  uses: readonly Declaration[],
+  places: Places,
+): Declaration[] {
+  const words = signature.split(/\W+/);
+  return uses
+    .filter((used) => isType(used) && !places.has(used))
+    .filter(({ name }) => words.includes(name) && !pageOf(name) && !INTERNAL.includes(name));
+}
+
+/** The unlisted types that a declaration extends, takes or returns, and those that they extend in turn. */
+function partsOf(declaration: Declaration, places: Places): Declaration[] {
+  const found = new Set([declaration]);
+  for (const user of found) {
+    const { signature, uses } = shapeOf(user);
+    for (const used of unlistedIn(signature, uses, places)) found.add(used);
+  }
+  return [...found].slice(1);
+}
+
+/** Lists a declaration's members. In options and results, an unlisted object's fields follow its member. */
+function memberList(declaration: Declaration, places: Places): string {
+  const { members, uses } = shapeOf(declaration);
+  const items = members.map((member) => {
+    const isObject = WITH_FIELDS.test(declaration.name) && !/=>|\["/.test(member.signature);
+    const types = isObject ? unlistedIn(member.signature, uses, places) : [];
+    const fields = md.bullets(types.flatMap((type) => shapeOf(type).members).map(memberText));
+    return `${memberText(member)}\n${fields.replace(/^(?=.)/gm, "  ")}`.trimEnd();
+  });
+  return md.bullets(items);
 }
 
 function linkTo(declaration: Declaration, places: Places, from: Place["page"]): string {
@@ -175,15 +180,20 @@ function linkTo(declaration: Declaration, places: Places, from: Place["page"]): 
 
 function entryOf(declaration: Declaration, places: Places): string[] {
   const { page, heading } = places.get(declaration) as Place;
-  const { signature, members, uses } = shapeOf(declaration);
-  const links = uses
+  const { signature, uses } = shapeOf(declaration);
+  const parts = partsOf(declaration, places).filter((part) => shapeOf(part).members.length > 0);
+  const links = [...new Set([...uses, ...parts.flatMap((part) => shapeOf(part).uses)])]
     .filter((used) => used !== declaration)
     .map((used) => linkTo(used, places, page));
   return [
     `### ${heading}`,
     md.fenced("typescript", signature),
     ...commentBlocks(declaration.comment),
-    md.bullets(members.map(memberText)),
+    memberList(declaration, places),
+    ...parts.flatMap((part) => [
+      `${md.code(part.name)} has these fields:`,
+      memberList(part, places),
+    ]),
     md.labeled("See", links.filter(Boolean).join(", ")),
   ];
 }
