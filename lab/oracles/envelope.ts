@@ -131,7 +131,7 @@ export function outsideEnvelope(
   return { differences: exception === null ? differences : [], exception };
 }
 
-/** docs/trust.md has the evidence for each exception. */
+/** lab/bench/oracles/README.md has the evidence for each exception. */
 function exceptionOf(
   { form, rolls, kafka }: Cell,
   { status, outcome, lostRecords = [] }: TrialResult,
