@@ -30,6 +30,13 @@ it("has at most 50,000 handwritten words, apart from the pages about bugs", () =
   expect(wordsIn(handwritten)).toBeLessThanOrEqual(50_000);
 });
 
+it("has a reading path of at most 15,000 words", () => {
+  const [section] = /^## Reading path[\s\S]*?^## /m.exec(read("docs/README.md"));
+  const pages = [...section.matchAll(/\]\(([^)#]+)/g)].map(([, page]) => join("docs", page));
+  expect(pages).toContain("docs/trust.md");
+  expect(wordsIn(pages)).toBeLessThanOrEqual(15_000);
+});
+
 it("has commit hashes only on the compatibility page", () => {
   const pages = [...PAGES, "CHANGELOG.md", "CONTRIBUTING.md"];
   const withHashes = pages.filter((page) => commitHashes(read(page)).length > 0);

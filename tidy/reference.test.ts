@@ -26,7 +26,9 @@ const PAGES = {
   "glossary.md": glossaryPage(),
   "commands.md": commandsPage(),
   "scenario-fields.md": scenarioFieldsPage(),
-  "fault-kinds.md": faultKindsPage(readFileSync(join(FOLDER, "faults.md"), "utf8")),
+  "fault-kinds.md": faultKindsPage(
+    readFileSync(join(ROOT, "tidy/reference/fault-examples.yaml"), "utf8"),
+  ),
   "checks.md": checksPage(),
   "decisions.md": decisions,
   "exports.md": exports,

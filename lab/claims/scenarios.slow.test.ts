@@ -147,11 +147,10 @@ describe("the transaction and stream scenarios end as their descriptions say", (
   });
 });
 
-describe("docs/reference/faults.md", () => {
-  const document = readFileSync(
-    join(import.meta.dirname, "../..", "docs/reference/faults.md"),
-    "utf8",
-  );
+describe("the reference of faults", () => {
+  const document = ["faults.md", "fault-kinds.md"]
+    .map((page) => readFileSync(join(import.meta.dirname, "../../docs/reference", page), "utf8"))
+    .join("\n");
   const { faults } = documentedFaults(document);
 
   it("has an example of each kind", () => {

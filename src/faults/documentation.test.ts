@@ -3,9 +3,11 @@ import { describe, expect, it } from "vitest";
 import { documentedFaults, yamlBlocks } from "./documentation.ts";
 import { FAULT_KINDS } from "./plan.ts";
 
-const document = readFileSync(new URL("../../docs/reference/faults.md", import.meta.url), "utf8");
+const document = ["faults.md", "fault-kinds.md"]
+  .map((page) => readFileSync(new URL(`../../docs/reference/${page}`, import.meta.url), "utf8"))
+  .join("\n");
 
-describe("docs/reference/faults.md", () => {
+describe("the reference of faults", () => {
   it("shows only valid faults", () => {
     expect(documentedFaults(document).problems).toEqual([]);
   });

@@ -29,7 +29,7 @@ use these names in \`when\`. They appear in results, to say why a fault was inje
 /** Bounds of this size only keep the arithmetic exact. */
 const UNBOUNDED = 1_000_000_000;
 
-/** `examples` is a page that has one-line examples of each kind. */
+/** `examples` has one-line examples of each kind. */
 export function faultKindsPage(examples: string): md.Page {
   const kinds = FAULT_KINDS.map((name) => KINDS[name]);
   const whens = [
@@ -56,7 +56,7 @@ export function faultKindsPage(examples: string): md.Page {
 }
 
 function entryOf(kind: Kind, examples: string): string[] {
-  const lines = examples.match(new RegExp(`^- \\{ ${kind.kind}: (?!.* when: ).*\\}`, "gm")) ?? [];
+  const lines = examples.match(new RegExp(`^- \\{ ${kind.kind}: .*\\}`, "gm")) ?? [];
   const notes = [
     kind.untilExpired ? "" : durationText(kind.duration),
     kind.needsBroker ? "It acts only on brokers." : "",

@@ -1,0 +1,44 @@
+# The examples in docs/reference/fault-kinds.md, one per line. Tests parse and run them.
+- { kill: leader(orders-0), at: 10s, for: 5s }
+- { stop: b1, at: 10s, for: 30s }
+- { rolling-restart: brokers, at: 5s, for: 3s, by: 4s }
+- { pause: controller, at: 10s, for: 25s }
+- { slow: b2, at: 10s, for: 20s, by: 5ms }
+- { fast-restart: controller, at: 10s, for: 50ms }
+- { power-off: rack(a), at: 20s, for: 5s }
+- { power-off: b1, at: 20s, for: 5s, torn: always, unsynced: lost }
+- { crash-point: leader(orders-0), at: 5s, for: 10s, step: write, nth: 7 }
+- { crash-point: zk-leader, at: 5s, for: 10s, step: sync, nth: 3, by: power-off }
+- { thread-stall: leader(orders-0), at: 5s, for: 300ms, rate: 30% }
+- { disk-hang: leader(orders-0), at: 5s, for: 10s }
+- { slow-recovery: b1, at: 5s, by: 10s }
+- { slow-recovery: b1, at: 5s, for: 15s, by: 10s, restartAfter: 4s }
+- { new-address: b1, at: 5s, for: 15s, down: 3s }
+- { new-address: b1, at: 5s, for: 15s, old: reused, stale: clients }
+- { reject-requests: postgres1, request: update stock, at: 5s, for: 30s }
+- { reject-requests: internet1, request: "POST https://pay.example/charges", at: 5s, times: 1 }
+- { partition: b1, at: 10s, for: 20s }
+- { partition: leader(orders-0), direction: out, at: 10s, for: 20s }
+- { partition: servers, shape: halves, at: 10s, for: 20s }
+- { clog: b1, peers: brokers, at: 10s, for: 3s }
+- { swizzle: half(servers), at: 10s, for: 3s, by: 1s }
+- { latency: b1, peers: zookeeper, at: 10s, for: 20s, by: 200ms, jitter: 50ms }
+- { loss: all, at: 10s, for: 20s, rate: 2.5% }
+- { bandwidth: followers(orders-0), direction: in, at: 10s, for: 20s, bytesPerSecond: 50000 }
+- { reset: leader(orders-0), peers: clients, at: 10s }
+- { half-open: controller, peers: brokers, at: 12s }
+- { session-expiry: leader(orders-0), at: 10s }
+- { drop-messages: b2, type: LeaderAndIsr.request, at: 10s, for: 5s, times: 1 }
+- { delay-messages: b2, peers: controller, type: LeaderAndIsr.request, by: 3s, at: 10s, for: 5s }
+- { duplicate-messages: leader(orders-0), type: Produce.request, by: 100ms, at: 10s, for: 5s }
+- { reorder-messages: brokers, type: UpdateMetadata.request, by: 1s, rate: 30%, at: 10s, for: 5s }
+- { clock-offset: b1, at: 10s, for: 20s, by: +5s }
+- { clock-jump: zk-leader, at: 10s, by: -2m }
+- { clock-drift: brokers, at: 10s, for: 60s, ppm: 200 }
+- { slow-disk: zookeeper, at: 10s, for: 20s, by: 100ms }
+- { disk-stall: b1, at: 10s, for: 5s }
+- { disk-full: b2, at: 10s, for: 5s }
+- { io-error: b3, directory: logs, at: 20s, for: 5s }
+- { lying-fsync: b1, at: 10s, for: 20s }
+- { bit-rot: b1, at: 15s, entries: 2 }
+- { wipe-disk: b1, at: 20s, for: 5s }
