@@ -267,6 +267,24 @@ describe("the comparison with a twin", () => {
     expect(warnings.join()).toContain("vary without faults: numbered.n");
   });
 
+  test("names the headers that differ, without their values", () => {
+    const { status, warnings } =
+      compare(`const headers = { account: String(Math.random()), kind: "sale" };
+      await fetch("http://bank/pay", { method: "POST", body: id, headers: { ...headers, "PayPal-Request-Id": id } });
+      await producer.send({ topic: "done", messages: [{ value: id, headers }] })`);
+    expect(status).toBe("passed");
+    expect(warnings).toContain(
+      "Not compared, although they differ: POST http://bank/pay.headers.account, topic done.headers.account",
+    );
+  });
+
+  test("asks whether a login at each start is bookkeeping", () => {
+    const { violations } = compare(
+      'globalThis.token ??= await fetch("http://bank/pay", { method: "POST" }); await send(id)',
+    );
+    expect(violations[0].description).toContain('ignore: ["POST http://bank/pay"]');
+  });
+
   test("gets a mock's first response again for the same idempotency key", () => {
     const work = `const body = JSON.stringify({ idempotencyKey: id });
       await fetch("http://bank/pay", { method: "POST", body }); await send(id)`;

@@ -7,10 +7,10 @@ const OPTIONS = {
   write: ["script", "watched", "read-then-write"],
   /** When the input is marked as done, relative to the change. */
   marker: ["atomic", "before", "after", "none"],
-  errors: ["crash", "retry", "give-up", "ignore"],
+  errors: ["crash", "retry", "give-up", "ignore", "ignore-for-refunds"],
   instances: [1, 2],
-  /** Where the result goes. */
-  output: ["record", "call"],
+  /** Where the result goes. A status is pending first, and a receipt has the ID that a partner has issued. */
+  output: ["record", "call", "status", "stale-status", "receipt", "lost-receipt"],
   /** Whether it counts its attempts, which the scenario then declares. */
   bookkeeping: [false, true],
 } as const;
@@ -18,10 +18,12 @@ const OPTIONS = {
 export type Choices = { readonly [Name in keyof typeof OPTIONS]: (typeof OPTIONS)[Name][number] };
 
 /** Returns what is wrong with the service, which is nothing if it is correct. */
-export function defectsOf({ state, write, marker, errors, instances }: Choices): string[] {
+export function defectsOf({ state, write, marker, errors, instances, output }: Choices): string[] {
   const defects: string[] = [];
   const isMarkedLate = marker === "after" || marker === "none";
-  if (errors === "give-up" || errors === "ignore") defects.push("drops a failed input");
+  if (errors === "give-up" || errors.startsWith("ignore")) defects.push("drops a failed input");
+  if (output === "stale-status") defects.push("leaves a repeated input pending");
+  if (output === "lost-receipt") defects.push("discards the response to a retry");
   if (marker === "before") defects.push("skips an input that it has marked");
   // Setting the latest value again is harmless, unless a paused instance does so after a handover.
   if (isMarkedLate && state !== "latest") defects.push("repeats an update");

@@ -38,19 +38,32 @@ async function change({ account, version }, done) {
   }
 }
 
-function report(id, result) {
-  const value = JSON.stringify({ id, result, at: Date.now() });
-  if (output === "record")
-    return producer.send({ topic: "results", messages: [{ key: id, value }] });
+function call(method, path, body, headers = {}) {
   return new Promise((resolve, reject) => {
-    const options = { method: "POST", headers: { "Idempotency-Key": id } };
-    const request = require("node:http").request("http://partner/results", options, (response) => {
-      response.resume();
-      if (response.statusCode === 200) resolve();
-      else reject(new Error(`status ${response.statusCode}`));
+    const url = `http://partner/${path}`;
+    const request = require("node:http").request(url, { method, headers }, (response) => {
+      response.on("data", (data) => resolve(String(data)));
+      if (response.statusCode !== 200) reject(new Error(`status ${response.statusCode}`));
     });
-    request.on("error", reject).end(value);
+    request.on("error", reject).end(JSON.stringify(body));
   });
+}
+
+async function report(id, result) {
+  const body = { id, result, at: Date.now() };
+  const post = () => call("POST", "results", body, { "Idempotency-Key": id });
+  if (output === "call") return post();
+  if (output.endsWith("status")) return setStatus(body);
+  if (output === "receipt") body.receipt = await post();
+  if (output === "lost-receipt") body.receipt = await post().catch(() => post().then(() => "none"));
+  return producer.send({ topic: "results", messages: [{ key: id, value: JSON.stringify(body) }] });
+}
+
+async function setStatus(body) {
+  await call("PUT", `status/${body.id}`, { ...body, result: "pending" });
+  if (await redis("GET", `reported:${body.id}`)) return;
+  await call("PUT", `status/${body.id}`, body);
+  if (output === "stale-status") await redis("SET", `reported:${body.id}`, 1);
 }
 
 async function handle(order) {
@@ -63,11 +76,13 @@ async function handle(order) {
 }
 
 async function eachMessage({ message, heartbeat }) {
+  const order = JSON.parse(message.value);
   for (let attempt = 1; ; attempt++) {
     try {
-      return await handle(JSON.parse(message.value));
+      return await handle(order);
     } catch {
       if (errors === "crash") process.exit(1);
+      if (errors === "ignore-for-refunds" && order.type === "refund") return;
       if (errors === "ignore" || (errors === "give-up" && attempt === 3)) return;
       await new Promise((resolve) => setTimeout(resolve, 8000));
       await heartbeat();
@@ -77,7 +92,7 @@ async function eachMessage({ message, heartbeat }) {
 
 async function main() {
   consumer.on(consumer.events.CRASH, () => process.exit(1));
-  if (output === "record") await producer.connect();
+  await producer.connect();
   await consumer.subscribe({ topic: "orders", fromBeginning: true });
   await consumer.run({ eachMessage });
 }

@@ -18,12 +18,13 @@ export interface Verdict {
 function scenarioOf(choices: Choices): object {
   const module = resolve("lab/services/generated/service.cjs");
   const env = { CHOICES: JSON.stringify(choices) };
+  const type = choices.errors === "ignore-for-refunds" ? "{{any sale sale sale refund}}" : "sale";
   // The accounts are in different partitions, so a fault can change the order of the inputs.
   const producers = ["ann", "dan"].map((account) => ({
     topics: ["orders"],
     rate: 2,
     key: account,
-    value: { id: "{{id}}", account, version: "{{number}}" },
+    value: { id: "{{id}}", account, version: "{{number}}", type },
   }));
   return {
     name: "generated",
@@ -33,7 +34,7 @@ function scenarioOf(choices: Choices): object {
     apps: [{ name: "shop", module, count: choices.instances, env, idle: "25s", restart: "2m" }],
     services: [{ redis: 7, engine: "embedded" }],
     topics: [{ name: "orders", partitions: 2 }, { name: "results" }],
-    http: { answers: { "POST http://partner/results": {} } },
+    http: { answers: { "ANY http://partner/*": { body: "{{id}}" } } },
     producers,
   };
 }

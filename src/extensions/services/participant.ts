@@ -92,7 +92,7 @@ export class ApplicationsParticipant implements Participant {
       doubtUntilReview: applications.needsComparison ? NO_EFFECTS : null,
       ...(crash && { whyMissed: () => crash.whyMissed(applications, injector) }),
       setup: this.#setup,
-      activity: applications.inputs(injector.applied),
+      activity: applications.inputs(injector),
     };
   }
 

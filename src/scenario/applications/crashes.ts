@@ -25,8 +25,12 @@ export function worldSeed(seed: string, { effects }: Pick<ParsedScenario, "effec
   return typeof effects === "object" && NAME.test(seed) ? LEARNING_SEED : seed;
 }
 
-export function formatStep({ kind, place, nth }: Step): string {
-  return `${kind} ${place}${nth === undefined ? "" : ` #${nth}`}`;
+export function formatStep({ kind, place, nth, when }: Step): string {
+  return [kind, place, nth && `#${nth}`, when && `for ${when}`].filter(Boolean).join(" ");
+}
+
+function wordsOf(text: string): string[] {
+  return (text.toLowerCase().match(/[a-z0-9]+/g) ?? []).slice(0, 8);
 }
 
 /** A call with GET changes nothing, so only its failure is of interest. */
@@ -36,20 +40,18 @@ export function isLookup({ kind, place }: Step): boolean {
 
 export function crashesOf({ effects }: Pick<ParsedScenario, "effects">): Crash[] {
   const steps = typeof effects === "object" ? (effects.steps ?? []) : [];
-  const names = steps.map((step) => {
-    const words =
-      formatStep(step)
-        .toLowerCase()
-        .match(/[a-z0-9]+/g) ?? [];
-    return `${step.application}.${words.slice(0, 8).join("-")}`;
+  const names = steps.map(({ when = "", ...step }) => {
+    const words = [...wordsOf(formatStep(step)), ...wordsOf(when)];
+    return `${step.application}.${words.join("-")}`;
   });
   return steps.flatMap((step, i) => {
     const own = steps.filter(({ application }) => application === step.application);
     const isServed = step.kind === "write" || step.kind === "call";
+    const isDisrupted = !isLookup(step) && step.when === undefined;
     const applies = {
-      before: !isLookup(step),
+      before: isDisrupted,
       after: !isLookup(step),
-      paused: !isLookup(step) && own.some(({ kind }) => kind === "fetch"),
+      paused: isDisrupted && own.some(({ kind }) => kind === "fetch"),
       error: isServed,
       outage: isServed || step.kind === "send",
     };

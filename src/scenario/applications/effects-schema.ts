@@ -57,6 +57,11 @@ const rulesSchema = z.strictObject({
           .min(1)
           .describe("The topic, statements, endpoint or offsets that it concerns"),
         nth: z.int().min(2).optional().describe("Tells equal steps of one input apart"),
+        when: z
+          .string()
+          .min(1)
+          .optional()
+          .describe("Limits the step to the inputs of one type or status, such as `type=refund`"),
       }),
     )
     .optional()

@@ -1,5 +1,7 @@
 /** Reads every row of a SQL database, for the checks of `effects`. */
+
 import type { Flow } from "../../../sim/index.ts";
+import { parseExactly } from "../host/effects/exact-json.ts";
 import type { Row } from "../host/neighbors/service-host.ts";
 
 /** Generates one query per table, each of which returns its rows as `Row` objects in JSON. */
@@ -20,7 +22,7 @@ export const MYSQL_QUERIES = `set session group_concat_max_len = 1000000;
 export function* allRows(queries: string, query: (sql: string) => Flow<string[]>): Flow<Row[]> {
   const rows: Row[] = [];
   for (const sql of yield* query(queries)) {
-    for (const text of yield* query(sql)) rows.push(JSON.parse(text));
+    for (const text of yield* query(sql)) rows.push(parseExactly(text) as Row);
   }
   return rows;
 }

@@ -11,7 +11,7 @@ import type { Cluster } from "../../../cluster/cluster.ts";
 import { every } from "../../../cluster/convergence.ts";
 import { TrialInconclusive } from "../../../cluster/errors.ts";
 import { onProcessEnd } from "../../../cluster/process-ends.ts";
-import type { AppliedFault } from "../../../faults/injector.ts";
+import type { FaultInjector } from "../../../faults/injector.ts";
 import { isInternal } from "../../../model/protocol/internal-topics.ts";
 import { nameOfModule } from "../../../scenario/applications/apps-schema.ts";
 import { applicationNames } from "../../../scenario/facts.ts";
@@ -24,6 +24,7 @@ import type {
   ServiceEngine,
 } from "../../../trial/applications/records.ts";
 import type { ApplicationWork } from "../../../trial/applications/work.ts";
+import { whyUnfired } from "../../../trial/judge/warnings.ts";
 import type { Polled, UnreadInput } from "../../../trial/participant.ts";
 import { messageShape } from "../../../util/message-shape.ts";
 import type { InputScript } from "../../../workloads/input-script.ts";
@@ -190,7 +191,7 @@ export class Applications {
   }
 
   /** The fields of a result that describe the applications' inputs. */
-  inputs(faults: readonly AppliedFault[]): {
+  inputs(injector: FaultInjector): {
     readonly http?: HttpSeen;
     readonly followed?: Followed;
     readonly applications?: readonly ApplicationWork[];
@@ -200,10 +201,12 @@ export class Applications {
       requests: seen.requests.map(withoutCredentials),
       calls: seen.calls.map(withoutCredentials),
     };
-    const hits = faults.filter((fault) =>
-      this.#instances.some(
-        ({ node, account }) => node.group === "application" && account.wasHitBy(fault),
-      ),
+    const hits = injector.applied.filter((fault) =>
+      fault.kind === "reject-requests"
+        ? whyUnfired(fault.origin, injector) === null
+        : this.#instances.some(
+            ({ node, account }) => node.group === "application" && account.wasHitBy(fault),
+          ),
     );
     const followed = { ...this.#followed, faults: hits.length };
     const applications = this.activities.map(({ name }) => workOf(name, this.steps.taken));

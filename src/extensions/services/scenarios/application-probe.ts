@@ -11,7 +11,7 @@ import type { Lesson } from "../host/effects/lesson.ts";
 import { databaseAt } from "../host/missing-neighbors.ts";
 import type { RequestsSent } from "../host/neighbors/http-load.ts";
 import { type Obstacle, obstacleOf } from "../host/obstacle.ts";
-import { inputSteps } from "../host/steps/input-steps.ts";
+import { inputSteps, stepsByType } from "../host/steps/input-steps.ts";
 import { Trial } from "../trial.ts";
 import { whyUnrepeatable } from "../twins/twin-loads.ts";
 
@@ -84,7 +84,10 @@ export function probeFully(file: ScenarioFile): FullProbe {
   const inputs = applications.script?.sent.length ?? 0;
   const tested = activities.filter((_, i) => !trial.scenario.apps[i]?.load).map(({ name }) => name);
   const taken = applications.steps.taken.filter(({ application }) => tested.includes(application));
-  const steps = inputSteps(taken, trial.phases[0]?.to ?? 0, inputs);
+  const steps = [
+    ...inputSteps(taken, trial.phases[0]?.to ?? 0, inputs),
+    ...stepsByType(taken, applications.effects?.items ?? []),
+  ];
   const learned = applications.learn();
   const lesson =
     learned?.lacksOnlyIds && hasOtherEvidence(file, trial, learned, steps)

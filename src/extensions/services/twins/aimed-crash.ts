@@ -12,8 +12,9 @@ import { type Micros, SECOND } from "../../../sim/index.ts";
 import { whyUnfired } from "../../../trial/judge/warnings.ts";
 import type { OptionsOf, PlannedTrial } from "../../../trial/options.ts";
 import type { Applications } from "../host/applications.ts";
-import { stepKey } from "../host/steps/input-steps.ts";
+import { inputTypesOf, stepKey } from "../host/steps/input-steps.ts";
 import type { TakenStep } from "../host/steps/step-log.ts";
+import { itemsIn } from "./run-inputs.ts";
 import type { RunTwin, ServiceRun } from "./service-run.ts";
 import { compareWithTwin, hasHeldSoFar } from "./twin-comparison.ts";
 
@@ -188,7 +189,7 @@ function targetsOf({ step, kind }: Crash, twin: ServiceRun): TakenStep[] {
   const { from, to } = loadOf(twin);
   const { taken } = twin.applications.steps;
   const rounds = crashesOf(twin.result.scenario).filter(
-    (crash) => crash.kind === kind && stepKey(crash.step) === stepKey(step),
+    (crash) => crash.kind === kind && !crash.step.when && stepKey(crash.step) === stepKey(step),
   ).length;
   const isConsumer = ({ instance, began }: TakenStep): boolean =>
     taken.some(
@@ -197,7 +198,11 @@ function targetsOf({ step, kind }: Crash, twin: ServiceRun): TakenStep[] {
   const candidates = taken
     .filter((one) => stepKey(one) === stepKey(step) && one.began >= from && one.tookEffect !== null)
     .filter(
-      (one, i) => i % rounds === (step.nth ?? 1) - 1 && (kind !== "paused" || isConsumer(one)),
+      (one, i) =>
+        (step.when || i % rounds === (step.nth ?? 1) - 1) && (kind !== "paused" || isConsumer(one)),
+    )
+    .filter(
+      (candidate) => !step.when || inputTypesOf(candidate, itemsIn(twin)).includes(step.when),
     );
   const warm = from + Math.min(WARM_AFTER, (to - from) * 0.75);
   const first = candidates.filter(({ began }) => began >= warm).slice(0, 1);

@@ -14,10 +14,17 @@ import {
   mayRepeat,
   without,
 } from "../host/comparison/differences.ts";
-import { COUNT, type EndState, type Entry, endStateOf } from "../host/comparison/end-state.ts";
+import {
+  COUNT,
+  type EndState,
+  type Entry,
+  endStateOf,
+  SHARED,
+} from "../host/comparison/end-state.ts";
 import { NO_EFFECTS } from "../host/effects/gaps.ts";
 import { succeeded } from "../host/neighbors/earlier-responses.ts";
 import { TrialAllowances } from "./allowances.ts";
+import { differingHeaders } from "./headers.ts";
 import { InputOrder } from "./input-order.ts";
 import {
   deliveredIn,
@@ -289,9 +296,10 @@ class Comparison {
   /** No experiment tells a count of attempts from a total that was raised twice, so the user has to. */
   #guaranteeOf(difference: Difference, { differences, unexplained }: Attempt): string {
     if (this.#allowances.isCommittedTwice(difference, differences)) return EXACTLY_ONCE;
-    const { name, kind, path, place } = difference;
-    const isOutput =
-      path === COUNT && (kind === "call" || kind === "record") && this.#allowances.isUsual(place);
+    const { name, kind, path, place, owner } = difference;
+    // A call that names no input may be a login, which each process makes once.
+    const isMessage = kind === "record" || (kind === "call" && owner !== SHARED);
+    const isOutput = path === COUNT && isMessage && this.#allowances.isUsual(place);
     const covered = unexplained.filter((other) => `${other.name}.`.startsWith(`${name}.`));
     if (isOutput || !covered.every(hasOnlyGrown)) return DESCRIPTION;
     const label = this.#allowances.label(name);
@@ -318,7 +326,7 @@ class Comparison {
     throw new NotComparable("no stored field would show a lost input");
   }
 
-  #notesOn({ differences, noise, unexplained }: Attempt): string[] {
+  #notesOn({ twin, differences, noise, unexplained }: Attempt): string[] {
     const allowances = this.#allowances;
     const listed = (reason: string, omitted: readonly Difference[]): string[] => {
       const places = new Set(omitted.flatMap(({ path, place }) => (path === COUNT ? place : [])));
@@ -329,12 +337,14 @@ class Comparison {
         ? []
         : [`Not compared, because ${reason}: ${[...labels].sort().join(", ")}`];
     };
+    const headers = differingHeaders(this.#trial, twin).map((name) => allowances.label(name));
     const repeats = differences
       .filter((count) => count.path === COUNT && isRepeat(count) && !unexplained.includes(count))
       .map(({ place }) => `${place} got repeats, which at-least-once delivery allows`);
     return [
       ...(this.#trial.result.followed?.repeated === undefined ? new Set(repeats) : []),
       ...unreadKeys(this.#trial),
+      ...(headers.length > 0 ? [`Not compared, although they differ: ${headers.join(", ")}`] : []),
       ...listed(
         "compare.ignore names them",
         differences.filter(({ name }) => allowances.isIgnored(name)),

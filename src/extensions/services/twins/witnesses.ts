@@ -8,6 +8,7 @@ import {
   type Entry,
   endStateOf,
   entriesOf,
+  latestEntries,
   wholeEntries,
 } from "../host/comparison/end-state.ts";
 import { Noise } from "../host/comparison/noise.ts";
@@ -32,6 +33,7 @@ export interface Allowances {
 
 /** One twin, compared with the trial. It is a witness if nothing is unexplained. */
 export interface Attempt {
+  readonly twin: ServiceRun;
   readonly inputs: readonly Input[];
   readonly expected: EndState;
   readonly differences: readonly Difference[];
@@ -52,6 +54,18 @@ export function whyUnsettled({
     [...kafka.positions.values()].some(({ first }) => first > 0),
   );
   return late === undefined ? null : `${late.name} started to read after the first records`;
+}
+
+/** Finds the right values in the wrong place: in another row, or after the value that should be the last. */
+function misplaced(
+  actual: readonly Entry[],
+  expected: readonly Entry[],
+  isCompared: (name: string) => boolean,
+): Difference[] {
+  return [
+    ...differencesOf(wholeEntries(actual, isCompared), wholeEntries(expected, isCompared)),
+    ...differencesOf(latestEntries(actual), latestEntries(expected)),
+  ].filter((field) => !isRepeat(field) && isCompared(field.place) && isCompared(field.name));
 }
 
 export class Witnesses {
@@ -83,7 +97,10 @@ export class Witnesses {
     if (typeof keys === "string") throw new NotComparable(`in that run, ${keys}`);
     const values = keys.filter(({ fields }) => fields !== undefined);
     const instances = applications.nodes.map(({ name }) => name);
-    return entriesOf([...itemsIn(run), ...values], sentIn(this.#trial), instances);
+    const compacted = run.result.scenario.topics
+      .filter(({ config }) => String(config["cleanup.policy"]).includes("compact"))
+      .map(({ name }) => name);
+    return entriesOf([...itemsIn(run), ...values], sentIn(this.#trial), instances, compacted);
   }
 
   /** Compares a state with that of a twin that gets these inputs in this order. */
@@ -120,12 +137,8 @@ export class Witnesses {
     const outcome = (): Attempt => {
       const explained = noise.among(suspects);
       let unexplained = suspects.filter((field) => !explained.includes(field));
-      if (unexplained.length === 0)
-        unexplained = differencesOf(
-          wholeEntries(actual, isCompared),
-          wholeEntries(entries, isCompared),
-        ).filter((entry) => !isRepeat(entry) && isCompared(entry.place));
-      return { inputs, expected, differences, noise: explained, unexplained, isInOrder };
+      if (unexplained.length === 0) unexplained = misplaced(actual, entries, isCompared);
+      return { twin, inputs, expected, differences, noise: explained, unexplained, isInOrder };
     };
     // The controls of a later attempt are worth their cost only if they could explain everything.
     const stable = suspects.filter(

@@ -13,6 +13,7 @@ export interface BsonDocument {
 
 const [DOUBLE, STRING, DOCUMENT, ARRAY, BINARY, BOOLEAN, REGEX, INT32] = [1, 2, 3, 4, 5, 8, 11, 16];
 const [OBJECT_ID, INT64] = [7, 18];
+const DECIMAL = 19;
 /** The sizes of the types that have a fixed one. */
 const SIZES: { readonly [type: number]: number } = {
   1: 8,
@@ -57,7 +58,7 @@ function encodeValue(value: BsonValue): [number, ...Uint8Array[]] {
 
 /**
  * Decodes the top-level strings, numbers, booleans and binaries. Other fields are present but undefined.
- * `isDeep` adds nested documents, arrays and 64-bit integers, and turns binaries and object IDs into hex.
+ * `isDeep` adds nested documents, arrays and long numbers, and turns binaries and object IDs into hex.
  */
 export function decodeBson(bytes: Buffer, isDeep = false): BsonDocument {
   const document: { [name: string]: BsonValue | undefined } = Object.create(null);
@@ -85,9 +86,20 @@ function sizeOf(type: number, bytes: Buffer, at: number): number {
 function decodeDeep(type: number, bytes: Buffer): BsonValue | undefined {
   if (type === DOCUMENT) return decodeBson(bytes, true);
   if (type === ARRAY) return Object.values(decodeBson(bytes, true)) as BsonValue[];
-  if (type === INT64) return Number(bytes.readBigInt64LE());
+  if (type === INT64) {
+    const exact = bytes.readBigInt64LE();
+    return Number.isSafeInteger(Number(exact)) ? Number(exact) : String(exact);
+  }
+  if (type === DECIMAL) return decodeDecimal(bytes);
   if (type === OBJECT_ID || type === BINARY) return bytes.toString("hex", type === BINARY ? 5 : 0);
   return decodeValue(type, bytes);
+}
+
+/** IEEE 754's decimal128 has a sign, an exponent of 14 bits and a coefficient of 113. */
+function decodeDecimal(bytes: Buffer): string {
+  const bits = (bytes.readBigUInt64LE(8) << 64n) | bytes.readBigUInt64LE();
+  const exponent = BigInt.asUintN(14, bits >> 113n) - 6176n;
+  return `${bits >> 127n ? "-" : ""}${BigInt.asUintN(113, bits)}e${exponent}`;
 }
 
 function decodeValue(type: number, bytes: Buffer): BsonValue | undefined {

@@ -1,6 +1,6 @@
 /** Compares the end state of a trial with that of a run without faults, field by field. */
 import { plural } from "../../../../util/numbers.ts";
-import { COUNT, type EndState, type Field, SHARED } from "./end-state.ts";
+import { COUNT, type EndState, type Field, isReplacingCall, SHARED } from "./end-state.ts";
 
 export interface Difference extends Omit<Field, "values"> {
   /** The field's name in an end state. */
@@ -38,7 +38,7 @@ export function differencesOf(trial: EndState, twin: EndState): Difference[] {
 
 /** At-least-once delivery may repeat a record, and HTTP allows a repeated PUT or DELETE. */
 export function mayRepeat({ kind, place }: Difference): boolean {
-  return kind === "record" || /^(PUT|DELETE) /.test(place);
+  return kind === "record" || isReplacingCall(place);
 }
 
 /** True if the trial only has more copies of the expected values, in a place that may get repeats. */

@@ -2,7 +2,7 @@
 import { getOrCreate } from "../../../../util/maps.ts";
 import type { Input } from "../../../../workloads/input-script.ts";
 import { STATE } from "../effects/baseline.ts";
-import { type Item, idsIn } from "../effects/items.ts";
+import { type Item, idsIn, isInResponse, isSerial } from "../effects/items.ts";
 
 /** The path of the field that has one value for each row, record or call. */
 export const COUNT = "#";
@@ -36,6 +36,30 @@ function generalized(path: string): string {
 export interface Entry extends Pick<Item, "kind" | "place"> {
   readonly owner: string;
   readonly fields: readonly (readonly [path: string, text: string])[];
+  /** The URL or the compacted key under which it replaces the earlier entries. */
+  readonly address?: string | undefined;
+}
+
+function addressOf(item: Item, compacted: readonly string[]): string | undefined {
+  const { place, position, fields = [] } = item;
+  const partsOf = (name: string): string =>
+    fields.filter(([path]) => path.split(".")[0] === name).join();
+  if (isReplacingCall(place)) return partsOf("url");
+  const isCompacted = position !== undefined && compacted.includes(position.topic);
+  return isCompacted ? `${place} ${position.partition} ${partsOf("key")}` : undefined;
+}
+
+export const isReplacingCall = (place: string): boolean => /^(PUT|DELETE) /.test(place);
+
+/** The endpoint of each ID that a mock has made up. Such an ID is random, but where it goes is not. */
+function issuedIds(items: readonly Item[]): Map<string, string> {
+  const issued = new Map<string, string>();
+  for (const { kind, place, ids } of items) {
+    if (kind !== "call") continue;
+    const sent = [...ids].flatMap(([path, id]) => (isInResponse(path) ? [] : id));
+    for (const id of ids.values()) if (!sent.includes(id) && !isSerial(id)) issued.set(id, place);
+  }
+  return issued;
 }
 
 /** It does not matter which of the `instances` did the work, so their names count as equal. */
@@ -43,8 +67,15 @@ export function entriesOf(
   items: readonly Item[],
   inputs: readonly Input[],
   instances: readonly string[],
+  compacted: readonly string[],
 ): Entry[] {
   const anyInstance = new RegExp(`\\b(${instances.join("|")})\\b`, "g");
+  const issued = issuedIds(items);
+  const comparable = (text: string): string =>
+    idsIn(text)
+      .filter((id) => issued.has(id))
+      .reduce((rest, id) => rest.replaceAll(id, `[ID from ${issued.get(id)}]`), text)
+      .replace(anyInstance, "[instance]");
   const calls = new Set<string>();
   return items.flatMap((item) => {
     const { kind, place, idempotencyKey } = item;
@@ -57,8 +88,8 @@ export function entriesOf(
     const owner = named.length === 1 ? (named[0]?.ids[0] as string) : SHARED;
     const fields = (item.fields ?? [])
       .filter(([path]) => kind !== "call" || !/^(headers|response)\b/.test(path))
-      .map(([path, text]) => [generalized(path), text.replace(anyInstance, "[instance]")] as const);
-    return { kind, place, owner, fields };
+      .map(([path, text]) => [generalized(path), comparable(text)] as const);
+    return { kind, place, owner, fields, address: addressOf(item, compacted) };
   });
 }
 
@@ -73,6 +104,12 @@ export function endStateOf(entries: readonly Entry[]): EndState {
   }
   for (const { values } of state.values()) for (const list of values.values()) list.sort();
   return state;
+}
+
+/** What each URL and compacted key is left with. A repeat is harmless only if it does not change this. */
+export function latestEntries(entries: readonly Entry[]): EndState {
+  const replacing = entries.filter(({ address }) => address !== undefined);
+  return endStateOf([...new Map(replacing.map((entry) => [entry.address, entry])).values()]);
 }
 
 /** Joins the compared fields of each entry into one, which shows values that have swapped rows. */

@@ -7,6 +7,7 @@ import { checkedCall } from "../checked-traffic.ts";
 import type { RequestsSent } from "../neighbors/http-load.ts";
 import type { KeyWrite, Row, StoredKey } from "../neighbors/service-host.ts";
 import type { RecordsByTopic } from "../topic-records.ts";
+import { parseExactly } from "./exact-json.ts";
 import { accumulatedKeys, placeOfKey, placeOfWrite } from "./key-writes.ts";
 import { EffectNames } from "./names.ts";
 import type { Printed } from "./printed.ts";
@@ -73,7 +74,7 @@ const HEX = /^[0-9a-f-]+$/;
 const UUID_AS_BYTES = /^([0-9a-f]{8})([0-9a-f]{4})([0-9a-f]{4})([0-9a-f]{4})([0-9a-f]{12})$/;
 const SHORTEST_RANDOM_WORD = 16;
 const UNFINISHED = /pending|new|created|init|ing$|progress|started|placed|received|open|^0$/i;
-const IDEMPOTENCY = /idempoten|dedup/i;
+const IDEMPOTENCY = /idempoten|dedup|(paypal|repeatability)-request-id/i;
 const LABEL = /(type|kind|status|state|event|event_?name|action|result|outcome)$/i;
 
 /** The parts of a text that are random enough to identify something. */
@@ -106,7 +107,7 @@ function entityOf(name: string): string {
 
 function parsed(value: unknown): unknown {
   if (typeof value !== "string" || !/^\s*[{["]/.test(value)) return value;
-  return orElse(() => JSON.parse(value), value);
+  return orElse(() => parseExactly(value), value);
 }
 
 /** Yields the path and text of each value, looking inside strings that hold JSON. */

@@ -1,7 +1,10 @@
 /** Finds the steps that one input takes, among all that a run without faults took. */
+
 import type { Step } from "../../../../scenario/applications/effects-schema.ts";
 import type { Micros } from "../../../../sim/index.ts";
 import { groupBy } from "../../../../util/group-by.ts";
+import { inputsIn } from "../comparison/end-state.ts";
+import type { Item } from "../effects/items.ts";
 import type { TakenStep } from "./step-log.ts";
 
 /** A step that an input takes more often is a loop, whose further rounds add nothing. */
@@ -24,4 +27,28 @@ export function inputSteps(taken: readonly TakenStep[], from: Micros, inputs: nu
   });
   const steps = firsts.sort((a, b) => a.began - b.began).map(({ step }) => step);
   return [...groupBy(steps, ({ application }) => application).values()].flat();
+}
+
+/** The types and statuses of the records with which a step's inputs arrived, such as `type=refund`. */
+export function inputTypesOf({ inputs = [] }: TakenStep, items: readonly Item[]): string[] {
+  return inputs.flatMap((input) => {
+    const [first] = items
+      .filter((item) => item.kind === "record" && inputsIn(item, [input]).length > 0)
+      .sort((a, b) => (a.at ?? 0) - (b.at ?? 0));
+    return Object.entries(first?.labels ?? {}).map(
+      ([path, text]) => `${path.replace(/^value\./, "")}=${text}`,
+    );
+  });
+}
+
+/** Each type of input may reach the same table or endpoint through its own code, which has to fail too. */
+export function stepsByType(taken: readonly TakenStep[], items: readonly Item[]): Step[] {
+  const served = taken.filter(({ server, inputs }) => server !== undefined && inputs?.length === 1);
+  return [...groupBy(served, stepKey).values()].flatMap((all) => {
+    const [{ application, kind, place }] = all;
+    const types = all.map((step) => inputTypesOf(step, items));
+    return [...new Set(types.flat())]
+      .filter((type) => types.some((own) => own.length > 0 && !own.includes(type)))
+      .map((when) => ({ application, kind, place, when }));
+  });
 }

@@ -11,7 +11,7 @@ import type { OutsideAsked } from "../neighbors/http-outside.ts";
 import type { ServiceWritten } from "../neighbors/service-host.ts";
 import { requestName } from "../neighbors/statements.ts";
 
-export interface TakenStep extends Omit<Step, "nth"> {
+export interface TakenStep extends Omit<Step, "nth" | "when"> {
   readonly instance: string;
   /** When the request left the instance. For a fetch, it is when the records arrived. */
   readonly began: Micros;
@@ -19,6 +19,8 @@ export interface TakenStep extends Omit<Step, "nth"> {
   tookEffect: Micros | null;
   /** The number of records that it fetched or sent. */
   readonly records?: number;
+  /** For a send, the headers of all its records. */
+  readonly headers?: readonly (readonly [string, string])[];
   /** For a fetch, the name of the partition. */
   readonly partition?: string;
   /** For a write or a call, the machine that served it. */
@@ -149,6 +151,9 @@ export class StepLog {
         inputs: partitionData
           .flatMap(({ records }) => records.records)
           .flatMap(({ key, value }) => this.#inputsIn(`${key} ${value}`)),
+        headers: partitionData.flatMap(({ records }) =>
+          records.records.flatMap(({ headers }) => headers),
+        ),
         tookEffect: acks === 0 ? this.#world.now + 1 : null,
       }),
     );

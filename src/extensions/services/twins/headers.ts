@@ -1,0 +1,28 @@
+/**
+ * Names the headers in which a trial differs from its twin. Libraries put attempts, tokens and traces
+ * there, so such a difference is reported but is no violation. Their values may be credentials.
+ */
+import { itemsIn } from "./run-inputs.ts";
+import type { ServiceRun } from "./service-run.ts";
+
+/** The label and the value of each header of a call or a record. */
+function headersIn(run: ServiceRun): (readonly [string, string])[] {
+  const ofCalls = itemsIn(run).flatMap(({ kind, place, fields = [] }) =>
+    fields
+      // The length follows from the body, which is compared.
+      .filter(([path]) => kind === "call" && /^headers\.(?!content-length$)/.test(path))
+      .map(([path, value]) => [`${place}.${path}`, value] as const),
+  );
+  const ofRecords = run.applications.steps.taken.flatMap(({ place, headers = [] }) =>
+    headers.map(([name, value]) => [`topic ${place}.headers.${name}`, value] as const),
+  );
+  return [...ofCalls, ...ofRecords];
+}
+
+export function differingHeaders(trial: ServiceRun, twin: ServiceRun): string[] {
+  const onlyIn = (run: ServiceRun, other: ServiceRun): string[] => {
+    const known = new Set(headersIn(other).map(String));
+    return headersIn(run).flatMap((header) => (known.has(String(header)) ? [] : header[0]));
+  };
+  return [...new Set([...onlyIn(trial, twin), ...onlyIn(twin, trial)])];
+}
