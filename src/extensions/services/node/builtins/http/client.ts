@@ -56,6 +56,7 @@ const KEPT_FOR = 5_000;
 function makeAgent(of: Surroundings, secure: boolean) {
   const { timers } = of;
   const Emitter: Base<typeof EventEmitter> = EventEmitter;
+  const idleTimers = new WeakMap<Socket, { close(): unknown }[]>();
   class Agent extends Emitter {
     readonly defaultPort = secure ? 443 : 80;
     readonly protocol = secure ? "https:" : "http:";
@@ -125,10 +126,12 @@ function makeAgent(of: Surroundings, secure: boolean) {
     _install(name: string, socket: Socket, options: RequestOptions): void {
       this._use(name, socket);
       socket.on("free", () => this._free(name, socket));
+      idleTimers.set(socket, []);
       socket.on("close", () => {
         this._drop(this.sockets, name, socket);
         this._drop(this.freeSockets, name, socket);
         this._next(name, options);
+        for (const timer of idleTimers.get(socket) ?? []) timer.close();
       });
     }
 
@@ -168,7 +171,7 @@ function makeAgent(of: Surroundings, secure: boolean) {
         if (this.freeSockets[name]?.includes(socket) === true) socket.destroy();
       }, KEPT_FOR - BEFORE_THE_SERVER);
       kept.unref();
-      socket.once("close", () => kept.close());
+      idleTimers.get(socket)?.push(kept);
       this._next(name, {});
     }
 
