@@ -66,8 +66,12 @@ function commonAcks({ scenario, inputs = [] }: SummaryInput): number | "all" | u
 }
 
 /** With acks=0, a send succeeds although no broker has acknowledged it. */
+export function successOf(result: SummaryInput): "sent" | "acknowledged" {
+  return commonAcks(result) === 0 ? "sent" : "acknowledged";
+}
+
 function countedRecords(count: number, result: SummaryInput): string {
-  return plural(count, commonAcks(result) === 0 ? "sent record" : "acknowledged record");
+  return plural(count, `${successOf(result)} record`);
 }
 
 /** A record that could not be read back may be lost too. */

@@ -44,7 +44,7 @@ import { stepLines } from "./format-steps.ts";
 import { formatStreamAccount } from "./format-streams.ts";
 import { formatTransferAccount, transferCauses } from "./format-transfers.ts";
 import { formatGuarantees } from "./guarantees.ts";
-import { explainsHeadline, headlineOf, type SummaryInput } from "./headline.ts";
+import { explainsHeadline, headlineOf, type SummaryInput, successOf } from "./headline.ts";
 import { LABEL } from "./labels.ts";
 
 export interface SummaryRow {
@@ -303,7 +303,7 @@ function lostLines(result: SummaryInput, limits: Limits): string[] {
     i < limits.partitions || all.find(({ cause }) => cause === one.cause) === one;
   const lines = all
     .filter(isShown)
-    .map((one) => `${formatLoss(one)}${namesCauses ? `: ${one.cause}` : ""}`);
+    .map((one) => `${formatLoss(one, result)}${namesCauses ? `: ${one.cause}` : ""}`);
   const rest = all.filter((one, i) => !isShown(one, i));
   if (rest.length === 0) return lines;
   const lost = rest.reduce((sum, { records }) => sum + records, 0);
@@ -326,13 +326,16 @@ function otherDamageLines(result: SummaryInput): string[] {
   ];
 }
 
-function formatLoss({ partition, records: lost, offsets, acknowledged }: LostRecords): string {
+function formatLoss(
+  { partition, records: lost, offsets, acknowledged }: LostRecords,
+  result: SummaryInput,
+): string {
   const [first, last] = offsets ?? [];
   const [from, to] = acknowledged ?? [0, 0];
   const when = from === to ? `at ${formatTime(from)}` : `${formatTime(from)} to ${formatTime(to)}`;
   const where =
     first === undefined ? partition : `${partition} (${formatOffsets(first, last ?? first)})`;
-  return `${grouped(lost)} in ${where}, acknowledged ${when}`;
+  return `${grouped(lost)} in ${where}, ${successOf(result)} ${when}`;
 }
 
 /** Without idempotence the settings allow duplicates, so no finding explains them. */
