@@ -77,7 +77,7 @@ function settle({ link, extraLatency, lossPerMille, bytesPerSecond, changes }: O
   for (const change of changes) change(setting);
   const slowed = extraLatency !== null || setting.minimum + setting.tail > 0;
   link.extraLatency = slowed ? { minimum: setting.minimum, tail: setting.tail } : null;
-  link.lossPerMille = Math.min(setting.lossPerMille, 990);
+  link.setLoss(Math.min(setting.lossPerMille, 990));
   link.bytesPerSecond = setting.bytesPerSecond;
 }
 

@@ -115,6 +115,8 @@ export interface ConnectionWatcher {
   hindered(isFromOpener: boolean, hindrance: Hindrance, delay: Micros): void;
   /** The messages that were blocked in this direction are on their way again. */
   released(isFromOpener: boolean): void;
+  /** The loss rate has fallen, so the messages that were lost in this direction arrive by then. */
+  retransmittedBy(isFromOpener: boolean, time: Micros): void;
   closed(isByOpener: boolean): void;
 }
 
@@ -132,6 +134,7 @@ export interface EndpointNetwork {
   readonly watch: WatchConnection | null;
   readonly rules: readonly ActiveRule[];
   readonly tcp: TcpTimers;
+  readonly hasFormerLoss: boolean;
   retransmissions: number;
   readonly ruleRandom: RandomStream;
   link(from: number, to: number): Link;

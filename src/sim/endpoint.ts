@@ -10,6 +10,7 @@
  * Not modeled: windows, congestion, half-close and ACK packets. Without ACKs, one direction keeps
  * working while the other is blocked.
  */
+
 import type {
   CloseReason,
   Connection,
@@ -22,11 +23,12 @@ import type {
   Service,
   Transport,
 } from "./connection.ts";
+import { DelayedMessages } from "./delayed-messages.ts";
 import type { EventHandle } from "./event-queue.ts";
 import { deepFreeze } from "./freeze.ts";
 import { EventKind, type Task } from "./kernel.ts";
 import { LimitReached } from "./limits.ts";
-import type { HeldSender, Link } from "./link.ts";
+import type { DelayedSender, HeldSender, Link } from "./link.ts";
 import { ruleEffect } from "./message-rule.ts";
 import { Retransmission } from "./retransmission.ts";
 import type { Micros } from "./time.ts";
@@ -45,7 +47,9 @@ export function isControlPacket(message: unknown): message is { readonly control
   return message === FIN || message === SYN_ACK || message === RST;
 }
 
-export class Endpoint implements Connection<unknown>, ConnectionEnd, Task, HeldSender {
+export class Endpoint
+  implements Connection<unknown>, ConnectionEnd, Task, HeldSender, DelayedSender
+{
   readonly service: Service<unknown>;
   readonly peerNode: number;
   readonly link: Link;
@@ -73,6 +77,8 @@ export class Endpoint implements Connection<unknown>, ConnectionEnd, Task, HeldS
   #unsent: unknown[] | null = null;
   /** Messages waiting for a broken path, in sequence order. */
   readonly #stalled: Retransmission;
+  /** Null unless a message waits for a lost packet. */
+  #delayed: DelayedMessages | null = null;
   #retry: EventHandle = 0;
   /** Both sides share it. */
   #watcher: ConnectionWatcher | null = null;
@@ -251,22 +257,60 @@ export class Endpoint implements Connection<unknown>, ConnectionEnd, Task, HeldS
     const { kernel } = this.#owner;
     const control = isControlPacket(message);
     const bytes = link.bytesPerSecond > 0 && !control ? this.service.sizeOf(message) : 0;
-    let at = this.#arrival(bytes) + late;
-    if (link.lossPerMille > 0) {
-      const penalty = link.drawLossPenalty(this.#network.tcp);
-      if (penalty !== 0) this.#hindered("lost", Math.max(0, penalty));
-      if (penalty < 0) {
-        this.reset();
-        return;
-      }
-      this.#stalled.sendAgain(sequence, kernel.now + penalty, kernel.now);
-      if (penalty > 0) this.#network.retransmissions++;
-      at += penalty;
+    const earliest = this.#arrival(bytes) + late;
+    const { tcp, hasFormerLoss } = this.#network;
+    const penalty = link.lossPerMille > 0 ? link.drawLossPenalty(tcp) : 0;
+    if (hasFormerLoss && penalty === tcp.dataGiveUp) {
+      this.#hindered("lost", 0);
+      this.reset();
+      return;
     }
-    if (at < this.#lastArrival) at = this.#lastArrival;
-    this.#lastArrival = at;
+    if (penalty > 0) this.#beginDelay(sequence, penalty);
+    const arrivesAt = Math.max(earliest + penalty, this.#lastArrival);
+    this.#lastArrival = arrivesAt;
     this.#inFlight++;
-    kernel.queue.push(at, EventKind.Deliver, sequence, this.#peer, message);
+    const event = kernel.queue.push(arrivesAt, EventKind.Deliver, sequence, this.#peer, message);
+    const sentAt = kernel.now;
+    this.#delayed?.add({ sequence, message, sentAt, earliest, penalty, arrivesAt, event });
+  }
+
+  #beginDelay(sequence: number, penalty: Micros): void {
+    const { now } = this.#owner.kernel;
+    this.#hindered("lost", penalty);
+    this.#stalled.sendAgain(sequence, now + penalty, now);
+    this.#network.retransmissions++;
+    if (this.#network.hasFormerLoss) return;
+    this.#delayed ??= new DelayedMessages(this.#network.tcp, this.#lastArrival);
+    this.link.delayed.add(this);
+  }
+
+  #endDelay(delayed: DelayedMessages, sequence: number): void {
+    if (!delayed.take(sequence) && !this.#stalled.isGone(sequence)) {
+      this.#stalled.lose(sequence);
+      this.reset();
+    }
+    if (!delayed.isEmpty) return;
+    this.#delayed = null;
+    this.link.delayed.delete(this);
+  }
+
+  resampleLosses(isStillLost: () => boolean): void {
+    if (this.#delayed === null) return;
+    const { now, queue } = this.#owner.kernel;
+    const last = this.#delayed.resample(now, isStillLost, (delayed, isEarlier) => {
+      const { sequence, message, sentAt, penalty, arrivesAt } = delayed;
+      this.#stalled.sendAgain(sequence, sentAt + penalty, now);
+      if (!isEarlier) return;
+      queue.cancel(delayed.event);
+      delayed.event = queue.push(arrivesAt, EventKind.Deliver, sequence, this.#peer, message);
+    });
+    if (last === this.#lastArrival) return;
+    this.#lastArrival = last;
+    this.#watcher?.retransmittedBy(this.#opener, last);
+    if (this.#stalled.length === 0 || this.#retry === 0) return;
+    // The stalled messages may be waiting for the former arrival.
+    this.#cancelRetry();
+    this.#retryAt(last);
   }
 
   /** Returns true if a message rule handled the message. */
@@ -377,6 +421,7 @@ export class Endpoint implements Connection<unknown>, ConnectionEnd, Task, HeldS
     const sender = this.#peer;
     if (sender === null) return;
     sender.#inFlight--;
+    if (sender.#delayed !== null) sender.#endDelay(sender.#delayed, sequence);
     if (sender.#stalled.isGone(sequence)) return;
     if (!sender.link.open || sender.#pathLost || sender.#stalled.length > 0) {
       if (sender.#vanished) sender.#stalled.lose(sequence);

@@ -14,6 +14,11 @@ export interface HeldSender {
   release(): void;
 }
 
+/** A sender whose messages wait for retransmissions. */
+export interface DelayedSender {
+  resampleLosses(isStillLost: () => boolean): void;
+}
+
 export class Link {
   readonly from: number;
   readonly to: number;
@@ -31,6 +36,7 @@ export class Link {
   bytesPerSecond = 0;
   #busyUntil: Micros = 0;
   readonly held = new Set<HeldSender>();
+  readonly delayed = new Set<DelayedSender>();
 
   constructor(from: number, to: number, random: RandomStream, latency: LatencyProfile) {
     this.from = from;
@@ -52,7 +58,16 @@ export class Link {
     for (const sender of held) sender.release();
   }
 
-  /** Samples a message's retransmission delay. Returns -1 if the losses break the connection. */
+  /** A lower rate also applies to the retransmissions that are still to come. */
+  setLoss(perMille: number): void {
+    const before = this.lossPerMille;
+    this.lossPerMille = perMille;
+    if (perMille >= before) return;
+    for (const sender of this.delayed)
+      sender.resampleLosses(() => this.random.chance(perMille, before));
+  }
+
+  /** Samples a message's retransmission delay. */
   drawLossPenalty(timers: TcpTimers): Micros {
     return lossPenalty(timers, () => this.random.chance(this.lossPerMille, 1000));
   }

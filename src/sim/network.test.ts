@@ -186,6 +186,39 @@ describe("connections", () => {
     expect(client.received.slice(1).length).toBe(1);
   });
 
+  it("delivers everything in order with the first retransmission after packet loss has ended", () => {
+    const rates = fc.array(fc.integer({ min: 1, max: 990 }), { minLength: 1, maxLength: 20 });
+    const property = fc.property(rates, fc.integer({ min: 1, max: 2_000_000 }), (steps, gap) => {
+      const { world, client } = twoNodes();
+      world.runUntil(10_000);
+      const link = world.network.link(1, 0);
+      for (const [i, rate] of steps.entries()) {
+        link.setLoss(rate);
+        client.connection.send({ text: `${i}` });
+        world.runUntil(world.now + gap);
+      }
+      link.setLoss(0);
+      client.connection.send({ text: "last" });
+      // The backoff doubles, so a message waits at most as long as it has waited already.
+      world.runUntil(2 * world.now + 250_000);
+      expect(client.received).toEqual(["open", ...steps.map((_, i) => `${i}!`), "last!"]);
+      expect(link.delayed.size).toBe(0);
+    });
+    fc.assert(property, { seed: 1 });
+  });
+
+  it("breaks a connection under packet loss only when TCP gives up", () => {
+    const { world, client } = twoNodes();
+    world.runUntil(10_000);
+    world.network.link(1, 0).setLoss(1000);
+    client.connection.send({ text: "a" });
+    world.runUntil(900_000_000);
+    expect(client.connection.open).toBe(true);
+    world.runUntil(930_000_000);
+    expect(client.connection.open).toBe(false);
+    expect(client.received).not.toContain("a!");
+  });
+
   it("does not retransmit after the sender loses power", () => {
     const story = (fail: (world: World) => void) => {
       const { world, client } = twoNodes();

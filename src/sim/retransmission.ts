@@ -101,7 +101,7 @@ export class Retransmission {
   /** Records that a lost message will be retransmitted successfully at `at`. */
   sendAgain(sequence: number, at: Micros, now: Micros): void {
     if (at <= now) return;
-    this.#lost = this.#lost.filter((known) => known.at > now);
+    this.#lost = this.#lost.filter((known) => known.at > now && known.sequence !== sequence);
     this.#lost.push({ sequence, at });
   }
 
@@ -134,14 +134,14 @@ export class Retransmission {
   }
 }
 
-/** Returns the delay caused by retransmitting a lost message, or -1 if the connection breaks. */
-export function lossPenalty(timers: TcpTimers, isLost: () => boolean): Micros {
+/** Returns the delay caused by retransmitting a lost message, or `dataGiveUp` if the connection breaks. */
+export function lossPenalty(timers: TcpTimers, isLost: (waited: Micros) => boolean): Micros {
   let penalty = 0;
   let timeout = timers.firstRetransmission;
-  while (isLost()) {
+  while (isLost(penalty)) {
     penalty += timeout;
     timeout *= 2;
-    if (penalty > timers.dataGiveUp) return -1;
+    if (penalty > timers.dataGiveUp) return timers.dataGiveUp;
   }
   return penalty;
 }

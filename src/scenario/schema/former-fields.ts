@@ -14,4 +14,10 @@ export const FORMER_CLUSTER_FIELDS = {
     .describe(
       "Runs the model's consumers as earlier releases did. They follow new leaders without a coordinator, and notice a silent coordinator late. Java's do neither, so this is only for repeating failures that those releases recorded",
     ),
+  formerPacketLoss: z
+    .boolean()
+    .optional()
+    .describe(
+      "Keeps losing a message's retransmissions after a `loss` fault has ended, as earlier releases did. This is only for repeating failures that those releases recorded",
+    ),
 };

@@ -137,6 +137,7 @@ export class Assembly {
     this.view = view;
     this.roles = roles;
     placeInZones(world, scenario);
+    world.network.hasFormerLoss = scenario.cluster.formerPacketLoss === true;
     if (scenario.scaleTcp)
       world.network.tcp = tcpTimers(scaleOf("default") / scaleOf(scenario.timeouts));
     this.watch = new ClusterWatch(world, view);

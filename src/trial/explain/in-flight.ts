@@ -39,7 +39,10 @@ const REMEMBERED = 4096;
 
 export class InFlightWatch {
   readonly #world: World;
-  #recent: SentRequest[] = [];
+  /** By the handle of the event that delivers the packet. */
+  #recent = new Map<number, SentRequest>();
+  /** A delivery is canceled only to be scheduled again, for an earlier time. */
+  #rescheduled: SentRequest | undefined;
   /** Requests whose response has not been sent, by receiver and correlation ID. */
   readonly #requests = new Map<Receiver, Map<number, SentRequest>>();
 
@@ -49,12 +52,19 @@ export class InFlightWatch {
     const { queue } = world;
     const push = queue.push.bind(queue);
     queue.push = (time, kind, arg, target, data) => {
-      if (kind === deliver && target !== null) this.#sent(time, target as Receiver, data);
-      return push(time, kind, arg, target, data);
+      const event = push(time, kind, arg, target, data);
+      if (kind === deliver && target !== null) this.#sent(event, time, target as Receiver, data);
+      return event;
+    };
+    const cancel = queue.cancel.bind(queue);
+    queue.cancel = (event) => {
+      this.#rescheduled = this.#recent.get(event);
+      this.#recent.delete(event);
+      return cancel(event);
     };
   }
 
-  #sent(arrivesAt: Micros, receiver: Receiver, data: unknown): void {
+  #sent(event: number, arrivesAt: Micros, receiver: Receiver, data: unknown): void {
     const control = typeof data === "object" && data !== null && "control" in data;
     if (control) return;
     const world = this.#world;
@@ -64,14 +74,17 @@ export class InFlightWatch {
       to: world.node(receiver.node).name,
       type: receiver.service.typeOf(data),
       state: "moving",
-      sentAt: world.now,
+      sentAt: this.#rescheduled?.sentAt ?? world.now,
       arrivesAt,
       receiver,
       correlationId: frame?.correlationId ?? -1,
     };
-    this.#recent.push(sent);
-    if (this.#recent.length > REMEMBERED) {
-      this.#recent = this.#recent.filter(({ arrivesAt: at }) => at >= world.now);
+    this.#rescheduled = undefined;
+    this.#recent.set(event, sent);
+    if (this.#recent.size > REMEMBERED) {
+      this.#recent = new Map(
+        [...this.#recent].filter(([, packet]) => packet.arrivesAt >= world.now),
+      );
     }
     if (frame === null) return;
     if (!frame.response) {
@@ -96,7 +109,7 @@ export class InFlightWatch {
   now(): InFlight[] {
     const { now } = this.#world;
     const found: InFlight[] = [];
-    for (const { receiver, correlationId: _, ...packet } of this.#recent) {
+    for (const { receiver, correlationId: _, ...packet } of this.#recent.values()) {
       if (packet.arrivesAt > now && receiver.open) found.push(packet);
     }
     for (const open of this.#requests.values()) {

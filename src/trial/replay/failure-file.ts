@@ -317,6 +317,14 @@ function withClientsOfRelease(file: FailureFile): FailureFile {
   return { ...file, scenario: { ...file.scenario, cluster } };
 }
 
+/** In earlier releases, packet loss outlasted its fault. */
+function withLossOfRelease(file: FailureFile): FailureFile {
+  const hasLoss = file.plan.faults.some(({ kind }) => kind === "loss");
+  if (!hasLoss || file.tool.version !== "0.1.0") return file;
+  const cluster = { formerPacketLoss: true, ...file.scenario.cluster };
+  return { ...file, scenario: { ...file.scenario, cluster } };
+}
+
 /** Names the view of the host and the masks in a scenario that runs programs, unless it has them. */
 function withIsolation(
   scenario: Scenario,
@@ -407,7 +415,7 @@ export function parseFailureFile(text: string, name: string): FailureFile {
     );
   }
   const file = withClientsOfRelease(
-    withFormerZooKeeper(withEmbeddedDefault(result.data as FailureFile)),
+    withLossOfRelease(withFormerZooKeeper(withEmbeddedDefault(result.data as FailureFile))),
   );
   // Files of earlier releases name neither, because they had no choice.
   return { ...file, scenario: withIsolation(file.scenario, "real", "credentials") };

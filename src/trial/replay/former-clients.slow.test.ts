@@ -1,4 +1,4 @@
-/** Tests that failure files repeat across the corrections to the model's clients. */
+/** Tests that failure files repeat across the corrections to the model's clients and network. */
 import { expect, test } from "vitest";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
@@ -40,4 +40,24 @@ test.each([
 
 test("a reset of the coordinator's connections gives the same trial with both", () => {
   expect(run("reset", 3, false).fingerprint).toBe(run("reset", 3, true).fingerprint);
+});
+
+test("a file of release 0.1.0 replays with the packet loss of that release", () => {
+  const [current, former] = [false, true].map((isFormer) => {
+    const text = `duration: 3s
+cluster: { ${isFormer ? "formerPacketLoss: true" : ""} }
+topics: [{ name: orders }]
+producers: [{ rate: 20 }]
+faults: [{ loss: all, rate: 80%, at: 1s, for: 300ms }]`;
+    return runTrial({
+      scenario: resolveScenario(parseScenarioFile(text, "case.yaml"), "1"),
+      seed: "1",
+    });
+  });
+  const replayed = (version) =>
+    replay(failureFile(current, { version, build: "test" })).fingerprint;
+  expect(current.outcome.longestOutage).toBe(0);
+  expect(former.fingerprint).not.toBe(current.fingerprint);
+  expect(replayed("1.0.0")).toBe(current.fingerprint);
+  expect(replayed("0.1.0")).toBe(former.fingerprint);
 });

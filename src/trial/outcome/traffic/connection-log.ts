@@ -70,6 +70,7 @@ export class ConnectionLog implements ConnectionWatcher {
   readonly #pending: { readonly request: RequestFrame; readonly at: Micros }[] = [];
   /** The latest holdup of each kind and direction. */
   readonly #holdups: Holdup[] = [];
+  readonly #losses: Holdup[] = [];
   #last: Exchange | null = null;
   #lastError: number = ErrorCode.NONE;
 
@@ -166,11 +167,17 @@ export class ConnectionLog implements ConnectionWatcher {
     };
     holdups[index < 0 ? holdups.length : index] = holdup;
     this.#traffic.holdups.add(holdup);
+    if (hindrance === "lost") this.#losses.push(holdup);
   }
 
   released(isFromOpener: boolean): void {
     for (const holdup of this.#holdups)
       if (holdup.hindrance === "blocked" && holdup.isFromOpener === isFromOpener) this.#end(holdup);
+  }
+
+  retransmittedBy(isFromOpener: boolean, time: Micros): void {
+    for (const holdup of this.#losses)
+      if (holdup.isFromOpener === isFromOpener) this.#end(holdup, time);
   }
 
   closed(isByOpener: boolean): void {
@@ -185,8 +192,8 @@ export class ConnectionLog implements ConnectionWatcher {
     }
   }
 
-  #end(holdup: Holdup): void {
-    holdup.to = Math.min(holdup.to, this.#world.now);
+  #end(holdup: Holdup, time: Micros = this.#world.now): void {
+    holdup.to = Math.min(holdup.to, time);
     holdup.delay = Math.min(holdup.delay, holdup.to - holdup.from);
   }
 }
