@@ -59,7 +59,19 @@ consumers: [${consumer}]
 faults: [{ ${kind}: b1, type: Produce.request, by: 6s, at: 6s, for: 8s }]`);
     expect(outage).toContain("waited for records that p1 had sent to b1 with acks=0");
     expect(screen).not.toMatch(/acknowledged record|cause unknown/i);
+    expect(screen).toMatch(/Unproven .*no acknowledged write lost/);
   });
+
+  test.each(["pause", "power-off"])(
+    "says that a wait outlasted the election after a %s",
+    (kind) => {
+      const { outage } = trial(`duration: 35s
+${ORDERS}
+producers: [{ rate: 2 }]
+faults: [{ ${kind}: b1, at: 2s, for: 26s }]`);
+      expect(outage).toMatch(/the leader b1. It still waited after the election around/);
+    },
+  );
 
   test("blames min.insync.replicas for reads that stop while acks=1 still writes", () => {
     const { result } = trial(`kafka: 4.4

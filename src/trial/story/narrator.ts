@@ -142,7 +142,9 @@ function priorityIn(
   const isElsewhere = partition !== undefined && partition !== subject.partition;
   const isRoutine =
     isElsewhere && (kind === "isr" || (isInternal(partition) && kind !== "election"));
-  const isAftermath = at > subject.to && (result.violations.length > 0 || at >= loadEndOf(result));
+  // A story that tells of a lost quorum must also tell of its return.
+  const isLate = at >= loadEndOf(result) && kind !== "quorum";
+  const isAftermath = at > subject.to && (result.violations.length > 0 || isLate);
   if (isRoutine || isAftermath) return PRIORITY.minor;
   const isInput = kind === "fault" || kind === "operation";
   const otherTime =

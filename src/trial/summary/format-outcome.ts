@@ -267,8 +267,22 @@ function byRoot(causes: Outage["causes"]): Cause[] {
   return runs.map((run) => {
     const longest = run.reduce((a, b) => (lengthOf(b) > lengthOf(a) ? b : a));
     const [from, to] = [(run[0] as Cause).from, (run.at(-1) as Cause).to];
-    return { ...longest, from, to };
+    return {
+      ...longest,
+      reason: asSentences([longest.reason, replacementIn(run, longest)]),
+      from,
+      to,
+    };
   });
+}
+
+/** A chain that names the leader would be false for the time after an election. */
+function replacementIn(run: readonly Cause[], told: Cause): string {
+  const later = run.find(
+    ({ from, waits }) => from > told.from && waits?.[0]?.on === "former-leader",
+  );
+  if (later === undefined || told.waits?.[0]?.on !== "leader") return "";
+  return `it still waited after the election around ${formatTime(later.from)}`;
 }
 
 export function formatCause({ error, reason }: Pick<Outage["causes"][number], "error" | "reason">) {

@@ -1,7 +1,7 @@
 /** Says which of the three guarantees held in a trial. */
 import type { CheckName } from "../../checks/catalogue.ts";
 import { isCheck } from "../../checks/catalogue.ts";
-import type { SummaryInput } from "./headline.ts";
+import { type SummaryInput, successOf } from "./headline.ts";
 
 interface Guarantee {
   readonly name: string;
@@ -49,6 +49,7 @@ function standingOf({ check, isAboutLoss }: Guarantee, result: SummaryInput): St
   const { violations, outside, coverage, phases, scenario, outcome, znodes, verdict } = result;
   const hasFailed = [...violations, ...outside].some((finding) => finding.check === check);
   if (isAboutLoss) {
+    if (successOf(result) === "sent" && !hasFailed) return "unproven";
     const { lost, unreadable } = (scenario.cluster.brokers === 0 && znodes) || outcome;
     if (lost > 0) return "broken";
     // A leader lacked a record that turned up again, or that could not be looked for.
