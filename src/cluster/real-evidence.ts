@@ -44,6 +44,8 @@ export interface ServerError {
 
 /** How the code that the nodes run differs from its base. */
 export interface ChangedCode {
+  /** Digests can be compared only if this is the same. It is absent in older journals. */
+  readonly launcherVersion?: number;
   /** Identifies this version of the code, to which the numbers of the probes belong. */
   readonly digest: string;
   /** Includes the classes in which only fields or declarations changed. */

@@ -22,4 +22,6 @@ test("a campaign whose journal has no branches can resume with the same changed 
   expect(isSameChange(codeOf("a"), codeOf("b", { branches: [7, 7] }))).toBe(true);
   expect(isSameChange(codeOf("a"), codeOf("b", { branches: [], lines: [8] }))).toBe(false);
   expect(isSameChange(codeOf("a", { branches: [] }), codeOf("b", { branches: [] }))).toBe(false);
+  const newer = { ...codeOf("b", { branches: [] }), launcherVersion: 2 };
+  expect(isSameChange(codeOf("a", { branches: [] }), newer)).toBe(true);
 });

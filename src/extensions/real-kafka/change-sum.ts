@@ -6,9 +6,12 @@ import type { JvmStart } from "../../cluster/backend.ts";
 import type { ChangedCode } from "../../cluster/real-evidence.ts";
 import { type ChangeCoverage, changeCoverage } from "../../trial/judge/change-coverage.ts";
 
-/** The digest includes the probes, so a journal without those for branches is compared by its lines. */
+/** The digest includes the probes, so a journal with older ones is compared by its lines. */
 export function isSameChange(recorded?: ChangedCode, current?: ChangedCode): boolean {
-  if (recorded === undefined || recorded.methods.every(({ branches }) => branches !== undefined)) {
+  const hasSameProbes =
+    recorded?.launcherVersion === current?.launcherVersion &&
+    recorded?.methods.every(({ branches }) => branches !== undefined);
+  if (recorded === undefined || hasSameProbes) {
     return recorded?.digest === current?.digest;
   }
   const linesOf = (code?: ChangedCode): string =>

@@ -1,7 +1,7 @@
 /** Compares and runs a tiny stand-in for Kafka. The first run downloads ASM with Maven. */
 import { execFileSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { World } from "../../../sim/index.ts";
 import { changeCoverage } from "../../../trial/judge/change-coverage.ts";
@@ -30,6 +30,14 @@ public class Log {
 }`;
 const CLEAN = SOURCE.split("\n")[4] as string;
 
+const OBSERVER = `package kafkatrial.probe;
+public class Caller extends kafkatrial.Observer {
+  private final Runnable task;
+  public Caller(Runnable task) { this.task = task; }
+  @Override protected byte[] report() { task.run(); return null; }
+  @Override protected void starting(Thread thread) {}
+}`;
+
 const hasTools = missing === "" && missingTools().length === 0;
 
 describe.skipIf(!hasTools)("a patch", { timeout: 120_000 }, () => {
@@ -40,8 +48,14 @@ describe.skipIf(!hasTools)("a patch", { timeout: 120_000 }, () => {
     const at = join(folder.path, String(builds++));
     mkdirSync(at);
     writeFileSync(join(at, "Log.java"), source);
+    writeFileSync(join(at, "Caller.java"), OBSERVER);
     const javac = join(installation().java.home, "bin/javac");
-    execFileSync(javac, ["-J-XX:TieredStopAtLevel=1", "-d", "main", "Log.java"], { cwd: at });
+    const agent = join(dirname(installation().library), "machine.jar");
+    execFileSync(
+      javac,
+      ["-J-XX:TieredStopAtLevel=1", "-cp", agent, "-d", "main", "Log.java", "Caller.java"],
+      { cwd: at },
+    );
     return at;
   }
   const patched = (source: string) =>
@@ -105,6 +119,20 @@ describe.skipIf(!hasTools)("a patch", { timeout: 120_000 }, () => {
       { name: "append", executed: true, changedLines: [7, 8], linesNotExecuted: [8] },
       { name: expect.stringContaining("lambda$clean"), executed: false, changedLines: [13] },
     ]);
+  });
+
+  test("counts only the program's calls of a method that the observer calls too", () => {
+    const observed = "new kafkatrial.probe.Caller(() -> { both(); observed(); }).install();";
+    const source = SOURCE.replace(
+      "append(0);",
+      `${observed} Thread.sleep(9); both(); append(0);`,
+    ).replace(/}$/, "static void both() {}\nstatic void observed() {} }");
+    const { jar, code } = patched(source);
+    const { probes, printed } = run(jar);
+    expect(printed).toEqual(["append"]);
+    const { methods } = changeCoverage(code, probes, "cold");
+    const executed = Object.fromEntries(methods.map(({ name, executed }) => [name, executed]));
+    expect(executed).toMatchObject({ both: true, observed: false });
   });
 
   test("does not count the line below an inserted one that starts the same way", () => {

@@ -15,6 +15,9 @@ import { NoJava, runTool } from "./run-tool.ts";
 /** The main class that reports probes. See java/changes/node/Launcher.java for its arguments. */
 export const LAUNCHER = "kafkatrial.changes.Launcher";
 
+/** Raise this with each change to java/changes/node, whose classes are part of a patch's digest. */
+const LAUNCHER_VERSION = 2;
+
 const TOOL_OPTIONS = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"];
 const ASM_VERSION = "9.8";
 const ASM = [`org.ow2.asm:asm-commons:${ASM_VERSION}`];
@@ -71,6 +74,7 @@ export function changedClasses(
     obstacle: readFileSync(join(folder, "obstacle.txt"), "utf8") || null,
     code: {
       digest: digestOf(jar).slice(0, 16),
+      launcherVersion: LAUNCHER_VERSION,
       ...parseMethods(readFileSync(join(folder, "methods.tsv"), "utf8")),
     },
   };
@@ -84,7 +88,7 @@ export function probedMethods(
   const library = compileTool(say);
   const launcher = compileLauncher();
   const folders = [join(toolSources(), "methods")];
-  const tool = jarWithAgent({ name: "method-tool", folders, classPath: `${library}:${launcher}` });
+  const tool = jarWithAgent({ name: "method-tool", folders, classPath: library });
   const key = [tool, launcher, ...classPath.split(":").map(stampOf)];
   const folder = cached("probed-methods", key, (into) => {
     const commandLine = [...TOOL_OPTIONS, "-cp", `${tool}:${library}`, "MethodProbes"];

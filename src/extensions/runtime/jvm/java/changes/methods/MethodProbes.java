@@ -17,7 +17,6 @@ import org.objectweb.asm.tree.MethodNode;
 /** Adds a probe to the start of each of Kafka's methods, and writes the files that ../../../changed-classes.ts reads. */
 public final class MethodProbes {
   private static final String PROBES = "kafkatrial/changes/Probes";
-  private static final String FIRST_CALLS = "kafkatrial/changes/FirstCalls";
 
   private MethodProbes() {}
 
@@ -25,12 +24,6 @@ public final class MethodProbes {
   public static void main(String[] arguments) throws IOException {
     List<String> methods = new ArrayList<>();
     Map<String, byte[]> classes = Classes.onClassPath(arguments[1]);
-    classes.put(FIRST_CALLS, ClassLoader.getSystemResourceAsStream(FIRST_CALLS + ".class").readAllBytes());
-    ClassNode probes = Classes.parse(classes.get(PROBES));
-    for (MethodNode method : probes.methods) {
-      if (method.name.equals("start")) method.instructions.insert(call("start", "()V"));
-    }
-    classes.put(PROBES, bytesOf(probes));
     Classes.onClassPath(arguments[0]).forEach((name, classFile) -> {
       if (Classes.isKafka(name)) classes.put(name, instrument(Classes.parse(classFile), methods));
     });
@@ -48,19 +41,11 @@ public final class MethodProbes {
   private static byte[] instrument(ClassNode owner, List<String> methods) {
     for (MethodNode method : owner.methods) {
       if (method.instructions.size() == 0) continue;
-      method.instructions.insert(call("hit", "(I)V"));
+      method.instructions.insert(new MethodInsnNode(Opcodes.INVOKESTATIC, PROBES, "hit", "(I)V"));
       method.instructions.insert(new LdcInsnNode(methods.size()));
       method.maxStack = Math.max(1, method.maxStack);
       methods.add(Classes.dotted(owner.name) + "." + method.name + method.desc);
     }
-    return bytesOf(owner);
-  }
-
-  private static MethodInsnNode call(String name, String descriptor) {
-    return new MethodInsnNode(Opcodes.INVOKESTATIC, FIRST_CALLS, name, descriptor);
-  }
-
-  private static byte[] bytesOf(ClassNode owner) {
     ClassWriter writer = new ClassWriter(0);
     owner.accept(writer);
     return writer.toByteArray();

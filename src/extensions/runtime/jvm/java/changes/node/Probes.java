@@ -21,12 +21,13 @@ public final class Probes {
     Method method = Machine.class.getDeclaredMethod("print", int.class, byte[].class);
     method.setAccessible(true);
     print = MethodHandles.lookup().unreflect(method);
-    // Link the call now, because loading classes takes virtual time.
+    // Link the calls now, because loading classes takes virtual time.
     send(new byte[0]);
+    isObserving();
   }
 
   public static void hit(int probe) throws Throwable {
-    if (print == null || probe < isReported.length && isReported[probe]) return;
+    if (print == null || probe < isReported.length && isReported[probe] || isObserving()) return;
     if (probe >= isReported.length) isReported = Arrays.copyOf(isReported, 2 * probe + 1);
     isReported[probe] = true;
     send(new byte[] {(byte) (probe >> 24), (byte) (probe >> 16), (byte) (probe >> 8), (byte) probe});
@@ -47,6 +48,17 @@ public final class Probes {
       if ((cases.charAt(i) << 16 | cases.charAt(i + 1)) == key) branch = cases.charAt(i + 2);
     }
     hit(first + branch);
+  }
+
+  /** An observer calls some of Kafka's methods while the agent holds the lock that a report needs. */
+  private static boolean isObserving() {
+    // A StackWalker would be interpreted in a restored JVM, whereas this is native code.
+    for (StackTraceElement frame : new Throwable().getStackTrace()) {
+      String method = frame.getMethodName();
+      boolean isCallback = method.equals("report") || method.equals("starting");
+      if (isCallback && frame.getClassName().startsWith("kafkatrial.")) return true;
+    }
+    return false;
   }
 
   private static void send(byte[] bytes) throws Throwable { print.invokeExact(STREAM, bytes); }
