@@ -2,6 +2,7 @@
 import { SECOND } from "../../sim/index.ts";
 import { denseRates, drawEnsembleWrites, drawThresholds } from "../random/dense.ts";
 import type { Draft, Focus } from "./draft.ts";
+import { operateDensely, slowDownController } from "./real-dense.ts";
 
 const SECONDS = 16;
 /** On real Kafka, every message costs much more. */
@@ -37,6 +38,10 @@ export const DENSE: Focus = {
     });
     if (layer === "partition") trial.consumers.push({ count: 1 });
     if (layer === "coordinators") addCoordinatedClients(trial);
+    if (trial.isReal && layer !== "quorum") {
+      if (!trial.oneIn(3)) slowDownController(trial, seconds * 1_000);
+      if (layer === "partition" && !trial.oneIn(4)) operateDensely(trial, seconds * 1_000);
+    }
     Object.assign(trial.workloads, {
       duration: `${seconds}s`,
       converge: "3m",

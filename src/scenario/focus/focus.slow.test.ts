@@ -182,6 +182,17 @@ describe("kafka-search", () => {
     for (const [seed, trial] of unfocused) expect(trial).toEqual(resolve(plain, seed, real));
   });
 
+  it("adds operations and a slow controller to dense trials only for real Kafka", () => {
+    const textOf = (file) =>
+      JSON.stringify(
+        SEEDS.slice(0, 20).map((seed) => resolve(file, seed, { focus: "dense" }).scenario),
+      );
+    for (const addition of ["cancel-reassignment", "delete-records", "AlterPartition.request"]) {
+      expect(textOf(search)).toContain(addition);
+      expect(textOf(shipped("swarm"))).not.toContain(addition);
+    }
+  });
+
   it.each(Object.entries(FINALES))("ends its %s trials with each finale", (focus, finales) => {
     const lastOf = (seed) =>
       resolve(search, seed, { ...real, focus }).drawn.findLast(({ path }) => path === "situation");
