@@ -168,7 +168,7 @@ export class RealCluster implements ClusterBackend {
     this.#view = new ClusterView(world.observers);
     this.#deployments = new Deployments(scenario, this.#view, this.#installation, options.install);
     this.unjudged = this.#deployments.unjudged;
-    this.#watched = new BrokerWatcher(world, this.#view, this.config);
+    this.#watched = new BrokerWatcher(world, this.#view, this.config, installation.version);
     this.#reportReassignments = watchReassignments(world, this.#view);
     this.#servers = serversOf(scenario);
     const random = world.random.stream("real/voters");

@@ -1,5 +1,6 @@
 /** Finds the settings that the model applies although the scenario's release does not have them. */
 
+import type { BrokerConfig } from "../../model/kafka/config.ts";
 import { isOlder } from "../../util/versions.ts";
 import { isBefore, type KafkaRelease } from "../cluster/kafka-release.ts";
 import type { Path, Unapplied } from "./unapplied.ts";
@@ -25,6 +26,14 @@ const SINCE: { readonly [key: string]: string } = {
 
 export function lacksSetting(release: string, key: string): boolean {
   return isOlder(release, SINCE[key] ?? release);
+}
+
+/** Before KIP-854, a real log forgets a producer when its transactional ID would expire. */
+export function producerExpirationMs(release: string, config: BrokerConfig): number {
+  const own = config["producer.id.expiration.ms"];
+  if (!lacksSetting(release, "producer.id.expiration.ms")) return own;
+  // An upgrade may bring the other setting into effect.
+  return Math.min(own, config["transactional.id.expiration.ms"]);
 }
 
 export function missingInRelease(

@@ -10,10 +10,13 @@ export const CONTROL_FENCING_STEPS = {
       "Writes of partition state, the controller epoch and producer id blocks name a znode version, and a controller's writes check its epoch.",
       "[ZK-4], [ZK-31], [ZK-44], KAFKA-428, KAFKA-6082",
     ),
-    ControlRequestsFenced: stepRule(
-      "A broker rejects a controller's request exactly when its controller epoch, broker epoch or leader epoch is stale.",
-      "[CTL-36], KIP-380, KIP-570, KAFKA-9839",
-    ),
+    ControlRequestsFenced: {
+      ...stepRule(
+        "A broker rejects a controller's request exactly when its controller epoch, broker epoch or leader epoch is stale.",
+        "[CTL-36], KIP-380, KIP-570, KAFKA-9839",
+      ),
+      modelOnly: "controller epochs, broker epochs, and requests that delete no replica",
+    },
     RegistrationOwnedBySession: stepRule(
       "A broker considers itself registered only with a znode that its current ZooKeeper session created.",
       "[ZK-10], [ZK-11], KAFKA-7165",
@@ -81,7 +84,7 @@ function watchRequests({ observers, kafka, check }: CheckContext): void {
     if (!isStale) own.controllerEpoch = controllerEpoch;
   });
   observers.onStep("StopReplicaFenced", (step, _node, at) => {
-    const { leaderEpoch } = replicaOf(kafka, step);
+    const leaderEpoch = step.currentLeaderEpoch ?? replicaOf(kafka, step).leaderEpoch;
     // Negative epochs mean "any epoch" and "the topic is being deleted".
     const isStale = step.leaderEpoch >= 0 && step.leaderEpoch < leaderEpoch;
     const problem =

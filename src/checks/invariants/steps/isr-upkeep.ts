@@ -16,10 +16,13 @@ export const ISR_UPKEEP_STEPS = {
       ),
       modelOnly: "that followers that keep up stay in the ISR, and that former replicas leave it",
     },
-    HighWatermarkFollowsIsr: stepRule(
-      "When its ISR changes, a leader commits everything that the remaining followers have fetched.",
-      "[REP-41], [REP-57]",
-    ),
+    HighWatermarkFollowsIsr: {
+      ...stepRule(
+        "When its ISR changes, a leader commits everything that the remaining followers have fetched.",
+        "[REP-41], [REP-57]",
+      ),
+      modelOnly: "each follower's latest fetch, and changes that start a leader epoch",
+    },
   },
   watch,
 } satisfies Invariants;

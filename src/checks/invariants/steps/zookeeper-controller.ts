@@ -12,11 +12,14 @@ export const ZOOKEEPER_CONTROLLER_STEPS = {
       "[CTL-6], [CTL-10], [CTL-30], [CTL-32], KAFKA-849, KAFKA-4447",
       METADATA_KEPT,
     ),
-    ControllerTracksLiveBrokers: stepRule(
-      "A controller notices every broker change that it reads, and neither elects nor admits a broker that it knows to be down or stopping.",
-      "[CTL-41], [CTL-61], [CTL-96], [ISR-3], KAFKA-7235, KAFKA-14140",
-      METADATA_KEPT,
-    ),
+    ControllerTracksLiveBrokers: {
+      ...stepRule(
+        "A controller notices every broker change that it reads, and neither elects nor admits a broker that it knows to be down or stopping.",
+        "[CTL-41], [CTL-61], [CTL-96], [ISR-3], KAFKA-7235, KAFKA-14140",
+        METADATA_KEPT,
+      ),
+      modelOnly: "that it notices every change, and brokers that are stopping",
+    },
     DeadLeadersReplaced: stepRule(
       "After a broker change, a ZooKeeper-based controller leaves no partition offline that has a live ISR member.",
       "[CTL-62], [CTL-63]",
@@ -34,6 +37,7 @@ export const ZOOKEEPER_CONTROLLER_STEPS = {
     watchRequests(context, terms, isKnown);
     watchTakeovers(context, terms, isKnown);
     watchLiveness(context, terms, isKnown);
+    watchRealLiveness(context);
     watchElections(context, terms, isKnown);
   },
 } satisfies Invariants;
@@ -199,21 +203,56 @@ function watchLiveness(context: CheckContext, terms: Terms, isKnown: () => boole
     const term = terms.get(node);
     if (api === "UpdateMetadata" && term !== undefined) noteBrokerEpoch(term, to, body.brokerEpoch);
   });
-  kafka.onStateWritten((partition, { state, previous, fenced, at }) => {
+  kafka.onStateWritten((partition, write) => {
+    const { state, previous, fenced, at } = write;
     if (!fenced || previous === null || !isKnown()) return;
     const term = [...terms.values()].find(({ epoch }) => epoch === state.controllerEpoch);
     if (term?.live == null) return;
-    const { live, stopping } = term;
-    const added = term.checksLiveness ? state.isr.filter((id) => !previous.isr.includes(id)) : [];
-    const elected = state.leader >= 0 && state.leader !== previous.leader ? [state.leader] : [];
-    const down = [...elected, ...added].find((id) => !live.includes(id) || stopping.has(id));
-    const action = elected.includes(down ?? -1) ? "elected" : "admitted to the ISR";
-    const problem =
-      down === undefined
-        ? null
-        : `${partition.name}: the controller ${action} broker ${down}, which it knows to be ${stopping.has(down) ? "stopping" : "down"}`;
-    evaluate(rule, at, problem);
+    const { live, stopping, checksLiveness } = term;
+    const absenceOf: AbsenceOf = (id) => {
+      if (stopping.has(id)) return "stopping";
+      return live.includes(id) ? null : "down";
+    };
+    evaluate(rule, at, choiceProblem(partition, write, checksLiveness, absenceOf));
   });
+}
+
+/** A real controller's requests lag behind what it knows, so a broker is down only if ZooKeeper agrees. */
+function watchRealLiveness({ observers, kafka, check }: CheckContext): void {
+  const rule = check("ControllerTracksLiveBrokers");
+  const { view } = kafka;
+  /** By controller epoch: the brokers that may be alive for all that this controller knows. */
+  const alive = new Map<number, Set<number>>();
+  observers.onStep("LiveBrokersAnnounced", ({ controllerEpoch, liveBrokers }) => {
+    alive.set(controllerEpoch, new Set([...liveBrokers, ...view.liveBrokers.keys()]));
+  });
+  observers.on("BrokerRegistered", ({ broker }) => {
+    for (const brokers of alive.values()) brokers.add(broker);
+  });
+  kafka.onStateWritten((partition, write) => {
+    const brokers = alive.get(write.state.controllerEpoch);
+    if (brokers === undefined || !write.fenced || !view.nodeMetadata.isComparable) return;
+    const absenceOf: AbsenceOf = (id) => (brokers.has(id) ? null : "down");
+    evaluate(rule, write.at, choiceProblem(partition, write, true, absenceOf));
+  });
+}
+
+/** Returns null for a broker that the controller may choose. */
+type AbsenceOf = (broker: number) => "down" | "stopping" | null;
+
+function choiceProblem(
+  { name }: PartitionShadow,
+  { state, previous }: StateWrite,
+  checksIsr: boolean,
+  absenceOf: AbsenceOf,
+): string | null {
+  if (previous === null) return null;
+  const added = checksIsr ? state.isr.filter((id) => !previous.isr.includes(id)) : [];
+  const elected = state.leader >= 0 && state.leader !== previous.leader ? [state.leader] : [];
+  const absent = [...elected, ...added].find((id) => absenceOf(id) !== null);
+  if (absent === undefined) return null;
+  const action = elected.includes(absent) ? "elected" : "admitted to the ISR";
+  return `${name}: the controller ${action} broker ${absent}, which it knows to be ${absenceOf(absent)}`;
 }
 
 function watchElections(context: CheckContext, terms: Terms, isKnown: () => boolean): void {

@@ -21,16 +21,21 @@ import type { RealDisk } from "../nodes/real-disk.ts";
 import { isHeldUp } from "../watchers/held-up.ts";
 import { WorkingTime } from "../watchers/working-time.ts";
 import { FetchSteps } from "./fetch-steps.ts";
-import { FollowerSteps } from "./follower-steps.ts";
+import { type FollowerSources, FollowerSteps } from "./follower-steps.ts";
+import { type IsrChangeSources, IsrChangeSteps } from "./isr-change-steps.ts";
 import { type LeaderSources, LeaderSteps } from "./leader-steps.ts";
 import { listedOffsets } from "./listed-offsets.ts";
 import { type LogChange, recoveryPointStep, retentionStep, settingsStep } from "./log-steps.ts";
+import { StopReplicaSteps } from "./stop-replica-steps.ts";
 import { TransactionRules, type TransactionSources } from "./transaction-rules.ts";
 
 /** How often the steps of periodic tasks are derived. */
 const REVIEW_EVERY = 50 * MILLISECOND;
 
-export interface BrokerParts extends Pick<TransactionSources, "checkIntervalMs" | "isObserved"> {
+export interface BrokerParts
+  extends Pick<TransactionSources, "checkIntervalMs" | "isObserved">,
+    Pick<FollowerSources, "forgetsLastEpoch">,
+    Pick<IsrChangeSources, "commitsBelowMinIsr"> {
   readonly id: number;
   readonly node: SimNode;
   readonly world: World;
@@ -61,6 +66,8 @@ export class BrokerRules {
   /** The folder of each reported log. During a move, another log directory has one of the same name. */
   readonly #folders = new Map<string, string>();
   readonly #fetches: FetchSteps;
+  readonly #isrChanges: IsrChangeSteps;
+  readonly #stops: StopReplicaSteps;
   readonly #transactions: TransactionRules;
   readonly #leaderSources: LeaderSources;
   /** DeleteRecords moves a log start offset just as retention does. */
@@ -76,12 +83,26 @@ export class BrokerRules {
     this.followers = parts.seesFollowers
       ? new FollowerSteps({
           ...{ broker: id, replicas: this.#replicas, fencesResponses },
+          forgetsLastEpoch: parts.forgetsLastEpoch,
           brokerAt: (node) => [...shadow.nodes].find(([, one]) => one === node)?.[0] ?? -1,
           logOf: (state) => this.#logOf(state),
           observe: (step) => this.#observe(step),
         })
       : null;
-    this.#fetches = new FetchSteps(id, this.#replicas, (step) => this.#observe(step));
+    this.#isrChanges = new IsrChangeSteps({
+      broker: id,
+      replicas: this.#replicas,
+      time: this.time,
+      commitsBelowMinIsr: parts.commitsBelowMinIsr,
+      observe: (step) => this.#observe(step),
+    });
+    this.#fetches = new FetchSteps(
+      id,
+      this.#replicas,
+      (step) => this.#observe(step),
+      (follower, topics) => this.#isrChanges.fetching(follower, topics),
+    );
+    this.#stops = new StopReplicaSteps(id, this.#replicas);
     this.#transactions = new TransactionRules(id, {
       ...{ checkIntervalMs, isObserved },
       idleEndOf: (home, epoch) => this.#idleEndOf(`${TRANSACTIONS_TOPIC}-${home}`, epoch),
@@ -114,6 +135,7 @@ export class BrokerRules {
       this.#leaders.delete(report.name);
     } else if (report.kind === "stopped") {
       this.#replicas.delete(report.name);
+      this.#isrChanges.stopped(report.name);
       this.#leaders.delete(report.name);
     }
   }
@@ -123,6 +145,7 @@ export class BrokerRules {
     if (message.type.startsWith("LeaderAndIsr."))
       this.#isHandlingLeaderAndIsr = message.type.endsWith(".request");
     this.#fetches.served(message, request);
+    for (const step of this.#stops.served(message, request)) this.#observe(step);
   }
 
   requested(request: RequestFrame): void {
@@ -147,6 +170,7 @@ export class BrokerRules {
     const awaitsSession = this.#isHandlingLeaderAndIsr && !shadow.view.liveBrokers.has(id);
     this.time.turnEnded(world.now, isBlocked || awaitsSession);
     this.followers?.turnEnded(isBlocked);
+    this.#isrChanges.turnEnded();
     if (world.now - this.#reviewedAt < REVIEW_EVERY) return;
     this.#reviewedAt = world.now;
     for (const leader of this.#leaders.values()) leader.review(this.time.elapsed);
@@ -177,6 +201,7 @@ export class BrokerRules {
     const name = `${state.topic}-${state.partition}`;
     const [before, limits] = [this.#replicas.get(name), this.#limits.get(name)];
     this.#replicas.set(name, state);
+    if (limits !== undefined) this.#isrChanges.changed(state, limits);
     if (before === undefined) this.#folders.set(name, this.#parts.folderOf(name));
     else this.#followFlushes(name, { broker, before, state });
     if (state.leader !== broker || limits === undefined) {

@@ -117,6 +117,18 @@ describe("a failure", () => {
     expect(found).toEqual([`b1 marked a partition as uncleanable: gave up: ${CAUSE}`]);
   });
 
+  test.each([
+    ["Kafka scheduler is not running.", 0],
+    ["no log", 1],
+  ])("of the cleaner after a failed start is excused only by the shutdown: %s", (reason, count) => {
+    const { watcher, found, log, b1 } = cluster();
+    log(b1, "ERROR KafkaServer Fatal error during KafkaServer startup");
+    watcher.reported(b1, { kind: "uncleanable" });
+    log(b1, "WARN LogCleaner gave up", `java.lang.IllegalStateException: ${reason}`, TRACE[1]);
+    watcher.turnEnded(b1);
+    expect(found).toHaveLength(count);
+  });
+
   test("is reported for an exception that only a bug throws, except during a shutdown", () => {
     const { world, watcher, found, log, b1, b2 } = cluster();
     world.stop(b2);

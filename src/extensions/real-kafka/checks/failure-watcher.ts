@@ -41,6 +41,9 @@ const FAILED_START = "Fatal error during KafkaServer startup";
 const BARE_EXIT = "Exiting Kafka.";
 /** After a failed start, a ZooKeeper-mode broker closes an acceptor that never opened its socket. */
 const UNOPENED_ACCEPTOR = /^ERROR DataPlaneAcceptor .*Acceptor\.serverChannel\(\)" is null/;
+const UNCLEANABLE = "marked a partition as uncleanable";
+/** A shutdown stops the scheduler before the cleaner. Only Kafka 2.8 then rejects the cleaner's tasks. */
+const SCHEDULER_STOPPED = "Kafka scheduler is not running";
 /** The controller can confirm a move between log directories that has already ended. Kafka only logs that. */
 const ENDED_MOVE = /PromotionState\.withAssignment.*ConcurrentHashMap\.get\(Object\)" is null/;
 
@@ -121,18 +124,23 @@ export class FailureWatcher {
   }
 
   reported(node: SimNode, report: Report): void {
-    const { reported, isStopping, startError } = this.#incarnation(node.id);
+    const { reported, isStopping } = this.#incarnation(node.id);
     if (report.kind === "died") reported.push(`lost the thread ${report.thread}`);
-    // A broker also shuts down after a failed start, and the exit that follows is checked.
-    else if (report.kind === "uncleanable" && !isStopping && startError === null)
-      reported.push("marked a partition as uncleanable");
+    else if (report.kind === "uncleanable" && !isStopping) reported.push(UNCLEANABLE);
   }
 
   /** Returns whether the turn had a failure. */
   turnEnded(node: SimNode): boolean {
-    const { errors, logged, reported, isStopping } = this.#incarnation(node.id);
+    const { errors, logged, reported, isStopping, startError } = this.#incarnation(node.id);
     if (logged.length === 0 && reported.length === 0) return false;
-    const failures = reported.splice(0).map((what) => ({ what, error: errors.lastWithTrace }));
+    // A broker also shuts down after a failed start, and the exit that follows is checked.
+    const isCleanerCutOff =
+      startError !== null &&
+      errors.lastWithTrace?.trace.some((line) => line.includes(SCHEDULER_STOPPED)) === true;
+    const failures = reported
+      .splice(0)
+      .filter((what) => what !== UNCLEANABLE || !isCleanerCutOff)
+      .map((what) => ({ what, error: errors.lastWithTrace }));
     for (const error of logged.splice(0)) {
       const what = failureOf(error, isStopping);
       if (what !== null && !failures.some((one) => one.error === error))

@@ -15,6 +15,9 @@ interface Mismatch {
   readonly state: ReplicaState;
 }
 
+/** Called with the topics of a follower's request, and with none for its response. */
+type FollowerListener = (follower: number, topics: FetchRequest["topics"]) => void;
+
 export class FetchSteps {
   readonly #broker: number;
   readonly #replicas: ReadonlyMap<string, ReplicaState>;
@@ -22,13 +25,18 @@ export class FetchSteps {
   /** The highest fetch offset, by follower, topic and partition. */
   readonly #fetched = new Map<string, number>();
   readonly #mismatches = new WeakMap<object, readonly Mismatch[]>();
+  /** The follower that sent each request. */
+  readonly #senders = new WeakMap<Message, number>();
+  readonly #onFollower: FollowerListener;
 
   /** `replicas` has the last report of each replica, by a name such as `orders-0`. */
   constructor(
     broker: number,
     replicas: ReadonlyMap<string, ReplicaState>,
     observe: (step: FetchEpochChecked) => void,
+    onFollower: FollowerListener,
   ) {
+    this.#onFollower = onFollower;
     this.#broker = broker;
     this.#replicas = replicas;
     this.#observe = observe;
@@ -43,10 +51,15 @@ export class FetchSteps {
 
   /** Called with each message between this broker and another JVM that has connected to it. */
   served(message: Message, request?: Message): void {
+    const sender = request && this.#senders.get(request);
+    if (sender !== undefined) this.#onFollower(sender, []);
     if (message.type === "Fetch.request") {
       const { body } = readRequest(Fetch, message);
       const follower = Math.max(body.replicaId, body.replicaState.replicaId);
       this.requested(message, body.topics, follower);
+      if (follower < 0) return;
+      this.#senders.set(message, follower);
+      this.#onFollower(follower, body.topics);
     } else if (request !== undefined && this.#mismatches.has(request)) {
       const body = readResponse(Fetch, readRequest(Fetch, request).version, message);
       this.responded(request, body as unknown as FetchResponse);

@@ -12,7 +12,7 @@ const NAME = `${PLACE.topic}-0`;
 const HEADER = { version: 17, correlationId: 1, clientId: "fetcher" };
 
 /** Broker 1 wrote offsets 0 to 2 in epoch 0, and now follows broker 2 in epoch 1. */
-function follower() {
+function follower({ forgetsLastEpoch = false } = {}) {
   const { stream, steps, observe, take } = sharedRules();
   stream.lead(1, 0).write(1, "a").write(1, "b").write(1, "c");
   stream.boot(2).lead(2, 1).follow(1, 2, 1);
@@ -23,6 +23,7 @@ function follower() {
   const replicas = new Map();
   const followers = new FollowerSteps({
     ...{ broker: 1, replicas, fencesResponses: true, observe },
+    forgetsLastEpoch,
     brokerAt: (node) => node - 10,
     logOf: () => ({ batches: [] }),
   });
@@ -107,19 +108,23 @@ describe("a real follower", () => {
   });
 
   it.each([
-    [0, /^$/],
-    [-1, /before checking its log for divergence/],
-  ])("may omit its last epoch only after the leader has confirmed it (%i)", (first, finding) => {
-    const { steps, observe, request, respond, found } = follower();
-    request({ lastFetchedEpoch: first });
-    respond({});
-    found();
-    // A sync has delayed the inspection of the loaded log.
-    observe(steps[0]);
-    request({ lastFetchedEpoch: -1 });
-    respond(RECORDS);
-    expect(found()).toMatch(finding);
-  });
+    [0, true, /^$/],
+    [0, false, /before checking its log for divergence/],
+    [-1, true, /before checking its log for divergence/],
+  ])(
+    "may omit its last epoch only on 3.5 and 3.6, once it is confirmed (%i, %s)",
+    (first, forgetsLastEpoch, finding) => {
+      const { steps, observe, request, respond, found } = follower({ forgetsLastEpoch });
+      request({ lastFetchedEpoch: first });
+      respond({});
+      found();
+      // A sync has delayed the inspection of the loaded log.
+      observe(steps[0]);
+      request({ lastFetchedEpoch: -1 });
+      respond(RECORDS);
+      expect(found()).toMatch(finding);
+    },
+  );
 
   it("must send the last epoch of its log", () => {
     const { request, respond, found } = follower();

@@ -23,6 +23,8 @@ export interface FollowerSources {
   /** The last report of each replica, by a name such as `orders-0`. */
   readonly replicas: ReadonlyMap<string, ReplicaState>;
   readonly fencesResponses: boolean;
+  /** True for Kafka 3.5 and 3.6, where an empty first response clears the last fetched epoch. */
+  readonly forgetsLastEpoch: boolean;
   /** The id of the broker on a node. */
   brokerAt(node: number): number;
   logOf(state: ReplicaState): ReplicaLog;
@@ -132,8 +134,9 @@ export class FollowerSteps {
     if (!isCurrent) return;
     follower.awaitsAppend = response.hasRecords;
     this.#applies(state, response, false);
-    if (response.requested.lastFetchedEpoch >= 0 && response.divergingEpoch === null)
-      follower.reconciledIn = currentLeaderEpoch;
+    const isConfirmed =
+      response.requested.lastFetchedEpoch >= 0 && response.divergingEpoch === null;
+    if (isConfirmed && this.#sources.forgetsLastEpoch) follower.reconciledIn = currentLeaderEpoch;
   }
 
   /** If `isExcused`, the response only explains a truncation, and is not itself checked. */

@@ -18,6 +18,7 @@ import {
   type SimNode,
   type World,
 } from "../../../sim/index.ts";
+import { isOlder } from "../../../util/versions.ts";
 import { isBeforeKafka39 } from "../limits.ts";
 import { DiskDamage } from "../nodes/disk-damage.ts";
 import type { BrokerWatcher } from "../watchers/broker-watcher.ts";
@@ -58,6 +59,7 @@ interface Parts {
 }
 
 const WITHOUT_FENCED_RESPONSES = /^(3\.9|4\.0)\.0\b/;
+const FORGETS_LAST_EPOCH = /^3\.[56]\./;
 const COMPACTS = /cleanup\.policy":"[^"]*compact/;
 
 export class RealChecks {
@@ -137,6 +139,8 @@ export class RealChecks {
         : !WITHOUT_FENCED_RESPONSES.test(version),
       seesFollowers: seesFollowers(scenario),
       syncsDirectories,
+      forgetsLastEpoch: FORGETS_LAST_EPOCH.test(version),
+      commitsBelowMinIsr: isOlder(version, "3.7"),
       checkIntervalMs: configOf(id)["transaction.abort.timed.out.transaction.cleanup.interval.ms"],
       mayBeCompacted: this.#mayBeCompacted,
     });

@@ -16,7 +16,7 @@ test("the reason is reported unless the invariant was evaluated after all", () =
   const { evaluated, skipped } = recorder.coverage(NO_EXPOSURE);
   expect(evaluated).toEqual(["CoordinatorLoadsWholeLog"]);
   const reason = "only the model reports each protocol step";
-  expect(skipped).toContainEqual({ check: "HighWatermarkFollowsIsr", reason });
+  expect(skipped).toContainEqual({ check: "IsrProposalsJustified", reason });
 });
 
 test("an evaluated check is partial on real Kafka if a part of it needs the model", () => {

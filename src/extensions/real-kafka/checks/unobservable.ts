@@ -76,6 +76,9 @@ const OBSERVED_STEPS = [
   ...["RequestsFencedByEpoch", "OffsetsWaitForCommitMarker"],
   ...[...FROM_GROUP_LOGS, ...CONTROLLER_DUTIES, "AssignmentsValid"],
   "QuorumStateRestored",
+  "HighWatermarkFollowsIsr",
+  "ControllerTracksLiveBrokers",
+  "ControlRequestsFenced",
 ];
 
 type Skipped = readonly [check: string, reason: string][];

@@ -1,6 +1,15 @@
-/** Decodes the parts of a ZooKeeper-based controller's requests that the waivers need. */
+/** Decodes the parts of a ZooKeeper-based controller's requests that the checks and waivers need. */
 import { Reader } from "../../../protocol/reader.ts";
-import { array, bool, int32, int64, string, struct, uuid } from "../../../protocol/schema.ts";
+import {
+  array,
+  bool,
+  int16,
+  int32,
+  int64,
+  string,
+  struct,
+  uuid,
+} from "../../../protocol/schema.ts";
 import type { Message } from "../network/broker-traffic.ts";
 import { bodyOfRequest } from "./controller-requests.ts";
 
@@ -18,6 +27,8 @@ export interface ControlRequest {
   }[];
   /** The topics of an UpdateMetadata request. An id is empty before inter-broker protocol 2.8. */
   readonly topics: readonly { readonly name: string; readonly topicId: string }[];
+  /** The live brokers of an UpdateMetadata request. */
+  readonly liveBrokers: readonly number[];
 }
 
 /** The version of inter-broker protocol 2.6, and the first one with `isKRaftController`. */
@@ -58,6 +69,30 @@ const updatedTopics = array(
   }),
 );
 
+const liveBrokers = array(
+  struct({
+    id: int32,
+    endpoints: array(struct({ port: int32, host: string, listener: string, protocol: int16 })),
+    rack: string.nullable(),
+  }),
+);
+
+const stopResponse = struct({
+  errorCode: int16,
+  partitions: array(struct({ topic: string, partition: int32, errorCode: int16 })),
+});
+/** The length prefix, the correlation id and an empty list of tags. */
+const RESPONSE_BODY_AT = 9;
+
+/** The error codes in the response to a request that `controlRequestIn` can read, by partition name. */
+export function stopErrorsIn(bytes: Uint8Array): Map<string, number> {
+  const version = { number: VERSIONS.StopReplica.oldest, flexible: true };
+  const { partitions } = stopResponse.codec.read(new Reader(bytes, RESPONSE_BODY_AT), version);
+  return new Map(
+    partitions.map(({ topic, partition, errorCode }) => [`${topic}-${partition}`, errorCode]),
+  );
+}
+
 /** Returns null for any other message, and for the versions of older inter-broker protocols. */
 export function controlRequestIn({ type, bytes }: Message): ControlRequest | null {
   const api = /^(LeaderAndIsr|StopReplica|UpdateMetadata)\.request$/.exec(type)?.[1] as
@@ -74,6 +109,7 @@ export function controlRequestIn({ type, bytes }: Message): ControlRequest | nul
   const brokerEpoch = int64.codec.read(body, version);
   const stopped = api === "StopReplica" ? stoppedTopics.codec.read(body, version) : [];
   const updated = api === "UpdateMetadata" ? updatedTopics.codec.read(body, version) : [];
+  const live = api === "UpdateMetadata" ? liveBrokers.codec.read(body, version) : [];
   return {
     api,
     correlationId: header.int32(),
@@ -85,5 +121,6 @@ export function controlRequestIn({ type, bytes }: Message): ControlRequest | nul
     topics: updated.map(({ name, topicId }) => {
       return { name, topicId: version.number < WITH_TOPIC_IDS ? "" : topicId };
     }),
+    liveBrokers: live.map(({ id }) => id),
   };
 }

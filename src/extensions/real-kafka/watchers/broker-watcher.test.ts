@@ -12,7 +12,7 @@ test("a log is read from the online directory, although an offline one has a cop
   const folders = ["data1", "data2"].map((name) => join(disk, name));
   for (const folder of folders) mkdirSync(join(folder, "orders-0"), { recursive: true });
   const world = new World({ seed: "1" });
-  const brokers = new BrokerWatcher(world, new ClusterView(world.observers), {});
+  const brokers = new BrokerWatcher(world, new ClusterView(world.observers), {}, "4.4.0");
   const watcher = brokers.watcher(1, { findFolders: () => folders });
   watcher.started({ node: 0 });
   watcher.reported({ kind: "offline", path: "/proc/self/cwd/data1" });

@@ -25,6 +25,7 @@ import { brokerName } from "../../../observe/state/roles.ts";
 import type { ApiName, RequestBody, ResponseBody } from "../../../protocol/apis.ts";
 import { ErrorCode } from "../../../protocol/errors.ts";
 import type { FetchResponse, ProduceResponse } from "../../../protocol/messages/data.ts";
+import { producerExpirationMs } from "../../../scenario/unapplied/releases.ts";
 import { MILLISECOND, type Micros, type SimNode, type World } from "../../../sim/index.ts";
 import type { BrokerParts } from "../checks/broker-rules.ts";
 import { type Proposal, proposedIsrs } from "../decode/alter-partition.ts";
@@ -83,9 +84,9 @@ export class BrokerWatcher {
   readonly #brokers: Broker[] = [];
   readonly #incarnations = new Map<string, string>();
 
-  constructor(world: World, view: ClusterView, config: BrokerConfig) {
+  constructor(world: World, view: ClusterView, config: BrokerConfig, version: string) {
     this.seesTransactions = config["transaction.state.log.min.isr"] >= OBSERVABLE_MIN_ISR;
-    this.#producerExpirationMs = config["producer.id.expiration.ms"];
+    this.#producerExpirationMs = producerExpirationMs(version, config);
     this.#world = world;
     this.#view = view;
     view.onState(({ name, state }) => {

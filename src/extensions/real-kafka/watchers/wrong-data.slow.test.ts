@@ -3,7 +3,8 @@ import { expect, test } from "vitest";
 import { CHECK_NAMES } from "../../../trial/judge/coverage.ts";
 import { MODEL_ONLY, UNOBSERVABLE } from "../checks/unobservable.ts";
 import { partitionChange } from "./testing/encodings.ts";
-import { ScriptedCluster } from "./testing/scripted-cluster.ts";
+import { batchOf, ScriptedCluster } from "./testing/scripted-cluster.ts";
+import { Replica } from "./testing/scripted-servers.ts";
 import { CASES, withoutCase } from "./testing/wrong-data.ts";
 
 test("a scripted cluster that boots, writes and reads fails no check", () => {
@@ -50,6 +51,23 @@ test.each([
     expect(kafka.cluster.waivers.outside(finding)?.waiver).toBe(waiver);
   },
 );
+
+test.each([
+  ["2.8", false],
+  ["3.3", false],
+  ["3.4", true],
+])("on %s, a producer must outlast transactional.id.expiration.ms: %s", (release, mustOutlast) => {
+  const config = { "transactional.id.expiration.ms": 1_000 };
+  const kafka = new ScriptedCluster({ kafka: release, cluster: { zookeeper: 1, config } });
+  const replica = new Replica(kafka.brokers[1], "orders");
+  const batch = batchOf("a", { producerId: 7, producerEpoch: 0, baseSequence: 0 });
+  replica.set();
+  replica.append({ ...batch, maxTimestamp: replica.broker.node.context.wallMillis() });
+  kafka.wait(1_500);
+  kafka.restart(replica.broker);
+  replica.set();
+  expect(kafka.findings.some(({ check }) => check === "ProducerStateMatchesLog")).toBe(mustOutlast);
+});
 
 test("a broker or controller that ignores a setting makes the trial inconclusive", () => {
   const { active, leader } = new ScriptedCluster();

@@ -54,7 +54,7 @@ export function withZooKeeper(watcher: Watcher, parts: ZooKeeperBrokerParts): Wa
     heard(message, peer) {
       watcher.heard?.(message, peer);
       const control = controlRequestIn(message);
-      if (control !== null) process?.sentToBroker(control);
+      if (control !== null) process?.sentToBroker(control, peer.node);
     },
     logged: (line) => process?.logged(line),
     zooKeeper: () => process,
@@ -95,8 +95,11 @@ class ZooKeeperBroker implements ZooKeeperListener {
     }
   }
 
-  sentToBroker({ stopped }: ControlRequest): void {
+  sentToBroker({ api, stopped, controllerEpoch, liveBrokers }: ControlRequest, node: number): void {
     const { broker, view } = this.#parts;
+    // A request to another broker may have been queued for a long time.
+    if (api === "UpdateMetadata" && node === this.#context.node)
+      this.#step({ kind: "LiveBrokersAnnounced", controllerEpoch, liveBrokers });
     for (const { topic, leaderEpoch, deletes } of stopped) {
       if (!deletes || leaderEpoch !== EPOCH_DURING_DELETE || !view.deletions.has(topic)) continue;
       if (this.#deleting.has(topic)) continue;

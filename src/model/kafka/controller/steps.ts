@@ -53,6 +53,8 @@ export interface StopReplicaFenced {
   readonly topic: string;
   readonly partition: number;
   readonly leaderEpoch: number;
+  /** The epoch that a real broker had. Its step is reported with the response, when the replica may be gone. */
+  readonly currentLeaderEpoch?: number;
   readonly isAccepted: boolean;
 }
 
@@ -70,6 +72,13 @@ export interface LateStopReplica {
 /** A real broker's connection to ZooKeeper has ended. The model's client reports `ZkClientState`. */
 export interface ZooKeeperConnectionLost {
   readonly kind: "ZooKeeperConnectionLost";
+}
+
+/** A real controller sent its own broker an UpdateMetadata request. */
+export interface LiveBrokersAnnounced {
+  readonly kind: "LiveBrokersAnnounced";
+  readonly controllerEpoch: number;
+  readonly liveBrokers: readonly number[];
 }
 
 /** A controller finished handling a change of `/brokers/ids`. */
@@ -108,5 +117,6 @@ export type ControllerStep =
   | StopReplicaArrived
   | LateStopReplica
   | ZooKeeperConnectionLost
+  | LiveBrokersAnnounced
   | BrokerChangeHandled
   | ProducerIdsReceived;

@@ -110,6 +110,26 @@ export const heartbeatRequest = ({ id, epoch }, offset) =>
 export const heartbeatResponse = () => success("BrokerHeartbeat", 1, 0);
 export const producerIds = (start) => success("AllocateProducerIds", long(start), int(1000));
 
+/** The ID and the epoch of a ZooKeeper-based controller, and the receiver's broker epoch. */
+const FROM_CONTROLLER = [int(1), int(1), long(1)];
+
+export function updateMetadata(liveBrokers) {
+  const endpoint = [int(9092), text("host"), text("PLAINTEXT"), short(0), NO_TAGS];
+  const brokers = liveBrokers.map((id) => [int(id), 2, endpoint, NULL, NO_TAGS]);
+  return request("UpdateMetadata", 7, FROM_CONTROLLER, EMPTY, brokers.length + 1, brokers, NO_TAGS);
+}
+
+/** A StopReplica request that deletes partition 0, and its response. */
+export function replicaDeletion(topic, leaderEpoch, errorCode) {
+  const topics = [2, text(topic), 2, int(0), int(leaderEpoch), 1, NO_TAGS, NO_TAGS];
+  const errors = [2, text(topic), int(0), short(errorCode), NO_TAGS];
+  const bytes = bytesOf(int(0), int(0), NO_TAGS, short(0), errors, NO_TAGS);
+  return {
+    request: request("StopReplica", 3, FROM_CONTROLLER, topics, NO_TAGS),
+    response: { type: "StopReplica.response", bytes },
+  };
+}
+
 export function alterPartition(topic, { leader, leaderEpoch, partitionEpoch }, isr) {
   const members = isr.map((id) => [int(id), long(1), NO_TAGS]);
   const partition = [

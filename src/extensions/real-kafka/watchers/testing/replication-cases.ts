@@ -155,6 +155,23 @@ export const REPLICATION_CASES = [
       kafka.follower.set({ leaderEpoch: isWrong ? 0 : 1 });
     },
   },
+  ...["has committed it", "waits for a follower that is catching up"].map((excuse) => ({
+    checks: ["HighWatermarkFollowsIsr"],
+    flaw: `a record stays uncommitted after an ISR shrink, unlike on a leader that ${excuse}`,
+    play(kafka, isWrong) {
+      const [leader, member, leaving] = kafka.replicas;
+      for (const value of ["a", "b"]) {
+        for (const replica of [leader, member]) replica.append(batchOf(value));
+        member.fetchFrom(leader);
+      }
+      kafka.wait(2_500);
+      const waits = !isWrong && excuse.startsWith("waits");
+      if (waits) leaving.fetchFrom(leader);
+      kafka.change({ isr: [1, 2] });
+      if (!isWrong && !waits) leader.set({ highWatermark: 2 });
+      kafka.wait(500);
+    },
+  })),
   {
     checks: ["WritesProceed", "LaggingFollowersLeave"],
     flaw: "a leader waits forever for its followers",

@@ -23,6 +23,12 @@ export const setData = (path, data, version) => [
   text(data),
   int(version),
 ];
+/** A write together with a check of the controller epoch. */
+export function fenced(write) {
+  const check = [int(OP.check), text("/controller_epoch"), int(1)];
+  const parts = [check, write].map(([type, ...body]) => [type, int(bytesOf(body).length), body]);
+  return [int(OP.multi), int(parts.length), parts];
+}
 /** Without `paths`, it is ZooKeeper 3.5's. */
 export const closeSession = (paths) => [
   int(OP.closeSession),
