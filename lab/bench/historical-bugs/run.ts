@@ -3,80 +3,80 @@
  * then `npm run bench -- historical-bugs`. The faults of each bug's first catch are replayed on a release with
  * the fix, where its violation must be gone.
  *
- * Each release's failure files and `campaign.log` are kept below `--out`, and a finished search is not
- * repeated. On a release's first use, the CPU time includes its warm image.
+ * It also attributes every violation to a bug, and exits with 1 if one is unexplained. With `--kafka 3.6.2`,
+ * it does only that, for the `--seeds` of that release.
+ *
+ * All results are kept below `--out`, so choose a new folder after a change to the product. On a release's
+ * first use, the CPU time includes its warm image.
  */
-import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
-import type { FailureFile } from "../../../src/trial/replay/failure-file.ts";
+import { groupBy } from "../../../src/util/group-by.ts";
 import { isOlder } from "../../../src/util/versions.ts";
-import { timedCommand } from "../real/timed-command.ts";
 import { BUGS, type HistoricalBug, SEARCHES } from "./bugs.ts";
-import { SIGNATURES, type Signature } from "./catches.ts";
+import { type Signature, signatureOf, textOf } from "./catches.ts";
+import { type Failure, replayOn, search } from "./trials.ts";
 
-interface Failure extends Pick<FailureFile, "seed" | "violations"> {
-  readonly release: string;
-  readonly path: string;
+interface Attributed {
+  readonly failure: Failure;
+  readonly violation: Failure["violations"][number];
+  readonly signature: Signature | undefined;
 }
 
-const { values } = parseArgs({
-  options: { out: { type: "string", default: "store/historical-bugs" } },
-});
-
-function search(release: string, seeds: string): Failure[] {
-  const folder = resolve(values.out, release);
-  const log = join(folder, "campaign.log");
-  if (!existsSync(log)) {
-    const flags = ["--real", "--kafka", release, "--seeds", seeds, "--workers", "0"];
-    const { stdout, seconds } = timedCommand(["campaign", "kafka-search", ...flags], folder);
-    writeFileSync(log, stdout);
-    console.log(`${release}: seeds ${seeds} took ${seconds} CPU seconds`);
+function printCauses(findings: readonly Attributed[]): void {
+  for (const [bug, own] of groupBy(findings, ({ signature }) => signature?.bug)) {
+    if (bug === undefined) {
+      for (const { failure, violation } of own)
+        console.log(`  UNEXPLAINED in seed ${failure.seed}: ${textOf(violation)}`);
+      process.exitCode = 1;
+      continue;
+    }
+    const seeds = new Set(own.map(({ failure }) => failure.seed));
+    const checks = new Set(own.map(({ violation }) => violation.check));
+    console.log(`  ${bug}: seeds ${[...seeds].join(", ")} (${[...checks].join(", ")})`);
   }
-  const store = join(folder, "store", "kafka-search");
-  const failed = existsSync(store) ? readdirSync(store) : [];
-  return failed
-    .sort((a, b) => Number(a) - Number(b))
-    .map((seed) => {
-      const path = join(store, seed, "failure.json");
-      return { release, seed, path, violations: JSON.parse(readFileSync(path, "utf8")).violations };
-    });
-}
-
-function evidenceIn(
-  { violations }: Pick<Failure, "violations">,
-  signature: Signature,
-): string | undefined {
-  return violations.find(
-    ({ check, observed }) => check === signature.check && signature.observed.test(observed),
-  )?.observed;
 }
 
 /** Prints what the search has found of a bug, and returns whether that is confirmed. */
-function report({ id, summary, fixedIn }: HistoricalBug, failures: readonly Failure[]): boolean {
-  const signature = SIGNATURES[id];
-  const catches = failures.filter((failure) => signature && evidenceIn(failure, signature));
+function report({ id, summary, fixedIn }: HistoricalBug, findings: readonly Attributed[]): boolean {
+  const catches = findings.filter(({ signature }) => signature?.bug === id);
   const [first] = catches;
-  console.log(`${id}  ${first ? `${catches.length} trials` : "missed"}  ${summary}`);
-  if (signature === undefined || first === undefined) return false;
-  const { check, confirmOn } = signature;
-  console.log(`  seeds ${catches.map(({ seed }) => seed).join(", ")}`);
-  console.log(
-    `  on ${first.release}, seed ${first.seed}: ${check}: ${evidenceIn(first, signature)}`,
-  );
-  const flags = ["--kafka", confirmOn, "--variations", "0", "--json"];
-  const fixed = JSON.parse(timedCommand(["replay", first.path, ...flags], values.out).stdout);
+  const { size } = new Set(catches.map(({ failure }) => failure));
+  console.log(`${id}  ${first ? `${size} trials` : "missed"}  ${summary}`);
+  if (first?.signature === undefined) return false;
+  const { failure, violation, signature } = first;
+  console.log(`  on ${failure.release}, seed ${failure.seed}: ${textOf(violation)}`);
+  const release = isOlder("2.8.2", fixedIn) ? "3.6.2" : "2.8.2";
+  const fixed = replayOn(release, failure);
   const isConfirmed =
-    catches.every(({ release }) => isOlder(release, fixedIn)) &&
     fixed.verdict !== "unknown" &&
-    fixed.coverage.evaluated.includes(check) &&
-    evidenceIn(fixed, signature) === undefined;
+    fixed.coverage.evaluated.includes(violation.check) &&
+    !fixed.violations.some((remaining) => signature.finding.test(textOf(remaining)));
   console.log(
-    `  ${isConfirmed ? "confirmed" : "NOT confirmed"} on ${confirmOn}: ${fixed.status}: ${fixed.headline}`,
+    `  ${isConfirmed ? "confirmed" : "NOT confirmed"} on ${release}: ${fixed.status}: ${fixed.headline}`,
   );
   return isConfirmed;
 }
 
-const failures = Object.entries(SEARCHES).flatMap(([release, seeds]) => search(release, seeds));
-const found = BUGS.filter((bug) => report(bug, failures));
-console.log(`found and confirmed ${found.length} of ${BUGS.length}`);
+const { values } = parseArgs({
+  options: {
+    out: { type: "string", default: "store/historical-bugs" },
+    kafka: { type: "string" },
+    seeds: { type: "string", default: "1..40" },
+  },
+});
+const searches = values.kafka === undefined ? SEARCHES : { [values.kafka]: values.seeds };
+const findings = Object.entries(searches).flatMap(([release, seeds]) => {
+  const own = search(release, seeds, values.out).flatMap((failure) =>
+    failure.violations.map((violation) => ({
+      failure,
+      violation,
+      signature: signatureOf(failure, violation),
+    })),
+  );
+  printCauses(own);
+  return own;
+});
+if (values.kafka === undefined) {
+  const found = BUGS.filter((bug) => report(bug, findings));
+  console.log(`found and confirmed ${found.length} of ${BUGS.length}`);
+}
