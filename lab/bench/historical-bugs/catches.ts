@@ -11,7 +11,7 @@ type Violation = Failure["violations"][number];
 export interface Signature {
   /** An issue's key, or a description if the key is unknown. */
   readonly bug: string;
-  /** A release that no longer has the bug. Those of the eight bugs are in `BUGS`. */
+  /** A release that no longer has the bug, if one is known. Those of the eight bugs are in `BUGS`. */
   readonly fixedIn?: string;
   /** Matches the check's name, a colon and what was observed. */
   readonly finding: RegExp;
@@ -119,6 +119,16 @@ const SIGNATURES: readonly Signature[] = [
     evidence: hasLostSnapshot,
   },
   {
+    bug: "Truncating a segment that was loaded at startup forgets its largest timestamp",
+    finding:
+      /^ReplicaFilesIntact: broker (\d+) has a time index without the largest timestamp in (\S+)\//,
+    evidence: (failure, [broker, partition]) =>
+      new RegExp(
+        ` b${broker} +NodeStarted +incarnation=2.* b${broker} +LogTruncated +${partition} `,
+        "s",
+      ).test(traceOf(failure)),
+  },
+  {
     bug: "KAFKA-13435",
     fixedIn: "3.2.0",
     // The search's topics start with at most two partitions.
@@ -135,7 +145,7 @@ export function signatureOf(failure: Failure, violation: Violation): Signature |
   return SIGNATURES.find(
     ({ bug, finding, evidence, fixedIn = BUGS.find(({ id }) => id === bug)?.fixedIn }) => {
       const match = finding.exec(textOf(violation));
-      if (match === null || fixedIn === undefined || !isOlder(failure.release, fixedIn))
+      if (match === null || (fixedIn !== undefined && !isOlder(failure.release, fixedIn)))
         return false;
       return evidence?.(failure, match.slice(1)) ?? true;
     },

@@ -36,7 +36,10 @@ export function search(release: string, seeds: string, out: string): Failure[] {
 }
 
 /** Runs the same faults on another release. */
-export function replayOn(release: string, { path }: Failure): TrialResult {
+export function replayOn(
+  release: string,
+  { path }: Failure,
+): TrialResult & { readonly headline: string } {
   const words = ["replay", path, "--kafka", release, "--variations", "0", "--json"];
   return JSON.parse(outputOf(words, join(dirname(path), `on-${release}.json`)));
 }

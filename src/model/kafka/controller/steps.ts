@@ -53,7 +53,7 @@ export interface StopReplicaFenced {
   readonly topic: string;
   readonly partition: number;
   readonly leaderEpoch: number;
-  /** The epoch that a real broker had. Its step is reported with the response, when the replica may be gone. */
+  /** The epoch of a real replica, which may be gone by the time that its broker responds. */
   readonly currentLeaderEpoch?: number;
   readonly isAccepted: boolean;
 }
