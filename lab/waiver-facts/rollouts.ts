@@ -1,5 +1,6 @@
 /** The facts of the waivers that only a rollout can open. */
 
+import { eachZnodeWrite } from "../../src/observe/state/znodes.ts";
 import { saw, single, type WaiverFacts } from "./statement.ts";
 
 export const ROLLOUT_FACTS = {
@@ -42,5 +43,24 @@ export const ROLLOUT_FACTS = {
   "epoch-ahead-after-revert": single(
     "the state of {log} had controller epoch {count} when ZooKeeper took over at {since}, in epoch {epoch}",
     saw("State", (e, s) => e.controllerEpoch > (s.epoch ?? 1)),
+  ),
+  "version-behind-after-revert": single(
+    "the state of {log} had version {from} when ZooKeeper took over at {since}, but partition epoch {to} in KRaft",
+    saw("State", (e, s, t) => {
+      const path = `/brokers/topics/${e.log?.replace(/-(\d+)$/, "/partitions/$1")}/state`;
+      const revert = t.all("ControllerElected").find(({ order }) => order > e.order);
+      let version = 0;
+      for (const { txn, at } of t.all("ZkApplied")) {
+        if (at > (s.since ?? revert?.at ?? Infinity)) break;
+        eachZnodeWrite(txn, (write) => {
+          if (write.path === path && "version" in write) version = write.version;
+        });
+      }
+      return (
+        version < e.partitionEpoch &&
+        version === (s.from ?? version) &&
+        e.partitionEpoch === (s.to ?? e.partitionEpoch)
+      );
+    }),
   ),
 } satisfies { readonly [id: string]: WaiverFacts };

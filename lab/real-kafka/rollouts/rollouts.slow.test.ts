@@ -147,6 +147,7 @@ rollout: { controllers: 1, patience: 4s, steps: [${start}, ${steps}] }`,
     ["migration-event-dropped", ""],
     ["unfencing-rolled-back", ""],
     ["epoch-ahead-after-revert", ""],
+    ["version-behind-after-revert", ""],
     ["empty-migration-znode", " --kafka 3.9.1 --cold"],
   ])("shows the bug %s", (name, flags) => {
     expect(run(name + flags)).toMatchObject({ status: "known-bug", knownBugs: [{ name }] });

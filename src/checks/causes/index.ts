@@ -92,6 +92,7 @@ import { EPOCH_AHEAD_AFTER_REVERT } from "./rollouts/epoch-ahead-after-revert.ts
 import { MIGRATION_EVENT_DROPPED } from "./rollouts/migration-event-dropped.ts";
 import { MIGRATION_WRITE_UNANSWERED } from "./rollouts/migration-write-unanswered.ts";
 import { UNFENCING_ROLLED_BACK } from "./rollouts/unfencing-rolled-back.ts";
+import { VERSION_BEHIND_AFTER_REVERT } from "./rollouts/version-behind-after-revert.ts";
 import { BEGIN_FORGOTTEN } from "./transactions/begin-forgotten.ts";
 import { END_FORGOTTEN } from "./transactions/end-forgotten.ts";
 import { EPOCH_BUMPED_TWICE } from "./transactions/epoch-bumped-twice.ts";
@@ -255,6 +256,7 @@ export const CAUSES = [
   UNFENCING_ROLLED_BACK,
   EMPTY_MIGRATION_ZNODE,
   EPOCH_AHEAD_AFTER_REVERT,
+  VERSION_BEHIND_AFTER_REVERT,
   ELECTION_CONNECTIONS_DEAD,
   SYNC_ON_DEPOSED_LEADER,
 ] as const;

@@ -37,6 +37,7 @@ export interface RecordedState {
   readonly eligible: readonly number[];
   readonly replicas: readonly number[];
   readonly leaderEpoch: number;
+  readonly partitionEpoch: number;
   readonly at: Micros;
   /** The leader epoch in which this leader took over. */
   readonly electedIn: number;
@@ -186,6 +187,7 @@ export class ClusterWatch {
       eligible,
       replicas: assignment?.replicas ?? isr,
       leaderEpoch,
+      partitionEpoch: state?.partitionEpoch ?? -1,
       electedIn,
     });
   }

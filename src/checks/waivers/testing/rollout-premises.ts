@@ -127,6 +127,17 @@ function reverted(epoch: number): string | null {
   return stall(story.stream);
 }
 
+/** The znode has version 0 and the ISR [1, 2, 3] when the migration is reverted. */
+function revertedFrom({ partitionEpoch = 2, isr = [1, 2, 3] }): Stream {
+  const state = { leader: 1, leaderEpoch: 0, partitionEpoch, replicas: [1, 2, 3], isr };
+  const story = new MigrationStory().commit(
+    { type: "Topic", name: "orders", topicId: "id" },
+    { type: "Partition", topicId: "id", partitionId: 0, ...state },
+  );
+  story.dualWrite().write("/controller_epoch", "9");
+  return story.write("/controller", '{"version":2,"brokerid":1}').stream;
+}
+
 function halfOpen({
   targets = ["zk1", "zk2"],
   peers = "zk1, zk2, zk3",
@@ -174,5 +185,18 @@ export const ROLLOUT_PREMISES: PremiseCases = {
   },
   "epoch-ahead-after-revert": {
     "the partition's epoch is higher": (holds) => reverted(holds ? 6 : 7),
+  },
+  "version-behind-after-revert": {
+    "the version is lower": (holds) => stall(revertedFrom({ partitionEpoch: holds ? 2 : 0 })),
+    "ZooKeeper has the last change": (holds) => stall(revertedFrom(holds ? {} : { isr: [1, 2] })),
+    "a broker still has KRaft's state": (holds) => {
+      const stream = revertedFrom({}).isr(1, 1, [1, 2, 3]).lead(1, 1).follow(2, 1, 1);
+      return stall((holds ? stream : stream.restart(3, 1)).wait(60));
+    },
+    "the version is the znode's next one": (holds) =>
+      waiverOf(
+        revertedFrom({}).isr(2, 1, [2, 3], { version: holds ? 1 : 2 }),
+        "PartitionStateMonotonic",
+      ),
   },
 };

@@ -22,6 +22,7 @@ const WORKAROUNDS: ReadonlyMap<string, string> = new Map<WaiverId, string>([
   ["migration-event-dropped", "controller-leader"],
   ["unfencing-rolled-back", "controller-leader"],
   ["controller-never-registers", "controllers"],
+  ["version-behind-after-revert", "brokers"],
   ["election-connections-dead", "zookeeper"],
 ]);
 

@@ -3,6 +3,7 @@ import { isInternal } from "../../../model/protocol/internal-topics.ts";
 import { brokerName } from "../../../observe/state/roles.ts";
 import type { Micros } from "../../../sim/index.ts";
 import { topicOfKey } from "../../judge/topic-incarnations.ts";
+import type { RecordedState } from "../cluster-watch.ts";
 import { NOTICED_WITHIN, type PastState } from "../past-state.ts";
 import { joinRoots, latestRoot } from "../root-causes.ts";
 import { firstExplained, rootOnly, through, type Wait, type WaitChain, wait } from "../wait-for.ts";
@@ -52,12 +53,33 @@ export function missingLeader(state: PastState, partition: string): WaitChain | 
   }
   const { watch } = state.recorded;
   if (watch.knowsItLeads(partition, current, state.at)) return null;
+  if (isStale(current, states, watch.startedAt(current.leader, state.at))) {
+    const stale = wait("control-plane", [leader], "was elected with a stale partition epoch");
+    return through([step, stale], null);
+  }
   const from = Math.max(since, watch.startedAt(current.leader, state.at));
   const untold = wait("control-plane", [leader], "had not been told to lead");
   return through(
     [step, untold],
     firstExplained([outOfTouch(state, leader, from), handover(state, partition)]),
   );
+}
+
+/** True if an earlier leader epoch had a higher partition epoch while the leader's process was running. */
+function isStale(
+  current: RecordedState,
+  states: readonly RecordedState[],
+  startedAt: Micros,
+): boolean {
+  const deletion = states.findLastIndex(({ leaderEpoch }) => leaderEpoch < 0);
+  return states
+    .slice(deletion + 1)
+    .some(
+      ({ at, leaderEpoch, partitionEpoch }) =>
+        at >= startedAt &&
+        leaderEpoch < current.leaderEpoch &&
+        partitionEpoch > current.partitionEpoch,
+    );
 }
 
 function election(
