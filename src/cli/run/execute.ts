@@ -67,9 +67,10 @@ export function execute(
     // The seed may have been random, and it is needed to report the error.
     const { scenario: resolved, seed } = options;
     const variant = variantName(options.variant);
-    buffered.push(
-      ...setupLines({ resolved, seed, variant, real: started?.cluster.real ?? null }, false),
-    );
+    const real = started?.cluster.real ?? null;
+    const lines = setupLines({ resolved, seed, variant, real }, false);
+    // Only a cluster that was built says which Kafka it runs.
+    buffered.push(...(started ? lines : lines.slice(0, 1)));
     throw error;
   } finally {
     progress.clear();

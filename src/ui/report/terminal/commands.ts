@@ -153,7 +153,7 @@ export function newestCommands(result: TrialResult, file: string | null): Comman
 
 export function commandsOnRelease(release: string | undefined, file: string | null): Commands {
   if (release === undefined || file === null) return [];
-  return [[`On ${release}`, `${replayCommand(file)} --kafka ${release}`]];
+  return [[`On ${release}`, `${replayCommand(file)} --kafka ${release} --variations 0`]];
 }
 
 export function commandLines(commands: Commands): string[] {
