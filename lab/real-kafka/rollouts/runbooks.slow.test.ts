@@ -2,10 +2,12 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { forScenarios, readRequest } from "../../../src/cli/request/request-options.ts";
 import { classPathOf, fetchKafka } from "../../../src/extensions/real-kafka/install/kafka-jars.ts";
 import { missingTools } from "../../../src/extensions/real-kafka/install/required-tools.ts";
+import { addressConflicts } from "../../../src/extensions/real-kafka/runbook/addresses.ts";
 import { planRunbook } from "../../../src/extensions/real-kafka/runbook/runbook.ts";
 import { sharedSettings } from "../../../src/extensions/real-kafka/runbook/running-settings.ts";
 import { stagesOf } from "../../../src/extensions/real-kafka/runbook/stages.ts";
@@ -27,7 +29,7 @@ const SECURED = `zookeeper.connect=zk.invalid:2181 listeners=IN://:1,CONTROLLER:
 const reference = (name) => `$\{env:${name}}`;
 
 /** Each file is a list of settings with spaces between them. They are named a, b and so on. */
-function scenarioWith(name, files, given = {}) {
+function resolvedWith(name, files, given = {}) {
   const config = files.map((settings, i) => {
     const file = `${"abc"[i]}.properties`;
     writeFileSync(join(cwd, file), settings.replace(/\s+/g, "\n"));
@@ -36,9 +38,10 @@ function scenarioWith(name, files, given = {}) {
   const source = findScenario(name, cwd);
   const options = { real: true, config, ...given };
   const flags = forScenarios(readRequest(options, { cwd }, [source]), [source], options, { cwd });
-  return prepare({ ...flags, source }).scenarioFor("1").scenario;
+  return prepare({ ...flags, source }).scenarioFor("1");
 }
 
+const scenarioWith = (...request) => resolvedWith(...request).scenario;
 const stagesIn = (scenario) => stagesOf(scenario, scenario.rollout);
 const requiredIn = (scenario) =>
   stagesIn(scenario)
@@ -150,6 +153,119 @@ test("a printed command tells the ensemble's size from its release", () => {
   expect(overrideArguments(overrides).join(" ")).toBe("--set zookeeper=1 --zookeeper 3.9.3");
 });
 
+describe("generated files", { timeout: 60_000 }, () => {
+  const forAll = (fields, check) =>
+    fc.assert(fc.property(fc.record(fields), check), { numRuns: 25 });
+  const anyOf = fc.constantFrom;
+  const migratingIn = (scenario) => stagesIn(scenario).filter(({ step }) => step > 0);
+
+  test("never reach new controllers with SCRAM", () => {
+    const fields = { size: anyOf(1, 3), bits: anyOf(256, 512), hasFile: fc.boolean() };
+    forAll(fields, ({ size, bits, hasFile }) => {
+      const broker = `${BROKER} listeners=SASL_SSL://:1 security.inter.broker.protocol=SASL_SSL
+        sasl.mechanism.inter.broker.protocol=SCRAM-SHA-${bits}`;
+      const controller = `${CONTROLLER} listener.security.protocol.map=C:SASL_SSL
+        sasl.mechanism.controller.protocol=SCRAM-SHA-${bits}`;
+      const set = [`rollout.controllers=${size}`];
+      const scenario = scenarioWith("migration", hasFile ? [broker, controller] : [broker], {
+        set,
+      });
+      const used = migratingIn(scenario).map(
+        ({ properties }) => properties["sasl.mechanism.controller.protocol"],
+      );
+      expect(new Set(used)).toEqual(new Set(["PLAIN"]));
+    });
+  });
+
+  test("give a controller a key store wherever it must show a certificate", () => {
+    const fields = {
+      protocol: anyOf("SSL", "PLAINTEXT"),
+      auth: anyOf("required", "none"),
+      prefix: anyOf("", "listener.name.ssl."),
+      hasStore: fc.boolean(),
+    };
+    forAll(fields, ({ protocol, auth, prefix, hasStore }) => {
+      const scenario = scenarioWith("migration", [
+        `${BROKER} listeners=SSL://:1 security.inter.broker.protocol=SSL ${prefix}ssl.client.auth=${auth}`,
+        `${CONTROLLER} listener.security.protocol.map=C:${protocol} ${hasStore ? "ssl.keystore.location=/a" : ""}`,
+      ]);
+      const needs = (name) =>
+        requiredIn(scenario).includes(`2 listener.name.${name}.ssl.keystore.location`);
+      expect(needs("c")).toBe(!hasStore && protocol === "SSL");
+      expect(needs("ssl")).toBe(!hasStore && auth === "required");
+    });
+  });
+
+  test("have a conflict exactly if their addresses do", () => {
+    const fields = {
+      host: anyOf("", "k.invalid", reference("HOST")),
+      port: anyOf(1, 2),
+      bound: anyOf("", "c.invalid"),
+      voter: anyOf(7, 8, null),
+    };
+    forAll(fields, ({ host, port, bound, voter }) => {
+      const scenario = scenarioWith("migration", [
+        `${BROKER} listeners=PLAINTEXT://${host}:1`,
+        `${BROKER} broker.id=5 advertised.listeners=PLAINTEXT://${host}:${port}`,
+        `process.roles=controller node.id=9 controller.listener.names=C listeners=C://${bound}:7
+          ${voter ? `controller.quorum.voters=9@c.invalid:${voter}` : ""}`,
+      ]);
+      const { rejections, warnings } = addressConflicts(stagesIn(scenario));
+      const rejects = (text) => rejections.some(({ reason }) => reason.includes(text));
+      expect(rejects("both advertise")).toBe(host === "k.invalid" && port === 1);
+      expect(rejects("listens on")).toBe(voter === 8 && bound !== "");
+      expect(warnings.length > 0).toBe(voter === 8 && bound === "");
+    });
+  });
+
+  test("keep their addresses in an upgrade from 2.8", () => {
+    const settings = fc.subarray([
+      "port=1",
+      "host.name=a",
+      "advertised.port=2",
+      "advertised.host.name=b",
+    ]);
+    forAll({ settings }, ({ settings }) => {
+      const scenario = scenarioWith("upgrade", [[BROKER, ...settings].join(" ")], { kafka: "2.8" });
+      const { properties } = stagesIn(scenario).at(-1);
+      const { listeners = "PLAINTEXT://:9092", "advertised.listeners": advertised = listeners } =
+        properties;
+      const last = (name) => settings.findLast((text) => name.test(text))?.split("=")[1];
+      expect(listeners).toBe(`PLAINTEXT://${last(/^host/) ?? ""}:${last(/^port/) ?? 9092}`);
+      expect(advertised).toBe(`PLAINTEXT://${last(/host/) ?? ""}:${last(/port/) ?? 9092}`);
+      expect(requiredIn(scenario).length > 0).toBe(settings.length > 0);
+    });
+  });
+
+  test("run the same cluster with references and with settings of clients", () => {
+    const fields = {
+      name: anyOf("num.io.threads", "min.insync.replicas", "log.retention.hours"),
+      value: anyOf(reference("N"), reference("/a/b:3"), `$\{NOT_SET}`, "{{n}}"),
+      foreign: fc.subarray([
+        "acks=0",
+        "max.message.bytes=10",
+        "enable.idempotence=false",
+        "linger.ms=1",
+        "retries=1",
+        "batch.size=1",
+      ]),
+    };
+    const { cluster, producers } = scenarioWith("migration", [BROKER]);
+    forAll(fields, ({ name, value, foreign }) => {
+      const scenario = scenarioWith("migration", [
+        [BROKER, `${name}=${value}`, ...foreign].join(" "),
+      ]);
+      expect([scenario.cluster, scenario.producers]).toEqual([cluster, producers]);
+      expect(stagesIn(scenario)[0].properties[name]).toBe(value);
+    });
+  });
+});
+
+test("the warning about min.insync.replicas names the broker's file", () => {
+  const { notes } = resolvedWith("migration", [CONTROLLER, BROKER]);
+  expect(JSON.stringify(notes)).toContain("but b.properties does not set it");
+});
+
 describe.skipIf(missingTools().length > 0)("Kafka's classes", { timeout: 300_000 }, () => {
   const releases = {};
   beforeAll(async () => {
@@ -214,11 +330,18 @@ describe.skipIf(missingTools().length > 0)("Kafka's classes", { timeout: 300_000
   });
 
   test("follow an upgrade from 2.8, with its edits of the protocol", () => {
-    const file = `${BROKER} port=1 authorizer.class.name=kafka.security.auth.SimpleAclAuthorizer`;
+    const file = `${BROKER} port=1 quota.producer.default=9 authorizer.class.name=kafka.security.auth.SimpleAclAuthorizer`;
     const plan = planOf(scenarioWith("upgrade", [file], { kafka: "2.8" }), "2.8.2");
-    expect(plan.runbook.edits.map(({ value }) => value)).toEqual(["2.8", "3.9"]);
+    expect(plan.runbook.edits.map(({ value }) => value)).toEqual([
+      "PLAINTEXT://:1",
+      null,
+      "2.8",
+      "3.9",
+    ]);
     expect(rejectionsIn(plan)).toEqual([expect.stringMatching(/3.9.2 .*no class .*SimpleAcl/)]);
-    expect(plan.warnings).toEqual(["Kafka 3.9.2 itself ignores port in a.properties"]);
+    expect(plan.warnings).toEqual([
+      expect.stringMatching(/ends any effect of quota.producer.default/),
+    ]);
   });
 
   test("of the target release reject a file at the step that upgrades", () => {

@@ -9,6 +9,7 @@ import type { Override } from "../../scenario/overrides.ts";
 import {
   authorizerSettings,
   type Properties,
+  REFERENCE,
   roleOf,
   withoutSecrets,
 } from "../../scenario/rollout/files.ts";
@@ -65,7 +66,7 @@ export function readRolloutFile(
       ...stored.map(([name, value]) => ({ key: `${path}.properties.${name}`, value, from })),
     ],
     // Of a controller's settings, the caller only has to name those that are withheld.
-    properties: read.properties.filter(
+    properties: withReferences(read, settings).filter(
       ({ setting, value }) =>
         !authorizerSettings(settings).includes(setting) &&
         (!isController || whyWithheld(setting, value) !== null),
@@ -80,6 +81,17 @@ export function readRolloutFile(
             ),
           ],
   };
+}
+
+/** Restores the references that our reader has expanded, so that Kafka gets no value that we made up. */
+function withReferences(
+  { properties }: SettingsFile,
+  written: Properties,
+): SettingsFile["properties"] {
+  return properties.map((property) => {
+    const value = written[property.setting];
+    return value?.match(REFERENCE) ? { ...property, value } : property;
+  });
 }
 
 /** Returns null unless Kafka itself would read this file. */

@@ -7,6 +7,7 @@ import { BROKER_DEFAULTS, TOPIC_KEYS } from "../../model/kafka/config.ts";
 import { findRelease } from "../cluster/kafka-release.ts";
 import { type Fields, isFields } from "../fields.ts";
 import { type Override, overrideAt, settled } from "../overrides.ts";
+import { serverFiles } from "../rollout/files.ts";
 import type { ParsedScenario } from "../schema/scenario-schema.ts";
 import { BROKER_SETTINGS } from "../schema/setting-schema.ts";
 import { type SettingNote, warningNote } from "./read-settings.ts";
@@ -188,7 +189,7 @@ function topicOverride(
 
 /** Names each broker setting of a file that is not in force for some topic or broker. */
 export function hiddenSettings(
-  { topics, cluster }: ParsedScenario,
+  { topics, cluster, rollout }: ParsedScenario,
   overrides: readonly Override[],
   isShipped: boolean,
 ): SettingNote[] {
@@ -217,10 +218,16 @@ export function hiddenSettings(
   }
   const [first] = settings.values();
   if (!isShipped || first === undefined || settings.has(MIN_ISR)) return notes;
+  // In a rollout, a controller's file also sets some of the cluster's settings.
+  const file =
+    rollout?.files === undefined
+      ? first.from
+      : serverFiles(rollout, "broker").find(({ properties }) => !(MIN_ISR in properties))?.name;
+  if (file === undefined) return notes;
   topics.forEach((topic, i) => {
     const own = topic.config[MIN_ISR] ?? cluster.config[MIN_ISR] ?? 1;
     if (own === 1 || topicOverride(overrides, i, topic, ["config", MIN_ISR]) !== null) return;
-    const warning = `the scenario gives ${topic.name} ${MIN_ISR}=${own}, but ${first.from} does not set it, and Kafka's default is 1`;
+    const warning = `the scenario gives ${topic.name} ${MIN_ISR}=${own}, but ${file} does not set it, and Kafka's default is 1`;
     notes.push(warningNote(MIN_ISR, warning));
   });
   return notes;

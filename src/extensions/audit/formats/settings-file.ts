@@ -64,7 +64,7 @@ import { addSnapshot } from "./snapshot/snapshot-settings.ts";
 import { addTerraform } from "./terraform/terraform.ts";
 import { type Entry, readProperties } from "./text/properties.ts";
 import type { Syntaxes } from "./text/syntax.ts";
-import { interpolate, type Variables } from "./text/variables.ts";
+import { interpolate, providersIn, type Variables } from "./text/variables.ts";
 import { addTopicDescription } from "./topics/topic-description.ts";
 import { sectionOf, unknownSetting } from "./unknown.ts";
 import { addYaml, treesOf } from "./yaml-settings.ts";
@@ -469,17 +469,24 @@ function withVariables(
 ): Placed[] {
   const { name, line, place, rank } = entry;
   const syntax = rank === undefined ? "compose" : "spring";
-  const { text: value, unset } = interpolate(entry.value, variables, syntax);
+  const declared = contents.values["config.providers"]?.split(/\s*,\s*/) ?? [];
+  const isProvided = providersIn(entry.value).some(
+    (provider) => entry.isVerbatim || declared.includes(provider),
+  );
+  const { text: value, unset } = isProvided
+    ? { text: entry.value, unset: [entry.value] }
+    : interpolate(entry.value, variables, syntax);
   const [missing = isDeployed ? PLACEHOLDER.exec(value)?.[0] : undefined] = unset;
   if (missing === undefined || !isSimulated(name, place)) return [{ ...entry, value }];
   // Any name or folder behaves like any other.
   if (/(^|\.)(id|dirs?)$/.test(settingOf(name).replace(/groupid$/, "id")))
     return [{ ...entry, value: value || missing }];
-  if (syntax === "spring" || isDeployed) {
+  if (syntax === "spring" || isDeployed || isProvided) {
+    const why = isProvided ? "a config provider has its value" : `${missing} is not set`;
     contents.unknown(
       unknownSetting(name, entry),
       line,
-      `${name} is not applied, because ${missing} is not set`,
+      `${name} is not applied, because ${why}`,
       name,
     );
     return [];

@@ -10,6 +10,7 @@ import {
   SUPER_USERS,
 } from "../../../scenario/rollout/files.ts";
 import type { NodeMode } from "../../../scenario/rollout/schema.ts";
+import { requireKeyStore, requiresCertificate } from "./credentials.ts";
 import { EditedFile, MIGRATION_ENABLE, writtenMode, ZOOKEEPER_CONNECT } from "./edited-file.ts";
 import {
   CONTROLLER_LISTENERS,
@@ -19,7 +20,7 @@ import {
   PROTOCOL_MAP,
   protocolOf,
 } from "./listeners.ts";
-import { addQuorum, EXAMPLE_PORT, type Quorum } from "./quorum.ts";
+import { addQuorum, type Quorum } from "./quorum.ts";
 
 export const PROTOCOL_VERSION = "inter.broker.protocol.version";
 export const MIGRATION_PROTOCOL = "3.9";
@@ -117,7 +118,7 @@ export function controllerFile(
 ): EditedFile {
   const isReady = own !== null && writtenMode(own) === mode;
   const file = new EditedFile(own ?? broker, isReady);
-  const listeners = `${quorum.listener}://:${EXAMPLE_PORT}`;
+  const listeners = `${quorum.listener}://:${quorum.port}`;
   if (own === null) {
     file.remove(OF_ONE_BROKER);
     file.remove(VERSIONS);
@@ -129,6 +130,7 @@ export function controllerFile(
   if (idOf(file.properties) === undefined) file.set("node.id", quorum.firstId);
   file.setIfAbsent("listeners", listeners);
   addQuorum(file, quorum);
+  if (own !== null && quorum.protocol.endsWith("SSL")) requireKeyStore(file, quorum.listener);
   replaceUnsupported(file);
   admitControllers(file, quorum);
   if (mode === "migration") {
@@ -166,6 +168,7 @@ function reachBrokers(file: EditedFile, broker: Properties, quorum: Quorum): voi
     file.remove(/^security\.inter\.broker\.protocol$/, reason);
     file.set(INTER_BROKER_LISTENER, listener, reason);
   }
+  if (requiresCertificate(broker, listener)) requireKeyStore(file, listener);
   const hadMap = PROTOCOL_MAP in file.properties;
   file.mapListener(listener, protocol, reason);
   // Kafka maps the controllers' listener by itself only while there is no explicit map.

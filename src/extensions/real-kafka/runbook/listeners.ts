@@ -43,3 +43,37 @@ export function mapWith(file: Properties, listener: string, protocol: string): s
   const others = mappings.filter((item) => nameIn(item) !== listener.toUpperCase());
   return [...others, `${listener}:${protocol}`].join();
 }
+
+export interface Endpoint {
+  /** A listener's name or a voter's ID. Empty for a bootstrap server. */
+  readonly label: string;
+  /** Null if it depends on the machine: it is left out, or is a reference. */
+  readonly host: string | null;
+  readonly port: string;
+}
+
+/** Reads a list of listeners, voters or bootstrap servers. Items without a literal port are left out. */
+export function endpointsIn(list: string | undefined): Endpoint[] {
+  return itemsOf(list).flatMap((item) => {
+    const [, label = "", host = "", port] = /^(?:(.*?)(?::\/\/|@))?(.*):(\d+)$/.exec(item) ?? [];
+    if (port === undefined) return [];
+    return { label: label.toUpperCase(), host: /^[\w.:[\]-]+$/.test(host) ? host : null, port };
+  });
+}
+
+/** The endpoints that a broker registers. */
+export function advertisedEndpoints(file: Properties): Endpoint[] {
+  const ofControllers = itemsOf(file[CONTROLLER_LISTENERS]).map(nameIn);
+  return endpointsIn(file["advertised.listeners"] ?? file["listeners"]).filter(
+    ({ label }) => !ofControllers.includes(label),
+  );
+}
+
+/** The endpoints on which a controller listens, followed by those that it advertises. */
+export function controllerEndpoints(file: Properties): Endpoint[] {
+  if (!file["process.roles"]?.includes("controller")) return [];
+  const names = itemsOf(file[CONTROLLER_LISTENERS] ?? file["listeners"]).map(nameIn);
+  return [file["listeners"], file["advertised.listeners"]]
+    .flatMap(endpointsIn)
+    .filter(({ label }) => names.includes(label));
+}

@@ -7,29 +7,41 @@ import {
 } from "../../../scenario/rollout/files.ts";
 import { controllerCount, hasDynamicVoters } from "../../../scenario/rollout/steps.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
+import {
+  copyCredentials,
+  MECHANISM,
+  replaceScram,
+  requireKeyStore,
+  requiresCertificate,
+} from "./credentials.ts";
 import type { EditedFile } from "./edited-file.ts";
 import {
   CONTROLLER_LISTENERS,
+  controllerEndpoints,
+  endpointsIn,
   interBrokerListener,
   itemsOf,
   listenerNames,
   protocolOf,
 } from "./listeners.ts";
 
-const VOTERS = "controller.quorum.voters";
-const BOOTSTRAP_SERVERS = "controller.quorum.bootstrap.servers";
-const MECHANISM = "sasl.mechanism.controller.protocol";
+export const VOTERS = "controller.quorum.voters";
+export const BOOTSTRAP_SERVERS = "controller.quorum.bootstrap.servers";
 /** These are the values in Kafka's guide. */
-export const EXAMPLE_PORT = 9093;
+const EXAMPLE_PORT = "9093";
 const EXAMPLE_ID = 3000;
 
 export interface Quorum {
   readonly size: number;
   readonly firstId: string;
   readonly listener: string;
+  readonly port: string;
   readonly protocol: string;
   /** The SASL mechanism, unless it is Kafka's default. */
   readonly mechanism: string | undefined;
+  /** True if the files would use SCRAM with a quorum that does not exist yet. */
+  readonly replacesScram: boolean;
+  readonly requiresCertificate: boolean;
   /** The setting that lists the controllers, with its value. */
   readonly addresses: readonly [name: string, value: string];
 }
@@ -45,17 +57,29 @@ export function quorumOf(scenario: Scenario): Quorum {
     named === undefined
       ? protocolOf(broker, interBrokerListener(broker))
       : protocolOf(CONTROLLER_LISTENERS in controller ? controller : broker, named);
-  const mechanism = written[named ? MECHANISM : "sasl.mechanism.inter.broker.protocol"];
+  const mechanisms = [controller[MECHANISM], broker[MECHANISM]];
+  if (named === undefined) mechanisms.push(written["sasl.mechanism.inter.broker.protocol"]);
+  const mechanism = protocol?.startsWith("SASL") ? mechanisms.find(Boolean) : undefined;
+  const isNew = scenario.cluster.zookeeper > 0 || named === undefined;
   const ids = serverFiles(scenario.rollout, "broker").map((file) => Number(idOf(file.properties)));
   const freeId = Math.max(EXAMPLE_ID - 1, ...ids.filter(Number.isInteger)) + 1;
   const firstId = idOf(controller) ?? /^\d+/.exec(written[VOTERS] ?? "")?.[0] ?? `${freeId}`;
+  const listed = endpointsIn(written[VOTERS] || written[BOOTSTRAP_SERVERS]);
+  const endpoint =
+    controllerEndpoints(controller)[0] ??
+    listed.find(({ label }) => label === firstId) ??
+    listed[0];
+  const port = endpoint?.port ?? EXAMPLE_PORT;
   return {
     size: controllerCount(scenario),
     firstId,
     listener,
+    port,
     protocol: protocol ?? "PLAINTEXT",
-    mechanism: protocol?.startsWith("SASL") ? mechanism : undefined,
-    addresses: addressesOf(scenario, written, Number(firstId)),
+    mechanism,
+    replacesScram: isNew && mechanism?.startsWith("SCRAM") === true,
+    requiresCertificate: requiresCertificate(controller, listener),
+    addresses: addressesOf(scenario, written, Number(firstId), port),
   };
 }
 
@@ -63,13 +87,14 @@ function addressesOf(
   scenario: Scenario,
   written: Properties,
   firstId: number,
+  port: string,
 ): Quorum["addresses"] {
   for (const name of [VOTERS, BOOTSTRAP_SERVERS]) {
     const value = written[name];
     if (value) return [name, value];
   }
   const length = controllerCount(scenario);
-  const hosts = Array.from({ length }, (_, i) => `<controller${i + 1}>:${EXAMPLE_PORT}`);
+  const hosts = Array.from({ length }, (_, i) => `<controller${i + 1}>:${port}`);
   if (hasDynamicVoters(scenario)) return [BOOTSTRAP_SERVERS, hosts.join()];
   return [VOTERS, hosts.map((host, i) => `${firstId + i}@${host}`).join()];
 }
@@ -86,27 +111,13 @@ export function addQuorum(file: EditedFile, quorum: Quorum): void {
   const [name, addresses] = quorum.addresses;
   if (name === VOTERS && properties[VOTERS] && idsIn(properties[VOTERS]) !== idsIn(addresses))
     file.set(VOTERS, addresses, "the other servers list these voters");
-  if (quorum.mechanism !== undefined) file.setIfAbsent(MECHANISM, quorum.mechanism);
-  if (CONTROLLER_LISTENERS in properties) return;
-  file.set(CONTROLLER_LISTENERS, quorum.listener);
-  file.mapListener(quorum.listener, quorum.protocol);
-  secureListener(file, quorum);
-}
-
-/** A new listener does not inherit the credentials of the one whose protocol it takes. */
-function secureListener(file: EditedFile, { listener, protocol, mechanism, size }: Quorum): void {
-  if (protocol === "PLAINTEXT") return;
-  const prefixOf = (name: string): string => `listener.name.${name.toLowerCase()}.`;
-  const [model, own] = [prefixOf(interBrokerListener(file.properties)), prefixOf(listener)];
-  const needsPlain = size > 1 && mechanism?.startsWith("SCRAM") === true;
-  const reason = `the listener ${listener} needs its own credentials`;
-  for (const [name, value] of Object.entries(file.properties)) {
-    const copy = name.replace(model, own);
-    if (!(copy in file.properties) && !(needsPlain && name.includes("sasl.")))
-      file.set(copy, value, reason);
+  const { listener, protocol, mechanism, replacesScram } = quorum;
+  if (mechanism !== undefined) file.setIfAbsent(MECHANISM, mechanism);
+  if (!(CONTROLLER_LISTENERS in properties)) {
+    file.set(CONTROLLER_LISTENERS, listener);
+    file.mapListener(listener, protocol);
+    if (protocol !== "PLAINTEXT") copyCredentials(file, listener, !replacesScram);
   }
-  if (!needsPlain) return;
-  file.set(MECHANISM, "PLAIN", "controllers cannot use SCRAM before they have elected a leader");
-  file.set(`${own}sasl.enabled.mechanisms`, "PLAIN", reason);
-  file.set(`${own}plain.sasl.jaas.config`, "<login>", reason);
+  if (replacesScram) replaceScram(file, listener);
+  if (quorum.requiresCertificate) requireKeyStore(file, listener);
 }

@@ -16,6 +16,7 @@ import { anyOf } from "../../../scenario/settings/names/patterns.ts";
 import { meaningOf } from "../../../scenario/settings/names/spelling.ts";
 import { whyWithheld } from "../../../scenario/settings/names/withheld.ts";
 import type { Installation } from "../nodes/kafka-jvm.ts";
+import { addressConflicts } from "./addresses.ts";
 import { writtenMode } from "./edited-file.ts";
 import { ANONYMOUS, MIGRATION_PROTOCOL, PROTOCOL_VERSION } from "./guide.ts";
 import { type Stage, stagesOf } from "./stages.ts";
@@ -49,10 +50,12 @@ export function planRunbook(
     return own.map((stage, i) => ({ ...stage, ...(results[i] as Validation), version }));
   });
   stages.sort((a, b) => a.step - b.step);
+  const conflicts = addressConflicts(stages);
   const rejections = [
     ...rejectionsOf(stages),
     ...sharedIds(plan, stages),
     ...mixedProtocols(stages),
+    ...conflicts.rejections,
   ];
   return {
     runbook: {
@@ -60,7 +63,12 @@ export function planRunbook(
       rejections: rejections.sort((a, b) => a.step - b.step),
       notRehearsed: notRehearsed(scenario, plan, stages),
     },
-    warnings: [...stageWarnings(stages), ...missingOnControllers(plan), ...replacedValues(plan)],
+    warnings: [
+      ...conflicts.warnings,
+      ...stageWarnings(stages),
+      ...missingOnControllers(plan),
+      ...replacedValues(plan),
+    ],
   };
 }
 
@@ -126,8 +134,13 @@ function* replacedValues(plan: RolloutPlan): Iterable<string> {
 }
 
 function* stageWarnings(stages: readonly ValidatedStage[]): Iterable<string> {
-  for (const [i, { version, name }] of stages.entries()) {
-    const ignored = newIn(stages, i, "undefinedNames").filter((key) => !READ_ELSEWHERE.test(key));
+  for (const [i, { step, version, name }] of stages.entries()) {
+    const unread = newIn(stages, i, "undefinedNames").filter((key) => !READ_ELSEWHERE.test(key));
+    const earlier = stages.slice(0, i);
+    const removed = unread.filter((key) => earlier.some(({ properties }) => key in properties));
+    const ignored = unread.filter((key) => !removed.includes(key));
+    if (removed.length > 0)
+      yield `step ${step} ends any effect of ${removed.join(", ")} in ${name}, which Kafka ${version} no longer has. See its upgrade notes for a replacement`;
     if (ignored.length > 0)
       yield `Kafka ${version} itself ignores ${ignored.join(", ")} in ${name}`;
     for (const doubt of newIn(stages, i, "doubts"))

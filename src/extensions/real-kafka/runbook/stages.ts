@@ -20,6 +20,7 @@ import { minorOf } from "../../../util/versions.ts";
 import { type EditedFile, writtenMode } from "./edited-file.ts";
 import { brokerFile, controllerFile, finalizedFile, PROTOCOL_VERSION } from "./guide.ts";
 import { quorumOf } from "./quorum.ts";
+import { replaceRemoved } from "./removed-settings.ts";
 
 /** A complete file with which a step starts a server. */
 export interface Stage extends ServerFile {
@@ -50,6 +51,7 @@ export function stagesOf(scenario: Scenario, plan: RolloutPlan): Stage[] {
           const edited = fileAt(scenario, role, file.properties, start);
           if (start.protocol !== undefined && start.mode !== "kraft")
             edited.properties[PROTOCOL_VERSION] = start.protocol;
+          if (release !== null) replaceRemoved(edited, releaseOfScenario(scenario).name, release);
           const edits = editsBetween(previous, edited, { step, file: file.name });
           const stage = { name: file.name, properties: edited.properties, step, release, edits };
           stages.set(JSON.stringify(stage), stage);

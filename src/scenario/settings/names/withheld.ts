@@ -29,7 +29,7 @@ const KAFKA_CLASS = /^$|^(org\.apache\.)?kafka\./;
 export function whyWithheld(key: string, value: unknown): string | null {
   const reason = WITHHELD.find(([names]) => names.test(key))?.[1];
   if (reason !== undefined) return reason;
-  if (/[\r\n\\]|\$\{/.test(String(value)))
+  if (/[\r\n\\]|[${]\{/.test(String(value)))
     return "a value must be one line, without references or escapes";
   if (/^(log\.)?preallocate$/.test(key) && /true/i.test(String(value)))
     return "a file's length must show how much of a log was written";

@@ -40,11 +40,21 @@ export function ownedBy(entries: readonly Entry[], place: SettingsPlace | null):
   });
   const others = entries.filter(({ line }) => !prefixed.some((one) => one.line === line));
   if (prefixed.length > 0) return [...ownedBy(others, place), ...prefixed];
-  const owner = place ?? likeliest(entries);
+  const owner = place ?? (isOfServer(entries) ? "broker" : likeliest(entries));
   if (place !== null || owner === "broker" || owner === "topic") {
     return entries.map((entry) => ({ ...entry, place: owner }));
   }
   return ofClients(entries, owner);
+}
+
+/** A server ignores the settings of clients and topics, so no number of them outweighs its identity. */
+function isOfServer(entries: readonly Entry[]): boolean {
+  const has = (names: RegExp): boolean => entries.some(({ name }) => names.test(name));
+  if (has(/^(broker\.id|process\.roles)$/)) return true;
+  // Old clients and proxies also connect to ZooKeeper.
+  return (
+    has(/^zookeeper\.connect$/) && has(/^(listeners|log\.dirs)$/) && !has(/^bootstrap\.servers$/)
+  );
 }
 
 /** Programs that embed a client put a prefix on its settings, as in `kafka.acks` or `sink.kafka.producer.acks`. */

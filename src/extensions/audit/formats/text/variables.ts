@@ -33,6 +33,11 @@ function endOfDefault(text: string): number {
   return text.lastIndexOf("}");
 }
 
+/** The names of the config providers in Kafka's `${provider:path:key}`. `${NAME:-2}` is a variable. */
+export function providersIn(text: string): string[] {
+  return text.match(/(?<=\$\{)[^:{}]+(?=:(?![-?+])[^}]*\})/g) ?? [];
+}
+
 /** `$$` is a literal dollar sign. `${ACKS:-1}` defaults to 1 in Compose, but to -1 in Spring. */
 export function interpolate(
   text: string,
