@@ -53,14 +53,13 @@ export function missingLeader(state: PastState, partition: string): WaitChain | 
   }
   const { watch } = state.recorded;
   if (watch.knowsItLeads(partition, current, state.at)) return null;
-  if (isStale(current, states, watch.startedAt(current.leader, state.at))) {
-    const stale = wait("control-plane", [leader], "was elected with a stale partition epoch");
-    return through([step, stale], null);
-  }
-  const from = Math.max(since, watch.startedAt(current.leader, state.at));
-  const untold = wait("control-plane", [leader], "had not been told to lead");
+  const startedAt = watch.startedAt(current.leader, state.at);
+  const from = Math.max(since, startedAt);
+  const why = isStale(current, states, startedAt)
+    ? "was elected with a stale partition epoch"
+    : "had not been told to lead";
   return through(
-    [step, untold],
+    [step, wait("control-plane", [leader], why)],
     firstExplained([outOfTouch(state, leader, from), handover(state, partition)]),
   );
 }
