@@ -278,6 +278,39 @@ describe("the comparison with a twin", () => {
     );
   });
 
+  test.each([
+    ["violated", "crypto.randomUUID()"],
+    ["passed", 'id + "?signature=" + crypto.randomUUID()'],
+  ])("is %s if a repeated PUT goes to %s", (status, path) => {
+    const work = `await fetch("http://bank/transfers/" + ${path}, { method: "PUT", body: id }); await send(id)`;
+    expect(compare(work, { http: { answers: { "PUT http://bank/*": {} } } }).status).toBe(status);
+  });
+
+  test.each([
+    ["violated", "_id"],
+    ["passed", "(await invoices.findOne({ order: id }))._id"],
+  ])("is %s if a record names its row by %s", (status, key) => {
+    const result =
+      compare(`const invoices = db.collection("invoices"); const _id = crypto.randomUUID();
+      if (!(await invoices.findOne({ order: id }))) await invoices.insertOne({ _id, order: id });
+      await send({ id, invoice: ${key}, event: crypto.randomUUID() })`);
+    expect(result.status).toBe(status);
+  });
+
+  test.each([
+    ["dlq.orders", undefined],
+    ["orders.dead-letters.v1", undefined],
+    ["parked", expect.stringContaining('ignore: ["topic parked"]')],
+  ])("accepts an input that is set aside in %s, or offers the line", (name, description) => {
+    const work = `const { ok } = await fetch("http://bank/pay", { method: "POST", body: id, headers: { order: id } });
+      if (!ok) await producer.send({ topic: "${name}", messages: [{ value: id }] });
+      await commit()`;
+    const fields = { compare: {}, topics: [{ name: "orders" }, { name }] };
+    const { violations, warnings } = run(work, "shop.call-post-http-bank-pay.error", fields);
+    expect(violations[0]?.description).toEqual(description);
+    expect(warnings.join()).not.toContain("headers");
+  });
+
   test("asks whether a login at each start is bookkeeping", () => {
     const { violations } = compare(
       'globalThis.token ??= await fetch("http://bank/pay", { method: "POST" }); await send(id)',

@@ -20,9 +20,11 @@ function headersIn(run: ServiceRun): (readonly [string, string])[] {
 }
 
 export function differingHeaders(trial: ServiceRun, twin: ServiceRun): string[] {
-  const onlyIn = (run: ServiceRun, other: ServiceRun): string[] => {
-    const known = new Set(headersIn(other).map(String));
-    return headersIn(run).flatMap((header) => (known.has(String(header)) ? [] : header[0]));
-  };
-  return [...new Set([...onlyIn(trial, twin), ...onlyIn(twin, trial)])];
+  const own = headersIn(trial);
+  const usual = headersIn(twin);
+  const known = new Set(usual.map(String));
+  const labels = new Set(own.map(([label]) => label));
+  const added = own.filter((header) => !known.has(String(header)));
+  const absent = usual.filter(([label]) => !labels.has(label));
+  return [...new Set([...added, ...absent].map(([label]) => label))];
 }

@@ -271,7 +271,11 @@ class Comparison {
   }
 
   #violation(attempt: Attempt, differences: readonly Difference[]): Compared {
-    const findings = distinctBy(differences, ({ place }) => place).map(
+    // A topic that only faults fill may hold the inputs that were set aside, which would explain the rest.
+    const unusual = differences.filter(
+      ({ kind, place }) => kind === "record" && !this.#allowances.isUsual(place),
+    );
+    const findings = distinctBy([...unusual, ...differences], ({ place }) => place).map(
       (difference): Finding => ({
         check: STATE_DIFFERS,
         at: this.#trial.result.virtualMicros,
@@ -339,7 +343,8 @@ class Comparison {
     };
     const headers = differingHeaders(this.#trial, twin).map((name) => allowances.label(name));
     const repeats = differences
-      .filter((count) => count.path === COUNT && isRepeat(count) && !unexplained.includes(count))
+      .filter((count) => count.path === COUNT && isRepeat(count))
+      .filter((count) => !unexplained.some(({ place }) => place === count.place))
       .map(({ place }) => `${place} got repeats, which at-least-once delivery allows`);
     return [
       ...(this.#trial.result.followed?.repeated === undefined ? new Set(repeats) : []),

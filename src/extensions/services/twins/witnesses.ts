@@ -62,10 +62,13 @@ function misplaced(
   expected: readonly Entry[],
   isCompared: (name: string) => boolean,
 ): Difference[] {
+  const whole = differencesOf(wholeEntries(actual, isCompared), wholeEntries(expected, isCompared));
+  const latest = differencesOf(latestEntries(actual), latestEntries(expected));
   return [
-    ...differencesOf(wholeEntries(actual, isCompared), wholeEntries(expected, isCompared)),
-    ...differencesOf(latestEntries(actual), latestEntries(expected)),
-  ].filter((field) => !isRepeat(field) && isCompared(field.place) && isCompared(field.name));
+    ...whole.filter((field) => !isRepeat(field)),
+    // A call to a further URL is no repeat.
+    ...latest.filter((field) => field.kind === "call" || !isRepeat(field)),
+  ].filter(({ place, name }) => isCompared(place) && isCompared(name));
 }
 
 export class Witnesses {

@@ -40,11 +40,15 @@ export interface Entry extends Pick<Item, "kind" | "place"> {
   readonly address?: string | undefined;
 }
 
-function addressOf(item: Item, compacted: readonly string[]): string | undefined {
+function addressOf(item: Item, owner: string, compacted: readonly string[]): string | undefined {
   const { place, position, fields = [] } = item;
   const partsOf = (name: string): string =>
     fields.filter(([path]) => path.split(".")[0] === name).join();
-  if (isReplacingCall(place)) return partsOf("url");
+  if (isReplacingCall(place)) {
+    // If the path names the input, the query may be only a signature.
+    const [path = ""] = partsOf("url").split("?");
+    return owner !== SHARED && path.includes(owner) ? path : partsOf("url");
+  }
   const isCompacted = position !== undefined && compacted.includes(position.topic);
   return isCompacted ? `${place} ${position.partition} ${partsOf("key")}` : undefined;
 }
@@ -62,6 +66,27 @@ function issuedIds(items: readonly Item[]): Map<string, string> {
   return issued;
 }
 
+/** The table of each row, by its key. */
+function tablesByKey(items: readonly Item[]): Map<string | undefined, string> {
+  const rows = items.filter(({ kind }) => kind === "row");
+  return new Map(rows.map(({ ids, place }) => [ids.get("id") ?? ids.get("_id"), place]));
+}
+
+/** A generated key is noise, but whether a record or a call names a stored row is not. */
+function referencesIn(
+  { kind, ids }: Item,
+  tables: ReadonlyMap<string | undefined, string>,
+  named: readonly Input[],
+): (readonly [string, string])[] {
+  if (tables.size === 0 || (kind !== "record" && kind !== "call")) return [];
+  return [...ids]
+    .filter(([, id]) => !isSerial(id) && !named.some((input) => input.ids.includes(id)))
+    .map(([path, id]) => [
+      `${path.replace(/#\d+$/, "")}.(row)`,
+      `in ${tables.get(id) ?? "no table"}`,
+    ]);
+}
+
 /** It does not matter which of the `instances` did the work, so their names count as equal. */
 export function entriesOf(
   items: readonly Item[],
@@ -76,6 +101,7 @@ export function entriesOf(
       .filter((id) => issued.has(id))
       .reduce((rest, id) => rest.replaceAll(id, `[ID from ${issued.get(id)}]`), text)
       .replace(anyInstance, "[instance]");
+  const tables = tablesByKey(items);
   const calls = new Set<string>();
   return items.flatMap((item) => {
     const { kind, place, idempotencyKey } = item;
@@ -86,10 +112,10 @@ export function entriesOf(
     }
     const named = inputsIn(item, inputs);
     const owner = named.length === 1 ? (named[0]?.ids[0] as string) : SHARED;
-    const fields = (item.fields ?? [])
+    const fields = [...(item.fields ?? []), ...referencesIn(item, tables, named)]
       .filter(([path]) => kind !== "call" || !/^(headers|response)\b/.test(path))
       .map(([path, text]) => [generalized(path), comparable(text)] as const);
-    return { kind, place, owner, fields, address: addressOf(item, compacted) };
+    return { kind, place, owner, fields, address: addressOf(item, owner, compacted) };
   });
 }
 
