@@ -17,7 +17,11 @@ const FORMER_BEHAVIORS = [
 export function historicalRelease({ kafka, cluster }: Scenario): string | null {
   const release = findRelease((typeof kafka === "string" ? kafka : kafka?.version) ?? "");
   const configs = [cluster.config, ...Object.values(cluster.brokerConfig)];
-  const former = FORMER_BEHAVIORS.find(
+  // Without ZooKeeper, a leader cannot write its own ISR.
+  const possible = FORMER_BEHAVIORS.filter(
+    ({ key }) => key !== "feature.alterPartition" || cluster.controllers === undefined,
+  );
+  const former = possible.find(
     ({ key, value }) =>
       release?.broker[key] !== value && configs.some((config) => config[key] === value),
   );
