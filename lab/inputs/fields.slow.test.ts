@@ -52,7 +52,7 @@ const OF_PROGRAMS: { readonly [section: string]: string } = {
   "http.requests.0.":
     "get post put patch delete to port name once body headers rate timeout retries",
   "effects.":
-    "ids fanOut seeded readers flows.0.input flows.0.when flows.0.causes flows.0.atMost steps.0.application steps.0.kind steps.0.place steps.0.nth",
+    "ids fanOut seeded readers flows.0.input flows.0.when flows.0.causes flows.0.atMost steps.0.application steps.0.kind steps.0.place steps.0.nth steps.0.when",
 };
 
 function leavesOf(schema: unknown, path: readonly string[]): string[] {
