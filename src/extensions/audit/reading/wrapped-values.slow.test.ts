@@ -3,6 +3,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import {
   commentedValues,
+  computedValues,
   FORMATS,
   outcomeOf,
   singlyWrapped,
@@ -18,4 +19,7 @@ test.each(FORMATS)("$name", (format) => {
   const [{ plain, setting }] = fc.sample(wrappedValues(format), 1);
   for (const files of [...singlyWrapped(format, setting), ...commentedValues(format, setting)])
     expect(outcomeOf(files, setting, plain), JSON.stringify(files)).not.toBe("certain");
+  for (const computed of format.settings)
+    for (const files of computedValues(format, computed))
+      expect(outcomeOf(files, computed, plain), JSON.stringify(files)).toMatch(/unknown|rejected/);
 });

@@ -325,6 +325,11 @@ export function singlyWrapped(format: Format, setting: Setting): Files[] {
   return format.language.statements.map((statement) => written(format, setting, "@@", [statement]));
 }
 
+/** Returns the files with each way to compute the value. */
+export function computedValues(format: Format, setting: Setting): Files[] {
+  return format.language.values.map((expression) => written(format, setting, expression));
+}
+
 export function wrappedValues(
   format: Format,
 ): fc.Arbitrary<{ plain: Files; wrapped: Files; setting: Setting }> {

@@ -373,7 +373,9 @@ function hasVariable({ environment }: Container): (pattern: RegExp) => boolean {
 
 /** Reads `--override num.partitions=6`, and the settings that `echo` or `sed` writes to a properties file. */
 function overridesIn({ command, environment }: Container): Entry[] {
-  const script = expanded(plainScript(command.value), variablesIn(command, environment));
+  // A dollar sign marks a value as computed, so the older form of a command substitution gets one too.
+  const plain = plainScript(command.value).replace(/(?<!\\)`([^`\n]*)`/g, "$$($1)");
+  const script = expanded(plain, variablesIn(command, environment));
   const flags = script.matchAll(/--override[\s=]+["']?([\w.]+)=["']?([^\s"';]*)/g);
   const edits = script.matchAll(
     /(?<=^\s*|["'|/#])(?<!config[ =]["'])([a-z]+(?:\.[a-z]+)+) ?= ?([\w$][^\s"'|/#\\]*)/gm,
