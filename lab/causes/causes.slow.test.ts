@@ -153,6 +153,20 @@ faults: [{ slow-disk: b2, by: 1ms, at: 1s }, { partition: b1, peers: servers, at
   expect(screen).not.toMatch(/Timeline|Evidence|Lost/);
 });
 
+test.each([
+  ["power-off: b1", 1, "300ms"],
+  ["power-off: brokers", "all", "80ms"],
+  ["wipe-disk: b1", 1, "900ms"],
+])("no broker acknowledges after %s in the story (acks=%s, latency %s)", (fault, acks, by) => {
+  const { result } = run(`${SHORT}
+topics: [{ name: orders, replicas: [[1]] }]
+producers: [{ rate: 50, config: { acks: ${acks} } }]
+faults: [{ latency: p1, by: ${by}, at: 1s, for: 5s }, { ${fault}, at: 4s, for: 1s }]`);
+  const line = (pattern) => result.story.find(({ description }) => pattern.test(description));
+  const [, until] = /until ([\d.]+)s/.exec(line(/acknowledges/).description);
+  expect(until * 1e6).toBeLessThanOrEqual(line(/^(power|wipe)/).at + 1000);
+});
+
 test("a harmless fault is not blamed although it hits the same broker or client", () => {
   const base = `name: causes\ndescription: A test.\nkafka: 4.4\n${SHORT}
 topics: [{ name: orders, replicas: [[1]], config: { flush.messages: 1 } }]

@@ -11,6 +11,7 @@ export interface AcceptedWrites {
   readonly from: Micros;
   readonly firstOffset: number;
   lastOffset: number;
+  readonly responses: { readonly at: Micros; readonly lastOffset: number }[];
 }
 
 export interface LogEvent {
@@ -44,8 +45,11 @@ export class LogEvents {
         );
         if (!wasReplaced) last.epoch = epoch;
       }
-      if (last?.epoch === epoch) last.lastOffset = Math.max(last.lastOffset, lastOffset);
-      else runs.push({ broker, epoch, from: at, firstOffset, lastOffset });
+      const sent = { at, lastOffset };
+      if (last?.epoch === epoch) {
+        last.lastOffset = Math.max(last.lastOffset, lastOffset);
+        last.responses.push(sent);
+      } else runs.push({ broker, epoch, from: at, firstOffset, lastOffset, responses: [sent] });
     });
     const add = (of: { topic: string; partition: number }, event: LogEvent): void =>
       void listOf(this.#events, `${of.topic}-${of.partition}`).push(event);

@@ -66,19 +66,28 @@ function ends(writes: readonly LostWrite[]): [first: LostWrite, last: LostWrite]
   return [writes[0] as LostWrite, writes.at(-1) as LostWrite];
 }
 
-function until(writes: readonly LostWrite[]): string {
-  const [from, to] = ends(writes).map(({ acknowledgedAt }) => formatTime(acknowledgedAt));
-  return from === to ? "" : `, until ${to}`;
+function until(from: Micros, to: Micros): string {
+  return formatTime(from) === formatTime(to) ? "" : `, until ${formatTime(to)}`;
+}
+
+/** When the broker first responded. It may have stopped by the time that the producer got a response. */
+function respondedAt({ responses }: AcceptedWrites, write: LostWrite): Micros {
+  const { offset = 0, sentAt, acknowledgedAt } = write;
+  const response = responses.find(({ at, lastOffset }) => at >= sentAt && lastOffset >= offset);
+  return Math.min(response?.at ?? acknowledgedAt, acknowledgedAt);
 }
 
 function acknowledged(
   writes: readonly LostWrite[],
-  { broker, from }: AcceptedWrites,
+  run: AcceptedWrites,
   past: PartitionPast,
 ): Step[] {
+  const { broker, from } = run;
   const [{ acknowledgedAt: at, sentAt }, latest] = ends(writes);
-  const offsets = writes.map(({ offset = 0 }) => offset).sort((a, b) => a - b);
-  const [first = 0, last = 0] = [offsets[0], offsets.at(-1)];
+  const [lowest, highest] = ends(writes.toSorted((a, b) => (a.offset ?? 0) - (b.offset ?? 0)));
+  const first = lowest.offset ?? 0;
+  const last = highest.offset ?? 0;
+  const began = respondedAt(run, lowest);
   const lacking = past.logs.filter((one) => one.at > from && (one.end <= last || one.isDamaged));
   const removalAt = (replica: number): LogEvent | undefined =>
     lacking.find((one) => one.broker === replica && one.kind !== "leads" && one.at > latest.sentAt);
@@ -88,11 +97,11 @@ function acknowledged(
   );
   const isStale = successor !== undefined && successor.at < latest.sentAt;
   const records = `${plural(writes.length, "record")} (${formatOffsets(first, last)})`;
-  const verb = isStale && successor.at < at ? "still acknowledges" : "acknowledges";
+  const verb = isStale && successor.at < began ? "still acknowledges" : "acknowledges";
   const step = {
-    at,
+    at: began,
     lost: writes.length,
-    description: `${brokerName(broker)} ${verb} ${records}${until(writes)}`,
+    description: `${brokerName(broker)} ${verb} ${records}${until(began, respondedAt(run, highest))}`,
   };
   const steps = removal === undefined ? [] : [past.shortening(removal, sentAt)];
   if (successor === undefined) return [step, ...steps];
@@ -127,7 +136,7 @@ function acknowledged(
 function unconfirmed(writes: readonly LostWrite[], past: PartitionPast): Step[] {
   const [{ acknowledgedAt: at, sentAt, producer }, latest] = ends(writes);
   const records = `${plural(writes.length, "record")} for ${past.name}`;
-  const description = `${producer} counts ${records} as written without a broker's response${until(writes)}`;
+  const description = `${producer} counts ${records} as written without a broker's response${until(at, latest.acknowledgedAt)}`;
   // The producer may not have learned of an election yet.
   const states = past.states.filter((one) => one.at <= at && one.leader >= 0);
   const leader = states.at(-1)?.leader ?? -1;

@@ -27,11 +27,11 @@ export function shortened(text: string): string {
   return `${whole?.[1]?.replace(/[,;:]$/, "") ?? start.slice(0, -1)} ...`;
 }
 
-/** For example `3 rejected, 1 with an unknown result`. Empty if no send failed. */
+/** For example `3 not written, 1 with an unknown result`. Empty if no send failed. */
 export function formatFailedSends(counts: Pick<Outcome, "refused" | "indeterminate">): string {
   const { refused, indeterminate } = counts;
   return [
-    ...(refused === 0 ? [] : [`${grouped(refused)} rejected`]),
+    ...(refused === 0 ? [] : [`${grouped(refused)} not written`]),
     ...(indeterminate === 0 ? [] : [`${grouped(indeterminate)} with an unknown result`]),
   ].join(", ");
 }

@@ -101,7 +101,7 @@ function expectSamePage(page, screen) {
 }
 
 function expectSameSends({ "Failed sends": failed, Load: load }, outcome) {
-  expect(before("rejected", failed)).toBe(outcome.refused);
+  expect(before("not written", failed)).toBe(outcome.refused);
   expect(before("with an unknown result", failed)).toBe(outcome.indeterminate);
   expect(failed === undefined).toBe(outcome.refused + outcome.indeterminate === 0);
   expect(before("not generated", load)).toBe(outcome.unsent ?? 0);
@@ -275,7 +275,7 @@ test("each column of --with is the sum of its trials", async () => {
       lost: "acknowledged records lost",
       duplicated: "duplicated",
       reprocessed: "reprocessed",
-      refused: "sends rejected",
+      refused: "sends not written",
       indeterminate: "sends with unknown result",
     };
     for (const [count, name] of Object.entries(names)) {

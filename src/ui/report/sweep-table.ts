@@ -72,7 +72,7 @@ const MEASURES: readonly Measure[] = [
   { name: "out of order", amount: ({ outOfOrder }) => outOfOrder, words: grouped, rare: true },
   { name: "skipped by consumers", amount: ({ skipped }) => skipped, words: grouped, rare: true },
   { name: "reprocessed", amount: (sum) => sum.reprocessed, words: grouped, rare: true },
-  { name: "sends rejected", amount: ({ refused }) => refused, words: grouped },
+  { name: "sends not written", amount: ({ refused }) => refused, words: grouped },
   {
     name: "sends with unknown result",
     amount: (sum) => sum.indeterminate,
