@@ -267,15 +267,26 @@ describe("the comparison with a twin", () => {
     expect(warnings.join()).toContain("vary without faults: numbered.n");
   });
 
-  test("names the headers that differ, without their values", () => {
+  test("names the credentials and the random headers that differ, without their values", () => {
     const { status, warnings } =
-      compare(`const headers = { account: String(Math.random()), kind: "sale" };
+      compare(`const headers = { trace: String(Math.random()), authorization: String(Math.random()), kind: "sale" };
       await fetch("http://bank/pay", { method: "POST", body: id, headers: { ...headers, "PayPal-Request-Id": id } });
       await producer.send({ topic: "done", messages: [{ value: id, headers }] })`);
     expect(status).toBe("passed");
+    const both = (name) => `POST http://bank/pay.headers.${name}, topic done.headers.${name}`;
+    expect(warnings).toContain(`Not compared, although they differ: ${both("authorization")}`);
     expect(warnings).toContain(
-      "Not compared, although they differ: POST http://bank/pay.headers.account, topic done.headers.account",
+      `Not compared, because they also vary without faults: ${both("trace")}`,
     );
+  });
+
+  test("names a header in which only a retry differs", () => {
+    const work = `const pay = (attempt) => fetch("http://bank/pay", { method: "POST", body: id, headers: { attempt } });
+      if (!(await pay("first")).ok) await pay("second");
+      await commit()`;
+    const { status, warnings } = run(work, "shop.call-post-http-bank-pay.error", { compare: {} });
+    expect(status).toBe("passed");
+    expect(warnings.join()).toContain("although they differ: POST http://bank/pay.headers.attempt");
   });
 
   test.each([
@@ -399,6 +410,14 @@ describe.each(["embedded", ...(isMissing("redis") ? [] : ["real"])])("%s Redis",
       "string",
       "zset",
     ]);
+  });
+
+  test("names the keys that have expired by the end", () => {
+    const { warnings } = compare(`await redis.multi().incr("rate").expire("rate", 2).exec();
+      await redis.set("session", id, "PX", 500); await redis.set("word", "EX"); await redis.del("word")`);
+    expect(warnings).toContain(
+      "Not covered: streams and keys that expire: Redis rate, Redis session",
+    );
   });
 
   test("idempotent writes, keys that expire and a gap in a declared cache pass", () => {

@@ -19,6 +19,8 @@ export interface Delivery {
   readonly inputs: readonly Input[];
   /** The least time between two inputs, whichever sources send them. */
   readonly gap: Micros;
+  /** The earliest virtual time for each input. */
+  readonly times?: readonly Micros[];
 }
 
 export class InputScript {
@@ -39,6 +41,7 @@ export class InputScript {
   /** False if the source has to wait for its turn, or has sent all of its inputs. */
   isDue(source: string, now: Micros): boolean {
     if (this.#delivery === undefined) return true;
+    if (now < (this.#delivery.times?.[this.sent.length] ?? 0)) return false;
     return now >= this.#dueAt && this.#delivery.inputs[this.sent.length]?.source === source;
   }
 

@@ -2,15 +2,29 @@
 import { RandomStream } from "../../../src/sim/index.ts";
 
 const OPTIONS = {
-  state: ["counter", "stock", "latest"],
+  state: ["counter", "stock", "latest", "per-minute"],
   /** A script in Redis, a transaction that watches what it has read, or a plain read and then a write. */
   write: ["script", "watched", "read-then-write"],
   /** When the input is marked as done, relative to the change. */
   marker: ["atomic", "before", "after", "none"],
   errors: ["crash", "retry", "give-up", "ignore", "ignore-for-refunds"],
   instances: [1, 2],
-  /** Where the result goes. A status is pending first, and a receipt has the ID that a partner has issued. */
-  output: ["record", "call", "status", "stale-status", "receipt", "lost-receipt"],
+  /**
+   * Where the result goes. A status is pending first, and a receipt has the ID that a partner has issued. A
+   * transfer is a PUT to a URL that the service chooses.
+   */
+  output: [
+    "record",
+    "call",
+    "status",
+    "stale-status",
+    "receipt",
+    "lost-receipt",
+    "transfer",
+    "new-transfer",
+  ],
+  /** Whether the output has a header with a rate from a partner, and whether a default replaces a failed lookup. */
+  header: ["none", "rate", "default-rate"],
   /** Whether it counts its attempts, which the scenario then declares. */
   bookkeeping: [false, true],
 } as const;
@@ -18,12 +32,15 @@ const OPTIONS = {
 export type Choices = { readonly [Name in keyof typeof OPTIONS]: (typeof OPTIONS)[Name][number] };
 
 /** Returns what is wrong with the service, which is nothing if it is correct. */
-export function defectsOf({ state, write, marker, errors, instances, output }: Choices): string[] {
+export function defectsOf(choices: Choices): string[] {
+  const { state, write, marker, errors, instances, output, header } = choices;
   const defects: string[] = [];
   const isMarkedLate = marker === "after" || marker === "none";
   if (errors === "give-up" || errors.startsWith("ignore")) defects.push("drops a failed input");
   if (output === "stale-status") defects.push("leaves a repeated input pending");
   if (output === "lost-receipt") defects.push("discards the response to a retry");
+  if (output === "new-transfer") defects.push("repeats a transfer under a new URL");
+  if (header === "default-rate") defects.push("makes up a header");
   if (marker === "before") defects.push("skips an input that it has marked");
   // Setting the latest value again is harmless, unless a paused instance does so after a handover.
   if (isMarkedLate && state !== "latest") defects.push("repeats an update");

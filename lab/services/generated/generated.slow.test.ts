@@ -3,12 +3,28 @@ import { expect, test } from "vitest";
 import { defectsOf, generate } from "./choices.ts";
 import { verdictOf } from "./verdict.ts";
 
-const ALL = generate("1", 60);
-const RARE = ["stale-status", "lost-receipt", "ignore-for-refunds"].map((option) =>
-  ALL.find((choices) => Object.values(choices).includes(option)),
-);
+const PLAIN = {
+  state: "counter",
+  write: "script",
+  marker: "atomic",
+  errors: "retry",
+  instances: 1,
+  output: "record",
+  header: "none",
+  bookkeeping: false,
+};
+const RARE = [
+  { output: "stale-status", state: "per-minute", write: "read-then-write", errors: "crash" },
+  { output: "lost-receipt" },
+  { output: "new-transfer" },
+  { errors: "ignore-for-refunds" },
+  { header: "default-rate" },
+  { header: "default-rate", output: "call" },
+  { state: "per-minute", header: "rate" },
+  { state: "per-minute", marker: "after" },
+].map((choices) => ({ ...PLAIN, ...choices }));
 
-test.each([...new Set([...ALL.slice(0, 4), ...RARE])])(
+test.each([...generate("1", 4), ...RARE])(
   "the verdict follows from %j",
   { timeout: 300_000 },
   (choices) => {

@@ -2,7 +2,7 @@
 const { Kafka } = require("kafkajs");
 const redis = require("./redis.cjs");
 
-const { state, write, marker, errors, output, bookkeeping } = JSON.parse(process.env.CHOICES);
+const { state, write, marker, errors, output, header, bookkeeping } = JSON.parse(process.env.CHOICES);
 const STOCK = 14;
 const kafka = new Kafka({ brokers: ["b1:9092"], logLevel: 0 });
 const consumer = kafka.consumer({ groupId: "shop", sessionTimeout: 12_000 });
@@ -20,7 +20,8 @@ const SCRIPT = `
   return result`;
 
 async function change({ account, version }, done) {
-  const key = state === "latest" ? `latest:${account}` : state;
+  const minute = Math.floor(Date.now() / 60_000);
+  const key = { latest: `latest:${account}`, "per-minute": `sales:${minute}` }[state] ?? state;
   const checks = marker === "atomic" || marker === "after";
   const marks = marker === "atomic";
   if (write === "script") return redis("EVAL", SCRIPT, 2, key, done, state, version, checks, marks);
@@ -49,20 +50,30 @@ function call(method, path, body, headers = {}) {
   });
 }
 
-async function report(id, result) {
-  const body = { id, result, at: Date.now() };
-  const post = () => call("POST", "results", body, { "Idempotency-Key": id });
-  if (output === "call") return post();
-  if (output.endsWith("status")) return setStatus(body);
-  if (output === "receipt") body.receipt = await post();
-  if (output === "lost-receipt") body.receipt = await post().catch(() => post().then(() => "none"));
-  return producer.send({ topic: "results", messages: [{ key: id, value: JSON.stringify(body) }] });
+async function headersOfOutput() {
+  if (header === "none") return {};
+  const lookup = call("GET", "rate");
+  return { rate: await (header === "rate" ? lookup : lookup.catch(() => "1")) };
 }
 
-async function setStatus(body) {
+async function report(id, result) {
+  const headers = await headersOfOutput();
+  const body = { id, result, at: Date.now() };
+  const post = () => call("POST", "results", body, { ...headers, "Idempotency-Key": id });
+  if (output === "call") return post();
+  if (output.endsWith("status")) return setStatus(body, headers);
+  if (output === "transfer") return call("PUT", `transfers/${id}`, body, headers);
+  if (output === "new-transfer") return call("PUT", `transfers/${crypto.randomUUID()}`, body, headers);
+  if (output === "receipt") body.receipt = await post();
+  if (output === "lost-receipt") body.receipt = await post().catch(() => post().then(() => "none"));
+  const message = { key: id, value: JSON.stringify(body), headers };
+  return producer.send({ topic: "results", messages: [message] });
+}
+
+async function setStatus(body, headers) {
   await call("PUT", `status/${body.id}`, { ...body, result: "pending" });
   if (await redis("GET", `reported:${body.id}`)) return;
-  await call("PUT", `status/${body.id}`, body);
+  await call("PUT", `status/${body.id}`, body, headers);
   if (output === "stale-status") await redis("SET", `reported:${body.id}`, 1);
 }
 

@@ -34,7 +34,9 @@ function scenarioOf(choices: Choices): object {
     apps: [{ name: "shop", module, count: choices.instances, env, idle: "25s", restart: "2m" }],
     services: [{ redis: 7, engine: "embedded" }],
     topics: [{ name: "orders", partitions: 2 }, { name: "results" }],
-    http: { answers: { "ANY http://partner/*": { body: "{{id}}" } } },
+    http: {
+      answers: { "GET http://partner/rate": "200 7", "ANY http://partner/*": { body: "{{id}}" } },
+    },
     producers,
   };
 }

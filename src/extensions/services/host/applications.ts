@@ -53,6 +53,7 @@ import { withoutCredentials } from "./neighbors/credential-headers.ts";
 import type { RequestsSent } from "./neighbors/http-load.ts";
 import { Neighbors } from "./neighbors/neighbors.ts";
 import { type Obstacle, obstacleOf } from "./obstacle.ts";
+import { type HeadersAt, RecordHeaders } from "./record-headers.ts";
 import { RecordIdentities } from "./record-identities.ts";
 import type { RecordSchemas } from "./schemas/record-schemas.ts";
 import { Secrets } from "./secrets.ts";
@@ -107,6 +108,7 @@ export class Applications {
   readonly #neighbours: Neighbors | null;
   /** Instances that have exited successfully or have not started yet. */
   readonly #done = new Set<SimNode>();
+  readonly #headers = new RecordHeaders();
   readonly #notes: string[] = [];
   /** The printed lines that contain IDs or errors. They are kept only for `effects`. */
   readonly #output: Printed[] = [];
@@ -125,6 +127,7 @@ export class Applications {
     const { apps, checks } = scenario;
     this.steps = new StepLog(cluster.world, parts.script);
     this.script = parts.script;
+    if (this.script !== undefined) this.#headers.watch(cluster.world.observers);
     const isUsed = apps.length + checks.length + scenario.services.length > 0;
     this.#host = isUsed ? this.#prepare(cluster, seed) : null;
     const subscribers: Subscribers = new Map();
@@ -430,11 +433,11 @@ export class Applications {
     const { secrets } = this.#host.machines;
     const texts = recordsByTopic(checkedRecords(polled, secrets), topics);
     const records = this.#parts.schemas.withDecoded(texts, secrets);
-    this.#checkEffects(records, secrets);
+    this.#checkEffects(records, this.#headers.of(polled), secrets);
     this.#checks.run(records, checkedHttp(this.http, secrets), isStopped);
   }
 
-  #checkEffects(records: RecordsByTopic, secrets: Secrets): void {
+  #checkEffects(records: RecordsByTopic, headersAt: HeadersAt, secrets: Secrets): void {
     const { scenario, cluster, report } = this.#parts;
     const { world } = cluster;
     if (typeof scenario.effects !== "object" || this.#ending === null) return;
@@ -448,6 +451,7 @@ export class Applications {
       requests: this.requests,
       calls: this.http?.calls ?? [],
       records,
+      headersAt,
       rows,
       keyWrites: [...(this.#neighbours?.services.keyWrites ?? [])],
       output: this.#output,

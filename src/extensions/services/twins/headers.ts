@@ -1,7 +1,8 @@
 /**
- * Names the headers in which a trial differs from its twin. Libraries put attempts, tokens and traces
- * there, so such a difference is reported but is no violation. Their values may be credentials.
+ * Names every header in which a trial differs from its twin. That includes those that are left out of the
+ * end state: credentials, idempotency keys and the headers of a retry.
  */
+import { HTTP_TRANSPORT } from "../host/effects/items.ts";
 import { itemsIn } from "./run-inputs.ts";
 import type { ServiceRun } from "./service-run.ts";
 
@@ -9,8 +10,8 @@ import type { ServiceRun } from "./service-run.ts";
 function headersIn(run: ServiceRun): (readonly [string, string])[] {
   const ofCalls = itemsIn(run).flatMap(({ kind, place, fields = [] }) =>
     fields
-      // The length follows from the body, which is compared.
-      .filter(([path]) => kind === "call" && /^headers\.(?!content-length$)/.test(path))
+      .filter(([path]) => kind === "call" && path.startsWith("headers."))
+      .filter(([path]) => !HTTP_TRANSPORT.test(path.replace("headers.", "")))
       .map(([path, value]) => [`${place}.${path}`, value] as const),
   );
   const ofRecords = run.applications.steps.taken.flatMap(({ place, headers = [] }) =>

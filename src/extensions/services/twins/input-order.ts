@@ -3,8 +3,8 @@
  * the order within each partition, so a wrong guess can only fail to explain a trial.
  */
 import { isLookup } from "../../../scenario/applications/crashes.ts";
-import type { Micros } from "../../../sim/index.ts";
-import { groupBy } from "../../../util/group-by.ts";
+import { type Micros, SECOND } from "../../../sim/index.ts";
+import { distinctBy, groupBy } from "../../../util/group-by.ts";
 import { getOrCreate } from "../../../util/maps.ts";
 import { partitionName } from "../../../workloads/history-recorder.ts";
 import type { Input } from "../../../workloads/input-script.ts";
@@ -33,6 +33,12 @@ interface Position {
 interface Progress {
   readonly input: Input;
   readonly step: TakenStep;
+}
+
+/** The inputs of a twin, and when each is sent. */
+export interface Schedule {
+  readonly inputs: readonly Input[];
+  readonly times: readonly Micros[];
 }
 
 /** Finds the first record of each input. A request that has none gets a partition of its own. */
@@ -184,6 +190,31 @@ export class InputOrder {
           ranks.get(input) ?? overall.get(input) ?? rankAt(exchanges.get(keyOf(input))?.ended ?? 0),
       ),
     );
+  }
+
+  /**
+   * When the inputs first completed each step. An application may have read its clock before it was paused
+   * or began to retry, so each step also counts from the end of the previous one.
+   */
+  schedules(wanted: readonly Input[]): Schedule[] {
+    const { taken } = this.#run.applications.steps;
+    const began = (step: TakenStep): Micros => step.began;
+    const ready = (step: TakenStep): Micros =>
+      taken.findLast(
+        ({ instance, tookEffect }) =>
+          instance === step.instance && tookEffect !== null && tookEffect < step.began,
+      )?.tookEffect ?? 0;
+    const effects = this.#progress.filter(({ step }) => step.kind !== "commit");
+    const all = [...groupBy(effects, ({ step }) => stepKey(step)).values()].flatMap((progress) =>
+      [began, ready].map((timeOf): Schedule => {
+        const latestFirst = [...progress, ...effects].reverse();
+        const times = new Map(latestFirst.map(({ input, step }) => [input, timeOf(step)]));
+        const at = (input: Input): Micros => times.get(input) ?? 0;
+        const inputs = this.#merged(at).filter((input) => wanted.includes(input));
+        return { inputs, times: inputs.map(at) };
+      }),
+    );
+    return distinctBy(all, ({ times }) => times.map((at) => Math.floor(at / SECOND)).join());
   }
 
   /** One partition after the other, in both directions. These show which fields depend on the order. */

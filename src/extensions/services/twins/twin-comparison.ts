@@ -8,17 +8,18 @@ import { distinctBy, groupBy } from "../../../util/group-by.ts";
 import type { Input } from "../../../workloads/input-script.ts";
 import {
   type Difference,
+  differsAtAnyPace,
+  differsFromAll,
   formatDifference,
   hasOnlyGrown,
   isRepeat,
-  mayRepeat,
-  without,
+  mayBeRegrouped,
 } from "../host/comparison/differences.ts";
 import {
   COUNT,
-  type EndState,
   type Entry,
   endStateOf,
+  latestEntries,
   SHARED,
 } from "../host/comparison/end-state.ts";
 import { NO_EFFECTS } from "../host/effects/gaps.ts";
@@ -129,10 +130,6 @@ function unreadKeys({ applications: { keys }, result }: ServiceRun): string[] {
     : [`Not covered: streams and keys that expire: ${places.join(", ")}`];
 }
 
-function allValues(state: EndState, name: string): string[] {
-  return [...(state.get(name)?.values.values() ?? [])].flat().sort();
-}
-
 function shareDifference([first, ...others]: readonly [Attempt, ...Attempt[]]): boolean {
   return first.unexplained.some(({ name }) =>
     others.every(({ unexplained }) => unexplained.some((other) => other.name === name)),
@@ -215,15 +212,47 @@ class Comparison {
     // If the steps saw different orders, each may explain a part of the state, and no twin all of it.
     const ofSameInputs = groupBy(attempts, ({ inputs }) => inputs.map(keyOf).sort().join());
     if (isCertain && [...ofSameInputs.values()].every(shareDifference))
-      return this.#violation(closest, closest.unexplained);
+      return this.#atOwnPace(closest, closest.unexplained, order);
     const lucky = this.#firstWitness(loadsOf(order.extremes()).slice(0, MOST_ATTEMPTS));
     if (lucky !== undefined) return lucky;
     const fixed = closest.unexplained.filter((field) => this.#differsInAnyOrder(field));
+    return this.#atOwnPace(closest, fixed, order);
+  }
+
+  /**
+   * A fault also delays inputs, which moves them into another entry if totals are kept by the clock.
+   * `differences` are those that no order explains.
+   */
+  #atOwnPace(
+    closest: Attempt,
+    differences: readonly Difference[],
+    order: InputOrder,
+  ): Attempt | Compared {
+    const witnesses = this.#witnesses;
+    const mayDependOnTime = closest.unexplained.some(
+      (field) => mayBeRegrouped(field) && witnesses.hasNoise(field.place),
+    );
+    const schedules = mayDependOnTime ? order.schedules(closest.inputs) : [];
+    const states = [closest.expected];
+    for (const schedule of schedules.slice(0, MOST_ATTEMPTS)) {
+      const attempt = witnesses.attemptOnSchedule(this.#actual, schedule, this.#allowances);
+      if (attempt.unexplained.length === 0) return attempt;
+      states.push(attempt.expected);
+    }
+    const actual = endStateOf(this.#actual);
+    const fixed = differences.filter((field) => differsAtAnyPace(field, actual, states));
     if (fixed.length > 0) return this.#violation(closest, fixed);
-    const reason =
+    if (differences.length > 0)
+      return this.#inconclusive(closest, "it depends on when the inputs are processed");
+    return this.#inconclusive(
+      closest,
       this.#unknown.length > MOST_UNKNOWN
         ? "the outcome of several inputs is unknown"
-        : "no single order of the inputs could be recovered";
+        : "no single order of the inputs could be recovered",
+    );
+  }
+
+  #inconclusive(closest: Attempt, reason: string): Compared {
     const doubt = `${this.#format(closest.unexplained[0] as Difference)}, but ${reason}`;
     return { findings: [], notes: this.#notesOn(closest), skipped: reason, doubt };
   }
@@ -254,20 +283,16 @@ class Comparison {
     return distinctBy([...likely, [], unknown, ...singles], keyOfOrder);
   }
 
-  /** True if all twins agree on a field's values, whichever input has which, and the trial has others. */
   #differsInAnyOrder(difference: Difference): boolean {
     const { name, owner, path } = difference;
     const attempts = [...this.#attempts.values()];
     const hasSameCount = ({ unexplained }: Attempt): boolean =>
       unexplained.some((other) => other.name === name && other.owner === owner && isRepeat(other));
     if (path === COUNT && attempts.every(hasSameCount)) return true;
-    const [usual = [], ...others] = attempts.map(({ expected }) => allValues(expected, name));
-    if (others.some((values) => JSON.stringify(values) !== JSON.stringify(usual))) return false;
-    const own = allValues(endStateOf(this.#actual), name);
-    const extra = without(own, usual).filter(
-      (value) => !mayRepeat(difference) || !usual.includes(value),
+    const twins = attempts.map(({ twin }) => this.#witnesses.entriesIn(twin));
+    return [endStateOf, latestEntries].some((stateOf) =>
+      differsFromAll(difference, stateOf(this.#actual), twins.map(stateOf)),
     );
-    return without(usual, own).length + extra.length > 0;
   }
 
   #violation(attempt: Attempt, differences: readonly Difference[]): Compared {
@@ -341,7 +366,9 @@ class Comparison {
         ? []
         : [`Not compared, because ${reason}: ${[...labels].sort().join(", ")}`];
     };
-    const headers = differingHeaders(this.#trial, twin).map((name) => allowances.label(name));
+    const headers = differingHeaders(this.#trial, twin)
+      .filter((header) => !differences.some(({ name }) => `${name}.`.startsWith(`${header}.`)))
+      .map((name) => allowances.label(name));
     const repeats = differences
       .filter((count) => count.path === COUNT && isRepeat(count))
       .filter((count) => !unexplained.some(({ place }) => place === count.place))

@@ -9,6 +9,8 @@ import type { TwinChanges } from "./service-run.ts";
 
 /** A day, an hour, a minute and a second, so that a time differs at each precision. */
 const LATER_MS = 90_061_001;
+/** The additional inputs per second with which a twin keeps up with a service that works off a backlog. */
+const BACKLOG_RATE = 50;
 
 /** Returns why a twin cannot get the same inputs, or null. */
 export function whyUnrepeatable({ apps, producers, http, effects }: Scenario): string | null {
@@ -19,11 +21,15 @@ export function whyUnrepeatable({ apps, producers, http, effects }: Scenario): s
   return isOpen ? "a producer has no value, or lists its sends" : null;
 }
 
-/** Sends the inputs in this order, at least `pause` apart. The load lasts long enough for the last one. */
+/**
+ * Sends the inputs in this order, at least `pause` apart, and at their `times` if there are any. The load lasts
+ * long enough for the last one.
+ */
 export function redelivery(
   trial: TrialResult,
   inputs: readonly Input[],
   pause: Micros,
+  times?: readonly Micros[],
 ): TwinChanges {
   const { healAfter: _, ...scenario } = trial.scenario;
   const { producers, http } = scenario;
@@ -33,15 +39,16 @@ export function redelivery(
     ...producers.map(({ rate, count }) => rate * count),
     ...requests.map(({ rate }) => rate),
   ];
-  const rate = perSecond.reduce((sum, part) => sum + part, 0);
+  const rate = perSecond.reduce((sum, part) => sum + part, times ? BACKLOG_RATE : 0);
   const period = Math.floor(SECOND / rate);
   const gap = Math.max(pause, Math.floor(period / 2));
   const isSteady = pause === 0 && new Set(inputs.map(({ source }) => source)).size <= 1;
   const delay = Math.max(0, ...producers.map(({ start = "0s" }) => parseDuration(start) as Micros));
-  const needed = delay + (inputs.length + 2) * (isSteady ? period : period + gap);
+  const needed =
+    Math.max(delay, ...(times ?? [])) + (inputs.length + 2) * (isSteady ? period : period + gap);
   const duration = Math.max(needed, parseDuration(scenario.duration) as Micros);
   return {
-    load: { seed: worldSeed(trial.seed, scenario), inputs, gap },
+    load: { seed: worldSeed(trial.seed, scenario), inputs, gap, ...(times && { times }) },
     scenario: {
       ...scenario,
       duration: `${Math.ceil(duration / SECOND)}s`,

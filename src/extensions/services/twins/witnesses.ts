@@ -12,7 +12,7 @@ import {
   wholeEntries,
 } from "../host/comparison/end-state.ts";
 import { Noise } from "../host/comparison/noise.ts";
-import { InputOrder } from "./input-order.ts";
+import { InputOrder, type Schedule } from "./input-order.ts";
 import { itemsIn, keyOfOrder, sentIn } from "./run-inputs.ts";
 import type { RunTwin, ServiceRun, TwinChanges } from "./service-run.ts";
 import { controlsOf, redelivery } from "./twin-loads.ts";
@@ -118,14 +118,30 @@ export class Witnesses {
     );
   }
 
+  /** True if the controls have changed any field of this place. */
+  hasNoise(place: string): boolean {
+    return [...(this.#varying ?? [])].some((name) => `${name}.`.startsWith(`${place}.`));
+  }
+
+  attemptOnSchedule(
+    actual: readonly Entry[],
+    { inputs, times }: Schedule,
+    allowances: Allowances,
+  ): Attempt {
+    return this.#attempt(actual, inputs, allowances, 0, times);
+  }
+
   #attempt(
     actual: readonly Entry[],
     inputs: readonly Input[],
     allowances: Allowances,
     pause: Micros,
+    times?: readonly Micros[],
   ): Attempt {
     const { result } = this.#trial;
-    const twin = this.twin(inputs, pause);
+    const load = redelivery(result, inputs, pause, times);
+    const twin = times ? this.#run(load) : this.twin(inputs, pause);
+    const canSlowDown = pause === 0 && times === undefined;
     const entries = this.entriesIn(twin);
     const expected = endStateOf(entries);
     const differences = differencesOf(endStateOf(actual), expected);
@@ -148,12 +164,12 @@ export class Witnesses {
       ({ name, place }) => this.#varying?.has(name) === false && !this.#varying.has(place),
     );
     if (stable.length > 0) return { ...outcome(), unexplained: stable };
-    for (const changes of controlsOf(result, redelivery(result, inputs, pause))) {
-      if (outcome().unexplained.length === 0 || (!isInOrder && pause === 0)) return outcome();
+    for (const changes of controlsOf(result, load)) {
+      if (outcome().unexplained.length === 0 || (!isInOrder && canSlowDown)) return outcome();
       const control = this.#run(changes);
       isInOrder &&= new InputOrder(control).isAsSent;
       // Whatever depends on the order would look like noise.
-      if (!isInOrder && pause === 0) return outcome();
+      if (!isInOrder && canSlowDown) return outcome();
       noise.add(endStateOf(this.entriesIn(control)), changes.advancesSequences === true);
     }
     this.#varying ??= noise.fields;

@@ -62,6 +62,47 @@ export function hasOnlyGrown({ actual, expected }: Difference): boolean {
   );
 }
 
+/** True if all twins agree on a field's values, whichever input has which, and the trial has others. */
+export function differsFromAll(
+  difference: Difference,
+  trial: EndState,
+  twins: readonly EndState[],
+): boolean {
+  const allValues = (state: EndState): string[] =>
+    [...(state.get(difference.name)?.values.values() ?? [])].flat().sort();
+  const [usual = [], ...others] = twins.map(allValues);
+  if (others.some((values) => JSON.stringify(values) !== JSON.stringify(usual))) return false;
+  const own = allValues(trial);
+  const extra = without(own, usual).filter(
+    (value) => !mayRepeat(difference) || !usual.includes(value),
+  );
+  return without(usual, own).length + extra.length > 0;
+}
+
+/** It is rounded, so that the order of the additions does not change it. */
+function sumOf(values: readonly string[]): number {
+  return Number(values.reduce((sum, value) => sum + Number(value), 0).toPrecision(12));
+}
+
+/** True if the trial may have spread the same inputs over other shared entries. */
+export function mayBeRegrouped({ owner, actual, expected }: Difference): boolean {
+  return (
+    owner === SHARED && (actual.length !== expected.length || sumOf(actual) === sumOf(expected))
+  );
+}
+
+/** True if twins whose inputs came at different times agree on a field, or on a sum that the trial lacks. */
+export function differsAtAnyPace(
+  { name, owner }: Difference,
+  trial: EndState,
+  twins: readonly EndState[],
+): boolean {
+  const valuesIn = (state: EndState): string[] => state.get(name)?.values.get(owner) ?? [];
+  if (new Set(twins.map((twin) => JSON.stringify(valuesIn(twin)))).size === 1) return true;
+  const sums = new Set(twins.map((twin) => sumOf(valuesIn(twin))));
+  return sums.size === 1 && !sums.has(sumOf(valuesIn(trial)));
+}
+
 /** The name that users see, and write in `compare.ignore`. */
 export function labelOf({ name }: Pick<Difference, "name">): string {
   return name.replace(/^table /, "");

@@ -114,6 +114,7 @@ export function entriesOf(
     const owner = named.length === 1 ? (named[0]?.ids[0] as string) : SHARED;
     const fields = [...(item.fields ?? []), ...referencesIn(item, tables, named)]
       .filter(([path]) => kind !== "call" || !/^(headers|response)\b/.test(path))
+      .concat(item.headers ?? [])
       .map(([path, text]) => [generalized(path), comparable(text)] as const);
     return { kind, place, owner, fields, address: addressOf(item, owner, compacted) };
   });

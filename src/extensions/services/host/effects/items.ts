@@ -1,14 +1,16 @@
 /** Turns requests, records, rows, outgoing calls and output into items of one shape, and finds their IDs. */
 
 import type { EffectRules } from "../../../../scenario/applications/effects-schema.ts";
+import { isCredentialName } from "../../../../scenario/applications/secret-references.ts";
 import type { OutsideCall } from "../../../../trial/applications/records.ts";
 import { orElse } from "../../../../util/or-else.ts";
 import { checkedCall } from "../checked-traffic.ts";
 import type { RequestsSent } from "../neighbors/http-load.ts";
 import type { KeyWrite, Row, StoredKey } from "../neighbors/service-host.ts";
+import type { HeaderList, HeadersAt } from "../record-headers.ts";
 import type { RecordsByTopic } from "../topic-records.ts";
 import { parseExactly } from "./exact-json.ts";
-import { accumulatedKeys, placeOfKey, placeOfWrite } from "./key-writes.ts";
+import { accumulatedKeys, expiringKeys, placeOfKey, placeOfWrite } from "./key-writes.ts";
 import { EffectNames } from "./names.ts";
 import type { Printed } from "./printed.ts";
 
@@ -32,6 +34,8 @@ export interface Item {
   readonly text: string;
   /** The path and text of each of its values. */
   readonly fields?: readonly (readonly [string, string])[];
+  /** For a record or a call: the path and text of each header that a twin must match. */
+  readonly headers?: readonly (readonly [string, string])[];
   /** Virtual time in microseconds. A row has none. */
   readonly at: number | null;
   /** For a request: its final status, or null if there was no response. */
@@ -53,6 +57,7 @@ export interface Evidence {
   readonly requests: readonly RequestsSent[];
   readonly calls: readonly OutsideCall[];
   readonly records: RecordsByTopic;
+  readonly headersAt?: HeadersAt;
   readonly rows: readonly Row[];
   readonly keyWrites: readonly KeyWrite[];
   readonly output: readonly Printed[];
@@ -75,6 +80,9 @@ const UUID_AS_BYTES = /^([0-9a-f]{8})([0-9a-f]{4})([0-9a-f]{4})([0-9a-f]{4})([0-
 const SHORTEST_RANDOM_WORD = 16;
 const UNFINISHED = /pending|new|created|init|ing$|progress|started|placed|received|open|^0$/i;
 const IDEMPOTENCY = /idempoten|dedup|(paypal|repeatability)-request-id/i;
+/** These describe the connection or the framing of the body. */
+export const HTTP_TRANSPORT =
+  /^(connection|keep-alive|upgrade|http2-settings|transfer-encoding|content-length)$/i;
 const LABEL = /(type|kind|status|state|event|event_?name|action|result|outcome)$/i;
 
 /** The parts of a text that are random enough to identify something. */
@@ -207,6 +215,28 @@ function ownerOfRecords(
   return words.find((word) => known.has(entityOf(word))) ?? only;
 }
 
+/** A difference is shown with its values, so credentials stay out. An idempotency key may be any text. */
+function comparedHeaders(headers: HeaderList): (readonly [string, string])[] {
+  return headers
+    .filter(([name]) => !isCredentialName(name) && !IDEMPOTENCY.test(name))
+    .flatMap(([name, value]) => [...leaves(value, `headers.${name}`)]);
+}
+
+/** HTTP clients number their retries in headers, so a twin must match those of the first attempt. */
+function itemsOfCalls(calls: readonly OutsideCall[], names: EffectNames): Item[] {
+  const failed = new Map<string, OutsideCall>();
+  return calls.flatMap((call) => {
+    const request = `${call.method} ${call.url} ${call.body}`;
+    const first = failed.get(request) ?? call;
+    if (call.status >= 400) failed.set(request, first);
+    else failed.delete(request);
+    if (call.status >= 400 || call.method === "GET") return [];
+    const sent = Object.entries(checkedCall(first, names.secrets).headers);
+    const headers = comparedHeaders(sent.filter(([name]) => !HTTP_TRANSPORT.test(name)));
+    return { ...itemOfCall(call, names), headers };
+  });
+}
+
 function itemOfCall(call: OutsideCall, names: EffectNames): Item {
   const { secrets } = names;
   const { method, url: spelled, headers, body, answer: response, at } = checkedCall(call, secrets);
@@ -227,7 +257,11 @@ export function itemsOfKeys(
 ): Item[] {
   // A stale copy is repaired when it expires, but a total is no copy.
   const totals = accumulatedKeys(writes, names);
-  return keys.map(({ key, expires, value }) => ({
+  const stored = new Set(keys.map(({ key }) => key));
+  const expired = [...expiringKeys(writes, names)]
+    .filter((key) => !stored.has(key))
+    .map((key) => ({ key, expires: true, value: null }));
+  return [...keys, ...expired].map(({ key, expires, value }) => ({
     kind: "value",
     place: placeOfKey(key, names),
     at: null,
@@ -296,6 +330,7 @@ export function itemsOf(evidence: Evidence): Item[] {
         ...content,
         ids,
         labels,
+        headers: comparedHeaders(evidence.headersAt?.(position) ?? []),
       });
     }
   }
@@ -307,9 +342,7 @@ export function itemsOf(evidence: Evidence): Item[] {
       items.push({ kind: "update", place, at: null, ids: new Map(), text: content.text });
     }
   }
-  for (const call of calls) {
-    if (call.status < 400 && call.method !== "GET") items.push(itemOfCall(call, names));
-  }
+  for (const item of itemsOfCalls(calls, names)) items.push(item);
   for (const write of keyWrites) {
     const place = placeOfWrite(write, names);
     // Its IDs are found in its text, because the order of a command's arguments may vary.

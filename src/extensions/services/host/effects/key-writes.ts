@@ -4,6 +4,7 @@ import type { EffectNames } from "./names.ts";
 
 /** These clean up, and store nothing. */
 const REMOVES = /DEL$|^UNLINK$|EXPIRE|^PERSIST$|REM|POP|TRIM$|^FLUSH|^XACK$/;
+const EXPIRES = /^(P?EXPIRE|P?SETEX|SET .*\b[EP]X)/i;
 const SCRIPT = /^(EVAL|FCALL)/;
 /** Repeating these changes the data again. */
 const ACCUMULATES = /^Redis (H?INCR|DECR|ZINCR|[LR]PUSH|APPEND|XADD)/;
@@ -34,6 +35,15 @@ export function accumulatedKeys(writes: readonly KeyWrite[], names: EffectNames)
   return new Set(
     writes.flatMap(({ command: [name = "", key = ""] }) =>
       accumulates(`Redis ${name.toUpperCase()}`) ? names.secrets.traffic.restore(key) : [],
+    ),
+  );
+}
+
+/** The keys that commands have given a time to live. */
+export function expiringKeys(writes: readonly KeyWrite[], names: EffectNames): Set<string> {
+  return new Set(
+    writes.flatMap(({ command: [name = "", key = "", , ...options] }) =>
+      EXPIRES.test([name, ...options].join(" ")) ? names.secrets.traffic.restore(key) : [],
     ),
   );
 }
