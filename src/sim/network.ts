@@ -51,6 +51,8 @@ export class Network implements EndpointNetwork {
   zones: { of(node: number): string | null; readonly latency: number } | null = null;
   /** Set it before the first connection opens. */
   tcp: TcpTimers = tcpTimers();
+  /** Clients divide their fixed pauses between attempts to connect by this. */
+  reconnectSpeedup = 1;
   /** Repeats the packet loss of release 0.1.0, whose retransmissions kept the rate of the first attempt. */
   hasFormerLoss = false;
   /** The number of messages that packet loss has delayed. */

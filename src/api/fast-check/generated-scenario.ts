@@ -69,12 +69,14 @@ interface TextOptions {
   readonly clients?: string | undefined;
   /** True to shorten TCP's timers along with the other timeouts. */
   readonly scaleTcp?: boolean;
+  /** True to shorten the pauses of ZooKeeper's clients too. */
+  readonly scaleReconnects?: boolean;
 }
 
 /** Throws if a part is malformed or a setting is unknown. */
 export function scenarioTextOf(
   trial: GeneratedTrial,
-  { clients, scaleTcp }: TextOptions = {},
+  { clients, scaleTcp, scaleReconnects }: TextOptions = {},
 ): string {
   checkParts(trial);
   const { cluster, settings, workload, faults, actions } = trial;
@@ -86,6 +88,7 @@ export function scenarioTextOf(
     ...(clients !== undefined && { clients }),
     timeouts: timeoutsOf(cluster),
     ...(scaleTcp && { scaleTcp }),
+    ...(scaleReconnects && mode !== "kraft" && { scaleReconnects }),
     cluster: { brokers, zookeeper: quorum },
     topics: brokers === 0 ? [] : [{ name: "orders", partitions, replicationFactor }],
     ...workload,

@@ -52,3 +52,25 @@ test.each(["zookeeper", "kraft"])(
     expect(shareOf("retransmission")).toBeGreaterThanOrEqual(0.3);
   },
 );
+
+test.each(["kill", "power-off", "pause"])("a session that a long %s expires is counted", (kind) => {
+  const statistics = new TrialStatistics();
+  const faults = [{ [kind]: "b2", at: "1s", for: "5s" }];
+  const property = trialProperty({ faults }, () => true, { statistics });
+  fc.assert(property, { seed: 1, numRuns: 6 });
+  expect(statistics.counts.get("expired session")).toBe(6);
+});
+
+test("shortened sessions survive the death of one ZooKeeper server, as Kafka's own do", () => {
+  const statistics = new TrialStatistics();
+  const parts = {
+    cluster: clusters({ mode: "zookeeper", partitions: 1 }),
+    workload: { duration: "6s", producers: [{ rate: 1 }], consumers: [] },
+    faults: faultPlans({ kinds: ["kill"], targets: ["zk-leader", "any(zookeeper)"], maxFaults: 1 }),
+  };
+  fc.assert(
+    trialProperty(parts, () => true, { statistics }),
+    { seed: 1, numRuns: 100 },
+  );
+  expect(statistics.counts.get("expired session") ?? 0).toBe(0);
+});

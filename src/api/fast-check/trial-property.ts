@@ -360,7 +360,11 @@ class Runner {
 
   #run(generated: GeneratedTrial, timing?: Timing): Run {
     const { real, clients, variant = null } = this.#options;
-    const text = scenarioTextOf(withImpliedSettings(generated), { clients, scaleTcp: true });
+    const text = scenarioTextOf(withImpliedSettings(generated), {
+      clients,
+      scaleTcp: true,
+      scaleReconnects: !real,
+    });
     const { extensions } = this.#host;
     const overrides = real ? realKafkaOverrides(generated.settings) : [];
     const { trialFor } = prepareText(text, "generated scenario", {

@@ -281,7 +281,8 @@ export class ZooKeeperSession implements ZooKeeperClient, ConnectionHandler<Clie
       this.#end("closed");
       return;
     }
-    this.#reconnectTimer.set(this.#context.random.below(RECONNECT_PAUSE));
+    const { random, network } = this.#context;
+    this.#reconnectTimer.set(Math.floor(random.below(RECONNECT_PAUSE) / network.reconnectSpeedup));
     if (connected) this.#stateChanged();
   }
 

@@ -181,6 +181,11 @@ function build(wrap: Wrap, forFile: boolean) {
         .describe(
           "Shortens TCP's retransmission timers in proportion to `timeouts`. Without it, they keep Linux's lengths, so a little packet loss can end a shortened session",
         ),
+      scaleReconnects: wrap(z.boolean())
+        .optional()
+        .describe(
+          "Shortens the pause before a ZooKeeper client of the model reconnects, in proportion to `timeouts`. Without it, the pause takes up to a second, so the failure of one server can end a shortened session",
+        ),
       mode: wrap(z.enum(CONTROL_PLANES))
         .optional()
         .describe(

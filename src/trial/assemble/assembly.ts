@@ -138,8 +138,9 @@ export class Assembly {
     this.roles = roles;
     placeInZones(world, scenario);
     world.network.hasFormerLoss = scenario.cluster.formerPacketLoss === true;
-    if (scenario.scaleTcp)
-      world.network.tcp = tcpTimers(scaleOf("default") / scaleOf(scenario.timeouts));
+    const speedup = scaleOf("default") / scaleOf(scenario.timeouts);
+    if (scenario.scaleTcp) world.network.tcp = tcpTimers(speedup);
+    if (scenario.scaleReconnects) world.network.reconnectSpeedup = speedup;
     this.watch = new ClusterWatch(world, view);
     this.deletions = new Deletions(world.observers, invariants?.shadow ?? null);
     this.goals = invariants === null ? null : new GoalTracker(world.observers, invariants.shadow);

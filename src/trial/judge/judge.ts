@@ -35,7 +35,7 @@ import { type HistoryFindings, historyFindings } from "./history-findings.ts";
 import { UNREACHED, whyUnreached } from "./overlap-proof.ts";
 import { type Damage, RecordAccount } from "./record-account.ts";
 import { statusOf } from "./status-rules.ts";
-import { warningsOf } from "./warnings.ts";
+import { unscaledReconnects, warningsOf } from "./warnings.ts";
 
 const NOT_LEARNED =
   'effects: learn needs the "trial" command, or expectTrial from "kafka-trial/testing"';
@@ -340,6 +340,7 @@ export class Judge {
     const notes = [cluster, ...this.#contributions].flatMap((source) => source.notes ?? []);
     notes.unshift(...unusedFeatureLevels(options.scenario, cluster.real));
     if (cluster.real === undefined) notes.unshift(...imitatedRelease(options.scenario));
+    else notes.unshift(...unscaledReconnects(options.scenario));
     const ran = {
       plan: parts.injector.recorded(),
       phases: parts.phases,

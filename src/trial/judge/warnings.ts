@@ -84,6 +84,13 @@ function exaggeratedLoss({ scenario, drawn }: ResolvedScenario): string[] {
   ];
 }
 
+/** For trials on real Kafka. */
+export function unscaledReconnects({ scenario }: ResolvedScenario): string[] {
+  const { scaleReconnects, timeouts, cluster } = scenario;
+  if (!scaleReconnects || timeouts === "default" || cluster.controllers !== undefined) return [];
+  return ["scaleReconnects has no effect on real ZooKeeper clients, whose pause is fixed"];
+}
+
 function isGenerated(drawn: ResolvedScenario["drawn"], list: "faults" | "admin"): boolean {
   return drawn.some(({ path }) =>
     [list, "maintenance", "focus", "situation", "cell"].includes(path),

@@ -21,7 +21,7 @@ export function watchReach({
   world,
   view,
   phases,
-  scenario,
+  options,
 }: Trial): (result: TrialResult) => Reach {
   const counts = new Map<ReachedEvent, number>();
   const note = (event: ReachedEvent, count = 1): void => {
@@ -39,10 +39,9 @@ export function watchReach({
   observers.on("QuorumRoleChanged", ({ role }) => {
     if (role === "leader") note("quorum election");
   });
-  observers.on("BrokerSessionExpired", () => note("expired session"));
-  observers.on("ZkSessionExpiring", () => {
-    if (scenario.cluster.brokers === 0) note("expired session");
-  });
+  // A killed broker never learns of an expiry, and real ZooKeeper servers do not report one.
+  const expiry = options.cluster === undefined ? "ZkSessionExpiring" : "BrokerSessionExpired";
+  observers.on(expiry, () => note("expired session"));
   observers.on("BrokerFenced", ({ reason }) => {
     if (reason === "session") note("expired session");
   });
