@@ -25,6 +25,9 @@ const PRICES = {
   latency: (outcome: Outcome): number => outcome.latency.p50,
 };
 
+/** With fewer, as in a shrunk trial, the median latency is that of the sends that met the fault. */
+const FEWEST_SENDS = 20;
+
 /** A measure that was worse in every timing with the change than in any without it, with both medians. */
 export interface Price {
   readonly measure: keyof typeof PRICES;
@@ -151,7 +154,11 @@ async function tryChanges(
 }
 
 function pricesOf(without: readonly TwinResult[], changed: readonly TwinResult[]): Price[] {
+  const hasMedian = [...without, ...changed].every(
+    ({ outcome }) => outcome.acknowledged >= FEWEST_SENDS,
+  );
   return (Object.keys(PRICES) as Price["measure"][]).flatMap((measure) => {
+    if (measure === "latency" && !hasMedian) return [];
     const sorted = (results: readonly TwinResult[]): number[] =>
       results.map(({ outcome }) => PRICES[measure](outcome)).sort((a, b) => a - b);
     const [old, fresh] = [sorted(without), sorted(changed)];
