@@ -35,6 +35,8 @@ export interface Patience {
   readonly commit: Micros;
   /** Until a dead leader is replaced. */
   readonly election: Micros;
+  /** A broker that is silent for less than this keeps its session and its place in the ISR. */
+  readonly grace: Micros;
   /** Until a ZooKeeper follower abandons a silent leader. */
   readonly silence: Micros;
   /** KRaft: until a quorum leader without contact to a majority resigns. */

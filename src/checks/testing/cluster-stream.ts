@@ -73,6 +73,7 @@ export class ClusterStream {
         joining: 8 * SECOND,
         commit: 10 * SECOND,
         election: 5 * SECOND,
+        grace: SECOND,
         silence: 2 * SECOND,
         contact: 3 * SECOND,
         linger: 0,

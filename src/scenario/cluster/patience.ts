@@ -20,6 +20,8 @@ export function patienceOf(scenario: Scenario, brokers: readonly BrokerConfig[])
   const kept = slowest("broker.session.timeout.ms");
   const isKRaft = (scenario.cluster.controllers ?? 0) > 0;
   const session = isKRaft ? kept : Math.max(asked, minSessionTimeoutTicks * tick);
+  // A ZooKeeper client sends three pings in each session timeout.
+  const heartbeat = isKRaft ? slowest("broker.heartbeat.interval.ms") : session / 3;
   const quorumFetch = slowest("controller.quorum.fetch.timeout.ms");
   return {
     checkpoint: slowest("replica.high.watermark.checkpoint.interval.ms"),
@@ -27,6 +29,7 @@ export function patienceOf(scenario: Scenario, brokers: readonly BrokerConfig[])
     commit: 1.5 * slowest("replica.lag.time.max.ms") + 2 * session + SECOND,
     // Sessions expire on tick boundaries.
     election: 2 * session + 3 * tick + SECOND,
+    grace: Math.min(session - heartbeat, slowest("replica.lag.time.max.ms")),
     contact: 1.5 * quorumFetch,
     linger: slowest("controller.quorum.append.linger.ms"),
     heartbeat: slowest("broker.heartbeat.interval.ms"),

@@ -33,7 +33,7 @@ export function findingsOf(result: FindingsInput, required: Requirements = {}): 
   ];
 }
 
-/** Returns the finding that fails the run, if it is about another harm than the trial's own headline. */
+/** Returns the finding that fails the run, if the trial's own headline or cause is about another harm. */
 export function promotedFinding(
   result: FindingsInput,
   required: Requirements,
@@ -41,7 +41,14 @@ export function promotedFinding(
   const [first] = findingsOf(result, required);
   if (first?.harm === undefined || first.harm === "loss" || result.violations.length > 0)
     return undefined;
-  return first.harm === findingsOf(result)[0]?.harm ? undefined : first;
+  const own = findingsOf(result);
+  if (first.harm !== own[0]?.harm) return first;
+  const cause = mainWaivedFinding(result)?.waiver;
+  const isCauseOfAnother =
+    cause !== undefined &&
+    cause !== first.waived?.waiver &&
+    own.some(({ harm, waived }) => harm !== undefined && waived?.waiver === cause);
+  return first.kind !== "harm" && isCauseOfAnother ? first : undefined;
 }
 
 /** Presents a violation or a waived finding. */

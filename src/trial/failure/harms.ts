@@ -4,7 +4,7 @@ import { formatTime } from "../../sim/index.ts";
 import { plural } from "../../util/numbers.ts";
 import type { Outage, Outcome } from "../outcome/outcome.ts";
 import type { TrialResult } from "../result.ts";
-import { briefly, formatStuckState } from "../summary/format-outcome.ts";
+import { briefly, formatStuckState, NOT_READ_BACK } from "../summary/format-outcome.ts";
 import type { HarmName } from "./harm-names.ts";
 
 export type HarmInput = Pick<TrialResult, "outcome" | "followed" | "znodes">;
@@ -25,9 +25,10 @@ export const HARMS: { readonly [Name in HarmName]: Harm } = {
     description: "Every acknowledged record can be read at the end.",
     occurs: "at least one acknowledged record is lost",
     fields: ["lost", "unreadable"],
-    observe({ outcome: { lost, unreadable }, znodes }) {
+    observe({ outcome: { lost, unreadable, isReadBackSkipped }, znodes }) {
       if (lost > 0) return `${plural(lost, "acknowledged record")} lost`;
       if (znodes?.lost || znodes?.unreadable) return formatZnodeWrites(znodes);
+      if (isReadBackSkipped) return records(unreadable, 0, NOT_READ_BACK);
       return records(unreadable, 0, "acknowledged but unreadable at the end");
     },
   },

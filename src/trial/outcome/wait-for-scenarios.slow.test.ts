@@ -1,4 +1,5 @@
 /** Tests the wait-for chains, lags and counts of outages whose real cause is known. */
+import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
@@ -69,7 +70,7 @@ faults: [{ ${kind}: b1, type: Produce.request, by: 6s, at: 6s, for: 8s }]`);
 ${ORDERS}
 producers: [{ rate: 2 }]
 faults: [{ ${kind}: b1, at: 2s, for: 26s }]`);
-      expect(outage).toMatch(/the leader b1. It still waited after the election around/);
+      expect(outage).toMatch(/the leader b1. It still waited after b1 was deposed around/);
     },
   );
 
@@ -143,6 +144,53 @@ faults: [{ ${fault}, at: 2s, for: 45s }, { kill: b2, at: 6s, for: 5s }]`);
       `${root}. The producer waited for the leader b1. b1 waited for b2 in the ISR. b2 could not register again or be removed`,
     );
   });
+
+  test("blames a lost quorum only if the outage is shorter without it", () => {
+    const cases = fc.record({
+      mode: fc.constantFrom("zookeeper", "controllers"),
+      fault: fc.constantFrom(
+        "pause: b1",
+        "pause: b3",
+        "partition: b2, peers: brokers",
+        "partition: b1",
+      ),
+      seconds: fc.constantFrom(3, 5, 50),
+    });
+    const property = fc.property(cases, ({ mode, fault, seconds }) => {
+      const [alone, both] = ["", `, { kill: majority(${mode}), at: 4s, for: 55s }`].map((quorum) =>
+        trial(`duration: 60s
+cluster: { ${mode}: 3 }
+${ORDERS}
+producers: [{ rate: 2 }]
+faults: [{ ${fault}, at: 5s, for: ${seconds}s }${quorum}]`),
+      );
+      const added = both.result.outcome.longestOutage - alone.result.outcome.longestOutage;
+      if (added < 1e6) expect(both.outage).not.toContain("no quorum");
+      else if (fault.startsWith("pause")) expect(both.outage).toContain("no quorum");
+    });
+    fc.assert(property, { seed: 1, numRuns: 16 });
+  });
+
+  test.each([1500, 4000])("counts each of the outages that linger.ms=%i causes in a row", (ms) => {
+    const { result, screen } = trial(`duration: 20s
+${ORDERS}
+producers: [{ rate: 4, config: { linger.ms: ${ms} } }]
+consumers: []`);
+    expect(screen).toContain(`${result.outcome.outages.length - 1} other outages`);
+  });
+
+  test.each([1, 5])(
+    "calls no record unreadable without a read, after %i servers were wiped",
+    (count) => {
+      const { result } = trial(`timeouts: fast
+duration: 4s
+cluster: { zookeeper: ${count} }
+${ORDERS}
+producers: [{ rate: 2 }]
+faults: [{ wipe-disk: zookeeper, at: 2s, for: 1s }]`);
+      expect(brokenBy({ of: "loss" }, result)).toMatch(/records not checked/);
+    },
+  );
 
   test("does not blame a faulty node that the partition does not depend on", () => {
     const { result } = trial(`timeouts: fast

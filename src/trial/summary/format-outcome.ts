@@ -78,6 +78,8 @@ export function formatStuck(stuck: StuckClient): string {
   return `${formatStuckState(stuck)}: ${formatCause({ error, reason: reason ?? "cause unknown" })}`;
 }
 
+export const NOT_READ_BACK = "not checked because no final read was tried";
+
 const DAMAGE = {
   unreadable: "unreadable at the end",
   duplicated: "duplicated",
@@ -99,7 +101,7 @@ export function damagePhrases(
     .filter((kind) => counts[kind] > 0)
     .map((kind) =>
       kind === "unreadable" && counts.isReadBackSkipped
-        ? `${amount(counts[kind])} not checked because no final read was tried`
+        ? `${amount(counts[kind])} ${NOT_READ_BACK}`
         : `${amount(counts[kind])} ${DAMAGE[kind]}${suffixOf(kind)}`,
     );
   const lockedOut = (counts.lockedOut ?? []).slice(0, 1).map(({ group, reason }) => {
@@ -154,7 +156,10 @@ export function groupedOutages({ outages }: Pick<Outcome, "outages">): OutageGro
     const { of, causes, from, to } = outage;
     const key = `${of} ${causes.map(({ error, reason }) => `${error} ${reason}`).join("; ")}`;
     const known = groups.findLast((group) => group.key === key && group.end >= from);
-    if (known === undefined) groups.push({ key, members: [outage], end: to });
+    const isRepeated = known?.members.some(
+      ({ client, partition }) => client === outage.client && partition === outage.partition,
+    );
+    if (known === undefined || isRepeated) groups.push({ key, members: [outage], end: to });
     else {
       known.members.push(outage);
       known.end = Math.max(known.end, to);
@@ -276,13 +281,13 @@ function byRoot(causes: Outage["causes"]): Cause[] {
   });
 }
 
-/** A chain that names the leader would be false for the time after an election. */
+/** A chain that names the leader would be false for the time after its term. */
 function replacementIn(run: readonly Cause[], told: Cause): string {
   const later = run.find(
     ({ from, waits }) => from > told.from && waits?.[0]?.on === "former-leader",
   );
   if (later === undefined || told.waits?.[0]?.on !== "leader") return "";
-  return `it still waited after the election around ${formatTime(later.from)}`;
+  return `it still waited after ${told.waits[0].nodes.join(", ")} was deposed around ${formatTime(later.from)}`;
 }
 
 export function formatCause({ error, reason }: Pick<Outage["causes"][number], "error" | "reason">) {

@@ -111,13 +111,16 @@ export function summarize(
     { label: "Your variant", lines: variantLines(result.variantReport, verbose) },
     ...serverLogRows(result, verbose),
     { label: LABEL.warning, lines: [...notCountedLines(result), ...result.warnings, ...untested] },
+    { label: "Cause", lines: isAboutRetry(about) ? duplicateLines(result, limits) : [] },
     ...causeRows(result, limits, isTold, about),
     { label: "Lost", lines: isTold ? [] : lostLines(result, limits) },
     { label: "Stuck", lines: stuck.slice(0, limits.names), brief: stuck.slice(0, 1) },
     { label: "Also damaged", lines: otherDamageLines(result) },
     ...guaranteeRows(result, verbose),
     { label: "No effect", lines: idleFaultLines(result) },
-    ...(showsEffects ? [...effectRows(result, limits), outageRow(result, limits, about)] : []),
+    ...(showsEffects
+      ? [...effectRows(result, limits, about), outageRow(result, limits, about)]
+      : []),
     { label: "Steps", lines: stepLines(result.steps) },
     { label: "Runbook", lines: runbookLines(result.runbook) },
     { label: "Limits", lines: showsEffects ? notRehearsedLines(result.runbook) : [] },
@@ -352,7 +355,16 @@ function duplicateLines(
     });
 }
 
-function effectRows(result: SummaryInput, limits: Limits): SummaryRow[] {
+/** True if the run fails for a duplicate that no check has reported. */
+function isAboutRetry(about: TrialFinding | undefined): boolean {
+  return about?.harm === "duplicate" && about.waived === undefined;
+}
+
+function effectRows(
+  result: SummaryInput,
+  limits: Limits,
+  about: TrialFinding | undefined,
+): SummaryRow[] {
   const { outcome, streams, transfers, groups = [] } = result;
   const { backlogs = [] } = outcome;
   const largest = (episodes: readonly Episode[]): string[] =>
@@ -378,7 +390,7 @@ function effectRows(result: SummaryInput, limits: Limits): SummaryRow[] {
           ? []
           : [formatTransferAccount(transfers), ...transferCauses(transfers)],
     },
-    { label: "Duplicated", lines: duplicateLines(result, limits) },
+    { label: "Duplicated", lines: isAboutRetry(about) ? [] : duplicateLines(result, limits) },
     { label: "Reprocessed", lines: largest(groups.flatMap(({ repeats }) => repeats)) },
     {
       label: "Skipped",

@@ -97,6 +97,14 @@ function unregistration(state: PastState, broker: string, lostAt: Micros | null)
   };
 }
 
+/** True if a running broker was hindered so briefly that no controller would have removed it. */
+export function isWaitedOut({ recorded }: PastState, root: RootCause | null): boolean {
+  const faults = (root?.faults ?? []).flatMap(({ index }) => recorded.faults[index] ?? []);
+  if (faults.length === 0 || (root?.kind !== "paused" && root?.kind !== "network")) return false;
+  const from = Math.min(...faults.map(({ at }) => at));
+  return faults.every(({ end }) => (end ?? Infinity) - from < recorded.facts.patience.grace);
+}
+
 /** Extends a chain to `obstacle`, if that keeps the control plane from working around the chain's fault. */
 export function unlessStuck(
   chain: WaitChain,
@@ -121,7 +129,7 @@ export function unlessStuck(
 /** Extends the chain of a leader that has stopped to whatever delays its replacement. */
 export function unreplaced(state: PastState, leader: string, chain: WaitChain): WaitChain {
   const { watch } = state.recorded;
-  const quorum = state.quorumFault();
+  const quorum = isWaitedOut(state, chain.root) ? null : state.quorumFault();
   const endAt = ({ delay: _delay, ...obstacle }: RootCause, description: string): WaitChain => ({
     waits: [
       ...chain.waits,

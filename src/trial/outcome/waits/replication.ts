@@ -7,7 +7,7 @@ import { topicOfKey } from "../../judge/topic-incarnations.ts";
 import { NOTICED_WITHIN, type PastState } from "../past-state.ts";
 import { inForce, isWeak, joinRoots, type RootCause } from "../root-causes.ts";
 import { firstExplained, rootOnly, through, type WaitChain, wait } from "../wait-for.ts";
-import { controlFault, outOfTouch, unlessStuck } from "./control-plane.ts";
+import { controlFault, isWaitedOut, outOfTouch, unlessStuck } from "./control-plane.ts";
 import { handover } from "./leadership.ts";
 
 /** A follower that fetches within this time has got over any fault that has ended. */
@@ -37,6 +37,7 @@ export function uncommitted(state: PastState, partition: string): WaitChain | nu
     const { nodes, root } = hinderedFollowers(since, partition, ids);
     if (root === null || (root.isOver && stall.to - stall.since < BACKS_OFF_FROM)) return null;
     const chain = { root, waits: [wait("isr", nodes, `waited for ${nodes.join(", ")} in ${isr}`)] };
+    if (isWaitedOut(state, root)) return chain;
     const hasRestarted = root.kind === "down" && root.isOver === true;
     const stuck = `could not ${hasRestarted ? "register again or " : ""}be removed`;
     return unlessStuck(chain, since.quorumFault(), stuck);
