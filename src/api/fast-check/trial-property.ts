@@ -42,6 +42,7 @@ import {
 import { realKafkaOverrides, withImpliedSettings } from "./implied-settings.ts";
 import { ownChecksOf } from "./invariants.ts";
 import { checkOptions, isPass } from "./options.ts";
+import { originOf } from "./origins.ts";
 import { ownPartsOf } from "./own-parts.ts";
 import { harmReadBy } from "./predicate-reads.ts";
 import { PropertyWarnings } from "./property-warnings.ts";
@@ -360,10 +361,12 @@ class Runner {
 
   #run(generated: GeneratedTrial, timing?: Timing): Run {
     const { real, clients, variant = null } = this.#options;
+    // Dense faults are short, and rely on slow reconnects to end sessions.
+    const isDense = generated.faults.some((fault) => originOf(fault)?.dense);
     const text = scenarioTextOf(withImpliedSettings(generated), {
       clients,
       scaleTcp: true,
-      scaleReconnects: !real,
+      scaleReconnects: !real && !isDense,
     });
     const { extensions } = this.#host;
     const overrides = real ? realKafkaOverrides(generated.settings) : [];
