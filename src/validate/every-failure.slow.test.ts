@@ -270,7 +270,8 @@ test.each(["duplicate", "failed-send", "outage", "lag"])(
     expect(run.outcome.lost, run.screen).toBeGreaterThan(0);
     for (const { screen } of [run, await trial("replay", "both.json")]) {
       expect(screen).toMatch(new RegExp(`^FAILED.* Waived .* Story .*${Object.keys(fault)[0]}`));
-      expect(screen).not.toContain(" Cause ");
+      const causes = screen.match(/(?<= Cause )[\w-]+/g) ?? [];
+      expect(causes).toEqual(harm === "duplicate" ? ["sent-again"] : []);
     }
   },
 );
