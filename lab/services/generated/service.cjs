@@ -2,7 +2,9 @@
 const { Kafka } = require("kafkajs");
 const redis = require("./redis.cjs");
 
-const { state, write, marker, errors, output, header, bookkeeping } = JSON.parse(process.env.CHOICES);
+const { state, write, marker, errors, output, header, bookkeeping } = JSON.parse(
+  process.env.CHOICES,
+);
 const STOCK = 14;
 const kafka = new Kafka({ brokers: ["b1:9092"], logLevel: 0 });
 const consumer = kafka.consumer({ groupId: "shop", sessionTimeout: 12_000 });
@@ -63,7 +65,8 @@ async function report(id, result) {
   if (output === "call") return post();
   if (output.endsWith("status")) return setStatus(body, headers);
   if (output === "transfer") return call("PUT", `transfers/${id}`, body, headers);
-  if (output === "new-transfer") return call("PUT", `transfers/${crypto.randomUUID()}`, body, headers);
+  if (output === "new-transfer")
+    return call("PUT", `transfers/${crypto.randomUUID()}`, body, headers);
   if (output === "receipt") body.receipt = await post();
   if (output === "lost-receipt") body.receipt = await post().catch(() => post().then(() => "none"));
   const message = { key: id, value: JSON.stringify(body), headers };
