@@ -96,6 +96,16 @@ const MODEL: { readonly [part: string]: readonly string[] } = {
   "src/model/kafka": ["src/model/protocol", "src/model/zookeeper", "src/model/decisions.ts"],
 };
 
+/** The stages of a trial, first to last. `trial.ts` and `assembly.ts` put the first four together. */
+const TRIAL_STAGES: { readonly [stage: string]: readonly string[] } = {
+  running: ["assemble", "applications", "ensemble", "variant", "settle"],
+  counting: ["outcome"],
+  judging: ["judge", "owed"],
+  explaining: ["failure"],
+  wording: ["story", "summary"],
+  repeating: ["trial.ts", "assembly.ts", "explain", "replay", "shrink", "twins"],
+};
+
 const within = (path: string, folder: string) => path === folder || path.startsWith(`${folder}/`);
 const layerOf = (path: string) =>
   LAYERS.findIndex((layer) => layer.some((folder) => within(path, folder)));
@@ -114,6 +124,24 @@ describe("layers", () => {
         const other = layerOf(target);
         if (other < layer || within(target, own as string)) continue;
         wrong.push(`${path} imports ${target}`);
+      }
+    }
+    expect(wrong).toEqual([]);
+  });
+
+  it("a stage of a trial runs only earlier ones, and knows nothing of the wording", () => {
+    const stages = Object.values(TRIAL_STAGES);
+    const stageOf = (path) => stages.findIndex((names) => names.includes(path.split("/")[2]));
+    const wording = stages.indexOf(TRIAL_STAGES["wording"]);
+    const wrong: string[] = [];
+    for (const { path, imports } of PRODUCT.filter(({ path }) => within(path, "src/trial"))) {
+      const stage = stageOf(path);
+      // The other files at the top are shared by all stages.
+      if (stage < 0 && path.split("/").length > 3) wrong.push(`${path} belongs to no stage`);
+      for (const { target, typeOnly } of imports) {
+        if (!within(target, "src/trial") || stageOf(target) <= stage) continue;
+        const isAllowed = typeOnly && (stage < 0 || stageOf(target) !== wording);
+        if (!isAllowed) wrong.push(`${path} imports ${target}`);
       }
     }
     expect(wrong).toEqual([]);

@@ -1,8 +1,8 @@
 /** Runs a trial, and compares its result with the recount and its reasons with the trace. */
 
+import { covered } from "../../src/observe/spans.ts";
 import { APPLICATION } from "../../src/scenario/clients/streams.ts";
 import type { ResolvedScenario, Scenario } from "../../src/scenario/scenario.ts";
-import { covered } from "../../src/trial/outcome/spans.ts";
 import type { TrialResult } from "../../src/trial/result.ts";
 import { Trial } from "../../src/trial/trial.ts";
 import type { Client, RecountInput, Removal } from "./facts.ts";

@@ -18,6 +18,7 @@ import type { WithFormerNames } from "../util/former-names.ts";
 import type { Followed } from "./applications/followed.ts";
 import type { Dependencies, HttpSeen, ServiceEngine } from "./applications/records.ts";
 import type { ApplicationWork } from "./applications/work.ts";
+import type { NarratedEvent, StoryLine, TimelineEvent } from "./events.ts";
 import type { HarmedRecord } from "./failure/harm-names.ts";
 import type { Coverage } from "./judge/coverage.ts";
 import type { DamagedRecords, LostRecords } from "./judge/lost-records.ts";
@@ -26,10 +27,12 @@ import type { StepResult } from "./outcome/rollout-steps.ts";
 import type { FaultEffect } from "./outcome/traffic/fault-effects.ts";
 import type { OutsideInput } from "./outside-clients.ts";
 import type { Status, Verdict } from "./status.ts";
-import type { NarratedEvent, StoryLine, TimelineEvent } from "./story/events.ts";
 import type { VariantReport } from "./variant/report.ts";
 
 export type { NarratedEvent, StoryLine, TimelineEvent, Verdict };
+
+/** The fields of a result that tell its events. */
+export type Narration = Required<Pick<TrialResult, "narrative" | "story" | "timeline">>;
 
 /** A finding as it appears in results. */
 export type ReportedFinding = WithFormerNames<PublicFinding>;

@@ -6,7 +6,8 @@ import { parseScenarioFile } from "../scenario/scenario-file.ts";
 import { CHECK_NAMES } from "./judge/coverage.ts";
 import { lossesOf } from "./judge/losses.ts";
 import { modeNeededBy, OBSERVATION_KINDS } from "./observation-kinds.ts";
-import { briefly, groupedOutages } from "./summary/format-outcome.ts";
+import { briefly } from "./phrases.ts";
+import { groupedOutages } from "./summary/format-outcome.ts";
 import { formatSummary, summarize } from "./summary/summary.ts";
 import { runTrial } from "./trial.ts";
 

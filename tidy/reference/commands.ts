@@ -6,7 +6,7 @@ import { buildProgram } from "../../src/cli/cli.ts";
 import { COMMAND_DETAILS } from "../../src/cli/help/command-details.ts";
 import type { Io } from "../../src/cli/io.ts";
 import { TOOLS } from "../../src/extensions/serve/tools/index.ts";
-import { FAIL_ON_FORMS } from "../../src/trial/outcome/requirements.ts";
+import { FAIL_ON_FORMS } from "../../src/trial/failure/requirements.ts";
 import { code, fenced, link, type Page, pageText, sentence, table } from "./markdown.ts";
 
 const INTRODUCTION = `Run a command as \`npx trial COMMAND\`, and add \`--help\` to see its flags in the terminal, or run \`npx trial help COMMAND\`. An argument in angle brackets is required,

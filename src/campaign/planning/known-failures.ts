@@ -7,7 +7,7 @@ import { appendFileSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { changesOf, type RealKafka } from "../../cluster/backend.ts";
 import type { Override } from "../../scenario/overrides.ts";
-import { conditionsIn, hasDemands } from "../../trial/outcome/requirements.ts";
+import { conditionsIn, hasDemands } from "../../trial/failure/requirements.ts";
 import type { FailureFile } from "../../trial/replay/failure-file.ts";
 import { jsonOf, orElse } from "../../util/or-else.ts";
 

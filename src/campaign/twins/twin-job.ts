@@ -1,9 +1,9 @@
 /** Runs one twin in a worker, and reduces its result to what the experiments read. */
 
 import type { RealKafka } from "../../cluster/backend.ts";
+import { type Demands, unmetDemands } from "../../trial/failure/requirements.ts";
 import { firedFaults } from "../../trial/judge/warnings.ts";
 import type { Outcome } from "../../trial/outcome/outcome.ts";
-import { type Demands, unmetDemands } from "../../trial/outcome/requirements.ts";
 import { type FailureFile, failureFile } from "../../trial/replay/failure-file.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import { headlineOf } from "../../trial/summary/headline.ts";

@@ -6,8 +6,8 @@ import type { Fault } from "../../faults/plan.ts";
 import { APPLICATION_STEPS } from "../../faults/triggers/applications.ts";
 import { watchTrigger } from "../../faults/triggers/index.ts";
 import { MILLISECOND, RandomStream, SECOND } from "../../sim/index.ts";
+import { recordedStartDate } from "../../trial/assemble/recorded-date.ts";
 import type { FailureFile } from "../../trial/replay/failure-file.ts";
-import { recordedStartDate } from "../../trial/replay/recorded-date.ts";
 import { runTrial, type TrialOptions } from "../../trial/trial.ts";
 import type { Twin } from "../../trial/twins/twin.ts";
 

@@ -10,11 +10,11 @@ import { CannotRunKafka } from "../../cluster/errors.ts";
 import { ScenarioError } from "../../scenario/scenario-error.ts";
 import { nameFromFile } from "../../scenario/scenario-name.ts";
 import { warningNote } from "../../scenario/settings/read-settings.ts";
+import { expectedOfEach, unmetDemands } from "../../trial/failure/requirements.ts";
 import { otherTrialOf } from "../../trial/judge/change-coverage.ts";
 import type { Coverage } from "../../trial/judge/coverage.ts";
 import { lossesOf } from "../../trial/judge/losses.ts";
 import type { Outcome } from "../../trial/outcome/outcome.ts";
-import { expectedOfEach, unmetDemands } from "../../trial/outcome/requirements.ts";
 import {
   failureFile,
   formatFailureFile,

@@ -28,7 +28,7 @@ import { CrashResults } from "../../extensions/services/twins/crash-results.ts";
 import { gridOf } from "../../scenario/overlaps/grid.ts";
 import { siteOf } from "../../scenario/overlaps/site.ts";
 import { isFitReal } from "../../scenario/real/fit.ts";
-import { isVacuous } from "../../trial/outcome/requirements.ts";
+import { isVacuous } from "../../trial/failure/requirements.ts";
 import { describeVariant } from "../../trial/variant/names.ts";
 import { type CampaignTrial, campaignTrial } from "../../ui/report/files/campaign-trial.ts";
 import { campaignJson } from "../../ui/report/files/json.ts";

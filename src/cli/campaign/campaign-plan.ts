@@ -43,7 +43,7 @@ import type { ScenarioFile } from "../../scenario/scenario-file.ts";
 import { settingWarnings } from "../../scenario/settings/names/relevance.ts";
 import { type SettingNote, warningNote } from "../../scenario/settings/read-settings.ts";
 import type { ServiceEngine } from "../../trial/applications/records.ts";
-import { untestedConditions } from "../../trial/outcome/requirements.ts";
+import { untestedConditions } from "../../trial/failure/requirements.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import type { Io } from "../io.ts";
 import { generateSeed, readBudget, readVariant } from "../options.ts";

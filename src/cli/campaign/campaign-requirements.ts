@@ -10,7 +10,7 @@ import { causeName } from "../../checks/waivers/outside.ts";
 import { isUnder } from "../../checks/waivers/table.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import type { Expected } from "../../scenario/scenario.ts";
-import { expectedOfEach, unmetDemands } from "../../trial/outcome/requirements.ts";
+import { expectedOfEach, unmetDemands } from "../../trial/failure/requirements.ts";
 import type { Verdict } from "../../trial/result.ts";
 import { isVariantPath } from "../../trial/variant/names.ts";
 import { type Commands, replayCommand, runCommand } from "../../ui/report/terminal/commands.ts";

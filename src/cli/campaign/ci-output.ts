@@ -3,13 +3,13 @@
 import { relative, resolve } from "node:path";
 import { writeOutput } from "../../campaign/files/output-file.ts";
 import { areOfZooKeeper } from "../../checks/bugs/releases.ts";
-import { areSuspected, knownBugsOf } from "../../trial/judge/status-rules.ts";
 import {
   conditionsIn,
   FAIL_ON_FORMS,
   type FailOn,
   parseFailOn,
-} from "../../trial/outcome/requirements.ts";
+} from "../../trial/failure/requirements.ts";
+import { areSuspected, knownBugsOf } from "../../trial/judge/status-rules.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import { statusLabel } from "../../trial/status.ts";
 import { COMMAND } from "../../ui/report/terminal/safe-output.ts";

@@ -8,7 +8,7 @@ import type { RealKafka } from "../../cluster/backend.ts";
 import { prepare } from "../../extensions/scenarios.ts";
 import { ScenarioError } from "../../scenario/scenario-error.ts";
 import { warningNote } from "../../scenario/settings/read-settings.ts";
-import { expectedOfEach } from "../../trial/outcome/requirements.ts";
+import { expectedOfEach } from "../../trial/failure/requirements.ts";
 import { campaignOutcome } from "../../ui/report/campaign-outcome.ts";
 import { type CampaignTrial, findTrial, worstFirst } from "../../ui/report/files/campaign-trial.ts";
 import { writeReport } from "../../ui/report/files/html-report.ts";

@@ -11,7 +11,7 @@ import { recordedTrial } from "../../extensions/serve/server/recorded-trial.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import { warningNote } from "../../scenario/settings/read-settings.ts";
 import { findingsOf, type TrialFinding } from "../../trial/failure/findings.ts";
-import { type Demands, unmetDemands } from "../../trial/outcome/requirements.ts";
+import { type Demands, unmetDemands } from "../../trial/failure/requirements.ts";
 import type { FailureFile } from "../../trial/replay/failure-file.ts";
 import { withPropertyFailure } from "../../trial/replay/property-failure.ts";
 import { repetitionOf } from "../../trial/replay/recorded-property.ts";

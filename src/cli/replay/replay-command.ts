@@ -4,7 +4,7 @@ import { readCallFile } from "../../api/fast-check/call-file.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { Trace } from "../../extensions/real-kafka/first-difference/trace.ts";
 import { readFailureFile } from "../../extensions/scenarios.ts";
-import { unmetDemands } from "../../trial/outcome/requirements.ts";
+import { unmetDemands } from "../../trial/failure/requirements.ts";
 import type { FailureFile } from "../../trial/replay/failure-file.ts";
 import { withPropertyFailure } from "../../trial/replay/property-failure.ts";
 import { repetitionOf } from "../../trial/replay/recorded-property.ts";

@@ -6,7 +6,7 @@ import { type Conditions, failureUnder, type TwinResult } from "../../campaign/t
 import { stepsOf, variationsOf } from "../../campaign/twins/variations.ts";
 import { withKind } from "../../checks/waivers/outside.ts";
 import { realKafkaOf } from "../../cluster/backend.ts";
-import { hasDemands } from "../../trial/outcome/requirements.ts";
+import { hasDemands } from "../../trial/failure/requirements.ts";
 import { type FailureFile, formatFailureFile } from "../../trial/replay/failure-file.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import type { TrialOptions } from "../../trial/trial.ts";

@@ -12,8 +12,8 @@ import {
   failedInvariant,
   type PropertyFailure,
 } from "../../trial/failure/property.ts";
+import { hasDemands } from "../../trial/failure/requirements.ts";
 import { failsRun } from "../../trial/failure/trial-finding.ts";
-import { hasDemands } from "../../trial/outcome/requirements.ts";
 import type { OwnParts } from "../../trial/own-parts.ts";
 import type { FailureFile } from "../../trial/replay/failure-file.ts";
 import { needsWholeTrial, type ShrinkTarget, targetOf } from "../../trial/shrink/target.ts";

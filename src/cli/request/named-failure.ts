@@ -15,7 +15,7 @@ import {
   type PropertyFailure,
 } from "../../trial/failure/property.ts";
 import { predicateFailure, predicateSignature } from "../../trial/failure/property-code.ts";
-import type { Demands } from "../../trial/outcome/requirements.ts";
+import type { Demands } from "../../trial/failure/requirements.ts";
 import type { FailureFile } from "../../trial/replay/failure-file.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import type { TrialOptions } from "../../trial/trial.ts";

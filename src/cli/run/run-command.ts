@@ -22,7 +22,7 @@ import {
   hasDemands,
   isVacuous,
   unmetDemands,
-} from "../../trial/outcome/requirements.ts";
+} from "../../trial/failure/requirements.ts";
 import { failureFile, formatFailureFile } from "../../trial/replay/failure-file.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import { headlineOf } from "../../trial/summary/headline.ts";

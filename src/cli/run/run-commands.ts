@@ -5,7 +5,7 @@
 import { resolve } from "node:path";
 import type { Command } from "commander";
 import { isFolder } from "../../campaign/files/paths.ts";
-import { FAIL_ON_FORMS } from "../../trial/outcome/requirements.ts";
+import { FAIL_ON_FORMS } from "../../trial/failure/requirements.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import type { AuditCommandOptions } from "../audit/audit-command.ts";
 import type { BisectOptions } from "../campaign/bisect-command.ts";

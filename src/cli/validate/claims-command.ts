@@ -10,7 +10,7 @@ import { TOOL } from "../../campaign/version.ts";
 import { waiversOf } from "../../checks/waivers/table.ts";
 import { type AllCompared, readCompared } from "../../extensions/real-kafka/stories/compared.ts";
 import { NEWEST_KAFKA, releaseNamed } from "../../scenario/cluster/kafka-release.ts";
-import { briefly } from "../../trial/summary/format-outcome.ts";
+import { briefly } from "../../trial/phrases.ts";
 import { formatTool } from "../../ui/report/terminal/setup-lines.ts";
 import {
   grouped,

@@ -1,6 +1,6 @@
 /** Decides `--fail-on`. An unknown value counts only if it could change the answer. */
 
-import { brokenBy, type FailOn } from "../../trial/outcome/requirements.ts";
+import { brokenBy, type FailOn } from "../../trial/failure/requirements.ts";
 import type { Audit } from "./audit.ts";
 import { type Impact, provesNothing } from "./impact.ts";
 import type { Incident } from "./incidents.ts";

@@ -3,7 +3,7 @@ import { type Arm, type Count, countHarm } from "../../campaign/twins/counts.ts"
 import { type Curve, traceCurve } from "../../campaign/twins/inevitability.ts";
 import { findNeededFaults, type NeededFaults } from "../../campaign/twins/needed-faults.ts";
 import type { TwinRunner } from "../../campaign/twins/twin-runner.ts";
-import { recordedStartDate } from "../../trial/replay/recorded-date.ts";
+import { recordedStartDate } from "../../trial/assemble/recorded-date.ts";
 import type { TimelineEvent, TrialResult } from "../../trial/result.ts";
 import { type Disturbance, withDisturbances } from "../../trial/twins/disturbances.ts";
 import type { Sought } from "../../trial/twins/sought.ts";

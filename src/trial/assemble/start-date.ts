@@ -8,7 +8,7 @@ import { type Fault, isFaultKind, KINDS } from "../../faults/plan.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { type Micros, REALISTIC_DATE, SECOND } from "../../sim/index.ts";
 import type { OptionsOf } from "../options.ts";
-import { runsPrograms } from "../replay/recorded-date.ts";
+import { runsPrograms } from "./recorded-date.ts";
 
 const SMALL_SETBACK: Micros = 600 * SECOND;
 /** 1970-01-06 leaves room for 720 small setbacks of one clock. The nemesis makes no larger ones. */

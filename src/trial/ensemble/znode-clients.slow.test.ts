@@ -12,7 +12,7 @@ import { KINDS, MODEL_FAULT_KINDS } from "../../faults/plan.ts";
 import { VARIANT_IDS, VARIANTS } from "../../model/variants/registry.ts";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
-import { brokenBy } from "../outcome/requirements.ts";
+import { brokenBy } from "../failure/requirements.ts";
 import { shrink } from "../shrink/shrink.ts";
 import { runTrial } from "../trial.ts";
 

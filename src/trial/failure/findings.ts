@@ -5,12 +5,12 @@
 import { isCheck } from "../../checks/catalogue.ts";
 import type { PublicFinding } from "../../checks/finding.ts";
 import { isLoss } from "../judge/losses.ts";
-import { type Demands, type Unmet, unmetDemands } from "../outcome/requirements.ts";
 import type { OutsideFinding } from "../result.ts";
 import { harmFinding, stuckFindings } from "./harm-findings.ts";
 import { HARM_NAMES } from "./harm-names.ts";
 import { isMisconfigured, isStall, mainWaivedFinding } from "./main-waived.ts";
 import { failedCheckOf, type PropertyFailure } from "./property.ts";
+import { type Demands, type Unmet, unmetDemands } from "./requirements.ts";
 import type { FindingsInput, TrialFinding } from "./trial-finding.ts";
 
 export type { FindingsInput, TrialFinding };

@@ -2,9 +2,9 @@
 import type { PublicFinding } from "../../checks/finding.ts";
 import { ENSEMBLE, GONE, ORDER, SKIPS } from "../../checks/waivers/groups-of-checks.ts";
 import { causeOf, isLoss, lostRecordsOf } from "../judge/losses.ts";
-import { partitionOfKey, topicOfKey } from "../judge/topic-incarnations.ts";
 import type { Outage, StuckClient } from "../outcome/outcome.ts";
-import { formatStuckState } from "../summary/format-outcome.ts";
+import { partitionOfKey, topicOfKey } from "../outcome/topic-incarnations.ts";
+import { formatStuckState } from "../phrases.ts";
 import type { HarmName } from "./harm-names.ts";
 import { HARMS, longestOutageOf } from "./harms.ts";
 import { mainWaivedFinding } from "./main-waived.ts";

@@ -3,8 +3,8 @@ import { formatZnodeWrites } from "../../checks/znodes/counts.ts";
 import { formatTime } from "../../sim/index.ts";
 import { plural } from "../../util/numbers.ts";
 import type { Outage, Outcome } from "../outcome/outcome.ts";
+import { briefly, formatStuckState, NOT_READ_BACK } from "../phrases.ts";
 import type { TrialResult } from "../result.ts";
-import { briefly, formatStuckState, NOT_READ_BACK } from "../summary/format-outcome.ts";
 import type { HarmName } from "./harm-names.ts";
 
 export type HarmInput = Pick<TrialResult, "outcome" | "followed" | "znodes">;

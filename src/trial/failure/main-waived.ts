@@ -6,7 +6,7 @@ import { waiversOf } from "../../checks/waivers/table.ts";
 import { causeOf, isLoss, lossesOf } from "../judge/losses.ts";
 import { isGap } from "../judge/status-rules.ts";
 import type { OutsideFinding, TrialResult } from "../result.ts";
-import { explainsDamage } from "../summary/damage-links.ts";
+import { explainsDamage } from "./damage-links.ts";
 
 type Reported = Pick<
   TrialResult,

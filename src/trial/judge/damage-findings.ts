@@ -6,10 +6,10 @@
 import { ANOMALIES } from "../../checks/checkers/anomaly.ts";
 import { type Finding, toPublic } from "../../checks/finding.ts";
 import { causeName, type Outside } from "../../checks/waivers/outside.ts";
+import { incarnationOfKey } from "../outcome/topic-incarnations.ts";
 import type { Found } from "./findings.ts";
 import { type FinishedTrial, findingOf, isDurable } from "./guarantee-findings.ts";
 import type { Damage, RecordAccount } from "./record-account.ts";
-import { incarnationOfKey } from "./topic-incarnations.ts";
 
 /** `waiver` is null for a violation. */
 type Report = (finding: Finding, waiver: Outside | null) => void;

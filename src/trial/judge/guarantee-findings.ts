@@ -10,9 +10,9 @@ import type { Scenario } from "../../scenario/scenario.ts";
 import { formatTime } from "../../sim/index.ts";
 import { State } from "../outcome/records.ts";
 import type { Tally } from "../outcome/tally.ts";
+import { topicOfKey } from "../outcome/topic-incarnations.ts";
 import type { Found } from "./findings.ts";
 import { type AccountSources, placeOfRecord } from "./record-account.ts";
-import { topicOfKey } from "./topic-incarnations.ts";
 
 export interface FinishedTrial extends AccountSources {
   readonly tally: Tally;

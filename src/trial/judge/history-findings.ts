@@ -21,8 +21,12 @@ import type { HistoryTable } from "../../observe/history/table.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { ClientProcesses, HistoryRecorder } from "../../workloads/history-recorder.ts";
+import {
+  partitionOfKey,
+  type TopicIncarnations,
+  topicOfKey,
+} from "../outcome/topic-incarnations.ts";
 import type { TrialPhase } from "../result.ts";
-import { partitionOfKey, type TopicIncarnations, topicOfKey } from "./topic-incarnations.ts";
 
 type FindingScope = Pick<Finding, "topic" | "partition" | "life">;
 

@@ -8,8 +8,8 @@ import { realKafkaOf } from "../../cluster/backend.ts";
 import type { HistoryTable } from "../../observe/history/table.ts";
 import { CRASH } from "../../scenario/applications/crashes.ts";
 import type { Micros } from "../../sim/index.ts";
-import type { Assembly } from "../assemble/assembly.ts";
 import { imitatedRelease, unusedFeatureLevels } from "../assemble/feature-levels.ts";
+import type { Assembly } from "../assembly.ts";
 import { NO_ZNODE_WRITE } from "../ensemble/znode-clients.ts";
 import type { HarmedRecord } from "../failure/harm-names.ts";
 import type { Outcome, StuckClient } from "../outcome/outcome.ts";
@@ -19,11 +19,9 @@ import { faultEffectsOf } from "../outcome/traffic/fault-effects.ts";
 import { whyNotCounted } from "../outside-clients.ts";
 import { checkOwedOutcome } from "../owed/index.ts";
 import type { Contribution } from "../participant.ts";
-import type { TrialResult, Verdict } from "../result.ts";
+import type { Narration, TimelineEvent, TrialResult, Verdict } from "../result.ts";
 import { metadataAges } from "../settle/client-delays.ts";
 import type { Unrecovered } from "../settle/stuck.ts";
-import { judgeStuckClients } from "../settle/stuck-clients.ts";
-import { type Narration, narrate } from "../story/narrator.ts";
 import { variantName } from "../variant/names.ts";
 import { attributedHistory } from "./attributed-history.ts";
 import { reportDuplicates, reportLosses, reportSkips } from "./damage-findings.ts";
@@ -35,6 +33,7 @@ import { type HistoryFindings, historyFindings } from "./history-findings.ts";
 import { UNREACHED, whyUnreached } from "./overlap-proof.ts";
 import { type Damage, RecordAccount } from "./record-account.ts";
 import { statusOf } from "./status-rules.ts";
+import { judgeStuckClients } from "./stuck-clients.ts";
 import { unscaledReconnects, warningsOf } from "./warnings.ts";
 
 const NOT_LEARNED =
@@ -51,9 +50,20 @@ export function lostWritesIn(world: Assembly["world"]): LostPlace[] {
   return JUDGES.get(world)?.lostWrites() ?? [];
 }
 
+/** What only the judge knows, and a story needs. */
+export interface Judged {
+  readonly tally: Tally;
+  readonly account: RecordAccount;
+  /** What the participants did. */
+  readonly events: readonly TimelineEvent[];
+}
+
+type Narrate = (result: TrialResult, judged: Judged) => Narration;
+
 export class Judge {
   readonly #parts: Assembly;
   readonly #unrecovered: readonly Unrecovered[];
+  readonly #narrate: Narrate;
   readonly #end: { readonly fingerprint: string; readonly events: number; readonly now: Micros };
   #contributions: readonly Contribution[] = [];
   #ran: Partial<TrialResult> | null = null;
@@ -64,7 +74,8 @@ export class Judge {
   #harmed: readonly HarmedRecord[] | null = null;
   #summarized: Outcome | null = null;
 
-  constructor(parts: Assembly, unrecovered: readonly Unrecovered[]) {
+  constructor(parts: Assembly, unrecovered: readonly Unrecovered[], narrate: Narrate) {
+    this.#narrate = narrate;
     this.#parts = parts;
     this.#unrecovered = unrecovered;
     const { fingerprint, events, now } = parts.world;
@@ -273,20 +284,9 @@ export class Judge {
     }));
   }
 
-  #narrate(result: TrialResult): Narration {
-    const { world, log, watch, facts, injector } = this.#parts;
-    const [tally, account] = [this.#tally(), this.#account()];
-    return narrate(result, {
-      world,
-      log,
-      watch,
-      facts,
-      faults: injector.applied,
-      tally,
-      account,
-      departures: this.#parts.variant?.running.departures ?? [],
-      events: this.#contributions.flatMap(({ events = [] }) => events),
-    });
+  #judged(): Judged {
+    const events = this.#contributions.flatMap(({ events = [] }) => events);
+    return { tally: this.#tally(), account: this.#account(), events };
   }
 
   #groups(): Pick<TrialResult, "groups"> {
@@ -350,7 +350,7 @@ export class Judge {
     const outside = bySignificance(onReleaseOf(parts, reporter.found.outside));
     const accounts = accountsOf(cluster.invariants?.effects ?? null);
     let narration: Narration | undefined;
-    const told = (): Narration => (narration ??= this.#narrate(result));
+    const told = (): Narration => (narration ??= this.#narrate(result, this.#judged()));
     const known = {
       scenario,
       seed: options.seed,

@@ -7,9 +7,13 @@ import type { DamagedRecord, Outside, Waivers } from "../../checks/waivers/waive
 import type { HistoryTable } from "../../observe/history/table.ts";
 import type { Micros } from "../../sim/index.ts";
 import { type RecordOutcomes, State, widened } from "../outcome/records.ts";
+import {
+  partitionOfKey,
+  type TopicIncarnations,
+  topicOfKey,
+} from "../outcome/topic-incarnations.ts";
 import { causeOf, isLoss } from "./losses.ts";
 import type { DamagedRecords, LostRecords } from "./lost-records.ts";
-import { partitionOfKey, type TopicIncarnations, topicOfKey } from "./topic-incarnations.ts";
 
 export interface AccountSources {
   readonly ops: HistoryTable;

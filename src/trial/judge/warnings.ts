@@ -5,12 +5,12 @@ import type { Fault, FaultPlan } from "../../faults/plan.ts";
 import { namesIn, parseTarget } from "../../faults/targets.ts";
 import { formatFault } from "../../faults/written.ts";
 import { PRODUCER_DEFAULTS } from "../../model/clients/config.ts";
-import { brokerConfigs } from "../../scenario/facts.ts";
 import type { ResolvedScenario, Scenario } from "../../scenario/scenario.ts";
 import { settingWarnings } from "../../scenario/settings/names/relevance.ts";
 import { PROPERTY_DESCRIPTION } from "../../scenario/unapplied/index.ts";
-import type { OperatorLog } from "../operator-log.ts";
+import type { OperatorLog } from "../outcome/operator-log.ts";
 import type { TrialResult } from "../result.ts";
+import { expiringSessions } from "../settle/blocking-settings.ts";
 
 type Planned = Pick<TrialResult, "plan" | "phases" | "virtualMicros">;
 
@@ -57,21 +57,6 @@ export function expiringTransactions({ streams }: Scenario): string[] {
   return [
     `commit.interval.ms=${interval} exceeds ${key}=${timeout}, so transactions time out before they commit. Kafka Streams refuses to start with these settings`,
   ];
-}
-
-/** Describes the waits that outlast a KRaft broker's session. A heartbeat's response waits for pending writes. */
-export function expiringSessions(scenario: Scenario): string[] {
-  const waits = ["broker.heartbeat.interval.ms", "controller.quorum.append.linger.ms"] as const;
-  const timeout = "broker.session.timeout.ms";
-  if (scenario.cluster.controllers === undefined) return [];
-  return brokerConfigs(scenario).flatMap((config) =>
-    waits
-      .filter((key) => config[key] >= config[timeout])
-      .map(
-        (key) =>
-          `${key}=${config[key]} is not below ${timeout}=${config[timeout]}, so healthy brokers can be fenced`,
-      ),
-  );
 }
 
 /** Describes written packet loss that is out of proportion to shortened timeouts. */

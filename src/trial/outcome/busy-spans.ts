@@ -1,8 +1,8 @@
 /** Finds the time in which a group's members were processing records, and so did not try to poll. */
 import { FunctionCode, type HistoryTable, Type } from "../../observe/history/table.ts";
+import { type Span, without } from "../../observe/spans.ts";
 import type { ClusterWatch } from "./cluster-watch.ts";
 import type { Reader, Readers } from "./readers.ts";
-import { type Span, without } from "./spans.ts";
 
 interface Work extends Span {
   readonly reader: Reader | undefined;

@@ -1,12 +1,12 @@
 /** Explains an outage phase by phase, with the wait-for chain that held in each phase. */
 import { OFFSETS_TOPIC } from "../../model/protocol/internal-topics.ts";
+import { OUTAGE_FROM } from "../../observe/spans.ts";
 import type { Micros } from "../../sim/index.ts";
-import { topicOfKey } from "../judge/topic-incarnations.ts";
 import type { Cause, Outage } from "./outcome.ts";
 import { PastState, type Recorded } from "./past-state.ts";
 import { asSentences } from "./sentences.ts";
-import { OUTAGE_FROM } from "./spans.ts";
 import type { Stall } from "./stall.ts";
+import { topicOfKey } from "./topic-incarnations.ts";
 import { formatChain, isUnknown } from "./wait-for.ts";
 import {
   type Circumstances,

@@ -3,26 +3,10 @@
 import type { Micros } from "../../sim/index.ts";
 import { listOf } from "../../util/maps.ts";
 import type { ClientProcesses, JoinResult } from "../../workloads/history-recorder.ts";
+import { CAUSED_BY_SETTINGS } from "../settle/stuck.ts";
 import type { ErrorRun } from "./cluster-watch.ts";
 import { ErrorCounts } from "./error-counts.ts";
 import type { LockedOut } from "./outcome.ts";
-
-/** The errors that a setting causes, each with a sentence that names it. */
-export const CAUSED_BY_SETTINGS: { readonly [error: string]: string } = {
-  NO_OFFSET_FOR_PARTITION: "there is no position, and auto.offset.reset=none",
-  OFFSET_OUT_OF_RANGE: "the position is not in the log, and auto.offset.reset=none",
-  LOG_TRUNCATION: "the log was truncated below the position, and auto.offset.reset=none",
-  RECORD_TOO_LARGE: "the records exceed max.request.size",
-  BUFFER_TOO_SMALL: "batch.size exceeds buffer.memory",
-  MESSAGE_TOO_LARGE: "the records exceed max.message.bytes",
-  RECORD_LIST_TOO_LARGE: "the batches exceed segment.bytes",
-  INVALID_TIMESTAMP: "the records' timestamps are outside the topic's limits",
-  INCONSISTENT_GROUP_PROTOCOL: "the members have no partition.assignment.strategy in common",
-  GROUP_MAX_SIZE_REACHED: "the group has reached group.max.size or group.consumer.max.size",
-  UNRELEASED_INSTANCE_ID: "another member has the same group.instance.id",
-  GROUP_ID_NOT_FOUND:
-    "it is not a consumer group and was not converted to one (see group.consumer.migration.policy)",
-};
 
 /** The errors with which a coordinator turns a member away. */
 const NOT_ADMITTED: readonly string[] = [

@@ -4,6 +4,7 @@
  */
 
 import { javaHash } from "../../model/protocol/internal-topics.ts";
+import type { Span } from "../../observe/spans.ts";
 import type { ClusterView, PartitionView } from "../../observe/state/cluster-view.ts";
 import { brokerName, controllerName } from "../../observe/state/roles.ts";
 import { ErrorCode, errorName } from "../../protocol/errors.ts";
@@ -15,18 +16,17 @@ import {
   type World,
 } from "../../sim/index.ts";
 import { listOf } from "../../util/maps.ts";
-import { topicOfKey } from "../judge/topic-incarnations.ts";
-import { OperatorLog } from "../operator-log.ts";
 import { type ErrorCounts, watchRejections } from "./error-counts.ts";
 import { type Freeze, watchFrozenTimers } from "./frozen-timers.ts";
 import { GroupReaders } from "./group-readers.ts";
 import { LibraryErrors } from "./library-errors.ts";
 import { LogEvents } from "./log-events.ts";
 import { OpenTransactions } from "./open-transactions.ts";
+import { OperatorLog } from "./operator-log.ts";
 import { type Recovery, watchRecoveries } from "./recoveries.ts";
 import { type Belief, ReplicaBeliefs } from "./replica-beliefs.ts";
 import { ReplicationStalls } from "./replication-stalls.ts";
-import type { Span } from "./spans.ts";
+import { topicOfKey } from "./topic-incarnations.ts";
 import { Traffic } from "./traffic/traffic.ts";
 
 export interface RecordedState {

@@ -6,7 +6,7 @@ import { textOf } from "../../model/clients/serializers.ts";
 import { identityOf, type RecordBatch } from "../../protocol/records.ts";
 import type { Micros, Observers } from "../../sim/index.ts";
 import { listOf } from "../../util/maps.ts";
-import { incarnationOfKey, partitionNameOf } from "../judge/topic-incarnations.ts";
+import { incarnationOfKey, partitionNameOf } from "./topic-incarnations.ts";
 
 interface LastLeader {
   /** The partition's name and the topic's incarnation. */

@@ -9,8 +9,8 @@ import { textOf } from "../../model/clients/serializers.ts";
 import { identityOf } from "../../protocol/records.ts";
 import type { Micros, Observers } from "../../sim/index.ts";
 import { getOrCreate } from "../../util/maps.ts";
-import { partitionNameOf, partitionOfKey, topicOfKey } from "../judge/topic-incarnations.ts";
 import { DeletedTopics, firstOffsets } from "./deleted-topics.ts";
+import { partitionNameOf, partitionOfKey, topicOfKey } from "./topic-incarnations.ts";
 
 /** An acknowledged or polled record that is not in the final log. */
 export interface MissingRecord {

@@ -1,10 +1,10 @@
 /** Counts the errors that occurred during an outage. */
 import { OFFSETS_TOPIC } from "../../model/protocol/internal-topics.ts";
+import type { Span } from "../../observe/spans.ts";
 import { ErrorCode, errorName } from "../../protocol/errors.ts";
 import type { Micros, World } from "../../sim/index.ts";
 import { getOrCreate, listOf } from "../../util/maps.ts";
 import type { ErrorCount } from "./outcome.ts";
-import type { Span } from "./spans.ts";
 
 type Failure = Omit<ErrorCount, "count" | "from">;
 

@@ -1,7 +1,7 @@
 /** Keeps the peaks of the readers' lag. `read-stalls.ts` counts the records that wait. */
 import { type Micros, SECOND } from "../../sim/index.ts";
-import { partitionNameOf } from "../judge/topic-incarnations.ts";
 import type { Backlog, Lag } from "./outcome.ts";
+import { partitionNameOf } from "./topic-incarnations.ts";
 
 /** A reader's lag over all of its partitions. */
 export interface Total {

@@ -5,7 +5,7 @@
  */
 import { type Micros, type ObservationOf, type Observers, SECOND } from "../../sim/index.ts";
 import { getOrCreate, listOf } from "../../util/maps.ts";
-import { partitionOfKey } from "../judge/topic-incarnations.ts";
+import { partitionOfKey } from "./topic-incarnations.ts";
 
 export interface OpenTransaction {
   readonly transactionalId: string;

@@ -5,14 +5,14 @@ import type { AppliedFault } from "../../faults/injector.ts";
 import { KINDS } from "../../faults/plan.ts";
 import { NO_LIMIT } from "../../model/kafka/config.ts";
 import { TRANSACTIONS_TOPIC } from "../../model/protocol/internal-topics.ts";
+import type { Span } from "../../observe/spans.ts";
 import { brokerName } from "../../observe/state/roles.ts";
 import { type Micros, SECOND } from "../../sim/index.ts";
-import { topicOfKey } from "../judge/topic-incarnations.ts";
 import { blame, delayOf, faultsOfStop, isActive, isSevere, isSlight } from "./blame.ts";
 import type { ClusterWatch, RecordedState } from "./cluster-watch.ts";
 import { lostQuorum } from "./lost-quorum.ts";
 import { joinRoots, type RootCause, recoveringNodes, stoppedNodes } from "./root-causes.ts";
-import type { Span } from "./spans.ts";
+import { topicOfKey } from "./topic-incarnations.ts";
 import type { ConnectionLog, Holdup } from "./traffic/connection-log.ts";
 import { slowsSyncs, targetsBehind } from "./traffic/fault-effects.ts";
 

@@ -8,14 +8,14 @@ import type { GroupProcessing, Repeat, Skip } from "../../checks/group-accounts.
 import { FunctionCode, type HistoryTable, Type } from "../../observe/history/table.ts";
 import type { Micros } from "../../sim/index.ts";
 import { TRIAL_ENDED } from "../../workloads/processing.ts";
+import type { Reader, Readers } from "./readers.ts";
+import { type RecordOutcomes, State } from "./records.ts";
 import {
   incarnationOfKey,
   partitionNameOf,
   partitionOfKey,
   topicOfKey,
-} from "../judge/topic-incarnations.ts";
-import type { Reader, Readers } from "./readers.ts";
-import { type RecordOutcomes, State } from "./records.ts";
+} from "./topic-incarnations.ts";
 
 /** `Pending` is a record that was being processed when the trial ended, or in an undecided transaction. */
 const Mark = { Polled: 1, Processed: 2, Pending: 4 } as const;

@@ -2,10 +2,10 @@
 import { expect, test } from "vitest";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
+import { brokenBy } from "../failure/requirements.ts";
 import type { TrialResult } from "../result.ts";
 import { formatSummary, summarize } from "../summary/summary.ts";
 import { runTrial } from "../trial.ts";
-import { brokenBy } from "./requirements.ts";
 
 /** `brief` is the default summary, and `answer` is the one for `--verbose`. */
 function ask(text: string): {

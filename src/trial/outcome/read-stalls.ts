@@ -8,9 +8,10 @@
  */
 
 import { FunctionCode, type HistoryTable, Type } from "../../observe/history/table.ts";
+import type { Span } from "../../observe/spans.ts";
+import { OUTAGE_FROM } from "../../observe/spans.ts";
 import type { Micros } from "../../sim/index.ts";
 import { listOf } from "../../util/maps.ts";
-import { partitionNameOf } from "../judge/topic-incarnations.ts";
 import { ApplicationShares } from "./application-shares.ts";
 import { BusySpans } from "./busy-spans.ts";
 import type { ClusterWatch } from "./cluster-watch.ts";
@@ -18,9 +19,8 @@ import { Lags, type PartitionLag } from "./lags.ts";
 import type { SilentReader } from "./outcome.ts";
 import { isRead, type Reader, type Readers } from "./readers.ts";
 import { type RecordOutcomes, State } from "./records.ts";
-import type { Span } from "./spans.ts";
-import { OUTAGE_FROM } from "./spans.ts";
 import { outagesWithin, type Stall } from "./stall.ts";
+import { partitionNameOf } from "./topic-incarnations.ts";
 import { WaitingRecords } from "./waiting-records.ts";
 
 export interface ReadParts {

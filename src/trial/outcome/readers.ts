@@ -2,7 +2,7 @@
 import { FunctionCode, type HistoryTable, Type } from "../../observe/history/table.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { ClientProcesses } from "../../workloads/history-recorder.ts";
-import { topicOfKey } from "../judge/topic-incarnations.ts";
+import { topicOfKey } from "./topic-incarnations.ts";
 
 export interface Reader {
   readonly name: string;

@@ -1,7 +1,8 @@
 /** Records what each replica had been told about its partition, which may lag behind the committed state. */
+
+import type { Span } from "../../observe/spans.ts";
 import type { Micros, Observers } from "../../sim/index.ts";
 import { listOf } from "../../util/maps.ts";
-import type { Span } from "./spans.ts";
 
 export interface Belief {
   readonly at: Micros;

@@ -1,7 +1,7 @@
 /** The faulty nodes and links at the end of a wait-for chain, and how to choose between several. */
 import type { FaultKind } from "../../faults/plan.ts";
+import { OUTAGE_FROM } from "../../observe/spans.ts";
 import type { Micros } from "../../sim/index.ts";
-import { OUTAGE_FROM } from "./spans.ts";
 
 /** An injected fault that a result holds responsible. */
 export interface BlamedFault {

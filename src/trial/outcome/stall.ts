@@ -1,7 +1,8 @@
 /** An outage before `causes.ts` has explained it. */
+
+import { OUTAGE_FROM, type Span, without } from "../../observe/spans.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { Outage } from "./outcome.ts";
-import { OUTAGE_FROM, type Span, without } from "./spans.ts";
 
 export interface Stall extends Omit<Outage, "causes"> {
   /** When the client last made progress. For writes, this is the start of the outage. */

@@ -6,9 +6,9 @@
  */
 
 import { FunctionCode, type HistoryTable, Type } from "../../observe/history/table.ts";
+import { covered, longestRun, OUTAGE_FROM, type Span } from "../../observe/spans.ts";
 import type { Micros } from "../../sim/index.ts";
 import { getOrCreate } from "../../util/maps.ts";
-import { partitionNameOf, partitionOfKey, topicOfKey } from "../judge/topic-incarnations.ts";
 import type { TrialPhase } from "../result.ts";
 import type { FinalReads } from "../settle/final-reads.ts";
 import { causesOf, errorsDuring } from "./causes.ts";
@@ -22,8 +22,8 @@ import { type Misread, Processed } from "./processed.ts";
 import { ReadStalls } from "./read-stalls.ts";
 import { type Reader, Readers } from "./readers.ts";
 import { RecordOutcomes } from "./records.ts";
-import { covered, longestRun, OUTAGE_FROM, type Span } from "./spans.ts";
 import type { Stall } from "./stall.ts";
+import { partitionNameOf, partitionOfKey, topicOfKey } from "./topic-incarnations.ts";
 import { type Circumstances, type ClientWait, explainWait } from "./waits/explain-wait.ts";
 import { wireOnlyOf } from "./wire-only.ts";
 import { WriteStalls } from "./write-stalls.ts";

@@ -3,10 +3,10 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
+import { brokenBy } from "../failure/requirements.ts";
 import { formatCauses, groupedOutages } from "../summary/format-outcome.ts";
 import { formatSummary, summarize } from "../summary/summary.ts";
 import { runTrial } from "../trial.ts";
-import { brokenBy } from "./requirements.ts";
 
 function trial(text: string) {
   const file = parseScenarioFile(`name: case\ndescription: A case.\n${text}`, "case");

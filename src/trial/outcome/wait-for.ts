@@ -6,10 +6,12 @@
  */
 
 import type { Micros } from "../../sim/index.ts";
-import { NO_ROOT } from "../summary/labels.ts";
 import type { OpenTransaction } from "./open-transactions.ts";
 import { isWeak, type RootCause, rankOf } from "./root-causes.ts";
 import { asSentences } from "./sentences.ts";
+
+/** Takes the place of the root cause in an explanation that has none. */
+export const NO_ROOT = "cause unknown";
 
 /** One step in the chain that a client waited for. */
 export interface Wait {

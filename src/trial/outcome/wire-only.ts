@@ -2,9 +2,9 @@
 import { FunctionCode, type HistoryTable, Type } from "../../observe/history/table.ts";
 import type { Bytes } from "../../protocol/records.ts";
 import type { HistoryRecorder } from "../../workloads/history-recorder.ts";
-import { topicOfKey } from "../judge/topic-incarnations.ts";
 import type { Outcome } from "./outcome.ts";
 import { type RecordOutcomes, State } from "./records.ts";
+import { topicOfKey } from "./topic-incarnations.ts";
 
 /** Ignores partitions and sequence numbers, because a library may choose both anew for a retry. */
 export function wireOnlyOf(

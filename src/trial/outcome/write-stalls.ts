@@ -1,10 +1,11 @@
 /** Finds the spans in which a producer's sends to a partition waited or failed, and none was acknowledged. */
+
+import { OUTAGE_FROM, type Span } from "../../observe/spans.ts";
 import { type Micros, SECOND } from "../../sim/index.ts";
 import { listOf } from "../../util/maps.ts";
-import { partitionNameOf } from "../judge/topic-incarnations.ts";
 import type { ClusterWatch } from "./cluster-watch.ts";
-import { OUTAGE_FROM, type Span } from "./spans.ts";
 import { outagesWithin, type Stall } from "./stall.ts";
+import { partitionNameOf } from "./topic-incarnations.ts";
 
 /** The state of one producer on one partition. */
 interface Writing {

@@ -8,11 +8,11 @@ import {
   type ProducerConfig,
 } from "../../model/clients/config.ts";
 import type { BrokerConfig } from "../../model/kafka/config.ts";
+import type { Span } from "../../observe/spans.ts";
 import { TIMEOUTS } from "../../scenario/cluster/timeouts.ts";
 import { brokerConfigs, producerNames } from "../../scenario/facts.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { MILLISECOND, type Micros, parseDuration, SECOND } from "../../sim/index.ts";
-import type { Span } from "../outcome/spans.ts";
 import type { Evidence } from "./promise.ts";
 
 export type Reader = Omit<Scenario["consumers"][number], "config"> & {

@@ -1,11 +1,12 @@
 /** An outage needs a disturbance, and ends once the timeouts that follow it have passed. */
+
+import { OUTAGE_FROM, without } from "../../observe/spans.ts";
 import { partitionOf } from "../../scenario/validation/admin-operations.ts";
 import { formatTime, type Micros } from "../../sim/index.ts";
 import { getOrCreate } from "../../util/maps.ts";
-import { expiringSessions } from "../judge/warnings.ts";
 import type { Outage } from "../outcome/outcome.ts";
-import { OUTAGE_FROM, without } from "../outcome/spans.ts";
-import { briefly } from "../summary/format-outcome.ts";
+import { briefly } from "../phrases.ts";
+import { expiringSessions } from "../settle/blocking-settings.ts";
 import {
   disturbances,
   loadStart,

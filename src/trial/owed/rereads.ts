@@ -1,8 +1,8 @@
 /** A group does not read a record again once it has had the time to commit it undisturbed. */
 import { FunctionCode } from "../../observe/history/table.ts";
+import type { Span } from "../../observe/spans.ts";
 import { formatTime, MILLISECOND, type Micros } from "../../sim/index.ts";
-import type { Span } from "../outcome/spans.ts";
-import { briefly } from "../summary/format-outcome.ts";
+import { briefly } from "../phrases.ts";
 import { disturbances, type Reader, readersOf, readRecoveryOf, roundOf } from "./allowances.ts";
 import type { Breach, Evidence, Promised } from "./promise.ts";
 

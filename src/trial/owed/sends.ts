@@ -3,9 +3,9 @@
 import { FunctionCode, Type } from "../../observe/history/table.ts";
 import { formatTime, MILLISECOND, type Micros } from "../../sim/index.ts";
 import { getOrCreate } from "../../util/maps.ts";
-import { partitionNameOf, partitionOfKey, topicOfKey } from "../judge/topic-incarnations.ts";
-import { CAUSED_BY_SETTINGS } from "../outcome/client-errors.ts";
-import { briefly } from "../summary/format-outcome.ts";
+import { partitionNameOf, partitionOfKey, topicOfKey } from "../outcome/topic-incarnations.ts";
+import { briefly } from "../phrases.ts";
+import { CAUSED_BY_SETTINGS } from "../settle/stuck.ts";
 import { producersOf } from "./allowances.ts";
 import type { Breach, Promised } from "./promise.ts";
 

@@ -23,7 +23,7 @@ import { suggestion } from "../../util/nearest.ts";
 import type { Dependencies, ServiceEngine } from "../applications/records.ts";
 import { HARM_NAMES } from "../failure/harm-names.ts";
 import type { PropertyFailure } from "../failure/property.ts";
-import { FAIL_ON_FORMS, parseFailOn, unmetDemands } from "../outcome/requirements.ts";
+import { FAIL_ON_FORMS, parseFailOn, unmetDemands } from "../failure/requirements.ts";
 import type { OutsideInput } from "../outside-clients.ts";
 import type { OutsideFinding, ReportedFinding, TrialResult, Verdict } from "../result.ts";
 import { isVariantPath } from "../variant/names.ts";

@@ -1,9 +1,9 @@
 /** Turns a failure file back into the options of its trial. */
 import { warningNote } from "../../scenario/settings/read-settings.ts";
+import { recordedStartDate } from "../assemble/recorded-date.ts";
 import { RECORDED } from "../judge/warnings.ts";
 import type { TrialOptions } from "../trial.ts";
 import type { FailureFile } from "./failure-file.ts";
-import { recordedStartDate } from "./recorded-date.ts";
 
 /** The caller adds real Kafka and external clients, if the file has them. */
 export function recordedOptions(file: FailureFile): TrialOptions {

@@ -3,9 +3,9 @@
 import type { Finding } from "../../checks/finding.ts";
 import { OFFSETS_TOPIC } from "../../model/protocol/internal-topics.ts";
 import { groupOf, isMembership } from "../../observe/state/group-records.ts";
+import { brokerConfigs } from "../../scenario/facts.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { MILLISECOND, type Micros, type Observers, parseDuration } from "../../sim/index.ts";
-import { expiringSessions } from "../judge/warnings.ts";
 
 type Clients = readonly { readonly config: { readonly [key: string]: unknown } }[];
 
@@ -49,4 +49,19 @@ function longLinger(producers: Clients, converge: string): string | null {
 function instantTimeout(clients: Clients): string | null {
   if (!clients.some(({ config }) => config["request.timeout.ms"] === 0)) return null;
   return "request.timeout.ms=0 ends each request before its response can arrive";
+}
+
+/** Describes the waits that outlast a KRaft broker's session. A heartbeat's response waits for pending writes. */
+export function expiringSessions(scenario: Scenario): string[] {
+  const waits = ["broker.heartbeat.interval.ms", "controller.quorum.append.linger.ms"] as const;
+  const timeout = "broker.session.timeout.ms";
+  if (scenario.cluster.controllers === undefined) return [];
+  return brokerConfigs(scenario).flatMap((config) =>
+    waits
+      .filter((key) => config[key] >= config[timeout])
+      .map(
+        (key) =>
+          `${key}=${config[key]} is not below ${timeout}=${config[timeout]}, so healthy brokers can be fenced`,
+      ),
+  );
 }

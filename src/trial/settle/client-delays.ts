@@ -5,11 +5,11 @@ import {
   type ConsumerConfig,
   type ProducerConfig,
 } from "../../model/clients/config.ts";
+import { OUTAGE_FROM } from "../../observe/spans.ts";
 import { TIMEOUTS } from "../../scenario/cluster/timeouts.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { MILLISECOND, type Micros } from "../../sim/index.ts";
 import type { ClientProcesses } from "../../workloads/history-recorder.ts";
-import { OUTAGE_FROM } from "../outcome/spans.ts";
 
 type Delay = Pick<ClientProcesses, "delay">;
 

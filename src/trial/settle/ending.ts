@@ -5,9 +5,8 @@ import { convergence, every } from "../../cluster/convergence.ts";
 import { hasFollowerAhead, pendingMetadata, pendingServers } from "../../cluster/liveness.ts";
 import type { ClusterSettled } from "../../model/kafka/duty-steps.ts";
 import { type Micros, parseDuration, SECOND } from "../../sim/index.ts";
-import type { Assembly } from "../assemble/assembly.ts";
 import { finishStreams } from "../assemble/streams.ts";
-import { withStallCause } from "../judge/stall-cause.ts";
+import type { Assembly } from "../assembly.ts";
 import { type BlockingSetting, watchBlockingSettings } from "./blocking-settings.ts";
 import { retryFailedProducers } from "./producers.ts";
 import { CatchingUp } from "./readers.ts";
@@ -136,7 +135,7 @@ export class Ending {
   }
 
   #converges(): boolean {
-    const { world, liveness, scenario, reporter, watch, facts, injector, restarts } = this.#parts;
+    const { world, liveness, scenario, reporter, restarts } = this.#parts;
     // An operation that was delayed past healing may leave another broker in need of a restart.
     const isInterrupted = (): boolean => reporter.stopped || (this.#settles && restarts.areDue);
     const wait = (): Finding | null =>
@@ -149,10 +148,7 @@ export class Ending {
     if (reporter.stopped) return false;
     reporter.coverage.evaluated("Convergence");
     this.#hasConverged = missed === null;
-    if (missed !== null)
-      this.#reportStall(
-        withStallCause(missed, liveness, { watch, facts, faults: injector.applied }),
-      );
+    if (missed !== null) this.#reportStall(this.#parts.withStallCause(missed));
     return this.#hasConverged;
   }
 

@@ -24,7 +24,7 @@ import { newcomer, type PendingWrite } from "../../workloads/final-writes.ts";
 import type { BusyMembers } from "../../workloads/streams/application.ts";
 import { type ClientParts, subscriptionOf } from "../assemble/clients.ts";
 import type { CoverageRecorder } from "../judge/coverage.ts";
-import { groupsBeyondProbe, writeRecentRecords } from "../judge/recent-records.ts";
+import { groupsBeyondProbe, writeRecentRecords } from "./recent-records.ts";
 
 /** Long enough for one send to exceed `delivery.timeout.ms` (2 minutes) and for a second attempt. */
 export const PATIENCE = 250 * SECOND;

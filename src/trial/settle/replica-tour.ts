@@ -21,8 +21,8 @@ import { type AdminOperation, perform } from "../../workloads/admin.ts";
 import { consumeWorkload } from "../../workloads/consume.ts";
 import { HistoryRecorder } from "../../workloads/history-recorder.ts";
 import { ReaderProgress } from "../../workloads/reader-progress.ts";
-import type { Assembly } from "../assemble/assembly.ts";
 import { operatorOptions } from "../assemble/clients.ts";
+import type { Assembly } from "../assembly.ts";
 import { restart } from "./needed-restarts.ts";
 
 type Polled = ConsumerRecord<string | null, string | null>;

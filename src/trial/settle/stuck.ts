@@ -6,7 +6,6 @@ import { TIMEOUTS } from "../../scenario/cluster/timeouts.ts";
 import { clusterFacts } from "../../scenario/facts.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { MILLISECOND, type Micros, parseDuration, SECOND } from "../../sim/index.ts";
-import { CAUSED_BY_SETTINGS } from "../outcome/client-errors.ts";
 import type { StuckClient } from "../outcome/outcome.ts";
 
 /** A client that had not recovered when its wait ended. */
@@ -18,6 +17,23 @@ export interface Unrecovered extends Omit<StuckClient, "partition" | "unread"> {
 
 export const CLUSTER_DOWN = "the cluster did not recover";
 export const NO_PARTITION = "the partition does not exist";
+
+/** The errors that a setting causes, each with a sentence that names it. */
+export const CAUSED_BY_SETTINGS: { readonly [error: string]: string } = {
+  NO_OFFSET_FOR_PARTITION: "there is no position, and auto.offset.reset=none",
+  OFFSET_OUT_OF_RANGE: "the position is not in the log, and auto.offset.reset=none",
+  LOG_TRUNCATION: "the log was truncated below the position, and auto.offset.reset=none",
+  RECORD_TOO_LARGE: "the records exceed max.request.size",
+  BUFFER_TOO_SMALL: "batch.size exceeds buffer.memory",
+  MESSAGE_TOO_LARGE: "the records exceed max.message.bytes",
+  RECORD_LIST_TOO_LARGE: "the batches exceed segment.bytes",
+  INVALID_TIMESTAMP: "the records' timestamps are outside the topic's limits",
+  INCONSISTENT_GROUP_PROTOCOL: "the members have no partition.assignment.strategy in common",
+  GROUP_MAX_SIZE_REACHED: "the group has reached group.max.size or group.consumer.max.size",
+  UNRELEASED_INSTANCE_ID: "another member has the same group.instance.id",
+  GROUP_ID_NOT_FOUND:
+    "it is not a consumer group and was not converted to one (see group.consumer.migration.policy)",
+};
 
 /** The errors that Kafka documents as not retriable, and that a client keeps getting. */
 const PERMANENT: { readonly [error: string]: string } = {

@@ -8,7 +8,7 @@ import { groupBy } from "../../util/group-by.ts";
 import { plural } from "../../util/numbers.ts";
 import { blame, isSlight } from "../outcome/blame.ts";
 import type { FaultEffect } from "../outcome/traffic/fault-effects.ts";
-import { describeFault, formatFaultDuration } from "../summary/format-fault.ts";
+import { describeFault, formatFaultDuration } from "./format-fault.ts";
 import { distinct, PRIORITY, type Sentence } from "./sentence.ts";
 import type { StorySources, Subject } from "./subject.ts";
 

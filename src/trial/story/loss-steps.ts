@@ -2,10 +2,10 @@
 import { brokerName } from "../../observe/state/roles.ts";
 import { formatTime, type Micros } from "../../sim/index.ts";
 import { plural } from "../../util/numbers.ts";
-import { partitionOfKey, topicOfKey } from "../judge/topic-incarnations.ts";
 import type { AcceptedWrites, LogEvent } from "../outcome/log-events.ts";
 import { joinRoots, rankOf } from "../outcome/root-causes.ts";
-import { formatOffsets } from "../summary/format-outcome.ts";
+import { partitionOfKey, topicOfKey } from "../outcome/topic-incarnations.ts";
+import { formatOffsets } from "../phrases.ts";
 import type { PartitionPast, Step } from "./partition-past.ts";
 
 export interface LostWrite {

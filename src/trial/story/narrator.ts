@@ -2,14 +2,16 @@
  * The narrator turns a trial's observed events into sentences, and ranks them by how much they explain.
  * Every story is a selection from this one narrative: the best-ranked events that fit its budget.
  */
+
 import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../../model/protocol/internal-topics.ts";
 import type { TrialFinding } from "../failure/trial-finding.ts";
-import { topicOfKey } from "../judge/topic-incarnations.ts";
-import type { NarratedEvent, StoryLine, TimelineEvent, TrialResult } from "../result.ts";
+import { topicOfKey } from "../outcome/topic-incarnations.ts";
+import type { NarratedEvent, Narration, StoryLine, TrialResult } from "../result.ts";
 import { mostImportant } from "./budget.ts";
 import { clusterSentences } from "./cluster-sentences.ts";
 import { customSentences } from "./custom-lines.ts";
 import { faultSentences } from "./fault-sentences.ts";
+import { operatorSentences } from "./operator-sentences.ts";
 import { leadershipSentences, partitionSentence } from "./partition-sentences.ts";
 import { recordSentence } from "./record-sentences.ts";
 import { distinct, PRIORITY, type Sentence } from "./sentence.ts";
@@ -30,12 +32,6 @@ const FIRST: readonly Sentence["kind"][] = [
   "node",
 ];
 const LAST: readonly Sentence["kind"][] = ["election", "isr", "harm", "record", "finding"];
-
-export interface Narration {
-  readonly narrative: readonly NarratedEvent[];
-  readonly story: readonly StoryLine[];
-  readonly timeline: readonly TimelineEvent[];
-}
 
 /** A result is plain data, so what it takes to tell it again is kept here, by its narrative. */
 const narrators = new WeakMap<Narration["narrative"], (about: TrialFinding) => Narration>();
@@ -85,7 +81,7 @@ function observedSentences(
   const all = [
     ...faultSentences(sources, subject, result.faultEffects ?? []),
     ...customSentences(sources, subject),
-    ...watch.operator.sentences(),
+    ...operatorSentences(watch.operator),
     ...clusterSentences(sources, isAboutZooKeeper),
     ...toldPartitions(sources, subject).flatMap((name) =>
       leadershipSentences(name, watch.statesOf(name)),

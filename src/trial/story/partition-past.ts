@@ -4,12 +4,12 @@ import { KINDS } from "../../faults/plan.ts";
 import { NO_LIMIT } from "../../model/kafka/config.ts";
 import { brokerName } from "../../observe/state/roles.ts";
 import type { Micros } from "../../sim/index.ts";
-import { topicOfKey } from "../judge/topic-incarnations.ts";
 import { blame, faultsOfStop, isActive } from "../outcome/blame.ts";
 import type { RecordedState } from "../outcome/cluster-watch.ts";
 import type { LogEvent } from "../outcome/log-events.ts";
 import { PastState, type Recorded } from "../outcome/past-state.ts";
 import { type BlamedFault, joinRoots, type RootCause } from "../outcome/root-causes.ts";
+import { topicOfKey } from "../outcome/topic-incarnations.ts";
 import { controlFault } from "../outcome/waits/control-plane.ts";
 import type { NarratedEvent, StoryLine } from "../result.ts";
 

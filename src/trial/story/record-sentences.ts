@@ -1,6 +1,6 @@
 /** Tells each step of a partition's records. A trial logs these events only if it is followed closely. */
 import { brokerName } from "../../observe/state/roles.ts";
-import { formatOffsets } from "../summary/format-outcome.ts";
+import { formatOffsets } from "../phrases.ts";
 import { type LogEntry, partitionOf } from "./event-log.ts";
 import { formatBrokers, PRIORITY, type Sentence } from "./sentence.ts";
 

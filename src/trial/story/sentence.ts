@@ -1,7 +1,7 @@
 /** What the narrator collects: one sentence about an event, and how much that event usually matters. */
 import { brokerName } from "../../observe/state/roles.ts";
 import type { Micros } from "../../sim/index.ts";
-import type { NarratedEvent } from "./events.ts";
+import type { NarratedEvent } from "../events.ts";
 
 /** A short story starts with the lowest priorities, and leaves out what is minor even if it has room. */
 export const PRIORITY = {

@@ -2,7 +2,7 @@
 
 import type { Twins } from "../../checks/group-accounts.ts";
 import type { LatePolls } from "../../checks/late-polls.ts";
-import { formatDuration, formatTime, MILLISECOND, type Micros, SECOND } from "../../sim/index.ts";
+import { formatDuration, formatTime, MILLISECOND, type Micros } from "../../sim/index.ts";
 import { grouped, plural } from "../../util/numbers.ts";
 import type {
   Backlog,
@@ -14,6 +14,7 @@ import type {
 } from "../outcome/outcome.ts";
 import { faultsOf } from "../outcome/root-causes.ts";
 import { asSentences } from "../outcome/sentences.ts";
+import { briefly, formatStuckState, NOT_READ_BACK } from "../phrases.ts";
 
 const HEADLINE_LENGTH = 160;
 
@@ -64,21 +65,10 @@ export function stuckPhrase(stuck: readonly StuckClient[]): string {
   ].join(", and ");
 }
 
-/** For example `c1 did not finish reading orders-0, and left 3 records unread`. */
-export function formatStuckState({ client, of, partition, unread = 0 }: StuckClient): string {
-  if (of === "transactions") return `${client} cannot complete a transaction`;
-  if (of === "commits") return `${client} cannot commit its offsets`;
-  if (of === "writes") return `${client} cannot write ${partition}`;
-  const left = unread === 0 ? "" : `, and left ${plural(unread, "record")} unread`;
-  return `${client} did not finish reading ${partition}${left}`;
-}
-
 export function formatStuck(stuck: StuckClient): string {
   const { error, reason } = stuck;
   return `${formatStuckState(stuck)}: ${formatCause({ error, reason: reason ?? "cause unknown" })}`;
 }
-
-export const NOT_READ_BACK = "not checked because no final read was tried";
 
 const DAMAGE = {
   unreadable: "unreadable at the end",
@@ -231,10 +221,6 @@ function formatErrors(errors: readonly ErrorCount[], noun: string): string {
     .join(", ");
 }
 
-export function formatOffsets(first: number, last: number): string {
-  return first === last ? `offset ${first}` : `offsets ${first} to ${last}`;
-}
-
 /** Tells the causes in order, as short sentences. Of many, it tells the longest with their total time. */
 export function formatCauses(phases: Outage["causes"]): string {
   const causes = byRoot(phases);
@@ -320,14 +306,6 @@ export function formatLatency({ latency }: Pick<Outcome, "latency">): string {
 export function percent(share: number): string {
   const tenths = Math.floor(share * 1000);
   return `${tenths % 10 === 0 ? tenths / 10 : (tenths / 10).toFixed(1)}%`;
-}
-
-/** Formats a duration to two or three digits: `1.5ms`, `2.6s`, `131s`. */
-export function briefly(duration: Micros): string {
-  if (duration >= 100 * SECOND) return `${Math.round(duration / SECOND)}s`;
-  if (duration >= SECOND) return `${(duration / SECOND).toFixed(1)}s`;
-  const ms = duration / 1000;
-  return `${ms >= 10 ? Math.round(ms) : ms.toFixed(1)}ms`;
 }
 
 function listed(names: readonly string[], noun: string): string {

@@ -6,12 +6,12 @@ import { clusterFacts } from "../../scenario/facts.ts";
 import { formatTime } from "../../sim/index.ts";
 import { grouped, plural } from "../../util/numbers.ts";
 import { formatFollowed } from "../applications/followed.ts";
+import { explainsDamage } from "../failure/damage-links.ts";
 import { HARMS } from "../failure/harms.ts";
 import { isMisconfigured, isStall, mainWaivedFinding } from "../failure/main-waived.ts";
 import { causeOf, type Loss, lossesOf } from "../judge/losses.ts";
-import { topicOfKey } from "../judge/topic-incarnations.ts";
+import { topicOfKey } from "../outcome/topic-incarnations.ts";
 import type { OutsideFinding, TrialResult } from "../result.ts";
-import { explainsDamage } from "./damage-links.ts";
 import {
   damagePhrases,
   joined,

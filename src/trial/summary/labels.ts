@@ -8,6 +8,3 @@ export const LABEL = {
   verify: "Verify",
   warning: "Warning",
 } as const;
-
-/** Takes the place of the root cause in an explanation that has none. */
-export const NO_ROOT = "cause unknown";

@@ -14,11 +14,12 @@ import { grouped, plural } from "../../util/numbers.ts";
 import { formatWork } from "../applications/work.ts";
 import { promotedFinding, type Requirements, type TrialFinding } from "../failure/findings.ts";
 import { mainFinding, mainWaivedFinding } from "../failure/main-waived.ts";
+import { untestedConditions } from "../failure/requirements.ts";
 import { changeCoverageOf, otherTrialOf } from "../judge/change-coverage.ts";
 import { causeOf, type LostRecords, lostRecordsOf } from "../judge/losses.ts";
 import type { Cause } from "../outcome/outcome.ts";
-import { untestedConditions } from "../outcome/requirements.ts";
 import { whyNotCounted } from "../outside-clients.ts";
+import { formatOffsets } from "../phrases.ts";
 import type { NarratedEvent, OutsideFinding } from "../result.ts";
 import { type LabeledStatus, statusLabel } from "../status.ts";
 import { eventLines, mostImportant, omissionLines } from "../story/budget.ts";
@@ -30,7 +31,6 @@ import {
   formatBacklog,
   formatFailedSends,
   formatLateMember,
-  formatOffsets,
   formatOutage,
   formatStuck,
   formatTwins,

@@ -5,7 +5,7 @@ import { adminOperations } from "../../scenario/validation/admin-operations.ts";
 import type { Micros } from "../../sim/index.ts";
 import { describeOperation } from "../../workloads/admin.ts";
 import { operationTime } from "../shrink/operations.ts";
-import { describeFault } from "../summary/format-fault.ts";
+import { describeFault } from "../story/format-fault.ts";
 import type { Trial } from "../trial.ts";
 
 /** One entry of `faults:` or `admin:`, or one fault of the nemesis. */

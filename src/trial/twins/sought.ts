@@ -9,11 +9,11 @@ import {
   predicateFailure,
   predicateSignature,
 } from "../failure/property-code.ts";
+import { type Demands, unmetDemands } from "../failure/requirements.ts";
 import type { Outage, StuckClient } from "../outcome/outcome.ts";
-import { type Demands, unmetDemands } from "../outcome/requirements.ts";
+import { briefly } from "../phrases.ts";
 import type { TrialResult } from "../result.ts";
 import { signatureOf } from "../shrink/signature.ts";
-import { briefly } from "../summary/format-outcome.ts";
 
 /** `finding` is the released name for a waived finding. */
 type Criterion = { readonly description: string } & (

@@ -6,8 +6,8 @@ import type { Outside } from "../../checks/waivers/outside.ts";
 import type { WaiverId } from "../../checks/waivers/table.ts";
 import type { OptionsOf } from "../options.ts";
 import type { Contribution, Participant, Review, WaivedFinding } from "../participant.ts";
+import { formatStuckState } from "../phrases.ts";
 import type { TrialResult } from "../result.ts";
-import { formatStuckState } from "../summary/format-outcome.ts";
 import {
   attributeAt,
   attributeStuckClient,

@@ -6,7 +6,7 @@ import {
   type Measure,
   steadyImprovements,
 } from "../../extensions/audit/impact.ts";
-import { briefly } from "../../trial/summary/format-outcome.ts";
+import { briefly } from "../../trial/phrases.ts";
 import { groupBy } from "../../util/group-by.ts";
 import { grouped } from "../../util/numbers.ts";
 

@@ -14,10 +14,11 @@ import {
   worstFirst,
 } from "../../extensions/audit/impact.ts";
 import { type Incident, whyImpossible } from "../../extensions/audit/incidents.ts";
+import { briefly } from "../../trial/phrases.ts";
 import type { ToolVersion } from "../../trial/replay/failure-file.ts";
 import { STATUSES, type Status } from "../../trial/status.ts";
 import { formatCoverage } from "../../trial/summary/format-coverage.ts";
-import { briefly, joined } from "../../trial/summary/format-outcome.ts";
+import { joined } from "../../trial/summary/format-outcome.ts";
 import { groupBy } from "../../util/group-by.ts";
 import { plural } from "../../util/numbers.ts";
 import { type Advice, adviceOf, formatSettings } from "./audit-advice.ts";

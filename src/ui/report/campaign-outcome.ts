@@ -8,10 +8,10 @@ import { formatZnodeWrites } from "../../checks/znodes/counts.ts";
 import { formatFollowed } from "../../trial/applications/followed.ts";
 import { formatWork } from "../../trial/applications/work.ts";
 import { areSuspected } from "../../trial/judge/status-rules.ts";
+import { briefly } from "../../trial/phrases.ts";
 import { STATUSES, type Status } from "../../trial/status.ts";
 import { formatCoverage } from "../../trial/summary/format-coverage.ts";
 import {
-  briefly,
   damagePhrases,
   formatAvailability,
   formatFailedSends,

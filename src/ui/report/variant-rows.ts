@@ -5,7 +5,7 @@ import type {
   Measure,
   Spread,
 } from "../../campaign/variants/comparison.ts";
-import { briefly } from "../../trial/summary/format-outcome.ts";
+import { briefly } from "../../trial/phrases.ts";
 import type { SummaryRow } from "../../trial/summary/summary.ts";
 import { decisionLines } from "../../trial/variant/report.ts";
 import { grouped, plural } from "../../util/numbers.ts";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { packageRoot } from "../../../campaign/library.ts";
 import { resolveScenario } from "../../../scenario/scenario.ts";
-import { brokenBy, parseFailOn } from "../../../trial/outcome/requirements.ts";
+import { brokenBy, parseFailOn } from "../../../trial/failure/requirements.ts";
 import { headlineOf } from "../../../trial/summary/headline.ts";
 import { temporaryFolder } from "../../runtime/temporary-folder.ts";
 import { parseSource } from "../../scenarios.ts";

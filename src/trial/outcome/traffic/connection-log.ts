@@ -1,6 +1,7 @@
 /** Follows one connection, and records the requests and messages on it that were late or failed. */
 import type { RequestFrame, ResponseFrame } from "../../../model/protocol/frame.ts";
 import { KAFKA_SERVICE } from "../../../model/protocol/service.ts";
+import type { Span } from "../../../observe/spans.ts";
 import { ErrorCode } from "../../../protocol/errors.ts";
 import {
   type ConnectionWatcher,
@@ -12,7 +13,6 @@ import {
   type SimNode,
   type World,
 } from "../../../sim/index.ts";
-import type { Span } from "../spans.ts";
 import { expectsResponse, firstError } from "./frames.ts";
 import type { Routes } from "./routes.ts";
 import type { SpanLog } from "./span-log.ts";

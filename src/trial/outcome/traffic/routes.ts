@@ -2,7 +2,7 @@
 import type { RequestFrame } from "../../../model/protocol/frame.ts";
 import type { Micros } from "../../../sim/index.ts";
 import { listOf } from "../../../util/maps.ts";
-import { partitionOfKey, topicOfKey } from "../../judge/topic-incarnations.ts";
+import { partitionOfKey, topicOfKey } from "../topic-incarnations.ts";
 
 export interface Route {
   readonly at: Micros;

@@ -1,6 +1,7 @@
 /** A long list of spans in rough time order, which can be searched by time. */
+
+import type { Span } from "../../../observe/spans.ts";
 import type { Micros } from "../../../sim/index.ts";
-import type { Span } from "../spans.ts";
 
 const BLOCK_SIZE = 64;
 

@@ -2,9 +2,10 @@
  * The evidence for an outage's cause: the requests that were late or failed, the messages that the network
  * hindered, and the syncs that a disk delayed. It comes from the simulator, so real programs have it too.
  */
+
+import type { Span } from "../../../observe/spans.ts";
 import type { Micros, World } from "../../../sim/index.ts";
 import { getOrCreate } from "../../../util/maps.ts";
-import type { Span } from "../spans.ts";
 import { ConnectionLog, type Exchange, type Holdup, type NodeTraffic } from "./connection-log.ts";
 import { type Route, Routes } from "./routes.ts";
 import { SpanLog } from "./span-log.ts";

@@ -3,14 +3,15 @@ import { OFFSETS_TOPIC } from "../../../model/protocol/internal-topics.ts";
 import { brokerName } from "../../../observe/state/roles.ts";
 import type { Micros } from "../../../sim/index.ts";
 import type { HistoryRecorder } from "../../../workloads/history-recorder.ts";
-import { topicOfKey } from "../../judge/topic-incarnations.ts";
+import { CAUSED_BY_SETTINGS } from "../../settle/stuck.ts";
 import { wrongClock } from "../blame.ts";
-import { CAUSED_BY_SETTINGS, type ClientErrors } from "../client-errors.ts";
+import type { ClientErrors } from "../client-errors.ts";
 import type { ErrorRun } from "../cluster-watch.ts";
 import type { StuckClient } from "../outcome.ts";
 import { NOTICED_WITHIN, PastState, type Recorded } from "../past-state.ts";
 import { joinRoots } from "../root-causes.ts";
 import type { Stall } from "../stall.ts";
+import { topicOfKey } from "../topic-incarnations.ts";
 import {
   firstExplained,
   isExplained,

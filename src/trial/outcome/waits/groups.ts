@@ -1,11 +1,11 @@
 /** The wait-for chain of a consumer group that is not reading a partition. */
 import { OFFSETS_TOPIC } from "../../../model/protocol/internal-topics.ts";
 import { type Micros, SECOND } from "../../../sim/index.ts";
-import { topicOfKey } from "../../judge/topic-incarnations.ts";
 import type { ClusterWatch } from "../cluster-watch.ts";
 import type { Claim, Removal } from "../group-readers.ts";
 import { NOTICED_WITHIN, type PastState } from "../past-state.ts";
 import { joinRoots, type RootCause, rankOf } from "../root-causes.ts";
+import { topicOfKey } from "../topic-incarnations.ts";
 import { firstExplained, isExplained, rootOnly, type WaitChain, wait } from "../wait-for.ts";
 import { WaitingClient } from "./clients.ts";
 

@@ -2,10 +2,10 @@
 import { isInternal } from "../../../model/protocol/internal-topics.ts";
 import { brokerName } from "../../../observe/state/roles.ts";
 import type { Micros } from "../../../sim/index.ts";
-import { topicOfKey } from "../../judge/topic-incarnations.ts";
 import type { RecordedState } from "../cluster-watch.ts";
 import { NOTICED_WITHIN, type PastState } from "../past-state.ts";
 import { joinRoots, latestRoot } from "../root-causes.ts";
+import { topicOfKey } from "../topic-incarnations.ts";
 import { firstExplained, rootOnly, through, type Wait, type WaitChain, wait } from "../wait-for.ts";
 import { outOfTouch, unreplaced } from "./control-plane.ts";
 

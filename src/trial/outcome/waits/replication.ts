@@ -3,9 +3,9 @@ import { isInternal, TRANSACTIONS_TOPIC } from "../../../model/protocol/internal
 import { brokerName } from "../../../observe/state/roles.ts";
 import type { Micros } from "../../../sim/index.ts";
 import { plural } from "../../../util/numbers.ts";
-import { topicOfKey } from "../../judge/topic-incarnations.ts";
 import { NOTICED_WITHIN, type PastState } from "../past-state.ts";
 import { inForce, isWeak, joinRoots, type RootCause } from "../root-causes.ts";
+import { topicOfKey } from "../topic-incarnations.ts";
 import { firstExplained, rootOnly, through, type WaitChain, wait } from "../wait-for.ts";
 import { controlFault, isWaitedOut, outOfTouch, unlessStuck } from "./control-plane.ts";
 import { handover } from "./leadership.ts";

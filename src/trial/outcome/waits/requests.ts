@@ -3,9 +3,9 @@ import { TRANSACTIONS_TOPIC } from "../../../model/protocol/internal-topics.ts";
 import { brokerName } from "../../../observe/state/roles.ts";
 import { ErrorCode, errorName } from "../../../protocol/errors.ts";
 import type { Micros } from "../../../sim/index.ts";
-import { partitionOfKey, topicOfKey } from "../../judge/topic-incarnations.ts";
 import type { PastState } from "../past-state.ts";
 import { joinRoots } from "../root-causes.ts";
+import { partitionOfKey, topicOfKey } from "../topic-incarnations.ts";
 import type { Exchange } from "../traffic/connection-log.ts";
 import { coordinatorKeyOf, errorsIn, partitionsIn } from "../traffic/frames.ts";
 import {

@@ -12,7 +12,7 @@ import { formatZxid } from "../../../model/zookeeper/txn.ts";
 import type { ClusterView } from "../../../observe/state/cluster-view.ts";
 import { describeQuorumEvent } from "../../../observe/state/describe-quorum-event.ts";
 import type { Observation } from "../../../sim/index.ts";
-import { describeFault } from "../../../trial/summary/format-fault.ts";
+import { describeFault } from "../../../trial/story/format-fault.ts";
 import { describeApplicationEvent } from "./application-events.ts";
 import type { Board, Known, TopicPartition } from "./board.ts";
 import { describeGroupEvent } from "./group-events.ts";

@@ -1,6 +1,7 @@
 /** A campaign's report: the summary, known bugs, losses, scenarios, failures and goals. */
+
+import { briefly } from "../../../trial/phrases.ts";
 import { STATUSES, type StatusCounts, worstStatus } from "../../../trial/status.ts";
-import { briefly } from "../../../trial/summary/format-outcome.ts";
 import { LABEL } from "../../../trial/summary/labels.ts";
 import type { CampaignReport } from "../files/campaign-report.ts";
 import { grouped, plural } from "./format.ts";

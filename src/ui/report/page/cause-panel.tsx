@@ -3,8 +3,8 @@ import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import type { PublicFinding } from "../../../checks/finding.ts";
 import type { TrialFinding } from "../../../trial/failure/trial-finding.ts";
+import { briefly } from "../../../trial/phrases.ts";
 import {
-  briefly,
   formatCause,
   groupedOutages,
   type OutageGroup,

@@ -7,7 +7,7 @@
  */
 import type { Fault } from "../../../faults/plan.ts";
 import { formatDuration, parseDuration } from "../../../sim/time.ts";
-import { recordedStartDate } from "../../../trial/replay/recorded-date.ts";
+import { recordedStartDate } from "../../../trial/assemble/recorded-date.ts";
 import type { Recording } from "../recording/format.ts";
 import type { SimulationInput } from "./simulator.ts";
 

@@ -1,6 +1,6 @@
 /** Plots latency distributions. Both axes are logarithmic, so that the tail is visible. */
 import type { Latency } from "../../../trial/outcome/outcome.ts";
-import { briefly } from "../../../trial/summary/format-outcome.ts";
+import { briefly } from "../../../trial/phrases.ts";
 import { useWidth } from "./use-width.ts";
 
 interface Series {

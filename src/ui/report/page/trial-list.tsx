@@ -2,7 +2,7 @@
 import type { JSX } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import { shellWord } from "../../../campaign/shell-word.ts";
-import { briefly } from "../../../trial/summary/format-outcome.ts";
+import { briefly } from "../../../trial/phrases.ts";
 import type { CampaignReport } from "../files/campaign-report.ts";
 import { findTrial, type ListedTrial, worstFirst } from "../files/campaign-trial.ts";
 import { grouped, plural } from "./format.ts";

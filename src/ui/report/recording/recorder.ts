@@ -17,7 +17,7 @@ import { findingsOf, type TrialFinding } from "../../../trial/failure/findings.t
 import { lostWritesIn } from "../../../trial/judge/judge.ts";
 import type { ToolVersion } from "../../../trial/replay/failure-file.ts";
 import type { TrialResult } from "../../../trial/result.ts";
-import { describeFault } from "../../../trial/summary/format-fault.ts";
+import { describeFault } from "../../../trial/story/format-fault.ts";
 import { summarize } from "../../../trial/summary/summary.ts";
 import { runTrial, type Trial, type TrialOptions } from "../../../trial/trial.ts";
 import { getOrCreate } from "../../../util/maps.ts";

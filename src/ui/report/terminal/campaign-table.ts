@@ -2,8 +2,8 @@
 import { stripVTControlCharacters } from "node:util";
 import Table from "cli-table3";
 import type { CampaignSummary, LossTotal } from "../../../campaign/results/summary.ts";
+import { briefly } from "../../../trial/phrases.ts";
 import { worstStatus } from "../../../trial/status.ts";
-import { briefly } from "../../../trial/summary/format-outcome.ts";
 import { colored } from "./summary-lines.ts";
 import { grouped, NO_BORDERS, type Paint, plural, screenWidth } from "./text.ts";
 

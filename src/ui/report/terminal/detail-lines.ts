@@ -4,14 +4,11 @@ import type { PublicFinding } from "../../../checks/finding.ts";
 import { causeName } from "../../../checks/waivers/outside.ts";
 import type { NemesisDraw } from "../../../faults/nemesis.ts";
 import { formatTime } from "../../../sim/index.ts";
+import { briefly } from "../../../trial/phrases.ts";
 import type { ToolVersion } from "../../../trial/replay/failure-file.ts";
 import type { TrialResult } from "../../../trial/result.ts";
 import { formatSkipped } from "../../../trial/summary/format-coverage.ts";
-import {
-  briefly,
-  formatAvailability,
-  formatLatency,
-} from "../../../trial/summary/format-outcome.ts";
+import { formatAvailability, formatLatency } from "../../../trial/summary/format-outcome.ts";
 import { formatBug } from "../../../trial/summary/summary.ts";
 import { groupBy } from "../../../util/group-by.ts";
 import { field, items, together } from "./fields.ts";

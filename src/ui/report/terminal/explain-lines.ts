@@ -8,7 +8,7 @@ import type {
   RecordVersion,
 } from "../../../trial/explain/record-trace.ts";
 import type { Moment, PartitionMoment } from "../../../trial/explain/snapshot.ts";
-import { describeFault } from "../../../trial/summary/format-fault.ts";
+import { describeFault } from "../../../trial/story/format-fault.ts";
 import { formatOutage, groupedOutages } from "../../../trial/summary/format-outcome.ts";
 import { formatWindow } from "../../../trial/summary/format-streams.ts";
 import { formatTransfer } from "../../../trial/summary/format-transfers.ts";

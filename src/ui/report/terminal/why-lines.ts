@@ -6,7 +6,7 @@ import type { LeftOut } from "../../../campaign/twins/needed-faults.ts";
 import type { Price, Remedy } from "../../../extensions/audit/prevention.ts";
 import type { Explanation } from "../../../extensions/audit/why.ts";
 import { formatTime } from "../../../sim/index.ts";
-import { briefly } from "../../../trial/summary/format-outcome.ts";
+import { briefly } from "../../../trial/phrases.ts";
 import { field, items } from "./fields.ts";
 import { grouped, type Paint, plural } from "./text.ts";
 

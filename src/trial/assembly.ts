@@ -1,56 +1,26 @@
 /** Builds the parts of a trial: its cluster, clients, faults and watchers. Nothing is started. */
 
-import type { Finding } from "../../checks/finding.ts";
-import { GoalTracker } from "../../checks/goals.ts";
-import type { ClusterFacts } from "../../checks/invariants/index.ts";
-import { Cluster } from "../../cluster/cluster.ts";
-import { Liveness } from "../../cluster/liveness.ts";
-import { modelBackend } from "../../cluster/model-backend.ts";
-import { FaultInjector } from "../../faults/injector.ts";
-import type { NemesisDraw } from "../../faults/nemesis.ts";
-import { withFormerClients } from "../../model/clients/former-clients.ts";
-import type { ClusterView } from "../../observe/state/cluster-view.ts";
-import type { Roles } from "../../observe/state/roles.ts";
-import { worldSeed } from "../../scenario/applications/crashes.ts";
-import { scaleOf } from "../../scenario/cluster/timeouts.ts";
-import { clusterFacts } from "../../scenario/facts.ts";
-import type { Scenario } from "../../scenario/scenario.ts";
-import {
-  type Micros,
-  parseDuration,
-  type SimNode,
-  tcpTimers,
-  type World,
-} from "../../sim/index.ts";
-import { FinalWrites } from "../../workloads/final-writes.ts";
-import { HistoryRecorder } from "../../workloads/history-recorder.ts";
-import { InputScript } from "../../workloads/input-script.ts";
-import { ReaderProgress } from "../../workloads/reader-progress.ts";
-import { ensembleParticipants } from "../ensemble/index.ts";
-import type { Additions, TrialParts } from "../extension.ts";
-import { watchIncarnations } from "../judge/attributed-history.ts";
-import { INFERRED_CHECKS } from "../judge/library-checks.ts";
-import { OverlapProof } from "../judge/overlap-proof.ts";
-import { Reporter } from "../judge/reporter.ts";
-import type { TopicIncarnations } from "../judge/topic-incarnations.ts";
-import type { OptionsOf, PlannedTrial } from "../options.ts";
-import { ClusterWatch } from "../outcome/cluster-watch.ts";
-import { Deletions } from "../outcome/deletions.ts";
-import type { OutsideClients } from "../outside-clients.ts";
-import { OwnRuntime } from "../own-parts.ts";
-import type { Participant } from "../participant.ts";
-import type { TrialPhase } from "../result.ts";
-import { FinalReads } from "../settle/final-reads.ts";
-import { expectGroups } from "../settle/group-liveness.ts";
-import { LastTransfers } from "../settle/last-transfers.ts";
-import { NeededRestarts } from "../settle/needed-restarts.ts";
-import { EventLog } from "../story/event-log.ts";
-import { variantName } from "../variant/names.ts";
-import { VariantParticipant } from "../variant/participant.ts";
-import { RunningVariant } from "../variant/running-variant.ts";
-import type { RunAlone } from "../variant/twins.ts";
-import { UndoneChanges } from "../variant/undone-changes.ts";
-import { checkPlan } from "./check-plan.ts";
+import type { Finding } from "../checks/finding.ts";
+import { GoalTracker } from "../checks/goals.ts";
+import type { ClusterFacts } from "../checks/invariants/index.ts";
+import { Cluster } from "../cluster/cluster.ts";
+import { Liveness } from "../cluster/liveness.ts";
+import { modelBackend } from "../cluster/model-backend.ts";
+import { FaultInjector } from "../faults/injector.ts";
+import type { NemesisDraw } from "../faults/nemesis.ts";
+import { withFormerClients } from "../model/clients/former-clients.ts";
+import type { ClusterView } from "../observe/state/cluster-view.ts";
+import type { Roles } from "../observe/state/roles.ts";
+import { worldSeed } from "../scenario/applications/crashes.ts";
+import { scaleOf } from "../scenario/cluster/timeouts.ts";
+import { clusterFacts } from "../scenario/facts.ts";
+import type { Scenario } from "../scenario/scenario.ts";
+import { type Micros, parseDuration, type SimNode, tcpTimers, type World } from "../sim/index.ts";
+import { FinalWrites } from "../workloads/final-writes.ts";
+import { HistoryRecorder } from "../workloads/history-recorder.ts";
+import { InputScript } from "../workloads/input-script.ts";
+import { ReaderProgress } from "../workloads/reader-progress.ts";
+import { checkPlan } from "./assemble/check-plan.ts";
 import {
   addAdmin,
   addConsumers,
@@ -58,10 +28,35 @@ import {
   addProducers,
   type ClientParts,
   topicLoads,
-} from "./clients.ts";
-import { nemesisOf } from "./nemesis.ts";
-import { defaultStartDate } from "./start-date.ts";
-import { placeInZones } from "./zones.ts";
+} from "./assemble/clients.ts";
+import { nemesisOf } from "./assemble/nemesis.ts";
+import { defaultStartDate } from "./assemble/start-date.ts";
+import { placeInZones } from "./assemble/zones.ts";
+import { ensembleParticipants } from "./ensemble/index.ts";
+import type { Additions, TrialParts } from "./extension.ts";
+import { watchIncarnations } from "./judge/attributed-history.ts";
+import { INFERRED_CHECKS } from "./judge/library-checks.ts";
+import { OverlapProof } from "./judge/overlap-proof.ts";
+import { Reporter } from "./judge/reporter.ts";
+import type { OptionsOf, PlannedTrial } from "./options.ts";
+import { blockedWrites } from "./outcome/causes.ts";
+import { ClusterWatch } from "./outcome/cluster-watch.ts";
+import { Deletions } from "./outcome/deletions.ts";
+import type { TopicIncarnations } from "./outcome/topic-incarnations.ts";
+import type { OutsideClients } from "./outside-clients.ts";
+import { OwnRuntime } from "./own-parts.ts";
+import type { Participant } from "./participant.ts";
+import type { TrialPhase } from "./result.ts";
+import { FinalReads } from "./settle/final-reads.ts";
+import { expectGroups } from "./settle/group-liveness.ts";
+import { LastTransfers } from "./settle/last-transfers.ts";
+import { NeededRestarts } from "./settle/needed-restarts.ts";
+import { EventLog } from "./story/event-log.ts";
+import { variantName } from "./variant/names.ts";
+import { VariantParticipant } from "./variant/participant.ts";
+import { RunningVariant } from "./variant/running-variant.ts";
+import type { RunAlone } from "./variant/twins.ts";
+import { UndoneChanges } from "./variant/undone-changes.ts";
 
 /** Only the twin of a trial is given its inputs. */
 type AssemblyOptions = OptionsOf<never> & {
@@ -241,6 +236,18 @@ export class Assembly {
 
   get operator(): ClusterWatch["operator"] {
     return this.watch.operator;
+  }
+
+  /** Adds what blocks the writes to the topic of a cluster that did not converge, if anything does. */
+  withStallCause(missed: Finding): Finding {
+    const recorded = { watch: this.watch, facts: this.facts, faults: this.injector.applied };
+    const [chain] = this.liveness
+      .partitions()
+      .filter(({ topic }) => topic === (missed.topic ?? topic))
+      .flatMap(
+        ({ topic, partition }) => blockedWrites(`${topic}-${partition}`, recorded, missed.at) ?? [],
+      );
+    return chain === undefined ? missed : { ...missed, observed: `${missed.observed}; ${chain}` };
   }
 
   /** Records a phase that ends now. */

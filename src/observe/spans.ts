@@ -1,5 +1,5 @@
 /** Arithmetic on spans of virtual time. */
-import { type Micros, SECOND } from "../../sim/index.ts";
+import { type Micros, SECOND } from "../sim/index.ts";
 
 /** A stall of at least this long is an outage. Shorter ones count as latency. */
 export const OUTAGE_FROM: Micros = SECOND;

@@ -4,11 +4,11 @@ import type { PublicFinding } from "../../checks/finding.ts";
 import { isUnder } from "../../checks/waivers/table.ts";
 import type { Expected, Scenario } from "../../scenario/scenario.ts";
 import { type Micros, parseDuration } from "../../sim/index.ts";
-import { HARM_NAMES, type HarmName } from "../failure/harm-names.ts";
-import { HARMS } from "../failure/harms.ts";
 import { areSuspected, knownBugsOf } from "../judge/status-rules.ts";
+import type { Outcome } from "../outcome/outcome.ts";
 import type { TrialResult } from "../result.ts";
-import type { Outcome } from "./outcome.ts";
+import { HARM_NAMES, type HarmName } from "./harm-names.ts";
+import { HARMS } from "./harms.ts";
 
 /** A condition that fails the run. `unavailable` is the released name of the harm `outage`. */
 export type FailOn =

@@ -1,19 +1,16 @@
 /** Records the operator's actions and how each one ended. */
 
-import type { AdminEntry } from "../scenario/schema/admin-schema.ts";
-import { adminOperations } from "../scenario/validation/admin-operations.ts";
-import type { Micros, Observers } from "../sim/index.ts";
-import { groupBy } from "../util/group-by.ts";
-import { plural } from "../util/numbers.ts";
+import type { AdminEntry } from "../../scenario/schema/admin-schema.ts";
+import { adminOperations } from "../../scenario/validation/admin-operations.ts";
+import type { Micros, Observers } from "../../sim/index.ts";
 import {
   type AdminObservation,
   type AdminOperation,
   describeOperation,
-} from "../workloads/admin.ts";
-import type { TimelineEvent } from "./story/events.ts";
-import { PRIORITY, type Sentence } from "./story/sentence.ts";
+} from "../../workloads/admin.ts";
+import type { TimelineEvent } from "../events.ts";
 
-interface Action {
+export interface Action {
   readonly at: Micros;
   readonly operation: string;
   /** Kafka's name for the error, null on success, and undefined while the action is in progress. */
@@ -27,7 +24,7 @@ interface Action {
 const INDEFINITE = /TIMED_OUT|TIMEOUT|NETWORK_EXCEPTION|DISCONNECT/;
 
 export class OperatorLog {
-  readonly #actions: Action[] = [];
+  readonly actions: Action[] = [];
   /** The attempts that did not fail. */
   #attempts: {
     readonly operation: AdminOperation;
@@ -40,11 +37,11 @@ export class OperatorLog {
   constructor(observers: Observers) {
     observers.on("BrokerStarting", ({ broker }, _node, at) => void this.#started.set(broker, at));
     observers.on("AdminRequested", ({ operation }, _node, at) => {
-      this.#actions.push({ at, operation, failures: [] });
+      this.actions.push({ at, operation, failures: [] });
     });
     observers.onStep("OperationAttempted", ({ operation, description, outcome }, _node, at) => {
       const attempt = this.#attempts.findLast((one) => one.operation === operation);
-      const action = this.#actions.findLast((one) => one.operation === description);
+      const action = this.actions.findLast((one) => one.operation === description);
       if (outcome !== null && outcome !== "NONE") action?.failures.push({ at, error: outcome });
       if (outcome === null) {
         const event = { at: action?.at ?? at, description: `operator: ${description}` };
@@ -55,7 +52,7 @@ export class OperatorLog {
     observers.on<AdminObservation & { readonly kind: "AdminEnded" }>(
       "AdminEnded",
       (ended, _node, at) => {
-        const action = this.#actions.find(
+        const action = this.actions.find(
           ({ operation, error }) => operation === ended.operation && error === undefined,
         );
         if (action === undefined) return;
@@ -66,20 +63,10 @@ export class OperatorLog {
   }
 
   get timeline(): TimelineEvent[] {
-    return this.#actions.map(({ at, operation, error }) => ({
+    return this.actions.map(({ at, operation, error }) => ({
       at,
       description: `operator: ${operation}${error ? ` (${formatError(error)})` : ""}`,
     }));
-  }
-
-  /** Tells each action, and what became of it if it was retried. */
-  sentences(): Sentence[] {
-    return [
-      ...this.timeline.map(
-        (event): Sentence => ({ ...event, kind: "operation", priority: PRIORITY.input }),
-      ),
-      ...this.#actions.flatMap(retrySentences),
-    ];
   }
 
   /** Returns the last matching operation that had been requested by then. */
@@ -112,7 +99,7 @@ export class OperatorLog {
   /** For each of a scenario's `admin` entries, describes why it did not succeed, or gives null. */
   problemsOf(entries: readonly AdminEntry[]): (string | null)[] {
     const problems = entries.map((): string | null => null);
-    const unmatched = [...this.#actions];
+    const unmatched = [...this.actions];
     const planned = entries
       .flatMap((entry, index) =>
         adminOperations([entry]).map((operation) => ({ operation, index })),
@@ -135,24 +122,6 @@ export class OperatorLog {
   }
 }
 
-function retrySentences({ operation, failures, error, endedAt = 0 }: Action): Sentence[] {
-  if (failures.length <= (error ? 1 : 0)) return [];
-  // The action's own sentence has its arguments.
-  const name = `"${operation.split(",")[0]}"`;
-  const priority = PRIORITY.input;
-  const rejections = [...groupBy(failures, (failure) => failure.error)].map(
-    ([code, same]): Sentence => {
-      const description = `${name} is ${formatError(code)} (${plural(same.length, "attempt")})`;
-      return { at: same[0].at, kind: "rejection", description, priority };
-    },
-  );
-  if (error !== null) return rejections;
-  return [
-    ...rejections,
-    { at: endedAt, kind: "repair", description: `${name} succeeds on a retry`, priority },
-  ];
-}
-
-function formatError(error: string): string {
+export function formatError(error: string): string {
   return `${INDEFINITE.test(error) ? "not confirmed" : "rejected"}: ${error}`;
 }

@@ -7,13 +7,13 @@ import { openBatches } from "../../checks/invariants/transactions/hanging-transa
 import type { Cluster } from "../../cluster/cluster.ts";
 import { listOf } from "../../util/maps.ts";
 import { partitionName } from "../../workloads/history-recorder.ts";
-import type { Reporter } from "../judge/reporter.ts";
 import type { StuckClient } from "../outcome/outcome.ts";
 import type { Tally } from "../outcome/tally.ts";
 import { formatChain, isUnknown } from "../outcome/wait-for.ts";
-import { formatStuckState } from "../summary/format-outcome.ts";
-import { unfulfilled } from "./recovery-probe.ts";
-import { CLUSTER_DOWN, type Unrecovered } from "./stuck.ts";
+import { formatStuckState } from "../phrases.ts";
+import { unfulfilled } from "../settle/recovery-probe.ts";
+import { CLUSTER_DOWN, type Unrecovered } from "../settle/stuck.ts";
+import type { Reporter } from "./reporter.ts";
 
 interface Judging {
   readonly cluster: Pick<Cluster, "world" | "waivers" | "invariants">;

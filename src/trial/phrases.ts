@@ -1,0 +1,27 @@
+/** The phrases that checks, stories and screens share. */
+import { type Micros, SECOND } from "../sim/index.ts";
+import { plural } from "../util/numbers.ts";
+import type { StuckClient } from "./outcome/outcome.ts";
+
+/** Formats a duration to two or three digits: `1.5ms`, `2.6s`, `131s`. */
+export function briefly(duration: Micros): string {
+  if (duration >= 100 * SECOND) return `${Math.round(duration / SECOND)}s`;
+  if (duration >= SECOND) return `${(duration / SECOND).toFixed(1)}s`;
+  const ms = duration / 1000;
+  return `${ms >= 10 ? Math.round(ms) : ms.toFixed(1)}ms`;
+}
+
+export function formatOffsets(first: number, last: number): string {
+  return first === last ? `offset ${first}` : `offsets ${first} to ${last}`;
+}
+
+/** For example `c1 did not finish reading orders-0, and left 3 records unread`. */
+export function formatStuckState({ client, of, partition, unread = 0 }: StuckClient): string {
+  if (of === "transactions") return `${client} cannot complete a transaction`;
+  if (of === "commits") return `${client} cannot commit its offsets`;
+  if (of === "writes") return `${client} cannot write ${partition}`;
+  const left = unread === 0 ? "" : `, and left ${plural(unread, "record")} unread`;
+  return `${client} did not finish reading ${partition}${left}`;
+}
+
+export const NOT_READ_BACK = "not checked because no final read was tried";
