@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { RandomStream, SECOND } from "../sim/index.ts";
-import { DENSE_KINDS, denseFaults } from "./dense.ts";
+import { DENSE_KINDS, denseFaults, whyTooLong } from "./dense.ts";
 import { MODEL_FAULT_KINDS } from "./plan.ts";
 import { planFromJson, planToJson } from "./schema.ts";
 
@@ -22,6 +22,21 @@ const generate = (seed, options = {}) =>
     scale: 1,
     ...options,
   });
+
+test("a plan for four hours has faults throughout, and at most five at a time", () => {
+  const end = 4 * 3_600 * SECOND;
+  const faults = generate(1, { kinds: ["pause"], end });
+  expect(faults.at(-1).at).toBeGreaterThan(end - 10 * SECOND);
+  const overlapping = (fault, i) =>
+    faults.slice(Math.max(0, i - 50), i).filter(({ at, duration }) => at + duration > fault.at);
+  expect(Math.max(...faults.map((fault, i) => overlapping(fault, i).length))).toBeLessThan(5);
+});
+
+test("a longer load than the limit is rejected", () => {
+  const hours = (count) => count * 3_600 * SECOND;
+  expect([whyTooLong(hours(24), 1), whyTooLong(hours(96), 4)]).toEqual([null, null]);
+  expect(whyTooLong(hours(25), 1)).toContain("at most 24h");
+});
 
 test("a plan of any kinds keeps to its limits, and can be stored", () => {
   const limits = fc.record({

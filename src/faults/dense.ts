@@ -28,7 +28,17 @@ export interface DenseOptions {
   readonly maxDuration?: Micros | undefined;
 }
 
-/** Returns at least one fault, in order of time. */
+/** A plan for this long has about 150,000 faults. */
+const LONGEST_HOURS = 24;
+
+/** Returns why dense faults cannot cover a load of this duration, or null. */
+export function whyTooLong(duration: Micros, scale: number): string | null {
+  const hours = LONGEST_HOURS * scale;
+  if (duration <= hours * 3_600 * SECOND) return null;
+  return `expected at most ${hours}h, which is the limit for dense faults with these timeouts`;
+}
+
+/** Returns at least one fault, in order of time. It takes time in proportion to their number. */
 export function denseFaults(random: RandomStream, options: DenseOptions): Fault[] {
   return new DensePlan(random, options).generate();
 }
@@ -91,9 +101,13 @@ class DensePlan {
     const enabled = [random.pick(kinds), ...kinds.filter(() => random.chance(1, 2))];
     const mostAtOnce = random.pick([2, 3, 5]);
     const faults: Fault[] = [];
+    let active: Fault[] = [];
     for (let at = start; at < end || faults.length === 0; at += this.#time(20, 1_500)) {
-      const active = faults.filter((fault) => fault.at + (fault.duration ?? 0) > at);
-      if (active.length < mostAtOnce) faults.push(this.#fault(random.pick(enabled), at));
+      active = active.filter((fault) => fault.at + (fault.duration ?? 0) > at);
+      if (active.length >= mostAtOnce) continue;
+      const fault = this.#fault(random.pick(enabled), at);
+      active.push(fault);
+      faults.push(fault);
     }
     return faults;
   }

@@ -96,7 +96,8 @@ export class FaultInjector {
   readonly #nodes: NodeEffects;
   readonly #links: LinkEffects;
   readonly #random: TargetStream;
-  #due: Due[] = [];
+  /** In the order in which they were entered. */
+  readonly #due = new Set<Due>();
   #active: Active[] = [];
   /** Faults that were still pending when the cluster was healed. */
   readonly #dropped: Fault[] = [];
@@ -105,8 +106,8 @@ export class FaultInjector {
    * event, so a replay needs one at the same time to get the same fingerprint.
    */
   readonly #expansions: Fault[] = [];
-  /** The times for which an action is already scheduled in the world. */
-  readonly #scheduledTimes = new Set<Micros>();
+  /** What was entered for each time at which an action is scheduled in the world. */
+  readonly #byTime = new Map<Micros, Due[]>();
   readonly #progress = new Map<Fault, Progress>();
   #order = 0;
   /** How often the cluster has been healed. Healing cancels faults that wait for a trigger. */
@@ -193,7 +194,7 @@ export class FaultInjector {
       if (isStep && progress)
         progress.omission ??= `the load ended before it reached ${fault.target}`;
     }
-    this.#due = [];
+    this.#due.clear();
     for (const active of [...this.#active]) this.#end(active, false);
     this.#nodes.restoreClocks();
     for (const node of world.nodes) {
@@ -214,7 +215,7 @@ export class FaultInjector {
    */
   recorded(): FaultPlan {
     const faults = this.applied.map(({ fault }) => fault);
-    const pending = this.#due.filter(({ fault }) => fault !== null).sort(earlierFirst);
+    const pending = [...this.#due].filter(({ fault }) => fault !== null).sort(earlierFirst);
     for (const { fault } of pending) faults.push(fault as Fault);
     faults.push(...this.#dropped, ...this.#expansions);
     return { faults };
@@ -239,18 +240,22 @@ export class FaultInjector {
   }
 
   #enter(due: Due): void {
-    this.#due.push(due);
-    if (this.#scheduledTimes.has(due.time)) return;
-    this.#scheduledTimes.add(due.time);
+    this.#due.add(due);
+    const others = this.#byTime.get(due.time);
+    if (others !== undefined) {
+      others.push(due);
+      return;
+    }
+    this.#byTime.set(due.time, [due]);
     this.#world.at(due.time, () => this.#run());
   }
 
   /** Runs everything that is due: first the ends, then the starts. */
   #run(): void {
     const { now } = this.#world;
-    this.#scheduledTimes.delete(now);
-    const ready = this.#due.filter(({ time }) => time <= now);
-    this.#due = this.#due.filter(({ time }) => time > now);
+    // Healing drops entries without canceling their action.
+    const ready = (this.#byTime.get(now) ?? []).filter((due) => this.#due.delete(due));
+    this.#byTime.delete(now);
     ready.sort(endsFirst);
     for (const { fault, active, progress } of ready) {
       const { choices } = this.#random;
@@ -341,7 +346,7 @@ export class FaultInjector {
     for (const active of this.#active) {
       const node = active.nodes[0] as SimNode;
       if (!active.untilExpired || this.#sessions.get(node.id) !== session) continue;
-      if (this.#due.some((due) => due.active === active)) continue;
+      if ([...this.#due].some((due) => due.active === active)) continue;
       this.#enter({ time: this.#world.now + 1, order: active.order, fault: null, active });
     }
   }

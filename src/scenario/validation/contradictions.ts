@@ -1,8 +1,10 @@
 /** Validates the references between a scenario's fields, which the schema cannot express. */
 
+import { whyTooLong } from "../../faults/dense.ts";
 import { parseTarget, type Target } from "../../faults/targets.ts";
 import { partitionOfTrigger } from "../../faults/triggers/index.ts";
 import { isInternal } from "../../model/protocol/internal-topics.ts";
+import { parseDuration } from "../../sim/index.ts";
 import { suggestion } from "../../util/nearest.ts";
 import { nameOfModule, RESERVED_NAME } from "../applications/apps-schema.ts";
 import {
@@ -15,6 +17,7 @@ import { machineOfService } from "../applications/services-schema.ts";
 import { impossibleMember } from "../clients/group-members.ts";
 import { APPLICATION, impossibleStreams } from "../clients/streams.ts";
 import { brokerIds, reservedIdIn, unknownBroker } from "../cluster/broker-ids.ts";
+import { scaleOf } from "../cluster/timeouts.ts";
 import { applicationNames, streamNames, transferNames, zooKeeperClientNames } from "../facts.ts";
 import { checkProperties } from "../real/real-settings.ts";
 import { checkRollout, controllerCount } from "../rollout/steps.ts";
@@ -29,6 +32,9 @@ export function contradictions(scenario: Scenario): readonly Complaint[] {
   const found = ensembleComplaints(scenario);
   if (found.length > 0) return found;
   const fail = (path: readonly PropertyKey[], message: string) => found.push({ path, message });
+  const load = parseDuration(scenario.duration) ?? 0;
+  const tooLong = scenario.nemesis?.dense ? whyTooLong(load, scaleOf(scenario.timeouts)) : null;
+  if (tooLong !== null) fail(["duration"], tooLong);
   const wrongCluster = impossibleControllers(scenario.cluster);
   if (wrongCluster !== null) fail(["cluster", wrongCluster.field], wrongCluster.message);
   const names: string[] = [];
