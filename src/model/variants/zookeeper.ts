@@ -243,7 +243,7 @@ export const ZOOKEEPER_VARIANTS = {
   "zookeeper-accepts-moved-session": {
     description: "The leader accepts a late write from a server that its session has left",
     source: "ZOOKEEPER-417 [SES-6]",
-    caughtBy: ["ZnodeWritesInOrder"],
+    caughtBy: ["ZnodeWritesSerialize", "ZnodeWritesInOrder"],
     tier: 3,
     needs: ["delay-messages", "reset"],
     replaces: { zookeeper: { rejectsMovedSession: () => false } },

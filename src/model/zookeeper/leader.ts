@@ -14,7 +14,12 @@ import { RequestPreparation } from "./preparation.ts";
 import { QUORUM_SERVICE, type QuorumMessage, type WriteRequest } from "./quorum-messages.ts";
 import type { QuorumPeer, Role } from "./quorum-peer.ts";
 import { SessionTracker } from "./sessions.ts";
-import type { ZkCommitting, ZkHistoryCommitted, ZkTxnPrepared } from "./steps.ts";
+import type {
+  ZkCommitting,
+  ZkHistoryCommitted,
+  ZkSessionRevalidated,
+  ZkTxnPrepared,
+} from "./steps.ts";
 import { makeZxid, type Zxid } from "./txn.ts";
 import { makeRecord, type TxnRecord } from "./txn-record.ts";
 
@@ -268,6 +273,8 @@ export class Leader implements Role, LearnerMaster {
     const txn = preparation.prepare(request, owner, context.now(), zxid);
     context.observeStep<ZkTxnPrepared>({
       kind: "ZkTxnPrepared",
+      session: request.session,
+      via: owner,
       operation: request.operation,
       txn,
     });
@@ -380,8 +387,15 @@ export class Leader implements Role, LearnerMaster {
 
   /** A client with this session has connected to `server` [SES-5]. */
   #takeOver(session: number, server: number): boolean {
-    const valid = this.#sessions.touch(session, this.#peer.context.now());
+    const { context } = this.#peer;
+    const valid = this.#sessions.touch(session, context.now());
     if (valid) this.#sessions.setOwner(session, server);
+    context.observeStep<ZkSessionRevalidated>({
+      kind: "ZkSessionRevalidated",
+      session,
+      via: server,
+      isValid: valid,
+    });
     return valid;
   }
 

@@ -100,6 +100,9 @@ export interface ZkVoted {
 /** A leader turned a write request into a transaction. */
 export interface ZkTxnPrepared {
   readonly kind: "ZkTxnPrepared";
+  readonly session: number;
+  /** The server through which the request arrived. */
+  readonly via: number;
   readonly operation: WriteOperation;
   readonly txn: Txn;
 }
@@ -154,6 +157,15 @@ export interface ZkNotified {
 }
 
 /** Every step of a ZooKeeper server or client. */
+/** The leader decided whether a client may continue its session on a server [SES-5]. */
+export interface ZkSessionRevalidated {
+  readonly kind: "ZkSessionRevalidated";
+  readonly session: number;
+  /** The server to which the client has connected. */
+  readonly via: number;
+  readonly isValid: boolean;
+}
+
 export type ZooKeeperStep =
   | ZkMessageStep
   | ZkEpochStored
@@ -166,6 +178,7 @@ export type ZooKeeperStep =
   | ZkVoted
   | ZkNotified
   | ZkTxnPrepared
+  | ZkSessionRevalidated
   | ZkClientAccepted
   | ZkDataReturned
   | ZkWatchSet

@@ -7,6 +7,7 @@ import { failure } from "../../problem.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import { needsIntactMetadata } from "../lost-metadata.ts";
 import { zxidText } from "../zookeeper/zab.ts";
+import { watchSessionFencing } from "./session-fencing.ts";
 import { evaluate, stepRule } from "./step-rule.ts";
 
 const HISTORY_KEPT = "the ensemble has lost no committed transaction and kept no uncommitted one";
@@ -14,8 +15,8 @@ const HISTORY_KEPT = "the ensemble has lost no committed transaction and kept no
 export const ZNODE_STEPS = {
   guarantees: {
     ZnodeWritesSerialize: stepRule(
-      "Each committed write is valid after the writes before it, and succeeds only at the version that the client named.",
-      "[ZOP-2], [ZOP-3], [ZOP-4], [ZAB-30]",
+      "Each committed write is valid after the writes before it, succeeds only at the version that the client named, and comes from a session that has neither moved to another server nor begun to close.",
+      "[ZOP-2], [ZOP-3], [ZOP-4], [ZAB-30], [SES-5], [SES-6], ZOOKEEPER-417",
       HISTORY_KEPT,
     ),
     WatchesFireBeforeReads: stepRule(
@@ -28,6 +29,7 @@ export const ZNODE_STEPS = {
     needsIntactMetadata(context, "ZnodeWritesSerialize", "WatchesFireBeforeReads");
     const isReliable = trackReliability(context);
     watchWrites(context, isReliable);
+    watchSessionFencing(context);
     watchWatches(context, isReliable);
     watchConnections(context);
   },
