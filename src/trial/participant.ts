@@ -18,6 +18,8 @@ export interface Participant {
   /** Extends the boot, once the cluster is up. */
   boot?(isStopped: () => boolean): void;
   startLoad?(): void;
+  /** True if it has clients that are meant to write, and none of their writes has succeeded yet. */
+  owesWrite?(): boolean;
   stopLoad?(): void;
   /** True if healing must not restart this machine. */
   isDone?(node: SimNode): boolean;

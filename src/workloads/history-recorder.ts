@@ -69,6 +69,8 @@ export class HistoryRecorder {
   closed = false;
   /** The number of acknowledged sends. It detects an idle trial and the end of the final reads. */
   acknowledged = 0;
+  /** The part of `acknowledged` that was sent in transactions. */
+  acknowledgedInTransactions = 0;
   /** The number of sends that were invoked but have not completed. */
   pending = 0;
   /** The number of records that were due while their producer had `maxOpen` sends in flight. */
@@ -115,7 +117,9 @@ export class HistoryRecorder {
     const named = names === null ? value : value.map((microOp) => withNames(microOp, names));
     this.ops.record(process, type, f, time, named, details);
     if (f === "txn" && type === "ok") {
-      for (const microOp of value) if (microOp.f === "send") this.acknowledged++;
+      const sends = value.filter((microOp) => microOp.f === "send").length;
+      this.acknowledged += sends;
+      this.acknowledgedInTransactions += sends;
     }
     if (f !== "send") return;
     if (type === "invoke") this.pending++;

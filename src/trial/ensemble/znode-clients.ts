@@ -70,7 +70,11 @@ export class ZnodeClients implements Participant {
 
   stopLoad(): void {
     this.#load.isStopped = true;
-    this.#hasLoadWritten = this.#load.sessions.some(({ calls }) =>
+    this.#hasLoadWritten = !this.owesWrite();
+  }
+
+  owesWrite(): boolean {
+    return !this.#load.sessions.some(({ calls }) =>
       calls.some(
         ({ request, reply }) => isUpdate(request) && !isSetup(request) && reply?.code === ZkCode.OK,
       ),

@@ -8,13 +8,17 @@ import { type Micros, parseDuration, SECOND } from "../../sim/index.ts";
 import { finishStreams } from "../assemble/streams.ts";
 import type { Assembly } from "../assembly.ts";
 import { type BlockingSetting, watchBlockingSettings } from "./blocking-settings.ts";
+import { watchBlockedWriters } from "./late-load.ts";
 import { retryFailedProducers } from "./producers.ts";
 import { CatchingUp } from "./readers.ts";
 import { checksRecovery, probeRecovery, stalledStreams } from "./recovery-probe.ts";
 import { ReplicaTour } from "./replica-tour.ts";
 import { CLUSTER_DOWN, longestWait, type Unrecovered } from "./stuck.ts";
 
-/** If the nemesis blocked every write, the load continues this long after healing. */
+/**
+ * If the nemesis blocked every write of a kind of client, the load continues for up to this long after
+ * healing.
+ */
 const LATE_LOAD_LIMIT = 300 * SECOND;
 
 export class Ending {
@@ -62,7 +66,7 @@ export class Ending {
   }
 
   #heal(): void {
-    const { world, participants, final, admin, reporter, recorder, scenario } = this.#parts;
+    const { world, participants, final, admin, reporter, scenario } = this.#parts;
     this.#parts.nemesis?.reactive?.detach();
     if (scenario.healAfter !== undefined) {
       this.#parts.clients.control.stopped = true;
@@ -81,16 +85,12 @@ export class Ending {
     this.#finishRollout(hasFault);
     reporter.livelock.watchRecovery();
     const until = world.now + LATE_LOAD_LIMIT;
-    const written = (): boolean => reporter.stopped || recorder.acknowledged > 0;
-    const { nemesis, producers, transfers } = scenario;
-    const hasLoad =
-      nemesis !== undefined &&
-      scenario.healAfter === undefined &&
-      (producers.length > 0 || transfers !== undefined);
+    const isBlocked = watchBlockedWriters(this.#parts);
+    const written = (): boolean => reporter.stopped || !isBlocked();
     // Restarts take time, which is not part of the load's duration.
-    this.#parts.clients.control.stopped = this.#settles && (!hasLoad || written());
+    this.#parts.clients.control.stopped = this.#settles && written();
     this.#parts.restarts.restartBrokers();
-    if (hasLoad && !written()) world.runUntilCondition(every(20, written), until);
+    if (!written()) world.runUntilCondition(every(20, written), until);
     this.#parts.clients.control.stopped = true;
     this.#parts.clients.readers.stopped = !this.#settles;
     for (const participant of participants) participant.stopLoad?.();

@@ -1,0 +1,41 @@
+/** A trial whose faults block every write of one kind of client is still judged on such a write. */
+import { expect, test } from "vitest";
+import { resolveScenario } from "../../scenario/scenario.ts";
+import { parseScenarioFile } from "../../scenario/scenario-file.ts";
+import { runTrial } from "../trial.ts";
+
+function run(fields) {
+  const nemesis = { dense: "quorum", kinds: ["slow-disk"] };
+  const text = JSON.stringify({
+    name: "blocked",
+    timeouts: "fast",
+    duration: "2s",
+    nemesis,
+    ...fields,
+  });
+  return runTrial({
+    scenario: resolveScenario(parseScenarioFile(text, "blocked"), "1"),
+    seed: "1",
+  });
+}
+
+const KAFKA = { topics: [{ name: "orders", partitions: 2 }], consumers: [{}] };
+
+test.each([
+  ["alone", { cluster: { brokers: 0 } }],
+  ["next to producers", { ...KAFKA, producers: [{}] }],
+])("ZooKeeper's clients write after healing, %s", (_, fields) => {
+  const faults = [{ partition: "zkc1", at: "0s" }];
+  const { status, why } = run({ ...fields, zookeeperClients: { count: 1 }, faults });
+  expect([status, why]).toEqual(["passed", null]);
+});
+
+test("a producer writes after healing, although transactions went on", () => {
+  const { history } = run({
+    ...KAFKA,
+    producers: [{ config: { "max.block.ms": 100 } }],
+    transfers: { count: 1 },
+    faults: [{ partition: "p1", at: "0s" }],
+  });
+  expect(history.some(({ f, type }) => f === "send" && type === "ok")).toBe(true);
+});
