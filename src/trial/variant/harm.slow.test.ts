@@ -81,6 +81,25 @@ describe.each([
           { kill: "zk2", at: "1600ms", for: "1200ms" },
         ];
 
+  test("is a violation even if no operator has written anything", () => {
+    // A broker that shuts down makes the controller change an ISR.
+    const stop = { stop: "any(followers(orders-0))", at: "4100ms", for: "1s" };
+    const { violations } = runTrial({
+      ...shortTrial({
+        ...fields,
+        duration: "8s",
+        converge: "10s",
+        faults: [...opening, { ...isolation, at: "4s", for: "4s" }, stop],
+      }),
+      variant: defineVariant({
+        name: "solo",
+        kraftCommit: ({ logEndOffset }) => logEndOffset,
+        zabCommit: () => true,
+      }),
+    });
+    expect(violations.map(({ observed }) => observed).join()).toContain("of the quorum undid");
+  });
+
   test.each([
     [{ "create-topic": "invoices" }, "creation of invoices"],
     [{ "add-partitions": "orders", count: 2 }, "creation of orders-1"],

@@ -1,10 +1,14 @@
-/** Notices when a loss of committed metadata reaches clients, because it undoes a topic or a setting. */
+/**
+ * Notices when a quorum undoes a commit. Brokers and clients act on whatever it has committed, so any such
+ * loss counts as harm. A finding names the topic or the setting, if one was undone.
+ */
 import { INVARIANTS } from "../../checks/catalogue.ts";
 import type { Finding } from "../../checks/finding.ts";
 import type { SettingsResource } from "../../observe/state/metadata.ts";
 import { readRestored } from "../../observe/state/zookeeper-metadata.ts";
 import { BROKER_RESOURCE } from "../../protocol/constants.ts";
 import type { Micros } from "../../sim/index.ts";
+import { plural } from "../../util/numbers.ts";
 import type { TrialParts } from "../extension.ts";
 import type { Participant } from "../participant.ts";
 import { CHANGE_UNDONE } from "./promises.ts";
@@ -15,6 +19,7 @@ export class UndoneChanges implements Participant {
   readonly #running: RunningVariant;
   /** The first one of each topic or broker. */
   readonly #findings = new Map<string, Finding>();
+  #firstLoss: Finding | null = null;
 
   constructor(parts: TrialParts, running: RunningVariant) {
     this.#parts = parts;
@@ -24,11 +29,14 @@ export class UndoneChanges implements Participant {
       if (restored && (before === null) !== (assignment === null))
         this.#undone(topic, `${before === null ? "deletion" : "creation"} of ${name}`, at);
     });
-    view.ensemble.onForgotten(({ restored, at }) =>
-      readRestored(restored, at, { settings: (resource) => this.#settingsUndone(resource, at) }),
-    );
+    view.ensemble.onForgotten(({ restored, txns, at }) => {
+      readRestored(restored, at, { settings: (resource) => this.#settingsUndone(resource, at) });
+      this.#commitsUndone(plural(txns.length, "committed transaction"), at);
+    });
     view.quorum.onForgotten(({ lost, at }) => {
-      for (const record of lost.flatMap(({ records }) => records)) {
+      const records = lost.flatMap((batch) => batch.records);
+      this.#commitsUndone(plural(records.length, "committed metadata record"), at);
+      for (const record of records) {
         if (record.type !== "Config") continue;
         const type = record.resourceType === BROKER_RESOURCE ? "broker" : "topic";
         this.#settingsUndone({ type, name: record.resourceName }, at);
@@ -47,19 +55,24 @@ export class UndoneChanges implements Participant {
     // Brokers create an internal topic again when they need it.
     if (!this.#running.hasDiffered || resource.startsWith("__") || this.#findings.has(resource))
       return;
+    this.#findings.set(resource, this.#findingOf(`the committed ${change} was undone`, at));
+  }
+
+  #commitsUndone(commits: string, at: Micros): void {
+    if (this.#running.hasDiffered)
+      this.#firstLoss ??= this.#findingOf(`a new leader of the quorum undid ${commits}`, at);
+  }
+
+  #findingOf(observed: string, at: Micros): Finding {
     const isKRaft = this.#parts.cluster.zooKeepers.length === 0;
     const check = isKRaft ? "QuorumKeepsCommitted" : "ZabLeaderLogCompleteness";
-    this.#findings.set(resource, {
-      check,
-      at,
-      description: INVARIANTS[check]?.description ?? "",
-      observed: `the committed ${change} was undone`,
-      detail: CHANGE_UNDONE,
-    });
+    const description = INVARIANTS[check]?.description ?? "";
+    return { check, at, description, observed, detail: CHANGE_UNDONE };
   }
 
   /** By now, the waivers have seen the loss too. */
   checkHistory(): void {
     for (const finding of this.#findings.values()) this.#parts.report(finding);
+    if (this.#findings.size === 0 && this.#firstLoss !== null) this.#parts.report(this.#firstLoss);
   }
 }
