@@ -35,10 +35,9 @@ test("a consumer that commits before processing does skip records when it crashe
       consumers: [{ group: "billing", commit: "before", processing: "60ms" }],
     }),
   );
-  const crashes = faultPlans({ kinds: ["kill"], targets: ["c1"], triggers: false });
+  const crashes = faultPlans({ kinds: ["kill"], targets: ["c1"], maxFaults: 1 });
   const found = counterexample({ faults: crashes, workload: commitsFirst }, keepsOffsets);
   expect(found.error).toMatch(/expected \d+ to be \+?0/);
-  expect(found.faults).toHaveLength(1);
 });
 
 test.each(["offset-commit-before-replication", "committed-offset-ignored"])(

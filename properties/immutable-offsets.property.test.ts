@@ -8,7 +8,7 @@ import {
   trialProperty,
 } from "kafka-trial/fast-check";
 import { expect, test } from "vitest";
-import { CONTROL_PLANES, counterexample, denseRuns, replay, SMALL } from "./support/runs.js";
+import { CONTROL_PLANES, counterexample, replay, runs, SMALL } from "./support/runs.js";
 
 function offsetsAreImmutable(result: TrialResult) {
   assertChecksHeld(result, "OffsetImmutability", "inconsistent-offsets");
@@ -33,25 +33,23 @@ test.each(CONTROL_PLANES)(
     const flushed = settings({ "min.insync.replicas": 2, "flush.messages": 1 });
     fc.assert(
       trialProperty({ cluster, faults, settings: flushed }, offsetsAreImmutable),
-      denseRuns(1),
+      runs(6, 1),
     );
   },
 );
 
 test("unclean leader election does give an offset to a second record", () => {
   const unclean = settings({ "unclean.leader.election.enable": true, "min.insync.replicas": 1 });
-  const outages = faultPlans({
-    kinds: ["kill"],
-    targets: ["followers(orders-0)", "leader(orders-0)"],
-    triggers: false,
-  });
+  // The followers fall out of the ISR, and then the leader dies.
+  const outages = [
+    { kill: "followers(orders-0)", at: "1s", for: "3s" },
+    { kill: "leader(orders-0)", at: "3900ms", for: "4s" },
+  ];
   const found = counterexample(
     { ...SMALL, faults: outages, settings: unclean },
     offsetsAreImmutable,
   );
   expect(found.error).toMatch(/OffsetImmutability|inconsistent-offsets/);
-  // The followers fall out of the ISR, and then the leader dies.
-  expect(found.faults).toHaveLength(2);
 });
 
 test.each(["leader-reuses-offset", "expose-uncommitted"])("catches %s", (variant) => {

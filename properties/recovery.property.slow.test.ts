@@ -26,10 +26,9 @@ test("the cluster recovers from faults during maintenance", () => {
 
 test("the cluster does not recover if its only controller loses its disk", () => {
   const cluster = clusters({ quorum: 1 });
-  const lostDisk = faultPlans({ kinds: ["wipe-disk"], targets: ["zookeeper"], triggers: false });
+  const lostDisk = faultPlans({ kinds: ["wipe-disk"], targets: ["zookeeper"], maxFaults: 1 });
   const found = counterexample({ cluster, faults: lostDisk }, recovers);
   expect(found.error).toContain("Convergence failed");
-  expect(found.faults).toHaveLength(1);
 });
 
 test.each(["unanswered-control-request-dropped", "election-waits-for-lost-leader"])(

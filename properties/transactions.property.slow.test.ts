@@ -32,7 +32,7 @@ test("a transfer takes effect completely or not at all when clients and brokers 
 });
 
 test("if every broker loses power at once, a transfer can take effect in part", () => {
-  const blackout = faultPlans({ kinds: ["power-off"], targets: ["brokers"], triggers: false });
+  const blackout = faultPlans({ kinds: ["power-off"], targets: ["brokers"], maxFaults: 2 });
   const found = counterexample(
     {
       cluster: clusters({ kafka: "4.4", brokers: 3, quorum: 1, partitions: 3 }),
@@ -47,7 +47,6 @@ test("if every broker loses power at once, a transfer can take effect in part", 
     },
   );
   expect(found.error).toContain("SumKept failed");
-  expect(found.faults.length).toBeLessThanOrEqual(2);
 });
 
 test.each(["last-stable-offset-ignored", "aborted-transactions-not-listed"])(

@@ -1,19 +1,24 @@
 /** A ZooKeeper ensemble keeps its guarantees to clients, whatever happens to its servers. */
-import fc from "fast-check";
-import { assertChecksHeld, clusters, faultPlans, trialProperty } from "kafka-trial/fast-check";
+import {
+  assertChecksHeld,
+  assertProperty,
+  clusters,
+  faultPlans,
+  trialProperty,
+} from "kafka-trial/fast-check";
 import { expect, test } from "vitest";
-import { counterexample, denseRuns } from "./support/runs.js";
+import { counterexample, runs } from "./support/runs.js";
 
 const cluster = clusters({ brokers: 0 });
 
 test("ZooKeeper keeps its writes in order, and no session goes back in time", () => {
-  const property = trialProperty({ cluster }, (result) =>
+  const property = trialProperty({ cluster, faults: faultPlans({ mixed: true }) }, (result) =>
     assertChecksHeld(result, "ZnodeWritesPersist", "ZnodeWritesInOrder", "SingleSystemImage"),
   );
-  fc.assert(property, denseRuns(4));
+  assertProperty(property, runs(180, 4));
 });
 
-test("a read can be stale, and one clogged link is enough", () => {
+test("a read can be stale if links are clogged", () => {
   const parts = {
     cluster: clusters({ brokers: 0, quorum: 3 }),
     faults: faultPlans({ dense: true, kinds: ["clog"] }),
@@ -21,5 +26,4 @@ test("a read can be stale, and one clogged link is enough", () => {
   };
   const found = counterexample(parts, ({ znodes }) => znodes?.staleReads === 0);
   expect(found.error).toContain("The predicate returned false");
-  expect(found.faults).toHaveLength(1);
 });

@@ -22,6 +22,7 @@ export * from "./api/fast-check/index.ts";
  * The property fails if a check is violated, the trial is inconclusive, the predicate fails, or no fault
  * took effect. (If a plan from `faultPlans` misses or blocks every
  * write, the run is replaced, up to three times in a row.)
+ * With a variant, a run is also replaced if the variant did not cause its failure.
  * Shrinking keeps the same failure. The report has the minimal
  * scenario as YAML, an explanation, and commands that replay it from `store/`.
  *
@@ -31,7 +32,7 @@ export * from "./api/fast-check/index.ts";
  * @param arbitraries The parts of the trial: `cluster`, `settings`, `workload`, `faults`, `actions`, `seed`,
  *   `ownFaults` and `ownWorkloads`.
  * @param predicate Your claim about the result. It also sees losses that are expected or due to a known bug.
- * @returns A synchronous property for `fc.assert`.
+ * @returns A synchronous property for `assertProperty` or `fc.assert`.
  * @example
  * fc.assert(
  *   trialProperty(

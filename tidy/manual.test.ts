@@ -45,6 +45,6 @@ it("has commit hashes only on the compatibility page", () => {
 
 it("starts the changelog with the package's version", () => {
   const { version } = JSON.parse(read("package.json"));
-  expect(/^## (\S+)/m.exec(read("CHANGELOG.md"))[1]).toBe(version);
+  expect(/^## (\d\S+)/m.exec(read("CHANGELOG.md"))[1]).toBe(version);
   expect(JSON.parse(read("package-lock.json")).version).toBe(version);
 });

@@ -17,7 +17,7 @@ afterAll(() => rmSync(cwd, { recursive: true }));
 
 const generators = {
   settings: settings({ acks: "all", "min.insync.replicas": 2 }),
-  faults: faultPlans({ dense: true }),
+  faults: faultPlans({ mixed: true }),
 };
 
 // These seeds find a counterexample early. Other seeds take more runs.
@@ -26,7 +26,7 @@ test.each([
   { variant: followFromHighWatermark, seed: 2, check: "NoAcknowledgedWriteLost" },
   { variant: electLongestLog, seed: 2, check: "NoAcknowledgedWriteLost" },
   { variant: rememberOneBatch, seed: 2, check: "duplicate" },
-  { variant: voteForAnyLog, seed: 2, check: "NoAcknowledgedWriteLost" },
+  { variant: voteForAnyLog, seed: 2, check: "QuorumKeepsCommitted" },
 ])(
   "$variant.name violates $check",
   ({ variant, seed, check }) => {

@@ -18,9 +18,9 @@ const { PROPERTY_RUNS } = process.env;
 export const RUNS: { readonly numRuns: number; readonly seed?: number } =
   PROPERTY_RUNS === undefined ? { numRuns: 15, seed: 1 } : { numRuns: Number(PROPERTY_RUNS) };
 
-/** Runs with dense faults cost more. Each test passes its own seed, so that no two try the same plans. */
-export function denseRuns(seed: number): typeof RUNS {
-  return PROPERTY_RUNS === undefined ? { numRuns: 6, seed } : RUNS;
+/** Each test passes its own seed, so that no two try the same plans. */
+export function runs(numRuns: number, seed: number): typeof RUNS {
+  return PROPERTY_RUNS === undefined ? { numRuns, seed } : RUNS;
 }
 
 /** The smallest clusters with a quorum, by the name of their control plane. */
@@ -29,28 +29,30 @@ export const CONTROL_PLANES = [
   ["KRaft", clusters({ mode: "kraft", brokers: 3, partitions: 1 })],
 ] as const;
 
-/** Fixes everything but the faults and settings, so that a search has little to shrink. */
+/** Fixes everything but the faults and settings. */
 export const SMALL = {
   cluster: clusters({ kafka: "4.4", brokers: 3, quorum: 1, partitions: 1 }),
   workload: { duration: "8s", producers: [{ rate: 5 }], consumers: [{}] },
 } satisfies TrialArbitraries;
 
 interface Search {
-  /** Plant this bug in the model, and do not shrink. */
+  /** Plant this bug in the model. */
   readonly variant?: string;
   readonly numRuns?: number;
 }
 
-/** Returns the minimal counterexample and its error. Throws if fast-check finds none. */
+/**
+ * Returns the first counterexample and its error, because shrinking finds no bugs. Throws if there is
+ * none.
+ */
 export function counterexample(
   arbitraries: TrialArbitraries,
   predicate: TrialPredicate,
   { numRuns = 100, ...search }: Search = {},
 ): GeneratedTrial & { readonly error: string } {
-  const endOnFailure = search.variant !== undefined;
   const details = inTemporaryFolder((cwd) => {
     const property = trialProperty(arbitraries, predicate, { ...search, cwd });
-    return fc.check(property, { seed: 1, numRuns, endOnFailure });
+    return fc.check(property, { seed: 1, numRuns, endOnFailure: true });
   });
   const [trial] = details.counterexample ?? [];
   if (trial === undefined) throw new Error(`no counterexample in ${details.numRuns} runs`);

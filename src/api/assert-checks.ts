@@ -3,6 +3,20 @@ import { INVARIANTS } from "../checks/invariants/index.ts";
 import { FailedCheck } from "../trial/failure/property.ts";
 import type { TrialResult } from "../trial/result.ts";
 import { suggestion } from "../util/nearest.ts";
+import { unmetPremise } from "./check-premises.ts";
+import { DAMAGE, damageOf } from "./ruled-out-damage.ts";
+
+export class UnknownCheck extends RangeError {}
+
+/** The error with which `assertChecksHeld` reports a check that was neither violated nor held. */
+export class UnevaluatedCheck extends Error {
+  readonly check: string;
+
+  constructor(check: string, problem: string) {
+    super(`${check} ${problem}`);
+    this.check = check;
+  }
+}
 
 /** Throws RangeError unless the result accounts for a check with this name. */
 export function checkName({ coverage }: TrialResult, check: string): void {
@@ -12,7 +26,7 @@ export function checkName({ coverage }: TrialResult, check: string): void {
     ...APPLICATION_CHECKS,
   ];
   if (known.includes(check)) return;
-  throw new RangeError(
+  throw new UnknownCheck(
     `unknown check "${check}".${suggestion(check, known) || " See: trial list invariants."}`,
   );
 }
@@ -26,7 +40,8 @@ const APPLICATION_CHECKS = ["application-assertion", "application-hangs"];
  *
  * @param checks Names from `trial list invariants`.
  * @throws If a name is unknown, a check has a finding, or a check or a part of it was not evaluated. The
- * parts that real Kafka can never show are not required.
+ * message then names the setting that rules it out. The parts that real Kafka can never show are not
+ * required.
  * @example
  * assertChecksHeld(result, "OffsetImmutability", "OrderPerKey");
  */
@@ -35,19 +50,43 @@ export function assertChecksHeld(
   ...checks: readonly [string, ...string[]]
 ): void {
   if (checks.length === 0) throw new RangeError("assertChecksHeld: expected the name of a check");
-  for (const check of checks) {
-    checkName(result, check);
-    const finding = [...result.violations, ...result.outside].find((one) => one.check === check);
-    if (finding !== undefined) throw new FailedCheck(finding);
-    if (!result.coverage.evaluated.includes(check)) {
-      const reason = result.coverage.skipped.find((one) => one.check === check)?.reason;
-      throw new Error(`${check} was not evaluated: ${reason ?? "it only reports failures"}`);
-    }
-    const missing = result.coverage.partial?.find(
-      (one) => one.check === check && one.except !== INVARIANTS[check]?.modelOnly,
-    );
-    if (missing !== undefined) {
-      throw new Error(`${check} was evaluated only in part: it did not cover ${missing.except}`);
-    }
+  for (const check of checks) checkName(result, check);
+  const errors = [
+    ...checks.flatMap((check) => failed(result, check) ?? []),
+    ...checks.flatMap((check) => unevaluated(result, check) ?? []),
+  ];
+  // The worst damage comes first, and then a finding before a check that did not apply.
+  const rank = ({ check }: { readonly check: string }): number =>
+    [...Object.keys(DAMAGE), undefined].indexOf(damageOf(check, result));
+  const [worst] = errors.sort((a, b) => rank(a) - rank(b));
+  if (worst !== undefined) throw worst.error;
+}
+
+interface Problem {
+  readonly check: string;
+  readonly error: Error;
+}
+
+function failed({ violations, outside }: TrialResult, check: string): Problem | null {
+  const finding = [...violations, ...outside].find((one) => one.check === check);
+  return finding === undefined ? null : { check, error: new FailedCheck(finding) };
+}
+
+function unevaluated({ coverage, scenario }: TrialResult, check: string): Problem | null {
+  const because = (problem: string): Problem => ({
+    check,
+    error: new UnevaluatedCheck(check, problem),
+  });
+  if (!coverage.evaluated.includes(check)) {
+    const skipped = coverage.skipped.find((one) => one.check === check);
+    const reason = unmetPremise(check, scenario) ?? skipped?.reason ?? "it only reports failures";
+    return because(`was not evaluated: ${reason}`);
   }
+  const missing = coverage.partial?.find(
+    (one) => one.check === check && one.except !== INVARIANTS[check]?.modelOnly,
+  );
+  if (missing === undefined) return null;
+  const premise = unmetPremise(check, scenario);
+  const problem = `was evaluated only in part: it did not cover ${missing.except}`;
+  return because(premise === null ? problem : `${problem}; ${premise}`);
 }

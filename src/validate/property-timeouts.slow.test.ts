@@ -60,7 +60,8 @@ describe("generated faults", () => {
     const loads = sample({ workload: workloads({ kind }) }).map(({ workload }) =>
       seconds(workload.duration),
     );
-    expect(loads.reduce((sum, load) => sum + load) / loads.length).toBeLessThan(1.35 * 8);
+    // With transactions, the expected mean is 10.6 seconds, and that of 400 samples varies by about 0.6.
+    expect(loads.reduce((sum, load) => sum + load) / loads.length).toBeLessThan(1.5 * 8);
   });
 
   const cluster = clusters({ timeouts: "default" });

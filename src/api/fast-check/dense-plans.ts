@@ -1,6 +1,6 @@
 /** Generates the plans of `faultPlans({ dense })`, and what a trial needs besides for such a plan. */
 import fc from "fast-check";
-import { denseFaults } from "../../faults/dense.ts";
+import { denseFaults, whyTooLong } from "../../faults/dense.ts";
 import { type Layer, type LayerName, messageTypesOf } from "../../faults/dense-layers.ts";
 import type { FaultKind } from "../../faults/plan.ts";
 import { toWritten } from "../../faults/written.ts";
@@ -10,6 +10,7 @@ import {
   drawLayer,
   drawThresholds,
   layerOf,
+  settingChanges,
 } from "../../scenario/random/dense.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { MILLISECOND, type Micros, RandomStream, SECOND } from "../../sim/index.ts";
@@ -26,10 +27,12 @@ export const DENSE_LOAD: Micros = 16 * SECOND;
 export interface DenseLimits {
   readonly dense: true | LayerName;
   readonly kinds: readonly FaultKind[];
-  readonly targets: readonly string[] | undefined;
-  readonly maxFaults: number | undefined;
-  readonly within: Micros | undefined;
-  readonly maxDuration: Micros | undefined;
+  readonly targets?: readonly string[] | undefined;
+  readonly maxFaults?: number | undefined;
+  /** No fault starts before this time. */
+  readonly start?: Micros;
+  readonly within?: Micros | undefined;
+  readonly maxDuration?: Micros | undefined;
   /** Names the options that a fault exercises. */
   readonly optionsOf: (kind: FaultKind, target: string) => string[];
 }
@@ -67,7 +70,10 @@ export function drawDenseSetup(
   const isKRaft = scenario.cluster.controllers !== undefined;
   const { broker, zookeeper } = drawThresholds(random, isKRaft);
   const isIdle = name === "quorum" && scenario.zookeeperClients === undefined;
-  const writes = isIdle && !isKRaft ? drawEnsembleWrites(random, load) : [];
+  const writes = [
+    ...(isIdle && !isKRaft ? drawEnsembleWrites(random, load) : []),
+    ...(name === "quorum" ? settingChanges(scenario, load) : []),
+  ];
   return {
     rates: denseRates(name),
     layer: layerOf(name, scenario, isIdle ? [] : ["any(clients)"]),
@@ -77,7 +83,7 @@ export function drawDenseSetup(
         ([key, value]) => [`cluster.zookeeperConfig.${key}`, value] as const,
       ),
     ],
-    actions: writes.map((action) => withOrigin(action, { options: [] })),
+    actions: writes.map((action) => withOrigin(action, { options: [], isBackground: true })),
   };
 }
 
@@ -101,7 +107,10 @@ export class DensePlans extends fc.Arbitrary<Plan> {
       : usual;
     // The first writes come before the faults, and the last faults have time to take effect.
     const margin = Math.floor(Math.min(within ?? load, load) / 16 / MILLISECOND) * MILLISECOND;
-    const window = { start: margin, end: Math.min(within ?? load, load - margin) };
+    const start = Math.floor((this.#limits.start ?? margin) / MILLISECOND) * MILLISECOND;
+    const window = { start, end: Math.min(within ?? load, load - margin) };
+    const tooLong = whyTooLong(window.end, scale);
+    if (tooLong !== null) throw new RangeError(`duration: ${tooLong}`);
     const faults = denseFaults(streamOf(random), {
       layer,
       kinds,
@@ -125,12 +134,16 @@ export class DensePlans extends fc.Arbitrary<Plan> {
     return false;
   }
 
-  /** The context is the last removal, or else the position of the last simplification. */
   shrink(plan: Plan, context: unknown): fc.Stream<fc.Value<Plan>> {
-    const shorter = fc.stream(shorterLists(plan, context, 1));
-    const from = typeof context === "number" ? context : 0;
-    const values = simplerFields(plan).map((simpler, i) => new fc.Value(simpler, i));
-    const simpler = fc.Stream.of(...values.slice(from));
-    return typeof context === "number" ? simpler.join(shorter) : shorter.join(simpler);
+    return shrinkLongPlan(plan, context);
   }
+}
+
+/** The context is the last removal, or else the position of the last simplification. */
+export function shrinkLongPlan(plan: Plan, context: unknown): fc.Stream<fc.Value<Plan>> {
+  const shorter = fc.stream(shorterLists(plan, context, 1));
+  const from = typeof context === "number" ? context : 0;
+  const values = simplerFields(plan).map((simpler, i) => new fc.Value(simpler, i));
+  const simpler = fc.Stream.of(...values.slice(from));
+  return typeof context === "number" ? simpler.join(shorter) : shorter.join(simpler);
 }

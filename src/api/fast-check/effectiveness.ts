@@ -111,7 +111,7 @@ export class Effectiveness {
     }
     const unused = unusedInWorkload(trial);
     if (unused !== null) yield [messageShape(unused), unused];
-    for (const { set = {} } of trial.actions) {
+    for (const { set = {} } of trial.actions.filter((action) => !originOf(action)?.isBackground)) {
       const afterAction: typeof unmetBySetting = (name, one) =>
         unmetBySetting(name, { ...one, settings: { ...one.settings, ...set } });
       for (const name of Object.keys(set)) {

@@ -4,11 +4,13 @@ export type { WrittenFault } from "../../faults/written.ts";
 export type { OwnCheck, OwnFault, OwnWorkload } from "../../trial/own-parts.ts";
 export type { TrialResult } from "../../trial/result.ts";
 export { assertChecksHeld } from "../assert-checks.ts";
+export { assertProperty } from "./assert-property.ts";
 export type { Call } from "./call-file.ts";
 export type { Choice } from "./choices.ts";
 export { type ClusterArbitraries, clusterProperty } from "./cluster-property.ts";
 export type { RecordCounts } from "./cluster-records.ts";
-export { type FaultPlanOptions, faultPlans } from "./fault-plans.ts";
+export type { FaultPlanOptions } from "./fault-plan-options.ts";
+export { faultPlans } from "./fault-plans.ts";
 export type { GeneratedTrial } from "./generated-scenario.ts";
 export {
   type ClusterChoices,

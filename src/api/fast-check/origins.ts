@@ -4,6 +4,7 @@
  */
 import type { LayerName } from "../../faults/dense-layers.ts";
 import type { Micros } from "../../sim/index.ts";
+import type { SurvivableLoss } from "./survivable-losses.ts";
 
 /** A node that only some workloads have. `trialProperty` resolves it once the workload is known. */
 export type WorkloadRole = "consumer" | "producer" | "coordinator";
@@ -19,6 +20,12 @@ export interface Origin {
   readonly isLong?: boolean;
   /** The `dense` option, if the fault is part of a dense plan. */
   readonly dense?: true | LayerName;
+  /** True for an operator action that only gives the quorum something to write. */
+  readonly isBackground?: true;
+  /** True if the fault is part of a mixed plan. */
+  readonly isMixed?: true;
+  /** Why Kafka survives the fault, if a mixed plan destroys data with it. */
+  readonly loss?: SurvivableLoss;
   /** The roles that replace the fault's target and peers. */
   readonly target?: WorkloadRole | undefined;
   readonly peers?: WorkloadRole | undefined;

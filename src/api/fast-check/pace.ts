@@ -9,6 +9,7 @@ import fc from "fast-check";
 import type { Layer } from "../../faults/dense-layers.ts";
 import type { AdminEntry } from "../../scenario/schema/admin-schema.ts";
 import { type Micros, SECOND } from "../../sim/index.ts";
+import type { MixedSetup } from "./mixed-setup.ts";
 import type { Offer } from "./situations.ts";
 
 /** The default duration of the load with `timeouts: fast`. */
@@ -29,6 +30,8 @@ export interface DenseSetup {
   readonly layer: Layer;
   /** The default rates of the producers. */
   readonly rates: readonly number[];
+  /** The default numbers of producers, if they differ from the usual ones. */
+  readonly producers?: readonly number[];
   readonly thresholds: readonly (readonly [name: string, value: unknown])[];
   /** They apply unless the user gives `actions`. */
   readonly actions: readonly AdminEntry[];
@@ -45,6 +48,7 @@ export interface Pace {
   /** A situation from the library, which takes the place of generated faults and actions. */
   readonly offer?: Offer;
   readonly dense?: DenseSetup;
+  readonly mixed?: MixedSetup;
 }
 
 const paces = new WeakMap<fc.Random, Pace>();

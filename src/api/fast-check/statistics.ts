@@ -1,4 +1,5 @@
 /** Counts what the runs of a property exercised. */
+import type { Outcome } from "../../trial/outcome/outcome.ts";
 import { REACHED_EVENTS } from "../../trial/outcome/reach.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import { plural } from "../../util/numbers.ts";
@@ -56,18 +57,22 @@ export class TrialStatistics {
   }
 }
 
+const DAMAGE: { readonly [label: string]: (outcome: Outcome) => number } = {
+  outage: ({ outages }) => outages.length,
+  "failed send": ({ refused, indeterminate }) => refused + indeterminate,
+  "lost record": ({ lost }) => lost,
+  "duplicated record": ({ duplicated }) => duplicated,
+  "reordered record": ({ outOfOrder }) => outOfOrder,
+  "reprocessed record": ({ reprocessed }) => reprocessed,
+};
+
+/** The labels of what clients can suffer. */
+export const DAMAGE_LABELS: readonly string[] = Object.keys(DAMAGE);
+
 /** Returns the labels that follow from a finished trial. */
 export function labelsOf({ outcome }: TrialResult, attempts: readonly Attempt[]): string[] {
-  const counts = {
-    outage: outcome.outages.length,
-    "failed send": outcome.refused + outcome.indeterminate,
-    "lost record": outcome.lost,
-    "duplicated record": outcome.duplicated,
-    "reordered record": outcome.outOfOrder,
-    "reprocessed record": outcome.reprocessed,
-  };
   return [
-    ...Object.entries(counts).flatMap(([label, count]) => (count > 0 ? label : [])),
+    ...Object.entries(DAMAGE).flatMap(([label, count]) => (count(outcome) > 0 ? label : [])),
     ...attempts.map(
       ({ type, kind, problem }) => `${type}${problem ? " without effect" : ""}: ${kind}`,
     ),

@@ -8,17 +8,20 @@ import { DEFAULT_DURATION } from "../../scenario/schema/scenario-schema.ts";
 import { type Micros, parseDuration, RandomStream } from "../../sim/index.ts";
 import { READABLE_PLAN } from "../../trial/shrink/timings.ts";
 import { DENSE_LOAD, drawDenseSetup } from "./dense-plans.ts";
-import { aimAtWorkload, faultPlans } from "./fault-plans.ts";
+import { faultPlans } from "./fault-plans.ts";
 import { type GeneratedTrial, scenarioTextOf, timeoutsOf } from "./generated-scenario.ts";
 import { clusters, isEnsemble, settings, withVariations, yieldingTo } from "./generators.ts";
 import { writtenValue } from "./implied-settings.ts";
 import { longFaultsOf } from "./long-faults.ts";
+import { drawStorageSettings, drawStyle, mixedSetupOf } from "./mixed-setup.ts";
 import { checkOptions, isArbitrary } from "./options.ts";
 import { hasLongFault, originOf } from "./origins.ts";
 import { OWN_PARTS } from "./own-parts.ts";
 import { type DenseSetup, LOAD, type LongFault, type Pace, Paced, withPace } from "./pace.ts";
+import { aimAtWorkload } from "./related-plans.ts";
 import { Sublists } from "./shrink-list.ts";
 import { diceOf, drawSituation, type SituationsTried } from "./situations.ts";
+import { survivableLosses } from "./survivable-losses.ts";
 import { workloads } from "./workloads.ts";
 
 /** An arbitrary or a fixed value for each part of a trial. A missing part gets its default generator. */
@@ -52,6 +55,7 @@ export class Trials extends fc.Arbitrary<GeneratedTrial> {
   readonly #choosesSeed: boolean;
   readonly #isEnsemble: boolean;
   readonly #shrunk = new WeakSet<GeneratedTrial>();
+  readonly #contexts = new WeakMap<GeneratedTrial, Context>();
   readonly #tried = new WeakMap<GeneratedTrial, SituationsTried>();
 
   constructor(arbitraries: TrialArbitraries) {
@@ -91,6 +95,12 @@ export class Trials extends fc.Arbitrary<GeneratedTrial> {
     return this.#shrunk.has(trial);
   }
 
+  /** From now on, `trial` shrinks as the earlier trial `other` would. */
+  shrinkInstead(trial: GeneratedTrial, other: GeneratedTrial): void {
+    const context = this.#contexts.get(other);
+    if (context !== undefined) this.#contexts.set(trial, context);
+  }
+
   situationsTriedFor(trial: GeneratedTrial): SituationsTried {
     return this.#tried.get(trial) ?? new Map();
   }
@@ -110,6 +120,10 @@ export class Trials extends fc.Arbitrary<GeneratedTrial> {
       );
       return this.#assemble({ values: paced, current: 0 });
     };
+    if (usual.value.faults.some((fault) => originOf(fault)?.isMixed)) {
+      const mixed = this.#generateMixed(generateAt, scale, random);
+      if (mixed !== null) return mixed;
+    }
     const dense = usual.value.faults.map((fault) => originOf(fault)?.dense).find(Boolean);
     if (dense !== undefined) {
       const pace = { scale, load: scale * DENSE_LOAD, longFault: null };
@@ -145,12 +159,43 @@ export class Trials extends fc.Arbitrary<GeneratedTrial> {
     return trial;
   }
 
+  /** Returns null for a run that gets an ordinary plan of related faults. */
+  #generateMixed(
+    generateAt: (pace: Pace) => fc.Value<GeneratedTrial>,
+    scale: number,
+    random: fc.Random,
+  ): fc.Value<GeneratedTrial> | null {
+    const longer = {
+      scale,
+      load: scale * DENSE_LOAD,
+      longFault: null,
+      isEnsemble: this.#isEnsemble,
+    };
+    const { value: first } = generateAt(longer);
+    const scenario = scenarioOf({ ...first, faults: [] });
+    const dice = diceOf(random);
+    const style = scenario && drawStyle(scenario, dice);
+    if (scenario === null || style === null) return null;
+    const load = loadOf(first) ?? longer.load;
+    const usual = drawDenseSetup(scenario, style === "races" ? "partition" : style, load, random);
+    const storage = scenario.cluster.brokers === 0 ? [] : drawStorageSettings(style, dice);
+    // The records of one producer are the same on every leader, so only two make logs differ.
+    const writers = style === "races" && { rates: [5, 10, 10, 20], producers: [1, 2, 2, 2] };
+    const dense = { ...usual, ...writers, thresholds: [...usual.thresholds, ...storage] };
+    const pace = { ...longer, load, dense };
+    const premises = premisesOf(generateAt(pace).value) ?? scenario;
+    const hasOwnFaults =
+      Boolean(first.ownFaults?.length) || first.faults.some((fault) => !originOf(fault)?.isMixed);
+    const mixed = mixedSetupOf(style, premises, hasOwnFaults);
+    return generateAt({ ...pace, mixed });
+  }
+
   canShrinkWithoutContext(_trial: unknown): _trial is GeneratedTrial {
     return false;
   }
 
   shrink(trial: GeneratedTrial, context: unknown): fc.Stream<fc.Value<GeneratedTrial>> {
-    const { values, current } = context as Context;
+    const { values, current } = this.#contexts.get(trial) ?? (context as Context);
     const order = values.map((_, i) => (current + i) % values.length);
     return fc.Stream.of(...order).flatMap((i) => {
       const { value, context: ofPart } = values[i] as fc.Value<unknown>;
@@ -158,13 +203,13 @@ export class Trials extends fc.Arbitrary<GeneratedTrial> {
         .shrink(value, ofPart)
         .map((part) => values.with(i, part));
       const isPlan = this.#names[i] === "faults" && i === current;
-      return (isPlan ? smaller.join(this.#underOtherTimings(trial, values)) : smaller).map(
-        (parts) => {
+      return (isPlan ? smaller.join(this.#underOtherTimings(trial, values)) : smaller)
+        .map((parts) => {
           const candidate = this.#assemble({ values: parts, current: i });
           this.#shrunk.add(candidate.value);
           return candidate;
-        },
-      );
+        })
+        .filter(({ value }) => i === this.#names.indexOf("faults") || survivesItsLosses(value));
     });
   }
 
@@ -202,14 +247,10 @@ export class Trials extends fc.Arbitrary<GeneratedTrial> {
     if (!Array.isArray(trial.faults)) throw new TypeError("faults: expected a list");
     const faults = aimAtWorkload(trial.faults, trial.workload);
     const unset = thresholds.filter(([name]) => writtenValue(trial.settings, name) === undefined);
-    return new fc.Value(
-      {
-        ...trial,
-        faults,
-        settings: withVariations(yieldingTo(trial.workload, trial.settings), unset),
-      },
-      context,
-    );
+    const settings = withVariations(yieldingTo(trial.workload, trial.settings), unset);
+    const assembled = { ...trial, faults, settings };
+    this.#contexts.set(assembled, context);
+    return new fc.Value(assembled, context);
   }
 }
 
@@ -225,6 +266,21 @@ function scenarioOf(trial: GeneratedTrial): Scenario | null {
   } catch {
     return null;
   }
+}
+
+/** The scenario without what a mixed plan adds to it, apart from settings. */
+function premisesOf(trial: GeneratedTrial): Scenario | null {
+  const actions = trial.actions.filter((action) => !originOf(action)?.isBackground);
+  return scenarioOf({ ...trial, faults: [], actions });
+}
+
+/** False if shrinking has removed a reason why Kafka survives the plan's loss of data. */
+function survivesItsLosses(trial: GeneratedTrial): boolean {
+  const losses = trial.faults.flatMap((fault) => originOf(fault)?.loss ?? []);
+  const scenario = losses.length === 0 ? null : premisesOf(trial);
+  if (scenario === null) return true;
+  const survivable = survivableLosses(scenario);
+  return losses.every((loss) => survivable.has(loss));
 }
 
 /** Returns null if the trial has no clients, or is invalid. */

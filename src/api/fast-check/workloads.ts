@@ -34,8 +34,8 @@ export interface WorkloadChoices {
   /** The number of distinct keys. 0 sends records without keys, whose order per key cannot be checked. */
   readonly keys?: Choice<number>;
   /**
-   * Faults start and end within this time. Defaults to `"8s"`, or `"16s"` for dense faults. That is scaled to the
-   * timeouts, and extended for a fault that outlasts a client's timeout.
+   * Faults start and end within this time. Defaults to `"8s"`, or `"16s"` for dense faults and most mixed
+   * ones. That is scaled to the timeouts, and extended for a fault that outlasts a client's timeout.
    */
   readonly duration?: Choice<string>;
 }
@@ -72,7 +72,8 @@ export function workloads(choices: WorkloadChoices = {}): fc.Arbitrary<Workload>
 }
 
 function chosenWorkloads(choices: WorkloadChoices, { load, dense }: Pace): fc.Arbitrary<Workload> {
-  const all = { ...WORKLOADS, ...(dense && { rate: dense.rates }), ...choices };
+  const paced = dense && { rate: dense.rates, producers: dense.producers ?? WORKLOADS.producers };
+  const all = { ...WORKLOADS, ...paced, ...choices };
   const { kind, producers, consumers, rate, keys, duration = formatDuration(load) } = all;
   return fc
     .tuple(

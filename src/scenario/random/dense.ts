@@ -6,7 +6,7 @@ import {
   messageTypesOf,
 } from "../../faults/dense-layers.ts";
 import { CONSUMER_DEFAULTS, PRODUCER_DEFAULTS } from "../../model/clients/config.ts";
-import { type BrokerConfig, brokerConfig } from "../../model/kafka/config.ts";
+import { type BrokerConfig, brokerConfig, TOPIC_KEYS } from "../../model/kafka/config.ts";
 import { zooKeeperConfig } from "../../model/zookeeper/config.ts";
 import { brokerName } from "../../observe/state/roles.ts";
 import { formatDuration, MILLISECOND, type Micros, type RandomStream } from "../../sim/index.ts";
@@ -140,4 +140,25 @@ export function drawEnsembleWrites(random: RandomStream, end: Micros): AdminEntr
   return times
     .sort((a, b) => a - b)
     .map((millis) => ({ at: formatDuration(millis * MILLISECOND), probe: "znodes" }));
+}
+
+const SETTING_CHANGES = 30;
+/** This setting has no effect on a trial while it is years long. */
+const IDLE_SETTING = "max.compaction.lag.ms";
+const YEARS_MS = 999_000_000_000;
+
+/**
+ * An operator keeps changing a topic's setting, so the quorum always has a write that a client has just seen
+ * acknowledged. Returns nothing if the scenario has no topic, or uses that setting itself.
+ */
+export function settingChanges({ topics, cluster }: ParsedScenario, end: Micros): AdminEntry[] {
+  const [topic] = topics;
+  if (topic === undefined || IDLE_SETTING in topic.config) return [];
+  if (TOPIC_KEYS[IDLE_SETTING] in cluster.config) return [];
+  const period = Math.ceil(end / (SETTING_CHANGES + 1) / MILLISECOND) * MILLISECOND;
+  return Array.from({ length: SETTING_CHANGES }, (_, i) => ({
+    at: formatDuration((i + 1) * period),
+    configure: topic.name,
+    set: { [IDLE_SETTING]: YEARS_MS + i },
+  }));
 }

@@ -229,6 +229,8 @@ const schema = z.strictObject({
       invariant: z.string().optional(),
       check: z.string().optional(),
       harm: z.enum(HARM_NAMES).optional(),
+      unevaluated: z.string().optional(),
+      isInconclusive: z.literal(true).optional(),
     })
     .optional(),
   generated: z.record(z.string(), z.unknown()).optional(),

@@ -16,7 +16,7 @@ export type Repetition = "live" | "identical" | "longer" | "different";
 /** Puts the property's failure first, because the built-in checks alone may well have passed. */
 export function withPropertyFailure(
   summary: Summary,
-  { message, invariant }: PropertyFailure,
+  { message, invariant, isInconclusive }: PropertyFailure,
   repetition: Repetition,
 ): Summary {
   const code = invariant === undefined ? "predicate" : "invariant";
@@ -34,9 +34,10 @@ export function withPropertyFailure(
     { label: LABEL.property, lines: notes },
     { label: "Trial", lines: summary.status === "violated" && invariant ? [] : [summary.headline] },
   ];
+  const isUnproven =
+    repetition === "different" ? summary.status !== "violated" : isInconclusive === true;
   return {
-    status:
-      repetition === "different" && summary.status !== "violated" ? "inconclusive" : "violated",
+    status: isUnproven ? "inconclusive" : "violated",
     headline: `the property failed${repetition === "different" ? " when recorded" : ""}. ${message}`,
     rows: [...rows.filter(({ lines }) => lines.length > 0), ...summary.rows],
   };

@@ -23,10 +23,21 @@ const OF_ZOOKEEPER: readonly Guarantee[] = [
 
 type Standing = "held" | "broken" | "unproven";
 
-/** Returns one line with the guarantees that have this standing. It is empty if there are none. */
-export function formatGuarantees(result: SummaryInput, standing: Standing): string {
+/**
+ * Returns one line with the guarantees that have this standing. It is empty if there are none.
+ * `unevaluated` is a check that a property required in vain, so its guarantee is not called held.
+ */
+export function formatGuarantees(
+  result: SummaryInput,
+  standing: Standing,
+  unevaluated?: string,
+): string {
+  const shownAs = (guarantee: Guarantee): Standing => {
+    const own = standingOf(guarantee, result);
+    return own === "held" && guarantee.check === unevaluated ? "unproven" : own;
+  };
   return (result.scenario.cluster.brokers === 0 ? OF_ZOOKEEPER : OF_KAFKA)
-    .filter((guarantee) => standingOf(guarantee, result) === standing)
+    .filter((guarantee) => shownAs(guarantee) === standing)
     .map(({ name, check }) => name + qualifierOf(check, standing, result))
     .join(", ");
 }

@@ -116,7 +116,7 @@ export function summarize(
     { label: "Lost", lines: isTold ? [] : lostLines(result, limits) },
     { label: "Stuck", lines: stuck.slice(0, limits.names), brief: stuck.slice(0, 1) },
     { label: "Also damaged", lines: otherDamageLines(result) },
-    ...guaranteeRows(result, verbose),
+    ...guaranteeRows(result, verbose, required.property?.unevaluated),
     { label: "No effect", lines: idleFaultLines(result) },
     ...(showsEffects
       ? [...effectRows(result, limits, about), outageRow(result, limits, about)]
@@ -156,11 +156,11 @@ export function storyRow(
   };
 }
 
-function guaranteeRows(result: SummaryInput, verbose: boolean): SummaryRow[] {
+function guaranteeRows(result: SummaryInput, verbose: boolean, unevaluated?: string): SummaryRow[] {
   return [
     { label: "Not held", lines: [formatGuarantees(result, "broken")] },
-    { label: "Held", lines: [formatGuarantees(result, "held")] },
-    { label: "Unproven", lines: [formatGuarantees(result, "unproven")] },
+    { label: "Held", lines: [formatGuarantees(result, "held", unevaluated)] },
+    { label: "Unproven", lines: [formatGuarantees(result, "unproven", unevaluated)] },
     { label: "Exempt", lines: verbose ? [] : [formatExemptions(result.coverage, result.status)] },
   ];
 }

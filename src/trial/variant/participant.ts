@@ -16,7 +16,13 @@ import {
   type Twins,
 } from "./attribution.ts";
 import { byGuarantee, GUARANTEES, harmsClients, PROTOCOL_RULES } from "./promises.ts";
-import { type Attribution, BUG_IN_DOUBT, NEVER_DIFFERED, type VariantReport } from "./report.ts";
+import {
+  type Attribution,
+  BUG_IN_DOUBT,
+  NEVER_DIFFERED,
+  NOT_COMPARED,
+  type VariantReport,
+} from "./report.ts";
 import type { RunningVariant } from "./running-variant.ts";
 import { type RunAlone, twinsOf } from "./twins.ts";
 
@@ -33,7 +39,6 @@ const OF_CLIENTS: readonly string[] = [
 
 const GIVEN_UP: readonly string[] = ["OrderPerKey", "duplicate"] satisfies CheckName[];
 
-const NOT_COMPARED = "a waiver covers harm that your variant may have caused";
 const CHANGED_PROTOCOL = "it checks Kafka's protocol, which your variant changes";
 
 export class VariantParticipant implements Participant {

@@ -32,6 +32,8 @@ export interface VariantReport {
 
 export const NEVER_DIFFERED = "your variant never decided differently from Kafka";
 
+export const NOT_COMPARED = "a waiver covers harm that your variant may have caused";
+
 export const BUG_IN_DOUBT =
   "a known Kafka bug did harm only with your variant, but too rarely to show that the variant is the cause";
 

@@ -1,0 +1,28 @@
+/** Kafka does not survive every loss of data, but each loss of a record has a cause that it documents. */
+import { assertProperty, clusters, faultPlans, trialProperty } from "kafka-trial/fast-check";
+import { test } from "vitest";
+import { runs } from "./support/runs.js";
+
+test("brokers recover what their disks still have", () => {
+  const parts = {
+    cluster: clusters({ brokers: 3, quorum: 3, partitions: 1 }),
+    settings: { "min.insync.replicas": 2, "segment.ms": 500, "log.dirs": "data1,data2" },
+    faults: faultPlans({
+      mixed: true,
+      kinds: [
+        "power-off",
+        "crash-point",
+        "slow-disk",
+        "disk-stall",
+        "io-error",
+        "partition",
+        "delay-messages",
+      ],
+    }),
+  };
+  // The built-in checks fail the property unless a waiver explains what they find.
+  assertProperty(
+    trialProperty(parts, () => true),
+    runs(60, 2),
+  );
+});

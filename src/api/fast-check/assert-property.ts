@@ -1,0 +1,33 @@
+/** Runs a property, and says what its pass is worth. */
+import fc from "fast-check";
+import type { GeneratedTrial } from "./generated-scenario.ts";
+import { PassSummary } from "./pass-summary.ts";
+import { searchOf } from "./trial-property.ts";
+
+/**
+ * Runs a property as `fc.assert` does. After a pass, it prints a few lines on standard output: the number of
+ * runs, what they reached, which kinds of fault never fired, and how often your variant differed from Kafka.
+ *
+ * @param property The result of `trialProperty`.
+ * @param parameters fast-check's parameters, such as `seed` and `numRuns`.
+ * @throws fast-check's error if the property fails, and TypeError if it is not from `trialProperty`.
+ * @example
+ * assertProperty(trialProperty({ faults: faultPlans({ mixed: true }) }, predicate), { numRuns: 200 });
+ */
+export function assertProperty(
+  property: fc.IProperty<[GeneratedTrial]>,
+  parameters: fc.Parameters<[GeneratedTrial]> = {},
+): void {
+  const search = searchOf(property);
+  if (search === undefined)
+    throw new TypeError("assertProperty: expected the result of trialProperty");
+  // A reporter decides by itself whether a failure throws.
+  const { reporter, asyncReporter } = { ...fc.readConfigureGlobal(), ...parameters };
+  if (reporter !== undefined || asyncReporter !== undefined)
+    throw new TypeError("assertProperty: cannot have a reporter. Use fc.assert for that");
+  search.summary = new PassSummary();
+  fc.assert(property, parameters);
+  search.finish();
+  // Some test reporters hide the console output of tests that pass.
+  process.stdout.write(`${search.summary.format()}\n`);
+}

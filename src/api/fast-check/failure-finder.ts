@@ -1,0 +1,236 @@
+/** Finds out whether a finished trial fails a property, and whether that refutes its claim. */
+
+import fc from "fast-check";
+import type { HarmName } from "../../trial/failure/harm-names.ts";
+import { HARMS } from "../../trial/failure/harms.ts";
+import {
+  FailedCheck,
+  failedInvariant,
+  type PropertyFailure,
+  RETURNED_FALSE,
+  thrownByPredicate,
+} from "../../trial/failure/property.ts";
+import { predicateSignature } from "../../trial/failure/property-code.ts";
+import { firedFaults } from "../../trial/judge/warnings.ts";
+import type { TrialResult } from "../../trial/result.ts";
+import { signatureOf } from "../../trial/shrink/signature.ts";
+import { NOT_COMPARED } from "../../trial/variant/report.ts";
+import { firstLineOf } from "../../util/first-line.ts";
+import { messageShape } from "../../util/message-shape.ts";
+import { UnevaluatedCheck, UnknownCheck } from "../assert-checks.ts";
+import { DAMAGE, damageOf, ruledOutBy } from "../ruled-out-damage.ts";
+import type { FailedCode } from "./counterexample.ts";
+import type { Effectiveness } from "./effectiveness.ts";
+import { isPass } from "./options.ts";
+import { harmReadBy } from "./predicate-reads.ts";
+import type { TrialPredicate, TrialPropertyOptions } from "./property-options.ts";
+import type { PropertyWarnings } from "./property-warnings.ts";
+import type { Run, TrialRunner } from "./trial-runner.ts";
+
+export interface Failure {
+  /** Shrinking only accepts failures with the same signature. */
+  readonly signature: string;
+  readonly error: unknown;
+  /** What the failure file must record. Null if a replay shows the failure by itself. */
+  readonly property: PropertyFailure | null;
+  /** The user's function that failed, unless a built-in check shows the failure too. */
+  readonly code?: FailedCode | undefined;
+  /** Set if no fault fired, no write succeeded, or a known bug kept the records from being read. */
+  readonly isMiss?: true;
+  /** Set if no record was damaged, but another run might show that. */
+  readonly mayYield?: true;
+}
+
+const NO_FAULT = "No fault fired, so the trial tested nothing. To accept that, set allowNoFaults.";
+const NO_WRITE = "No write was acknowledged, so the trial tested nothing.";
+
+/** A predicate that throws one of these has a bug, and says nothing about the trial. */
+const MISTAKES = [TypeError, ReferenceError, SyntaxError];
+
+export class FailureFinder {
+  readonly #predicate: TrialPredicate;
+  readonly #options: TrialPropertyOptions;
+  readonly #runner: TrialRunner;
+  readonly #effectiveness: Effectiveness;
+  readonly #warnings: PropertyWarnings;
+
+  constructor(
+    predicate: TrialPredicate,
+    options: TrialPropertyOptions,
+    runner: TrialRunner,
+    effectiveness: Effectiveness,
+    warnings: PropertyWarnings,
+  ) {
+    this.#predicate = predicate;
+    this.#options = options;
+    this.#runner = runner;
+    this.#effectiveness = effectiveness;
+    this.#warnings = warnings;
+  }
+
+  failureOf(run: Run): Failure | null {
+    return this.claimFailure(run) ?? this.#accident(run);
+  }
+
+  /** Leaves out whether the trial tested what the user wrote. */
+  claimFailure(run: Pick<Run, "result" | "generated">): Failure | null {
+    return this.#checkFailure(run.result) ?? this.#predicateFailure(run);
+  }
+
+  /** The harm whose figures a failed predicate read, if the trial has exactly one such harm. */
+  harmOf({ result, generated }: Run, { code, property }: Failure): HarmName | undefined {
+    if (code !== this.#predicate) return property?.harm;
+    return harmReadBy((watched) => this.#predicate(watched, generated), result);
+  }
+
+  #checkFailure(result: TrialResult): Failure | null {
+    const [violation] = result.violations;
+    if (violation !== undefined) {
+      const own = this.#options.invariants?.find(({ name }) => name === violation.check);
+      const property = own === undefined ? null : failedInvariant(violation);
+      const message = property?.message ?? `The built-in check ${violation.check} failed.`;
+      // Shrinking must not trade the harm of a variant for one whose cause is unknown.
+      const cause = own === undefined ? (result.variantReport?.attributions[0]?.cause ?? "") : "";
+      return {
+        signature: signatureOf(violation, null) + cause,
+        error: new Error(message),
+        property,
+        code: own?.attach,
+      };
+    }
+    if (result.verdict !== "unknown") return null;
+    const failure = { ...unproven(`The trial is inconclusive: ${result.why}`), property: null };
+    return result.why === NOT_COMPARED ? { ...failure, mayYield: true } : failure;
+  }
+
+  #predicateFailure({ result, generated }: Pick<Run, "result" | "generated">): Failure | null {
+    let verdict: unknown;
+    try {
+      verdict = this.#predicate(this.#warnings.watch(result), generated);
+    } catch (error) {
+      if (fc.PreconditionFailure.isFailure(error)) throw error;
+      return this.#thrown(error, result);
+    }
+    if (verdict instanceof Promise) {
+      verdict.catch(() => {});
+      throw new TypeError(
+        "trialProperty: the predicate must be synchronous, but it returned a promise",
+      );
+    }
+    const warn = (message: string): void => this.#warnings.print(["returned value", message]);
+    return isPass(
+      verdict,
+      "trialProperty: the predicate",
+      this.#options.failOnUnused ? undefined : warn,
+    )
+      ? null
+      : { ...refuted(RETURNED_FALSE), code: this.#predicate };
+  }
+
+  #thrown(error: unknown, result: TrialResult): Failure {
+    const property = thrownByPredicate(firstLineOf(error));
+    if (error instanceof FailedCheck) {
+      const { check } = error.failure;
+      // Shrinking must not trade real damage for a finding that harmed no record.
+      const signature = `${check} ${damageOf(check, result)}`;
+      const failure = { signature, error, property: { ...property, check } };
+      // A later leader can bring back the records that an earlier one lacked.
+      const isHarmless = Object.values(DAMAGE).every((field) => result.outcome[field] === 0);
+      return isHarmless && ruledOutBy(check).includes("loss")
+        ? { ...failure, mayYield: true }
+        : failure;
+    }
+    if (error instanceof UnevaluatedCheck) return unevaluated(error, result);
+    const isBroken =
+      error instanceof UnknownCheck || MISTAKES.some((type) => error instanceof type);
+    return {
+      signature: predicateSignature(property),
+      error,
+      property: isBroken ? { ...property, isInconclusive: true } : property,
+      code: this.#predicate,
+    };
+  }
+
+  /** Returns a failure if the trial did not test what the user wrote. */
+  #accident({ generated, trial, result, attempts }: Run): Failure | null {
+    const { allowNoFaults = false, allowMisses = false } = this.#options;
+    const ignored =
+      this.#effectiveness.ignoredSetting(generated, trial) ??
+      this.#effectiveness.impossibleObservation(generated, this.#runner.observed);
+    if (ignored !== null) {
+      if (this.#options.failOnUnused) return unproven(ignored);
+      this.#warnings.print([messageShape(ignored), ignored]);
+    }
+    const idleness = this.idleness(result);
+    if (idleness !== null) return idleness;
+    const required = attempts.filter(({ type }) => !allowNoFaults || type !== "fault");
+    const miss = allowMisses ? null : this.#effectiveness.miss(required);
+    if (miss === null) return null;
+    const message = `${miss} To accept that, set allowMisses.`;
+    // A generated fault that was armed may miss by chance.
+    const isTested =
+      allowNoFaults ||
+      Boolean(result.ownFaults?.length) ||
+      attempts.some(
+        ({ type, origin, problem, isApplied }) =>
+          type === "fault" && (origin === undefined ? problem === null : isApplied),
+      );
+    if (this.#options.failOnUnused || !isTested) return unproven(message);
+    this.#warnings.print([messageShape(miss), message]);
+    return null;
+  }
+
+  /** Returns a failure if the generated faults were armed, but none found anything to act on. */
+  unfiredPlan({ attempts, result }: Run): Failure | null {
+    const faults = attempts.filter(({ type }) => type === "fault");
+    const isUnfired =
+      faults.length > 0 &&
+      faults.every(({ origin, hasFired }) => origin !== undefined && !hasFired);
+    return isUnfired && !this.#options.allowNoFaults && !result.ownFaults?.length
+      ? { ...unproven(NO_FAULT), isMiss: true }
+      : null;
+  }
+
+  idleness(result: TrialResult): Failure | null {
+    const { producers, transfers } = result.scenario;
+    if ((producers.length > 0 || transfers !== undefined) && result.counts.acknowledged === 0)
+      return { ...unproven(NO_WRITE), isMiss: true };
+    if (
+      !this.#options.allowNoFaults &&
+      firedFaults(result).length === 0 &&
+      !result.ownFaults?.length
+    )
+      return { ...unproven(NO_FAULT), isMiss: true };
+    return null;
+  }
+}
+
+function refuted(message: string): Failure {
+  return { signature: messageShape(message), error: new Error(message), property: { message } };
+}
+
+/** A failure that refutes nothing. */
+export function unproven(message: string): Failure {
+  return { ...refuted(message), property: { message, isInconclusive: true } };
+}
+
+/** The claim is refuted if the trial has the very damage that the check would have ruled out. */
+function unevaluated({ check, message }: UnevaluatedCheck, result: TrialResult): Failure {
+  const harm = damageOf(check, result);
+  if (harm === undefined) {
+    const failure = unproven(message);
+    return {
+      ...failure,
+      property: { message, isInconclusive: true, unevaluated: check },
+      ...(ruledOutBy(check).length > 0 && { mayYield: true }),
+      // A known bug can keep the cluster down, so that its logs cannot be read.
+      ...(result.status === "known-bug" && result.outcome.unreadable > 0 && { isMiss: true }),
+    };
+  }
+  const text = `The trial ended with ${HARMS[harm].observe(result, 0)}. ${message}`;
+  return {
+    signature: `${check} ${harm}`,
+    error: new Error(text),
+    property: { message: text, unevaluated: check, harm },
+  };
+}

@@ -1,0 +1,36 @@
+/** What users can ask of a fault plan. */
+import type { LayerName } from "../../faults/dense-layers.ts";
+import type { FaultKind } from "../../faults/plan.ts";
+
+/** The options of `faultPlans`. */
+export interface FaultPlanOptions {
+  /**
+   * Mixes dense and related faults, adds faults of disks, and destroys data wherever Kafka promises to
+   * survive that. Use it unless your claim is about particular faults. The only other option that it takes
+   * is `kinds`.
+   */
+  readonly mixed?: boolean;
+  /**
+   * Generates about 35 short faults on one layer, so that each lands in the recovery from the last. With
+   * true, each run chooses a layer. `maxFaults`, `within` and `maxDuration` then apply only if you set them.
+   */
+  readonly dense?: boolean | LayerName;
+  /**
+   * The kinds to generate, or `"all"`. The default leaves out the kinds that only a broker can have and,
+   * without `mixed`, those that can destroy data on a disk. A kind that you name may destroy any data.
+   */
+  readonly kinds?: readonly FaultKind[] | "all";
+  /** Target expressions, simplest first. The default covers roles, brokers, the quorum and clients. */
+  readonly targets?: readonly string[];
+  /** The triggers that some faults wait for, such as `"isr(orders-0) shrinks"`, or false for none. */
+  readonly triggers?: readonly string[] | false;
+  /** The maximum number of faults in a plan. Defaults to 4. */
+  readonly maxFaults?: number;
+  /** Faults start within this time after the load starts. Defaults to `"6s"`, scaled to the timeouts. */
+  readonly within?: string;
+  /**
+   * The longest that a fault lasts. By default, that is `"6s"`, scaled to the timeouts, except for the
+   * occasional fault that outlasts a client's timeout.
+   */
+  readonly maxDuration?: string;
+}

@@ -1,0 +1,60 @@
+/** Chooses how one run of a mixed search attacks its cluster, and the settings that go with that. */
+import type { LayerName } from "../../faults/dense-layers.ts";
+import { brokerName } from "../../observe/state/roles.ts";
+import { coordinatorsOf } from "../../scenario/random/dense.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import type { Dice } from "../../scenario/situations/schedule.ts";
+import { shapeOf } from "../../scenario/situations/shape.ts";
+import { type SurvivableLoss, survivableLosses } from "./survivable-losses.ts";
+
+/** Dense faults on a layer, or a series of races and related faults. */
+export type Style = LayerName | "races";
+
+export interface MixedSetup {
+  readonly style: Style;
+  readonly losses: ReadonlySet<SurvivableLoss>;
+  readonly isKRaft: boolean;
+  readonly brokers: readonly string[];
+  readonly directories: readonly string[];
+}
+
+/** Returns null for a run with an ordinary plan of related faults, which may outlast a client's timeout. */
+export function drawStyle(scenario: Scenario, dice: Dice): Style | null {
+  if (scenario.cluster.brokers === 0) return "quorum";
+  const weights: readonly (readonly [Style | null, number])[] = [
+    ["races", 6],
+    ["quorum", 3],
+    ["partition", 2],
+    ["coordinators", coordinatorsOf(scenario).length > 0 ? 4 : 0],
+    [null, 1],
+  ];
+  return dice.pick(weights.flatMap(([style, weight]) => Array<Style | null>(weight).fill(style)));
+}
+
+/** The swarm's settings for storage. None of them weakens a guarantee. */
+export function drawStorageSettings(style: Style, dice: Dice): [name: string, value: unknown][] {
+  const everyRecord = { "log.flush.interval.messages": 1 };
+  const flushes = [{}, {}, { "log.flush.interval.messages": 5 }, { "log.flush.interval.ms": 300 }];
+  return Object.entries({
+    // Only dense faults cut the power of several brokers.
+    ...(style !== "races" && dice.pick([true, false]) ? everyRecord : dice.pick(flushes)),
+    ...dice.pick([{}, {}, { "log.dirs": "data1,data2" }]),
+    ...dice.pick([{}, { "replica.high.watermark.checkpoint.interval.ms": 200 }]),
+  });
+}
+
+/** `scenario` has the run's settings, and the user's own actions and faults. */
+export function mixedSetupOf(style: Style, scenario: Scenario, hasOwnFaults: boolean): MixedSetup {
+  const { isKRaft, brokerIds, config } = shapeOf(scenario, false);
+  const needsQuiet = (loss: SurvivableLoss): boolean => loss === "alone" || loss === "eligible";
+  const losses = [...survivableLosses(scenario)].filter(
+    (loss) => !hasOwnFaults || !needsQuiet(loss),
+  );
+  return {
+    style,
+    losses: new Set(losses),
+    isKRaft,
+    brokers: brokerIds.map(brokerName),
+    directories: String(config["log.dirs"]).split(","),
+  };
+}

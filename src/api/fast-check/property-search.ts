@@ -1,0 +1,260 @@
+/** Decides which runs of a property count, and which one it fails on. */
+
+import fc from "fast-check";
+import { OWN_WORKLOAD } from "../../trial/own-parts.ts";
+import type { TrialResult } from "../../trial/result.ts";
+import { formatSummary } from "../../trial/summary/summary.ts";
+import { variantName } from "../../trial/variant/names.ts";
+import { BUG_IN_DOUBT, hasDiffered, NEVER_DIFFERED } from "../../trial/variant/report.ts";
+import { firstLineOf } from "../../util/first-line.ts";
+import { messageShape } from "../../util/message-shape.ts";
+import { folderFor, saveCounterexample, summaryOf } from "./counterexample.ts";
+import { Effectiveness } from "./effectiveness.ts";
+import { type Failure, FailureFinder, unproven } from "./failure-finder.ts";
+import { type GeneratedTrial, SCENARIO_NAME } from "./generated-scenario.ts";
+import { PassSummary } from "./pass-summary.ts";
+import type { PropertyHost, TrialPredicate, TrialPropertyOptions } from "./property-options.ts";
+import { PropertyWarnings } from "./property-warnings.ts";
+import { type FailedRun, type Judges, Shrinking } from "./shrinking.ts";
+import { labelsOf } from "./statistics.ts";
+import type { StoredExample } from "./stored-examples.ts";
+import { type Run, TrialRunner } from "./trial-runner.ts";
+import type { Trials } from "./trials.ts";
+import { ACQUITTALS, VariantBlame } from "./variant-blame.ts";
+
+const MAX_DISCARDED_IN_A_ROW = 3;
+/** A fault that waits for a rare message or disk operation misses much more often. */
+const MAX_UNFIRED_IN_A_ROW = 50;
+/** A property fails if a user's variant has not differed from Kafka in this many runs. */
+const MAX_UNCHANGED = 100;
+/** A property fails if this many runs in a row fail without its variant being the cause. */
+const MAX_ACQUITTED_IN_A_ROW = 30;
+/** After a failure without damage, this many other runs may show some. Real programs get fewer. */
+const FURTHER_RUNS = { onModel: 30, onRealPrograms: 3 };
+
+export class PropertySearch {
+  /** What the runs have done since it was last replaced. */
+  summary = new PassSummary();
+  readonly #trials: Trials;
+  readonly #judges: Judges;
+  readonly #options: TrialPropertyOptions;
+  readonly #effectiveness: Effectiveness;
+  readonly #warnings = new PropertyWarnings();
+  #discardedInARow = 0;
+  #unfiredInARow = 0;
+  #acquittedInARow = 0;
+  /** The runs so far, or null once a user's variant has differed from Kafka. */
+  #unchanged: number | null = 0;
+  /** The property fails on this run, unless one of the next has real damage. */
+  #postponed: { readonly failed: FailedRun; runsLeft: number } | null = null;
+  #shrinking: { readonly search: Shrinking; readonly folder: string } | null = null;
+  /** True if shrinking would not make the last error any clearer, as for an invalid trial. */
+  #isFinal = false;
+
+  constructor(
+    trials: Trials,
+    predicate: TrialPredicate,
+    options: TrialPropertyOptions,
+    host: PropertyHost,
+  ) {
+    this.#trials = trials;
+    this.#options = options;
+    this.#effectiveness = new Effectiveness(trials);
+    const runner = new TrialRunner(options, host);
+    const finder = new FailureFinder(
+      predicate,
+      options,
+      runner,
+      this.#effectiveness,
+      this.#warnings,
+    );
+    this.#judges = { options, runner, finder, blame: new VariantBlame(runner, finder) };
+  }
+
+  /** Throws if fast-check was interrupted while the property was looking for real damage. */
+  finish(): void {
+    const error = this.#postponed?.failed.failure.error;
+    this.#postponed = null;
+    if (error !== undefined) throw error;
+  }
+
+  /** Throws if a newly generated trial fails. `mayGoOn` is false if fast-check would not try another. */
+  test(generated: GeneratedTrial, mayGoOn = true): void {
+    this.#shrinking = null;
+    this.#isFinal = true;
+    const run = this.#run(generated);
+    const found = this.#judges.finder.failureOf(run);
+    const failure = found ?? this.#judges.finder.unfiredPlan(run);
+    this.#isFinal = false;
+    this.#discardIfMissed(run, failure, found !== null);
+    const standing = failure && this.#unlessAcquitted(run, failure);
+    if (mayGoOn && (standing === null || standing.mayYield)) this.#lookForDamage(run, standing);
+    if (standing === null) {
+      this.#count(run);
+      return;
+    }
+    this.#shrink(generated, { run, failure: standing });
+  }
+
+  /** Fails, and makes fast-check shrink the failed run in place of its `current` one. */
+  #shrink(current: GeneratedTrial, failed: FailedRun): never {
+    this.#postponed = null;
+    this.#trials.shrinkInstead(current, failed.run.generated);
+    const folder = this.#folderOf(failed.run);
+    this.#shrinking = { search: new Shrinking(this.#judges, failed), folder };
+    this.#fail(current, failed, folder);
+  }
+
+  /** Runs a trial, and warns of the inputs that had no effect on it. */
+  #run(generated: GeneratedTrial): Run {
+    const variant = variantName(this.#options.variant) ?? undefined;
+    for (const unused of this.#effectiveness.unusedInputs(generated, variant)) {
+      if (this.#options.failOnUnused) throw new RangeError(unused[1]);
+      this.#warnings.print(unused);
+    }
+    const run = this.#judges.runner.run(generated);
+    this.#warnings.review(generated, run.result.scenario);
+    for (const text of run.result.warnings ?? [])
+      if (text.startsWith(OWN_WORKLOAD)) this.#warnings.print([text, text]);
+    return run;
+  }
+
+  /**
+   * By chance, a generated plan can miss, such as by targeting the leader when there is none, or block every
+   * write. Such a run does not count, and fast-check generates another.
+   */
+  #discardIfMissed(run: Run, failure: Failure | null, isIdleTrial: boolean): void {
+    const isIdle = run.result.verdict === "unknown" && run.trial.isIdle;
+    const missed =
+      (isIdle || failure?.isMiss === true) &&
+      run.attempts.some(({ type, origin }) => type === "fault" && origin !== undefined);
+    this.#discardedInARow = missed && isIdleTrial ? this.#discardedInARow + 1 : 0;
+    this.#unfiredInARow = missed ? this.#unfiredInARow + 1 : 0;
+    const isFailing =
+      this.#discardedInARow > MAX_DISCARDED_IN_A_ROW || this.#unfiredInARow > MAX_UNFIRED_IN_A_ROW;
+    if (missed && !isFailing)
+      this.#discard("no fault had an effect, or nothing could be written or read");
+  }
+
+  /** Discards a failed run that says nothing about the user's variant, and otherwise returns its failure. */
+  #unlessAcquitted(run: Run, failure: Failure): Failure {
+    const acquittal = this.#judges.blame.acquittalOf(run, failure);
+    if (acquittal === null) return failure;
+    const reason = ACQUITTALS[acquittal];
+    const example = firstLineOf(failure.error);
+    if (++this.#acquittedInARow < MAX_ACQUITTED_IN_A_ROW) {
+      this.#warnings.print([reason, `A run does not count, because ${reason}: ${example}`]);
+      this.#discard(reason);
+    }
+    this.#isFinal = true;
+    this.#acquittedInARow = 0;
+    const message = `${MAX_ACQUITTED_IN_A_ROW} runs in a row say nothing about your variant. In the last one, ${reason}: ${example}`;
+    this.#fail(run.generated, { run, failure: unproven(message) }, this.#folderOf(run));
+  }
+
+  /**
+   * After a run that fails the property without damage, discards runs until one has damage. If none
+   * has, the property fails on such a run after all. fast-check does not say which run is the last.
+   */
+  #lookForDamage(run: Run, failure: Failure | null): void {
+    if (failure !== null && this.#postponed === null) {
+      const { real, clients } = this.#options;
+      const runs = FURTHER_RUNS[real || clients !== undefined ? "onRealPrograms" : "onModel"];
+      this.#postponed = { failed: { run, failure }, runsLeft: runs };
+      const message = firstLineOf(failure.error);
+      this.#warnings.print([
+        messageShape(message),
+        `${message}. The property will fail, but first tries up to ${runs} runs for real damage.`,
+      ]);
+    }
+    if (this.#postponed === null) return;
+    fc.pre(this.#postponed.runsLeft-- === 0);
+    if (failure === null) this.#shrink(run.generated, this.#postponed.failed);
+  }
+
+  #count(run: Run): void {
+    const { result, attempts, generated } = run;
+    this.#acquittedInARow = 0;
+    this.#requireDifference(result);
+    if (result.notes?.includes(BUG_IN_DOUBT))
+      this.#warnings.print([BUG_IN_DOUBT, `In one run, ${BUG_IN_DOUBT}.`]);
+    const labels = [...run.reachOf(result).keys(), ...labelsOf(result, attempts)];
+    this.#options.statistics?.add(labels, this.#trials.situationsTriedFor(generated));
+    this.summary.add(run, labels);
+  }
+
+  #discard(reason: string): void {
+    this.summary.addDiscarded(reason);
+    fc.pre(false);
+  }
+
+  /** fast-check does not say which run is the last, so no run counts until the variant has differed. */
+  #requireDifference({ variantReport }: TrialResult): void {
+    if (variantReport === undefined || hasDiffered(variantReport)) this.#unchanged = null;
+    if (variantReport === undefined || this.#unchanged === null) return;
+    if (++this.#unchanged < MAX_UNCHANGED)
+      this.#discard("your variant had not differed from Kafka yet");
+    this.#isFinal = true;
+    const decisions = variantReport.decisions.map(({ decision }) => decision).join(", ");
+    throw new Error(
+      `In ${MAX_UNCHANGED} runs, ${NEVER_DIFFERED}, so they tested nothing. Generate trials that reach the change in ${decisions}.`,
+    );
+  }
+
+  /** Throws if a stored counterexample still fails. */
+  testStored(generated: GeneratedTrial, { path, file }: StoredExample): void {
+    const { real } = this.#options;
+    if (Boolean(real) !== (file.real !== undefined)) {
+      const backend = real ? "the model" : "real Kafka";
+      throw new RangeError(
+        `${path}: was recorded on ${backend}, which this property does not run on`,
+      );
+    }
+    const { runner, finder } = this.#judges;
+    const result = runner.runStored(file);
+    const failure = finder.claimFailure({ result, generated }) ?? finder.idleness(result);
+    if (failure !== null) {
+      describeAs(generated, `${path}\n\n${formatSummary(summaryOf(result, failure.property))}`);
+      throw failure.error;
+    }
+    this.summary.addExample();
+    if (result.fingerprint === file.fingerprint) return;
+    this.#warnings.print([
+      path,
+      `${path} passed with another fingerprint, so its failure may only have moved.`,
+    ]);
+  }
+
+  /** Throws if a shrinking attempt fails in the same way as the original did. */
+  testSmaller(generated: GeneratedTrial): void {
+    // When fast-check replays a `path`, it starts in the middle of a search.
+    if (this.#shrinking === null) {
+      if (!this.#isFinal) this.test(generated, false);
+      return;
+    }
+    const failed = this.#shrinking.search.attempt(generated);
+    if (failed !== null) this.#fail(generated, failed, this.#shrinking.folder);
+  }
+
+  #folderOf({ result, text }: Run): string {
+    return folderFor(SCENARIO_NAME, `${result.seed} ${text}`, this.#options.cwd);
+  }
+
+  /** fast-check reports `current` as the counterexample. */
+  #fail(current: GeneratedTrial, { run, failure }: FailedRun, folder: string): never {
+    const { property, error, code } = failure;
+    const harm = this.#judges.finder.harmOf(run, failure);
+    const recorded = property && { ...property, ...(harm && { harm }) };
+    const report = saveCounterexample(folder, { ...run, code }, recorded, this.#options);
+    describeAs(current, `${run.text}\n${report}`);
+    throw error;
+  }
+}
+
+/** fast-check prints the counterexample with this method, so its message has everything. */
+function describeAs(generated: GeneratedTrial, text: string): void {
+  Object.defineProperty(generated, fc.toStringMethod, {
+    value: () => `\n\n${text}\n`,
+    configurable: true,
+  });
+}

@@ -1,0 +1,92 @@
+/** Runs the trials of one property. */
+
+import { prepareText } from "../../campaign/trial-request.ts";
+import { ZOOKEEPER_ALONE } from "../../cluster/backend.ts";
+import { watchReach } from "../../trial/outcome/reach.ts";
+import type { OwnCheck, OwnParts } from "../../trial/own-parts.ts";
+import type { FailureFile } from "../../trial/replay/failure-file.ts";
+import { recordedOptions } from "../../trial/replay/recorded-options.ts";
+import type { TrialResult } from "../../trial/result.ts";
+import { Trial, type TrialOptions } from "../../trial/trial.ts";
+import { applyTiming, type Timing } from "../../trial/twins/twin.ts";
+import { variantName } from "../../trial/variant/names.ts";
+import { type Attempt, attemptsOf } from "./effectiveness.ts";
+import { asOwnScenario, type GeneratedTrial, scenarioTextOf } from "./generated-scenario.ts";
+import { realKafkaOverrides, withImpliedSettings } from "./implied-settings.ts";
+import { ownChecksOf } from "./invariants.ts";
+import { originOf } from "./origins.ts";
+import { ownPartsOf } from "./own-parts.ts";
+import type { PropertyHost, TrialPropertyOptions } from "./property-options.ts";
+
+export interface Run {
+  readonly generated: GeneratedTrial;
+  readonly text: string;
+  readonly trial: Trial;
+  readonly result: TrialResult;
+  readonly attempts: readonly Attempt[];
+  readonly reachOf: ReturnType<typeof watchReach>;
+}
+
+export class TrialRunner {
+  /** The kinds of observation to which the property's invariants subscribe. */
+  readonly observed = new Set<string>();
+  readonly #options: TrialPropertyOptions;
+  readonly #host: PropertyHost;
+  readonly #checks: readonly OwnCheck[];
+
+  constructor(options: TrialPropertyOptions, host: PropertyHost) {
+    this.#options = options;
+    this.#host = host;
+    this.#checks = ownChecksOf(options.invariants ?? [], this.observed);
+  }
+
+  /** With `isOnKafka`, the trial runs without the user's variant. */
+  run(generated: GeneratedTrial, timing?: Timing, isOnKafka = false): Run {
+    const { real, clients } = this.#options;
+    const variant = isOnKafka ? null : (this.#options.variant ?? null);
+    // Dense faults are short, and rely on slow reconnects to end sessions.
+    const isDense = generated.faults.some((fault) => originOf(fault)?.dense);
+    const text = scenarioTextOf(withImpliedSettings(generated), {
+      clients,
+      scaleTcp: true,
+      scaleReconnects: !real && !isDense,
+    });
+    const { extensions } = this.#host;
+    const overrides = real ? realKafkaOverrides(generated.settings) : [];
+    const { trialFor } = prepareText(text, "generated scenario", {
+      overrides,
+      variant: variantName(variant),
+      extensions,
+    });
+    const trial = this.#trialOf(
+      { ...trialFor(String(generated.seed)), variant, ...(isOnKafka && { isTwinOfVariant: true }) },
+      generated.cluster.kafka,
+      ownPartsOf(generated),
+    );
+    applyTiming(trial.world, timing);
+    const reachOf = watchReach(trial);
+    const result = trial.run();
+    const attempts = attemptsOf(generated, trial);
+    return { generated, text: asOwnScenario(text), trial, result, reachOf, attempts };
+  }
+
+  /** Runs a failure file's trial under the property's present variant and invariants. */
+  runStored(file: FailureFile): TrialResult {
+    const { variant = null } = this.#options;
+    return this.#trialOf({ ...recordedOptions(file), variant }, String(file.scenario.kafka)).run();
+  }
+
+  #trialOf(options: TrialOptions, kafka: string, own: OwnParts = {}): Trial {
+    const { real, zookeeper } = this.#options;
+    const release = options.scenario.scenario.cluster.brokers === 0 ? ZOOKEEPER_ALONE : kafka;
+    return new Trial({
+      ...options,
+      allowUnchanged: true,
+      extensions: this.#host.extensions,
+      ...(real
+        ? this.#host.realKafkaFor(real === true ? release : { folder: real }, zookeeper)
+        : {}),
+      own: { ...own, checks: this.#checks },
+    });
+  }
+}

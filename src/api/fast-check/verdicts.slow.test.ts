@@ -1,0 +1,212 @@
+/** A property's pass and its failure mean what they say. */
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import fc from "fast-check";
+import { afterAll, afterEach, describe, expect, test, vi } from "vitest";
+import { parseFailureFile } from "../../trial/replay/failure-file.ts";
+import { defineVariant } from "../index.ts";
+import {
+  assertChecksHeld,
+  assertProperty,
+  clusters,
+  faultPlans,
+  settings,
+  trialProperty,
+  workloads,
+} from "./index.ts";
+
+const cwd = mkdtempSync(join(tmpdir(), "verdicts-"));
+afterAll(() => rmSync(cwd, { recursive: true }));
+afterEach(() => vi.restoreAllMocks());
+
+const CLUSTER = {
+  kafka: "4.4",
+  mode: "kraft",
+  brokers: 3,
+  quorum: 1,
+  partitions: 1,
+  replicationFactor: 3,
+};
+const WORKLOAD = { duration: "6s", producers: [{ rate: 5, keys: 2 }], consumers: [{}] };
+const HARMLESS = [{ latency: "b1", by: "5ms", at: "1s" }];
+const SMALL = { cluster: CLUSTER, workload: WORKLOAD, settings: {}, faults: HARMLESS };
+const MIXED = { faults: faultPlans({ mixed: true }) };
+
+function check(parts, predicate, { options, ...parameters } = {}) {
+  let last = null;
+  const watched = (result) => predicate((last = result));
+  const property = trialProperty(parts, watched, { cwd, ...options });
+  const details = fc.check(property, { seed: 1, numRuns: 1, endOnFailure: true, ...parameters });
+  const report = fc.defaultReportMessage(details) ?? "";
+  const headline = /^(VIOLATED|INCONCLUSIVE).*/m.exec(report)?.[0] ?? "";
+  return { ...details, report, headline, last };
+}
+
+describe("a check that does not apply", () => {
+  test.each([
+    ["NoAcknowledgedWriteLost", { settings: { acks: 1 } }, "acks=1"],
+    ["OrderPerKey", { settings: { acks: 0 } }, "acks=0"],
+    ["duplicate", { settings: { retries: 0 } }, "retries=0"],
+    ["ZabTotalOrder", {}, "mode: kraft"],
+    ["SumKept", {}, "transfers"],
+  ])("makes %s inconclusive, and names the setting", (name, parts, setting) => {
+    const { headline, report } = check({ ...SMALL, ...parts }, (result) =>
+      assertChecksHeld(result, name),
+    );
+    expect(headline).toMatch(new RegExp(`^INCONCLUSIVE .*${name} was not evaluated.*${setting}`));
+    if (name === "NoAcknowledgedWriteLost") expect(report).not.toMatch(/Held .*acknowledged/);
+    const [, path] = /trial replay (\S+)/.exec(report);
+    const { property } = parseFailureFile(readFileSync(join(cwd, path), "utf8"), path);
+    expect(property).toMatchObject({ isInconclusive: true, unevaluated: name });
+  });
+
+  test("always has a reason, if a change of one part is what rules it out", () => {
+    const reader = { group: "billing", config: { "isolation.level": "read_committed" } };
+    const full = { ...WORKLOAD, consumers: [reader], transfers: { count: 1 } };
+    const faults = [{ kill: "leader(orders-0)", at: "1s", for: "3s" }];
+    const resultOf = (parts) => check({ ...SMALL, faults, ...parts }, () => true).last;
+    const onZooKeeper = { cluster: { ...CLUSTER, kafka: "3.9", mode: "zookeeper" } };
+    const changes = [
+      [{}, { settings: { acks: 0 } }],
+      [{}, { settings: { "enable.idempotence": false } }],
+      [{}, { cluster: { ...CLUSTER, kafka: "3.9" } }],
+      [{}, onZooKeeper],
+      [onZooKeeper, {}],
+      [{ workload: full }, {}],
+    ];
+    for (const [before, after] of changes) {
+      const result = resultOf(after);
+      const { evaluated } = resultOf(before).coverage;
+      const gone = evaluated.filter((name) => !result.coverage.evaluated.includes(name));
+      expect(gone).not.toEqual([]);
+      // This check needs a fault that makes a node excuse itself, and no setting.
+      for (const name of gone.filter((one) => one !== "ExcusesHaveCauses"))
+        expect(() => assertChecksHeld(result, name)).toThrow(
+          /it needs|transaction|no write failed/,
+        );
+    }
+  });
+
+  test.each([
+    ["NoAcknowledgedWriteLost", { acks: 1 }, "lost", 1],
+    ["NoAcknowledgedWriteLost", { acks: 0 }, "lost", 2],
+    ["duplicate", { "enable.idempotence": false }, "duplicated", 3],
+  ])("%s with %j prefers real damage", (name, choices, damage, seed) => {
+    const parts = { ...MIXED, settings: settings(choices) };
+    const { headline, last } = check(parts, (result) => assertChecksHeld(result, name), { seed });
+    expect(last.outcome[damage]).toBeGreaterThan(0);
+    expect(headline).toMatch(/^VIOLATED .*The trial ended with .* was not evaluated: it needs/);
+  });
+
+  test("keeps the damage while it shrinks", () => {
+    const faults = faultPlans({ kinds: ["partition"], triggers: false });
+    const { headline } = check(
+      { ...SMALL, faults, workload: workloads({ rate: 5 }), settings: { acks: 1 } },
+      (result) => assertChecksHeld(result, "OrderPerKey", "NoAcknowledgedWriteLost"),
+      { endOnFailure: false },
+    );
+    expect(headline).toMatch(/^VIOLATED .* lost\. NoAcknowledgedWriteLost was not evaluated/);
+  });
+
+  test("still fails the property if it applies to every later run", () => {
+    let runs = 0;
+    const parts = {
+      ...SMALL,
+      settings: fc.constant(0).map(() => ({ acks: runs > 0 ? "all" : 1 })),
+    };
+    const { headline } = check(parts, (result) => {
+      runs++;
+      assertChecksHeld(result, "NoAcknowledgedWriteLost");
+    });
+    expect(headline).toMatch(/^INCONCLUSIVE .*acks=1/);
+  });
+});
+
+test.each([
+  ["no fault fires", { faults: [] }, () => true],
+  ["the predicate has a bug", {}, (result) => result.outcomes.lost === 0],
+  ["a check is unknown", {}, (result) => assertChecksHeld(result, "NoLoss")],
+])("a property is not called violated if %s", (_, parts, predicate) => {
+  expect(check({ ...SMALL, ...parts }, predicate).headline).toMatch(/^INCONCLUSIVE/);
+});
+
+describe("a run does not refute a variant", () => {
+  const unchanged = defineVariant({ name: "unchanged", admitToIsr: (_, kafka) => kafka() });
+  const harmless = defineVariant({
+    name: "harmless",
+    flush: ({ logEndOffset }, kafka) => logEndOffset < 2 || kafka(),
+  });
+  const isolated = [{ partition: "leader(orders-0)", peers: "servers", at: "1s", for: "4s" }];
+  const attach = (observers, fail) => observers.on("BrokerFenced", () => fail("it was fenced"));
+  const claims = {
+    "a loss": [({ outcome }) => outcome.lost === 0, {}],
+    "an outage": [({ outcome }) => outcome.outages.length === 0, {}],
+    "an invariant": [() => true, { invariants: [{ name: "stays", attach }] }],
+  };
+
+  describe.each([unchanged, harmless])("that is $name", (variant) => {
+    test.each(Object.entries(claims))("by %s that Kafka has too", (_, [predicate, options]) => {
+      const cut = [...isolated, { kill: "brokers", at: "4s", for: "1500ms" }];
+      const parts = { ...SMALL, settings: { acks: 1 }, faults: cut };
+      const { headline } = check(parts, predicate, { options: { ...options, variant } });
+      expect(headline).toMatch(/^INCONCLUSIVE .*runs in a row say nothing about your variant/);
+    });
+  });
+
+  test("and the search goes on to the run that does", () => {
+    const variant = defineVariant({
+      name: "slow-to-acknowledge",
+      acknowledge: ({ logEndOffset }, kafka) => (logEndOffset === 5 ? "reject" : kafka()),
+    });
+    let runs = 0;
+    const blackout = [{ kill: "brokers", at: "3s", for: "2s" }];
+    const faults = fc.constant(0).map(() => (runs < 2 ? blackout : HARMLESS));
+    const parts = { ...SMALL, faults, settings: { retries: 0 } };
+    const property = trialProperty(
+      parts,
+      ({ outcome }) => outcome.refused + outcome.indeterminate === 0 && outcome.longestOutage === 0,
+      { cwd, variant },
+    ).afterEach(() => void runs++);
+    const { counterexample, numSkips } = fc.check(property, { seed: 1, endOnFailure: true });
+    expect([numSkips, counterexample[0].faults]).toEqual([2, HARMLESS]);
+  });
+});
+
+describe("assertProperty", () => {
+  function passOf(parts, options = {}, numRuns = 3) {
+    const write = vi.spyOn(process.stdout, "write").mockReturnValue(true);
+    assertProperty(
+      trialProperty(parts, () => true, { cwd, ...options }),
+      { seed: 1, numRuns },
+    );
+    return write.mock.calls.join("");
+  }
+
+  test("says what the runs reached, and which kinds of fault never fired", () => {
+    const faults = [{ kill: "leader(orders-0)", at: "1s", for: "3s" }];
+    const text = passOf({ ...SMALL, faults });
+    expect(text).toMatch(/^PASSED +no counterexample in 3 runs/);
+    expect(text).toMatch(/Runs with .*leader election 3/);
+    expect(text).toMatch(/No run with .*quorum election/);
+    expect(text).toMatch(/Never fired +stop, .*wipe-disk/);
+    expect(text).toContain("no fault destroyed data on a disk");
+  });
+
+  test("says that a single replica never lost a record", () => {
+    const text = passOf({ ...MIXED, cluster: clusters({ replicationFactor: 1 }) }, {}, 15);
+    expect(text).toMatch(/no fault destroyed (a record|data)/);
+  });
+
+  test("counts the runs in which a variant differed", () => {
+    const variant = defineVariant({ name: "flush", flush: () => true });
+    expect(passOf(SMALL, { variant })).toContain("differed from Kafka in 3 of 3 runs");
+  });
+
+  test("throws fast-check's error, and prints nothing", () => {
+    const write = vi.spyOn(process.stdout, "write");
+    const property = trialProperty(SMALL, () => false, { cwd });
+    expect(() => assertProperty(property, { endOnFailure: true })).toThrow("Property failed");
+    expect(write).not.toHaveBeenCalled();
+  });
+});
