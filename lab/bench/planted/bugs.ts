@@ -1,6 +1,6 @@
 /**
- * Safety bugs for the model. A language model wrote them from the model's source, before it had read the
- * generators or the checks. Do not edit one to make it easier to catch.
+ * Safety bugs for the model. A language model wrote the first 40 from the model's source, before it had
+ * read the generators or the checks. Do not edit one to make it easier to catch.
  */
 
 export interface PlantedBug {
@@ -314,5 +314,73 @@ export const CANDIDATES: readonly PlantedBug[] = [
     file: "zookeeper/decisions.ts",
     site: "(«follower.epoch === leader.epoch && follower.zxid > leader.zxid»),",
     wrong: "false",
+  },
+  // The bugs above left only 16 that 1.0.0 misses. The same author added these after reading the generators.
+  {
+    name: "truncation-ignores-unknown-epoch",
+    description: "A follower truncates to the leader's end of an epoch that it never had.",
+    file: "kafka/replica/truncation.ts",
+    site: "offset: «Math.min(local.endOffset, logEndOffset)», complete: false",
+    wrong: "bounded < logEndOffset ? bounded : Math.min(local.endOffset, logEndOffset)",
+  },
+  {
+    name: "high-watermark-beyond-recovered-log",
+    description:
+      "A restarted broker keeps a checkpointed high watermark that is beyond the end of its log.",
+    file: "kafka/log/loader.ts",
+    site: "const highWatermark = «Math.min(Math.max(from.highWatermark, logStartOffset), logEndOffset)»;",
+    wrong: "Math.max(from.highWatermark, logStartOffset)",
+  },
+  {
+    name: "reassignment-elects-outside-isr",
+    description: "A reassignment hands the leadership to a replica outside the ISR.",
+    file: "kafka/controller/elections.ts",
+    site: "target.find((broker) => «isLive(broker) && isr.includes(broker)»)",
+    wrong: "isLive(broker)",
+  },
+  {
+    name: "snapshot-ignores-epoch",
+    description:
+      "A KRaft leader sends no snapshot to a follower whose log ends at its log start in another epoch.",
+    file: "kafka/quorum/positions.ts",
+    site: "return «offset === startOffset && epoch !== oldest.epoch»;",
+    wrong: "false",
+  },
+  {
+    name: "pending-write-forgotten-early",
+    description:
+      "A ZooKeeper leader forgets a pending write when the transaction before it is applied.",
+    file: "zookeeper/preparation.ts",
+    site: "if («record.zxid <= zxid») this.#outstanding.delete(path);",
+    wrong: "record.zxid <= zxid + 1",
+  },
+  {
+    name: "epoch-from-two-of-five",
+    description:
+      "A ZooKeeper leader chooses its epoch after hearing from one follower, however many servers there are.",
+    file: "zookeeper/leader.ts",
+    site: "!«isQuorum(this.#infos.size, ensemble.length)») return;",
+    wrong: "this.#infos.size >= Math.min(2, ensemble.length)",
+  },
+  {
+    name: "closing-session-writes",
+    description: "A ZooKeeper leader accepts a write from a session that it has begun to close.",
+    file: "zookeeper/sessions.ts",
+    site: "if («known === undefined || known.closing») return ZkCode.SESSIONEXPIRED;",
+    wrong: "known === undefined",
+  },
+  {
+    name: "closing-session-reconnects",
+    description: "A ZooKeeper leader lets a client continue a session that it has begun to close.",
+    file: "zookeeper/sessions.ts",
+    site: "if («known === undefined || known.closing») return false;",
+    wrong: "known === undefined",
+  },
+  {
+    name: "moved-session-writes",
+    description: "A ZooKeeper leader accepts a late write from a server that the session has left.",
+    file: "zookeeper/sessions.ts",
+    site: "return «known.owner === owner» ?",
+    wrong: "true",
   },
 ];

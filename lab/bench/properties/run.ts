@@ -1,12 +1,15 @@
 /**
- * Measures how hard the default generators hit, with the README's property.
+ * Measures how hard the README's generators hit.
  *
  * `npm run bench -- properties MEASUREMENT [--runs N] [--seed 1] [--only CONFIGURATION]`
  *
  * - `losses`: the share of 200 generated runs that lose a record, for each weakened configuration.
- * - `seeds`: for how many of the fast-check seeds 1 to 20 the property fails in its 20 runs, for each one.
- * - `readme`: runs the property as written, 20 times unless `--runs` says otherwise. Prints its statistics
+ * - `seeds`: for how many of ten fast-check seeds the property fails with real damage in its 50 runs, for
+ * each one.
+ * - `readme`: runs the property as written, 50 times unless `--runs` says otherwise. Prints its statistics
  *   and CPU time, and exits with 1 if it fails.
+ * - `unsafe`: how many runs it takes to refute each change in `unsafe-changes.ts`, up to 100. The runs that
+ *   fast-check replaces count too.
  * - `claims`: how many runs it takes to refute each false claim in `claims.ts`, up to 100.
  * - `shrinking`: how far the property's counterexample shrinks for each of ten planted bugs, and at what cost.
  */
@@ -17,7 +20,10 @@ import { parseArgs } from "node:util";
 import fc from "fast-check";
 import {
   assertChecksHeld,
+  type ClusterChoices,
+  clusters,
   faultPlans,
+  type GeneratedTrial,
   type SettingChoices,
   settings,
   type TrialPredicate,
@@ -26,6 +32,7 @@ import {
   trialProperty,
 } from "../../../src/fast-check.ts";
 import { FALSE_CLAIMS } from "./claims.ts";
+import { UNSAFE_CHANGES } from "./unsafe-changes.ts";
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -39,11 +46,12 @@ const seed = Number(values.seed);
 const runsOr = (usual: number): number => Number(values.runs ?? usual);
 
 const README: SettingChoices = { acks: "all", "min.insync.replicas": 2 };
+const README_RUNS = 50;
 const UNCLEAN: SettingChoices = { ...README, "unclean.leader.election.enable": true };
 const WEAKENED: { readonly [name: string]: SettingChoices } = {
   "acks=1": { ...README, acks: 1 },
   "unclean elections": UNCLEAN,
-  "unclean elections, min.insync.replicas=1": { ...UNCLEAN, "min.insync.replicas": 1 },
+  "retries without idempotence": { ...README, "enable.idempotence": false },
 };
 
 /** Bugs that show only under faults. */
@@ -65,20 +73,34 @@ const selected = Object.entries(WEAKENED).filter(([name]) => name.includes(value
 const guaranteesHold: TrialPredicate = (result) =>
   assertChecksHeld(result, "OffsetImmutability", "OrderPerKey", "NoAcknowledgedWriteLost");
 
-/** With acks=1, `NoAcknowledgedWriteLost` is not evaluated. That fails the property at once, without a loss. */
-const losesNothing: TrialPredicate = ({ outcome }) => outcome.lost === 0;
-
 function property(
   choices: SettingChoices,
   predicate: TrialPredicate,
   options: TrialPropertyOptions,
+  cluster: ClusterChoices = {},
 ) {
-  const faults = faultPlans({ dense: true });
-  return trialProperty({ settings: settings(choices), faults }, predicate, options);
+  const faults = faultPlans({ mixed: true });
+  const parts = { cluster: clusters(cluster), settings: settings(choices), faults };
+  return trialProperty(parts, predicate, options);
 }
 
 /** The counterexamples to false claims are intended, so they do not belong in the project's store. */
 const cwd = mkdtempSync(join(tmpdir(), "properties-"));
+
+function isRefuted(details: fc.RunDetails<[GeneratedTrial]>): boolean {
+  return details.failed && /^VIOLATED/m.test(fc.defaultReportMessage(details) ?? "");
+}
+
+class OutOfRuns extends Error {}
+
+function unlessOutOfRuns(search: () => boolean): boolean {
+  try {
+    return search();
+  } catch (error) {
+    if (error instanceof OutOfRuns) return false;
+    throw error;
+  }
+}
 
 /** Only a failure of the predicate refutes a claim. Any other failure is printed. */
 function runsToRefute(
@@ -86,15 +108,15 @@ function runsToRefute(
   predicate: TrialPredicate,
   parameters: { readonly seed: number; readonly numRuns: number },
 ): number | null {
-  let isRefuted = false;
+  let isFalse = false;
   const watched: TrialPredicate = (result, trial) => {
-    isRefuted = true;
-    isRefuted = predicate(result, trial) === false;
-    return !isRefuted;
+    isFalse = true;
+    isFalse = predicate(result, trial) === false;
+    return !isFalse;
   };
   const details = fc.check(build(watched), { ...parameters, endOnFailure: true });
   if (!details.failed) return null;
-  if (isRefuted && !/not evaluated|TypeError/.test(String(details.errorInstance)))
+  if (isFalse && !/not evaluated|TypeError/.test(String(details.errorInstance)))
     return details.numRuns;
   console.log(`Not counted:\n${fc.defaultReportMessage(details)}\n${details.errorInstance}`);
   return null;
@@ -121,20 +143,42 @@ const MEASUREMENTS: { readonly [name: string]: () => void } = {
   },
   seeds() {
     for (const [name, choices] of selected) {
-      const runs = Array.from({ length: 20 }, (_, i) =>
-        runsToRefute(
-          (predicate) => property(choices, predicate, { cwd }),
-          choices.acks === 1 ? losesNothing : guaranteesHold,
-          {
-            seed: seed + i,
-            numRuns: runsOr(20),
-          },
-        ),
-      );
+      const refuting = Array.from({ length: 10 }, (_, i) => {
+        let damaged = 0;
+        const watched: TrialPredicate = (result, trial) => {
+          const { lost, outOfOrder, duplicated } = result.outcome;
+          damaged = lost + outOfOrder + duplicated;
+          return guaranteesHold(result, trial);
+        };
+        const parameters = { seed: seed + i, numRuns: runsOr(README_RUNS), endOnFailure: true };
+        return isRefuted(fc.check(property(choices, watched, { cwd }), parameters)) && damaged > 0;
+      });
       console.log(
-        `${name}: fails for ${runs.filter((count) => count !== null).length} of 20 seeds`,
+        `${name}: refuted with damage for ${refuting.filter(Boolean).length} of 10 seeds`,
       );
     }
+  },
+  unsafe() {
+    const changes = Object.entries(UNSAFE_CHANGES).filter(([name]) => name.includes(values.only));
+    const refuted = changes.filter(([name, { settings: changed, cluster, decisions }]) => {
+      const options = { cwd, ...(decisions && { variant: { name, ...decisions } }) };
+      const limit = runsOr(100);
+      let runs = 0;
+      const counted = property(
+        { ...README, ...changed },
+        guaranteesHold,
+        options,
+        cluster,
+      ).beforeEach(() => {
+        if (++runs > limit) throw new OutOfRuns();
+      });
+      const isFound = unlessOutOfRuns(() =>
+        isRefuted(fc.check(counted, { seed, numRuns: limit, endOnFailure: true })),
+      );
+      console.log(`${(isFound ? `run ${runs}` : "not refuted").padEnd(12)} ${name}`);
+      return isFound;
+    });
+    console.log(`${refuted.length} of ${changes.length} refuted`);
   },
   readme() {
     const statistics = new TrialStatistics();
@@ -142,7 +186,7 @@ const MEASUREMENTS: { readonly [name: string]: () => void } = {
       if (statistics.runs > 0 && statistics.runs % 250 === 0)
         console.log(`${statistics.runs} held`);
     });
-    fc.assert(readme, { seed, numRuns: runsOr(20) });
+    fc.assert(readme, { seed, numRuns: runsOr(README_RUNS) });
     const { user, system } = process.cpuUsage();
     console.log(`The property held in ${statistics}`);
     console.log(`${((user + system) / 1e6).toFixed(1)} CPU seconds, including startup`);

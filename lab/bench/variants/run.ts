@@ -22,7 +22,7 @@ import { hasDiffered } from "../../../src/trial/variant/report.ts";
 const FOLDER = "./examples/variants";
 const GENERATORS = {
   settings: settings({ acks: "all", "min.insync.replicas": 2 }),
-  faults: faultPlans({ dense: true }),
+  faults: faultPlans({ mixed: true }),
 };
 
 const { values, positionals } = parseArgs({

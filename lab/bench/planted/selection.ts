@@ -1,0 +1,23 @@
+/** The first 20 candidates that `properties/` missed in release 1.0.0, according to `--all --project`. */
+export const MISSED_BY_1_0_0: readonly string[] = [
+  "stale-epochs-after-recovery",
+  "trunc-across-epochs",
+  "segments-kept-after-corruption",
+  "failed-multi-forgets-pending-write",
+  "metadata-divergence-ignores-epoch",
+  "follower-accepts-older-epoch",
+  "failed-disk-acknowledges",
+  "flush-counts-after-truncation",
+  "sync-skips-pending-writes",
+  "rejected-isr-applied",
+  "client-ahead-within-epoch",
+  "metadata-cut-ignores-own-epochs",
+  "epoch-from-own-history",
+  "fenced-leader-changes-isr",
+  "diff-from-pruned-log",
+  "leader-ignores-follower-ahead",
+  "truncation-ignores-unknown-epoch",
+  "reassignment-elects-outside-isr",
+  "snapshot-ignores-epoch",
+  "closing-session-writes",
+];
