@@ -1,6 +1,6 @@
 /**
- * Helpers for Vitest and other test runners: `expectTrial` runs trials as tests, and `startCluster`
- * starts a cluster for your clients that the test can break. Requires Node.
+ * Helpers for Vitest and other test runners: `expectTrial` runs trials as tests, `explore` searches every
+ * order of faults, and `startCluster` starts a cluster for your clients that the test can break. Requires Node.
  */
 
 import {
@@ -11,6 +11,11 @@ import {
 } from "./api/test/expect-trial.ts";
 import { EXTENSIONS } from "./extensions/index.ts";
 import { testSubject } from "./extensions/services/scenarios/test-subject.ts";
+import {
+  type ExploreOptions,
+  type ExploreResult,
+  exploreWith,
+} from "./validate/exhaustive/explore.ts";
 
 export { assertChecksHeld } from "./api/assert-checks.ts";
 export {
@@ -24,6 +29,14 @@ export {
   startCluster,
   type TestCluster,
 } from "./extensions/serve/server/test-cluster.ts";
+export type {
+  Answer,
+  AnswerRow,
+  Counterexample,
+  CounterexampleStep,
+  Damage,
+} from "./validate/exhaustive/answer.ts";
+export type { ExploreOptions, ExploreResult } from "./validate/exhaustive/explore.ts";
 
 /**
  * Prepares trials for an expectation.
@@ -39,4 +52,17 @@ export function expectTrial(
   options: ExpectedTrialOptions = {},
 ): TrialExpectation {
   return expectSubject(() => testSubject(scenario, options, EXTENSIONS), options);
+}
+
+/**
+ * Searches every order of events in one partition, up to a number of faults, as `trial explore` does. Each
+ * counterexample has been confirmed on the full model, and leaves a failure file.
+ *
+ * @returns The verdict, which is `held` only if the bound was exhausted, and the answers behind it.
+ * @throws ScenarioError or UsageError if the scenario, the variant or an option is invalid.
+ * @example
+ * expect(explore({ variant: "./my-change.ts", faults: 2 }).verdict).toBe("held");
+ */
+export function explore(options: ExploreOptions = {}): ExploreResult {
+  return exploreWith(options, EXTENSIONS);
 }

@@ -109,6 +109,7 @@ export class FaultInjector {
   /** What was entered for each time at which an action is scheduled in the world. */
   readonly #byTime = new Map<Micros, Due[]>();
   readonly #progress = new Map<Fault, Progress>();
+  readonly #unrecorded = new Set<AppliedFault>();
   #order = 0;
   /** How often the cluster has been healed. Healing cancels faults that wait for a trigger. */
   #heals = 0;
@@ -174,6 +175,21 @@ export class FaultInjector {
     this.#begin({ ...fault, at }, fault);
   }
 
+  /**
+   * Like `apply`, for a caller that injects the fault again in a replay. The recorded plan therefore
+   * leaves it out. The returned function ends it.
+   */
+  applyUnrecorded(fault: Fault): () => void {
+    const first = this.applied.length;
+    this.apply(fault);
+    const applied = this.applied.slice(first);
+    for (const one of applied) this.#unrecorded.add(one);
+    return () => {
+      const own = this.#active.filter((active) => applied.includes(active.applied));
+      for (const active of own) this.#end(active, false);
+    };
+  }
+
   /** Schedules `healAll`. */
   healAt(time: Micros): void {
     this.#healsAt = time;
@@ -214,7 +230,9 @@ export class FaultInjector {
    * same seed, `schedule(recorded(), 0)` behaves like the original call.
    */
   recorded(): FaultPlan {
-    const faults = this.applied.map(({ fault }) => fault);
+    const faults = this.applied
+      .filter((one) => !this.#unrecorded.has(one))
+      .map(({ fault }) => fault);
     const pending = [...this.#due].filter(({ fault }) => fault !== null).sort(earlierFirst);
     for (const { fault } of pending) faults.push(fault as Fault);
     faults.push(...this.#dropped, ...this.#expansions);

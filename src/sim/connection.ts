@@ -1,5 +1,6 @@
 /** The types for connections, services and their handlers. The implementation is in `endpoint.ts`. */
 
+import type { HeldMessage } from "./held-messages.ts";
 import type { Kernel, Task } from "./kernel.ts";
 import type { Link } from "./link.ts";
 import type { ActiveRule } from "./message-rule.ts";
@@ -133,6 +134,7 @@ export interface EndpointNetwork {
   readonly tap: MessageTap | null;
   readonly watch: WatchConnection | null;
   readonly rules: readonly ActiveRule[];
+  readonly held: Set<HeldMessage>;
   readonly tcp: TcpTimers;
   readonly hasFormerLoss: boolean;
   retransmissions: number;

@@ -26,10 +26,11 @@ import type {
 import { DelayedMessages } from "./delayed-messages.ts";
 import type { EventHandle } from "./event-queue.ts";
 import { deepFreeze } from "./freeze.ts";
+import { Inbox } from "./held-messages.ts";
 import { EventKind, type Task } from "./kernel.ts";
 import { LimitReached } from "./limits.ts";
 import type { DelayedSender, HeldSender, Link } from "./link.ts";
-import { ruleEffect } from "./message-rule.ts";
+import { isHeld, ruleEffect } from "./message-rule.ts";
 import { Retransmission } from "./retransmission.ts";
 import type { Micros } from "./time.ts";
 
@@ -79,6 +80,8 @@ export class Endpoint
   readonly #stalled: Retransmission;
   /** Null unless a message waits for a lost packet. */
   #delayed: DelayedMessages | null = null;
+  /** Null until a message arrives while a rule is in force. */
+  #inbox: Inbox | null = null;
   #retry: EventHandle = 0;
   /** Both sides share it. */
   #watcher: ConnectionWatcher | null = null;
@@ -180,6 +183,7 @@ export class Endpoint
 
   #markClosed(isByOwner: boolean): void {
     this.#state = "closed";
+    this.#inbox?.close();
     if (this.#opener) this.#watcher?.closed(isByOwner);
   }
 
@@ -437,6 +441,29 @@ export class Endpoint
       return;
     }
     this.#network.tap?.arrived(this.peerNode, this.node, this.service, message);
+    if (this.#inbox === null && this.#network.rules.length > 0 && this.open) {
+      this.#inbox = this.#newInbox(sender);
+    }
+    if (this.#inbox === null || !this.open) this.#dispatch(sequence, message);
+    else this.#inbox.add(sequence, message);
+  }
+
+  #newInbox(sender: Endpoint): Inbox {
+    const { held, rules, ruleRandom } = this.#network;
+    const route = { from: this.peerNode, to: this.node };
+    return new Inbox(held, route, {
+      typeIfHeld: (message) => {
+        if (isControlPacket(message)) return null;
+        const type = this.service.typeOf(message);
+        return isHeld(rules, type, route.from, route.to, ruleRandom) ? type : null;
+      },
+      deliver: (sequence, message) => this.#dispatch(sequence, message),
+      reset: () => this.reset(),
+      isAbandoned: () => !sender.open,
+    });
+  }
+
+  #dispatch(sequence: number, message: unknown): void {
     if (message === FIN) this.#owner.dispatch(this, Turn.Close, "closed");
     else if (message === RST) this.#owner.dispatch(this, Turn.Close, "reset");
     else if (message === SYN_ACK) {
@@ -516,6 +543,10 @@ export class Endpoint
     if (this.#state !== "connecting" || this.#peer !== null) return;
     const { kernel } = this.#owner;
     const back = this.#network.link(this.peerNode, this.node);
+    if (this.link.refusesConnections) {
+      this.#scheduleStep(this, kernel.now, Step.Refused);
+      return;
+    }
     const isSilent = this.#isAddressUnused || !this.#network.isPowered(this.peerNode);
     if (!this.link.open || back.blocks > 0 || isSilent) {
       this.#reportBrokenPath();

@@ -20,6 +20,7 @@ export { Fingerprint } from "./fingerprint.ts";
 export { Completion, type Flow, FlowRun } from "./flow.ts";
 export { deepFreeze } from "./freeze.ts";
 export { finish, hashString, mix, mixLong } from "./hash.ts";
+export type { HeldMessage } from "./held-messages.ts";
 export { drawLatency, type LatencyProfile } from "./latency.ts";
 export { DEFAULT_LIMITS, LimitReached, type Limits } from "./limits.ts";
 export { ActiveRule, type MessageRule } from "./message-rule.ts";

@@ -28,6 +28,8 @@ export class Link {
   blocks = 0;
   /** The number of active clogs, which hold packets for later delivery. */
   clogs = 0;
+  /** True while new connections are refused, as by a firewall. Open ones keep working. */
+  refusesConnections = false;
   /** Packet loss per thousand. Each loss costs a retransmission timeout. */
   lossPerMille = 0;
   /** Added to each message while the link is slow. */

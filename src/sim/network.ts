@@ -13,6 +13,7 @@ import type {
   WatchConnection,
 } from "./connection.ts";
 import { Endpoint, isControlPacket } from "./endpoint.ts";
+import type { HeldMessage } from "./held-messages.ts";
 import { EventKind, type Kernel } from "./kernel.ts";
 import type { LatencyProfile } from "./latency.ts";
 import { Link } from "./link.ts";
@@ -43,6 +44,8 @@ export interface StaleAddress {
 
 export class Network implements EndpointNetwork {
   readonly rules: ActiveRule[] = [];
+  /** The first message that a rule holds on each connection, oldest first. */
+  readonly held = new Set<HeldMessage>();
   readonly staleAddresses = new Set<StaleAddress>();
   tap: MessageTap | null = null;
   /** Set it before the first connection opens. */

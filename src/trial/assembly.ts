@@ -51,6 +51,7 @@ import { FinalReads } from "./settle/final-reads.ts";
 import { expectGroups } from "./settle/group-liveness.ts";
 import { LastTransfers } from "./settle/last-transfers.ts";
 import { NeededRestarts } from "./settle/needed-restarts.ts";
+import { StepRunner } from "./steps/step-runner.ts";
 import { EventLog } from "./story/event-log.ts";
 import { variantName } from "./variant/names.ts";
 import { VariantParticipant } from "./variant/participant.ts";
@@ -148,7 +149,8 @@ export class Assembly {
     const { parts, additions } = this.#clientParts(planned, report);
     this.clients = parts;
     this.admin = addAdmin(parts);
-    this.workloads = [...addProducers(parts).nodes, ...addConsumers(parts).nodes];
+    const producers = addProducers(parts);
+    this.workloads = [...producers.nodes, ...addConsumers(parts).nodes];
     const joined = additions.flatMap(({ participants }) => participants());
     this.final = new FinalReads(
       { ...parts, hasOutsiders: options.outside !== undefined },
@@ -162,6 +164,7 @@ export class Assembly {
       this.own,
       ...joined,
       ...ensembleParticipants(trialParts),
+      ...(scenario.steps ? [new StepRunner(trialParts, producers.schedules)] : []),
       ...(this.variant ? [this.variant, new UndoneChanges(trialParts, this.variant.running)] : []),
     ];
     this.nemesis = options.plan == null ? this.#sampleNemesis() : null;

@@ -13,6 +13,8 @@ export interface Participant {
   readonly servers?: readonly SimNode[];
   /** The machines that the nemesis may target. */
   readonly targets?: readonly SimNode[];
+  /** Starts the servers that must be up before the others. */
+  bootFirst?(isStopped: () => boolean): void;
   /** Returns what the boot still waits for, or null. */
   pending?(): string | null;
   /** Extends the boot, once the cluster is up. */
@@ -20,6 +22,8 @@ export interface Participant {
   startLoad?(): void;
   /** True if it has clients that are meant to write, and none of their writes has succeeded yet. */
   owesWrite?(): boolean;
+  /** Extends the load beyond the scenario's duration. */
+  finishLoad?(isStopped: () => boolean): void;
   stopLoad?(): void;
   /** True if healing must not restart this machine. */
   isDone?(node: SimNode): boolean;

@@ -41,6 +41,8 @@ export interface Schedule {
   readonly sends: readonly PlannedSend[];
   /** When the producer first started, or null if it has not. It persists across restarts. */
   from: Micros | null;
+  /** Sends a record at once. The producer sets this when it starts. */
+  sendNow?: (record: Omit<PlannedSend, "at">) => void;
 }
 
 /** Templates for the parts of a record that the scenario gives. */
@@ -263,6 +265,8 @@ class ProduceProcess {
     const { kernel } = this.#context;
     const { sends } = schedule;
     schedule.from ??= kernel.now;
+    schedule.sendNow = ({ topic, partition, key }) =>
+      this.#context.enter(() => this.#send(topic, partition, key, this.#given()));
     const from = schedule.from;
     let next = 0;
     while (next < sends.length && (sends[next] as PlannedSend).at < kernel.now - from) next++;

@@ -152,9 +152,11 @@ export const COMMAND_DETAILS: { readonly [command: string]: CommandDetails } = {
   },
   explore: {
     details:
-      "Visits every state of a small model of the replication protocol or of KRaft, and reports a sequence of steps for each property that can be violated.",
-    takes: ["The protocols to explore, such as Kip101, Kip320 or Quorum. The default is Kip320"],
-    page: "../trust.md",
+      "Searches every order of writes, fetches and faults in one partition, with your settings or your variant. It prints the shortest counterexample, or the bound that it has exhausted. Given the name of a protocol, it instead visits every state of that small model.",
+    takes: [
+      "A scenario whose cluster and settings to search, or protocols such as Kip101, Kip320 or Quorum. Without an argument and without an option of the search, it explores Kip320",
+    ],
+    page: "explore.md",
   },
   compare: {
     details:

@@ -1,249 +1,146 @@
-/**
- * `trial explore`: enumerates all reachable states of a small protocol model and prints the
- * shortest path to a violation. The state counts for the replication protocol can be compared with
- * TLC's.
- */
-
+/** `trial explore`: searches a partition for a user's question, or explores a named protocol. */
+import { Store } from "../../campaign/files/store.ts";
+import { isPath, shippedScenarios } from "../../campaign/library.ts";
 import { TOOL } from "../../campaign/version.ts";
-import { VARIANTS, type VariantId } from "../../model/variants/registry.ts";
-import { fitted, grouped, plural } from "../../ui/report/terminal/text.ts";
-import { nearest } from "../../util/nearest.ts";
+import { EXTENSIONS } from "../../extensions/index.ts";
+import { findScenario } from "../../extensions/scenarios.ts";
+import { isVariantPath } from "../../trial/variant/names.ts";
+import { compact, plural, wall } from "../../ui/report/terminal/text.ts";
 import { UsageError } from "../../util/usage-error.ts";
-import {
-  type ExplorableProtocol,
-  PROPERTIES,
-  PROTOCOLS,
-} from "../../validate/model-checker/catalogue.ts";
-import { type Exploration, explore } from "../../validate/model-checker/explore.ts";
-import {
-  DECISIONS,
-  type ExplorableDecisions,
-} from "../../validate/model-checker/kraft/catalogue.ts";
-import type { Protocol } from "../../validate/model-checker/protocol.ts";
-import type { Sizes } from "../../validate/model-checker/state.ts";
+import { type Answer, DAMAGES, type Damage } from "../../validate/exhaustive/answer.ts";
+import { ROW_LABELS } from "../../validate/exhaustive/answer-text.ts";
+import { BUDGET_ENDED, Exploration, MOST_FAULTS } from "../../validate/exhaustive/exploration.ts";
+import type { ExplorerProgress } from "../../validate/exhaustive/explorer.ts";
 import { ExitCode } from "../exit-code.ts";
 import type { Io } from "../io.ts";
 import { jsonLine } from "../json.ts";
-import { printerOf } from "../output.ts";
+import { readBudget, readCount } from "../options.ts";
+import { outputOf, warnAboutStore } from "../output.ts";
+import { ProgressLine } from "../progress-line.ts";
+import { type RequestOptions, readRequest } from "../request/request-options.ts";
+import { exploreProtocols, PROTOCOL_NAMES, type ProtocolOptions } from "./explore-protocols.ts";
+import { answerLines } from "./explore-screen.ts";
 
-export interface ExploreCommandOptions {
-  readonly sizes?: string;
-  readonly by?: string;
-  readonly variant?: string;
-  readonly property?: string;
-  readonly json?: boolean;
+export interface ExploreCommandOptions extends ProtocolOptions, RequestOptions {
+  readonly faults?: string;
+  readonly budget?: string;
+  readonly also?: readonly string[];
 }
 
-/** A protocol to explore, with its options already validated. */
-interface Subject {
-  readonly name: string;
-  readonly description: string;
-  /** A description of the bounds. */
-  readonly size: string;
-  /** For `--json`. */
-  readonly sizes: object;
-  /** Describes the symmetry reduction, if any. */
-  readonly upTo: string;
-  readonly properties: { readonly [name: string]: string };
-  /** Explores until `property` is violated. With null, visits all states. */
-  readonly explore: (property: string | null) => Exploration;
-}
+const SEARCH_FLAGS = ["kafka", "mode", "set", "config", "faults", "budget", "also"] as const;
+const PROTOCOL_FLAGS = ["sizes", "by", "property"] as const;
 
-const PROPERTY_WORDS: { readonly [property: string]: string } = {
-  weakIsr: "every record that a leader has committed is on all members of its ISR",
-  strongIsr: "every committed record is also on all members of the ISR in ZooKeeper",
+const EXIT_CODES: { readonly [Verdict in Answer["verdict"]]: ExitCode } = {
+  violated: ExitCode.VIOLATED,
+  held: ExitCode.HELD,
+  unknown: ExitCode.UNKNOWN,
 };
 
-const LIMITS = { replicas: 4, logSize: 4, maxRecords: 4, maxLeaderEpoch: 4 };
+/** The search lets signals through this often. */
+const SLICE_MS = 100;
+const BAR_WIDTH = 20;
 
-export function exploreCommandLine(
-  names: readonly string[],
+export async function exploreCommandLine(
+  subjects: readonly string[],
   options: ExploreCommandOptions,
   io: Io,
-): ExitCode {
-  const subjects = (names.length === 0 ? ["Kip320"] : names).map((name) => read(name, options));
-  const say = printerOf(io, options.json === true);
-  const only = options.property;
-  for (const { name, properties } of subjects) checkProperty(name, properties, only);
-  const rows = subjects.map((subject) => {
-    const from = io.now();
-    const whole = subject.explore(only ?? null);
-    const seconds = (io.now() - from) / 1000;
-    const violations =
-      only === undefined
-        ? Object.keys(subject.properties).map((property) => ({
-            property,
-            steps: subject.explore(property).violation,
-          }))
-        : [{ property: only, steps: whole.violation }];
-    say(lines(subject, whole, seconds, violations));
-    const { name, sizes } = subject;
-    return { name, sizes, states: whole.states, depth: whole.levels.length, violations };
-  });
-  if (options.json === true) {
-    const sizes = subjects[0]?.sizes;
-    io.out(jsonLine({ tool: TOOL, sizes, protocols: rows }));
+): Promise<ExitCode> {
+  const searchFlag = SEARCH_FLAGS.find((flag) => (options[flag]?.length ?? 0) > 0);
+  const protocolFlag = PROTOCOL_FLAGS.find((flag) => options[flag] !== undefined);
+  const protocol = subjects.find((name) => PROTOCOL_NAMES.includes(name));
+  const hasOwnVariant = options.variant !== undefined && isVariantPath(options.variant);
+  const hasScenario = subjects.some((name) => isPath(name) || shippedScenarios().includes(name));
+  const isSearch =
+    protocol === undefined && (searchFlag !== undefined || hasOwnVariant || hasScenario);
+  if (!isSearch && searchFlag !== undefined) {
+    throw new UsageError(
+      `--${searchFlag}: applies to a scenario or a variant, and not to the protocol ${protocol}`,
+    );
   }
-  const violated = rows.some(({ violations }) => violations.some(({ steps }) => steps !== null));
-  return violated ? ExitCode.VIOLATED : ExitCode.HELD;
+  if (!isSearch) return exploreProtocols(subjects, options, io);
+  if (protocolFlag !== undefined) {
+    throw new UsageError(`--${protocolFlag}: applies only to a protocol, such as Kip320`);
+  }
+  if (subjects.length > 1)
+    throw new UsageError(`expected one scenario, found ${subjects.join(", ")}`);
+  return searchPartition(subjects[0], options, io);
 }
 
-function lines(
-  { name, description, size, upTo, properties }: Subject,
-  { states, levels, violation }: Exploration,
-  seconds: number,
-  violations: readonly { readonly property: string; readonly steps: readonly string[] | null }[],
-): string[] {
-  const speed = Math.round(states / Math.max(seconds, 0.001));
-  const until = violation === null ? "" : " until the violation";
-  const out = [
-    `${name}: ${description}`,
-    `  ${size}`,
-    `  ${grouped(states)} distinct states${upTo}${until}, depth ${levels.length}, ${grouped(speed)} states per second`,
-  ];
-  for (const { property, steps } of violations) {
-    const words = `${property} (${properties[property]})`;
-    if (steps === null) out.push(`  ${words} holds in all of them`);
-    else {
-      out.push(`  ${words} is violated after ${plural(steps.length, "step")}:`);
-      out.push(...steps.map((step, i) => `    ${String(i + 1).padStart(2)}  ${step}`));
+async function searchPartition(
+  scenario: string | undefined,
+  options: ExploreCommandOptions,
+  io: Io,
+): Promise<ExitCode> {
+  const { say, colors } = outputOf(options, io);
+  const budgetMs = readBudget(options.budget);
+  const faults = readCount("--faults", options.faults, 0);
+  if (faults !== null && faults > MOST_FAULTS) {
+    throw new UsageError(`--faults ${faults}: expected at most ${MOST_FAULTS}`);
+  }
+  const source = scenario === undefined ? null : findScenario(scenario, io.cwd);
+  const { overrides, notes, variant } = readRequest(options, io);
+  const store = new Store(io.cwd);
+  const exploration = new Exploration({
+    source,
+    overrides,
+    notes,
+    variant,
+    faults,
+    hasBudget: budgetMs !== null,
+    also: (options.also ?? []).map(readDamage),
+    extensions: EXTENSIONS,
+    store,
+  });
+  const wasInterrupted = await runWithProgress(exploration, budgetMs, io);
+  const answers = exploration.answers(wasInterrupted ? "the search was interrupted" : BUDGET_ENDED);
+  const { verdict } = answers[0] as Answer;
+  for (const answer of answers) say(answerLines(answer, colors));
+  warnAboutStore(store, io);
+  if (options.json === true) io.out(jsonLine({ tool: TOOL, verdict, answers }));
+  return EXIT_CODES[verdict];
+}
+
+function readDamage(text: string): Damage {
+  const damages = DAMAGES.slice(1);
+  const damage = damages.find((name) => name === text);
+  if (damage !== undefined) return damage;
+  throw new UsageError(`--also ${text}: expected ${damages.join(" or ")}`);
+}
+
+/** Returns true after Ctrl-C or SIGTERM. */
+async function runWithProgress(
+  exploration: Exploration,
+  budgetMs: number | null,
+  io: Io,
+): Promise<boolean> {
+  const line = new ProgressLine(io);
+  const deadline = io.now() + (budgetMs ?? Number.POSITIVE_INFINITY);
+  let isInterrupted = false;
+  const release = io.onInterrupt(() => {
+    isInterrupted = true;
+  });
+  let sliceEnd = io.now() + SLICE_MS;
+  try {
+    for (const progress of exploration.run()) {
+      if (io.now() > deadline) break;
+      if (io.now() < sliceEnd) continue;
+      line.show((elapsedMs) => progressText(progress, elapsedMs));
+      await new Promise<void>((resume) => setImmediate(resume));
+      if (isInterrupted) break;
+      sliceEnd = io.now() + SLICE_MS;
     }
+  } finally {
+    release();
+    line.clear();
   }
-  return [...out.map(fitted), ""];
+  return isInterrupted;
 }
 
-// --- options ---
-
-function read(name: string, options: ExploreCommandOptions): Subject {
-  const by = readBy(options.by);
-  const protocol = PROTOCOLS.find((entry) => entry.name === name);
-  if (protocol !== undefined) return replication(protocol, options, by);
-  const entry = DECISIONS.find((one) => one.name === name);
-  if (entry !== undefined) return ofKRaft(entry, options, by);
-  const names = [...PROTOCOLS, ...DECISIONS].map((one) => one.name);
-  const near = nearest(name, names);
-  const hint = near === null ? `Known: ${names.join(", ")}.` : `Did you mean "${near}"?`;
-  throw new UsageError(`no protocol "${name}" to explore. ${hint}`);
-}
-
-function checkProperty(name: string, properties: Subject["properties"], asked?: string): void {
-  if (asked === undefined || Object.hasOwn(properties, asked)) return;
-  const known = Object.keys(properties).join(", ");
-  throw new UsageError(`--property ${asked}: ${name} has ${known}`);
-}
-
-type By = "model" | "module" | null;
-
-function readBy(by: string | undefined): By {
-  if (by === undefined || by === "model" || by === "module") return by ?? null;
-  throw new UsageError(`--by ${by}: expected model or module`);
-}
-
-function replication(
-  entry: ExplorableProtocol,
-  { sizes: text = "2,2,2,2", variant }: ExploreCommandOptions,
-  by: By,
-): Subject {
-  const { name, description } = entry;
-  if (variant !== undefined) {
-    const others = DECISIONS.map((one) => one.name).join(", ");
-    throw new UsageError(`--variant ${variant}: ${name} has no variants; only ${others} do`);
-  }
-  const sizes = readSizes(text);
-  const protocol = decisions(entry, by);
-  const { replicas, logSize, maxRecords, maxLeaderEpoch } = sizes;
-  const symmetry = replicas > 2;
-  return {
-    name,
-    description,
-    sizes,
-    size: `${replicas} replicas, logs of ${logSize}, ${maxRecords} records, ${maxLeaderEpoch + 1} epochs`,
-    upTo: symmetry ? " up to the names of replicas" : "",
-    properties: PROPERTY_WORDS,
-    explore: (asked) => {
-      const property = asked === null ? undefined : PROPERTIES[asked];
-      return explore({
-        protocol,
-        sizes,
-        symmetry,
-        ...(property === undefined ? {} : { property }),
-      });
-    },
-  };
-}
-
-/** Prefers the model's decisions, unless `--by module` selects the TLA+ module's. */
-function decisions(entry: ExplorableProtocol, by: By): Protocol {
-  const protocol = by === null ? (entry.model ?? entry.module) : entry[by];
-  if (protocol !== null) return protocol;
-  throw new UsageError(
-    `${entry.name}: not available with --by ${by}; use --by ${by === "model" ? "module" : "model"}`,
-  );
-}
-
-function readSizes(text: string): Sizes {
-  const parts = /^\d(,\d){3}$/.test(text) ? text.split(",").map(Number) : [];
-  const [replicas = 0, logSize = 0, maxRecords = 0, maxLeaderEpoch = 0] = parts;
-  const sizes = { replicas, logSize, maxRecords, maxLeaderEpoch };
-  const bounded = Object.entries(LIMITS).every(([key, limit]) => {
-    const value = sizes[key as keyof Sizes];
-    return value >= 1 && value <= limit;
-  });
-  if (bounded) return sizes;
-  throw new UsageError(
-    `--sizes ${text}: expected replicas, log size, records, highest epoch, each from 1 to 4, as in 3,2,2,2`,
-  );
-}
-
-function ofKRaft(entry: ExplorableDecisions, options: ExploreCommandOptions, by: By): Subject {
-  const { name, description, properties } = entry;
-  if (by === "module")
-    throw new UsageError(`${name}: not available with --by module; use --by model`);
-  const sizes = readKRaftSizes(entry, options.sizes);
-  const variant = options.variant === undefined ? undefined : readVariant(options.variant);
-  return {
-    name,
-    description:
-      variant === undefined
-        ? description
-        : `${description}; variant: ${VARIANTS[variant].description}`,
-    sizes,
-    size: entry.sizes.map((one, i) => `${one.description}: ${sizes[i]}`).join(", "),
-    upTo: entry.symmetry === undefined ? "" : ` up to the names of ${entry.symmetry}`,
-    properties: Object.fromEntries(
-      Object.entries(properties).map(([id, one]) => [id, one.description]),
-    ),
-    explore: (property) =>
-      entry.explore({
-        sizes,
-        ...(variant === undefined ? {} : { variant }),
-        ...(property === null ? {} : { property }),
-      }),
-  };
-}
-
-function readKRaftSizes({ name, sizes }: ExplorableDecisions, text?: string): readonly number[] {
-  const usual = sizes.map((one) => one.usual);
-  if (text === undefined) return usual;
-  const given = /^\d(,\d)*$/.test(text) ? text.split(",").map(Number) : [];
-  const fits = given.length === sizes.length;
-  if (
-    fits &&
-    sizes.every(({ least = 1, most }, i) => (given[i] ?? -1) >= least && (given[i] ?? 9) <= most)
-  ) {
-    return given;
-  }
-  const expected = sizes.map(
-    ({ description, least = 1, most }) => `${description} (${least} to ${most})`,
-  );
-  throw new UsageError(
-    `--sizes ${text}: ${name} expects ${expected.join(", ")}, as in ${usual.join(",")}`,
-  );
-}
-
-function readVariant(text: string): VariantId {
-  if (Object.hasOwn(VARIANTS, text)) return text as VariantId;
-  const near = nearest(text, Object.keys(VARIANTS));
-  const hint = near === null ? "See: trial list variants." : `Did you mean "${near}"?`;
-  throw new UsageError(`--variant ${text}: no such variant. ${hint}`);
+function progressText(
+  { faults, damage, states, done }: ExplorerProgress,
+  elapsedMs: number,
+): string {
+  const bar = "#".repeat(Math.floor(done * BAR_WIDTH)).padEnd(BAR_WIDTH, "-");
+  const row = `${plural(faults, "fault")}, ${ROW_LABELS[damage].toLowerCase()}`;
+  return `[${bar}] ${row}: ${compact(states)} states, ${wall(elapsedMs)}`;
 }

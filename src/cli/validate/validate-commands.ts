@@ -1,6 +1,15 @@
 /** Registers the validation commands: claims, variants, explore, compare and check. */
 import type { CheckCommandOptions } from "../inspect/check-command.ts";
-import { COLD_HELP, JSON_HELP, type Registrar, repeated } from "../registrar.ts";
+import {
+  COLD_HELP,
+  CONFIG_HELP,
+  JSON_HELP,
+  KAFKA_HELP,
+  MODE_HELP,
+  type Registrar,
+  repeated,
+  SET_HELP,
+} from "../registrar.ts";
 import type { ClaimsCommandOptions } from "./claims-command.ts";
 import type { CompareOptions } from "./compare-command.ts";
 import type { RandomOptions } from "./compare-random.ts";
@@ -62,32 +71,7 @@ export function registerJudging({ command, end, io }: Registrar): void {
       end(await variantsCommandLine(options, io));
     });
 
-  command(
-    "explore [protocol...]",
-    "explore all states of a small protocol model (default: Kip320)",
-    [
-      "trial explore Kip320 Kip279",
-      "trial explore Kip101 --sizes 3,2,2,2",
-      "trial explore Kip320 --by module --json",
-      "trial explore Quorum PartitionWithElr",
-      "trial explore Quorum --variant voter-votes-twice",
-    ],
-  )
-    .option(
-      "--sizes <n,n,n,n>",
-      "the replicas, log size, records and highest leader epoch; KRaft protocols have other sizes (default: 2,2,2,2)",
-    )
-    .option(
-      "--by <source>",
-      "use the decisions of the model or of the TLA+ module (default: model)",
-    )
-    .option("--variant <name>", "plant a known bug in a KRaft protocol")
-    .option("--property <name>", "check only this property, and stop at its first violation")
-    .option("--json", JSON_HELP)
-    .action(async (protocols: string[], options: ExploreCommandOptions) => {
-      const { exploreCommandLine } = await import("./explore-command.ts");
-      end(exploreCommandLine(protocols, options, io));
-    });
+  registerExplore({ command, end, io });
 
   command(
     "compare [story...]",
@@ -153,5 +137,55 @@ export function registerJudging({ command, end, io }: Registrar): void {
     .action(async (histories: string[], options: CheckCommandOptions) => {
       const { checkCommandLine } = await import("../inspect/check-command.ts");
       end(checkCommandLine(histories, options, io));
+    });
+}
+
+function registerExplore({ command, end, io }: Registrar): void {
+  command("explore [subject...]", "search every order of faults for the shortest counterexample", [
+    "trial explore --kafka 3.9 --set min.insync.replicas=2",
+    "trial explore --variant ./my-change.ts",
+    "trial explore --config server.properties --also power-off",
+    "trial explore orders.yaml --faults 4 --budget 10m",
+    "trial explore Kip101 --sizes 3,2,2,2",
+    "trial explore Quorum --variant voter-votes-twice",
+  ])
+    .option("--kafka <release>", KAFKA_HELP)
+    .option("--mode <mode>", MODE_HELP)
+    .addOption(repeated("--set <key=value>", SET_HELP))
+    .addOption(repeated("--config <file>", CONFIG_HELP))
+    .option(
+      "--variant <name>",
+      "search your change to Kafka from a file, or plant a known bug in a KRaft protocol",
+    )
+    .option(
+      "--faults <count>",
+      "the most faults in a sequence (default: 3, or as many as --budget allows)",
+    )
+    .option(
+      "--budget <duration>",
+      "stop after this much real time, such as 60s or 10m (default: none)",
+    )
+    .addOption(
+      repeated(
+        "--also <fault>",
+        "also exit with 1 for harm after power-off or wipe-disk; may be repeated",
+      ),
+    )
+    .option(
+      "--sizes <n,n,n,n>",
+      "for a protocol: the replicas, log size, records and highest leader epoch; KRaft protocols have other sizes (default: 2,2,2,2)",
+    )
+    .option(
+      "--by <source>",
+      "for a protocol: use the decisions of the model or of the TLA+ module (default: model)",
+    )
+    .option(
+      "--property <name>",
+      "for a protocol: check only this property, and stop at its first violation",
+    )
+    .option("--json", JSON_HELP)
+    .action(async (subjects: string[], options: ExploreCommandOptions) => {
+      const { exploreCommandLine } = await import("./explore-command.ts");
+      end(await exploreCommandLine(subjects, options, io));
     });
 }

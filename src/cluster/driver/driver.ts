@@ -388,23 +388,12 @@ export abstract class ClusterDriver {
 
   /** Sends one consumer Fetch request. Returns null if there is no response. */
   fetch(
-    { topic, partition }: TopicPartition,
+    partition: TopicPartition,
     broker: number,
     { fetchOffset = 0, currentLeaderEpoch = -1 } = {},
   ): { status: T.Status; records: T.StoredRecord[]; highWatermark: number } | null {
-    const position = { partition, currentLeaderEpoch, fetchOffset, lastFetchedEpoch: -1 };
-    const partitions = [{ ...position, logStartOffset: -1, partitionMaxBytes: 1_000_000 }];
-    const result = this.request(broker, "Fetch", {
-      replicaState: { replicaId: -1, replicaEpoch: -1 },
-      maxWaitMs: 0,
-      minBytes: 1,
-      maxBytes: 1_000_000,
-      isolationLevel: 0,
-      sessionId: 0,
-      sessionEpoch: -1,
-      forgottenTopicsData: [],
-      topics: [{ topic, topicId: "", partitions }],
-    })?.responses[0]?.partitions[0];
+    const request = consumerFetch(partition, fetchOffset, currentLeaderEpoch);
+    const result = this.request(broker, "Fetch", request)?.responses[0]?.partitions[0];
     if (result === undefined) return null;
     const records = result.records.flatMap(recordsOf).filter(({ offset }) => offset >= fetchOffset);
     return { status: statusOf(result), records, highWatermark: result.highWatermark };
@@ -435,4 +424,25 @@ export abstract class ClusterDriver {
 
 export function statusOf(result: { readonly errorCode: number } | null | undefined): T.Status {
   return result === null || result === undefined ? null : errorName(result.errorCode);
+}
+
+/** A consumer's Fetch request that has no session and does not wait. */
+export function consumerFetch(
+  { topic, partition }: TopicPartition,
+  fetchOffset: number = 0,
+  currentLeaderEpoch: number = -1,
+): RequestBody["Fetch"] {
+  const position = { partition, currentLeaderEpoch, fetchOffset, lastFetchedEpoch: -1 };
+  const partitions = [{ ...position, logStartOffset: -1, partitionMaxBytes: 1_000_000 }];
+  return {
+    replicaState: { replicaId: -1, replicaEpoch: -1 },
+    maxWaitMs: 0,
+    minBytes: 1,
+    maxBytes: 1_000_000,
+    isolationLevel: 0,
+    sessionId: 0,
+    sessionEpoch: -1,
+    forgottenTopicsData: [],
+    topics: [{ topic, topicId: "", partitions }],
+  };
 }

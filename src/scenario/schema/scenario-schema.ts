@@ -29,6 +29,7 @@ import { rolloutSchema } from "../rollout/schema.ts";
 import { UNNAMED } from "../scenario-name.ts";
 import { LIBRARY_SETTINGS } from "../settings/clients/library-settings.ts";
 import { CLIENT_RANGES, ZOOKEEPER_RANGES } from "../settings/setting-ranges.ts";
+import { stepsSchema } from "../steps/steps-schema.ts";
 import { adminSchema, maintenanceSchema } from "./admin-schema.ts";
 import { durationSchema } from "./duration-schema.ts";
 import { endingFields, expectSchema } from "./ending-schema.ts";
@@ -514,6 +515,7 @@ function build(wrap: Wrap, forFile: boolean) {
         .array(faultFileSchema)
         .default([])
         .describe("The faults to inject, timed from the start of the load"),
+      steps: stepsSchema.optional(),
       admin: z
         .array(adminSchema)
         .default([])

@@ -257,11 +257,18 @@ function scheduleOf(sends: Sends): Schedule {
   return { sends: planned, from: null };
 }
 
-export function addProducers(parts: ClientParts): ClientGroup {
+export interface Producers extends ClientGroup {
+  /** The schedules of the producers that have `sends`, by name. */
+  readonly schedules: ReadonlyMap<string, Schedule>;
+}
+
+export function addProducers(parts: ClientParts): Producers {
   const { cluster, scenario, replaced, recorder, control } = parts;
   const nodes: SimNode[] = [];
+  const schedules = new Map<string, Schedule>();
   scenario.producers.forEach((group, i) => {
     for (const name of producerNames(scenario, i)) {
+      if (group.sends !== undefined) schedules.set(name, scheduleOf(group.sends));
       const open = new OpenSends(recorder);
       const first = FIRST_PRODUCER_PROCESS + nodes.length * PROCESSES_PER_PRODUCER;
       const delay = producerDelay(group.config as Partial<ProducerConfig>);
@@ -283,7 +290,7 @@ export function addProducers(parts: ClientParts): ClientGroup {
           padding: group.padding,
           template: { key: group.key, value: group.value, headers: group.headers },
           encoders: parts.encodersOf?.(i, topicsOf(parts, group.topics)) ?? {},
-          schedule: group.sends === undefined ? null : scheduleOf(group.sends),
+          schedule: schedules.get(name) ?? null,
           config: {
             ...TIMEOUTS[scenario.timeouts].producer,
             ...(group.config as Partial<ProducerConfig>),
@@ -304,7 +311,7 @@ export function addProducers(parts: ClientParts): ClientGroup {
     }
   });
   nodes.push(...addTransfers(parts), ...addStreams(parts));
-  return { nodes };
+  return { nodes, schedules };
 }
 
 export function addConsumers(parts: ClientParts): ClientGroup {

@@ -1,5 +1,6 @@
 /** Calls one of a user's functions, and rejects exceptions, impossible results and nondeterminism. */
 import type { DecisionName, Possible } from "../../model/variants/custom/adapter.ts";
+import { DECISION_NAMES } from "../../model/variants/custom/adapters.ts";
 import type { Decision } from "../../model/variants/custom/decisions.ts";
 import { type LocatedVariant, lineIn, VariantError } from "./variant.ts";
 
@@ -10,6 +11,12 @@ interface Call {
   readonly input: object;
   readonly kafka: () => unknown;
   readonly result: unknown;
+}
+
+/** Returns one for each decision that a variant replaces. */
+export function checkedDecisions(located: LocatedVariant): CheckedDecision[] {
+  const names = DECISION_NAMES.filter((name) => located.variant[name] !== undefined);
+  return names.map((name) => new CheckedDecision(located, name));
 }
 
 export class CheckedDecision {

@@ -7,12 +7,12 @@ import type {
   DecisionName,
   Possible,
 } from "../../model/variants/custom/adapter.ts";
-import { ADAPTERS, DECISION_NAMES } from "../../model/variants/custom/adapters.ts";
+import { replacedTables } from "../../model/variants/custom/adapters.ts";
 import type { EpochEnd, LogInput } from "../../model/variants/custom/decisions.ts";
 import type { ReplacedByVariant } from "../../model/variants/registry.ts";
 import type { Micros, ProcessContext } from "../../sim/index.ts";
 import type { OptionsOf } from "../options.ts";
-import { CheckedDecision } from "./checked-decision.ts";
+import { type CheckedDecision, checkedDecisions } from "./checked-decision.ts";
 import { isVariantPath } from "./names.ts";
 import { type LocatedVariant, VariantError, validateVariant } from "./variant.ts";
 
@@ -67,8 +67,7 @@ export class RunningVariant {
   private constructor(located: LocatedVariant, cluster: () => Cluster) {
     this.located = located;
     this.#cluster = cluster;
-    const names = DECISION_NAMES.filter((name) => located.variant[name] !== undefined);
-    this.decisions = names.map((name) => new CheckedDecision(located, name));
+    this.decisions = checkedDecisions(located);
   }
 
   /** Until it has, the trial is Kafka's own. */
@@ -78,8 +77,7 @@ export class RunningVariant {
 
   #tablesOf(process: ProcessContext, config: BrokerConfig): ReplacedByVariant {
     const kafka = kafkaDecisions(config, {});
-    const tables: { [module: string]: object } = {};
-    for (const checked of this.decisions) {
+    const replaced = this.decisions.map((checked) => {
       const context: AdapterContext<never> = {
         kafka,
         config,
@@ -90,10 +88,9 @@ export class RunningVariant {
         logEndOf: (topic, partition, broker) => this.#logEndOf(topic, partition, broker),
         assume: (assumption) => this.assumptions.add(assumption),
       };
-      for (const [module, entries] of Object.entries(ADAPTERS[checked.decision](context as never)))
-        tables[module] = { ...tables[module], ...entries };
-    }
-    return tables;
+      return { decision: checked.decision, context };
+    });
+    return replacedTables(replaced);
   }
 
   #decide(

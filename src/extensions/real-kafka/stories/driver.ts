@@ -216,7 +216,7 @@ export class RealDriver extends ClusterDriver {
   }
 
   override addMessageRule(rule: Omit<MessageRule, "perMille">): void {
-    if (isKafkaMessage(rule.type)) super.addMessageRule(rule);
+    if (rule.type === null || isKafkaMessage(rule.type)) super.addMessageRule(rule);
     else throw new UnsupportedError(`${rule.type} cannot be intercepted between real processes`);
   }
 

@@ -95,12 +95,23 @@ export function electFirst(
   return { leader, isr: live, leaderRecoveryState: RECOVERED, recipients: live };
 }
 
-/** Elects a given live replica in place of the one that a strategy has `chosen`. */
-export function electInstead(
+/** Lets `leaderOf` confirm or replace what a strategy has `chosen`. `current` is the leader so far. */
+export function decideElection(
   candidates: Candidates,
   chosen: Elected | null,
-  leader: number,
-): Elected {
+  election: Election,
+  current: number,
+  leaderOf: (chosen: number | null, election: Election) => number | null,
+): Elected | null {
+  if (election.isPreferred && chosen === null) return null;
+  const leader = leaderOf(chosen?.leader ?? null, election);
+  if (leader === chosen?.leader) return chosen;
+  if (leader === null || (election.isPreferred && leader === current)) return null;
+  return electInstead(candidates, chosen, leader);
+}
+
+/** Elects a given live replica in place of the one that a strategy has `chosen`. */
+function electInstead(candidates: Candidates, chosen: Elected | null, leader: number): Elected {
   const { assignment, isr, isLive, leaderRecoveryState } = candidates;
   const recipients = chosen?.recipients ?? assignment.filter(isLive);
   return isr.includes(leader)

@@ -3,7 +3,7 @@
  * from leaders that write the state znodes themselves [ZK-40].
  */
 
-import { RECOVERED, RECOVERING } from "../../../protocol/constants.ts";
+import { RECOVERED } from "../../../protocol/constants.ts";
 import { ErrorCode } from "../../../protocol/errors.ts";
 import type {
   AlterPartitionRequest,
@@ -17,6 +17,7 @@ import { decodeIsrChange, type Leadership } from "../zookeeper/znodes.ts";
 import { assertProposalAccepted } from "./assertions.ts";
 import type { BrokerChanges } from "./broker-changes.ts";
 import type { PartitionRecord } from "./context.ts";
+import { checkProposal } from "./isr-proposals.ts";
 import { readStates } from "./partition-state-machine.ts";
 import type { Reassignments } from "./reassignments.ts";
 import type { ControllerRuntime } from "./runtime.ts";
@@ -119,23 +120,10 @@ export class IsrChanges {
         unknownTopic ? ErrorCode.UNKNOWN_TOPIC_ID : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
       );
     }
-    const { leaderEpoch, partitionEpoch, leaderRecoveryState, newIsr } = proposal;
     const { context, decisions } = this.#runtime;
-    if (partitionEpoch > current.partitionEpoch || leaderEpoch > current.leaderEpoch) {
-      return reject(proposal, decisions.errorOfNewerLeader());
-    }
-    if (leaderEpoch < current.leaderEpoch) return reject(proposal, ErrorCode.FENCED_LEADER_EPOCH);
-    if (leaderRecoveryState === current.leaderRecoveryState && sameMembers(newIsr, current.isr)) {
-      return accept(proposal, current);
-    }
-    if (decisions.isOutdatedProposal(partitionEpoch, current.partitionEpoch)) {
-      return reject(proposal, ErrorCode.INVALID_UPDATE_VERSION);
-    }
-    const recoveringMany = leaderRecoveryState === RECOVERING && newIsr.length > 1;
-    const relapse = leaderRecoveryState === RECOVERING && current.leaderRecoveryState === RECOVERED;
-    if (recoveringMany || relapse) return reject(proposal, ErrorCode.INVALID_REQUEST);
-    const areEligible = newIsr.every((broker) => decisions.isEligible(context.isLive(broker)));
-    return areEligible ? null : reject(proposal, ErrorCode.INELIGIBLE_REPLICA);
+    const outcome = checkProposal(current, proposal, (id) => context.isLive(id), decisions);
+    if (outcome === "write") return null;
+    return outcome === "unchanged" ? accept(proposal, current) : reject(proposal, outcome);
   }
 
   #proposed(record: PartitionRecord, proposal: PartitionProposal): Leadership {
@@ -173,10 +161,6 @@ export class IsrChanges {
     }
     yield* store.deleteChildren(ISR_CHANGES, names, context.epochVersion);
   }
-}
-
-function sameMembers(a: readonly number[], b: readonly number[]): boolean {
-  return a.length === b.length && a.every((id) => b.includes(id));
 }
 
 function writeError(code: ZkCode): number {

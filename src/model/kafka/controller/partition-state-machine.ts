@@ -12,10 +12,10 @@ import { assertElected, assertFirstState } from "./assertions.ts";
 import type { PartitionRecord } from "./context.ts";
 import {
   type Candidates,
+  decideElection,
   type Elected,
   electFirst,
   electForShutdown,
-  electInstead,
   electOffline,
   electReassigned,
 } from "./elections.ts";
@@ -227,11 +227,9 @@ export class PartitionStateMachine {
       isLive: (broker) => context.isReplicaOnline(broker, record),
     };
     const chosen = this.#byStrategy(record, candidates, strategy, unclean);
-    const isPreferred = strategy.type === "preferred";
-    if (isPreferred && chosen === null) return null;
     const { topic, partition, replicas } = record;
     const leaving = strategy.type === "reassigned" ? record.assignment.removingReplicas : [];
-    const leader = this.#parts.decisions.leaderOf(chosen?.leader ?? null, {
+    const election = {
       topic,
       partition,
       replicas,
@@ -240,11 +238,15 @@ export class PartitionStateMachine {
       ),
       isr: state.isr,
       elr: [],
-      isPreferred,
-    });
-    if (leader === chosen?.leader) return chosen;
-    if (leader === null || (isPreferred && leader === state.leader)) return null;
-    return electInstead(candidates, chosen, leader);
+      isPreferred: strategy.type === "preferred",
+    };
+    return decideElection(
+      candidates,
+      chosen,
+      election,
+      state.leader,
+      this.#parts.decisions.leaderOf,
+    );
   }
 
   #byStrategy(

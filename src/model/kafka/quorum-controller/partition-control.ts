@@ -21,6 +21,7 @@ import type { KafkaObservation, PartitionLeaderElected } from "../observations.t
 import type { IsrProposalAccepted } from "../quorum/steps.ts";
 import { effectiveMinIsr } from "../replica/isr.ts";
 import { assertChanged, assertProposalAccepted } from "./assertions.ts";
+import { type Registration, rejectionOf } from "./isr-proposals.ts";
 import { changePartition, type ProposedChange } from "./partition-change.ts";
 import { ControllerFault, isActive, type QuorumControllerRuntime } from "./runtime.ts";
 
@@ -214,10 +215,14 @@ export class PartitionControl {
     requested: RequestBody["AlterPartition"]["topics"][number]["partitions"][number],
     changes: Changes,
   ): Altered {
-    const { image } = this.#runtime;
+    const { image, decisions } = this.#runtime;
     const partition = image.partition(topicId, requested.partitionIndex);
     if (partition === undefined) return { errorCode: ErrorCode.UNKNOWN_TOPIC_ID };
-    const errorCode = this.#rejectionOf(broker, partition, requested);
+    const registrationOf = (id: number): Registration | undefined => {
+      const member = image.brokers.get(id);
+      return member && { isActive: isActive(member), epoch: member.epoch };
+    };
+    const errorCode = rejectionOf(broker, partition, requested, registrationOf, decisions);
     if (errorCode !== ErrorCode.NONE) return { errorCode };
     assertProposalAccepted(this.#runtime, partition, broker, requested);
     const { newIsr: isr, leaderRecoveryState } = requested;
@@ -238,52 +243,6 @@ export class PartitionControl {
     // The change is applied even if the response is NEW_LEADER_ELECTED.
     const moved = after.leader !== broker;
     return { errorCode: moved ? ErrorCode.NEW_LEADER_ELECTED : ErrorCode.NONE, partition: after };
-  }
-
-  /**
-   * Returns NONE or the error that rejects an ISR proposal [QCT-38].
-   *
-   * The leader and partition epochs show that the proposal is based on the current state. They
-   * cannot show that a new member still has what it fetched, so each member also comes with the
-   * broker epoch of its last fetch (KIP-903):
-   *
-   * 1. Broker 3 has broker epoch 40, and catches up to offset 10. Broker 1 proposes the ISR [1, 3],
-   *    and the request is delayed.
-   * 2. Broker 3 loses its disk, restarts, and registers with broker epoch 55. It was not in the
-   *    ISR, so the partition's epochs do not change.
-   * 3. The request arrives. Broker 3 is active, but was proposed with epoch 40.
-   *
-   * INELIGIBLE_REPLICA prevents an empty replica from entering the ISR (variant
-   * `isr-joins-in-any-life`). An epoch of -1 is not checked, which leaves the race open for a
-   * follower that fetched before it had registered (story `77-follower-without-broker-epoch`).
-   * Story `08-kip-903` shows it with ZooKeeper, where proposals have no such epochs.
-   */
-  #rejectionOf(
-    broker: number,
-    partition: PartitionImage,
-    requested: RequestBody["AlterPartition"]["topics"][number]["partitions"][number],
-  ): number {
-    const { image, decisions } = this.#runtime;
-    const { newIsr, leaderEpoch, partitionEpoch, leaderRecoveryState } = requested;
-    if (leaderEpoch > partition.leaderEpoch || partitionEpoch > partition.partitionEpoch) {
-      return decisions.errorOfNewerLeader();
-    }
-    if (leaderEpoch < partition.leaderEpoch) return ErrorCode.FENCED_LEADER_EPOCH;
-    if (broker !== partition.leader) return ErrorCode.INVALID_REQUEST;
-    if (partitionEpoch < partition.partitionEpoch) return ErrorCode.INVALID_UPDATE_VERSION;
-    const strange =
-      new Set(newIsr).size !== newIsr.length ||
-      !newIsr.includes(broker) ||
-      newIsr.some((id) => !partition.replicas.includes(id)) ||
-      (leaderRecoveryState === RECOVERING &&
-        (newIsr.length > 1 || partition.leaderRecoveryState === RECOVERED));
-    if (strange) return ErrorCode.INVALID_REQUEST;
-    const isEligible = (id: number, index: number) => {
-      const member = image.brokers.get(id);
-      const epoch = requested.isrEpochs?.[index] ?? -1;
-      return decisions.mayJoinIsr(isActive(member), epoch === -1 || epoch === member?.epoch);
-    };
-    return newIsr.every(isEligible) ? ErrorCode.NONE : ErrorCode.INELIGIBLE_REPLICA;
   }
 
   // --- elections --------------------------------------------------------------------------------------

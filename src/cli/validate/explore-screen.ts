@@ -1,0 +1,76 @@
+/** Lays out the answer of `trial explore`. */
+import { shellWord } from "../../campaign/shell-word.ts";
+import { commandLines, replayCommand } from "../../ui/report/terminal/commands.ts";
+import { field, items } from "../../ui/report/terminal/fields.ts";
+import { type Paint, screenWidth, wrap } from "../../ui/report/terminal/text.ts";
+import type { Answer, AnswerRow, Counterexample } from "../../validate/exhaustive/answer.ts";
+import {
+  boundSentence,
+  FAULT_NAMES,
+  headlineOf,
+  mainCounterexample,
+  questionSentence,
+  ROW_LABELS,
+  rowSentences,
+  STATUS_WORDS,
+  stepTable,
+  variantSentence,
+} from "../../validate/exhaustive/answer-text.ts";
+
+export function answerLines(answer: Answer, colors: Paint): string[] {
+  const { verdict, doubts, warnings, rows, variant, leftOut, knownBugs } = answer;
+  const status = STATUS_WORDS[verdict];
+  const paint = { violated: colors.red, held: colors.green, unknown: colors.yellow }[verdict];
+  const main = mainCounterexample(answer);
+  const isViolated = verdict === "violated";
+  const statesBound = rows.some(({ counterexamples }) => counterexamples[0]?.harm !== "loss");
+  return [
+    `${colors.bold(paint(status))}  ${wrap(headlineOf(answer), screenWidth(), status.length + 2)}`,
+    "",
+    ...(isViolated && main ? tableLines(main) : []),
+    ...items("Warning", [...doubts.slice(verdict === "unknown" ? 1 : 0), ...warnings]),
+    ...rows.flatMap((row) =>
+      items(ROW_LABELS[row.damage], rowSentences(row, rows[0] as AnswerRow, variant !== null)),
+    ),
+    ...(variant === null ? [] : [field("Your variant", variantSentence(variant))]),
+    field("Question", questionSentence(answer)),
+    field("Searched", boundSentence(answer)),
+    ...(statesBound ? [field("Faults", FAULT_NAMES), field("Left out", leftOut.join("; "))] : []),
+    ...(statesBound && knownBugs.length > 0
+      ? [field("Known bugs", `beyond this bound: ${knownBugs.join(", ")}`)]
+      : []),
+    "",
+    ...(!isViolated && main
+      ? [
+          `  With ${main.steps.some(isWipe) ? "a lost disk" : "a power loss"}, ${main.description}:`,
+          "",
+          ...tableLines(main),
+        ]
+      : []),
+    ...commandsOf(answer, main),
+  ];
+}
+
+function isWipe({ step }: Counterexample["steps"][number]): boolean {
+  return step.startsWith("wipe-disk");
+}
+
+function tableLines(counterexample: Counterexample): string[] {
+  return [...stepTable(counterexample).map((line) => ` ${line}`), ""];
+}
+
+function commandsOf({ rows, variant }: Answer, main: Counterexample | undefined): string[] {
+  if (main?.file == null) return [];
+  const others = new Set(
+    rows.flatMap((row) => row.counterexamples).flatMap(({ file }) => file ?? []),
+  );
+  others.delete(main.file);
+  return commandLines([
+    ["Replay", replayCommand(main.file)],
+    ["View", `npx trial view ${shellWord(main.file)}`],
+    ...(variant === null ? [["Real Kafka", `${replayCommand(main.file)} --confirm`] as const] : []),
+    ...[...others].map(
+      (file, index) => [index === 0 ? "The others" : "", replayCommand(file)] as const,
+    ),
+  ]);
+}

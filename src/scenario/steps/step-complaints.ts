@@ -1,0 +1,32 @@
+/** Validates that a scenario with `steps` has the cluster and the clients that they act on. */
+import type { ParsedScenario as Scenario } from "../schema/scenario-schema.ts";
+import type { Complaint } from "../schema/schema-message.ts";
+import { MAX_REPLICAS, parseStep, STEP_PRODUCERS } from "./steps.ts";
+
+export function stepComplaints(scenario: Scenario): Complaint[] {
+  const { steps, topics, cluster, producers } = scenario;
+  if (steps === undefined) return [];
+  const complaint = (need: string): Complaint[] => [
+    { path: ["steps"], message: `steps need ${need}` },
+  ];
+  const [replicas, ...otherPartitions] = topics[0]?.replicas ?? [];
+  if (replicas === undefined || topics.length > 1 || otherPartitions.length > 0) {
+    return complaint("one topic with one partition, and its replicas, as in replicas: [[1, 2, 3]]");
+  }
+  if (replicas.length > MAX_REPLICAS || replicas.some((id, index) => id !== index + 1)) {
+    return complaint(`at most ${MAX_REPLICAS} replicas, on the brokers 1, 2 and 3 in that order`);
+  }
+  if (cluster.brokers <= replicas.length || cluster.combined || (cluster.firstBroker ?? 1) !== 1) {
+    return complaint("a further broker without a replica, and controllers that are not combined");
+  }
+  const [{ count = 0, sends = null } = {}, ...otherProducers] = producers;
+  if (count !== STEP_PRODUCERS.length || sends?.length !== 0 || otherProducers.length > 0) {
+    return complaint(`one entry in producers, with count: ${STEP_PRODUCERS.length} and sends: []`);
+  }
+  if (scenario.clients !== undefined) return complaint("the built-in clients");
+  return steps.flatMap((text, index) => {
+    const stranger = parseStep(text)?.brokers.find((id) => !replicas.includes(id));
+    if (stranger === undefined) return [];
+    return { path: ["steps", index], message: `b${stranger} has no replica` };
+  });
+}

@@ -1,0 +1,106 @@
+/**
+ * The steps of a partition, which a scenario lists in `steps`. The exhaustive search takes them in every
+ * order, and a trial takes them one after another.
+ */
+import type { BrokerConfig } from "../../model/kafka/config.ts";
+import { MILLISECOND, type Micros } from "../../sim/index.ts";
+
+/** In a description, `%` stands for the next broker that the step names. */
+const ORDINARY = {
+  write: "a producer writes a record to %",
+  "write-two": "p1 sends two batches, and the first reaches %",
+  "next-batch": "the next batch of p1 reaches its broker",
+  retry: "p1 connects to % and sends again",
+  fetch: "% fetches from its leader",
+  "late-response": "% gets its delayed fetch response",
+  "late-fetch": "an old fetch of % reaches %",
+  "alter-isr": "the controller answers the ISR proposal of %",
+  resume: "% gets the metadata that it has missed",
+  restart: "% restarts",
+  reconnect: "% gets its session back",
+  register: "the old session of % ends, and it registers",
+} as const;
+
+/** Each of these counts toward the bound of a search. */
+const FAULTS = {
+  kill: "% is killed",
+  isolate: "% loses its session, and keeps running",
+  stall: "no follower fetches for replica.lag.time.max.ms",
+  elect: "the preferred leader is elected",
+  "delay-metadata": "metadata stops reaching %",
+  "delay-response": "% fetches, and the response is delayed",
+  "lose-response": "the next response to p1 will be lost",
+  stop: "% does a controlled shutdown",
+  "fast-restart": "% is killed, and restarts within its session",
+  "power-off": "% loses power, and its unflushed records",
+  "wipe-disk": "% loses its disk",
+} as const;
+
+const DESCRIPTIONS = { ...ORDINARY, ...FAULTS };
+
+export type FaultStepKind = keyof typeof FAULTS;
+export type StepKind = keyof typeof DESCRIPTIONS;
+
+export const STEP_KINDS = Object.keys(DESCRIPTIONS) as readonly StepKind[];
+
+export interface Step {
+  readonly kind: StepKind;
+  /** The IDs of the brokers that it names. */
+  readonly brokers: readonly number[];
+}
+
+/** A trial has taken one of its steps, and the cluster has reacted. The setup before them has the index -1. */
+export interface StepTaken {
+  readonly kind: "StepTaken";
+  readonly index: number;
+}
+
+/** The most replicas that steps can act on. */
+export const MAX_REPLICAS = 3;
+
+/**
+ * The producers of a scenario with steps. The first writes one record before the steps, and one or two in
+ * them. The second writes the record of a second `write`, and the third writes one after the steps.
+ */
+export const STEP_PRODUCERS = ["p1", "p2", "p3"] as const;
+
+const LONGEST_CHECKPOINT_WAIT_MS = 60_000;
+
+/** How long the setup waits for a checkpoint of the high watermarks. It is null if that would take too long. */
+export function checkpointWait(config: BrokerConfig): Micros | null {
+  const interval = config["replica.high.watermark.checkpoint.interval.ms"];
+  return interval > LONGEST_CHECKPOINT_WAIT_MS ? null : interval * MILLISECOND;
+}
+
+/** A stall takes three periods of the lag check, so that a check follows the end of the allowed lag. */
+export function stallTime(config: BrokerConfig): Micros {
+  return 1.5 * config["replica.lag.time.max.ms"] * MILLISECOND;
+}
+
+export function isFault({ kind }: Pick<Step, "kind">): boolean {
+  return Object.hasOwn(FAULTS, kind);
+}
+
+/** The number of brokers that a step of this kind names. */
+export function brokerCount(kind: StepKind): number {
+  return DESCRIPTIONS[kind].split("%").length - 1;
+}
+
+export function describeStep({ kind, brokers }: Step): string {
+  let next = 0;
+  return DESCRIPTIONS[kind].replaceAll("%", () => `b${brokers[next++]}`);
+}
+
+/** Returns the form that scenario files have, such as `kill b1`. */
+export function formatStep({ kind, brokers }: Step): string {
+  return [kind, ...brokers.map((id) => `b${id}`)].join(" ");
+}
+
+/** Returns null unless `text` is a kind of step with the right number of brokers. */
+export function parseStep(text: string): Step | null {
+  const [word, ...names] = text.trim().split(/\s+/);
+  const kind = STEP_KINDS.find((known) => known === word);
+  if (kind === undefined || names.length !== brokerCount(kind)) return null;
+  if (!names.every((name) => /^b\d+$/.test(name))) return null;
+  return { kind, brokers: names.map((name) => Number(name.slice(1))) };
+}

@@ -1,0 +1,142 @@
+/** The steps in which followers fetch. No fetch reaches a leader at any other time. */
+import { type HeldMessage, type Micros, SECOND } from "../../sim/index.ts";
+import { REACTION_TIME, type Route, type Script, type Stage } from "./stage.ts";
+
+const REQUEST = "Fetch.request";
+const RESPONSE = "Fetch.response";
+
+/** The leader that a broker follows, or -1, and the epoch that it knows. */
+interface Following {
+  readonly leader: number;
+  readonly leaderEpoch: number;
+}
+
+export class FetchSteps {
+  readonly #stage: Stage;
+  /** The last request that each follower sent to a former leader, as `follower>leader`. */
+  readonly #late = new Map<string, HeldMessage>();
+
+  constructor(stage: Stage) {
+    this.#stage = stage;
+  }
+
+  /** Resets the followers' connections, because a leader may have parked a fetch already. */
+  holdFetches(): void {
+    const stage = this.#stage;
+    const nodes = stage.replicas.map((id) => stage.node(id));
+    for (const from of nodes) {
+      for (const to of nodes.filter((node) => node !== from)) {
+        stage.hold({ type: REQUEST, from, to });
+        stage.hold({ type: RESPONSE, from, to });
+        if (from.id < to.id) stage.world.reset(from, to);
+      }
+    }
+  }
+
+  /**
+   * The follower copies or truncates with one fetch, and reports that with the next. The second response is
+   * lost, because its high watermark would hide the bugs of a new leader whose own is stale (KAFKA-7128).
+   */
+  *fetch(follower: number): Script<boolean> {
+    this.#stage.discard(this.#responses(follower));
+    const response = yield* this.#exchange(follower);
+    if (response === undefined) return false;
+    response.release();
+    const report = yield* this.#sendRequest(follower);
+    yield REACTION_TIME;
+    report?.discard();
+    return true;
+  }
+
+  *delayResponse(follower: number): Script<boolean> {
+    this.#stage.discard(this.#responses(follower));
+    return (yield* this.#exchange(follower)) !== undefined;
+  }
+
+  lateResponse(follower: number): boolean {
+    const response = this.#stage.pending(this.#responses(follower));
+    response?.release();
+    return response !== undefined;
+  }
+
+  lateFetch(follower: number, leader: number): boolean {
+    const request = this.#late.get(`${follower}>${leader}`);
+    request?.release();
+    return this.#late.delete(`${follower}>${leader}`);
+  }
+
+  /**
+   * Runs a step that can change roles. Afterward, each follower's held request has its current epoch. With
+   * `keepsLate`, the request to a former leader stays in flight.
+   */
+  *acrossRoles(step: Script<boolean>, keepsLate: boolean): Script<boolean> {
+    const stage = this.#stage;
+    if (keepsLate) yield* stage.until(() => this.#areAllFetching(), this.#backoff);
+    const before = stage.replicas.map((id) => this.#following(id));
+    const isPossible = yield* step;
+    for (const [index, id] of stage.replicas.entries()) {
+      const former = before[index] as Following;
+      const { leader, leaderEpoch } = this.#following(id);
+      if (leader === former.leader && leaderEpoch === former.leaderEpoch) continue;
+      const hasMovedOn = former.leader > 0 && leader !== former.leader && stage.node(id).running;
+      if (keepsLate && hasMovedOn) this.#keepLate(id, former.leader);
+      this.replaceRequests(id);
+    }
+    return isPossible;
+  }
+
+  /** Discards a follower's held requests, except for the late ones, so that it sends a new one. */
+  replaceRequests(follower: number): void {
+    const kept = [...this.#late.values()];
+    for (const request of this.#stage.held({ type: REQUEST, from: this.#stage.node(follower) })) {
+      if (!kept.includes(request)) request.discard();
+    }
+  }
+
+  #keepLate(follower: number, leader: number): void {
+    const stage = this.#stage;
+    const route = { type: REQUEST, from: stage.node(follower), to: stage.node(leader) };
+    const last = stage.held(route).findLast((request) => request.isAbandoned());
+    if (last !== undefined) this.#late.set(`${follower}>${leader}`, last);
+  }
+
+  #following(broker: number): Following {
+    const { role, leader, leaderEpoch } = this.#stage.replica(broker);
+    return { leader: role === "follower" ? leader : -1, leaderEpoch };
+  }
+
+  #areAllFetching(): boolean {
+    const stage = this.#stage;
+    return stage.replicas.every((id) => {
+      const { leader } = this.#following(id);
+      if (leader < 0 || !stage.node(leader).running) return true;
+      const held = stage.pending({ type: REQUEST, from: stage.node(id) });
+      return (held ?? stage.pending(this.#responses(id))) !== undefined;
+    });
+  }
+
+  *#exchange(follower: number): Script<HeldMessage | undefined> {
+    if ((yield* this.#sendRequest(follower)) === undefined) return undefined;
+    const limit = this.#stage.time("replica.fetch.wait.max.ms") + SECOND;
+    return yield* this.#stage.arrival(this.#responses(follower), limit);
+  }
+
+  *#sendRequest(follower: number): Script<HeldMessage | undefined> {
+    const stage = this.#stage;
+    const { leader } = this.#following(follower);
+    if (leader < 0) return undefined;
+    const route = { type: REQUEST, from: stage.node(follower), to: stage.node(leader) };
+    const request = yield* stage.arrival(route, this.#backoff);
+    request?.release();
+    return request;
+  }
+
+  #responses(follower: number): Route {
+    return { type: RESPONSE, to: this.#stage.node(follower) };
+  }
+
+  /** A follower waits for this long after a failure. Real Kafka may wait twice. */
+  get #backoff(): Micros {
+    return 2 * this.#stage.time("replica.fetch.backoff.ms") + SECOND;
+  }
+}

@@ -1,0 +1,192 @@
+/**
+ * Takes the `steps` of a scenario one after another, on the model or on real Kafka.
+ *
+ * Every timer keeps the scenario's length. A step holds or releases messages, and then waits for their
+ * effect, so a timer may fire that the step did not ask for.
+ */
+import {
+  checkpointWait,
+  describeStep,
+  isFault,
+  parseStep,
+  type Step,
+  type StepTaken,
+} from "../../scenario/steps/steps.ts";
+import { type Micros, SECOND } from "../../sim/index.ts";
+import type { Schedule } from "../../workloads/produce.ts";
+import type { TrialParts } from "../extension.ts";
+import type { Contribution, Participant } from "../participant.ts";
+import { BrokerSteps } from "./broker-steps.ts";
+import { FetchSteps } from "./fetch-steps.ts";
+import { ProducerSteps } from "./producer-steps.ts";
+import { REACTION_TIME, type Script, Stage } from "./stage.ts";
+import { StepClient } from "./step-client.ts";
+
+const SETUP_LIMIT: Micros = 120 * SECOND;
+
+/** The injector reports these faults itself. */
+const INJECTED: readonly Step["kind"][] = [
+  "kill",
+  "stop",
+  "fast-restart",
+  "power-off",
+  "wipe-disk",
+];
+
+export class StepRunner implements Participant {
+  readonly #steps: readonly Step[];
+  readonly #stage: Stage;
+  readonly #brokers: BrokerSteps;
+  readonly #fetches: FetchSteps;
+  readonly #producers: ProducerSteps;
+  readonly #client: StepClient;
+  readonly #events: { at: Micros; description: string }[] = [];
+  readonly #notes: string[] = [];
+  #isDone = false;
+
+  constructor(parts: TrialParts, schedules: ReadonlyMap<string, Schedule>) {
+    this.#steps = (parts.scenario.steps ?? []).flatMap((text) => parseStep(text) ?? []);
+    this.#stage = new Stage(parts);
+    this.#brokers = new BrokerSteps(this.#stage);
+    this.#fetches = new FetchSteps(this.#stage);
+    this.#producers = new ProducerSteps(this.#stage, schedules);
+    this.#client = new StepClient(this.#stage);
+  }
+
+  /** With ZooKeeper, the broker that no step touches must become the controller. */
+  bootFirst(isStopped: () => boolean): void {
+    const { isKRaft, world, parts, spareBroker } = this.#stage;
+    if (isKRaft) return;
+    for (const node of [...parts.cluster.zooKeepers, this.#stage.node(spareBroker)])
+      world.start(node);
+    const isElected = (): boolean => isStopped() || parts.cluster.roles.controller() !== null;
+    world.runUntilCondition(isElected, SETUP_LIMIT);
+  }
+
+  startLoad(): void {
+    const { world } = this.#stage;
+    world.start(this.#client.node);
+    const script = this.#run();
+    const proceed = (): void => {
+      const { done, value } = script.next();
+      if (done) this.#isDone = true;
+      else world.at(world.now + value, proceed);
+    };
+    world.at(world.now + 1, proceed);
+  }
+
+  /** Each wait of a step has a limit, so this ends. */
+  finishLoad(isStopped: () => boolean): void {
+    this.#stage.world.runUntilCondition(() => this.#isDone || isStopped(), Number.MAX_SAFE_INTEGER);
+  }
+
+  contribution(): Contribution {
+    return { notes: this.#notes, events: this.#events };
+  }
+
+  *#run(): Script {
+    const stage = this.#stage;
+    yield* this.#setUp();
+    yield* this.#afterStep(-1);
+    for (const [index, step] of this.#steps.entries()) {
+      const description = describeStep(step);
+      const at = stage.world.now;
+      const keepsLate = this.#steps.slice(index).some(({ kind }) => kind === "late-fetch");
+      const isPossible = yield* this.#fetches.acrossRoles(this.#take(step), keepsLate);
+      if (!isPossible) this.#notes.push(`step ${index + 1} was not possible: ${description}`);
+      else if (isFault(step) && !INJECTED.includes(step.kind))
+        this.#events.push({ at, description });
+      yield* this.#afterStep(index);
+    }
+    this.#producers.disconnectAll();
+    stage.holdNothing();
+    yield* this.#brokers.restartAll();
+    const { replicas } = stage;
+    yield* stage.until(() => stage.partition.state?.isr.length === replicas.length, SETUP_LIMIT);
+    yield* this.#producers.writeLast();
+    this.#producers.releaseAll();
+    yield* stage.until(() => stage.parts.recorder.pending === 0, SETUP_LIMIT);
+  }
+
+  /** Commits one record on every replica, and then starts to hold messages. */
+  *#setUp(): Script {
+    const stage = this.#stage;
+    const replicas = (): ReturnType<Stage["replica"]>[] =>
+      stage.replicas.map((id) => stage.replica(id));
+    yield* stage.until(() => replicas().every(({ role }) => role !== "none"), SETUP_LIMIT);
+    for (const broker of stage.replicas) yield* this.#client.reserveProducerIds(broker);
+    if (!(yield* this.#producers.writeFirst()))
+      this.#notes.push("the first record was not acknowledged");
+    yield* stage.until(() => replicas().every(({ logEndOffset }) => logEndOffset > 0), SETUP_LIMIT);
+    yield 2 * stage.time("replica.fetch.wait.max.ms") + REACTION_TIME;
+    yield checkpointWait(stage.config) ?? 0;
+    this.#fetches.holdFetches();
+    this.#brokers.holdProposals();
+    this.#producers.holdWrites();
+  }
+
+  *#afterStep(index: number): Script {
+    yield REACTION_TIME;
+    yield* this.#producers.deliverResponses();
+    yield* this.#client.readLeaders();
+    const taken: StepTaken = { kind: "StepTaken", index };
+    this.#stage.world.observeStep(taken, -1);
+  }
+
+  /** Returns false if the cluster is not in a state in which the step can happen. */
+  *#take({ kind, brokers: [broker = 0, other = 0] }: Step): Script<boolean> {
+    const brokers = this.#brokers;
+    if (INJECTED.includes(kind)) this.#producers.brokerLost(broker);
+    switch (kind) {
+      case "write":
+        return yield* this.#producers.write(broker);
+      case "write-two":
+        return yield* this.#producers.writeTwo(broker);
+      case "next-batch":
+        return yield* this.#producers.nextBatch();
+      case "retry":
+        return yield* this.#producers.retry(broker);
+      case "lose-response":
+        return this.#producers.loseResponse();
+      case "fetch":
+        return yield* this.#fetches.fetch(broker);
+      case "delay-response":
+        return yield* this.#fetches.delayResponse(broker);
+      case "late-response":
+        return this.#fetches.lateResponse(broker);
+      case "late-fetch":
+        return this.#fetches.lateFetch(broker, other);
+      case "alter-isr":
+        return yield* brokers.alterIsr(broker);
+      case "stall":
+        return yield* brokers.stall();
+      case "elect":
+        return yield* brokers.elect(() => this.#client.electPreferredLeader());
+      case "delay-metadata":
+        return brokers.delayMetadata(broker);
+      case "resume":
+        return yield* brokers.resume(broker);
+      case "isolate":
+        return yield* brokers.isolate(broker);
+      case "reconnect":
+        return yield* brokers.reconnect(broker);
+      case "stop":
+        return yield* brokers.stop(broker);
+      case "fast-restart":
+        return yield* brokers.fastRestart(broker);
+      case "restart":
+      case "register":
+        return yield* this.#bringBack(broker, brokers[kind](broker));
+      default:
+        return yield* brokers.crash(broker, kind);
+    }
+  }
+
+  *#bringBack(broker: number, step: Script<boolean>): Script<boolean> {
+    if (!(yield* step)) return false;
+    // With KRaft, it may have fetched before it had a broker epoch.
+    this.#fetches.replaceRequests(broker);
+    yield* this.#client.reserveProducerIds(broker);
+    return true;
+  }
+}

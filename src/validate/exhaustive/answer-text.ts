@@ -1,0 +1,141 @@
+/** Words an answer. */
+import { PRODUCER_DEFAULTS } from "../../model/clients/config.ts";
+import { NO_LIMIT } from "../../model/kafka/config.ts";
+import { isFault, STEP_KINDS } from "../../scenario/steps/steps.ts";
+import { grouped, plural } from "../../util/numbers.ts";
+import {
+  type Answer,
+  type AnswerRow,
+  type Counterexample,
+  DAMAGES,
+  type Damage,
+} from "./answer.ts";
+import type { Harm } from "./partition/client-rules.ts";
+import type { Picture } from "./step-trial.ts";
+
+export const STATUS_WORDS: { readonly [Verdict in Answer["verdict"]]: string } = {
+  violated: "VIOLATED",
+  held: "HOLDS",
+  unknown: "INCONCLUSIVE",
+};
+
+export const ROW_LABELS: { readonly [Kind in Damage]: string } = {
+  none: "Disks intact",
+  "power-off": "Power loss",
+  "wipe-disk": "Lost disk",
+};
+
+/** The faults that every row has. */
+export const FAULT_NAMES: string = STEP_KINDS.filter(
+  (kind) => isFault({ kind }) && !DAMAGES.some((damage) => damage === kind),
+).join(", ");
+
+const HARM_WORDS: { readonly [Kind in Harm]: string } = {
+  loss: "a loss",
+  reorder: "a reordering",
+  duplicate: "a duplicate",
+};
+
+/** The counterexample that an answer is about: the worst and then the shortest, in a deciding row if possible. */
+export function mainCounterexample({ rows }: Answer): Counterexample | undefined {
+  const deciding = rows.filter(({ decides }) => decides).flatMap((row) => row.counterexamples);
+  const all = deciding.length > 0 ? deciding : rows.flatMap((row) => row.counterexamples);
+  const harms = Object.keys(HARM_WORDS);
+  return all.toSorted(
+    (a, b) => harms.indexOf(a.harm) - harms.indexOf(b.harm) || a.faults - b.faults,
+  )[0];
+}
+
+export function headlineOf(answer: Answer): string {
+  const { verdict, doubts, rows, variant } = answer;
+  if (verdict === "unknown") return doubts[0] as string;
+  if (verdict === "violated") return (mainCounterexample(answer) as Counterexample).description;
+  const deciding = rows.filter(({ decides }) => decides);
+  const faults = `up to ${plural(Math.min(...deciding.map(({ exhausted }) => exhausted)), "fault")}`;
+  if (variant !== null)
+    return `with ${faults}, your variant does no harm that Kafka does not do too`;
+  const intact = deciding.length === 1 ? ", as long as none destroys data" : "";
+  return `no sequence of ${faults} loses, reorders or duplicates a record${intact}`;
+}
+
+/** One sentence for each harm that a row has, and one for its bound unless it has a loss. */
+export function rowSentences(row: AnswerRow, first: AnswerRow, hasVariant: boolean): string[] {
+  const { counterexamples, ofKafka, exhausted } = row;
+  const describe = (found: Counterexample): string => {
+    const isInherited =
+      row !== first && [...first.counterexamples, ...first.ofKafka].includes(found);
+    const count = `${HARM_WORDS[found.harm]} takes ${plural(found.faults, "fault")}`;
+    if (isInherited) return `${count}, as above`;
+    const faults = found.steps.filter((step) => step.isFault).map(({ step }) => step);
+    return `${count}${faults.length > 0 ? `: ${faults.join(", ")}` : ""}${found.cause ? ` (${found.cause})` : ""}`;
+  };
+  const sentences = counterexamples.map(describe);
+  if (counterexamples[0]?.harm !== "loss") {
+    const harm = `${counterexamples.length > 0 ? "other " : ""}harm${hasVariant ? " from your variant" : ""}`;
+    sentences.push(
+      exhausted < 0 ? "not searched" : `no ${harm} with up to ${plural(exhausted, "fault")}`,
+    );
+  }
+  return [...sentences, ...ofKafka.map((found) => `Kafka's own: ${describe(found)}`)];
+}
+
+/** The steps, each with the leader, the ISR and every replica's log after it. */
+export function stepTable({ steps }: Counterexample): string[] {
+  const brokers = steps[0]?.after.replicas.map((_, index) => `b${index + 1}`) ?? [];
+  const rows = [
+    ["", "leader", "ISR", ...brokers],
+    ...steps.map((step) => [
+      `${step.isFault ? "!" : " "} ${step.description}`,
+      ...cellsOf(step.after),
+    ]),
+  ];
+  const widths = (rows[0] as string[]).map((_, column) =>
+    Math.max(...rows.map((row) => row[column]?.length ?? 0)),
+  );
+  return rows.map((row) =>
+    row
+      .map((cell, column) => cell.padEnd(widths[column] as number))
+      .join(" ")
+      .trimEnd(),
+  );
+}
+
+function cellsOf({ leader, isr, replicas }: Picture): string[] {
+  return [
+    leader < 0 ? "none" : `b${leader}`,
+    isr.toSorted().join(",") || "none",
+    ...replicas.map(({ isUp, log }) => (isUp ? `[${log.join("")}]` : "down")),
+  ];
+}
+
+export function questionSentence({ kafka, mode, topic, replicas, settings }: Answer): string {
+  const { replicationFactor: _, ...others } = settings;
+  const isDefault = (key: string, value: unknown): boolean =>
+    key in HIDDEN_DEFAULTS && HIDDEN_DEFAULTS[key] === value;
+  const shown = Object.entries(others).filter(([key, value]) => !isDefault(key, value));
+  const cluster = `Kafka ${kafka} with ${mode === "kraft" ? "KRaft" : "ZooKeeper"}`;
+  const values = shown.map(([key, value]) => `${key}=${value}`).join(", ");
+  return `${cluster}, ${topic} with ${plural(replicas, "replica")}, ${values}`;
+}
+
+/** These settings are shown only if they have another value. */
+const HIDDEN_DEFAULTS: { readonly [key: string]: unknown } = {
+  "flush.messages": NO_LIMIT,
+  retries: PRODUCER_DEFAULTS.retries,
+  "max.in.flight.requests.per.connection":
+    PRODUCER_DEFAULTS["max.in.flight.requests.per.connection"],
+};
+
+export function boundSentence({ states, replicas, records, comparedPaths }: Answer): string {
+  const searched = `${plural(states, "state")} of ${plural(replicas, "replica")} and ${plural(records, "record")}`;
+  if (comparedPaths === 0) return searched;
+  return `${searched}. The full model agrees after every step of ${plural(comparedPaths, "random path")}`;
+}
+
+export function variantSentence({ name, decisions }: NonNullable<Answer["variant"]>): string {
+  const counts = decisions.map(
+    ({ decision, calls, differed }) =>
+      `${decision} differed from Kafka in ${grouped(differed)} of ${plural(calls, "call")}`,
+  );
+  return `${name}: ${counts.join("; ")}`;
+}

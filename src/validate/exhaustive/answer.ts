@@ -1,0 +1,77 @@
+/** The answer of an exhaustive search. It is plain data, which `--json` prints. */
+import type { Verdict } from "../../trial/result.ts";
+import type { Harm } from "./partition/client-rules.ts";
+import type { Picture } from "./step-trial.ts";
+
+/** The faults of a row besides those that destroy no data. */
+export const DAMAGES = ["none", "power-off", "wipe-disk"] as const;
+
+/** The fault that a row of an answer adds to those that destroy no data. */
+export type Damage = (typeof DAMAGES)[number];
+
+/** One step of a counterexample, with the state that the full model was in after it. */
+export interface CounterexampleStep {
+  /** As a scenario's `steps` has it, such as `kill b1`. */
+  readonly step: string;
+  readonly description: string;
+  readonly isFault: boolean;
+  readonly after: Picture;
+}
+
+/** A sequence of steps whose harm the full model has shown, with the settings of the question. */
+export interface Counterexample {
+  readonly harm: Harm;
+  /** What happened to which record. */
+  readonly description: string;
+  /** The number of faults among its steps. */
+  readonly faults: number;
+  readonly steps: readonly CounterexampleStep[];
+  /** The waiver or known bug that explains the harm, or null if Kafka promises that it does not happen. */
+  readonly cause: string | null;
+  /** The path of its failure file, or null if none could be written. */
+  readonly file: string | null;
+}
+
+/** What a search has found with one set of faults. */
+export interface AnswerRow {
+  readonly damage: Damage;
+  /** True if a counterexample in this row makes the verdict `violated`. */
+  readonly decides: boolean;
+  /** Every sequence with up to this many faults has been searched. It is -1 if none has. */
+  readonly exhausted: number;
+  /** The shortest one for each kind of harm, worst first. A search goes on until it finds a loss. */
+  readonly counterexamples: readonly Counterexample[];
+  /** With a variant, the shortest ones whose harm Kafka has too, for the same reason. They do not count. */
+  readonly ofKafka: readonly Counterexample[];
+}
+
+/** The answer for one topic and one kind of producer. */
+export interface Answer {
+  /** `held` means that the bound was exhausted, and says nothing about what lies beyond it. */
+  readonly verdict: Verdict;
+  /** Why the verdict is `unknown`. With another verdict, these still limit what the rows show. */
+  readonly doubts: readonly string[];
+  /** What the search was given and did not use, and what a variant reads that it does not vary. */
+  readonly warnings: readonly string[];
+  readonly kafka: string;
+  readonly mode: "kraft" | "zookeeper";
+  readonly topic: string;
+  readonly replicas: number;
+  readonly records: number;
+  /** The settings that decide the answer, with the values that took effect. */
+  readonly settings: { readonly [key: string]: unknown };
+  readonly variant: {
+    readonly name: string;
+    /** Each distinct input counts once. */
+    readonly decisions: readonly { decision: string; calls: number; differed: number }[];
+  } | null;
+  readonly rows: readonly AnswerRow[];
+  /** The number of states that were visited, over all rows and bounds. */
+  readonly states: number;
+  /** The number of random paths on which the full model was compared with the search after every step. */
+  readonly comparedPaths: number;
+  /** What no bound covers. */
+  readonly leftOut: readonly string[];
+  /** The known bugs of this release that need more faults, or something that is left out. */
+  readonly knownBugs: readonly string[];
+}

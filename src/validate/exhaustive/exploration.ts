@@ -1,0 +1,141 @@
+/** From a user's scenario and options to answers. The command and the test API both use it. */
+import type { Extension } from "../../campaign/extension.ts";
+import type { Store } from "../../campaign/files/store.ts";
+import type { ScenarioSource } from "../../campaign/library.ts";
+import { prepare, prepareText, type TrialRequest } from "../../campaign/trial-request.ts";
+import { TOOL } from "../../campaign/version.ts";
+import type { Override } from "../../scenario/overrides.ts";
+import type { ResolvedScenario } from "../../scenario/scenario.ts";
+import { failureFile, formatFailureFile } from "../../trial/replay/failure-file.ts";
+import { isVariantPath } from "../../trial/variant/names.ts";
+import type { LocatedVariant, Variant } from "../../trial/variant/variant.ts";
+import { UsageError } from "../../util/usage-error.ts";
+import type { Answer, Damage } from "./answer.ts";
+import type { Host } from "./confirm.ts";
+import { Explorer, type ExplorerProgress, type Limits } from "./explorer.ts";
+import { questionsOf } from "./question.ts";
+import { scenarioDoubts } from "./reach.ts";
+
+export const DEFAULT_FAULTS = 3;
+/** No search gets this far, because each further fault costs more than ten times as much. */
+export const MOST_FAULTS = 9;
+
+export const BUDGET_ENDED = "the search used up its budget";
+
+export interface ExplorationRequest extends Pick<TrialRequest, "notes"> {
+  /** Null for one topic with three replicas, and a producer with Kafka's defaults. */
+  readonly source: ScenarioSource | null;
+  readonly overrides: readonly Override[];
+  readonly variant: Variant | string | null;
+  /** Null for the default, or with a budget for as many as it allows. */
+  readonly faults: number | null;
+  readonly hasBudget: boolean;
+  readonly also: readonly Damage[];
+  readonly extensions: readonly Extension[];
+  readonly store: Store;
+}
+
+const DEFAULT_SCENARIO = "name: default\ntopics: [{ name: orders }]\nproducers: [{}]\n";
+/** A settings file describes the user's own cluster, whose default is Kafka's. */
+const USUAL_MINIMUM: Override = { key: "min.insync.replicas", value: "2" };
+
+export class Exploration {
+  readonly #explorers: readonly Explorer[];
+  readonly #caveats: Pick<Answer, "doubts" | "warnings">;
+
+  /** Throws UsageError or ScenarioError. */
+  constructor(request: ExplorationRequest) {
+    const { faults, hasBudget, also } = request;
+    if (faults !== null && !(Number.isInteger(faults) && faults >= 0 && faults <= MOST_FAULTS)) {
+      throw new UsageError(
+        `faults: expected a whole number from 0 to ${MOST_FAULTS}, found ${faults}`,
+      );
+    }
+    const limits: Limits = {
+      faults: faults ?? (hasBudget ? MOST_FAULTS : DEFAULT_FAULTS),
+      requiredFaults: faults ?? DEFAULT_FAULTS,
+      also,
+    };
+    const resolved = resolve(request);
+    const variant = locate(request);
+    const questions = questionsOf(resolved, variant);
+    this.#explorers = questions.map((question, index) => {
+      const suffix = questions.length === 1 ? "" : `-${index + 1}`;
+      return new Explorer(question, limits, hostOf(request, variant, suffix));
+    });
+    const warnings = (resolved.notes ?? []).flatMap(({ warning }) => warning ?? []);
+    this.#caveats = { doubts: scenarioDoubts(resolved), warnings: [...new Set(warnings)] };
+  }
+
+  /** Every question gets to each number of faults before any goes deeper. */
+  *run(): Generator<ExplorerProgress, void, void> {
+    let running = this.#explorers.map((explorer) => explorer.run());
+    for (let faults = 0; running.length > 0; faults++) {
+      const unfinished = [];
+      for (const search of running) {
+        let next = search.next();
+        for (; !next.done && next.value.faults <= faults; next = search.next()) yield next.value;
+        if (!next.done) unfinished.push(search);
+      }
+      running = unfinished;
+    }
+  }
+
+  /** Worst first. `interruption` begins a sentence about why the search was stopped, if it was. */
+  answers(interruption: string): Answer[] {
+    const order = ["violated", "unknown", "held"];
+    return this.#explorers
+      .map((explorer) => explorer.answer(interruption, this.#caveats))
+      .sort((a, b) => order.indexOf(a.verdict) - order.indexOf(b.verdict));
+  }
+}
+
+function resolve({
+  source,
+  overrides,
+  notes = [],
+  extensions,
+}: ExplorationRequest): ResolvedScenario {
+  if (source !== null) return prepare({ source, overrides, notes, extensions }).scenarioFor("1");
+  const hasFile = overrides.some(({ from }) => from !== undefined) || notes.length > 0;
+  const all = hasFile ? overrides : [USUAL_MINIMUM, ...overrides];
+  return prepareText(DEFAULT_SCENARIO, "the default scenario", {
+    overrides: all,
+    notes,
+    extensions,
+  }).scenarioFor("1");
+}
+
+function locate({ variant, extensions }: ExplorationRequest): LocatedVariant | null {
+  if (variant === null) return null;
+  if (typeof variant === "string" && !isVariantPath(variant)) {
+    throw new UsageError(
+      `the variant ${variant} is a planted bug. The search of a partition takes only your own variant, such as ./my-change.ts`,
+    );
+  }
+  return extensions
+    .find(({ locateVariant }) => locateVariant)
+    ?.locateVariant?.(variant) as LocatedVariant;
+}
+
+function hostOf(
+  { extensions, store }: ExplorationRequest,
+  located: LocatedVariant | null,
+  suffix: string,
+): Host {
+  return {
+    variant: located?.file?.path ?? located?.variant ?? null,
+    extensions,
+    save(result, harm, label) {
+      // No command could load a variant that has no file.
+      if (located?.file === null) return null;
+      const file = failureFile(result, TOOL, [], undefined, [harm]);
+      return store.writeFailure(
+        "explore",
+        `${label}${suffix}`,
+        result.variant,
+        formatFailureFile(file),
+      );
+    },
+  };
+}

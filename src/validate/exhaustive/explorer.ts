@@ -1,0 +1,266 @@
+/** Answers one question: it deepens one fault at a time, and confirms each counterexample on the full model. */
+import { formatStep, isFault, type Step } from "../../scenario/steps/steps.ts";
+import { RandomStreams } from "../../sim/index.ts";
+import { plural } from "../../util/numbers.ts";
+import {
+  type Answer,
+  type AnswerRow,
+  type Counterexample,
+  DAMAGES,
+  type Damage,
+} from "./answer.ts";
+import { confirm, type Host } from "./confirm.ts";
+import { Conformance } from "./conformance.ts";
+import { HARMS, type Harm, RECORDS } from "./partition/client-rules.ts";
+import { type Reason, reasonOf } from "./partition/reasons.ts";
+import { SmallPartition } from "./partition/small-partition.ts";
+import { type Question, releaseOf, searchedSettings } from "./question.ts";
+import { knownBugsBeyond, LEFT_OUT, scenarioWarnings, variantWarnings } from "./reach.ts";
+import { KafkaReasons, searchOf } from "./row-search.ts";
+import type { Progress } from "./search.ts";
+
+export interface Limits {
+  /** The search stops after this many faults. */
+  readonly faults: number;
+  /** An answer holds only if it has exhausted this many. */
+  readonly requiredFaults: number;
+  /** The rows that decide the verdict besides the first. With a variant, all do. */
+  readonly also: readonly Damage[];
+}
+
+export interface ExplorerProgress extends Omit<Progress, "kind"> {
+  readonly faults: number;
+  readonly damage: Damage;
+}
+
+interface Row {
+  readonly damage: Damage;
+  exhausted: number;
+  readonly own: Map<Harm, Counterexample>;
+  readonly ofKafka: Map<Harm, Counterexample>;
+  /** The first path of each harm that the full model has not shown. */
+  readonly unconfirmed: Map<Harm, readonly Step[]>;
+}
+
+/** The paths that the full model tries for one harm, row and number of faults. */
+const ATTEMPTS = 12;
+
+const COMPARISON = { paths: 4, steps: 16, faults: 4 };
+
+/** Together, these keep a search within about 4 GB. */
+const MOST_STATES = 60_000_000;
+const MOST_REACTIONS = 5_000_000;
+
+const QUORUM_DECISIONS: readonly string[] = ["kraftVote", "kraftCommit", "zabVote", "zabCommit"];
+
+export class Explorer {
+  readonly #question: Question;
+  readonly #limits: Limits;
+  readonly #host: Host;
+  readonly #partition: SmallPartition;
+  /** Null without a variant. */
+  readonly #kafka: KafkaReasons | null;
+  readonly #rows: readonly Row[];
+  #states = 0;
+  #isOutOfMemory = false;
+
+  /** Throws VariantError. */
+  constructor(question: Question, limits: Limits, host: Host) {
+    const { claim } = question;
+    this.#question = question;
+    this.#limits = limits;
+    this.#host = host;
+    this.#partition = new SmallPartition(claim);
+    this.#kafka = claim.variant && new KafkaReasons(claim);
+    this.#rows = DAMAGES.map((damage) => ({
+      damage,
+      exhausted: -1,
+      own: new Map(),
+      ofKafka: new Map(),
+      unconfirmed: new Map(),
+    }));
+  }
+
+  /** The caller may stop at any progress report, and still get an answer. Throws VariantError. */
+  *run(): Generator<ExplorerProgress, void, void> {
+    if (!this.#partition.acknowledges) return;
+    for (let faults = 0; faults <= this.#limits.faults; faults++) {
+      for (const row of this.#rows) {
+        if (this.#counterexamplesOf(row).has("loss")) continue;
+        for (const { states, done } of this.#search(row, faults)) {
+          const reactions = this.#partition.parts.size + (this.#kafka?.partition.parts.size ?? 0);
+          this.#isOutOfMemory = states > MOST_STATES || reactions > MOST_REACTIONS;
+          if (this.#isOutOfMemory) return;
+          yield { faults, damage: row.damage, states, done };
+        }
+      }
+    }
+  }
+
+  /** `interruption` says why the caller has stopped early, if it has. Throws VariantError. */
+  answer(interruption: string, caveats: Pick<Answer, "doubts" | "warnings">): Answer {
+    const question = this.#question;
+    const { claim } = question;
+    const { tables } = this.#partition.parts;
+    for (const decision of tables.replaced) decision.repeatEarlyCalls();
+    const rows = this.#rows.map((row) => this.#answerRow(row));
+    const isViolated = rows.some(
+      ({ decides, counterexamples }) => decides && counterexamples.length > 0,
+    );
+    const doubts = [...caveats.doubts, ...this.#doubts(rows, interruption, isViolated)];
+    const isCompared = !isViolated && doubts.length === 0;
+    if (isCompared) doubts.push(...this.#disagreements());
+    const unrefuted = doubts.length === 0 ? "held" : "unknown";
+    const causes = rows
+      .flatMap((row) => [...row.counterexamples, ...row.ofKafka])
+      .map(({ cause }) => cause);
+    return {
+      verdict: isViolated ? "violated" : unrefuted,
+      doubts,
+      warnings: [
+        ...caveats.warnings,
+        ...scenarioWarnings(question),
+        ...variantWarnings(claim, tables),
+      ],
+      kafka: releaseOf(question),
+      mode: claim.isKRaft ? "kraft" : "zookeeper",
+      topic: claim.topic,
+      replicas: claim.replicas.length,
+      records: RECORDS,
+      settings: searchedSettings(claim),
+      variant: claim.variant && {
+        name: claim.variant.variant.name,
+        decisions: tables.replaced.map(({ decision, calls, differed }) => ({
+          decision,
+          calls,
+          differed,
+        })),
+      },
+      rows,
+      states: this.#states,
+      comparedPaths: isCompared && doubts.length === 0 ? COMPARISON.paths : 0,
+      leftOut: LEFT_OUT,
+      knownBugs: knownBugsBeyond(question, causes),
+    };
+  }
+
+  *#search(row: Row, faults: number): Generator<Progress, void, void> {
+    const search = searchOf(this.#partition, row.damage, faults);
+    const attempts = new Map<string, number>();
+    const before = this.#states;
+    for (const event of search.run()) {
+      this.#states = before + search.states;
+      if (event.kind === "progress") yield event;
+      else {
+        const steps = event.path.map(({ step }) => step);
+        yield* this.#examine(row, event.harm, steps, attempts);
+        if (row.own.has("loss")) return;
+      }
+    }
+    row.exhausted = faults;
+  }
+
+  *#examine(
+    row: Row,
+    harm: Harm,
+    steps: readonly Step[],
+    attempts: Map<string, number>,
+  ): Generator<Progress> {
+    if (this.#counterexamplesOf(row).has(harm)) return;
+    const faults = steps.filter(isFault).length;
+    const reason = (): Reason => reasonOf(this.#partition, steps) as Reason;
+    const isKafkas =
+      this.#kafka !== null && (yield* this.#kafka.includes(reason(), steps, row.damage, faults));
+    const found = isKafkas ? row.ofKafka : row.own;
+    const key = `${harm} ${isKafkas}`;
+    const tried = attempts.get(key) ?? 0;
+    const isKnown = isKafkas && (found.has(harm) || this.#rows[0]?.ofKafka.has(harm));
+    if (isKnown || tried === ATTEMPTS) return;
+    attempts.set(key, tried + 1);
+    const confirmed = confirm(this.#question, steps, harm, this.#host);
+    if (confirmed === null) {
+      if (!isKafkas && !row.unconfirmed.has(harm)) row.unconfirmed.set(harm, steps);
+      return;
+    }
+    const { result, ...counterexample } = confirmed;
+    const label = row.damage === "none" ? harm : `${harm}-${row.damage}`;
+    found.set(harm, {
+      ...counterexample,
+      file: isKafkas ? null : this.#host.save(result, harm, label),
+    });
+  }
+
+  /** What happens without a row's damage also happens if that is allowed. */
+  #counterexamplesOf(row: Row, side: "own" | "ofKafka" = "own"): Map<Harm, Counterexample> {
+    return new Map([...(this.#rows[0] as Row)[side], ...row[side]]);
+  }
+
+  #answerRow(row: Row): AnswerRow {
+    const { damage, exhausted } = row;
+    const worstFirst = (found: Map<Harm, Counterexample>): Counterexample[] =>
+      HARMS.flatMap((harm) => found.get(harm) ?? []);
+    return {
+      damage,
+      decides: damage === "none" || this.#kafka !== null || this.#limits.also.includes(damage),
+      exhausted,
+      counterexamples: worstFirst(this.#counterexamplesOf(row)),
+      ofKafka: worstFirst(this.#counterexamplesOf(row, "ofKafka")),
+    };
+  }
+
+  #doubts(rows: readonly AnswerRow[], interruption: string, isViolated: boolean): string[] {
+    if (!this.#partition.acknowledges) return ["no write is acknowledged even without a fault"];
+    const doubts = this.#unconfirmedDoubts();
+    const { requiredFaults } = this.#limits;
+    const isOpen = ({ decides, exhausted, counterexamples }: AnswerRow): boolean =>
+      decides && exhausted < requiredFaults && counterexamples[0]?.harm !== "loss";
+    const stop = this.#isOutOfMemory ? "the search reached its limit on memory" : interruption;
+    if (rows.some(isOpen))
+      doubts.unshift(`${stop} before it had exhausted ${plural(requiredFaults, "fault")}`);
+    const { replaced } = this.#partition.parts.tables;
+    const ofQuorum = replaced
+      .map(({ decision }) => decision)
+      .filter((name) => QUORUM_DECISIONS.includes(name));
+    if (ofQuorum.length > 0)
+      doubts.push(`the search has no quorum, so it never calls your ${ofQuorum.join(", ")}`);
+    else if (
+      !isViolated &&
+      replaced.length > 0 &&
+      replaced.every(({ differed }) => differed === 0)
+    ) {
+      doubts.push("your variant never decided differently from Kafka");
+    }
+    return doubts;
+  }
+
+  #unconfirmedDoubts(): string[] {
+    return this.#rows.flatMap((row) =>
+      [...row.unconfirmed]
+        .filter(([harm, steps]) => {
+          const confirmed = this.#counterexamplesOf(row).get(harm);
+          return confirmed === undefined || confirmed.faults > steps.filter(isFault).length;
+        })
+        .map(
+          ([harm, steps]) =>
+            `the search has a ${harm} that the full model does not show with your timeouts, after: ${steps.map(formatStep).join(", ")}`,
+        ),
+    );
+  }
+
+  /** A variant or a setting may take the two where no test has. */
+  #disagreements(): string[] {
+    const conformance = new Conformance(this.#question);
+    const random = new RandomStreams("1").stream("paths");
+    for (let path = 0; path < COMPARISON.paths; path++) {
+      const found = conformance.compare(
+        conformance.randomPath(random, COMPARISON.steps, COMPARISON.faults),
+      );
+      if (found === null) continue;
+      const steps = found.steps.map(formatStep).join(", ") || "the first record";
+      return [
+        `the search and the full model disagree after: ${steps}. The search has "${found.small}", and the full model "${found.full}"`,
+      ];
+    }
+    return [];
+  }
+}

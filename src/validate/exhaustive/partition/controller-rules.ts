@@ -1,0 +1,123 @@
+/** How the controller of the small partition reacts to each input, and which brokers learn of it. */
+import type { KafkaDecisions } from "../../../model/kafka/decisions.ts";
+import { RECOVERED } from "../../../protocol/constants.ts";
+import type { Claim } from "./claim.ts";
+import {
+  type Controller,
+  type ControlPlane,
+  KRaftPlane,
+  registrationOf,
+  stateOf,
+  ZooKeeperPlane,
+} from "./control-planes.ts";
+import { type Metadata, NONE, type PartitionState, type Proposal } from "./messages.ts";
+
+type BrokerEvent =
+  | "session-ended"
+  | "session-began"
+  | "shutdown"
+  | "restarted-within-session"
+  | "registered"
+  | "registered-after-shutdown"
+  | "delay"
+  | "resume";
+
+export type ControllerInput =
+  | { readonly kind: BrokerEvent; readonly broker: number }
+  | { readonly kind: "elect" }
+  | { readonly kind: "alter"; readonly proposal: Proposal };
+
+export interface Announced {
+  /** What each broker gets, by its ID minus one. Null if it gets nothing. */
+  readonly metadata: readonly (Metadata | null)[];
+  /** The response to a proposal. */
+  readonly answer: { readonly errorCode: number; readonly state: PartitionState } | null;
+}
+
+/** The first replica leads a new partition. */
+export function newController({ replicas }: Claim): Controller {
+  const first = { leader: 1, leaderEpoch: 0, partitionEpoch: 0, isr: replicas };
+  return {
+    ...first,
+    leaderRecoveryState: RECOVERED,
+    elr: [],
+    lastKnownElr: [],
+    brokers: replicas.map(() => ({ isActive: true, epoch: 0 })),
+    queues: replicas.map(() => []),
+    delayed: [],
+    restarted: NONE,
+  };
+}
+
+export function copyController(controller: Controller): Controller {
+  return { ...controller, brokers: [...controller.brokers], queues: [...controller.queues] };
+}
+
+export class ControllerRules {
+  readonly #claim: Claim;
+  readonly #plane: ControlPlane;
+
+  constructor(claim: Claim, decisions: KafkaDecisions) {
+    this.#claim = claim;
+    this.#plane = new (claim.isKRaft ? KRaftPlane : ZooKeeperPlane)(claim, decisions);
+  }
+
+  /** Returns null if the input cannot happen. */
+  react(controller: Controller, input: ControllerInput): Announced | null {
+    let answer: Announced["answer"] = null;
+    if (input.kind === "alter") {
+      if (!registrationOf(controller, input.proposal.leader).isActive) return null;
+      const errorCode = this.#plane.alterIsr(controller, input.proposal);
+      answer = { errorCode, state: stateOf(controller) };
+    } else if (input.kind === "elect") {
+      const { leader } = controller;
+      if (leader === NONE || leader === 1) return null;
+      this.#plane.electPreferred(controller);
+      if (controller.leader === leader) return null;
+    } else if (!this.#applyEvent(controller, input.kind, input.broker)) return null;
+    return {
+      metadata: this.#claim.replicas.map((id) => this.#takeMetadata(controller, id)),
+      answer,
+    };
+  }
+
+  #applyEvent(controller: Controller, event: BrokerEvent, broker: number): boolean {
+    const plane = this.#plane;
+    const { isActive } = registrationOf(controller, broker);
+    const wasDelayed = controller.delayed.includes(broker);
+    controller.delayed = controller.delayed.filter((id) => id !== broker);
+    switch (event) {
+      case "delay":
+        controller.delayed = [...controller.delayed, broker].sort((a, b) => a - b);
+        return isActive && !wasDelayed && controller.restarted !== broker;
+      case "resume":
+        return wasDelayed;
+      case "session-ended":
+        if (controller.restarted === broker) controller.restarted = NONE;
+        if (isActive) plane.sessionEnded(controller, broker);
+        return isActive;
+      case "shutdown":
+        if (isActive && !wasDelayed) plane.shutDown(controller, broker);
+        return isActive && !wasDelayed;
+      case "restarted-within-session":
+        controller.restarted = broker;
+        controller.queues[broker - 1] = [];
+        return isActive;
+      default:
+        if (isActive) return false;
+        if (event !== "session-began") plane.register(controller, broker, event !== "registered");
+        plane.sessionBegan(controller, broker);
+        return true;
+    }
+  }
+
+  #takeMetadata(controller: Controller, broker: number): Metadata | null {
+    if (!registrationOf(controller, broker).isActive || controller.delayed.includes(broker))
+      return null;
+    const states = this.#claim.isKRaft
+      ? [stateOf(controller)]
+      : (controller.queues[broker - 1] ?? []);
+    controller.queues[broker - 1] = [];
+    return { states, brokers: controller.brokers };
+  }
+}

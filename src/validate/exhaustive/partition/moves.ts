@@ -1,0 +1,269 @@
+/** The steps of the small partition, as exchanges of messages between its parts. */
+import { isFault, type Step, type StepKind } from "../../../scenario/steps/steps.ts";
+import type { Move, State } from "../search.ts";
+import { registrationOf } from "./control-planes.ts";
+import { NONE } from "./messages.ts";
+import type { FromClients, FromReplica, Parts, ToController, ToReplica } from "./parts.ts";
+import { leads } from "./replica.ts";
+import type { Crash } from "./replica-rules.ts";
+
+type Take = (state: State) => boolean;
+
+/** These wait for a session or a timer. The session of a broker that has restarted would end first. */
+const SLOW: readonly StepKind[] = [
+  "restart",
+  "reconnect",
+  "kill",
+  "isolate",
+  "stall",
+  "fast-restart",
+  "power-off",
+  "wipe-disk",
+];
+
+/** Among paths of the same length, a search prefers the moves that come first. */
+export function movesOf(parts: Parts): Move<Step>[] {
+  const { replicas } = parts.claim;
+  const moves: Move<Step>[] = [];
+  const add = (kind: StepKind, brokers: readonly number[], take: Take): void => {
+    const step = { kind, brokers };
+    const slowly: Take = (state) => parts.controllerIn(state).restarted === NONE && take(state);
+    moves.push({ step, isFault: isFault(step), take: SLOW.includes(kind) ? slowly : take });
+  };
+  const addEach = (kind: StepKind, take: (parts: Parts, broker: number) => Take): void => {
+    for (const broker of replicas) add(kind, [broker], take(parts, broker));
+  };
+  addEach("write", write);
+  addEach("write-two", writeTwo);
+  add("next-batch", [], nextBatch(parts));
+  addEach("retry", retry);
+  addEach("fetch", fetch);
+  addEach("alter-isr", alterIsr);
+  addEach("restart", restart);
+  addEach("reconnect", reconnect);
+  addEach("register", register);
+  addEach("resume", (_, broker) => control(parts, parts.forController({ kind: "resume", broker })));
+  addEach("late-response", lateResponse);
+  for (const follower of replicas) {
+    for (const leader of replicas.filter((id) => id !== follower)) {
+      add("late-fetch", [follower, leader], lateFetch(parts, follower, leader));
+    }
+  }
+  addEach("kill", (_, broker) => crash(parts, broker, "kill"));
+  add("stall", [], stall(parts));
+  addEach("isolate", isolate);
+  addEach("stop", (_, broker) => crash(parts, broker, "stop"));
+  addEach("fast-restart", fastRestart);
+  add("elect", [], control(parts, parts.forController({ kind: "elect" })));
+  addEach("delay-metadata", (_, broker) =>
+    control(parts, parts.forController({ kind: "delay", broker })),
+  );
+  addEach("delay-response", delayResponse);
+  add("lose-response", [], loseResponse(parts));
+  addEach("power-off", (_, broker) => crash(parts, broker, "power-off"));
+  addEach("wipe-disk", (_, broker) => crash(parts, broker, "wipe-disk"));
+  return moves;
+}
+
+// --- producers ------------------------------------------------------------------------------------
+
+function write(parts: Parts, broker: number): Take {
+  const input = parts.clients.input({ kind: "write" });
+  return (state) =>
+    leads(parts.replicaIn(state, broker)) &&
+    produce(parts, state, broker, parts.toClients(state, input));
+}
+
+function writeTwo(parts: Parts, broker: number): Take {
+  const input = parts.clients.input({ kind: "write-two", broker });
+  return (state) =>
+    leads(parts.replicaIn(state, broker)) &&
+    produce(parts, state, broker, parts.toClients(state, input));
+}
+
+function nextBatch(parts: Parts): Take {
+  const input = parts.clients.input({ kind: "next-batch" });
+  return (state) => {
+    const { pipeline } = parts.clientsIn(state);
+    return (
+      pipeline !== null && produce(parts, state, pipeline.broker, parts.toClients(state, input))
+    );
+  };
+}
+
+function retry(parts: Parts, broker: number): Take {
+  const toLeader = parts.clients.input({ kind: "retry", broker, isLeader: true });
+  const toStaleLeader = parts.clients.input({ kind: "retry", broker, isLeader: false });
+  const producerGone = parts.replicas.input({ kind: "producer-gone" });
+  return (state) => {
+    const replica = parts.replicaIn(state, broker);
+    if (!leads(replica)) return false;
+    const isLeader = replica.leaderEpoch === parts.controllerIn(state).leaderEpoch;
+    const requested = parts.toClients(state, isLeader ? toLeader : toStaleLeader);
+    if (requested !== null && requested.left !== NONE)
+      parts.toReplica(state, requested.left, producerGone);
+    return produce(parts, state, broker, requested);
+  };
+}
+
+function loseResponse(parts: Parts): Take {
+  const input = parts.clients.input({ kind: "lose-response" });
+  return (state) => parts.toClients(state, input) !== null;
+}
+
+function produce(
+  parts: Parts,
+  state: State,
+  broker: number,
+  requested: FromClients | null,
+): boolean {
+  return requested?.produce != null && parts.toReplica(state, broker, requested.produce) !== null;
+}
+
+// --- followers ------------------------------------------------------------------------------------
+
+/** Returns a function that sends a follower's fetch to its leader. */
+function sendFetch(parts: Parts, follower: number): (state: State) => FromReplica["fetched"] {
+  const nextFetch = parts.replicas.input({ kind: "next-fetch" });
+  return (state) => {
+    const leader = parts.replicaIn(state, follower).fetchesFrom;
+    if (leader === NONE) return null;
+    const request = parts.toReplica(state, follower, nextFetch)?.fetch as ToReplica;
+    return parts.toReplica(state, leader, request)?.fetched ?? null;
+  };
+}
+
+/** The follower copies or truncates with one fetch, and reports that with the next, whose response is lost. */
+function fetch(parts: Parts, follower: number): Take {
+  const send = sendFetch(parts, follower);
+  return (state) => {
+    const fetched = send(state);
+    if (fetched === null) return false;
+    parts.toReplica(state, follower, fetched.now);
+    send(state);
+    return true;
+  };
+}
+
+function delayResponse(parts: Parts, follower: number): Take {
+  const send = sendFetch(parts, follower);
+  return (state) => {
+    const fetched = send(state);
+    return fetched !== null && parts.toReplica(state, follower, fetched.later) !== null;
+  };
+}
+
+function lateResponse(parts: Parts, follower: number): Take {
+  const input = parts.replicas.input({ kind: "end-delay" });
+  return (state) =>
+    parts.replicaIn(state, follower).delayed !== null &&
+    parts.toReplica(state, follower, input) !== null;
+}
+
+function lateFetch(parts: Parts, follower: number, leader: number): Take {
+  const input = parts.replicas.input({ kind: "late-fetch", follower });
+  return (state) =>
+    parts.replicaIn(state, leader).lateFetches.length > 0 &&
+    parts.toReplica(state, leader, input) !== null;
+}
+
+function stall(parts: Parts): Take {
+  const input = parts.replicas.input({ kind: "stall" });
+  return (state) => {
+    for (const broker of parts.claim.replicas) parts.toReplica(state, broker, input);
+    return true;
+  };
+}
+
+// --- the controller and the brokers' processes ----------------------------------------------------
+
+function control(parts: Parts, input: ToController): Take {
+  return (state) => parts.announce(state, parts.toController(state, input));
+}
+
+/** The proposal and its response are one step. */
+function alterIsr(parts: Parts, broker: number): Take {
+  const nextProposal = parts.replicas.input({ kind: "next-proposal" });
+  return (state) => {
+    if (parts.replicaIn(state, broker).proposal === null) return false;
+    const proposal = parts.toReplica(state, broker, nextProposal)?.proposal as ToController;
+    const output = parts.toController(state, proposal);
+    if (output?.answer) parts.toReplica(state, broker, output.answer);
+    return parts.announce(state, output);
+  };
+}
+
+function isolate(parts: Parts, broker: number): Take {
+  return control(parts, parts.forController({ kind: "session-ended", broker }));
+}
+
+function reconnect(parts: Parts, broker: number): Take {
+  const begin = control(parts, parts.forController({ kind: "session-began", broker }));
+  return (state) => parts.replicaIn(state, broker).process === "up" && begin(state);
+}
+
+/** Ends a broker's process and its connections. The controller does not know yet. */
+function endProcess(parts: Parts, broker: number, how: Crash): Take {
+  const input = parts.replicas.input({ kind: "crash", how });
+  const toPeers = parts.replicas.input({ kind: "peer-crashed", broker });
+  const toClients = parts.clients.input({ kind: "broker-crashed", broker });
+  return (state) => {
+    if (parts.toReplica(state, broker, input) === null) return false;
+    for (const peer of parts.claim.replicas) {
+      if (parts.replicaIn(state, peer).delayed !== null) parts.toReplica(state, peer, toPeers);
+    }
+    parts.toClients(state, toClients);
+    return true;
+  };
+}
+
+function crash(parts: Parts, broker: number, how: Crash): Take {
+  const end = endProcess(parts, broker, how);
+  const isControlled = how === "stop" && parts.claim.broker["controlled.shutdown.enable"];
+  const kind = isControlled ? "shutdown" : "session-ended";
+  const notice = control(parts, parts.forController({ kind, broker }));
+  // A broker that had lost its session can crash, but cannot hand over.
+  return (state) => end(state) && (notice(state) || how !== "stop");
+}
+
+function fastRestart(parts: Parts, broker: number): Take {
+  const end = endProcess(parts, broker, "kill");
+  const start = parts.replicas.input({ kind: "start" });
+  const notice = control(parts, parts.forController({ kind: "restarted-within-session", broker }));
+  return (state) => end(state) && parts.toReplica(state, broker, start) !== null && notice(state);
+}
+
+/** Returns a function that registers a broker that has started. */
+function registration(parts: Parts, broker: number): (state: State, wasClean: boolean) => boolean {
+  const afterCrash = parts.forController({ kind: "registered", broker });
+  const afterShutdown = parts.forController({ kind: "registered-after-shutdown", broker });
+  const registered: ToReplica[] = [];
+  return (state, wasClean) => {
+    const output = parts.toController(state, wasClean ? afterShutdown : afterCrash);
+    const brokerEpoch = registrationOf(parts.controllerIn(state), broker).epoch;
+    registered[brokerEpoch] ??= parts.replicas.input({ kind: "registered", brokerEpoch });
+    parts.toReplica(state, broker, registered[brokerEpoch]);
+    return parts.announce(state, output);
+  };
+}
+
+function restart(parts: Parts, broker: number): Take {
+  const start = parts.replicas.input({ kind: "start" });
+  const registerAfter = registration(parts, broker);
+  return (state) => {
+    const { process } = parts.replicaIn(state, broker);
+    if (process !== "killed" && process !== "stopped") return false;
+    // A KRaft broker's shutdown ends only when every other broker has seen it.
+    const mayLinger = parts.claim.isKRaft && parts.controllerIn(state).delayed.length > 0;
+    if (process === "stopped" && mayLinger) return false;
+    parts.toReplica(state, broker, start);
+    return registerAfter(state, process === "stopped");
+  };
+}
+
+function register(parts: Parts, broker: number): Take {
+  const expire = isolate(parts, broker);
+  const registerAfter = registration(parts, broker);
+  return (state) =>
+    parts.controllerIn(state).restarted === broker && expire(state) && registerAfter(state, false);
+}

@@ -1,0 +1,196 @@
+/** The machines of the small partition, and the messages that pass between them. */
+
+import type { EpochEnd } from "../../../model/variants/custom/decisions.ts";
+import { getOrCreate } from "../../../util/maps.ts";
+import { Machine, type Numbered, Numbering } from "../machine.ts";
+import type { State } from "../search.ts";
+import type { Claim } from "./claim.ts";
+import { type ClientInput, ClientRules, type Clients, copyClients } from "./client-rules.ts";
+import type { Controller } from "./control-planes.ts";
+import { type ControllerInput, ControllerRules, copyController } from "./controller-rules.ts";
+import { NONE } from "./messages.ts";
+import { copyReplica, type Replica } from "./replica.ts";
+import { type ReplicaInput, ReplicaRules, type Sent } from "./replica-rules.ts";
+import { VariantTables } from "./variant-tables.ts";
+
+/** In a state, the controller comes first, then each replica at its broker ID, and the clients last. */
+export const CONTROLLER = 0;
+
+export type ToReplica = Numbered<ReplicaInput>;
+export type ToClients = Numbered<ClientInput>;
+/** An election that may look at the replicas' logs has their ends as a part of its input. */
+export type ToController = Numbered<{ input: ControllerInput; logEnds: readonly EpochEnd[] }>;
+
+/** What a replica sends, as the inputs of its receivers. */
+export interface FromReplica {
+  readonly report: ToClients | null;
+  readonly fetch: ToReplica | null;
+  /** The same response, for a follower that gets it now and for one that gets it later. */
+  readonly fetched: { readonly now: ToReplica; readonly later: ToReplica } | null;
+  readonly proposal: ToController | null;
+  readonly abandoned: { readonly leader: number; readonly input: ToReplica } | null;
+}
+
+export interface FromController {
+  readonly metadata: readonly (ToReplica | null)[];
+  readonly answer: ToReplica | null;
+}
+
+export interface FromClients {
+  readonly produce: ToReplica | null;
+  readonly left: number;
+}
+
+export class Parts {
+  readonly claim: Claim;
+  readonly tables: VariantTables;
+  readonly controllers: Machine<Controller, ToController["value"], FromController>;
+  readonly replicas: Machine<Replica, ReplicaInput, FromReplica>;
+  readonly clients: Machine<Clients, ClientInput, FromClients>;
+  /** The index of the clients in a state. */
+  readonly clientsIndex: number;
+  readonly #seesLogs: boolean;
+  #logEnds: readonly EpochEnd[] = [];
+  /** The number of each replica's log end, and the inputs that have been combined with some. */
+  readonly #ends = new Numbering<EpochEnd>();
+  readonly #endOfReplica: number[] = [];
+  readonly #withLogEnds = new Map<string, ToController>();
+
+  constructor(claim: Claim) {
+    this.claim = claim;
+    this.clientsIndex = claim.replicas.length + 1;
+    this.#seesLogs = claim.variant?.variant.electLeader !== undefined;
+    this.tables = new VariantTables(claim, (broker) => this.#logEnds[broker - 1] as EpochEnd);
+    const controllerRules = new ControllerRules(claim, this.tables.decisions);
+    const replicaRules = new ReplicaRules(claim, this.tables.decisions);
+    const clientRules = new ClientRules(claim);
+    this.controllers = new Machine({
+      copy: copyController,
+      react: (controller, { input, logEnds }) => {
+        this.#logEnds = logEnds;
+        const announced = controllerRules.react(controller, input);
+        if (announced === null) return null;
+        const { answer } = announced;
+        return {
+          metadata: announced.metadata.map(
+            (metadata) => metadata && this.replicas.input({ kind: "metadata", metadata }),
+          ),
+          answer: answer && this.replicas.input({ kind: "answer", ...answer }),
+        };
+      },
+    });
+    this.replicas = new Machine({
+      copy: copyReplica,
+      react: (replica, input) => {
+        const sent = replicaRules.react(replica, input);
+        return sent && this.#address(sent);
+      },
+    });
+    this.clients = new Machine({
+      copy: copyClients,
+      react: (clients, input) => {
+        const requested = clientRules.react(clients, input);
+        if (requested === null) return null;
+        const { batch, left } = requested;
+        return { produce: batch && this.replicas.input({ kind: "produce", batch }), left };
+      },
+    });
+  }
+
+  /** The number of remembered reactions, which take most of the memory that is not in states. */
+  get size(): number {
+    return this.controllers.size + this.replicas.size + this.clients.size;
+  }
+
+  controllerIn(state: State): Controller {
+    return this.controllers.states.at(state[CONTROLLER] as number);
+  }
+
+  replicaIn(state: State, broker: number): Replica {
+    return this.replicas.states.at(state[broker] as number);
+  }
+
+  clientsIn(state: State): Clients {
+    return this.clients.states.at(state[this.clientsIndex] as number);
+  }
+
+  forController(input: ControllerInput): ToController {
+    return this.controllers.input({ input, logEnds: [] });
+  }
+
+  /** Delivers an input, and then what the clients see of it. Returns null if it cannot happen. */
+  toReplica(state: State, broker: number, input: ToReplica): FromReplica | null {
+    const reaction = this.replicas.react(state[broker] as number, input);
+    if (reaction === null) return null;
+    state[broker] = reaction.next;
+    const { report } = reaction.output;
+    if (report !== null) this.toClients(state, report);
+    return reaction.output;
+  }
+
+  toClients(state: State, input: ToClients): FromClients | null {
+    const reaction = this.clients.react(state[this.clientsIndex] as number, input);
+    if (reaction === null) return null;
+    state[this.clientsIndex] = reaction.next;
+    return reaction.output;
+  }
+
+  /** The caller passes the result to `announce`. */
+  toController(state: State, input: ToController): FromController | null {
+    const whole = this.#seesLogs ? this.#addLogEnds(state, input) : input;
+    const reaction = this.controllers.react(state[CONTROLLER] as number, whole);
+    if (reaction === null) return null;
+    state[CONTROLLER] = reaction.next;
+    return reaction.output;
+  }
+
+  /** Delivers the controller's metadata. Returns false if there was no reaction. */
+  announce(state: State, output: FromController | null): boolean {
+    if (output === null) return false;
+    const { metadata } = output;
+    for (let broker = 1; broker <= metadata.length; broker++) {
+      const input = metadata[broker - 1];
+      const abandoned = input && this.toReplica(state, broker, input)?.abandoned;
+      if (abandoned) this.toReplica(state, abandoned.leader, abandoned.input);
+    }
+    return true;
+  }
+
+  #addLogEnds(state: State, { id, value }: ToController): ToController {
+    const ends = this.claim.replicas.map((broker) => this.#logEndOf(state[broker] as number));
+    return getOrCreate(this.#withLogEnds, `${id} ${ends}`, () =>
+      this.controllers.input({
+        input: value.input,
+        logEnds: ends.map((end) => this.#ends.at(end)),
+      }),
+    );
+  }
+
+  #logEndOf(replica: number): number {
+    const { entries } = this.replicas.states.at(replica);
+    const end = (): EpochEnd => ({
+      epoch: entries.at(-1)?.leaderEpoch ?? NONE,
+      endOffset: entries.length,
+    });
+    while (this.#endOfReplica.length <= replica) this.#endOfReplica.push(NONE);
+    if (this.#endOfReplica[replica] === NONE) this.#endOfReplica[replica] = this.#ends.of(end()).id;
+    return this.#endOfReplica[replica] as number;
+  }
+
+  #address({ report, fetch, fetched, proposal, abandoned }: Sent): FromReplica {
+    const { replicas, clients } = this;
+    return {
+      report: report && clients.input({ kind: "report", report }),
+      fetch: fetch && replicas.input({ kind: "fetch", request: fetch }),
+      fetched: fetched && {
+        now: replicas.input({ kind: "fetched", response: fetched.response }),
+        later: replicas.input({ kind: "delay", ...fetched }),
+      },
+      proposal: proposal && this.forController({ kind: "alter", proposal }),
+      abandoned: abandoned && {
+        leader: abandoned.leader,
+        input: replicas.input({ kind: "fetch-abandoned", request: abandoned.request }),
+      },
+    };
+  }
+}

@@ -1,0 +1,91 @@
+/**
+ * Recognizes the states that cannot lead to harm without another fault. They are nearly all of those that
+ * follow a search's last fault, and the search skips them.
+ *
+ * Such a state has a current leader that stays, and so never truncates. Its stale leaders can commit nothing,
+ * and no outcome of the remaining writes does harm.
+ */
+import { Numbering } from "../machine.ts";
+import type { State } from "../search.ts";
+import { NONE } from "./messages.ts";
+import type { Parts } from "./parts.ts";
+import { type Outline, RemainingWrites } from "./remaining-writes.ts";
+import { type Leader, leads } from "./replica.ts";
+import { StaleLeaders } from "./stale-leaders.ts";
+
+/** No search has this many outlines, so the numbers of three make one key. */
+const OUTLINES = 100_000;
+
+export class SettledStates {
+  readonly #parts: Parts;
+  readonly #writes: RemainingWrites;
+  readonly #staleLeaders: StaleLeaders;
+  readonly #outlines = new Numbering<Outline>();
+  /** By twice the number of a leader's state, plus one if it is stale. */
+  readonly #outlineOf: number[] = [];
+  readonly #leadersOf = new Map<number, number>();
+
+  constructor(parts: Parts) {
+    this.#parts = parts;
+    this.#writes = new RemainingWrites(parts);
+    this.#staleLeaders = new StaleLeaders(parts);
+  }
+
+  /** `leader` leads in the controller's current epoch. */
+  isSettled(state: State, leader: number): boolean {
+    const parts = this.#parts;
+    const { queues } = parts.controllerIn(state);
+    let key = this.#outline(state[leader] as number, false) + 1;
+    for (let broker = 1; broker <= queues.length; broker++) {
+      if (broker === leader) continue;
+      for (const queued of queues[broker - 1] ?? []) {
+        const mayLead = queued.leader === broker || leads(parts.replicaIn(state, queued.leader));
+        if (queued.leader !== leader && mayLead) return false;
+      }
+      if (!leads(parts.replicaIn(state, broker))) continue;
+      if (this.#staleLeaders.mayCommit(this.#factionOf(state, broker))) return false;
+      key = key * OUTLINES + this.#outline(state[broker] as number, true) + 1;
+    }
+    const leaders = this.#leadersOf.get(key) ?? this.#numberLeaders(key);
+    return !this.#writes.mayHarm(leaders, state[parts.clientsIndex] as number);
+  }
+
+  #factionOf(state: State, leader: number): number[] {
+    const faction = [state[leader] as number];
+    for (const broker of this.#parts.claim.replicas) {
+      if (this.#parts.replicaIn(state, broker).fetchesFrom === leader)
+        faction.push(state[broker] as number);
+    }
+    return faction;
+  }
+
+  #outline(replica: number, isStale: boolean): number {
+    const index = 2 * replica + Number(isStale);
+    while (this.#outlineOf.length <= index) this.#outlineOf.push(NONE);
+    if (this.#outlineOf[index] === NONE) {
+      const { id, entries, restoredAt, leadership } = this.#parts.replicas.states.at(
+        replica,
+      ) as Leader;
+      this.#outlineOf[index] = this.#outlines.of({
+        broker: id,
+        entries: entries.map(({ batch }) => ({ batch, leaderEpoch: NONE })),
+        restoredAt,
+        waiting: leadership.waiting,
+        commitLimit: isStale ? this.#staleLeaders.visibleEnd(replica) : NONE,
+      }).id;
+      if (this.#outlines.size >= OUTLINES)
+        throw new RangeError("a search has too many kinds of log");
+    }
+    return this.#outlineOf[index] as number;
+  }
+
+  #numberLeaders(key: number): number {
+    const leaders: Outline[] = [];
+    for (let rest = key; rest > 0; rest = Math.floor(rest / OUTLINES)) {
+      leaders.unshift(this.#outlines.at((rest % OUTLINES) - 1));
+    }
+    const { id } = this.#writes.leaders.of(leaders);
+    this.#leadersOf.set(key, id);
+    return id;
+  }
+}

@@ -1,0 +1,91 @@
+/** An untimed partition with up to three replicas, which decides as the model and a user's variant do. */
+import { checkpointWait, formatStep, type Step } from "../../../scenario/steps/steps.ts";
+import type { Move, State, System } from "../search.ts";
+import type { Claim } from "./claim.ts";
+import { type Harm, harmIn, newClients } from "./client-rules.ts";
+import { stateOf } from "./control-planes.ts";
+import { newController } from "./controller-rules.ts";
+import { NONE } from "./messages.ts";
+import { movesOf } from "./moves.ts";
+import { Parts } from "./parts.ts";
+import { leads, newReplica } from "./replica.ts";
+import { SettledStates } from "./settled-states.ts";
+
+/** Followers fetch this often in the setup. The third fetch tells them the high watermark. */
+const SETUP_ROUNDS = 2;
+
+export class SmallPartition implements System<Step, Harm> {
+  readonly parts: Parts;
+  readonly moves: readonly Move<Step>[];
+  /** The first broker leads, and every replica has had the chance to copy the first record. */
+  readonly initial: State;
+  /** False if even the first record is not acknowledged, so that there is nothing to lose. */
+  readonly acknowledges: boolean;
+  readonly #byName: ReadonlyMap<string, Move<Step>>;
+  readonly #settled: SettledStates;
+
+  constructor(claim: Claim) {
+    this.parts = new Parts(claim);
+    this.moves = movesOf(this.parts);
+    this.#byName = new Map(this.moves.map((move) => [formatStep(move.step), move]));
+    this.#settled = new SettledStates(this.parts);
+    this.initial = this.#setUp();
+    const { waiting = [] } = this.parts.replicaIn(this.initial, 1).leadership ?? {};
+    this.acknowledges =
+      this.parts.clientsIn(this.initial).promised.length > 0 && waiting.length === 0;
+  }
+
+  /** Takes a step in place. Returns false if it is not possible, and then leaves the state as it was. */
+  take(state: State, step: Step): boolean {
+    const next = state.slice();
+    if (this.#byName.get(formatStep(step))?.take(next) !== true) return false;
+    state.set(next);
+    return true;
+  }
+
+  /** The broker that leads in the controller's current epoch and knows it, or NONE. */
+  currentLeader(state: State): number {
+    const { leader, leaderEpoch } = this.parts.controllerIn(state);
+    if (leader === NONE) return NONE;
+    const replica = this.parts.replicaIn(state, leader);
+    return replica.leaderEpoch === leaderEpoch && leads(replica) ? leader : NONE;
+  }
+
+  harmOf(state: State): Harm | null {
+    const clients = this.parts.clientsIn(state);
+    const leader = this.currentLeader(state);
+    if (leader === NONE) return clients.isContradicted ? "loss" : null;
+    return harmIn(clients, this.parts.replicaIn(state, leader).entries);
+  }
+
+  isSettled(state: State): boolean {
+    const leader = this.currentLeader(state);
+    return leader !== NONE && this.#settled.isSettled(state, leader);
+  }
+
+  #setUp(): State {
+    const { parts } = this;
+    const { replicas, broker: config } = parts.claim;
+    const controller = newController(parts.claim);
+    const state = Uint32Array.of(
+      parts.controllers.states.of(controller).id,
+      ...replicas.map((id) => parts.replicas.states.of(newReplica(id)).id),
+      parts.clients.states.of(newClients()).id,
+    );
+    const metadata = { states: [stateOf(controller)], brokers: controller.brokers };
+    const input = parts.replicas.input({ kind: "metadata", metadata });
+    const fetchAll = (): void => {
+      for (const id of replicas) this.take(state, { kind: "fetch", brokers: [id] });
+    };
+    for (const id of replicas) parts.toReplica(state, id, input);
+    fetchAll();
+    this.take(state, { kind: "write", brokers: [1] });
+    for (let round = 0; round < SETUP_ROUNDS; round++) fetchAll();
+    if (checkpointWait(config) === null) return state;
+    for (const id of replicas) {
+      const replica = parts.replicaIn(state, id);
+      state[id] = parts.replicas.states.of({ ...replica, checkpoint: replica.highWatermark }).id;
+    }
+    return state;
+  }
+}

@@ -1,0 +1,109 @@
+/**
+ * Decides whether a stale leader can still acknowledge or expose another offset without a further fault.
+ *
+ * The controller rejects its proposals, so that depends only on the leader and on the replicas that still
+ * follow it. This searches those alone, with writes that any log accepts.
+ */
+import { ErrorCode } from "../../../protocol/errors.ts";
+import { RECORDS } from "./client-rules.ts";
+import { NONE } from "./messages.ts";
+import type { FromReplica, Parts, ToReplica } from "./parts.ts";
+
+/** The numbers of the states of a stale leader and of its followers. */
+export type Faction = readonly number[];
+
+export class StaleLeaders {
+  readonly #parts: Parts;
+  readonly #answers = new Map<number | string, boolean>();
+  /** The inputs that reach the leader without a follower. */
+  readonly #own: readonly ToReplica[];
+  readonly #write: ToReplica;
+  readonly #probe: ToReplica;
+  readonly #nextFetch: ToReplica;
+  readonly #endDelay: ToReplica;
+
+  constructor(parts: Parts) {
+    const { replicas, claim } = parts;
+    const state = { leader: NONE, leaderEpoch: NONE, partitionEpoch: NONE, isr: [] };
+    const batch = { record: RECORDS, producerId: NONE, producerEpoch: NONE, sequence: NONE };
+    this.#parts = parts;
+    this.#own = [
+      replicas.input({ kind: "answer", errorCode: ErrorCode.FENCED_LEADER_EPOCH, state }),
+      ...claim.replicas.map((follower) => replicas.input({ kind: "late-fetch", follower })),
+    ];
+    this.#write = replicas.input({ kind: "produce", batch });
+    this.#probe = replicas.input({ kind: "retry-all" });
+    this.#nextFetch = replicas.input({ kind: "next-fetch" });
+    this.#endDelay = replicas.input({ kind: "end-delay" });
+  }
+
+  /** The number of records that a consumer can read from a leader. */
+  visibleEnd(leader: number): number {
+    const report = this.#parts.replicas.react(leader, this.#probe)?.output.report?.value;
+    return report?.kind === "report" ? report.report.visible.length : 0;
+  }
+
+  mayCommit(start: Faction): boolean {
+    return this.#answers.get(keyOf(start)) ?? this.#decide(start);
+  }
+
+  #decide(start: Faction): boolean {
+    const limit = this.visibleEnd(start[0] as number);
+    const reached = new Map([[keyOf(start), start]]);
+    let mayCommit = false;
+    const react = (
+      state: number,
+      input: ToReplica,
+    ): { next: number; output: FromReplica } | null => {
+      const reaction = this.#parts.replicas.react(state, input);
+      mayCommit ||= exceeds(reaction?.output, limit);
+      return reaction;
+    };
+    for (const [key, faction] of reached) {
+      const known = this.#answers.get(key);
+      if (known === undefined) {
+        for (const next of this.#successors(faction, react)) reached.set(keyOf(next), next);
+      }
+      if (known || mayCommit) {
+        this.#answers.set(keyOf(start), true);
+        return true;
+      }
+    }
+    for (const key of reached.keys()) this.#answers.set(key, false);
+    return false;
+  }
+
+  /** A fetch may also be the last one of a follower that moves on, and then has no response. */
+  *#successors(faction: Faction, react: Parts["replicas"]["react"]): Generator<Faction> {
+    const leader = faction[0] as number;
+    react(leader, this.#probe);
+    const hasRoom = this.#parts.replicas.states.at(leader).entries.length < RECORDS;
+    for (const input of hasRoom ? [this.#write, ...this.#own] : this.#own) {
+      const reaction = react(leader, input);
+      if (reaction !== null) yield faction.with(0, reaction.next);
+    }
+    for (let index = 1; index < faction.length; index++) {
+      const follower = faction[index] as number;
+      const late = react(follower, this.#endDelay);
+      if (late !== null) yield faction.with(index, late.next);
+      const sent = react(follower, this.#nextFetch);
+      const served = sent?.output.fetch ? react(leader, sent.output.fetch) : null;
+      if (sent === null || !served?.output.fetched) continue;
+      const reported = faction.with(0, served.next);
+      yield reported.with(index, sent.next);
+      yield reported.with(index, react(sent.next, served.output.fetched.now)?.next ?? sent.next);
+    }
+  }
+}
+
+function keyOf(faction: Faction): number | string {
+  return faction.length === 1 ? (faction[0] as number) : faction.join();
+}
+
+/** True if clients see a new offset, or fewer than before. Either needs the whole search. */
+function exceeds(output: FromReplica | undefined, limit: number): boolean {
+  const input = output?.report?.value;
+  if (input?.kind !== "report") return false;
+  const { visible, responses } = input.report;
+  return visible.length !== limit || responses.some(({ offset }) => offset >= limit);
+}

@@ -1,0 +1,141 @@
+/** Turns a user's scenario into questions about one partition, and says what of it they leave out. */
+import { brokerConfigOf, rackOf } from "../../cluster/backend.ts";
+import type { ProducerConfig } from "../../model/clients/config.ts";
+import { resolveProducerConfig } from "../../model/clients/producer/producer-config.ts";
+import { type BrokerConfig, TOPIC_KEYS, topicConfig } from "../../model/kafka/config.ts";
+import { releaseOfScenario } from "../../scenario/cluster/kafka-release.ts";
+import { TIMEOUTS } from "../../scenario/cluster/timeouts.ts";
+import { stringify } from "../../scenario/facts.ts";
+import type { ResolvedScenario, Scenario } from "../../scenario/scenario.ts";
+import { MAX_REPLICAS } from "../../scenario/steps/steps.ts";
+import type { LocatedVariant } from "../../trial/variant/variant.ts";
+import { distinctBy } from "../../util/group-by.ts";
+import { UsageError } from "../../util/usage-error.ts";
+import type { Claim } from "./partition/claim.ts";
+
+type Settings = { readonly [key: string]: unknown };
+
+/** One topic of a scenario, with one kind of producer that writes to it. */
+export interface Question {
+  readonly scenario: Scenario;
+  readonly topic: Scenario["topics"][number];
+  /** The producer's settings, as the user wrote them. */
+  readonly producerSettings: Settings;
+  readonly claim: Claim;
+}
+
+/** The settings that the small partition reads. It also reads every `feature.*` setting. */
+export const SEARCHED = {
+  topic: ["min.insync.replicas", "unclean.leader.election.enable", "flush.messages"],
+  broker: [
+    "eligible.leader.replicas.enable",
+    "controlled.shutdown.enable",
+    "replica.fetch.wait.max.ms",
+    "replica.fetch.min.bytes",
+  ],
+  producer: ["acks", "enable.idempotence", "retries", "max.in.flight.requests.per.connection"],
+} as const;
+
+const SEARCHED_KEYS: readonly string[] = [
+  ...Object.values(SEARCHED).flat(),
+  ...SEARCHED.topic.map((key) => TOPIC_KEYS[key]),
+];
+
+export function isSearchedSetting(key: string): boolean {
+  return SEARCHED_KEYS.includes(key) || key.startsWith("feature.");
+}
+
+/** Topics and producers that the search cannot tell apart share a question. Throws UsageError. */
+export function questionsOf(
+  resolved: ResolvedScenario,
+  variant: LocatedVariant | null,
+): Question[] {
+  const { scenario } = resolved;
+  rejectUnsupported(resolved);
+  const questions = scenario.topics.flatMap((topic) => {
+    const writers = scenario.producers.filter(({ topics }) => topics?.includes(topic.name) ?? true);
+    const settings = writers.length === 0 ? [{}] : writers.map(({ config }) => config);
+    return settings.map((own) => questionOf(scenario, topic, own, variant));
+  });
+  // A variant can read the topic's name.
+  return distinctBy(questions, ({ claim }) =>
+    JSON.stringify([searchedSettings(claim), variant && claim.topic]),
+  );
+}
+
+export function questionOf(
+  scenario: Scenario,
+  topic: Question["topic"],
+  producerSettings: Settings,
+  variant: LocatedVariant | null,
+): Question {
+  const count = topic.replicas?.[0]?.length ?? topic.replicationFactor;
+  if (count > MAX_REPLICAS) {
+    throw new UsageError(
+      `the topic ${topic.name} has ${count} replicas, and the search takes at most ${MAX_REPLICAS}. Add --set replicationFactor=${MAX_REPLICAS}, or use a property`,
+    );
+  }
+  const replicas = Array.from({ length: count }, (_, index) => index + 1);
+  const broker = brokerConfigOf(scenario);
+  const claim: Claim = {
+    isKRaft: (scenario.cluster.controllers ?? 0) > 0,
+    topic: topic.name,
+    replicas,
+    racks: replicas.map((id) => rackOf(scenario, id - 1)),
+    broker,
+    topicConfig: topicConfig(broker, stringify(topic.config)),
+    producer: resolveProducerConfig({
+      ...TIMEOUTS[scenario.timeouts].producer,
+      ...(producerSettings as Partial<ProducerConfig>),
+      "transactional.id": "",
+    }),
+    variant,
+  };
+  return { scenario, topic, producerSettings, claim };
+}
+
+/** The values that decide the answer, apart from the brokers' settings that all questions share. */
+export function searchedSettings({ replicas, topicConfig, producer }: Claim): Settings {
+  return {
+    replicationFactor: replicas.length,
+    ...Object.fromEntries(SEARCHED.topic.map((key) => [key, topicConfig[key]])),
+    ...Object.fromEntries(SEARCHED.producer.map((key) => [key, producer[key]])),
+  };
+}
+
+export function releaseOf({ scenario }: Question): string {
+  return releaseOfScenario(scenario).name;
+}
+
+function rejectUnsupported({ scenario, drawn }: ResolvedScenario): void {
+  if (scenario.topics.length === 0) {
+    throw new UsageError(
+      `the scenario ${scenario.name} has no topic, so it has no partition to search`,
+    );
+  }
+  const config: BrokerConfig = brokerConfigOf(scenario);
+  const isCurrent =
+    config["feature.truncation"] === "epoch" &&
+    config["feature.truncationOnFetch"] &&
+    config["feature.alterPartition"];
+  if (!isCurrent) {
+    throw new UsageError(
+      "the search needs the replication protocol of Kafka 2.7 or later. Use a property",
+    );
+  }
+  const fields = [
+    "focus",
+    "cell",
+    "kafka",
+    "mode",
+    "replicationFactor",
+    "controllers",
+    ...SEARCHED_KEYS,
+  ];
+  const random = drawn.find(({ path }) => fields.some((field) => path.includes(field)));
+  if (random !== undefined) {
+    throw new UsageError(
+      `the scenario ${scenario.name} chooses ${random.path} at random, and a search needs one cluster. Give it a value, for example with --set`,
+    );
+  }
+}

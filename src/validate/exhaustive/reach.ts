@@ -1,0 +1,141 @@
+/** What an answer does not cover: parts of Kafka, known bugs, and what the user gave that is not varied. */
+import { knownBug } from "../../checks/bugs/catalog.ts";
+import { brokerDefaultsOf, releaseOfScenario } from "../../scenario/cluster/kafka-release.ts";
+import type { ResolvedScenario, Scenario } from "../../scenario/scenario.ts";
+import { isOlder } from "../../util/versions.ts";
+import type { Claim } from "./partition/claim.ts";
+import type { UnvariedInput, VariantTables } from "./partition/variant-tables.ts";
+import { isSearchedSetting, type Question, releaseOf } from "./question.ts";
+
+export const LEFT_OUT: readonly string[] = [
+  "faults of the controller and its quorum",
+  "reassignments, retention, compaction and transactions",
+  "a producer's first batch, and sends that expire",
+  "losing only a part of the unflushed log, or losing data within a session",
+  "a delayed response to an ISR proposal",
+  "consumers that read from followers",
+];
+
+interface ReplicationBug {
+  readonly name: string;
+  readonly needs: string;
+  applies(claim: Claim, release: string): boolean;
+}
+
+/** The known bugs that need only one partition, its producer and these kinds of fault. */
+const BUGS: readonly ReplicationBug[] = [
+  {
+    name: "missed-deposition",
+    needs: "four faults or more",
+    applies: ({ broker, replicas }) =>
+      replicas.length > 2 && !broker["feature.missedElectionsCount"],
+  },
+  {
+    name: "proposal-forgotten",
+    needs: "five faults",
+    applies: ({ isKRaft, broker, replicas }) =>
+      isKRaft && replicas.length > 2 && !broker["feature.knownStateIsNoNews"],
+  },
+  {
+    name: "follower-without-broker-epoch",
+    needs: "a loss of data just after a restart",
+    applies: ({ isKRaft, replicas }, release) =>
+      isKRaft && replicas.length > 1 && !isOlder(release, "3.5"),
+  },
+  {
+    name: "producer-state-lost",
+    needs: "two lost responses and a leader that has restarted",
+    applies: ({ producer }) => producer["enable.idempotence"],
+  },
+];
+
+/** `found` has the causes of the counterexamples. */
+export function knownBugsBeyond(question: Question, found: readonly (string | null)[]): string[] {
+  const release = releaseOf(question);
+  return BUGS.filter(
+    ({ name, applies }) => applies(question.claim, release) && !found.includes(name),
+  ).map(({ name, needs }) => `${knownBug(name).name} (${needs})`);
+}
+
+const UNVARIED_INPUTS: { readonly [Input in UnvariedInput]: (claim: Claim) => string } = {
+  rack: racksOf,
+  racks: racksOf,
+  lagMs: () =>
+    "lagMs, which is only 0, 1.5 times maxLagMs or infinite, and is checked for leaveIsr only in a stall",
+  topic: ({ topic }) => `the topic, which is always ${topic}`,
+  partition: () => "the partition, which is always 0",
+  isReadCommitted: () => "isReadCommitted, which is always false",
+};
+
+function racksOf({ racks }: Claim): string {
+  if (racks.every((rack) => rack === null))
+    return "racks, and no broker has one. Set cluster.racks";
+  return `racks, which are always ${racks.join(", ")}`;
+}
+
+export function variantWarnings(
+  claim: Claim,
+  { inputsRead, assumptions, replaced }: VariantTables,
+): string[] {
+  const inputs = new Set([...inputsRead].map((input) => UNVARIED_INPUTS[input](claim)));
+  const idle = replaced.filter(({ differed }) => differed === 0).map(({ decision }) => decision);
+  const isPartlyIdle = idle.length > 0 && idle.length < replaced.length;
+  return [
+    ...[...inputs].map((text) => `your variant reads ${text}`),
+    ...[...assumptions].map((text) => `your variant assumes that ${text}`),
+    ...(isPartlyIdle ? [`your ${idle.join(", ")} never decided differently from Kafka`] : []),
+  ];
+}
+
+/** The parts of a scenario that describe one run, whereas a search tries its own. */
+const REPLACED_FIELDS = [
+  "faults",
+  "nemesis",
+  "admin",
+  "steps",
+  "transfers",
+  "streams",
+  "apps",
+] as const;
+
+export function scenarioWarnings({ scenario, topic, producerSettings }: Question): string[] {
+  const { cluster } = scenario;
+  const ofRelease = brokerDefaultsOf({ release: releaseOfScenario(scenario), from: null });
+  const ofBrokers = Object.entries(cluster.config).filter(
+    ([key, value]) => Reflect.get(ofRelease, key) !== value,
+  );
+  const unused = [
+    ...ofBrokers.map(([key]) => key),
+    ...Object.keys(topic.config),
+    ...Object.keys(producerSettings),
+  ].filter((key) => !isSearchedSetting(key) && Reflect.get(ofRelease, key) === undefined);
+  const replaced = REPLACED_FIELDS.filter((field) => isPresent(scenario[field]));
+  const perBroker = new Set(Object.values(cluster.brokerConfig).flatMap((own) => Object.keys(own)));
+  return [
+    unused.length > 0 &&
+      `not varied, and used only to confirm a counterexample: ${[...new Set(unused)].join(", ")}`,
+    perBroker.size > 0 &&
+      `the settings of single brokers are not used: ${[...perBroker].join(", ")}`,
+    replaced.length > 0 &&
+      `the search takes its own steps, and not the scenario's ${replaced.join(", ")}`,
+    cluster.combined === true && "the controllers run apart from the brokers, and never fail",
+  ].filter((warning) => warning !== false);
+}
+
+/** The ways in which the searched system may not be the user's. */
+export function scenarioDoubts({ scenario, notes = [] }: ResolvedScenario): string[] {
+  const perBroker = Object.values(scenario.cluster.brokerConfig).flatMap((own) => Object.keys(own));
+  const differing = [...new Set(perBroker.filter(isSearchedSetting))];
+  const unknown = notes.filter(({ unknown }) => unknown !== undefined).map(({ name }) => name);
+  return [
+    differing.length > 0 &&
+      `the brokers differ in ${differing.join(", ")}, and the search gives them one value`,
+    unknown.length > 0 && `the value of ${[...new Set(unknown)].join(", ")} is unknown`,
+    scenario.clients !== undefined &&
+      "the search has only the model's producer, and not a real client library",
+  ].filter((doubt) => doubt !== false);
+}
+
+function isPresent(value: Scenario[(typeof REPLACED_FIELDS)[number]]): boolean {
+  return Array.isArray(value) ? value.length > 0 : value !== undefined;
+}

@@ -1,0 +1,75 @@
+/** The searches behind the three rows of an answer. */
+import type { Step } from "../../scenario/steps/steps.ts";
+import { getOrCreate } from "../../util/maps.ts";
+import { DAMAGES, type Damage } from "./answer.ts";
+import type { Claim } from "./partition/claim.ts";
+import type { Harm } from "./partition/client-rules.ts";
+import { destroysData, type Reason, reasonOf } from "./partition/reasons.ts";
+import { SmallPartition } from "./partition/small-partition.ts";
+import { type Harmful, type Progress, Search } from "./search.ts";
+
+export type RowEvent = Progress | Harmful<Step, Harm>;
+
+/** A row with damage skips the paths without it, which the first row has covered. */
+export function searchOf(
+  partition: SmallPartition,
+  damage: Damage,
+  faults: number,
+): Search<Step, Harm> {
+  return new Search(partition, {
+    faults,
+    allows: ({ step }) => !destroysData(step) || step.kind === damage,
+    requires: ({ step }) => damage === "none" || step.kind === damage,
+  });
+}
+
+/** The reasons for which Kafka itself has harm. It is searched only as far as a question needs. */
+export class KafkaReasons {
+  readonly partition: SmallPartition;
+  /** By damage: the fewest faults for each reason so far, and the rest of each bound's search. */
+  readonly #found = new Map(DAMAGES.map((damage) => [damage, new Map<Reason, number>()]));
+  readonly #searches = new Map<string, Iterator<RowEvent>>();
+
+  constructor(claim: Claim) {
+    this.partition = new SmallPartition({ ...claim, variant: null });
+  }
+
+  /** True if Kafka has harm for this reason, with no more faults. `steps` have it on the variant. */
+  *includes(
+    reason: Reason,
+    steps: readonly Step[],
+    damage: Damage,
+    faults: number,
+  ): Generator<Progress, boolean> {
+    const rows = [...new Set([damage, "none" as const])];
+    const isKnown = (): boolean =>
+      rows.some((row) => (this.#found.get(row)?.get(reason) ?? Number.POSITIVE_INFINITY) <= faults);
+    if (!isKnown() && reasonOf(this.partition, steps) === reason)
+      this.#note(damage, reason, faults);
+    for (let bound = 0; bound <= faults; bound++) {
+      for (const row of rows) yield* this.#continue(row, bound, isKnown);
+    }
+    return isKnown();
+  }
+
+  *#continue(damage: Damage, faults: number, isDone: () => boolean): Generator<Progress, void> {
+    const key = `${damage} ${faults}`;
+    while (!isDone()) {
+      const search = getOrCreate(this.#searches, key, () =>
+        searchOf(this.partition, damage, faults).run(),
+      );
+      const { done, value } = search.next();
+      if (done) return;
+      if (value.kind === "progress") yield value;
+      else {
+        const steps = value.path.map(({ step }) => step);
+        this.#note(damage, reasonOf(this.partition, steps) as Reason, faults);
+      }
+    }
+  }
+
+  #note(damage: Damage, reason: Reason, faults: number): void {
+    const found = this.#found.get(damage) as Map<Reason, number>;
+    found.set(reason, Math.min(faults, found.get(reason) ?? faults));
+  }
+}

@@ -1,0 +1,133 @@
+/** Runs steps on the full model, as an ordinary trial, and notes the partition's state after each. */
+import { ClusterHistory } from "../../cluster/driver/cluster-history.ts";
+import { type ResolvedScenario, resolveScenario } from "../../scenario/scenario.ts";
+import { formatStep, STEP_PRODUCERS, type Step } from "../../scenario/steps/steps.ts";
+import type { Trial } from "../../trial/trial.ts";
+import type { Question } from "./question.ts";
+
+type Settings = { readonly [key: string]: unknown };
+
+export interface ReplicaPicture {
+  /** A broker that is shutting down counts as down. */
+  readonly isUp: boolean;
+  /** Null unless the broker believes that it leads. */
+  readonly leadership: { readonly leaderEpoch: number; readonly isr: readonly number[] } | null;
+  readonly highWatermark: number;
+  /** The names of its records, from `a` on. */
+  readonly log: readonly string[];
+}
+
+/** A partition's state after a step. */
+export interface Picture {
+  /** The controller's leader, or -1. */
+  readonly leader: number;
+  readonly leaderEpoch: number;
+  readonly isr: readonly number[];
+  readonly replicas: readonly ReplicaPicture[];
+}
+
+/** The settings of a trial, where they are not the user's. */
+export interface OtherSettings {
+  readonly broker: Settings;
+  readonly zookeeper: Settings;
+  readonly topic: Settings;
+  readonly producer: Settings;
+}
+
+/** The user's settings, on a cluster that has the question's partition and one further broker. */
+export function stepScenario(
+  question: Question,
+  steps: readonly Step[],
+  other?: OtherSettings,
+): ResolvedScenario {
+  const { scenario, topic, producerSettings, claim } = question;
+  const { kafka, timeouts, scaleTcp, scaleReconnects, cluster } = scenario;
+  const value = {
+    name: "counterexample",
+    description: "The steps that trial explore has found.",
+    kafka,
+    timeouts,
+    scaleTcp,
+    scaleReconnects,
+    duration: "1s",
+    cluster: {
+      ...(claim.isKRaft ? { controllers: 1 } : { zookeeper: 1 }),
+      brokers: claim.replicas.length + 1,
+      racks: cluster.racks,
+      config: other?.broker ?? cluster.config,
+      zookeeperConfig: other?.zookeeper ?? cluster.zookeeperConfig,
+    },
+    topics: [
+      { name: topic.name, replicas: [claim.replicas], config: other?.topic ?? topic.config },
+    ],
+    producers: [
+      { count: STEP_PRODUCERS.length, sends: [], config: other?.producer ?? producerSettings },
+    ],
+    steps: steps.map(formatStep),
+  };
+  // This drops the fields that the user's scenario lacks.
+  const file = {
+    file: "counterexample",
+    value: JSON.parse(JSON.stringify(value)),
+    lineOf: () => null,
+  };
+  return resolveScenario(file, "1");
+}
+
+export function nameOfRecord(record: number): string {
+  return String.fromCharCode("a".charCodeAt(0) + record);
+}
+
+/** The first producer numbers its records from 0. Each other producer writes one, from the third record on. */
+export function nameOfValue(value: string): string {
+  const [producer = "", , number] = value.split(":");
+  const index = (STEP_PRODUCERS as readonly string[]).indexOf(producer);
+  return nameOfRecord(index === 0 ? Number(number) : index + 1);
+}
+
+/** Call it before the trial starts. `onStep` gets the index -1 after the setup. */
+export function watchSteps(trial: Trial, onStep: (index: number, picture: Picture) => void): void {
+  const { world, view, scenario, injector } = trial;
+  const history = new ClusterHistory(world, view);
+  const { name: topic = "", replicas: [brokers = []] = [] } = scenario.topics[0] ?? {};
+  const pictureOf = (broker: number): ReplicaPicture => {
+    const id = { topic, partition: 0, broker };
+    const { role, leaderEpoch, isr, highWatermark } = history.replica(id);
+    return {
+      isUp: !injector.inForce.some(({ targets }) => targets.includes(`b${broker}`)),
+      leadership: role === "leader" ? { leaderEpoch, isr } : null,
+      highWatermark,
+      log: history.records(id).map(({ value }) => nameOfValue(String(value))),
+    };
+  };
+  world.observers.onStep("StepTaken", ({ index }) => {
+    const { leader = -1, leaderEpoch = -1, isr = [] } = view.partition(topic, 0).state ?? {};
+    onStep(index, { leader, leaderEpoch, isr, replicas: brokers.map(pictureOf) });
+  });
+}
+
+/** What clients have been told about a record. */
+export interface Promised {
+  readonly record: string;
+  /** Null if the producer did not wait for a response. */
+  readonly offset: number | null;
+  readonly how: "acknowledged" | "read" | "sent";
+}
+
+/** In the order in which they were made, without those of the final reads. */
+export function promisesIn({ recorder }: Pick<Trial, "recorder">): Promised[] {
+  const completed = recorder.ops.list().filter(({ type, final }) => type === "ok" && !final);
+  return completed.flatMap(({ value: microOps }) =>
+    microOps.flatMap((op): Promised[] => {
+      if (op.f === "poll") {
+        return op.records.map(({ value, offset }) => ({
+          record: nameOfValue(value),
+          offset,
+          how: "read",
+        }));
+      }
+      const how = op.offset === null ? "sent" : "acknowledged";
+      return [{ record: nameOfValue(op.value), offset: op.offset, how }];
+    }),
+  );
+}
