@@ -60,6 +60,8 @@ export interface Connection<M> {
 /** The operating system's view of one side of a connection, on which crashes and faults act. */
 export interface ConnectionEnd {
   readonly peerNode: number;
+  /** True on the side that has connected. */
+  readonly isOpener: boolean;
   close(): void;
   /** Drops this side without notifying the peer, as on power loss. */
   vanish(): void;

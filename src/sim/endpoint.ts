@@ -122,6 +122,10 @@ export class Endpoint
     return endpoint;
   }
 
+  get isOpener(): boolean {
+    return this.#opener;
+  }
+
   get open(): boolean {
     return this.#state !== "closed";
   }

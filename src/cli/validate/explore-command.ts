@@ -8,7 +8,7 @@ import { isVariantPath } from "../../trial/variant/names.ts";
 import { compact, plural, wall } from "../../ui/report/terminal/text.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import { type Answer, DAMAGES, type Damage } from "../../validate/exhaustive/answer.ts";
-import { ROW_LABELS } from "../../validate/exhaustive/answer-text.ts";
+import { mainCounterexample, ROW_LABELS } from "../../validate/exhaustive/answer-text.ts";
 import { BUDGET_ENDED, Exploration, MOST_FAULTS } from "../../validate/exhaustive/exploration.ts";
 import type { ExplorerProgress } from "../../validate/exhaustive/explorer.ts";
 import { ExitCode } from "../exit-code.ts";
@@ -94,6 +94,9 @@ async function searchPartition(
   const wasInterrupted = await runWithProgress(exploration, budgetMs, io);
   const answers = exploration.answers(wasInterrupted ? "the search was interrupted" : BUDGET_ENDED);
   const { verdict } = answers[0] as Answer;
+  // This points `store/latest` at the counterexample that the screen leads with.
+  const file = mainCounterexample(answers[0] as Answer)?.file;
+  if (file != null) store.reuseFailure(file);
   for (const answer of answers) say(answerLines(answer, colors));
   warnAboutStore(store, io);
   if (options.json === true) io.out(jsonLine({ tool: TOOL, verdict, answers }));

@@ -14,6 +14,7 @@ const ORDINARY = {
   fetch: "% fetches from its leader",
   "late-response": "% gets its delayed fetch response",
   "late-fetch": "an old fetch of % reaches %",
+  "check-isr": "the leaders look for followers that lag",
   "alter-isr": "the controller answers the ISR proposal of %",
   resume: "% gets the metadata that it has missed",
   restart: "% restarts",
@@ -72,13 +73,22 @@ export function checkpointWait(config: BrokerConfig): Micros | null {
   return interval > LONGEST_CHECKPOINT_WAIT_MS ? null : interval * MILLISECOND;
 }
 
+/** A leader looks for followers that lag this often. */
+export function lagCheckPeriod(config: BrokerConfig): Micros {
+  return (config["replica.lag.time.max.ms"] * MILLISECOND) / 2;
+}
+
 /** A stall takes three periods of the lag check, so that a check follows the end of the allowed lag. */
 export function stallTime(config: BrokerConfig): Micros {
-  return 1.5 * config["replica.lag.time.max.ms"] * MILLISECOND;
+  return 3 * lagCheckPeriod(config);
 }
 
 export function isFault({ kind }: Pick<Step, "kind">): boolean {
   return Object.hasOwn(FAULTS, kind);
+}
+
+export function faultsIn(steps: readonly Step[]): number {
+  return steps.filter(isFault).length;
 }
 
 /** The number of brokers that a step of this kind names. */

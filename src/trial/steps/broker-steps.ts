@@ -1,6 +1,6 @@
 /** The steps that involve the controller: crashes, sessions, metadata and changes of the ISR. */
 import type { Fault } from "../../faults/plan.ts";
-import { stallTime } from "../../scenario/steps/steps.ts";
+import { lagCheckPeriod, stallTime } from "../../scenario/steps/steps.ts";
 import { MILLISECOND, type Micros, SECOND, type SimNode } from "../../sim/index.ts";
 import { REACTION_TIME, type Route, type Script, type Stage } from "./stage.ts";
 
@@ -11,7 +11,7 @@ const METADATA = ["LeaderAndIsr.request", "UpdateMetadata.request", "FetchMetada
 
 /** A broker that cannot register waits up to this long before it tries again. */
 const LONGEST_RESTART: Micros = 90 * SECOND;
-/** How long the KRaft controller parks a broker's fetch, and how long a broker waits after a failed one. */
+/** How long a real KRaft controller parks a broker's fetch, and how long a broker waits after a failed one. */
 const METADATA_FETCH_WAIT: Micros = 500 * MILLISECOND;
 const METADATA_RETRY: Micros = 200 * MILLISECOND;
 /** A broker sends its proposal again within this time. */
@@ -23,8 +23,8 @@ export class BrokerSteps {
   readonly #down = new Map<number, () => void>();
   readonly #isolated = new Map<number, () => void>();
   readonly #delayed = new Map<number, () => void>();
-  /** The brokers that await their `register` step, and those of them whose old session has not ended. */
-  readonly #restartedFast = new Set<number>();
+  readonly #restartedFast = new Map<number, () => void>();
+  /** The brokers that have restarted, and whose old session has not ended. */
   readonly #inOldSession = new Set<number>();
 
   constructor(stage: Stage) {
@@ -46,18 +46,20 @@ export class BrokerSteps {
     const stage = this.#stage;
     const node = stage.node(broker);
     if (!this.#takeDown(broker, "stop")) return false;
+    const isControlled = stage.config["controlled.shutdown.enable"];
     const lagging = [...this.#delayed.keys(), ...this.#inOldSession];
-    const lingers = stage.isKRaft && lagging.some((id) => stage.hasSession(id));
+    const lingers = stage.isKRaft && isControlled && lagging.some((id) => stage.hasSession(id));
     if (lingers) yield* this.#metadataSpreads();
     else yield* stage.until(() => !node.running, LONGEST_RESTART);
     this.#disconnect(node);
+    if (!isControlled) return yield* this.#session(broker, false);
     yield* this.#metadataSpreads();
     return true;
   }
 
   *fastRestart(broker: number): Script<boolean> {
     if (!this.#takeDown(broker, "kill")) return false;
-    this.#restartedFast.add(broker);
+    this.#restartedFast.set(broker, this.#stage.hold(this.#registration(broker)));
     this.#inOldSession.add(broker);
     yield REACTION_TIME;
     this.#end(this.#down, broker);
@@ -69,9 +71,14 @@ export class BrokerSteps {
     return true;
   }
 
+  /** A KRaft broker learns that its old session has ended before it registers. The other order is a race. */
   *register(broker: number): Script<boolean> {
-    if (!this.#restartedFast.delete(broker)) return false;
-    yield* this.#stage.until(() => !this.#inOldSession.has(broker), this.#sessionLimit);
+    const stage = this.#stage;
+    if (!this.#restartedFast.has(broker)) return false;
+    yield* stage.until(() => !this.#inOldSession.has(broker), this.#sessionLimit);
+    if (stage.isKRaft) yield* this.#metadataSpreads();
+    this.#end(this.#restartedFast, broker);
+    stage.discard(this.#registration(broker));
     return yield* this.#session(broker, true);
   }
 
@@ -133,6 +140,11 @@ export class BrokerSteps {
     return proposal !== undefined;
   }
 
+  *checkIsr(): Script<boolean> {
+    yield lagCheckPeriod(this.#stage.config);
+    return true;
+  }
+
   *stall(): Script<boolean> {
     yield stallTime(this.#stage.config);
     return true;
@@ -167,12 +179,12 @@ export class BrokerSteps {
     return true;
   }
 
-  /** After a power loss, the peers would otherwise wait for their own timeouts. */
+  /** After a power loss, the peers would otherwise wait for their own timeouts. Its fetches stay in flight. */
   #disconnect(node: SimNode): void {
     const stage = this.#stage;
-    for (const peer of stage.replicas) stage.world.reset(stage.node(peer), node);
+    for (const peer of stage.replicas) stage.world.resetOutgoing(stage.node(peer), node);
     if (node.running) return;
-    for (const peer of stage.world.nodes) stage.world.reset(peer, node);
+    for (const peer of stage.world.nodes) stage.world.resetOutgoing(peer, node);
     for (const held of stage.held({ from: node })) {
       if (held.type !== "Fetch.request") held.discard();
     }
@@ -195,11 +207,17 @@ export class BrokerSteps {
     const { isKRaft, config } = this.#stage;
     yield 2 * REACTION_TIME;
     if (isKRaft) yield this.#stage.time("controller.quorum.append.linger.ms");
-    if (isKRaft && !config["feature.tellsCommitted"]) yield METADATA_FETCH_WAIT;
+    if (!isKRaft || config["feature.tellsCommitted"]) return;
+    const ofModel = Math.floor(this.#stage.time("controller.quorum.fetch.timeout.ms") / 4);
+    yield Math.max(ofModel, METADATA_FETCH_WAIT);
   }
 
   #metadata(broker: number): Route[] {
     return METADATA.map((type) => ({ type, to: this.#stage.node(broker) }));
+  }
+
+  #registration(broker: number): Route {
+    return { type: "BrokerRegistration.request", from: this.#stage.node(broker) };
   }
 
   #heartbeats(broker: number): Route[] {

@@ -13,7 +13,7 @@ interface Following {
 
 export class FetchSteps {
   readonly #stage: Stage;
-  /** The last request that each follower sent to a former leader, as `follower>leader`. */
+  /** The last request that each follower sent to a former leader or before a crash, as `follower>leader`. */
   readonly #late = new Map<string, HeldMessage>();
 
   constructor(stage: Stage) {
@@ -78,7 +78,7 @@ export class FetchSteps {
       const former = before[index] as Following;
       const { leader, leaderEpoch } = this.#following(id);
       if (leader === former.leader && leaderEpoch === former.leaderEpoch) continue;
-      const hasMovedOn = former.leader > 0 && leader !== former.leader && stage.node(id).running;
+      const hasMovedOn = former.leader > 0 && leader !== former.leader;
       if (keepsLate && hasMovedOn) this.#keepLate(id, former.leader);
       this.replaceRequests(id);
     }

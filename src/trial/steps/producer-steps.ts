@@ -80,10 +80,16 @@ export class ProducerSteps {
   }
 
   *retry(broker: number): Script<boolean> {
+    const stage = this.#stage;
+    const [producer, spare] = [this.#node(FIRST), stage.node(stage.spareBroker)];
     this.#isMuted = false;
     this.#connect(FIRST, broker);
+    // The producer does not know a leader that was down when it last got metadata.
+    const toSpare = stage.world.network.link(producer.id, spare.id);
+    toSpare.refusesConnections = stage.partition.state?.leader !== broker;
     yield REACTION_TIME;
-    yield* this.#stage.arrival({ type: REQUEST, from: this.#node(FIRST) }, SEND_LIMIT);
+    yield* stage.arrival({ type: REQUEST, from: producer }, SEND_LIMIT);
+    toSpare.refusesConnections = true;
     // The next batch may still be backing off.
     yield this.#retryBackoff;
     return yield* this.#deliverRequest(FIRST, 0);

@@ -158,6 +158,8 @@ export class StepRunner implements Participant {
         return this.#fetches.lateFetch(broker, other);
       case "alter-isr":
         return yield* brokers.alterIsr(broker);
+      case "check-isr":
+        return yield* brokers.checkIsr();
       case "stall":
         return yield* brokers.stall();
       case "elect":

@@ -54,8 +54,15 @@ export function headlineOf(answer: Answer): string {
   const faults = `up to ${plural(Math.min(...deciding.map(({ exhausted }) => exhausted)), "fault")}`;
   if (variant !== null)
     return `with ${faults}, your variant does no harm that Kafka does not do too`;
-  const intact = deciding.length === 1 ? ", as long as none destroys data" : "";
-  return `no sequence of ${faults} loses, reorders or duplicates a record${intact}`;
+  return `no sequence of ${faults} loses, reorders or duplicates a record${provisoOf(rows)}`;
+}
+
+/** No row has both kinds of damage. */
+function provisoOf(rows: readonly AnswerRow[]): string {
+  const [excluded, ...others] = rows.filter(({ decides }) => !decides);
+  if (excluded === undefined) return ", unless it has both a power loss and a lost disk";
+  if (others.length > 0) return ", as long as none destroys data";
+  return `, as long as ${excluded.damage === "wipe-disk" ? "no disk is lost" : "no broker loses power"}`;
 }
 
 /** One sentence for each harm that a row has, and one for its bound unless it has a loss. */
@@ -70,10 +77,12 @@ export function rowSentences(row: AnswerRow, first: AnswerRow, hasVariant: boole
     return `${count}${faults.length > 0 ? `: ${faults.join(", ")}` : ""}${found.cause ? ` (${found.cause})` : ""}`;
   };
   const sentences = counterexamples.map(describe);
-  if (counterexamples[0]?.harm !== "loss") {
+  if (hasVariant ? counterexamples.length === 0 : counterexamples[0]?.harm !== "loss") {
     const harm = `${counterexamples.length > 0 ? "other " : ""}harm${hasVariant ? " from your variant" : ""}`;
     sentences.push(
-      exhausted < 0 ? "not searched" : `no ${harm} with up to ${plural(exhausted, "fault")}`,
+      exhausted < 0
+        ? "no bound was finished"
+        : `no ${harm} with up to ${plural(exhausted, "fault")}`,
     );
   }
   return [...sentences, ...ofKafka.map((found) => `Kafka's own: ${describe(found)}`)];

@@ -39,7 +39,7 @@ export interface AnswerRow {
   readonly decides: boolean;
   /** Every sequence with up to this many faults has been searched. It is -1 if none has. */
   readonly exhausted: number;
-  /** The shortest one for each kind of harm, worst first. A search goes on until it finds a loss. */
+  /** The shortest one for each kind of harm, worst first. Without a variant, a row goes on until a loss. */
   readonly counterexamples: readonly Counterexample[];
   /** With a variant, the shortest ones whose harm Kafka has too, for the same reason. They do not count. */
   readonly ofKafka: readonly Counterexample[];

@@ -1,14 +1,31 @@
 /** Runs a harmful path on the full model, with the user's settings, to see whether it has the same harm. */
 import type { CheckName } from "../../checks/catalogue.ts";
 import { causeName } from "../../checks/waivers/outside.ts";
-import { describeStep, formatStep, isFault, type Step } from "../../scenario/steps/steps.ts";
+import { acksOf } from "../../model/clients/producer/producer-config.ts";
+import {
+  describeStep,
+  faultsIn,
+  formatStep,
+  isFault,
+  type Step,
+} from "../../scenario/steps/steps.ts";
 import type { TrialExtension } from "../../trial/options.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import { Trial, type TrialOptions } from "../../trial/trial.ts";
 import type { Counterexample } from "./answer.ts";
 import type { Harm } from "./partition/client-rules.ts";
+import type { SmallPartition } from "./partition/small-partition.ts";
 import type { Question } from "./question.ts";
-import { nameOfValue, type Picture, promisesIn, stepScenario, watchSteps } from "./step-trial.ts";
+import {
+  nameOfRecord,
+  nameOfValue,
+  type Picture,
+  type Promised,
+  pictureOf,
+  promisesIn,
+  stepScenario,
+  watchSteps,
+} from "./step-trial.ts";
 
 /** What a search needs from its caller to run a trial and to keep it. */
 export interface Host {
@@ -33,14 +50,25 @@ const CHECKS: { readonly [Kind in Harm]: readonly CheckName[] } = {
   duplicate: ["duplicate"],
 };
 
-/** Returns null if the harm does not happen. */
+/** What the search has seen on a path. */
+interface Expected {
+  readonly harm: Harm;
+  /** The record that is lost. It is null for other harm, and if two leaders promised one offset. */
+  readonly record: string | null;
+  /** After each step, the logs of the replicas. */
+  readonly logs: readonly string[];
+}
+
+/** Returns null unless the full model has the same logs after every step, and then the same harm. */
 export function confirm(
   question: Question,
+  partition: SmallPartition,
   steps: readonly Step[],
-  harm: Harm,
   { variant = null, extensions }: Pick<Host, "variant" | "extensions">,
 ): Confirmed | null {
   const scenario = stepScenario(question, steps);
+  const expected = expectedOn(partition, steps);
+  const { harm } = expected;
   for (const seed of SEEDS) {
     const pictures: Picture[] = [];
     const trial = new Trial({ scenario, seed, variant, extensions });
@@ -48,13 +76,14 @@ export function confirm(
       if (index >= 0) pictures.push(picture);
     });
     const result = trial.run();
-    const description = pictures.length === steps.length ? describeHarm(trial, result, harm) : null;
+    const isSamePath = expected.logs.every((logs, index) => logs === logsIn(pictures[index]));
+    const description = isSamePath ? describeHarm(trial, result, expected, question) : null;
     if (description === null) continue;
     const waived = result.outside.find(({ check }) => CHECKS[harm].some((name) => name === check));
     return {
       harm,
       description,
-      faults: steps.filter(isFault).length,
+      faults: faultsIn(steps),
       steps: steps.map((step, index) => ({
         step: formatStep(step),
         description: describeStep(step),
@@ -68,31 +97,64 @@ export function confirm(
   return null;
 }
 
+function expectedOn(partition: SmallPartition, steps: readonly Step[]): Expected {
+  const state = partition.initial.slice();
+  const logs = steps.map((step) => {
+    partition.take(state, step);
+    return logsIn(pictureOf(partition, state));
+  });
+  const lost = partition.parts.clientsIn(state).promised[partition.lostOffset(state)];
+  const record = lost === undefined ? null : nameOfRecord(lost);
+  return { harm: partition.harmOf(state) as Harm, record, logs };
+}
+
+function logsIn(picture: Picture | undefined): string {
+  return picture?.replicas.map(({ isUp, log }) => (isUp ? log.join("") : "down")).join() ?? "";
+}
+
 /** Compares what clients were told with the final read. Returns null unless it shows this harm. */
-function describeHarm(trial: Trial, { outcome }: TrialResult, harm: Harm): string | null {
+function describeHarm(
+  trial: Trial,
+  { outcome }: TrialResult,
+  { harm, record: lost }: Expected,
+  { claim }: Question,
+): string | null {
   const final = finalLog(trial);
   if (final === null || outcome.unreadable > 0) return null;
-  if (harm === "loss") return describeLoss(trial, final);
+  if (harm === "loss") {
+    const promises = promisesIn(trial).filter(({ record }) => lost === null || record === lost);
+    return describeLoss(
+      promises,
+      final,
+      acksOf(claim.producer.acks) === -1 ? "acknowledged" : "read",
+    );
+  }
   if (harm === "reorder")
     return outcome.outOfOrder > 0
       ? "record c is stored before b, which has the same key and was sent first"
       : null;
-  const repeated = final.find((record, offset) => final.indexOf(record) < offset);
+  const repeated = final.find((record, at) => final.indexOf(record) < at);
   return repeated === undefined ? null : `record ${repeated} was sent once, and is stored twice`;
 }
 
-function describeLoss(trial: Trial, final: readonly string[]): string | null {
-  const broken = promisesIn(trial).filter(({ record, offset }) =>
+/** `strongest` is the promise that Kafka keeps best with these settings. */
+function describeLoss(
+  promises: readonly Promised[],
+  final: readonly string[],
+  strongest: Promised["how"],
+): string | null {
+  const broken = promises.filter(({ record, offset }) =>
     offset === null ? !final.includes(record) : final[offset] !== record,
   );
   const isGone = ({ record }: { record: string }): boolean => !final.includes(record);
-  const worst = broken.find((promise) => promise.how !== "read" && isGone(promise)) ?? broken[0];
+  const strong = broken.filter(({ how }) => how === strongest);
+  const worst = strong.find(isGone) ?? strong[0] ?? broken.find(isGone) ?? broken[0];
   if (worst === undefined) return null;
   const { record, offset, how } = worst;
   const place = offset === null ? "" : ` at offset ${offset}`;
   const promise = `record ${record} was ${how === "read" ? "read by a consumer" : how}${place}`;
   if (isGone(worst)) return `${promise}, and is lost`;
-  return `${promise}, and has moved to offset ${final.indexOf(record)}`;
+  return `${promise}, and ends up at offset ${final.indexOf(record)}`;
 }
 
 /** The records by offset, or null if the trial did not get to read them. */

@@ -2,7 +2,7 @@
 import { PRODUCER_DEFAULTS } from "../../model/clients/config.ts";
 import type { BrokerConfig } from "../../model/kafka/config.ts";
 import type { RequestFrame } from "../../model/protocol/frame.ts";
-import { isFault, STEP_PRODUCERS, type Step } from "../../scenario/steps/steps.ts";
+import { faultsIn, isFault, STEP_PRODUCERS, type Step } from "../../scenario/steps/steps.ts";
 import { type HeldMessage, type RandomStream, SECOND } from "../../sim/index.ts";
 import { Trial } from "../../trial/trial.ts";
 import { distinctBy } from "../../util/group-by.ts";
@@ -16,6 +16,7 @@ import {
   nameOfValue,
   type OtherSettings,
   type Picture,
+  pictureOf,
   promisesIn,
   stepScenario,
   watchSteps,
@@ -58,9 +59,10 @@ const ZOOKEEPER_TIMERS: Partial<BrokerConfig> = { "zookeeper.session.timeout.ms"
 const KRAFT_TIMERS: Partial<BrokerConfig> = {
   "broker.session.timeout.ms": SESSION_MS,
   "metadata.max.idle.interval.ms": HOUR_MS,
-  "controller.quorum.fetch.timeout.ms": HOUR_MS,
   "controller.quorum.request.timeout.ms": HOUR_MS,
 };
+/** Long fetches of metadata save events. Before Kafka 4.1, they would also delay a restarted broker's roles. */
+const IDLE_METADATA: Partial<BrokerConfig> = { "controller.quorum.fetch.timeout.ms": HOUR_MS };
 const PRODUCER_TIMERS = {
   "request.timeout.ms": HOUR_MS,
   "delivery.timeout.ms": 2 * HOUR_MS,
@@ -93,10 +95,9 @@ export class Conformance {
     while (path.length < length && partition.harmOf(state) === null) {
       const possible = partition.moves
         .map(({ step }) => step)
-        .filter((step) => changes(partition, state, step));
+        .filter((step) => !isSecondCheck(path, step) && changes(partition, state, step));
       const ordinary = possible.filter((step) => !isFault(step));
-      const takesFault =
-        path.filter(isFault).length < faults && (ordinary.length === 0 || random.chance(1, 4));
+      const takesFault = faultsIn(path) < faults && (ordinary.length === 0 || random.chance(1, 4));
       const restartedAt = path.findLastIndex(({ kind }) => kind === "fast-restart");
       const isDue = path.length - restartedAt > STEPS_WITHIN_SESSION;
       const due = ordinary.find(({ kind }) => kind === "register" && isDue);
@@ -149,6 +150,7 @@ function untimedSettings({ scenario, claim }: Question): OtherSettings {
       ...Object.fromEntries(own),
       ...BROKER_TIMERS,
       ...(claim.isKRaft ? KRAFT_TIMERS : ZOOKEEPER_TIMERS),
+      ...(claim.broker["feature.tellsCommitted"] && IDLE_METADATA),
       "replica.fetch.wait.max.ms": Math.min(claim.broker["replica.fetch.wait.max.ms"], 20),
     },
     zookeeper: claim.isKRaft ? {} : { tickTime: 1_000 },
@@ -161,26 +163,23 @@ function untimedSettings({ scenario, claim }: Question): OtherSettings {
   };
 }
 
+/** On the full model, a second period of the lag check would amount to a stall. */
+function isSecondCheck(path: readonly Step[], step: Step): boolean {
+  return step.kind === "check-isr" && path.some(({ kind }) => kind === "check-isr");
+}
+
 function changes(partition: SmallPartition, state: State, step: Step): boolean {
   const next = state.slice();
   return partition.take(next, step) && next.some((part, index) => part !== state[index]);
 }
 
-function viewOfSmall({ parts }: SmallPartition, state: State): View {
-  const { leader, leaderEpoch, isr } = parts.controllerIn(state);
+function viewOfSmall(partition: SmallPartition, state: State): View {
+  const { parts } = partition;
   const { promised, pipeline } = parts.clientsIn(state);
   const replicas = parts.claim.replicas.map((id) => parts.replicaIn(state, id));
   const next = pipeline?.inFlight[Number(pipeline.isWaiting)];
   return {
-    leader,
-    leaderEpoch,
-    isr,
-    replicas: replicas.map(({ process, leadership, leaderEpoch, highWatermark, entries }) => ({
-      isUp: process === "up" || process === "unregistered",
-      leadership: leadership && { leaderEpoch, isr: leadership.isr },
-      highWatermark,
-      log: entries.map(({ batch }) => nameOfRecord(batch.record)),
-    })),
+    ...pictureOf(partition, state),
     proposing: replicas.filter(({ proposal }) => proposal !== null).map(({ id }) => id),
     nextBatch: next === undefined ? null : nameOfRecord(next.record),
     promised: promised.flatMap((record, offset) =>

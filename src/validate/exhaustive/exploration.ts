@@ -12,11 +12,10 @@ import type { LocatedVariant, Variant } from "../../trial/variant/variant.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import type { Answer, Damage } from "./answer.ts";
 import type { Host } from "./confirm.ts";
-import { Explorer, type ExplorerProgress, type Limits } from "./explorer.ts";
+import { DEFAULT_FAULTS, Explorer, type ExplorerProgress, type Limits } from "./explorer.ts";
 import { questionsOf } from "./question.ts";
 import { scenarioDoubts } from "./reach.ts";
 
-export const DEFAULT_FAULTS = 3;
 /** No search gets this far, because each further fault costs more than ten times as much. */
 export const MOST_FAULTS = 9;
 
@@ -35,7 +34,9 @@ export interface ExplorationRequest extends Pick<TrialRequest, "notes"> {
   readonly store: Store;
 }
 
-const DEFAULT_SCENARIO = "name: default\ntopics: [{ name: orders }]\nproducers: [{}]\n";
+/** A search uses only as many brokers as there are replicas. */
+const DEFAULT_SCENARIO =
+  "name: default\ncluster: { brokers: 9 }\ntopics: [{ name: orders }]\nproducers: [{}]\n";
 /** A settings file describes the user's own cluster, whose default is Kafka's. */
 const USUAL_MINIMUM: Override = { key: "min.insync.replicas", value: "2" };
 
@@ -97,13 +98,18 @@ function resolve({
   extensions,
 }: ExplorationRequest): ResolvedScenario {
   if (source !== null) return prepare({ source, overrides, notes, extensions }).scenarioFor("1");
+  const resolveWith = (all: readonly Override[]): ResolvedScenario =>
+    prepareText(DEFAULT_SCENARIO, "the default scenario", {
+      overrides: all,
+      notes,
+      extensions,
+    }).scenarioFor("1");
+  const plain = resolveWith(overrides);
   const hasFile = overrides.some(({ from }) => from !== undefined) || notes.length > 0;
-  const all = hasFile ? overrides : [USUAL_MINIMUM, ...overrides];
-  return prepareText(DEFAULT_SCENARIO, "the default scenario", {
-    overrides: all,
-    notes,
-    extensions,
-  }).scenarioFor("1");
+  const isReplicated = plain.scenario.topics.every(
+    ({ replicationFactor }) => replicationFactor > 1,
+  );
+  return hasFile || !isReplicated ? plain : resolveWith([USUAL_MINIMUM, ...overrides]);
 }
 
 function locate({ variant, extensions }: ExplorationRequest): LocatedVariant | null {

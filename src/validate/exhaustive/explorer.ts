@@ -1,5 +1,5 @@
 /** Answers one question: it deepens one fault at a time, and confirms each counterexample on the full model. */
-import { formatStep, isFault, type Step } from "../../scenario/steps/steps.ts";
+import { faultsIn, formatStep, type Step } from "../../scenario/steps/steps.ts";
 import { RandomStreams } from "../../sim/index.ts";
 import { plural } from "../../util/numbers.ts";
 import {
@@ -15,9 +15,17 @@ import { HARMS, type Harm, RECORDS } from "./partition/client-rules.ts";
 import { type Reason, reasonOf } from "./partition/reasons.ts";
 import { SmallPartition } from "./partition/small-partition.ts";
 import { type Question, releaseOf, searchedSettings } from "./question.ts";
-import { knownBugsBeyond, LEFT_OUT, scenarioWarnings, variantWarnings } from "./reach.ts";
+import {
+  knownBugsBeyond,
+  LEFT_OUT,
+  NEVER_DIFFERED,
+  scenarioWarnings,
+  variantWarnings,
+} from "./reach.ts";
 import { KafkaReasons, searchOf } from "./row-search.ts";
 import type { Progress } from "./search.ts";
+
+export const DEFAULT_FAULTS = 3;
 
 export interface Limits {
   /** The search stops after this many faults. */
@@ -63,6 +71,7 @@ export class Explorer {
   readonly #rows: readonly Row[];
   #states = 0;
   #isOutOfMemory = false;
+  #isFinished = false;
 
   /** Throws VariantError. */
   constructor(question: Question, limits: Limits, host: Host) {
@@ -86,7 +95,8 @@ export class Explorer {
     if (!this.#partition.acknowledges) return;
     for (let faults = 0; faults <= this.#limits.faults; faults++) {
       for (const row of this.#rows) {
-        if (this.#counterexamplesOf(row).has("loss")) continue;
+        // More faults take minutes, and could no longer change the verdict.
+        if (this.#isAnswered(row) || (faults > DEFAULT_FAULTS && this.#isViolated)) continue;
         for (const { states, done } of this.#search(row, faults)) {
           const reactions = this.#partition.parts.size + (this.#kafka?.partition.parts.size ?? 0);
           this.#isOutOfMemory = states > MOST_STATES || reactions > MOST_REACTIONS;
@@ -95,6 +105,7 @@ export class Explorer {
         }
       }
     }
+    this.#isFinished = true;
   }
 
   /** `interruption` says why the caller has stopped early, if it has. Throws VariantError. */
@@ -104,10 +115,8 @@ export class Explorer {
     const { tables } = this.#partition.parts;
     for (const decision of tables.replaced) decision.repeatEarlyCalls();
     const rows = this.#rows.map((row) => this.#answerRow(row));
-    const isViolated = rows.some(
-      ({ decides, counterexamples }) => decides && counterexamples.length > 0,
-    );
-    const doubts = [...caveats.doubts, ...this.#doubts(rows, interruption, isViolated)];
+    const isViolated = this.#isViolated;
+    const doubts = [...caveats.doubts, ...this.#doubts(interruption, isViolated)];
     const isCompared = !isViolated && doubts.length === 0;
     if (isCompared) doubts.push(...this.#disagreements());
     const unrefuted = doubts.length === 0 ? "held" : "unknown";
@@ -154,7 +163,7 @@ export class Explorer {
       else {
         const steps = event.path.map(({ step }) => step);
         yield* this.#examine(row, event.harm, steps, attempts);
-        if (row.own.has("loss")) return;
+        if (this.#isAnswered(row)) return;
       }
     }
     row.exhausted = faults;
@@ -167,7 +176,7 @@ export class Explorer {
     attempts: Map<string, number>,
   ): Generator<Progress> {
     if (this.#counterexamplesOf(row).has(harm)) return;
-    const faults = steps.filter(isFault).length;
+    const faults = faultsIn(steps);
     const reason = (): Reason => reasonOf(this.#partition, steps) as Reason;
     const isKafkas =
       this.#kafka !== null && (yield* this.#kafka.includes(reason(), steps, row.damage, faults));
@@ -177,7 +186,7 @@ export class Explorer {
     const isKnown = isKafkas && (found.has(harm) || this.#rows[0]?.ofKafka.has(harm));
     if (isKnown || tried === ATTEMPTS) return;
     attempts.set(key, tried + 1);
-    const confirmed = confirm(this.#question, steps, harm, this.#host);
+    const confirmed = confirm(this.#question, this.#partition, steps, this.#host);
     if (confirmed === null) {
       if (!isKafkas && !row.unconfirmed.has(harm)) row.unconfirmed.set(harm, steps);
       return;
@@ -190,32 +199,49 @@ export class Explorer {
     });
   }
 
+  /** Any harm refutes a variant. Settings may accept duplicates, so their search goes on until a loss. */
+  #isAnswered(row: Row): boolean {
+    const found = this.#counterexamplesOf(row);
+    return this.#kafka === null ? found.has("loss") : found.size > 0;
+  }
+
   /** What happens without a row's damage also happens if that is allowed. */
   #counterexamplesOf(row: Row, side: "own" | "ofKafka" = "own"): Map<Harm, Counterexample> {
     return new Map([...(this.#rows[0] as Row)[side], ...row[side]]);
   }
 
+  get #isViolated(): boolean {
+    return this.#rows.some((row) => this.#decides(row) && row.own.size > 0);
+  }
+
+  #decides({ damage }: Row): boolean {
+    return damage === "none" || this.#kafka !== null || this.#limits.also.includes(damage);
+  }
+
   #answerRow(row: Row): AnswerRow {
-    const { damage, exhausted } = row;
+    const { damage } = row;
+    // A bound that has unconfirmed harm is not known to be free of it.
+    const doubted = [this.#rows[0] as Row, row].flatMap((one) => this.#unconfirmedIn(one));
+    const exhausted = Math.min(row.exhausted, ...doubted.map(([, steps]) => faultsIn(steps) - 1));
     const worstFirst = (found: Map<Harm, Counterexample>): Counterexample[] =>
       HARMS.flatMap((harm) => found.get(harm) ?? []);
     return {
       damage,
-      decides: damage === "none" || this.#kafka !== null || this.#limits.also.includes(damage),
+      decides: this.#decides(row),
       exhausted,
       counterexamples: worstFirst(this.#counterexamplesOf(row)),
       ofKafka: worstFirst(this.#counterexamplesOf(row, "ofKafka")),
     };
   }
 
-  #doubts(rows: readonly AnswerRow[], interruption: string, isViolated: boolean): string[] {
+  #doubts(interruption: string, isViolated: boolean): string[] {
     if (!this.#partition.acknowledges) return ["no write is acknowledged even without a fault"];
     const doubts = this.#unconfirmedDoubts();
     const { requiredFaults } = this.#limits;
-    const isOpen = ({ decides, exhausted, counterexamples }: AnswerRow): boolean =>
-      decides && exhausted < requiredFaults && counterexamples[0]?.harm !== "loss";
+    const isOpen = (row: Row): boolean =>
+      this.#decides(row) && row.exhausted < requiredFaults && !this.#isAnswered(row);
     const stop = this.#isOutOfMemory ? "the search reached its limit on memory" : interruption;
-    if (rows.some(isOpen))
+    if (this.#rows.some(isOpen) && !this.#isFinished)
       doubts.unshift(`${stop} before it had exhausted ${plural(requiredFaults, "fault")}`);
     const { replaced } = this.#partition.parts.tables;
     const ofQuorum = replaced
@@ -228,23 +254,26 @@ export class Explorer {
       replaced.length > 0 &&
       replaced.every(({ differed }) => differed === 0)
     ) {
-      doubts.push("your variant never decided differently from Kafka");
+      doubts.push(`your variant ${NEVER_DIFFERED}`);
     }
     return doubts;
   }
 
   #unconfirmedDoubts(): string[] {
-    return this.#rows.flatMap((row) =>
-      [...row.unconfirmed]
-        .filter(([harm, steps]) => {
-          const confirmed = this.#counterexamplesOf(row).get(harm);
-          return confirmed === undefined || confirmed.faults > steps.filter(isFault).length;
-        })
-        .map(
-          ([harm, steps]) =>
-            `the search has a ${harm} that the full model does not show with your timeouts, after: ${steps.map(formatStep).join(", ")}`,
-        ),
-    );
+    return this.#rows
+      .flatMap((row) => this.#unconfirmedIn(row))
+      .map(
+        ([harm, steps]) =>
+          `the search has a ${harm} that the full model does not show with your timeouts, after: ${steps.map(formatStep).join(", ")}`,
+      );
+  }
+
+  /** The paths with fewer faults than the row's counterexample to the same harm, if it has one. */
+  #unconfirmedIn(row: Row): [Harm, readonly Step[]][] {
+    return [...row.unconfirmed].filter(([harm, steps]) => {
+      const confirmed = this.#counterexamplesOf(row).get(harm);
+      return confirmed === undefined || confirmed.faults > faultsIn(steps);
+    });
   }
 
   /** A variant or a setting may take the two where no test has. */

@@ -5,6 +5,7 @@
  * messages. The system has millions of states, but each part has only thousands. So every state of a part
  * and every message gets a number, and the rules run only once for each pair of them.
  */
+import { PairTable } from "./pair-table.ts";
 
 /** A value that has been given a number. Equal values are the same object. */
 export interface Numbered<Value> {
@@ -12,18 +13,16 @@ export interface Numbered<Value> {
   readonly value: Value;
 }
 
-export interface Reaction<Output> {
-  /** The number of the part's next state. */
-  readonly next: number;
-  readonly output: Output;
-}
-
-export interface Rules<State, Input, Output> {
+export interface Rules<State, Input, Result, Output> {
   /** Copies all that `react` may change. */
   copy(state: State): State;
-  /** Changes the state in place. Returns null if the input cannot happen in that state. */
-  react(state: State, input: Input): Output | null;
+  /** Changes the state in place, and returns plain data. That is null if the input cannot happen. */
+  react(state: State, input: Input): Result | null;
+  /** Turns a result into inputs for other machines. It is called once for each distinct result. */
+  address(result: Result): Output;
 }
+
+const IMPOSSIBLE = -1;
 
 /** Gives numbers to plain data. Equal objects must have their fields in the same order. */
 export class Numbering<Value> {
@@ -50,16 +49,18 @@ export class Numbering<Value> {
   }
 }
 
-export class Machine<State, Input, Output> {
+export class Machine<State, Input, Result, Output> {
   readonly states = new Numbering<State>();
   readonly #inputs = new Numbering<Input>();
-  readonly #rules: Rules<State, Input, Output>;
-  /** By the number of the state, and then of the input. */
-  readonly #reactions: Map<number, Reaction<Output> | null>[] = [];
-  /** The number of reactions that are remembered. */
-  size = 0;
+  readonly #rules: Rules<State, Input, Result, Output>;
+  /** The index in `#outputs` of each reaction, or IMPOSSIBLE, and its next state. */
+  readonly #reactions = new PairTable();
+  readonly #results = new Numbering<Result>();
+  readonly #outputs: Output[] = [];
+  /** The number of the part's state after the last reaction. Returning it too would cost an allocation. */
+  next = 0;
 
-  constructor(rules: Rules<State, Input, Output>) {
+  constructor(rules: Rules<State, Input, Result, Output>) {
     this.#rules = rules;
   }
 
@@ -67,20 +68,29 @@ export class Machine<State, Input, Output> {
     return this.#inputs.of(value);
   }
 
-  /** Returns null if the input cannot happen in that state. */
-  react(state: number, input: Numbered<Input>): Reaction<Output> | null {
-    const known = this.#reactions[state]?.get(input.id);
-    return known === undefined ? this.#compute(state, input) : known;
+  /** The number of reactions that are remembered. */
+  get size(): number {
+    return this.#reactions.size;
   }
 
-  #compute(state: number, input: Numbered<Input>): Reaction<Output> | null {
+  /** Sets `next`. Returns null if the input cannot happen in that state. */
+  react(state: number, input: Numbered<Input>): Output | null {
+    const reactions = this.#reactions;
+    let slot = reactions.find(state, input.id);
+    if (slot < 0) slot = this.#compute(state, input);
+    const output = reactions.first(slot);
+    if (output === IMPOSSIBLE) return null;
+    this.next = reactions.second(slot);
+    return this.#outputs[output] as Output;
+  }
+
+  #compute(state: number, input: Numbered<Input>): number {
     const changed = this.#rules.copy(this.states.at(state));
-    const output = this.#rules.react(changed, input.value);
-    const reaction = output === null ? null : { next: this.states.of(changed).id, output };
-    while (this.#reactions.length <= state) this.#reactions.push(new Map());
-    this.#reactions[state]?.set(input.id, reaction);
-    this.size++;
-    return reaction;
+    const result = this.#rules.react(changed, input.value);
+    if (result === null) return this.#reactions.add(state, input.id, IMPOSSIBLE, state);
+    const { id, value } = this.#results.of(result);
+    if (id === this.#outputs.length) this.#outputs.push(this.#rules.address(value));
+    return this.#reactions.add(state, input.id, id, this.states.of(changed).id);
   }
 }
 

@@ -37,6 +37,7 @@ export const SEARCHED = {
 } as const;
 
 const SEARCHED_KEYS: readonly string[] = [
+  "default.replication.factor",
   ...Object.values(SEARCHED).flat(),
   ...SEARCHED.topic.map((key) => TOPIC_KEYS[key]),
 ];

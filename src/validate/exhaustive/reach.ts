@@ -11,10 +11,13 @@ export const LEFT_OUT: readonly string[] = [
   "faults of the controller and its quorum",
   "reassignments, retention, compaction and transactions",
   "a producer's first batch, and sends that expire",
-  "losing only a part of the unflushed log, or losing data within a session",
+  "losing only a part of the unflushed log, losing data within a session, or a power loss together with a lost disk",
   "a delayed response to an ISR proposal",
   "consumers that read from followers",
 ];
+
+/** After the last fault, a search skips the states from which no decision can do harm. */
+export const NEVER_DIFFERED = "never decided differently from Kafka before the last fault";
 
 interface ReplicationBug {
   readonly name: string;
@@ -60,8 +63,7 @@ export function knownBugsBeyond(question: Question, found: readonly (string | nu
 const UNVARIED_INPUTS: { readonly [Input in UnvariedInput]: (claim: Claim) => string } = {
   rack: racksOf,
   racks: racksOf,
-  lagMs: () =>
-    "lagMs, which is only 0, 1.5 times maxLagMs or infinite, and is checked for leaveIsr only in a stall",
+  lagMs: () => "lagMs, which is only 0, 1.5 times maxLagMs or infinite",
   topic: ({ topic }) => `the topic, which is always ${topic}`,
   partition: () => "the partition, which is always 0",
   isReadCommitted: () => "isReadCommitted, which is always false",
@@ -83,7 +85,7 @@ export function variantWarnings(
   return [
     ...[...inputs].map((text) => `your variant reads ${text}`),
     ...[...assumptions].map((text) => `your variant assumes that ${text}`),
-    ...(isPartlyIdle ? [`your ${idle.join(", ")} never decided differently from Kafka`] : []),
+    ...(isPartlyIdle ? [`your ${idle.join(", ")} ${NEVER_DIFFERED}`] : []),
   ];
 }
 
@@ -100,15 +102,12 @@ const REPLACED_FIELDS = [
 
 export function scenarioWarnings({ scenario, topic, producerSettings }: Question): string[] {
   const { cluster } = scenario;
-  const ofRelease = brokerDefaultsOf({ release: releaseOfScenario(scenario), from: null });
-  const ofBrokers = Object.entries(cluster.config).filter(
-    ([key, value]) => Reflect.get(ofRelease, key) !== value,
-  );
+  const release = releaseOfScenario(scenario);
   const unused = [
-    ...ofBrokers.map(([key]) => key),
+    ...changedKeys(cluster.config, brokerDefaultsOf({ release, from: null })),
     ...Object.keys(topic.config),
-    ...Object.keys(producerSettings),
-  ].filter((key) => !isSearchedSetting(key) && Reflect.get(ofRelease, key) === undefined);
+    ...changedKeys(producerSettings, release.producer),
+  ].filter((key) => !isSearchedSetting(key));
   const replaced = REPLACED_FIELDS.filter((field) => isPresent(scenario[field]));
   const perBroker = new Set(Object.values(cluster.brokerConfig).flatMap((own) => Object.keys(own)));
   return [
@@ -138,4 +137,12 @@ export function scenarioDoubts({ scenario, notes = [] }: ResolvedScenario): stri
 
 function isPresent(value: Scenario[(typeof REPLACED_FIELDS)[number]]): boolean {
   return Array.isArray(value) ? value.length > 0 : value !== undefined;
+}
+
+/** A resolved scenario has its release's defaults among its own settings. */
+function changedKeys(settings: object, defaults: object): string[] {
+  const changed = Object.entries(settings).filter(
+    ([key, value]) => Reflect.get(defaults, key) !== value,
+  );
+  return changed.map(([key]) => key);
 }

@@ -17,6 +17,7 @@ export function searchOf(
   faults: number,
 ): Search<Step, Harm> {
   return new Search(partition, {
+    initial: damage === "power-off" ? partition.initial : partition.initialWithoutDisks,
     faults,
     allows: ({ step }) => !destroysData(step) || step.kind === damage,
     requires: ({ step }) => damage === "none" || step.kind === damage,

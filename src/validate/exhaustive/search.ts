@@ -1,6 +1,6 @@
 /**
- * Visits every state of a system up to a number of faults: by faults, and then by steps. The first harm
- * that it finds therefore has the fewest faults, and among those the fewest steps.
+ * Visits every state of a system up to a number of faults, by the number of steps. A caller that raises the
+ * bound one fault at a time finds the harm with the fewest faults first, and among those the fewest steps.
  */
 import { StateSet } from "../model-checker/state-set.ts";
 
@@ -15,7 +15,6 @@ export interface Move<Step> {
 }
 
 export interface System<Step, Harm> {
-  readonly initial: State;
   readonly moves: readonly Move<Step>[];
   /** A path ends at its first harm. */
   harmOf(state: State): Harm | null;
@@ -24,6 +23,7 @@ export interface System<Step, Harm> {
 }
 
 export interface Bound<Step> {
+  readonly initial: State;
   readonly faults: number;
   /** Selects the moves that the search takes. */
   allows(move: Move<Step>): boolean;
@@ -63,8 +63,10 @@ export class Search<Step, Harm> {
   readonly #moves: readonly Move<Step>[];
   /** For each move, HAS_REQUIRED or 0. */
   readonly #marks: readonly number[];
-  /** For each state, the move that first led to it. */
-  #lastMoves = new Uint8Array(SLICE);
+  /** By index: the move that led to the state, and the fewest faults with which it has been reached. */
+  #lastMoves: Uint8Array = new Uint8Array(SLICE);
+  #fewestFaults: Uint8Array = new Uint8Array(SLICE);
+  #done = 0;
   readonly #state: State;
   readonly #harmful: Harmful<Step, Harm>[] = [];
 
@@ -72,10 +74,10 @@ export class Search<Step, Harm> {
     const { requires = () => true } = bound;
     this.#system = system;
     this.#bound = bound;
-    this.#found = new StateSet(system.initial.length);
+    this.#found = new StateSet(bound.initial.length);
     this.#moves = system.moves.filter((move) => bound.allows(move));
     this.#marks = this.#moves.map((move) => (requires(move) ? HAS_REQUIRED : 0));
-    this.#state = system.initial.slice();
+    this.#state = bound.initial.slice();
     if (this.#moves.length > HAS_REQUIRED) throw new RangeError("a search has too many moves");
   }
 
@@ -83,48 +85,48 @@ export class Search<Step, Harm> {
     return this.#found.size;
   }
 
-  /** Reports only the harm that takes all of the bound's faults. A smaller bound finds the rest. */
+  /** Reports only paths that have all of the bound's faults. A smaller bound finds the rest. */
   *run(): Generator<Progress | Harmful<Step, Harm>, void, void> {
+    const found = this.#found;
     const indexes = this.#moves.map((_, index) => index);
     const faults = indexes.filter((index) => this.#moves[index]?.isFault);
     const ordinary = indexes.filter((index) => !faults.includes(index));
-    this.#found.add(this.#system.initial, -1);
-    let fewer: Level[] = [];
-    for (let spent = 0; spent <= this.#bound.faults; spent++) {
-      const isLast = spent === this.#bound.faults;
-      const levels: Level[] = [{ from: 0, to: spent === 0 ? 1 : 0 }];
-      const entries = fewer.reduce((sum, { from, to }) => sum + to - from, 0);
-      let entered = 0;
-      for (let depth = 0; depth < fewer.length || !isEmpty(levels[depth]); depth++) {
-        const from = this.#found.size;
-        const done = isLast && entries > 0 ? entered / entries : 0;
-        const entry = fewer[depth] ?? { from: 0, to: 0 };
-        yield* this.#expandLevel(entry, faults, isLast, done);
-        yield* this.#expandLevel(levels[depth] as Level, ordinary, isLast, done);
-        entered += entry.to - entry.from;
-        levels.push({ from, to: this.#found.size });
+    found.add(this.#bound.initial, -1);
+    let levels: Level[] = [{ from: 0, to: 1 }];
+    for (let expanded = 0; expanded < found.size; ) {
+      // Each number of steps adds a smaller share of states than the one before.
+      this.#done = Math.max(this.#done, (expanded / found.size) ** 4);
+      expanded = found.size;
+      const next: Level[] = [];
+      for (let spent = 0; spent <= this.#bound.faults; spent++) {
+        const from = found.size;
+        yield* this.#expandLevel(levels[spent - 1], faults, spent);
+        yield* this.#expandLevel(levels[spent], ordinary, spent);
+        next.push({ from, to: found.size });
       }
-      fewer = levels;
+      levels = next;
     }
   }
 
+  /** `spent` is the number of faults after one of `moves`. */
   *#expandLevel(
-    { from, to }: Level,
+    level: Level | undefined,
     moves: readonly number[],
-    isLast: boolean,
-    done: number,
+    spent: number,
   ): Generator<Progress | Harmful<Step, Harm>, void, void> {
+    const { from = 0, to = 0 } = level ?? {};
     for (let start = from; start < to; start += SLICE) {
       const end = Math.min(to, start + SLICE);
-      for (let index = start; index < end; index++) this.#expand(index, moves, isLast);
+      for (let index = start; index < end; index++) this.#expand(index, moves, spent);
       yield* this.#harmful.splice(0);
-      yield { kind: "progress", states: this.#found.size, done };
+      yield { kind: "progress", states: this.#found.size, done: this.#done };
     }
   }
 
-  #expand(index: number, moves: readonly number[], isLast: boolean): void {
+  #expand(index: number, moves: readonly number[], spent: number): void {
     const system = this.#system;
     const state = this.#state;
+    const isLast = spent === this.#bound.faults;
     this.#load(index);
     if (system.harmOf(state) !== null) return;
     const inherited = (this.#lastMoves[index] as number) & HAS_REQUIRED;
@@ -134,11 +136,28 @@ export class Search<Step, Harm> {
       if (isLast && move.isFault && mark === 0) continue;
       this.#load(index);
       if (!move.take(state) || (isLast && system.isSettled(state))) continue;
-      if (!this.#found.add(state, index)) continue;
-      this.#noteMove(moveIndex | mark);
+      if (!this.#add(index, moveIndex | mark, spent)) continue;
       const harm = isLast ? system.harmOf(state) : null;
       if (harm !== null) this.#harmful.push({ kind: "harm", harm, path: this.#pathToNewest() });
     }
+  }
+
+  /** Adds the current state, unless it has been reached with no more faults. */
+  #add(parent: number, markedMove: number, spent: number): boolean {
+    const found = this.#found;
+    const index = found.size;
+    const first = found.indexOrAdd(this.#state, parent);
+    if (first < index) {
+      if ((this.#fewestFaults[first] as number) <= spent) return false;
+      found.append(this.#state, parent);
+    }
+    if (index === this.#lastMoves.length) {
+      this.#lastMoves = doubled(this.#lastMoves);
+      this.#fewestFaults = doubled(this.#fewestFaults);
+    }
+    this.#lastMoves[index] = markedMove;
+    this.#fewestFaults[first] = spent;
+    return true;
   }
 
   #load(index: number): void {
@@ -146,16 +165,6 @@ export class Search<Step, Harm> {
     const state = this.#state;
     const from = index * state.length;
     for (let part = 0; part < state.length; part++) state[part] = words[from + part] as number;
-  }
-
-  #noteMove(marked: number): void {
-    const index = this.#found.size - 1;
-    if (index === this.#lastMoves.length) {
-      const longer = new Uint8Array(2 * index);
-      longer.set(this.#lastMoves);
-      this.#lastMoves = longer;
-    }
-    this.#lastMoves[index] = marked;
   }
 
   #pathToNewest(): Move<Step>[] {
@@ -167,6 +176,8 @@ export class Search<Step, Harm> {
   }
 }
 
-function isEmpty(level: Level | undefined): boolean {
-  return level === undefined || level.from === level.to;
+function doubled(bytes: Uint8Array): Uint8Array {
+  const longer = new Uint8Array(2 * bytes.length);
+  longer.set(bytes);
+  return longer;
 }

@@ -3,7 +3,9 @@ import { ClusterHistory } from "../../cluster/driver/cluster-history.ts";
 import { type ResolvedScenario, resolveScenario } from "../../scenario/scenario.ts";
 import { formatStep, STEP_PRODUCERS, type Step } from "../../scenario/steps/steps.ts";
 import type { Trial } from "../../trial/trial.ts";
+import type { SmallPartition } from "./partition/small-partition.ts";
 import type { Question } from "./question.ts";
+import type { State } from "./search.ts";
 
 type Settings = { readonly [key: string]: unknown };
 
@@ -85,12 +87,28 @@ export function nameOfValue(value: string): string {
   return nameOfRecord(index === 0 ? Number(number) : index + 1);
 }
 
+/** The small partition's state, in the form in which `watchSteps` reports the full model's. */
+export function pictureOf({ parts }: SmallPartition, state: State): Picture {
+  const { leader, leaderEpoch, isr } = parts.controllerIn(state);
+  const replicas = parts.claim.replicas.map((id): ReplicaPicture => {
+    const replica = parts.replicaIn(state, id);
+    const { process, leadership, highWatermark, entries } = replica;
+    return {
+      isUp: process === "up" || process === "unregistered",
+      leadership: leadership && { leaderEpoch: replica.leaderEpoch, isr: leadership.isr },
+      highWatermark,
+      log: entries.map(({ batch }) => nameOfRecord(batch.record)),
+    };
+  });
+  return { leader, leaderEpoch, isr, replicas };
+}
+
 /** Call it before the trial starts. `onStep` gets the index -1 after the setup. */
 export function watchSteps(trial: Trial, onStep: (index: number, picture: Picture) => void): void {
   const { world, view, scenario, injector } = trial;
   const history = new ClusterHistory(world, view);
   const { name: topic = "", replicas: [brokers = []] = [] } = scenario.topics[0] ?? {};
-  const pictureOf = (broker: number): ReplicaPicture => {
+  const pictureOfReplica = (broker: number): ReplicaPicture => {
     const id = { topic, partition: 0, broker };
     const { role, leaderEpoch, isr, highWatermark } = history.replica(id);
     return {
@@ -102,7 +120,7 @@ export function watchSteps(trial: Trial, onStep: (index: number, picture: Pictur
   };
   world.observers.onStep("StepTaken", ({ index }) => {
     const { leader = -1, leaderEpoch = -1, isr = [] } = view.partition(topic, 0).state ?? {};
-    onStep(index, { leader, leaderEpoch, isr, replicas: brokers.map(pictureOf) });
+    onStep(index, { leader, leaderEpoch, isr, replicas: brokers.map(pictureOfReplica) });
   });
 }
 

@@ -33,21 +33,33 @@ export class StateSet {
 
   /** Returns true if the state is new. */
   add(state: Uint32Array, parent: number): boolean {
+    const { size } = this;
+    return this.indexOrAdd(state, parent) === size;
+  }
+
+  /** Returns the index at which the state was first added. */
+  indexOrAdd(state: Uint32Array, parent: number): number {
     const mask = this.#table.length - 1;
     let slot = hash(state, 0, this.#wordCount) & mask;
     for (;;) {
       const entry = this.#table[slot] as number;
       if (entry === 0) break;
-      if (this.#equals(entry - 1, state)) return false;
+      if (this.#equals(entry - 1, state)) return entry - 1;
       slot = (slot + 1) & mask;
     }
+    this.#table[slot] = this.size + 1;
+    this.append(state, parent);
+    return this.size - 1;
+  }
+
+  /** Gives a known state a further index, for a search that has found another path to it. */
+  append(state: Uint32Array, parent: number): void {
     if (this.size === this.#parents.length) this.#grow();
-    this.#words.set(state, this.size * this.#wordCount);
+    const from = this.size * this.#wordCount;
+    for (let i = 0; i < this.#wordCount; i++) this.#words[from + i] = state[i] as number;
     this.#parents[this.size] = parent;
     this.size++;
-    this.#table[slot] = this.size;
     if (this.size * 2 > this.#table.length) this.#rehash();
-    return true;
   }
 
   #equals(index: number, state: Uint32Array): boolean {

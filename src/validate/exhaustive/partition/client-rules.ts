@@ -20,6 +20,8 @@ export interface Clients {
   written: number;
   /** By offset, the record that was acknowledged or that a consumer could read, or NONE. */
   promised: readonly number[];
+  /** The number of offsets that a consumer could read. */
+  read: number;
   /** True once two records have been promised at one offset. */
   isContradicted: boolean;
   /** True if the last two records have the same producer and key, so that their order counts. */
@@ -50,6 +52,7 @@ export function newClients(): Clients {
   return {
     written: 0,
     promised: [],
+    read: 0,
     isContradicted: false,
     areOrdered: false,
     pipeline: null,
@@ -142,6 +145,7 @@ export class ClientRules {
         for (const response of input.report.responses) this.#receive(clients, response);
         for (const [offset, record] of input.report.visible.entries())
           promise(clients, offset, record);
+        clients.read = Math.max(clients.read, input.report.visible.length);
         return NOTHING;
     }
   }

@@ -36,6 +36,8 @@ export interface Controller {
   delayed: readonly number[];
   /** The broker that has restarted within a session that has not ended yet, or NONE. */
   restarted: number;
+  /** The number of `check-isr` steps so far. */
+  isrChecks: number;
 }
 
 export interface ControlPlane {

@@ -25,6 +25,7 @@ type BrokerEvent =
 export type ControllerInput =
   | { readonly kind: BrokerEvent; readonly broker: number }
   | { readonly kind: "elect" }
+  | { readonly kind: "check-isr" }
   | { readonly kind: "alter"; readonly proposal: Proposal };
 
 export interface Announced {
@@ -33,6 +34,9 @@ export interface Announced {
   /** The response to a proposal. */
   readonly answer: { readonly errorCode: number; readonly state: PartitionState } | null;
 }
+
+/** Without a limit, a variant could shrink and expand the ISR for ever, with a new epoch each time. */
+const MOST_ISR_CHECKS = 2;
 
 /** The first replica leads a new partition. */
 export function newController({ replicas }: Claim): Controller {
@@ -46,6 +50,7 @@ export function newController({ replicas }: Claim): Controller {
     queues: replicas.map(() => []),
     delayed: [],
     restarted: NONE,
+    isrChecks: 0,
   };
 }
 
@@ -69,6 +74,8 @@ export class ControllerRules {
       if (!registrationOf(controller, input.proposal.leader).isActive) return null;
       const errorCode = this.#plane.alterIsr(controller, input.proposal);
       answer = { errorCode, state: stateOf(controller) };
+    } else if (input.kind === "check-isr") {
+      if (++controller.isrChecks > MOST_ISR_CHECKS) return null;
     } else if (input.kind === "elect") {
       const { leader } = controller;
       if (leader === NONE || leader === 1) return null;

@@ -142,6 +142,7 @@ export class LeaderRules {
     let isDue = false;
     for (const entry of entries) {
       appendEntry(replica, entry);
+      if (replica.flushed === NONE) continue;
       const log = logOf(replica, this.#claim.topic);
       const unflushed = log.logEndOffset - replica.flushed;
       isDue ||= this.#logRules.flushesAppend(unflushed, limit, log, leads(replica));
@@ -242,12 +243,12 @@ export class LeaderRules {
 
   /** The leader looks for followers that lag when a stall begins, and again when it ends. */
   stall(leader: Leader): void {
-    this.#shrink(leader);
+    this.shrink(leader);
     for (const follower of leader.leadership.followers) {
       follower.lastCaughtUpTime = Math.min(follower.lastCaughtUpTime, LONG_AGO);
       forgetLastFetch(follower);
     }
-    this.#shrink(leader);
+    this.shrink(leader);
   }
 
   /** Handles the controller's response to the proposal in flight. */
@@ -262,7 +263,8 @@ export class LeaderRules {
       this.#commit(replica, state);
   }
 
-  #shrink(leader: Leader): void {
+  /** The periodic check for followers that lag. */
+  shrink(leader: Leader): void {
     const { isr, pending } = leader.leadership;
     if (pending !== null) return;
     const others = isr.filter((id) => id !== leader.id);

@@ -11,6 +11,7 @@ type Take = (state: State) => boolean;
 
 /** These wait for a session or a timer. The session of a broker that has restarted would end first. */
 const SLOW: readonly StepKind[] = [
+  "check-isr",
   "restart",
   "reconnect",
   "kill",
@@ -23,12 +24,14 @@ const SLOW: readonly StepKind[] = [
 
 /** Among paths of the same length, a search prefers the moves that come first. */
 export function movesOf(parts: Parts): Move<Step>[] {
-  const { replicas } = parts.claim;
+  const { replicas, isKRaft, broker: config, variant } = parts.claim;
+  // Without a controlled shutdown, a KRaft controller notices a stop only when the session ends.
+  const slow = isKRaft && !config["controlled.shutdown.enable"] ? [...SLOW, "stop"] : SLOW;
   const moves: Move<Step>[] = [];
   const add = (kind: StepKind, brokers: readonly number[], take: Take): void => {
     const step = { kind, brokers };
     const slowly: Take = (state) => parts.controllerIn(state).restarted === NONE && take(state);
-    moves.push({ step, isFault: isFault(step), take: SLOW.includes(kind) ? slowly : take });
+    moves.push({ step, isFault: isFault(step), take: slow.includes(kind) ? slowly : take });
   };
   const addEach = (kind: StepKind, take: (parts: Parts, broker: number) => Take): void => {
     for (const broker of replicas) add(kind, [broker], take(parts, broker));
@@ -39,6 +42,8 @@ export function movesOf(parts: Parts): Move<Step>[] {
   addEach("retry", retry);
   addEach("fetch", fetch);
   addEach("alter-isr", alterIsr);
+  // Kafka removes only the followers that a stall has left behind, and a stall includes the check.
+  if (variant?.variant.leaveIsr !== undefined) add("check-isr", [], checkIsr(parts));
   addEach("restart", restart);
   addEach("reconnect", reconnect);
   addEach("register", register);
@@ -167,6 +172,19 @@ function lateFetch(parts: Parts, follower: number, leader: number): Take {
     parts.toReplica(state, leader, input) !== null;
 }
 
+/** It counts as a step only if some leader proposes a change. */
+function checkIsr(parts: Parts): Take {
+  const input = parts.replicas.input({ kind: "check-isr" });
+  const count = parts.forController({ kind: "check-isr" });
+  return (state) => {
+    const proposing = parts.claim.replicas.filter((broker) => {
+      const before = state[broker];
+      return parts.toReplica(state, broker, input) !== null && state[broker] !== before;
+    });
+    return proposing.length > 0 && parts.toController(state, count) !== null;
+  };
+}
+
 function stall(parts: Parts): Take {
   const input = parts.replicas.input({ kind: "stall" });
   return (state) => {
@@ -208,7 +226,10 @@ function endProcess(parts: Parts, broker: number, how: Crash): Take {
   const toPeers = parts.replicas.input({ kind: "peer-crashed", broker });
   const toClients = parts.clients.input({ kind: "broker-crashed", broker });
   return (state) => {
-    if (parts.toReplica(state, broker, input) === null) return false;
+    const output = parts.toReplica(state, broker, input);
+    if (output === null) return false;
+    const { abandoned } = output;
+    if (abandoned !== null) parts.toReplica(state, abandoned.leader, abandoned.input);
     for (const peer of parts.claim.replicas) {
       if (parts.replicaIn(state, peer).delayed !== null) parts.toReplica(state, peer, toPeers);
     }

@@ -1,13 +1,24 @@
 /** The machines of the small partition, and the messages that pass between them. */
 
 import type { EpochEnd } from "../../../model/variants/custom/decisions.ts";
-import { getOrCreate } from "../../../util/maps.ts";
 import { Machine, type Numbered, Numbering } from "../machine.ts";
+import { PairTable } from "../pair-table.ts";
 import type { State } from "../search.ts";
 import type { Claim } from "./claim.ts";
-import { type ClientInput, ClientRules, type Clients, copyClients } from "./client-rules.ts";
+import {
+  type ClientInput,
+  ClientRules,
+  type Clients,
+  copyClients,
+  type Requested,
+} from "./client-rules.ts";
 import type { Controller } from "./control-planes.ts";
-import { type ControllerInput, ControllerRules, copyController } from "./controller-rules.ts";
+import {
+  type Announced,
+  type ControllerInput,
+  ControllerRules,
+  copyController,
+} from "./controller-rules.ts";
 import { NONE } from "./messages.ts";
 import { copyReplica, type Replica } from "./replica.ts";
 import { type ReplicaInput, ReplicaRules, type Sent } from "./replica-rules.ts";
@@ -15,6 +26,9 @@ import { VariantTables } from "./variant-tables.ts";
 
 /** In a state, the controller comes first, then each replica at its broker ID, and the clients last. */
 export const CONTROLLER = 0;
+
+/** A log has fewer ends than this, by epoch and offset, so the ends of three make one key. */
+const LOG_ENDS = 1024;
 
 export type ToReplica = Numbered<ReplicaInput>;
 export type ToClients = Numbered<ClientInput>;
@@ -44,9 +58,9 @@ export interface FromClients {
 export class Parts {
   readonly claim: Claim;
   readonly tables: VariantTables;
-  readonly controllers: Machine<Controller, ToController["value"], FromController>;
-  readonly replicas: Machine<Replica, ReplicaInput, FromReplica>;
-  readonly clients: Machine<Clients, ClientInput, FromClients>;
+  readonly controllers: Machine<Controller, ToController["value"], Announced, FromController>;
+  readonly replicas: Machine<Replica, ReplicaInput, Sent, FromReplica>;
+  readonly clients: Machine<Clients, ClientInput, Requested, FromClients>;
   /** The index of the clients in a state. */
   readonly clientsIndex: number;
   readonly #seesLogs: boolean;
@@ -54,7 +68,8 @@ export class Parts {
   /** The number of each replica's log end, and the inputs that have been combined with some. */
   readonly #ends = new Numbering<EpochEnd>();
   readonly #endOfReplica: number[] = [];
-  readonly #withLogEnds = new Map<string, ToController>();
+  readonly #withLogEnds = new PairTable();
+  readonly #combined: ToController[] = [];
 
   constructor(claim: Claim) {
     this.claim = claim;
@@ -68,32 +83,27 @@ export class Parts {
       copy: copyController,
       react: (controller, { input, logEnds }) => {
         this.#logEnds = logEnds;
-        const announced = controllerRules.react(controller, input);
-        if (announced === null) return null;
-        const { answer } = announced;
-        return {
-          metadata: announced.metadata.map(
-            (metadata) => metadata && this.replicas.input({ kind: "metadata", metadata }),
-          ),
-          answer: answer && this.replicas.input({ kind: "answer", ...answer }),
-        };
+        return controllerRules.react(controller, input);
       },
+      address: ({ metadata, answer }) => ({
+        metadata: metadata.map(
+          (one) => one && this.replicas.input({ kind: "metadata", metadata: one }),
+        ),
+        answer: answer && this.replicas.input({ kind: "answer", ...answer }),
+      }),
     });
     this.replicas = new Machine({
       copy: copyReplica,
-      react: (replica, input) => {
-        const sent = replicaRules.react(replica, input);
-        return sent && this.#address(sent);
-      },
+      react: (replica, input) => replicaRules.react(replica, input),
+      address: (sent) => this.#address(sent),
     });
     this.clients = new Machine({
       copy: copyClients,
-      react: (clients, input) => {
-        const requested = clientRules.react(clients, input);
-        if (requested === null) return null;
-        const { batch, left } = requested;
-        return { produce: batch && this.replicas.input({ kind: "produce", batch }), left };
-      },
+      react: (clients, input) => clientRules.react(clients, input),
+      address: ({ batch, left }) => ({
+        produce: batch && this.replicas.input({ kind: "produce", batch }),
+        left,
+      }),
     });
   }
 
@@ -120,28 +130,25 @@ export class Parts {
 
   /** Delivers an input, and then what the clients see of it. Returns null if it cannot happen. */
   toReplica(state: State, broker: number, input: ToReplica): FromReplica | null {
-    const reaction = this.replicas.react(state[broker] as number, input);
-    if (reaction === null) return null;
-    state[broker] = reaction.next;
-    const { report } = reaction.output;
-    if (report !== null) this.toClients(state, report);
-    return reaction.output;
+    const output = this.replicas.react(state[broker] as number, input);
+    if (output === null) return null;
+    state[broker] = this.replicas.next;
+    if (output.report !== null) this.toClients(state, output.report);
+    return output;
   }
 
   toClients(state: State, input: ToClients): FromClients | null {
-    const reaction = this.clients.react(state[this.clientsIndex] as number, input);
-    if (reaction === null) return null;
-    state[this.clientsIndex] = reaction.next;
-    return reaction.output;
+    const output = this.clients.react(state[this.clientsIndex] as number, input);
+    if (output !== null) state[this.clientsIndex] = this.clients.next;
+    return output;
   }
 
   /** The caller passes the result to `announce`. */
   toController(state: State, input: ToController): FromController | null {
     const whole = this.#seesLogs ? this.#addLogEnds(state, input) : input;
-    const reaction = this.controllers.react(state[CONTROLLER] as number, whole);
-    if (reaction === null) return null;
-    state[CONTROLLER] = reaction.next;
-    return reaction.output;
+    const output = this.controllers.react(state[CONTROLLER] as number, whole);
+    if (output !== null) state[CONTROLLER] = this.controllers.next;
+    return output;
   }
 
   /** Delivers the controller's metadata. Returns false if there was no reaction. */
@@ -157,13 +164,17 @@ export class Parts {
   }
 
   #addLogEnds(state: State, { id, value }: ToController): ToController {
-    const ends = this.claim.replicas.map((broker) => this.#logEndOf(state[broker] as number));
-    return getOrCreate(this.#withLogEnds, `${id} ${ends}`, () =>
-      this.controllers.input({
-        input: value.input,
-        logEnds: ends.map((end) => this.#ends.at(end)),
-      }),
+    const { replicas } = this.claim;
+    let ends = 0;
+    for (const broker of replicas) ends = ends * LOG_ENDS + this.#logEndOf(state[broker] as number);
+    const slot = this.#withLogEnds.find(id, ends);
+    if (slot >= 0) return this.#combined[this.#withLogEnds.first(slot)] as ToController;
+    const logEnds = replicas.map((broker) =>
+      this.#ends.at(this.#logEndOf(state[broker] as number)),
     );
+    const combined = this.controllers.input({ input: value.input, logEnds });
+    this.#withLogEnds.add(id, ends, this.#combined.push(combined) - 1);
+    return combined;
   }
 
   #logEndOf(replica: number): number {

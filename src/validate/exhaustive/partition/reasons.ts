@@ -9,7 +9,6 @@
 import { RECOVERING } from "../../../protocol/constants.ts";
 import type { Step } from "../../../scenario/steps/steps.ts";
 import type { State } from "../search.ts";
-import { missingOffset } from "./client-rules.ts";
 import { registrationOf } from "./control-planes.ts";
 import { NONE } from "./messages.ts";
 import type { Parts } from "./parts.ts";
@@ -46,15 +45,14 @@ export function reasonOf(partition: SmallPartition, path: readonly Step[]): Reas
   if (harm === null) return null;
   const trace = { parts: partition.parts, steps, states };
   const leader = partition.currentLeader(state);
-  return `${harm}: ${harm === "loss" ? lossReason(trace, leader) : sequenceReason(trace, leader)}`;
+  if (harm !== "loss") return `${harm}: ${sequenceReason(trace, leader)}`;
+  return `loss: ${lossReason(trace, leader, partition.lostOffset(state))}`;
 }
 
-function lossReason(trace: Trace, leader: number): string {
+function lossReason(trace: Trace, leader: number, offset: number): string {
   const { parts, steps, states } = trace;
   const last = states.at(-1) as State;
-  const { promised } = parts.clientsIn(last);
-  const offset =
-    leader === NONE ? NONE : missingOffset(promised, parts.replicaIn(last, leader).entries);
+  const { promised, read } = parts.clientsIn(last);
   if (offset === NONE) return "two leaders promised one offset";
   const isPromised = (state: State): boolean =>
     parts.clientsIn(state).promised[offset] === promised[offset];
@@ -82,6 +80,7 @@ function lossReason(trace: Trace, leader: number): string {
   const removal = steps[lastCopy];
   const removedBy = removal && (destroysData(removal) ? "destroyed" : "truncated");
   return [
+    offset < read ? "read" : "only acknowledged",
     link(),
     removedBy ?? "never copied",
     copies < minIsr ? "too few copies" : "enough copies",

@@ -6,6 +6,7 @@
  */
 import { ErrorCode } from "../../../protocol/errors.ts";
 import { Numbering } from "../machine.ts";
+import { PairTable } from "../pair-table.ts";
 import { harmIn, RECORDS } from "./client-rules.ts";
 import { NONE, type ProduceResponse } from "./messages.ts";
 import type { Parts, ToClients } from "./parts.ts";
@@ -29,21 +30,26 @@ type Situation = readonly [leaders: number, clients: number];
 export class RemainingWrites {
   readonly leaders = new Numbering<Leaders>();
   readonly #parts: Parts;
-  /** By leaders and then by clients. */
-  readonly #answers: Map<number, boolean>[] = [];
+  /** By situation: 1 if harm may follow, and otherwise 0. */
+  readonly #answers = new PairTable();
 
   constructor(parts: Parts) {
     this.#parts = parts;
   }
 
   mayHarm(leaders: number, clients: number): boolean {
-    return this.#answers[leaders]?.get(clients) ?? this.#decide([leaders, clients]);
+    return this.#known(leaders, clients) ?? this.#decide([leaders, clients]);
+  }
+
+  #known(leaders: number, clients: number): boolean | undefined {
+    const slot = this.#answers.find(leaders, clients);
+    return slot < 0 ? undefined : this.#answers.first(slot) === 1;
   }
 
   #decide(start: Situation): boolean {
     const reached = new Map([[String(start), start]]);
     for (const situation of reached.values()) {
-      const known = this.#answers[situation[0]]?.get(situation[1]);
+      const known = this.#known(...situation);
       if (known === false) continue;
       if (known || this.#isHarmful(situation)) {
         this.#remember(start, true);
@@ -63,8 +69,7 @@ export class RemainingWrites {
   }
 
   #remember([leaders, clients]: Situation, mayHarm: boolean): void {
-    while (this.#answers.length <= leaders) this.#answers.push(new Map());
-    this.#answers[leaders]?.set(clients, mayHarm);
+    this.#answers.add(leaders, clients, Number(mayHarm));
   }
 
   *#successors([id, clients]: Situation): Generator<Situation> {
@@ -108,10 +113,10 @@ export class RemainingWrites {
     clients: number,
     send: ToClients,
   ): Generator<Situation> {
-    const reaction = this.#parts.clients.react(clients, send);
-    const input = reaction?.output.produce?.value;
-    if (reaction === null || input?.kind !== "produce") return;
-    const { next, output } = reaction;
+    const output = this.#parts.clients.react(clients, send);
+    const input = output?.produce?.value;
+    if (output === null || input?.kind !== "produce") return;
+    const { next } = this.#parts.clients;
     const { batch } = input;
     const leaders = before.map((one) =>
       one.broker === output.left ? { ...one, waiting: [] } : one,
@@ -144,6 +149,6 @@ export class RemainingWrites {
   #respond(leaders: number, clients: number, response: ProduceResponse): Situation {
     const machine = this.#parts.clients;
     const input = machine.input({ kind: "report", report: { responses: [response], visible: [] } });
-    return [leaders, machine.react(clients, input)?.next ?? clients];
+    return [leaders, machine.react(clients, input) === null ? clients : machine.next];
   }
 }

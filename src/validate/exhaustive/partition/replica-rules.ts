@@ -45,7 +45,7 @@ export type ReplicaInput =
   | { readonly kind: "retry-all" }
   | { readonly kind: "metadata"; readonly metadata: Metadata }
   | { readonly kind: "answer"; readonly errorCode: number; readonly state: PartitionState }
-  | { readonly kind: "stall" }
+  | { readonly kind: "stall" | "check-isr" }
   | { readonly kind: "crash"; readonly how: Crash }
   | { readonly kind: "peer-crashed"; readonly broker: number }
   | { readonly kind: "start" }
@@ -58,7 +58,7 @@ export interface Sent {
   fetch: FetchRequest | null;
   fetched: { readonly request: FetchRequest; readonly response: FetchResponse } | null;
   proposal: Proposal | null;
-  /** The fetch that stays in flight to a leader that it no longer follows. */
+  /** The fetch that stays in flight after it has crashed, or no longer follows that leader. */
   abandoned: { readonly leader: number; readonly request: FetchRequest } | null;
 }
 
@@ -125,6 +125,7 @@ export class ReplicaRules {
         if (replica.process === "up") this.#keepLate(replica, input.request);
         return true;
       case "crash":
+        sent.abandoned = this.#inFlight(replica);
         return this.#crash(replica, input.how);
       case "peer-crashed":
         if (replica.fetchesFrom === input.broker) replica.delayed = null;
@@ -165,6 +166,9 @@ export class ReplicaRules {
       case "retry-all":
         this.#leader.respondToRetries(leader);
         return true;
+      case "check-isr":
+        this.#leader.shrink(leader);
+        return true;
       case "stall":
         this.#leader.stall(leader);
         return true;
@@ -180,7 +184,7 @@ export class ReplicaRules {
     if (how === "stop") {
       // With ZooKeeper, the request for the shutdown waits for the response to a proposal.
       if (replica.proposal !== null && !this.#claim.isKRaft) return false;
-      replica.flushed = replica.entries.length;
+      if (replica.flushed !== NONE) replica.flushed = replica.entries.length;
       replica.checkpoint = replica.highWatermark;
     }
     if (how === "power-off") truncate(replica, replica.flushed);
@@ -188,7 +192,7 @@ export class ReplicaRules {
       truncate(replica, 0);
       replica.checkpoint = 0;
     }
-    replica.process = how === "stop" ? "stopped" : "killed";
+    replica.process = how === "stop" && this.#claim.isKRaft ? "stopped" : "killed";
     replica.epochs = truncateEpochsFromEnd(replica.epochs, replica.entries.length);
     replica.highWatermark = Math.min(replica.checkpoint, replica.entries.length);
     replica.restoredAt = 0;
@@ -213,17 +217,14 @@ export class ReplicaRules {
     // With ZooKeeper, the controller cannot reach a broker that has not registered.
     if (replica.process !== "up" && !(replica.process === "unregistered" && this.#claim.isKRaft))
       return;
-    const formerLeader = replica.fetchesFrom;
-    const inFlight = replica.delayed === null ? this.#nextFetch(replica) : null;
+    const inFlight = this.#inFlight(replica);
     if (leads(replica)) replica.leadership.brokers = brokers;
     for (const state of states) {
       if (this.#rules.isNewerLeaderEpoch(state.leaderEpoch, replica.leaderEpoch)) {
         this.#takeRole(replica, state, brokers);
       } else if (this.#claim.isKRaft && leads(replica)) this.#leader.refresh(replica, state);
     }
-    if (inFlight !== null && replica.fetchesFrom !== formerLeader) {
-      sent.abandoned = { leader: formerLeader, request: inFlight };
-    }
+    if (inFlight?.leader !== replica.fetchesFrom) sent.abandoned = inFlight;
     replica.lateFetches = replica.lateFetches.filter((late) => this.#mayBeServed(replica, late));
   }
 
@@ -258,6 +259,11 @@ export class ReplicaRules {
       offset: replica.entries.length,
       lastFetchedEpoch: latestEpoch(replica),
     };
+  }
+
+  #inFlight(follower: Replica): Sent["abandoned"] {
+    const request = follower.delayed === null ? this.#nextFetch(follower) : null;
+    return request && { leader: follower.fetchesFrom, request };
   }
 
   #applyResponse(follower: Replica, response: FetchResponse): void {
@@ -300,9 +306,14 @@ export class ReplicaRules {
     replica.lateFetches = kept.sort((a, b) => a.follower - b.follower);
   }
 
-  /** A fetch that Kafka fences now is fenced for ever, so it is left out of the state. */
-  #mayBeServed({ leaderEpoch }: Replica, request: FetchRequest): boolean {
+  /**
+   * A fetch that Kafka fences now is fenced for ever, so it is left out of the state. So is one that it would
+   * still serve, unless that reports another offset.
+   */
+  #mayBeServed({ leaderEpoch, leadership }: Replica, request: FetchRequest): boolean {
     if (this.#claim.variant?.variant.fenceFetch !== undefined) return true;
+    const known = leadership?.followers.find(({ brokerId }) => brokerId === request.follower);
+    if (leaderEpoch === request.leaderEpoch && known?.logEndOffset === request.offset) return false;
     return !this.#rules.isFenced(leaderEpochError(request.leaderEpoch, leaderEpoch));
   }
 }

@@ -53,10 +53,14 @@ export interface Batches {
 
 export interface Replica extends Batches {
   readonly id: number;
-  /** A broker is `unregistered` from a restart within its session until that session has ended. */
+  /**
+   * A broker is `unregistered` from a restart within its session until that session has ended.
+   * Only KRaft's controller learns whether it was `stopped`.
+   */
   process: "up" | "unregistered" | "killed" | "stopped";
   brokerEpoch: number;
   epochs: readonly EpochEntry[];
+  /** The end of what is on disk. It is NONE in a search without power loss, which never reads it. */
   flushed: number;
   highWatermark: number;
   /** The high watermark with which it would restart. */

@@ -2,13 +2,13 @@
 import { checkpointWait, formatStep, type Step } from "../../../scenario/steps/steps.ts";
 import type { Move, State, System } from "../search.ts";
 import type { Claim } from "./claim.ts";
-import { type Harm, harmIn, newClients } from "./client-rules.ts";
+import { type Harm, harmIn, missingOffset, newClients } from "./client-rules.ts";
 import { stateOf } from "./control-planes.ts";
 import { newController } from "./controller-rules.ts";
 import { NONE } from "./messages.ts";
 import { movesOf } from "./moves.ts";
 import { Parts } from "./parts.ts";
-import { leads, newReplica } from "./replica.ts";
+import { leads, newReplica, type Replica } from "./replica.ts";
 import { SettledStates } from "./settled-states.ts";
 
 /** Followers fetch this often in the setup. The third fetch tells them the high watermark. */
@@ -19,6 +19,8 @@ export class SmallPartition implements System<Step, Harm> {
   readonly moves: readonly Move<Step>[];
   /** The first broker leads, and every replica has had the chance to copy the first record. */
   readonly initial: State;
+  /** The same for a search without power loss, in which states do not differ by what is on disk. */
+  readonly initialWithoutDisks: State;
   /** False if even the first record is not acknowledged, so that there is nothing to lose. */
   readonly acknowledges: boolean;
   readonly #byName: ReadonlyMap<string, Move<Step>>;
@@ -30,6 +32,7 @@ export class SmallPartition implements System<Step, Harm> {
     this.#byName = new Map(this.moves.map((move) => [formatStep(move.step), move]));
     this.#settled = new SettledStates(this.parts);
     this.initial = this.#setUp();
+    this.initialWithoutDisks = this.#changeReplicas(this.initial, () => ({ flushed: NONE }));
     const { waiting = [] } = this.parts.replicaIn(this.initial, 1).leadership ?? {};
     this.acknowledges =
       this.parts.clientsIn(this.initial).promised.length > 0 && waiting.length === 0;
@@ -58,6 +61,16 @@ export class SmallPartition implements System<Step, Harm> {
     return harmIn(clients, this.parts.replicaIn(state, leader).entries);
   }
 
+  /** The first offset at which the current leader lacks the promised record, or NONE. */
+  lostOffset(state: State): number {
+    const leader = this.currentLeader(state);
+    if (leader === NONE) return NONE;
+    return missingOffset(
+      this.parts.clientsIn(state).promised,
+      this.parts.replicaIn(state, leader).entries,
+    );
+  }
+
   isSettled(state: State): boolean {
     const leader = this.currentLeader(state);
     return leader !== NONE && this.#settled.isSettled(state, leader);
@@ -82,10 +95,16 @@ export class SmallPartition implements System<Step, Harm> {
     this.take(state, { kind: "write", brokers: [1] });
     for (let round = 0; round < SETUP_ROUNDS; round++) fetchAll();
     if (checkpointWait(config) === null) return state;
-    for (const id of replicas) {
+    return this.#changeReplicas(state, ({ highWatermark }) => ({ checkpoint: highWatermark }));
+  }
+
+  #changeReplicas(state: State, change: (replica: Replica) => Partial<Replica>): State {
+    const { parts } = this;
+    const changed = state.slice();
+    for (const id of parts.claim.replicas) {
       const replica = parts.replicaIn(state, id);
-      state[id] = parts.replicas.states.of({ ...replica, checkpoint: replica.highWatermark }).id;
+      changed[id] = parts.replicas.states.of({ ...replica, ...change(replica) }).id;
     }
-    return state;
+    return changed;
   }
 }

@@ -12,6 +12,8 @@ import type { FromReplica, Parts, ToReplica } from "./parts.ts";
 /** The numbers of the states of a stale leader and of its followers. */
 export type Faction = readonly number[];
 
+type React = (state: number, input: ToReplica) => { next: number; output: FromReplica } | null;
+
 export class StaleLeaders {
   readonly #parts: Parts;
   readonly #answers = new Map<number | string, boolean>();
@@ -29,6 +31,7 @@ export class StaleLeaders {
     this.#parts = parts;
     this.#own = [
       replicas.input({ kind: "answer", errorCode: ErrorCode.FENCED_LEADER_EPOCH, state }),
+      ...(claim.variant?.variant.leaveIsr ? [replicas.input({ kind: "check-isr" })] : []),
       ...claim.replicas.map((follower) => replicas.input({ kind: "late-fetch", follower })),
     ];
     this.#write = replicas.input({ kind: "produce", batch });
@@ -39,7 +42,7 @@ export class StaleLeaders {
 
   /** The number of records that a consumer can read from a leader. */
   visibleEnd(leader: number): number {
-    const report = this.#parts.replicas.react(leader, this.#probe)?.output.report?.value;
+    const report = this.#parts.replicas.react(leader, this.#probe)?.report?.value;
     return report?.kind === "report" ? report.report.visible.length : 0;
   }
 
@@ -51,13 +54,11 @@ export class StaleLeaders {
     const limit = this.visibleEnd(start[0] as number);
     const reached = new Map([[keyOf(start), start]]);
     let mayCommit = false;
-    const react = (
-      state: number,
-      input: ToReplica,
-    ): { next: number; output: FromReplica } | null => {
-      const reaction = this.#parts.replicas.react(state, input);
-      mayCommit ||= exceeds(reaction?.output, limit);
-      return reaction;
+    const react: React = (state, input) => {
+      const output = this.#parts.replicas.react(state, input);
+      if (output === null) return null;
+      mayCommit ||= exceeds(output, limit);
+      return { next: this.#parts.replicas.next, output };
     };
     for (const [key, faction] of reached) {
       const known = this.#answers.get(key);
@@ -74,7 +75,7 @@ export class StaleLeaders {
   }
 
   /** A fetch may also be the last one of a follower that moves on, and then has no response. */
-  *#successors(faction: Faction, react: Parts["replicas"]["react"]): Generator<Faction> {
+  *#successors(faction: Faction, react: React): Generator<Faction> {
     const leader = faction[0] as number;
     react(leader, this.#probe);
     const hasRoom = this.#parts.replicas.states.at(leader).entries.length < RECORDS;
@@ -101,8 +102,8 @@ function keyOf(faction: Faction): number | string {
 }
 
 /** True if clients see a new offset, or fewer than before. Either needs the whole search. */
-function exceeds(output: FromReplica | undefined, limit: number): boolean {
-  const input = output?.report?.value;
+function exceeds(output: FromReplica, limit: number): boolean {
+  const input = output.report?.value;
   if (input?.kind !== "report") return false;
   const { visible, responses } = input.report;
   return visible.length !== limit || responses.some(({ offset }) => offset >= limit);
