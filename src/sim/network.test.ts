@@ -291,6 +291,42 @@ describe("message rules", () => {
     return { world, client };
   }
 
+  it("keep a held message, and those after it, until it is released", () => {
+    const { world, client } = withRule("held", { kind: "hold" }, "before", "held", "after");
+    world.runUntil(60_000_000);
+    expect(client.received).toEqual(["open", "before!"]);
+    const held = [...world.network.held];
+    expect(held).toMatchObject([{ type: "held", from: 1, to: 0, message: { text: "held" } }]);
+    held[0].release();
+    held[0].release();
+    world.runUntil(61_000_000);
+    expect(client.received).toEqual(["open", "before!", "held!", "after!"]);
+    expect(world.network.held.size).toBe(0);
+  });
+
+  it("lose a held message only with its connection", () => {
+    const { world, client } = withRule("held", { kind: "hold" }, "held", "after");
+    world.runUntil(1_000_000);
+    const [held] = world.network.held;
+    held.discard();
+    held.release();
+    world.runUntil(2_000_000);
+    expect(client.received).toEqual(["open", "closed: reset"]);
+    expect(world.network.held.size).toBe(0);
+  });
+
+  it("keep a held message after its sender has closed, and drop it when its receiver dies", () => {
+    const { world, client } = withRule("held", { kind: "hold" }, "held");
+    world.runUntil(1_000_000);
+    const [held] = world.network.held;
+    expect(held.isAbandoned()).toBe(false);
+    client.connection.close();
+    world.runUntil(2_000_000);
+    expect([held.isAbandoned(), world.network.held.has(held)]).toEqual([true, true]);
+    world.kill(world.node(0));
+    expect(world.network.held.size).toBe(0);
+  });
+
   it("hold up the messages after a delayed one", async () => {
     const late = { kind: "delay", by: 1_000_000 } as const;
     const { world, client } = withRule("late", late, "before", "late", "behind");

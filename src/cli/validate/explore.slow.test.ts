@@ -1,0 +1,216 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import fc from "fast-check";
+import { afterAll, describe, expect, it } from "vitest";
+import { storedExamples, trialProperty } from "../../fast-check.ts";
+import { TestFolder } from "../testing/captured.ts";
+
+const folder = new TestFolder();
+afterAll(() => folder.remove());
+
+/** Runs the command, and returns its screen on one line. */
+async function explore(line) {
+  const { code, out, err } = await folder.trial("explore", ...line.split(" "), "--json");
+  const screen = err.replaceAll(/\s+/g, " ");
+  return { code, screen, ...(out === "" ? {} : JSON.parse(out)) };
+}
+
+function variant(name, decisions) {
+  const body = `export default defineVariant({ name: "${name}", ${decisions} });`;
+  folder.write(`${name}.ts`, `import { defineVariant } from "kafka-trial";\n${body}\n`);
+  return `--variant ./${name}.ts`;
+}
+
+const faultsOf = ({ rows }) =>
+  rows.map(({ counterexamples }) => counterexamples[0]?.faults ?? null);
+
+describe("settings", { timeout: 300_000 }, () => {
+  it("are judged by the first row, unless --also names another", async () => {
+    const { code, screen, answers } = await explore("--faults 2");
+    expect([code, faultsOf(answers[0])]).toEqual([0, [null, 2, 2]]);
+    expect(screen).toMatch(/^HOLDS .* up to 2 faults.* 3 replicas and 3 records.* Left out /);
+    expect(screen).toContain("missed-deposition");
+    expect(screen).not.toMatch(/safe|prove/i);
+    expect((await explore("--faults 2 --also wipe-disk")).code).toBe(1);
+  });
+
+  it.each([
+    ["acks=1", "loss", 1],
+    ["acks=0", "loss", 1],
+    ["enable.idempotence=false", "duplicate", 1],
+    ["enable.idempotence=false", "reorder", 2],
+  ])("with %s have a %s", async (setting, harm, faults) => {
+    const { code, answers } = await explore(`--set ${setting} --faults ${faults}`);
+    const found = answers[0].rows[0].counterexamples.find((one) => one.harm === harm);
+    expect([code, found?.faults <= faults]).toEqual([1, true]);
+    expect((await folder.trial("replay", found.file)).code).toBe(1);
+  });
+
+  it.each([
+    ["", "none destroys data"],
+    [" --also power-off", "no disk is lost"],
+    [" --also wipe-disk", "no broker loses power"],
+    [" --also wipe-disk --also power-off", "both a power loss and a lost disk"],
+  ])("hold with a headline that names what does not count%s", async (flags, proviso) => {
+    const { screen, answers } = await explore(`--set replicationFactor=1 --faults 0${flags}`);
+    expect(screen.split("Disks intact")[0]).toMatch(new RegExp(`^HOLDS .*${proviso} $`));
+    expect(answers[0].warnings).toEqual([]);
+  });
+
+  it("come from a settings file, with Kafka's defaults for the rest", async () => {
+    folder.write(
+      "server.properties",
+      "unclean.leader.election.enable=true\nlog.retention.ms=60000\n",
+    );
+    const { answers, screen } = await explore("--config server.properties --faults 0");
+    const expected = { "unclean.leader.election.enable": true, "min.insync.replicas": 1 };
+    expect(answers[0].settings).toMatchObject(expected);
+    expect(screen).toMatch(/not varied.*log\.retention\.ms/);
+  });
+
+  it("that decide the answer are not called unused", async () => {
+    const { answers } = await explore("--set default.replication.factor=2 --faults 0");
+    expect(answers).toMatchObject([{ replicas: 2, warnings: [] }]);
+  });
+
+  it.each(["2.8", "3.9", "4.0", "4.4"])(
+    "of Kafka %s are named only if you gave them",
+    async (kafka) => {
+      const warningsWith = async (more) =>
+        (await explore(`--kafka ${kafka} --faults 0${more}`)).answers[0].warnings;
+      expect(await warningsWith("")).toEqual([]);
+      expect(await warningsWith(" --set linger.ms=7")).toEqual([
+        expect.stringMatching(/: linger.ms$/),
+      ]);
+    },
+  );
+
+  it("get one answer for each topic that differs, and the worst decides", async () => {
+    const topics = "[{ name: a, replicationFactor: 2 }, { name: b }, { name: c }]";
+    const producers = "[{ topics: [a], config: { acks: 1 } }, { topics: [b, c] }]";
+    folder.write("three.yaml", `topics: ${topics}\nproducers: ${producers}\n`);
+    const { code, answers } = await explore("three.yaml --faults 1");
+    const verdicts = answers.map(({ topic, verdict, replicas }) => [topic, verdict, replicas]);
+    expect([code, ...verdicts]).toEqual([1, ["a", "violated", 2], ["b", "held", 3]]);
+  });
+
+  it("that acknowledge nothing are inconclusive", async () => {
+    const { code, screen } = await explore(
+      "--kafka 3.6 --set replicationFactor=1 --set min.insync.replicas=2",
+    );
+    expect([code, screen]).toEqual([2, expect.stringContaining("no write is acknowledged")]);
+  });
+});
+
+describe("a counterexample", { timeout: 300_000 }, () => {
+  it("is a failure for replay, view and storedExamples, and is always the same", async () => {
+    const read = () => readFileSync(join(folder.path, "store/latest/failure.json"), "utf8");
+    const { screen } = await explore("--kafka 4.4 --set acks=1");
+    expect(screen).toMatch(/! b1 is killed b2 2,3 down \[a\] \[a\]/);
+    const first = JSON.parse(read());
+    await explore("--kafka 4.4 --set acks=1");
+    expect(JSON.parse(read()).fingerprint).toBe(first.fingerprint);
+    const replayed = await folder.trial("replay", "store/latest/failure.json", "--json");
+    expect(JSON.parse(replayed.out).fingerprint).toBe(first.fingerprint);
+    await folder.trial("view", "store/latest/failure.json", "--out", "page.html");
+    expect(readFileSync(join(folder.path, "page.html"), "utf8")).toMatch(/^<!doctype html>/i);
+    const property = trialProperty({}, ({ outcome }) => outcome.lost === 0, { cwd: folder.path });
+    const examples = storedExamples(join(folder.path, "store/latest/failure.json"));
+    expect(fc.check(property, { examples, numRuns: 1 }).failed).toBe(true);
+  });
+
+  it("can be a record that a consumer has read", async () => {
+    const flag = variant("eager", "readLimit: ({ logEndOffset }) => logEndOffset");
+    const { code, answers } = await explore(flag);
+    const [{ file, description }] = answers[0].rows[0].counterexamples;
+    expect([code, description]).toEqual([1, expect.stringContaining("read by a consumer")]);
+    expect((await folder.trial("replay", file)).code).toBe(1);
+  });
+});
+
+describe("a variant", { timeout: 300_000 }, () => {
+  it("is not refuted by the harm that Kafka has too, even with other leaders", async () => {
+    const rule =
+      "({ candidates, isr }, kafka) => candidates.findLast((id) => isr.includes(id)) ?? kafka()";
+    const { code, answers } = await explore(
+      `${variant("last", `electLeader: ${rule}`)} --faults 2`,
+    );
+    expect([code, answers[0].rows.map(({ ofKafka }) => ofKafka.length)]).toEqual([0, [0, 1, 1]]);
+  });
+
+  it("is refuted by a row with damage", async () => {
+    const flag = variant("lazy", "flush: ({ isLeader }) => !isLeader");
+    const { code, answers } = await explore(`${flag} --set flush.messages=1 --faults 2`);
+    expect([code, faultsOf(answers[0])]).toEqual([1, [null, 2, null]]);
+  });
+
+  it.each([
+    ["acks=1", "readLimit: ({ logEndOffset }) => logEndOffset"],
+    ["acks=0", "highWatermark: ({ logEndOffset }) => logEndOffset"],
+  ])(
+    "is refuted by a consumer's loss although %s loses acknowledged records",
+    async (acks, rule) => {
+      const { code, screen } = await explore(
+        `${variant(acks.replace("=", ""), rule)} --set ${acks} --faults 1`,
+      );
+      expect([code, screen]).toEqual([1, expect.stringMatching(/^VIOLATED record b was read/)]);
+    },
+  );
+
+  it.each([
+    ["everyone", "() => true"],
+    ["behind", "({ follower, logEndOffset }) => follower.logEndOffset < logEndOffset"],
+  ])("may remove followers from the ISR without a stall (%s)", async (name, rule) => {
+    const flag = variant(name, `leaveIsr: ${rule}`);
+    const { code, answers } = await explore(`${flag} --set min.insync.replicas=1 --faults 1`);
+    expect([code, faultsOf(answers[0])]).toEqual([1, [null, 1, 1]]);
+  });
+
+  it("that never differs is inconclusive, and the rack that it reads is named", async () => {
+    const flag = variant(
+      "racks",
+      "joinIsr: ({ follower }, kafka) => follower.rack === 'b' || kafka()",
+    );
+    const { code, screen } = await explore(`${flag} --faults 2`);
+    expect(code).toBe(2);
+    expect(screen).toMatch(/^INCONCLUSIVE your variant never decided differently.* reads racks/);
+  });
+
+  it("of a quorum is inconclusive", async () => {
+    const { code, screen } = await explore(`${variant("vote", "zabVote: () => true")} --faults 0`);
+    expect([code, screen]).toEqual([2, expect.stringContaining("never calls your zabVote")]);
+  });
+
+  it("that throws is an error", async () => {
+    const { code, screen } = await explore(
+      variant("broken", "joinIsr() { throw new Error('no'); }"),
+    );
+    expect([code, screen]).toEqual([64, expect.stringContaining("joinIsr")]);
+  });
+});
+
+describe("a search that stops early reports the bound that it has finished", () => {
+  it("after Ctrl-C", async () => {
+    const { code, out } = await folder.interrupted("explore", "--faults", "9");
+    expect([code, out]).toEqual([2, expect.stringMatching(/interrupted[\s\S]*up to \d fault/)]);
+  });
+
+  it("after its budget", async () => {
+    const { code, screen } = await explore("--faults 9 --budget 1s");
+    expect([code, screen]).toEqual([2, expect.stringMatching(/budget.* no harm with up to \d/)]);
+  });
+});
+
+it.each([
+  ["--faults two", "--faults"],
+  ["--faults 10", "at most 9"],
+  ["--also kill", "expected power-off or wipe-disk"],
+  ["Kip320 --faults 2", "not to the protocol Kip320"],
+  ["--kafka 3.9 --sizes 2,2,2,2", "only to a protocol"],
+  ["--kafka 3.9 --variant no-truncation", "planted bug"],
+  ["--set replicationFactor=5", "at most 3"],
+  ["swarm", "at random"],
+])("rejects %s", async (line, message) => {
+  const { code, screen } = await explore(line);
+  expect([code, screen]).toEqual([64, expect.stringContaining(message)]);
+});

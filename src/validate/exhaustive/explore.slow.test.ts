@@ -1,0 +1,102 @@
+/** Runs the cases of the benchmark that take seconds. `npm run bench -- explore` runs all of them. */
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import fc from "fast-check";
+import { afterAll, expect, it } from "vitest";
+import { SAFE, UNSAFE } from "../../../lab/bench/explore/cases.ts";
+import { parseStep } from "../../scenario/steps/steps.ts";
+import { explore } from "../../testing.ts";
+import { mainCounterexample } from "./answer-text.ts";
+import { confirm } from "./confirm.ts";
+import { SmallPartition } from "./partition/small-partition.ts";
+import { questionWith } from "./testing/questions.ts";
+
+const cwd = mkdtempSync(join(tmpdir(), "explore-"));
+afterAll(() => rmSync(cwd, { recursive: true }));
+
+it.each([
+  ["before-kip-101", "loss", 2],
+  ["majority", "loss", 1],
+  ["early-shrink", "loss", 2],
+  ["pending-expansion", "loss", 2],
+  ["join-at-once", "loss", 2],
+  ["remember-one-batch", "duplicate", 2],
+  ["last-replica", "loss", 2],
+  ["min-isr-1", "loss", 2],
+  ["acks-1", "loss", 1],
+  ["retries-without-idempotence", "reorder", 1],
+])(
+  "refutes %s with a %s after %i faults",
+  (name, harm, faults) => {
+    const { verdict, answers } = explore({ ...UNSAFE[name], faults, cwd });
+    expect(verdict).toBe("violated");
+    expect(mainCounterexample(answers[0])).toMatchObject({ harm, faults });
+  },
+  600_000,
+);
+
+it.each(Object.keys(SAFE))(
+  "%s holds for two faults",
+  (name) => {
+    const { verdict, answers } = explore({ ...SAFE[name], faults: 2, cwd });
+    expect([verdict, ...answers[0].doubts]).toEqual(["held"]);
+  },
+  600_000,
+);
+
+it.each([
+  [{ fault: 2 }, 'no option "fault"'],
+  [{ faults: 1.5 }, "expected a whole number"],
+  [{ budget: "soon" }, "expected a duration"],
+  [{ also: ["kill"] }, "expected a list of power-off and wipe-disk"],
+  [{ variant: { name: "typo", joinISR: () => true } }, "no such decision"],
+])("rejects the options %j", (options, message) => {
+  expect(() => explore({ ...options, cwd })).toThrow(message);
+});
+
+it("reports only counterexamples that need their faults, whatever the timeouts", () => {
+  const timeouts = fc.record({
+    "producers[*].config.request.timeout.ms": fc.constantFrom(500, 1000, 30_000),
+    "producers[*].config.delivery.timeout.ms": fc.constantFrom(31_000, 120_000),
+    "replica.lag.time.max.ms": fc.constantFrom(1000, 30_000),
+    "retention.ms": fc.constantFrom(1000, 600_000),
+    "log.retention.check.interval.ms": fc.constant(1000),
+  });
+  const questions = [
+    [{ set: { acks: 1 } }, /^record b was acknowledged at offset 1/],
+    [
+      { variant: { name: "no-duplicates", checkSequence: () => "append" } },
+      /stored twice|before b/,
+    ],
+  ];
+  const property = fc.property(timeouts, fc.constantFrom(...questions), (set, [options, harm]) => {
+    const { verdict, answers } = explore({
+      ...options,
+      set: { ...set, ...options.set },
+      faults: 1,
+      cwd,
+    });
+    expect(verdict).not.toBe("held");
+    for (const { description, steps } of answers[0].rows.flatMap((row) => row.counterexamples)) {
+      expect(description).toMatch(harm);
+      const early = steps.slice(
+        0,
+        steps.findIndex(({ isFault }) => isFault),
+      );
+      const logs = early.flatMap(({ after }) => after.replicas.map(({ log }) => log.join("")));
+      expect(logs.filter((log) => !"abc".startsWith(log))).toEqual([]);
+    }
+  });
+  fc.assert(property, { seed: 1, numRuns: 8, endOnFailure: true });
+}, 600_000);
+
+it("knows a path of four faults on which Kafka 4.4 loses a record", () => {
+  const question = questionWith({ kafka: "4.4", "min.insync.replicas": 2 });
+  const steps = `stop b1, restart b1, fetch b1, alter-isr b2, write b2, fetch b3, delay-metadata b2,
+    elect, fetch b3, stop b1, resume b2, kill b2`
+    .split(",")
+    .map(parseStep);
+  const found = confirm(question, new SmallPartition(question.claim), steps, { extensions: [] });
+  expect(found).toMatchObject({ harm: "loss", cause: "missed-deposition" });
+}, 60_000);
