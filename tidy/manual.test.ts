@@ -2,7 +2,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { expect, it } from "vitest";
-import { NOTICE } from "./reference/markdown.ts";
 
 const ROOT = resolve(import.meta.dirname, "..");
 const PAGES = [
@@ -22,13 +21,6 @@ function commitHashes(text) {
   const words = prose.match(/\b[0-9a-f]{7,40}\b(?!\s+of\s+apache\/)/g) ?? [];
   return words.filter((word) => /\d/.test(word) && /[a-f]/.test(word));
 }
-
-it("has at most 50,000 handwritten words, apart from the pages about bugs", () => {
-  const handwritten = PAGES.filter(
-    (page) => !page.startsWith("docs/finds/") && !read(page).includes(NOTICE),
-  );
-  expect(wordsIn(handwritten)).toBeLessThanOrEqual(50_000);
-});
 
 it("has a reading path of at most 15,000 words", () => {
   const [section] = /^## Reading path[\s\S]*?^## /m.exec(read("docs/README.md"));

@@ -50,7 +50,7 @@ export interface Step {
   readonly brokers: readonly number[];
 }
 
-/** A trial has taken one of its steps, and the cluster has reacted. The setup before them has the index -1. */
+/** A trial has taken one of its steps, and the cluster has reacted. The setup has the index -1. */
 export interface StepTaken {
   readonly kind: "StepTaken";
   readonly index: number;
@@ -67,7 +67,7 @@ export const STEP_PRODUCERS = ["p1", "p2", "p3"] as const;
 
 const LONGEST_CHECKPOINT_WAIT_MS = 60_000;
 
-/** How long the setup waits for a checkpoint of the high watermarks. It is null if that would take too long. */
+/** How long the setup waits for a checkpoint of the high watermarks, or null if that takes too long. */
 export function checkpointWait(config: BrokerConfig): Micros | null {
   const interval = config["replica.high.watermark.checkpoint.interval.ms"];
   return interval > LONGEST_CHECKPOINT_WAIT_MS ? null : interval * MILLISECOND;

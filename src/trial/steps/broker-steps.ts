@@ -179,7 +179,10 @@ export class BrokerSteps {
     return true;
   }
 
-  /** After a power loss, the peers would otherwise wait for their own timeouts. Its fetches stay in flight. */
+  /**
+   * Resets the connections to a broker that is down. After a power loss, its peers would otherwise wait for
+   * their own timeouts. The broker's own fetches stay in flight.
+   */
   #disconnect(node: SimNode): void {
     const stage = this.#stage;
     for (const peer of stage.replicas) stage.world.resetOutgoing(stage.node(peer), node);

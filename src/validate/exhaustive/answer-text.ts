@@ -36,7 +36,10 @@ const HARM_WORDS: { readonly [Kind in Harm]: string } = {
   duplicate: "a duplicate",
 };
 
-/** The counterexample that an answer is about: the worst and then the shortest, in a deciding row if possible. */
+/**
+ * The counterexample that an answer is about: the worst and then the shortest, from a deciding row if
+ * there is one.
+ */
 export function mainCounterexample({ rows }: Answer): Counterexample | undefined {
   const deciding = rows.filter(({ decides }) => decides).flatMap((row) => row.counterexamples);
   const all = deciding.length > 0 ? deciding : rows.flatMap((row) => row.counterexamples);

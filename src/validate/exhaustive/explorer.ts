@@ -1,4 +1,4 @@
-/** Answers one question: it deepens one fault at a time, and confirms each counterexample on the full model. */
+/** Answers one question. It deepens one fault at a time, and confirms each counterexample. */
 import { faultsIn, formatStep, type Step } from "../../scenario/steps/steps.ts";
 import { RandomStreams } from "../../sim/index.ts";
 import { plural } from "../../util/numbers.ts";

@@ -80,7 +80,10 @@ export function nameOfRecord(record: number): string {
   return String.fromCharCode("a".charCodeAt(0) + record);
 }
 
-/** The first producer numbers its records from 0. Each other producer writes one, from the third record on. */
+/**
+ * The first producer numbers its records from 0. Each other producer writes one record, from the third
+ * one on.
+ */
 export function nameOfValue(value: string): string {
   const [producer = "", , number] = value.split(":");
   const index = (STEP_PRODUCERS as readonly string[]).indexOf(producer);

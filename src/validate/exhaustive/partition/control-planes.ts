@@ -1,4 +1,4 @@
-/** How the two kinds of controller change the small partition. Neither ever fails, and each change is atomic. */
+/** How the two kinds of controller change the small partition. Neither fails, and changes are atomic. */
 import {
   type Candidates,
   decideElection,

@@ -138,7 +138,7 @@ function sendFetch(parts: Parts, follower: number): (state: State) => FromReplic
   };
 }
 
-/** The follower copies or truncates with one fetch, and reports that with the next, whose response is lost. */
+/** The follower copies or truncates with one fetch, and reports that with another that gets no response. */
 function fetch(parts: Parts, follower: number): Take {
   const send = sendFetch(parts, follower);
   return (state) => {

@@ -2,9 +2,9 @@
  * Finds out why a path does harm, so that a variant is not blamed for what Kafka does too.
  *
  * Kafka keeps a record by a chain of rules. Every replica that may be elected has the record when it is
- * promised, keeps it, and is joined only by replicas that have it, and no other replica is elected. The reason
- * for a loss is the link that broke for the leader that lacks the record. It names no broker and no fault, so
- * it is the same for a variant that only chooses other brokers.
+ * promised, keeps it, and is joined only by replicas that have it, and no other replica is elected. The
+ * reason for a loss is the link that broke for the leader that lacks the record. It names no broker and no
+ * fault, so it is the same for a variant that only chooses other brokers.
  */
 import { RECOVERING } from "../../../protocol/constants.ts";
 import type { Step } from "../../../scenario/steps/steps.ts";
