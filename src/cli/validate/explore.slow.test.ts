@@ -166,6 +166,14 @@ describe("a variant", { timeout: 300_000 }, () => {
     expect([code, faultsOf(answers[0])]).toEqual([1, [null, 1, 1]]);
   });
 
+  it.each([
+    ["picky", "acceptWrite: ({ logEndOffset }) => logEndOffset < 2"],
+    ["stuck", "highWatermark: (_, kafka) => Math.min(1, kafka())"],
+  ])("that stops acknowledging is inconclusive (%s)", async (name, rule) => {
+    const { code, screen } = await explore(`${variant(name, rule)} --faults 1`);
+    expect([code, screen]).toEqual([2, expect.stringContaining("later writes are not")]);
+  });
+
   it("that never differs is inconclusive, and the rack that it reads is named", async () => {
     const flag = variant(
       "racks",

@@ -77,9 +77,11 @@ export function confirm(
     });
     const result = trial.run();
     const isSamePath = expected.logs.every((logs, index) => logs === logsIn(pictures[index]));
-    const description = isSamePath ? describeHarm(trial, result, expected, question) : null;
+    const description = isSamePath
+      ? describeHarm(trial, result, expected, question, pictures.at(-1))
+      : null;
     if (description === null) continue;
-    const waived = result.outside.find(({ check }) => CHECKS[harm].some((name) => name === check));
+    const waived = result.outside.find(({ check }) => isCheckOf(harm, check));
     return {
       harm,
       description,
@@ -95,6 +97,10 @@ export function confirm(
     };
   }
   return null;
+}
+
+function isCheckOf(harm: Harm, check: string): boolean {
+  return CHECKS[harm].some((name) => name === check);
 }
 
 function expectedOn(partition: SmallPartition, steps: readonly Step[]): Expected {
@@ -115,20 +121,24 @@ function logsIn(picture: Picture | undefined): string {
 /** Compares what clients were told with the final read. Returns null unless it shows this harm. */
 function describeHarm(
   trial: Trial,
-  { outcome }: TrialResult,
+  { outcome, violations }: TrialResult,
   { harm, record: lost }: Expected,
   { claim }: Question,
+  last: Picture | undefined,
 ): string | null {
-  const final = finalLog(trial);
-  if (final === null || outcome.unreadable > 0) return null;
+  const final = outcome.unreadable > 0 ? null : finalLog(trial);
   if (harm === "loss") {
     const promises = promisesIn(trial).filter(({ record }) => lost === null || record === lost);
-    return describeLoss(
-      promises,
-      final,
-      acksOf(claim.producer.acks) === -1 ? "acknowledged" : "read",
-    );
+    const strongest = acksOf(claim.producer.acks) === -1 ? "acknowledged" : "read";
+    // After healing, another leader may bring the record back. A check has then noticed its absence.
+    const isNoticed = violations.some(({ check }) => isCheckOf(harm, check));
+    const afterSteps =
+      isNoticed && lost !== null ? last?.replicas[last.leader - 1]?.log : undefined;
+    const describe = (log?: readonly string[] | null): string | null =>
+      log ? describeLoss(promises, log, strongest) : null;
+    return describe(final) ?? describe(afterSteps);
   }
+  if (final === null) return null;
   if (harm === "reorder")
     return outcome.outOfOrder > 0
       ? "record c is stored before b, which has the same key and was sent first"

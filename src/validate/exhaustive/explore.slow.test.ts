@@ -100,3 +100,24 @@ it("knows a path of four faults on which Kafka 4.4 loses a record", () => {
   const found = confirm(question, new SmallPartition(question.claim), steps, { extensions: [] });
   expect(found).toMatchObject({ harm: "loss", cause: "missed-deposition" });
 }, 60_000);
+
+/** Each of these only waits longer, shows less or keeps more than Kafka does. */
+it.each([
+  ["readLimit", (_, kafka) => Math.max(0, kafka() - 1)],
+  ["readLimit", () => 0],
+  ["followerHighWatermark", () => 0],
+  ["acceptWrite", ({ isr }, kafka) => isr.length === 3 && kafka()],
+])(
+  "does not blame a stricter %s for Kafka's own losses",
+  (decision, rule) => {
+    const { answers } = explore({ variant: { name: "strict", [decision]: rule }, faults: 2, cwd });
+    expect([answers[0].verdict, ...answers[0].doubts]).toEqual(["held"]);
+  },
+  600_000,
+);
+
+it("confirms a loss although a later leader brings the record back", () => {
+  const variant = { name: "never-diverges", detectDivergence: () => false };
+  const { answers } = explore({ variant, faults: 2, cwd });
+  expect([answers[0].verdict, ...answers[0].doubts]).toEqual(["violated"]);
+}, 600_000);

@@ -237,6 +237,9 @@ export class Explorer {
   #doubts(interruption: string, isViolated: boolean): string[] {
     if (!this.#partition.acknowledges) return ["no write is acknowledged even without a fault"];
     const doubts = this.#unconfirmedDoubts();
+    if (!isViolated && !this.#partition.acknowledgesAll) {
+      doubts.push("the later writes are not acknowledged even without a fault");
+    }
     const { requiredFaults } = this.#limits;
     const isOpen = (row: Row): boolean =>
       this.#decides(row) && row.exhausted < requiredFaults && !this.#isAnswered(row);

@@ -10,7 +10,8 @@ import { isSearchedSetting, type Question, releaseOf } from "./question.ts";
 export const LEFT_OUT: readonly string[] = [
   "faults of the controller and its quorum",
   "reassignments, retention, compaction and transactions",
-  "a producer's first batch, and sends that expire",
+  "a producer's first batch, batches of several records, and sends that expire",
+  "a write that times out during another fault, which here takes a lose-response of its own",
   "losing only a part of the unflushed log, losing data within a session, or a power loss together with a lost disk",
   "a delayed response to an ISR proposal",
   "consumers that read from followers",
@@ -47,7 +48,8 @@ const BUGS: readonly ReplicationBug[] = [
   },
   {
     name: "producer-state-lost",
-    needs: "two lost responses and a leader that has restarted",
+    needs:
+      "two responses that are lost or time out, as in one long stall, and a leader that restarts",
     applies: ({ producer }) => producer["enable.idempotence"],
   },
 ];

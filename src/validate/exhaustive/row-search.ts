@@ -4,7 +4,7 @@ import { getOrCreate } from "../../util/maps.ts";
 import { DAMAGES, type Damage } from "./answer.ts";
 import type { Claim } from "./partition/claim.ts";
 import type { Harm } from "./partition/client-rules.ts";
-import { destroysData, type Reason, reasonOf } from "./partition/reasons.ts";
+import { destroysData, type Reason, reasonOf, reasonsExcusedBy } from "./partition/reasons.ts";
 import { SmallPartition } from "./partition/small-partition.ts";
 import { type Harmful, type Progress, Search } from "./search.ts";
 
@@ -45,8 +45,10 @@ export class KafkaReasons {
     const rows = [...new Set([damage, "none" as const])];
     const isKnown = (): boolean =>
       rows.some((row) => (this.#found.get(row)?.get(reason) ?? Number.POSITIVE_INFINITY) <= faults);
-    if (!isKnown() && reasonOf(this.partition, steps) === reason)
-      this.#note(damage, reason, faults);
+    const onSamePath = isKnown() ? null : reasonOf(this.partition, steps);
+    if (onSamePath !== null && reasonsExcusedBy(onSamePath).includes(reason)) {
+      this.#note(damage, onSamePath, faults);
+    }
     for (let bound = 0; bound <= faults; bound++) {
       for (const row of rows) yield* this.#continue(row, bound, isKnown);
     }
@@ -71,6 +73,7 @@ export class KafkaReasons {
 
   #note(damage: Damage, reason: Reason, faults: number): void {
     const found = this.#found.get(damage) as Map<Reason, number>;
-    found.set(reason, Math.min(faults, found.get(reason) ?? faults));
+    for (const one of reasonsExcusedBy(reason))
+      found.set(one, Math.min(faults, found.get(one) ?? faults));
   }
 }

@@ -17,6 +17,13 @@ import type { SmallPartition } from "./small-partition.ts";
 /** Equal reasons are equal strings. They are never shown. */
 export type Reason = string;
 
+const WAS_READ = ", after a consumer could read it";
+
+/** Kafka's loss of a record that was read also excuses the loss of one that was only acknowledged. */
+export function reasonsExcusedBy(reason: Reason): Reason[] {
+  return reason.endsWith(WAS_READ) ? [reason, reason.slice(0, -WAS_READ.length)] : [reason];
+}
+
 /** A path, with the state before each step and after the last. */
 interface Trace {
   readonly parts: Parts;
@@ -79,13 +86,13 @@ function lossReason(trace: Trace, leader: number, offset: number): string {
   };
   const removal = steps[lastCopy];
   const removedBy = removal && (destroysData(removal) ? "destroyed" : "truncated");
-  return [
-    offset < read ? "read" : "only acknowledged",
+  const reason = [
     link(),
     removedBy ?? "never copied",
     copies < minIsr ? "too few copies" : "enough copies",
     parts.controllerIn(last).leaderRecoveryState === RECOVERING ? "unclean" : "clean",
   ].join(", ");
+  return offset < read ? reason + WAS_READ : reason;
 }
 
 /** How a replica came to be in the ISR. */

@@ -2,7 +2,7 @@
 import { checkpointWait, formatStep, type Step } from "../../../scenario/steps/steps.ts";
 import type { Move, State, System } from "../search.ts";
 import type { Claim } from "./claim.ts";
-import { type Harm, harmIn, missingOffset, newClients } from "./client-rules.ts";
+import { type Harm, harmIn, missingOffset, newClients, RECORDS } from "./client-rules.ts";
 import { stateOf } from "./control-planes.ts";
 import { newController } from "./controller-rules.ts";
 import { NONE } from "./messages.ts";
@@ -23,6 +23,8 @@ export class SmallPartition implements System<Step, Harm> {
   readonly initialWithoutDisks: State;
   /** False if even the first record is not acknowledged, so that there is nothing to lose. */
   readonly acknowledges: boolean;
+  /** False if a later record is not acknowledged without a fault, so that a pass would mean little. */
+  readonly acknowledgesAll: boolean;
   readonly #byName: ReadonlyMap<string, Move<Step>>;
   readonly #settled: SettledStates;
 
@@ -33,9 +35,10 @@ export class SmallPartition implements System<Step, Harm> {
     this.#settled = new SettledStates(this.parts);
     this.initial = this.#setUp();
     this.initialWithoutDisks = this.#changeReplicas(this.initial, () => ({ flushed: NONE }));
-    const { waiting = [] } = this.parts.replicaIn(this.initial, 1).leadership ?? {};
-    this.acknowledges =
-      this.parts.clientsIn(this.initial).promised.length > 0 && waiting.length === 0;
+    const state = this.initial.slice();
+    this.acknowledges = this.#hasAcknowledged(state, 1);
+    for (let record = 1; record < RECORDS && this.acknowledges; record++) this.#writeToAll(state);
+    this.acknowledgesAll = this.#hasAcknowledged(state, RECORDS);
   }
 
   /** Takes a step in place. Returns false if it is not possible, and then leaves the state as it was. */
@@ -87,15 +90,25 @@ export class SmallPartition implements System<Step, Harm> {
     );
     const metadata = { states: [stateOf(controller)], brokers: controller.brokers };
     const input = parts.replicas.input({ kind: "metadata", metadata });
-    const fetchAll = (): void => {
-      for (const id of replicas) this.take(state, { kind: "fetch", brokers: [id] });
-    };
     for (const id of replicas) parts.toReplica(state, id, input);
-    fetchAll();
-    this.take(state, { kind: "write", brokers: [1] });
-    for (let round = 0; round < SETUP_ROUNDS; round++) fetchAll();
+    this.#fetchAll(state);
+    this.#writeToAll(state);
     if (checkpointWait(config) === null) return state;
     return this.#changeReplicas(state, ({ highWatermark }) => ({ checkpoint: highWatermark }));
+  }
+
+  #writeToAll(state: State): void {
+    this.take(state, { kind: "write", brokers: [1] });
+    for (let round = 0; round < SETUP_ROUNDS; round++) this.#fetchAll(state);
+  }
+
+  #fetchAll(state: State): void {
+    for (const id of this.parts.claim.replicas) this.take(state, { kind: "fetch", brokers: [id] });
+  }
+
+  #hasAcknowledged(state: State, records: number): boolean {
+    const { waiting = [] } = this.parts.replicaIn(state, 1).leadership ?? {};
+    return this.parts.clientsIn(state).promised.length >= records && waiting.length === 0;
   }
 
   #changeReplicas(state: State, change: (replica: Replica) => Partial<Replica>): State {
