@@ -174,6 +174,33 @@ describe("a variant", { timeout: 300_000 }, () => {
     expect([code, screen]).toEqual([2, expect.stringContaining("later writes are not")]);
   });
 
+  it("is refuted by an acknowledgment although Kafka loses what consumers have read", async () => {
+    const flag = variant(
+      "lenient",
+      "acknowledge: (_, kafka) => (kafka() === 'wait' ? 'wait' : 'acknowledge')",
+    );
+    const settings = "--set unclean.leader.election.enable=true --set replica.lag.time.max.ms=5000";
+    const { code, screen } = await explore(`${flag} --kafka 3.6 ${settings} --faults 2`);
+    expect([code, screen]).toEqual([
+      1,
+      expect.stringMatching(/^VIOLATED record b was acknowledged/),
+    ]);
+  });
+
+  it.each([
+    ["brokers: 3, racks: [a, a, b]", "replicas: [[3, 2, 1]]", ["b, a, a"]],
+    ["brokers: 3, racks: [a, b, c]", "partitions: 2, replicas: [[1, 2], [3, 1]]", ["a, b", "c, a"]],
+    ["brokers: 6, racks: [a, a, a, b, b, b]", "replicationFactor: 3", ["a, b, a"]],
+  ])("sees the racks of the replicas with %s and %s", async (cluster, topic, expected) => {
+    folder.write("racks.yaml", `cluster: { ${cluster} }\ntopics: [{ name: t, ${topic} }]\n`);
+    const flag = variant("local", "acceptWrite: ({ replicas }) => replicas[0].rack !== null");
+    const { answers } = await explore(`racks.yaml ${flag} --faults 0`);
+    const racks = answers.map(
+      ({ warnings }) => /racks, which are always (.*)/.exec(warnings.join("\n"))[1],
+    );
+    expect(racks).toEqual(expected);
+  });
+
   it("that never differs is inconclusive, and the rack that it reads is named", async () => {
     const flag = variant(
       "racks",

@@ -12,7 +12,7 @@ import {
 import { confirm, type Host } from "./confirm.ts";
 import { Conformance } from "./conformance.ts";
 import { HARMS, type Harm, RECORDS } from "./partition/client-rules.ts";
-import { type Reason, reasonOf } from "./partition/reasons.ts";
+import { reasonsOf } from "./partition/reasons.ts";
 import { SmallPartition } from "./partition/small-partition.ts";
 import { type Question, releaseOf, searchedSettings } from "./question.ts";
 import {
@@ -177,9 +177,9 @@ export class Explorer {
   ): Generator<Progress> {
     if (this.#counterexamplesOf(row).has(harm)) return;
     const faults = faultsIn(steps);
-    const reason = (): Reason => reasonOf(this.#partition, steps) as Reason;
     const isKafkas =
-      this.#kafka !== null && (yield* this.#kafka.includes(reason(), steps, row.damage, faults));
+      this.#kafka !== null &&
+      (yield* this.#kafka.includes(reasonsOf(this.#partition, steps), steps, row.damage, faults));
     const found = isKafkas ? row.ofKafka : row.own;
     const key = `${harm} ${isKafkas}`;
     const tried = attempts.get(key) ?? 0;

@@ -3,6 +3,7 @@ import { brokerConfigOf, rackOf } from "../../cluster/backend.ts";
 import type { ProducerConfig } from "../../model/clients/config.ts";
 import { resolveProducerConfig } from "../../model/clients/producer/producer-config.ts";
 import { type BrokerConfig, TOPIC_KEYS, topicConfig } from "../../model/kafka/config.ts";
+import { alternateRacks } from "../../model/kafka/controller/assignment.ts";
 import { releaseOfScenario } from "../../scenario/cluster/kafka-release.ts";
 import { TIMEOUTS } from "../../scenario/cluster/timeouts.ts";
 import { stringify } from "../../scenario/facts.ts";
@@ -56,11 +57,14 @@ export function questionsOf(
   const questions = scenario.topics.flatMap((topic) => {
     const writers = scenario.producers.filter(({ topics }) => topics?.includes(topic.name) ?? true);
     const settings = writers.length === 0 ? [{}] : writers.map(({ config }) => config);
-    return settings.map((own) => questionOf(scenario, topic, own, variant));
+    const partitions = topic.replicas?.map((replicas) => ({ ...topic, replicas: [replicas] }));
+    return (partitions ?? [topic]).flatMap((one) =>
+      settings.map((own) => questionOf(scenario, one, own, variant)),
+    );
   });
-  // A variant can read the topic's name.
+  // A variant can read the topic's name and the racks.
   return distinctBy(questions, ({ claim }) =>
-    JSON.stringify([searchedSettings(claim), variant && claim.topic]),
+    JSON.stringify([searchedSettings(claim), variant && [claim.topic, claim.racks]]),
   );
 }
 
@@ -82,7 +86,7 @@ export function questionOf(
     isKRaft: (scenario.cluster.controllers ?? 0) > 0,
     topic: topic.name,
     replicas,
-    racks: replicas.map((id) => rackOf(scenario, id - 1)),
+    racks: racksOf(scenario, topic).slice(0, count),
     broker,
     topicConfig: topicConfig(broker, stringify(topic.config)),
     producer: resolveProducerConfig({
@@ -93,6 +97,16 @@ export function questionOf(
     variant,
   };
   return { scenario, topic, producerSettings, claim };
+}
+
+/** The racks of the assigned replicas, or else in the order in which Kafka spreads replicas over racks. */
+function racksOf(scenario: Scenario, { replicas }: Question["topic"]): (string | null)[] {
+  const { brokers: count, firstBroker = 1 } = scenario.cluster;
+  const rackOfBroker = (id: number): string | null => rackOf(scenario, id - firstBroker);
+  const brokers = Array.from({ length: count }, (_, index) => firstBroker + index);
+  const spread = (): number[] =>
+    alternateRacks(brokers.map((id) => ({ id, rack: rackOfBroker(id) ?? "" })));
+  return (replicas?.[0] ?? spread()).map(rackOfBroker);
 }
 
 /** The values that decide the answer, apart from the brokers' settings that all questions share. */

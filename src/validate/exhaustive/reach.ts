@@ -102,7 +102,7 @@ const REPLACED_FIELDS = [
   "apps",
 ] as const;
 
-export function scenarioWarnings({ scenario, topic, producerSettings }: Question): string[] {
+export function scenarioWarnings({ scenario, topic, producerSettings, claim }: Question): string[] {
   const { cluster } = scenario;
   const release = releaseOfScenario(scenario);
   const unused = [
@@ -112,7 +112,14 @@ export function scenarioWarnings({ scenario, topic, producerSettings }: Question
   ].filter((key) => !isSearchedSetting(key));
   const replaced = REPLACED_FIELDS.filter((field) => isPresent(scenario[field]));
   const perBroker = new Set(Object.values(cluster.brokerConfig).flatMap((own) => Object.keys(own)));
+  const assigned =
+    topic.replicas?.[0] ?? claim.replicas.map((id) => id + (cluster.firstBroker ?? 1) - 1);
+  const isRenumbered = assigned.some((id, index) => id !== claim.replicas[index]);
   return [
+    release.imitates !== undefined &&
+      `the model does not have Kafka ${release.name}, and imitates ${release.imitates}`,
+    isRenumbered &&
+      `the brokers ${assigned.join(", ")} have the IDs ${claim.replicas.join(", ")} in the search`,
     unused.length > 0 &&
       `not varied, and used only to confirm a counterexample: ${[...new Set(unused)].join(", ")}`,
     perBroker.size > 0 &&

@@ -4,7 +4,7 @@ import { getOrCreate } from "../../util/maps.ts";
 import { DAMAGES, type Damage } from "./answer.ts";
 import type { Claim } from "./partition/claim.ts";
 import type { Harm } from "./partition/client-rules.ts";
-import { destroysData, type Reason, reasonOf, reasonsExcusedBy } from "./partition/reasons.ts";
+import { destroysData, type Reason, reasonsOf } from "./partition/reasons.ts";
 import { SmallPartition } from "./partition/small-partition.ts";
 import { type Harmful, type Progress, Search } from "./search.ts";
 
@@ -35,20 +35,18 @@ export class KafkaReasons {
     this.partition = new SmallPartition({ ...claim, variant: null });
   }
 
-  /** True if Kafka has harm for this reason, with no more faults. `steps` have it on the variant. */
+  /** True if Kafka has harm for each reason, with no more faults. `steps` have them on the variant. */
   *includes(
-    reason: Reason,
+    reasons: readonly Reason[],
     steps: readonly Step[],
     damage: Damage,
     faults: number,
   ): Generator<Progress, boolean> {
     const rows = [...new Set([damage, "none" as const])];
-    const isKnown = (): boolean =>
+    const has = (reason: Reason): boolean =>
       rows.some((row) => (this.#found.get(row)?.get(reason) ?? Number.POSITIVE_INFINITY) <= faults);
-    const onSamePath = isKnown() ? null : reasonOf(this.partition, steps);
-    if (onSamePath !== null && reasonsExcusedBy(onSamePath).includes(reason)) {
-      this.#note(damage, onSamePath, faults);
-    }
+    const isKnown = (): boolean => reasons.every(has);
+    if (!isKnown()) this.#note(damage, steps, faults);
     for (let bound = 0; bound <= faults; bound++) {
       for (const row of rows) yield* this.#continue(row, bound, isKnown);
     }
@@ -66,14 +64,15 @@ export class KafkaReasons {
       if (value.kind === "progress") yield value;
       else {
         const steps = value.path.map(({ step }) => step);
-        this.#note(damage, reasonOf(this.partition, steps) as Reason, faults);
+        this.#note(damage, steps, faults);
       }
     }
   }
 
-  #note(damage: Damage, reason: Reason, faults: number): void {
+  #note(damage: Damage, steps: readonly Step[], faults: number): void {
     const found = this.#found.get(damage) as Map<Reason, number>;
-    for (const one of reasonsExcusedBy(reason))
-      found.set(one, Math.min(faults, found.get(one) ?? faults));
+    for (const reason of reasonsOf(this.partition, steps)) {
+      found.set(reason, Math.min(faults, found.get(reason) ?? faults));
+    }
   }
 }

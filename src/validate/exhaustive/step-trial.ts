@@ -55,7 +55,7 @@ export function stepScenario(
     cluster: {
       ...(claim.isKRaft ? { controllers: 1 } : { zookeeper: 1 }),
       brokers: claim.replicas.length + 1,
-      racks: cluster.racks,
+      racks: cluster.racks && claim.racks.filter((rack) => rack !== null),
       config: other?.broker ?? cluster.config,
       zookeeperConfig: other?.zookeeper ?? cluster.zookeeperConfig,
     },

@@ -22,6 +22,8 @@ export interface Clients {
   promised: readonly number[];
   /** The number of offsets that a consumer could read. */
   read: number;
+  /** One bit for each offset that a producer was told. */
+  acknowledged: number;
   /** True once two records have been promised at one offset. */
   isContradicted: boolean;
   /** True if the last two records have the same producer and key, so that their order counts. */
@@ -53,6 +55,7 @@ export function newClients(): Clients {
     written: 0,
     promised: [],
     read: 0,
+    acknowledged: 0,
     isContradicted: false,
     areOrdered: false,
     pipeline: null,
@@ -177,7 +180,9 @@ export class ClientRules {
       return;
     }
     if (pipeline !== null) this.#pipeline.receive(pipeline, response);
-    if (response.errorCode === ErrorCode.NONE) promise(clients, response.offset, response.record);
+    if (response.errorCode !== ErrorCode.NONE) return;
+    promise(clients, response.offset, response.record);
+    clients.acknowledged |= 1 << response.offset;
   }
 
   #batch(record: number, producerId: number, sequence: number): Batch {

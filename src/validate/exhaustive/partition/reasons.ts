@@ -9,6 +9,7 @@
 import { RECOVERING } from "../../../protocol/constants.ts";
 import type { Step } from "../../../scenario/steps/steps.ts";
 import type { State } from "../search.ts";
+import { missingOffset } from "./client-rules.ts";
 import { registrationOf } from "./control-planes.ts";
 import { NONE } from "./messages.ts";
 import type { Parts } from "./parts.ts";
@@ -16,13 +17,6 @@ import type { SmallPartition } from "./small-partition.ts";
 
 /** Equal reasons are equal strings. They are never shown. */
 export type Reason = string;
-
-const WAS_READ = ", after a consumer could read it";
-
-/** Kafka's loss of a record that was read also excuses the loss of one that was only acknowledged. */
-export function reasonsExcusedBy(reason: Reason): Reason[] {
-  return reason.endsWith(WAS_READ) ? [reason, reason.slice(0, -WAS_READ.length)] : [reason];
-}
 
 /** A path, with the state before each step and after the last. */
 interface Trace {
@@ -35,8 +29,8 @@ export function destroysData({ kind }: Step): boolean {
   return kind === "power-off" || kind === "wipe-disk";
 }
 
-/** Returns null if the steps do no harm. Those that are not possible are left out. */
-export function reasonOf(partition: SmallPartition, path: readonly Step[]): Reason | null {
+/** Returns none if the steps do no harm. Those that are not possible are left out. */
+export function reasonsOf(partition: SmallPartition, path: readonly Step[]): Reason[] {
   const states = [partition.initial];
   const steps: Step[] = [];
   let state = partition.initial;
@@ -49,18 +43,33 @@ export function reasonOf(partition: SmallPartition, path: readonly Step[]): Reas
     steps.push(step);
   }
   const harm = partition.harmOf(state);
-  if (harm === null) return null;
+  if (harm === null) return [];
   const trace = { parts: partition.parts, steps, states };
   const leader = partition.currentLeader(state);
-  if (harm !== "loss") return `${harm}: ${sequenceReason(trace, leader)}`;
-  return `loss: ${lossReason(trace, leader, partition.lostOffset(state))}`;
+  if (harm !== "loss") return [`${harm}: ${sequenceReason(trace, leader)}`];
+  if (partition.lostOffset(state) === NONE) return ["two leaders promised one offset"];
+  return lossReasons(trace, leader);
+}
+
+/** An acknowledgment and a read are separate promises, and some settings make Kafka break only one. */
+function lossReasons(trace: Trace, leader: number): Reason[] {
+  const { parts, states } = trace;
+  const last = states.at(-1) as State;
+  const { promised, acknowledged, read } = parts.clientsIn(last);
+  const promises = {
+    acknowledged: promised.map((record, offset) => ((acknowledged >> offset) & 1 ? record : NONE)),
+    read: promised.slice(0, read),
+  };
+  return Object.entries(promises).flatMap(([how, records]) => {
+    const offset = missingOffset(records, parts.replicaIn(last, leader).entries);
+    return offset === NONE ? [] : `${how}, ${lossReason(trace, leader, offset)}`;
+  });
 }
 
 function lossReason(trace: Trace, leader: number, offset: number): string {
   const { parts, steps, states } = trace;
   const last = states.at(-1) as State;
-  const { promised, read } = parts.clientsIn(last);
-  if (offset === NONE) return "two leaders promised one offset";
+  const { promised } = parts.clientsIn(last);
   const isPromised = (state: State): boolean =>
     parts.clientsIn(state).promised[offset] === promised[offset];
   const has = (state: State, broker: number): boolean =>
@@ -86,13 +95,12 @@ function lossReason(trace: Trace, leader: number, offset: number): string {
   };
   const removal = steps[lastCopy];
   const removedBy = removal && (destroysData(removal) ? "destroyed" : "truncated");
-  const reason = [
+  return [
     link(),
     removedBy ?? "never copied",
     copies < minIsr ? "too few copies" : "enough copies",
     parts.controllerIn(last).leaderRecoveryState === RECOVERING ? "unclean" : "clean",
   ].join(", ");
-  return offset < read ? reason + WAS_READ : reason;
 }
 
 /** How a replica came to be in the ISR. */
