@@ -227,3 +227,25 @@ faults: [{ wipe-disk: zk1, at: 2s, for: 500ms }]
   for (const check of ["ZnodeWritesSerialize", "BrokersUseCommittedState"])
     expect(partial).toContainEqual({ check, except });
 });
+
+test.each([
+  ["kraft", "controllers"],
+  ["kraft", "brokers"],
+  ["zookeeper", "brokers"],
+])(
+  "on %s, the %s miss no deadline while a healed stall still holds their syncs",
+  (mode, target) => {
+    const text = `
+name: stalled
+description: A disk stalls for longer than the load lasts.
+mode: ${mode}
+timeouts: fast
+duration: 3s
+topics: [{ name: orders, partitions: 1, config: { flush.messages: 1 } }]
+producers: [{ rate: 10, config: { acks: 1 } }]
+faults: [{ disk-stall: ${target}, at: 2s, for: 6s }]
+`;
+    const scenario = resolveScenario(parseScenarioFile(text, "stalled.yaml"), "1");
+    expect(runTrial({ scenario, seed: "1" }).violations).toEqual([]);
+  },
+);

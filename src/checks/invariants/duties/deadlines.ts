@@ -181,10 +181,12 @@ export class Deadlines<Key> {
     if (!isDrift && !isSlow && !isStall) return;
     // Work that has piled up takes a while, and a sync that has just started is still slow.
     const backlog = change < 0 && isSlow ? (fault.duration ?? 0) + fault.by : 0;
+    // Healing does not release the syncs that a stall already holds.
+    const heldUntil = fault.kind === "disk-stall" ? fault.at + (fault.duration ?? 0) : 0;
     for (const name of targets) {
       // Clients have no disk.
       const node = this.#nodeOf(name) ?? (isDrift || fault.kind === "slow" ? ANY_NODE : null);
-      if (node !== null) this.#hinder(node, change, at, at + backlog);
+      if (node !== null) this.#hinder(node, change, at, Math.max(at + backlog, heldUntil));
     }
   }
 

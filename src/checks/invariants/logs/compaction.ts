@@ -21,6 +21,7 @@ import { UNKNOWN_SETTINGS } from "../lost-metadata.ts";
 import { ALWAYS } from "../premises.ts";
 import type { KafkaShadow } from "../shadow/kafka-shadow.ts";
 import type { ReplicaShadow } from "../shadow/partition-shadow.ts";
+import { watchSlowDisks } from "../slow-disks.ts";
 import { commits, markerAfter, transactionOf } from "../transactions/transactions.ts";
 
 export const COMPACTION = {
@@ -49,7 +50,7 @@ export const COMPACTION = {
   watch: watchCompaction,
 } satisfies Invariants;
 
-/** The longest time that cleaning one group of segments takes. */
+/** The longest time that cleaning one group of segments takes on a healthy disk. */
 const CLEANING = SECOND;
 
 function watchCompaction(context: CheckContext): void {
@@ -58,6 +59,7 @@ function watchCompaction(context: CheckContext): void {
   const sequences = context.check("CompactionKeepsSequences");
   const markers = context.check("MarkersOutliveRecords");
   const fallen = watchFalls(observers, kafka);
+  const lastPrompt = watchSlowDisks(observers, CLEANING);
   /** Time of each log's last truncation, if it has not been cleaned since. */
   const cut = new Map<ReplicaShadow, Micros>();
   observers.on("LogTruncated", (o, _node, at) => {
@@ -77,7 +79,8 @@ function watchCompaction(context: CheckContext): void {
     const latest = latestBelow(highWatermark, replica);
     // Kafka looks up the producers' last batches once per group of segments. Truncating the active
     // segment in the meantime changes them but does not stop the cleaner [LOG-54].
-    const isOvertaken = at - (cut.get(replica) ?? Number.NEGATIVE_INFINITY) < CLEANING;
+    const isOvertaken =
+      lastPrompt(o.broker, at) - (cut.get(replica) ?? Number.NEGATIVE_INFINITY) < CLEANING;
     cut.delete(replica);
     for (const { batch, positions, whole, aborted = false } of o.removed) {
       if (batch.producerId >= 0) {

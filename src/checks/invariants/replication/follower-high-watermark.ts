@@ -18,6 +18,7 @@ import { failure } from "../../problem.ts";
 import type { CheckContext, Invariants } from "../invariant.ts";
 import { NO_DATA_LOSS } from "../premises.ts";
 import type { PartitionShadow, ReplicaShadow } from "../shadow/partition-shadow.ts";
+import { watchSlowDisks } from "../slow-disks.ts";
 import { lostValue } from "./committed-log.ts";
 
 export const FOLLOWER_HIGH_WATERMARK = {
@@ -127,32 +128,6 @@ export const HIGH_WATERMARK_CHECKPOINTS = {
   },
   watch: watchHighWatermarkCheckpoints,
 } satisfies Invariants;
-
-/**
- * A checkpoint counts only once it is synced. Returns a function that gives the last time up to `at` at
- * which a broker's threads and syncs had been prompt for a whole interval.
- */
-function watchSlowDisks(
-  observers: Observers,
-  interval: Micros,
-): (broker: number, at: Micros) => Micros {
-  const spans: {
-    readonly targets: readonly string[];
-    readonly from: Micros;
-    readonly to: Micros;
-  }[] = [];
-  observers.on("FaultStarted", ({ fault, targets }, _node, from) => {
-    if (!["slow-disk", "disk-stall", "disk-hang", "thread-stall"].includes(fault.kind)) return;
-    const lastSync = fault.kind === "slow-disk" ? fault.by : 0;
-    const to = from + (fault.duration ?? Number.POSITIVE_INFINITY) + lastSync;
-    spans.push({ targets, from, to });
-  });
-  return (broker, at) =>
-    spans.reduceRight((last, { targets, from, to }) => {
-      const isSlow = targets.includes(`b${broker}`) && from < last && last - interval < to;
-      return isSlow ? from : last;
-    }, at);
-}
 
 /** Tracks the last time at which each node's process could write. */
 class LastWrites {

@@ -5,7 +5,7 @@ import { failure } from "../../problem.ts";
 import type { CheckContext } from "../invariant.ts";
 import { evaluate } from "./step-rule.ts";
 
-/** What a leader has decided about sessions since it began to serve. */
+/** What a leader has decided about sessions since it started to serve. */
 class Term {
   readonly closing = new Set<number>();
   /** The server that each session last connected to. A new leader learns that from the first request. */
@@ -21,7 +21,7 @@ export function watchSessionFencing({ observers, check }: CheckContext): void {
     if (!isValid) return;
     const { closing, owners } = termOf(node);
     owners.set(session, via);
-    const problem = `the leader let ${textOf(session)} continue on server ${via}, although it had begun to close it`;
+    const problem = `the leader let ${textOf(session)} continue on server ${via}, although it had started to close it`;
     evaluate(rule, at, failure("closing-session", closing.has(session) ? problem : null));
   });
   observers.onStep("ZkTxnPrepared", ({ session, via, txn }, node, at) => {
@@ -33,7 +33,7 @@ export function watchSessionFencing({ observers, check }: CheckContext): void {
     if (txn.type === "createSession") return;
     const accepted = `the leader accepted a write of ${textOf(session)}`;
     if (closing.has(session))
-      rule.fail(at, failure("closing-session", `${accepted}, although it had begun to close it`));
+      rule.fail(at, failure("closing-session", `${accepted}, although it had started to close it`));
     const moved = `${accepted} from server ${via}, although the session had moved to server ${owner}`;
     evaluate(rule, at, failure("moved-session", owner === via ? null : moved));
   });
