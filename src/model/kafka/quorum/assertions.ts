@@ -160,13 +160,23 @@ export function assertAppended(
   );
 }
 
-export function assertTruncated({ options: { context }, log, role }: Node, from: number): void {
+/** `epoch` is the latest one that the leader may share with this follower [KRA-21]. */
+export function assertTruncated(
+  { options: { context }, log, role }: Node,
+  from: number,
+  epoch: number,
+): void {
   const last = log.epochs.at(-1);
   context.assert(role.name === "follower", "only a follower truncates its metadata log");
   context.assert(log.endOffset <= from, "a truncation does not extend the metadata log");
   context.assert(
     last === undefined || last.startOffset < log.endOffset,
     "a truncation removes the epochs of the removed metadata",
+  );
+  // A snapshot cannot be truncated, and a leader with an empty log names no epoch.
+  context.assert(
+    epoch === 0 || log.endOffset <= log.startOffset || log.lastEpoch <= epoch,
+    "a truncation removes the metadata of epochs that the leader lacks",
   );
 }
 

@@ -284,8 +284,7 @@ export class Replication {
     role.fetch.reset(this.#quorum.now, options.decisions.silenceLimitMs(this.#fetchTimeout));
     role.hasFetched = true;
     if (response.snapshotId !== undefined) role.snapshot = response.snapshotId;
-    else if (response.divergingEpoch !== null)
-      this.#cut(cutAt(response.divergingEpoch, this.#quorum.log));
+    else if (response.divergingEpoch !== null) this.#cut(response.divergingEpoch);
     else if (response.records.length === 0) this.#follow(response.highWatermark);
     else this.#write(response);
     return "served";
@@ -373,15 +372,16 @@ export class Replication {
    * Truncates the log. The process exits if that would remove records it knows are committed
    * [KRA-21].
    */
-  #cut(to: number): void {
+  #cut(diverging: NonNullable<FetchMetadataResponse["divergingEpoch"]>): void {
     const { log, options } = this.#quorum;
+    const to = cutAt(diverging, log);
     const from = log.endOffset;
     if (!options.decisions.mayTruncate(to, this.#known)) {
       this.#quorum.halt(`it would cut its log to ${to}, below its high watermark ${this.#known}`);
       return;
     }
     log.truncateTo(to);
-    assertTruncated(this.#quorum, from);
+    assertTruncated(this.#quorum, from, diverging.epoch);
     const known = this.#known;
     this.#known = Math.min(known, to);
     this.highWatermark = Math.min(this.highWatermark, to);
