@@ -8,7 +8,7 @@ import {
   trialProperty,
 } from "kafka-trial/fast-check";
 import { expect, test } from "vitest";
-import { RUNS } from "./support/runs.js";
+import { runs } from "./support/runs.js";
 
 const everything = {
   faults: faultPlans({ kinds: "all" }),
@@ -23,5 +23,5 @@ test("a trial repeats exactly, also from its recorded plan and with frozen messa
     expect(runTrial({ ...trial, checked: true })).toMatchObject({ fingerprint, events });
     expect(runTrial({ ...trial, plan })).toMatchObject({ fingerprint, events });
   };
-  fc.assert(trialProperty(everything, repeats), RUNS);
+  fc.assert(trialProperty(everything, repeats), runs(15, 1));
 });

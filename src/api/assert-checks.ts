@@ -1,12 +1,11 @@
 /** An assertion about named checks that cannot pass by accident. */
 import { INVARIANTS } from "../checks/invariants/index.ts";
 import { FailedCheck } from "../trial/failure/property.ts";
+import { isProbedOnly } from "../trial/judge/coverage.ts";
 import type { TrialResult } from "../trial/result.ts";
 import { suggestion } from "../util/nearest.ts";
 import { unmetPremise } from "./check-premises.ts";
 import { DAMAGE, damageOf } from "./ruled-out-damage.ts";
-
-export class UnknownCheck extends RangeError {}
 
 /** The error with which `assertChecksHeld` reports a check that was neither violated nor held. */
 export class UnevaluatedCheck extends Error {
@@ -26,7 +25,7 @@ export function checkName({ coverage }: TrialResult, check: string): void {
     ...APPLICATION_CHECKS,
   ];
   if (known.includes(check)) return;
-  throw new UnknownCheck(
+  throw new RangeError(
     `unknown check "${check}".${suggestion(check, known) || " See: trial list invariants."}`,
   );
 }
@@ -82,6 +81,8 @@ function unevaluated({ coverage, scenario }: TrialResult, check: string): Proble
     const reason = unmetPremise(check, scenario) ?? skipped?.reason ?? "it only reports failures";
     return because(`was not evaluated: ${reason}`);
   }
+  const unmet = isProbedOnly(coverage, check) ? unmetPremise(check, scenario) : null;
+  if (unmet !== null) return because(`was not evaluated: ${unmet}`);
   const missing = coverage.partial?.find(
     (one) => one.check === check && one.except !== INVARIANTS[check]?.modelOnly,
   );

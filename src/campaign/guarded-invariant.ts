@@ -3,17 +3,21 @@ import type { Observation, ObservationListener } from "../sim/index.ts";
 import type { CheckFail, OwnCheck } from "../trial/own-parts.ts";
 import { firstLineOf } from "../util/first-line.ts";
 
-/** Lets an invariant's listeners also throw or return false. `kinds` collects their subscriptions. */
+/**
+ * Lets an invariant's listeners also throw or return false. `kinds` collects their subscriptions, and
+ * `onThrown` gets each error that they throw.
+ */
 export function guarded(
   name: string,
   attach: OwnCheck["attach"],
   kinds: Set<string>,
+  onThrown: (error: unknown) => void = () => {},
 ): OwnCheck["attach"] {
   return (observers, fail) => {
     let isSubscribed = false;
     const subscribed = (listener: ObservationListener<never>) => {
       isSubscribed = true;
-      return reporting(listener as ObservationListener<Observation>, fail);
+      return reporting(listener as ObservationListener<Observation>, fail, onThrown);
     };
     const finish: unknown = attach(
       {
@@ -27,13 +31,16 @@ export function guarded(
     );
     if (finish instanceof Promise) throw new TypeError(`invariant ${name}: must be synchronous`);
     if (!isSubscribed) throw new RangeError(`invariant ${name}: subscribes to no observation`);
-    return typeof finish === "function" ? reporting(finish as () => void, fail) : undefined;
+    return typeof finish === "function"
+      ? reporting(finish as () => void, fail, onThrown)
+      : undefined;
   };
 }
 
 function reporting<Arguments extends unknown[]>(
   callback: (...args: Arguments) => unknown,
   fail: CheckFail,
+  onThrown: (error: unknown) => void,
 ): (...args: Arguments) => void {
   return (...args) => {
     try {
@@ -43,6 +50,7 @@ function reporting<Arguments extends unknown[]>(
       result.catch(() => {});
       fail("the invariant must be synchronous, but it returned a promise");
     } catch (error) {
+      onThrown(error);
       fail(firstLineOf(error));
     }
   };

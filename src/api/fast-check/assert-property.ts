@@ -1,4 +1,4 @@
-/** Runs a property, and says what its pass is worth. */
+/** Runs a property, and prints what its runs have reached. */
 import fc from "fast-check";
 import type { GeneratedTrial } from "./generated-scenario.ts";
 import { PassSummary } from "./pass-summary.ts";
@@ -10,7 +10,7 @@ import { searchOf } from "./trial-property.ts";
  *
  * @param property The result of `trialProperty`.
  * @param parameters fast-check's parameters, such as `seed` and `numRuns`.
- * @throws fast-check's error if the property fails, and TypeError if it is not from `trialProperty`.
+ * @throws If the property fails, no run counted, or the property is not from `trialProperty`.
  * @example
  * assertProperty(trialProperty({ faults: faultPlans({ mixed: true }) }, predicate), { numRuns: 200 });
  */
@@ -28,6 +28,8 @@ export function assertProperty(
   search.summary = new PassSummary();
   fc.assert(property, parameters);
   search.finish();
+  if (search.summary.isEmpty)
+    throw new Error("INCONCLUSIVE  no run counted, so the property tested nothing.");
   // Some test reporters hide the console output of tests that pass.
   process.stdout.write(`${search.summary.format()}\n`);
 }

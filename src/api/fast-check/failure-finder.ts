@@ -14,13 +14,16 @@ import { predicateSignature } from "../../trial/failure/property-code.ts";
 import { firedFaults } from "../../trial/judge/warnings.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import { signatureOf } from "../../trial/shrink/signature.ts";
+import { successOf } from "../../trial/summary/headline.ts";
 import { NOT_COMPARED } from "../../trial/variant/report.ts";
 import { firstLineOf } from "../../util/first-line.ts";
 import { messageShape } from "../../util/message-shape.ts";
-import { UnevaluatedCheck, UnknownCheck } from "../assert-checks.ts";
+import { plural } from "../../util/numbers.ts";
+import { UnevaluatedCheck } from "../assert-checks.ts";
 import { DAMAGE, damageOf, ruledOutBy } from "../ruled-out-damage.ts";
 import type { FailedCode } from "./counterexample.ts";
 import type { Effectiveness } from "./effectiveness.ts";
+import { isMistake } from "./mistakes.ts";
 import { isPass } from "./options.ts";
 import { harmReadBy } from "./predicate-reads.ts";
 import type { TrialPredicate, TrialPropertyOptions } from "./property-options.ts";
@@ -43,9 +46,6 @@ export interface Failure {
 
 const NO_FAULT = "No fault fired, so the trial tested nothing. To accept that, set allowNoFaults.";
 const NO_WRITE = "No write was acknowledged, so the trial tested nothing.";
-
-/** A predicate that throws one of these has a bug, and says nothing about the trial. */
-const MISTAKES = [TypeError, ReferenceError, SyntaxError];
 
 export class FailureFinder {
   readonly #predicate: TrialPredicate;
@@ -94,7 +94,10 @@ export class FailureFinder {
       return {
         signature: signatureOf(violation, null) + cause,
         error: new Error(message),
-        property,
+        property:
+          property && this.#runner.mistakes.has(violation.observed)
+            ? { ...property, isInconclusive: true }
+            : property,
         code: own?.attach,
       };
     }
@@ -141,12 +144,10 @@ export class FailureFinder {
         : failure;
     }
     if (error instanceof UnevaluatedCheck) return unevaluated(error, result);
-    const isBroken =
-      error instanceof UnknownCheck || MISTAKES.some((type) => error instanceof type);
     return {
       signature: predicateSignature(property),
       error,
-      property: isBroken ? { ...property, isInconclusive: true } : property,
+      property: isMistake(error) ? { ...property, isInconclusive: true } : property,
       code: this.#predicate,
     };
   }
@@ -227,7 +228,8 @@ function unevaluated({ check, message }: UnevaluatedCheck, result: TrialResult):
       ...(result.status === "known-bug" && result.outcome.unreadable > 0 && { isMiss: true }),
     };
   }
-  const text = `The trial ended with ${HARMS[harm].observe(result, 0)}. ${message}`;
+  const lost = `${plural(result.outcome.lost, `${successOf(result)} record`)} lost`;
+  const text = `The trial ended with ${harm === "loss" ? lost : HARMS[harm].observe(result, 0)}. ${message}`;
   return {
     signature: `${check} ${harm}`,
     error: new Error(text),

@@ -1,4 +1,4 @@
-/** What users can ask of a fault plan. */
+/** The options of a fault plan. */
 import type { LayerName } from "../../faults/dense-layers.ts";
 import type { FaultKind } from "../../faults/plan.ts";
 

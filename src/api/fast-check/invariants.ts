@@ -12,6 +12,7 @@ import { checkOptions } from "./options.ts";
 export function ownChecksOf(
   invariants: readonly OwnCheck[],
   kinds: Set<string> = new Set(),
+  onThrown?: (error: unknown) => void,
 ): OwnCheck[] {
   if (!Array.isArray(invariants)) throw new TypeError("invariants: expected a list");
   return invariants.map((invariant: OwnCheck, i) => {
@@ -26,6 +27,6 @@ export function ownChecksOf(
     ) {
       throw new RangeError(`invariants[${i}]: another check is already named "${name}"`);
     }
-    return { ...invariant, attach: guarded(name, attach, kinds) };
+    return { ...invariant, attach: guarded(name, attach, kinds, onThrown) };
   });
 }

@@ -1,12 +1,12 @@
-/** Says what the runs of a property that passed have reached, and what they never did. */
+/** Summarizes what the runs of a property that passed have reached, and what they never did. */
 import { type FaultKind, KINDS, MODEL_FAULT_KINDS } from "../../faults/plan.ts";
-import { clusterFacts } from "../../scenario/facts.ts";
 import { REACHED_EVENTS } from "../../trial/outcome/reach.ts";
 import { formatSummary } from "../../trial/summary/summary.ts";
 import { hasDiffered } from "../../trial/variant/report.ts";
 import { plural } from "../../util/numbers.ts";
 import { DAMAGE_LABELS } from "./statistics.ts";
 import type { Run } from "./trial-runner.ts";
+import { LOSSES } from "./watch-losses.ts";
 
 /** The events that a cluster without brokers can have. */
 const OF_ENSEMBLE: readonly string[] = ["quorum election", "expired session", "retransmission"];
@@ -42,7 +42,7 @@ export class PassSummary {
     this.#hasBrokers ||= scenario.cluster.brokers > 0;
     this.#labels.count(labels);
     this.#kinds.count(run.attempts.flatMap(({ kind, hasFired }) => (hasFired ? kind : [])));
-    this.#losses.count(lossesOf(run));
+    this.#losses.count(run.losses);
     if (variantReport !== undefined)
       this.#differed = (this.#differed ?? 0) + Number(hasDiffered(variantReport));
   }
@@ -55,13 +55,16 @@ export class PassSummary {
     this.#discarded.count([reason]);
   }
 
+  get isEmpty(): boolean {
+    return this.#runs + this.#examples === 0;
+  }
+
   format(): string {
     const stored = this.#examples > 0 ? `, and ${plural(this.#examples, "stored example")}` : "";
-    const status = this.#runs + this.#examples > 0 ? "passed" : "inconclusive";
     const headline = `no counterexample in ${plural(this.#runs, "run")}${stored}. A pass is not a proof.`;
     const rows = this.#runs === 0 ? [] : this.#rows();
     return formatSummary({
-      status,
+      status: "passed",
       headline,
       rows: rows.filter(({ lines }) => lines.some(Boolean)),
     });
@@ -92,36 +95,19 @@ export class PassSummary {
   }
 
   #lossLine(): string {
-    const found = [...this.#losses].map(([loss, runs]) => `${loss} in ${plural(runs, "run")}`);
-    if (found.length === 0) return "no fault destroyed data on a disk";
-    const isMissing = this.#hasBrokers && !this.#losses.has(BROKER_LOSS);
-    const caveat = isMissing ? ["no fault destroyed a record that a broker had acknowledged"] : [];
-    return [...found.sort(), ...caveat].join("; ");
+    if (this.#losses.size === 0) return "no fault destroyed data on a disk";
+    const found = LOSSES.flatMap((loss) => {
+      const runs = this.#losses.get(loss);
+      return runs === undefined ? [] : `${loss} in ${plural(runs, "run")}`;
+    });
+    const isMissing = this.#hasBrokers && !this.#losses.has(LOSSES[0]);
+    return [
+      ...(isMissing ? ["no broker restarted without a committed record"] : []),
+      ...found,
+    ].join("; ");
   }
 }
 
-const BROKER_LOSS = "a broker lost its disk or unflushed data";
-
 function needsBrokers(kind: FaultKind): boolean {
   return KINDS[kind].needsBroker === true || KINDS[kind].untilExpired === true;
-}
-
-/** Describes the faults of a run that destroyed data on a server's disk. */
-function lossesOf({ trial: { injector, cluster, scenario } }: Run): string[] {
-  const isFlushed = clusterFacts(scenario).topics.every(({ flushMessages }) => flushMessages === 1);
-  const has = (nodes: readonly { readonly name: string }[], names: readonly string[]): boolean =>
-    nodes.some(({ name }) => names.includes(name));
-  return injector.scheduled.flatMap(({ fault, effects }) => {
-    const isPowerLoss =
-      fault.kind === "power-off" || (fault.kind === "crash-point" && fault.by === "power-off");
-    if (!isPowerLoss && fault.kind !== "wipe-disk" && fault.kind !== "bit-rot") return [];
-    const struck = effects.flatMap(({ targets, whyIdle }) => (whyIdle?.() ? [] : targets));
-    const ofBroker =
-      isPowerLoss && isFlushed ? "a broker with flush.messages=1 lost power" : BROKER_LOSS;
-    const ofQuorum = `a server of the quorum lost ${isPowerLoss ? "power" : "stored data"}`;
-    return [
-      ...(has(cluster.brokers, struck) ? [ofBroker] : []),
-      ...(has([...cluster.zooKeepers, ...cluster.controllers], struck) ? [ofQuorum] : []),
-    ];
-  });
 }

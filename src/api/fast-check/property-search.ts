@@ -15,7 +15,7 @@ import { type GeneratedTrial, SCENARIO_NAME } from "./generated-scenario.ts";
 import { PassSummary } from "./pass-summary.ts";
 import type { PropertyHost, TrialPredicate, TrialPropertyOptions } from "./property-options.ts";
 import { PropertyWarnings } from "./property-warnings.ts";
-import { type FailedRun, type Judges, Shrinking } from "./shrinking.ts";
+import { type FailedRun, type PropertyContext, Shrinking } from "./shrinking.ts";
 import { labelsOf } from "./statistics.ts";
 import type { StoredExample } from "./stored-examples.ts";
 import { type Run, TrialRunner } from "./trial-runner.ts";
@@ -36,10 +36,12 @@ export class PropertySearch {
   /** What the runs have done since it was last replaced. */
   summary = new PassSummary();
   readonly #trials: Trials;
-  readonly #judges: Judges;
+  readonly #context: PropertyContext;
   readonly #options: TrialPropertyOptions;
   readonly #effectiveness: Effectiveness;
   readonly #warnings = new PropertyWarnings();
+  /** The signatures of the failures that have also occurred without the user's variant. */
+  readonly #ofKafka = new Set<string>();
   #discardedInARow = 0;
   #unfiredInARow = 0;
   #acquittedInARow = 0;
@@ -68,7 +70,7 @@ export class PropertySearch {
       this.#effectiveness,
       this.#warnings,
     );
-    this.#judges = { options, runner, finder, blame: new VariantBlame(runner, finder) };
+    this.#context = { options, runner, finder, blame: new VariantBlame(runner, finder) };
   }
 
   /** Throws if fast-check was interrupted while the property was looking for real damage. */
@@ -83,8 +85,8 @@ export class PropertySearch {
     this.#shrinking = null;
     this.#isFinal = true;
     const run = this.#run(generated);
-    const found = this.#judges.finder.failureOf(run);
-    const failure = found ?? this.#judges.finder.unfiredPlan(run);
+    const found = this.#context.finder.failureOf(run);
+    const failure = found ?? this.#context.finder.unfiredPlan(run);
     this.#isFinal = false;
     this.#discardIfMissed(run, failure, found !== null);
     const standing = failure && this.#unlessAcquitted(run, failure);
@@ -101,7 +103,7 @@ export class PropertySearch {
     this.#postponed = null;
     this.#trials.shrinkInstead(current, failed.run.generated);
     const folder = this.#folderOf(failed.run);
-    this.#shrinking = { search: new Shrinking(this.#judges, failed), folder };
+    this.#shrinking = { search: new Shrinking(this.#context, failed), folder };
     this.#fail(current, failed, folder);
   }
 
@@ -112,7 +114,7 @@ export class PropertySearch {
       if (this.#options.failOnUnused) throw new RangeError(unused[1]);
       this.#warnings.print(unused);
     }
-    const run = this.#judges.runner.run(generated);
+    const run = this.#context.runner.run(generated);
     this.#warnings.review(generated, run.result.scenario);
     for (const text of run.result.warnings ?? [])
       if (text.startsWith(OWN_WORKLOAD)) this.#warnings.print([text, text]);
@@ -138,10 +140,16 @@ export class PropertySearch {
 
   /** Discards a failed run that says nothing about the user's variant, and otherwise returns its failure. */
   #unlessAcquitted(run: Run, failure: Failure): Failure {
-    const acquittal = this.#judges.blame.acquittalOf(run, failure);
+    const acquittal = this.#context.blame.acquittalOf(run, failure);
     if (acquittal === null) return failure;
     const reason = ACQUITTALS[acquittal];
     const example = firstLineOf(failure.error);
+    if (acquittal !== "chance") this.#ofKafka.add(failure.signature);
+    // A failure that Kafka has never shown may be a rare race of the variant, so it is no pass either.
+    if (!this.#ofKafka.has(failure.signature)) {
+      const message = `Kafka did not fail in this way, but ${reason}: ${example}`;
+      return { ...unproven(message), mayYield: true };
+    }
     if (++this.#acquittedInARow < MAX_ACQUITTED_IN_A_ROW) {
       this.#warnings.print([reason, `A run does not count, because ${reason}: ${example}`]);
       this.#discard(reason);
@@ -164,7 +172,7 @@ export class PropertySearch {
       const message = firstLineOf(failure.error);
       this.#warnings.print([
         messageShape(message),
-        `${message}. The property will fail, but first tries up to ${runs} runs for real damage.`,
+        `${message}. The property will fail, but first tries up to ${runs} runs for a clearer failure.`,
       ]);
     }
     if (this.#postponed === null) return;
@@ -210,7 +218,7 @@ export class PropertySearch {
         `${path}: was recorded on ${backend}, which this property does not run on`,
       );
     }
-    const { runner, finder } = this.#judges;
+    const { runner, finder } = this.#context;
     const result = runner.runStored(file);
     const failure = finder.claimFailure({ result, generated }) ?? finder.idleness(result);
     if (failure !== null) {
@@ -243,7 +251,7 @@ export class PropertySearch {
   /** fast-check reports `current` as the counterexample. */
   #fail(current: GeneratedTrial, { run, failure }: FailedRun, folder: string): never {
     const { property, error, code } = failure;
-    const harm = this.#judges.finder.harmOf(run, failure);
+    const harm = this.#context.finder.harmOf(run, failure);
     const recorded = property && { ...property, ...(harm && { harm }) };
     const report = saveCounterexample(folder, { ...run, code }, recorded, this.#options);
     describeAs(current, `${run.text}\n${report}`);

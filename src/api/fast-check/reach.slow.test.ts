@@ -61,6 +61,19 @@ test.each(["kill", "power-off", "pause"])("a session that a long %s expires is c
   expect(statistics.counts.get("expired session")).toBe(6);
 });
 
+test("mixed faults raise no false alarm on a compacted topic", () => {
+  const compacted = settings({
+    acks: "all",
+    "min.insync.replicas": 2,
+    "cleanup.policy": "compact",
+  });
+  const property = trialProperty(
+    { settings: compacted, faults: faultPlans({ mixed: true }) },
+    () => true,
+  );
+  fc.assert(property, { seed: 2, numRuns: 20, endOnFailure: true });
+});
+
 test("shortened sessions survive the death of one ZooKeeper server, as Kafka's own do", () => {
   const statistics = new TrialStatistics();
   const parts = {

@@ -8,7 +8,7 @@ import type { Failure, FailureFinder } from "./failure-finder.ts";
 import type { GeneratedTrial } from "./generated-scenario.ts";
 import type { TrialPropertyOptions } from "./property-options.ts";
 import type { Run, TrialRunner } from "./trial-runner.ts";
-import type { VariantBlame } from "./variant-blame.ts";
+import { type VariantBlame, WEAK } from "./variant-blame.ts";
 import { isReducedLoad } from "./workloads.ts";
 
 /** Once a counterexample also fails under these timings, every smaller one has to. */
@@ -19,8 +19,8 @@ export interface FailedRun {
   readonly failure: Failure;
 }
 
-/** What runs and judges the trials of one property. */
-export interface Judges {
+/** The objects that run and check the trials of one property. */
+export interface PropertyContext {
   readonly options: TrialPropertyOptions;
   readonly runner: TrialRunner;
   readonly finder: FailureFinder;
@@ -29,15 +29,15 @@ export interface Judges {
 
 /** The search for the smallest form of one failure. */
 export class Shrinking {
-  readonly #judges: Judges;
+  readonly #context: PropertyContext;
   readonly #first: FailedRun;
   #needsFaults: boolean | undefined;
   #smallest: Run;
   /** Whether the smallest failure also fails under other timings, if they were tried. */
   #isReliable: boolean | undefined;
 
-  constructor(judges: Judges, first: FailedRun) {
-    this.#judges = judges;
+  constructor(context: PropertyContext, first: FailedRun) {
+    this.#context = context;
     this.#first = first;
     this.#smallest = first.run;
   }
@@ -57,7 +57,7 @@ export class Shrinking {
       this.#needsFaults ??= !isFaultless(this.#first.run.generated);
       if (this.#needsFaults && isFaultless(generated)) return null;
     }
-    if (this.#judges.blame.acquittalOf(repeated.run, repeated.failure) !== null) return null;
+    if (this.#context.blame.acquittalOf(repeated.run, repeated.failure, WEAK) !== null) return null;
     const isReliable = this.#failsReliably(repeated.run);
     if (!isReliable && (this.#isReliable ??= this.#failsReliably(this.#smallest))) return null;
     this.#smallest = repeated.run;
@@ -67,7 +67,7 @@ export class Shrinking {
 
   /** Spends no runs on a long plan, which has to shrink in any case, or on real programs. */
   #failsReliably({ generated, result }: Run): boolean {
-    const { real, clients } = this.#judges.options;
+    const { real, clients } = this.#context.options;
     if (real || clients !== undefined || generated.faults.length > READABLE_PLAN) return false;
     const from = result.phases[0]?.to ?? 0;
     return OTHER_TIMINGS.every((number) => this.#repeat(generated, { from, number }) !== null);
@@ -76,8 +76,8 @@ export class Shrinking {
   /** Returns null unless the trial has the failure that is being shrunk. */
   #repeat(generated: GeneratedTrial, timing?: Timing): FailedRun | null {
     try {
-      const run = this.#judges.runner.run(generated, timing);
-      const failure = this.#judges.finder.failureOf(run);
+      const run = this.#context.runner.run(generated, timing);
+      const failure = this.#context.finder.failureOf(run);
       return failure?.signature === this.#first.failure.signature ? { run, failure } : null;
     } catch (error) {
       // A smaller cluster or workload may lack a node that a fault names.

@@ -1,4 +1,7 @@
-/** Says which losses of data Kafka promises to survive in a scenario. Mixed plans destroy no other data. */
+/**
+ * Determines which losses of data Kafka promises to survive in a scenario. Mixed plans destroy no other
+ * data.
+ */
 import { scaleOf } from "../../scenario/cluster/timeouts.ts";
 import { brokerConfigs, clusterFacts } from "../../scenario/facts.ts";
 import { coordinatorsOf } from "../../scenario/random/dense.ts";

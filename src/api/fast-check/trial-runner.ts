@@ -10,13 +10,16 @@ import type { TrialResult } from "../../trial/result.ts";
 import { Trial, type TrialOptions } from "../../trial/trial.ts";
 import { applyTiming, type Timing } from "../../trial/twins/twin.ts";
 import { variantName } from "../../trial/variant/names.ts";
+import { firstLineOf } from "../../util/first-line.ts";
 import { type Attempt, attemptsOf } from "./effectiveness.ts";
 import { asOwnScenario, type GeneratedTrial, scenarioTextOf } from "./generated-scenario.ts";
 import { realKafkaOverrides, withImpliedSettings } from "./implied-settings.ts";
 import { ownChecksOf } from "./invariants.ts";
+import { isMistake } from "./mistakes.ts";
 import { originOf } from "./origins.ts";
 import { ownPartsOf } from "./own-parts.ts";
 import type { PropertyHost, TrialPropertyOptions } from "./property-options.ts";
+import { type Loss, watchLosses } from "./watch-losses.ts";
 
 export interface Run {
   readonly generated: GeneratedTrial;
@@ -24,12 +27,15 @@ export interface Run {
   readonly trial: Trial;
   readonly result: TrialResult;
   readonly attempts: readonly Attempt[];
+  readonly losses: ReadonlySet<Loss>;
   readonly reachOf: ReturnType<typeof watchReach>;
 }
 
 export class TrialRunner {
   /** The kinds of observation to which the property's invariants subscribe. */
   readonly observed = new Set<string>();
+  /** The messages of the errors that bugs in those invariants have thrown. */
+  readonly mistakes = new Set<string>();
   readonly #options: TrialPropertyOptions;
   readonly #host: PropertyHost;
   readonly #checks: readonly OwnCheck[];
@@ -37,7 +43,9 @@ export class TrialRunner {
   constructor(options: TrialPropertyOptions, host: PropertyHost) {
     this.#options = options;
     this.#host = host;
-    this.#checks = ownChecksOf(options.invariants ?? [], this.observed);
+    this.#checks = ownChecksOf(options.invariants ?? [], this.observed, (error) => {
+      if (isMistake(error)) this.mistakes.add(firstLineOf(error));
+    });
   }
 
   /** With `isOnKafka`, the trial runs without the user's variant. */
@@ -65,9 +73,10 @@ export class TrialRunner {
     );
     applyTiming(trial.world, timing);
     const reachOf = watchReach(trial);
+    const losses = watchLosses(trial);
     const result = trial.run();
     const attempts = attemptsOf(generated, trial);
-    return { generated, text: asOwnScenario(text), trial, result, reachOf, attempts };
+    return { generated, text: asOwnScenario(text), trial, result, reachOf, losses, attempts };
   }
 
   /** Runs a failure file's trial under the property's present variant and invariants. */

@@ -4,8 +4,8 @@ import fc from "fast-check";
 import type { HarmName } from "../../trial/failure/harm-names.ts";
 import { HARMS } from "../../trial/failure/harms.ts";
 import type { TrialResult } from "../../trial/result.ts";
-import { TIMINGS } from "../../trial/variant/attribution.ts";
 import { hasDiffered } from "../../trial/variant/report.ts";
+import { partingTime } from "../../trial/variant/twins.ts";
 import type { Failure, FailureFinder } from "./failure-finder.ts";
 import type { Run, TrialRunner } from "./trial-runner.ts";
 
@@ -15,8 +15,22 @@ export type Acquittal = "unchanged" | "kafka" | "chance";
 export const ACQUITTALS: { readonly [Reason in Acquittal]: string } = {
   unchanged: "the claim failed before your variant had differed from Kafka",
   kafka: "the claim fails on Kafka too, for the same reason",
-  chance: "your variant met one of Kafka's own limits, but under too few timings to be the cause",
+  chance: "the claim fails under too few timings to show that your variant is the cause",
 };
+
+/**
+ * The variant is blamed if it fails under `failures` of at most `timings` others, before Kafka fails
+ * under any.
+ */
+export interface Evidence {
+  readonly failures: number;
+  readonly timings: number;
+}
+
+/** A variant that changes nothing but the timing is blamed for fewer than one failed run in 4,000. */
+const STRONG: Evidence = { failures: 12, timings: 48 };
+/** Enough to keep a shrinking counterexample from drifting to a failure that Kafka has too. */
+export const WEAK: Evidence = { failures: 4, timings: 8 };
 
 export class VariantBlame {
   readonly #runner: TrialRunner;
@@ -31,30 +45,30 @@ export class VariantBlame {
    * Returns null if the failure stands: there is no variant, it is to blame, or nothing was refuted
    * anyway.
    */
-  acquittalOf(run: Run, failure: Failure): Acquittal | null {
-    const { variantReport: report, verdict, phases } = run.result;
+  acquittalOf(run: Run, failure: Failure, evidence = STRONG): Acquittal | null {
+    const { variantReport: report, verdict } = run.result;
     if (report === undefined || verdict === "unknown" || failure.property?.isInconclusive)
       return null;
     if (!hasDiffered(report)) return "unchanged";
     // The trial has already compared its built-in checks with Kafka's.
     if (failure.property === null) return isKafkasAlone(run.result) ? "kafka" : null;
     const harm = this.#finder.harmOf(run, failure);
-    const reasons = reasonsOf(run.result, failure, harm);
-    const repeat = (number: number, isOnKafka: boolean): TrialResult | null => {
-      const timing = number === 0 ? undefined : { from: phases[0]?.to ?? 0, number };
-      const twin = this.#runner.run(run.generated, timing, isOnKafka);
-      return this.#hasFailure(twin, failure) ? twin.result : null;
+    const unmatched = new Set(reasonsOf(run.result, failure, harm));
+    const isKafkasToo = (twin: Run): boolean => {
+      if (!this.#hasFailure(twin, failure)) return false;
+      for (const reason of reasonsOf(twin.result, failure, harm)) unmatched.delete(reason);
+      return unmatched.size === 0;
     };
-    const ofKafka = new Set<string>();
-    for (const timing of TIMINGS) {
-      const twin = repeat(timing, true);
-      if (twin === null) continue;
-      for (const reason of reasonsOf(twin, failure, harm)) ofKafka.add(reason);
-      if (reasons.every((reason) => ofKafka.has(reason))) return "kafka";
+    const onKafka = this.#runner.run(run.generated, undefined, true);
+    if (isKafkasToo(onKafka)) return "kafka";
+    const from = partingTime(run.result, onKafka.result, run.result.phases[0]?.to ?? 0);
+    let failures = 0;
+    for (let number = 1; number <= evidence.timings; number++) {
+      if (isKafkasToo(this.#runner.run(run.generated, { from, number }, true))) return "kafka";
+      if (this.#hasFailure(this.#runner.run(run.generated, { from, number }), failure)) failures++;
+      if (failures === evidence.failures) return null;
     }
-    if (reasons.length === 0) return null;
-    const failing = TIMINGS.filter((timing) => timing === 0 || repeat(timing, false) !== null);
-    return 2 * failing.length > TIMINGS.length ? null : "chance";
+    return "chance";
   }
 
   #hasFailure(twin: Run, { signature }: Failure): boolean {

@@ -61,6 +61,21 @@ describe("a check that does not apply", () => {
     expect(property).toMatchObject({ isInconclusive: true, unevaluated: name });
   });
 
+  test.each([
+    ["NoAcknowledgedWriteLost", { acks: 1 }],
+    ["SequenceContinuity", { "enable.idempotence": false }],
+    ["CommittedOffsetsKept", {}],
+  ])("is not evaluated by the clients that only check the recovery: %s", (name, settings) => {
+    const variant = defineVariant({ name: "flush", flush: () => true });
+    const predicate = (result) => assertChecksHeld(result, name);
+    const workload = { ...WORKLOAD, duration: "2s" };
+    const headlines = [
+      check({ ...SMALL, workload, settings }, predicate, { options: { variant } }),
+      check({ ...SMALL, workload: { ...workload, checkRecovery: true }, settings }, predicate),
+    ].map(({ headline }) => headline);
+    expect(headlines).toEqual(Array(2).fill(expect.stringMatching(/^INCONCLUSIVE .*it needs/)));
+  });
+
   test("always has a reason, if a change of one part is what rules it out", () => {
     const reader = { group: "billing", config: { "isolation.level": "read_committed" } };
     const full = { ...WORKLOAD, consumers: [reader], transfers: { count: 1 } };
@@ -96,6 +111,7 @@ describe("a check that does not apply", () => {
     const parts = { ...MIXED, settings: settings(choices) };
     const { headline, last } = check(parts, (result) => assertChecksHeld(result, name), { seed });
     expect(last.outcome[damage]).toBeGreaterThan(0);
+    expect(headline.includes("sent record")).toBe(choices.acks === 0);
     expect(headline).toMatch(/^VIOLATED .*The trial ended with .* was not evaluated: it needs/);
   });
 
@@ -126,9 +142,20 @@ describe("a check that does not apply", () => {
 test.each([
   ["no fault fires", { faults: [] }, () => true],
   ["the predicate has a bug", {}, (result) => result.outcomes.lost === 0],
+  ["no check is named", {}, (result) => assertChecksHeld(result)],
   ["a check is unknown", {}, (result) => assertChecksHeld(result, "NoLoss")],
 ])("a property is not called violated if %s", (_, parts, predicate) => {
   expect(check({ ...SMALL, ...parts }, predicate).headline).toMatch(/^INCONCLUSIVE/);
+});
+
+test.each([
+  ["INCONCLUSIVE", (event) => event.nope.x],
+  ["INCONCLUSIVE", () => new Array(-1)],
+  ["VIOLATED", () => expect.fail("it happened")],
+])("a property is %s if its invariant is %s", (status, listener) => {
+  const invariants = [{ name: "own", attach: (on) => on.on("FaultStarted", listener) }];
+  const { headline } = check(SMALL, () => true, { options: { invariants } });
+  expect(headline.split(" ")[0]).toBe(status);
 });
 
 describe("a run does not refute a variant", () => {
@@ -152,6 +179,33 @@ describe("a run does not refute a variant", () => {
       const { headline } = check(parts, predicate, { options: { ...options, variant } });
       expect(headline).toMatch(/^INCONCLUSIVE .*runs in a row say nothing about your variant/);
     });
+  });
+
+  // It only elects another of the servers that have the newest history, and so shifts the boot.
+  const otherTies = defineVariant({
+    name: "other-ties",
+    zabVote: ({ offered, current }, kafka) =>
+      offered.epoch === current.epoch && offered.zxid === current.zxid
+        ? offered.server < current.server
+        : kafka(),
+  });
+  const noTruncation = { name: "kept", attach: (on) => on.on("LogTruncated", () => false) };
+
+  test.each([
+    ["a duplicate", ({ outcome }) => outcome.duplicated === 0, {}],
+    ["a truncation", () => true, { invariants: [noTruncation] }],
+  ])("by %s that Kafka has under some timings", (_, predicate, options) => {
+    const parts = {
+      cluster: { ...CLUSTER, kafka: "3.9", mode: "zookeeper", quorum: 3 },
+      settings: { "enable.idempotence": false },
+      workload: { duration: "3s", producers: [{ rate: 20 }] },
+      faults: [{ kill: "leader(orders-0)", at: "200ms", for: "2800ms" }],
+    };
+    const { failed, numSkips } = check(parts, predicate, {
+      numRuns: 40,
+      options: { ...options, variant: otherTies },
+    });
+    expect([failed, numSkips > 0]).toEqual([false, true]);
   });
 
   test("and the search goes on to the run that does", () => {
@@ -195,7 +249,30 @@ describe("assertProperty", () => {
 
   test("says that a single replica never lost a record", () => {
     const text = passOf({ ...MIXED, cluster: clusters({ replicationFactor: 1 }) }, {}, 15);
-    expect(text).toMatch(/no fault destroyed (a record|data)/);
+    expect(text).toMatch(/no fault destroyed data|no broker restarted without a committed/);
+  });
+
+  test("says that brokers lost committed records exactly if the runs lost some", () => {
+    const losses = fc.record({
+      flush: fc.constantFrom(1, 1_000),
+      before: fc.subarray([{ "lying-fsync": "brokers", at: "0s" }]),
+      blow: fc.constantFrom(
+        { "power-off": "brokers", unsynced: "lost" },
+        { "wipe-disk": "brokers" },
+        { kill: "brokers" },
+      ),
+    });
+    const agrees = ({ flush, before, blow }) => {
+      const faults = [...before, { ...blow, at: "3050ms", for: "1s" }];
+      const text = passOf({ ...SMALL, settings: { "flush.messages": flush }, faults }, {}, 1);
+      vi.restoreAllMocks();
+      return text.includes("lost record") === text.includes("without some committed records");
+    };
+    fc.assert(fc.property(losses, agrees), { numRuns: 20 });
+  });
+
+  test("fails if no run counted", () => {
+    expect(() => passOf(SMALL, {}, 0)).toThrow("no run counted");
   });
 
   test("counts the runs in which a variant differed", () => {

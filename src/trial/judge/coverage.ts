@@ -55,6 +55,17 @@ export const CHECK_NAMES: readonly string[] = [
   "EverybodyGoesOn",
 ] satisfies CheckName[];
 
+/** Kept apart from the coverage, which is public. */
+const BEFORE_PROBE = new WeakMap<Coverage, ReadonlySet<string>>();
+
+/**
+ * True if no client had exercised an invariant when the recovery probe began, which has clients of its
+ * own.
+ */
+export function isProbedOnly(coverage: Coverage, check: string): boolean {
+  return Object.hasOwn(INVARIANTS, check) && BEFORE_PROBE.get(coverage)?.has(check) === false;
+}
+
 /** Collects the coverage while a trial runs. A check that never reports here did not get its turn. */
 export class CoverageRecorder {
   /** The reason why each check was skipped, or null if it was evaluated. */
@@ -64,6 +75,12 @@ export class CoverageRecorder {
   readonly #unchecked = new Map<string, string>();
   readonly #suspended = new Map<string, ReadonlySet<string>>();
   #isRealKafka = false;
+  #beforeProbe: ReadonlySet<string> | null = null;
+
+  probeBegins(invariants: InvariantSet | null): void {
+    const exercised = invariants?.stats.filter(({ evaluated }) => evaluated > 0) ?? [];
+    this.#beforeProbe = new Set(exercised.map(({ name }) => name));
+  }
 
   evaluated(check: string): void {
     this.#checks.set(check, null);
@@ -118,6 +135,8 @@ export class CoverageRecorder {
       const except = [always, ...(this.#suspended.get(check) ?? [])].flat().join(", and ");
       return except === "" ? [] : [{ check, except }];
     });
-    return { evaluated, partial, skipped, exempt: exemptShares(exposure), exposure };
+    const coverage = { evaluated, partial, skipped, exempt: exemptShares(exposure), exposure };
+    if (this.#beforeProbe !== null) BEFORE_PROBE.set(coverage, this.#beforeProbe);
+    return coverage;
   }
 }

@@ -226,6 +226,7 @@ export class Ending {
     const parts = { ...clients, facts, liveness, run: admin.then };
     if (this.#settles) this.unrecovered.push(...retryFailedProducers(parts, isStopped));
     if (!probes) return;
+    coverage.probeBegins(this.#parts.cluster.invariants);
     for (const finding of probeRecovery(parts, coverage, isStopped)) reporter.report(finding);
   }
 }

@@ -11,7 +11,7 @@ import type { TrialResult } from "../result.ts";
 import type { Attribution } from "./report.ts";
 
 /** Timing 0 is the trial's own. */
-export const TIMINGS = [0, 1, 2, 3, 4, 5, 6, 7];
+const TIMINGS = [0, 1, 2, 3, 4, 5, 6, 7];
 /** A loss is the variant's only if it is more than this many times Kafka's largest. */
 const LOSS_FACTOR = 2;
 

@@ -8,6 +8,18 @@ import type { TwinRun, Twins } from "./attribution.ts";
 /** Runs a trial without any twins of its own. */
 export type RunAlone = (options: OptionsOf<{ readonly world: World }>) => TrialResult;
 
+/**
+ * Returns when other timings should begin. If a variant has changed the length of the boot, the clients and
+ * faults meet the servers' timers in another phase, which all timings that begin later would share.
+ */
+export function partingTime(
+  withVariant: Pick<TwinRun, "phases">,
+  onKafka: Pick<TwinRun, "phases">,
+  otherwise: Micros,
+): Micros {
+  return withVariant.phases[0]?.to === onKafka.phases[0]?.to ? otherwise : 0;
+}
+
 /** The timings part at `from`. Each twin runs at most once. */
 export function twinsOf(
   options: OptionsOf<never>,
@@ -22,14 +34,16 @@ export function twinsOf(
   const isReplay = given.plan != null && run(written).fingerprint === result.fingerprint;
   const base = isReplay ? written : given;
   const known = new Map<string, TwinRun>([["variant 0", result]]);
-  return (side, timing) =>
-    getOrCreate(known, `${side} ${timing}`, () =>
-      run({
+  const twins: Twins = (side, timing) =>
+    getOrCreate(known, `${side} ${timing}`, () => {
+      const at = timing === 0 ? from : partingTime(result, twins("kafka", 0), from);
+      return run({
         ...base,
         ...(side === "kafka" && { variant: null, isTwinOfVariant: true }),
         onWorld({ world }) {
-          if (timing > 0) world.at(from, () => world.random.branch(timing));
+          if (timing > 0) world.at(at, () => world.random.branch(timing));
         },
-      }),
-    );
+      });
+    });
+  return twins;
 }
