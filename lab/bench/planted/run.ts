@@ -5,8 +5,8 @@
  *
  * The tests run in order, as shipped. Their claims then repeat with new seeds until the time is up. Each
  * run is first made without a bug, and then again with each bug that would have changed it. A bug is caught
- * if a run fails only with it. Its clock counts the run with it where there was one, and otherwise the run
- * without it.
+ * if a run fails only with it, and is neither inconclusive nor due to a known bug. Its clock counts the run
+ * with it where there was one, and otherwise the run without it.
  *
  * - `--harm` judges each bug as a user's variant is judged: only by harm to clients.
  * - `--all` plants all candidates, and not only the 20 that `properties/` missed in release 1.0.0.

@@ -28,7 +28,8 @@ interface Claim extends Asserted {
   readonly test: string;
 }
 
-const REFUTES_NOTHING = /is inconclusive|was not evaluated|only in part|tested nothing/;
+/** A planted bug shifts the timing, and so can run into one of Kafka's own by chance. */
+const REFUTES_NOTHING = /^known bug|is inconclusive|was not evaluated|only in part|tested nothing/;
 
 function timed<Result>(run: () => Result): { result: Result; seconds: number } {
   const before = process.cpuUsage();
@@ -41,7 +42,10 @@ function timed<Result>(run: () => Result): { result: Result; seconds: number } {
 function failureOf(property: fc.IProperty<unknown>, seed: number, run: number): string | null {
   const only = { seed, path: String(run), numRuns: 1, maxSkipsPerRun: 0, endOnFailure: true };
   const { counterexample, errorInstance } = fc.check(property, only);
-  return counterexample === null ? null : (String(errorInstance).split("\n")[0] as string);
+  if (counterexample === null) return null;
+  const [message] = String(errorInstance).split("\n");
+  const isKnownBug = /^ +Bug report /m.test(fc.stringify(counterexample));
+  return `${isKnownBug ? "known bug: " : ""}${message}`;
 }
 
 /** A test throws here if it expects `fc.assert` to fail. It then has no claim. */

@@ -20,7 +20,6 @@ import { parseArgs } from "node:util";
 import fc from "fast-check";
 import {
   assertChecksHeld,
-  type ClusterChoices,
   clusters,
   faultPlans,
   type GeneratedTrial,
@@ -31,6 +30,7 @@ import {
   TrialStatistics,
   trialProperty,
 } from "../../../src/fast-check.ts";
+import type { Cases } from "../explore/cases.ts";
 import { FALSE_CLAIMS } from "./claims.ts";
 import { UNSAFE_CHANGES } from "./unsafe-changes.ts";
 
@@ -77,10 +77,11 @@ function property(
   choices: SettingChoices,
   predicate: TrialPredicate,
   options: TrialPropertyOptions,
-  cluster: ClusterChoices = {},
+  { kafka }: Cases[string] = {},
 ) {
   const faults = faultPlans({ mixed: true });
-  const parts = { cluster: clusters(cluster), settings: settings(choices), faults };
+  const cluster = clusters(kafka === undefined ? {} : { kafka: String(kafka) });
+  const parts = { cluster, settings: settings(choices), faults };
   return trialProperty(parts, predicate, options);
 }
 
@@ -160,15 +161,16 @@ const MEASUREMENTS: { readonly [name: string]: () => void } = {
   },
   unsafe() {
     const changes = Object.entries(UNSAFE_CHANGES).filter(([name]) => name.includes(values.only));
-    const refuted = changes.filter(([name, { settings: changed, cluster, decisions }]) => {
-      const options = { cwd, ...(decisions && { variant: { name, ...decisions } }) };
+    const refuted = changes.filter(([name, change]) => {
+      const { set: changed, variant } = change;
+      const options = { cwd, ...(variant && { variant }) };
       const limit = runsOr(100);
       let runs = 0;
       const counted = property(
-        { ...README, ...changed },
+        { ...README, ...changed } as SettingChoices,
         guaranteesHold,
         options,
-        cluster,
+        change,
       ).beforeEach(() => {
         if (++runs > limit) throw new OutOfRuns();
       });
