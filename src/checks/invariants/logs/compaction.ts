@@ -59,12 +59,7 @@ function watchCompaction(context: CheckContext): void {
   const sequences = context.check("CompactionKeepsSequences");
   const markers = context.check("MarkersOutliveRecords");
   const fallen = watchFalls(observers, kafka);
-  const lastPrompt = watchSlowDisks(observers, CLEANING);
-  /** Time of each log's last truncation, if it has not been cleaned since. */
-  const cut = new Map<ReplicaShadow, Micros>();
-  observers.on("LogTruncated", (o, _node, at) => {
-    cut.set(kafka.partition(o.topic, o.partition).replica(o.broker), at);
-  });
+  const wasOvertaken = watchOvertaking(observers, kafka);
 
   observers.on("LogCleaned", (o, _node, at) => {
     const partition = kafka.partition(o.topic, o.partition);
@@ -77,11 +72,7 @@ function watchCompaction(context: CheckContext): void {
     }
     const highWatermark = Math.max(replica.highWatermark, fallen.get(replica) ?? 0);
     const latest = latestBelow(highWatermark, replica);
-    // Kafka looks up the producers' last batches once per group of segments. Truncating the active
-    // segment in the meantime changes them but does not stop the cleaner [LOG-54].
-    const isOvertaken =
-      lastPrompt(o.broker, at) - (cut.get(replica) ?? Number.NEGATIVE_INFINITY) < CLEANING;
-    cut.delete(replica);
+    const isOvertaken = wasOvertaken(o, at);
     for (const { batch, positions, whole, aborted = false } of o.removed) {
       if (batch.producerId >= 0) {
         sequences.evaluated++;
@@ -124,6 +115,29 @@ function watchCompaction(context: CheckContext): void {
       }
     }
   });
+}
+
+/**
+ * Returns a function that tells whether a truncation may have overtaken the cleaning that has just ended.
+ * Kafka looks up the producers' last batches once per group of segments. Truncating the active segment in
+ * the meantime changes them but does not stop the cleaner [LOG-54].
+ */
+function watchOvertaking(
+  observers: Observers,
+  kafka: KafkaShadow,
+): (cleaned: LogCleaned, at: Micros) => boolean {
+  const lastPrompt = watchSlowDisks(observers, CLEANING);
+  /** Time of each log's last truncation, if it has not been cleaned since. */
+  const cut = new Map<ReplicaShadow, Micros>();
+  observers.on("LogTruncated", (o, _node, at) => {
+    cut.set(kafka.partition(o.topic, o.partition).replica(o.broker), at);
+  });
+  return ({ topic, partition, broker }, at) => {
+    const replica = kafka.partition(topic, partition).replica(broker);
+    const cutAt = cut.get(replica) ?? Number.NEGATIVE_INFINITY;
+    cut.delete(replica);
+    return lastPrompt(broker, at) - cutAt < CLEANING;
+  };
 }
 
 /** True also if the committed settings are unknown. */
