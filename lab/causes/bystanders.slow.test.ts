@@ -27,7 +27,10 @@ test.each([
   ["reprocessed", "c1", group("commit: auto")],
 ])("what is %s after a crash of %s keeps its cause", (damage, client, workload) => {
   const cases = fc.tuple(fc.integer({ min: 1500, max: 1900 }), fc.nat(99));
-  const causeOf = ({ rows }) => rows.find(({ label }) => label === "Cause")?.lines;
+  const causeOf = ({ rows }) =>
+    rows.flatMap(({ label, lines }) =>
+      ["Cause", "Reprocessed"].includes(label) ? lines[0].replace(/.*?\): /, "") : [],
+    );
   let compared = 0;
   for (const [at, seed] of fc.sample(cases, { numRuns: 2, seed: 1 })) {
     const crash = `{ kill: ${client}, at: ${at}ms, for: 300ms }`;

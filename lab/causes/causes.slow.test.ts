@@ -79,7 +79,7 @@ topics: [{ name: orders, replicas: [[1, 2, 3]] }]
 transfers: { count: 2, rate: 3, config: { transaction.timeout.ms: 8000 } }
 consumers: [{ config: { isolation.level: read_committed } }]
 faults: [{ kill: t1, when: high-watermark(orders-0) reaches 13 }]`);
-  expect(screen).toMatch(/after kill t1 .*t1 was down. .* an open transaction of t1/);
+  expect(screen).toMatch(/after kill t1 .*t1 was down, .* an open transaction of t1/);
 });
 
 test("a story counts only the records that its restart lost, and names a second one", () => {
@@ -100,7 +100,7 @@ topics: [{ name: orders, replicas: [[1, 2]], config: { min.insync.replicas: 2 } 
 producers: [{ rate: 5 }]
 faults: [{ disk-full: b2, at: 1s }]`);
   const failed = result.history.filter(({ error }) => error === "TIMEOUT").length;
-  expect(screen).toMatch(/after disk-full b2 .*b2 had exited because the disk was full/);
+  expect(screen).toMatch(/due to disk-full b2 .*b2 had exited because the disk was full/);
   expect(screen).toMatch(/rejected .*\d+ Produce requests with NOT_ENOUGH_REPLICAS/);
   expect(screen).toContain(`p1 failed ${failed} sends with TIMEOUT`);
   expect(result.story).toEqual([]);
@@ -139,7 +139,7 @@ faults: [{ power-off: b1, at: 8s }]`);
   expect(result.outcome.downtime.reads / 1e6).toBeCloseTo(30, 0);
 });
 
-test("a loss opens with its story, which does not blame a harmless fault", () => {
+test("the story of a loss does not blame a harmless fault", () => {
   const { result, screen } = run(`${SHORT}
 topics: [{ name: orders, replicas: [[1, 2]] }]
 producers: [{ rate: 5, config: { acks: 1 } }]
@@ -149,8 +149,8 @@ faults: [{ slow-disk: b2, by: 1ms, at: 1s }, { partition: b1, peers: servers, at
   );
   expect(result.story.flatMap(({ faults }) => faults)).toMatchObject([{ index: 1 }]);
   expect(result.story.map(({ at }) => at)).toContain(result.timeline[2].at);
-  expect(screen.split("\n")[1]).toMatch(/Story .*\[1s into the load\]/);
-  expect(screen).not.toMatch(/Timeline|Evidence|Lost/);
+  expect(screen.split("\n")[1]).toMatch(/Lost .*: acks-1/);
+  expect(screen).toMatch(/Story .*\[1s into the load\].*Not held/s);
 });
 
 test.each([
@@ -230,6 +230,6 @@ faults: [{ bit-rot: b1, at: 3s, entries: 5 }]`,
       "3.9",
     );
     expect(result.outcome.unreadable).toBeGreaterThan(0);
-    expect(screen).toMatch(/Cause +unreadable-batch/);
+    expect(screen).toMatch(/Unreadable +\d+ in orders-0 .*: unreadable-batch/);
   },
 );

@@ -80,7 +80,7 @@ export function gradeCauses(one: Case): Grade[] {
     if (amount(without) > 0 || amount(alone) === 0) return [];
     if (Math.abs(amount(alone) - amount(result)) > noise) return [];
     const at = boot.to + harmful.at * MILLISECOND;
-    const printed = rows.find((row) => row.label === label)?.lines.join("\n") ?? "";
+    const printed = rows.flatMap((row) => (row.label === label ? row.lines : [])).join("\n");
     const faults = blamed(result);
     const other = faults.find((fault) => fault.at !== at);
     const rest = one.faults.filter((fault) => boot.to + fault.at * MILLISECOND !== other?.at);

@@ -47,7 +47,7 @@ test.each([
 faults: [{ partition: b2, peers: ${quorum}, at: 1s }]`);
     const [longest] = causesOf(result);
     expect(longest.reason).toContain(
-      `The consumer still fetched from the former leader b2. b2 ${state}`,
+      `the consumer still fetched from the former leader b2, which ${state}`,
     );
     expect(longest.root.faults).toMatchObject([{ kind: "partition", target: "b2" }]);
   },

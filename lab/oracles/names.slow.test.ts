@@ -1,8 +1,8 @@
 /** The names that users choose change no result. */
 import { expect, test } from "vitest";
 import { prepareText } from "../../src/campaign/trial-request.ts";
+import { signatureOf } from "../../src/trial/failure/signature.ts";
 import { CHECK_NAMES } from "../../src/trial/judge/coverage.ts";
-import { signatureOf } from "../../src/trial/shrink/signature.ts";
 import { runTrial } from "../../src/trial/trial.ts";
 
 /** Loses three records with their only disk. */

@@ -47,7 +47,7 @@ function figuresOf({ outcome, groups = [], phases }: TrialResult): Figures<numbe
   const { from = 0, to = 0 } = phases.find(({ name }) => name === "chaos") ?? {};
   const figures: { [name: string]: number } = {
     acknowledged,
-    missing: lost + unreadable + deleted,
+    missing: lost + unreadable + (outcome.unchecked ?? 0) + deleted,
     lost,
     duplicated,
     outOfOrder,

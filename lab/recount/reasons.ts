@@ -85,7 +85,7 @@ const OF_OUTAGES: readonly Rule<Waiting>[] = [
         .some(({ topic, at }) => partition.startsWith(topic) && at <= to),
   ],
   [
-    /(?:also needed (\S+)\. .*)?created again without this partition/,
+    /(?:also needed ([^\s,]+), .*)?created again without this partition/,
     (about, partition = about.partition) =>
       isDeleted({ ...about, partition }) &&
       !isDeleted({ ...about, partition: `${topicOf(about.partition)}-0` }),

@@ -151,8 +151,13 @@ const CLAIMS: readonly Claim[] = [
     (moment) => moment.committed.includes("leader:-1"),
   ],
   [
-    /^the ISR .*(?:shrinks to|becomes) (.*)/,
+    /^the ISR .*(?:shrinks to|becomes) (b\d+(?:, b\d+)*)/,
     (moment, isr) => moment.committed.includes(`isr:[${idsOf(isr)}]`),
+  ],
+  [
+    /b(\d+) back at ([\d.]+)s/,
+    ({ trace }, id, time) =>
+      new RegExp(`isr:\\[(\\d+,)*${id}\\b`).test(new Moment(trace, Number(time) * 1e6).committed),
   ],
   [
     /^(\w+) truncates (\S+)-(\d+) to offset (\d+)/,

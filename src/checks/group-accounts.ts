@@ -6,7 +6,7 @@
 import type { GroupAssigned, RebalanceBegan } from "../model/kafka/coordinator/observations.ts";
 import type { MemberBeliefs } from "../observe/state/member-beliefs.ts";
 import { type Micros, type Observers, SECOND } from "../sim/index.ts";
-import { GroupStarts, type Start } from "./group-starts.ts";
+import { type GroupCause, GroupStarts, type Start } from "./group-starts.ts";
 import { type LatePolls, LatePollWatch } from "./late-polls.ts";
 
 /** An inclusive range of offsets in one partition, with a sentence about what happened to them. */
@@ -81,6 +81,8 @@ interface Records extends Omit<Episode, "to" | "description"> {
 
 /** Records that `member` polled after `before` had, and that both processed. */
 export interface Repeat extends Records {
+  /** The history's value ID of the first one. */
+  readonly value: number;
   readonly before: string;
   readonly member: string;
   /** The log holds these records more than once. */
@@ -190,32 +192,64 @@ class Account {
   }
 }
 
-function repeatReason(
+/** The sentence about one range of records, and its cause if that was observed. */
+export interface Explanation {
+  readonly description: string;
+  readonly cause: GroupCause | null;
+}
+
+const STORED_TWICE = { name: "stored-twice", reason: "the log has these records more than once" };
+const TWO_OWNERS = {
+  name: "two-owners",
+  reason: "two members believed that they owned the partition",
+};
+const COMMITTED_EARLY = {
+  name: "committed-early",
+  reason:
+    "their offsets were committed before they were processed, and their member never finished",
+};
+
+function explainRepeat(
   { before, member, isCopy, isConcurrent, from, at, firstAt }: Repeat,
   starts: readonly Start[],
-): string {
-  if (isCopy)
-    return `${before} had processed them at another offset: the log has them more than once`;
+): Explanation {
+  if (isCopy) {
+    const description = `${before} had processed them at another offset: the log has them more than once`;
+    return { description, cause: STORED_TWICE };
+  }
   const first = `${before} ${isConcurrent ? "was still processing" : "had processed"} them`;
   const start = starts.findLast((one) => one.member === member && one.at <= at);
   // A member's first start cannot be why it came back to its own records.
   const isFirst = member === before && start === starts.find((one) => one.member === member);
-  if (start === undefined || start.offset > from || (isFirst && start.at < firstAt))
-    return `${first}; ${member} polled them again`;
-  if (start.at >= firstAt || member === before) return `${first}; ${start.description}`;
-  return `${first}; ${member} polled them too, because both believed that they owned the partition`;
+  const hasRestarted = start !== undefined && (start.at >= firstAt || member === before);
+  if (
+    start === undefined ||
+    (hasRestarted && start.offset > from) ||
+    (isFirst && start.at < firstAt)
+  )
+    return { description: `${first}; ${member} polled them again`, cause: null };
+  if (hasRestarted) return { description: `${first}; ${start.description}`, cause: start.cause };
+  const description = `${first}; ${member} polled them too, because both believed that they owned the partition`;
+  return { description, cause: TWO_OWNERS };
 }
 
-function skipReason({ polledBy, incarnation, from, at }: Skip, starts: readonly Start[]): string {
+function explainSkip(
+  { polledBy, incarnation, from, at }: Skip,
+  starts: readonly Start[],
+): Explanation {
   const start = starts.find((one) => one.at >= at && one.offset > from);
   if (polledBy !== null) {
     const first = `${polledBy} had polled them but did not process them`;
-    return start === undefined ? first : `${first}; ${start.description}`;
+    if (start === undefined) return { description: first, cause: COMMITTED_EARLY };
+    const cause = start.cause.name === "committed-offset" ? COMMITTED_EARLY : start.cause;
+    return { description: `${first}; ${start.description}`, cause };
   }
-  if (start !== undefined) return start.description;
-  return incarnation === undefined
-    ? "no member received these records"
-    : "the topic was recreated, and the group kept its old position";
+  if (start !== undefined) return start;
+  const description =
+    incarnation === undefined
+      ? "no member received these records"
+      : "the topic was recreated, and the group kept its old position";
+  return { description, cause: null };
 }
 
 function largest<R extends Records>(
@@ -310,6 +344,11 @@ export class GroupAccounts {
     return this.#late.isOut(member);
   }
 
+  explain(group: string, records: Repeat | Skip): Explanation {
+    const starts = this.#starts.in(group, records);
+    return "polledBy" in records ? explainSkip(records, starts) : explainRepeat(records, starts);
+  }
+
   /** Freezes the accounts. Later activity is not part of the result. */
   settle(at: Micros): readonly Membership[] {
     return (this.#memberships ??= [...this.#accounts.values()].map((account) => {
@@ -338,8 +377,8 @@ export class GroupAccounts {
         again,
         skipped,
         unread,
-        repeats: largest(repeats, (one) => repeatReason(one, this.#starts.in(group, one))),
-        gaps: largest(skips, (one) => skipReason(one, this.#starts.in(group, one))),
+        repeats: largest(repeats, (repeat) => this.explain(group, repeat).description),
+        gaps: largest(skips, (skip) => this.explain(group, skip).description),
         ...members,
       };
     });

@@ -10,7 +10,23 @@ export interface Start {
   readonly member: string;
   readonly offset: number;
   readonly description: string;
+  readonly cause: GroupCause;
 }
+
+/** Why a group skipped or reprocessed records, without the members and offsets of one occasion. */
+export interface GroupCause {
+  readonly name: string;
+  readonly reason: string;
+}
+
+const SET_BY_OPERATOR = {
+  name: "offsets-changed",
+  reason: "an operator had reset the group's offsets",
+};
+const OLDER_COMMIT = {
+  name: "older-commit",
+  reason: "the coordinator returned an older offset than one whose commit it had acknowledged",
+};
 
 interface Place {
   readonly topic: string;
@@ -42,11 +58,23 @@ export class GroupStarts {
       const { group, client: member, offset } = served;
       if (offset < 0 || members.groupOf(member) !== group) return;
       const { starts, committed, resetBy } = this.#of(group, served);
-      const description =
-        resetBy !== null && committed === offset
-          ? `${member} started at offset ${offset}, to which ${resetBy} had reset the group`
-          : `${member} started at the committed offset ${offset}, after ${members.causeFor(group, member)}`;
-      starts.push({ at, member, offset, description });
+      const isSetByOperator = resetBy !== null && committed === offset;
+      const trigger = members.causeFor(group, member);
+      const description = isSetByOperator
+        ? `${member} started at offset ${offset}, to which ${resetBy} had reset the group`
+        : `${member} started at the committed offset ${offset}, after ${trigger}`;
+      const resumed = {
+        name: "committed-offset",
+        reason: `a member resumed at the committed offset after ${trigger.replace(/^its/, "a")}`,
+      };
+      const ofCommit = offset < committed ? OLDER_COMMIT : resumed;
+      starts.push({
+        at,
+        member,
+        offset,
+        description,
+        cause: isSetByOperator ? SET_BY_OPERATOR : ofCommit,
+      });
     });
     observers.on("ConsumerReset", (reset, _node, at) => {
       const { consumer: member, strategy, from, to: offset } = reset;
@@ -56,7 +84,11 @@ export class GroupStarts {
       const why = from < 0 ? missingOffset(of) : `offset ${from} was out of range`;
       const which = reset.isByTime ? "offset" : `the ${strategy} offset,`;
       const description = `${member} was reset to ${which} ${offset}: ${why}`;
-      of.starts.push({ at, member, offset, description });
+      const lacking =
+        from < 0 ? why.replace(/offset \d+/, "offset") : "a position was out of range";
+      const setting = `auto.offset.reset=${reset.isByTime ? "by_duration" : strategy}`;
+      const cause = { name: "offset-reset", reason: `${lacking}, and ${setting}` };
+      of.starts.push({ at, member, offset, description, cause });
     });
     this.#watchCommits(observers);
   }

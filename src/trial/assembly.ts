@@ -10,6 +10,7 @@ import { FaultInjector } from "../faults/injector.ts";
 import type { NemesisDraw } from "../faults/nemesis.ts";
 import { withFormerClients } from "../model/clients/former-clients.ts";
 import type { ClusterView } from "../observe/state/cluster-view.ts";
+import { HealthWatch } from "../observe/state/health.ts";
 import type { Roles } from "../observe/state/roles.ts";
 import { worldSeed } from "../scenario/applications/crashes.ts";
 import { scaleOf } from "../scenario/cluster/timeouts.ts";
@@ -42,6 +43,7 @@ import type { OptionsOf, PlannedTrial } from "./options.ts";
 import { blockedWrites } from "./outcome/causes.ts";
 import { ClusterWatch } from "./outcome/cluster-watch.ts";
 import { Deletions } from "./outcome/deletions.ts";
+import { effectiveMinIsr } from "./outcome/past-state.ts";
 import type { TopicIncarnations } from "./outcome/topic-incarnations.ts";
 import type { OutsideClients } from "./outside-clients.ts";
 import { OwnRuntime } from "./own-parts.ts";
@@ -83,6 +85,7 @@ export class Assembly {
   readonly phases: TrialPhase[] = [];
   readonly reporter: Reporter;
   readonly watch: ClusterWatch;
+  readonly health: HealthWatch;
   readonly log: EventLog;
   readonly deletions: Deletions;
   readonly restarts: NeededRestarts;
@@ -138,12 +141,14 @@ export class Assembly {
     if (scenario.scaleTcp) world.network.tcp = tcpTimers(speedup);
     if (scenario.scaleReconnects) world.network.reconnectSpeedup = speedup;
     this.watch = new ClusterWatch(world, view);
+    this.health = watchHealth(this.cluster, this.watch, this.facts);
     this.deletions = new Deletions(world.observers, invariants?.shadow ?? null);
     this.goals = invariants === null ? null : new GoalTracker(world.observers, invariants.shadow);
     this.liveness = new Liveness(world.nodes, this.view, this.recorder);
     this.liveness.declared = this.facts.topics;
     this.incarnations = watchIncarnations(this);
     this.log = new EventLog(world, view, this.roles);
+    if (options.own?.checks?.length) this.log.keepRecords();
     this.injector = new FaultInjector(world, this.roles);
     this.restarts = new NeededRestarts(world, view, this.injector);
     const { parts, additions } = this.#clientParts(planned, report);
@@ -257,4 +262,18 @@ export class Assembly {
   endPhase(name: TrialPhase["name"], from: Micros): void {
     this.phases.push({ name, from, to: this.world.now });
   }
+}
+
+function watchHealth(
+  { world, view }: Cluster,
+  watch: ClusterWatch,
+  facts: ClusterFacts,
+): HealthWatch {
+  return new HealthWatch(world, view, {
+    votersAt: (at) => watch.votersAt(at),
+    minIsrOf: ({ topic, state, assignment }) => {
+      const observed = view.settings.minIsrOn(state?.leader ?? -1, topic);
+      return effectiveMinIsr(facts, topic, observed, assignment?.replicas.length);
+    },
+  });
 }

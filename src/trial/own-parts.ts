@@ -122,6 +122,11 @@ const PROCESSES_PER_WORKLOAD = 100_000;
 /** How each warning about a custom workload starts. */
 export const OWN_WORKLOAD = "your workload";
 
+export interface Observed {
+  readonly observation: object;
+  readonly node: number;
+}
+
 interface Surroundings {
   readonly scenario: Scenario;
   readonly cluster: Cluster;
@@ -143,6 +148,8 @@ function partitionIn({
 }
 
 export class OwnRuntime implements Participant {
+  /** The observation at which each check first failed. A check that fails at the end has none. */
+  readonly failedAt = new Map<string, Observed>();
   readonly #parts: OwnParts;
   readonly #surroundings: Surroundings;
   readonly #nodes: SimNode[] = [];
@@ -213,21 +220,25 @@ export class OwnRuntime implements Participant {
     const { cluster, report } = this.#surroundings;
     const { world } = cluster;
     const { workloads = [], faults = [] } = this.#parts;
-    let current: object = {};
+    let current: Observed | undefined;
     const observers = checkObservers(
       world.observers,
       name,
       workloads.length + faults.length > 0,
       (listener) => (observation, node, at) => {
-        current = observation;
+        current = { observation, node };
         listener(observation, node, at);
-        current = {};
+        current = undefined;
       },
     );
-    const finish = attach(observers, (observed, about = partitionIn(current)) => {
-      const finding = { check: name as CustomCheck, at: world.now, description, observed };
-      report({ ...finding, ...about, isCustom: true, detail: messageShape(String(observed)) });
-    });
+    const finish = attach(
+      observers,
+      (observed, about = partitionIn(current?.observation ?? {})) => {
+        if (current && !this.failedAt.has(name)) this.failedAt.set(name, current);
+        const finding = { check: name as CustomCheck, at: world.now, description, observed };
+        report({ ...finding, ...about, isCustom: true, detail: messageShape(String(observed)) });
+      },
+    );
     if (typeof finish === "function") this.#finishers.push(finish);
   }
 

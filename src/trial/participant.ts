@@ -3,6 +3,7 @@
 import type { Finding } from "../checks/finding.ts";
 import type { Outside } from "../checks/waivers/outside.ts";
 import type { ConsumerRecord } from "../model/clients/api.ts";
+import type { SessionHistory } from "../observe/history/znodes.ts";
 import type { SimNode } from "../sim/index.ts";
 import type { TimelineEvent, TrialResult } from "./result.ts";
 import type { Unrecovered } from "./settle/stuck.ts";
@@ -11,6 +12,8 @@ import type { Unrecovered } from "./settle/stuck.ts";
 export interface Participant {
   /** The machines that start with the cluster. */
   readonly servers?: readonly SimNode[];
+  /** The sessions of its ZooKeeper clients. */
+  readonly sessions?: readonly SessionHistory[];
   /** The machines that the nemesis may target. */
   readonly targets?: readonly SimNode[];
   /** Starts the servers that must be up before the others. */

@@ -23,5 +23,3 @@ export function formatStuckState({ client, of, partition, unread = 0 }: StuckCli
   const left = unread === 0 ? "" : `, and left ${plural(unread, "record")} unread`;
   return `${client} did not finish reading ${partition}${left}`;
 }
-
-export const NOT_READ_BACK = "not checked because no final read was tried";

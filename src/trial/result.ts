@@ -19,9 +19,9 @@ import type { Followed } from "./applications/followed.ts";
 import type { Dependencies, HttpSeen, ServiceEngine } from "./applications/records.ts";
 import type { ApplicationWork } from "./applications/work.ts";
 import type { NarratedEvent, StoryLine, TimelineEvent } from "./events.ts";
-import type { HarmedRecord } from "./failure/harm-names.ts";
 import type { Coverage } from "./judge/coverage.ts";
-import type { DamagedRecords, LostRecords } from "./judge/lost-records.ts";
+import type { DamagedRecords, HarmedRecords, LostRecords } from "./judge/lost-records.ts";
+import type { HarmedRecord } from "./outcome/harm-names.ts";
 import type { Outcome } from "./outcome/outcome.ts";
 import type { StepResult } from "./outcome/rollout-steps.ts";
 import type { FaultEffect } from "./outcome/traffic/fault-effects.ts";
@@ -151,6 +151,8 @@ export interface TrialResult extends KafkaChanges, Partial<RealEvidence> {
   readonly applications?: readonly ApplicationWork[];
   /** The effect on the user's data: losses, duplicates, outages and latencies. */
   readonly outcome: Outcome;
+  /** All harmed records by figure, partition and cause. Absent in results from earlier releases. */
+  readonly harmedRecords?: readonly HarmedRecords[];
   /** The lost records by partition and cause. Absent in results from earlier releases. */
   readonly lostRecords?: readonly LostRecords[];
   /** The skipped and duplicated records that a waiver explains. Absent in earlier releases. */

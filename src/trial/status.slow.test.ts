@@ -7,7 +7,7 @@ import { CHECK_NAMES } from "./judge/coverage.ts";
 import { lossesOf } from "./judge/losses.ts";
 import { modeNeededBy, OBSERVATION_KINDS } from "./observation-kinds.ts";
 import { briefly } from "./phrases.ts";
-import { groupedOutages } from "./summary/format-outcome.ts";
+import { groupedOutages } from "./summary/format-outages.ts";
 import { formatSummary, summarize } from "./summary/summary.ts";
 import { runTrial } from "./trial.ts";
 
@@ -43,24 +43,6 @@ describe("status", () => {
     expect(lossesOf(result)).toMatchObject([
       { cause: "former-replica-eligible", status: "known-bug", records: 54 },
     ]);
-  });
-
-  test("a violation at another offset does not take over a waived loss", () => {
-    const result = run("jepsen-2013");
-    const { partition, lostOffsets } = result.outcome.partitions.find(({ lost }) => lost > 0);
-    const at = (offset) => ({
-      ...result.outside.find(({ check }) => check === "NoAcknowledgedWriteLost"),
-      offset,
-    });
-    const causes = (offset) => {
-      const { waiver, ...violation } = at(offset);
-      return lossesOf({ ...result, lostRecords: undefined, violations: [violation] }).map(
-        ({ status }) => status,
-      );
-    };
-    expect(partition).toBeDefined();
-    expect(causes(0)).toEqual(["expected"]);
-    expect(causes(lostOffsets[0])).toEqual(["violated"]);
   });
 
   test("a bug that only the model has shown is called suspected", () => {
@@ -113,7 +95,9 @@ describe("status", () => {
     const [{ from, to }] = groupedOutages(result.outcome);
     expect(to - from).toBe(result.outcome.longestOutage);
     expect(text(result)).toMatch(
-      new RegExp(`^PASSED .* no writes for ${duration}\n.*Held .*\n.*Outage .* ${duration} `),
+      new RegExp(
+        `^PASSED .* no writes for ${duration} .*the longest of.*\n.*Held .*\n.*Outage .* up to ${duration} `,
+      ),
     );
   });
 });

@@ -6,8 +6,8 @@ import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { TestFolder } from "../cli/testing/captured.ts";
 import { clusters, trialProperty } from "../fast-check.ts";
-import { HARM_NAMES } from "../trial/failure/harm-names.ts";
 import { FINDING_KINDS } from "../trial/failure/trial-finding.ts";
+import { HARM_NAMES } from "../trial/outcome/harm-names.ts";
 
 const folder = new TestFolder();
 afterAll(() => folder.remove());
@@ -270,7 +270,8 @@ test.each(["duplicate", "failed-send", "outage", "lag"])(
     expect(run.outcome.lost, run.screen).toBeGreaterThan(0);
     for (const { screen } of [run, await trial("replay", "both.json")]) {
       expect(screen).toMatch(new RegExp(`^FAILED.* Waived .* Story .*${Object.keys(fault)[0]}`));
-      const causes = screen.match(/(?<= Cause )[\w-]+/g) ?? [];
+      expect(screen).toMatch(/ Lost \d+ in [^:]+: [\w-]+/);
+      const causes = screen.match(/(?<= Duplicated \d+ in [^:]+: )[\w-]+/g) ?? [];
       expect(causes).toEqual(harm === "duplicate" ? ["sent-again"] : []);
     }
   },

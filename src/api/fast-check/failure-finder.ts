@@ -1,8 +1,7 @@
 /** Finds out whether a finished trial fails a property, and whether that refutes its claim. */
 
 import fc from "fast-check";
-import type { HarmName } from "../../trial/failure/harm-names.ts";
-import { HARMS } from "../../trial/failure/harms.ts";
+import { HARMS, successOf } from "../../trial/failure/harms.ts";
 import {
   FailedCheck,
   failedInvariant,
@@ -11,10 +10,10 @@ import {
   thrownByPredicate,
 } from "../../trial/failure/property.ts";
 import { predicateSignature } from "../../trial/failure/property-code.ts";
+import { signatureOf } from "../../trial/failure/signature.ts";
 import { firedFaults } from "../../trial/judge/warnings.ts";
+import type { HarmName } from "../../trial/outcome/harm-names.ts";
 import type { TrialResult } from "../../trial/result.ts";
-import { signatureOf } from "../../trial/shrink/signature.ts";
-import { successOf } from "../../trial/summary/headline.ts";
 import { NOT_COMPARED } from "../../trial/variant/report.ts";
 import { firstLineOf } from "../../util/first-line.ts";
 import { messageShape } from "../../util/message-shape.ts";
@@ -228,7 +227,7 @@ function unevaluated({ check, message }: UnevaluatedCheck, result: TrialResult):
       ...(result.status === "known-bug" && result.outcome.unreadable > 0 && { isMiss: true }),
     };
   }
-  const lost = `${plural(result.outcome.lost, `${successOf(result)} record`)} lost`;
+  const lost = `${plural(result.outcome.lost, `${successOf(result.outcome)} record`)} lost`;
   const text = `The trial ended with ${harm === "loss" ? lost : HARMS[harm].observe(result, 0)}. ${message}`;
   return {
     signature: `${check} ${harm}`,

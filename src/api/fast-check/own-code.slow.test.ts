@@ -116,3 +116,20 @@ it("offers no replay of a variant without a file", () => {
   expect(report).toMatch(/give the variant its own file/);
   expect(report).not.toMatch(/npx trial/);
 });
+
+it.each([
+  ["RecordAcknowledged", ({ offset }) => offset < 3],
+  ["HighWatermarkMoved", ({ topic, to }) => topic !== "orders" || to < 4],
+])("tells the %s at which an invariant failed, and the path of its record", (kind, holds) => {
+  const invariant = { name: "few-records", attach: (observers) => observers.on(kind, holds) };
+  const options = { invariants: [invariant], allowNoFaults: true, cwd };
+  const { counterexample } = fc.check(
+    trialProperty(PARTS, () => true, options),
+    { seed: 1, numRuns: 1, endOnFailure: true },
+  );
+  expect(fc.stringify(counterexample).replace(/\s+/g, " ")).toMatch(
+    new RegExp(
+      `Story .*p1 sends .*b1 appends .*the check few-records fails at ${kind} on \\w+ \\(.*=[34]`,
+    ),
+  );
+});

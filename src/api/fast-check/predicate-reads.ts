@@ -1,8 +1,8 @@
 /** Notices which parts of a result a predicate reads. */
 import type { GroupAccount } from "../../checks/group-accounts.ts";
-import { HARM_NAMES, type HarmName } from "../../trial/failure/harm-names.ts";
 import { HARMS } from "../../trial/failure/harms.ts";
 import { predicateFailure } from "../../trial/failure/property-code.ts";
+import { HARM_NAMES, type HarmName } from "../../trial/outcome/harm-names.ts";
 import type { Outcome } from "../../trial/outcome/outcome.ts";
 import type { TrialResult } from "../../trial/result.ts";
 

@@ -1,8 +1,8 @@
 /** Finds out whether a failed run says anything about a user's variant. */
 
 import fc from "fast-check";
-import type { HarmName } from "../../trial/failure/harm-names.ts";
 import { HARMS } from "../../trial/failure/harms.ts";
+import type { HarmName } from "../../trial/outcome/harm-names.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import { hasDiffered } from "../../trial/variant/report.ts";
 import { partingTime } from "../../trial/variant/twins.ts";

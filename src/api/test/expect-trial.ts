@@ -159,7 +159,9 @@ export function expectSubject(
 
 function unlessAvoided(condition: FailOn, result: TrialResult): string | null {
   if (result.verdict === "unknown") return "the trial is inconclusive";
-  return result.outcome.acknowledged === 0 ? "no record was written" : brokenBy(condition, result);
+  const isOfZooKeeper = result.znodes !== undefined && condition.of === "unavailable";
+  if (result.outcome.acknowledged === 0 && !isOfZooKeeper) return "no record was written";
+  return brokenBy(condition, result);
 }
 
 function unlessHeld({ verdict, status }: TrialResult): string | null {

@@ -14,13 +14,13 @@ import type { ChangedCode } from "../../cluster/real-evidence.ts";
 import type { Crash } from "../../scenario/applications/crashes.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import type { Expected } from "../../scenario/scenario.ts";
-import { lossesOf } from "../../trial/judge/losses.ts";
 import { statusOf } from "../../trial/judge/status-rules.ts";
 import type { Verdict } from "../../trial/result.ts";
 import { withFormerNames } from "../../util/former-names.ts";
 import { orElse } from "../../util/or-else.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import { isFailure, type TrialSummary } from "../workers/task.ts";
+import { formerLosses } from "./former-losses.ts";
 import { isRunning, type ProcessMark } from "./running.ts";
 import { eachLine } from "./text-file.ts";
 
@@ -199,7 +199,7 @@ function trialOf(line: TrialLine): JournalTrial {
   // Journals of earlier releases lack these fields.
   const {
     status = statusOf(stored),
-    losses = lossesOf(stored),
+    losses = formerLosses(stored),
     coverage = null,
     warnings = [],
   } = line;

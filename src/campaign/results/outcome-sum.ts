@@ -1,11 +1,14 @@
 /** Adds up the outcomes of many trials: totals, the worst outage, and one latency distribution. */
+import type { Health } from "../../observe/state/health.ts";
 import { Latencies } from "../../trial/outcome/latencies.ts";
 import type { Latency, Outcome } from "../../trial/outcome/outcome.ts";
 
 const COUNTS = [
   "acknowledged",
+  "unconfirmed",
   "lost",
   "unreadable",
+  "unchecked",
   "deleted",
   "duplicated",
   "outOfOrder",
@@ -33,6 +36,8 @@ export type OutcomeSummary = { readonly [count in Count]: number } & {
   readonly largestLag: number;
   readonly failover: Outcome["failover"];
   readonly latency: Latency;
+  /** The highest figure of any one trial. Absent if no trial measured its health. */
+  readonly health?: Health;
 };
 
 export class OutcomeSum {
@@ -41,6 +46,7 @@ export class OutcomeSum {
   readonly #shares = { writes: [0, 0], reads: [0, 0] } as {
     readonly [of in "writes" | "reads"]: [sum: number, trials: number];
   };
+  #health: Health | undefined;
   #trials = 0;
   #trialsWithLoss = 0;
   #trialsWithDuplicates = 0;
@@ -67,6 +73,7 @@ export class OutcomeSum {
       longest: Math.max(this.#failovers.longest, failover.longest),
     };
     this.#latencies.merge(latency);
+    if (outcome.health) this.#health = highestOf(outcome.health, this.#health);
     for (const of of ["writes", "reads"] as const) {
       const share = available[of];
       if (share === null) continue;
@@ -90,6 +97,18 @@ export class OutcomeSum {
       largestLag: this.#largestLag,
       failover: this.#failovers,
       latency: this.#latencies.summary(),
+      ...(this.#health && { health: this.#health }),
     };
   }
+}
+
+function highestOf<Figures extends object>(figures: Figures, others: Figures = figures): Figures {
+  const entries = Object.entries(figures).map(([name, value]) => {
+    const other = others[name as keyof Figures];
+    return [
+      name,
+      typeof value === "number" ? Math.max(value, other as number) : highestOf(value, other),
+    ];
+  });
+  return Object.fromEntries(entries);
 }

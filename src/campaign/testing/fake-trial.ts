@@ -1,6 +1,7 @@
 /** Test doubles: fake trial summaries, and a runner that returns them. */
-import { lossesOf } from "../../trial/judge/losses.ts";
+
 import { statusOf } from "../../trial/judge/status-rules.ts";
+import { formerLosses } from "../files/former-losses.ts";
 import type { Batch, BatchRunner, SeedTask, TrialSummary } from "../workers/task.ts";
 
 export function fakeTrial(
@@ -29,7 +30,7 @@ export function fakeTrial(
     failureFile: null,
     ...changes,
   };
-  return { status: statusOf(trial), losses: lossesOf(trial), ...trial };
+  return { status: statusOf(trial), losses: formerLosses(trial), ...trial };
 }
 
 export class FakeRunner implements BatchRunner {

@@ -2,6 +2,7 @@
 
 import type { RealKafka } from "../../cluster/backend.ts";
 import { type Demands, unmetDemands } from "../../trial/failure/requirements.ts";
+import { findSought, type Sought } from "../../trial/failure/sought.ts";
 import { firedFaults } from "../../trial/judge/warnings.ts";
 import type { Outcome } from "../../trial/outcome/outcome.ts";
 import { type FailureFile, failureFile } from "../../trial/replay/failure-file.ts";
@@ -9,7 +10,6 @@ import type { TrialResult } from "../../trial/result.ts";
 import { headlineOf } from "../../trial/summary/headline.ts";
 import type { TrialOptions } from "../../trial/trial.ts";
 import { runTrial } from "../../trial/trial.ts";
-import { type Sought, showsSought } from "../../trial/twins/sought.ts";
 import { type Twin, twinOptions } from "../../trial/twins/twin.ts";
 import { loadProperty, type PropertyFile } from "../files/property-file.ts";
 import { TOOL } from "../version.ts";
@@ -50,8 +50,10 @@ export function runTwinTask(
   });
   const outcome = { ...result.outcome, partitions: [], outages: [] };
   const common = { outcome, faults: firedFaults(result).length };
-  if ("kind" in sought)
-    return { ...common, isHarmed: showsSought(sought, result, property?.predicate) };
+  if ("kind" in sought) {
+    const found = findSought(sought, result, property?.predicate);
+    return { ...common, isHarmed: found && true };
+  }
   const headline = failureUnder(sought, result);
   if (headline === null) return { ...common, isHarmed: result.verdict === "held" ? false : null };
   const file = failureFile(result, TOOL, [], process.cwd());

@@ -1,11 +1,13 @@
 /** Compares a user's variant with Kafka on the same seeds. */
+import type { Health } from "../../observe/state/health.ts";
 import type { Micros } from "../../sim/index.ts";
+import { HEALTH_MEASURES, type HealthMeasure } from "../../trial/failure/health.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import { runTrial, type TrialOptions } from "../../trial/trial.ts";
 import { type DecisionCount, hasDiffered, type VariantReport } from "../../trial/variant/report.ts";
 
-/** The latencies are null if no write was acknowledged. */
-interface Figures {
+/** The latencies are null if no write was acknowledged. Earlier journals lack the measures of health. */
+interface Figures extends Partial<Pick<Health, HealthMeasure["field"]>> {
   readonly acknowledged: number;
   readonly lost: number;
   readonly longestOutage: Micros;
@@ -21,6 +23,7 @@ const MEASURES: readonly Measure[] = [
   "longestOutage",
   "latencyP50",
   "latencyP99",
+  ...HEALTH_MEASURES.map(({ field }) => field),
 ];
 
 /** One seed's part, as workers return it and journals store it. */
@@ -70,10 +73,11 @@ export function compareWithKafka(
 
 function figuresOf({ outcome, phases }: TrialResult): Figures | null {
   if (!phases.some(({ name }) => name === "final reads")) return null;
-  const { acknowledged, lost, longestOutage, latency } = outcome;
+  const { acknowledged, lost, longestOutage, latency, health } = outcome;
   const latencyP50 = latency.count === 0 ? null : latency.p50;
   const latencyP99 = latency.count === 0 ? null : latency.p99;
-  return { acknowledged, lost, longestOutage, latencyP50, latencyP99 };
+  const ofHealth = Object.fromEntries(HEALTH_MEASURES.map(({ field }) => [field, health?.[field]]));
+  return { acknowledged, lost, longestOutage, latencyP50, latencyP99, ...ofHealth };
 }
 
 export class ComparisonSum {
@@ -127,7 +131,7 @@ export class ComparisonSum {
   #compare(measure: Measure): ComparedMeasure | null {
     const pairs = this.#pairs.flatMap(
       ({ kafka: { [measure]: kafka }, variant: { [measure]: variant } }) =>
-        kafka === null || variant === null ? [] : { kafka, variant },
+        kafka == null || variant == null ? [] : { kafka, variant },
     );
     if (pairs.length === 0) return null;
     return {

@@ -108,6 +108,7 @@ const CHECK_OF_HARM = {
   lost: { check: "NoAcknowledgedWriteLost" satisfies CheckName, excusedAs: "unseen" },
   skipped: { check: "poll-skip" satisfies CheckName, excusedAs: "lost-write" },
   duplicated: { check: "duplicate" satisfies CheckName },
+  unreadable: { check: "unseen" satisfies CheckName },
 } as const;
 
 function outsideOf(waiver: Waiver | null, finding: Subject): Outside | null {

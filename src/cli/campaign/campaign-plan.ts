@@ -48,6 +48,7 @@ import { UsageError } from "../../util/usage-error.ts";
 import type { Io } from "../io.ts";
 import { generateSeed, readBudget, readVariant } from "../options.ts";
 import { forScenarios, type RequestOptions, readRequest } from "../request/request-options.ts";
+import { refuseUnmeasured } from "./ci-output.ts";
 
 /** The grid has its own seeds, and the options for Kafka do not apply to an ensemble. */
 const RUN_BY_NAME = ["overlaps", "zookeeper-search"];
@@ -153,6 +154,7 @@ export function planCampaign(
   const isTour = names.length === 0 && code === null;
   const loaded = load(sources, {
     ...flags,
+    isNew: true,
     range,
     overrides,
     isTour,
@@ -241,6 +243,9 @@ function findAll(names: readonly string[], cwd: string): ScenarioSource[] {
   return [...found.values()];
 }
 
+/** A scenario with random choices cannot measure a condition if none of this many seeds can. */
+const SAMPLED_SEEDS = 20;
+
 /** Resolves every file once, so that errors are reported before anything runs. */
 function load(
   sources: readonly ScenarioSource[],
@@ -249,10 +254,13 @@ function load(
     Pick<CampaignPlan, "range" | "variant" | "overrides"> & {
       readonly cwd: string;
       readonly isTour: boolean;
+      /** False for a resumed campaign, whose conditions were accepted when it began. */
+      readonly isNew?: boolean;
     },
 ): LoadedScenario[] {
   const { range, cwd } = under;
   const scenarios: LoadedScenario[] = [];
+  const samples: Scenario[] = [];
   for (const source of sources) {
     const file = parseOnce(source);
     const historical = under.isTour ? releaseShownBy(file) : null;
@@ -267,6 +275,9 @@ function load(
     }
     // Another seed of a scenario with random choices may have other clients.
     const untested = drawn.length === 0 ? untestedConditions(under.failOn, scenario) : [];
+    const seeds = drawn.length > 0 && under.failOn?.length ? SAMPLED_SEEDS : 1;
+    for (let i = 0; i < seeds; i++)
+      samples.push(scenarioFor(String(Math.min(range.from + i, range.to))).scenario);
     scenarios.push({
       name,
       source,
@@ -283,6 +294,7 @@ function load(
       ...(historical !== null && { historical }),
     });
   }
+  if (under.isNew) refuseUnmeasured(under.failOn, samples);
   return scenarios;
 }
 

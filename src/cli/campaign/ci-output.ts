@@ -3,11 +3,13 @@
 import { relative, resolve } from "node:path";
 import { writeOutput } from "../../campaign/files/output-file.ts";
 import { areOfZooKeeper } from "../../checks/bugs/releases.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
 import {
   conditionsIn,
   FAIL_ON_FORMS,
   type FailOn,
   parseFailOn,
+  whyUnmeasured,
 } from "../../trial/failure/requirements.ts";
 import { areSuspected, knownBugsOf } from "../../trial/judge/status-rules.ts";
 import type { TrialResult } from "../../trial/result.ts";
@@ -26,6 +28,18 @@ export function readFailOn(values: readonly string[] = []): FailOn[] {
       throw new UsageError(`--fail-on ${text}: expected one of ${FAIL_ON_FORMS}`);
     return failOn;
   });
+}
+
+/** Throws UsageError if none of the scenarios can measure a condition, which would then always pass. */
+export function refuseUnmeasured(
+  values: readonly string[] | undefined,
+  scenarios: readonly Scenario[],
+): void {
+  for (const condition of conditionsIn(values)) {
+    const reasons = scenarios.map((scenario) => whyUnmeasured(condition, scenario));
+    if (reasons.length > 0 && !reasons.includes(null))
+      throw new UsageError(`--fail-on ${condition}: cannot be measured, because ${reasons[0]}`);
+  }
 }
 
 /** These lines precede the result, because they decide the exit code. */

@@ -11,6 +11,8 @@ const entries = allEntries(".");
 const SCREENS = [
   "cli/run/execute.ts",
   "trial/summary/failed-summary.ts",
+  "trial/summary/finding-rows.ts",
+  "trial/summary/row.ts",
   "trial/summary/summary.ts",
   "ui/report/campaign-outcome.ts",
   "ui/report/terminal/campaign-screen.ts",

@@ -79,13 +79,18 @@ export const ROW_LABELS: { readonly [label: string]: string } = {
   reason: "Why a trial could not be completed or checked.",
   warning: "A fact that limits what the result shows, such as a fault that never fired.",
   note: "A clause that the scenario expects, but that did not occur with this seed.",
-  cause: "The waiver or known bug that explains the result.",
+  cause: "The waiver or known bug that explains the first line, if that is not about records.",
   evidence: "The event in this trial that made the waiver apply.",
   "by design": "The documented Kafka behavior behind a waiver.",
   "known bugs": "The known Kafka bugs that a campaign hit, each with an example trial.",
   "bug report": "Where a known Kafka bug is described.",
-  "also damaged": "What else happened to records, besides what the first line says.",
-  "also waived": "The other waivers and known bugs that covered a finding in this trial.",
+  "also damaged": "What applications and readers suffered, besides what the first line says.",
+  unreadable: "Acknowledged records that the final read did not reach, by cause.",
+  unchecked: "Acknowledged records in partitions that no final read tried to read.",
+  duplicated: "Records that were stored at more than one offset, by cause.",
+  reordered: "Records that were stored or read out of order, by cause.",
+  health:
+    "How long the cluster had no quorum, no active controller, or partitions that were offline, under min ISR or under-replicated, and how often an ISR shrank.",
   findings: "The first finding of each check that a waiver covered.",
   lost: "Acknowledged records that were missing at the end. Retention and compaction do not count.",
   steps: "Each step of a migration or an upgrade, with its duration and what the clients noticed.",
@@ -95,7 +100,7 @@ export const ROW_LABELS: { readonly [label: string]: string } = {
     "Sends that were not acknowledged. A rejected record was not stored; one with an unknown result may have been.",
   lag: "The most acknowledged records that a consumer or group had yet to read, and when it was down to 5% of that.",
   maxOpen:
-    "The most sends that a scenario's producer keeps in flight. Records that fall due beyond it are not generated. With --verbose, the Load row counts them, and they are not failed sends.",
+    "The most sends that a scenario's producer keeps in flight. Records that fall due beyond it are not generated. The Load row counts them, and they are not failed sends.",
   "on purpose":
     "Some shipped scenarios exist to show a loss or an old Kafka bug. Their losses do not fail a campaign.",
   historical:
@@ -125,7 +130,8 @@ export const ROW_LABELS: { readonly [label: string]: string } = {
   needs: "The kinds of faults that were left after shrinking a failure.",
   "not seen": "Clauses that a scenario expects, but that occurred in none of its trials.",
   evaluated: "The checks that tested their condition at least once.",
-  skipped: "The checks that were not evaluated, with the reason. A pass says nothing about them.",
+  skipped:
+    "Records that a consumer moved past and never processed, by cause. Among the checks, those that were not evaluated, with the reason.",
   goals: "The situations worth testing that were reached.",
   faults: "The faults that the scenario lists. The story shows those that fired.",
   generated: "The settings that the seed chose, under the names that --set accepts.",

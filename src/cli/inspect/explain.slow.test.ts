@@ -64,7 +64,7 @@ describe("explain", () => {
     const down = await folder.trial("explain", ...RUN, "--at", "18.3s");
     expect(down.out).toMatch(/clients +p1 could not write orders-0 for 1\.\ds(, from | \()17/);
     expect(down.out.replace(/\s+/g, " ")).toMatch(
-      /b\d was down. The producer waited for the leader b\d/,
+      /b\d was down, so the producer waited for the leader b\d/,
     );
   });
 

@@ -17,7 +17,6 @@ import { withPropertyFailure } from "../../trial/replay/property-failure.ts";
 import { repetitionOf } from "../../trial/replay/recorded-property.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import { withFailures } from "../../trial/summary/failed-summary.ts";
-import { LABEL } from "../../trial/summary/labels.ts";
 import { type Summary, summarize } from "../../trial/summary/summary.ts";
 import type { TrialOptions } from "../../trial/trial.ts";
 import { variantName } from "../../trial/variant/names.ts";
@@ -68,7 +67,7 @@ export interface Viewed {
 }
 
 function warningsIn(recording?: Recording): readonly string[] {
-  return recording?.summary.rows.find(({ label }) => label === LABEL.warning)?.lines ?? [];
+  return recording?.summary.rows.find(({ role }) => role === "warning")?.lines ?? [];
 }
 
 export async function viewCommandLine(
@@ -114,9 +113,7 @@ export async function viewCommandLine(
       [
         headlineLine(recording.summary, paint(false)),
         ...rowLines(
-          recording.summary.rows.filter(
-            ({ label }) => label === LABEL.property || label === LABEL.warning,
-          ),
+          recording.summary.rows.filter(({ role }) => role === "property" || role === "warning"),
         ),
         `  ${trial.scenario.name}, seed ${trial.seed}`,
         `  ${plural(trial.events, "event")}, fingerprint ${trial.fingerprint}`,

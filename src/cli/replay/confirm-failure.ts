@@ -12,7 +12,7 @@ import { makePortable, type Portable } from "../../extensions/real-kafka/confirm
 import { findScenario, readFailureFile } from "../../extensions/scenarios.ts";
 import { recordedTrial } from "../../extensions/serve/server/recorded-trial.ts";
 import { runTrial } from "../../extensions/trials.ts";
-import { mainFinding } from "../../trial/failure/main-waived.ts";
+import { worstReported } from "../../trial/failure/findings.ts";
 import type { FailureFile } from "../../trial/replay/failure-file.ts";
 import { type AttemptOptions, attemptInput } from "../../trial/shrink/attempt.ts";
 import type { Case } from "../../trial/shrink/case.ts";
@@ -79,7 +79,7 @@ function failureToConfirm(file: FailureFile, path: string): Failure {
   ];
   const obstacle = obstacles.find((text) => text !== false);
   if (obstacle !== undefined) throw new UsageError(`--confirm: ${path} ${obstacle}`);
-  const finding = mainFinding(runTrial(recordedTrial(file)));
+  const finding = worstReported(runTrial(recordedTrial(file)));
   if (finding !== undefined) return finding;
   throw new UsageError(`--confirm: no check fails when ${path} is replayed in the model`);
 }
@@ -106,10 +106,10 @@ function portableFormOf(file: FailureFile, finding: Failure): Portable {
   );
   if (outcome === null)
     throw new UsageError(`--confirm: the finding of ${finding.check} cannot be isolated`);
-  const { signature } = outcome;
+  const { sought } = outcome;
   return makePortable(outcome, circumstances, {
     ...options,
-    signature,
+    sought,
     maxEvents: 100_000 + 3 * events,
   });
 }

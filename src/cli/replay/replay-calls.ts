@@ -2,7 +2,6 @@
 import { resolve } from "node:path";
 import { type Call, type CallFile, callLines } from "../../api/fast-check/call-file.ts";
 import { SimulatedCluster } from "../../api/fast-check/simulated-cluster.ts";
-import { LABEL } from "../../trial/summary/labels.ts";
 import type { Summary } from "../../trial/summary/summary.ts";
 import { callReportHtml } from "../../ui/report/files/call-report.ts";
 import { writeReport } from "../../ui/report/files/html-report.ts";
@@ -101,7 +100,7 @@ function replay(file: CallFile, path: string): Replayed {
     status: isSame || isRepeated ? "violated" : "inconclusive",
     headline: `the test failed${isSame ? "" : " when recorded"}: ${file.message}`,
     rows: [
-      { label: LABEL.property, lines: [note] },
+      { label: "Property", role: "property" as const, lines: [note] },
       { label: "Cluster", lines: [JSON.stringify(file.options)] },
       { label: "Fingerprint", lines: [fingerprint] },
       { label: "Replayed", lines: [replayed] },

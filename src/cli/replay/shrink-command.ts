@@ -245,7 +245,7 @@ function writeFiles(
   const regression = regressionText(result, command);
   const isKept = path !== null && store.write(path, regression);
   warnAboutStore(store, io);
-  const [found] = findTarget(target, whole);
+  const found = findTarget(target, whole);
   const story = storyLines({
     trial,
     finding,

@@ -5,7 +5,6 @@ import { CATALOGUE } from "../../checks/catalogue.ts";
 import type { PublicFinding } from "../../checks/finding.ts";
 import { isUnder, WAIVERS, waiversOf } from "../../checks/waivers/table.ts";
 import { ofCheck, type TrialFinding } from "../../trial/failure/findings.ts";
-import { HARM_NAMES } from "../../trial/failure/harm-names.ts";
 import {
   FailedCheck,
   failedCheckOf,
@@ -14,6 +13,7 @@ import {
 } from "../../trial/failure/property.ts";
 import { hasDemands } from "../../trial/failure/requirements.ts";
 import { failsRun } from "../../trial/failure/trial-finding.ts";
+import { HARM_NAMES } from "../../trial/outcome/harm-names.ts";
 import type { OwnParts } from "../../trial/own-parts.ts";
 import type { FailureFile } from "../../trial/replay/failure-file.ts";
 import { needsWholeTrial, type ShrinkTarget, targetOf } from "../../trial/shrink/target.ts";
@@ -80,7 +80,7 @@ export function chooseTarget(
   if (finding === undefined) return formatNothingFound(filters, failure, file);
   const code = isDefault ? failure.code : undefined;
   const loaded = code && { ...loadProperty(code), source: readFileSync(code.path, "utf8") };
-  const target = targetOf(finding, failure.result, { ...failure.demands, ...loaded });
+  const target = targetOf(finding, { ...failure.demands, ...loaded });
   // Only a check or a waiver ties a failure to its cause. Any other could come from weaker settings.
   const keepSettings = needsWholeTrial(target) && target.clause === null;
   if (property === undefined) return { target, keepSettings };

@@ -7,8 +7,12 @@ import {
   propertyPathOf,
 } from "../../campaign/files/property-file.ts";
 import { runTrial } from "../../extensions/trials.ts";
-import { findingsOf, ofCheck, type TrialFinding } from "../../trial/failure/findings.ts";
-import { harmFinding } from "../../trial/failure/harm-findings.ts";
+import {
+  findingsOf,
+  harmFindings,
+  ofCheck,
+  type TrialFinding,
+} from "../../trial/failure/findings.ts";
 import {
   failedCheckOf,
   failedInvariant,
@@ -47,7 +51,8 @@ export function readFailure(
   const demands = { failOn: file?.failOn, expected: (file ?? trial.scenario).expected };
   // Any trial that is cut short would miss an expectation in the same way as an inconclusive one.
   const findings = findingsOf(result, demands).filter(
-    ({ kind }) => kind !== "expect" || result.verdict !== "unknown",
+    ({ kind, figure }) =>
+      figure !== "unsent" && (kind !== "expect" || result.verdict !== "unknown"),
   );
   const failure = { result, demands, findings, main: findings[0] };
   if (file?.property === undefined) return failure;
@@ -93,7 +98,7 @@ function followProperty(
   if (typeof repeated !== "string")
     return { main: repeated, code, note: `This runs the copy of its ${repeated.kind} in ${path}.` };
   const problem = `Its code cannot run again, because ${path} ${repeated}.`;
-  const harm = property.harm && harmFinding(property.harm, result, 0);
+  const harm = property.harm && harmFindings(property.harm, result)[0];
   if (!harm) return { main: undefined, note: problem };
   return {
     main: harm,

@@ -1,4 +1,5 @@
 /** Writes the HTML pages for `--report`. */
+
 import { dirname, join, resolve } from "node:path";
 import { folderName } from "../../campaign/files/store.ts";
 import { shellWord } from "../../campaign/shell-word.ts";
@@ -10,6 +11,7 @@ import { variantName } from "../../trial/variant/names.ts";
 import { campaignReport } from "../../ui/report/files/campaign-report.ts";
 import { reportHtml, writeReport } from "../../ui/report/files/html-report.ts";
 import type { SweepReport } from "../../ui/report/sweep-table.ts";
+import type { Commands } from "../../ui/report/terminal/commands.ts";
 import { overrideArguments } from "../../ui/report/terminal/commands.ts";
 import { type LinkedCampaign, writeLinkedReports } from "../inspect/linked-reports.ts";
 import { trialReport } from "../inspect/view-command.ts";
@@ -19,7 +21,7 @@ import { realOverrides } from "../request/real-option.ts";
 export interface ReportedTrial {
   readonly options: TrialOptions;
   readonly overrides: readonly Override[];
-  readonly commands: readonly (readonly [label: string, command: string])[];
+  readonly commands: Commands;
   /** The failure file; null when none was written. */
   readonly file: string | null;
   readonly result: TrialResult;

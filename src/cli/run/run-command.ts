@@ -36,7 +36,7 @@ import {
 } from "../../ui/report/terminal/commands.ts";
 import { type Paint, screenWidth, wrap } from "../../ui/report/terminal/text.ts";
 import { UsageError } from "../../util/usage-error.ts";
-import { readFailOn, reportFailures } from "../campaign/ci-output.ts";
+import { readFailOn, refuseUnmeasured, reportFailures } from "../campaign/ci-output.ts";
 import { ExitCode } from "../exit-code.ts";
 import type { Io } from "../io.ts";
 import { jsonLine } from "../json.ts";
@@ -108,6 +108,7 @@ async function parse(argument: string, options: RunOptions, io: Io): Promise<Par
   const logs = options.logs === undefined ? null : resolve(io.cwd, options.logs);
   const request = { ...forScenarios(flags, [source], options, io), source };
   const named = await trialOfRequest(request, seed, io, logs);
+  refuseUnmeasured(options.failOn, [named.trial.scenario.scenario]);
   return { ...named, log, failOn, fingerprint };
 }
 

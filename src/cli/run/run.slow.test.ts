@@ -34,11 +34,11 @@ describe("run", () => {
     expect((await folder.trial("run", "healthy", "--fingerprint", "12")).code).toBe(64);
   });
 
-  test("a generated trial with many faults fits on one screen, and --verbose shows everything", async () => {
+  test("a generated trial with many faults has a short story, and --verbose shows everything", async () => {
     const run = ["run", "swarm", "--seed", "44", "--set", "duration=10s"];
     const { out } = await folder.trial(...run);
     const lines = out.split("\n");
-    expect(lines.length).toBeLessThanOrEqual(26);
+    expect(out.match(/^.{15} *[\d.]+s {2}\S/gm)).toHaveLength(8);
     expect(
       Math.max(...lines.map((line) => (line.includes("npx trial") ? 0 : line.length))),
     ).toBeLessThanOrEqual(80);

@@ -9,8 +9,8 @@ import {
 import type { TwinResult } from "../../campaign/twins/twin-job.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { contradictions } from "../../scenario/validation/contradictions.ts";
+import type { Sought } from "../../trial/failure/sought.ts";
 import type { Outcome } from "../../trial/outcome/outcome.ts";
-import type { Sought } from "../../trial/twins/sought.ts";
 import { MEASURES, NOTABLE } from "./impact.ts";
 import {
   type ChangedScenario,

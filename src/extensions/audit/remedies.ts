@@ -5,8 +5,8 @@ import { brokerIds } from "../../scenario/cluster/broker-ids.ts";
 import { brokerDefaultsOf, findRelease } from "../../scenario/cluster/kafka-release.ts";
 import { TIMEOUTS } from "../../scenario/cluster/timeouts.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
-import type { HarmName } from "../../trial/failure/harm-names.ts";
-import type { Sought } from "../../trial/twins/sought.ts";
+import type { Sought } from "../../trial/failure/sought.ts";
+import type { HarmName } from "../../trial/outcome/harm-names.ts";
 import { plural } from "../../util/numbers.ts";
 import type { Edit, Settings } from "./edits.ts";
 import {

@@ -4,9 +4,9 @@ import { type Curve, traceCurve } from "../../campaign/twins/inevitability.ts";
 import { findNeededFaults, type NeededFaults } from "../../campaign/twins/needed-faults.ts";
 import type { TwinRunner } from "../../campaign/twins/twin-runner.ts";
 import { recordedStartDate } from "../../trial/assemble/recorded-date.ts";
+import type { Sought } from "../../trial/failure/sought.ts";
 import type { TimelineEvent, TrialResult } from "../../trial/result.ts";
 import { type Disturbance, withDisturbances } from "../../trial/twins/disturbances.ts";
-import type { Sought } from "../../trial/twins/sought.ts";
 import { findRemedies, type Remedies } from "./prevention.ts";
 
 export interface Question {

@@ -36,6 +36,8 @@ export interface ZnodeCall {
   readonly sentAt: Micros;
   /** Null while the client does not know the result. */
   reply: (ZnodeReply & { readonly at: Micros }) | null;
+  /** When the client gave up on it, if it did. */
+  failedAt?: Micros;
 }
 
 export type SessionEvent =

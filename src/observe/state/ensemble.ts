@@ -6,7 +6,8 @@
  *
  * If a quorum's disks were wiped or ignored fsync, a leader may serve without
  * the tail of the sequence [C-1g]. The tail is then dropped, and the sequence continues from that
- * leader's log.
+ * leader's log. The same holds if a variant lets a minority commit: the sequence follows the servers that
+ * serve, and leaves out what a deposed leader applies on its own.
  */
 import type { HistoryPoint, ZkTxnAppended } from "../../model/zookeeper/steps.ts";
 import { epochOf, type Txn } from "../../model/zookeeper/txn.ts";
@@ -130,8 +131,12 @@ export class Ensemble {
   readonly drops: Drop[] = [];
   /** The ensemble's losses in time order. Each is added before the listeners are called. */
   readonly forgotten: ForgottenTxns[] = [];
+  /** When a deposed leader first committed something that the serving leader lacks. */
+  bypassedAt: Micros | null = null;
   /** Every transaction that a server has logged, by zxid. An ensemble that lost state can reuse a zxid. */
   readonly #logged = new Map<number, ZkTxnAppended[]>();
+  /** The latest leader, if it began to serve without transactions that a majority still had. */
+  #doubted: ObservationOf<"ZkLeaderServing"> | null = null;
   readonly #listeners: CommittedTxnListener[] = [];
   readonly #forgottenListeners: ForgottenListener[] = [];
 
@@ -184,7 +189,11 @@ export class Ensemble {
       this.#serving(o, at);
     });
     observers.on("ZkApplied", (o, _node, at) => {
-      this.server(o.server).applied = o.zxid;
+      const server = this.server(o.server);
+      server.applied = o.zxid;
+      // A leader that seemed to lack a quorum commits after all, so its log is the one that counts.
+      if (server === this.leader && this.#doubted?.epoch === epochOf(o.zxid))
+        this.#serving(this.#doubted, at, true);
       this.#commitUpTo(o, at);
     });
     observers.onStep("ZkTxnAppended", (step) => {
@@ -250,7 +259,9 @@ export class Ensemble {
     server.droppedCommitted = had ? lastCommitted : 0;
   }
 
-  #serving({ server, epoch, lastZxid }: ObservationOf<"ZkLeaderServing">, at: Micros): void {
+  #serving(serving: ObservationOf<"ZkLeaderServing">, at: Micros, hasCommitted = false): void {
+    const { server, epoch, lastZxid } = serving;
+    this.#doubted = null;
     const { zxids, hashes, txns } = this;
     const { length } = zxids;
     const log = this.server(server);
@@ -259,7 +270,10 @@ export class Ensemble {
     if (from === length) return;
     // Nothing is lost if a majority still has everything. This leader has lost its quorum or never
     // had one.
-    if (this.holders().length > this.servers.size / 2) return;
+    if (!hasCommitted && this.holders().length > this.servers.size / 2) {
+      this.#doubted = serving;
+      return;
+    }
     hashes.length = from;
     const lost = { zxids: zxids.splice(from), txns: txns.splice(from) };
     const restored = restoredZnodes(txns, lost.txns);
@@ -274,6 +288,12 @@ export class Ensemble {
     return last !== undefined && zxid > last.lastZxid && epochOf(zxid) < last.epoch;
   }
 
+  /** True if the leader of a later epoch already serves without the transaction. */
+  #isBypassed({ zxid, prefixHash }: Entry): boolean {
+    const { leader } = this;
+    return leader !== null && epochOf(zxid) < leader.epoch && !leader.holds(zxid, prefixHash);
+  }
+
   #findLogged({ zxid, prefixHash }: HistoryPoint): ZkTxnAppended | undefined {
     return this.#logged.get(zxid)?.find((entry) => entry.prefixHash === prefixHash);
   }
@@ -285,6 +305,10 @@ export class Ensemble {
     // A transaction older than the latest commit is not a commit. It means that this server has
     // diverged.
     if (last.zxid <= this.lastCommitted || this.#isForgotten(last.zxid)) return;
+    if (this.#isBypassed(last)) {
+      this.bypassedAt ??= at;
+      return;
+    }
     const entries = [last];
     for (let first = last; first.index > zxids.length + 1; ) {
       const point = this.#findLogged(first)?.previous;

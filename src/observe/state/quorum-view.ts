@@ -66,6 +66,8 @@ export class QuorumView {
   voterIds: readonly number[] = [];
   /** All committed batches, in order. */
   readonly committed: MetadataBatch[] = [];
+  /** When a deposed leader first committed something that the current leader lacks. */
+  bypassedAt: Micros | null = null;
   /** When all clocks that were set back will have caught up. Their timers stall until then [KRA-8]. */
   clocksCaughtUpAt: Micros = 0;
   readonly #committed: ((batch: MetadataBatch, at: Micros) => void)[] = [];
@@ -118,8 +120,11 @@ export class QuorumView {
       const known = this.voter(o.leader).log.filter((batch) => endOfBatch(batch) <= o.endOffset);
       this.voter(o.controller).log.splice(0, Number.POSITIVE_INFINITY, ...known);
     });
-    observers.on("MetadataCommitted", ({ batches }, _node, at) => {
-      for (const batch of batches) this.#commit(batch, at);
+    observers.on("MetadataCommitted", ({ batches }, node, at) => {
+      for (const batch of batches) {
+        if (this.#isBypassed(batch, node)) this.bypassedAt ??= at;
+        else this.#commit(batch, at);
+      }
     });
   }
 
@@ -160,6 +165,17 @@ export class QuorumView {
   endingAt(offset: number): MetadataBatch | null {
     const last = this.committed.findLast(({ baseOffset }) => baseOffset < offset);
     return last !== undefined && endOfBatch(last) === offset ? last : null;
+  }
+
+  /** True if a deposed leader commits a batch on its own, after a majority has moved on without it. */
+  #isBypassed(batch: MetadataBatch, node: number): boolean {
+    const { leader } = this;
+    if (leader === null || leader.node === node || !leader.hasRole) return false;
+    const voters = [...this.voters.values()].filter(({ hasVote }) => hasVote);
+    const epoch = voters.find((voter) => voter.node === node)?.epoch ?? Infinity;
+    return (
+      2 * voters.filter((voter) => voter.epoch > epoch).length > voters.length && !leader.has(batch)
+    );
   }
 
   #commit(batch: MetadataBatch, at: Micros): void {

@@ -30,11 +30,13 @@ export class SettingsView {
     broker: new Map<string, TopicOverrides[]>(),
   };
   readonly #brokers = new Map<number, Broker>();
+  readonly #listeners: (() => void)[] = [];
 
   constructor(observers: Observers) {
     for (const kind of ["BrokerConfigured", "PropertiesRead"] as const) {
       observers.onStep(kind, ({ broker, config }) => {
         this.#brokers.set(broker, { properties: { ...config }, used: new Map() });
+        for (const listener of this.#listeners) listener();
       });
     }
     observers.onStep("TopicSettingsUsed", ({ broker, topic, config }) => {
@@ -45,6 +47,25 @@ export class SettingsView {
   commit({ type, name }: SettingsResource, overrides: TopicOverrides | null): void {
     if (overrides === null) this.#versions[type].delete(name);
     else listOf(this.#versions[type], name).push(overrides);
+    for (const listener of this.#listeners) listener();
+  }
+
+  /** Reports each commit, and each broker that has read its properties. */
+  onChanged(listener: () => void): void {
+    this.#listeners.push(listener);
+  }
+
+  /** The latest `min.insync.replicas` of a topic on a broker, if that has been observed. */
+  minIsrOn(broker: number, topic: string): number | undefined {
+    const { topic: ofTopics, broker: ofBrokers } = this.#versions;
+    const sources = [
+      ofTopics.get(topic)?.at(-1),
+      ofBrokers.get(`${broker}`)?.at(-1),
+      ofBrokers.get(ALL_BROKERS)?.at(-1),
+      this.#brokers.get(broker)?.properties,
+    ];
+    const value = sources.map((source) => source?.["min.insync.replicas"]).find(Boolean);
+    return value === undefined ? undefined : Number(value);
   }
 
   /** Everything that a lagging broker may still use for the current topic. Empty if that is unknown. */

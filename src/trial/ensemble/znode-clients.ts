@@ -23,6 +23,7 @@ export const NO_ZNODE_WRITE = "nothing happened: ZooKeeper acknowledged no write
 
 export class ZnodeClients implements Participant {
   readonly targets: readonly SimNode[];
+  readonly sessions: SessionHistory[] = [];
   readonly #parts: TrialParts;
   readonly #load: ZnodeLoad;
   readonly #checks: ZnodeChecks;
@@ -44,7 +45,7 @@ export class ZnodeClients implements Participant {
         sessionTimeout === undefined
           ? cluster.config["zookeeper.session.timeout.ms"]
           : Math.ceil((parseDuration(sessionTimeout) as Micros) / MILLISECOND),
-      sessions: [],
+      sessions: this.sessions,
       now: () => world.now,
       isStopped: false,
       owingReads: new Set(),

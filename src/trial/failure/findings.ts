@@ -1,15 +1,11 @@
-/**
- * Everything that went wrong in a trial, as one list of findings. The first is the headline's, and it is
- * the default of every command that takes a failure.
- */
-import { isCheck } from "../../checks/catalogue.ts";
+/** Builds the one list of a trial's findings, from which every screen, report and search starts. */
 import type { PublicFinding } from "../../checks/finding.ts";
-import { isLoss } from "../judge/losses.ts";
+import { causeOf, isLoss } from "../judge/losses.ts";
+import { HARM_NAMES, type HarmName } from "../outcome/harm-names.ts";
 import type { OutsideFinding } from "../result.ts";
-import { harmFinding, stuckFindings } from "./harm-findings.ts";
-import { HARM_NAMES } from "./harm-names.ts";
-import { isMisconfigured, isStall, mainWaivedFinding } from "./main-waived.ts";
+import { unsortedHarmFindings } from "./harm-findings.ts";
 import { failedCheckOf, type PropertyFailure } from "./property.ts";
+import { worstFirst } from "./ranking.ts";
 import { type Demands, type Unmet, unmetDemands } from "./requirements.ts";
 import type { FindingsInput, TrialFinding } from "./trial-finding.ts";
 
@@ -25,87 +21,57 @@ export interface Requirements extends Demands {
 
 /** Returns a trial's findings, worst first. Those that fail the run precede all others. */
 export function findingsOf(result: FindingsInput, required: Requirements = {}): TrialFinding[] {
-  return [
+  // Consumers always have some lag.
+  const harms = HARM_NAMES.filter((harm) => harm !== "lag" || hasFallenBehind(result));
+  const findings = [
     ...propertyFindings(result, required),
     ...result.violations.filter(({ check }) => check !== required.property?.invariant).map(ofCheck),
-    ...unmetDemands(required, result).map((unmet) => ofDemand(unmet, result)),
-    ...toleratedFindings(result),
+    ...unmetDemands(required, result).flatMap((unmet) => ofDemand(unmet, result).slice(0, 1)),
+    ...harms.flatMap((harm) => unsortedHarmFindings(harm, result)),
+    ...result.outside.map(ofCheck),
   ];
+  return worstFirst(findings, result);
 }
 
-/** Returns the finding that fails the run, if the trial's own headline or cause is about another harm. */
-export function promotedFinding(
-  result: FindingsInput,
-  required: Requirements,
-): TrialFinding | undefined {
-  const [first] = findingsOf(result, required);
-  if (first?.harm === undefined || first.harm === "loss" || result.violations.length > 0)
-    return undefined;
-  const own = findingsOf(result);
-  if (first.harm !== own[0]?.harm) return first;
-  const cause = mainWaivedFinding(result)?.waiver;
-  const isCauseOfAnother =
-    cause !== undefined &&
-    cause !== first.waived?.waiver &&
-    own.some(({ harm, waived }) => harm !== undefined && waived?.waiver === cause);
-  return first.kind !== "harm" && isCauseOfAnother ? first : undefined;
+/** Returns the part of that list that is about one harm. Any lag counts here. */
+export function harmFindings(harm: HarmName, result: FindingsInput): TrialFinding[] {
+  return worstFirst(unsortedHarmFindings(harm, result), result);
+}
+
+/** Returns the worst finding of a check. */
+export function worstReported(result: FindingsInput): PublicFinding | undefined {
+  return findingsOf(result).find(({ reported }) => reported)?.reported;
 }
 
 /** Presents a violation or a waived finding. */
 export function ofCheck(reported: PublicFinding | OutsideFinding): TrialFinding {
-  const common = { ...reported, until: reported.at, reported };
+  const common = { ...reported, until: reported.at, reported, cause: causeOf(reported) };
   return "waiver" in reported
     ? { ...common, kind: "waived", waived: reported }
     : { ...common, kind: "violation" };
 }
 
-/** The harms and the waived findings, which fail a run only if the user requires that. */
-function toleratedFindings(result: FindingsInput): TrialFinding[] {
-  const { outcome, outside, znodes } = result;
-  const main = mainWaivedFinding(result);
-  const stuck = stuckFindings(result);
-  const harms = HARM_NAMES.flatMap((harm) => harmFinding(harm, result) ?? []);
-  const rankOf = (finding: TrialFinding): number => {
-    const { kind, harm, waived } = finding;
-    if (kind === "waived") {
-      if (main === undefined || waived !== main) return RANK.otherWaived;
-      const isOfCluster = isMisconfigured(main) || isCheck(main.check, "Convergence");
-      if (isOfCluster || (isStall(main) && (outcome.lost > 0 || stuck.length === 0)))
-        return RANK.brokenCluster;
-      return RANK.mainWaived;
-    }
-    if (stuck.includes(finding)) return RANK.stuck;
-    if (harm === "loss" && (outcome.lost > 0 || znodes?.lost)) return RANK.loss;
-    return harm === "failed-send" || harm === "outage" || harm === "lag" ? RANK.delay : RANK.damage;
-  };
-  return [...stuck, ...harms, ...outside.map(ofCheck)].sort((a, b) => rankOf(a) - rankOf(b));
+/** True if a reader did not catch up while the load ran. */
+function hasFallenBehind({ outcome: { backlogs = [] }, phases }: FindingsInput): boolean {
+  const loadEndedAt = phases.find(({ name }) => name === "heal")?.to ?? Infinity;
+  return backlogs.some(({ caughtUpAt }) => caughtUpAt === null || caughtUpAt > loadEndedAt);
 }
 
-const RANK = {
-  brokenCluster: 0,
-  loss: 1,
-  stuck: 2,
-  damage: 3,
-  mainWaived: 4,
-  delay: 5,
-  otherWaived: 6,
-} as const;
-
-/** An unmet demand has the time and subject of what it forbids. The absence of something has neither. */
-function ofDemand(
-  { harm, limit, forbidden = [], ...unmet }: Unmet,
+/** Returns a finding for each thing that an unmet demand forbids, worst first. An absence has no subject. */
+export function ofDemand(
+  { harm, forbidden = [], ...unmet }: Unmet,
   result: FindingsInput,
-): TrialFinding {
-  const main = mainWaivedFinding(result);
-  const reported = forbidden.find((finding) => finding === main) ?? forbidden[0];
-  const subject = harm ? harmFinding(harm, result, limit) : reported && subjectOf(reported, result);
-  return { ...(subject ?? atEnd(result)), ...unmet };
-}
-
-/** The final checks see a loss long after it happened. */
-function subjectOf(reported: PublicFinding, result: FindingsInput): TrialFinding {
-  const loss = isLoss(reported) ? harmFinding("loss", result) : null;
-  return loss?.reported === reported ? loss : ofCheck(reported);
+): TrialFinding[] {
+  // The final checks see a loss long after it happened.
+  const losses = forbidden.some(isLoss) ? harmFindings("loss", result) : [];
+  const ofChecks = forbidden.map(
+    (found) => losses.find(({ reported }) => reported === found) ?? ofCheck(found),
+  );
+  const subjects = harm ? harmFindings(harm, result) : worstFirst(ofChecks, result);
+  return (subjects.length > 0 ? subjects : [atEnd(result)]).map((subject) => ({
+    ...subject,
+    ...unmet,
+  }));
 }
 
 function propertyFindings(result: FindingsInput, required: Requirements): TrialFinding[] {
@@ -121,7 +87,7 @@ function propertyFindings(result: FindingsInput, required: Requirements): TrialF
   );
   const subject = reported
     ? ofCheck(reported)
-    : property.harm && harmFinding(property.harm, result, 0);
+    : property.harm && harmFindings(property.harm, result)[0];
   return [
     {
       ...(subject ?? atEnd(result)),

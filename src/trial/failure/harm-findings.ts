@@ -1,112 +1,97 @@
-/** Presents each harm of a trial as a finding, with its time, its subject and the check that reports it. */
+/** Presents each harm of a trial as findings, each with an amount, a place and a cause of its own. */
 import type { PublicFinding } from "../../checks/finding.ts";
-import { ENSEMBLE, GONE, ORDER, SKIPS } from "../../checks/waivers/groups-of-checks.ts";
-import { causeOf, isLoss, lostRecordsOf } from "../judge/losses.ts";
+import { ENSEMBLE, GONE, ORDER, SKIPS, STALLED } from "../../checks/waivers/groups-of-checks.ts";
+import { causeOf, isLoss } from "../judge/losses.ts";
+import type { HarmCause } from "../judge/lost-records.ts";
+import {
+  HARM_OF_FIGURE,
+  type HarmName,
+  RECORD_FIGURES,
+  type RecordFigure,
+} from "../outcome/harm-names.ts";
+import { ZOOKEEPER } from "../outcome/outages.ts";
 import type { Outage, StuckClient } from "../outcome/outcome.ts";
 import { partitionOfKey, topicOfKey } from "../outcome/topic-incarnations.ts";
 import { formatStuckState } from "../phrases.ts";
-import type { HarmName } from "./harm-names.ts";
-import { HARMS, longestOutageOf } from "./harms.ts";
-import { mainWaivedFinding } from "./main-waived.ts";
+import { formatRecords, HARMS } from "./harms.ts";
+import { outageShares } from "./outage-shares.ts";
 import type { FindingsInput, TrialFinding } from "./trial-finding.ts";
 
 type Subject = Partial<TrialFinding>;
 
-/** The checks that report a harm to the records of a partition. */
-const REPORTERS: { readonly [Name in HarmName]?: readonly string[] } = {
-  loss: GONE,
-  duplicate: ["duplicate"],
-  reorder: ORDER,
-  skip: SKIPS,
+/** The checks that report each figure, if they are not those of a loss. */
+const REPORTERS: { readonly [Figure in RecordFigure]?: readonly string[] } = {
+  unreadable: STALLED,
+  duplicated: ["duplicate"],
+  outOfOrder: ORDER,
+  skipped: [...SKIPS, ...GONE],
 };
 
-/** Returns null if the trial has no more of the harm than `limit`. */
-export function harmFinding(
-  harm: HarmName,
-  result: FindingsInput,
-  limit?: number,
-): TrialFinding | null {
-  // Consumers always have some lag.
-  if (harm === "lag" && limit === undefined && !hasFallenBehind(result)) return null;
-  const observed = HARMS[harm].observe(result, limit ?? 0);
-  if (observed === null) return null;
-  return { ...withoutSubject(harm, observed, result), ...subjectOf(harm, result, limit ?? 0) };
+/** Returns them in no particular order. */
+export function unsortedHarmFindings(harm: HarmName, result: FindingsInput): TrialFinding[] {
+  const { description, observe } = HARMS[harm];
+  const observed = observe(result, 0);
+  const figures = RECORD_FIGURES.filter((figure) => HARM_OF_FIGURE[figure] === harm);
+  const subjects = [
+    ...figures.flatMap((figure) => ofRecords(figure, result)),
+    ...ofClients(harm, result),
+  ];
+  // An application's repeated inputs are in no figure of the outcome.
+  if (subjects.length === 0 && observed !== null) subjects.push({});
+  const end = result.virtualMicros;
+  const common = { check: harm, harm, description, observed: observed ?? "", at: end, until: end };
+  return subjects.map((subject) => ({ kind: "harm", ...common, ...subject }));
 }
 
-/** Returns an outage for each client that never recovered. */
-export function stuckFindings(result: FindingsInput): TrialFinding[] {
-  return (result.outcome.stuck ?? []).map((stuck) => ({
-    ...withoutSubject("outage", formatStuckState(stuck), result),
-    ...stuckSubject(stuck, result),
+/** The amounts add up to the figure, because the remainder is a finding without a cause. */
+function ofRecords(figure: RecordFigure, result: FindingsInput): Subject[] {
+  const { outcome } = result;
+  const total = outcome[figure] ?? 0;
+  if (total === 0) return [];
+  const parts = (result.harmedRecords ?? []).filter((part) => part.figure === figure);
+  const subjects = parts.map((records): Subject => {
+    const { cause, first } = records;
+    const reports = (finding: PublicFinding): boolean =>
+      (figure === "lost" ? isLoss(finding) : REPORTERS[figure]?.includes(finding.check) === true) &&
+      causeOf(finding).name === cause?.name;
+    const isLocal = ({ topic, partition }: PublicFinding): boolean =>
+      topic === first.topic && partition === first.partition;
+    const isOverAtOnce = figure === "reprocessed" || HARM_OF_FIGURE[figure] === "failed-send";
+    return {
+      ...first,
+      ...(isOverAtOnce && { until: first.at }),
+      ...reportOf(result, reports),
+      ...reportOf(result, (finding) => reports(finding) && isLocal(finding)),
+      ...(cause && { cause }),
+      amount: records.records,
+      records,
+    };
+  });
+  const rest = total - parts.reduce((sum, { records }) => sum + records, 0);
+  if (rest > 0) subjects.push({ amount: rest });
+  return subjects.map((subject) => ({
+    ...subject,
+    figure,
+    observed: formatRecords(figure, outcome, subject.amount),
   }));
 }
 
-/**
- * Another trial has the same outage or lag only if it has half as much of it. A stuck client's outage has no
- * end. For the other harms, one record is enough.
- */
-export function halfOf({ harm, outage, stuck }: TrialFinding, { outcome }: FindingsInput): number {
-  if (stuck !== undefined) return Infinity;
-  if (outage !== undefined) return Math.ceil((outage.to - outage.from) / 2);
-  return harm === "lag" ? Math.floor((outcome.lag?.records ?? 0) / 2) : 0;
-}
-
-function withoutSubject(harm: HarmName, observed: string, result: FindingsInput): TrialFinding {
-  const { description } = HARMS[harm];
-  const end = result.virtualMicros;
-  return { kind: "harm", check: harm, harm, description, observed, at: end, until: end };
-}
-
-/** True if a reader did not catch up while the load ran. */
-function hasFallenBehind({ outcome: { backlogs = [] }, phases }: FindingsInput): boolean {
-  const loadEndedAt = phases.find(({ name }) => name === "heal")?.to ?? Infinity;
-  return backlogs.some(({ caughtUpAt }) => caughtUpAt === null || caughtUpAt > loadEndedAt);
-}
-
-function subjectOf(harm: HarmName, result: FindingsInput, limit: number): Subject {
+function ofClients(harm: HarmName, result: FindingsInput): Subject[] {
   const { outcome, znodes } = result;
-  if (harm === "outage") {
-    const outage = outcome.longestOutage > limit ? longestOutageOf(outcome) : undefined;
-    if (outage !== undefined) return outageSubject(outage);
-    const stuck = outcome.stuck?.find(({ of }) => of !== "commits");
-    return stuck === undefined ? {} : stuckSubject(stuck, result);
-  }
+  if (harm === "outage")
+    return [
+      ...(outcome.stuck ?? []).map((stuck) => ofStuck(stuck, result)),
+      ...ofOutages(outcome.outages),
+    ];
   if (harm === "lag" && outcome.lag) {
-    const { at, client, partition } = outcome.lag;
-    return { at, until: at, client, ...partitionOf(partition) };
+    const { at, client, partition, records: amount } = outcome.lag;
+    return [{ at, until: at, client, amount, ...partitionOf(partition) }];
   }
-  const first = result.firstHarmed?.find((record) => record.harm === harm);
-  if (harm === "loss" && outcome.lost > 0) return lossSubject(result, first);
-  if (harm === "loss" && znodes?.lost) {
-    const report = reportOf(result, ({ check }) => ENSEMBLE.some((name) => name === check));
-    return { ...report, ...(report.reported && { at: report.reported.at }) };
-  }
-  if (first === undefined) return {};
-  if (harm === "failed-send" || harm === "reprocessed") return { ...first, until: first.at };
-  const reports = (finding: PublicFinding): boolean =>
-    isSamePartition(finding, first) && REPORTERS[harm]?.includes(finding.check) === true;
-  return { ...first, ...reportOf(result, reports) };
-}
-
-/** Of several losses, this is the largest one with the cause that decides the status. */
-function lossSubject(result: FindingsInput, first: Subject = {}): Subject {
-  const main = causeOf(result.violations.find(isLoss) ?? mainWaivedFinding(result));
-  const losses = lostRecordsOf(result).toSorted((a, b) => b.records - a.records);
-  const loss = losses.find(({ cause }) => cause === main.cause) ?? losses[0];
-  if (loss === undefined) return first;
-  const place = {
-    ...partitionOf(loss.partition),
-    ...(loss.offsets && { offset: loss.offsets[0] }),
-    ...(loss.acknowledged && { at: loss.acknowledged[0] }),
-  };
-  const hasCause = (finding: PublicFinding): boolean =>
-    isLoss(finding) && causeOf(finding).cause === loss.cause;
-  return {
-    ...(isSamePartition(first, place) && first.offset === place.offset && first),
-    ...place,
-    ...reportOf(result, hasCause),
-    ...reportOf(result, (finding) => hasCause(finding) && isSamePartition(finding, place)),
-  };
+  if (harm !== "loss" || !znodes || znodes.lost + znodes.unreadable === 0) return [];
+  const report = reportOf(result, ({ check }) => ENSEMBLE.some((name) => name === check));
+  const { reported } = report;
+  const origin = reported && { at: reported.at, cause: causeOf(reported) };
+  return [{ ...report, ...origin, amount: znodes.lost }];
 }
 
 function reportOf(
@@ -119,23 +104,48 @@ function reportOf(
   return waived === undefined ? {} : { reported: waived, waived };
 }
 
-function outageSubject(outage: Outage): Subject {
-  const { from, to, client, partition } = outage;
-  return { at: from, until: to, client, ...partitionOf(partition), outage };
+function ofOutages(outages: readonly Outage[]): Subject[] {
+  const kinds = (["writes", "reads"] as const).map((kind) =>
+    outages.filter(({ of }) => of === kind),
+  );
+  return kinds.flatMap(outageShares).map((share) => {
+    const { outage, main, time: amount } = share;
+    const { from: at, to: until, client, partition } = outage;
+    const cause: HarmCause | null = main.root
+      ? { name: main.root.kind, status: "expected", reason: main.reason }
+      : null;
+    return {
+      at,
+      until,
+      client,
+      ...partitionOf(partition),
+      outage,
+      share,
+      amount,
+      ...(cause && { cause }),
+    };
+  });
 }
 
-function stuckSubject(stuck: StuckClient, { outcome }: FindingsInput): Subject {
+function ofStuck(stuck: StuckClient, { outcome, outside }: FindingsInput): Subject {
   const { client, partition, of } = stuck;
   const last = outcome.outages.findLast(
     (outage) => outage.client === client && outage.partition === partition && outage.of === of,
   );
-  return { ...(last && { at: last.from, outage: last }), client, ...partitionOf(partition), stuck };
+  const waiver = outside.find(({ reason }) => reason === stuck.reason);
+  const since = last && { at: last.from, outage: last };
+  return {
+    ...since,
+    ...(waiver && { cause: causeOf(waiver) }),
+    client,
+    ...partitionOf(partition),
+    stuck,
+    observed: formatStuckState(stuck),
+  };
 }
 
 function partitionOf(key: string): Pick<Subject, "topic" | "partition"> {
-  return key === "" ? {} : { topic: topicOfKey(key), partition: partitionOfKey(key) };
-}
-
-function isSamePartition(a: Partial<PublicFinding>, b: Partial<PublicFinding>): boolean {
-  return a.topic === b.topic && a.partition === b.partition;
+  return key === "" || key === ZOOKEEPER
+    ? {}
+    : { topic: topicOfKey(key), partition: partitionOfKey(key) };
 }

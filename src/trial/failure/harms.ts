@@ -1,13 +1,18 @@
-/** The harms that clients can suffer. Conditions, findings, shrinking and experiments all use this list. */
+/** The harms that clients can suffer, and their words. Conditions, findings and screens all use this list. */
 import { formatZnodeWrites } from "../../checks/znodes/counts.ts";
+import { covered } from "../../observe/spans.ts";
 import { formatTime } from "../../sim/index.ts";
-import { plural } from "../../util/numbers.ts";
+import { grouped, plural } from "../../util/numbers.ts";
+import type { HarmName, RecordFigure } from "../outcome/harm-names.ts";
+import { OUTAGES_LISTED } from "../outcome/outages.ts";
 import type { Outage, Outcome } from "../outcome/outcome.ts";
-import { briefly, formatStuckState, NOT_READ_BACK } from "../phrases.ts";
+import { briefly, formatStuckState } from "../phrases.ts";
 import type { TrialResult } from "../result.ts";
-import type { HarmName } from "./harm-names.ts";
 
 export type HarmInput = Pick<TrialResult, "outcome" | "followed" | "znodes">;
+
+/** The counts of one trial, or the sums of a campaign. */
+export type RecordCounts = Pick<Outcome, RecordFigure | "acknowledged" | "unconfirmed">;
 
 interface Harm {
   /** What holds in a trial without this harm, in one sentence. */
@@ -24,40 +29,38 @@ export const HARMS: { readonly [Name in HarmName]: Harm } = {
   loss: {
     description: "Every acknowledged record can be read at the end.",
     occurs: "at least one acknowledged record is lost",
-    fields: ["lost", "unreadable"],
-    observe({ outcome: { lost, unreadable, isReadBackSkipped }, znodes }) {
-      if (lost > 0) return `${plural(lost, "acknowledged record")} lost`;
-      if (znodes?.lost || znodes?.unreadable) return formatZnodeWrites(znodes);
-      if (isReadBackSkipped) return records(unreadable, 0, NOT_READ_BACK);
-      return records(unreadable, 0, "acknowledged but unreadable at the end");
-    },
+    fields: ["lost", "unreadable", "unchecked"],
+    observe: ({ outcome, znodes }) =>
+      exceeding(0, "lost", outcome) ??
+      (znodes?.lost || znodes?.unreadable ? formatZnodeWrites(znodes) : null) ??
+      exceeding(0, "unreadable", outcome) ??
+      exceeding(0, "unchecked", outcome),
   },
   duplicate: {
     description: "No record is stored twice.",
     occurs: "at least one record is duplicated",
     fields: ["duplicated"],
     observe: (trial, limit) =>
-      records(trial.outcome.duplicated, limit, "duplicated") ?? repeatedInputs(trial, limit),
+      exceeding(limit, "duplicated", trial.outcome) ?? repeatedInputs(trial, limit),
   },
   reorder: {
     description: "Records keep the order in which they were sent.",
     occurs: "at least one record is out of order",
     fields: ["outOfOrder"],
-    observe: ({ outcome }, limit) => records(outcome.outOfOrder, limit, "out of order"),
+    observe: ({ outcome }, limit) => exceeding(limit, "outOfOrder", outcome),
   },
   skip: {
     description: "No consumer moves past a record without processing it.",
     occurs: "a consumer skips at least one record",
     fields: ["skipped"],
-    observe: ({ outcome }, limit) => records(outcome.skipped, limit, "skipped by a consumer"),
+    observe: ({ outcome }, limit) => exceeding(limit, "skipped", outcome),
   },
   reprocessed: {
     description: "No record is processed twice.",
     occurs: "at least one record is reprocessed",
     fields: ["reprocessed"],
-    // Journals from earlier releases lack this count.
     observe: (trial, limit) =>
-      records(trial.outcome.reprocessed ?? 0, limit, "reprocessed") ?? repeatedInputs(trial, limit),
+      exceeding(limit, "reprocessed", trial.outcome) ?? repeatedInputs(trial, limit),
   },
   "failed-send": {
     description: "Every send is acknowledged.",
@@ -65,7 +68,9 @@ export const HARMS: { readonly [Name in HarmName]: Harm } = {
     fields: ["refused", "indeterminate"],
     observe({ outcome }, limit) {
       const count = failedSends(outcome);
-      return count > limit ? `${plural(count, "send")} failed` : null;
+      if (count <= limit) return null;
+      const unsent = outcome.unsent ? `, and ${formatRecords("unsent", outcome)}` : "";
+      return `${plural(count, "send")} failed${unsent}`;
     },
   },
   outage: {
@@ -73,14 +78,19 @@ export const HARMS: { readonly [Name in HarmName]: Harm } = {
     occurs: "a client cannot write or read",
     fields: ["outages", "longestOutage", "downtime", "available", "stuck"],
     observe({ outcome }, limit) {
+      const { outages, longestOutage, downtime } = outcome;
       // The end of the trial is not the end of a stuck client's outage.
       const stuck = outcome.stuck?.find(({ of }) => of !== "commits");
-      if (outcome.longestOutage <= limit) return stuck ? formatStuckState(stuck) : null;
-      const longest = longestOutageOf(outcome);
-      const length = briefly(outcome.longestOutage);
-      if (longest === undefined) return `clients could not write or read for ${length}`;
+      if (longestOutage <= limit) return stuck ? formatStuckState(stuck) : null;
+      const longest = outages.find(({ from, to }) => to - from >= longestOutage);
+      if (longest === undefined)
+        return `clients could not write or read for up to ${briefly(longestOutage)}`;
       const { client, of, partition, from } = longest;
-      return `${client} could not ${of === "reads" ? "read" : "write"} ${partition} for ${length} from ${formatTime(from)}`;
+      // A campaign keeps only the longest outage of a trial.
+      const isAll = briefly(downtime?.[of] ?? longestOutage) === briefly(longestOutage);
+      const others =
+        amongOthers(outages, longest) || (isAll || of === "reads" ? "" : " (its longest outage)");
+      return `${client} ${formatInability(of, partition)} for ${briefly(longestOutage)} from ${formatTime(from)}${others}`;
     },
   },
   lag: {
@@ -94,16 +104,59 @@ export const HARMS: { readonly [Name in HarmName]: Harm } = {
   },
 };
 
+/** What became of the records that each figure counts. */
+export const FATES: { readonly [Figure in RecordFigure]: string } = {
+  lost: "lost",
+  unreadable: "unreadable at the end",
+  unchecked: "not checked because no final read was tried",
+  duplicated: "duplicated",
+  outOfOrder: "out of order",
+  skipped: "skipped by a consumer",
+  reprocessed: "reprocessed",
+  refused: "not written",
+  indeterminate: "with an unknown result",
+  unsent: "due but never sent",
+};
+
+/** For example `17 of 50 acknowledged records were lost`, or `3 records duplicated`. */
+export function formatRecords(
+  figure: RecordFigure,
+  counts: RecordCounts,
+  count = counts[figure] ?? 0,
+): string {
+  if (figure !== "lost") return `${plural(count, "record")} ${FATES[figure]}`;
+  return `${grouped(count)} of ${formatWritten(counts)} ${count === 1 ? "was" : "were"} lost`;
+}
+
+/** With acks=0, a send succeeds although no broker has acknowledged it. */
+export function successOf({ acknowledged, unconfirmed = 0 }: RecordCounts): string {
+  if (unconfirmed === 0) return "acknowledged";
+  return unconfirmed < acknowledged ? "sent or acknowledged" : "sent";
+}
+
+export function formatWritten(counts: RecordCounts): string {
+  return plural(counts.acknowledged, `${successOf(counts)} record`);
+}
+
+export function formatInability(of: Outage["of"], partitions: string): string {
+  return `could not ${of === "reads" ? "read" : "write"} ${partitions.replace(/^ZooKeeper$/, "to $&")}`;
+}
+
+/** Qualifies the length of an outage, unless that is also the total of its kind. */
+export function amongOthers(outages: readonly Outage[], { of, from, to }: Outage): string {
+  const alike = outages.filter((outage) => outage.of === of);
+  if (briefly(covered(alike)) === briefly(to - from)) return "";
+  const more = outages.length < OUTAGES_LISTED ? "" : " or more";
+  return ` (the longest of ${alike.length}${more} outages)`;
+}
+
 export function failedSends(outcome: Pick<Outcome, "refused" | "indeterminate">): number {
   return outcome.refused + outcome.indeterminate;
 }
 
-export function longestOutageOf({ outages, longestOutage }: Outcome): Outage | undefined {
-  return outages.find(({ from, to }) => to - from >= longestOutage);
-}
-
-function records(count: number, limit: number, state: string): string | null {
-  return count > limit ? `${plural(count, "record")} ${state}` : null;
+/** Journals from earlier releases lack some figures. */
+function exceeding(limit: number, figure: RecordFigure, outcome: Outcome): string | null {
+  return (outcome[figure] ?? 0) > limit ? formatRecords(figure, outcome) : null;
 }
 
 /** An application that handles an input again writes a new record, which the outcome does not count. */

@@ -1,7 +1,7 @@
 /** The failure of a property's predicate or invariant, as plain data. */
 import type { PublicFinding } from "../../checks/finding.ts";
 import { formatTime } from "../../sim/index.ts";
-import type { HarmName } from "./harm-names.ts";
+import type { HarmName } from "../outcome/harm-names.ts";
 
 /** Why a property failed, as a failure file records it. */
 export interface PropertyFailure {

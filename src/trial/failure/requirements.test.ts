@@ -8,13 +8,13 @@ const FINE = fakeOutcome({ available: { writes: 1, reads: null } });
 const LAG = { records: 1001, partition: "orders-0", client: "billing", at: 9e6 };
 
 test.each([
-  ["loss", { lost: 503 }, "503 acknowledged records lost"],
-  ["loss", { unreadable: 1 }, "1 record acknowledged but unreadable at the end"],
+  ["loss", { lost: 53 }, "53 of 100 acknowledged records were lost"],
+  ["loss", { unreadable: 1 }, "1 record unreadable at the end"],
   ["duplicate", { duplicated: 2 }, "2 records duplicated"],
   ["reorder", { outOfOrder: 2 }, "2 records out of order"],
   ["skip", { skipped: 1 }, "1 record skipped by a consumer"],
-  ["unavailable", { longestOutage: 2e6 }, "clients could not write or read for 2.0s"],
-  ["unavailable>30s", { longestOutage: 31e6 }, "clients could not write or read for 31.0s"],
+  ["unavailable", { longestOutage: 2e6 }, "clients could not write or read for up to 2.0s"],
+  ["unavailable>30s", { longestOutage: 31e6 }, "clients could not write or read for up to 31.0s"],
   ["unavailable>30s", { longestOutage: 30e6 }, null],
   ["outage>30s", { longestOutage: 30e6 }, null],
   ["failed-send", { refused: 1, indeterminate: 2 }, "3 sends failed"],

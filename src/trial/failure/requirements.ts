@@ -5,23 +5,31 @@ import { isUnder } from "../../checks/waivers/table.ts";
 import type { Expected, Scenario } from "../../scenario/scenario.ts";
 import { type Micros, parseDuration } from "../../sim/index.ts";
 import { areSuspected, knownBugsOf } from "../judge/status-rules.ts";
+import { HARM_NAMES, type HarmName } from "../outcome/harm-names.ts";
 import type { Outcome } from "../outcome/outcome.ts";
 import type { TrialResult } from "../result.ts";
-import { HARM_NAMES, type HarmName } from "./harm-names.ts";
 import { HARMS } from "./harms.ts";
+import { HEALTH, type HealthName, isHealthName } from "./health.ts";
 
 /** A condition that fails the run. `unavailable` is the released name of the harm `outage`. */
 export type FailOn =
   | { readonly of: "known-bug" }
   | { readonly of: Exclude<HarmName, "outage">; readonly moreThan?: number }
-  | { readonly of: "unavailable"; readonly longerThan: Micros };
+  | { readonly of: "unavailable"; readonly longerThan: Micros }
+  | { readonly of: "health"; readonly measure: HealthName; readonly limit: number };
 
 export const FAIL_ON_FORMS =
-  "known-bug, loss, duplicate, reorder, skip, reprocessed, reprocessed>100, lag>1000, unavailable, unavailable>30s, failed-send";
+  "known-bug, loss, duplicate, reorder, skip, reprocessed, reprocessed>100, lag>1000, unavailable, unavailable>30s, failed-send, " +
+  "under-replicated>30s, under-min-isr, offline, isr-shrinks>5, no-quorum, no-controller>10s";
 
 /** Returns null if `text` is not a valid condition. */
 export function parseFailOn(text: string): FailOn | null {
-  const [, name, bound] = /^([a-z-]+)(?:\s*>\s*(\S+))?$/.exec(text.trim()) ?? [];
+  const [, name = "", bound] = /^([a-z-]+)(?:\s*>\s*(\S+))?$/.exec(text.trim()) ?? [];
+  const count = /^\d+$/.test(bound ?? "0") ? Number(bound ?? 0) : null;
+  if (isHealthName(name)) {
+    const limit = HEALTH[name].isTime ? parseDuration(bound ?? "0s") : count;
+    return limit === null ? null : { of: "health", measure: name, limit };
+  }
   const of = name === "known-bug" ? name : HARM_NAMES.find((harm) => harm === name);
   if (name === "unavailable" || of === "outage") {
     const longerThan = parseDuration(bound ?? "0s");
@@ -30,11 +38,12 @@ export function parseFailOn(text: string): FailOn | null {
   // Consumers always have some lag, so that needs a bound.
   if (bound === undefined) return of === undefined || of === "lag" ? null : { of };
   const takesBound = of === "reprocessed" || of === "lag";
-  return takesBound && /^\d+$/.test(bound) ? { of, moreThan: Number(bound) } : null;
+  return takesBound && count !== null ? { of, moreThan: count } : null;
 }
 
 /** The harm that a condition forbids, and how much of it the condition tolerates. */
-function harmOf(failOn: Exclude<FailOn, { of: "known-bug" }>): { harm: HarmName; limit: number } {
+export function harmOf(failOn: FailOn): { harm: HarmName; limit: number } | null {
+  if (failOn.of === "known-bug" || failOn.of === "health") return null;
   return failOn.of === "unavailable"
     ? { harm: "outage", limit: failOn.longerThan }
     : { harm: failOn.of, limit: failOn.moreThan ?? 0 };
@@ -53,13 +62,16 @@ export function brokenBy(failOn: FailOn, trial: FailOnInput): string | null {
       ? null
       : `${areSuspected(bugs) ? "suspected" : "known"} Kafka bug: ${names}`;
   }
-  const { outcome, followed, znodes } = trial;
+  const { outcome } = trial;
   if (outcome === null) return null;
-  const { harm, limit } = harmOf(failOn);
-  return HARMS[harm].observe(
-    { outcome, ...(followed && { followed }), ...(znodes && { znodes }) },
-    limit,
-  );
+  if (failOn.of === "health") {
+    const { field, describe } = HEALTH[failOn.measure];
+    return outcome.health && outcome.health[field] > failOn.limit ? describe(outcome.health) : null;
+  }
+  const { followed, znodes } = trial;
+  const measured = { outcome, ...(followed && { followed }), ...(znodes && { znodes }) };
+  const forbidden = harmOf(failOn);
+  return forbidden && HARMS[forbidden.harm].observe(measured, forbidden.limit);
 }
 
 /** True if conditions on records hold only because every send failed. */
@@ -71,9 +83,23 @@ export function isVacuous(
     indeterminate,
   }: Pick<Outcome, "acknowledged" | "refused" | "indeterminate">,
 ): boolean {
-  return (
-    acknowledged === 0 && refused + indeterminate > 0 && failOn.some(({ of }) => of !== "known-bug")
-  );
+  return acknowledged === 0 && refused + indeterminate > 0 && failOn.some(harmOf);
+}
+
+/** Says why a scenario cannot measure what a condition is about, or returns null if it can. */
+export function whyUnmeasured(condition: string, scenario: Scenario): string | null {
+  const failOn = parseFailOn(condition);
+  if (failOn === null || failOn.of === "known-bug") return null;
+  if (failOn.of === "health" && failOn.measure === "no-quorum") return null;
+  const { cluster, producers, transfers, apps, zookeeperClients } = scenario;
+  const isOfZooKeeperToo = failOn.of === "loss" || failOn.of === "unavailable";
+  if (isOfZooKeeperToo && zookeeperClients !== undefined) return null;
+  if (cluster.brokers === 0)
+    return `the scenario has no ${isOfZooKeeperToo ? "zookeeperClients" : "brokers"}`;
+  if (failOn.of === "health" || producers.some(({ count }) => count > 0) || apps.length > 0)
+    return null;
+  if (transfers === undefined) return "no client of the scenario writes to Kafka";
+  return failOn.of === "failed-send" ? "the scenario sends only in transactions" : null;
 }
 
 /** Warns of each condition that cannot be met, because the scenario lacks the clients that it is about. */
@@ -82,15 +108,16 @@ export function untestedConditions(
   scenario: Scenario,
 ): string[] {
   const { consumers, streams, transfers, apps } = scenario;
-  if (consumers.some(({ count }) => count > 0) || streams || transfers || apps.length > 0)
-    return [];
-  return conditionsIn(failOn)
-    .filter((condition) =>
-      ["skip", "reprocessed", "lag"].includes(parseFailOn(condition)?.of ?? ""),
-    )
-    .map(
-      (condition) => `--fail-on ${condition} tests nothing, because the scenario has no consumer`,
-    );
+  const hasReaders =
+    consumers.some(({ count }) => count > 0) || streams || transfers || apps.length > 0;
+  return conditionsIn(failOn).flatMap((condition) => {
+    const needsReaders = ["skip", "reprocessed", "lag"].includes(parseFailOn(condition)?.of ?? "");
+    const why =
+      needsReaders && !hasReaders
+        ? "the scenario has no consumer"
+        : whyUnmeasured(condition, scenario);
+    return why === null ? [] : `--fail-on ${condition} tests nothing, because ${why}`;
+  });
 }
 
 /** What the command line and the scenario require of a trial. */
@@ -106,7 +133,6 @@ export interface Unmet extends Pick<PublicFinding, "check" | "description" | "ob
   /** In the flag's syntax, such as `lag>1000`. */
   readonly condition?: string;
   readonly harm?: HarmName;
-  readonly limit?: number;
   /** The findings of checks that it does not allow. */
   readonly forbidden?: readonly PublicFinding[];
 }
@@ -134,6 +160,7 @@ function metCondition(condition: string, trial: FailOnInput): Unmet | null {
   if (parsed === null) throw new RangeError(`${condition}: expected one of ${FAIL_ON_FORMS}`);
   const observed = brokenBy(parsed, trial);
   if (observed === null) return null;
+  const forbidden = harmOf(parsed);
   return {
     kind: "condition",
     check: `--fail-on ${condition}`,
@@ -142,7 +169,7 @@ function metCondition(condition: string, trial: FailOnInput): Unmet | null {
     condition,
     ...(parsed.of === "known-bug"
       ? { forbidden: trial.outside.filter(({ bug }) => bug !== undefined) }
-      : harmOf(parsed)),
+      : forbidden && { harm: forbidden.harm }),
   };
 }
 

@@ -1,9 +1,12 @@
 /** The one form in which screens, reports, shrinking and experiments get a failure of any kind. */
+
 import type { PublicFinding } from "../../checks/finding.ts";
 import type { Micros } from "../../sim/index.ts";
+import type { HarmCause, HarmedRecords } from "../judge/lost-records.ts";
+import type { HarmName, RecordFigure } from "../outcome/harm-names.ts";
 import type { Outage, StuckClient } from "../outcome/outcome.ts";
 import type { OutsideFinding, TrialResult } from "../result.ts";
-import type { HarmName } from "./harm-names.ts";
+import type { OutageShare } from "./outage-shares.ts";
 
 /**
  * - `violation`: a check failed, and no waiver covers it.
@@ -32,10 +35,20 @@ export interface TrialFinding extends PublicFinding {
   readonly until: Micros;
   /** The harm that it is about. */
   readonly harm?: HarmName;
+  /** The figure of the outcome that it counts toward, if it is about records. */
+  readonly figure?: RecordFigure;
+  /** Its records, or its microseconds of an outage. */
+  readonly amount?: number;
+  /** What explains that amount, or else the waiver or violation. Absent if nothing that was observed does. */
+  readonly cause?: HarmCause;
+  /** The records that it is about. */
+  readonly records?: HarmedRecords;
   /** The affected client or group. */
   readonly client?: string;
-  /** The outage that it is about. */
+  /** The longest outage that has this cause. */
   readonly outage?: Outage;
+  /** What the clients waited for. */
+  readonly share?: OutageShare;
   /** The client that it is about, if that never recovered. */
   readonly stuck?: StuckClient;
   /** The entry of `violations` or `outside` that it stands for, or that reports its harm. */
@@ -76,9 +89,7 @@ export type FindingsInput = Pick<
   | "violations"
   | "outside"
   | "outcome"
-  | "lostRecords"
-  | "damagedRecords"
-  | "firstHarmed"
+  | "harmedRecords"
   | "followed"
   | "znodes"
   | "variantReport"

@@ -24,6 +24,8 @@ type Guarantee = "NoAcknowledgedWriteLost" | "OffsetImmutability" | "OrderPerKey
 
 /** A finding, with its waiver if the history itself proves the cause. */
 interface ClientFinding {
+  /** The value ID of the record that is out of order. */
+  readonly value?: number;
   readonly finding: Finding;
   readonly cause?: { readonly waiver: WaiverId; readonly because: string };
 }
@@ -98,11 +100,8 @@ function reusedOffsets(trial: FinishedTrial): Finding[] {
 
 /** The history misses unreadable records if a consumer had read them in time. They still need a cause. */
 export function unreadableFinding(trial: FinishedTrial): Finding | null {
-  const { records } = trial.tally;
-  const value = records.state.findIndex(
-    (state, value) => state === State.Unreadable && records.isAcknowledged(value),
-  );
-  if (value < 0) return null;
+  const [value] = trial.tally.records.unreadable();
+  if (value === undefined) return null;
   const place = placeOfRecord(value, trial);
   return {
     ...place,
@@ -126,7 +125,7 @@ function uncheckedWrites({ ops, tally: { records } }: FinishedTrial): string | n
  * Returns a finding for each record of a built-in producer that is stored after a later one. The invariant
  * compares only acknowledged offsets. An application's instance may have several producers, so it is left out.
  */
-function storedOrderFindings(trial: FinishedTrial): ClientFinding[] {
+export function storedOrderFindings(trial: FinishedTrial): ClientFinding[] {
   const { ops, tally } = trial;
   const { records } = tally;
   return [...records.overtaken].flatMap(([value, later]): ClientFinding[] => {
@@ -142,14 +141,14 @@ function storedOrderFindings(trial: FinishedTrial): ClientFinding[] {
       at,
       others: [laterText],
     };
-    if (records.isAcknowledged(value)) return [{ finding }];
+    if (records.isAcknowledged(value)) return [{ value, finding }];
     const because = `${producer} gave up on "${text}" or died at ${formatTime(ended)}, and the broker stored it all the same`;
-    return [{ finding, cause: { waiver: "abandoned-send", because } }];
+    return [{ value, finding, cause: { waiver: "abandoned-send", because } }];
   });
 }
 
 /** Returns a finding for each record that was read after a later one of its key. */
-function keyOrderFindings(trial: FinishedTrial): ClientFinding[] {
+export function keyOrderFindings(trial: FinishedTrial): ClientFinding[] {
   const { ops, tally } = trial;
   const keyOf = (value: number): string => ops.keys[ops.values.keys[value] as number] as string;
   return tally.keyOrder.inversions.map(({ reader, value, later, at }) => {
@@ -163,6 +162,7 @@ function keyOrderFindings(trial: FinishedTrial): ClientFinding[] {
     const sent = (one: number): string =>
       `${keyOf(one)} at ${formatTime(tally.records.sentAt[one] as number)}`;
     return {
+      value,
       finding: { ...findingOf("OrderPerKey", value, observed, trial), at, others: [laterText] },
       cause: {
         waiver: "key-moved",

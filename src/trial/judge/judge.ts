@@ -8,10 +8,11 @@ import { realKafkaOf } from "../../cluster/backend.ts";
 import type { HistoryTable } from "../../observe/history/table.ts";
 import { CRASH } from "../../scenario/applications/crashes.ts";
 import type { Micros } from "../../sim/index.ts";
+import { getOrCreate } from "../../util/maps.ts";
 import { imitatedRelease, unusedFeatureLevels } from "../assemble/feature-levels.ts";
 import type { Assembly } from "../assembly.ts";
 import { NO_ZNODE_WRITE } from "../ensemble/znode-clients.ts";
-import type { HarmedRecord } from "../failure/harm-names.ts";
+import { RECORD_FIGURES, type RecordFigure } from "../outcome/harm-names.ts";
 import type { Outcome, StuckClient } from "../outcome/outcome.ts";
 import { stepResults } from "../outcome/rollout-steps.ts";
 import { Tally } from "../outcome/tally.ts";
@@ -27,9 +28,11 @@ import { attributedHistory } from "./attributed-history.ts";
 import { reportDuplicates, reportLosses, reportSkips } from "./damage-findings.ts";
 import { finalCoverage } from "./final-coverage.ts";
 import { accountsOf, onReleaseOf } from "./findings.ts";
-import { firstHarmed } from "./first-harmed.ts";
 import { checkGuarantees, type FinishedTrial, unreadableFinding } from "./guarantee-findings.ts";
+import { harmedRecords } from "./harmed-records.ts";
 import { type HistoryFindings, historyFindings } from "./history-findings.ts";
+import { damagedRecordsOf, firstHarmed, lostRecordsOf } from "./losses.ts";
+import type { HarmedRecords } from "./lost-records.ts";
 import { UNREACHED, whyUnreached } from "./overlap-proof.ts";
 import { type Damage, RecordAccount } from "./record-account.ts";
 import { statusOf } from "./status-rules.ts";
@@ -71,7 +74,7 @@ export class Judge {
   #attributed: HistoryTable | null = null;
   #tallied: Tally | null = null;
   #accounted: RecordAccount | null = null;
-  #harmed: readonly HarmedRecord[] | null = null;
+  readonly #harmed = new Map<RecordFigure, readonly HarmedRecords[]>();
   #summarized: Outcome | null = null;
 
   constructor(parts: Assembly, unrecovered: readonly Unrecovered[], narrate: Narrate) {
@@ -123,6 +126,7 @@ export class Judge {
     }
     for (const finding of reviews.flatMap(({ violations = [] }) => violations))
       reporter.addViolation(finding);
+    this.#harmed.clear();
     this.#collectContributions();
     return this.#revised(result);
   }
@@ -262,6 +266,19 @@ export class Judge {
     return this.#accounted;
   }
 
+  #harmedBy(figure: RecordFigure): readonly HarmedRecords[] {
+    const { cluster, liveness, reporter } = this.#parts;
+    return getOrCreate(this.#harmed, figure, () =>
+      harmedRecords(figure, {
+        ...this.#finished(),
+        cluster,
+        liveness,
+        reporter,
+        account: this.#account(),
+      }),
+    );
+  }
+
   #outcome(): Outcome {
     const stuck = this.#stuck;
     return (this.#summarized ??= { ...this.#tally().outcome, ...(stuck.length > 0 && { stuck }) });
@@ -273,10 +290,10 @@ export class Judge {
   }
 
   #tally(): Tally {
-    const { recorder, phases, facts, watch, final, deletions, injector, scenario, world } =
-      this.#parts;
+    const { injector, scenario, world, participants } = this.#parts;
     return (this.#tallied ??= new Tally({
-      ...{ recorder, phases, facts, watch, final, deletions },
+      ...this.#parts,
+      sessions: participants.flatMap(({ sessions = [] }) => sessions),
       ops: this.#history(),
       faults: injector.applied,
       metadataAges: metadataAges(scenario),
@@ -385,9 +402,11 @@ export class Judge {
       story: () => told().story,
       outcome,
       faultEffects: () => faultEffectsOf(parts.injector.applied, parts.watch.traffic),
-      lostRecords: () => this.#account().lostRecords(),
-      damagedRecords: () => this.#account().damagedRecords(),
-      firstHarmed: () => (this.#harmed ??= firstHarmed(this.#finished())),
+      harmedRecords: () => RECORD_FIGURES.flatMap((figure) => this.#harmedBy(figure)),
+      lostRecords: () => lostRecordsOf(this.#harmedBy("lost")),
+      damagedRecords: () =>
+        damagedRecordsOf([...this.#harmedBy("skipped"), ...this.#harmedBy("duplicated")]),
+      firstHarmed: () => firstHarmed(result.harmedRecords ?? []),
       history: () => this.#history().list(),
     });
     return result;

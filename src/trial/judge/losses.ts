@@ -1,90 +1,79 @@
-/** Attributes lost records to their causes, so that the rows of a summary add up to its total. */
+/** The released views of a trial's harmed records: losses and other damage, by cause. */
 
 import { hasHarm } from "../../checks/catalogue.ts";
 import type { PublicFinding } from "../../checks/finding.ts";
+import { waiversOf } from "../../checks/waivers/table.ts";
 import type { Outside } from "../../checks/waivers/waivers.ts";
-import type { Outcome } from "../outcome/outcome.ts";
-import type { OutsideFinding } from "../result.ts";
-import { STATUSES } from "../status.ts";
-import type { Loss, LostRecords } from "./lost-records.ts";
+import { groupBy } from "../../util/group-by.ts";
+import { HARM_NAMES, HARM_OF_FIGURE, type HarmedRecord } from "../outcome/harm-names.ts";
+import type {
+  DamagedRecords,
+  HarmCause,
+  HarmedRecords,
+  Loss,
+  LostRecords,
+} from "./lost-records.ts";
 
 /** True if the finding reports missing records. */
 export const isLoss = hasHarm("loss");
 
 export type { Loss, LostRecords };
 
-export interface Findings {
-  readonly violations: readonly PublicFinding[];
-  readonly outside: readonly OutsideFinding[];
-}
-
-interface LossInput extends Findings {
-  readonly outcome: Outcome | null;
-  readonly lostRecords?: readonly LostRecords[];
-}
-
-/** Returns the lost records by cause. */
-export function lossesOf(trial: LossInput): Loss[] {
-  const losses = new Map<string, Loss>();
-  for (const { cause, status, reason, records } of lostRecordsOf(trial)) {
-    losses.set(cause, {
-      cause,
-      status,
-      reason,
-      records: (losses.get(cause)?.records ?? 0) + records,
-    });
-  }
-  return [...losses.values()];
-}
-
-/**
- * Returns the lost records by partition and cause. Results of earlier releases have only the findings.
- */
-export function lostRecordsOf(trial: LossInput): readonly LostRecords[] {
-  const { outcome, lostRecords } = trial;
-  if (outcome === null || outcome.lost === 0) return [];
-  if (lostRecords !== undefined) return lostRecords;
-  // The oldest journals have no details per partition.
-  const whole = { partition: "", lost: outcome.lost, lostOffsets: null, lostSpan: null };
-  return (outcome.partitions.length > 0 ? outcome.partitions : [whole])
-    .filter(({ lost }) => lost > 0)
-    .map(({ partition, lost, lostOffsets, lostSpan }) => ({
-      ...recordedCause(trial, partition, lostOffsets?.[0] ?? 0),
-      ...{ partition, records: lost, offsets: lostOffsets, acknowledged: lostSpan },
-    }));
-}
-
-/** The cause of a partition's losses in an old result. If its findings have several, it names all. */
-function recordedCause(
-  { violations, outside }: Findings,
-  name: string,
-  lostOffset: number,
-): Omit<Loss, "records"> {
-  const isLocal = (one: PublicFinding): boolean =>
-    isLoss(one) && (name === "" || `${one.topic}-${one.partition}` === name);
-  // A finding that starts at an earlier offset than the one that reports this loss is about other records.
-  const starts = outside.filter(isLocal).flatMap(({ offset }) => offset ?? []);
-  const from = Math.max(0, ...starts.filter((offset) => offset <= lostOffset));
-  const isOwn = (one: PublicFinding): boolean => isLocal(one) && (one.offset ?? from) >= from;
-  const [violation, waived] = [violations.find(isOwn), outside.filter(isOwn).map(causeOf)];
-  const causes = violation === undefined ? waived : [causeOf(violation), ...waived];
-  const [first = causeOf(undefined)] = causes;
-  const names = [...new Set(causes.map(({ cause }) => cause))];
-  if (names.length <= 1) return first;
-  const status = STATUSES.find((one) => causes.some((cause) => cause.status === one));
-  const reason = "the release that ran this trial did not record which";
-  return { cause: names.join(" or "), status: status as Loss["status"], reason };
-}
-
-export function causeOf(finding: PublicFinding | Outside | undefined): Omit<Loss, "records"> {
-  if (finding === undefined) {
-    return { cause: "unexplained", status: "inconclusive", reason: "no check explains this loss" };
-  }
-  if (!("waiver" in finding)) {
-    return { cause: finding.check, status: "violated", reason: "a guarantee was violated" };
-  }
+export function causeOf(finding: PublicFinding | Outside): HarmCause {
+  if (!("waiver" in finding))
+    return { name: finding.check, status: "violated", reason: "a guarantee was violated" };
   const { bug, waiver, clause, reason } = finding;
   return bug === undefined
-    ? { cause: waiver === "" ? clause : waiver, status: "expected", reason }
-    : { cause: bug.name, status: "known-bug", reason };
+    ? { name: waiver || clause, status: "expected", reason }
+    : { name: bug.name, status: "known-bug", reason };
+}
+
+export function releasedCause(cause: HarmCause | null): Omit<Loss, "records"> {
+  if (cause === null)
+    return { cause: "unexplained", status: "inconclusive", reason: "no check explains this loss" };
+  return { cause: cause.name, status: cause.status, reason: cause.reason };
+}
+
+export function lostRecordsOf(harmed: readonly HarmedRecords[]): LostRecords[] {
+  return harmed.map(({ cause, partition, records, offsets, acknowledged }) => ({
+    ...releasedCause(cause),
+    partition,
+    records,
+    offsets,
+    acknowledged,
+  }));
+}
+
+/** Adds up the partitions of each cause. */
+export function lossesOf({ lostRecords = [] }: { readonly lostRecords?: readonly Loss[] }): Loss[] {
+  return [...groupBy(lostRecords, ({ cause }) => cause).values()].map((parts) => {
+    const [{ cause, status, reason }] = parts;
+    return { cause, status, reason, records: parts.reduce((sum, part) => sum + part.records, 0) };
+  });
+}
+
+/** Takes skipped and duplicated records, and adds up those that a waiver explains. */
+export function damagedRecordsOf(harmed: readonly HarmedRecords[]): DamagedRecords[] {
+  const waived = harmed.filter(
+    ({ cause }) => cause?.status === "known-bug" || waiversOf(cause?.name ?? "").length > 0,
+  );
+  return (["skipped", "duplicated"] as const).flatMap((damage) => {
+    const lostRecords = lostRecordsOf(waived.filter(({ figure }) => figure === damage));
+    return lossesOf({ lostRecords }).map(({ records, ...cause }) => ({
+      ...cause,
+      damage,
+      records,
+    }));
+  });
+}
+
+export function firstHarmed(harmed: readonly HarmedRecords[]): HarmedRecord[] {
+  const hasLoss = harmed.some(({ figure }) => figure === "lost");
+  const inOrder = harmed
+    .filter(({ figure }) => figure !== "unreadable" || !hasLoss)
+    .sort((a, b) => a.first.at - b.first.at);
+  return HARM_NAMES.flatMap((harm) => {
+    const found = inOrder.find(({ figure }) => HARM_OF_FIGURE[figure] === harm);
+    return found === undefined ? [] : { harm, ...found.first };
+  });
 }

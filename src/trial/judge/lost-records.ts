@@ -1,5 +1,7 @@
 /** Plain-data types that describe lost and damaged records, and their causes. */
+
 import type { Micros } from "../../sim/index.ts";
+import type { HarmedRecord, RecordFigure } from "../outcome/harm-names.ts";
 import type { Status } from "../status.ts";
 
 /** The records that one cause lost. */
@@ -25,4 +27,19 @@ export interface LostRecords extends Loss {
 /** The records that one cause made consumers skip, or made brokers store twice. */
 export interface DamagedRecords extends Loss {
   readonly damage: "skipped" | "duplicated";
+}
+
+/** Why some records, or a client, came to harm. */
+export interface HarmCause extends Pick<Loss, "status" | "reason"> {
+  /** The name of a violated check, a known bug, a waiver, an error, or what a group did. */
+  readonly name: string;
+}
+
+/** The records of one partition that one cause harmed in one way. */
+export interface HarmedRecords extends Omit<LostRecords, "cause" | "status" | "reason"> {
+  /** The figure of the outcome that they count toward. */
+  readonly figure: RecordFigure;
+  /** Null if nothing that was observed explains it. */
+  readonly cause: HarmCause | null;
+  readonly first: Omit<HarmedRecord, "harm">;
 }

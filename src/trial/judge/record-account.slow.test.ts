@@ -43,10 +43,8 @@ test("a bug is not blamed for a later loss at the same offsets", () => {
   const rest = result.outcome.lost - byBug;
   expect(Math.min(byBug, rest)).toBeGreaterThan(0);
   expect(lost["former-replica-eligible"]).toBe(byBug);
-  expect(screen).toMatch(
-    new RegExp(`^.* ${byBug} .* former-replica-eligible; ${rest} .* expected`),
-  );
-  expect(screen).toMatch(new RegExp(` ${byBug} in events-1 .*: former-replica-eligible\n`));
+  expect(screen).toMatch(new RegExp(`^.*\\(${byBug} because of former-replica-eligible\\)\n`));
+  expect(screen).toMatch(new RegExp(`Lost +${byBug} in events-1 .*: former-replica-eligible `));
 });
 
 test("a harmless bug leaves the headline to a loss", () => {
@@ -54,9 +52,9 @@ test("a harmless bug leaves the headline to a loss", () => {
   expect(result.status).toBe("known-bug");
   expect(lost).not.toHaveProperty("former-replica-eligible");
   expect(screen).toMatch(
-    /^KNOWN KAFKA BUG {2}\d+ acknowledged records lost as expected \(.*all-rep/,
+    /^KNOWN KAFKA BUG {2}\d+ of \d+ acknowledged records were lost as expected \(.*all-rep/,
   );
-  expect(screen).toMatch(/Lost .* in events-\d .*: all-replicas-lost-records\n/);
+  expect(screen).toMatch(/Lost .* in events-\d.*: all-replicas-lost-records: /);
 });
 
 test("a bug that keeps a partition offline is not blamed for its wiped disk", () => {
@@ -84,7 +82,7 @@ admin:
 faults: [{ pause: c1, at: 1900ms, for: 5s }]
 `);
     expect(result.outcome.skipped).toBeGreaterThan(0);
-    expect(screen).toMatch(/^KNOWN KAFKA BUG .*\n {2}Cause +position-of-deleted-topic /);
+    expect(screen).toMatch(/^KNOWN KAFKA BUG .*\n {2}Skipped .*: position-of-deleted-topic /);
   },
 );
 

@@ -6,14 +6,13 @@ import type { PublicFinding } from "../../checks/finding.ts";
 import type { DamagedRecord, Outside, Waivers } from "../../checks/waivers/waivers.ts";
 import type { HistoryTable } from "../../observe/history/table.ts";
 import type { Micros } from "../../sim/index.ts";
-import { type RecordOutcomes, State, widened } from "../outcome/records.ts";
+import { type RecordOutcomes, State } from "../outcome/records.ts";
 import {
   partitionOfKey,
   type TopicIncarnations,
   topicOfKey,
 } from "../outcome/topic-incarnations.ts";
-import { causeOf, isLoss } from "./losses.ts";
-import type { DamagedRecords, LostRecords } from "./lost-records.ts";
+import { isLoss } from "./losses.ts";
 
 export interface AccountSources {
   readonly ops: HistoryTable;
@@ -47,7 +46,7 @@ export function placeOfRecord(value: number, trial: AccountSources): DamagedReco
   };
 }
 
-function keyOf(value: number, { ops }: Pick<AccountSources, "ops">): string {
+export function keyOf(value: number, { ops }: Pick<AccountSources, "ops">): string {
   return ops.keys[ops.values.keys[value] as number] as string;
 }
 
@@ -76,10 +75,11 @@ export class RecordAccount {
   #valuesOf(harm: Damage["harm"]): number[] {
     const { records } = this.#trial.tally;
     if (harm === "duplicated") return [...records.lastCopies.keys()];
-    const isLost = (value: number): boolean =>
-      records.state[value] === State.Lost && records.isAcknowledged(value);
-    const all = [...records.state.keys()];
-    return all.filter(harm === "lost" ? isLost : (value) => records.isSkipped(value));
+    if (harm === "unreadable") return records.unreadable();
+    if (harm === "skipped") return records.where((value) => records.isSkipped(value));
+    return records.where(
+      (value) => records.state[value] === State.Lost && records.isAcknowledged(value),
+    );
   }
 
   #rowOf(value: number, harm: Damage["harm"]): Damage {
@@ -111,38 +111,5 @@ export class RecordAccount {
     for (const row of this.rows("lost").filter(({ key }) => key === partition))
       if (row.cause !== null && "waiver" in row.cause && row.cause.waiver === waiver)
         row.cause = violation;
-  }
-
-  /** Counts the lost records by partition and cause. */
-  lostRecords(): LostRecords[] {
-    const { endedAt } = this.#trial.tally.records;
-    const all = new Map<string, LostRecords>();
-    for (const { key: partition, place, value, cause: found } of this.rows("lost")) {
-      const cause = causeOf(found ?? undefined);
-      const name = `${partition} ${cause.cause}`;
-      const { records = 0, offsets = null, acknowledged = null } = all.get(name) ?? {};
-      all.set(name, {
-        ...cause,
-        partition,
-        records: records + 1,
-        offsets: place.offset === undefined ? offsets : widened(offsets, place.offset),
-        acknowledged: widened(acknowledged, endedAt[value] as number),
-      });
-    }
-    return [...all.values()];
-  }
-
-  /** Counts the skipped and duplicated records that have a cause, by that cause. */
-  damagedRecords(): DamagedRecords[] {
-    const all = new Map<string, DamagedRecords>();
-    for (const damage of ["skipped", "duplicated"] as const) {
-      for (const row of this.rows(damage)) {
-        if (row.cause === null) continue;
-        const cause = causeOf(row.cause);
-        const name = `${damage} ${cause.cause}`;
-        all.set(name, { ...cause, damage, records: (all.get(name)?.records ?? 0) + 1 });
-      }
-    }
-    return [...all.values()];
   }
 }

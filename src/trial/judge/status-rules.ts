@@ -45,6 +45,7 @@ function isDamaged(outcome: Outcome | null): boolean {
   const {
     lost,
     unreadable,
+    unchecked = 0,
     duplicated,
     outOfOrder,
     skipped,
@@ -56,6 +57,7 @@ function isDamaged(outcome: Outcome | null): boolean {
   return (
     lost +
       unreadable +
+      unchecked +
       duplicated +
       outOfOrder +
       skipped +

@@ -4,7 +4,6 @@ import { OUTAGE_FROM } from "../../observe/spans.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { Cause, Outage } from "./outcome.ts";
 import { PastState, type Recorded } from "./past-state.ts";
-import { asSentences } from "./sentences.ts";
 import type { Stall } from "./stall.ts";
 import { topicOfKey } from "./topic-incarnations.ts";
 import { formatChain, isUnknown } from "./wait-for.ts";
@@ -205,7 +204,7 @@ function explain(stall: Stall, at: Micros, circumstances: Circumstances): Explan
   // The reason that decided the status also explains the outage that never ended.
   const verdict = isUnknown(chain) || (chain.transaction && root === null) ? stuck?.reason : null;
   const told = verdict == null ? chain : { ...chain, isOrdinary: true as const };
-  const reason = asSentences([formatChain(subject, told), verdict ?? ""]);
+  const reason = [formatChain(subject, told), verdict].filter(Boolean).join(", because ");
   return {
     error,
     reason,

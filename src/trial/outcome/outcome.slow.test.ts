@@ -4,7 +4,8 @@ import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
 import { lossesOf } from "../judge/losses.ts";
 import type { TrialResult } from "../result.ts";
-import { formatCause, formatOutage, groupedOutages } from "../summary/format-outcome.ts";
+import { groupedOutages, groupLines } from "../summary/format-outages.ts";
+import { formatCause } from "../summary/format-outcome.ts";
 import { headlineOf } from "../summary/headline.ts";
 import { runTrial } from "../trial.ts";
 
@@ -14,7 +15,7 @@ function trial(text: string, seed = "1"): TrialResult {
 }
 
 function outages(result: TrialResult): string[] {
-  return groupedOutages(result.outcome).map(formatOutage);
+  return groupedOutages(result.outcome).map((group) => groupLines(group).join(" "));
 }
 
 describe("records", () => {
@@ -66,13 +67,13 @@ faults:
   - { kill: "b2, b3", at: 2s, for: 14s }`);
     const [first] = outages(result);
     expect(first).toMatch(
-      /^p1 could not write orders-0 for 1\d\.\ds \(\d\.\d+s to 1\d\.\d+s\) after kill b2, b3 at /,
+      /^p1 could not write orders-0 for 1\d\.\ds \(\d\.\d+s to 1\d\.\d+s\): \S+ due to kill b2, b3 at /,
     );
     expect(result.outcome.outages[0]?.causes.slice(0, 3).map(formatCause)).toEqual([
-      "b2, b3 were down. The producer waited for the leader b1. b1 waited for b2, b3 in the ISR",
+      "b2, b3 were down, so the producer waited for the leader b1, which waited for b2, b3 in the ISR",
       // The leader holds the request that it had accepted, and rejects its retries.
-      "b2, b3 were down. The producer waited for the leader b1. b1 had 1 replica in sync, 2 required",
-      "b2, b3 were down. The producer waited for the leader b1. b1 had 1 replica in sync, 2 required (NOT_ENOUGH_REPLICAS)",
+      "b2, b3 were down, so the producer waited for the leader b1, which had 1 replica in sync, 2 required",
+      "b2, b3 were down, so the producer waited for the leader b1, which had 1 replica in sync, 2 required (NOT_ENOUGH_REPLICAS)",
     ]);
     const { available, longestOutage } = result.outcome;
     expect(available.writes).toBeCloseTo(1 - longestOutage / 20e6, 1);
@@ -95,7 +96,7 @@ faults:
   - { kill: "b2, b3", at: 2s, for: 10s }
   - { kill: b1, at: 25s, for: 30s }`);
     expect(outages(dead)[0]).toMatch(
-      /^c1 could not read orders-0 .*b1 was down. The consumer knew only b1/,
+      /^c1 could not read orders-0 .*b1 was down, so the consumer knew only b1/,
     );
   });
 
@@ -119,7 +120,7 @@ consumers: [{ count: 2, group: billing, processing: 20ms }]
 faults: [{ pause: c1, at: 5s, for: 15s }]`);
     const [first, ...others] = outages(result);
     expect(first).toMatch(
-      /^billing could not read orders-\d for \d\.\ds \(.*c1 was paused. The group waited/,
+      /^billing could not read orders-\d for \d\.\ds \(.*c1 was paused, so the group waited/,
     );
     expect(others).toEqual([]);
     expect(result.outcome.available.reads).toBeLessThan(0.95);

@@ -3,6 +3,7 @@
  * could not write or read, and how long writes took. It is plain data, computed once per trial, and
  * is independent of what Kafka guarantees.
  */
+import type { Health } from "../../observe/state/health.ts";
 import type { Micros } from "../../sim/index.ts";
 import type { NotCounted } from "../../workloads/history-recorder.ts";
 import type { RootCause } from "./root-causes.ts";
@@ -23,11 +24,15 @@ export interface Outcome {
   readonly wireOnly?: { readonly equalRecords: number; readonly assumedRetries: number };
   /** Records whose write was acknowledged to the client. */
   readonly acknowledged: number;
+  /** How many of those were sent with `acks=0`, so that no broker responded. Absent if none were. */
+  readonly unconfirmed?: number;
   /** Acknowledged records that are missing at the end and were not deleted on purpose. */
   readonly lost: number;
   /** Acknowledged records in partitions that could not be read to the end. */
   readonly unreadable: number;
-  /** Present if no final read was tried. `unreadable` then counts unchecked records, not damage. */
+  /** Acknowledged records in partitions that no final read tried to read. Absent if there are none. */
+  readonly unchecked?: number;
+  /** Present if no final read was tried at all. Earlier releases then counted `unchecked` as `unreadable`. */
   readonly isReadBackSkipped?: true;
   /** Acknowledged records removed by retention, compaction or an operator. */
   readonly deleted: number;
@@ -86,6 +91,8 @@ export interface Outcome {
   readonly controllerElections?: number;
   /** Time from `send` to the acknowledgment. */
   readonly latency: Latency;
+  /** The figures that operators watch. Absent in journals from earlier releases. */
+  readonly health?: Health;
 }
 
 /** The part of a trial's outcome that concerns one partition. */
@@ -161,6 +168,7 @@ export interface LockedOut {
 /** A span in which a client tried to write or read a partition and made no progress. */
 export interface Outage {
   readonly of: "writes" | "reads";
+  /** The partition's name, or `ZooKeeper` for one of the `zookeeperClients`. */
   readonly partition: string;
   /** The client's name, or its group's name if it has one. */
   readonly client: string;
@@ -199,7 +207,7 @@ export interface Cause {
   readonly to: Micros;
   /** Kafka's name for the error, or null if the client was just waiting. */
   readonly error: string | null;
-  /** The root cause and the chain, such as `b3 was down. The producer waited for the leader b3`. */
+  /** The root cause and the chain, such as `b3 was down, so the producer waited for the leader b3`. */
   readonly reason: string;
   /** Null if no fault explains the wait. This and `waits` are absent in results from earlier releases. */
   readonly root?: RootCause | null;

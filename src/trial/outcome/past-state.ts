@@ -348,10 +348,20 @@ export class PastState {
   minIsrOf(partition: string): number {
     const { watch, facts } = this.recorded;
     const topic = topicOfKey(partition);
-    const configured = facts.topics.find(({ name }) => name === topic)?.minInsyncReplicas;
-    const fallback = facts.minIsrs?.[topic === TRANSACTIONS_TOPIC ? "ofTransactions" : "byDefault"];
-    const least = watch.minIsrAt(topic, this.at) ?? configured ?? fallback ?? 1;
-    const replicas = this.statesOf(partition).at(-1)?.replicas.length ?? least;
-    return facts.features.minIsrCapped === false ? least : Math.min(least, replicas);
+    const replicas = this.statesOf(partition).at(-1)?.replicas.length;
+    return effectiveMinIsr(facts, topic, watch.minIsrAt(topic, this.at), replicas);
   }
+}
+
+/** `observed` replaces the scenario's `min.insync.replicas`. Newer releases cap it at the replicas. */
+export function effectiveMinIsr(
+  facts: ClusterFacts,
+  topic: string,
+  observed: number | null | undefined,
+  replicas = Infinity,
+): number {
+  const configured = facts.topics.find(({ name }) => name === topic)?.minInsyncReplicas;
+  const fallback = facts.minIsrs?.[topic === TRANSACTIONS_TOPIC ? "ofTransactions" : "byDefault"];
+  const least = observed ?? configured ?? fallback ?? 1;
+  return facts.features.minIsrCapped === false ? least : Math.min(least, replicas);
 }

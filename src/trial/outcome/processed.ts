@@ -39,21 +39,14 @@ class Progress {
   }
 }
 
-/** A record, its reader, and when that reader repeated or skipped it. */
-export interface Misread {
-  readonly value: number;
-  readonly at: Micros;
-  readonly client: string;
-}
-
 export class Processed implements GroupProcessing {
   processed = 0;
   again = 0;
-  /** The first record that was processed again, with the time of that poll. */
-  firstRepeat: Misread | undefined;
   skipped = 0;
   readonly repeats: Repeat[] = [];
   readonly skips: Skip[] = [];
+  /** The records that it skipped. Those of a group have their range. */
+  readonly skipOf = new Map<number, Skip | null>();
   readonly #reader: Reader;
   readonly #ops: HistoryTable;
   readonly #records: RecordOutcomes;
@@ -79,6 +72,10 @@ export class Processed implements GroupProcessing {
     this.#readers = readers;
     this.#marks = new Uint8Array(ops.values.length);
     this.#polledBy = new Int32Array(reader.kind === "group" ? ops.values.length : 0);
+  }
+
+  get name(): string {
+    return this.#reader.name;
   }
 
   /** Call this with each of the reader's completed ops, in order. */
@@ -141,7 +138,6 @@ export class Processed implements GroupProcessing {
   #repeated(value: number, offset: number, poll: number): void {
     this.again++;
     const { values, time, keys } = this.#ops;
-    this.firstRepeat ??= { value, at: time[poll] as number, client: this.#reader.name };
     const partition = values.keys[value] as number;
     // A member that was replaced while it worked finishes last, but it was the first to get the record.
     const other = this.#polledBy[value] as number;
@@ -163,7 +159,7 @@ export class Processed implements GroupProcessing {
       return;
     }
     const range = { ...placeOf(keys[partition] as string), from: offset, to: offset, records: 1 };
-    const repeat = { ...range, ...facts, at: time[second] as number };
+    const repeat = { ...range, ...facts, value, at: time[second] as number };
     this.repeats.push(repeat);
     this.#lastRepeat.set(partition, repeat);
   }
@@ -179,35 +175,29 @@ export class Processed implements GroupProcessing {
       const skipped = this.#records
         .valuesOf(partition)
         .filter((value) => this.#isSkipped(value, partition));
-      for (const value of skipped) this.#records.skipped(value);
+      for (const value of skipped) {
+        this.#records.skipped(value);
+        this.skipOf.set(value, null);
+      }
       this.skipped += skipped.length;
       if (skipped.length === 0 || this.#reader.kind !== "group") continue;
-      const isSkipped = new Set(skipped);
       const kept = this.#records
         .valuesOf(partition)
         .filter((value) => this.#records.wasKept(value));
       let skip: Skip | null = null;
       for (const value of kept.sort((a, b) => (offsets[a] as number) - (offsets[b] as number))) {
-        if (isSkipped.has(value)) skip = this.#extend(skip, value, partition);
-        else if (((this.#marks[value] as number) & Mark.Processed) !== 0) skip = null;
+        if (this.skipOf.has(value)) {
+          skip = this.#extend(skip, value, partition);
+          this.skipOf.set(value, skip);
+        } else if (((this.#marks[value] as number) & Mark.Processed) !== 0) skip = null;
       }
     }
   }
 
-  /** Returns the first skipped record of each partition. */
-  firstSkips(): Misread[] {
-    return [...this.#reader.partitions].flatMap((partition) => {
-      const value = this.#records
-        .valuesOf(partition)
-        .find((record) => this.#isSkipped(record, partition));
-      if (value === undefined) return [];
-      return { value, at: this.#passedAt(value, partition), client: this.#reader.name };
-    });
-  }
-
   /** Returns when the reader first went on without a record, or else the time of its last op. */
-  #passedAt(value: number, partition: number): Micros {
+  passedAt(value: number): Micros {
     const ops = this.#ops;
+    const partition = ops.values.keys[value] as number;
     const skipped = this.#records.offset[value] as number;
     let at = this.#records.endedAt[value] as Micros;
     for (let position = 0; position < ops.length; position++) {

@@ -32,13 +32,13 @@ topics:
 producers: [{ rate: 20, keys: 30 }]
 faults: [{ kill: b1, at: 1s, for: 10s }]`);
   expect(brief).toMatch(
-    /^PASSED .*none lost.*no writes for \d.*Outage .*b1 was down. .*1 replica in sync, 2 required \(NOT_ENOUGH_REPLICAS\)/s,
+    /^PASSED .*none lost.*no writes for \d.*Outage .*b1 was down, .*1 replica in sync, 2 required \(NOT_ENOUGH_REPLICAS\)/s,
   );
   expect(answer).toMatch(
-    /p1 could not write orders-0 .*b1 was down. .*1 replica in sync, 2 required \(NOT_ENOUGH_REPLICAS\)/,
+    /p1 could not write orders-0 .*b1 was down, .*1 replica in sync, 2 required \(NOT_ENOUGH_REPLICAS\)/,
   );
   expect(answer).toMatch(
-    /p1 could not write orders-2 .*b1 was down. .*1 replica in sync, 2 required \(NOT_ENOUGH_REPLICAS\)/,
+    /p1 could not write orders-2 .*b1 was down, .*1 replica in sync, 2 required \(NOT_ENOUGH_REPLICAS\)/,
   );
   expect(answer.split("  Story ")[0]).not.toContain("orders-1");
 });
@@ -50,7 +50,7 @@ topics: [{ name: audit, replicationFactor: 1 }]
 producers: [{ rate: 10 }]`);
   expect(result.status).toBe("expected");
   expect(answer).toMatch(/^EXPECTED {2}.*min\.insync\.replicas/s);
-  expect(answer).toContain("min.insync.replicas 2 exceeds the 1 replica. ");
+  expect(answer).toContain("min.insync.replicas 2 exceeds the 1 replica, ");
 });
 
 test("a current release caps min.insync.replicas at the replication factor", () => {
@@ -70,7 +70,7 @@ topics: [{ name: events, replicas: [[2, 3, 1]] }]
 producers: [{ rate: 10, config: { acks: 1 } }]
 faults: [{ partition: "b1, b2", peers: zookeeper, at: 2s, for: 6s }]`);
   expect(answer).toMatch(
-    /^EXPECTED {2}\d+ of \d+ acknowledged records were lost \(acks=1\)\n +Cause +acks-1 [\s\S]*Story [\s\S]*b3 is elected/,
+    /^EXPECTED {2}\d+ of \d+ acknowledged records were lost \(acks=1\)\n +Lost .*: acks-1 [\s\S]*Story [\s\S]*b3 is elected/,
   );
   expect(result.outside[0]?.because).toContain("broker 3 was elected without it");
 });
@@ -85,7 +85,7 @@ faults: [{ kill: c1, at: 8s, for: 1s }]`);
     /none .*lost.*Outage .* for \d.*c1 .* down. .*session of c1 to expire \(session\./s,
   );
   expect(answer).toMatch(
-    /billing could not read orders-0 .*c1 had been down. The group waited for the session/,
+    /billing could not read orders-0 .*c1 had been down, so the group waited for the session/,
   );
   expect(brokenBy({ of: "unavailable", longerThan: 5e6 }, result)).toMatch(
     /^\w+ could not (write|read) /,
@@ -103,10 +103,10 @@ producers: [{ rate: 20, topics: [in] }]
 streams: { count: 2, from: in, to: out }
 faults: [{ kill: s1, at: 6s, for: 8s }]`);
   expect(brief).toMatch(
-    /none .*lost.*Outage .* for .*s1 was down. The group waited for the session/s,
+    /none .*lost.*Outage .* for .*s1 was down, so the group waited for the session/s,
   );
   expect(answer).toMatch(
-    /streams could not read in-\d for .*s1 was down. The group waited for the session/,
+    /streams could not read in-\d for .*s1 was down, so the group waited for the session/,
   );
 });
 
@@ -209,7 +209,7 @@ topics: [{ name: orders }]
 producers: [{ rate: 10 }]
 consumers: [{ group: billing, commit: after }]
 faults: [{ stop: c1, at: 6s, for: 5s }]`);
-  expect(brief).toMatch(/^PASSED .*none lost.*no reads for \d\.\ds\n.*c1 was down. .* owner c1/s);
+  expect(brief).toMatch(/^PASSED .*none lost.*no reads for \d\.\ds\n.*c1 was down, .* owner c1/s);
 });
 
 test("a group whose offsets expired reprocesses records, and the setting is named", () => {

@@ -229,29 +229,39 @@ export class RecordOutcomes {
 
   /** The number of acknowledged records that were removed on purpose. */
   get deleted(): number {
-    let count = 0;
-    for (let value = 0; value < this.state.length; value++) {
-      const isRemoved =
-        this.state[value] === State.Deleted || this.state[value] === State.Compacted;
-      if (isRemoved && this.isAcknowledged(value)) count++;
-    }
-    return count;
+    const isRemoved = (value: number): boolean =>
+      this.state[value] === State.Deleted || this.state[value] === State.Compacted;
+    return this.where((value) => isRemoved(value) && this.isAcknowledged(value)).length;
+  }
+
+  where(test: (value: number) => boolean): number[] {
+    const values: number[] = [];
+    for (let value = 0; value < this.state.length; value++) if (test(value)) values.push(value);
+    return values;
+  }
+
+  /** Returns the acknowledged records that no final read reached. */
+  unreadable(): number[] {
+    return this.where(
+      (value) => this.state[value] === State.Unreadable && this.isAcknowledged(value),
+    );
   }
 
   /** Returns the totals of the partitions in which anything was damaged. */
-  partitions(): PartitionOutcome[] {
+  partitions(isUnchecked: (value: number) => boolean): PartitionOutcome[] {
     const all = new Map<number, Counts>();
     for (let value = 0; value < this.state.length; value++) {
       const marks = this.#marks[value] as number;
       const state = this.isAcknowledged(value) ? this.state[value] : State.Unseen;
-      if (marks === 0 && state !== State.Lost && state !== State.Unreadable) continue;
+      const isUnreadable = state === State.Unreadable && !isUnchecked(value);
+      if (marks === 0 && state !== State.Lost && !isUnreadable) continue;
       const key = this.#ops.values.keys[value] as number;
       const counts = all.get(key) ?? { partition: this.#ops.keys[key] as string, ...NOTHING };
       all.set(key, counts);
       if ((marks & Mark.Twice) !== 0) counts.duplicated++;
       if ((marks & Mark.Late) !== 0) counts.outOfOrder++;
       if ((marks & Mark.Skipped) !== 0) counts.skipped++;
-      if (state === State.Unreadable) counts.unreadable++;
+      if (isUnreadable) counts.unreadable++;
       if (state !== State.Lost) continue;
       counts.lost++;
       counts.lostSpan = widened(counts.lostSpan, this.endedAt[value] as number);

@@ -97,6 +97,31 @@ export function joinRoots(roots: readonly (RootCause | null)[]): RootCause | nul
   };
 }
 
+/** Like `joinRoots`, but also names the other faults in force, each of which keeps the wait going too. */
+export function allRoots(roots: readonly (RootCause | null)[]): RootCause | null {
+  const best = joinRoots(roots);
+  if (best === null) return null;
+  const isOther = (root: RootCause | null): boolean =>
+    rankOf(root) === 0 &&
+    root?.faults?.some(({ index }) => !best.faults?.some((own) => own.index === index)) === true;
+  const others = allRoots(roots.filter(isOther));
+  if (others === null) return best;
+  const [first, last] = best.kind === "quorum" ? [others, best] : [best, others];
+  const description = `${first.description} and ${last.description}`;
+  return { ...best, description, faults: faultsOf([best, others]) };
+}
+
+/** A fault that is over only began a wait, if one that is in force keeps the node from recovering. */
+export function keptGoing(
+  begun: RootCause | null,
+  obstacle: RootCause | null | undefined,
+): RootCause | null {
+  if (!begun?.isOver || !obstacle || rankOf(obstacle) > 0) return begun;
+  // The failure of the active controller alone is repaired by an election.
+  if (obstacle.kind === "down" || obstacle.kind === "paused") return begun;
+  return { ...obstacle, faults: faultsOf([begun, obstacle]) };
+}
+
 /** Like `joinRoots`, for a recovery that needs every fault to be over. The last one to end held it up. */
 export function latestRoot(roots: readonly (RootCause | null)[]): RootCause | null {
   // If they ended together, a restart takes longer to recover from than a link.

@@ -6,7 +6,9 @@
  */
 
 import { FunctionCode, type HistoryTable, Type } from "../../observe/history/table.ts";
+import type { SessionHistory } from "../../observe/history/znodes.ts";
 import { covered, longestRun, OUTAGE_FROM, type Span } from "../../observe/spans.ts";
+import type { HealthWatch } from "../../observe/state/health.ts";
 import type { Micros } from "../../sim/index.ts";
 import { getOrCreate } from "../../util/maps.ts";
 import type { TrialPhase } from "../result.ts";
@@ -17,11 +19,13 @@ import type { Deletions } from "./deletions.ts";
 import { HeldSends } from "./held-sends.ts";
 import { type KeyOrder, keyOrderOf } from "./key-order.ts";
 import { Latencies } from "./latencies.ts";
+import { OUTAGES_LISTED } from "./outages.ts";
 import type { Cause, Outage, Outcome, StuckClient } from "./outcome.ts";
-import { type Misread, Processed } from "./processed.ts";
+import { Processed } from "./processed.ts";
 import { ReadStalls } from "./read-stalls.ts";
 import { type Reader, Readers } from "./readers.ts";
 import { RecordOutcomes } from "./records.ts";
+import { sessionStalls } from "./session-stalls.ts";
 import type { Stall } from "./stall.ts";
 import { partitionNameOf, partitionOfKey, topicOfKey } from "./topic-incarnations.ts";
 import { type Circumstances, type ClientWait, explainWait } from "./waits/explain-wait.ts";
@@ -32,17 +36,15 @@ export interface TallyParts
   extends Omit<Circumstances, "errors" | "noWrites" | "stuck" | "readersEnd"> {
   readonly ops: HistoryTable;
   readonly phases: readonly TrialPhase[];
-  readonly final: Pick<FinalReads, "hasRead" | "hasBegun">;
+  readonly final: Pick<FinalReads, "hasRead" | "hasBegun"> & Partial<Pick<FinalReads, "hasTried">>;
+  readonly health?: HealthWatch;
+  /** The sessions of the `zookeeperClients`. */
+  readonly sessions?: readonly SessionHistory[];
   readonly deletions: Deletions;
   /** When the trial ended. */
   readonly end: Micros;
 }
 
-/**
- * Only this many of the longest outages are listed, since thousands of partitions can go down
- * together.
- */
-const OUTAGES_LISTED = 200;
 const UNKNOWN_CLIENT = -1;
 /** Errors that mean that the client died or aborted the operation. */
 const ABANDONED: readonly string[] = ["CLIENT_CRASHED", "TRANSACTION_ABORTED", "ABORTED"];
@@ -56,8 +58,11 @@ export class Tally {
   readonly stuck: StuckClient[] = [];
   /** The client of each of `records.producer`. */
   readonly producerNames: string[] = [];
-  /** The value ID of the first record that counts as refused or indeterminate. */
-  firstFailedSend: number | undefined;
+  /** The error of each record whose send failed, by value ID. */
+  readonly failedSends = {
+    refused: new Map<number, string>(),
+    indeterminate: new Map<number, string>(),
+  };
   /** The current producer of each client. */
   readonly #producers = new Map<number | string, number>();
   readonly #parts: TallyParts;
@@ -70,7 +75,7 @@ export class Tally {
   readonly #openedAt: Float64Array;
   readonly #errors = new ClientErrors();
   readonly #gone = new Set<number>();
-  readonly #counts = { acknowledged: 0, refused: 0, indeterminate: 0 };
+  readonly #counts = { acknowledged: 0, unconfirmed: 0, refused: 0, indeterminate: 0 };
   #outcome: Outcome | null = null;
 
   constructor(parts: TallyParts) {
@@ -103,6 +108,17 @@ export class Tally {
     this.#followProcessing();
   }
 
+  /** True if no final read was tried in the record's partition. */
+  readonly isUnchecked = (value: number): boolean => {
+    const key = this.#ops.keys[this.#ops.values.keys[value] as number] as string;
+    return this.#parts.final.hasTried?.(topicOfKey(key), partitionOfKey(key)) === false;
+  };
+
+  /** What each consumer and group did with its records. */
+  get readers(): Processed[] {
+    return [...this.#processed.values()];
+  }
+
   /** Returns what a consumer group did with its records. */
   processedBy(group: string): Processed | undefined {
     return [...this.#processed].find(([{ kind, name }]) => kind === "group" && name === group)?.[1];
@@ -111,18 +127,6 @@ export class Tally {
   /** Counts the records of a partition that a group or consumer never got to. */
   unreadBy(reader: string, partition: string): number | undefined {
     return [...this.#processed].find(([{ name }]) => name === reader)?.[1].unread(partition);
-  }
-
-  get firstSkip(): Misread | undefined {
-    const skips = [...this.#processed.values()].flatMap((reader) =>
-      reader.skipped > 0 ? reader.firstSkips() : [],
-    );
-    return skips.sort((a, b) => a.at - b.at)[0];
-  }
-
-  get firstRepeat(): Misread | undefined {
-    const repeats = [...this.#processed.values()].flatMap(({ firstRepeat }) => firstRepeat ?? []);
-    return repeats.sort((a, b) => a.at - b.at)[0];
   }
 
   /** Returns what a client was waiting for when the trial gave up on it, as its outage tells it. */
@@ -152,7 +156,7 @@ export class Tally {
   }
 
   #summarize(): Outcome {
-    const { ops, watch, facts, end, recorder } = this.#parts;
+    const { ops, watch, facts, end, recorder, health, phases } = this.#parts;
     const { records } = this;
     const { lockedOut } = this.#errors;
     const load = this.#load();
@@ -168,10 +172,15 @@ export class Tally {
       joining,
       noWrites: this.#writes.outages,
     });
-    const partitions = records.partitions();
+    const partitions = records.partitions(this.isUnchecked);
+    const unchecked = records.unreadable().filter(this.isUnchecked).length;
+    const { acknowledged, unconfirmed } = this.#counts;
     const sum = (of: "lost" | "unreadable" | "duplicated" | "outOfOrder" | "skipped") =>
       partitions.reduce((total, one) => total + one[of], 0);
-    const { outages: noWrites, failovers, pairs } = this.#writes;
+    const { failovers } = this.#writes;
+    const ofZooKeeper = sessionStalls(this.#parts.sessions ?? [], watch, this.#readersEnd());
+    const noWrites = [...this.#writes.outages, ...ofZooKeeper.outages];
+    const pairs = this.#writes.pairs + ofZooKeeper.pairs;
     const { outages: noReads, silent } = reads;
     const outages = this.#explained([...noWrites, ...noReads]);
     const leaderless = reads.partitions.map((name) => watch.offlineSpans(name, load.from, load.to));
@@ -180,10 +189,12 @@ export class Tally {
     return {
       ...(recorder.notCounted && { notCounted: recorder.notCounted }),
       ...wireOnlyOf(ops, records, recorder),
-      acknowledged: this.#counts.acknowledged,
+      acknowledged,
+      ...(unconfirmed > 0 && { unconfirmed }),
       lost: sum("lost"),
       unreadable: sum("unreadable"),
-      ...(!this.#parts.final.hasBegun && sum("unreadable") > 0 && { isReadBackSkipped: true }),
+      ...(unchecked > 0 && { unchecked }),
+      ...(unchecked > 0 && !this.#parts.final.hasBegun && { isReadBackSkipped: true }),
       deleted: records.deleted,
       duplicated: sum("duplicated"),
       outOfOrder: sum("outOfOrder"),
@@ -211,6 +222,7 @@ export class Tally {
       failover: { count: failovers.length, longest: longest(failovers) },
       controllerElections: watch.controllers.filter((at) => at > load.from && at <= load.to).length,
       latency: this.#latencies.summary(),
+      ...(health && { health: health.summary({ from: phases[0]?.to ?? end, to: end }) }),
     };
   }
 
@@ -279,6 +291,7 @@ export class Tally {
     records.endedAt[value] = at;
     if (type === Type.Ok) {
       this.#counts.acknowledged++;
+      if (ops.acksAt(position) === 0) this.#counts.unconfirmed++;
       records.acknowledgment[value] = position;
       records.seen(value, ops.rowOffset[row] as number);
       writes?.acknowledged(client, partition, at);
@@ -286,8 +299,9 @@ export class Tally {
     }
     const error = ops.extrasAt(position)?.error ?? "";
     if (isAlone && !NOT_FAILURES.includes(error)) {
-      this.#counts[type === Type.Fail ? "refused" : "indeterminate"]++;
-      this.firstFailedSend ??= value;
+      const figure = type === Type.Fail ? "refused" : "indeterminate";
+      this.#counts[figure]++;
+      this.failedSends[figure].set(value, error);
     }
     if (error === "CLIENT_CRASHED") this.#producers.delete(client);
     const name = this.#readers.client(process)?.name ?? "";

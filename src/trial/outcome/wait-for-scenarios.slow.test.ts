@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
 import { brokenBy } from "../failure/requirements.ts";
-import { formatCauses, groupedOutages } from "../summary/format-outcome.ts";
+import { groupedOutages, outageLines } from "../summary/format-outages.ts";
 import { formatSummary, summarize } from "../summary/summary.ts";
 import { runTrial } from "../trial.ts";
 
@@ -12,11 +12,11 @@ function trial(text: string) {
   const file = parseScenarioFile(`name: case\ndescription: A case.\n${text}`, "case");
   const result = runTrial({ scenario: resolveScenario(file, "1"), seed: "1" });
   const screen = formatSummary(summarize(result));
-  return {
-    result,
-    screen,
-    outage: formatCauses(groupedOutages(result.outcome)[0]?.causes ?? []),
-  };
+  const [longest] = groupedOutages(result.outcome);
+  const lines = longest ? outageLines([longest]) : [];
+  // The causes, without the times and faults that precede them.
+  const causes = lines.flatMap((line) => /: (.*)\.$/.exec(line)?.[1] ?? []);
+  return { result, screen, outage: causes.join("\n") };
 }
 
 const ORDERS =
@@ -33,8 +33,8 @@ duration: 45s
 ${ORDERS}
 producers: [{ rate: 10 }]
 faults: [{ ${fault}, at: 5s, for: 35s }]`);
-    expect(outage).toBe(
-      `${root}. The producer still waited for the former leader b1 (request.timeout.ms)`,
+    expect(outage.replace(/[\d.]+s of/, "20s of")).toBe(
+      `${root}, so the producer waited for the leader b1. For 20s of that, the producer still waited for the former leader b1 (request.timeout.ms)`,
     );
   });
 
@@ -46,7 +46,7 @@ producers: [{ rate: 10, config: { request.timeout.ms: 2000 } }]
 consumers: [{ group: billing }]
 faults: [{ power-off: b2, at: 8s, for: 40s }]`);
     const reads = result.outcome.outages.find(({ of }) => of === "reads");
-    expect(reads?.causes.at(-1)?.reason).toMatch(/^b2 was down. The consumer .*waited .* b2/);
+    expect(reads?.causes.at(-1)?.reason).toMatch(/^b2 was down, so the consumer .*waited .* b2/);
   });
 
   test.each([
@@ -70,7 +70,7 @@ faults: [{ ${kind}: b1, type: Produce.request, by: 6s, at: 6s, for: 8s }]`);
 ${ORDERS}
 producers: [{ rate: 2 }]
 faults: [{ ${kind}: b1, at: 2s, for: 26s }]`);
-      expect(outage).toMatch(/the leader b1. It still waited after b1 was deposed around/);
+      expect(outage).toMatch(/the leader b1\. For .*still waited for the former leader b1/);
     },
   );
 
@@ -83,7 +83,7 @@ producers: [{ rate: 10, config: { acks: 1 } }]
 consumers: [{ count: 1 }]
 faults: [{ partition: b1, peers: "b2, b3", at: 2s, for: 11s }]`);
     const reads = result.outcome.outages.find(({ of }) => of === "reads");
-    expect(reads?.causes.at(-1)?.reason).toMatch(/b1. b1 had 1 replica in sync, 2 required$/);
+    expect(reads?.causes.at(-1)?.reason).toMatch(/b1, which had 1 replica in sync, 2 required$/);
   });
 
   test.each([
@@ -122,7 +122,7 @@ producers: [{ rate: 20, padding: 500 }]
 admin: [{ at: 2s, reassign: orders-0, to: [1, 2, 4] }]
 faults: [{ bandwidth: b4, peers: b1, direction: in, at: 1s, for: 11s, bytesPerSecond: 8000 }]`);
     expect(outage).toMatch(
-      /^bandwidth was limited between b4 and b1.*leader b1. b1 waited for b4 to catch up/,
+      /^bandwidth was limited between b4 and b1.*leader b1, which waited for b4 to catch up/,
     );
   });
 
@@ -141,7 +141,7 @@ ${ORDERS}
 producers: [{ rate: 10 }]
 faults: [{ ${fault}, at: 2s, for: 45s }, { kill: b2, at: 6s, for: 5s }]`);
     expect(outage).toBe(
-      `${root}. The producer waited for the leader b1. b1 waited for b2 in the ISR. b2 could not register again or be removed`,
+      `${root}, and the producer waited for the leader b1, which waited for b2 in the ISR, and b2 could not be removed`,
     );
   });
 
@@ -176,7 +176,7 @@ faults: [{ ${fault}, at: 5s, for: ${seconds}s }${quorum}]`),
 ${ORDERS}
 producers: [{ rate: 4, config: { linger.ms: ${ms} } }]
 consumers: []`);
-    expect(screen).toContain(`${result.outcome.outages.length - 1} other outages`);
+    expect(screen).toContain(`the longest of ${result.outcome.outages.length} outages`);
   });
 
   test.each([1, 5])(
@@ -217,7 +217,7 @@ faults: [{ kill: brokers, at: 2s }]`);
       ({ check }) => check === "Convergence",
     );
     expect(finding?.observed).toMatch(
-      /; b1 had been down. Writes to orders-0 waited for the leader b1/,
+      /; b1 had been down, so writes to orders-0 waited for the leader b1/,
     );
   });
 });
@@ -274,7 +274,7 @@ producers: [{ rate: 4, start: 8s }]
 consumers: [{ count: 2, group: g, config: { session.timeout.ms: 10000 } }]
 faults: [{ kill: c2, at: 3s, for: 100ms }]`).map(({ reason }) => reason);
     expect([...new Set(reasons)]).toEqual([
-      "c2 had been down. The group waited for the session of c2 to expire (session.timeout.ms)",
+      "c2 had been down, so the group waited for the session of c2 to expire (session.timeout.ms)",
     ]);
   });
 
@@ -329,7 +329,7 @@ faults: [{ rolling-restart: brokers, at: 2s, for: 1s, by: 3s }, { stop: b3, at: 
   test("makes the leader reject writes without them", () => {
     const { outage, screen } = stricter("4.0");
     expect(outage).toMatch(
-      /^b3 was down. .*2 replicas in sync, 3 required \(NOT_ENOUGH_REPLICAS\)$/,
+      /^b3 was down, .*2 replicas in sync, 3 required \(NOT_ENOUGH_REPLICAS\)$/,
     );
     expect(screen).not.toContain("Warning");
   });
@@ -366,7 +366,9 @@ producers: [{ rate: 50, config: { delivery.timeout.ms: 35000 } }]
 faults: [{ stop: "b1, b2", at: 5s, for: 50s }]`);
     const { acknowledged, refused, indeterminate, unsent = 0 } = result.outcome;
     expect(acknowledged + refused + indeterminate + unsent).toBe(3000);
-    expect(formatSummary(summarize(result, true))).toMatch(/Load +2,\d\d\d records not generated/);
+    expect(formatSummary(summarize(result, true))).toMatch(
+      /Load +2,\d\d\d records due but never sent/,
+    );
   });
 
   test("an outage includes the records that retention deleted before they were read", () => {

@@ -8,7 +8,6 @@
 import type { Micros } from "../../sim/index.ts";
 import type { OpenTransaction } from "./open-transactions.ts";
 import { isWeak, type RootCause, rankOf } from "./root-causes.ts";
-import { asSentences } from "./sentences.ts";
 
 /** Takes the place of the root cause in an explanation that has none. */
 export const NO_ROOT = "cause unknown";
@@ -90,15 +89,26 @@ export function firstExplained(chains: Iterable<WaitChain | null>): WaitChain | 
   return best;
 }
 
-/** Tells the root, and then each step in a sentence. `subject` is the client, such as `the producer`. */
+/** Tells the root and the steps in one sentence. `subject` is the client, such as `the producer`. */
 export function formatChain(subject: string, chain: WaitChain): string {
   const { waits, root, statement = "" } = chain;
-  const steps = waits.map(({ on, nodes, description }, i) => {
-    const waiter = waits[i - 1]?.nodes.join(", ") ?? subject;
+  let steps = "";
+  let waiter = subject;
+  for (const { on, nodes, description } of waits) {
     // A leader may be the coordinator too, and then sends its request to itself.
-    return on === "leader" && waiter === nodes[0] ? "" : `${waiter} ${description}`;
-  });
-  const text = asSentences([root?.description ?? "", ...steps, statement]);
-  if (!isUnknown(chain)) return text;
-  return `${NO_ROOT}: ${text || `no request of ${subject} was seen to wait or fail`}`;
+    if (on === "leader" && waiter === nodes[0]) continue;
+    if (steps === "") steps = `${waiter} ${description}`;
+    else
+      steps += steps.endsWith(` ${waiter}`)
+        ? `, which ${description}`
+        : `, and ${waiter} ${description}`;
+    waiter = nodes.join(", ");
+  }
+  const effect = [steps, statement].filter(Boolean).join(", and ");
+  if (isUnknown(chain))
+    return `${NO_ROOT}: ${effect || `no request of ${subject} was seen to wait or fail`}`;
+  // The description of a lost quorum already has its own "so".
+  return [root?.description, effect]
+    .filter(Boolean)
+    .join(root?.kind === "quorum" ? ", and " : ", so ");
 }

@@ -4,6 +4,7 @@ import { OUTAGE_FROM, without } from "../../observe/spans.ts";
 import { partitionOf } from "../../scenario/validation/admin-operations.ts";
 import { formatTime, type Micros } from "../../sim/index.ts";
 import { getOrCreate } from "../../util/maps.ts";
+import { ZOOKEEPER } from "../outcome/outages.ts";
 import type { Outage } from "../outcome/outcome.ts";
 import { briefly } from "../phrases.ts";
 import { expiringSessions } from "../settle/blocking-settings.ts";
@@ -21,6 +22,7 @@ export const longOutages: Promised = (trial, except) => {
   const recoveries = new Map<string, Micros | null>();
   return trial.tally.outcome.outages.flatMap((outage): Breach[] => {
     const { client, of, from, to } = outage;
+    if (outage.partition === ZOOKEEPER) return [];
     const place = partitionOf(outage.partition);
     const recovery = getOrCreate(recoveries, client, () => recoveryFor(trial, outage));
     if (recovery === null || isBlockedBySettings(trial, place.topic)) {

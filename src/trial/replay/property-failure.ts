@@ -4,7 +4,6 @@
  */
 
 import type { PropertyFailure } from "../failure/property.ts";
-import { LABEL } from "../summary/labels.ts";
 import type { Summary } from "../summary/summary.ts";
 
 /**
@@ -31,7 +30,7 @@ export function withPropertyFailure(
     ],
   }[repetition];
   const rows = [
-    { label: LABEL.property, lines: notes },
+    { label: "Property", role: "property" as const, lines: notes },
     { label: "Trial", lines: summary.status === "violated" && invariant ? [] : [summary.headline] },
   ];
   const isUnproven =

@@ -111,6 +111,7 @@ export class Ending {
     this.#awaitWriters();
     if (this.#settles) this.#awaitTruncations();
     this.#awaitReaders();
+    this.#parts.health.end();
     if (scenario.checkReplicas === true && this.#hasConverged && !reporter.stopped) {
       // The restarts would repair stale metadata, so it is checked before them too.
       this.#awaitMetadata();

@@ -104,6 +104,10 @@ export class FinalReads {
     return this.#partitions.length > 0;
   }
 
+  hasTried(topic: string, partition: number): boolean {
+    return this.#partitions.some((tried) => tried.topic === topic && tried.partition === partition);
+  }
+
   get complete(): boolean {
     return this.#partitions.every(({ topic, partition }) => this.hasRead(topic, partition));
   }

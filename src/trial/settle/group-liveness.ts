@@ -153,6 +153,9 @@ class GroupLiveness {
     this.#accounts.settle(this.#world.now);
   }
 
+  readonly explain: GroupAccounts["explain"] = (group, records) =>
+    this.#accounts.explain(group, records);
+
   accounts(processingOf: (group: string) => GroupProcessing | undefined): readonly GroupAccount[] {
     return this.#accounts.finish(this.#world.now, processingOf);
   }

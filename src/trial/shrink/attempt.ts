@@ -12,20 +12,20 @@ import type { FaultPlan } from "../../faults/plan.ts";
 import type { ResolvedScenario } from "../../scenario/scenario.ts";
 import type { Micros } from "../../sim/index.ts";
 import { withFormerNames } from "../../util/former-names.ts";
+import { findSought, isSoughtCheck } from "../failure/sought.ts";
 import { publicFieldsOf } from "../failure/trial-finding.ts";
 import type { TrialPhase, TrialResult } from "../result.ts";
 import { Trial, type TrialOptions } from "../trial.ts";
 import { applyTiming } from "../twins/twin.ts";
 import type { Case } from "./case.ts";
 import { watchPlacement } from "./placement.ts";
-import { signatureOf } from "./signature.ts";
-import { findTarget, needsWholeTrial, type ShrinkTarget, signaturesOf } from "./target.ts";
+import { type Kept, needsWholeTrial, type ShrinkTarget, soughtByTarget } from "./target.ts";
 
 export interface Outcome {
   readonly trial: Trial;
   readonly finding: PublicFinding;
-  /** Identifies the failure. See `signatureOf`. */
-  readonly signature: string;
+  /** Identifies the failure in other trials. */
+  readonly sought: Kept;
   /** When the trial ended: at the finding, or at completion for checks that run at the end. */
   readonly endedAt: Micros;
   /** The phase in which the finding was made, or null if it came from the final checks. */
@@ -42,8 +42,8 @@ export interface AttemptOptions {
   readonly variant: string | null;
   readonly backend?: Pick<TrialOptions, "cluster" | "startDate" | "extensions" | "own">;
   readonly target: ShrinkTarget;
-  /** The signature that the finding must have. Without one, any finding of the target counts. */
-  readonly signature?: string;
+  /** The failure that the trial must have. Without one, the worst finding of the target counts. */
+  readonly sought?: Kept;
   readonly maxEvents: number;
   readonly lastPhase: "chaos" | "final reads";
 }
@@ -77,8 +77,7 @@ export function attemptInput(
 ): Attempted {
   const { target } = options;
   const isWhole = needsWholeTrial(target);
-  let found: PublicFinding | null = null;
-  let signature = "";
+  let first: PublicFinding | undefined;
   let ended = false;
   let placement: Outcome["placement"] = new Map();
   const trial: Trial = new Trial({
@@ -89,11 +88,10 @@ export function attemptInput(
     variant: options.variant,
     lastPhase: options.lastPhase,
     limits: { maxEvents: options.maxEvents },
-    stopAt(finding, clause, waiver) {
+    stopAt(finding, clause, name) {
       if (isWhole || finding.check !== target.check || clause !== target.clause) return false;
-      const own = signatureOf(finding, waiver ?? null);
-      if (own !== (options.signature ?? own)) return false;
-      if (found === null) [found, signature] = [withFormerNames(finding), own];
+      if (options.sought && !isSoughtCheck(options.sought, finding, name ?? null)) return false;
+      first ??= finding;
       return !ended;
     },
     onWorld: (started) => {
@@ -103,9 +101,10 @@ export function attemptInput(
   });
   const result = trial.run();
   ended = true;
-  if (isWhole) [found, signature] = findAtEnd(result, options) ?? [null, ""];
-  const finding = found as PublicFinding | null;
-  if (finding === null) return { outcome: null, events: result.events };
+  const sought = options.sought ?? soughtByTarget(target, result);
+  const found = sought && (isWhole ? findAtEnd(sought, target, result) : first);
+  if (sought === undefined || found === undefined) return { outcome: null, events: result.events };
+  const finding = withFormerNames(found);
   const last = trial.phases[trial.phases.length - 1];
   const online = !isWhole && finding.at >= (last?.from ?? 0) && finding.at === trial.world.now;
   const phase = online && last !== undefined && last.name !== "final reads" ? last.name : null;
@@ -113,7 +112,7 @@ export function attemptInput(
   const outcome: Outcome = {
     trial,
     finding,
-    signature,
+    sought,
     endedAt: trial.world.now,
     phase,
     loadFrom: boot?.to ?? 0,
@@ -123,17 +122,18 @@ export function attemptInput(
   return { outcome, events: result.events };
 }
 
+/** A trial that was cut short cannot replace one that settled, and a waiver must still show. */
 function findAtEnd(
+  sought: Kept,
+  target: ShrinkTarget,
   result: TrialResult,
-  { target, signature: wanted }: AttemptOptions,
-): [finding: PublicFinding, signature: string] | null {
-  for (const finding of findTarget(target, result)) {
-    const signature = signaturesOf(finding, result).find((own) => own === (wanted ?? own));
-    if (signature === undefined) continue;
-    const named = target.clause === null ? finding : (finding.waived ?? finding);
-    return [withFormerNames({ ...publicFieldsOf(named), check: target.check }), signature];
-  }
-  return null;
+): PublicFinding | undefined {
+  const { check, clause, predicate } = target;
+  const hasClause = clause === null || result.outside.some((waived) => waived.clause === clause);
+  const found =
+    result.verdict === sought.verdict && hasClause && findSought(sought, result, predicate);
+  if (!found) return undefined;
+  return { ...publicFieldsOf(clause === null ? found : (found.waived ?? found)), check };
 }
 
 function operationsOf(trial: Trial): number {

@@ -2,7 +2,7 @@
  * Shrinks a failing trial to a minimal one by reducing faults, nodes, partitions, clients, records,
  * times and configs while the failure stays the same one.
  *
- * A failure is the same if its finding has the same signature. If a check on an application only failed
+ * `findSought` decides whether a failure is the same. If a check on an application only failed
  * because of the faults, the reduced case must also pass without its faults. Otherwise a reduction could
  * break the application by itself, such as by removing the keys that it relies on.
  *
@@ -162,7 +162,7 @@ export class Shrinker {
   readonly #originalFaults: readonly Fault[];
   readonly #operationsBefore: number;
   readonly #maxEvents: number;
-  readonly #signature: string;
+  readonly #sought: Outcome["sought"];
   /** True if the failure is not that of a built-in check, and does not occur without the faults. */
   readonly #needsFaults: boolean;
   #attempts = 0;
@@ -190,7 +190,7 @@ export class Shrinker {
     this.#originalFaults = explicitFaults(outcome);
     this.#operationsBefore = outcome.operations;
     this.#best = { case: caseOf(outcome), outcome };
-    this.#signature = outcome.signature;
+    this.#sought = outcome.sought;
     this.#needsFaults =
       ((needsWholeTrial(target) && target.clause === null) || isCustomCheck(outcome.finding)) &&
       !this.#failsWithoutFaults(this.#best.case);
@@ -268,14 +268,13 @@ export class Shrinker {
   #run(candidate: Case, phase: Outcome["phase"]): Attempted {
     const { target, variant, isUnsupported } = this.#request;
     const lastPhase = phase === "boot" || phase === "chaos" ? "chaos" : "final reads";
-    const [maxEvents, signature] = [this.#maxEvents, this.#signature];
     try {
       return attemptCase(candidate, {
         target,
-        signature,
+        sought: this.#sought,
         variant,
         backend: this.#backend,
-        maxEvents,
+        maxEvents: this.#maxEvents,
         lastPhase,
       });
     } catch (error) {

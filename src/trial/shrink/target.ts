@@ -1,11 +1,12 @@
-/** The failure that shrinking preserves, and the test of whether a finished trial still has it. */
+/** The failure that shrinking preserves, as programs and commands name it. */
+
 import type { Expected } from "../../scenario/scenario.ts";
-import { findingsOf, ofCheck, type TrialFinding } from "../failure/findings.ts";
-import { halfOf, harmFinding, stuckFindings } from "../failure/harm-findings.ts";
-import type { HarmName } from "../failure/harm-names.ts";
-import { predicateFailure, predicateSignature } from "../failure/property-code.ts";
-import { causeOf, lossesOf } from "../judge/losses.ts";
-import { knownBugsOf } from "../judge/status-rules.ts";
+import { findingsOf, harmFindings, ofCheck, type TrialFinding } from "../failure/findings.ts";
+import { HARMS } from "../failure/harms.ts";
+import { predicateFailure } from "../failure/property-code.ts";
+import { type Sought, soughtOf } from "../failure/sought.ts";
+import { failsRun } from "../failure/trial-finding.ts";
+import type { HarmName } from "../outcome/harm-names.ts";
 import type { TrialResult } from "../result.ts";
 
 /**
@@ -24,25 +25,22 @@ export interface ShrinkTarget {
   readonly predicate?: (result: TrialResult) => unknown;
   /** A harm that the trial must still have. If `clause` is set, it must also have that finding of `check`. */
   readonly harm?: HarmName;
-  /** With `harm`, the microseconds of an outage or the records of a lag that it must exceed. */
+  /** With `harm`, the microseconds of an outage or the records of a lag that it must exceed. By default, half. */
   readonly moreThan?: number;
 }
 
 export function targetOf(
-  finding: TrialFinding,
-  result: TrialResult,
-  source: {
-    readonly expected?: Expected | undefined;
-    readonly predicate?: ShrinkTarget["predicate"];
-  },
+  { kind, check, condition, harm, waived, stuck }: TrialFinding,
+  {
+    expected,
+    predicate,
+  }: { readonly expected?: Expected | undefined; readonly predicate?: ShrinkTarget["predicate"] },
 ): ShrinkTarget {
-  const { kind, check, condition, harm, waived } = finding;
-  const { expected, predicate } = source;
   if (condition !== undefined) return { check, clause: null, failOn: condition };
   if (kind === "expect" && expected) return { check, clause: null, expected };
   if (kind === "predicate" && predicate) return { check, clause: null, predicate };
   const named = { check: waived?.check ?? check, clause: waived?.clause ?? null };
-  return harm ? { ...named, harm, moreThan: halfOf(finding, result) } : named;
+  return { ...named, ...(harm && { harm }), ...(stuck && { moreThan: Infinity }) };
 }
 
 /** False for the finding of a check, at which a trial can stop. */
@@ -50,46 +48,44 @@ export function needsWholeTrial({ failOn, expected, predicate, harm }: ShrinkTar
   return (failOn ?? expected ?? predicate ?? harm) !== undefined;
 }
 
-/** Returns the target's findings in a trial that ran to its end. */
-export function findTarget(target: ShrinkTarget, result: TrialResult): TrialFinding[] {
-  const { check, clause, failOn, expected, predicate, harm, moreThan } = target;
-  const waived = result.outside.find((found) => found.check === check && found.clause === clause);
-  if (!needsWholeTrial(target)) {
-    const reported =
-      clause === null ? result.violations.find((found) => found.check === check) : waived;
-    return reported === undefined ? [] : [ofCheck(reported)];
+/** Returns the worst finding of a trial that a target names. */
+export function findTarget(target: ShrinkTarget, result: TrialResult): TrialFinding | undefined {
+  const { check, clause, failOn, expected, predicate, harm, moreThan = 0 } = target;
+  const named = [...result.violations, ...result.outside]
+    .map(ofCheck)
+    .find((finding) => finding.check === check && (finding.waived?.clause ?? null) === clause);
+  if (!needsWholeTrial(target)) return named;
+  if (harm === undefined) {
+    const required = { failOn: failOn === undefined ? [] : [failOn], expected };
+    const findings = findingsOf(result, {
+      ...required,
+      property: predicateFailure(predicate, result),
+    });
+    return findings.find((finding) => failsRun(finding) && finding.kind !== "violation");
   }
-  if (harm !== undefined) {
-    if (harm === "outage" && moreThan === Infinity) return stuckFindings(result);
-    const found = harmFinding(harm, result, moreThan ?? 0);
-    if (found === null || (clause !== null && waived === undefined)) return [];
-    return [{ ...found, ...(waived && { waived, reported: waived }) }];
-  }
-  const property = predicateFailure(predicate, result);
-  return findingsOf(result, {
-    failOn: failOn === undefined ? [] : [failOn],
-    expected,
-    property,
-  }).filter(({ kind }) => kind === "condition" || kind === "expect" || kind === "predicate");
+  const all = harmFindings(harm, result);
+  if (moreThan === Infinity) return all.find(({ stuck }) => stuck !== undefined);
+  if (HARMS[harm].observe(result, moreThan) === null || (clause !== null && named === undefined))
+    return undefined;
+  const isNamed = ({ waived, stuck }: TrialFinding): boolean =>
+    stuck === undefined && (clause === null || waived?.clause === clause);
+  return all.find(isNamed) ?? all[0];
 }
 
-/**
- * Returns the failures that a finding of a whole trial can stand for, its own first. A loss must keep its
- * cause, and a known bug its name. With the verdict, a trial that was cut short cannot replace
- * one that settled.
- */
-export function signaturesOf(finding: TrialFinding, result: TrialResult): string[] {
-  return causesOf(finding, result).map((cause) => `${result.verdict} ${finding.check} ${cause}`);
-}
+/** What every smaller trial must have. */
+export type Kept = Sought & Pick<TrialResult, "verdict">;
 
-function causesOf(finding: TrialFinding, result: TrialResult): string[] {
-  const { kind, observed, reported, harm, condition, stuck } = finding;
-  if (kind === "predicate") return [predicateSignature({ message: observed })];
-  const own = reported && causeOf(reported).cause;
-  if (condition === "known-bug") return [own ?? "", ...knownBugsOf(result).map(({ name }) => name)];
-  if (harm !== "loss" || kind === "expect" || result.outcome.lost === 0)
-    return [own ?? stuck?.of ?? ""];
-  return lossesOf(result)
-    .map(({ cause }) => `lost ${cause}`)
-    .sort((a, b) => Number(b === `lost ${own}`) - Number(a === `lost ${own}`));
+/** Returns undefined if the trial does not have the target. */
+export function soughtByTarget(target: ShrinkTarget, result: TrialResult): Kept | undefined {
+  const { moreThan, expected } = target;
+  const finding = findTarget(target, result);
+  if (finding === undefined) return undefined;
+  const kept = {
+    ...soughtOf(finding, result, { expected }),
+    mayMove: true,
+    verdict: result.verdict,
+  };
+  if (moreThan === undefined) return kept;
+  if (kept.kind === "outage") return { ...kept, atLeast: moreThan + 1 };
+  return "moreThan" in kept ? { ...kept, moreThan } : kept;
 }

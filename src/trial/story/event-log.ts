@@ -42,6 +42,15 @@ const ALWAYS_KEPT: readonly ObservationKind[] = [
   "ZkTruncated",
 ];
 
+const OF_RECORDS: readonly ObservationKind[] = [
+  "RecordSent",
+  "LogAppended",
+  "HighWatermarkMoved",
+  "RecordAcknowledged",
+  "RecordFailed",
+  "RecordsPolled",
+];
+
 export type LoggedEvent =
   | KnownObservation
   /** ZooKeeper has committed the end of a session, which deletes these znodes. */
@@ -85,6 +94,8 @@ export function followClosely(world: World, closeUp: CloseUp): void {
 
 export class EventLog {
   readonly entries: LogEntry[] = [];
+  /** The steps of all records, if `keepRecords` was called. */
+  readonly ofRecords: LogEntry[] = [];
   readonly rejections: Rejections;
   readonly beforeFaults = new Map<Micros, FaultContext>();
   /** Every partition that has had a state, including deleted ones. */
@@ -115,6 +126,15 @@ export class EventLog {
           zooKeeperLeader: roles.zooKeeperLeader()?.name,
           retransmissions: world.network.retransmissions,
         });
+      });
+    }
+  }
+
+  /** A user's check can fail at any record, and its story then tells that record's path. */
+  keepRecords(): void {
+    for (const kind of OF_RECORDS) {
+      this.#world.observers.on(kind, (event, node, at) => {
+        this.ofRecords.push({ event: event as KnownObservation, node: this.#nameOf(node), at });
       });
     }
   }

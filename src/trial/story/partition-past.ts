@@ -1,4 +1,5 @@
 /** Describes one partition's elections, ISR changes and log events, each with the faults behind it. */
+
 import type { AppliedFault } from "../../faults/injector.ts";
 import { KINDS } from "../../faults/plan.ts";
 import { NO_LIMIT } from "../../model/kafka/config.ts";
@@ -12,6 +13,7 @@ import { type BlamedFault, joinRoots, type RootCause } from "../outcome/root-cau
 import { topicOfKey } from "../outcome/topic-incarnations.ts";
 import { controlFault } from "../outcome/waits/control-plane.ts";
 import type { NarratedEvent, StoryLine } from "../result.ts";
+import { formatShrink } from "./partition-sentences.ts";
 
 /** An event that may get a line in a story. */
 export interface Step extends Omit<StoryLine, "faults"> {
@@ -91,7 +93,7 @@ export class PartitionPast {
     const state = this.states[last + 1];
     if (last < 0 || state === undefined || state.at > at || state.leader < 0) return [];
     const root = this.lagging(broker, state.leader, state.at) ?? this.unfit(broker, state.at);
-    const description = `the ISR shrinks to ${state.isr.map(brokerName).join(", ")}`;
+    const description = `the ISR ${formatShrink(this.states, last + 1)}`;
     return [{ at: state.at, kind: "isr", description, because: root?.faults, isDetail: true }];
   }
 

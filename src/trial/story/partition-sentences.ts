@@ -1,6 +1,8 @@
 /** Tells what happened to the partitions, their replicas and their consumers. */
+
 import { brokerName } from "../../observe/state/roles.ts";
-import { MILLISECOND } from "../../sim/index.ts";
+import { formatTime, MILLISECOND } from "../../sim/index.ts";
+import { groupBy } from "../../util/group-by.ts";
 import type { RecordedState } from "../outcome/cluster-watch.ts";
 import { type LogEntry, partitionOf } from "./event-log.ts";
 import { formatBrokers, PRIORITY, type Sentence } from "./sentence.ts";
@@ -26,12 +28,9 @@ export function leadershipSentences(
       const isSuperseded = states[i + 1]?.at === at && states[i + 1]?.isr.length !== isr.length;
       if (leader < 0 || isSuperseded || isr.toSorted().join() === before.isr.toSorted().join())
         return [];
-      const change = `the ISR of ${partition} ${isr.length < before.isr.length ? "shrinks to" : "becomes"}`;
-      return tell(
-        "isr",
-        isr.length < before.isr.length ? major : background,
-        `${change} ${formatBrokers(isr)}`,
-      );
+      if (isr.length < before.isr.length)
+        return tell("isr", major, `the ISR of ${partition} ${formatShrink(states, i)}`);
+      return tell("isr", background, `the ISR of ${partition} becomes ${formatBrokers(isr)}`);
     }
     if (leader < 0) {
       const isBrief = (states[i + 1]?.at ?? Infinity) - at < BRIEFLY;
@@ -49,6 +48,23 @@ export function leadershipSentences(
     const description = `${brokerName(leader)} is elected leader of ${partition} ${how}`;
     return tell("election", isNew ? PRIORITY.minor : input, description);
   });
+}
+
+/** Tells a shrink together with its end, so that no story shows only one of them. */
+export function formatShrink(states: readonly RecordedState[], index: number): string {
+  const { isr } = states[index] as RecordedState;
+  const left = (states[index - 1]?.isr ?? []).filter((id) => !isr.includes(id));
+  const endOf = (id: number): RecordedState | undefined =>
+    states.slice(index).find((state) => state.isr.includes(id) || !state.replicas.includes(id));
+  const ends = left.map((id) => ({ id, end: endOf(id) }));
+  const fates = groupBy(ends, ({ id, end }) =>
+    end?.isr.includes(id) ? "back" : end ? "removed" : "still out",
+  );
+  const endings = [...fates].map(([fate, same]) => {
+    const at = Math.max(...same.map(({ end }) => end?.at ?? 0));
+    return `${formatBrokers(same.map(({ id }) => id))} ${fate} ${at === 0 ? "at the end" : `at ${formatTime(at)}`}`;
+  });
+  return `shrinks to ${formatBrokers(isr)} (${endings.join("; ")})`;
 }
 
 export function partitionSentence({ event, node, at }: LogEntry): Sentence[] {

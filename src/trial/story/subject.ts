@@ -2,10 +2,9 @@
  * Chooses what a story is about: a given finding, the main loss, or else the headline's finding. Only a loss
  * and an outage blame faults, because nothing that was observed connects a fault with any other finding.
  */
-import type { Micros, World } from "../../sim/index.ts";
-import { listOf } from "../../util/maps.ts";
+
+import type { Micros } from "../../sim/index.ts";
 import { findingsOf, type TrialFinding } from "../failure/findings.ts";
-import { mainFinding } from "../failure/main-waived.ts";
 import { causeOf } from "../judge/losses.ts";
 import type { RecordAccount } from "../judge/record-account.ts";
 import type { Outage } from "../outcome/outcome.ts";
@@ -14,14 +13,13 @@ import type { Tally } from "../outcome/tally.ts";
 import { partitionNameOf } from "../outcome/topic-incarnations.ts";
 import type { TrialResult } from "../result.ts";
 import type { CustomSources } from "./custom-lines.ts";
-import { type EventLog, partitionOf } from "./event-log.ts";
+import { partitionOf } from "./event-log.ts";
+import { type CheckSources, failedCheckSentences } from "./failed-check.ts";
 import { type LostWrite, lossSteps } from "./loss-steps.ts";
 import { PartitionPast } from "./partition-past.ts";
 import { PRIORITY, type Sentence } from "./sentence.ts";
 
-export interface StorySources extends Recorded, CustomSources {
-  readonly world: World;
-  readonly log: EventLog;
+export interface StorySources extends Recorded, CustomSources, CheckSources {
   readonly tally: Tally;
   readonly account: RecordAccount;
 }
@@ -55,8 +53,9 @@ export function subjectOf(
 
 function mainSubject(result: TrialResult, sources: StorySources, about?: TrialFinding): Subject {
   const { violations, outcome, phases, scenario } = result;
-  const finding = about ?? findingsOf(result)[0];
-  const isAboutLoss = outcome.lost > 0 && about === undefined;
+  const findings = findingsOf(result).filter(({ figure }) => figure !== "unsent");
+  const finding = about ?? findings[0];
+  const lostWrites = lossToTell(about ? [about] : findings, sources);
   const loadEnd = loadEndOf(result);
   const outage =
     finding?.outage ?? outcome.outages.find(({ from, to }) => to - from === outcome.longestOutage);
@@ -71,12 +70,14 @@ function mainSubject(result: TrialResult, sources: StorySources, about?: TrialFi
       (scenario.topics[0] && `${scenario.topics[0].name}-0`),
     groups: scenario.consumers.flatMap(({ group }) => group ?? []),
     from: phases[0]?.to ?? 0,
-    to: violations[0]?.at ?? (leadsUpToEnd ? finding.at : loadEnd),
+    to:
+      (finding?.kind === "invariant" ? finding : violations[0])?.at ??
+      (leadsUpToEnd ? finding.at : loadEnd),
     leadsUpToEnd: leadsUpToEnd || violations.length > 0,
     blamed: [],
-    sentences: finding === undefined ? [] : findingSentences(finding),
+    sentences: finding === undefined ? [] : findingSentences(finding, sources),
   };
-  const [partition, lost] = (isAboutLoss && mainLoss(result, sources)) || [];
+  const [partition, lost] = lostWrites ?? [];
   if (partition && lost && (followed ?? partition) === partition) {
     const loss = lossSubject(general, lost, new PartitionPast(partition, sources));
     const hasOutage = violations.length === 0 && outage !== undefined && outage.from < loss.to;
@@ -87,7 +88,7 @@ function mainSubject(result: TrialResult, sources: StorySources, about?: TrialFi
   const isAboutOutage =
     finding?.harm === "outage" ||
     (finding?.harm === "failed-send" && outage.from <= finding.at && finding.at <= outage.to);
-  if (!isAboutOutage || isAboutLoss) return { ...general, sentences };
+  if (!isAboutOutage) return { ...general, sentences };
   const faults = outage.causes.flatMap(({ root }) => root?.faults ?? []);
   const origins = [...faults, ...outage.causes.flatMap(({ operation }) => operation ?? [])];
   const from = Math.min(outage.from, ...origins.map(({ at }) => at));
@@ -101,11 +102,10 @@ function mainSubject(result: TrialResult, sources: StorySources, about?: TrialFi
   };
 }
 
-function findingSentences(finding: TrialFinding): Sentence[] {
-  const { kind, at, check, harm, client } = finding;
+function findingSentences(finding: TrialFinding, sources: StorySources): Sentence[] {
+  const { kind, at, harm, client } = finding;
   const priority = PRIORITY.essential;
-  if (kind === "violation")
-    return [{ at, kind: "finding", description: `the check ${check} fails`, priority }];
+  if (kind === "violation" || kind === "invariant") return failedCheckSentences(finding, sources);
   if (client === undefined) return [];
   const tell = (description: string): Sentence[] => [{ at, kind: "harm", description, priority }];
   if (harm === "reprocessed") return tell(`${client} starts to reprocess ${partitionOf(finding)}`);
@@ -163,29 +163,29 @@ function recoveryOf({ of, client, partition, to }: Outage, { history }: TrialRes
   return [{ at: to, kind: "harm", description, priority: PRIORITY.major }];
 }
 
-/** Returns the lost records of the partition and cause that the summary is about. */
-function mainLoss(
-  result: TrialResult,
+/** Returns the records of the worst loss. Next to a violation, only its own loss is told. */
+function lossToTell(
+  findings: readonly TrialFinding[],
   { account, tally }: StorySources,
 ): [partition: string, lost: LostWrite[]] | undefined {
-  const main = mainFinding(result);
-  const [violation] = result.violations;
-  const place = `${main?.topic}-${main?.partition}`;
-  const all = account.rows("lost");
-  const own = all.filter(({ key, cause }) => {
-    const found = causeOf(cause ?? undefined);
-    if (violation === undefined) return found.cause === causeOf(main).cause;
-    return found.status === "violated" && partitionNameOf(key) === place;
-  });
+  const [first] = findings;
+  const isOwn = (loss: TrialFinding): boolean =>
+    first?.kind !== "violation" ||
+    (loss.cause?.status === "violated" && partitionOf(loss) === partitionOf(first));
+  const loss = findings.find((finding) => finding.figure === "lost" && isOwn(finding))?.records;
+  if (loss === undefined) return undefined;
   const { records, producerNames } = tally;
-  const partitions = new Map<string, LostWrite[]>();
-  for (const { key, value, place } of own.length > 0 || violation ? own : all) {
-    listOf(partitions, partitionNameOf(key)).push({
+  const lost = account
+    .rows("lost")
+    .filter(
+      ({ key, cause }) =>
+        key === loss.partition && (cause ? causeOf(cause).name : undefined) === loss.cause?.name,
+    )
+    .map(({ value, place }) => ({
       producer: producerNames[records.producer[value] as number] ?? "a client",
       sentAt: records.sentAt[value] as Micros,
       acknowledgedAt: records.endedAt[value] as Micros,
       offset: place.offset,
-    });
-  }
-  return [...partitions].sort(([, a], [, b]) => b.length - a.length)[0];
+    }));
+  return [partitionNameOf(loss.partition), lost];
 }

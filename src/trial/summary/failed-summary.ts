@@ -13,6 +13,6 @@ export function withFailures(summary: Summary, failures: readonly string[]): Sum
     ...summary,
     hasFailed: true,
     headline: failures.join("; "),
-    rows: [{ label: "Result", lines: [result] }, ...rows],
+    rows: summary.isAboutDemand ? rows : [{ label: "Result", lines: [result] }, ...rows],
   };
 }

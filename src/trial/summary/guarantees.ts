@@ -1,7 +1,7 @@
 /** Says which of the three guarantees held in a trial. */
 import type { CheckName } from "../../checks/catalogue.ts";
 import { isCheck } from "../../checks/catalogue.ts";
-import { type SummaryInput, successOf } from "./headline.ts";
+import { commonAcks, type SummaryInput } from "./headline.ts";
 
 interface Guarantee {
   readonly name: string;
@@ -60,11 +60,12 @@ function standingOf({ check, isAboutLoss }: Guarantee, result: SummaryInput): St
   const { violations, outside, coverage, phases, scenario, outcome, znodes, verdict } = result;
   const hasFailed = [...violations, ...outside].some((finding) => finding.check === check);
   if (isAboutLoss) {
-    if (successOf(result) === "sent" && !hasFailed) return "unproven";
+    if (commonAcks(result) === 0 && !hasFailed) return "unproven";
     const { lost, unreadable } = (scenario.cluster.brokers === 0 && znodes) || outcome;
     if (lost > 0) return "broken";
+    const isUnread = unreadable > 0 || outcome.unchecked !== undefined;
     // A leader lacked a record that turned up again, or that could not be looked for.
-    if (!violations.some((finding) => finding.check === check) && (hasFailed || unreadable > 0))
+    if (!violations.some((finding) => finding.check === check) && (hasFailed || isUnread))
       return "unproven";
   }
   if (hasFailed) return "broken";

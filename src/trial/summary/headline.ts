@@ -4,18 +4,20 @@ import { isCheck, isCustomCheck } from "../../checks/catalogue.ts";
 import { formatZnodeWrites } from "../../checks/znodes/counts.ts";
 import { clusterFacts } from "../../scenario/facts.ts";
 import { formatTime } from "../../sim/index.ts";
+import { distinctBy } from "../../util/group-by.ts";
 import { grouped, plural } from "../../util/numbers.ts";
 import { formatFollowed } from "../applications/followed.ts";
-import { explainsDamage } from "../failure/damage-links.ts";
-import { HARMS } from "../failure/harms.ts";
-import { isMisconfigured, isStall, mainWaivedFinding } from "../failure/main-waived.ts";
-import { causeOf, type Loss, lossesOf } from "../judge/losses.ts";
-import { topicOfKey } from "../outcome/topic-incarnations.ts";
+import { findingsOf, type TrialFinding } from "../failure/findings.ts";
+import { failedSends, formatRecords, formatWritten, HARMS } from "../failure/harms.ts";
+import { tierOf } from "../failure/ranking.ts";
+import { knownBugsOf } from "../judge/status-rules.ts";
+import type { RecordFigure } from "../outcome/harm-names.ts";
 import type { OutsideFinding, TrialResult } from "../result.ts";
+import { outagePhrase } from "./format-outages.ts";
 import {
   damagePhrases,
+  idleReaderPhrases,
   joined,
-  longestOutagePhrase,
   shortened,
   stuckPhrase,
 } from "./format-outcome.ts";
@@ -26,108 +28,143 @@ import { transferFlaws } from "./format-transfers.ts";
 /** A result without its history, which summaries do not need. */
 export type SummaryInput = Omit<TrialResult, "history">;
 
-/** False if the headline reports damage that nothing links to this finding. */
-export function explainsHeadline(finding: OutsideFinding, result: SummaryInput): boolean {
-  const { lost, stuck = [] } = result.outcome;
-  if (isMisconfigured(finding) || isStall(finding)) return true;
-  if (lost > 0) return result.status !== "known-bug" || ownLossPhrase(result) !== "";
-  return stuck.length + otherDamage(result).length === 0 || explainsDamage(result)(finding);
-}
-
-/** Returns the text that follows the status label. */
-export function headlineOf(result: SummaryInput): string {
+/** Returns the text that follows the status label. `findings` are the trial's own, without any demand. */
+export function headlineOf(result: SummaryInput, findings = findingsOf(result)): string {
   const edits = result.status === "passed" ? requiredEditsPhrase(result.runbook) : "";
-  return joined([edits, outcomeHeadline(result)]);
-}
-
-/** Only a violation or a loss precedes a stuck client. */
-function outcomeHeadline(result: SummaryInput): string {
   const { outcome, verdict } = result;
   const stuck = stuckPhrase(outcome.stuck ?? []);
-  if (stuck === "") return findingHeadline(result);
-  const waived = mainWaivedFinding(result);
-  const isOfCluster =
-    waived !== undefined && (isMisconfigured(waived) || isCheck(waived.check, "Convergence"));
-  if (verdict !== "held" || outcome.lost > 0 || isOfCluster)
-    return joined([findingHeadline(result), stuck]);
-  // The other damage already names a reader that read nothing at all.
+  if (verdict !== "held") return joined([...failurePhrases(result, findings), stuck]);
+  const severe = findings.filter((finding) => tierOf(finding, result) === "severe");
+  if (severe.length > 0) return joined([...severePhrases(result, severe, findings), stuck]);
+  const damage = [
+    ...flawPhrases(result),
+    ...damagePhrases(outcome, (figure) => amountPhrase(figure, result, findings)),
+  ];
+  // The damage already names a reader that read nothing at all.
   const others = outcome.stuck?.filter(
     (one) => !outcome.silent?.some(({ client }) => client === one.client),
   );
-  return joined([stuckPhrase(others ?? []), otherDamage(result).join(", "), keptPhrase(result)]);
+  const harms = [stuckPhrase(others ?? []), damage.join(", ")];
+  if (stuck === "" && damage.length === 0)
+    return joined([edits, ...intactPhrases(result, findings)]);
+  return joined([edits, ...harms, keptPhrase(result)]);
 }
 
-/** The producers' `acks`, if they all have the same and no other client writes. */
-function commonAcks({ scenario, inputs = [] }: SummaryInput): number | "all" | undefined {
-  if (scenario.apps.length + inputs.length > 0) return undefined;
-  const { producers } = clusterFacts(scenario);
-  const [level, other] = new Set(producers.map(({ acks }) => (acks === -1 ? "all" : acks)));
-  return other === undefined ? level : undefined;
-}
-
-/** With acks=0, a send succeeds although no broker has acknowledged it. */
-export function successOf(result: SummaryInput): "sent" | "acknowledged" {
-  return commonAcks(result) === 0 ? "sent" : "acknowledged";
-}
-
-function countedRecords(count: number, result: SummaryInput): string {
-  return plural(count, `${successOf(result)} record`);
-}
-
-/** A record that could not be read back may be lost too. */
-function keptPhrase(result: SummaryInput): string {
-  const { acknowledged, unreadable } = result.outcome;
-  return unreadable > 0 ? "" : `none of ${countedRecords(acknowledged, result)} was lost`;
-}
-
-function findingHeadline(result: SummaryInput): string {
-  const { status, violations, outcome, znodes } = result;
-  const znodeLoss = znodes?.lost ? formatZnodeWrites(znodes) : "";
-  const [violation] = violations;
+function failurePhrases(result: SummaryInput, findings: readonly TrialFinding[]): string[] {
+  const {
+    violations: [violation],
+    outcome,
+    why,
+  } = result;
   if (violation !== undefined) {
     const failed = isCustomCheck(violation)
       ? `${violation.check}: ${shortened(violation.observed)}`
       : `${violation.check} failed at ${formatTime(violation.at)}`;
-    return joined([failed, ownLossPhrase(result), znodeLoss]);
+    const hasLost = findings.some(
+      ({ figure, cause }) => figure === "lost" && cause?.status === "violated",
+    );
+    return [failed, hasLost ? amountPhrase("lost", result, findings) : "", znodeLoss(result)];
   }
-  if (status === "inconclusive") {
-    const allFailed = outcome.acknowledged === 0 && outcome.refused + outcome.indeterminate > 0;
-    const why = shortened(result.why ?? "the trial was not completed");
-    if (outcome.notCounted !== undefined) return joined([lossPhrase(result), why]);
-    return joined([why, allFailed ? "no send was acknowledged" : ""]);
-  }
-  const [loss, others] = [lossPhrase(result), otherDamage(result)];
-  const waived = mainWaivedFinding(result);
-  // A known bug must neither take the blame for a loss that has another cause, nor hide it.
-  const [ownLoss, otherLoss] =
-    status === "known-bug" ? [ownLossPhrase(result), otherLossPhrase(result)] : [loss, ""];
-  if (waived !== undefined && isMisconfigured(waived)) {
-    return joined([`${waived.reason}: ${waived.because}`, loss]);
-  }
-  if (waived !== undefined && isStall(waived)) {
-    const what = isCheck(waived.check, "RolloutCompletes")
-      ? "the rollout got stuck"
-      : "the cluster did not recover";
-    return joined([`${what}: ${shortened(waived.observed)}`, ownLoss, otherLoss, znodeLoss]);
-  }
-  if (ownLoss !== "" || znodeLoss !== "") return joined([ownLoss, otherLoss, znodeLoss]);
-  if (znodes !== undefined && outcome.acknowledged === 0)
-    return joined([waived?.reason ?? "", formatZnodeWrites(znodes)]);
-  if (waived !== undefined && loss !== "") {
-    return `${otherLoss}; ${causeOf(waived).cause} also occurred, but lost no records`;
-  }
-  if (waived !== undefined && others.length === 0) {
-    return `no records were lost, although ${waived.reason}`;
-  }
-  if (result.followed !== undefined) return joined([formatFollowed(result.followed), ...others]);
-  if (outcome.acknowledged === 0) return "no records were written";
-  const records = countedRecords(outcome.acknowledged, result);
-  if (others.length > 0) return joined([others.join(", "), keptPhrase(result)]);
+  const reason = shortened(why ?? "the trial was not completed");
+  if (outcome.notCounted !== undefined)
+    return [outcome.lost > 0 ? amountPhrase("lost", result, findings) : "", reason];
+  return [
+    reason,
+    outcome.acknowledged === 0 && failedSends(outcome) > 0 ? "no send was acknowledged" : "",
+  ];
+}
 
-  const deleted = outcome.deleted === 0 ? "" : `${grouped(outcome.deleted)} deleted as configured`;
-  const intact = `${records}, ${intactPhrase(outcome)}`;
+/** A known bug must neither take the blame for what has another cause, nor hide it. */
+function severePhrases(
+  result: SummaryInput,
+  severe: readonly TrialFinding[],
+  findings: readonly TrialFinding[],
+): string[] {
+  const phrases = distinctBy(severe, ({ kind, figure }) => figure ?? kind).map(
+    ({ kind, figure, waived }) => {
+      if (kind === "waived") return brokenPhrase(waived as OutsideFinding);
+      return figure === undefined ? znodeLoss(result) : amountPhrase(figure, result, findings);
+    },
+  );
+  const [bug] = knownBugsOf(result);
+  const isByBug = severe.some(({ cause }) => cause?.status === "known-bug");
+  return bug === undefined || isByBug
+    ? phrases
+    : [...phrases, `${bug.name} also occurred, but lost no records`];
+}
+
+function brokenPhrase({ waiver, check, reason, because, observed }: OutsideFinding): string {
+  if (waiver === "misconfigured") return `${reason}: ${because}`;
+  const what = isCheck(check, "RolloutCompletes")
+    ? "the rollout got stuck"
+    : "the cluster did not recover";
+  return `${what}: ${shortened(observed)}`;
+}
+
+function znodeLoss({ znodes }: SummaryInput): string {
+  return znodes?.lost ? formatZnodeWrites(znodes) : "";
+}
+
+/** Words a figure. Next to a violation or a known bug, it says how much of the figure is theirs. */
+function amountPhrase(
+  figure: RecordFigure,
+  result: SummaryInput,
+  findings: readonly TrialFinding[],
+): string {
+  const { status, outcome } = result;
+  const parts = findings.filter((finding) => finding.figure === figure);
+  const own = parts.filter(({ cause }) => cause?.status === status);
+  const names = (some: readonly TrialFinding[]): string =>
+    [...new Set(some.map(({ cause }) => cause?.name))].join(" and ");
+  const phrase = formatRecords(figure, outcome);
+  if (status === "violated" || status === "known-bug") {
+    const amount = own.reduce((sum, finding) => sum + (finding.amount ?? 0), 0);
+    if (amount > 0 && own.length < parts.length)
+      return `${phrase} (${grouped(amount)} because of ${names(own)})`;
+    if (parts.every(({ cause }) => cause?.status === "expected"))
+      return `${phrase} as expected (${names(parts)})`;
+  }
+  const settings = figure === "lost" ? durabilitySettings(result, parts) : "";
+  return settings === "" ? phrase : `${phrase} (${settings})`;
+}
+
+/** Describes the harm that an application or a reader shows, and that no figure of records counts. */
+export function flawPhrases({ outcome, streams, transfers }: SummaryInput): string[] {
+  // The outcome counts each time that a record was processed again.
+  const account = streams?.twice === outcome.reprocessed ? { ...streams, twice: 0 } : streams;
+  return [...streamFlaws(account), ...transferFlaws(transfers), ...idleReaderPhrases(outcome)];
+}
+
+/** A record that could not be read back may be lost too. */
+function keptPhrase({ outcome, followed, znodes }: SummaryInput): string {
+  if (followed !== undefined) return formatFollowed(followed);
+  if (outcome.acknowledged === 0)
+    return znodes ? formatZnodeWrites(znodes) : "no records were written";
+  return outcome.unreadable > 0 || outcome.unchecked
+    ? ""
+    : `none of ${formatWritten(outcome)} was lost`;
+}
+
+function intactPhrases(result: SummaryInput, findings: readonly TrialFinding[]): string[] {
+  const { outcome, followed, znodes, status } = result;
+  const waived =
+    status === "passed" ? undefined : findings.find(({ kind }) => kind === "waived")?.waived;
   const failed = HARMS["failed-send"].observe(result, 0) ?? "";
-  return joined([intact, deleted, failed, longestOutagePhrase(outcome), lagPhrase(result)]);
+  const delays = [failed, outagePhrase(outcome.outages), lagPhrase(result)];
+  if (znodes !== undefined && outcome.acknowledged === 0)
+    return [waived?.reason ?? "", keptPhrase(result), ...delays];
+  if (waived !== undefined) return [`no records were lost, although ${waived.reason}`];
+  if (followed !== undefined || outcome.acknowledged === 0) return [keptPhrase(result)];
+  const deleted = outcome.deleted === 0 ? "" : `${grouped(outcome.deleted)} deleted as configured`;
+  return [`${formatWritten(outcome)}, ${intactPhrase(outcome)}`, deleted, ...delays];
+}
+
+/** The producers' `acks`, if they all have the same and no other client writes. */
+export function commonAcks({ scenario, inputs = [] }: SummaryInput): number | "all" | undefined {
+  if (scenario.apps.length + inputs.length > 0) return undefined;
+  const { producers } = clusterFacts(scenario);
+  const [level, other] = new Set(producers.map(({ acks }) => (acks === -1 ? "all" : acks)));
+  return other === undefined ? level : undefined;
 }
 
 /** Names a reader that did not catch up while the load ran. */
@@ -146,83 +183,22 @@ function intactPhrase({ wireOnly }: SummaryInput["outcome"]): string {
   return `none lost; ${plural(wireOnly.equalRecords, "record")} equal to an earlier one`;
 }
 
-function otherDamage(result: SummaryInput): string[] {
-  const { outcome, streams, transfers } = result;
-  // A stream application's own account may already have said it.
-  const reprocessed = outcome.reprocessed === streams?.twice ? 0 : outcome.reprocessed;
-  return [
-    ...streamFlaws(streams),
-    ...transferFlaws(transfers),
-    ...damagePhrases({ ...outcome, reprocessed }, (kind) => shareOfBugs(result, kind)),
-  ];
-}
-
-/** A known bug must not take the blame for damage that has another cause. */
-function shareOfBugs({ status, outcome, damagedRecords = [] }: SummaryInput, kind: string): string {
-  if (status !== "known-bug" || (kind !== "skipped" && kind !== "duplicated")) return "";
-  const explained = damagedRecords.filter(({ damage }) => damage === kind);
-  const own = explained.filter((one) => one.status === "known-bug");
-  const names = (all: readonly Loss[]): string => all.map(({ cause }) => cause).join(" and ");
-  if (own.length === 0)
-    return countOf(explained) === outcome[kind] ? ` as expected (${names(explained)})` : "";
-  return countOf(own) === outcome[kind]
-    ? ""
-    : ` (${grouped(countOf(own))} because of ${names(own)})`;
-}
-
-function countOf(losses: readonly Loss[]): number {
-  return losses.reduce((sum, { records }) => sum + records, 0);
-}
-
-/** Like `lossPhrase`, but leaves out the records that were lost for a less serious reason. */
-function ownLossPhrase(result: SummaryInput): string {
-  const own = lossesOf(result).filter(({ status }) => status === result.status);
-  const records = countOf(own);
-  if (records === result.outcome.lost) return lossPhrase(result);
-  if (records === 0) return "";
-  const causes = own.map(({ cause }) => cause).join(" and ");
-  return `${countedRecords(records, result)} lost to ${result.status === "violated" ? "a violation" : causes}`;
-}
-
-/** Describes the records that were lost for a less serious reason than the status names. */
-function otherLossPhrase(result: SummaryInput): string {
-  const others = lossesOf(result).filter(({ status }) => status !== result.status);
-  if (others.length === 0) return "";
-  const records = countOf(others);
-  const causes = others.map(({ cause }) => cause).join(" and ");
-  const how = others.every(({ status }) => status === "expected") ? "as expected" : "otherwise";
-  return `${countedRecords(records, result)} lost ${how} (${causes})`;
-}
-
-/** For example `54 of 240 acknowledged records were lost (acks=all, min.insync.replicas=2)`. */
-function lossPhrase(result: SummaryInput): string {
-  const { lost, acknowledged } = result.outcome;
-  if (lost === 0) return "";
-  const settings = durabilitySettings(result);
-  const records = `${grouped(lost)} of ${countedRecords(acknowledged, result)}`;
-  return `${records} ${lost === 1 ? "was" : "were"} lost${settings === "" ? "" : ` (${settings})`}`;
-}
-
-/** Names only the settings that had a single value for all of the lost records. */
-function durabilitySettings(result: SummaryInput): string {
-  const { scenario, outcome } = result;
-  const { topics } = clusterFacts(scenario);
-  const hit = outcome.partitions.filter(({ lost }) => lost > 0);
-  const names = hit.map(({ partition }) => topicOfKey(partition));
+/** Names the settings that all of the lost records had, unless they could be mistaken for the cause. */
+function durabilitySettings(result: SummaryInput, losses: readonly TrialFinding[]): string {
+  const { scenario } = result;
   const level = commonAcks(result);
   if (level === undefined) return "";
-  const minIsr = new Set(
-    names.map((name) => topics.find((topic) => topic.name === name)?.minInsyncReplicas),
-  );
-  const [required] = minIsr;
+  const { topics } = clusterFacts(scenario);
+  const hit = losses.map((loss) => topics.find(({ name }) => name === loss.topic));
+  if (hit.every((topic) => topic?.replicationFactor === 1) && scenario.admin.length === 0)
+    return `acks=${level}, replication factor 1`;
+  if (level !== "all")
+    return losses.every(({ cause }) => cause?.name === `acks-${level}`) ? `acks=${level}` : "";
+  const [required, other] = new Set(hit.map((topic) => topic?.minInsyncReplicas ?? null));
   const wasChanged = scenario.admin.some((action) =>
     JSON.stringify(action).includes("min.insync.replicas"),
   );
-  const isOnlyCopy = names.every(
-    (name) => topics.find((topic) => topic.name === name)?.replicationFactor === 1,
-  );
-  if (isOnlyCopy && names.length > 0 && scenario.admin.length === 0)
-    return `acks=${level}, replication factor 1`;
-  const isRelevant = level === "all" && minIsr.size === 1 && required !== undefined && !wasChanged;
-  return `acks=${level}${isRelevant ? `, min.insync.replicas=${required}` : ""}`;
+  return required === null || other !== undefined || wasChanged
+    ? "acks=all"
+    : `acks=all, min.insync.replicas=${required}`;
 }

@@ -73,11 +73,24 @@ const sum = (numbers: number[]) => numbers.reduce((a, b) => a + b, 0);
 const before = (phrase: string, text = "") =>
   toNumber(new RegExp(`(\\d[\\d,]*) (?:records? )?${phrase}`).exec(text)?.[1] ?? "0");
 
+/** The sum of the numbers in front of a phrase, which occurs once for each cause. */
+const eachBefore = (phrase: string, text = "") =>
+  sum(
+    [...text.matchAll(new RegExp(`(\\d[\\d,]*) ${phrase}`, "g"))].map(([, count]) =>
+      toNumber(count),
+    ),
+  );
+
 function parseScreen(text: string) {
   const [, label, headline] = /^([A-Z ]+?) {2}([\s\S]*?)\n\n/.exec(text);
   const found = text.matchAll(/^ {2}([A-Z][\w -]{0,11}?) +(\S.*(?:\n {15}.*)*)/gm);
   const rows = [...found].map(([row]) => [row.slice(0, 15).trim(), oneLine(row.slice(15))]);
-  return { status: LABELS[label], headline: oneLine(headline), rows: Object.fromEntries(rows) };
+  // Writes and reads each have a row for their outages.
+  const joined = rows.map(([name]) => [
+    name,
+    rows.flatMap(([other, lines]) => (other === name ? lines : [])).join(" "),
+  ]);
+  return { status: LABELS[label], headline: oneLine(headline), rows: Object.fromEntries(joined) };
 }
 
 /** The data that a page renders. */
@@ -101,10 +114,10 @@ function expectSamePage(page, screen) {
 }
 
 function expectSameSends({ "Failed sends": failed, Load: load }, outcome) {
-  expect(before("not written", failed)).toBe(outcome.refused);
-  expect(before("with an unknown result", failed)).toBe(outcome.indeterminate);
+  expect(eachBefore("not written", failed)).toBe(outcome.refused);
+  expect(eachBefore("with an unknown result", failed)).toBe(outcome.indeterminate);
   expect(failed === undefined).toBe(outcome.refused + outcome.indeterminate === 0);
-  expect(before("not generated", load)).toBe(outcome.unsent ?? 0);
+  expect(before("due but never sent", load)).toBe(outcome.unsent ?? 0);
 }
 
 const DAMAGE = {
@@ -137,13 +150,13 @@ test("a trial's headline, rows, JSON and page agree", async () => {
       const page = embedded("page.html", "recording").summary;
       expectSamePage({ ...page, rows: [] }, screen);
       // A full screen has fewer events and rows than the page, and takes each row's brief form.
-      for (const { label, lines, brief = lines, briefest = brief } of page.rows) {
+      for (const { label, lines, brief = lines } of page.rows) {
         if (label === "Story")
           for (const line of brief.slice(0, -1))
             expect(verbose.rows[label]).toContain(oneLine(line));
         else if (label in screen.rows)
-          expect([lines, brief, briefest].map((form) => oneLine(form.join(" ")))).toContain(
-            rows[label],
+          expect([lines, brief].some((form) => rows[label].includes(oneLine(form.join(" "))))).toBe(
+            true,
           );
         else expect(rows).toHaveProperty(label);
       }
@@ -160,8 +173,11 @@ test("a trial's headline, rows, JSON and page agree", async () => {
       if (/none lost|none of .* lost|no records were lost/.test(headline))
         expect(outcome.lost).toBe(0);
       for (const [count, phrase] of Object.entries(DAMAGE)) {
-        const damage = `${headline} ${rows["Also damaged"]}`;
-        expect(before(phrase, damage), damage).toBe(outcome[count]);
+        const row =
+          rows[
+            phrase === "out of order" ? "Reordered" : phrase.replace(/^./, (c) => c.toUpperCase())
+          ];
+        expect(eachBefore("in [\\w-]+-\\d", row), row).toBe(outcome[count]);
       }
       if (status === "violated") return;
 
@@ -176,7 +192,7 @@ test("a trial's headline, rows, JSON and page agree", async () => {
       }
       const [, outage] = /no (?:writes|reads) for ([\d.]+)s/.exec(headline) ?? [];
       if (outage !== undefined) {
-        expect(rows["Outage"]).toMatch(new RegExp(`for (up to )?${outage}s`));
+        expect(rows["Outage"]).toMatch(new RegExp(`(for|up to) ${outage}s`));
         expect(Number(outage)).toBeCloseTo(outcome.longestOutage / 1e6, 0);
       }
       expect(rows["Outage"] === undefined).toBe(outcome.longestOutage === 0);

@@ -4,8 +4,8 @@ import type { TrialSummary } from "../../campaign/workers/task.ts";
 import { hidesOutage, impactOf, type Measure, type Run } from "../../extensions/audit/impact.ts";
 import { knownBugsOf } from "../../trial/judge/status-rules.ts";
 import { NO_ROOT } from "../../trial/outcome/wait-for.ts";
+import { formatBug } from "../../trial/summary/finding-rows.ts";
 import { formatCause, shortened } from "../../trial/summary/format-outcome.ts";
-import { formatBug } from "../../trial/summary/summary.ts";
 import { LABELS } from "./audit-amounts.ts";
 
 const HIDDEN_OUTAGE =

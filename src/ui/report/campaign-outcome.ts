@@ -7,6 +7,8 @@ import { isCustomCheck } from "../../checks/catalogue.ts";
 import { formatZnodeWrites } from "../../checks/znodes/counts.ts";
 import { formatFollowed } from "../../trial/applications/followed.ts";
 import { formatWork } from "../../trial/applications/work.ts";
+import { FATES, successOf } from "../../trial/failure/harms.ts";
+import { formatHealth } from "../../trial/failure/health.ts";
 import { areSuspected } from "../../trial/judge/status-rules.ts";
 import { briefly } from "../../trial/phrases.ts";
 import { STATUSES, type Status } from "../../trial/status.ts";
@@ -118,7 +120,7 @@ function damagePhrase({
     const records =
       status === "expected" ? sum.lost : own.reduce((all, loss) => all + loss.records, 0);
     if (records === 0) return "";
-    const lost = `${plural(records, "acknowledged record")} lost`;
+    const lost = `${plural(records, `${successOf(sum)} record`)} lost`;
     if (records < sum.lost)
       return `${lost} to ${formatNames(own.map(({ cause }) => cause).sort(), 2)}`;
     const where = `in ${plural(sum.trialsWithLoss, "trial")}`;
@@ -152,20 +154,24 @@ function rowsOf(summary: CampaignSummary, verbose: boolean): SummaryRow[] {
       `${grouped(statuses[status])} ${COUNT_LABELS[status]}${status === "known-bug" ? onPurpose : ""}`,
   );
   const internal = errors === 0 ? "" : ` (${plural(errors, "internal error")})`;
-  const damage = [`${grouped(sum.lost)} lost`, ...damagePhrases(sum, undefined, grouped)];
+  const damage = [
+    `${grouped(sum.lost)} lost`,
+    ...damagePhrases(sum, (figure) => `${grouped(sum[figure])} ${FATES[figure]}`),
+  ];
   const checked =
     coverage.trials === 0
       ? "not recorded"
       : formatCoverage(coverage.coverage(), verbose ? undefined : summary.status);
+  const health = formatHealth(sum.health);
   const hasRecords = sum.acknowledged > 0;
   const uncounted = summary.trials - sum.trials;
   const scope = uncounted > 0 ? `; not counted for ${plural(uncounted, "trial")}` : "";
   return [
-    { label: "Trials", lines: [`${counts.join(", ")}${internal}`] },
+    { label: "Trials", role: "statuses", lines: [`${counts.join(", ")}${internal}`] },
     {
       label: "Records",
       lines: hasRecords
-        ? [`${grouped(sum.acknowledged)} acknowledged: ${damage.join(", ")}${scope}`]
+        ? [`${grouped(sum.acknowledged)} ${successOf(sum)}: ${damage.join(", ")}${scope}`]
         : [],
     },
     { label: "Seen", lines: (summary.applications ?? []).map(formatWork) },
@@ -173,8 +179,12 @@ function rowsOf(summary: CampaignSummary, verbose: boolean): SummaryRow[] {
     { label: "Load", lines: [formatUnsent(sum)] },
     {
       label: "Available",
-      lines: hasRecords ? [joined([formatAvailability(sum), outagePhrase(summary)])] : [],
+      lines:
+        hasRecords || summary.znodes
+          ? [joined([formatAvailability(sum), outagePhrase(summary)])]
+          : [],
     },
+    { label: "Health", lines: [health && `at worst in one trial: ${health}`] },
     { label: "Latency", lines: sum.latency.count === 0 ? [] : [formatLatency(sum)] },
     { label: "Checked", lines: summary.trials === 0 ? [] : [checked] },
     ...variantRows(summary.comparison?.summary()),

@@ -1,9 +1,11 @@
 /** Builds the table that compares settings (`--with`), for the terminal, the HTML page and `--json`. */
+
 import type { OutcomeSummary } from "../../campaign/results/outcome-sum.ts";
 import type { Alternative, SweepSums } from "../../campaign/sweep.ts";
 import { formatFault } from "../../faults/written.ts";
 import type { ResolvedScenario, Scenario } from "../../scenario/scenario.ts";
 import { formatDuration, parseDuration } from "../../sim/index.ts";
+import { HEALTH_MEASURES } from "../../trial/failure/health.ts";
 import type { Latency } from "../../trial/outcome/outcome.ts";
 import { briefly } from "../../trial/phrases.ts";
 import type { ToolVersion } from "../../trial/replay/failure-file.ts";
@@ -69,6 +71,7 @@ const MEASURES: readonly Measure[] = [
   { name: "acknowledged records lost", amount: ({ lost }) => lost, words: grouped },
   { name: "trials with a loss", amount: (sum) => sum.trialsWithLoss, words: grouped, rare: true },
   { name: "unreadable at the end", amount: (sum) => sum.unreadable, words: grouped, rare: true },
+  { name: "not checked", amount: (sum) => sum.unchecked, words: grouped, rare: true },
   { name: "duplicated", amount: ({ duplicated }) => duplicated, words: grouped },
   { name: "out of order", amount: ({ outOfOrder }) => outOfOrder, words: grouped, rare: true },
   { name: "skipped by consumers", amount: ({ skipped }) => skipped, words: grouped, rare: true },
@@ -101,6 +104,14 @@ const MEASURES: readonly Measure[] = [
   { name: "longest failover", amount: ({ failover }) => failover.longest, words: duration },
   { name: "latency p50", amount: ({ latency }) => latency.p50, words: duration },
   { name: "latency p99", amount: ({ latency }) => latency.p99, words: duration },
+  ...HEALTH_MEASURES.map(
+    ({ field, label, isTime }): Measure => ({
+      name: `${label}, worst trial`,
+      amount: ({ health }) => health?.[field] ?? 0,
+      words: isTime ? duration : grouped,
+      rare: true,
+    }),
+  ),
 ];
 
 function unavailableShare(available: number | null): number {
@@ -278,7 +289,13 @@ function headline(
   const damage = extremes(
     names,
     sums,
-    (sum) => sum.unreadable + sum.duplicated + sum.outOfOrder + sum.skipped + sum.reprocessed,
+    (sum) =>
+      sum.unreadable +
+      sum.unchecked +
+      sum.duplicated +
+      sum.outOfOrder +
+      sum.skipped +
+      sum.reprocessed,
   ).worst;
   if (worst.amount === 0 && damage.amount > 0) {
     return `${damagePhrases(damage.sum).join(", ")} with ${damage.name}; no records were lost`;

@@ -121,7 +121,10 @@ export class ZnodeClient {
     this.#library.submit(request, {
       replied: (reply) => {
         session.openCalls--;
-        if (UNKNOWN_RESULTS.includes(reply.code)) return;
+        if (UNKNOWN_RESULTS.includes(reply.code)) {
+          call.failedAt = this.#load.now();
+          return;
+        }
         call.reply = { ...reply, at: this.#load.now() };
         events.push({ type: "reply", call });
         this.#chooser.learn(request, reply);

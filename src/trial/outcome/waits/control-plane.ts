@@ -6,6 +6,7 @@ import {
   inForce,
   isWeak,
   joinRoots,
+  keptGoing,
   latestRoot,
   type RootCause,
   rankOf,
@@ -39,8 +40,32 @@ function sessionFault(state: PastState, broker: string): RootCause | null {
   return latestRoot([
     linkToQuorum(state, broker),
     state.clockFault(broker),
-    ...servers.flatMap((server) => [state.nodeFault(server), linkToQuorum(state, server)]),
+    ...servers.flatMap((server) => [
+      state.nodeFault(server),
+      cutOff(server, linkToQuorum(state, server)),
+    ]),
   ]);
+}
+
+/** Explains why one of ZooKeeper's own clients gets no replies. */
+export function unserved(state: PastState, client: string): WaitChain {
+  const { watch } = state.recorded;
+  const quorum = state.quorumFault();
+  const root =
+    inForce(quorum) ??
+    latestRoot([
+      quorum,
+      sessionFault(state, client),
+      ...watch.quorumLeadersWithin(state.span).map((leader) => commitFault(state, leader)),
+    ]);
+  const awaited = watch.lacksZooKeeperLeader(state.at) ? "ZooKeeper to elect a leader" : "a reply";
+  return { root, waits: [wait("control-plane", [], `waited for ${awaited}`)] };
+}
+
+/** Says what a cut between a server and the other voters means. */
+function cutOff(server: string, root: RootCause | null): RootCause | null {
+  if (root?.kind !== "network" || rankOf(root) > 0) return root;
+  return { ...root, description: `${root.description}, which kept ${server} from its quorum` };
 }
 
 function linkToQuorum(state: PastState, node: string): RootCause | null {
@@ -54,7 +79,7 @@ function commitFault(state: PastState, leader: string): RootCause | null {
     .map((voter) => joinRoots([state.nodeFault(voter), state.linkFault(voter, leader)]))
     .sort((a, b) => rankOf(b) - rankOf(a));
   const slowestNeeded = followers[Math.floor(state.voters.length / 2) - 1] ?? null;
-  return joinRoots([state.nodeFault(leader), slowestNeeded]);
+  return joinRoots([state.nodeFault(leader), cutOff(leader, slowestNeeded)]);
 }
 
 /** Explains why a broker has been without its session, or without the controller's decisions, since a time. */
@@ -73,7 +98,7 @@ export function outOfTouch(state: PastState, broker: string, since: Micros): Wai
     before.clockFault(broker),
   ]);
   const chain = firstExplained([
-    rootOnly(own),
+    rootOnly(keptGoing(own, controlFault(state, broker))),
     unregistration(state, broker, lostAt),
     rootOnly(controlFault(before, broker)),
     rootOnly(lostAt === null ? null : before.fastClock(watch.quorumLeadersWithin(before.span))),
@@ -124,6 +149,13 @@ export function unlessStuck(
     waits: [...chain.waits, wait("control-plane", obstacle.nodes, `${state}${description}`)],
     root: { ...obstacle, faults: faultsOf([obstacle, own]) },
   };
+}
+
+/** Extends the chain of a leader that is cut off from the quorum too, if that cannot replace it. */
+export function isolatedLeader(state: PastState, leader: string, chain: WaitChain): WaitChain {
+  const isIsolated = linkToQuorum(state, leader)?.description === chain.root?.description;
+  if (!isIsolated || isWaitedOut(state, chain.root)) return chain;
+  return unlessStuck(chain, state.quorumFault(), "could not be replaced");
 }
 
 /** Extends the chain of a leader that has stopped to whatever delays its replacement. */

@@ -1,4 +1,5 @@
 /** Explains what a stalled client was waiting for at one time. */
+
 import { OFFSETS_TOPIC } from "../../../model/protocol/internal-topics.ts";
 import { brokerName } from "../../../observe/state/roles.ts";
 import type { Micros } from "../../../sim/index.ts";
@@ -7,6 +8,7 @@ import { CAUSED_BY_SETTINGS } from "../../settle/stuck.ts";
 import { wrongClock } from "../blame.ts";
 import type { ClientErrors } from "../client-errors.ts";
 import type { ErrorRun } from "../cluster-watch.ts";
+import { ZOOKEEPER } from "../outages.ts";
 import type { StuckClient } from "../outcome.ts";
 import { NOTICED_WITHIN, PastState, type Recorded } from "../past-state.ts";
 import { joinRoots } from "../root-causes.ts";
@@ -22,6 +24,7 @@ import {
   wait,
 } from "../wait-for.ts";
 import { behindTransaction, WaitingClient } from "./clients.ts";
+import { unserved } from "./control-plane.ts";
 import { ASKS_AGAIN, type GroupPlace, unassignedChain } from "./groups.ts";
 import { missingLeader } from "./leadership.ts";
 import { RETRIED_WITHIN, unreachable, unwritable } from "./requests.ts";
@@ -39,7 +42,7 @@ export interface Circumstances extends Recorded {
 }
 
 export interface ClientWait extends WaitChain {
-  readonly subject: "the producer" | "the consumer" | "the group";
+  readonly subject: "the producer" | "the consumer" | "the group" | "the client";
 }
 
 const LIBRARY_BACKOFF: Micros = 60_000_000;
@@ -77,6 +80,7 @@ export function explainWait(stall: Stall, at: Micros, circumstances: Circumstanc
   const { of, client, partition } = stall;
   const subject = of === "writes" ? "the producer" : "the consumer";
   const state = new PastState(circumstances, at, Math.max(stall.from, at - facts.patience.commit));
+  if (partition === ZOOKEEPER) return { subject: "the client", ...unserved(state, client) };
   if (state.statesOf(partition).length === 0)
     return { subject, ...stated("the partition had no leader yet") };
   if (watch.isDeleted(partition, at)) return { subject, ...deleted(partition, state) };

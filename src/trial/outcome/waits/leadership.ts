@@ -4,7 +4,7 @@ import { brokerName } from "../../../observe/state/roles.ts";
 import type { Micros } from "../../../sim/index.ts";
 import type { RecordedState } from "../cluster-watch.ts";
 import { NOTICED_WITHIN, type PastState } from "../past-state.ts";
-import { joinRoots, latestRoot } from "../root-causes.ts";
+import { allRoots, inForce, latestRoot } from "../root-causes.ts";
 import { topicOfKey } from "../topic-incarnations.ts";
 import { firstExplained, rootOnly, through, type Wait, type WaitChain, wait } from "../wait-for.ts";
 import { outOfTouch, unreplaced } from "./control-plane.ts";
@@ -91,13 +91,14 @@ function election(
   const step = wait("election", candidates, description);
   const running = candidates.filter((node) => !state.isStopped(node));
   if (running.length === 0)
-    return { waits: [step], root: joinRoots(candidates.map((node) => state.nodeFault(node))) };
+    return { waits: [step], root: allRoots(candidates.map((node) => state.nodeFault(node))) };
   const chains = candidates.map((node) => outOfTouch(state, node, since));
+  const roots = chains.map(({ root }) => root);
   if (chains.length === 1) return through([step], chains[0] ?? null);
   return {
     ...firstExplained(chains),
     waits: [step],
-    root: latestRoot(chains.map(({ root }) => root)),
+    root: inForce(allRoots(roots)) ?? latestRoot(roots),
   };
 }
 

@@ -4,7 +4,7 @@ import { brokerName } from "../../../observe/state/roles.ts";
 import type { Micros } from "../../../sim/index.ts";
 import { plural } from "../../../util/numbers.ts";
 import { NOTICED_WITHIN, type PastState } from "../past-state.ts";
-import { inForce, isWeak, joinRoots, type RootCause } from "../root-causes.ts";
+import { allRoots, inForce, isWeak, joinRoots, keptGoing, type RootCause } from "../root-causes.ts";
 import { topicOfKey } from "../topic-incarnations.ts";
 import { firstExplained, rootOnly, through, type WaitChain, wait } from "../wait-for.ts";
 import { controlFault, isWaitedOut, outOfTouch, unlessStuck } from "./control-plane.ts";
@@ -102,9 +102,10 @@ function fetchFault(state: PastState, partition: string, id: number): RootCause 
   const direct = (span: PastState): WaitChain =>
     rootOnly(joinRoots([span.nodeFault(follower), span.connectionFault(follower, leader)]));
   const untoldSince = state.recorded.watch.unawareSince(partition, id, state.at);
+  const untold = untoldSince === null ? null : outOfTouch(state, follower, untoldSince);
   const chain = firstExplained([
-    direct(state),
-    untoldSince === null ? null : outOfTouch(state, follower, untoldSince),
+    rootOnly(keptGoing(direct(state).root, untold?.root)),
+    untold,
     // A fetcher backs off after a failure.
     direct(state.during(state.span.from - NOTICED_WITHIN)),
   ]);
@@ -137,7 +138,7 @@ export function tooFewInSync(
   return {
     ...firstExplained(causes),
     waits,
-    root: joinRoots(causes.map((cause) => cause?.root ?? null)),
+    root: allRoots(causes.map((cause) => cause?.root ?? null)),
   };
 }
 

@@ -16,7 +16,7 @@ import {
   type WaitChain,
   wait,
 } from "../wait-for.ts";
-import { controlFault, outOfTouch } from "./control-plane.ts";
+import { controlFault, isolatedLeader, outOfTouch } from "./control-plane.ts";
 import {
   deposition,
   handover,
@@ -93,7 +93,8 @@ function* obstaclesOf(
   if (state.isStopped(broker) && !isAnswered)
     yield leaderless ?? { waits: [step], root: state.nodeFault(broker) };
   const end = Math.min(to, state.at);
-  yield { waits: [step], root: state.faultOn(connection, { from: end - 1, to: end }) };
+  const hindered = { waits: [step], root: state.faultOn(connection, { from: end - 1, to: end }) };
+  yield named.on === "leader" && hindered.root ? isolatedLeader(state, broker, hindered) : hindered;
   yield leaderless;
   if (rejection !== null && (!isPending || to - from < RETRIED_WITHIN))
     yield rejected(state, exchange, partition);

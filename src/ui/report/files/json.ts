@@ -4,7 +4,6 @@ import type { CampaignSummary } from "../../../campaign/results/summary.ts";
 import { realKafkaOf } from "../../../cluster/backend.ts";
 import { planToJson } from "../../../faults/schema.ts";
 import { changeCoverageOf, otherTrialOf } from "../../../trial/judge/change-coverage.ts";
-import { lostRecordsOf } from "../../../trial/judge/losses.ts";
 import { knownBugsOf } from "../../../trial/judge/status-rules.ts";
 import type { ToolVersion } from "../../../trial/replay/failure-file.ts";
 import type { Difference } from "../../../trial/replay/verify.ts";
@@ -41,7 +40,7 @@ export function runJson(
     coverage: result.coverage,
     story: result.story ?? [],
     outcome: result.outcome,
-    lostRecords: lostRecordsOf(result),
+    lostRecords: result.lostRecords ?? [],
     faultEffects: result.faultEffects ?? [],
     damagedRecords: result.damagedRecords ?? [],
     violations: result.violations,

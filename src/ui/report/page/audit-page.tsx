@@ -5,7 +5,7 @@ import type { AuditReport, IncidentReport } from "../audit-report.ts";
 import { Badge, ThemeButton } from "./header.tsx";
 import { capitalized, SummaryRows } from "./summary.tsx";
 import "./sweep.css";
-import { LABEL } from "../../../trial/summary/labels.ts";
+import { warningRow } from "../../../trial/summary/row.ts";
 import { Command } from "./verdict.tsx";
 
 export function AuditPage({ report }: { readonly report: AuditReport }) {
@@ -23,9 +23,7 @@ export function AuditPage({ report }: { readonly report: AuditReport }) {
       </header>
       <main class="sweep audit">
         <h1>{capitalized(headline)}</h1>
-        <SummaryRows
-          rows={warnings.length > 0 ? [{ label: LABEL.warning, lines: warnings }, ...rows] : rows}
-        />
+        <SummaryRows rows={warnings.length > 0 ? [warningRow(warnings), ...rows] : rows} />
         <Commands label="Settle with" commands={report.settle} />
         {report.exposed.length > 0 && (
           <section class="panel" id="exposed">

@@ -2,7 +2,7 @@
 
 import { briefly } from "../../../trial/phrases.ts";
 import { STATUSES, type StatusCounts, worstStatus } from "../../../trial/status.ts";
-import { LABEL } from "../../../trial/summary/labels.ts";
+import { warningRow } from "../../../trial/summary/row.ts";
 import type { CampaignReport } from "../files/campaign-report.ts";
 import { grouped, plural } from "./format.ts";
 import { Badge, ThemeButton } from "./header.tsx";
@@ -16,10 +16,7 @@ export function CampaignPage({ report }: { readonly report: CampaignReport }) {
   const warnings = outcome.warnings.map(
     ({ warning, trials }) => `${warning} (${plural(trials, "trial")})`,
   );
-  const rows = [
-    ...(warnings.length === 0 ? [] : [{ label: LABEL.warning, lines: warnings }]),
-    ...outcome.rows,
-  ];
+  const rows = [...(warnings.length === 0 ? [] : [warningRow(warnings)]), ...outcome.rows];
   return (
     <>
       <header class="top">

@@ -4,11 +4,8 @@ import { useMemo } from "preact/hooks";
 import type { PublicFinding } from "../../../checks/finding.ts";
 import type { TrialFinding } from "../../../trial/failure/trial-finding.ts";
 import { briefly } from "../../../trial/phrases.ts";
-import {
-  formatCause,
-  groupedOutages,
-  type OutageGroup,
-} from "../../../trial/summary/format-outcome.ts";
+import { groupedOutages, type OutageGroup } from "../../../trial/summary/format-outages.ts";
+import { formatCause } from "../../../trial/summary/format-outcome.ts";
 import { causalPast, causes, nodesOfFinding } from "./causality.ts";
 import { EventList, type JumpProps, type ListedEvent } from "./event-list.tsx";
 import { plural } from "./format.ts";

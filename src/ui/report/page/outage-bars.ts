@@ -1,6 +1,7 @@
 /** Shows outages as summary bars, and as bands in the rows of partitions and clients. */
 import type { Outage } from "../../../trial/outcome/outcome.ts";
-import { formatCause, groupedOutages } from "../../../trial/summary/format-outcome.ts";
+import { groupedOutages } from "../../../trial/summary/format-outages.ts";
+import { formatCause } from "../../../trial/summary/format-outcome.ts";
 import type { Canvas } from "./canvas.ts";
 import type { FaultBar, Timeline } from "./timeline.ts";
 
@@ -10,7 +11,9 @@ import type { FaultBar, Timeline } from "./timeline.ts";
  */
 export function outageBars({ recording }: Timeline): FaultBar[] {
   return groupedOutages(recording.trial.outcome)
-    .map(({ of, from, to, causes, partitions, clients }) => {
+    .map(({ of, from, to, causes, members }) => {
+      const clients = [...new Set(members.map(({ client }) => client))];
+      const partitions = [...new Set(members.map(({ partition }) => partition))];
       const who = `${clients.join(", ")}: no ${of} ${of === "writes" ? "to" : "from"}`;
       const why = causes.map(formatCause).join(", then ");
       const label = `${who} ${partitions.join(", ")}: ${why}`;

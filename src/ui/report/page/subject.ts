@@ -1,5 +1,5 @@
 /** Chooses the partition and the record that a report opens on. */
-import { groupedOutages } from "../../../trial/summary/format-outcome.ts";
+import { groupedOutages } from "../../../trial/summary/format-outages.ts";
 import type { Recording } from "../recording/format.ts";
 import type { Timeline } from "./timeline.ts";
 
@@ -8,7 +8,7 @@ export function mainPartition({ trial, finding, lost, partitions }: Recording): 
   const candidates = [
     partitions.indexOf(`${finding?.topic}-${finding?.partition}`),
     lost[0]?.partition ?? -1,
-    partitions.indexOf(groupedOutages(trial.outcome)[0]?.partitions[0] ?? ""),
+    partitions.indexOf(groupedOutages(trial.outcome)[0]?.partition ?? ""),
   ];
   return candidates.find((index) => index >= 0) ?? 0;
 }

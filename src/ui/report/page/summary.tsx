@@ -1,6 +1,5 @@
 /** Renders the summary of a trial or campaign: its headline and its rows. */
 import { Fragment } from "preact";
-import { LABEL } from "../../../trial/summary/labels.ts";
 import type { SummaryRow } from "../../../trial/summary/summary.ts";
 
 export function capitalized(text: string): string {
@@ -10,12 +9,12 @@ export function capitalized(text: string): string {
 export function SummaryRows({ rows }: { readonly rows: readonly SummaryRow[] }) {
   return (
     <dl class="summary">
-      {rows.map(({ label, lines }) => (
-        <Fragment key={label}>
+      {rows.map(({ label, lines, role }) => (
+        <Fragment key={`${label} ${lines[0]}`}>
           <dt>{label}</dt>
-          <dd class={label === LABEL.warning ? "warning" : undefined}>
+          <dd class={role === "warning" ? "warning" : undefined}>
             {lines.map((line) => (
-              <p key={line}>{label === LABEL.bugReport ? <BugLink report={line} /> : line}</p>
+              <p key={line}>{role === "link" ? <BugLink report={line} /> : line}</p>
             ))}
           </dd>
         </Fragment>

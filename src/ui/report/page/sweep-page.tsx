@@ -5,7 +5,7 @@ import { Badge, ThemeButton } from "./header.tsx";
 import { LatencyPlot } from "./latency-plot.tsx";
 import { capitalized, SummaryRows } from "./summary.tsx";
 import "./sweep.css";
-import { LABEL } from "../../../trial/summary/labels.ts";
+import { warningRow } from "../../../trial/summary/row.ts";
 import { Command } from "./verdict.tsx";
 
 export function SweepPage({ report }: { readonly report: SweepReport }) {
@@ -34,11 +34,7 @@ function Sweep({
   warnings,
 }: { readonly table: SweepTable } & Pick<SweepReport, "warnings">) {
   const { status, headline, effects, experiment, keys, columns, rows } = table;
-  const summary = [
-    { label: LABEL.warning, lines: warnings },
-    { label: "Effect", lines: effects },
-    ...experiment,
-  ];
+  const summary = [warningRow(warnings), { label: "Effect", lines: effects }, ...experiment];
   const named = columns.map(({ values, latency, command }) => {
     const name = keys.map((key, k) => `${key}=${values[k]}`).join(", ");
     return { name, latency, command };

@@ -5,7 +5,6 @@ import { historicalRelease } from "../../../scenario/cluster/historical.ts";
 import { failsRun, type TrialFinding } from "../../../trial/failure/trial-finding.ts";
 import { colorStatus } from "../../../trial/status.ts";
 import { formatControlPlane } from "../../../trial/summary/format-cluster.ts";
-import { LABEL } from "../../../trial/summary/labels.ts";
 import type { Recording } from "../recording/format.ts";
 import type { JumpProps } from "./event-list.tsx";
 import { grouped, plural, seconds } from "./format.ts";
@@ -31,7 +30,7 @@ export function Verdict({ timeline, onMoment, ...jump }: VerdictProps) {
         )}
         <Story trial={recording.trial} {...jump} />
         {/* The lanes below show the timeline. */}
-        <SummaryRows rows={rows.filter(({ label }) => label !== LABEL.story)} />
+        <SummaryRows rows={rows.filter(({ role }) => role !== "story")} />
         <Findings recording={recording} onMoment={onMoment} />
         <Moments recording={recording} onMoment={onMoment} />
       </div>

@@ -30,7 +30,7 @@ export interface Recording {
   readonly source: ScenarioSource | null;
   /** True if the source is a shipped scenario, which settings files override. */
   readonly isShipped?: boolean | undefined;
-  readonly commands: readonly (readonly [label: string, command: string])[];
+  readonly commands: readonly (readonly [label: string, command: string, use?: string])[];
   readonly nodes: readonly RecordedNode[];
   /** Names such as `orders-0`, sorted by topic and number. */
   readonly partitions: readonly string[];

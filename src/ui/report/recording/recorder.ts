@@ -60,7 +60,7 @@ export interface RecordingOptions {
   readonly overrides: readonly Override[];
   /** The scenario as written, so that the page can resolve it with another seed. */
   readonly source?: ScenarioSource | null;
-  readonly commands: readonly (readonly [label: string, command: string])[];
+  readonly commands: Recording["commands"];
   /** Overrides the focus and the default size of the window. */
   readonly window?: WindowLimits;
   /** The focus, if it is already known. This saves the first run. */

@@ -10,10 +10,10 @@ import type { Override } from "../../../scenario/overrides.ts";
 import { settingWarnings } from "../../../scenario/settings/names/relevance.ts";
 import type { SettingNote } from "../../../scenario/settings/read-settings.ts";
 import { withFailures } from "../../../trial/summary/failed-summary.ts";
+import { formatBug } from "../../../trial/summary/finding-rows.ts";
 import { formatSkipped } from "../../../trial/summary/format-coverage.ts";
 import { changeLines } from "../../../trial/summary/format-real.ts";
 import type { SummaryRow } from "../../../trial/summary/summary.ts";
-import { formatBug } from "../../../trial/summary/summary.ts";
 import { type CampaignOutcome, campaignOutcome } from "../campaign-outcome.ts";
 import { lossTable, scenarioTable } from "./campaign-table.ts";
 import {
@@ -96,7 +96,7 @@ export function campaignLines(screen: CampaignScreen, colors: Paint): string[] {
 
 /** A trial's status comes from the checks, so one that misses a requirement may count as passed. */
 function withoutRequirements(row: SummaryRow): SummaryRow {
-  if (row.label !== "Trials") return row;
+  if (row.role !== "statuses") return row;
   return { ...row, lines: row.lines.map((line) => `${line}, by Kafka's guarantees alone`) };
 }
 

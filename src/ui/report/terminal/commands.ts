@@ -5,7 +5,6 @@ import { isOfNemesis, type Override } from "../../../scenario/overrides.ts";
 import { isFitReal } from "../../../scenario/real/fit.ts";
 import { newerReleaseFor } from "../../../trial/replay/newer-release.ts";
 import type { TrialResult } from "../../../trial/result.ts";
-import { LABEL } from "../../../trial/summary/labels.ts";
 import { isOlder } from "../../../util/versions.ts";
 import { INDENT } from "./fields.ts";
 
@@ -74,8 +73,12 @@ export function replayCommand(file: string): string {
   return `npx trial replay ${shellWord(file)}`;
 }
 
-/** Commands to paste, each with its label. */
-export type Commands = readonly (readonly [label: string, command: string])[];
+/** Commands to paste. A screen shows a `spare` one only if it has room, and a `verbose` one only on request. */
+export type Commands = readonly (readonly [
+  label: string,
+  command: string,
+  use?: "spare" | "verbose",
+])[];
 
 /** `file` is null if no failure file was written. */
 export function trialCommands(name: TrialName, file: string | null, hasLoss = false): Commands {
@@ -86,9 +89,9 @@ export function trialCommands(name: TrialName, file: string | null, hasLoss = fa
     ["Reproduce", runCommand(name)],
     ...(file === null ? [] : [["Replay", replayCommand(file)] as const]),
     ...(hasLoss ? lossCommands(trial, file) : file === null ? [] : [shrinkCommand(file)]),
-    ...(isReal && !name.needsReal ? [["Model", runCommand(inModel(trial))] as const] : []),
-    [LABEL.verify, `${run} --verify`],
-    [LABEL.log, `${run} --log short`],
+    ...(isReal && !name.needsReal ? [["Model", runCommand(inModel(trial)), "spare"] as const] : []),
+    ["Verify", `${run} --verify`, "verbose"],
+    ["Log", `${run} --log short`, "verbose"],
   ];
 }
 
@@ -101,8 +104,8 @@ export function lossCommands(trial: TrialName, file: string | null): Commands {
       : `npx trial ${command} ${shellWord(file)}`;
   return [
     ["Explain", `${line("explain")} --why`],
-    ["Shrink", line("shrink")],
-    ["View", line("view")],
+    ["Shrink", line("shrink"), "spare"],
+    ["View", line("view"), "spare"],
   ];
 }
 
@@ -112,7 +115,7 @@ function shrinkCommand(file: string): Commands[number] {
 
 /** Selects the commands for the default screen, which points to `--verbose` for the rest. */
 export function screenCommands(commands: Commands): Commands {
-  const main = commands.filter(([label]) => label !== LABEL.verify && label !== LABEL.log);
+  const main = commands.filter(([, , use]) => use !== "verbose");
   const first = commands[0]?.[1].replace(/ --fingerprint \w+$/, "");
   return [...main, ["Details", `${first} --verbose`]];
 }
@@ -141,8 +144,8 @@ export function replayCommands(file: string, patch?: string, kafka?: string): Co
   if (changes.length > 0) return [["Replay", [replay, ...changes].join(" ")]];
   return [
     ["Replay", replay],
-    ["View", `npx trial view ${shellWord(file)}`],
-    [LABEL.log, `${replay} --log short`],
+    ["View", `npx trial view ${shellWord(file)}`, "spare"],
+    ["Log", `${replay} --log short`, "verbose"],
   ];
 }
 

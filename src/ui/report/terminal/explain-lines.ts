@@ -9,7 +9,7 @@ import type {
 } from "../../../trial/explain/record-trace.ts";
 import type { Moment, PartitionMoment } from "../../../trial/explain/snapshot.ts";
 import { describeFault } from "../../../trial/story/format-fault.ts";
-import { formatOutage, groupedOutages } from "../../../trial/summary/format-outcome.ts";
+import { groupedOutages, groupLines } from "../../../trial/summary/format-outages.ts";
 import { formatWindow } from "../../../trial/summary/format-streams.ts";
 import { formatTransfer } from "../../../trial/summary/format-transfers.ts";
 import { field, INDENT, items } from "./fields.ts";
@@ -178,7 +178,7 @@ function unavailableLines({ unavailable, phase }: Moment): string[] {
     return phase === "chaos" ? [field("clients", "could write and read")] : [];
   }
   const groups = groupedOutages({ outages: unavailable });
-  return items("clients", groups.map(formatOutage));
+  return items("clients", groups.flatMap(groupLines));
 }
 
 function formatNodes({ nodes }: Moment): string {

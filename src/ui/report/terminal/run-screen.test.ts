@@ -1,8 +1,10 @@
 /** Tests the result screen of one trial, with hand-built results. */
+
 import { describe, expect, test } from "vitest";
 import { resolveScenario } from "../../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../../scenario/scenario-file.ts";
 import { exemptShares, NO_EXPOSURE } from "../../../trial/judge/coverage.ts";
+import { causeOf } from "../../../trial/judge/losses.ts";
 import { statusOf } from "../../../trial/judge/status-rules.ts";
 import { fakeOutcome } from "../../../trial/outcome/testing/fake-outcome.ts";
 import type { OutsideFinding, TrialResult } from "../../../trial/result.ts";
@@ -98,6 +100,14 @@ const BUG = {
   evidence: "real",
 };
 
+/** Four records that a finding lost. */
+function lostTo(finding) {
+  const first = { at: 10_000_000, topic: "orders", partition: 0 };
+  const place = { partition: "orders-0", offsets: [5, 8], acknowledged: null, first };
+  const harmedRecords = [{ figure: "lost", records: 4, cause: causeOf(finding), ...place }];
+  return { outcome: fakeOutcome({ lost: 4 }), harmedRecords };
+}
+
 function screen(changes: Partial<TrialResult>, details: Details | null = null): string {
   const changed = { ...PASSED, ...changes };
   const result = { ...changed, status: statusOf(changed) };
@@ -141,11 +151,12 @@ describe("each status", () => {
   });
 
   test("an expected loss shows its cause and the evidence", () => {
-    const outcome = fakeOutcome({ lost: 4 });
-    expect(screen({ outside: [LOSS], outcome })).toMatchInlineSnapshot(`
-      "EXPECTED  4 of 100 acknowledged records were lost (acks=all)
+    expect(screen({ outside: [LOSS], ...lostTo(LOSS) })).toMatchInlineSnapshot(`
+      "EXPECTED  4 of 100 acknowledged records were lost (acks=all,
+                min.insync.replicas=1)
 
-        Cause        unclean-election: unclean leader election is enabled
+        Lost         4 in orders-0 (offsets 5 to 8): unclean-election: unclean leader
+                     election is enabled
         Evidence     b2 was elected outside of the ISR at 15.2s
         Not held     no acknowledged write lost
         Held         offsets immutable
@@ -163,10 +174,12 @@ describe("each status", () => {
       LOSS,
       { ...LOSS, kind: "known-bug" as const, reason: "b2 was empty", bug: BUG },
     ];
-    expect(screen({ outside, outcome: fakeOutcome({ lost: 4 }) })).toMatchInlineSnapshot(`
-      "KNOWN KAFKA BUG  4 of 100 acknowledged records were lost (acks=all)
+    expect(screen({ outside, ...lostTo(outside[1]) })).toMatchInlineSnapshot(`
+      "KNOWN KAFKA BUG  4 of 100 acknowledged records were lost (acks=all,
+                       min.insync.replicas=1)
 
-        Cause        former-replica-eligible (Kafka 4.1 to 4.4): b2 was empty
+        Lost         4 in orders-0 (offsets 5 to 8): former-replica-eligible (Kafka
+                     4.1 to 4.4): b2 was empty
         Evidence     b2 was elected outside of the ISR at 15.2s
         Bug report   docs/finds/former-replica-eligible.md
         Not held     no acknowledged write lost
@@ -198,21 +211,22 @@ describe("each status", () => {
 describe("a headline says one thing", () => {
   const headline = (changes: Partial<TrialResult>) =>
     screen(changes).split("\n\n")[0].replace(/\s+/g, " ");
-  const outcome = fakeOutcome({ lost: 4 });
 
   test("a violation counts its own losses, and not those that were waived", () => {
-    const violated = { verdict: "violated" as const, outside: [LOSS], outcome };
+    const violated = { verdict: "violated" as const, outside: [LOSS], ...lostTo(LOSS) };
     const other = { ...VIOLATION, check: "LogMatching" };
     expect(headline({ ...violated, violations: [other] })).toBe(
       "VIOLATED LogMatching failed at 12.482s",
     );
-    expect(headline({ ...violated, violations: [VIOLATION] })).toContain("4 of 100");
+    expect(headline({ ...violated, ...lostTo(VIOLATION), violations: [VIOLATION] })).toContain(
+      "4 of 100",
+    );
   });
 
   test("a known bug is not blamed for a loss that has another cause", () => {
     const bug = { ...LOSS, check: "LogMatching", reason: "b2 was empty", bug: BUG };
-    expect(headline({ outside: [LOSS, bug], outcome })).toBe(
-      "KNOWN KAFKA BUG 4 acknowledged records lost as expected (unclean-election); former-replica-eligible also occurred, but lost no records",
+    expect(headline({ outside: [LOSS, bug], ...lostTo(LOSS) })).toBe(
+      "KNOWN KAFKA BUG 4 of 100 acknowledged records were lost as expected (unclean-election); former-replica-eligible also occurred, but lost no records",
     );
   });
 
@@ -225,15 +239,16 @@ describe("a headline says one thing", () => {
   test.each([" ", ","])("a long reason with %j between its words ends with a whole word", (gap) => {
     for (let shift = 0; shift < 10; shift++) {
       const why = `${"x".repeat(shift)}${`${gap}partition`.repeat(30)}`;
-      expect(headlineOf({ ...PASSED, status: "inconclusive", why })).toMatch(/partition \.{3}$/);
+      expect(headlineOf({ ...PASSED, status: "inconclusive", verdict: "unknown", why })).toMatch(
+        /partition \.{3}$/,
+      );
     }
   });
 
   test("the load generator's limit is not a failed send", () => {
     const changes = { outcome: fakeOutcome({ unsent: 7 }) };
-    expect(screen(changes)).not.toContain("maxOpen");
-    const text = screen(changes, VERBOSE);
-    expect(text).toMatch(/Load +7 records not generated/);
+    const text = screen(changes);
+    expect(text).toMatch(/Load +7 records due but never sent/);
     expect(text).not.toContain("Failed sends");
   });
 });

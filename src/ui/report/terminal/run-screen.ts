@@ -1,9 +1,8 @@
-/** The result screen of one trial. It fits in 25 lines, and `--verbose` appends the details. */
+/** The result screen of one trial. It aims for 25 lines, and `--verbose` appends the details. */
 import { isUnder } from "../../../checks/waivers/table.ts";
 import { isWarning } from "../../../scenario/settings/names/relevance.ts";
 import type { TrialResult } from "../../../trial/result.ts";
 import { withFailures } from "../../../trial/summary/failed-summary.ts";
-import { LABEL } from "../../../trial/summary/labels.ts";
 import { type Summary, storyRow, summarize } from "../../../trial/summary/summary.ts";
 import { type Commands, commandLines, screenCommands } from "./commands.ts";
 import { type Details, detailLines } from "./detail-lines.ts";
@@ -63,15 +62,11 @@ function linesIn(layout: Layout, screen: RunScreen, summary: Summary, colors: Pa
   const { result, resolved, details, commands = [], above = [], below = [] } = screen;
   const verbose = details !== null;
   const { seed, variant, real = null, fingerprint } = result;
-  const isShown = (label: string): boolean => !layout.omitted.includes(label);
   const rows = summary.rows
-    .filter(({ label }) => isShown(label))
-    .map((row) =>
-      row.label === LABEL.story ? storyRow(result, layout.events, row.narrative) : row,
-    )
-    .map((row) => ({ label: row.label, lines: row[layout.form] ?? row.brief ?? row.lines }));
+    .map((row) => (row.role === "story" ? storyRow(result, layout.events, row.narrative) : row))
+    .map((row) => (layout.isBrief ? { ...row, lines: row.brief ?? row.lines } : row));
   const offered = verbose || commands.length === 0 ? commands : screenCommands(commands);
-  const shown = offered.filter(([label], i) => i === 0 || isShown(label));
+  const shown = offered.filter(([, , use]) => use !== "spare" || layout.hasSpareCommands);
   return [
     ...above,
     headlineLine(summary, colors),
@@ -91,9 +86,7 @@ function linesIn(layout: Layout, screen: RunScreen, summary: Summary, colors: Pa
       },
       verbose,
     ),
-    ...(isShown(LABEL.fingerprint) || shown.length === 0
-      ? [field(LABEL.fingerprint, fingerprint)]
-      : []),
+    ...(!layout.isBrief || shown.length === 0 ? [field("Fingerprint", fingerprint)] : []),
     ...(details === null ? [] : detailLines(result, details, colors)),
     ...below,
     ...(shown.length === 0 ? [] : ["", ...commandLines(shown)]),

@@ -1,6 +1,5 @@
 /** Prints a summary on the terminal: the colored status and headline, then wrapped rows. */
 import { colorStatus, type Status, statusLabel } from "../../../trial/status.ts";
-import { LABEL } from "../../../trial/summary/labels.ts";
 import type { Summary, SummaryRow } from "../../../trial/summary/summary.ts";
 import { field, item, timedItem } from "./fields.ts";
 import { type Paint, screenWidth, wrap } from "./text.ts";
@@ -27,9 +26,9 @@ export function headlineLine(summary: Omit<Summary, "rows">, colors: Paint): str
 }
 
 export function rowLines(rows: readonly SummaryRow[]): string[] {
-  return rows.flatMap(({ label, lines }) => {
+  return rows.flatMap(({ label, lines, role }) => {
     const plain = lines.length === 1 ? field : item;
-    const format = label === LABEL.story ? timedItem : plain;
+    const format = role === "story" ? timedItem : plain;
     return lines.map((line, i) => format(i === 0 ? label : "", line));
   });
 }

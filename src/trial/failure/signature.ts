@@ -8,6 +8,6 @@ import { detailOf, type PublicFinding } from "../../checks/finding.ts";
  */
 export function signatureOf(finding: PublicFinding, waiver: string | null): string {
   const hasManyPromises = isCustomCheck(finding) || isCheck(finding.check, "OwedOutcome");
-  const detail = hasManyPromises ? detailOf(finding) : "";
+  const detail = hasManyPromises && waiver === null ? detailOf(finding) : "";
   return JSON.stringify([finding.check, waiver, detail]);
 }

@@ -16,6 +16,23 @@ export const HARM_NAMES = [
 /** A kind of harm to clients or their records. */
 export type HarmName = (typeof HARM_NAMES)[number];
 
+/** The figures of an outcome that count harmed records, worst first. */
+export const HARM_OF_FIGURE = {
+  lost: "loss",
+  unreadable: "loss",
+  unchecked: "loss",
+  duplicated: "duplicate",
+  outOfOrder: "reorder",
+  skipped: "skip",
+  reprocessed: "reprocessed",
+  refused: "failed-send",
+  indeterminate: "failed-send",
+  unsent: "failed-send",
+} as const;
+
+export type RecordFigure = keyof typeof HARM_OF_FIGURE;
+export const RECORD_FIGURES = Object.keys(HARM_OF_FIGURE) as RecordFigure[];
+
 /** The first record that came to one kind of harm. `at` is when its send ended, or when it was reprocessed. */
 export interface HarmedRecord
   extends Pick<PublicFinding, "at" | "topic" | "partition" | "offset" | "record" | "life"> {

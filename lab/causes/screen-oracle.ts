@@ -1,0 +1,266 @@
+/** Reads a result screen as a user would, and compares it with the outcome and with twins. */
+import { formatTime, MILLISECOND, type Micros, SECOND } from "../../src/sim/index.ts";
+import { unmetDemands } from "../../src/trial/failure/requirements.ts";
+import type { Outage } from "../../src/trial/outcome/outcome.ts";
+import type { TrialResult } from "../../src/trial/result.ts";
+import { summarize } from "../../src/trial/summary/summary.ts";
+import { runTrial } from "../../src/trial/trial.ts";
+import { runLines } from "../../src/ui/report/terminal/run-screen.ts";
+import { paint } from "../../src/ui/report/terminal/text.ts";
+import { resolved } from "../recount/scenarios.ts";
+import { type SeveralFaults, textOf } from "./several-faults.ts";
+
+const CONDITIONS = [
+  "loss",
+  "duplicate",
+  "reorder",
+  "skip",
+  "reprocessed",
+  "failed-send",
+  "unavailable",
+  "isr-shrinks",
+];
+
+const ROWS = {
+  Lost: "lost",
+  Unreadable: "unreadable",
+  Unchecked: "unchecked",
+  Duplicated: "duplicated",
+  Reordered: "outOfOrder",
+  Skipped: "skipped",
+  Reprocessed: "reprocessed",
+  Load: "unsent",
+} as const;
+
+interface Screen {
+  readonly text: string;
+  readonly headline: string;
+  /** The text of each row on one line, by label. Rows with the same label are joined. */
+  readonly rows: ReadonlyMap<string, string>;
+}
+
+export function runCase(trial: SeveralFaults, invariants = true): TrialResult {
+  const { seed } = trial;
+  return runTrial({ scenario: resolved({ text: textOf(trial), seed }), seed, invariants });
+}
+
+export function screenOf(result: TrialResult, failOn: readonly string[] = []): Screen {
+  const failures = unmetDemands({ failOn }, result).map(({ observed }) => observed);
+  const summary = summarize(result, false, { failOn });
+  const setup = { scenario: result.scenario, drawn: [] };
+  const commands = [["Reproduce", "npx trial run case.yaml"] as const];
+  const lines = runLines(
+    { result, resolved: setup, details: null, summary, failures, commands },
+    paint(false),
+  );
+  const text = lines.join("\n").replaceAll("\u00a0", " ");
+  const [headline = "", body = ""] = text.split("\n\n");
+  const rows = new Map<string, string>();
+  for (const row of body.split(/\n(?= {2}\S)/)) {
+    const label = row.slice(2, 15).trim();
+    rows.set(label, `${rows.get(label) ?? ""} ${row.slice(15)}`.replace(/\s+/g, " "));
+  }
+  return { text, headline: headline.replace(/\s+/g, " "), rows };
+}
+
+/** Returns what is wrong with the trial's screen, alone and under each condition that it meets. */
+export function screenProblems(result: TrialResult): string[] {
+  const met = CONDITIONS.filter(
+    (condition) => unmetDemands({ failOn: [condition] }, result).length > 0,
+  );
+  return [[], ...met.map((condition) => [condition])].flatMap((failOn) => {
+    const screen = screenOf(result, failOn);
+    const problems = [ofRecords, ofCauses, ofOutages, ofHeadline, ofStory].flatMap((check) =>
+      check(screen, result),
+    );
+    return problems.map((problem) => `${problem}\n${screen.text}`);
+  });
+}
+
+const numberIn = (text = ""): number => Number(text.replaceAll(",", ""));
+const sum = (numbers: readonly number[]): number => numbers.reduce((a, b) => a + b, 0);
+
+/** Returns the amounts of a row, each with the text up to the next one. */
+function partsOf(row = ""): { readonly amount: number; readonly text: string }[] {
+  return row
+    .split(/ (?=[\d,]+(?: in \S+-\d| records? due|: ))/)
+    .filter((text) => /^\d/.test(text))
+    .map((text) => ({ amount: numberIn(/^[\d,]+/.exec(text)?.[0]), text }));
+}
+
+function ofRecords({ rows }: Screen, { outcome }: TrialResult): string[] {
+  const failed = [
+    ...(rows.get("Failed sends") ?? "").matchAll(/([\d,]+) (?:not written|with an unknown)/g),
+  ];
+  const figures: [label: string, shown: number, counted: number][] = [
+    ...Object.entries(ROWS).map(([label, field]): [string, number, number] => [
+      label,
+      sum(partsOf(rows.get(label)).map(({ amount }) => amount)),
+      outcome[field] ?? 0,
+    ]),
+    [
+      "Failed sends",
+      sum(failed.map((match) => numberIn(match[1]))),
+      outcome.refused + outcome.indeterminate,
+    ],
+    [
+      "Health",
+      numberIn(/([\d,]+) ISR shrink/.exec(rows.get("Health") ?? "")?.[1] ?? "0"),
+      outcome.health?.isrShrinks ?? 0,
+    ],
+    [
+      "Stuck",
+      (outcome.stuck ?? []).filter(({ client }) => rows.get("Stuck")?.includes(client)).length,
+      outcome.stuck?.length ?? 0,
+    ],
+  ];
+  return figures.flatMap(([label, shown, counted]) =>
+    shown === counted ? [] : `${label} shows ${shown} of ${counted}`,
+  );
+}
+
+function ofCauses(
+  { rows }: Screen,
+  { lostRecords = [], damagedRecords = [] }: TrialResult,
+): string[] {
+  const all = [
+    ...lostRecords.map((part) => ({ ...part, label: "Lost" })),
+    ...damagedRecords.map((part) => ({
+      ...part,
+      label: part.damage === "skipped" ? "Skipped" : "Duplicated",
+    })),
+  ];
+  return all.flatMap(({ label, cause }) => {
+    const records = sum(
+      all
+        .filter((part) => part.label === label && part.cause === cause)
+        .map((part) => part.records),
+    );
+    const shown = partsOf(rows.get(label)).filter(({ text }) =>
+      text.includes(` ${cause.replace("unexplained", "unknown")}`),
+    );
+    return shown.length === 1 && shown[0]?.amount === records
+      ? []
+      : `${label} lacks ${records} by ${cause}`;
+  });
+}
+
+/** Counts milliseconds one by one, which shares no arithmetic with the product. */
+function timeIn(spans: readonly Pick<Outage, "from" | "to">[]): Micros {
+  const ticks = new Set<number>();
+  for (const { from, to } of spans)
+    for (let tick = Math.round(from / MILLISECOND); tick < to / MILLISECOND; tick++)
+      ticks.add(tick);
+  return ticks.size * MILLISECOND;
+}
+
+function durationIn(text = ""): Micros {
+  return Number.parseFloat(text) * (text.endsWith("ms") ? MILLISECOND : SECOND);
+}
+
+const isAbout = (shown: Micros, counted: Micros, parts = 1): boolean =>
+  Math.abs(shown - counted) <= parts * (counted >= 100 * SECOND ? 510 : 60) * MILLISECOND;
+
+function ofOutages({ rows }: Screen, { outcome }: TrialResult): string[] {
+  const paragraphs = (rows.get("Outage") ?? "").split(/ (?=\S+ could not (?:write|read))/);
+  return (["writes", "reads"] as const).flatMap((kind) => {
+    const outages = outcome.outages.filter(({ of }) => of === kind);
+    if (outages.length === 0) return [];
+    const text = paragraphs.find((paragraph) =>
+      paragraph.includes(`could not ${kind.slice(0, -1)}`),
+    );
+    if (text === undefined) return `no outage of ${kind} is shown`;
+    const total = durationIn(/ for (?:up to )?([\d.]+m?s)/.exec(text)?.[1]);
+    if (!isAbout(total, timeIn(outages))) return `${kind} were out for ${timeIn(outages)}`;
+    const [head = "", ...lines] = text.split(/(?<=[:.]) (?=[\d.]+m?s(?: due to|:))/);
+    const shares =
+      lines.length === 0
+        ? [{ time: total, line: head }]
+        : lines.map((line) => ({ time: durationIn(/^[\d.]+m?s/.exec(line)?.[0]), line }));
+    const phases = outages.flatMap(({ causes }) => causes);
+    const faults = phases.flatMap(({ root }) => root?.faults ?? []);
+    return faults.flatMap(({ kind: name, target, at, index }) => {
+      const named = new RegExp(
+        `${name} [^:]*?${target.replaceAll(", ", ".*")}[^:]*? at (${formatTime(at)}|\\S+ \\(\\d+ times)`,
+      );
+      const own = shares.filter(({ line }) => named.test(line));
+      const counted = timeIn(
+        phases.filter(({ root }) => root?.faults?.some((fault) => fault.index === index)),
+      );
+      const shown = sum(own.map(({ time }) => time));
+      // The shares of one fault may overlap, so their sum may be larger.
+      const isEnough = shown > counted || isAbout(shown, counted, own.length);
+      const isBounded = own.every(({ time, line }) => {
+        const blamed = timeIn(
+          phases.filter(({ root }) =>
+            root?.faults?.some((fault) => line.includes(`${fault.kind} `)),
+          ),
+        );
+        return time < blamed || isAbout(time, blamed);
+      });
+      return own.length > 0 && isEnough && isBounded
+        ? []
+        : `${name} ${target} kept ${kind} out for ${counted}`;
+    });
+  });
+}
+
+function ofHeadline({ headline }: Screen, { outcome, scenario }: TrialResult): string[] {
+  const isUnconfirmed = String(scenario.producers[0]?.config.acks) === "0";
+  const figures = [
+    ...headline.matchAll(
+      /(?:no|could not) (write|read)s? (?:\S+ )?for ([\d.]+m?s)(?: from \S+)?( \(the longest)?/g,
+    ),
+  ];
+  return [
+    ...(isUnconfirmed && headline.includes("acknowledged record")
+      ? ["nothing was acknowledged"]
+      : []),
+    ...figures.flatMap(([, verb, figure, isLongest]) => {
+      const outages = outcome.outages.filter(({ of }) => of === `${verb}s`);
+      const counted = isLongest
+        ? Math.max(...outages.map(({ from, to }) => to - from))
+        : timeIn(outages);
+      return isAbout(durationIn(figure), counted)
+        ? []
+        : `the headline's ${figure} is not ${counted}`;
+    }),
+  ];
+}
+
+function ofStory({ rows }: Screen): string[] {
+  return /shrinks to (?!(?:b\d+(?:, )?)+ \([^)]*(?:back|removed|still out) at)/.test(
+    rows.get("Story") ?? "",
+  )
+    ? ["a shrink has no end"]
+    : [];
+}
+
+/**
+ * Ends each fault two seconds earlier. If that shortens the longest outage by about as much, the fault kept it
+ * going. Returns those faults, and whether the outage names them.
+ */
+export function prolongingFaults(
+  trial: SeveralFaults,
+  result: TrialResult,
+): { readonly fault: string; readonly isNamed: boolean }[] {
+  const [longest] = result.outcome.outages.toSorted((a, b) => b.to - b.from - (a.to - a.from));
+  if (longest === undefined) return [];
+  const { of, client, partition, from, to, causes } = longest;
+  return trial.faults.flatMap((fault) => {
+    const at = (result.phases[0]?.to ?? 0) + fault.at * MILLISECOND;
+    const end = at + fault.lasts * MILLISECOND;
+    if (fault.lasts < 3000 || end < from + 2 * SECOND || end > to + SECOND) return [];
+    const faults = trial.faults.map((other) =>
+      other === fault ? { ...fault, lasts: fault.lasts - 2000 } : other,
+    );
+    const left = runCase({ ...trial, faults }, false)
+      .outcome.outages.filter(
+        (twin) => twin.of === of && twin.client === client && twin.partition === partition,
+      )
+      .map((twin) => ({ from: Math.max(twin.from, from), to: Math.min(twin.to, to) }));
+    if (to - from - timeIn(left) < 1.5 * SECOND) return [];
+    const isNamed = causes.some(({ root }) => root?.faults?.some((blamed) => blamed.at === at));
+    return { fault: `${fault.kind} ${fault.rest}`, isNamed };
+  });
+}

@@ -1,0 +1,167 @@
+/** Divides each figure of harmed records by partition and cause. The parts add up to the figure. */
+import type { PublicFinding } from "../../checks/finding.ts";
+import { GONE, ORDER, SKIPS, STALLED } from "../../checks/waivers/groups-of-checks.ts";
+import { waiversOf } from "../../checks/waivers/table.ts";
+import type { Outside } from "../../checks/waivers/waivers.ts";
+import type { Micros } from "../../sim/index.ts";
+import { groupBy } from "../../util/group-by.ts";
+import type { Assembly } from "../assembly.ts";
+import type { RecordFigure } from "../outcome/harm-names.ts";
+import { widened } from "../outcome/records.ts";
+import { type FinishedTrial, keyOrderFindings, storedOrderFindings } from "./guarantee-findings.ts";
+import { causeOf } from "./losses.ts";
+import type { HarmCause, HarmedRecords } from "./lost-records.ts";
+import { type Damage, keyOf, placeOfRecord, type RecordAccount } from "./record-account.ts";
+
+export interface HarmSources
+  extends FinishedTrial,
+    Pick<Assembly, "cluster" | "liveness" | "reporter"> {
+  readonly account: RecordAccount;
+}
+
+/** One record, or a run that starts with it. */
+interface Row {
+  readonly value: number;
+  readonly cause: HarmCause | null;
+  readonly run?: { readonly from: number; readonly to: number; readonly records: number };
+  /** The reader that skipped or repeated it, and when. */
+  readonly reader?: () => { readonly client: string; readonly at: Micros };
+}
+
+const ROWS: { readonly [Figure in RecordFigure]: (trial: HarmSources) => Row[] } = {
+  lost: ({ account }) =>
+    account.rows("lost").map(({ value, cause }) => ({ value, cause: cause && causeOf(cause) })),
+  unreadable: (trial) =>
+    trial.account
+      .rows("unreadable")
+      .filter(({ value }) => !trial.tally.isUnchecked(value))
+      .map((row) => ({ value: row.value, cause: whyUnreadable(row, trial) })),
+  duplicated: (trial) =>
+    trial.account.rows("duplicated").map(({ value, cause }) => ({
+      value,
+      cause: waiverOrViolation(cause, ["duplicate"], value, trial),
+    })),
+  outOfOrder: reorderedRows,
+  skipped: (trial) => trial.account.rows("skipped").map((row) => skippedRow(row, trial)),
+  reprocessed: ({ tally, liveness }) =>
+    tally.readers.flatMap(({ name, repeats }) =>
+      repeats.map((run) => {
+        const cause = liveness.groups?.explain(name, run).cause ?? null;
+        const reader = () => ({ client: name, at: run.at });
+        return { value: run.value, run, reader, cause: cause && { ...cause, status: "expected" } };
+      }),
+    ),
+  refused: ({ tally }) => failedRows(tally.failedSends.refused),
+  indeterminate: ({ tally }) => failedRows(tally.failedSends.indeterminate),
+  // Each of these has only one cause, and no place.
+  unchecked: () => [],
+  unsent: () => [],
+};
+
+export function harmedRecords(figure: RecordFigure, trial: HarmSources): HarmedRecords[] {
+  const { records: all, producerNames } = trial.tally;
+  const keyOfRow = ({ value, cause }: Row): string =>
+    `${keyOf(value, trial)} ${cause?.name} ${cause?.reason}`;
+  return [...groupBy(ROWS[figure](trial), keyOfRow).values()].map((rows) => {
+    const [{ value, cause, reader }] = rows;
+    const client = producerNames[all.producer[value] as number];
+    const at = Math.max(all.endedAt[value] as Micros, all.sentAt[value] as Micros);
+    const sender = { ...(at >= 0 && { at }), ...(client && { client }) };
+    const first = { ...placeOfRecord(value, trial), ...(reader?.() ?? sender) };
+    let offsets: HarmedRecords["offsets"] = null;
+    let acknowledged: HarmedRecords["acknowledged"] = null;
+    let records = 0;
+    for (const { value, run } of rows) {
+      const offset = all.offset[value] as number;
+      if (run !== undefined) offsets = widened(widened(offsets, run.from), run.to);
+      else if (offset >= 0) offsets = widened(offsets, offset);
+      if (all.isAcknowledged(value))
+        acknowledged = widened(acknowledged, all.endedAt[value] as Micros);
+      records += run?.records ?? 1;
+    }
+    return { figure, partition: keyOf(value, trial), records, offsets, acknowledged, cause, first };
+  });
+}
+
+function failedRows(errors: ReadonlyMap<number, string>): Row[] {
+  return [...errors].map(([value, name]) => ({
+    value,
+    cause: name === "" ? null : { name, status: "expected", reason: "" },
+  }));
+}
+
+/** Without a waiver, the cause is a violation of one of `checks` in the record's partition. */
+function waiverOrViolation(
+  waiver: Damage["cause"] | undefined,
+  checks: readonly string[],
+  value: number,
+  trial: HarmSources,
+): HarmCause | null {
+  if (waiver) return causeOf(waiver);
+  const place = placeOfRecord(value, trial);
+  const violation = trial.reporter.found.violations.find(
+    (finding) => checks.includes(finding.check) && covers(finding, place),
+  );
+  return violation === undefined ? null : causeOf(violation);
+}
+
+function covers({ topic, partition }: PublicFinding, place: Damage["place"]): boolean {
+  return (
+    (topic ?? place.topic) === place.topic && (partition ?? place.partition) === place.partition
+  );
+}
+
+/** What may have removed a record does not explain why its partition cannot be read. */
+function whyUnreadable({ value, cause, place }: Damage, trial: HarmSources): HarmCause | null {
+  const blocksReads = ({ waiver }: Outside): boolean => {
+    const waives = waiversOf(waiver)[0]?.waives ?? [];
+    return waives.includes("Convergence") || !waives.includes("lost-write");
+  };
+  const stall = trial.reporter.found.outside.find(
+    (finding) =>
+      STALLED.some((check) => check === finding.check) &&
+      covers(finding, place) &&
+      blocksReads(finding),
+  );
+  const own = cause !== null && "waiver" in cause && blocksReads(cause) ? cause : stall;
+  return waiverOrViolation(own, STALLED, value, trial);
+}
+
+function reorderedRows(trial: HarmSources): Row[] {
+  const { waivers } = trial.cluster;
+  const { records } = trial.tally;
+  const findings = [...keyOrderFindings(trial), ...storedOrderFindings(trial)];
+  const ofValue = new Map(findings.map((found) => [found.value, found]));
+  return records
+    .where((value) => records.isOutOfOrder(value))
+    .map((value) => {
+      const { finding, cause } = ofValue.get(value) ?? {};
+      const waiver = cause
+        ? waivers?.documented(cause.waiver, cause.because)
+        : finding && waivers?.outside(finding);
+      return { value, cause: waiverOrViolation(waiver, ORDER, value, trial) };
+    });
+}
+
+/** A record counts once, even if several readers skipped it for different reasons. */
+function skippedRow({ value, cause: waiver }: Damage, trial: HarmSources): Row {
+  const readers = trial.tally.readers.filter(({ skipOf }) => skipOf.has(value));
+  const causes = readers.flatMap(({ name, skipOf }): HarmCause | [] => {
+    const skip = skipOf.get(value);
+    const own = skip && trial.liveness.groups?.explain(name, skip).cause;
+    const found = waiverOrViolation(waiver, [...SKIPS, ...GONE], value, trial);
+    // A waiver says why a record could not be read, so it does not explain one that was polled.
+    if (own && (found === null || skip.polledBy !== null)) return { ...own, status: "expected" };
+    return found ?? [];
+  });
+  const distinct = [...new Map(causes.map((cause) => [cause.name, cause])).values()];
+  const join = (field: "name" | "reason"): string =>
+    distinct.map((cause) => cause[field]).join(" and ");
+  const [main] = distinct;
+  const [reader] = readers;
+  return {
+    value,
+    cause: main === undefined ? null : { ...main, name: join("name"), reason: join("reason") },
+    ...(reader && { reader: () => ({ client: reader.name, at: reader.passedAt(value) }) }),
+  };
+}

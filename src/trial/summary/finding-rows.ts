@@ -1,0 +1,203 @@
+/** Prints a trial's findings as rows. Every harm gets one, and every cause stands next to its amount. */
+import type { KnownBug } from "../../checks/bugs/catalog.ts";
+import { waiversOf } from "../../checks/waivers/table.ts";
+import { formatTime } from "../../sim/index.ts";
+import { distinctBy, groupBy } from "../../util/group-by.ts";
+import { grouped } from "../../util/numbers.ts";
+import type { TrialFinding } from "../failure/findings.ts";
+import { FATES, successOf } from "../failure/harms.ts";
+import { tierOf } from "../failure/ranking.ts";
+import { knownBugsOf } from "../judge/status-rules.ts";
+import type { RecordFigure } from "../outcome/harm-names.ts";
+import { OUTAGES_LISTED } from "../outcome/outages.ts";
+import { NO_ROOT } from "../outcome/wait-for.ts";
+import { formatOffsets } from "../phrases.ts";
+import { byKind, errorLines, groupedOutages, groupLines, outageLines } from "./format-outages.ts";
+import { formatCause, formatUnsent, listed } from "./format-outcome.ts";
+import { flawPhrases, type SummaryInput } from "./headline.ts";
+import type { SummaryRow } from "./row.ts";
+
+const LABELS = {
+  lost: "Lost",
+  unreadable: "Unreadable",
+  unchecked: "Unchecked",
+  duplicated: "Duplicated",
+  outOfOrder: "Reordered",
+  skipped: "Skipped",
+  reprocessed: "Reprocessed",
+} as const;
+
+/** On a full screen, the smaller causes of an outage have only their share and their faults. */
+const BRIEF_SENTENCES = 3;
+
+export interface Printing {
+  readonly result: SummaryInput;
+  /** The trial's own findings, worst first. */
+  readonly findings: readonly TrialFinding[];
+  readonly verbose: boolean;
+}
+
+/** The rows about damage, stuck clients and waivers, in the order of their worst findings. */
+export function damageRows(printing: Printing): SummaryRow[] {
+  const { result, findings } = printing;
+  const [first] = findings;
+  const tier = first && tierOf(first, result);
+  const flaws = flawPhrases(result);
+  // Nothing links an application's flaw to a waiver, unless its own check reports it.
+  const isCause =
+    first?.kind === "waived" &&
+    result.verdict === "held" &&
+    (flaws.length === 0 || tier === "severe" || tier === "damage");
+  const harms = findings.filter(({ figure, stuck }) => stuck ?? (figure && figure in LABELS));
+  const [worst = [], ...others] = groupBy(harms, ({ figure }) => figure).values();
+  const rowOf = (parts: readonly TrialFinding[]): SummaryRow[] =>
+    parts.length === 0 ? [] : [harmRow(parts, printing)];
+  const opening = isCause
+    ? [{ label: "Cause", lines: [formatCauseOf(first, printing)] }]
+    : rowOf(worst);
+  const named = new Set([...(isCause ? [first] : []), ...harms].map(({ cause }) => cause?.name));
+  const waived = findings.filter(
+    (finding) =>
+      finding.kind === "waived" &&
+      !named.has(finding.cause?.name) &&
+      (printing.verbose || tierOf(finding, result) !== "routine"),
+  );
+  return [
+    ...opening,
+    ...(isCause || first === worst[0] ? evidenceRows(first, findings) : []),
+    ...(isCause ? rowOf(worst) : []),
+    ...others.flatMap(rowOf),
+    { label: "Also damaged", lines: tier === "severe" || result.verdict !== "held" ? flaws : [] },
+    waivedRow(
+      distinctBy(waived, ({ cause }) => cause?.name),
+      printing,
+    ),
+    {
+      label: "Bug report",
+      role: "link",
+      lines: [...new Set(knownBugsOf(result).map(({ report }) => report))],
+    },
+  ];
+}
+
+/** A full screen gives only the name of a waiver that explains no harm. */
+function waivedRow(waived: readonly TrialFinding[], printing: Printing): SummaryRow {
+  const format = (finding: TrialFinding): string =>
+    `${formatCauseOf(finding, printing)} (${finding.check} failed)`;
+  const harmless = waived.filter(
+    (finding) => !finding.waived?.bug && tierOf(finding, printing.result) === "waived",
+  );
+  const names = harmless.map(({ cause }) => cause?.name).join(", ");
+  const brief = [...waived.filter((finding) => !harmless.includes(finding)).map(format), names];
+  return { label: "Waived", lines: waived.map(format), brief: brief.filter(Boolean) };
+}
+
+function evidenceRows(
+  finding: TrialFinding | undefined,
+  all: readonly TrialFinding[],
+): SummaryRow[] {
+  const isOfStall = (other: TrialFinding): boolean =>
+    other.kind === "waived" && other.cause?.name === finding?.cause?.name;
+  const waived = finding?.stuck ? all.find(isOfStall)?.waived : finding?.waived;
+  if (finding === undefined || waived === undefined) return [];
+  const { waiver, because, observed, bug } = waived;
+  // The headline of a misconfiguration already has its cause.
+  const lines = [waiver === "misconfigured" ? observed : because];
+  // A story tells how records were lost, but not the step in which a bug lies.
+  return [
+    {
+      label: "Evidence",
+      lines,
+      ...(finding.figure === "lost" && bug === undefined && { brief: [] }),
+    },
+  ];
+}
+
+function harmRow(parts: readonly TrialFinding[], printing: Printing): SummaryRow {
+  const figure = parts[0]?.figure as keyof typeof LABELS | undefined;
+  if (figure === undefined)
+    return { label: "Stuck", lines: parts.map((part) => formatStuck(part, printing)) };
+  const keyOf = ({ cause, records }: TrialFinding): string =>
+    `${cause?.name} ${cause?.reason} ${printing.verbose && records?.partition}`;
+  const lines = [...groupBy(parts, keyOf).values()].map((same) => {
+    const why =
+      figure === "unchecked" ? "no final read was tried" : formatCauseOf(same[0], printing);
+    return `${grouped(amountOf(same))}${formatPlace(same, printing)}: ${why}`;
+  });
+  return { label: LABELS[figure], lines };
+}
+
+function amountOf(parts: readonly TrialFinding[]): number {
+  return parts.reduce((sum, { amount = 0 }) => sum + amount, 0);
+}
+
+/** For example ` in orders-0 (offsets 13 to 16)`. */
+function formatPlace(parts: readonly TrialFinding[], { result, verbose }: Printing): string {
+  const [only, ...others] = parts.flatMap(({ records }) => records ?? []);
+  if (only === undefined) return "";
+  const { partition, offsets, acknowledged, figure } = only;
+  if (others.length > 0)
+    return ` in ${listed([partition, ...others.map((part) => part.partition)], "partitions")}`;
+  const times = [...new Set(acknowledged?.map((at) => formatTime(at)))].join(" to ");
+  const when = verbose && figure === "lost" ? `, ${successOf(result.outcome)} at ${times}` : "";
+  return ` in ${partition}${offsets ? ` (${formatOffsets(...offsets)})` : ""}${when}`;
+}
+
+function formatCauseOf({ cause }: TrialFinding, { result, verbose }: Printing): string {
+  if (cause === undefined) return NO_ROOT;
+  if (cause.status === "violated") return `the check ${cause.name} failed`;
+  const bug = knownBugsOf(result).find(({ name }) => name === cause.name);
+  if (bug !== undefined) return `${formatBug(bug)}: ${cause.reason}`;
+  const clause = verbose ? waiversOf(cause.name)[0]?.clause : undefined;
+  return `${cause.name}${clause === undefined ? "" : `\u00a0(${clause})`}: ${cause.reason}`;
+}
+
+/** For example `former-replica-eligible (Kafka 4.1 to 4.4)`. A suspicion is not tied to releases. */
+export function formatBug(bug: KnownBug): string {
+  const { name, versions, evidence, onlyInModelOf, isUnconfirmedForm } = bug;
+  if (evidence === "model") return `${name} (suspected Kafka bug, seen only in the model)`;
+  const form = isUnconfirmedForm ? "; not yet reproduced in this form" : "";
+  const caveat =
+    onlyInModelOf === undefined ? form : `; on ${onlyInModelOf} seen only in the model`;
+  return `${name} (${/^\d/.test(versions) ? "Kafka " : ""}${versions}${caveat})`;
+}
+
+function formatStuck(finding: TrialFinding, printing: Printing): string {
+  const { error = null, reason } = finding.stuck ?? {};
+  const why = finding.cause ? formatCauseOf(finding, printing) : (reason ?? NO_ROOT);
+  return `${finding.observed}: ${formatCause({ error, reason: why })}`;
+}
+
+/** The rows about failed sends and outages. */
+export function delayRows({ result: { outcome }, findings, verbose }: Printing): SummaryRow[] {
+  const failed = (["refused", "indeterminate"] as const).flatMap((figure) =>
+    formatFailed(figure, findings),
+  );
+  const outages = byKind(outcome.outages).map((alike): SummaryRow => {
+    const shares = findings.flatMap(({ share }) =>
+      share && alike.includes(share.outage) ? share : [],
+    );
+    const inOrder = shares.toSorted((a, b) => a.from - b.from);
+    const isComplete = outcome.outages.length < OUTAGES_LISTED;
+    return {
+      label: "Outage",
+      lines: [...outageLines(alike, inOrder, isComplete), ...errorLines(alike)],
+      brief: outageLines(alike, inOrder, isComplete, BRIEF_SENTENCES),
+    };
+  });
+  return [
+    { label: "Failed sends", lines: [failed.join(", ")] },
+    { label: "Load", lines: [formatUnsent(outcome)] },
+    ...(verbose
+      ? [{ label: "Outage", lines: groupedOutages(outcome).flatMap(groupLines) }]
+      : outages),
+  ];
+}
+
+/** For example `190 not written (TIMEOUT)`, once for each error. */
+function formatFailed(figure: RecordFigure, findings: readonly TrialFinding[]): string[] {
+  const parts = findings.filter((finding) => finding.figure === figure);
+  return [...groupBy(parts, ({ cause }) => cause?.name)].map(
+    ([error, same]) => `${grouped(amountOf(same))} ${FATES[figure]}${error ? ` (${error})` : ""}`,
+  );
+}

@@ -1,0 +1,18 @@
+/** One labeled row of a summary. */
+import type { NarratedEvent } from "../events.ts";
+
+export interface SummaryRow {
+  readonly label: string;
+  /** One or more paragraphs, not yet wrapped. */
+  readonly lines: readonly string[];
+  /** A shorter form for a screen that is full. It is empty if the row only repeats the story. */
+  readonly brief?: readonly string[];
+  /** Set if screens and pages treat the row in a way of its own. */
+  readonly role?: "story" | "warning" | "property" | "link" | "statuses";
+  /** For a story, the events from which it selects. */
+  readonly narrative?: readonly NarratedEvent[];
+}
+
+export function warningRow(lines: readonly string[]): SummaryRow {
+  return { label: "Warning", role: "warning", lines };
+}
