@@ -1,5 +1,6 @@
 /** With two or three harmful faults, each cause stands next to its amount, and no kind of harm is left out. */
 import { expect, test } from "vitest";
+import { formatTime } from "../../src/sim/index.ts";
 import { compareHealth } from "../recount/health.ts";
 import { resolved } from "../recount/scenarios.ts";
 import { prolongingFaults, runCase, screenOf, screenProblems } from "./screen-oracle.ts";
@@ -65,4 +66,79 @@ test("the oracle notices a cause that is next to another amount", () => {
   ];
   expect(screenProblems(result)).toEqual([]);
   expect(screenProblems({ ...result, lostRecords })[0]).toMatch(/^Lost lacks/);
+});
+
+const ORDERS = `name: needed
+description: Each fault is needed for the outage.
+timeouts: fast
+duration: 16s
+topics: [{ name: orders, replicas: [[1, 2, 3]], config: { min.insync.replicas: 2 } }]
+producers: [{ rate: 5 }]
+`;
+
+test.each([
+  ["3.9", "partition: zk1, peers: zookeeper", "partition: zk2, peers: zookeeper", "kill: b1"],
+  ["4.4", "partition: ctl3, peers: controllers", "partition: ctl2, peers: controllers", "kill: b1"],
+  ["3.9", "partition: b2, peers: zookeeper", "partition: b3, peers: zookeeper", "kill: b1"],
+  ["3.9", "partition: zookeeper, peers: brokers", "kill: b2"],
+  ["4.4", "partition: controllers, peers: brokers", "kill: b3"],
+  ["3.9", "pause: b1", "pause: b2"],
+])("on Kafka %s, an outage names each of %s and %s", (kafka, ...written) => {
+  const faults = written.map((text, i) => {
+    const [kind, ...rest] = text.split(": ");
+    return { kind, rest: rest.join(": "), at: 2000 + 500 * i, lasts: 8000 };
+  });
+  const result = runCase({ seed: "1", base: `${ORDERS}kafka: ${kafka}\n`, faults });
+  const row = screenOf(result).rows.get("Outage");
+  for (const { at } of faults) expect(row).toContain(formatTime(result.phases[0].to + at * 1000));
+});
+
+test.each([
+  ["power-off", "brokers, unsynced: lost"],
+  ["wipe-disk", "brokers"],
+])(
+  "what %s destroys on every replica is not blamed on the unclean election that follows",
+  (kind, rest) => {
+    const base = `${ORDERS.replace("min.insync.replicas: 2", "unclean.leader.election.enable: true")}kafka: 4.4\n`;
+    const { lostRecords } = runCase({
+      seed: "1",
+      base,
+      faults: [{ kind, rest, at: 5000, lasts: 2000 }],
+    });
+    expect(lostRecords.length).toBeGreaterThan(0);
+    expect(lostRecords.map(({ cause }) => cause)).not.toContain("unclean-election");
+  },
+);
+
+test("a skip is divided between retention and the reset that passed over the rest", () => {
+  const skipped = (reset) => {
+    const base = `name: overtaken
+description: Retention overtakes a paused group.
+timeouts: fast
+duration: 20s
+cluster:
+  config:
+    { log.retention.ms: 3000, log.retention.check.interval.ms: 500, log.initial.task.delay.ms: 500, log.segment.bytes: 1000 }
+topics: [{ name: orders }]
+producers: [{ rate: 20, start: 3s }]
+consumers: [{ group: app, commit: after, config: { auto.offset.reset: ${reset} } }]
+`;
+    const faults = [{ kind: "pause", rest: "c1", at: 6000, lasts: 10_000 }];
+    return runCase({ seed: "1", base, faults }).damagedRecords;
+  };
+  const [deleted] = skipped("earliest");
+  expect(skipped("latest")).toMatchObject([deleted, { cause: "skipped-by-reset" }]);
+});
+
+test.each([
+  ['kill: "c1, c2"', "{}", "stopped"],
+  ['pause: "c1, c2"', "{}", "was removed (session expired)"],
+  ["latency: b3, by: 1ms", "{ max.poll.interval.ms: 1000 }", "exceeded max.poll.interval.ms"],
+])("after %s with %s, reprocessed records are those whose reader %s", (fault, config, how) => {
+  const base = `${ORDERS}consumers: [{ group: app, count: 2, commit: auto, processing: 400ms, config: ${config} }]\n`;
+  const [kind, ...rest] = fault.split(": ");
+  const faults = [{ kind, rest: rest.join(": "), at: 7300, lasts: 6000 }];
+  const row = screenOf(runCase({ seed: "1", base, faults })).rows.get("Reprocessed");
+  expect(row).toContain(`before their reader ${how}`);
+  expect(row).not.toContain("joined");
 });

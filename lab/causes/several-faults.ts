@@ -39,6 +39,9 @@ const HARMFUL = [
   'kill: "#1, #2"',
   'pause: "#2, #3"',
   'partition: #3, peers: "#1, #2"',
+  'partition: #1, peers: "#2, #3"',
+  'partition: "#1, #2, #3", peers: brokers',
+  "kill: brokers",
   'partition: "#1, #2, #3", peers: "#1, #2, #3"',
 ];
 

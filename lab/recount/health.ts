@@ -49,14 +49,16 @@ function sampleOf(trial: Trial, controllers: ReadonlyMap<number, number>): Sampl
       1;
     const replicas = assignment.replicas.length;
     return {
-      isLed: state.leader >= 0,
+      isLed: state.leader >= 0 && view.liveBrokers.size > 0,
       inSync: state.isr.length,
       replicas,
       minIsr: Math.min(configured, replicas),
     };
   });
   const isActive = ([node, incarnation]: [number, number]): boolean =>
-    isUp(trial, node) && world.node(node).incarnation === incarnation;
+    isUp(trial, node) &&
+    world.node(node).incarnation === incarnation &&
+    (view.isKRaft || view.liveBrokers.has(Number(world.node(node).name.slice(1))));
   return {
     underReplicated: partitions.filter(({ isLed, inSync, replicas }) => isLed && inSync < replicas)
       .length,

@@ -6,7 +6,7 @@
 import type { GroupAssigned, RebalanceBegan } from "../model/kafka/coordinator/observations.ts";
 import type { MemberBeliefs } from "../observe/state/member-beliefs.ts";
 import { type Micros, type Observers, SECOND } from "../sim/index.ts";
-import { type GroupCause, GroupStarts, type Start } from "./group-starts.ts";
+import { COMMITTED_OFFSET, type GroupCause, GroupStarts, type Start } from "./group-starts.ts";
 import { type LatePolls, LatePollWatch } from "./late-polls.ts";
 
 /** An inclusive range of offsets in one partition, with a sentence about what happened to them. */
@@ -198,6 +198,13 @@ export interface Explanation {
   readonly cause: GroupCause | null;
 }
 
+/** The end of a member's process, or of its membership. */
+interface Departure {
+  readonly member: string;
+  readonly at: Micros;
+  readonly how: string;
+}
+
 const STORED_TWICE = { name: "stored-twice", reason: "the log has these records more than once" };
 const TWO_OWNERS = {
   name: "two-owners",
@@ -212,6 +219,7 @@ const COMMITTED_EARLY = {
 function explainRepeat(
   { before, member, isCopy, isConcurrent, from, at, firstAt }: Repeat,
   starts: readonly Start[],
+  departures: readonly Departure[],
 ): Explanation {
   if (isCopy) {
     const description = `${before} had processed them at another offset: the log has them more than once`;
@@ -228,7 +236,18 @@ function explainRepeat(
     (isFirst && start.at < firstAt)
   )
     return { description: `${first}; ${member} polled them again`, cause: null };
-  if (hasRestarted) return { description: `${first}; ${start.description}`, cause: start.cause };
+  if (hasRestarted) {
+    // The event that opened the last rebalance need not be why `before` did not commit.
+    const since = starts.findLast((one) => one.member === before && one.at <= firstAt)?.at ?? 0;
+    const departure = departures.find(
+      (one) => one.member === before && one.at >= since && one.at <= at,
+    );
+    const cause =
+      start.cause === COMMITTED_OFFSET && departure !== undefined
+        ? { ...start.cause, reason: `they were not committed before their reader ${departure.how}` }
+        : start.cause;
+    return { description: `${first}; ${start.description}`, cause };
+  }
   const description = `${first}; ${member} polled them too, because both believed that they owned the partition`;
   return { description, cause: TWO_OWNERS };
 }
@@ -241,7 +260,7 @@ function explainSkip(
   if (polledBy !== null) {
     const first = `${polledBy} had polled them but did not process them`;
     if (start === undefined) return { description: first, cause: COMMITTED_EARLY };
-    const cause = start.cause.name === "committed-offset" ? COMMITTED_EARLY : start.cause;
+    const cause = start.cause === COMMITTED_OFFSET ? COMMITTED_EARLY : start.cause;
     return { description: `${first}; ${start.description}`, cause };
   }
   if (start !== undefined) return start;
@@ -283,6 +302,7 @@ export class GroupAccounts {
   readonly #accounts = new Map<string, Account>();
   readonly #late: LatePollWatch;
   readonly #starts: GroupStarts;
+  readonly #departures: Departure[] = [];
   #memberships: readonly Membership[] | null = null;
 
   constructor(observers: Observers, beliefs: MemberBeliefs, groups: readonly string[]) {
@@ -318,7 +338,16 @@ export class GroupAccounts {
     observers.on("GroupAssigned", ({ group, members }, _node, at) => {
       this.#accounts.get(group)?.assigned(members, at);
     });
-    observers.on("MemberRemoved", ({ group, member }, _node, at) => {
+    for (const kind of ["NodeKilled", "NodePoweredOff", "NodeExited"] as const) {
+      observers.on(kind, (_, node, at) => {
+        for (const [member, own] of members)
+          if (own.node === node) this.#departures.push({ member, at, how: "stopped" });
+      });
+    }
+    observers.on("MemberRemoved", ({ group, member, reason }, _node, at) => {
+      const removal = reason === "left" ? "left the group" : `was removed (${reason})`;
+      const how = this.#late.isOut(member.clientId) ? "exceeded max.poll.interval.ms" : removal;
+      this.#departures.push({ member: member.clientId, at, how });
       const account = this.#accounts.get(group);
       account?.busy(member.clientId, at);
       // A member that is late learns of its removal only at its next poll.
@@ -346,7 +375,9 @@ export class GroupAccounts {
 
   explain(group: string, records: Repeat | Skip): Explanation {
     const starts = this.#starts.in(group, records);
-    return "polledBy" in records ? explainSkip(records, starts) : explainRepeat(records, starts);
+    return "polledBy" in records
+      ? explainSkip(records, starts)
+      : explainRepeat(records, starts, this.#departures);
   }
 
   /** Freezes the accounts. Later activity is not part of the result. */

@@ -23,6 +23,10 @@ const SET_BY_OPERATOR = {
   name: "offsets-changed",
   reason: "an operator had reset the group's offsets",
 };
+export const COMMITTED_OFFSET = {
+  name: "committed-offset",
+  reason: "a member resumed at the committed offset",
+};
 const OLDER_COMMIT = {
   name: "older-commit",
   reason: "the coordinator returned an older offset than one whose commit it had acknowledged",
@@ -63,11 +67,7 @@ export class GroupStarts {
       const description = isSetByOperator
         ? `${member} started at offset ${offset}, to which ${resetBy} had reset the group`
         : `${member} started at the committed offset ${offset}, after ${trigger}`;
-      const resumed = {
-        name: "committed-offset",
-        reason: `a member resumed at the committed offset after ${trigger.replace(/^its/, "a")}`,
-      };
-      const ofCommit = offset < committed ? OLDER_COMMIT : resumed;
+      const ofCommit = offset < committed ? OLDER_COMMIT : COMMITTED_OFFSET;
       starts.push({
         at,
         member,

@@ -2,6 +2,7 @@
 
 import type { Finding } from "../checks/finding.ts";
 import { GoalTracker } from "../checks/goals.ts";
+import { GroupAccounts } from "../checks/group-accounts.ts";
 import type { ClusterFacts } from "../checks/invariants/index.ts";
 import { Cluster } from "../cluster/cluster.ts";
 import { Liveness } from "../cluster/liveness.ts";
@@ -88,6 +89,8 @@ export class Assembly {
   readonly health: HealthWatch;
   readonly log: EventLog;
   readonly deletions: Deletions;
+  /** Explains what the members of any group skip or reprocess. */
+  readonly groups: Pick<GroupAccounts, "explain"> | null;
   readonly restarts: NeededRestarts;
   readonly admin: ReturnType<typeof addAdmin>;
   readonly clients: ClientParts & { readonly lastTransfers: LastTransfers | undefined };
@@ -162,6 +165,7 @@ export class Assembly {
       this.liveness,
       joined,
     );
+    this.groups = this.liveness.groups ?? watchOtherGroups(this.cluster, scenario);
     this.operatorNode = addOperator(parts, this.liveness.operations, this.view);
     this.own = new OwnRuntime(options.own ?? {}, { ...parts, roles: this.roles, report });
     const trialParts = this.#trialParts(parts.script, report);
@@ -276,4 +280,9 @@ function watchHealth(
       return effectiveMinIsr(facts, topic, observed, assignment?.replicas.length);
     },
   });
+}
+
+function watchOtherGroups({ world, view }: Cluster, scenario: Scenario): GroupAccounts | null {
+  const hasGroups = scenario.streams !== undefined || scenario.apps.length > 0;
+  return hasGroups ? new GroupAccounts(world.observers, view.groups.members, []) : null;
 }

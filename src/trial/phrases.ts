@@ -15,11 +15,12 @@ export function formatOffsets(first: number, last: number): string {
   return first === last ? `offset ${first}` : `offsets ${first} to ${last}`;
 }
 
-/** For example `c1 did not finish reading orders-0, and left 3 records unread`. */
+/** For example `p1 cannot write orders-0`. */
 export function formatStuckState({ client, of, partition, unread = 0 }: StuckClient): string {
   if (of === "transactions") return `${client} cannot complete a transaction`;
   if (of === "commits") return `${client} cannot commit its offsets`;
   if (of === "writes") return `${client} cannot write ${partition}`;
-  const left = unread === 0 ? "" : `, and left ${plural(unread, "record")} unread`;
+  const left =
+    unread === 0 ? "" : `, and left ${plural(unread, "record")} unread in all its partitions`;
   return `${client} did not finish reading ${partition}${left}`;
 }

@@ -26,6 +26,7 @@ test.each([
   ["offline", "3.9", 'kill: "b1, b2"', "1 partition offline for"],
   ["isr-shrinks", "4.4", "partition: b2", "1 ISR shrink and 1 expansion"],
   ["no-quorum", "3.9", 'kill: "zk1, zk2"', "no quorum for"],
+  ["no-controller", "3.9", "partition: brokers, peers: zookeeper", "no active controller for"],
   ["no-controller", "4.4", "kill: controllers", "no active controller for"],
 ])("--fail-on %s on Kafka %s fails under %s", async (condition, kafka, fault, words) => {
   const healthy = `kafka: ${kafka}\n${ORDERS}`;
@@ -47,7 +48,7 @@ export default defineVariant({ name: "patient", leaveIsr: () => false });`,
   );
   const scenario = `${ORDERS}\nfaults: [{ partition: b2, peers: b1, at: 1s, for: 6s }]`;
   const { screen } = await trial(scenario, "campaign", "--variant", "patient.ts");
-  expect(screen).toMatch(/under-replicated .*ISR shrinks/);
+  expect(screen).toMatch(/under-replicated: Kafka \d.* ISR shrinks Kafka 1, yours 0/);
 });
 
 test.each([
@@ -62,6 +63,11 @@ test.each([
   expect((await trial(ENSEMBLE, "run", "--fail-on", "unavailable")).code).toBe(0);
 });
 
+test("the outage of ZooKeeper clients that never recover lasts until the trial ends", async () => {
+  const scenario = `${ENSEMBLE}\nfaults: [{ wipe-disk: zookeeper, at: 4s, for: 2s }]`;
+  expect((await trial(scenario, "run", "--fail-on", "unavailable>60s")).code).toBe(1);
+});
+
 test.each(["duplicate", "failed-send", "lag>1", "offline", "no-controller"])(
   "--fail-on %s is refused without brokers",
   async (condition) => {
@@ -72,9 +78,10 @@ test.each(["duplicate", "failed-send", "lag>1", "offline", "no-controller"])(
   },
 );
 
-test("records are not called unreadable if no read was tried", async () => {
+test("records are not called unreadable if no read was tried, and such a cluster is unavailable", async () => {
   const scenario = `${ORDERS}\nconverge: 10s\nfaults: [{ wipe-disk: zookeeper, at: 2s, for: 2s }]`;
   const { outcome } = JSON.parse((await trial(scenario, "run", "--json")).out);
+  expect((await trial(scenario, "run", "--fail-on", "unavailable>60s")).code).toBe(1);
   expect(outcome.unreadable).toBe(0);
   expect(outcome.unchecked).toBe(outcome.acknowledged);
 });

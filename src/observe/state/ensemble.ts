@@ -194,7 +194,7 @@ export class Ensemble {
       // A leader that seemed to lack a quorum commits after all, so its log is the one that counts.
       if (server === this.leader && this.#doubted?.epoch === epochOf(o.zxid))
         this.#serving(this.#doubted, at, true);
-      this.#commitUpTo(o, at);
+      this.#commitUpTo(o, at, server);
     });
     observers.onStep("ZkTxnAppended", (step) => {
       if (this.#findLogged(step) === undefined) listOf(this.#logged, step.zxid).push(step);
@@ -299,13 +299,13 @@ export class Ensemble {
   }
 
   /** Commits `last`, after any predecessors that took effect inside a snapshot. */
-  #commitUpTo(last: Entry, at: Micros): void {
+  #commitUpTo(last: Entry, at: Micros, by = this.leader): void {
     const { zxids, hashes, txns } = this;
     if (last.index <= zxids.length) return;
     // A transaction older than the latest commit is not a commit. It means that this server has
     // diverged.
     if (last.zxid <= this.lastCommitted || this.#isForgotten(last.zxid)) return;
-    if (this.#isBypassed(last)) {
+    if (by !== this.leader && this.#isBypassed(last)) {
       this.bypassedAt ??= at;
       return;
     }

@@ -23,7 +23,7 @@ export interface Health {
   readonly isrExpands: number;
   /** The time in which ZooKeeper or the KRaft quorum had no leader that a majority followed. */
   readonly noQuorum: Micros;
-  /** The time in which `ActiveControllerCount` was 0 on every running node. */
+  /** The time in which `ActiveControllerCount` was 0 on every running node that had not been deposed. */
   readonly noController: Micros;
 }
 
@@ -89,7 +89,8 @@ export class HealthWatch {
   readonly #noQuorum = new Gauge();
   readonly #noController = new Gauge();
   readonly #roles = new Map<SimNode, QuorumRole>();
-  readonly #controllers = new Set<SimNode>();
+  /** The ID of each node that believes that it is the controller. */
+  readonly #controllers = new Map<SimNode, number>();
   readonly #paused = new Set<SimNode>();
   #followings: readonly Following[] = [];
   #changedAt: Micros = 0;
@@ -104,8 +105,13 @@ export class HealthWatch {
       if (before !== null && !restored) this.#countIsrChange(partition, before, at);
       this.#measure(partition, at);
     });
-    view.settings.onChanged(() => {
+    const measureAll = (): void => {
       for (const partition of [...view.topics.values()].flat()) this.#measure(partition, world.now);
+    };
+    view.settings.onChanged(measureAll);
+    view.onRegistration((_broker, _isLive, at) => {
+      if (view.liveBrokers.size <= 1) measureAll();
+      this.#measureController(at);
     });
     this.#watchControlPlane();
   }
@@ -142,7 +148,8 @@ export class HealthWatch {
   #measure(partition: PartitionView, at: Micros): void {
     const { name, topic, state, assignment } = partition;
     const exists = state !== null && assignment !== null && !this.#view.deletions.has(topic);
-    const isLed = exists && state.leader >= 0;
+    // With ZooKeeper, the last broker to go leaves no controller to remove it as the leader.
+    const isLed = exists && state.leader >= 0 && this.#view.liveBrokers.size > 0;
     const { underReplicated, underMinIsr, offline } = this.#partitions;
     const replicas = exists ? assignment.replicas.length - assignment.addingReplicas.length : 0;
     underReplicated.set(name, isLed && state.isr.length < replicas, at);
@@ -186,7 +193,7 @@ export class HealthWatch {
     }
     on("NodePaused", (_, id) => void this.#paused.add(world.node(id)));
     on("NodeResumed", (_, id) => void this.#paused.delete(world.node(id)));
-    on("ControllerElected", (_, id) => void this.#controllers.add(world.node(id)));
+    on("ControllerElected", ({ broker }, id) => void this.#controllers.set(world.node(id), broker));
     on("ControllerResigned", (_, id) => void this.#controllers.delete(world.node(id)));
     on("ZkLeaderServing", (_, id) => void this.#roles.set(world.node(id), { leads: true }));
     on("ZkStateChanged", ({ state }, id) => {
@@ -203,7 +210,7 @@ export class HealthWatch {
 
   #controlPlaneChanged(at: Micros): void {
     const isRunning = (node: SimNode): boolean => !this.#paused.has(node);
-    this.#noController.set("", ![...this.#controllers].some(isRunning), at);
+    this.#measureController(at);
     const voters = this.#sources.votersAt(at);
     const roles = [...this.#roles].filter(
       ([node]) => isRunning(node) && voters.includes(node.name),
@@ -218,6 +225,13 @@ export class HealthWatch {
         ),
         voters: voters.length,
       }));
+  }
+
+  /** A broker that has lost its ZooKeeper session controls nothing, although it may not know that yet. */
+  #measureController(at: Micros): void {
+    const isActive = ([node, id]: readonly [SimNode, number]): boolean =>
+      !this.#paused.has(node) && (this.#view.isKRaft || this.#view.liveBrokers.has(id));
+    this.#noController.set("", ![...this.#controllers].some(isActive), at);
   }
 
   /** A fault is observed just before it changes the links, so each span is measured when it ends. */

@@ -1,6 +1,7 @@
 /** Presents each harm of a trial as findings, each with an amount, a place and a cause of its own. */
 import type { PublicFinding } from "../../checks/finding.ts";
 import { ENSEMBLE, GONE, ORDER, SKIPS, STALLED } from "../../checks/waivers/groups-of-checks.ts";
+import { groupBy } from "../../util/group-by.ts";
 import { causeOf, isLoss } from "../judge/losses.ts";
 import type { HarmCause } from "../judge/lost-records.ts";
 import {
@@ -13,7 +14,7 @@ import { ZOOKEEPER } from "../outcome/outages.ts";
 import type { Outage, StuckClient } from "../outcome/outcome.ts";
 import { partitionOfKey, topicOfKey } from "../outcome/topic-incarnations.ts";
 import { formatStuckState } from "../phrases.ts";
-import { formatRecords, HARMS } from "./harms.ts";
+import { formatRecords, HARMS, kindOf } from "./harms.ts";
 import { outageShares } from "./outage-shares.ts";
 import type { FindingsInput, TrialFinding } from "./trial-finding.ts";
 
@@ -105,14 +106,17 @@ function reportOf(
 }
 
 function ofOutages(outages: readonly Outage[]): Subject[] {
-  const kinds = (["writes", "reads"] as const).map((kind) =>
-    outages.filter(({ of }) => of === kind),
-  );
-  return kinds.flatMap(outageShares).map((share) => {
+  return [...groupBy(outages, kindOf).values()].flatMap(outageShares).map((share) => {
     const { outage, main, time: amount } = share;
     const { from: at, to: until, client, partition } = outage;
+    // An outage that takes two faults is not the one that either of them causes alone.
+    const faults = new Set(main.root?.faults?.map((fault) => fault.at)).size;
     const cause: HarmCause | null = main.root
-      ? { name: main.root.kind, status: "expected", reason: main.reason }
+      ? {
+          name: faults > 1 ? `${faults} faults` : main.root.kind,
+          status: "expected",
+          reason: main.reason,
+        }
       : null;
     return {
       at,

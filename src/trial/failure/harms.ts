@@ -4,7 +4,7 @@ import { covered } from "../../observe/spans.ts";
 import { formatTime } from "../../sim/index.ts";
 import { grouped, plural } from "../../util/numbers.ts";
 import type { HarmName, RecordFigure } from "../outcome/harm-names.ts";
-import { OUTAGES_LISTED } from "../outcome/outages.ts";
+import { OUTAGES_LISTED, ZOOKEEPER } from "../outcome/outages.ts";
 import type { Outage, Outcome } from "../outcome/outcome.ts";
 import { briefly, formatStuckState } from "../phrases.ts";
 import type { TrialResult } from "../result.ts";
@@ -142,9 +142,15 @@ export function formatInability(of: Outage["of"], partitions: string): string {
   return `could not ${of === "reads" ? "read" : "write"} ${partitions.replace(/^ZooKeeper$/, "to $&")}`;
 }
 
+/** Outages of one kind are added up. */
+export function kindOf({ of, partition }: Outage): string {
+  return partition === ZOOKEEPER ? `ZooKeeper ${of}` : of;
+}
+
 /** Qualifies the length of an outage, unless that is also the total of its kind. */
-export function amongOthers(outages: readonly Outage[], { of, from, to }: Outage): string {
-  const alike = outages.filter((outage) => outage.of === of);
+export function amongOthers(outages: readonly Outage[], outage: Outage): string {
+  const { from, to } = outage;
+  const alike = outages.filter((other) => kindOf(other) === kindOf(outage));
   if (briefly(covered(alike)) === briefly(to - from)) return "";
   const more = outages.length < OUTAGES_LISTED ? "" : " or more";
   return ` (the longest of ${alike.length}${more} outages)`;

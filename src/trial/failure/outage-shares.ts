@@ -8,10 +8,10 @@ export interface OutageShare {
   /** The time in which it held up any client. Other causes may have held up other clients meanwhile. */
   readonly time: Micros;
   readonly from: Micros;
-  /** The wait that lasted longest, which stands for the others. */
+  /** The first wait that lasted long, or else the longest. It stands for the short ones. */
   readonly main: Cause;
-  /** The part of it that outlasted its fault or its leader for a reason of its own, such as a timeout. */
-  readonly aftermath?: Pick<OutageShare, "time" | "main">;
+  /** The other long waits that this cause led to, such as one for a timeout. */
+  readonly later: readonly Pick<OutageShare, "time" | "main">[];
   readonly phases: readonly Phase[];
   /** The longest outage that has this cause. */
   readonly outage: Outage;
@@ -23,37 +23,51 @@ type Phase = Cause & { readonly outage: Outage };
 export function outageShares(outages: readonly Outage[]): OutageShare[] {
   const phases = outages.flatMap((outage) => outage.causes.map((cause) => ({ ...cause, outage })));
   const shares = [...groupBy(phases, originOf).values()].map(shareOf);
-  return [...groupBy(shares, ({ main }) => main.reason).values()]
+  const repetitionOf = ({ main: { reason, root } }: OutageShare): string =>
+    `${reason} ${root?.faults?.map(({ kind, target }) => `${kind} ${target}`)}`;
+  return [...groupBy(shares, repetitionOf).values()]
     .map((same) => ({ ...same[0], ...extentOf(same.flatMap((share) => share.phases)) }))
     .sort((a, b) => a.from - b.from);
 }
 
 /** One entry of `faults:` may stop several nodes, which the client notices one by one. */
-function originOf({ root, reason }: Cause): string {
+function originOf({ root, operation, reason }: Cause): string {
   const faults = new Set(root?.faults?.map(({ kind, at }) => `${kind} ${at}`));
-  return [...faults].join() || reason;
+  return [...faults].join() || (operation?.description ?? reason);
 }
 
 function shareOf(phases: readonly Phase[]): OutageShare {
-  const after = phases.filter(
-    ({ root, waits }) => root?.isOver || waits?.[0]?.on === "former-leader",
+  const waits = [...groupBy(phases, waitOf).values()];
+  const long = waits.filter((same) => covered(same) >= OUTAGE_FROM);
+  const [first = longestOf(waits, (same) => same), ...others] = long.sort(
+    (a, b) => a[0].from - b[0].from,
   );
-  const during = phases.filter((phase) => !after.includes(phase));
-  if (Math.min(covered(during), covered(after)) < OUTAGE_FROM)
-    return { ...extentOf(phases), main: mainOf(phases) };
-  const aftermath = { time: covered(after), main: mainOf(after) };
-  return { ...extentOf(phases), main: mainOf(during), aftermath };
+  const later = others.map((same) => ({ time: covered(same), main: mainOf(same) }));
+  return { ...extentOf(phases), main: mainOf(first), later };
 }
 
-function extentOf(phases: readonly Phase[]): Omit<OutageShare, "main"> {
+/** The words for one obstacle in the control plane change as faults come and go. */
+function waitOf(cause: Cause): string {
+  const steps = cause.waits?.map(({ on, description }) =>
+    on === "control-plane" ? on : description,
+  );
+  return steps?.join() || effectOf(cause);
+}
+
+/** A reason without the faults that it starts with. */
+export function effectOf({ reason, root }: Cause): string {
+  return reason.slice(root?.description.length).replace(/^, (so|and) /, "");
+}
+
+function extentOf(phases: readonly Phase[]): Omit<OutageShare, "main" | "later"> {
   const { outage } = longestOf(phases, (phase) => [phase.outage]);
   const from = Math.min(...phases.map((phase) => phase.from));
   return { time: covered(phases), from, phases, outage };
 }
 
 function mainOf(phases: readonly Phase[]): Phase {
-  const alike = longestOf([...groupBy(phases, ({ reason }) => reason).values()], (same) => same);
-  return longestOf(alike, (phase) => [phase]);
+  const during = phases.filter(({ root }) => !root?.isOver);
+  return longestOf(covered(during) >= OUTAGE_FROM ? during : phases, (phase) => [phase]);
 }
 
 function longestOf<Item>(items: readonly Item[], spansOf: (item: Item) => readonly Span[]): Item {

@@ -1,5 +1,6 @@
 /** The user's requirements for a trial, from `expect:` in the scenario and from `--fail-on`. */
 
+import { isCheck } from "../../checks/catalogue.ts";
 import type { PublicFinding } from "../../checks/finding.ts";
 import { isUnder } from "../../checks/waivers/table.ts";
 import type { Expected, Scenario } from "../../scenario/scenario.ts";
@@ -68,6 +69,12 @@ export function brokenBy(failOn: FailOn, trial: FailOnInput): string | null {
     const { field, describe } = HEALTH[failOn.measure];
     return outcome.health && outcome.health[field] > failOn.limit ? describe(outcome.health) : null;
   }
+  const isDown =
+    outcome.unreadable + (outcome.unchecked ?? 0) > 0 &&
+    trial.outside.some(({ check }) => isCheck(check, "Convergence"));
+  // No client is tried again in such a cluster, so its outage seems to end with the load.
+  if (failOn.of === "unavailable" && isDown && outcome.stuck === undefined)
+    return "the cluster did not recover, so its outage never ended";
   const { followed, znodes } = trial;
   const measured = { outcome, ...(followed && { followed }), ...(znodes && { znodes }) };
   const forbidden = harmOf(failOn);

@@ -1,13 +1,21 @@
 /** Divides each figure of harmed records by partition and cause. The parts add up to the figure. */
+import { COMPACTED_UNREAD } from "../../checks/causes/consumers/compacted-unread.ts";
+import { DELETED_UNREAD } from "../../checks/causes/consumers/deleted-unread.ts";
+import { SKIPPED_BY_RESET } from "../../checks/causes/consumers/skipped-by-reset.ts";
 import type { PublicFinding } from "../../checks/finding.ts";
 import { GONE, ORDER, SKIPS, STALLED } from "../../checks/waivers/groups-of-checks.ts";
 import { waiversOf } from "../../checks/waivers/table.ts";
 import type { Outside } from "../../checks/waivers/waivers.ts";
+import type { Span } from "../../observe/spans.ts";
 import type { Micros } from "../../sim/index.ts";
 import { groupBy } from "../../util/group-by.ts";
 import type { Assembly } from "../assembly.ts";
 import type { RecordFigure } from "../outcome/harm-names.ts";
+import type { Outage } from "../outcome/outcome.ts";
 import { widened } from "../outcome/records.ts";
+import { rankOf } from "../outcome/root-causes.ts";
+import { partitionNameOf } from "../outcome/topic-incarnations.ts";
+import { NO_ROOT } from "../outcome/wait-for.ts";
 import { type FinishedTrial, keyOrderFindings, storedOrderFindings } from "./guarantee-findings.ts";
 import { causeOf } from "./losses.ts";
 import type { HarmCause, HarmedRecords } from "./lost-records.ts";
@@ -15,8 +23,9 @@ import { type Damage, keyOf, placeOfRecord, type RecordAccount } from "./record-
 
 export interface HarmSources
   extends FinishedTrial,
-    Pick<Assembly, "cluster" | "liveness" | "reporter"> {
+    Pick<Assembly, "cluster" | "groups" | "reporter" | "deletions" | "recorder"> {
   readonly account: RecordAccount;
+  outages(): readonly Outage[];
 }
 
 /** One record, or a run that starts with it. */
@@ -43,16 +52,16 @@ const ROWS: { readonly [Figure in RecordFigure]: (trial: HarmSources) => Row[] }
     })),
   outOfOrder: reorderedRows,
   skipped: (trial) => trial.account.rows("skipped").map((row) => skippedRow(row, trial)),
-  reprocessed: ({ tally, liveness }) =>
+  reprocessed: ({ tally, groups }) =>
     tally.readers.flatMap(({ name, repeats }) =>
       repeats.map((run) => {
-        const cause = liveness.groups?.explain(name, run).cause ?? null;
+        const cause = groups?.explain(name, run).cause ?? null;
         const reader = () => ({ client: name, at: run.at });
         return { value: run.value, run, reader, cause: cause && { ...cause, status: "expected" } };
       }),
     ),
-  refused: ({ tally }) => failedRows(tally.failedSends.refused),
-  indeterminate: ({ tally }) => failedRows(tally.failedSends.indeterminate),
+  refused: (trial) => failedRows(trial.tally.failedSends.refused, trial),
+  indeterminate: (trial) => failedRows(trial.tally.failedSends.indeterminate, trial),
   // Each of these has only one cause, and no place.
   unchecked: () => [],
   unsent: () => [],
@@ -74,7 +83,7 @@ export function harmedRecords(figure: RecordFigure, trial: HarmSources): HarmedR
     for (const { value, run } of rows) {
       const offset = all.offset[value] as number;
       if (run !== undefined) offsets = widened(widened(offsets, run.from), run.to);
-      else if (offset >= 0) offsets = widened(offsets, offset);
+      else if (offset >= 0 && figure !== "indeterminate") offsets = widened(offsets, offset);
       if (all.isAcknowledged(value))
         acknowledged = widened(acknowledged, all.endedAt[value] as Micros);
       records += run?.records ?? 1;
@@ -83,11 +92,27 @@ export function harmedRecords(figure: RecordFigure, trial: HarmSources): HarmedR
   });
 }
 
-function failedRows(errors: ReadonlyMap<number, string>): Row[] {
-  return [...errors].map(([value, name]) => ({
-    value,
-    cause: name === "" ? null : { name, status: "expected", reason: "" },
-  }));
+/** The cause of a failed send is its error, and the fault that held up its producer longest meanwhile. */
+function failedRows(errors: ReadonlyMap<number, string>, trial: HarmSources): Row[] {
+  const { records, producerNames } = trial.tally;
+  return [...errors].map(([value, name]) => {
+    const sent = records.sentAt[value] as Micros;
+    const ended = Math.max(sent, records.endedAt[value] as Micros);
+    const producer = producerNames[records.producer[value] as number];
+    const overlap = ({ from, to }: Span): Micros => Math.min(to, ended) - Math.max(from, sent);
+    const [phase] = trial
+      .outages()
+      .filter(
+        ({ client, partition }) =>
+          client === producer && partition === partitionNameOf(keyOf(value, trial)),
+      )
+      .flatMap(({ causes }) => causes.filter((cause) => overlap(cause) >= 0))
+      .sort((a, b) => rankOf(a.root ?? null) - rankOf(b.root ?? null) || overlap(b) - overlap(a));
+    // Unlike other errors, a timeout explains nothing by itself.
+    const otherwise = name === "TIMEOUT" ? phase?.reason || NO_ROOT : "";
+    const reason = (phase?.root ?? phase?.operation)?.description ?? otherwise;
+    return { value, cause: name + reason === "" ? null : { name, status: "expected", reason } };
+  });
 }
 
 /** Without a waiver, the cause is a violation of one of `checks` in the record's partition. */
@@ -144,15 +169,23 @@ function reorderedRows(trial: HarmSources): Row[] {
 }
 
 /** A record counts once, even if several readers skipped it for different reasons. */
-function skippedRow({ value, cause: waiver }: Damage, trial: HarmSources): Row {
+function skippedRow({ value, key, place, cause: waiver }: Damage, trial: HarmSources): Row {
+  const sentAt = trial.tally.records.sentAt[value] as Micros;
+  const reset = trial.deletions
+    .resetPast({ key, offset: place.offset ?? -1, sentAt })
+    .map(
+      (consumer) => trial.recorder.clients.find(({ name }) => name === consumer)?.group ?? consumer,
+    );
   const readers = trial.tally.readers.filter(({ skipOf }) => skipOf.has(value));
   const causes = readers.flatMap(({ name, skipOf }): HarmCause | [] => {
     const skip = skipOf.get(value);
-    const own = skip && trial.liveness.groups?.explain(name, skip).cause;
+    const own = skip && trial.groups?.explain(name, skip).cause;
     const found = waiverOrViolation(waiver, [...SKIPS, ...GONE], value, trial);
     // A waiver says why a record could not be read, so it does not explain one that was polled.
     if (own && (found === null || skip.polledBy !== null)) return { ...own, status: "expected" };
-    return found ?? [];
+    const isRemoval = found?.name === DELETED_UNREAD.name || found?.name === COMPACTED_UNREAD.name;
+    if (!isRemoval || !reset.includes(name)) return found ?? [];
+    return { name: SKIPPED_BY_RESET.name, reason: SKIPPED_BY_RESET.reason, status: "expected" };
   });
   const distinct = [...new Map(causes.map((cause) => [cause.name, cause])).values()];
   const join = (field: "name" | "reason"): string =>

@@ -267,13 +267,16 @@ export class Judge {
   }
 
   #harmedBy(figure: RecordFigure): readonly HarmedRecords[] {
-    const { cluster, liveness, reporter } = this.#parts;
+    const { cluster, groups, reporter, deletions, recorder } = this.#parts;
     return getOrCreate(this.#harmed, figure, () =>
       harmedRecords(figure, {
         ...this.#finished(),
         cluster,
-        liveness,
+        groups,
         reporter,
+        deletions,
+        recorder,
+        outages: () => this.#outcome().outages,
         account: this.#account(),
       }),
     );

@@ -2,6 +2,7 @@
 import { OFFSETS_TOPIC } from "../../model/protocol/internal-topics.ts";
 import { OUTAGE_FROM } from "../../observe/spans.ts";
 import type { Micros } from "../../sim/index.ts";
+import { ZOOKEEPER } from "./outages.ts";
 import type { Cause, Outage } from "./outcome.ts";
 import { PastState, type Recorded } from "./past-state.ts";
 import type { Stall } from "./stall.ts";
@@ -175,6 +176,7 @@ function boundsOf(stall: Stall, circumstances: Circumstances): Micros[] {
     ...(stall.idle ?? []).flatMap((idle) => [idle.from + ASKS_AGAIN, idle.to]),
     ...(members.length > 0 ? boundsOfGroup(placeOf(stall, circumstances), watch) : []),
   ];
+  if (partition === ZOOKEEPER) times.push(...faults.map(({ end }) => (end ?? to) + OUTAGE_FROM));
   if (stall.of === "reads") times.push(from + placeOf(stall, circumstances).refreshTime);
   const step = Math.max(PHASE_FROM, Math.ceil((to - from) / SAMPLES));
   for (let at = from + step; at < to; at += step) times.push(at);

@@ -41,7 +41,16 @@ interface Removed {
   offsets?: ReadonlyMap<string, number>;
 }
 
+/** The offsets that were still in the log when `auto.offset.reset` took a consumer past them. */
+interface Jump {
+  readonly consumer: string;
+  readonly at: Micros;
+  readonly from: number;
+  readonly to: number;
+}
+
 export class Deletions {
+  readonly #jumps = new Map<string, Jump[]>();
   readonly #removed = new Map<string, Removed>();
   readonly #shadow: KafkaShadow | null;
   readonly #topics: DeletedTopics | null;
@@ -67,6 +76,15 @@ export class Deletions {
       });
       removed.below = logEndOffset;
     });
+    observers.on(
+      "ConsumerReset",
+      ({ consumer, topic, partition, from: position, to }, _node, at) => {
+        const name = `${topic}-${partition}`;
+        const start = shadow?.partition(topic, partition).newestLeader?.logStartOffset ?? to;
+        const from = Math.max(start, position);
+        if (from < to) getOrCreate(this.#jumps, name, () => []).push({ consumer, at, from, to });
+      },
+    );
     observers.on("LogCleaned", ({ topic, partition, removed }) => {
       const { compacted } = this.#of(`${topic}-${partition}`);
       for (const { batch, positions } of removed) {
@@ -74,6 +92,13 @@ export class Deletions {
           compacted.add(textOf(identityOf(batch.records[position]) ?? ""));
       }
     });
+  }
+
+  /** Returns the consumers that were reset past a record before anything deleted it. */
+  resetPast({ key, offset, sentAt }: Omit<MissingRecord, "value">): string[] {
+    return (this.#jumps.get(partitionNameOf(key)) ?? [])
+      .filter(({ at, from, to }) => at >= sentAt && from <= offset && offset < to)
+      .map(({ consumer }) => consumer);
   }
 
   #of(name: string): Removed {

@@ -1,5 +1,5 @@
 /** Finds the faults that left ZooKeeper or the KRaft controllers without a quorum. */
-import { faultsOf, inForce, joinRoots, type RootCause, rankOf } from "./root-causes.ts";
+import { allRoots, faultsOf, inForce, joinRoots, type RootCause, rankOf } from "./root-causes.ts";
 
 interface Quorum {
   readonly voters: readonly string[];
@@ -31,16 +31,18 @@ export function lostQuorum(state: Quorum): RootCause | null {
     cuts.push(...row);
   }
   const ofKind = (kind: RootCause["kind"]) => joinRoots(own.filter((one) => one?.kind === kind));
-  const roots = [ofKind("down"), ofKind("paused"), stalledDisks(own), joinRoots(cuts)].filter(
+  const roots = [ofKind("down"), ofKind("paused"), stalledDisks(own), allRoots(cuts)].filter(
     (one) => one !== null,
   );
   if (roots.length === 0) return null;
   const faults = roots.map(({ description }) => description).join(" and ");
+  // Servers whose disks hang still answer each other, so they keep their leader.
+  const effect = stalledDisks(own) === null ? "had no quorum" : "could not commit";
   return {
     kind: "quorum",
     faults: faultsOf(roots),
     nodes: roots.flatMap(({ nodes }) => nodes),
-    description: `${faults}, so ${isKRaft ? "the controllers" : "ZooKeeper"} had no quorum`,
+    description: `${faults}, so ${isKRaft ? "the controllers" : "ZooKeeper"} ${effect}`,
   };
 }
 

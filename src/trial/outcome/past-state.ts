@@ -41,11 +41,17 @@ const FAST_CLOCK = { of: "machine", subject: "the clock", state: "fast" } as con
 /** A longer list of a fault's peers is left out. */
 const PEERS_LISTED = 5;
 
-function placeOf({ fault }: AppliedFault, nodes: readonly string[]): string {
+function placeOf({ fault, targets }: AppliedFault, hit: readonly string[]): string {
   const named = "peers" in fault ? (fault.peers?.split(/,\s*/) ?? []) : [];
+  // A cut between two sides is named whole, because the node that a message was for may not matter.
+  const hasTwoSides = named.length > 0 && !named.some((peer) => targets.includes(peer));
+  const nodes = hasTwoSides && targets.length <= PEERS_LISTED ? targets : hit;
   const peers = named.filter((peer) => !nodes.includes(peer));
-  const isListed = nodes.length === 1 && peers.length > 0 && peers.length <= PEERS_LISTED;
-  return isListed ? `between ${nodes[0]} and ${peers.join(", ")}` : `at ${nodes.join(", ")}`;
+  const isListed =
+    (hasTwoSides || nodes.length === 1) && peers.length > 0 && peers.length <= PEERS_LISTED;
+  return isListed
+    ? `between ${nodes.join(", ")} and ${peers.join(", ")}`
+    : `at ${nodes.join(", ")}`;
 }
 
 export class PastState {

@@ -174,7 +174,7 @@ faults:
   - { partition: coordinator(billing), at: 250ms, for: 12s }`);
   expect(answer).toMatch(/^PASSED .*none lost.*no reads for \d/);
   expect(answer).toMatch(
-    /billing could not read orders-0 for \d.*network was cut .*b3.*a response from b3/,
+    /billing could not read orders-0 for \d.*network was cut .*b3.*a response from b3/s,
   );
   expect(result.outcome.outages.find(({ of }) => of === "reads")?.from).toBeLessThan(3e6);
 });
@@ -189,7 +189,7 @@ faults:
   - { drop-messages: brokers, peers: s1, type: EndTxn.request, at: 6s, for: 3s }
   - { kill: s1, at: 8s }`);
   expect(answer).toMatch(
-    /streams could not read in-\d.* for \d.*open transaction of s1.*transaction\.timeout\.ms.*UNSTABLE_OFFSET_COMMIT/,
+    /streams could not read in-\d.* for \d.*open transaction of s1.*transaction\.timeout\.ms.*UNSTABLE_OFFSET_COMMIT/s,
   );
 });
 
@@ -209,7 +209,9 @@ topics: [{ name: orders }]
 producers: [{ rate: 10 }]
 consumers: [{ group: billing, commit: after }]
 faults: [{ stop: c1, at: 6s, for: 5s }]`);
-  expect(brief).toMatch(/^PASSED .*none lost.*no reads for \d\.\ds\n.*c1 was down, .* owner c1/s);
+  expect(brief).toMatch(
+    /^PASSED .*none lost.*no reads for \d\.\ds\n.*c1 was down, .* no running member/s,
+  );
 });
 
 test("a group whose offsets expired reprocesses records, and the setting is named", () => {

@@ -102,12 +102,13 @@ export function allRoots(roots: readonly (RootCause | null)[]): RootCause | null
   const best = joinRoots(roots);
   if (best === null) return null;
   const isOther = (root: RootCause | null): boolean =>
-    rankOf(root) === 0 &&
+    inForce(root) !== null &&
+    !isWeak(root) &&
     root?.faults?.some(({ index }) => !best.faults?.some((own) => own.index === index)) === true;
   const others = allRoots(roots.filter(isOther));
   if (others === null) return best;
   const [first, last] = best.kind === "quorum" ? [others, best] : [best, others];
-  const description = `${first.description} and ${last.description}`;
+  const description = [...new Set([first.description, last.description])].join(" and ");
   return { ...best, description, faults: faultsOf([best, others]) };
 }
 

@@ -11,8 +11,15 @@ type Step = readonly [at: Micros, step: "sent" | "acknowledged" | "failed" | "ab
 export function sessionStalls(
   sessions: readonly SessionHistory[],
   watch: ClusterWatch,
-  end: Micros,
+  settledAt: Micros,
+  endedAt: Micros,
 ): WriteStalls {
+  const last = new Map(
+    sessions.flatMap(({ client, calls }) => calls.slice(-1).map((call) => [client, call])),
+  );
+  // The trial goes on waiting for a client whose last request has no reply.
+  const unanswered = [...last].filter(([, { reply }]) => reply === null);
+  const end = unanswered.length > 0 ? endedAt : settledAt;
   const clients = [...new Set(sessions.map(({ client }) => client))];
   const stalls = new WriteStalls(clients, [ZOOKEEPER], watch);
   const steps = sessions.flatMap(({ client, calls }) => {
@@ -21,6 +28,9 @@ export function sessionStalls(
       .flatMap((call) => stepsOf(call, exits.find(({ at }) => at >= call.sentAt)?.at))
       .map(([at, step]) => ({ at, step, client: clients.indexOf(client) }));
   });
+  for (const [client, { failedAt }] of unanswered)
+    if (failedAt !== undefined)
+      steps.push({ at: failedAt, step: "sent", client: clients.indexOf(client) });
   for (const { at, step, client } of steps.sort((a, b) => a.at - b.at))
     if (at <= end) stalls[step](client, 0, at);
   stalls.finish(end);

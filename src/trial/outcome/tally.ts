@@ -178,7 +178,7 @@ export class Tally {
     const sum = (of: "lost" | "unreadable" | "duplicated" | "outOfOrder" | "skipped") =>
       partitions.reduce((total, one) => total + one[of], 0);
     const { failovers } = this.#writes;
-    const ofZooKeeper = sessionStalls(this.#parts.sessions ?? [], watch, this.#readersEnd());
+    const ofZooKeeper = this.#sessionStalls();
     const noWrites = [...this.#writes.outages, ...ofZooKeeper.outages];
     const pairs = this.#writes.pairs + ofZooKeeper.pairs;
     const { outages: noReads, silent } = reads;
@@ -229,6 +229,11 @@ export class Tally {
   #readersEnd(): Micros {
     const { phases, end } = this.#parts;
     return phases.find(({ name }) => name === "final reads")?.from ?? end;
+  }
+
+  #sessionStalls(): WriteStalls {
+    const { sessions = [], watch, end } = this.#parts;
+    return sessionStalls(sessions, watch, this.#readersEnd(), end);
   }
 
   #load(): Span {

@@ -39,7 +39,7 @@ export function lossSteps(lost: readonly LostWrite[], past: PartitionPast): Step
     const removal = past.logs.find(
       (one) =>
         one.broker === accepted?.broker &&
-        one.at > write.sentAt &&
+        one.at >= respondedAt(accepted, write) &&
         one.end <= offset &&
         one.kind !== "leads",
     );

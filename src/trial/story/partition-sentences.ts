@@ -41,9 +41,10 @@ export function leadershipSentences(
       );
     }
     const isNew = led === undefined || before?.replicas.length === 0;
+    const returns = isNew ? [] : endingsOf(states, i, led?.isr);
     const how =
       isNew || led?.isr.includes(leader) || isr.length > 1
-        ? `(ISR ${isr.join(", ")})`
+        ? `(${[`ISR ${isr.join(", ")}`, ...returns].join("; ")})`
         : "from outside the ISR";
     const description = `${brokerName(leader)} is elected leader of ${partition} ${how}`;
     return tell("election", isNew ? PRIORITY.minor : input, description);
@@ -53,18 +54,26 @@ export function leadershipSentences(
 /** Tells a shrink together with its end, so that no story shows only one of them. */
 export function formatShrink(states: readonly RecordedState[], index: number): string {
   const { isr } = states[index] as RecordedState;
-  const left = (states[index - 1]?.isr ?? []).filter((id) => !isr.includes(id));
+  return `shrinks to ${formatBrokers(isr)} (${endingsOf(states, index).join("; ")})`;
+}
+
+/** Says when the replicas came back that a state's ISR lacks. */
+function endingsOf(
+  states: readonly RecordedState[],
+  index: number,
+  before = states[index - 1]?.isr ?? [],
+): string[] {
+  const left = before.filter((id) => !states[index]?.isr.includes(id));
   const endOf = (id: number): RecordedState | undefined =>
     states.slice(index).find((state) => state.isr.includes(id) || !state.replicas.includes(id));
   const ends = left.map((id) => ({ id, end: endOf(id) }));
   const fates = groupBy(ends, ({ id, end }) =>
     end?.isr.includes(id) ? "back" : end ? "removed" : "still out",
   );
-  const endings = [...fates].map(([fate, same]) => {
+  return [...fates].map(([fate, same]) => {
     const at = Math.max(...same.map(({ end }) => end?.at ?? 0));
     return `${formatBrokers(same.map(({ id }) => id))} ${fate} ${at === 0 ? "at the end" : `at ${formatTime(at)}`}`;
   });
-  return `shrinks to ${formatBrokers(isr)} (${endings.join("; ")})`;
 }
 
 export function partitionSentence({ event, node, at }: LogEntry): Sentence[] {

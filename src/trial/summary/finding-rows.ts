@@ -17,7 +17,7 @@ import { formatCause, formatUnsent, listed } from "./format-outcome.ts";
 import { flawPhrases, type SummaryInput } from "./headline.ts";
 import type { SummaryRow } from "./row.ts";
 
-const LABELS = {
+const LABELS: { readonly [Figure in RecordFigure]?: string } = {
   lost: "Lost",
   unreadable: "Unreadable",
   unchecked: "Unchecked",
@@ -25,7 +25,7 @@ const LABELS = {
   outOfOrder: "Reordered",
   skipped: "Skipped",
   reprocessed: "Reprocessed",
-} as const;
+};
 
 /** On a full screen, the smaller causes of an outage have only their share and their faults. */
 const BRIEF_SENTENCES = 3;
@@ -48,8 +48,8 @@ export function damageRows(printing: Printing): SummaryRow[] {
     first?.kind === "waived" &&
     result.verdict === "held" &&
     (flaws.length === 0 || tier === "severe" || tier === "damage");
-  const harms = findings.filter(({ figure, stuck }) => stuck ?? (figure && figure in LABELS));
-  const [worst = [], ...others] = groupBy(harms, ({ figure }) => figure).values();
+  const harms = findings.filter((finding) => labelOf(finding) !== undefined);
+  const [worst = [], ...others] = groupBy(harms, labelOf).values();
   const rowOf = (parts: readonly TrialFinding[]): SummaryRow[] =>
     parts.length === 0 ? [] : [harmRow(parts, printing)];
   const opening = isCause
@@ -113,18 +113,27 @@ function evidenceRows(
   ];
 }
 
+/** A loss without a figure is one of ZooKeeper's writes. */
+function labelOf({ harm, figure, stuck, amount }: TrialFinding): string | undefined {
+  if (stuck !== undefined) return "Stuck";
+  if (figure !== undefined) return LABELS[figure];
+  return harm === "loss" && amount ? LABELS.lost : undefined;
+}
+
 function harmRow(parts: readonly TrialFinding[], printing: Printing): SummaryRow {
-  const figure = parts[0]?.figure as keyof typeof LABELS | undefined;
-  if (figure === undefined)
-    return { label: "Stuck", lines: parts.map((part) => formatStuck(part, printing)) };
-  const keyOf = ({ cause, records }: TrialFinding): string =>
-    `${cause?.name} ${cause?.reason} ${printing.verbose && records?.partition}`;
+  const first = parts[0] as TrialFinding;
+  const label = labelOf(first) as string;
+  if (first.stuck) return { label, lines: parts.map((part) => formatStuck(part, printing)) };
+  const keyOf = ({ figure, cause, records }: TrialFinding): string =>
+    `${figure} ${cause?.name} ${cause?.reason} ${printing.verbose && records?.partition}`;
   const lines = [...groupBy(parts, keyOf).values()].map((same) => {
+    const [{ figure }] = same;
     const why =
       figure === "unchecked" ? "no final read was tried" : formatCauseOf(same[0], printing);
-    return `${grouped(amountOf(same))}${formatPlace(same, printing)}: ${why}`;
+    const place = figure === undefined ? " in ZooKeeper" : formatPlace(same, printing);
+    return `${grouped(amountOf(same))}${place}: ${why}`;
   });
-  return { label: LABELS[figure], lines };
+  return { label, lines };
 }
 
 function amountOf(parts: readonly TrialFinding[]): number {
@@ -169,9 +178,11 @@ function formatStuck(finding: TrialFinding, printing: Printing): string {
 }
 
 /** The rows about failed sends and outages. */
-export function delayRows({ result: { outcome }, findings, verbose }: Printing): SummaryRow[] {
+export function delayRows(printing: Printing): SummaryRow[] {
+  const { findings, verbose } = printing;
+  const { outcome } = printing.result;
   const failed = (["refused", "indeterminate"] as const).flatMap((figure) =>
-    formatFailed(figure, findings),
+    formatFailed(figure, printing),
   );
   const outages = byKind(outcome.outages).map((alike): SummaryRow => {
     const shares = findings.flatMap(({ share }) =>
@@ -186,7 +197,7 @@ export function delayRows({ result: { outcome }, findings, verbose }: Printing):
     };
   });
   return [
-    { label: "Failed sends", lines: [failed.join(", ")] },
+    { label: "Failed sends", lines: failed },
     { label: "Load", lines: [formatUnsent(outcome)] },
     ...(verbose
       ? [{ label: "Outage", lines: groupedOutages(outcome).flatMap(groupLines) }]
@@ -194,10 +205,14 @@ export function delayRows({ result: { outcome }, findings, verbose }: Printing):
   ];
 }
 
-/** For example `190 not written (TIMEOUT)`, once for each error. */
-function formatFailed(figure: RecordFigure, findings: readonly TrialFinding[]): string[] {
-  const parts = findings.filter((finding) => finding.figure === figure);
-  return [...groupBy(parts, ({ cause }) => cause?.name)].map(
-    ([error, same]) => `${grouped(amountOf(same))} ${FATES[figure]}${error ? ` (${error})` : ""}`,
+/** For example `190 not written in orders-0 (TIMEOUT): b1 was down`, once for each cause. */
+function formatFailed(figure: RecordFigure, printing: Printing): string[] {
+  const parts = printing.findings.filter((finding) => finding.figure === figure);
+  return [...groupBy(parts, ({ cause }) => `${cause?.name} ${cause?.reason}`).values()].map(
+    (same) => {
+      const { name, reason } = same[0].cause ?? {};
+      const amount = `${grouped(amountOf(same))} ${FATES[figure]}${formatPlace(same, printing)}`;
+      return `${amount}${name ? ` (${name})` : ""}${reason ? `: ${reason}` : ""}`;
+    },
   );
 }

@@ -3,13 +3,16 @@ import { covered } from "../../observe/spans.ts";
 import { formatTime, type Micros } from "../../sim/index.ts";
 import { groupBy } from "../../util/group-by.ts";
 import { plural } from "../../util/numbers.ts";
-import { amongOthers, formatInability } from "../failure/harms.ts";
-import { type OutageShare, outageShares } from "../failure/outage-shares.ts";
+import { amongOthers, formatInability, kindOf } from "../failure/harms.ts";
+import { effectOf, type OutageShare, outageShares } from "../failure/outage-shares.ts";
 import { OUTAGES_LISTED } from "../outcome/outages.ts";
 import type { Cause, ErrorCount, Outage } from "../outcome/outcome.ts";
 import { faultsOf } from "../outcome/root-causes.ts";
 import { briefly } from "../phrases.ts";
 import { formatCause, listed, shortened } from "./format-outcome.ts";
+
+/** The most further waits that are told for one cause. `--verbose` tells each outage separately. */
+const LATER_WAITS = 2;
 
 const lengthOf = ({ from, to }: Outage): Micros => to - from;
 
@@ -17,10 +20,10 @@ function longestOf(outages: readonly Outage[]): Outage {
   return outages.reduce((a, b) => (lengthOf(b) > lengthOf(a) ? b : a));
 }
 
-/** Returns the outages of writes and those of reads, starting with the kind that has the longest one. */
+/** Returns the outages of each kind, starting with the kind that has the longest one. */
 export function byKind(outages: readonly Outage[]): Outage[][] {
   const longestFirst = outages.toSorted((a, b) => lengthOf(b) - lengthOf(a));
-  return [...groupBy(longestFirst, ({ of }) => of).values()];
+  return [...groupBy(longestFirst, kindOf).values()];
 }
 
 /** For example `no writes for 2.5s (the longest of 3 outages)`. Empty if there was no outage. */
@@ -29,7 +32,7 @@ export function outagePhrase(outages: readonly Outage[]): string {
     .map(longestOf)
     .map(
       (longest) =>
-        `no ${longest.of} for ${briefly(lengthOf(longest))}${amongOthers(outages, longest)}`,
+        `no ${kindOf(longest)} for ${briefly(lengthOf(longest))}${amongOthers(outages, longest)}`,
     )
     .join(", ");
 }
@@ -105,22 +108,28 @@ export function outageLines(
   if (second === undefined)
     return [`${head}${formatOrigins("after", only.phases)}: ${formatShare(only)}.`];
   const overlaps = briefly(shares.reduce((sum, { time }) => sum + time, 0)) !== briefly(total);
-  const largest = shares.toSorted((a, b) => b.time - a.time).slice(0, sentences);
+  const blamed = shares.filter(({ phases }) => formatOrigins("", phases) !== "");
+  const minor = blamed.toSorted((a, b) => b.time - a.time).slice(sentences);
   const lines = shares.map((share) => {
     const origins = formatOrigins("due to", share.phases);
-    const sentence = origins === "" || largest.includes(share) ? `: ${formatShare(share)}` : "";
+    const sentence = minor.includes(share) ? "" : `: ${formatShare(share)}`;
     return `${briefly(share.time)}${origins}${sentence}.`;
   });
   return [`${head}${overlaps ? ", with overlapping causes" : ""}:`, ...lines];
 }
 
-/** The aftermath does not repeat the fault that its reason starts with. */
-function formatShare({ main, aftermath }: OutageShare): string {
-  if (aftermath === undefined) return formatCause(main);
-  const { root } = aftermath.main;
-  const effect = formatCause(aftermath.main).slice(root?.description.length);
-  const when = `For ${briefly(aftermath.time)} of that${root?.isOver ? ", after the fault" : ""}`;
-  return `${formatCause(main)}. ${when}, ${effect.replace(/^, (so|and) /, "") || "it was still recovering"}`;
+/** A later wait does not repeat the faulty nodes, unless they are others. */
+function formatShare({ main, later }: OutageShare): string {
+  const longest = later.toSorted((a, b) => b.time - a.time).slice(0, LATER_WAITS);
+  const sentences = later
+    .filter((wait) => longest.includes(wait))
+    .map(({ time, main: wait }) => {
+      const isSame = wait.root?.nodes.join() === main.root?.nodes.join();
+      const reason = (isSame && effectOf(wait)) || wait.reason;
+      const when = isSame && wait.root?.isOver ? ", after the fault" : "";
+      return `For ${briefly(time)} of that${when}, ${formatCause({ ...wait, reason })}`;
+    });
+  return [formatCause(main), ...sentences].join(". ");
 }
 
 /** Lists the errors during the longest of some outages. */

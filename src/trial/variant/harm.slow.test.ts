@@ -119,6 +119,28 @@ describe.each([
   });
 });
 
+test.each(["2", "4"])(
+  "with seed %s, the view follows the servers that serve after a commit was bypassed",
+  (seed) => {
+    const { violations, outcome } = runTrial({
+      ...shortTrial({
+        duration: "10s",
+        scaleTcp: true,
+        cluster: { brokers: 1, zookeeper: 3 },
+        topics: [{ name: "orders", replicationFactor: 1 }],
+        admin: [{ at: "7s", "create-topic": "later", replicationFactor: 1 }],
+        faults: [{ pause: "zk-leader", at: "100ms", for: "1.6s" }],
+      }),
+      seed,
+      variant: defineVariant({ name: "solo", zabCommit: () => true }),
+    });
+    const observed = violations.map((violation) => violation.observed).join();
+    expect(observed).toContain("of the quorum undid");
+    expect(observed).not.toContain("not registered");
+    expect(outcome.health.offline).toBe(0);
+  },
+);
+
 test("a decision knows the racks", () => {
   const acceptWrite = ({ replicas, isr }) =>
     replicas.some(({ broker, rack }) => rack === "b" && isr.includes(broker));

@@ -72,6 +72,9 @@ export class UndoneChanges implements Participant {
 
   /** By now, the waivers have seen the loss too. */
   checkHistory(): void {
+    const { ensemble, quorum } = this.#parts.cluster.view;
+    const bypassedAt = ensemble.bypassedAt ?? quorum.bypassedAt;
+    if (bypassedAt !== null) this.#commitsUndone("what its predecessor committed", bypassedAt);
     for (const finding of this.#findings.values()) this.#parts.report(finding);
     if (this.#findings.size === 0 && this.#firstLoss !== null) this.#parts.report(this.#firstLoss);
   }

@@ -1,6 +1,8 @@
 /** Kafka guarantees a record only for as long as some member of the ISR has it. */
-import { defineCause, LACKS } from "../cause.ts";
+import { type Context, defineCause, LACKS, Waiver } from "../cause.ts";
+import { UNCLEAN_ELECTION } from "../replication/unclean-election.ts";
 import { Disks } from "../shared/disks.ts";
+import { onElection } from "../shared/elections.ts";
 import { onLeaderLoss } from "../shared/lost-copies.ts";
 import { Replicas } from "../shared/replicas.ts";
 
@@ -30,6 +32,7 @@ export const ALL_REPLICAS_LOST_RECORDS = defineCause({
       const because = `${all}; no member of the ISR [${isr.join(", ")}] still had the records`;
       return waive({ ...extent, because });
     });
+    claimFromElections(context);
     onLeaderLoss(context, ({ cause, isr, areGone, extent }) => {
       waive({
         ...extent,
@@ -39,3 +42,31 @@ export const ALL_REPLICAS_LOST_RECORDS = defineCause({
     });
   },
 });
+
+/** An unclean election does not lose what every replica's disk had already lost. This only renames the cause. */
+function claimFromElections(context: Context): void {
+  const replicas = context.use(Replicas);
+  const disks = context.use(Disks);
+  const earlier: Waiver[] = [];
+  onElection(context, ({ partition, write: { at, agreed } }) => {
+    const trouble = replicas.trouble(partition);
+    const ids = partition.view.assignment?.replicas ?? [];
+    const losses = ids.map(
+      (id) =>
+        trouble.lost.findLast(({ broker }) => broker === id)?.cause ??
+        disks.wipeOf(id, trouble.loadedAt.get(id) ?? -1),
+    );
+    const areAllHit = ids.length > 1 && !losses.includes(null);
+    const from = areAllHit ? Math.max(...ids.map((id) => agreed[id] ?? 0)) : Infinity;
+    const because = `${losses.join("; ")}; no replica still had the records`;
+    const extent = { at, because, partition, from, to: partition.committed.end };
+    earlier.push(new Waiver(ALL_REPLICAS_LOST_RECORDS, extent));
+  });
+  context.registry.rename((waiver, { check, offset = -1 }) => {
+    if (waiver.cause !== UNCLEAN_ELECTION || check === "LeaderFromIsr") return waiver;
+    const { at, partition } = waiver.extent;
+    const own = earlier.findLast(({ extent }) => extent.partition === partition && extent.at <= at);
+    const { from = 0, to = 0 } = own?.extent ?? {};
+    return own !== undefined && from <= offset && offset < to ? own : waiver;
+  });
+}

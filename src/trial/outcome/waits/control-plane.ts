@@ -1,7 +1,9 @@
 /** Follows a broker's wait to the controller, and from there to ZooKeeper or the KRaft quorum. */
+import { brokerName } from "../../../observe/state/roles.ts";
 import type { Micros } from "../../../sim/index.ts";
 import type { PastState } from "../past-state.ts";
 import {
+  allRoots,
   faultsOf,
   inForce,
   isWeak,
@@ -58,8 +60,10 @@ export function unserved(state: PastState, client: string): WaitChain {
       sessionFault(state, client),
       ...watch.quorumLeadersWithin(state.span).map((leader) => commitFault(state, leader)),
     ]);
-  const awaited = watch.lacksZooKeeperLeader(state.at) ? "ZooKeeper to elect a leader" : "a reply";
-  return { root, waits: [wait("control-plane", [], `waited for ${awaited}`)] };
+  const step = watch.lacksZooKeeperLeader(state.at)
+    ? wait("election", [], "waited for ZooKeeper to elect a leader")
+    : wait("control-plane", [], "got no reply");
+  return { root, waits: [step] };
 }
 
 /** Says what a cut between a server and the other voters means. */
@@ -90,7 +94,11 @@ export function outOfTouch(state: PastState, broker: string, since: Micros): Wai
   // A session ends only after its heartbeats have been missing for a while.
   const before = state.during(lostAt === null ? since : lostAt - facts.patience.election / 2);
   const quorum = before.quorumFault();
-  if (inForce(quorum) !== null) return rootOnly(quorum);
+  if (quorum !== null && inForce(quorum) !== null) {
+    // A lost quorum costs a broker nothing until it has to register again.
+    const stop = before.nodeFault(broker);
+    return rootOnly({ ...quorum, faults: faultsOf([quorum, stop?.kind === "down" ? stop : null]) });
+  }
   const own = latestRoot([
     quorum,
     before.nodeFault(broker),
@@ -143,7 +151,8 @@ export function unlessStuck(
   if (isSameFault && (obstacle.kind !== "quorum" || obstacle.nodes.length === 1)) return chain;
   const own = isWeak(chain.root) ? null : inForce(chain.root);
   const nodes = chain.waits.at(-1)?.nodes ?? [];
-  const isNews = !isSameFault && (own?.kind === "down" || own?.kind === "paused");
+  const isNamed = isSameFault || faultsOf([obstacle, own]).length === obstacle.faults?.length;
+  const isNews = !isNamed && (own?.kind === "down" || own?.kind === "paused");
   const state = isNews ? `${nodes.length > 1 ? "were" : "was"} ${own.kind} and ` : "";
   return {
     waits: [...chain.waits, wait("control-plane", obstacle.nodes, `${state}${description}`)],
@@ -156,6 +165,19 @@ export function isolatedLeader(state: PastState, leader: string, chain: WaitChai
   const isIsolated = linkToQuorum(state, leader)?.description === chain.root?.description;
   if (!isIsolated || isWaitedOut(state, chain.root)) return chain;
   return unlessStuck(chain, state.quorumFault(), "could not be replaced");
+}
+
+/** With ZooKeeper, a broker needs a session to be the controller. Returns why none has one, or else null. */
+export function lostControllers(state: PastState): RootCause | null {
+  const { watch, facts } = state.recorded;
+  const ids = Array.from({ length: facts.brokers }, (_, i) => i + 1);
+  if (state.isKRaft || ids.some((id) => watch.isRegistered(id, state.at))) return null;
+  const brokers = ids.map(brokerName);
+  const roots = [
+    ...brokers.map((broker) => (state.isStopped(broker) ? null : linkToQuorum(state, broker))),
+    ...brokers.map((broker) => (state.isStopped(broker) ? state.nodeFault(broker) : null)),
+  ];
+  return inForce(allRoots(roots));
 }
 
 /** Extends the chain of a leader that has stopped to whatever delays its replacement. */
@@ -176,6 +198,15 @@ export function unreplaced(state: PastState, leader: string, chain: WaitChain): 
     return endAt(quorum, "could not be replaced before ZooKeeper had a leader");
   const lostAt = watch.sessionLostAt(leader, { from: state.at, to: state.at });
   if (lostAt === null || state.at - lostAt < REPLACED_WITHIN) return chain;
+  const candidates = lostControllers(state);
+  if (candidates?.faults?.some((fault) => fault.target !== leader)) {
+    const step = wait(
+      "control-plane",
+      candidates.nodes,
+      "could not be replaced without a controller",
+    );
+    return { waits: [...chain.waits, step], root: candidates };
+  }
   const since = state.withShortDelays(lostAt);
   const slowdown = joinRoots([
     ...watch.controllersWithin(since.span).map((controller) => linkToQuorum(since, controller)),

@@ -11,7 +11,7 @@ import type { ErrorRun } from "../cluster-watch.ts";
 import { ZOOKEEPER } from "../outages.ts";
 import type { StuckClient } from "../outcome.ts";
 import { NOTICED_WITHIN, PastState, type Recorded } from "../past-state.ts";
-import { joinRoots } from "../root-causes.ts";
+import { allRoots, faultsOf, inForce, joinRoots } from "../root-causes.ts";
 import type { Stall } from "../stall.ts";
 import { topicOfKey } from "../topic-incarnations.ts";
 import {
@@ -27,6 +27,7 @@ import { behindTransaction, WaitingClient } from "./clients.ts";
 import { unserved } from "./control-plane.ts";
 import { ASKS_AGAIN, type GroupPlace, unassignedChain } from "./groups.ts";
 import { missingLeader } from "./leadership.ts";
+import { tooFewInSync } from "./replication.ts";
 import { RETRIED_WITHIN, unreachable, unwritable } from "./requests.ts";
 
 export interface Circumstances extends Recorded {
@@ -90,11 +91,43 @@ export function explainWait(stall: Stall, at: Micros, circumstances: Circumstanc
   if (claim === undefined ? place.members.length > 0 : !claim.reads)
     return { subject: "the group", ...unassignedChain(place, claim, state) };
   const node = claim?.member ?? client;
-  const chain = firstExplained(obstaclesOf(stall, node, idle?.from ?? at, state, circumstances));
+  const own = firstExplained(obstaclesOf(stall, node, idle?.from ?? at, state, circumstances));
+  const chain = own && of === "writes" ? besidesFormerLeader(own, stall, state) : own;
   // A quorum that was back well before the outage began is too indirect to count as evidence.
   const isRemote =
     chain?.root?.kind === "quorum" && (chain.root.endedAt ?? at) < stall.from - NOTICED_WITHIN;
   return { subject, ...(chain ?? rootOnly(null)), ...(isRemote && { root: null }) };
+}
+
+/** Adds the faults without which a producer that still waits for a former leader would have got through. */
+function besidesFormerLeader(chain: WaitChain, stall: Stall, state: PastState): WaitChain {
+  const { partition, client } = stall;
+  const [step] = chain.waits;
+  const former = step?.nodes[0];
+  if (step?.on !== "former-leader" || former === undefined) return chain;
+  const awaitsIsr = state.recorded.facts.producers.some(
+    ({ name, acks }) => name === client && acks === -1,
+  );
+  const missing = missingLeader(state, partition);
+  const blocked = missing ?? (awaitsIsr ? tooFewInSync(state, partition) : null);
+  // Until a successor takes over, a former leader that runs goes on with the ISR that it knew.
+  const isr = state
+    .statesOf(partition)
+    .findLast(({ leader }) => brokerName(leader) === former)?.isr;
+  const followers =
+    missing && awaitsIsr && !state.isStopped(former) ? (isr ?? []).map(brokerName) : [];
+  const stopped = followers
+    .filter((node) => state.isStopped(node))
+    .map((node) => state.nodeFault(node));
+  const root = allRoots([chain.root, ...[blocked?.root ?? null, ...stopped].map(inForce)]);
+  const isNews = faultsOf([root]).length > faultsOf([chain.root]).length;
+  if (!isNews || inForce(chain.root) === null) return chain;
+  return {
+    ...chain,
+    root,
+    waits: [step],
+    statement: `no other broker could take the writes to ${partition}`,
+  };
 }
 
 /** Yields what the client was seen to wait for, starting with what the partition needs most directly. */

@@ -4,7 +4,7 @@ import { type Micros, SECOND } from "../../../sim/index.ts";
 import type { ClusterWatch } from "../cluster-watch.ts";
 import type { Claim, Removal } from "../group-readers.ts";
 import { NOTICED_WITHIN, type PastState } from "../past-state.ts";
-import { joinRoots, type RootCause, rankOf } from "../root-causes.ts";
+import { allRoots, joinRoots, type RootCause, rankOf } from "../root-causes.ts";
 import { topicOfKey } from "../topic-incarnations.ts";
 import { firstExplained, isExplained, rootOnly, type WaitChain, wait } from "../wait-for.ts";
 import { WaitingClient } from "./clients.ts";
@@ -51,9 +51,10 @@ export function unassignedChain(
   const running = members.filter((node) => !state.isStopped(node));
   if (state.statesOf(watch.homeOf(OFFSETS_TOPIC, group) ?? "").length === 0) {
     // The topic is not created until a member looks for its coordinator.
-    const root = running.length > 0 ? null : joinRoots(members.map((node) => state.stopOf(node)));
-    if (root === null) return ordinary(`waited for ${OFFSETS_TOPIC} to be created`);
-    return { root, waits: [wait("group", root.nodes, "had no running member")] };
+    const empty = withoutMembers(
+      running.length > 0 ? [] : members.map((node) => state.stopOf(node)),
+    );
+    return empty.root === null ? ordinary(`waited for ${OFFSETS_TOPIC} to be created`) : empty;
   }
   const own = membersChain(place, claim, state, watch);
   function* requestsSince(since?: Micros): Generator<WaitChain | null> {
@@ -120,7 +121,14 @@ function membersChain(
       : "a rebalance";
     return rebalanceChain(place, awaited, state, watch);
   }
-  return absentOwner(member, root);
+  const isEmpty = place.members.every((node) => state.isStopped(node));
+  if (!isEmpty || removal === null || removal.at > state.at) return absentOwner(member, root);
+  return withoutMembers(place.members.map((node) => state.stopOf(node)));
+}
+
+function withoutMembers(stops: readonly (RootCause | null)[]): WaitChain {
+  const root = allRoots(stops);
+  return { root, waits: [wait("group", root?.nodes ?? [], "had no running member")] };
 }
 
 /** A session delays nothing if every member is down when it expires. */

@@ -7,7 +7,13 @@ import { NOTICED_WITHIN, type PastState } from "../past-state.ts";
 import { allRoots, inForce, isWeak, joinRoots, keptGoing, type RootCause } from "../root-causes.ts";
 import { topicOfKey } from "../topic-incarnations.ts";
 import { firstExplained, rootOnly, through, type WaitChain, wait } from "../wait-for.ts";
-import { controlFault, isWaitedOut, outOfTouch, unlessStuck } from "./control-plane.ts";
+import {
+  controlFault,
+  isWaitedOut,
+  lostControllers,
+  outOfTouch,
+  unlessStuck,
+} from "./control-plane.ts";
 import { handover } from "./leadership.ts";
 
 /** A follower that fetches within this time has got over any fault that has ended. */
@@ -40,7 +46,7 @@ export function uncommitted(state: PastState, partition: string): WaitChain | nu
     if (isWaitedOut(state, root)) return chain;
     const hasRestarted = root.kind === "down" && root.isOver === true;
     const stuck = `could not ${hasRestarted ? "register again or " : ""}be removed`;
-    return unlessStuck(chain, since.quorumFault(), stuck);
+    return unlessStuck(chain, inForce(since.quorumFault()) ?? lostControllers(state), stuck);
   };
   function* obstacles(): Generator<WaitChain | null> {
     if (facts.features.hwGatedByMinIsr) yield tooFewInSync(state, partition);
