@@ -30,7 +30,7 @@ export function CausePanel({ timeline, ...jump }: CauseProps): JSX.Element {
           <summary>
             No {outage.of} for {briefly(outage.to - outage.from)}{" "}
             <span class="muted">
-              {outage.clients.join(", ")} on {outage.partitions.join(", ")}
+              {namesIn(outage, "client")} on {namesIn(outage, "partition")}
             </span>
           </summary>
           <EventList events={outageSteps(outage)} {...jump} />
@@ -39,6 +39,10 @@ export function CausePanel({ timeline, ...jump }: CauseProps): JSX.Element {
       {finding === null && <p class="note">This trial has no failure or harm to explain.</p>}
     </div>
   );
+}
+
+function namesIn({ members }: OutageGroup, field: "client" | "partition"): string {
+  return [...new Set(members.map((member) => member[field]))].join(", ");
 }
 
 function FindingSteps({
