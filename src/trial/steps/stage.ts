@@ -1,4 +1,4 @@
-/** What all steps work with: the partition, the waits, and the messages that are held back. */
+/** The context of all steps: the partition, the waits, and the messages that are held back. */
 import type { ProducerConfig } from "../../model/clients/config.ts";
 import { resolveProducerConfig } from "../../model/clients/producer/producer-config.ts";
 import type { BrokerConfig } from "../../model/kafka/config.ts";

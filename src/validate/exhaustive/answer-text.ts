@@ -1,4 +1,4 @@
-/** Words an answer. */
+/** Formats the parts of an answer as sentences and tables. */
 import { PRODUCER_DEFAULTS } from "../../model/clients/config.ts";
 import { NO_LIMIT } from "../../model/kafka/config.ts";
 import { isFault, STEP_KINDS } from "../../scenario/steps/steps.ts";

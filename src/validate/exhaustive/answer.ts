@@ -32,7 +32,7 @@ export interface Counterexample {
   readonly file: string | null;
 }
 
-/** What a search has found with one set of faults. */
+/** The result of a search with one set of faults. */
 export interface AnswerRow {
   readonly damage: Damage;
   /** True if a counterexample in this row makes the verdict `violated`. */
@@ -70,7 +70,7 @@ export interface Answer {
   readonly states: number;
   /** The number of random paths on which the full model was compared with the search after every step. */
   readonly comparedPaths: number;
-  /** What no bound covers. */
+  /** The behavior that no bound covers. */
   readonly leftOut: readonly string[];
   /** The known bugs of this release that need more faults, or something that is left out. */
   readonly knownBugs: readonly string[];

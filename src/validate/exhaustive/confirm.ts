@@ -27,7 +27,7 @@ import {
   watchSteps,
 } from "./step-trial.ts";
 
-/** What a search needs from its caller to run a trial and to keep it. */
+/** The services that a search needs from its caller, to run a trial and to store it. */
 export interface Host {
   /** The variant as a trial takes it: the path of its file, or else its value. */
   readonly variant: TrialOptions["variant"];
@@ -50,7 +50,7 @@ const CHECKS: { readonly [Kind in Harm]: readonly CheckName[] } = {
   duplicate: ["duplicate"],
 };
 
-/** What the search has seen on a path. */
+/** The outcome of a path in the small partition. */
 interface Expected {
   readonly harm: Harm;
   /** The record that is lost. It is null for other harm, and if two leaders promised one offset. */
@@ -118,7 +118,7 @@ function logsIn(picture: Picture | undefined): string {
   return picture?.replicas.map(({ isUp, log }) => (isUp ? log.join("") : "down")).join() ?? "";
 }
 
-/** Compares what clients were told with the final read. Returns null unless it shows this harm. */
+/** Compares the acknowledgments and reads with the final read. Returns null unless it shows this harm. */
 function describeHarm(
   trial: Trial,
   { outcome, violations }: TrialResult,

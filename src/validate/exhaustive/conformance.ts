@@ -29,7 +29,7 @@ export interface Disagreement {
   readonly full: string;
 }
 
-/** What is compared besides the picture. */
+/** The state that is compared, in addition to the picture. */
 interface View extends Picture {
   /** The brokers whose ISR proposal is in flight. */
   readonly proposing: readonly number[];

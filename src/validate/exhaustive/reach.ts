@@ -11,7 +11,7 @@ export const LEFT_OUT: readonly string[] = [
   "faults of the controller and its quorum",
   "reassignments, retention, compaction and transactions",
   "a producer's first batch, batches of several records, and sends that expire",
-  "a write that times out during another fault, which here takes a lose-response of its own",
+  "writes that time out during another fault (each timeout counts as a lose-response)",
   "losing only a part of the unflushed log, losing data within a session, or a power loss together with a lost disk",
   "a delayed response to an ISR proposal",
   "consumers that read from followers",

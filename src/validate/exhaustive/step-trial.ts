@@ -127,7 +127,7 @@ export function watchSteps(trial: Trial, onStep: (index: number, picture: Pictur
   });
 }
 
-/** What clients have been told about a record. */
+/** An acknowledgment of a record, or a read of it. */
 export interface Promised {
   readonly record: string;
   /** Null if the producer did not wait for a response. */

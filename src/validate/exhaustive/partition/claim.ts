@@ -1,4 +1,4 @@
-/** What the search of a partition is asked about: its settings, its producer, and perhaps a variant. */
+/** The input of a search: a partition's settings, its producer, and perhaps a variant. */
 import type { ProducerConfig } from "../../../model/clients/config.ts";
 import type { BrokerConfig, TopicConfig } from "../../../model/kafka/config.ts";
 import { stallTime } from "../../../scenario/steps/steps.ts";

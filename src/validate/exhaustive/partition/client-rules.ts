@@ -22,7 +22,7 @@ export interface Clients {
   promised: readonly number[];
   /** The number of offsets that a consumer could read. */
   read: number;
-  /** One bit for each offset that a producer was told. */
+  /** One bit for each offset that was acknowledged to a producer. */
   acknowledged: number;
   /** True once two records have been promised at one offset. */
   isContradicted: boolean;

@@ -35,7 +35,7 @@ export interface Announced {
   readonly answer: { readonly errorCode: number; readonly state: PartitionState } | null;
 }
 
-/** Without a limit, a variant could shrink and expand the ISR for ever, with a new epoch each time. */
+/** Without a limit, a variant could shrink and expand the ISR forever, with a new epoch each time. */
 const MOST_ISR_CHECKS = 2;
 
 /** The first replica leads a new partition. */

@@ -1,4 +1,4 @@
-/** What the parts of the small partition send to each other. It is plain data. */
+/** The messages between the parts of the small partition. They are plain data. */
 import type { EpochEndOffset } from "../../../protocol/messages/data.ts";
 
 export const NONE = -1;
@@ -31,7 +31,7 @@ export interface Registration {
   readonly epoch: number;
 }
 
-/** What a broker gets from the controller at one time. */
+/** The metadata that a broker gets from the controller at one time. */
 export interface Metadata {
   /** With KRaft, a broker sees only the last of the changes that it has missed. */
   readonly states: readonly PartitionState[];

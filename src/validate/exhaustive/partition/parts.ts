@@ -35,7 +35,7 @@ export type ToClients = Numbered<ClientInput>;
 /** An election that may look at the replicas' logs has their ends as a part of its input. */
 export type ToController = Numbered<{ input: ControllerInput; logEnds: readonly EpochEnd[] }>;
 
-/** What a replica sends, as the inputs of its receivers. */
+/** The messages that a replica sends, as the inputs of their receivers. */
 export interface FromReplica {
   readonly report: ToClients | null;
   readonly fetch: ToReplica | null;

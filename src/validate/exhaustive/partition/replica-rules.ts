@@ -51,7 +51,7 @@ export type ReplicaInput =
   | { readonly kind: "start" }
   | { readonly kind: "registered"; readonly brokerEpoch: number };
 
-/** What a broker sends in reaction to an input. */
+/** The messages that a broker sends in reaction to an input. */
 export interface Sent {
   /** Null if clients see nothing. */
   report: Report | null;
@@ -307,7 +307,7 @@ export class ReplicaRules {
   }
 
   /**
-   * A fetch that Kafka fences now is fenced for ever, so it is left out of the state. So is one that it would
+   * A fetch that Kafka fences now stays fenced, so it is left out of the state. So is one that it would
    * still serve, unless that reports another offset.
    */
   #mayBeServed({ leaderEpoch, leadership }: Replica, request: FetchRequest): boolean {

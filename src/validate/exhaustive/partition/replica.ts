@@ -44,7 +44,7 @@ export interface Leadership {
   waiting: readonly WaitingWrite[];
 }
 
-/** What decides whether a leader appends a batch. */
+/** The state that decides whether a leader appends a batch. */
 export interface Batches {
   entries: readonly LogEntry[];
   /** The offset of the producer snapshot that was loaded, which has only each producer's last batch. */
