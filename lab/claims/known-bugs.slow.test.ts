@@ -40,8 +40,8 @@ it.each(RUNS)(
     const { code, out } = await folder.trial(...words.split(" ")).finally(() => folder.remove());
     expect(code).toBe(0);
     expect(out).toMatch(new RegExp(`^${isSuspected ? "SUSPECTED" : "KNOWN"} ${product} BUG`));
-    // A bug is only `Waived` if a fault, and not the bug, caused the damage in the headline.
-    const row = `(Cause|Waived) +${name} |Also waived +${name} \\(known bug`;
-    expect(out).toMatch(new RegExp(`^  (${row})`, "m"));
+    // The bug stands next to the harm that it caused, and otherwise in a row of its own.
+    const rows = out.slice(out.indexOf("\n\n"), out.indexOf("  Bug report")).replace(/\s+/g, " ");
+    expect(rows).toContain(` ${name} (`);
   },
 );

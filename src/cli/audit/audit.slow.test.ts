@@ -14,7 +14,7 @@ test("finds the loss that min.insync.replicas=1 allows, and its commands reprodu
     "audit examples/audit/compose.yaml --seeds 1 --set timeouts=fast --workers 0 --write incidents --fail-on loss --json";
   const { code, out, err } = await folder.trial(...line.split(" "));
   expect(code).toBe(1);
-  expect(err).toMatch(/^FAILED {2}double failure: \d+ acknowledged records lost/m);
+  expect(err).toMatch(/^FAILED {2}double failure: \d+ of \d+ acknowledged records were lost/m);
   const { incidents, advice }: AuditReport = JSON.parse(out);
   expect(readdirSync(join(folder.path, "incidents"))).toEqual(
     expect.arrayContaining(incidents.map(({ name }) => `${name}.yaml`)),

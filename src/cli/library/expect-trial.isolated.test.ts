@@ -48,7 +48,7 @@ describe("a failed expectation", () => {
   test("points at the test's line, is short, and has a command", () => {
     const error = failure(() => expectTrial("acks-1-loss", { set: { acks: 1 } }).toLoseNothing());
     expect(error.message).toMatch(
-      /^acks-1-loss: expected no loss, but with seed 1: \d+ acknowledged records lost\n/,
+      /^acks-1-loss: expected no loss, but with seed 1: \d+ of [\d,]+ acknowledged records were lost\n/,
     );
     expect(error.message).toContain("npx trial run acks-1-loss --seed 1 --set acks=1");
     expect(error.stack.replace(error.message, "").split("\n")[1]).toContain(

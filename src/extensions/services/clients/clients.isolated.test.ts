@@ -102,8 +102,8 @@ describe("the kafkajs driver", () => {
   });
 
   it.each([
-    ["drop-messages: p1", "dropped at p1. The producer waited for the leader"],
-    ["delay-messages: p1, by: 2s", "delayed at p1. The producer waited for the leader"],
+    ["drop-messages: p1", "dropped at p1, so the producer waited for the leader"],
+    ["delay-messages: p1, by: 2s", "delayed at p1, so the producer waited for the leader"],
   ])("has its outage explained by a fault on its messages: %s", (fault, cause) => {
     const faults = `faults: [{ ${fault}, type: Produce.response, at: 2s, for: 4s }]`;
     const { outcome } = tampered("skip", `duration: 8s\nproducers: [{ rate: 5 }]\n${faults}`);
