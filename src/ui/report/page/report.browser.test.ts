@@ -222,11 +222,12 @@ describe.runIf(present)("the report of a trial", () => {
     await expect.poll(drawn, { timeout: 30_000 }).toBeGreaterThan(20);
     const whole = await span();
     await lanes.hover({ position: { x: 700, y: 200 } });
+    const top = await page.evaluate(() => scrollY);
     await page.mouse.wheel(0, 200);
-    await page.waitForFunction(() => scrollY > 100);
+    await page.waitForFunction((before) => scrollY > before + 100, top);
     expect(await span()).toBe(whole);
     await page.mouse.wheel(0, -200);
-    await page.waitForFunction(() => scrollY === 0);
+    await page.waitForFunction((before) => scrollY === before, top);
     await page.keyboard.down("Control");
     await page.mouse.wheel(0, -400);
     await page.keyboard.up("Control");
