@@ -16,7 +16,7 @@ import { ReplicaTour } from "./replica-tour.ts";
 import { CLUSTER_DOWN, longestWait, type Unrecovered } from "./stuck.ts";
 
 /**
- * If the nemesis blocked every write of a kind of client, the load continues for up to this long after
+ * If faults blocked every write of a kind of client, the load continues for up to this long after
  * healing.
  */
 const LATE_LOAD_LIMIT = 300 * SECOND;

@@ -23,6 +23,7 @@ const KAFKA = { topics: [{ name: "orders", partitions: 2 }], consumers: [{}] };
 
 test.each([
   ["alone", { cluster: { brokers: 0 } }],
+  ["without a nemesis", { cluster: { brokers: 0 }, nemesis: undefined }],
   ["next to producers", { ...KAFKA, producers: [{}] }],
 ])("ZooKeeper's clients write after healing, %s", (_, fields) => {
   const faults = [{ partition: "zkc1", at: "0s" }];

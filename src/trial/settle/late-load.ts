@@ -1,13 +1,21 @@
-/** Keeps the load running after healing if the nemesis has blocked every write of some kind of client. */
+/** Keeps the load running after healing if faults have blocked every write of some kind of client. */
 import type { Assembly } from "../assembly.ts";
 
 /**
  * Returns a test that stays true while such a kind of client has not written. Call it when the faults end. A
  * transfer that is blocked next to a working producer is repeated by `LastTransfers`.
  */
-export function watchBlockedWriters({ scenario, recorder, participants }: Assembly): () => boolean {
+export function watchBlockedWriters({
+  scenario,
+  recorder,
+  participants,
+  injector,
+}: Assembly): () => boolean {
   const { nemesis, healAfter, producers, transfers } = scenario;
-  if (nemesis === undefined || healAfter !== undefined) return () => false;
+  if (healAfter !== undefined) return () => false;
+  const owesWrite = (): boolean => participants.some((participant) => participant.owesWrite?.());
+  // A producer's last sends outlast listed faults by their retries. ZooKeeper's clients do not retry.
+  if (nemesis === undefined) return injector.applied.length > 0 ? owesWrite : () => false;
   // Only their sends show whether applications and custom workloads are meant to write.
   const hasSent = (): boolean => {
     const { failed, indeterminate } = recorder.counts();
@@ -17,5 +25,5 @@ export function watchBlockedWriters({ scenario, recorder, participants }: Assemb
   return () =>
     (hasWriters && recorder.acknowledged === 0) ||
     (producers.length > 0 && recorder.acknowledged === recorder.acknowledgedInTransactions) ||
-    participants.some((participant) => participant.owesWrite?.());
+    owesWrite();
 }
