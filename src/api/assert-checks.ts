@@ -50,15 +50,25 @@ export function assertChecksHeld(
 ): void {
   if (checks.length === 0) throw new RangeError("assertChecksHeld: expected the name of a check");
   for (const check of checks) checkName(result, check);
-  const errors = [
-    ...checks.flatMap((check) => failed(result, check) ?? []),
-    ...checks.flatMap((check) => unevaluated(result, check) ?? []),
-  ];
+  const skipped = checks.flatMap((check) => unevaluated(result, check) ?? []);
+  const errors = [...checks.flatMap((check) => failed(result, check) ?? []), ...skipped];
   // The worst damage comes first, and then a finding before a check that did not apply.
   const rank = ({ check }: { readonly check: string }): number =>
     [...Object.keys(DAMAGE), undefined].indexOf(damageOf(check, result));
   const [worst] = errors.sort((a, b) => rank(a) - rank(b));
-  if (worst !== undefined) throw worst.error;
+  if (worst === undefined) return;
+  UNEVALUATED.set(
+    worst.error,
+    skipped.map(({ check }) => check),
+  );
+  throw worst.error;
+}
+
+const UNEVALUATED = new WeakMap<Error, readonly string[]>();
+
+/** All the checks that were not evaluated, among those of the call that threw this error. */
+export function unevaluatedWith(error: Error): readonly string[] {
+  return UNEVALUATED.get(error) ?? [];
 }
 
 interface Problem {

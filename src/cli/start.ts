@@ -22,7 +22,7 @@ export function start(io: Io, seeds = 10, variant: string | null = null): ExitCo
     const trial = new Trial(prepare({ ...name, source }).trialFor(name.seed));
     const reachOf = watchReach(trial);
     const result = trial.run();
-    return { name, result, reach: reachOf(result) };
+    return { name, result, reach: reachOf() };
   };
   if (io.terminal) io.err(`Running ${seeds * CLUSTERS.length} trials...\n`);
   const columns = CLUSTERS.map(({ title, overrides }) => ({

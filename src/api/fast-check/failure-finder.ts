@@ -18,7 +18,7 @@ import { NOT_COMPARED } from "../../trial/variant/report.ts";
 import { firstLineOf } from "../../util/first-line.ts";
 import { messageShape } from "../../util/message-shape.ts";
 import { plural } from "../../util/numbers.ts";
-import { UnevaluatedCheck } from "../assert-checks.ts";
+import { UnevaluatedCheck, unevaluatedWith } from "../assert-checks.ts";
 import { DAMAGE, damageOf, ruledOutBy } from "../ruled-out-damage.ts";
 import type { FailedCode } from "./counterexample.ts";
 import type { Effectiveness } from "./effectiveness.ts";
@@ -131,18 +131,23 @@ export class FailureFinder {
 
   #thrown(error: unknown, result: TrialResult): Failure {
     const property = thrownByPredicate(firstLineOf(error));
-    if (error instanceof FailedCheck) {
-      const { check } = error.failure;
+    const causes = causesOf(error);
+    const failed = causes.find((one) => one instanceof FailedCheck);
+    if (failed !== undefined) {
+      const { check } = failed.failure;
       // Shrinking must not trade real damage for a finding that harmed no record.
       const signature = `${check} ${damageOf(check, result)}`;
-      const failure = { signature, error, property: { ...property, check } };
+      const others = unevaluatedWith(failed);
+      const recorded = { ...property, check, ...(others.length > 0 && { unevaluated: others }) };
+      const failure = { signature, error, property: recorded };
       // A later leader can bring back the records that an earlier one lacked.
       const isHarmless = Object.values(DAMAGE).every((field) => result.outcome[field] === 0);
       return isHarmless && ruledOutBy(check).includes("loss")
         ? { ...failure, mayYield: true }
         : failure;
     }
-    if (error instanceof UnevaluatedCheck) return unevaluated(error, result);
+    const skipped = causes.find((one) => one instanceof UnevaluatedCheck);
+    if (skipped !== undefined) return unevaluated(skipped, result);
     return {
       signature: predicateSignature(property),
       error,
@@ -205,6 +210,16 @@ export class FailureFinder {
   }
 }
 
+/** The error and all that it wraps, since a predicate may rethrow an error with more context. */
+function causesOf(error: unknown): readonly unknown[] {
+  const causes = new Set([error]);
+  for (const one of causes) {
+    if (one instanceof Error && "cause" in one) causes.add(one.cause);
+    if (one instanceof AggregateError) for (const part of one.errors) causes.add(part);
+  }
+  return [...causes];
+}
+
 function refuted(message: string): Failure {
   return { signature: messageShape(message), error: new Error(message), property: { message } };
 }
@@ -215,13 +230,15 @@ export function unproven(message: string): Failure {
 }
 
 /** The claim is refuted if the trial has the very damage that the check would have ruled out. */
-function unevaluated({ check, message }: UnevaluatedCheck, result: TrialResult): Failure {
+function unevaluated(error: UnevaluatedCheck, result: TrialResult): Failure {
+  const { check, message } = error;
+  const checks = unevaluatedWith(error);
   const harm = damageOf(check, result);
   if (harm === undefined) {
     const failure = unproven(message);
     return {
       ...failure,
-      property: { message, isInconclusive: true, unevaluated: check },
+      property: { message, isInconclusive: true, unevaluated: checks },
       ...(ruledOutBy(check).length > 0 && { mayYield: true }),
       // A known bug can keep the cluster down, so that its logs cannot be read.
       ...(result.status === "known-bug" && result.outcome.unreadable > 0 && { isMiss: true }),
@@ -232,6 +249,6 @@ function unevaluated({ check, message }: UnevaluatedCheck, result: TrialResult):
   return {
     signature: `${check} ${harm}`,
     error: new Error(text),
-    property: { message: text, unevaluated: check, harm },
+    property: { message: text, unevaluated: checks, harm },
   };
 }

@@ -186,7 +186,7 @@ export class PropertySearch {
     this.#requireDifference(result);
     if (result.notes?.includes(BUG_IN_DOUBT))
       this.#warnings.print([BUG_IN_DOUBT, `In one run, ${BUG_IN_DOUBT}.`]);
-    const labels = [...run.reachOf(result).keys(), ...labelsOf(result, attempts)];
+    const labels = [...run.reachOf().keys(), ...labelsOf(result, attempts)];
     this.#options.statistics?.add(labels, this.#trials.situationsTriedFor(generated));
     this.summary.add(run, labels);
   }

@@ -4,16 +4,18 @@ import fc from "fast-check";
 import { HARMS } from "../../trial/failure/harms.ts";
 import type { HarmName } from "../../trial/outcome/harm-names.ts";
 import type { TrialResult } from "../../trial/result.ts";
+import { isGivenUp, isOfClients } from "../../trial/variant/promises.ts";
 import { hasDiffered } from "../../trial/variant/report.ts";
 import { partingTime } from "../../trial/variant/twins.ts";
 import type { Failure, FailureFinder } from "./failure-finder.ts";
 import type { Run, TrialRunner } from "./trial-runner.ts";
 
 /** Why a failed run does not refute a variant. */
-export type Acquittal = "unchanged" | "kafka" | "chance";
+export type Acquittal = "unchanged" | "clients" | "kafka" | "chance";
 
 export const ACQUITTALS: { readonly [Reason in Acquittal]: string } = {
   unchanged: "the claim failed before your variant had differed from Kafka",
+  clients: "the clients' own settings allow such duplicates or reordering under any protocol",
   kafka: "the claim fails on Kafka too, for the same reason",
   chance: "the claim fails under too few timings to show that your variant is the cause",
 };
@@ -53,7 +55,8 @@ export class VariantBlame {
     // The trial has already compared its built-in checks with Kafka's.
     if (failure.property === null) return isKafkasAlone(run.result) ? "kafka" : null;
     const harm = this.#finder.harmOf(run, failure);
-    const unmatched = new Set(reasonsOf(run.result, failure, harm));
+    const reasons = reasonsOf(run.result, failure, harm);
+    const unmatched = new Set(reasons);
     const isKafkasToo = (twin: Run): boolean => {
       if (!this.#hasFailure(twin, failure)) return false;
       for (const reason of reasonsOf(twin.result, failure, harm)) unmatched.delete(reason);
@@ -61,6 +64,8 @@ export class VariantBlame {
     };
     const onKafka = this.#runner.run(run.generated, undefined, true);
     if (isKafkasToo(onKafka)) return "kafka";
+    // A variant can lose what Kafka keeps even with acks=1, so a loss needs the comparison.
+    if (harm !== "loss" && areOfClients(reasons, failure)) return "clients";
     const from = partingTime(run.result, onKafka.result, run.result.phases[0]?.to ?? 0);
     let failures = 0;
     for (let number = 1; number <= evidence.timings; number++) {
@@ -85,6 +90,14 @@ export class VariantBlame {
 function isKafkasAlone({ variantReport }: TrialResult): boolean {
   const causes = variantReport?.attributions.map(({ cause }) => cause) ?? [];
   return causes[0] === "kafka" && !causes.includes("variant");
+}
+
+function areOfClients(reasons: readonly string[], { property }: Failure): boolean {
+  const check = property?.check;
+  return (
+    reasons.length > 0 &&
+    reasons.every((one) => (check === undefined ? isOfClients(one) : isGivenUp(check, one)))
+  );
 }
 
 /** The waivers that explain a failure. The list is empty if it is not about a check or a damaged record. */

@@ -58,7 +58,7 @@ describe("a check that does not apply", () => {
     if (name === "NoAcknowledgedWriteLost") expect(report).not.toMatch(/Held .*acknowledged/);
     const [, path] = /trial replay (\S+)/.exec(report);
     const { property } = parseFailureFile(readFileSync(join(cwd, path), "utf8"), path);
-    expect(property).toMatchObject({ isInconclusive: true, unevaluated: name });
+    expect(property).toMatchObject({ isInconclusive: true, unevaluated: [name] });
   });
 
   test.each([
@@ -74,6 +74,35 @@ describe("a check that does not apply", () => {
       check({ ...SMALL, workload: { ...workload, checkRecovery: true }, settings }, predicate),
     ].map(({ headline }) => headline);
     expect(headlines).toEqual(Array(2).fill(expect.stringMatching(/^INCONCLUSIVE .*it needs/)));
+  });
+
+  test.each([
+    ["a cause", (cause) => new Error("orders", { cause })],
+    ["a cause's cause", (cause) => new Error("a", { cause: new Error("b", { cause }) })],
+    ["a list", (error) => new AggregateError([error], "orders")],
+  ])("stays inconclusive if the predicate wraps the error as %s", (_, wrap) => {
+    const { headline } = check({ ...SMALL, settings: { acks: 1 } }, (result) => {
+      try {
+        assertChecksHeld(result, "NoAcknowledgedWriteLost");
+      } catch (error) {
+        throw wrap(error);
+      }
+    });
+    expect(headline).toMatch(/^INCONCLUSIVE .*acks=1/);
+  });
+
+  test.each([
+    ["does not apply either", "ZabTotalOrder", SMALL],
+    ["fails", "OrderPerKey", { ...MIXED, cluster: clusters({ mode: "kraft" }) }],
+  ])("is not called held if another named check %s", (_, other, parts) => {
+    const predicate = (result) => {
+      fc.pre(result.outcome.lost === 0);
+      fc.pre(other !== "OrderPerKey" || result.outcome.outOfOrder > 0);
+      assertChecksHeld(result, other, "NoAcknowledgedWriteLost");
+    };
+    const { headline, report } = check({ ...parts, settings: { acks: 1 } }, predicate);
+    expect(headline).toContain(other);
+    expect(report).toMatch(/Unproven .*no acknowledged write lost/);
   });
 
   test("always has a reason, if a change of one part is what rules it out", () => {
@@ -208,6 +237,34 @@ describe("a run does not refute a variant", () => {
     expect([failed, numSkips > 0]).toEqual([false, true]);
   });
 
+  test.each([
+    ["a figure", ({ outcome }) => outcome.duplicated === 0],
+    ["a check", (result) => assertChecksHeld(result, "OrderPerKey")],
+  ])("by %s for the duplicates that its producers allow", (_, predicate) => {
+    const last = defineVariant({
+      name: "last-in-isr",
+      electLeader: ({ candidates, isr }, kafka) =>
+        candidates.findLast((one) => isr.includes(one)) ?? kafka(),
+    });
+    const parts = {
+      ...SMALL,
+      settings: { acks: 1 },
+      workload: {
+        ...WORKLOAD,
+        producers: [{ rate: 20, keys: 1, config: { "request.timeout.ms": 500 } }],
+      },
+      faults: fc.constantFrom("b1", "b2", "b3").map((broker) => [
+        { stop: "leader(orders-0)", at: "500ms", for: "500ms" },
+        { latency: broker, by: "600ms", at: "3s", for: "1s" },
+      ]),
+    };
+    const { failed, numSkips } = check(parts, predicate, {
+      numRuns: 6,
+      options: { variant: last },
+    });
+    expect([failed, numSkips > 0]).toEqual([false, true]);
+  });
+
   test("and the search goes on to the run that does", () => {
     const variant = defineVariant({
       name: "slow-to-acknowledge",
@@ -245,6 +302,16 @@ describe("assertProperty", () => {
     expect(text).toMatch(/No run with .*quorum election/);
     expect(text).toMatch(/Never fired +stop, .*wipe-disk/);
     expect(text).toContain("no fault destroyed data on a disk");
+  });
+
+  test.each([
+    [{ kill: "controller", at: "5500ms" }, true],
+    [{ kill: "brokers", at: "1s" }, true],
+    [HARMLESS[0], false],
+  ])("counts a controller election during or after %j: %s", (fault, isElected) => {
+    const cluster = { ...CLUSTER, kafka: "3.9", mode: "zookeeper" };
+    const text = passOf({ ...SMALL, cluster, faults: [fault] }, {}, 1);
+    expect(text.includes("controller election 1")).toBe(isElected);
   });
 
   test("says that a single replica never lost a record", () => {

@@ -13,8 +13,8 @@ export interface PropertyFailure {
   readonly check?: string;
   /** The harm whose figures the predicate read, if the trial has exactly one such harm. */
   readonly harm?: HarmName;
-  /** The check that `assertChecksHeld` required, if the trial did not evaluate it. */
-  readonly unevaluated?: string;
+  /** The checks that `assertChecksHeld` required, and that the trial did not evaluate. */
+  readonly unevaluated?: readonly string[];
   /** Set if the property failed without its claim being refuted, as when no fault fired. */
   readonly isInconclusive?: true;
 }

@@ -1,5 +1,4 @@
 /** Counts the events that show how far a trial's faults reached, and thus what its pass is worth. */
-import type { TrialResult } from "../result.ts";
 import type { Trial } from "../trial.ts";
 
 export const REACHED_EVENTS = [
@@ -16,13 +15,8 @@ export type ReachedEvent = (typeof REACHED_EVENTS)[number];
 /** It has only the events that occurred. */
 export type Reach = ReadonlyMap<ReachedEvent, number>;
 
-/** Call it before the trial starts, and call the returned function with the result. */
-export function watchReach({
-  world,
-  view,
-  phases,
-  options,
-}: Trial): (result: TrialResult) => Reach {
+/** Call it before the trial starts, and call the returned function after it has ended. */
+export function watchReach({ world, view, phases, options }: Trial): () => Reach {
   const counts = new Map<ReachedEvent, number>();
   const note = (event: ReachedEvent, count = 1): void => {
     // The first phase is the boot, whose elections test nothing.
@@ -35,6 +29,7 @@ export function watchReach({
     leaders.set(name, state.leader);
   });
   const { observers } = world;
+  observers.on("ControllerElected", () => note("controller election"));
   observers.on("ZkLeaderServing", () => note("quorum election"));
   observers.on("QuorumRoleChanged", ({ role }) => {
     if (role === "leader") note("quorum election");
@@ -51,8 +46,7 @@ export function watchReach({
   observers.on("RecordSent", ({ attempt }) => {
     if (attempt > 1) note("producer retry");
   });
-  return ({ outcome }) => {
-    note("controller election", outcome.controllerElections ?? 0);
+  return () => {
     note("retransmission", world.network.retransmissions);
     return counts;
   };

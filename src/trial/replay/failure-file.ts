@@ -229,7 +229,7 @@ const schema = z.strictObject({
       invariant: z.string().optional(),
       check: z.string().optional(),
       harm: z.enum(HARM_NAMES).optional(),
-      unevaluated: z.string().optional(),
+      unevaluated: z.array(z.string()).optional(),
       isInconclusive: z.literal(true).optional(),
     })
     .optional(),

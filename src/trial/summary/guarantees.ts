@@ -25,16 +25,16 @@ type Standing = "held" | "broken" | "unproven";
 
 /**
  * Returns one line with the guarantees that have this standing. It is empty if there are none.
- * `unevaluated` is a check that a property required in vain, so its guarantee is not called held.
+ * `unevaluated` are the checks that a property required in vain, so their guarantees are not called held.
  */
 export function formatGuarantees(
   result: SummaryInput,
   standing: Standing,
-  unevaluated?: string,
+  unevaluated: readonly string[] = [],
 ): string {
   const shownAs = (guarantee: Guarantee): Standing => {
     const own = standingOf(guarantee, result);
-    return own === "held" && guarantee.check === unevaluated ? "unproven" : own;
+    return own === "held" && unevaluated.includes(guarantee.check) ? "unproven" : own;
   };
   return (result.scenario.cluster.brokers === 0 ? OF_ZOOKEEPER : OF_KAFKA)
     .filter((guarantee) => shownAs(guarantee) === standing)

@@ -127,7 +127,11 @@ export function storyRow(
   };
 }
 
-function guaranteeRows(result: SummaryInput, verbose: boolean, unevaluated?: string): SummaryRow[] {
+function guaranteeRows(
+  result: SummaryInput,
+  verbose: boolean,
+  unevaluated?: readonly string[],
+): SummaryRow[] {
   return [
     { label: "Not held", lines: [formatGuarantees(result, "broken")] },
     { label: "Held", lines: [formatGuarantees(result, "held", unevaluated)] },

@@ -1,9 +1,7 @@
 /** Judges a trial with a user's variant: which findings count, and which waivers stand. */
 
-import type { CheckName } from "../../checks/catalogue.ts";
 import type { Finding } from "../../checks/finding.ts";
 import type { Outside } from "../../checks/waivers/outside.ts";
-import type { WaiverId } from "../../checks/waivers/table.ts";
 import type { OptionsOf } from "../options.ts";
 import type { Contribution, Participant, Review, WaivedFinding } from "../participant.ts";
 import { formatStuckState } from "../phrases.ts";
@@ -15,7 +13,7 @@ import {
   attributeWaived,
   type Twins,
 } from "./attribution.ts";
-import { byGuarantee, GUARANTEES, harmsClients, PROTOCOL_RULES } from "./promises.ts";
+import { byGuarantee, GUARANTEES, harmsClients, isGivenUp, PROTOCOL_RULES } from "./promises.ts";
 import {
   type Attribution,
   BUG_IN_DOUBT,
@@ -25,19 +23,6 @@ import {
 } from "./report.ts";
 import type { RunningVariant } from "./running-variant.ts";
 import { type RunAlone, twinsOf } from "./twins.ts";
-
-/** With these causes, the clients have given up order and uniqueness under any protocol. */
-const OF_CLIENTS: readonly string[] = [
-  "acks-0",
-  "acks-1",
-  "overtaken-retry",
-  "first-copy-removed",
-  "abandoned-send",
-  "key-moved",
-  "sent-again",
-] satisfies WaiverId[];
-
-const GIVEN_UP: readonly string[] = ["OrderPerKey", "duplicate"] satisfies CheckName[];
 
 const CHANGED_PROTOCOL = "it checks Kafka's protocol, which your variant changes";
 
@@ -73,10 +58,9 @@ export class VariantParticipant implements Participant {
       return waiver?.waiver === "misconfigured";
     }
     if (waiver === null) return true;
-    const canBeGivenUp = GIVEN_UP.includes(check) || !GUARANTEES.includes(check);
-    const isGivenUp = canBeGivenUp && OF_CLIENTS.includes(waiver.waiver);
     const key = `${check} ${finding.topic}-${finding.partition}`;
-    if (!isGivenUp && !this.#contested.has(key)) this.#contested.set(key, { finding, waiver });
+    if (!isGivenUp(check, waiver.waiver) && !this.#contested.has(key))
+      this.#contested.set(key, { finding, waiver });
     return true;
   }
 

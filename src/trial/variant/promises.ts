@@ -5,6 +5,7 @@
 import type { CheckName } from "../../checks/catalogue.ts";
 import type { Finding } from "../../checks/finding.ts";
 import { INVARIANTS } from "../../checks/invariants/index.ts";
+import type { WaiverId } from "../../checks/waivers/table.ts";
 
 /** The checks that a counterexample leads with, worst first. */
 export const GUARANTEES: readonly string[] = [
@@ -41,6 +42,28 @@ export const CHANGE_UNDONE = "change-undone";
 export function harmsClients({ check, detail = "", isCustom }: Finding): boolean {
   if (isCustom || detail === CHANGE_UNDONE) return true;
   return !PROTOCOL_RULES.has(check) && (HARMFUL_DETAILS[check]?.includes(detail) ?? true);
+}
+
+/** With these causes, the clients have given up order and uniqueness under any protocol. */
+const OF_CLIENTS: readonly string[] = [
+  "acks-0",
+  "acks-1",
+  "overtaken-retry",
+  "first-copy-removed",
+  "abandoned-send",
+  "key-moved",
+  "sent-again",
+] satisfies WaiverId[];
+
+const GIVEN_UP: readonly string[] = ["OrderPerKey", "duplicate"] satisfies CheckName[];
+
+/** True if the clients' own settings or behavior allow this finding, whatever the protocol is. */
+export function isGivenUp(check: string, waiver: string): boolean {
+  return (GIVEN_UP.includes(check) || !GUARANTEES.includes(check)) && isOfClients(waiver);
+}
+
+export function isOfClients(cause: string): boolean {
+  return OF_CLIENTS.includes(cause);
 }
 
 /** Sorts findings so that the guarantees come first. */
