@@ -1,4 +1,5 @@
 /** Kafka guarantees a record only for as long as some member of the ISR has it. */
+import { isCheck } from "../../catalogue.ts";
 import { type Context, defineCause, LACKS, Waiver } from "../cause.ts";
 import { UNCLEAN_ELECTION } from "../replication/unclean-election.ts";
 import { Disks } from "../shared/disks.ts";
@@ -63,7 +64,7 @@ function claimFromElections(context: Context): void {
     earlier.push(new Waiver(ALL_REPLICAS_LOST_RECORDS, extent));
   });
   context.registry.rename((waiver, { check, offset = -1 }) => {
-    if (waiver.cause !== UNCLEAN_ELECTION || check === "LeaderFromIsr") return waiver;
+    if (waiver.cause !== UNCLEAN_ELECTION || isCheck(check, "LeaderFromIsr")) return waiver;
     const { at, partition } = waiver.extent;
     const own = earlier.findLast(({ extent }) => extent.partition === partition && extent.at <= at);
     const { from = 0, to = 0 } = own?.extent ?? {};
