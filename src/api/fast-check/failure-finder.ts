@@ -41,6 +41,8 @@ export interface Failure {
   readonly isMiss?: true;
   /** Set if no record was damaged, but another run might show that. */
   readonly mayYield?: true;
+  /** The known Kafka bug that left a replica without records, if no record was lost in the end. */
+  readonly harmlessBug?: string | undefined;
 }
 
 const NO_FAULT = "No fault fired, so the trial tested nothing. To accept that, set allowNoFaults.";
@@ -142,9 +144,10 @@ export class FailureFinder {
       const failure = { signature, error, property: recorded };
       // A later leader can bring back the records that an earlier one lacked.
       const isHarmless = Object.values(DAMAGE).every((field) => result.outcome[field] === 0);
-      return isHarmless && ruledOutBy(check).includes("loss")
-        ? { ...failure, mayYield: true }
-        : failure;
+      if (!isHarmless || !ruledOutBy(check).includes("loss")) return failure;
+      const bugs = result.outside.flatMap((one) => (one.check === check ? [one.bug?.name] : []));
+      const harmlessBug = bugs.includes(undefined) ? undefined : bugs[0];
+      return { ...failure, mayYield: true, harmlessBug };
     }
     const skipped = causes.find((one) => one instanceof UnevaluatedCheck);
     if (skipped !== undefined) return unevaluated(skipped, result);

@@ -123,19 +123,25 @@ export class PropertySearch {
 
   /**
    * By chance, a generated plan can miss, such as by targeting the leader when there is none, or block every
-   * write. Such a run does not count, and fast-check generates another.
+   * write, or meet a known bug that harms no record. Such a run does not count, and fast-check generates
+   * another.
    */
   #discardIfMissed(run: Run, failure: Failure | null, isIdleTrial: boolean): void {
     const isIdle = run.result.verdict === "unknown" && run.trial.isIdle;
+    const bug = failure?.harmlessBug;
     const missed =
-      (isIdle || failure?.isMiss === true) &&
+      (isIdle || failure?.isMiss === true || bug !== undefined) &&
       run.attempts.some(({ type, origin }) => type === "fault" && origin !== undefined);
     this.#discardedInARow = missed && isIdleTrial ? this.#discardedInARow + 1 : 0;
     this.#unfiredInARow = missed ? this.#unfiredInARow + 1 : 0;
     const isFailing =
       this.#discardedInARow > MAX_DISCARDED_IN_A_ROW || this.#unfiredInARow > MAX_UNFIRED_IN_A_ROW;
-    if (missed && !isFailing)
+    if (!missed || isFailing) return;
+    if (bug === undefined)
       this.#discard("no fault had an effect, or nothing could be written or read");
+    const reason = `a replica lacked records because of the known bug ${bug}, but none was lost`;
+    this.#warnings.print([reason, `A run does not count, because ${reason}.`]);
+    this.#discard(reason);
   }
 
   /** Discards a failed run that says nothing about the user's variant, and otherwise returns its failure. */

@@ -187,6 +187,26 @@ test.each([
   expect(headline.split(" ")[0]).toBe(status);
 });
 
+test("a known bug that harms no record refutes no claim about loss", () => {
+  const parts = {
+    ...MIXED,
+    cluster: clusters({}),
+    settings: settings({ acks: "all", "min.insync.replicas": 2 }),
+  };
+  for (const [seed, path] of [
+    [70116, "1963"],
+    [80116, "339"],
+  ]) {
+    const statuses = [];
+    const predicate = (result) => {
+      statuses.push(result.status);
+      assertChecksHeld(result, "NoAcknowledgedWriteLost");
+    };
+    const { failed, numSkips } = check(parts, predicate, { seed, path });
+    expect([statuses[0], failed, numSkips]).toEqual(["known-bug", false, 1]);
+  }
+});
+
 describe("a run does not refute a variant", () => {
   const unchanged = defineVariant({ name: "unchanged", admitToIsr: (_, kafka) => kafka() });
   const harmless = defineVariant({

@@ -123,10 +123,15 @@ test.each(["load: 0.5", "faults: [{ session-expiry: zkc1, at: 1s, for: 3s }]"])(
 test.each([
   ["kill", "0s"],
   ["pause", "20ms"],
-])("a load that %s at %s keeps from writing is no pass", (kind, at) => {
-  const faults = `{ ${kind}: zookeeper, at: ${at} }`;
-  expect(run(written(faults, "count: 2"), 1).status).toBe("inconclusive");
-});
+])(
+  "a load that %s at %s keeps from writing passes only if it goes on after healing",
+  (kind, at) => {
+    const faults = `{ ${kind}: zookeeper, at: ${at} }`;
+    const text = written(faults, "count: 2");
+    expect(run(text, 1).status).toBe("passed");
+    expect(run(`${text}\nhealAfter: 1s`, 1).status).toBe("inconclusive");
+  },
+);
 
 test("a server that rejoins late is reported", () => {
   const text = written("{ half-open: zk-leader, at: 1s }").replace(
