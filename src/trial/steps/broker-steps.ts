@@ -2,7 +2,8 @@
 import type { Fault } from "../../faults/plan.ts";
 import { lagCheckPeriod, stallTime } from "../../scenario/steps/steps.ts";
 import { MILLISECOND, type Micros, SECOND, type SimNode } from "../../sim/index.ts";
-import { REACTION_TIME, type Route, type Script, type Stage } from "./stage.ts";
+import { REACTION_TIME, type Route, type Script } from "./message-gate.ts";
+import type { Stage } from "./stage.ts";
 
 export type Crash = "kill" | "power-off" | "wipe-disk";
 

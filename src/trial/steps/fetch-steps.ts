@@ -1,6 +1,7 @@
 /** The steps in which followers fetch. No fetch reaches a leader at any other time. */
 import { type HeldMessage, type Micros, SECOND } from "../../sim/index.ts";
-import { REACTION_TIME, type Route, type Script, type Stage } from "./stage.ts";
+import { REACTION_TIME, type Route, type Script } from "./message-gate.ts";
+import type { Stage } from "./stage.ts";
 
 const REQUEST = "Fetch.request";
 const RESPONSE = "Fetch.response";

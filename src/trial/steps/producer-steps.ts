@@ -7,7 +7,8 @@ import { ErrorCode } from "../../protocol/errors.ts";
 import { STEP_PRODUCERS } from "../../scenario/steps/steps.ts";
 import { type HeldMessage, type Micros, SECOND, type SimNode } from "../../sim/index.ts";
 import type { Schedule } from "../../workloads/produce.ts";
-import { REACTION_TIME, type Script, type Stage } from "./stage.ts";
+import { REACTION_TIME, type Script } from "./message-gate.ts";
+import type { Stage } from "./stage.ts";
 
 const REQUEST = "Produce.request";
 const RESPONSE = "Produce.response";

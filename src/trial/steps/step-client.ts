@@ -8,7 +8,8 @@ import { PREFERRED_ELECTION } from "../../protocol/constants.ts";
 import { ErrorCode } from "../../protocol/errors.ts";
 import { type Micros, SECOND, type SimNode } from "../../sim/index.ts";
 import { partitionName } from "../../workloads/history-recorder.ts";
-import { REACTION_TIME, type Script, type Stage } from "./stage.ts";
+import { REACTION_TIME, type Script } from "./message-gate.ts";
+import type { Stage } from "./stage.ts";
 
 const NAME = "reader";
 /** Each read has a process of its own in the history, like a consumer that has just started. */

@@ -18,8 +18,9 @@ import type { TrialParts } from "../extension.ts";
 import type { Contribution, Participant } from "../participant.ts";
 import { BrokerSteps } from "./broker-steps.ts";
 import { FetchSteps } from "./fetch-steps.ts";
+import { REACTION_TIME, type Script, startScript } from "./message-gate.ts";
 import { ProducerSteps } from "./producer-steps.ts";
-import { REACTION_TIME, type Script, Stage } from "./stage.ts";
+import { Stage } from "./stage.ts";
 import { StepClient } from "./step-client.ts";
 
 const SETUP_LIMIT: Micros = 120 * SECOND;
@@ -42,7 +43,7 @@ export class StepRunner implements Participant {
   readonly #client: StepClient;
   readonly #events: { at: Micros; description: string }[] = [];
   readonly #notes: string[] = [];
-  #isDone = false;
+  #isDone = (): boolean => false;
 
   constructor(parts: TrialParts, schedules: ReadonlyMap<string, Schedule>) {
     this.#steps = (parts.scenario.steps ?? []).flatMap((text) => parseStep(text) ?? []);
@@ -66,18 +67,15 @@ export class StepRunner implements Participant {
   startLoad(): void {
     const { world } = this.#stage;
     world.start(this.#client.node);
-    const script = this.#run();
-    const proceed = (): void => {
-      const { done, value } = script.next();
-      if (done) this.#isDone = true;
-      else world.at(world.now + value, proceed);
-    };
-    world.at(world.now + 1, proceed);
+    this.#isDone = startScript(world, this.#run());
   }
 
   /** Each wait of a step has a limit, so this ends. */
   finishLoad(isStopped: () => boolean): void {
-    this.#stage.world.runUntilCondition(() => this.#isDone || isStopped(), Number.MAX_SAFE_INTEGER);
+    this.#stage.world.runUntilCondition(
+      () => this.#isDone() || isStopped(),
+      Number.MAX_SAFE_INTEGER,
+    );
   }
 
   contribution(): Contribution {
