@@ -3,7 +3,12 @@ import { shellWord } from "../../campaign/shell-word.ts";
 import { commandLines, replayCommand } from "../../ui/report/terminal/commands.ts";
 import { field, items } from "../../ui/report/terminal/fields.ts";
 import { type Paint, screenWidth, wrap } from "../../ui/report/terminal/text.ts";
-import type { Answer, AnswerRow, Counterexample } from "../../validate/exhaustive/answer.ts";
+import {
+  type Answer,
+  type AnswerRow,
+  type Counterexample,
+  endsSearch,
+} from "../../validate/exhaustive/answer.ts";
 import {
   boundSentence,
   FAULT_NAMES,
@@ -23,7 +28,7 @@ export function answerLines(answer: Answer, colors: Paint): string[] {
   const paint = { violated: colors.red, held: colors.green, unknown: colors.yellow }[verdict];
   const main = mainCounterexample(answer);
   const isViolated = verdict === "violated";
-  const statesBound = rows.some(({ counterexamples }) => counterexamples[0]?.harm !== "loss");
+  const statesBound = rows.some(({ counterexamples }) => !counterexamples.some(endsSearch));
   return [
     `${colors.bold(paint(status))}  ${wrap(headlineOf(answer), screenWidth(), status.length + 2)}`,
     "",

@@ -238,7 +238,7 @@ describe("a search that stops early reports the bound that it has finished", () 
 
 it.each([
   ["--faults two", "--faults"],
-  ["--faults 10", "at most 9"],
+  ["--faults 21", "at most 20"],
   ["--also kill", "expected power-off or wipe-disk"],
   ["Kip320 --faults 2", "not to the protocol Kip320"],
   ["--kafka 3.9 --sizes 2,2,2,2", "only to a protocol"],

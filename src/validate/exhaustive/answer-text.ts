@@ -9,6 +9,8 @@ import {
   type Counterexample,
   DAMAGES,
   type Damage,
+  endsSearch,
+  isKnownBug,
 } from "./answer.ts";
 import type { Harm } from "./partition/client-rules.ts";
 import type { Picture } from "./step-trial.ts";
@@ -45,19 +47,31 @@ export function mainCounterexample({ rows }: Answer): Counterexample | undefined
   const all = deciding.length > 0 ? deciding : rows.flatMap((row) => row.counterexamples);
   const harms = Object.keys(HARM_WORDS);
   return all.toSorted(
-    (a, b) => harms.indexOf(a.harm) - harms.indexOf(b.harm) || a.faults - b.faults,
+    (a, b) =>
+      harms.indexOf(a.harm) - harms.indexOf(b.harm) ||
+      Number(isKnownBug(a)) - Number(isKnownBug(b)) ||
+      a.faults - b.faults,
   )[0];
 }
 
 export function headlineOf(answer: Answer): string {
   const { verdict, doubts, rows, variant } = answer;
   if (verdict === "unknown") return doubts[0] as string;
-  if (verdict === "violated") return (mainCounterexample(answer) as Counterexample).description;
+  if (verdict === "violated") {
+    const main = mainCounterexample(answer) as Counterexample;
+    const isKafkas = variant === null && isKnownBug(main);
+    return isKafkas ? `${main.description} (known bug ${main.cause})` : main.description;
+  }
   const deciding = rows.filter(({ decides }) => decides);
-  const faults = `up to ${plural(Math.min(...deciding.map(({ exhausted }) => exhausted)), "fault")}`;
+  const faults = boundOf(deciding);
   if (variant !== null)
     return `with ${faults}, your variant does no harm that Kafka does not do too`;
   return `no sequence of ${faults} loses, reorders or duplicates a record${provisoOf(rows)}`;
+}
+
+function boundOf(rows: readonly AnswerRow[]): string {
+  if (rows.every(({ isComplete }) => isComplete)) return "any number of faults";
+  return `up to ${plural(Math.min(...rows.map(({ exhausted }) => exhausted)), "fault")}`;
 }
 
 /** No row has both kinds of damage. */
@@ -68,7 +82,7 @@ function provisoOf(rows: readonly AnswerRow[]): string {
   return `, as long as ${excluded.damage === "wipe-disk" ? "no disk is lost" : "no broker loses power"}`;
 }
 
-/** One sentence for each harm that a row has, and one for its bound unless it has a loss. */
+/** One sentence for each harm that a row has, and one for its bound unless the search has ended at one. */
 export function rowSentences(row: AnswerRow, first: AnswerRow, hasVariant: boolean): string[] {
   const { counterexamples, ofKafka, exhausted } = row;
   const describe = (found: Counterexample): string => {
@@ -80,13 +94,9 @@ export function rowSentences(row: AnswerRow, first: AnswerRow, hasVariant: boole
     return `${count}${faults.length > 0 ? `: ${faults.join(", ")}` : ""}${found.cause ? ` (${found.cause})` : ""}`;
   };
   const sentences = counterexamples.map(describe);
-  if (hasVariant ? counterexamples.length === 0 : counterexamples[0]?.harm !== "loss") {
+  if (hasVariant ? counterexamples.length === 0 : !counterexamples.some(endsSearch)) {
     const harm = `${counterexamples.length > 0 ? "other " : ""}harm${hasVariant ? " from your variant" : ""}`;
-    sentences.push(
-      exhausted < 0
-        ? "no bound was finished"
-        : `no ${harm} with up to ${plural(exhausted, "fault")}`,
-    );
+    sentences.push(exhausted < 0 ? "no bound was finished" : `no ${harm} with ${boundOf([row])}`);
   }
   return [...sentences, ...ofKafka.map((found) => `Kafka's own: ${describe(found)}`)];
 }

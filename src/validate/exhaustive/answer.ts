@@ -1,4 +1,5 @@
 /** The answer of an exhaustive search. It is plain data, which `--json` prints. */
+import { isBugName } from "../../checks/bugs/catalog.ts";
 import type { Verdict } from "../../trial/result.ts";
 import type { Harm } from "./partition/client-rules.ts";
 import type { Picture } from "./step-trial.ts";
@@ -32,6 +33,15 @@ export interface Counterexample {
   readonly file: string | null;
 }
 
+export function isKnownBug({ cause }: Pick<Counterexample, "cause">): boolean {
+  return cause !== null && isBugName(cause);
+}
+
+/** True if a row without a variant stops at this counterexample. */
+export function endsSearch(found: Counterexample): boolean {
+  return found.harm === "loss" && !isKnownBug(found);
+}
+
 /** The result of a search with one set of faults. */
 export interface AnswerRow {
   readonly damage: Damage;
@@ -39,7 +49,12 @@ export interface AnswerRow {
   readonly decides: boolean;
   /** Every sequence with up to this many faults has been searched. It is -1 if none has. */
   readonly exhausted: number;
-  /** The shortest one for each kind of harm, worst first. Without a variant, a row goes on until a loss. */
+  /** True if no further fault leads to another state, so that the row covers any number of faults. */
+  readonly isComplete: boolean;
+  /**
+   * The shortest one for each kind of harm and for each known bug, worst first. Without a variant, a row goes
+   * on until a loss that is not a known bug.
+   */
   readonly counterexamples: readonly Counterexample[];
   /** With a variant, the shortest ones whose harm Kafka has too, for the same reason. They do not count. */
   readonly ofKafka: readonly Counterexample[];

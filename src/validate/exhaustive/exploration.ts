@@ -16,8 +16,8 @@ import { DEFAULT_FAULTS, Explorer, type ExplorerProgress, type Limits } from "./
 import { questionsOf } from "./question.ts";
 import { scenarioDoubts } from "./reach.ts";
 
-/** No search gets this far, because each further fault costs more than ten times as much. */
-export const MOST_FAULTS = 9;
+/** A search of one replica has no new states long before this, and no other search gets this far. */
+export const MOST_FAULTS = 20;
 
 export const BUDGET_ENDED = "the search used up its budget";
 

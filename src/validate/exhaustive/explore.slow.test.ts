@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
-import { afterAll, expect, it } from "vitest";
+import { afterAll, expect, it, vi } from "vitest";
 import { SAFE, UNSAFE } from "../../../lab/bench/explore/cases.ts";
 import { parseStep } from "../../scenario/steps/steps.ts";
 import { explore } from "../../testing.ts";
@@ -91,14 +91,14 @@ it("reports only counterexamples that need their faults, whatever the timeouts",
   fc.assert(property, { seed: 1, numRuns: 8, endOnFailure: true });
 }, 600_000);
 
-it("knows a path of four faults on which Kafka 4.4 loses a record", () => {
+it("knows a path of five faults on which Kafka 4.4 loses a record", () => {
   const question = questionWith({ kafka: "4.4", "min.insync.replicas": 2 });
   const steps = `stop b1, restart b1, fetch b1, alter-isr b2, write b2, fetch b3, delay-metadata b2,
     elect, fetch b3, stop b1, resume b2, kill b2`
     .split(",")
     .map(parseStep);
   const found = confirm(question, new SmallPartition(question.claim), steps, { extensions: [] });
-  expect(found).toMatchObject({ harm: "loss", cause: "missed-deposition" });
+  expect(found).toMatchObject({ harm: "loss", faults: 5, cause: "missed-deposition" });
 }, 60_000);
 
 /** Each of these only waits longer, shows less or keeps more than Kafka does. */
@@ -120,4 +120,27 @@ it("confirms a loss although a later leader brings the record back", () => {
   const variant = { name: "never-diverges", detectDivergence: () => false };
   const { answers } = explore({ variant, faults: 2, cwd });
   expect([answers[0].verdict, ...answers[0].doubts]).toEqual(["violated"]);
+}, 600_000);
+
+it.each(["3.9", "4.4"])(
+  "exhausts one replica of Kafka %s for any number of faults, past a known bug",
+  (kafka) => {
+    const { answers } = explore({ kafka, set: { replicationFactor: 1 }, faults: 20, cwd });
+    const [{ counterexamples, isComplete }] = answers[0].rows;
+    expect(counterexamples.map(({ cause }) => cause)).toEqual(["producer-state-lost"]);
+    expect(isComplete).toBe(true);
+  },
+  600_000,
+);
+
+it("stops at its limit on memory, and reports the bound that it has finished", () => {
+  let bytes = 0;
+  const rss = vi.spyOn(process.memoryUsage, "rss").mockImplementation(() => (bytes += 2 ** 24));
+  const [{ verdict, doubts, rows }] = explore({ cwd }).answers;
+  rss.mockRestore();
+  expect([verdict, doubts[0]]).toEqual([
+    "unknown",
+    "the search reached its limit on memory before it had exhausted 3 faults",
+  ]);
+  expect(rows[0].exhausted).toBe(2);
 }, 600_000);

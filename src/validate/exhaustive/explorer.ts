@@ -8,9 +8,12 @@ import {
   type Counterexample,
   DAMAGES,
   type Damage,
+  isKnownBug,
 } from "./answer.ts";
 import { confirm, type Host } from "./confirm.ts";
 import { Conformance } from "./conformance.ts";
+import { KnownBugs } from "./known-bugs.ts";
+import { MemoryLimit } from "./memory-limit.ts";
 import { HARMS, type Harm, RECORDS } from "./partition/client-rules.ts";
 import { reasonsOf } from "./partition/reasons.ts";
 import { SmallPartition } from "./partition/small-partition.ts";
@@ -41,23 +44,27 @@ export interface ExplorerProgress extends Omit<Progress, "kind"> {
   readonly damage: Damage;
 }
 
+interface HarmfulPath {
+  readonly harm: Harm;
+  readonly steps: readonly Step[];
+}
+
 interface Row {
   readonly damage: Damage;
   exhausted: number;
+  isComplete: boolean;
   readonly own: Map<Harm, Counterexample>;
   readonly ofKafka: Map<Harm, Counterexample>;
-  /** The first path of each harm that the full model has not shown. */
-  readonly unconfirmed: Map<Harm, readonly Step[]>;
+  /** Without a variant, the known bugs of Kafka, by the explanation of their paths. They are not in `own`. */
+  readonly bugs: Map<string, Counterexample>;
+  /** For each explanation, the first path whose harm the full model has not shown. */
+  readonly unconfirmed: Map<string, HarmfulPath>;
 }
 
-/** The paths that the full model tries for one harm, row and number of faults. */
+/** The paths that the full model tries for one explanation, row and number of faults. */
 const ATTEMPTS = 12;
 
 const COMPARISON = { paths: 4, steps: 16, faults: 4 };
-
-/** Together, these keep a search within about 4 GB. */
-const MOST_STATES = 60_000_000;
-const MOST_REACTIONS = 5_000_000;
 
 const QUORUM_DECISIONS: readonly string[] = ["kraftVote", "kraftCommit", "zabVote", "zabCommit"];
 
@@ -68,6 +75,7 @@ export class Explorer {
   readonly #partition: SmallPartition;
   /** Null without a variant. */
   readonly #kafka: KafkaReasons | null;
+  readonly #bugs: KnownBugs;
   readonly #rows: readonly Row[];
   #states = 0;
   #isOutOfMemory = false;
@@ -81,10 +89,13 @@ export class Explorer {
     this.#host = host;
     this.#partition = new SmallPartition(claim);
     this.#kafka = claim.variant && new KafkaReasons(claim);
+    this.#bugs = new KnownBugs(this.#partition);
     this.#rows = DAMAGES.map((damage) => ({
       damage,
       exhausted: -1,
+      isComplete: false,
       own: new Map(),
+      bugs: new Map(),
       ofKafka: new Map(),
       unconfirmed: new Map(),
     }));
@@ -93,13 +104,12 @@ export class Explorer {
   /** The caller may stop at any progress report, and still get an answer. Throws VariantError. */
   *run(): Generator<ExplorerProgress, void, void> {
     if (!this.#partition.acknowledges) return;
+    const memory = new MemoryLimit();
     for (let faults = 0; faults <= this.#limits.faults; faults++) {
       for (const row of this.#rows) {
-        // More faults take minutes, and could no longer change the verdict.
-        if (this.#isAnswered(row) || (faults > DEFAULT_FAULTS && this.#isViolated)) continue;
+        if (!this.#goesOn(row, faults)) continue;
         for (const { states, done } of this.#search(row, faults)) {
-          const reactions = this.#partition.parts.size + (this.#kafka?.partition.parts.size ?? 0);
-          this.#isOutOfMemory = states > MOST_STATES || reactions > MOST_REACTIONS;
+          this.#isOutOfMemory = memory.isReached;
           if (this.#isOutOfMemory) return;
           yield { faults, damage: row.damage, states, done };
         }
@@ -153,6 +163,14 @@ export class Explorer {
     };
   }
 
+  /** Past three faults, a violation leaves only the search for what a known bug might hide. */
+  #goesOn(row: Row, faults: number): boolean {
+    if (row.isComplete || this.#isAnswered(row)) return false;
+    if (faults <= DEFAULT_FAULTS || !this.#isViolated) return true;
+    const deciding = this.#rows.filter((other) => this.#decides(other));
+    return deciding.includes(row) && deciding.every(({ own }) => own.size === 0);
+  }
+
   *#search(row: Row, faults: number): Generator<Progress, void, void> {
     const search = searchOf(this.#partition, row.damage, faults);
     const attempts = new Map<string, number>();
@@ -166,7 +184,9 @@ export class Explorer {
         if (this.#isAnswered(row)) return;
       }
     }
-    row.exhausted = faults;
+    // A row with damage leaves the paths without it to the first row.
+    row.isComplete = search.isComplete && (row.damage === "none" || this.#first.isComplete);
+    row.exhausted = row.isComplete ? this.#limits.faults : faults;
   }
 
   *#examine(
@@ -176,27 +196,37 @@ export class Explorer {
     attempts: Map<string, number>,
   ): Generator<Progress> {
     if (this.#counterexamplesOf(row).has(harm)) return;
+    const explanation = this.#kafka === null ? `${harm} ${this.#bugs.explain(steps)}` : harm;
+    if (this.#bugsOf(row).has(explanation)) return;
     const faults = faultsIn(steps);
     const isKafkas =
       this.#kafka !== null &&
       (yield* this.#kafka.includes(reasonsOf(this.#partition, steps), steps, row.damage, faults));
     const found = isKafkas ? row.ofKafka : row.own;
-    const key = `${harm} ${isKafkas}`;
+    const key = `${explanation} ${isKafkas}`;
     const tried = attempts.get(key) ?? 0;
-    const isKnown = isKafkas && (found.has(harm) || this.#rows[0]?.ofKafka.has(harm));
+    const isKnown = isKafkas && (found.has(harm) || this.#first.ofKafka.has(harm));
     if (isKnown || tried === ATTEMPTS) return;
     attempts.set(key, tried + 1);
     const confirmed = confirm(this.#question, this.#partition, steps, this.#host);
     if (confirmed === null) {
-      if (!isKafkas && !row.unconfirmed.has(harm)) row.unconfirmed.set(harm, steps);
+      if (!isKafkas && !row.unconfirmed.has(explanation))
+        row.unconfirmed.set(explanation, { harm, steps });
       return;
     }
     const { result, ...counterexample } = confirmed;
-    const label = row.damage === "none" ? harm : `${harm}-${row.damage}`;
-    found.set(harm, {
+    const isBug = this.#kafka === null && isKnownBug(counterexample);
+    const name = isBug ? (counterexample.cause as string) : harm;
+    const label = row.damage === "none" ? name : `${name}-${row.damage}`;
+    const saved = (): Counterexample => ({
       ...counterexample,
       file: isKafkas ? null : this.#host.save(result, harm, label),
     });
+    if (!isBug) found.set(harm, saved());
+    else {
+      const earlier = [...this.#bugsOf(row).values()].find(({ cause }) => cause === name);
+      row.bugs.set(explanation, earlier ?? saved());
+    }
   }
 
   /** Any harm refutes a variant. Settings may accept duplicates, so their search goes on until a loss. */
@@ -207,11 +237,19 @@ export class Explorer {
 
   /** What happens without a row's damage also happens if that is allowed. */
   #counterexamplesOf(row: Row, side: "own" | "ofKafka" = "own"): Map<Harm, Counterexample> {
-    return new Map([...(this.#rows[0] as Row)[side], ...row[side]]);
+    return new Map([...this.#first[side], ...row[side]]);
+  }
+
+  #bugsOf(row: Row): Map<string, Counterexample> {
+    return new Map([...this.#first.bugs, ...row.bugs]);
+  }
+
+  get #first(): Row {
+    return this.#rows[0] as Row;
   }
 
   get #isViolated(): boolean {
-    return this.#rows.some((row) => this.#decides(row) && row.own.size > 0);
+    return this.#rows.some((row) => this.#decides(row) && row.own.size + row.bugs.size > 0);
   }
 
   #decides({ damage }: Row): boolean {
@@ -221,16 +259,18 @@ export class Explorer {
   #answerRow(row: Row): AnswerRow {
     const { damage } = row;
     // A bound that has unconfirmed harm is not known to be free of it.
-    const doubted = [this.#rows[0] as Row, row].flatMap((one) => this.#unconfirmedIn(one));
-    const exhausted = Math.min(row.exhausted, ...doubted.map(([, steps]) => faultsIn(steps) - 1));
-    const worstFirst = (found: Map<Harm, Counterexample>): Counterexample[] =>
-      HARMS.flatMap((harm) => found.get(harm) ?? []);
+    const doubted = [this.#first, row].flatMap((one) => this.#unconfirmedIn(one));
+    const exhausted = Math.min(row.exhausted, ...doubted.map(({ steps }) => faultsIn(steps) - 1));
+    const worstFirst = (found: readonly Counterexample[]): Counterexample[] =>
+      HARMS.flatMap((harm) => found.filter((other) => other.harm === harm));
+    const bugs = new Set(this.#bugsOf(row).values());
     return {
       damage,
       decides: this.#decides(row),
       exhausted,
-      counterexamples: worstFirst(this.#counterexamplesOf(row)),
-      ofKafka: worstFirst(this.#counterexamplesOf(row, "ofKafka")),
+      isComplete: row.isComplete && doubted.length === 0,
+      counterexamples: worstFirst([...this.#counterexamplesOf(row).values(), ...bugs]),
+      ofKafka: worstFirst([...this.#counterexamplesOf(row, "ofKafka").values()]),
     };
   }
 
@@ -266,16 +306,17 @@ export class Explorer {
     return this.#rows
       .flatMap((row) => this.#unconfirmedIn(row))
       .map(
-        ([harm, steps]) =>
+        ({ harm, steps }) =>
           `the search has a ${harm} that the full model does not show with your timeouts, after: ${steps.map(formatStep).join(", ")}`,
       );
   }
 
   /** The paths with fewer faults than the row's counterexample to the same harm, if it has one. */
-  #unconfirmedIn(row: Row): [Harm, readonly Step[]][] {
-    return [...row.unconfirmed].filter(([harm, steps]) => {
-      const confirmed = this.#counterexamplesOf(row).get(harm);
-      return confirmed === undefined || confirmed.faults > faultsIn(steps);
+  #unconfirmedIn(row: Row): HarmfulPath[] {
+    return [...row.unconfirmed].flatMap(([explanation, path]) => {
+      const confirmed =
+        this.#bugsOf(row).get(explanation) ?? this.#counterexamplesOf(row).get(path.harm);
+      return confirmed === undefined || confirmed.faults > faultsIn(path.steps) ? path : [];
     });
   }
 

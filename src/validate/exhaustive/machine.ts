@@ -7,10 +7,17 @@
  */
 import { PairTable } from "./pair-table.ts";
 
-/** A value that has been given a number. Equal values are the same object. */
+/** A value that has been given a number. */
 export interface Numbered<Value> {
   readonly id: number;
   readonly value: Value;
+}
+
+/** Gives equal values the same number, counting from 0. */
+export interface Numbers<Value> {
+  readonly size: number;
+  of(value: Value): Numbered<Value>;
+  at(id: number): Value;
 }
 
 export interface Rules<State, Input, Result, Output> {
@@ -25,7 +32,7 @@ export interface Rules<State, Input, Result, Output> {
 const IMPOSSIBLE = -1;
 
 /** Gives numbers to plain data. Equal objects must have their fields in the same order. */
-export class Numbering<Value> {
+export class Numbering<Value> implements Numbers<Value> {
   readonly #byKey = new Map<string, Numbered<Value>>();
   readonly #values: Value[] = [];
 
@@ -50,17 +57,23 @@ export class Numbering<Value> {
 }
 
 export class Machine<State, Input, Result, Output> {
-  readonly states = new Numbering<State>();
+  readonly states: Numbers<State>;
   readonly #inputs = new Numbering<Input>();
   readonly #rules: Rules<State, Input, Result, Output>;
   /** The index in `#outputs` of each reaction, or IMPOSSIBLE, and its next state. */
   readonly #reactions = new PairTable();
-  readonly #results = new Numbering<Result>();
+  readonly #results: Pick<Numbers<Result>, "of">;
   readonly #outputs: Output[] = [];
   /** The number of the part's state after the last reaction. Returning it too would cost an allocation. */
   next = 0;
 
-  constructor(rules: Rules<State, Input, Result, Output>) {
+  constructor(
+    rules: Rules<State, Input, Result, Output>,
+    states: Numbers<State> = new Numbering(),
+    results: Pick<Numbers<Result>, "of"> = new Numbering(),
+  ) {
+    this.states = states;
+    this.#results = results;
     this.#rules = rules;
   }
 
@@ -101,7 +114,7 @@ const codes: number[] = [];
 const otherCodes = new Map<unknown, number>();
 
 /** Equal values have equal keys, with one character for each field. */
-function keyOf(value: unknown): string {
+export function keyOf(value: unknown): string {
   codes.length = 0;
   encode(value);
   return String.fromCharCode.apply(null, codes);

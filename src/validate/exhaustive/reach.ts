@@ -20,9 +20,13 @@ export const LEFT_OUT: readonly string[] = [
 /** After the last fault, a search skips the states from which no decision can do harm. */
 export const NEVER_DIFFERED = "never decided differently from Kafka before the last fault";
 
+type Fix = "feature.missedElectionsCount" | "feature.knownStateIsNoNews";
+
 interface ReplicationBug {
   readonly name: string;
   readonly needs: string;
+  /** The setting that turns on its fix, if the model has one. */
+  readonly fix?: Fix;
   applies(claim: Claim, release: string): boolean;
 }
 
@@ -30,15 +34,15 @@ interface ReplicationBug {
 const BUGS: readonly ReplicationBug[] = [
   {
     name: "missed-deposition",
-    needs: "four faults or more",
-    applies: ({ broker, replicas }) =>
-      replicas.length > 2 && !broker["feature.missedElectionsCount"],
+    needs: "five faults or more",
+    fix: "feature.missedElectionsCount",
+    applies: ({ replicas }) => replicas.length > 2,
   },
   {
     name: "proposal-forgotten",
-    needs: "five faults",
-    applies: ({ isKRaft, broker, replicas }) =>
-      isKRaft && replicas.length > 2 && !broker["feature.knownStateIsNoNews"],
+    needs: "four faults",
+    fix: "feature.knownStateIsNoNews",
+    applies: ({ isKRaft, replicas }) => isKRaft && replicas.length > 2,
   },
   {
     name: "follower-without-broker-epoch",
@@ -54,11 +58,18 @@ const BUGS: readonly ReplicationBug[] = [
   },
 ];
 
+/** The fixes of known bugs that the claim's brokers lack. */
+export function fixesOf({ broker }: Claim): { readonly name: string; readonly fix: Fix }[] {
+  return BUGS.flatMap(({ name, fix }) => (fix === undefined || broker[fix] ? [] : { name, fix }));
+}
+
 /** `found` has the causes of the counterexamples. */
 export function knownBugsBeyond(question: Question, found: readonly (string | null)[]): string[] {
   const release = releaseOf(question);
+  const { claim } = question;
   return BUGS.filter(
-    ({ name, applies }) => applies(question.claim, release) && !found.includes(name),
+    ({ name, fix, applies }) =>
+      applies(claim, release) && !(fix && claim.broker[fix]) && !found.includes(name),
   ).map(({ name, needs }) => `${knownBug(name).name} (${needs})`);
 }
 

@@ -6,22 +6,52 @@ import type { Claim } from "./partition/claim.ts";
 import type { Harm } from "./partition/client-rules.ts";
 import { destroysData, type Reason, reasonsOf } from "./partition/reasons.ts";
 import { SmallPartition } from "./partition/small-partition.ts";
-import { type Harmful, type Progress, Search } from "./search.ts";
+import { type Bound, type Harmful, type Progress, Search, type State } from "./search.ts";
 
 export type RowEvent = Progress | Harmful<Step, Harm>;
 
 /** A row with damage skips the paths without it, which the first row has covered. */
-export function searchOf(
-  partition: SmallPartition,
-  damage: Damage,
-  faults: number,
-): Search<Step, Harm> {
-  return new Search(partition, {
+export function boundOf(partition: SmallPartition, damage: Damage, faults: number): Bound<Step> {
+  return {
     initial: damage === "power-off" ? partition.initial : partition.initialWithoutDisks,
     faults,
     allows: ({ step }) => !destroysData(step) || step.kind === damage,
     requires: ({ step }) => damage === "none" || step.kind === damage,
-  });
+  };
+}
+
+/** Searches with every valid reduction, and starts again if the variant reads an input that one changes. */
+export class ReducedSearch {
+  readonly #partition: SmallPartition;
+  readonly #bound: Bound<Step>;
+  #search: Search<Step, Harm> | null = null;
+
+  constructor(partition: SmallPartition, bound: Bound<Step>) {
+    this.#partition = partition;
+    this.#bound = bound;
+  }
+
+  get states(): number {
+    return this.#search?.states ?? 0;
+  }
+
+  get isComplete(): boolean {
+    return this.#search?.isComplete ?? false;
+  }
+
+  *run(): Generator<RowEvent, void, void> {
+    const { reducer } = this.#partition;
+    const reduce = (state: State): void => reducer.reduce(state);
+    this.#search = new Search(this.#partition, { ...this.#bound, reduce });
+    for (const event of this.#search.run()) {
+      if (this.#partition.reducer !== reducer) return yield* this.run();
+      yield event;
+    }
+  }
+}
+
+export function searchOf(partition: SmallPartition, damage: Damage, faults: number): ReducedSearch {
+  return new ReducedSearch(partition, boundOf(partition, damage, faults));
 }
 
 /** The reasons for which Kafka itself has harm. It is searched only as far as a question needs. */

@@ -64,3 +64,17 @@ it("reaches every harm once, with the fewest faults and then the fewest steps", 
   });
   fc.assert(property, { seed: 1, numRuns: 300 });
 });
+
+it("is complete only if no number of faults reaches another node", () => {
+  let complete = 0;
+  const property = fc.property(graphs, fc.nat(5), (graph, faults) => {
+    const bound = { initial: Uint32Array.of(0), faults, allows: () => true };
+    const search = new Search(systemOf(graph), bound);
+    Array.from(search.run());
+    const most = Math.max(...costs(graph).filter(Number.isFinite));
+    expect(search.isComplete).toBe(Math.floor(most / 100) < faults - 1);
+    complete += Number(search.isComplete);
+  });
+  fc.assert(property, { seed: 1, numRuns: 300 });
+  expect(complete).toBeGreaterThan(30);
+});

@@ -29,6 +29,8 @@ export interface Bound<Step> {
   allows(move: Move<Step>): boolean;
   /** If set, another search has covered the paths without such a move, and this one may skip them. */
   readonly requires?: (move: Move<Step>) => boolean;
+  /** Replaces a state in place with one that has the same moves and harms in all its future. */
+  readonly reduce?: (state: State) => void;
 }
 
 /** A search reports these as it goes. `done` is an estimate, from 0 to 1. */
@@ -66,6 +68,8 @@ export class Search<Step, Harm> {
   /** By index: the move that led to the state, and the fewest faults with which it has been reached. */
   #lastMoves: Uint8Array = new Uint8Array(SLICE);
   #fewestFaults: Uint8Array = new Uint8Array(SLICE);
+  /** The number of states that need each number of faults. */
+  readonly #statesByFaults: Int32Array;
   #done = 0;
   readonly #state: State;
   readonly #harmful: Harmful<Step, Harm>[] = [];
@@ -78,11 +82,21 @@ export class Search<Step, Harm> {
     this.#moves = system.moves.filter((move) => bound.allows(move));
     this.#marks = this.#moves.map((move) => (requires(move) ? HAS_REQUIRED : 0));
     this.#state = bound.initial.slice();
+    this.#statesByFaults = new Int32Array(bound.faults + 1).fill(1, 0, 1);
     if (this.#moves.length > HAS_REQUIRED) throw new RangeError("a search has too many moves");
   }
 
   get states(): number {
     return this.#found.size;
+  }
+
+  /**
+   * True after `run` if no further fault leads to another state, so that the result holds for any number.
+   * The states after the last fault are not all kept, so this looks at those with one fault fewer.
+   */
+  get isComplete(): boolean {
+    const { faults } = this.#bound;
+    return faults > 0 && this.#statesByFaults[faults - 1] === 0;
   }
 
   /** Reports only paths that have all of the bound's faults. A smaller bound finds the rest. */
@@ -91,7 +105,8 @@ export class Search<Step, Harm> {
     const indexes = this.#moves.map((_, index) => index);
     const faults = indexes.filter((index) => this.#moves[index]?.isFault);
     const ordinary = indexes.filter((index) => !faults.includes(index));
-    found.add(this.#bound.initial, -1);
+    this.#bound.reduce?.(this.#state);
+    found.add(this.#state, -1);
     let levels: Level[] = [{ from: 0, to: 1 }];
     for (let expanded = 0; expanded < found.size; ) {
       // Each number of steps adds a smaller share of states than the one before.
@@ -136,6 +151,7 @@ export class Search<Step, Harm> {
       if (isLast && move.isFault && mark === 0) continue;
       this.#load(index);
       if (!move.take(state) || (isLast && system.isSettled(state))) continue;
+      this.#bound.reduce?.(state);
       if (!this.#add(index, moveIndex | mark, spent)) continue;
       const harm = isLast ? system.harmOf(state) : null;
       if (harm !== null) this.#harmful.push({ kind: "harm", harm, path: this.#pathToNewest() });
@@ -148,9 +164,12 @@ export class Search<Step, Harm> {
     const index = found.size;
     const first = found.indexOrAdd(this.#state, parent);
     if (first < index) {
-      if ((this.#fewestFaults[first] as number) <= spent) return false;
+      const before = this.#fewestFaults[first] as number;
+      if (before <= spent) return false;
+      (this.#statesByFaults[before] as number)--;
       found.append(this.#state, parent);
     }
+    (this.#statesByFaults[spent] as number)++;
     if (index === this.#lastMoves.length) {
       this.#lastMoves = doubled(this.#lastMoves);
       this.#fewestFaults = doubled(this.#fewestFaults);

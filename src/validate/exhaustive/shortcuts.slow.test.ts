@@ -7,21 +7,9 @@ import { SmallPartition } from "./partition/small-partition.ts";
 import { searchOf } from "./row-search.ts";
 import { Search } from "./search.ts";
 import { ALL_CHANGES, questionWith, settingsArbitrary } from "./testing/questions.ts";
+import { shortest } from "./testing/shortest.ts";
 
 const SCALE = Number(process.env["QUESTIONS"] ?? 1);
-
-/** The fewest faults, and then steps, with which the searches have each kind of harm. */
-function shortest(searches) {
-  const found = {};
-  for (const search of searches) {
-    for (const { kind, harm, path } of search.run()) {
-      if (kind !== "harm") continue;
-      const length = 100 * path.filter(({ isFault }) => isFault).length + path.length;
-      found[harm] = Math.min(length, found[harm] ?? length);
-    }
-  }
-  return found;
-}
 
 function compare(question, damage, faults) {
   const partition = new SmallPartition(question.claim);

@@ -4,7 +4,6 @@ import type { Move, State } from "../search.ts";
 import { registrationOf } from "./control-planes.ts";
 import { NONE } from "./messages.ts";
 import type { FromClients, FromReplica, Parts, ToController, ToReplica } from "./parts.ts";
-import { leads } from "./replica.ts";
 import type { Crash } from "./replica-rules.ts";
 
 type Take = (state: State) => boolean;
@@ -75,14 +74,14 @@ export function movesOf(parts: Parts): Move<Step>[] {
 function write(parts: Parts, broker: number): Take {
   const input = parts.clients.input({ kind: "write" });
   return (state) =>
-    leads(parts.replicaIn(state, broker)) &&
+    parts.summaryIn(state, broker).leads &&
     produce(parts, state, broker, parts.toClients(state, input));
 }
 
 function writeTwo(parts: Parts, broker: number): Take {
   const input = parts.clients.input({ kind: "write-two", broker });
   return (state) =>
-    leads(parts.replicaIn(state, broker)) &&
+    parts.summaryIn(state, broker).leads &&
     produce(parts, state, broker, parts.toClients(state, input));
 }
 
@@ -101,8 +100,8 @@ function retry(parts: Parts, broker: number): Take {
   const toStaleLeader = parts.clients.input({ kind: "retry", broker, isLeader: false });
   const producerGone = parts.replicas.input({ kind: "producer-gone" });
   return (state) => {
-    const replica = parts.replicaIn(state, broker);
-    if (!leads(replica)) return false;
+    const replica = parts.summaryIn(state, broker);
+    if (!replica.leads) return false;
     const isLeader = replica.leaderEpoch === parts.controllerIn(state).leaderEpoch;
     const requested = parts.toClients(state, isLeader ? toLeader : toStaleLeader);
     if (requested !== null && requested.left !== NONE)
@@ -131,7 +130,7 @@ function produce(
 function sendFetch(parts: Parts, follower: number): (state: State) => FromReplica["fetched"] {
   const nextFetch = parts.replicas.input({ kind: "next-fetch" });
   return (state) => {
-    const leader = parts.replicaIn(state, follower).fetchesFrom;
+    const leader = parts.summaryIn(state, follower).fetchesFrom;
     if (leader === NONE) return null;
     const request = parts.toReplica(state, follower, nextFetch)?.fetch as ToReplica;
     return parts.toReplica(state, leader, request)?.fetched ?? null;
@@ -161,15 +160,13 @@ function delayResponse(parts: Parts, follower: number): Take {
 function lateResponse(parts: Parts, follower: number): Take {
   const input = parts.replicas.input({ kind: "end-delay" });
   return (state) =>
-    parts.replicaIn(state, follower).delayed !== null &&
-    parts.toReplica(state, follower, input) !== null;
+    parts.summaryIn(state, follower).hasDelayed && parts.toReplica(state, follower, input) !== null;
 }
 
 function lateFetch(parts: Parts, follower: number, leader: number): Take {
   const input = parts.replicas.input({ kind: "late-fetch", follower });
   return (state) =>
-    parts.replicaIn(state, leader).lateFetches.length > 0 &&
-    parts.toReplica(state, leader, input) !== null;
+    parts.summaryIn(state, leader).hasLateFetches && parts.toReplica(state, leader, input) !== null;
 }
 
 /** It counts as a step only if some leader proposes a change. */
@@ -203,7 +200,7 @@ function control(parts: Parts, input: ToController): Take {
 function alterIsr(parts: Parts, broker: number): Take {
   const nextProposal = parts.replicas.input({ kind: "next-proposal" });
   return (state) => {
-    if (parts.replicaIn(state, broker).proposal === null) return false;
+    if (!parts.summaryIn(state, broker).hasProposal) return false;
     const proposal = parts.toReplica(state, broker, nextProposal)?.proposal as ToController;
     const output = parts.toController(state, proposal);
     if (output?.answer) parts.toReplica(state, broker, output.answer);
@@ -217,7 +214,7 @@ function isolate(parts: Parts, broker: number): Take {
 
 function reconnect(parts: Parts, broker: number): Take {
   const begin = control(parts, parts.forController({ kind: "session-began", broker }));
-  return (state) => parts.replicaIn(state, broker).process === "up" && begin(state);
+  return (state) => parts.summaryIn(state, broker).process === "up" && begin(state);
 }
 
 /** Ends a broker's process and its connections. The controller does not know yet. */
@@ -231,7 +228,7 @@ function endProcess(parts: Parts, broker: number, how: Crash): Take {
     const { abandoned } = output;
     if (abandoned !== null) parts.toReplica(state, abandoned.leader, abandoned.input);
     for (const peer of parts.claim.replicas) {
-      if (parts.replicaIn(state, peer).delayed !== null) parts.toReplica(state, peer, toPeers);
+      if (parts.summaryIn(state, peer).hasDelayed) parts.toReplica(state, peer, toPeers);
     }
     parts.toClients(state, toClients);
     return true;
@@ -272,7 +269,7 @@ function restart(parts: Parts, broker: number): Take {
   const start = parts.replicas.input({ kind: "start" });
   const registerAfter = registration(parts, broker);
   return (state) => {
-    const { process } = parts.replicaIn(state, broker);
+    const { process } = parts.summaryIn(state, broker);
     if (process !== "killed" && process !== "stopped") return false;
     // A KRaft broker's shutdown ends only when every other broker has seen it.
     const mayLinger = parts.claim.isKRaft && parts.controllerIn(state).delayed.length > 0;

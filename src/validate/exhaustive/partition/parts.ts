@@ -2,9 +2,11 @@
 
 import type { EpochEnd } from "../../../model/variants/custom/decisions.ts";
 import { Machine, type Numbered, Numbering } from "../machine.ts";
+import { NumberCache } from "../number-cache.ts";
+import { PackedKeys, PackedNumbering } from "../packed-numbering.ts";
 import { PairTable } from "../pair-table.ts";
 import type { State } from "../search.ts";
-import type { Claim } from "./claim.ts";
+import { type Claim, nowOf } from "./claim.ts";
 import {
   type ClientInput,
   ClientRules,
@@ -20,7 +22,8 @@ import {
   copyController,
 } from "./controller-rules.ts";
 import { NONE } from "./messages.ts";
-import { copyReplica, type Replica } from "./replica.ts";
+import { type Replica, type Summary, summaryOf } from "./replica.ts";
+import { packReplica, packSent, unpackReplica } from "./replica-packing.ts";
 import { type ReplicaInput, ReplicaRules, type Sent } from "./replica-rules.ts";
 import { VariantTables } from "./variant-tables.ts";
 
@@ -67,9 +70,13 @@ export class Parts {
   #logEnds: readonly EpochEnd[] = [];
   /** The number of each replica's log end, and the inputs that have been combined with some. */
   readonly #ends = new Numbering<EpochEnd>();
-  readonly #endOfReplica: number[] = [];
+  readonly #logEndOf = new NumberCache((replica) => this.#numberLogEnd(replica));
   readonly #withLogEnds = new PairTable();
   readonly #combined: ToController[] = [];
+  readonly #summaries = new Numbering<Summary>();
+  readonly #summaryOf = new NumberCache(
+    (replica) => this.#summaries.of(summaryOf(this.replicas.states.at(replica))).id,
+  );
 
   constructor(claim: Claim) {
     this.claim = claim;
@@ -92,11 +99,17 @@ export class Parts {
         answer: answer && this.replicas.input({ kind: "answer", ...answer }),
       }),
     });
-    this.replicas = new Machine({
-      copy: copyReplica,
-      react: (replica, input) => replicaRules.react(replica, input),
-      address: (sent) => this.#address(sent),
-    });
+    const now = nowOf(claim);
+    this.replicas = new Machine(
+      {
+        // Unpacking a state has copied it.
+        copy: (replica) => replica,
+        react: (replica, input) => replicaRules.react(replica, input),
+        address: (sent) => this.#address(sent),
+      },
+      new PackedNumbering(packReplica, (reader) => unpackReplica(reader, now)),
+      new PackedKeys(packSent),
+    );
     this.clients = new Machine({
       copy: copyClients,
       react: (clients, input) => clientRules.react(clients, input),
@@ -107,15 +120,15 @@ export class Parts {
     });
   }
 
-  /** The number of remembered reactions, which take most of the memory that is not in states. */
-  get size(): number {
-    return this.controllers.size + this.replicas.size + this.clients.size;
-  }
-
   controllerIn(state: State): Controller {
     return this.controllers.states.at(state[CONTROLLER] as number);
   }
 
+  summaryIn(state: State, broker: number): Summary {
+    return this.#summaries.at(this.#summaryOf.at(state[broker] as number));
+  }
+
+  /** Unpacks the state, which takes too long for every step of a search. */
   replicaIn(state: State, broker: number): Replica {
     return this.replicas.states.at(state[broker] as number);
   }
@@ -166,26 +179,22 @@ export class Parts {
   #addLogEnds(state: State, { id, value }: ToController): ToController {
     const { replicas } = this.claim;
     let ends = 0;
-    for (const broker of replicas) ends = ends * LOG_ENDS + this.#logEndOf(state[broker] as number);
+    for (const broker of replicas)
+      ends = ends * LOG_ENDS + this.#logEndOf.at(state[broker] as number);
     const slot = this.#withLogEnds.find(id, ends);
     if (slot >= 0) return this.#combined[this.#withLogEnds.first(slot)] as ToController;
     const logEnds = replicas.map((broker) =>
-      this.#ends.at(this.#logEndOf(state[broker] as number)),
+      this.#ends.at(this.#logEndOf.at(state[broker] as number)),
     );
     const combined = this.controllers.input({ input: value.input, logEnds });
     this.#withLogEnds.add(id, ends, this.#combined.push(combined) - 1);
     return combined;
   }
 
-  #logEndOf(replica: number): number {
+  #numberLogEnd(replica: number): number {
     const { entries } = this.replicas.states.at(replica);
-    const end = (): EpochEnd => ({
-      epoch: entries.at(-1)?.leaderEpoch ?? NONE,
-      endOffset: entries.length,
-    });
-    while (this.#endOfReplica.length <= replica) this.#endOfReplica.push(NONE);
-    if (this.#endOfReplica[replica] === NONE) this.#endOfReplica[replica] = this.#ends.of(end()).id;
-    return this.#endOfReplica[replica] as number;
+    const epoch = entries.at(-1)?.leaderEpoch ?? NONE;
+    return this.#ends.of({ epoch, endOffset: entries.length }).id;
   }
 
   #address({ report, fetch, fetched, proposal, abandoned }: Sent): FromReplica {

@@ -102,13 +102,24 @@ export function newReplica(id: number): Replica {
   };
 }
 
-export function copyReplica(replica: Replica): Replica {
-  const copy = { ...replica };
-  if (replica.leadership !== null) {
-    const followers = replica.leadership.followers.map((follower) => ({ ...follower }));
-    copy.leadership = { ...replica.leadership, followers };
-  }
-  return copy;
+/** What decides whether a step is possible. Many states share one summary, and none has to be unpacked. */
+export interface Summary extends Pick<Replica, "process" | "leaderEpoch" | "fetchesFrom"> {
+  readonly leads: boolean;
+  readonly hasDelayed: boolean;
+  readonly hasLateFetches: boolean;
+  readonly hasProposal: boolean;
+}
+
+export function summaryOf(replica: Replica): Summary {
+  return {
+    process: replica.process,
+    leaderEpoch: replica.leaderEpoch,
+    fetchesFrom: replica.fetchesFrom,
+    leads: leads(replica),
+    hasDelayed: replica.delayed !== null,
+    hasLateFetches: replica.lateFetches.length > 0,
+    hasProposal: replica.proposal !== null,
+  };
 }
 
 export function latestEpoch({ epochs }: Replica): number {

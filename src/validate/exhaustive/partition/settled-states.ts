@@ -6,11 +6,12 @@
  * and no outcome of the remaining writes does harm.
  */
 import { Numbering } from "../machine.ts";
+import { NumberCache } from "../number-cache.ts";
 import type { State } from "../search.ts";
 import { NONE } from "./messages.ts";
 import type { Parts } from "./parts.ts";
 import { type Outline, RemainingWrites } from "./remaining-writes.ts";
-import { type Leader, leads } from "./replica.ts";
+import type { Leader } from "./replica.ts";
 import { StaleLeaders } from "./stale-leaders.ts";
 
 /** No search has this many outlines, so the numbers of three make one key. */
@@ -21,8 +22,8 @@ export class SettledStates {
   readonly #writes: RemainingWrites;
   readonly #staleLeaders: StaleLeaders;
   readonly #outlines = new Numbering<Outline>();
-  /** By twice the number of a leader's state, plus one if it is stale. */
-  readonly #outlineOf: number[] = [];
+  readonly #outlineOfCurrent = new NumberCache((replica) => this.#outline(replica, false));
+  readonly #outlineOfStale = new NumberCache((replica) => this.#outline(replica, true));
   readonly #leadersOf = new Map<number, number>();
 
   constructor(parts: Parts) {
@@ -35,16 +36,16 @@ export class SettledStates {
   isSettled(state: State, leader: number): boolean {
     const parts = this.#parts;
     const { queues } = parts.controllerIn(state);
-    let key = this.#outline(state[leader] as number, false) + 1;
+    let key = this.#outlineOfCurrent.at(state[leader] as number) + 1;
     for (let broker = 1; broker <= queues.length; broker++) {
       if (broker === leader) continue;
       for (const queued of queues[broker - 1] ?? []) {
-        const mayLead = queued.leader === broker || leads(parts.replicaIn(state, queued.leader));
+        const mayLead = queued.leader === broker || parts.summaryIn(state, queued.leader).leads;
         if (queued.leader !== leader && mayLead) return false;
       }
-      if (!leads(parts.replicaIn(state, broker))) continue;
+      if (!parts.summaryIn(state, broker).leads) continue;
       if (this.#staleLeaders.mayCommit(this.#factionOf(state, broker))) return false;
-      key = key * OUTLINES + this.#outline(state[broker] as number, true) + 1;
+      key = key * OUTLINES + this.#outlineOfStale.at(state[broker] as number) + 1;
     }
     const leaders = this.#leadersOf.get(key) ?? this.#numberLeaders(key);
     return !this.#writes.mayHarm(leaders, state[parts.clientsIndex] as number);
@@ -53,30 +54,25 @@ export class SettledStates {
   #factionOf(state: State, leader: number): number[] {
     const faction = [state[leader] as number];
     for (const broker of this.#parts.claim.replicas) {
-      if (this.#parts.replicaIn(state, broker).fetchesFrom === leader)
+      if (this.#parts.summaryIn(state, broker).fetchesFrom === leader)
         faction.push(state[broker] as number);
     }
     return faction;
   }
 
   #outline(replica: number, isStale: boolean): number {
-    const index = 2 * replica + Number(isStale);
-    while (this.#outlineOf.length <= index) this.#outlineOf.push(NONE);
-    if (this.#outlineOf[index] === NONE) {
-      const { id, entries, restoredAt, leadership } = this.#parts.replicas.states.at(
-        replica,
-      ) as Leader;
-      this.#outlineOf[index] = this.#outlines.of({
-        broker: id,
-        entries: entries.map(({ batch }) => ({ batch, leaderEpoch: NONE })),
-        restoredAt,
-        waiting: leadership.waiting,
-        commitLimit: isStale ? this.#staleLeaders.visibleEnd(replica) : NONE,
-      }).id;
-      if (this.#outlines.size >= OUTLINES)
-        throw new RangeError("a search has too many kinds of log");
-    }
-    return this.#outlineOf[index] as number;
+    const { id, entries, restoredAt, leadership } = this.#parts.replicas.states.at(
+      replica,
+    ) as Leader;
+    if (this.#outlines.size === OUTLINES - 1)
+      throw new RangeError("a search has too many kinds of log");
+    return this.#outlines.of({
+      broker: id,
+      entries: entries.map(({ batch }) => ({ batch, leaderEpoch: NONE })),
+      restoredAt,
+      waiting: leadership.waiting,
+      commitLimit: isStale ? this.#staleLeaders.visibleEnd(replica) : NONE,
+    }).id;
   }
 
   #numberLeaders(key: number): number {

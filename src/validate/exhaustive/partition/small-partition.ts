@@ -1,14 +1,18 @@
 /** An untimed partition with up to three replicas, which decides as the model and a user's variant do. */
 import { checkpointWait, formatStep, type Step } from "../../../scenario/steps/steps.ts";
+import { Numbering } from "../machine.ts";
+import { NumberCache } from "../number-cache.ts";
+import { PairTable } from "../pair-table.ts";
 import type { Move, State, System } from "../search.ts";
 import type { Claim } from "./claim.ts";
-import { type Harm, harmIn, missingOffset, newClients, RECORDS } from "./client-rules.ts";
+import { HARMS, type Harm, harmIn, missingOffset, newClients, RECORDS } from "./client-rules.ts";
 import { stateOf } from "./control-planes.ts";
 import { newController } from "./controller-rules.ts";
 import { NONE } from "./messages.ts";
 import { movesOf } from "./moves.ts";
 import { Parts } from "./parts.ts";
-import { leads, newReplica, type Replica } from "./replica.ts";
+import { Reducer, validReductions } from "./reducer.ts";
+import { newReplica, type Replica } from "./replica.ts";
 import { SettledStates } from "./settled-states.ts";
 
 /** Followers fetch this often in the setup. The third fetch tells them the high watermark. */
@@ -27,6 +31,15 @@ export class SmallPartition implements System<Step, Harm> {
   readonly acknowledgesAll: boolean;
   readonly #byName: ReadonlyMap<string, Move<Step>>;
   readonly #settled: SettledStates;
+  #reducer: Reducer | null = null;
+  /** The number of each replica's list of records. */
+  readonly #logs = new Numbering<readonly number[]>();
+  readonly #logOf = new NumberCache((replica) => {
+    const { entries } = this.parts.replicas.states.at(replica);
+    return this.#logs.of(entries.map(({ batch }) => batch.record)).id;
+  });
+  /** By the current leader's records and the clients' state: the index in `HARMS`, or NONE. */
+  readonly #harms = new PairTable();
 
   constructor(claim: Claim) {
     this.parts = new Parts(claim);
@@ -41,6 +54,14 @@ export class SmallPartition implements System<Step, Harm> {
     this.acknowledgesAll = this.#hasAcknowledged(state, RECORDS);
   }
 
+  /** It is replaced when the variant has read an input that one of its reductions changes. */
+  get reducer(): Reducer {
+    const valid = validReductions(this.parts);
+    if (this.#reducer?.reductions.length !== valid.length)
+      this.#reducer = new Reducer(this.parts, valid);
+    return this.#reducer;
+  }
+
   /** Takes a step in place. Returns false if it is not possible, and then leaves the state as it was. */
   take(state: State, step: Step): boolean {
     const next = state.slice();
@@ -53,15 +74,23 @@ export class SmallPartition implements System<Step, Harm> {
   currentLeader(state: State): number {
     const { leader, leaderEpoch } = this.parts.controllerIn(state);
     if (leader === NONE) return NONE;
-    const replica = this.parts.replicaIn(state, leader);
-    return replica.leaderEpoch === leaderEpoch && leads(replica) ? leader : NONE;
+    const replica = this.parts.summaryIn(state, leader);
+    return replica.leaderEpoch === leaderEpoch && replica.leads ? leader : NONE;
   }
 
   harmOf(state: State): Harm | null {
     const clients = this.parts.clientsIn(state);
     const leader = this.currentLeader(state);
     if (leader === NONE) return clients.isContradicted ? "loss" : null;
-    return harmIn(clients, this.parts.replicaIn(state, leader).entries);
+    const log = this.#logOf.at(state[leader] as number);
+    const clientsId = state[this.parts.clientsIndex] as number;
+    let slot = this.#harms.find(log, clientsId);
+    if (slot < 0) {
+      const harm = harmIn(clients, this.parts.replicaIn(state, leader).entries);
+      slot = this.#harms.add(log, clientsId, harm === null ? NONE : HARMS.indexOf(harm));
+    }
+    const index = this.#harms.first(slot);
+    return index === NONE ? null : (HARMS[index] as Harm);
   }
 
   /** The first offset at which the current leader lacks the promised record, or NONE. */

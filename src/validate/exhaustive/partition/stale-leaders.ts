@@ -5,8 +5,9 @@
  * follow it. This searches those alone, with writes that any log accepts.
  */
 import { ErrorCode } from "../../../protocol/errors.ts";
+import { NumberCache } from "../number-cache.ts";
 import { RECORDS } from "./client-rules.ts";
-import { NONE } from "./messages.ts";
+import { type Batch, type LogEntry, NONE } from "./messages.ts";
 import type { FromReplica, Parts, ToReplica } from "./parts.ts";
 
 /** The numbers of the states of a stale leader and of its followers. */
@@ -14,9 +15,12 @@ export type Faction = readonly number[];
 
 type React = (state: number, input: ToReplica) => { next: number; output: FromReplica } | null;
 
+const ANY_BATCH: Batch = { record: RECORDS, producerId: NONE, producerEpoch: NONE, sequence: NONE };
+
 export class StaleLeaders {
   readonly #parts: Parts;
   readonly #answers = new Map<number | string, boolean>();
+  readonly #anonymous = new NumberCache((replica) => this.#withoutRecords(replica));
   /** The inputs that reach the leader without a follower. */
   readonly #own: readonly ToReplica[];
   readonly #write: ToReplica;
@@ -27,14 +31,13 @@ export class StaleLeaders {
   constructor(parts: Parts) {
     const { replicas, claim } = parts;
     const state = { leader: NONE, leaderEpoch: NONE, partitionEpoch: NONE, isr: [] };
-    const batch = { record: RECORDS, producerId: NONE, producerEpoch: NONE, sequence: NONE };
     this.#parts = parts;
     this.#own = [
       replicas.input({ kind: "answer", errorCode: ErrorCode.FENCED_LEADER_EPOCH, state }),
       ...(claim.variant?.variant.leaveIsr ? [replicas.input({ kind: "check-isr" })] : []),
       ...claim.replicas.map((follower) => replicas.input({ kind: "late-fetch", follower })),
     ];
-    this.#write = replicas.input({ kind: "produce", batch });
+    this.#write = replicas.input({ kind: "produce", batch: ANY_BATCH });
     this.#probe = replicas.input({ kind: "retry-all" });
     this.#nextFetch = replicas.input({ kind: "next-fetch" });
     this.#endDelay = replicas.input({ kind: "end-delay" });
@@ -42,12 +45,30 @@ export class StaleLeaders {
 
   /** The number of records that a consumer can read from a leader. */
   visibleEnd(leader: number): number {
-    const report = this.#parts.replicas.react(leader, this.#probe)?.report?.value;
+    const report = this.#parts.replicas.react(this.#anonymous.at(leader), this.#probe)?.report
+      ?.value;
     return report?.kind === "report" ? report.report.visible.length : 0;
   }
 
-  mayCommit(start: Faction): boolean {
+  mayCommit(faction: Faction): boolean {
+    const start = faction.map((replica) => this.#anonymous.at(replica));
     return this.#answers.get(keyOf(start)) ?? this.#decide(start);
+  }
+
+  /** Only offsets matter here, and the probe stands for every write that waits. */
+  #withoutRecords(id: number): number {
+    const { states } = this.#parts.replicas;
+    const replica = states.at(id);
+    const { leadership, delayed } = replica;
+    replica.entries = anonymous(replica.entries);
+    replica.restoredAt = 0;
+    replica.checkpoint = 0;
+    if (leadership !== null) leadership.waiting = [];
+    if (delayed?.response.kind === "records") {
+      const entries = anonymous(delayed.response.entries);
+      replica.delayed = { ...delayed, response: { ...delayed.response, entries } };
+    }
+    return states.of(replica).id;
   }
 
   #decide(start: Faction): boolean {
@@ -95,6 +116,10 @@ export class StaleLeaders {
       yield reported.with(index, react(sent.next, served.output.fetched.now)?.next ?? sent.next);
     }
   }
+}
+
+function anonymous(entries: readonly LogEntry[]): LogEntry[] {
+  return entries.map(({ leaderEpoch }) => ({ batch: ANY_BATCH, leaderEpoch }));
 }
 
 function keyOf(faction: Faction): number | string {

@@ -5,11 +5,23 @@ import type { Possible } from "../../../model/variants/custom/adapter.ts";
 import { replacedTables } from "../../../model/variants/custom/adapters.ts";
 import type { EpochEnd } from "../../../model/variants/custom/decisions.ts";
 import { type CheckedDecision, checkedDecisions } from "../../../trial/variant/checked-decision.ts";
+import { getOrCreate } from "../../../util/maps.ts";
+import { keyOf } from "../machine.ts";
 import { type Claim, nowOf } from "./claim.ts";
 
 /** The inputs of decisions that have one value in the whole search, or few. */
 const UNVARIED = ["rack", "racks", "lagMs", "topic", "partition", "isReadCommitted"] as const;
 export type UnvariedInput = (typeof UNVARIED)[number];
+
+/** The inputs that a reduction changes, by the names that they have in any decision. */
+const REDUCED = {
+  highWatermark: "highWatermark",
+  epoch: "epoch",
+  leaderEpoch: "epoch",
+  lastFetchedEpoch: "epoch",
+  requestEpoch: "epoch",
+} as const;
+export type ReducedInput = (typeof REDUCED)[keyof typeof REDUCED];
 
 export class VariantTables {
   readonly decisions: KafkaDecisions;
@@ -17,6 +29,7 @@ export class VariantTables {
   readonly replaced: readonly CheckedDecision[];
   readonly assumptions = new Set<string>();
   readonly inputsRead = new Set<UnvariedInput>();
+  readonly reducedInputsRead = new Set<ReducedInput>();
   #isDeciding = false;
 
   constructor(claim: Claim, logEndOf: (broker: number) => EpochEnd) {
@@ -28,15 +41,27 @@ export class VariantTables {
       context: {
         kafka,
         config,
-        decide: (input: object, ofKafka: unknown, possible: Possible) =>
-          checked.decide(this.#watch(input), ofKafka, possible) as never,
+        decide: this.#remembering(checked),
         now: () => nowOf(claim),
         rackOf: (broker: number) => racks[broker - 1] ?? null,
         assume: (assumption: string) => this.assumptions.add(assumption),
-        logEndOf: (_topic: string, _partition: number, broker: number) => logEndOf(broker),
+        logEndOf: (_topic: string, _partition: number, broker: number) =>
+          this.#watch({ ...logEndOf(broker) }),
       },
     }));
     this.decisions = kafkaDecisions(config, replacedTables(tables));
+  }
+
+  /** A decision is pure, so it runs once for each input. An election also depends on the logs. */
+  #remembering(
+    checked: CheckedDecision,
+  ): (input: object, ofKafka: unknown, possible: Possible) => never {
+    const results = new Map<string, unknown>();
+    return (input, ofKafka, possible) => {
+      const decide = (): unknown => checked.decide(this.#watch(input), ofKafka, possible);
+      if (checked.decision === "electLeader") return decide() as never;
+      return getOrCreate(results, keyOf([input, ofKafka, possible]), decide) as never;
+    };
   }
 
   /** Only the variant's own reads count, and not those that freeze or print an input. */
@@ -56,23 +81,26 @@ export class VariantTables {
     return { ...located, variant: Object.fromEntries(entries) };
   }
 
-  #watch(input: object): object {
-    const { replicas = [] } = input as { replicas?: readonly unknown[] };
-    for (const part of [input, ...replicas]) {
-      if (typeof part !== "object" || part === null) continue;
-      for (const name of UNVARIED) {
-        if (name in part && !this.inputsRead.has(name)) this.#watchField(part, name);
+  #watch<Input extends object>(input: Input): Input {
+    for (const [name, value] of Object.entries(input)) {
+      if (typeof value === "object" && value !== null) this.#watch(value);
+      const unvaried = UNVARIED.find((known) => known === name);
+      if (unvaried !== undefined) this.#watchField(input, name, this.inputsRead, unvaried);
+      else if (Object.hasOwn(REDUCED, name)) {
+        const reduced = REDUCED[name as keyof typeof REDUCED];
+        this.#watchField(input, name, this.reducedInputsRead, reduced);
       }
     }
     return input;
   }
 
-  #watchField(part: object, name: UnvariedInput): void {
-    const value: unknown = Reflect.get(part, name);
+  #watchField<Name>(part: object, field: string, reads: Set<Name>, name: Name): void {
+    if (reads.has(name)) return;
+    const value: unknown = Reflect.get(part, field);
     const get = (): unknown => {
-      if (this.#isDeciding) this.inputsRead.add(name);
+      if (this.#isDeciding) reads.add(name);
       return value;
     };
-    Object.defineProperty(part, name, { get });
+    Object.defineProperty(part, field, { get });
   }
 }
