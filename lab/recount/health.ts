@@ -1,107 +1,126 @@
-/** Recounts a cluster's health by looking at it once every millisecond, as a monitoring system would. */
+/**
+ * Recounts a cluster's health once every millisecond, as a monitoring system would. It reads raw observations
+ * and the simulated machines, and never the product's view of the cluster.
+ */
 import type { Health } from "../../src/observe/state/health.ts";
-import { MILLISECOND } from "../../src/sim/index.ts";
+import type { Scenario } from "../../src/scenario/scenario.ts";
+import { MILLISECOND, type SimNode, type World } from "../../src/sim/index.ts";
 import type { TrialResult } from "../../src/trial/result.ts";
 import { Trial, type TrialOptions } from "../../src/trial/trial.ts";
+import { CommittedMetadata } from "./metadata.ts";
 
 const TIMES = ["underReplicated", "underMinIsr", "offline", "noQuorum", "noController"] as const;
 
 type Sample = { readonly [Field in (typeof TIMES)[number]]: number };
 
-function isUp({ world }: Trial, id: number): boolean {
-  const node = world.node(id);
-  return node.running && !node.paused;
+/** What one process last said about its role. */
+interface Claim {
+  readonly incarnation: number;
+  readonly role: string;
+  readonly epoch: number;
 }
 
-function hasQuorum(trial: Trial): boolean {
-  const { view, world } = trial;
-  const servers = view.isKRaft
-    ? [...view.quorum.voters.values()].map(({ node, role, epoch }) => ({
-        node,
-        epoch,
-        leads: role === "leader",
-        follows: role === "follower",
-      }))
-    : [...view.ensemble.servers.values()].map(({ node, state, epoch }) => ({
-        node,
-        epoch: 0,
-        leads: state === "LEADING" && epoch > 0,
-        follows: state === "FOLLOWING",
-      }));
-  const up = servers.filter(({ node }) => isUp(trial, node));
-  const isOpen = (a: number, b: number): boolean =>
-    world.network.link(a, b).open && world.network.link(b, a).open;
-  return up.some((leader) => {
-    const followers = up.filter(
-      ({ node, epoch, follows }) => follows && epoch === leader.epoch && isOpen(node, leader.node),
-    );
-    return leader.leads && followers.length + 1 > servers.length / 2;
-  });
-}
+class Monitor {
+  readonly metadata: CommittedMetadata;
+  readonly #world: World;
+  readonly #scenario: Scenario;
+  readonly #inQuorum = new Map<SimNode, Claim>();
+  readonly #asController = new Map<SimNode, Claim>();
 
-function sampleOf(trial: Trial, controllers: ReadonlyMap<number, number>): Sample {
-  const { view, facts, world } = trial;
-  const partitions = [...view.topics.values()].flat().flatMap(({ topic, state, assignment }) => {
-    if (state === null || assignment === null) return [];
-    const configured =
-      facts.topics.find(({ name }) => name === topic)?.minInsyncReplicas ??
-      facts.minIsrs?.byDefault ??
-      1;
-    const replicas = assignment.replicas.length;
-    return {
-      isLed: state.leader >= 0 && view.liveBrokers.size > 0,
-      inSync: state.isr.length,
-      replicas,
-      minIsr: Math.min(configured, replicas),
+  constructor(world: World, scenario: Scenario) {
+    const { observers } = world;
+    this.#world = world;
+    this.#scenario = scenario;
+    this.metadata = new CommittedMetadata(observers);
+    const note = (claims: Map<SimNode, Claim>, id: number, role: string, epoch = 0): void => {
+      const node = world.node(id);
+      claims.set(node, { incarnation: node.incarnation, role, epoch });
     };
-  });
-  const isActive = ([node, incarnation]: [number, number]): boolean =>
-    isUp(trial, node) &&
-    world.node(node).incarnation === incarnation &&
-    (view.isKRaft || view.liveBrokers.has(Number(world.node(node).name.slice(1))));
-  return {
-    underReplicated: partitions.filter(({ isLed, inSync, replicas }) => isLed && inSync < replicas)
-      .length,
-    underMinIsr: partitions.filter(({ isLed, inSync, minIsr }) => isLed && inSync < minIsr).length,
-    offline: partitions.filter(({ isLed }) => !isLed).length,
-    noQuorum: hasQuorum(trial) ? 0 : 1,
-    noController: [...controllers].some(isActive) ? 0 : 1,
-  };
+    observers.on("ZkStateChanged", ({ state }, id) =>
+      note(this.#inQuorum, id, state === "FOLLOWING" ? "follower" : "none"),
+    );
+    observers.on("ZkLeaderServing", (_, id) => note(this.#inQuorum, id, "leader"));
+    observers.on("QuorumRoleChanged", ({ role, epoch }, id) =>
+      note(this.#inQuorum, id, role, epoch),
+    );
+    observers.on("ControllerElected", (_, id) => note(this.#asController, id, "active"));
+    observers.on("ControllerResigned", (_, id) => note(this.#asController, id, "none"));
+  }
+
+  sample(): Sample {
+    const { partitions, brokers } = this.metadata;
+    const all = [...partitions.values()];
+    const led = all.filter(({ leader }) => leader >= 0 && brokers.size > 0);
+    const hasController = claimants(this.#asController, "active").some(
+      ([{ name }]) => name.startsWith("ctl") || brokers.has(Number(name.slice(1))),
+    );
+    return {
+      underReplicated: led.filter(({ isr, replicas }) => isr.length < replicas).length,
+      underMinIsr: led.filter(
+        ({ topic, isr, replicas }) => isr.length < Math.min(this.#minIsrOf(topic), replicas),
+      ).length,
+      offline: all.length - led.length,
+      noQuorum: this.#hasQuorum() ? 0 : 1,
+      noController: hasController ? 0 : 1,
+    };
+  }
+
+  #minIsrOf(topic: string): number {
+    const { topics, cluster } = this.#scenario;
+    const own = topics.find(({ name }) => name === topic)?.config["min.insync.replicas"];
+    return Number(own ?? cluster.config["min.insync.replicas"] ?? 1);
+  }
+
+  #hasQuorum(): boolean {
+    const { network, nodes } = this.#world;
+    const voters = nodes.filter(({ name }) => /^(zk|ctl)\d/.test(name)).length;
+    return claimants(this.#inQuorum, "leader").some(([leader, led]) => {
+      const followers = claimants(this.#inQuorum, "follower").filter(
+        ([{ id }, { epoch }]) =>
+          epoch === led.epoch &&
+          network.link(id, leader.id).open &&
+          network.link(leader.id, id).open,
+      );
+      return followers.length + 1 > voters / 2;
+    });
+  }
 }
 
-/** The scenario must have no operations or transactions, and must have recovered when its load ends. */
+/** The running processes that claim a role. */
+function claimants(claims: ReadonlyMap<SimNode, Claim>, role: string): [SimNode, Claim][] {
+  return [...claims].filter(
+    ([node, claim]) =>
+      claim.role === role && node.running && !node.paused && node.incarnation === claim.incarnation,
+  );
+}
+
+/**
+ * The scenario must have dedicated controllers, and no operations or transactions. If it has not recovered when
+ * its load ends, the recount is only a lower bound.
+ */
 export function compareHealth(options: TrialOptions): {
   readonly result: TrialResult;
   readonly differences: string[];
 } {
   const trial = new Trial(options);
-  const { world, view } = trial;
-  const controllers = new Map<number, number>();
-  world.observers.on(
-    "ControllerElected",
-    (_, node) => void controllers.set(node, world.node(node).incarnation),
-  );
-  world.observers.on("ControllerResigned", (_, node) => void controllers.delete(node));
-  const counts = { isrShrinks: 0, isrExpands: 0 };
+  const { world, scenario } = trial;
+  const monitor = new Monitor(world, scenario);
+  const { metadata } = monitor;
   trial.start();
-  view.onState(({ state }, before) => {
-    if (before === null || state === null) return;
-    if (before.isr.some((id) => !state.isr.includes(id))) counts.isrShrinks++;
-    if (state.isr.some((id) => !before.isr.includes(id))) counts.isrExpands++;
-  });
+  metadata.isrShrinks = 0;
+  metadata.isrExpands = 0;
   const samples: Sample[] = [];
-  const end = world.now + Number.parseFloat(trial.scenario.duration) * 1e6;
+  const end = world.now + Number.parseFloat(scenario.duration) * 1e6;
   for (let at = world.now; at < end && trial.advance(at); at += MILLISECOND)
-    samples.push(sampleOf(trial, controllers));
+    samples.push(monitor.sample());
   const isRecovered = TIMES.every((field) => samples.at(-1)?.[field] === 0);
-  const recounted = { ...counts };
+  const recounted = { isrShrinks: metadata.isrShrinks, isrExpands: metadata.isrExpands };
   const result = trial.finish();
   world.close();
   const health = result.outcome.health as Health;
   const differences = TIMES.flatMap((field) => {
     const time = samples.filter((sample) => sample[field] > 0).length * MILLISECOND;
-    // A ZooKeeper leader has its epoch a few round trips before it serves.
-    const slack = (field === "noQuorum" ? 60 : 10) * MILLISECOND;
+    const slack = 10 * MILLISECOND;
     const isRight = isRecovered
       ? Math.abs(health[field] - time) <= slack
       : health[field] >= time - slack;
