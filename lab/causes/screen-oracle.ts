@@ -23,8 +23,6 @@ const CONDITIONS = [
 
 const ROWS = {
   Lost: "lost",
-  Unreadable: "unreadable",
-  Unchecked: "unchecked",
   Duplicated: "duplicated",
   Reordered: "outOfOrder",
   Skipped: "skipped",
@@ -63,6 +61,18 @@ export function screenOf(result: TrialResult, failOn: readonly string[] = []): S
   return { text, headline: headline.replace(/\s+/g, " "), rows };
 }
 
+const CHECKS = [
+  ofRecords,
+  ofCauses,
+  ofFailedSends,
+  ofOutages,
+  ofShares,
+  ofQuorum,
+  ofStuck,
+  ofHeadline,
+  ofStory,
+];
+
 /** Returns what is wrong with the trial's screen, alone and under each condition that it meets. */
 export function screenProblems(result: TrialResult): string[] {
   const met = CONDITIONS.filter(
@@ -70,9 +80,7 @@ export function screenProblems(result: TrialResult): string[] {
   );
   return [[], ...met.map((condition) => [condition])].flatMap((failOn) => {
     const screen = screenOf(result, failOn);
-    const problems = [ofRecords, ofCauses, ofOutages, ofHeadline, ofStory].flatMap((check) =>
-      check(screen, result),
-    );
+    const problems = CHECKS.flatMap((check) => check(screen, result));
     return problems.map((problem) => `${problem}\n${screen.text}`);
   });
 }
@@ -92,12 +100,14 @@ function ofRecords({ rows }: Screen, { outcome }: TrialResult): string[] {
   const failed = [
     ...(rows.get("Failed sends") ?? "").matchAll(/([\d,]+) (?:not written|with an unknown)/g),
   ];
+  const unread = outcome.isReadBackSkipped ? "Unchecked" : "Unreadable";
   const figures: [label: string, shown: number, counted: number][] = [
     ...Object.entries(ROWS).map(([label, field]): [string, number, number] => [
       label,
       sum(partsOf(rows.get(label)).map(({ amount }) => amount)),
       outcome[field] ?? 0,
     ]),
+    [unread, sum(partsOf(rows.get(unread)).map(({ amount }) => amount)), outcome.unreadable],
     [
       "Failed sends",
       sum(failed.map((match) => numberIn(match[1]))),
@@ -205,6 +215,38 @@ function ofOutages({ rows }: Screen, { outcome }: TrialResult): string[] {
   });
 }
 
+/** Every failed send has a place, and a timeout is not a cause by itself. */
+function ofFailedSends({ rows }: Screen): string[] {
+  return (rows.get("Failed sends") ?? "")
+    .split(/ (?=[\d,]+ (?:not written|with an unknown))/)
+    .filter((line) => line !== "" && !/ in \S+-\d.*(?:\((?!TIMEOUT)\w+\)|\): \w)/.test(line))
+    .map((line) => `"${line}" lacks its place or cause`);
+}
+
+/** The same faults do not get two shares of one kind of outage. */
+function ofShares({ rows }: Screen): string[] {
+  return (rows.get("Outage") ?? "").split(/ could not (?:write|read)/).flatMap((paragraph) => {
+    const origins = [...paragraph.matchAll(/ due to (.*?\ds)[:.](?: |$)/g)].map(([, text]) => text);
+    return origins
+      .filter((text, i) => origins.indexOf(text) < i)
+      .map((text) => `${text} has two shares`);
+  });
+}
+
+function ofQuorum({ rows }: Screen, { outcome }: TrialResult): string[] {
+  const isBlamed = rows.get("Outage")?.includes("had no quorum") === true;
+  return isBlamed && outcome.health?.noQuorum === 0 ? ["the quorum was never lost"] : [];
+}
+
+function ofStuck(_screen: Screen, { outcome, history }: TrialResult): string[] {
+  const sends = history.filter(({ type }) => type === "ok").flatMap(({ value }) => value);
+  return (outcome.stuck ?? []).flatMap(({ partition, unread = 0 }) =>
+    unread > sends.filter((step) => step.f === "send" && step.key === partition).length
+      ? `${partition} does not have ${unread} records`
+      : [],
+  );
+}
+
 function ofHeadline({ headline }: Screen, { outcome, scenario }: TrialResult): string[] {
   const isUnconfirmed = String(scenario.producers[0]?.config.acks) === "0";
   const figures = [
@@ -259,6 +301,9 @@ export function prolongingFaults(
         (twin) => twin.of === of && twin.client === client && twin.partition === partition,
       )
       .map((twin) => ({ from: Math.max(twin.from, from), to: Math.min(twin.to, to) }));
+    // Up to that earlier end, the twin is the same trial. If it has no outage even then, it has lost the
+    // records for which a reader waited, which says nothing about the fault.
+    if (left.length === 0 && end - from >= 3 * SECOND) return [];
     if (to - from - timeIn(left) < 1.5 * SECOND) return [];
     const isNamed = causes.some(({ root }) => root?.faults?.some((blamed) => blamed.at === at));
     return { fault: `${fault.kind} ${fault.rest}`, isNamed };

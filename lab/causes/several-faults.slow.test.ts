@@ -110,6 +110,16 @@ test.each([
   },
 );
 
+test.each([
+  ["partition", "b1, peers: clients"],
+  ["clog", "p1"],
+])("an outage names a second %s that takes over from the first", (kind, rest) => {
+  const faults = [2000, 4000].map((at) => ({ kind, rest, at, lasts: 2200 }));
+  const result = runCase({ seed: "1", base: ORDERS, faults });
+  const named = result.outcome.outages[0].causes.flatMap(({ root }) => root?.faults ?? []);
+  expect(new Set(named.map(({ index }) => index))).toEqual(new Set([0, 1]));
+});
+
 test("a skip is divided between retention and the reset that passed over the rest", () => {
   const skipped = (reset) => {
     const base = `name: overtaken

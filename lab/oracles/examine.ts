@@ -52,12 +52,7 @@ function againstReaders(result: TrialResult): string[] {
   const consumers = scenario.consumers.flatMap((one) => Array<typeof one>(one.count).fill(one));
   const names = consumers.map(({ group }, i) => group ?? `c${i + 1}`);
   const isReshaped = scenario.admin.some((one) => one["add-partitions"] ?? one["delete-topic"]);
-  const accounted =
-    outcome.lost +
-    outcome.unreadable +
-    (outcome.unchecked ?? 0) +
-    outcome.skipped +
-    outcome.deleted;
+  const accounted = outcome.lost + outcome.unreadable + outcome.skipped + outcome.deleted;
   return consumers.flatMap(({ group, topics, reassignEvery }, i) => {
     const name = names[i] as string;
     if (group === undefined && (isReshaped || reassignEvery !== undefined)) return [];

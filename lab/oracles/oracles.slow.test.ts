@@ -112,10 +112,7 @@ test.each(["3.9", "4.4"])(
         const { result, differences } = examine(optionsOf(trial));
         const blamed = result.lostRecords.filter(({ status }) => status !== "expected");
         expect([...differences, ...blamed], trial.text).toEqual([]);
-        expect(
-          result.outcome.lost + result.outcome.unreadable + (result.outcome.unchecked ?? 0),
-          trial.text,
-        ).toBe(3);
+        expect(result.outcome.lost + result.outcome.unreadable, trial.text).toBe(3);
       }
     }
   },

@@ -26,7 +26,7 @@ export function compareWithRecount(scenario: ResolvedScenario, seed: string): Co
   const trial = new Trial({ scenario, seed });
   const trace = new Trace(trial);
   const result = trial.run();
-  const { figures, broken } = recount(inputOf(result, trace, trial.facts.patience.joining));
+  const { figures, broken } = recount(inputOf(result, trace, trial));
   const reported = Object.entries(figuresOf(result));
   const differences = reported.flatMap(([name, value]) => {
     const { min = Number.NaN, max = min } = figures[name] ?? {};
@@ -47,7 +47,7 @@ function figuresOf({ outcome, groups = [], phases }: TrialResult): Figures<numbe
   const { from = 0, to = 0 } = phases.find(({ name }) => name === "chaos") ?? {};
   const figures: { [name: string]: number } = {
     acknowledged,
-    missing: lost + unreadable + (outcome.unchecked ?? 0) + deleted,
+    missing: lost + unreadable + deleted,
     lost,
     duplicated,
     outOfOrder,
@@ -77,7 +77,7 @@ function figuresOf({ outcome, groups = [], phases }: TrialResult): Figures<numbe
   return figures;
 }
 
-function inputOf(result: TrialResult, trace: Trace, joining: number): RecountInput {
+function inputOf(result: TrialResult, trace: Trace, trial: Trial): RecountInput {
   const { scenario, history, phases, virtualMicros: end } = result;
   const phase = (wanted: string) => phases.find(({ name }) => name === wanted);
   const consumers = consumersOf(scenario);
@@ -99,7 +99,8 @@ function inputOf(result: TrialResult, trace: Trace, joining: number): RecountInp
       history.some((op) => op.final === true && op.type === "fail"),
     load: phase("chaos") ?? { from: 0, to: end },
     finalReads: { from: phase("final reads")?.from ?? end, to: end },
-    joining,
+    joining: trial.facts.patience.joining,
+    initializations: trial.recorder.initializations,
   };
 }
 

@@ -36,6 +36,8 @@ export interface RecountInput {
   /** When a client was down or paused. */
   stopped(client: string): readonly Span[];
   removal(partition: string): Removal;
+  /** The waits in `initTransactions`, which are not in the history. */
+  readonly initializations: readonly (Span & { readonly client: string })[];
   /** True if the final reads may have failed. */
   readonly isStuck: boolean;
   /** When the faults and the load started, and when they stopped. */

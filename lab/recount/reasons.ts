@@ -163,6 +163,23 @@ const OF_OUTAGES: readonly Rule<Waiting>[] = [
       about.trace.stopped(member).some(({ to }) => to <= about.to) &&
       assignments(about).some(({ consumer, at }) => consumer === member && at >= about.from),
   ],
+  [
+    /was restoring its state from ([\w.-]+)-(\d+)/,
+    ({ trace, from }, changelog, index) =>
+      trace
+        .all("TaskBegan")
+        .some(
+          ({ restored, partition, at }) =>
+            restored?.changelog === changelog && partition === Number(index) && at >= from,
+        ),
+  ],
+  [
+    /was in initTransactions/,
+    ({ trace, client, from, to }) =>
+      !trace
+        .all("TransactionCalled")
+        .some(({ producer, at }) => producer === client && at > from && at < to),
+  ],
   [/waited for a rebalance|was rebalancing/, isRebalancing],
   [
     /left the partition without an owner/,
@@ -248,8 +265,8 @@ const OF_OUTAGES: readonly Rule<Waiting>[] = [
         ),
   ],
   [
-    /waited for an open transaction of/,
-    ({ trace, to, partition }) =>
+    /(?:restoring its state from ([^\s,]+), and \w+ )?waited for an open transaction of/,
+    ({ trace, to, partition: own }, partition = own) =>
       trace
         .all("LogAppended")
         .some((one) => nameOf(one) === partition && one.batch.isTransactional && one.at <= to),

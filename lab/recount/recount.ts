@@ -4,7 +4,7 @@
  */
 import type { Range, RecountInput, Span } from "./facts.ts";
 import { Records } from "./records.ts";
-import { bounds, type Gaps, readGaps, spansWhere, writeGaps } from "./times.ts";
+import { bounds, type Gaps, initializationGaps, readGaps, spansWhere, writeGaps } from "./times.ts";
 
 /** By name, such as `lost` or `billing: again`. Times are in microseconds. */
 export type Figures<Value> = { readonly [name: string]: Value };
@@ -44,7 +44,7 @@ export function recount(input: RecountInput): Recount {
     figures[`${group}: skipped`] = records.skippedBy([group]);
   }
   for (const [name, value] of Object.entries(
-    timeFigures("writes", writeGaps(input, records), input.load),
+    timeFigures("writes", [...writeGaps(input, records), ...initializationGaps(input)], input.load),
   )) {
     figures[name] = exactly(value);
   }

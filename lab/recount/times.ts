@@ -93,6 +93,20 @@ export function writeGaps(input: RecountInput, records: Records): Gaps[] {
   );
 }
 
+/** A wait in `initTransactions` ends with its process. The first one of a client may take two seconds. */
+export function initializationGaps({ initializations, finalReads, stopped }: RecountInput): Gaps[] {
+  return [...groupBy(initializations, ({ client }) => client)].flatMap(([client, own]) => {
+    const waits = own
+      .map(({ from, to }, i) => ({
+        from,
+        to: Math.min(to, own[i + 1]?.from ?? Infinity, finalReads.from),
+      }))
+      .filter(({ from, to }, i) => i > 0 || to - from >= 2 * SECOND);
+    const spans = waits.flatMap((wait) => outages([wait], [], stopped(client)));
+    return spans.length === 0 ? [] : { client, partition: "coordinator", spans };
+  });
+}
+
 interface Reading extends Gaps {
   /** The most records that waited at one time. */
   readonly lag: number;

@@ -46,6 +46,15 @@ export interface JoinResult {
   readonly at: Micros;
 }
 
+/** A transactional producer's calls of `initTransactions`, from the first one until one succeeded. */
+export interface Initialization {
+  readonly client: string;
+  readonly transactionalId: string;
+  readonly from: Micros;
+  /** Infinity while a call is pending. */
+  to: Micros;
+}
+
 /** Identifies polled records if their values may be equal. */
 export interface PolledNames {
   /** Returns the record's value in the history, or null if the history leaves it out. */
@@ -85,6 +94,8 @@ export class HistoryRecorder {
   assumedRetries = 0;
   /** What coordinators responded to real libraries' joins. A library may rename an error, or retry silently. */
   readonly joins: JoinResult[] = [];
+  /** A producer sends nothing meanwhile, so the history does not show these waits. */
+  readonly initializations: Initialization[] = [];
   /** Null if values identify the records. */
   names: PolledNames | null = null;
   /** Null while the history is complete. */

@@ -22,7 +22,7 @@ import type { MicroOp } from "../observe/history/history.ts";
 import type { Completion, Flow, ProcessContext, ProcessFactory } from "../sim/index.ts";
 import { type ClientFactory, MODEL_CLIENTS, type WorkloadProducer } from "./client-factory.ts";
 import type { FinalWrites } from "./final-writes.ts";
-import { type HistoryRecorder, partitionName } from "./history-recorder.ts";
+import { type HistoryRecorder, type Initialization, partitionName } from "./history-recorder.ts";
 
 export interface TransferOptions {
   /** Such as `t1`: client id, and first part of every value. */
@@ -83,6 +83,7 @@ class TransferProcess {
   readonly #context: ProcessContext;
   readonly #options: TransferOptions;
   readonly #process: number;
+  #initialization: Initialization | null = null;
 
   constructor(context: ProcessContext, options: TransferOptions) {
     this.#context = context;
@@ -115,11 +116,21 @@ class TransferProcess {
 
   /** Returns false if initialization failed and a new producer is needed. */
   *#initialized(producer: WorkloadProducer): Flow<boolean> {
+    const { name: client, transactionalId, recorder } = this.#options;
+    const { kernel } = this.#context;
+    if (this.#initialization === null) {
+      this.#initialization = { client, transactionalId, from: kernel.now, to: Infinity };
+      recorder.initializations.push(this.#initialization);
+    }
+    this.#initialization.to = Infinity;
     try {
       yield* producer.initTransactions();
+      this.#initialization.to = kernel.now;
+      this.#initialization = null;
       return true;
     } catch (error) {
       if (!(error instanceof KafkaClientError)) throw error;
+      if (this.#initialization !== null) this.#initialization.to = kernel.now;
       yield* this.#context.sleep(PAUSE_AFTER_ERROR);
       return false;
     }

@@ -8,7 +8,6 @@ const COUNTS = [
   "unconfirmed",
   "lost",
   "unreadable",
-  "unchecked",
   "deleted",
   "duplicated",
   "outOfOrder",

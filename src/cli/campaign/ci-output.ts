@@ -30,15 +30,17 @@ export function readFailOn(values: readonly string[] = []): FailOn[] {
   });
 }
 
-/** Throws UsageError if none of the scenarios can measure a condition, which would then always pass. */
+/** Throws UsageError if every one of the scenarios refuses a condition. */
 export function refuseUnmeasured(
   values: readonly string[] | undefined,
   scenarios: readonly Scenario[],
 ): void {
   for (const condition of conditionsIn(values)) {
     const reasons = scenarios.map((scenario) => whyUnmeasured(condition, scenario));
-    if (reasons.length > 0 && !reasons.includes(null))
-      throw new UsageError(`--fail-on ${condition}: cannot be measured, because ${reasons[0]}`);
+    if (reasons.length > 0 && reasons.every((why) => why?.isRefused))
+      throw new UsageError(
+        `--fail-on ${condition}: cannot be measured, because ${reasons[0]?.reason}`,
+      );
   }
 }
 

@@ -86,7 +86,7 @@ export const ROW_LABELS: { readonly [label: string]: string } = {
   "bug report": "Where a known Kafka bug is described.",
   "also damaged": "What applications and readers suffered, besides what the first line says.",
   unreadable: "Acknowledged records that the final read did not reach, by cause.",
-  unchecked: "Acknowledged records in partitions that no final read tried to read.",
+  unchecked: "Acknowledged records of a trial that ended before it tried to read them back.",
   duplicated: "Records that were stored at more than one offset, by cause.",
   reordered: "Records that were stored or read out of order, by cause.",
   health:

@@ -68,20 +68,26 @@ test("the outage of ZooKeeper clients that never recover lasts until the trial e
   expect((await trial(scenario, "run", "--fail-on", "unavailable>60s")).code).toBe(1);
 });
 
-test.each(["duplicate", "failed-send", "lag>1", "offline", "no-controller"])(
-  "--fail-on %s is refused without brokers",
-  async (condition) => {
-    for (const command of ["run", "campaign"]) {
-      const { code, screen } = await trial(ENSEMBLE, command, "--fail-on", condition);
-      expect([code, screen]).toEqual([64, expect.stringContaining("has no brokers")]);
-    }
-  },
-);
+test.each([
+  ["failed-send", 64, "cannot be measured"],
+  ["offline", 64, "cannot be measured"],
+  ["duplicate", 0, "tests nothing"],
+  ["lag>1", 0, "tests nothing"],
+])("--fail-on %s exits with %i without brokers", async (condition, exitCode, words) => {
+  for (const command of ["run", "campaign"]) {
+    const { code, screen } = await trial(ENSEMBLE, command, "--fail-on", condition);
+    expect([code, screen]).toEqual([exitCode, expect.stringContaining(words)]);
+  }
+});
 
-test("records are not called unreadable if no read was tried, and such a cluster is unavailable", async () => {
-  const scenario = `${ORDERS}\nconverge: 10s\nfaults: [{ wipe-disk: zookeeper, at: 2s, for: 2s }]`;
-  const { outcome } = JSON.parse((await trial(scenario, "run", "--json")).out);
-  expect((await trial(scenario, "run", "--fail-on", "unavailable>60s")).code).toBe(1);
-  expect(outcome.unreadable).toBe(0);
-  expect(outcome.unchecked).toBe(outcome.acknowledged);
+test.each([
+  ["", 0],
+  [", { kill: b1, at: 6s, for: 1s }", 1],
+])("a partition that ZooKeeper has lost is still read back%s", async (fault, exitCode) => {
+  const scenario = `${ORDERS}\nconverge: 10s\nfaults: [{ wipe-disk: zookeeper, at: 2s, for: 2s }${fault}]`;
+  const { code, out } = await trial(scenario, "run", "--json", "--fail-on", "unavailable>60s");
+  const { outcome } = JSON.parse(out);
+  expect(code).toBe(exitCode);
+  expect(outcome.isReadBackSkipped).toBeUndefined();
+  expect(outcome.unreadable).toBe(exitCode === 0 ? 0 : outcome.acknowledged);
 });

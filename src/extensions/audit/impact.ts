@@ -12,7 +12,7 @@ import { FIRST_FAULT } from "./timing.ts";
 /** The measures, most serious first. */
 export const MEASURES = {
   lost: (outcome: Outcome) => outcome.lost,
-  unreadable: (outcome: Outcome) => outcome.unreadable + (outcome.unchecked ?? 0),
+  unreadable: (outcome: Outcome) => outcome.unreadable,
   skipped: (outcome: Outcome) => outcome.skipped,
   duplicated: (outcome: Outcome) => outcome.duplicated,
   outOfOrder: (outcome: Outcome) => outcome.outOfOrder,

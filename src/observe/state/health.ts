@@ -84,6 +84,8 @@ export class HealthWatch {
     underMinIsr: new Gauge(),
     offline: new Gauge(),
   };
+  /** The partitions that the control plane has lost. Nobody deleted them, so they are offline. */
+  readonly #forgotten = new Set<PartitionView>();
   readonly #shrinks: Micros[] = [];
   readonly #expansions: Micros[] = [];
   readonly #noQuorum = new Gauge();
@@ -100,7 +102,10 @@ export class HealthWatch {
     this.#world = world;
     this.#view = view;
     this.#sources = sources;
-    view.onAssigned((partition, _before, { at }) => this.#measure(partition, at));
+    view.onAssigned((partition, _before, { at, restored }) => {
+      this.#forgotten[restored && partition.assignment === null ? "add" : "delete"](partition);
+      this.#measure(partition, at);
+    });
     view.onState((partition, before, { at, restored }) => {
       if (before !== null && !restored) this.#countIsrChange(partition, before, at);
       this.#measure(partition, at);
@@ -154,7 +159,7 @@ export class HealthWatch {
     const replicas = exists ? assignment.replicas.length - assignment.addingReplicas.length : 0;
     underReplicated.set(name, isLed && state.isr.length < replicas, at);
     underMinIsr.set(name, isLed && state.isr.length < this.#sources.minIsrOf(partition), at);
-    offline.set(name, exists && !isLed, at);
+    offline.set(name, (exists && !isLed) || this.#forgotten.has(partition), at);
   }
 
   /** A reassignment changes the ISR on purpose, so the replicas that it moves do not count. */

@@ -17,6 +17,8 @@ export interface Requirements extends Demands {
   readonly property?: PropertyFailure | undefined;
   /** The recorded violations. They include that of a property's invariant, which a replay does not run. */
   readonly violations?: readonly PublicFinding[];
+  /** How the recorded story told the failure of that invariant. */
+  readonly failedAt?: string | undefined;
 }
 
 /** Returns a trial's findings, worst first. Those that fail the run precede all others. */
@@ -75,12 +77,12 @@ export function ofDemand(
 }
 
 function propertyFindings(result: FindingsInput, required: Requirements): TrialFinding[] {
-  const { property, violations = [] } = required;
+  const { property, violations = [], failedAt } = required;
   if (property === undefined) return [];
   const own = [...result.violations, ...violations].find(
     ({ check }) => check === property.invariant,
   );
-  if (own !== undefined) return [{ ...ofCheck(own), kind: "invariant" }];
+  if (own !== undefined) return [{ ...ofCheck(own), kind: "invariant", failedAt }];
   const asserted = failedCheckOf(property);
   const reported = [...result.violations, ...result.outside].find(
     ({ check }) => check === asserted,

@@ -12,7 +12,10 @@ import type { TrialResult } from "../result.ts";
 export type HarmInput = Pick<TrialResult, "outcome" | "followed" | "znodes">;
 
 /** The counts of one trial, or the sums of a campaign. */
-export type RecordCounts = Pick<Outcome, RecordFigure | "acknowledged" | "unconfirmed">;
+export type RecordCounts = Pick<
+  Outcome,
+  RecordFigure | "acknowledged" | "unconfirmed" | "isReadBackSkipped"
+>;
 
 interface Harm {
   /** What holds in a trial without this harm, in one sentence. */
@@ -29,12 +32,11 @@ export const HARMS: { readonly [Name in HarmName]: Harm } = {
   loss: {
     description: "Every acknowledged record can be read at the end.",
     occurs: "at least one acknowledged record is lost",
-    fields: ["lost", "unreadable", "unchecked"],
+    fields: ["lost", "unreadable"],
     observe: ({ outcome, znodes }) =>
       exceeding(0, "lost", outcome) ??
       (znodes?.lost || znodes?.unreadable ? formatZnodeWrites(znodes) : null) ??
-      exceeding(0, "unreadable", outcome) ??
-      exceeding(0, "unchecked", outcome),
+      exceeding(0, "unreadable", outcome),
   },
   duplicate: {
     description: "No record is stored twice.",
@@ -108,7 +110,6 @@ export const HARMS: { readonly [Name in HarmName]: Harm } = {
 export const FATES: { readonly [Figure in RecordFigure]: string } = {
   lost: "lost",
   unreadable: "unreadable at the end",
-  unchecked: "not checked because no final read was tried",
   duplicated: "duplicated",
   outOfOrder: "out of order",
   skipped: "skipped by a consumer",
@@ -124,6 +125,8 @@ export function formatRecords(
   counts: RecordCounts,
   count = counts[figure] ?? 0,
 ): string {
+  if (figure === "unreadable" && counts.isReadBackSkipped)
+    return `${plural(count, "record")} not checked because no final read was tried`;
   if (figure !== "lost") return `${plural(count, "record")} ${FATES[figure]}`;
   return `${grouped(count)} of ${formatWritten(counts)} ${count === 1 ? "was" : "were"} lost`;
 }

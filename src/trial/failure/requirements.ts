@@ -70,8 +70,7 @@ export function brokenBy(failOn: FailOn, trial: FailOnInput): string | null {
     return outcome.health && outcome.health[field] > failOn.limit ? describe(outcome.health) : null;
   }
   const isDown =
-    outcome.unreadable + (outcome.unchecked ?? 0) > 0 &&
-    trial.outside.some(({ check }) => isCheck(check, "Convergence"));
+    outcome.unreadable > 0 && trial.outside.some(({ check }) => isCheck(check, "Convergence"));
   // No client is tried again in such a cluster, so its outage seems to end with the load.
   if (failOn.of === "unavailable" && isDown && outcome.stuck === undefined)
     return "the cluster did not recover, so its outage never ended";
@@ -93,37 +92,58 @@ export function isVacuous(
   return acknowledged === 0 && refused + indeterminate > 0 && failOn.some(harmOf);
 }
 
-/** Says why a scenario cannot measure what a condition is about, or returns null if it can. */
-export function whyUnmeasured(condition: string, scenario: Scenario): string | null {
+/**
+ * Says why a scenario cannot measure what a condition is about, or returns null if it can. Such a condition is
+ * refused, unless it forbids harm to clients that the scenario does not have. That harm cannot occur.
+ */
+export function whyUnmeasured(
+  condition: string,
+  scenario: Scenario,
+): { readonly reason: string; readonly isRefused: boolean } | null {
   const failOn = parseFailOn(condition);
   if (failOn === null || failOn.of === "known-bug") return null;
-  if (failOn.of === "health" && failOn.measure === "no-quorum") return null;
-  const { cluster, producers, transfers, apps, zookeeperClients } = scenario;
-  const isOfZooKeeperToo = failOn.of === "loss" || failOn.of === "unavailable";
-  if (isOfZooKeeperToo && zookeeperClients !== undefined) return null;
-  if (cluster.brokers === 0)
-    return `the scenario has no ${isOfZooKeeperToo ? "zookeeperClients" : "brokers"}`;
-  if (failOn.of === "health" || producers.some(({ count }) => count > 0) || apps.length > 0)
-    return null;
-  if (transfers === undefined) return "no client of the scenario writes to Kafka";
-  return failOn.of === "failed-send" ? "the scenario sends only in transactions" : null;
+  const { cluster, producers, consumers, streams, transfers, apps, zookeeperClients } = scenario;
+  const refused = (reason: string) => ({ reason, isRefused: true });
+  const absent = (clients: string) => ({
+    reason: `the scenario has no ${clients}`,
+    isRefused: false,
+  });
+  const hasSenders = producers.some(({ count }) => count > 0) || apps.length > 0;
+  const hasWriters = hasSenders || transfers !== undefined;
+  const hasReaders =
+    consumers.some(({ count }) => count > 0) || streams || transfers || apps.length > 0;
+  switch (failOn.of) {
+    case "health":
+      return cluster.brokers > 0 || failOn.measure === "no-quorum"
+        ? null
+        : refused("the scenario has no brokers");
+    case "failed-send":
+      if (hasSenders) return null;
+      if (transfers) return refused("failed transactions are not counted as failed sends");
+      return zookeeperClients
+        ? refused("failed writes to ZooKeeper are not counted as failed sends")
+        : absent("producer");
+    case "loss":
+    case "unavailable":
+      return hasWriters || zookeeperClients ? null : absent("client that writes");
+    case "duplicate":
+    case "reorder":
+      return hasWriters ? null : absent("producer");
+    case "skip":
+    case "reprocessed":
+    case "lag":
+      return hasReaders ? null : absent("consumer");
+  }
 }
 
-/** Warns of each condition that cannot be met, because the scenario lacks the clients that it is about. */
+/** Warns of each condition that the scenario cannot measure. */
 export function untestedConditions(
   failOn: readonly string[] | undefined,
   scenario: Scenario,
 ): string[] {
-  const { consumers, streams, transfers, apps } = scenario;
-  const hasReaders =
-    consumers.some(({ count }) => count > 0) || streams || transfers || apps.length > 0;
   return conditionsIn(failOn).flatMap((condition) => {
-    const needsReaders = ["skip", "reprocessed", "lag"].includes(parseFailOn(condition)?.of ?? "");
-    const why =
-      needsReaders && !hasReaders
-        ? "the scenario has no consumer"
-        : whyUnmeasured(condition, scenario);
-    return why === null ? [] : `--fail-on ${condition} tests nothing, because ${why}`;
+    const why = whyUnmeasured(condition, scenario);
+    return why === null ? [] : `--fail-on ${condition} tests nothing, because ${why.reason}`;
   });
 }
 

@@ -154,8 +154,8 @@ export function findSought(
   if (same !== undefined) return same;
   const isKnown = ({ cause }: TrialFinding): boolean =>
     sought.causes?.includes(cause?.name ?? null) === true;
-  const { lost, unreadable, unchecked = 0 } = result.outcome;
-  const mayBeHidden = sought.kind === "loss" && lost === 0 && unreadable + unchecked > 0;
+  const { lost, unreadable } = result.outcome;
+  const mayBeHidden = sought.kind === "loss" && lost === 0 && unreadable > 0;
   return isConclusive && !mayBeHidden && candidates.every(isKnown) ? false : null;
 }
 

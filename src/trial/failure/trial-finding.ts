@@ -55,6 +55,8 @@ export interface TrialFinding extends PublicFinding {
   readonly reported?: PublicFinding;
   /** The same entry, if a waiver covers it. */
   readonly waived?: OutsideFinding;
+  /** For an invariant that is not run again, the recorded sentence about its observation. */
+  readonly failedAt?: string | undefined;
   /** For a condition, its text in the syntax of `--fail-on`. */
   readonly condition?: string;
 }

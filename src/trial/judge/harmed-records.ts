@@ -43,7 +43,6 @@ const ROWS: { readonly [Figure in RecordFigure]: (trial: HarmSources) => Row[] }
   unreadable: (trial) =>
     trial.account
       .rows("unreadable")
-      .filter(({ value }) => !trial.tally.isUnchecked(value))
       .map((row) => ({ value: row.value, cause: whyUnreadable(row, trial) })),
   duplicated: (trial) =>
     trial.account.rows("duplicated").map(({ value, cause }) => ({
@@ -62,8 +61,7 @@ const ROWS: { readonly [Figure in RecordFigure]: (trial: HarmSources) => Row[] }
     ),
   refused: (trial) => failedRows(trial.tally.failedSends.refused, trial),
   indeterminate: (trial) => failedRows(trial.tally.failedSends.indeterminate, trial),
-  // Each of these has only one cause, and no place.
-  unchecked: () => [],
+  // These have only one cause, and no place.
   unsent: () => [],
 };
 

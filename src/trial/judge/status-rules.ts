@@ -45,7 +45,6 @@ function isDamaged(outcome: Outcome | null): boolean {
   const {
     lost,
     unreadable,
-    unchecked = 0,
     duplicated,
     outOfOrder,
     skipped,
@@ -57,7 +56,6 @@ function isDamaged(outcome: Outcome | null): boolean {
   return (
     lost +
       unreadable +
-      unchecked +
       duplicated +
       outOfOrder +
       skipped +

@@ -5,6 +5,7 @@ import type { Micros } from "../../sim/index.ts";
 import { ZOOKEEPER } from "./outages.ts";
 import type { Cause, Outage } from "./outcome.ts";
 import { PastState, type Recorded } from "./past-state.ts";
+import { faultsOf, type RootCause } from "./root-causes.ts";
 import type { Stall } from "./stall.ts";
 import { topicOfKey } from "./topic-incarnations.ts";
 import { formatChain, isUnknown } from "./wait-for.ts";
@@ -25,7 +26,7 @@ interface Explanation extends Omit<Cause, "from" | "to"> {
 interface Phase {
   readonly from: Micros;
   to: Micros;
-  readonly why: Explanation;
+  why: Explanation;
 }
 
 /** Phases shorter than this duration, or than this share of the outage, are omitted. */
@@ -55,8 +56,10 @@ export function causesOf(stall: Stall, circumstances: Circumstances): Cause[] {
     const { isUnknown: _, ...cause } = why;
     const { error, reason } = cause;
     const last = causes.at(-1);
-    if (last !== undefined && last.error === error && last.reason === reason) last.to = end;
-    else {
+    if (last !== undefined && last.error === error && last.reason === reason) {
+      last.to = end;
+      last.root = continued(last.root, cause.root);
+    } else {
       if (last !== undefined) last.to = begin;
       causes.push({ from: begin, to: end, ...cause });
     }
@@ -69,6 +72,11 @@ export function causesOf(stall: Stall, circumstances: Circumstances): Cause[] {
     const operation = operationBehind(cause, stall, circumstances.watch);
     return operation === undefined ? cause : { ...cause, operation };
   });
+}
+
+/** One wait goes on when a fault takes over from another that had the same effect, so it names both. */
+function continued(root: Cause["root"], next: Cause["root"]): RootCause | null {
+  return root?.faults === undefined ? (root ?? null) : { ...root, faults: faultsOf([root, next]) };
 }
 
 /** The topic settings that make a leader respond with these errors. */
@@ -150,8 +158,10 @@ function phasesOf(stall: Stall, circumstances: Circumstances): Phase[] {
     const early = explain(stall, at + Math.floor(Math.min(STATE_FROM, to - at) / 2), circumstances);
     const why = early.isUnknown ? explain(stall, Math.floor((at + to) / 2), circumstances) : early;
     const last = phases.at(-1);
-    if (last?.why.error === why.error && last.why.reason === why.reason) last.to = to;
-    else phases.push({ from: at, to, why });
+    if (last?.why.error === why.error && last.why.reason === why.reason) {
+      last.to = to;
+      last.why = { ...last.why, root: continued(last.why.root, why.root) };
+    } else phases.push({ from: at, to, why });
   });
   return phases;
 }

@@ -127,6 +127,8 @@ export class ClusterWatch {
   readonly groups: GroupReaders;
   readonly freezes: readonly Freeze[];
   readonly recoveries: readonly Recovery[];
+  /** When ZooKeeper or the KRaft quorum began to serve without something that it had committed. */
+  readonly lostCommits: Micros[] = [];
   /** When a rollout began to shut each server down. */
   readonly shutdowns: { readonly server: string; readonly at: Micros }[] = [];
 
@@ -147,6 +149,8 @@ export class ClusterWatch {
       if (partition.state !== null) this.#changed(partition, at);
     });
     this.#watchRoles(world, view);
+    for (const plane of [view.ensemble, view.quorum])
+      plane.onForgotten(({ at }) => void this.lostCommits.push(at));
     observers.onStep("RolloutStopsServer", ({ server }, _node, at) => {
       this.shutdowns.push({ server, at });
     });

@@ -65,6 +65,8 @@ export class GroupReaders {
   readonly #protocols = new Map<string, { readonly at: Micros; readonly isConsumer: boolean }[]>();
   /** By member. */
   readonly #withheld = new Map<string, Withheld[]>();
+  /** When the members of a stream application had restored the state of a task, by its input partition. */
+  readonly #restored = new Map<string, { at: Micros; member: string; changelog: string }[]>();
   /** By member ID. */
   readonly #joinedAt = new Map<string, Micros>();
 
@@ -97,6 +99,11 @@ export class GroupReaders {
       const last = this.#rebalances.get(o.group)?.at(-1);
       const joins = o.change === "revoked" && last?.to === Infinity;
       if (joins) last.last = { member: o.consumer, at };
+    });
+    observers.on("TaskBegan", ({ member, topic, partition, restored }, _node, at) => {
+      if (restored === null) return;
+      const changelog = `${restored.changelog}-${partition}`;
+      listOf(this.#restored, `${topic}-${partition}`).push({ at, member, changelog });
     });
     observers.on("OffsetsWithheld", (o, _node, at) => {
       const runs = listOf(this.#withheld, o.client);
@@ -147,6 +154,15 @@ export class GroupReaders {
   /** Returns undefined if there is no such group or the partition has not been assigned yet. */
   claimAt(reader: string, partition: string, at: Micros): Claim | undefined {
     return this.claimsOf(reader, partition).findLast((claim) => claim.at <= at);
+  }
+
+  /** Returns the partition of the changelog that the owner of a partition was still reading, or null. */
+  restoringAt(reader: string, partition: string, at: Micros): string | null {
+    const claim = this.claimAt(reader, partition, at);
+    const restored = this.#restored
+      .get(partition)
+      ?.find((task) => task.member === claim?.member && task.at >= claim.at);
+    return restored !== undefined && restored.at > at ? restored.changelog : null;
   }
 
   claimsOf(reader: string, partition: string): readonly Claim[] {

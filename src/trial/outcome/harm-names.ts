@@ -20,7 +20,6 @@ export type HarmName = (typeof HARM_NAMES)[number];
 export const HARM_OF_FIGURE = {
   lost: "loss",
   unreadable: "loss",
-  unchecked: "loss",
   duplicated: "duplicate",
   outOfOrder: "reorder",
   skipped: "skip",

@@ -30,9 +30,7 @@ export interface Outcome {
   readonly lost: number;
   /** Acknowledged records in partitions that could not be read to the end. */
   readonly unreadable: number;
-  /** Acknowledged records in partitions that no final read tried to read. Absent if there are none. */
-  readonly unchecked?: number;
-  /** Present if no final read was tried at all. Earlier releases then counted `unchecked` as `unreadable`. */
+  /** Present if no final read was tried. `unreadable` then counts unchecked records, not damage. */
   readonly isReadBackSkipped?: true;
   /** Acknowledged records removed by retention, compaction or an operator. */
   readonly deleted: number;

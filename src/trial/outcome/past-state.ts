@@ -11,7 +11,13 @@ import { type Micros, SECOND } from "../../sim/index.ts";
 import { blame, delayOf, faultsOfStop, isActive, isSevere, isSlight } from "./blame.ts";
 import type { ClusterWatch, RecordedState } from "./cluster-watch.ts";
 import { lostQuorum } from "./lost-quorum.ts";
-import { joinRoots, type RootCause, recoveringNodes, stoppedNodes } from "./root-causes.ts";
+import {
+  faultsOf,
+  joinRoots,
+  type RootCause,
+  recoveringNodes,
+  stoppedNodes,
+} from "./root-causes.ts";
 import { topicOfKey } from "./topic-incarnations.ts";
 import type { ConnectionLog, Holdup } from "./traffic/connection-log.ts";
 import { slowsSyncs, targetsBehind } from "./traffic/fault-effects.ts";
@@ -297,6 +303,18 @@ export class PastState {
   quorumFault(): RootCause | null {
     if (this.#quorum === undefined) this.#quorum = lostQuorum(this) ?? this.#lastLostQuorum();
     return this.#quorum;
+  }
+
+  /** Returns the stops of the voters that made the control plane lose commits, if it did so since a time. */
+  lostCommits(since: Micros): RootCause | null {
+    const lostAt = this.recorded.watch.lostCommits.findLast((at) => since <= at && at <= this.at);
+    if (lostAt === undefined) return null;
+    const faults = faultsOf(this.voters.map((voter) => this.stopOf(voter, lostAt))).filter(
+      ({ kind }) => kind === "wipe-disk" || kind === "power-off",
+    );
+    const description = `${this.isKRaft ? "the controllers" : "ZooKeeper"} had lost committed metadata`;
+    // The servers work again, so none of them is faulty.
+    return { kind: "quorum", nodes: [], description, faults };
   }
 
   /** Looks at the moments just before the voters' latest recoveries. A first start is not one. */

@@ -248,20 +248,19 @@ export class RecordOutcomes {
   }
 
   /** Returns the totals of the partitions in which anything was damaged. */
-  partitions(isUnchecked: (value: number) => boolean): PartitionOutcome[] {
+  partitions(): PartitionOutcome[] {
     const all = new Map<number, Counts>();
     for (let value = 0; value < this.state.length; value++) {
       const marks = this.#marks[value] as number;
       const state = this.isAcknowledged(value) ? this.state[value] : State.Unseen;
-      const isUnreadable = state === State.Unreadable && !isUnchecked(value);
-      if (marks === 0 && state !== State.Lost && !isUnreadable) continue;
+      if (marks === 0 && state !== State.Lost && state !== State.Unreadable) continue;
       const key = this.#ops.values.keys[value] as number;
       const counts = all.get(key) ?? { partition: this.#ops.keys[key] as string, ...NOTHING };
       all.set(key, counts);
       if ((marks & Mark.Twice) !== 0) counts.duplicated++;
       if ((marks & Mark.Late) !== 0) counts.outOfOrder++;
       if ((marks & Mark.Skipped) !== 0) counts.skipped++;
-      if (isUnreadable) counts.unreadable++;
+      if (state === State.Unreadable) counts.unreadable++;
       if (state !== State.Lost) continue;
       counts.lost++;
       counts.lostSpan = widened(counts.lostSpan, this.endedAt[value] as number);

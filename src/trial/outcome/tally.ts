@@ -30,13 +30,13 @@ import type { Stall } from "./stall.ts";
 import { partitionNameOf, partitionOfKey, topicOfKey } from "./topic-incarnations.ts";
 import { type Circumstances, type ClientWait, explainWait } from "./waits/explain-wait.ts";
 import { wireOnlyOf } from "./wire-only.ts";
-import { WriteStalls } from "./write-stalls.ts";
+import { initializationStalls, WriteStalls } from "./write-stalls.ts";
 
 export interface TallyParts
   extends Omit<Circumstances, "errors" | "noWrites" | "stuck" | "readersEnd"> {
   readonly ops: HistoryTable;
   readonly phases: readonly TrialPhase[];
-  readonly final: Pick<FinalReads, "hasRead" | "hasBegun"> & Partial<Pick<FinalReads, "hasTried">>;
+  readonly final: Pick<FinalReads, "hasRead" | "hasBegun">;
   readonly health?: HealthWatch;
   /** The sessions of the `zookeeperClients`. */
   readonly sessions?: readonly SessionHistory[];
@@ -108,12 +108,6 @@ export class Tally {
     this.#followProcessing();
   }
 
-  /** True if no final read was tried in the record's partition. */
-  readonly isUnchecked = (value: number): boolean => {
-    const key = this.#ops.keys[this.#ops.values.keys[value] as number] as string;
-    return this.#parts.final.hasTried?.(topicOfKey(key), partitionOfKey(key)) === false;
-  };
-
   /** What each consumer and group did with its records. */
   get readers(): Processed[] {
     return [...this.#processed.values()];
@@ -172,15 +166,18 @@ export class Tally {
       joining,
       noWrites: this.#writes.outages,
     });
-    const partitions = records.partitions(this.isUnchecked);
-    const unchecked = records.unreadable().filter(this.isUnchecked).length;
+    const partitions = records.partitions();
     const { acknowledged, unconfirmed } = this.#counts;
     const sum = (of: "lost" | "unreadable" | "duplicated" | "outOfOrder" | "skipped") =>
       partitions.reduce((total, one) => total + one[of], 0);
     const { failovers } = this.#writes;
     const ofZooKeeper = this.#sessionStalls();
-    const noWrites = [...this.#writes.outages, ...ofZooKeeper.outages];
-    const pairs = this.#writes.pairs + ofZooKeeper.pairs;
+    const initializing = initializationStalls(recorder.initializations, watch, this.#readersEnd());
+    const noWrites = [...this.#writes.outages, ...ofZooKeeper.outages, ...initializing];
+    const pairs =
+      this.#writes.pairs +
+      ofZooKeeper.pairs +
+      new Set(initializing.map(({ client }) => client)).size;
     const { outages: noReads, silent } = reads;
     const outages = this.#explained([...noWrites, ...noReads]);
     const leaderless = reads.partitions.map((name) => watch.offlineSpans(name, load.from, load.to));
@@ -193,8 +190,7 @@ export class Tally {
       ...(unconfirmed > 0 && { unconfirmed }),
       lost: sum("lost"),
       unreadable: sum("unreadable"),
-      ...(unchecked > 0 && { unchecked }),
-      ...(unchecked > 0 && !this.#parts.final.hasBegun && { isReadBackSkipped: true }),
+      ...(sum("unreadable") > 0 && !this.#parts.final.hasBegun && { isReadBackSkipped: true }),
       deleted: records.deleted,
       duplicated: sum("duplicated"),
       outOfOrder: sum("outOfOrder"),

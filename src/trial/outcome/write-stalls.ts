@@ -1,8 +1,10 @@
 /** Finds the spans in which a producer's sends to a partition waited or failed, and none was acknowledged. */
 
+import { TRANSACTIONS_TOPIC } from "../../model/protocol/internal-topics.ts";
 import { OUTAGE_FROM, type Span } from "../../observe/spans.ts";
 import { type Micros, SECOND } from "../../sim/index.ts";
 import { listOf } from "../../util/maps.ts";
+import type { Initialization } from "../../workloads/history-recorder.ts";
 import type { ClusterWatch } from "./cluster-watch.ts";
 import { outagesWithin, type Stall } from "./stall.ts";
 import { partitionNameOf } from "./topic-incarnations.ts";
@@ -24,6 +26,24 @@ const FAILOVER_FROM: Micros = 20_000;
 const NEW_PARTITION: Micros = 2 * SECOND;
 /** A pause this long between a failed send and the next one says nothing about the cluster. */
 const UNTRIED_FROM: Micros = 5 * SECOND;
+
+/** Returns the outages of producers in `initTransactions`. Their partition is that of the coordinator. */
+export function initializationStalls(
+  initializations: readonly Initialization[],
+  watch: ClusterWatch,
+  end: Micros,
+): Stall[] {
+  return initializations.flatMap(({ client, transactionalId, from, to: returnedAt }, i) => {
+    const exit = watch.stopsOf(client).find(({ state, at }) => state === "down" && at >= from);
+    const to = Math.min(returnedAt, exit?.at ?? end, end);
+    const isFirst = initializations.findIndex((other) => other.client === client) === i;
+    if (isFirst && to - from < NEW_PARTITION) return [];
+    const partition =
+      watch.homeOf(TRANSACTIONS_TOPIC, transactionalId) ?? `${TRANSACTIONS_TOPIC}-0`;
+    const stall: Stall = { of: "writes", client, partition, from, to, lastGood: from };
+    return outagesWithin(stall, watch.stoppedSpans(client));
+  });
+}
 
 export class WriteStalls {
   readonly #clients: readonly string[];

@@ -7,6 +7,7 @@
  */
 
 import * as z from "zod";
+import { isCustomCheck } from "../../checks/catalogue.ts";
 import { type JvmStart, type KafkaChanges, realKafkaOf } from "../../cluster/backend.ts";
 import type { FaultPlan } from "../../faults/plan.ts";
 import { faultPlanSchema, planToJson } from "../../faults/schema.ts";
@@ -98,6 +99,8 @@ export interface FailureFile extends KafkaChanges {
   readonly dependencies?: Dependencies;
   /** Why a property failed in this trial, unless a built-in check shows it. */
   readonly property?: PropertyFailure;
+  /** The sentence of the story that has the observation at which your own check failed. */
+  readonly failedAt?: string;
   /** The parts from which a property built the scenario. Its predicate receives them. */
   readonly generated?: object;
   /** The `--fail-on` conditions that the trial met, in the flag's syntax. A replay fails while it meets one. */
@@ -233,6 +236,7 @@ const schema = z.strictObject({
       isInconclusive: z.literal(true).optional(),
     })
     .optional(),
+  failedAt: z.string().optional(),
   generated: z.record(z.string(), z.unknown()).optional(),
   failOn: z
     .array(
@@ -264,6 +268,11 @@ export function failureFile(
   // Any other verdict fails a replay by itself.
   const isUnexpected = result.verdict === "held" && unmet.some(({ kind }) => kind === "expect");
   const { inputs = [], startDate, scenario, dependencies } = result;
+  const [violation] = result.violations;
+  const failedAt =
+    violation &&
+    isCustomCheck(violation) &&
+    result.narrative?.find(({ kind }) => kind === "finding");
   const namesFiles =
     scenario.apps.length + scenario.checks.length > 0 || scenario.clients?.module !== undefined;
   return {
@@ -291,6 +300,7 @@ export function failureFile(
     ...(!scenario.cluster.formerClients && { clientStalls: true }),
     ...realKafkaOf(result),
     ...(dependencies ? { dependencies } : {}),
+    ...(failedAt && { failedAt: failedAt.description }),
     ...(met.length === 0 ? {} : { failOn: met }),
     ...(isUnexpected && { expected }),
     ...(inputs.length === 0 ? {} : { inputs }),

@@ -71,7 +71,7 @@ export class FinalReads {
     this.#parts.readers.onRound = null;
     this.#members.stopped = !keepsMembers;
     this.#begun = true;
-    this.#partitions.push(...this.#liveness.partitions());
+    this.#partitions.push(...this.#liveness.partitions(), ...this.#liveness.forgotten());
     if (this.#partitions.length > 0) world.start(this.reader);
     // On real Kafka, waiting for these would cost as much as several trials.
     const offline = this.#parts.cluster.real === undefined ? [] : unelectable(this.#parts);
@@ -99,13 +99,9 @@ export class FinalReads {
     return sum;
   }
 
-  /** False if the trial ended early, or if the metadata had no partition left to read. */
+  /** False if the trial ended early, or if no partition was left to read. */
   get hasBegun(): boolean {
     return this.#partitions.length > 0;
-  }
-
-  hasTried(topic: string, partition: number): boolean {
-    return this.#partitions.some((tried) => tried.topic === topic && tried.partition === partition);
   }
 
   get complete(): boolean {

@@ -1,6 +1,7 @@
 /** Tells the observation at which a user's check failed, and the path of the record that it was about. */
 import type { PublicFinding } from "../../checks/finding.ts";
 import type { World } from "../../sim/index.ts";
+import type { TrialFinding } from "../failure/trial-finding.ts";
 import type { Observed } from "../own-parts.ts";
 import { type EventLog, type LogEntry, partitionOf } from "./event-log.ts";
 import { partitionSentence } from "./partition-sentences.ts";
@@ -13,11 +14,11 @@ export interface CheckSources {
   readonly failedAt: ReadonlyMap<string, Observed>;
 }
 
-export function failedCheckSentences(finding: PublicFinding, sources: CheckSources): Sentence[] {
-  const { at, check } = finding;
+export function failedCheckSentences(finding: TrialFinding, sources: CheckSources): Sentence[] {
+  const { at, check, failedAt = `the check ${check} fails` } = finding;
   const failure = { at, kind: "finding", priority: PRIORITY.essential } as const;
   const failed = sources.failedAt.get(check);
-  if (failed === undefined) return [{ ...failure, description: `the check ${check} fails` }];
+  if (failed === undefined) return [{ ...failure, description: failedAt }];
   const node = sources.world.nodes[failed.node]?.name ?? "";
   const entry = { event: failed.observation, node, at } as LogEntry;
   const { kind, ...fields } = entry.event;

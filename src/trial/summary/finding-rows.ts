@@ -20,7 +20,6 @@ import type { SummaryRow } from "./row.ts";
 const LABELS: { readonly [Figure in RecordFigure]?: string } = {
   lost: "Lost",
   unreadable: "Unreadable",
-  unchecked: "Unchecked",
   duplicated: "Duplicated",
   outOfOrder: "Reordered",
   skipped: "Skipped",
@@ -124,14 +123,15 @@ function harmRow(parts: readonly TrialFinding[], printing: Printing): SummaryRow
   const first = parts[0] as TrialFinding;
   const label = labelOf(first) as string;
   if (first.stuck) return { label, lines: parts.map((part) => formatStuck(part, printing)) };
+  const { isReadBackSkipped } = printing.result.outcome;
+  if (first.figure === "unreadable" && isReadBackSkipped)
+    return { label: "Unchecked", lines: [`${grouped(amountOf(parts))}: no final read was tried`] };
   const keyOf = ({ figure, cause, records }: TrialFinding): string =>
     `${figure} ${cause?.name} ${cause?.reason} ${printing.verbose && records?.partition}`;
   const lines = [...groupBy(parts, keyOf).values()].map((same) => {
     const [{ figure }] = same;
-    const why =
-      figure === "unchecked" ? "no final read was tried" : formatCauseOf(same[0], printing);
     const place = figure === undefined ? " in ZooKeeper" : formatPlace(same, printing);
-    return `${grouped(amountOf(same))}${place}: ${why}`;
+    return `${grouped(amountOf(same))}${place}: ${formatCauseOf(same[0], printing)}`;
   });
   return { label, lines };
 }

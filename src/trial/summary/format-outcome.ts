@@ -62,14 +62,7 @@ export function stuckPhrase(stuck: readonly StuckClient[]): string {
   ].join(", and ");
 }
 
-const DAMAGE = [
-  "unreadable",
-  "unchecked",
-  "duplicated",
-  "outOfOrder",
-  "skipped",
-  "reprocessed",
-] as const;
+const DAMAGE = ["unreadable", "duplicated", "outOfOrder", "skipped", "reprocessed"] as const;
 
 /** Returns a phrase such as `3 records duplicated` for each kind of damage other than loss. */
 export function damagePhrases(

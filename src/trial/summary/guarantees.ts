@@ -63,9 +63,8 @@ function standingOf({ check, isAboutLoss }: Guarantee, result: SummaryInput): St
     if (commonAcks(result) === 0 && !hasFailed) return "unproven";
     const { lost, unreadable } = (scenario.cluster.brokers === 0 && znodes) || outcome;
     if (lost > 0) return "broken";
-    const isUnread = unreadable > 0 || outcome.unchecked !== undefined;
     // A leader lacked a record that turned up again, or that could not be looked for.
-    if (!violations.some((finding) => finding.check === check) && (hasFailed || isUnread))
+    if (!violations.some((finding) => finding.check === check) && (hasFailed || unreadable > 0))
       return "unproven";
   }
   if (hasFailed) return "broken";

@@ -140,9 +140,7 @@ function keptPhrase({ outcome, followed, znodes }: SummaryInput): string {
   if (followed !== undefined) return formatFollowed(followed);
   if (outcome.acknowledged === 0)
     return znodes ? formatZnodeWrites(znodes) : "no records were written";
-  return outcome.unreadable > 0 || outcome.unchecked
-    ? ""
-    : `none of ${formatWritten(outcome)} was lost`;
+  return outcome.unreadable > 0 ? "" : `none of ${formatWritten(outcome)} was lost`;
 }
 
 function intactPhrases(result: SummaryInput, findings: readonly TrialFinding[]): string[] {

@@ -71,7 +71,6 @@ const MEASURES: readonly Measure[] = [
   { name: "acknowledged records lost", amount: ({ lost }) => lost, words: grouped },
   { name: "trials with a loss", amount: (sum) => sum.trialsWithLoss, words: grouped, rare: true },
   { name: "unreadable at the end", amount: (sum) => sum.unreadable, words: grouped, rare: true },
-  { name: "not checked", amount: (sum) => sum.unchecked, words: grouped, rare: true },
   { name: "duplicated", amount: ({ duplicated }) => duplicated, words: grouped },
   { name: "out of order", amount: ({ outOfOrder }) => outOfOrder, words: grouped, rare: true },
   { name: "skipped by consumers", amount: ({ skipped }) => skipped, words: grouped, rare: true },
@@ -289,13 +288,7 @@ function headline(
   const damage = extremes(
     names,
     sums,
-    (sum) =>
-      sum.unreadable +
-      sum.unchecked +
-      sum.duplicated +
-      sum.outOfOrder +
-      sum.skipped +
-      sum.reprocessed,
+    (sum) => sum.unreadable + sum.duplicated + sum.outOfOrder + sum.skipped + sum.reprocessed,
   ).worst;
   if (worst.amount === 0 && damage.amount > 0) {
     return `${damagePhrases(damage.sum).join(", ")} with ${damage.name}; no records were lost`;

@@ -50,7 +50,7 @@ function sessionFault(state: PastState, broker: string): RootCause | null {
 }
 
 /** Explains why one of ZooKeeper's own clients gets no replies. */
-export function unserved(state: PastState, client: string): WaitChain {
+export function unserved(state: PastState, client: string, since: Micros): WaitChain {
   const { watch } = state.recorded;
   const quorum = state.quorumFault();
   const root =
@@ -58,6 +58,7 @@ export function unserved(state: PastState, client: string): WaitChain {
     latestRoot([
       quorum,
       sessionFault(state, client),
+      state.lostCommits(since),
       ...watch.quorumLeadersWithin(state.span).map((leader) => commitFault(state, leader)),
     ]);
   const step = watch.lacksZooKeeperLeader(state.at)
@@ -91,6 +92,12 @@ export function outOfTouch(state: PastState, broker: string, since: Micros): Wai
   const { watch, facts } = state.recorded;
   if (state.isStopped(broker)) return rootOnly(state.nodeFault(broker));
   const lostAt = watch.sessionLostAt(broker, { from: since, to: state.at });
+  const forgotten = lostAt === null ? null : state.during(lostAt, lostAt).lostCommits(lostAt);
+  if (forgotten !== null)
+    return {
+      root: forgotten,
+      waits: [wait("control-plane", [broker], "was no longer registered")],
+    };
   // A session ends only after its heartbeats have been missing for a while.
   const before = state.during(lostAt === null ? since : lostAt - facts.patience.election / 2);
   const quorum = before.quorumFault();

@@ -1,6 +1,6 @@
 /** Explains what a stalled client was waiting for at one time. */
 
-import { OFFSETS_TOPIC } from "../../../model/protocol/internal-topics.ts";
+import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../../../model/protocol/internal-topics.ts";
 import { brokerName } from "../../../observe/state/roles.ts";
 import type { Micros } from "../../../sim/index.ts";
 import type { HistoryRecorder } from "../../../workloads/history-recorder.ts";
@@ -26,7 +26,7 @@ import {
 import { behindTransaction, WaitingClient } from "./clients.ts";
 import { unserved } from "./control-plane.ts";
 import { ASKS_AGAIN, type GroupPlace, unassignedChain } from "./groups.ts";
-import { missingLeader } from "./leadership.ts";
+import { forgottenPartition, missingLeader } from "./leadership.ts";
 import { tooFewInSync } from "./replication.ts";
 import { RETRIED_WITHIN, unreachable, unwritable } from "./requests.ts";
 
@@ -81,10 +81,15 @@ export function explainWait(stall: Stall, at: Micros, circumstances: Circumstanc
   const { of, client, partition } = stall;
   const subject = of === "writes" ? "the producer" : "the consumer";
   const state = new PastState(circumstances, at, Math.max(stall.from, at - facts.patience.commit));
-  if (partition === ZOOKEEPER) return { subject: "the client", ...unserved(state, client) };
+  if (partition === ZOOKEEPER)
+    return { subject: "the client", ...unserved(state, client, stall.from) };
+  if (topicOfKey(partition) === TRANSACTIONS_TOPIC && of === "writes")
+    return { subject, ...uninitialized(state, client) };
   if (state.statesOf(partition).length === 0)
     return { subject, ...stated("the partition had no leader yet") };
   if (watch.isDeleted(partition, at)) return { subject, ...deleted(partition, state) };
+  const forgotten = forgottenPartition(state, partition);
+  if (forgotten !== null) return { subject, ...forgotten };
   const idle = stall.idle?.find(({ from, to }) => from <= at && at < to);
   const place = placeOf(stall, circumstances);
   const claim = watch.groups.claimAt(client, partition, at);
@@ -97,6 +102,17 @@ export function explainWait(stall: Stall, at: Micros, circumstances: Circumstanc
   const isRemote =
     chain?.root?.kind === "quorum" && (chain.root.endedAt ?? at) < stall.from - NOTICED_WITHIN;
   return { subject, ...(chain ?? rootOnly(null)), ...(isRemote && { root: null }) };
+}
+
+/** Follows a producer's wait in `initTransactions`. */
+function uninitialized(state: PastState, node: string): WaitChain {
+  const step = wait("producer-id", [node], "was in initTransactions");
+  const brokers = Array.from({ length: state.recorded.facts.brokers }, (_, i) => brokerName(i + 1));
+  if (brokers.every((broker) => state.isStopped(broker)))
+    return { waits: [step], root: allRoots(brokers.map((broker) => state.nodeFault(broker))) };
+  const client = new WaitingClient(state, node);
+  const requests = [...client.forCoordinators(null), ...client.forMetadata()];
+  return through([step], firstExplained(requests));
 }
 
 /** Adds the faults without which a producer that still waits for a former leader would have got through. */
@@ -156,6 +172,7 @@ function* obstaclesOf(
     yield { ...stated(setting), error, root: wrongClock(clocks, stall.from, faults) };
   }
   const client = new WaitingClient(state, node, lastTried - RETRIED_WITHIN);
+  if (of === "reads") yield restoration(stall, node, state, recorder);
   yield onlyStoppedBrokers(node, partition, state, recorder);
   const own = [...client.forPartition(partition)];
   // A member follows no new leader while `commitSync`, or a classic `poll`, looks for the coordinator.
@@ -275,6 +292,27 @@ function deleted(partition: string, state: PastState): WaitChain {
   );
   const after = isLeftOut ? ", and was created again without this partition" : "";
   return { ...stated(`the topic had been deleted${after}`), ...(operation && { operation }) };
+}
+
+/** A member of a stream application processes a partition only after it has read that partition's changelog. */
+function restoration(
+  stall: Stall,
+  node: string,
+  state: PastState,
+  recorder: HistoryRecorder,
+): WaitChain | null {
+  const changelog = state.recorded.watch.groups.restoringAt(
+    stall.client,
+    stall.partition,
+    state.at,
+  );
+  if (changelog === null) return null;
+  const cause = firstExplained([
+    missingLeader(state, changelog),
+    openTransaction({ ...stall, partition: changelog }, node, state, recorder),
+    ...new WaitingClient(state, node).forPartition(changelog),
+  ]);
+  return through([wait("group", [node], `was restoring its state from ${changelog}`)], cause);
 }
 
 /** An open transaction holds either a consumer's offsets or its records. */

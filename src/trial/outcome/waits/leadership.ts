@@ -4,7 +4,7 @@ import { brokerName } from "../../../observe/state/roles.ts";
 import type { Micros } from "../../../sim/index.ts";
 import type { RecordedState } from "../cluster-watch.ts";
 import { NOTICED_WITHIN, type PastState } from "../past-state.ts";
-import { allRoots, inForce, latestRoot } from "../root-causes.ts";
+import { allRoots, faultsOf, inForce, latestRoot } from "../root-causes.ts";
 import { topicOfKey } from "../topic-incarnations.ts";
 import { firstExplained, rootOnly, through, type Wait, type WaitChain, wait } from "../wait-for.ts";
 import { outOfTouch, unreplaced } from "./control-plane.ts";
@@ -79,6 +79,26 @@ function isStale(
         leaderEpoch < current.leaderEpoch &&
         partitionEpoch > current.partitionEpoch,
     );
+}
+
+/** Returns null unless the control plane has lost the partition, and no broker goes on leading it. */
+export function forgottenPartition(state: PastState, partition: string): WaitChain | null {
+  const states = state.statesOf(partition);
+  const known = states.findLast(({ replicas }) => replicas.length > 0);
+  if (known === undefined || known === states.at(-1)) return null;
+  const root = state.lostCommits(known.at);
+  const leader = brokerName(known.leader);
+  const isLed =
+    !state.isStopped(leader) && state.recorded.watch.actsAsLeader(partition, leader, state.at);
+  if (root === null || isLed) return null;
+  const stop = state.stopOf(
+    leader,
+    state.recorded.watch.stopsOf(leader).find(({ at }) => at > known.at)?.at ?? 0,
+  );
+  return {
+    root: { ...root, faults: faultsOf([root, stop]) },
+    waits: [wait("election", [], "waited for a leader that no controller could elect")],
+  };
 }
 
 function election(

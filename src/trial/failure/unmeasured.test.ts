@@ -1,0 +1,33 @@
+import { expect, test } from "vitest";
+import { resolveScenario } from "../../scenario/scenario.ts";
+import { parseScenarioFile } from "../../scenario/scenario-file.ts";
+import { HARM_NAMES } from "../outcome/harm-names.ts";
+import { HEALTH } from "./health.ts";
+import { untestedConditions, whyUnmeasured } from "./requirements.ts";
+
+const CONDITIONS = ["known-bug", ...HARM_NAMES, ...Object.keys(HEALTH)];
+const ON_READERS = ["skip", "reprocessed", "lag"];
+const ON_BROKERS = Object.keys(HEALTH).filter((name) => name !== "no-quorum");
+const TOPIC = "topics: [{ name: orders }]";
+
+test.each([
+  [`${TOPIC}\nproducers: [{}]\nconsumers: [{}]`, [], []],
+  [`${TOPIC}\nproducers: [{}]`, ON_READERS, []],
+  [`${TOPIC}\nproducers: []\ntransfers: { count: 1 }`, [], ["failed-send"]],
+  [
+    "cluster: { brokers: 0, zookeeper: 3 }\nzookeeperClients: { count: 1 }",
+    ["duplicate", "reorder", ...ON_READERS],
+    ["failed-send", ...ON_BROKERS],
+  ],
+])("each condition is measured, warned of or refused in %j", (text, warned, refused) => {
+  const file = parseScenarioFile(`name: case\ndescription: A case.\n${text}`, "case.yaml");
+  const { scenario } = resolveScenario(file, "1");
+  for (const name of CONDITIONS) {
+    const condition = name === "lag" ? "lag>1" : name;
+    const isUnmeasured = warned.includes(name) || refused.includes(name);
+    expect(whyUnmeasured(condition, scenario)?.isRefused ?? false, name).toBe(
+      refused.includes(name),
+    );
+    expect(untestedConditions([condition], scenario), name).toHaveLength(isUnmeasured ? 1 : 0);
+  }
+});
