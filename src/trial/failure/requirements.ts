@@ -93,8 +93,9 @@ export function isVacuous(
 }
 
 /**
- * Says why a scenario cannot measure what a condition is about, or returns null if it can. Such a condition is
- * refused, unless it forbids harm to clients that the scenario does not have. That harm cannot occur.
+ * Says why a scenario cannot measure what a condition is about, or returns null if it can.
+ * Such a condition is refused, unless it forbids harm to clients that the scenario does not have.
+ * That harm cannot occur.
  */
 export function whyUnmeasured(
   condition: string,

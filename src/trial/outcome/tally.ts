@@ -171,13 +171,7 @@ export class Tally {
     const sum = (of: "lost" | "unreadable" | "duplicated" | "outOfOrder" | "skipped") =>
       partitions.reduce((total, one) => total + one[of], 0);
     const { failovers } = this.#writes;
-    const ofZooKeeper = this.#sessionStalls();
-    const initializing = initializationStalls(recorder.initializations, watch, this.#readersEnd());
-    const noWrites = [...this.#writes.outages, ...ofZooKeeper.outages, ...initializing];
-    const pairs =
-      this.#writes.pairs +
-      ofZooKeeper.pairs +
-      new Set(initializing.map(({ client }) => client)).size;
+    const { outages: noWrites, pairs } = this.#allWriteStalls();
     const { outages: noReads, silent } = reads;
     const outages = this.#explained([...noWrites, ...noReads]);
     const leaderless = reads.partitions.map((name) => watch.offlineSpans(name, load.from, load.to));
@@ -227,9 +221,16 @@ export class Tally {
     return phases.find(({ name }) => name === "final reads")?.from ?? end;
   }
 
-  #sessionStalls(): WriteStalls {
-    const { sessions = [], watch, end } = this.#parts;
-    return sessionStalls(sessions, watch, this.#readersEnd(), end);
+  /** The outages of sends, of `initTransactions` and of ZooKeeper's clients. */
+  #allWriteStalls(): Pick<WriteStalls, "outages" | "pairs"> {
+    const { sessions = [], recorder, watch, end } = this.#parts;
+    const ofZooKeeper = sessionStalls(sessions, watch, this.#readersEnd(), end);
+    const initializing = initializationStalls(recorder.initializations, watch, this.#readersEnd());
+    const initializers = new Set(initializing.map(({ client }) => client));
+    return {
+      outages: [...this.#writes.outages, ...ofZooKeeper.outages, ...initializing],
+      pairs: this.#writes.pairs + ofZooKeeper.pairs + initializers.size,
+    };
   }
 
   #load(): Span {

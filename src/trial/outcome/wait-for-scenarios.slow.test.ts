@@ -188,7 +188,8 @@ cluster: { zookeeper: ${count} }
 ${ORDERS}
 producers: [{ rate: 2 }]
 faults: [{ wipe-disk: zookeeper, at: 2s, for: 1s }]`);
-      expect(brokenBy({ of: "loss" }, result)).toMatch(/records not checked/);
+      expect(result.history.some(({ final }) => final)).toBe(true);
+      expect(brokenBy({ of: "loss" }, result)).toBeNull();
     },
   );
 

@@ -84,7 +84,7 @@ export function explainWait(stall: Stall, at: Micros, circumstances: Circumstanc
   if (partition === ZOOKEEPER)
     return { subject: "the client", ...unserved(state, client, stall.from) };
   if (topicOfKey(partition) === TRANSACTIONS_TOPIC && of === "writes")
-    return { subject, ...uninitialized(state, client) };
+    return { subject, ...withoutRemoteRoot(uninitialized(state, client), stall) };
   if (state.statesOf(partition).length === 0)
     return { subject, ...stated("the partition had no leader yet") };
   if (watch.isDeleted(partition, at)) return { subject, ...deleted(partition, state) };
@@ -98,10 +98,13 @@ export function explainWait(stall: Stall, at: Micros, circumstances: Circumstanc
   const node = claim?.member ?? client;
   const own = firstExplained(obstaclesOf(stall, node, idle?.from ?? at, state, circumstances));
   const chain = own && of === "writes" ? besidesFormerLeader(own, stall, state) : own;
-  // A quorum that was back well before the outage began is too indirect to count as evidence.
-  const isRemote =
-    chain?.root?.kind === "quorum" && (chain.root.endedAt ?? at) < stall.from - NOTICED_WITHIN;
-  return { subject, ...(chain ?? rootOnly(null)), ...(isRemote && { root: null }) };
+  return { subject, ...withoutRemoteRoot(chain ?? rootOnly(null), stall) };
+}
+
+/** A quorum that was back well before the outage began is too indirect to count as evidence. */
+function withoutRemoteRoot(chain: WaitChain, { from }: Stall): WaitChain {
+  const { kind, endedAt = from } = chain.root ?? {};
+  return kind === "quorum" && endedAt < from - NOTICED_WITHIN ? { ...chain, root: null } : chain;
 }
 
 /** Follows a producer's wait in `initTransactions`. */
