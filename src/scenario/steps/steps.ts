@@ -17,6 +17,7 @@ const ORDINARY = {
   "check-isr": "the leaders look for followers that lag",
   "alter-isr": "the controller answers the ISR proposal of %",
   resume: "% gets the metadata that it has missed",
+  "late-metadata": "a request of the former controller reaches %",
   restart: "% restarts",
   reconnect: "% gets its session back",
   register: "the old session of % ends, and it registers",
@@ -33,6 +34,7 @@ const FAULTS = {
   "lose-response": "the next response to p1 will be lost",
   stop: "% does a controlled shutdown",
   "fast-restart": "% is killed, and restarts within its session",
+  "change-controller": "the controller fails, and a new one takes over",
   "power-off": "% loses power, and its unflushed records",
   "wipe-disk": "% loses its disk",
 } as const;

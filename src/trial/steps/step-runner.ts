@@ -17,6 +17,7 @@ import type { Schedule } from "../../workloads/produce.ts";
 import type { TrialParts } from "../extension.ts";
 import type { Contribution, Participant } from "../participant.ts";
 import { BrokerSteps } from "./broker-steps.ts";
+import { ControllerSteps } from "./controller-steps.ts";
 import { FetchSteps } from "./fetch-steps.ts";
 import { REACTION_TIME, type Script, startScript } from "./message-gate.ts";
 import { ProducerSteps } from "./producer-steps.ts";
@@ -38,6 +39,8 @@ export class StepRunner implements Participant {
   readonly #steps: readonly Step[];
   readonly #stage: Stage;
   readonly #brokers: BrokerSteps;
+  /** Null unless a step changes the controller. */
+  readonly #controller: ControllerSteps | null;
   readonly #fetches: FetchSteps;
   readonly #producers: ProducerSteps;
   readonly #client: StepClient;
@@ -52,6 +55,8 @@ export class StepRunner implements Participant {
     this.#fetches = new FetchSteps(this.#stage);
     this.#producers = new ProducerSteps(this.#stage, schedules);
     this.#client = new StepClient(this.#stage);
+    const changesController = this.#steps.some(({ kind }) => kind === "change-controller");
+    this.#controller = changesController ? new ControllerSteps(this.#stage) : null;
   }
 
   /** With ZooKeeper, the broker that no step touches must become the controller. */
@@ -112,6 +117,7 @@ export class StepRunner implements Participant {
     const replicas = (): ReturnType<Stage["replica"]>[] =>
       stage.replicas.map((id) => stage.replica(id));
     yield* stage.until(() => replicas().every(({ role }) => role !== "none"), SETUP_LIMIT);
+    if (this.#controller !== null) yield* this.#controller.setUp();
     for (const broker of stage.replicas) yield* this.#client.reserveProducerIds(broker);
     if (!(yield* this.#producers.writeFirst()))
       this.#notes.push("the first record was not acknowledged");
@@ -166,6 +172,10 @@ export class StepRunner implements Participant {
         return brokers.delayMetadata(broker);
       case "resume":
         return yield* brokers.resume(broker);
+      case "change-controller":
+        return this.#controller !== null && (yield* this.#controller.change());
+      case "late-metadata":
+        return this.#controller?.lateMetadata(broker) ?? false;
       case "isolate":
         return yield* brokers.isolate(broker);
       case "reconnect":

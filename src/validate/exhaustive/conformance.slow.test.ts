@@ -11,6 +11,8 @@ const USUAL = { "min.insync.replicas": 2 };
 /** The steps that seldom or never change anything on Kafka, by the change that makes them matter. */
 const OF_VARIANTS = { "fenceFetch 0": "late-fetch", "leaveIsr 2": "check-isr" };
 
+const keepsDelay = ({ kind }) => kind !== "resume" && kind !== "fast-restart";
+
 /** Returns the kinds of step that the paths had. */
 function compare(conformance, seed, paths) {
   const random = new RandomStreams(String(seed)).stream("paths");
@@ -28,7 +30,9 @@ it("agrees for generated clusters and settings", () => {
     for (const kind of compare(new Conformance(questionWith(settings)), seed, 2)) kinds.add(kind);
   });
   fc.assert(property, { seed: 1, numRuns: 60 * SCALE, endOnFailure: true });
-  const expected = STEP_KINDS.filter((kind) => !Object.values(OF_VARIANTS).includes(kind));
+  const expected = STEP_KINDS.filter(
+    (kind) => ![...Object.values(OF_VARIANTS), "late-metadata"].includes(kind),
+  );
   expect(expected.filter((kind) => !kinds.has(kind))).toEqual([]);
 }, 3_600_000);
 
@@ -40,6 +44,27 @@ it.each(ALL_CHANGES)(
     );
     const kind = OF_VARIANTS[change.join(" ")];
     if (kind !== undefined) expect(kinds).toContain(kind);
+  },
+  3_600_000,
+);
+
+it.each(["2.8", "3.9", "4.4"])(
+  "agrees when the controller of Kafka %s changes while metadata is delayed",
+  (kafka) => {
+    const conformance = new Conformance(questionWith({ kafka, ...USUAL }));
+    const random = new RandomStreams(kafka).stream("paths");
+    const kinds = Array.from({ length: 12 * SCALE }, () => {
+      const start = conformance.randomPath(random, 4, 1, [], keepsDelay);
+      const delay = { kind: "delay-metadata", brokers: [random.pick([1, 2, 3])] };
+      const missed = conformance.randomPath(random, 8, 4, [...start, delay], keepsDelay);
+      const change = { kind: "change-controller", brokers: [] };
+      const late = { kind: "late-metadata", brokers: delay.brokers };
+      const path = conformance.randomPath(random, 16, 6, [...missed, change, late]);
+      const found = conformance.compare(path);
+      expect(found?.full, found?.steps.map(formatStep).join(", ")).toBe(found?.small);
+      return path.map(({ kind }) => kind);
+    }).flat();
+    expect(kinds).toContain(kafka === "4.4" ? "change-controller" : "late-metadata");
   },
   3_600_000,
 );

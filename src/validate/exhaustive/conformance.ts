@@ -87,15 +87,28 @@ export class Conformance {
     this.partition = new SmallPartition(claim);
   }
 
-  /** A path on which every step changes something. It ends at its first harm. */
-  randomPath(random: RandomStream, length: number, faults: number): Step[] {
+  /**
+   * A path on which every step changes something. It begins with the possible steps of `start`, and ends at
+   * its first harm.
+   */
+  randomPath(
+    random: RandomStream,
+    length: number,
+    faults: number,
+    start: readonly Step[] = [],
+    allows: (step: Step) => boolean = () => true,
+  ): Step[] {
     const { partition } = this;
     const state = partition.initial.slice();
-    const path: Step[] = [];
+    const path = start.filter(
+      (step) => partition.harmOf(state) === null && partition.take(state, step),
+    );
     while (path.length < length && partition.harmOf(state) === null) {
       const possible = partition.moves
         .map(({ step }) => step)
-        .filter((step) => !isSecondCheck(path, step) && changes(partition, state, step));
+        .filter(
+          (step) => allows(step) && !isSecondCheck(path, step) && changes(partition, state, step),
+        );
       const ordinary = possible.filter((step) => !isFault(step));
       const takesFault = faultsIn(path) < faults && (ordinary.length === 0 || random.chance(1, 4));
       const restartedAt = path.findLastIndex(({ kind }) => kind === "fast-restart");
@@ -170,7 +183,9 @@ function isSecondCheck(path: readonly Step[], step: Step): boolean {
 
 function changes(partition: SmallPartition, state: State, step: Step): boolean {
   const next = state.slice();
-  return partition.take(next, step) && next.some((part, index) => part !== state[index]);
+  if (!partition.take(next, step)) return false;
+  // The full model has to show that a change of controller often changes nothing else.
+  return step.kind === "change-controller" || next.some((part, index) => part !== state[index]);
 }
 
 function viewOfSmall(partition: SmallPartition, state: State): View {

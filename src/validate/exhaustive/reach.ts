@@ -8,7 +8,7 @@ import type { UnvariedInput, VariantTables } from "./partition/variant-tables.ts
 import { isSearchedSetting, type Question, releaseOf } from "./question.ts";
 
 export const LEFT_OUT: readonly string[] = [
-  "faults of the controller and its quorum",
+  "faults of the controller's quorum, and a former controller that keeps running",
   "reassignments, retention, compaction and transactions",
   "a producer's first batch, batches of several records, and sends that expire",
   "writes that time out during another fault (each timeout counts as a lose-response)",
@@ -137,7 +137,7 @@ export function scenarioWarnings({ scenario, topic, producerSettings, claim }: Q
       `the settings of single brokers are not used: ${[...perBroker].join(", ")}`,
     replaced.length > 0 &&
       `the search takes its own steps, and not the scenario's ${replaced.join(", ")}`,
-    cluster.combined === true && "the controllers run apart from the brokers, and never fail",
+    cluster.combined === true && "the controllers run apart from the brokers",
   ].filter((warning) => warning !== false);
 }
 

@@ -1,4 +1,4 @@
-/** How the two kinds of controller change the small partition. Neither fails, and changes are atomic. */
+/** How the two kinds of controller change the small partition. Their changes are atomic. */
 import {
   type Candidates,
   decideElection,
@@ -18,7 +18,13 @@ import { effectiveMinIsr } from "../../../model/kafka/replica/isr.ts";
 import { RECOVERED } from "../../../protocol/constants.ts";
 import { ErrorCode } from "../../../protocol/errors.ts";
 import { type Claim, isrInOrder } from "./claim.ts";
-import { NONE, type PartitionState, type Proposal, type Registration } from "./messages.ts";
+import {
+  type Metadata,
+  NONE,
+  type PartitionState,
+  type Proposal,
+  type Registration,
+} from "./messages.ts";
 
 export interface Controller {
   leader: number;
@@ -32,6 +38,9 @@ export interface Controller {
   brokers: Registration[];
   /** With ZooKeeper, the LeaderAndIsr requests that each broker has not received yet. */
   queues: (readonly PartitionState[])[];
+  /** With ZooKeeper, the request that is on its way to each broker, and the one of a former controller. */
+  inFlight: (Metadata | null)[];
+  late: (Metadata | null)[];
   /** The brokers that metadata does not reach. All others with a session get it at once. */
   delayed: readonly number[];
   /** The broker that has restarted within a session that has not ended yet, or NONE. */
@@ -48,6 +57,8 @@ export interface ControlPlane {
   register(controller: Controller, broker: number, wasCleanShutdown: boolean): void;
   sessionBegan(controller: Controller, broker: number): void;
   electPreferred(controller: Controller): void;
+  /** A new controller starts from what the former one has committed. */
+  takeOver(controller: Controller): void;
   /** Returns an error code. */
   alterIsr(controller: Controller, proposal: Proposal): number;
 }
@@ -64,7 +75,7 @@ function setActive(controller: Controller, broker: number, isActive: boolean): v
   controller.brokers[broker - 1] = { isActive, epoch: registrationOf(controller, broker).epoch };
 }
 
-/** It has the order of `BrokerChanges` and the two state machines. */
+/** It has the order of `BrokerChanges`, `takeOver` and the two state machines. */
 export class ZooKeeperPlane implements ControlPlane {
   readonly #claim: Claim;
   readonly #rules: KafkaDecisions["controller"];
@@ -106,6 +117,14 @@ export class ZooKeeperPlane implements ControlPlane {
 
   electPreferred(controller: Controller): void {
     this.#elect(controller, this.#rules.electPreferred(this.#candidates(controller)), true);
+  }
+
+  takeOver(controller: Controller): void {
+    const { replicas } = this.#claim;
+    const { isLive } = this.#candidates(controller);
+    this.#send(controller, replicas.filter(isLive));
+    for (const broker of replicas) if (!isLive(broker)) this.#removeFromIsr(controller, broker);
+    if (controller.leader === NONE) this.#electOffline(controller);
   }
 
   alterIsr(controller: Controller, proposal: Proposal): number {
@@ -204,6 +223,9 @@ export class KRaftPlane implements ControlPlane {
   electPreferred(controller: Controller): void {
     this.#change(controller, { election: "preferred" });
   }
+
+  /** Brokers fetch the committed metadata log and repeat their proposals, so none notices the change. */
+  takeOver(): void {}
 
   alterIsr(controller: Controller, proposal: Proposal): number {
     const errorCode = rejectionOf(

@@ -11,6 +11,7 @@ import {
   ZooKeeperPlane,
 } from "./control-planes.ts";
 import { type Metadata, NONE, type PartitionState, type Proposal } from "./messages.ts";
+import { abandonRequests, forgetRequests, noteRequestsInFlight } from "./requests-in-flight.ts";
 
 type BrokerEvent =
   | "session-ended"
@@ -22,10 +23,15 @@ type BrokerEvent =
   | "delay"
   | "resume";
 
-export type ControllerInput =
+type Event =
   | { readonly kind: BrokerEvent; readonly broker: number }
   | { readonly kind: "elect" }
   | { readonly kind: "check-isr" }
+  | { readonly kind: "change-controller" };
+
+export type ControllerInput =
+  | Event
+  | { readonly kind: "late-metadata"; readonly broker: number }
   | { readonly kind: "alter"; readonly proposal: Proposal };
 
 export interface Announced {
@@ -38,6 +44,13 @@ export interface Announced {
 /** Without a limit, a variant could shrink and expand the ISR forever, with a new epoch each time. */
 const MOST_ISR_CHECKS = 2;
 
+/** With ZooKeeper, the controller's first request after each of these is UpdateMetadata. */
+const STARTS_WITH_UPDATE: readonly ControllerInput["kind"][] = [
+  "session-began",
+  "registered",
+  "change-controller",
+];
+
 /** The first replica leads a new partition. */
 export function newController({ replicas }: Claim): Controller {
   const first = { leader: 1, leaderEpoch: 0, partitionEpoch: 0, isr: replicas };
@@ -48,6 +61,8 @@ export function newController({ replicas }: Claim): Controller {
     lastKnownElr: [],
     brokers: replicas.map(() => ({ isActive: true, epoch: 0 })),
     queues: replicas.map(() => []),
+    inFlight: replicas.map(() => null),
+    late: replicas.map(() => null),
     delayed: [],
     restarted: NONE,
     isrChecks: 0,
@@ -55,7 +70,14 @@ export function newController({ replicas }: Claim): Controller {
 }
 
 export function copyController(controller: Controller): Controller {
-  return { ...controller, brokers: [...controller.brokers], queues: [...controller.queues] };
+  const { brokers, queues, inFlight, late } = controller;
+  return {
+    ...controller,
+    brokers: [...brokers],
+    queues: [...queues],
+    inFlight: [...inFlight],
+    late: [...late],
+  };
 }
 
 export class ControllerRules {
@@ -69,23 +91,50 @@ export class ControllerRules {
 
   /** Returns null if the input cannot happen. */
   react(controller: Controller, input: ControllerInput): Announced | null {
+    if (input.kind === "late-metadata") return this.#deliverLate(controller, input.broker);
+    const before = copyController(controller);
     let answer: Announced["answer"] = null;
     if (input.kind === "alter") {
       if (!registrationOf(controller, input.proposal.leader).isActive) return null;
       const errorCode = this.#plane.alterIsr(controller, input.proposal);
       answer = { errorCode, state: stateOf(controller) };
-    } else if (input.kind === "check-isr") {
-      if (++controller.isrChecks > MOST_ISR_CHECKS) return null;
-    } else if (input.kind === "elect") {
-      const { leader } = controller;
-      if (leader === NONE || leader === 1) return null;
-      this.#plane.electPreferred(controller);
-      if (controller.leader === leader) return null;
-    } else if (!this.#applyEvent(controller, input.kind, input.broker)) return null;
+    } else if (!this.#apply(controller, input)) return null;
+    if (!this.#claim.isKRaft)
+      noteRequestsInFlight(controller, before, !STARTS_WITH_UPDATE.includes(input.kind));
     return {
       metadata: this.#claim.replicas.map((id) => this.#takeMetadata(controller, id)),
       answer,
     };
+  }
+
+  #deliverLate(controller: Controller, broker: number): Announced | null {
+    const late = controller.late[broker - 1] ?? null;
+    if (late === null) return null;
+    controller.late[broker - 1] = null;
+    return {
+      metadata: this.#claim.replicas.map((id) => (id === broker ? late : null)),
+      answer: null,
+    };
+  }
+
+  #apply(controller: Controller, input: Event): boolean {
+    switch (input.kind) {
+      case "check-isr":
+        return ++controller.isrChecks <= MOST_ISR_CHECKS;
+      case "elect": {
+        const { leader } = controller;
+        if (leader === NONE || leader === 1) return false;
+        this.#plane.electPreferred(controller);
+        return controller.leader !== leader;
+      }
+      case "change-controller":
+        abandonRequests(controller);
+        this.#plane.takeOver(controller);
+        return true;
+      default:
+        forgetRequests(controller, input.broker);
+        return this.#applyEvent(controller, input.kind, input.broker);
+    }
   }
 
   #applyEvent(controller: Controller, event: BrokerEvent, broker: number): boolean {

@@ -7,9 +7,11 @@ import {
   type FetchRequest,
   type FetchResponse,
   type LogEntry,
+  type Metadata,
   NONE,
   type PartitionState,
   type Proposal,
+  type Registration,
 } from "./messages.ts";
 import type { Replica } from "./replica.ts";
 
@@ -43,7 +45,10 @@ function rank(epoch: number, all: readonly number[]): number {
 // --- broker epochs --------------------------------------------------------------------------------
 
 export function rankControllerBrokerEpochs(controller: Controller): void {
-  controller.brokers = controller.brokers.map(({ isActive }) => ({ isActive, epoch: CURRENT }));
+  const ranked = (brokers: readonly Registration[]): Registration[] =>
+    brokers.map(({ isActive }) => ({ isActive, epoch: CURRENT }));
+  controller.brokers = ranked(controller.brokers);
+  changeSent(controller, ({ states, brokers }) => ({ states, brokers: ranked(brokers) }));
 }
 
 /** Only a current broker epoch passes from one part to another, so each replica ranks its own. */
@@ -162,4 +167,10 @@ function changeUndelivered(
   change: (state: PartitionState) => PartitionState,
 ): void {
   controller.queues = controller.queues.map((queue) => queue.map(change));
+  changeSent(controller, ({ states, brokers }) => ({ states: states.map(change), brokers }));
+}
+
+function changeSent(controller: Controller, change: (request: Metadata) => Metadata): void {
+  controller.inFlight = controller.inFlight.map((request) => request && change(request));
+  controller.late = controller.late.map((request) => request && change(request));
 }

@@ -17,6 +17,7 @@ const SLOW: readonly StepKind[] = [
   "isolate",
   "stall",
   "fast-restart",
+  "change-controller",
   "power-off",
   "wipe-disk",
 ];
@@ -47,6 +48,7 @@ export function movesOf(parts: Parts): Move<Step>[] {
   addEach("reconnect", reconnect);
   addEach("register", register);
   addEach("resume", (_, broker) => control(parts, parts.forController({ kind: "resume", broker })));
+  if (!isKRaft) addEach("late-metadata", lateMetadata);
   addEach("late-response", lateResponse);
   for (const follower of replicas) {
     for (const leader of replicas.filter((id) => id !== follower)) {
@@ -64,6 +66,7 @@ export function movesOf(parts: Parts): Move<Step>[] {
   );
   addEach("delay-response", delayResponse);
   add("lose-response", [], loseResponse(parts));
+  add("change-controller", [], control(parts, parts.forController({ kind: "change-controller" })));
   addEach("power-off", (_, broker) => crash(parts, broker, "power-off"));
   addEach("wipe-disk", (_, broker) => crash(parts, broker, "wipe-disk"));
   return moves;
@@ -194,6 +197,11 @@ function stall(parts: Parts): Take {
 
 function control(parts: Parts, input: ToController): Take {
   return (state) => parts.announce(state, parts.toController(state, input));
+}
+
+function lateMetadata(parts: Parts, broker: number): Take {
+  const deliver = control(parts, parts.forController({ kind: "late-metadata", broker }));
+  return (state) => parts.controllerIn(state).late[broker - 1] !== null && deliver(state);
 }
 
 /** The proposal and its response are one step. */

@@ -8,7 +8,7 @@
 import { Numbering } from "../machine.ts";
 import { NumberCache } from "../number-cache.ts";
 import type { State } from "../search.ts";
-import { NONE } from "./messages.ts";
+import { NONE, type PartitionState } from "./messages.ts";
 import type { Parts } from "./parts.ts";
 import { type Outline, RemainingWrites } from "./remaining-writes.ts";
 import type { Leader } from "./replica.ts";
@@ -35,20 +35,33 @@ export class SettledStates {
   /** `leader` leads in the controller's current epoch. */
   isSettled(state: State, leader: number): boolean {
     const parts = this.#parts;
-    const { queues } = parts.controllerIn(state);
+    const { queues, late } = parts.controllerIn(state);
     let key = this.#outlineOfCurrent.at(state[leader] as number) + 1;
     for (let broker = 1; broker <= queues.length; broker++) {
       if (broker === leader) continue;
-      for (const queued of queues[broker - 1] ?? []) {
-        const mayLead = queued.leader === broker || parts.summaryIn(state, queued.leader).leads;
-        if (queued.leader !== leader && mayLead) return false;
-      }
+      if (this.#mayServeAnother(state, broker, leader, queues[broker - 1])) return false;
+      if (this.#mayServeAnother(state, broker, leader, late[broker - 1]?.states)) return false;
       if (!parts.summaryIn(state, broker).leads) continue;
       if (this.#staleLeaders.mayCommit(this.#factionOf(state, broker))) return false;
       key = key * OUTLINES + this.#outlineOfStale.at(state[broker] as number) + 1;
     }
     const leaders = this.#leadersOf.get(key) ?? this.#numberLeaders(key);
     return !this.#writes.mayHarm(leaders, state[parts.clientsIndex] as number);
+  }
+
+  /** True if a role that a broker has not received yet makes it a stale leader, or a follower of one. */
+  #mayServeAnother(
+    state: State,
+    broker: number,
+    current: number,
+    roles: readonly PartitionState[] | undefined,
+  ): boolean {
+    if (roles === undefined) return false;
+    for (const { leader } of roles) {
+      const mayLead = leader === broker || this.#parts.summaryIn(state, leader).leads;
+      if (leader !== current && mayLead) return true;
+    }
+    return false;
   }
 
   #factionOf(state: State, leader: number): number[] {
