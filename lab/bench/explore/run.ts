@@ -1,32 +1,34 @@
 /**
  * Runs `trial explore` on the cases whose answers are known, and prints each verdict with its CPU time.
  *
- *     npm run bench -- explore [CASE...]
+ *     npm run bench -- explore [--prototype FOLDER] [CASE...]
  *
  * It exits with 1 if an unsafe case is not refuted, or a safe one does not hold.
  */
+import "../../../bin/v8-flags.js";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { parseArgs } from "node:util";
 import { explore } from "../../../src/testing.ts";
 import type { Answer } from "../../../src/validate/exhaustive/answer.ts";
 import { headlineOf, mainCounterexample } from "../../../src/validate/exhaustive/answer-text.ts";
+import type { ExploreOptions } from "../../../src/validate/exhaustive/explore.ts";
 import { SAFE, UNSAFE } from "./cases.ts";
+import { fourFaults, prototypeQuestion, stopwatch, timePrototype } from "./depth.ts";
 
+const { values, positionals } = parseArgs({
+  options: { prototype: { type: "string" } },
+  allowPositionals: true,
+});
 const cases = { ...UNSAFE, ...SAFE };
-const names = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(cases);
 const cwd = mkdtempSync(join(tmpdir(), "explore-"));
 
-for (const name of names) {
-  const options = cases[name];
-  if (options === undefined)
-    throw new RangeError(`no case ${name}: ${Object.keys(cases).join(", ")}`);
-  const before = process.cpuUsage();
+function runCase(name: string, options: ExploreOptions): boolean {
+  const elapsed = stopwatch();
   const answer = explore({ ...options, cwd }).answers[0] as Answer;
-  const { user, system } = process.cpuUsage(before);
   const isRight = answer.verdict === (name in UNSAFE ? "violated" : "held");
-  if (!isRight) process.exitCode = 1;
-  const seconds = ((user + system) / 1e6).toFixed(1);
+  const seconds = elapsed().toFixed(1);
   console.log(
     `${isRight ? "right" : "WRONG"} ${name}: ${headlineOf(answer)} (${answer.states} states, ${seconds} s)`,
   );
@@ -34,5 +36,20 @@ for (const name of names) {
   if (found)
     console.log(`  ${found.faults} faults: ${found.steps.map(({ step }) => step).join(", ")}`);
   for (const doubt of answer.doubts) console.log(`  ${doubt}`);
+  return isRight;
+}
+
+const ofPrototype = values.prototype === undefined ? null : await timePrototype(values.prototype);
+/** The first one runs before any other has warmed up the compiler. */
+const runs = new Map<string, () => boolean>([
+  ["prototype-question", () => prototypeQuestion(ofPrototype)],
+  ...Object.entries(cases).map(([name, options]) => [name, () => runCase(name, options)] as const),
+  ["four-faults", () => fourFaults(ofPrototype)],
+]);
+
+for (const name of positionals.length > 0 ? positionals : runs.keys()) {
+  const run = runs.get(name);
+  if (run === undefined) throw new RangeError(`no case ${name}: ${[...runs.keys()].join(", ")}`);
+  if (!run()) process.exitCode = 1;
 }
 rmSync(cwd, { recursive: true });

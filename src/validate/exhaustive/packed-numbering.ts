@@ -139,10 +139,20 @@ export class PackedKeys<Value> implements Pick<Numbers<Value>, "of"> {
 
 export class PackedNumbering<Value> extends PackedKeys<Value> implements Numbers<Value> {
   readonly #unpack: (reader: Reader) => Value;
+  readonly #onNew: (value: Value) => void;
 
-  constructor(pack: Pack<Value>, unpack: (reader: Reader) => Value) {
+  /** `onNew` sees each value when it gets its number, which is cheaper than unpacking it later. */
+  constructor(pack: Pack<Value>, unpack: (reader: Reader) => Value, onNew: (value: Value) => void) {
     super(pack);
     this.#unpack = unpack;
+    this.#onNew = onNew;
+  }
+
+  override of(value: Value): Numbered<Value> {
+    const { size } = this;
+    const numbered = super.of(value);
+    if (this.size > size) this.#onNew(value);
+    return numbered;
   }
 
   /** Returns a new copy each time. */

@@ -41,7 +41,10 @@ export class ReducedSearch {
 
   *run(): Generator<RowEvent, void, void> {
     const { reducer } = this.#partition;
-    const reduce = (state: State): void => reducer.reduce(state);
+    const reduce = (state: State): void => {
+      this.#bound.reduce?.(state);
+      reducer.reduce(state);
+    };
     this.#search = new Search(this.#partition, { ...this.#bound, reduce });
     for (const event of this.#search.run()) {
       if (this.#partition.reducer !== reducer) return yield* this.run();

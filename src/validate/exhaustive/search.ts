@@ -20,6 +20,8 @@ export interface System<Step, Harm> {
   harmOf(state: State): Harm | null;
   /** True only if no harm can follow without another fault. */
   isSettled(state: State): boolean;
+  /** Some of the faults after which this state is settled. As the last fault, they are not even tried. */
+  harmlessFaults?(state: State): ReadonlySet<Move<Step>> | undefined;
 }
 
 export interface Bound<Step> {
@@ -145,12 +147,14 @@ export class Search<Step, Harm> {
     this.#load(index);
     if (system.harmOf(state) !== null) return;
     const inherited = (this.#lastMoves[index] as number) & HAS_REQUIRED;
+    const isLastFault = isLast && this.#moves[moves[0] as number]?.isFault === true;
+    const harmless = isLastFault ? system.harmlessFaults?.(state) : undefined;
     for (const moveIndex of moves) {
       const move = this.#moves[moveIndex] as Move<Step>;
       const mark = inherited | (this.#marks[moveIndex] as number);
-      if (isLast && move.isFault && mark === 0) continue;
+      if (isLastFault && (mark === 0 || harmless?.has(move))) continue;
       this.#load(index);
-      if (!move.take(state) || (isLast && system.isSettled(state))) continue;
+      if (!move.take(state) || this.#isAt(index) || (isLast && system.isSettled(state))) continue;
       this.#bound.reduce?.(state);
       if (!this.#add(index, moveIndex | mark, spent)) continue;
       const harm = isLast ? system.harmOf(state) : null;
@@ -184,6 +188,17 @@ export class Search<Step, Harm> {
     const state = this.#state;
     const from = index * state.length;
     for (let part = 0; part < state.length; part++) state[part] = words[from + part] as number;
+  }
+
+  /** Many steps change nothing, such as the fetch of a follower that has caught up. */
+  #isAt(index: number): boolean {
+    const { words } = this.#found;
+    const state = this.#state;
+    const from = index * state.length;
+    for (let part = 0; part < state.length; part++) {
+      if (state[part] !== words[from + part]) return false;
+    }
+    return true;
   }
 
   #pathToNewest(): Move<Step>[] {

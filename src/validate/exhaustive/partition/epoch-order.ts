@@ -97,13 +97,16 @@ export function rankControllerPartitionEpochs(controller: Controller): void {
   changeUndelivered(controller, (state) => ({ ...state, partitionEpoch: CURRENT }));
 }
 
-/** They count only in the current leader epoch. The controller rejects an older proposal unread. */
-export function rankPartitionEpochs(replica: Replica, current: CurrentEpochs): void {
+/**
+ * They count only in the current leader epoch, and the controller rejects an older proposal unread. `current`
+ * is null if the replica is known to have an older epoch.
+ */
+export function rankPartitionEpochs(replica: Replica, current: CurrentEpochs | null): void {
   const { leadership, proposal } = replica;
-  const own = replica.leaderEpoch === current.leaderEpoch ? leadership : null;
-  const isAcceptable = proposal?.leaderEpoch === current.leaderEpoch;
+  const own = replica.leaderEpoch === current?.leaderEpoch ? leadership : null;
+  const isAcceptable = proposal !== null && proposal.leaderEpoch === current?.leaderEpoch;
   const known = [
-    current.partitionEpoch,
+    current?.partitionEpoch ?? NONE,
     own?.partitionEpoch ?? NONE,
     own?.publishedEpoch ?? NONE,
     isAcceptable ? proposal.partitionEpoch : NONE,

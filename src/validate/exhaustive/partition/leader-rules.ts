@@ -290,6 +290,7 @@ export class LeaderRules {
 
   #commit(leader: Leader, state: PartitionState): void {
     leader.leadership.partitionEpoch = state.partitionEpoch;
+    if (!this.#claim.isKRaft) leader.leadership.publishedEpoch = state.partitionEpoch;
     setIsr(leader.leadership, state.isr, null);
     if (this.#rules.advancesAfterIsrChange()) this.#advance(leader);
   }

@@ -23,7 +23,7 @@ import {
 } from "./controller-rules.ts";
 import { NONE } from "./messages.ts";
 import { type Replica, type Summary, summaryOf } from "./replica.ts";
-import { packReplica, packSent, unpackReplica } from "./replica-packing.ts";
+import { packReplica, packSent, packSummary, unpackReplica } from "./replica-packing.ts";
 import { type ReplicaInput, ReplicaRules, type Sent } from "./replica-rules.ts";
 import { VariantTables } from "./variant-tables.ts";
 
@@ -73,10 +73,8 @@ export class Parts {
   readonly #logEndOf = new NumberCache((replica) => this.#numberLogEnd(replica));
   readonly #withLogEnds = new PairTable();
   readonly #combined: ToController[] = [];
-  readonly #summaries = new Numbering<Summary>();
-  readonly #summaryOf = new NumberCache(
-    (replica) => this.#summaries.of(summaryOf(this.replicas.states.at(replica))).id,
-  );
+  /** By the number of a replica's state. Equal summaries are one object. */
+  readonly #summaries: Summary[] = [];
 
   constructor(claim: Claim) {
     this.claim = claim;
@@ -100,6 +98,8 @@ export class Parts {
       }),
     });
     const now = nowOf(claim);
+    const summaryKeys = new PackedKeys(packSummary);
+    const distinct: Summary[] = [];
     this.replicas = new Machine(
       {
         // Unpacking a state has copied it.
@@ -107,7 +107,16 @@ export class Parts {
         react: (replica, input) => replicaRules.react(replica, input),
         address: (sent) => this.#address(sent),
       },
-      new PackedNumbering(packReplica, (reader) => unpackReplica(reader, now)),
+      new PackedNumbering(
+        packReplica,
+        (reader) => unpackReplica(reader, now),
+        (replica) => {
+          const summary = summaryOf(replica);
+          const { id } = summaryKeys.of(summary);
+          distinct[id] ??= summary;
+          this.#summaries.push(distinct[id]);
+        },
+      ),
       new PackedKeys(packSent),
     );
     this.clients = new Machine({
@@ -125,7 +134,11 @@ export class Parts {
   }
 
   summaryIn(state: State, broker: number): Summary {
-    return this.#summaries.at(this.#summaryOf.at(state[broker] as number));
+    return this.summaryOf(state[broker] as number);
+  }
+
+  summaryOf(replica: number): Summary {
+    return this.#summaries[replica] as Summary;
   }
 
   /** Unpacks the state, which takes too long for every step of a search. */

@@ -11,7 +11,7 @@ import {
   type Proposal,
   type Registration,
 } from "./messages.ts";
-import type { Leadership, Replica, WaitingWrite } from "./replica.ts";
+import type { Leadership, Replica, Summary, WaitingWrite } from "./replica.ts";
 import type { Sent } from "./replica-rules.ts";
 
 const PROCESSES = ["up", "unregistered", "killed", "stopped"] as const;
@@ -65,6 +65,17 @@ export function unpackReplica(reader: Reader, now: Micros): Replica {
     leadership: reader.flag() ? unpackLeadership(reader, now) : null,
     proposal: reader.flag() ? unpackProposal(reader) : null,
   };
+}
+
+export function packSummary(writer: Writer, summary: Summary): void {
+  writer.integer(PROCESSES.indexOf(summary.process));
+  writer.integer(summary.leaderEpoch);
+  writer.integer(summary.fetchesFrom);
+  writer.integer(summary.records);
+  writer.flag(summary.leads);
+  writer.flag(summary.hasDelayed);
+  writer.flag(summary.hasLateFetches);
+  writer.flag(summary.hasProposal);
 }
 
 export function packSent(writer: Writer, sent: Sent): void {

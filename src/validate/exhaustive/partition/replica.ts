@@ -30,7 +30,7 @@ export interface WaitingWrite {
 
 export interface Leadership {
   partitionEpoch: number;
-  /** With KRaft, the partition epoch that it last read in the metadata log. */
+  /** With KRaft, the partition epoch that it last read in the metadata log. Otherwise `partitionEpoch`. */
   publishedEpoch: number;
   epochStart: number;
   isr: readonly number[];
@@ -104,6 +104,7 @@ export function newReplica(id: number): Replica {
 
 /** What decides whether a step is possible. Many states share one summary, and none has to be unpacked. */
 export interface Summary extends Pick<Replica, "process" | "leaderEpoch" | "fetchesFrom"> {
+  readonly records: number;
   readonly leads: boolean;
   readonly hasDelayed: boolean;
   readonly hasLateFetches: boolean;
@@ -115,6 +116,7 @@ export function summaryOf(replica: Replica): Summary {
     process: replica.process,
     leaderEpoch: replica.leaderEpoch,
     fetchesFrom: replica.fetchesFrom,
+    records: replica.entries.length,
     leads: leads(replica),
     hasDelayed: replica.delayed !== null,
     hasLateFetches: replica.lateFetches.length > 0,

@@ -5,6 +5,7 @@
  * Such a state has a current leader that stays, and so never truncates. Its stale leaders can commit nothing,
  * and no outcome of the remaining writes does harm.
  */
+import { isFault, type Step } from "../../../scenario/steps/steps.ts";
 import { Numbering } from "../machine.ts";
 import { NumberCache } from "../number-cache.ts";
 import type { State } from "../search.ts";
@@ -16,6 +17,12 @@ import { StaleLeaders } from "./stale-leaders.ts";
 
 /** No search has this many outlines, so the numbers of three make one key. */
 const OUTLINES = 100_000;
+
+/** True for a fault that can neither replace this leader nor disturb a producer that writes to it. */
+export function spares({ kind, brokers }: Step, leader: number): boolean {
+  if (kind === "elect" || kind === "lose-response") return false;
+  return isFault({ kind }) && (kind === "delay-metadata" || !brokers.includes(leader));
+}
 
 export class SettledStates {
   readonly #parts: Parts;
@@ -47,6 +54,22 @@ export class SettledStates {
     }
     const leaders = this.#leadersOf.get(key) ?? this.#numberLeaders(key);
     return !this.#writes.mayHarm(leaders, state[parts.clientsIndex] as number);
+  }
+
+  /**
+   * True if the state is settled, and stays so after any fault that `spares` its leader. Every broker has its
+   * current role, and the leader will learn of a new epoch at once.
+   */
+  dependsOnlyOn(state: State, leader: number): boolean {
+    const parts = this.#parts;
+    const { queues, late, delayed } = parts.controllerIn(state);
+    if (delayed.includes(leader)) return false;
+    if ((parts.clientsIn(state).pipeline?.broker ?? leader) !== leader) return false;
+    for (let broker = 1; broker <= queues.length; broker++) {
+      if (queues[broker - 1]?.length !== 0 || late[broker - 1] !== null) return false;
+      if (broker !== leader && parts.summaryIn(state, broker).leads) return false;
+    }
+    return this.isSettled(state, leader);
   }
 
   /** True if a role that a broker has not received yet makes it a stale leader, or a follower of one. */

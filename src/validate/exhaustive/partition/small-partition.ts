@@ -13,7 +13,7 @@ import { movesOf } from "./moves.ts";
 import { Parts } from "./parts.ts";
 import { Reducer, validReductions } from "./reducer.ts";
 import { newReplica, type Replica } from "./replica.ts";
-import { SettledStates } from "./settled-states.ts";
+import { SettledStates, spares } from "./settled-states.ts";
 
 /** Followers fetch this often in the setup. The third fetch tells them the high watermark. */
 const SETUP_ROUNDS = 2;
@@ -31,6 +31,8 @@ export class SmallPartition implements System<Step, Harm> {
   readonly acknowledgesAll: boolean;
   readonly #byName: ReadonlyMap<string, Move<Step>>;
   readonly #settled: SettledStates;
+  /** By leader, the faults that leave it and the clients alone. */
+  readonly #sparing: readonly ReadonlySet<Move<Step>>[];
   #reducer: Reducer | null = null;
   /** The number of each replica's list of records. */
   readonly #logs = new Numbering<readonly number[]>();
@@ -46,6 +48,9 @@ export class SmallPartition implements System<Step, Harm> {
     this.moves = movesOf(this.parts);
     this.#byName = new Map(this.moves.map((move) => [formatStep(move.step), move]));
     this.#settled = new SettledStates(this.parts);
+    this.#sparing = claim.replicas.map(
+      (leader) => new Set(this.moves.filter(({ step }) => spares(step, leader))),
+    );
     this.initial = this.#setUp();
     this.initialWithoutDisks = this.#changeReplicas(this.initial, () => ({ flushed: NONE }));
     const state = this.initial.slice();
@@ -106,6 +111,12 @@ export class SmallPartition implements System<Step, Harm> {
   isSettled(state: State): boolean {
     const leader = this.currentLeader(state);
     return leader !== NONE && this.#settled.isSettled(state, leader);
+  }
+
+  harmlessFaults(state: State): ReadonlySet<Move<Step>> | undefined {
+    const leader = this.currentLeader(state);
+    if (leader === NONE || !this.#settled.dependsOnlyOn(state, leader)) return undefined;
+    return this.#sparing[leader - 1];
   }
 
   #setUp(): State {

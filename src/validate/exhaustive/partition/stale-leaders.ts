@@ -7,6 +7,7 @@
 import { ErrorCode } from "../../../protocol/errors.ts";
 import { NumberCache } from "../number-cache.ts";
 import { RECORDS } from "./client-rules.ts";
+import { rankPartitionEpochs } from "./epoch-order.ts";
 import { type Batch, type LogEntry, NONE } from "./messages.ts";
 import type { FromReplica, Parts, ToReplica } from "./parts.ts";
 
@@ -21,8 +22,9 @@ export class StaleLeaders {
   readonly #parts: Parts;
   readonly #answers = new Map<number | string, boolean>();
   readonly #anonymous = new NumberCache((replica) => this.#withoutRecords(replica));
-  /** The inputs that reach the leader without a follower. */
-  readonly #own: readonly ToReplica[];
+  readonly #fenced: ToReplica;
+  readonly #checkIsr: ToReplica | null;
+  readonly #lateFetches: readonly ToReplica[];
   readonly #write: ToReplica;
   readonly #probe: ToReplica;
   readonly #nextFetch: ToReplica;
@@ -32,11 +34,15 @@ export class StaleLeaders {
     const { replicas, claim } = parts;
     const state = { leader: NONE, leaderEpoch: NONE, partitionEpoch: NONE, isr: [] };
     this.#parts = parts;
-    this.#own = [
-      replicas.input({ kind: "answer", errorCode: ErrorCode.FENCED_LEADER_EPOCH, state }),
-      ...(claim.variant?.variant.leaveIsr ? [replicas.input({ kind: "check-isr" })] : []),
-      ...claim.replicas.map((follower) => replicas.input({ kind: "late-fetch", follower })),
-    ];
+    this.#fenced = replicas.input({
+      kind: "answer",
+      errorCode: ErrorCode.FENCED_LEADER_EPOCH,
+      state,
+    });
+    this.#checkIsr = claim.variant?.variant.leaveIsr ? replicas.input({ kind: "check-isr" }) : null;
+    this.#lateFetches = claim.replicas.map((follower) =>
+      replicas.input({ kind: "late-fetch", follower }),
+    );
     this.#write = replicas.input({ kind: "produce", batch: ANY_BATCH });
     this.#probe = replicas.input({ kind: "retry-all" });
     this.#nextFetch = replicas.input({ kind: "next-fetch" });
@@ -64,6 +70,7 @@ export class StaleLeaders {
     replica.restoredAt = 0;
     replica.checkpoint = 0;
     if (leadership !== null) leadership.waiting = [];
+    rankPartitionEpochs(replica, null);
     if (delayed?.response.kind === "records") {
       const entries = anonymous(delayed.response.entries);
       replica.delayed = { ...delayed, response: { ...delayed.response, entries } };
@@ -95,12 +102,21 @@ export class StaleLeaders {
     return false;
   }
 
+  /** The inputs that reach the leader without a follower. */
+  #ownInputs(leader: number): ToReplica[] {
+    const { records, hasProposal, hasLateFetches } = this.#parts.summaryOf(leader);
+    const inputs = hasLateFetches ? [...this.#lateFetches] : [];
+    if (records < RECORDS) inputs.push(this.#write);
+    if (hasProposal) inputs.push(this.#fenced);
+    if (this.#checkIsr !== null) inputs.push(this.#checkIsr);
+    return inputs;
+  }
+
   /** A fetch may also be the last one of a follower that moves on, and then has no response. */
   *#successors(faction: Faction, react: React): Generator<Faction> {
     const leader = faction[0] as number;
     react(leader, this.#probe);
-    const hasRoom = this.#parts.replicas.states.at(leader).entries.length < RECORDS;
-    for (const input of hasRoom ? [this.#write, ...this.#own] : this.#own) {
+    for (const input of this.#ownInputs(leader)) {
       const reaction = react(leader, input);
       if (reaction !== null) yield faction.with(0, reaction.next);
     }
