@@ -1,7 +1,13 @@
 /** Takes the counterexamples of `trial explore` to real Kafka. */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { missingTools } from "../../extensions/real-kafka/install/required-tools.ts";
 import { missing } from "../../extensions/runtime/jvm/testing/missing.ts";
+import { parseStep } from "../../scenario/steps/steps.ts";
+import { scenarioText } from "../../trial/shrink/regression.ts";
+import { stepScenario } from "../../validate/exhaustive/step-trial.ts";
+import { questionWith } from "../../validate/exhaustive/testing/questions.ts";
 import { TestFolder } from "../testing/captured.ts";
 
 const folder = new TestFolder();
@@ -21,6 +27,25 @@ test
     expect((await folder.trial("explore", "--kafka", "4.4", ...flags.split(" "))).code).toBe(1);
     const { out } = await folder.trial("replay", "store/latest/failure.json", "--confirm");
     expect(out).toMatch(/^CONFIRMED/m);
+  },
+  1_200_000,
+);
+
+test.skipIf(!hasImages).each([
+  ["3.9", "write b1, delay-metadata b2, stop b1, change-controller, late-metadata b2"],
+  [
+    "4.4",
+    "write b1, stall, change-controller, alter-isr b1, fetch b2, alter-isr b1, write b1, kill b1",
+  ],
+])(
+  "real Kafka %s takes the steps of a change of controller",
+  async (kafka, path) => {
+    const question = questionWith({ kafka, acks: 1, "min.insync.replicas": 2 });
+    const scenario = stepScenario(question, path.split(",").map(parseStep));
+    writeFileSync(join(folder.path, "failover.yaml"), scenarioText(scenario.scenario));
+    const { out } = await folder.trial("run", "failover.yaml", "--seed", "1", "--real", "--json");
+    expect(out).not.toContain("was not possible");
+    expect(JSON.parse(out).outcome.lost).toBe(1);
   },
   1_200_000,
 );

@@ -2,6 +2,7 @@
 import type { Fault } from "../../faults/plan.ts";
 import { lagCheckPeriod, stallTime } from "../../scenario/steps/steps.ts";
 import { MILLISECOND, type Micros, SECOND, type SimNode } from "../../sim/index.ts";
+import { RECONNECT_TIME } from "./controller-steps.ts";
 import { REACTION_TIME, type Route, type Script } from "./message-gate.ts";
 import type { Stage } from "./stage.ts";
 
@@ -27,6 +28,7 @@ export class BrokerSteps {
   readonly #restartedFast = new Map<number, () => void>();
   /** The brokers that have restarted, and whose old session has not ended. */
   readonly #inOldSession = new Set<number>();
+  readonly #missedFailover = new Set<number>();
 
   constructor(stage: Stage) {
     this.#stage = stage;
@@ -128,8 +130,15 @@ export class BrokerSteps {
       else held.release();
     }
     yield METADATA_RETRY;
+    if (this.#missedFailover.delete(broker)) yield RECONNECT_TIME;
     yield* this.#metadataSpreads();
     return true;
+  }
+
+  /** A KRaft broker that has missed a change of controller needs longer to catch up. */
+  controllerChanged(): void {
+    if (this.#stage.isKRaft)
+      for (const broker of this.#delayed.keys()) this.#missedFailover.add(broker);
   }
 
   *alterIsr(broker: number): Script<boolean> {
@@ -176,6 +185,7 @@ export class BrokerSteps {
     this.#down.set(broker, stage.parts.injector.applyUnrecorded(fault));
     this.#end(this.#isolated, broker);
     this.#end(this.#delayed, broker);
+    this.#missedFailover.delete(broker);
     if (kind !== "stop") this.#disconnect(node);
     return true;
   }

@@ -1,6 +1,12 @@
 /** The steps in which the controller changes, and the former one's requests arrive late. */
 import { CONTROLLER } from "../../model/kafka/zookeeper/paths.ts";
-import { type HeldMessage, type Micros, SECOND, type SimNode } from "../../sim/index.ts";
+import {
+  type HeldMessage,
+  MILLISECOND,
+  type Micros,
+  SECOND,
+  type SimNode,
+} from "../../sim/index.ts";
 import { modelZnodeClients, type ZnodeLibrary } from "../../workloads/znodes/library.ts";
 import { REACTION_TIME, type Route, type Script } from "./message-gate.ts";
 import type { Stage } from "./stage.ts";
@@ -12,7 +18,7 @@ const START_LIMIT: Micros = 90 * SECOND;
 /** The other brokers cannot reach ZooKeeper during an election, so it has to be short. */
 const ELECTION_LIMIT: Micros = 2 * SECOND;
 /** Brokers have connected to a restarted KRaft controller by then. */
-const RECONNECT_TIME: Micros = 2 * SECOND;
+export const RECONNECT_TIME: Micros = 1500 * MILLISECOND;
 
 export class ControllerSteps {
   readonly #stage: Stage;

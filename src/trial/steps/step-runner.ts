@@ -173,6 +173,7 @@ export class StepRunner implements Participant {
       case "resume":
         return yield* brokers.resume(broker);
       case "change-controller":
+        brokers.controllerChanged();
         return this.#controller !== null && (yield* this.#controller.change());
       case "late-metadata":
         return this.#controller?.lateMetadata(broker) ?? false;

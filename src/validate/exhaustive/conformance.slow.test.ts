@@ -48,10 +48,15 @@ it.each(ALL_CHANGES)(
   3_600_000,
 );
 
-it.each(["2.8", "3.9", "4.4"])(
-  "agrees when the controller of Kafka %s changes while metadata is delayed",
-  (kafka) => {
-    const conformance = new Conformance(questionWith({ kafka, ...USUAL }));
+it.each([
+  ["2.8", "zookeeper"],
+  ["3.9", "zookeeper"],
+  ["3.9", "kraft"],
+  ["4.4", "kraft"],
+])(
+  "agrees when the controller of Kafka %s with %s changes while metadata is delayed",
+  (kafka, mode) => {
+    const conformance = new Conformance(questionWith({ kafka, mode, ...USUAL }));
     const random = new RandomStreams(kafka).stream("paths");
     const kinds = Array.from({ length: 12 * SCALE }, () => {
       const start = conformance.randomPath(random, 4, 1, [], keepsDelay);
@@ -64,7 +69,7 @@ it.each(["2.8", "3.9", "4.4"])(
       expect(found?.full, found?.steps.map(formatStep).join(", ")).toBe(found?.small);
       return path.map(({ kind }) => kind);
     }).flat();
-    expect(kinds).toContain(kafka === "4.4" ? "change-controller" : "late-metadata");
+    expect(kinds).toContain(mode === "kraft" ? "change-controller" : "late-metadata");
   },
   3_600_000,
 );

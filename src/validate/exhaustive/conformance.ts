@@ -112,7 +112,9 @@ export class Conformance {
       const ordinary = possible.filter((step) => !isFault(step));
       const takesFault = faultsIn(path) < faults && (ordinary.length === 0 || random.chance(1, 4));
       const restartedAt = path.findLastIndex(({ kind }) => kind === "fast-restart");
-      const isDue = path.length - restartedAt > STEPS_WITHIN_SESSION;
+      // After a change of controller, a `resume` takes as long as the other two steps.
+      const hasFailedOver = path.some(({ kind }) => kind === "change-controller");
+      const isDue = path.length - restartedAt > (hasFailedOver ? 1 : STEPS_WITHIN_SESSION);
       const due = ordinary.find(({ kind }) => kind === "register" && isDue);
       const choices = takesFault ? possible.filter(isFault) : ordinary;
       if (choices.length === 0) break;

@@ -9,6 +9,7 @@ import { parseStep } from "../../scenario/steps/steps.ts";
 import { explore } from "../../testing.ts";
 import { mainCounterexample } from "./answer-text.ts";
 import { confirm } from "./confirm.ts";
+import { KnownBugs } from "./known-bugs.ts";
 import { SmallPartition } from "./partition/small-partition.ts";
 import { questionWith } from "./testing/questions.ts";
 
@@ -91,15 +92,45 @@ it("reports only counterexamples that need their faults, whatever the timeouts",
   fc.assert(property, { seed: 1, numRuns: 8, endOnFailure: true });
 }, 600_000);
 
-it("knows a path of five faults on which Kafka 4.4 loses a record", () => {
-  const question = questionWith({ kafka: "4.4", "min.insync.replicas": 2 });
-  const steps = `stop b1, restart b1, fetch b1, alter-isr b2, write b2, fetch b3, delay-metadata b2,
-    elect, fetch b3, stop b1, resume b2, kill b2`
-    .split(",")
-    .map(parseStep);
-  const found = confirm(question, new SmallPartition(question.claim), steps, { extensions: [] });
-  expect(found).toMatchObject({ harm: "loss", faults: 5, cause: "missed-deposition" });
-}, 60_000);
+it.each([
+  ["4.4", "", 5],
+  ["3.9", "change-controller,", 6],
+])(
+  "knows a path to missed-deposition on Kafka %s",
+  (kafka, failover, faults) => {
+    const question = questionWith({ kafka, "min.insync.replicas": 2 });
+    const steps =
+      `stop b1, restart b1, fetch b1, alter-isr b2, write b2, fetch b3, delay-metadata b2,
+      elect, fetch b3, stop b1, ${failover} resume b2, kill b2`
+        .split(",")
+        .map(parseStep);
+    const found = confirm(question, new SmallPartition(question.claim), steps, { extensions: [] });
+    expect(found).toMatchObject({ harm: "loss", faults, cause: "missed-deposition" });
+  },
+  60_000,
+);
+
+it("names a known bug in every row, and exhausts the bound past it", () => {
+  const set = { replicationFactor: 1, "flush.messages": 1 };
+  const [{ rows }] = explore({ set, faults: 4, also: ["power-off"], cwd }).answers;
+  expect(rows[1].exhausted).toBe(4);
+  expect(rows[1].counterexamples.map(({ cause }) => cause)).toEqual(["producer-state-lost"]);
+  expect(rows[2].counterexamples.map(({ harm }) => harm)).toEqual(["loss", "duplicate"]);
+}, 600_000);
+
+it("explains the paths to a known bug by its fix, and other paths by their rules", () => {
+  const explain = (settings, path) =>
+    new KnownBugs(new SmallPartition(questionWith({ kafka: "4.4", ...settings }).claim)).explain(
+      path.split(",").map(parseStep),
+    );
+  const forgotten = `write b1, fetch b3, stall, delay-metadata b1, alter-isr b1, fetch b2, write b1,
+    resume b1, stall, fetch b3, alter-isr b1`;
+  for (const last of ["kill b1", "isolate b1"])
+    expect(explain({ "min.insync.replicas": 2 }, `${forgotten}, ${last}`)).toBe(
+      "proposal-forgotten",
+    );
+  expect(explain({ acks: 1 }, "write b1, kill b1")).toMatch(/^acknowledged, promised/);
+});
 
 /** Each of these only waits longer, shows less or keeps more than Kafka does. */
 it.each([

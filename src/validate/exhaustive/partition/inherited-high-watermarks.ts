@@ -1,10 +1,10 @@
 /**
  * Forgets the high watermarks that a replica has only inherited, from its leader or from its checkpoint.
  *
- * Such a value takes effect when the replica starts to lead, and its log then has every promised record, or
- * the path has ended in a loss. So it shows consumers only what they have read already. It also asks less of a
- * follower that joins the ISR than the start of the epoch does. That leaves the response to a retry, so a
- * high watermark stays if it covers a record that may be sent again.
+ * Such a value takes effect when the replica starts to lead. Its log then has every promised record, or
+ * the path has ended in a loss. So it shows consumers only what they have read already. It also asks less
+ * of a follower that joins the ISR than the start of the epoch does. That leaves the response to a retry,
+ * so a high watermark stays if it covers a record that may be sent again.
  */
 import type { Clients } from "./client-rules.ts";
 import type { Replica } from "./replica.ts";
