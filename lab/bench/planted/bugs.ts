@@ -1,6 +1,6 @@
 /**
- * Safety bugs for the model. A language model wrote the first 40 from the model's source, before it had
- * read the generators or the checks. Do not edit one to make it easier to catch.
+ * Safety bugs for the model. Language models wrote them from the model's source, without having read the
+ * generators or the checks. Do not edit one to make it easier to catch.
  */
 
 export interface PlantedBug {
@@ -315,72 +315,94 @@ export const CANDIDATES: readonly PlantedBug[] = [
     site: "(«follower.epoch === leader.epoch && follower.zxid > leader.zxid»),",
     wrong: "false",
   },
-  // The bugs above left only 16 that 1.0.0 misses. The same author added these after reading the generators.
+  // The bugs above left only 16 that 1.0.0 misses. A second author added these, under the same rule.
   {
-    name: "truncation-ignores-unknown-epoch",
-    description: "A follower truncates to the leader's end of an epoch that it never had.",
-    file: "kafka/replica/truncation.ts",
-    site: "offset: «Math.min(local.endOffset, logEndOffset)», complete: false",
-    wrong: "bounded < logEndOffset ? bounded : Math.min(local.endOffset, logEndOffset)",
-  },
-  {
-    name: "high-watermark-beyond-recovered-log",
+    name: "vote-forgotten-at-restart",
     description:
-      "A restarted broker keeps a checkpointed high watermark that is beyond the end of its log.",
-    file: "kafka/log/loader.ts",
-    site: "const highWatermark = «Math.min(Math.max(from.highWatermark, logStartOffset), logEndOffset)»;",
-    wrong: "Math.max(from.highWatermark, logStartOffset)",
+      "A KRaft voter forgets its vote for another node when it restarts. If it restarts before it learns the winner, it can elect a second leader of that epoch, and the two logs then differ at the same epoch and offset.",
+    file: "kafka/quorum/transitions.ts",
+    site: 'return { role: "unattached", ...«asVoted» };',
+    wrong: "{ ...asVoted, votedFor: -1 }",
   },
   {
-    name: "reassignment-elects-outside-isr",
-    description: "A reassignment hands the leadership to a replica outside the ISR.",
-    file: "kafka/controller/elections.ts",
-    site: "target.find((broker) => «isLive(broker) && isr.includes(broker)»)",
-    wrong: "isLive(broker)",
-  },
-  {
-    name: "snapshot-ignores-epoch",
+    name: "metadata-divergence-beyond-own-end",
     description:
-      "A KRaft leader sends no snapshot to a follower whose log ends at its log start in another epoch.",
-    file: "kafka/quorum/positions.ts",
-    site: "return «offset === startOffset && epoch !== oldest.epoch»;",
-    wrong: "false",
+      "A KRaft follower ignores a divergence that is reported at or beyond its log end. If it led an epoch alone, and the next leader has more of the epoch before, it adopts the high watermark and applies its own uncommitted record.",
+    file: "kafka/quorum/replication.ts",
+    site: "else if («response.divergingEpoch !== null»)",
+    wrong:
+      "response.divergingEpoch !== null && response.divergingEpoch.endOffset < this.#quorum.log.endOffset",
   },
   {
-    name: "pending-write-forgotten-early",
+    name: "candidate-claims-previous-epoch",
     description:
-      "A ZooKeeper leader forgets a pending write when the transaction before it is applied.",
-    file: "zookeeper/preparation.ts",
-    site: "if («record.zxid <= zxid») this.#outstanding.delete(path);",
-    wrong: "record.zxid <= zxid + 1",
+      "A KRaft candidate reports the epoch before its candidacy as that of its last record. A voter that was cut off and has lost an election then looks newer than the others, and wins without their committed records.",
+    file: "kafka/quorum/elections.ts",
+    site: "lastOffsetEpoch: «lastEpoch»,",
+    wrong: "Math.max(lastEpoch, this.#quorum.epoch - 1)",
   },
   {
-    name: "epoch-from-two-of-five",
+    name: "follower-acknowledges-next-sync",
     description:
-      "A ZooKeeper leader chooses its epoch after hearing from one follower, however many servers there are.",
+      "After an fsync, a ZooKeeper follower also acknowledges the proposals that arrived during it. If it loses power before the next fsync and the leader is cut off, it forms a quorum with the third server without a committed write.",
+    file: "zookeeper/follower.ts",
+    site: "const zxid = «this.#peer.database.log.syncedZxid»;",
+    wrong: "this.#peer.database.lastLoggedZxid",
+  },
+  {
+    name: "joiner-gets-last-open-proposal",
+    description:
+      "A ZooKeeper leader sends only its newest open proposal to a joining follower. With two open, the follower's cumulative acknowledgment commits both. If the leader then dies, that follower can be elected with a gap in its log.",
     file: "zookeeper/leader.ts",
-    site: "!«isQuorum(this.#infos.size, ensemble.length)») return;",
-    wrong: "this.#infos.size >= Math.min(2, ensemble.length)",
+    site: "for (const { record } of «this.#outstanding») handler.propose(",
+    wrong: "this.#outstanding.slice(-1)",
   },
   {
-    name: "closing-session-writes",
-    description: "A ZooKeeper leader accepts a write from a session that it has begun to close.",
-    file: "zookeeper/sessions.ts",
-    site: "if («known === undefined || known.closing») return ZkCode.SESSIONEXPIRED;",
-    wrong: "known === undefined",
+    name: "diff-for-same-epoch-tail",
+    description:
+      "A ZooKeeper leader sends a DIFF if it has any transaction of the follower's last epoch. A former leader that logged a proposal alone, and returns after the new epoch has commits, keeps and applies that proposal.",
+    file: "zookeeper/synchronization.ts",
+    site: "if (before !== null && «before.record.zxid === peerZxid») return",
+    wrong: "epochOf(before.record.zxid) === epochOf(peerZxid)",
   },
   {
-    name: "closing-session-reconnects",
-    description: "A ZooKeeper leader lets a client continue a session that it has begun to close.",
-    file: "zookeeper/sessions.ts",
-    site: "if («known === undefined || known.closing») return false;",
-    wrong: "known === undefined",
+    name: "produce-waits-for-first-partition",
+    description:
+      "A Produce request with several partitions waits only for the first. If another partition's followers are behind and the leader dies after the response, that partition's acknowledged batch is lost.",
+    file: "kafka/replica/delayed-produce.ts",
+    site: "settled = «false»;",
+    wrong: "settled && i > 0",
   },
   {
-    name: "moved-session-writes",
-    description: "A ZooKeeper leader accepts a late write from a server that the session has left.",
-    file: "zookeeper/sessions.ts",
-    site: "return «known.owner === owner» ?",
+    name: "duplicate-acknowledged-before-commit",
+    description:
+      "A leader acknowledges a recognized retry without waiting for the original to be replicated. If the first attempt timed out while the followers were cut off, and one of them is then elected, the batch is lost.",
+    file: "kafka/log/log.ts",
+    site: "decisions.respondToDuplicate(«found.of», this.#logEndOffset);",
+    wrong: "{ ...found.of, lastOffset: Math.min(found.of.lastOffset, this.#highWatermark - 1) }",
+  },
+  {
+    name: "producer-snapshot-beyond-log-end",
+    description:
+      "A replica keeps a producer snapshot beyond the end of its log. If it restarts with an unreplicated batch, truncates it and leads again, it takes the retry for a duplicate and acknowledges a batch that no log has.",
+    file: "kafka/log/producer-state.ts",
+    site: "this.#snapshots.filter((offset) => «offset > end || offset <= logStart»);",
+    wrong: "offset <= logStart",
+  },
+  {
+    name: "restored-batch-starts-at-last-sequence",
+    description:
+      "A producer snapshot restores a batch with its last sequence as its first. If the response to a batch of several records is lost and the broker restarts and leads, the retry is out of order, so the producer bumps its epoch and writes the batch twice.",
+    file: "kafka/log/producer-state.ts",
+    site: "last.firstSequence = «subtractFromSequence(entry.lastSequence, entry.offsetDelta)»;",
+    wrong: "entry.lastSequence",
+  },
+  {
+    name: "epoch-bump-renumbers-busy-partition",
+    description:
+      "After one partition bumps the producer's epoch, another switches to it with batches still in flight. They are renumbered, so one that was appended and whose response is lost is written again in the new epoch.",
+    file: "clients/producer/producer-id.ts",
+    site: "return «sequenced.length === 0 || !this.#stale(partition)»;",
     wrong: "true",
   },
 ];

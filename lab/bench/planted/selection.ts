@@ -16,8 +16,8 @@ export const MISSED_BY_1_0_0: readonly string[] = [
   "fenced-leader-changes-isr",
   "diff-from-pruned-log",
   "leader-ignores-follower-ahead",
-  "truncation-ignores-unknown-epoch",
-  "reassignment-elects-outside-isr",
-  "snapshot-ignores-epoch",
-  "closing-session-writes",
+  "vote-forgotten-at-restart",
+  "metadata-divergence-beyond-own-end",
+  "restored-batch-starts-at-last-sequence",
+  "epoch-bump-renumbers-busy-partition",
 ];
