@@ -57,11 +57,12 @@ describe("generated faults", () => {
   });
 
   test.each(["records", "group", "transactions"])("lengthen a load of %s only a little", (kind) => {
-    const loads = sample({ workload: workloads({ kind }) }).map(({ workload }) =>
+    // With transactions, one load in 50 lasts 84 seconds. The mean of 400 loads would vary by 0.6 seconds.
+    const runs = kind === "transactions" ? 4_000 : 400;
+    const loads = sample({ workload: workloads({ kind }) }, runs).map(({ workload }) =>
       seconds(workload.duration),
     );
-    // With transactions, the expected mean is 10.6 seconds, and that of 400 samples varies by about 0.6.
-    expect(loads.reduce((sum, load) => sum + load) / loads.length).toBeLessThan(1.5 * 8);
+    expect(loads.reduce((sum, load) => sum + load) / loads.length).toBeLessThan(1.35 * 8);
   });
 
   const cluster = clusters({ timeouts: "default" });
