@@ -9,7 +9,7 @@ import {
 import { test } from "vitest";
 import { runs } from "./support/runs.js";
 
-/** A quorum whose logs rot can forget the topic itself. */
+/** A quorum whose logs rot can keep its brokers in a loop of fetches, which makes a trial inconclusive. */
 const sparingQuorum = (plan: readonly WrittenFault[]) =>
   plan.filter((fault) => !("bit-rot" in fault) || /^(b\d|leader)/.test(String(fault["bit-rot"])));
 

@@ -27,7 +27,11 @@ export function watchIncarnations(trial: RecordedTrial): TopicIncarnations | nul
   if (!mayDeleteAny && trial.options.own === undefined && deleted.length === 0) return null;
   const isGone = (topic: string): boolean =>
     (mayDeleteAny || deleted.includes(topic)) && !view.topics.has(topic);
-  return new TopicIncarnations(world.observers, isGone);
+  const incarnations = new TopicIncarnations(world.observers, isGone);
+  view.onAssigned(({ topic, assignment }, before, { restored }) => {
+    if (restored && before !== null && assignment === null) incarnations.forget(topic);
+  });
+  return incarnations;
 }
 
 export function attributedHistory(

@@ -16,7 +16,8 @@ import { getOrCreate, listOf } from "../../util/maps.ts";
 
 /** One incarnation of a topic, created when it first has a leader. */
 interface Incarnation {
-  readonly topicId: string;
+  /** It has several if the control plane forgot the topic, and a client created it again. */
+  readonly topicIds: string[];
   /** Starts at 1. */
   readonly number: number;
   readonly bornAt: Micros;
@@ -60,6 +61,8 @@ export function partitionNameOf(key: string): string {
 
 export class TopicIncarnations {
   readonly #topics = new Map<string, Topic>();
+  /** The incarnations that the control plane has lost, although they were not deleted. */
+  readonly #forgotten = new Set<Incarnation>();
 
   /** `isGone` is true for a topic that the operator deletes and that the committed metadata no longer has. */
   constructor(observers: Observers, isGone: (topic: string) => boolean = () => false) {
@@ -80,9 +83,16 @@ export class TopicIncarnations {
     observers.on("ReplicaStopped", (o, _node, at) => {
       const incarnation = this.#current(o.topic);
       if (!o.deleted || !isGone(o.topic) || incarnation?.deletionBegan !== null) return;
+      if (this.#forgotten.has(incarnation)) return;
       incarnation.deletionBegan = at;
       incarnation.deletionEnded = at;
     });
+  }
+
+  /** Call it when the control plane loses a topic. Clients are still owed its records under the next id. */
+  forget(topic: string): void {
+    const incarnation = this.#current(topic);
+    if (incarnation?.deletionBegan === null) this.#forgotten.add(incarnation);
   }
 
   /**
@@ -120,7 +130,16 @@ export class TopicIncarnations {
       leads: [],
     }));
     const { incarnations, leads } = topic;
-    let incarnation = incarnations.find(({ topicId }) => topicId === o.topicId);
+    let incarnation = incarnations.find(({ topicIds }) => topicIds.includes(o.topicId));
+    const latest = incarnations.at(-1);
+    if (
+      incarnation === undefined &&
+      latest?.deletionBegan === null &&
+      this.#forgotten.delete(latest)
+    ) {
+      latest.topicIds.push(o.topicId);
+      incarnation = latest;
+    }
     if (incarnation === undefined) {
       // The controller may have died before reporting the deletion. A new topic id proves that it
       // happened.
@@ -129,7 +148,7 @@ export class TopicIncarnations {
         former.deletionEnded ??= at;
       }
       incarnation = {
-        topicId: o.topicId,
+        topicIds: [o.topicId],
         number: incarnations.length + 1,
         bornAt: at,
         appended: [],
