@@ -29,6 +29,8 @@ export interface EpochEnd {
 export interface ProducerEntry {
   readonly producerId: number;
   readonly producerEpoch: number;
+  /** Of its last batch, by which a retry is recognized. Real brokers do not report it. */
+  readonly firstSequence?: number | undefined;
   readonly lastSequence: number;
   /** First offset of the producer's open transaction, or -1. */
   readonly currentTxnStartOffset: number;

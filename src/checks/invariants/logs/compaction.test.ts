@@ -1,3 +1,4 @@
+import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { markerBatch } from "../../../model/protocol/transaction-marker.ts";
 import { newBatch, stampBatch } from "../../../protocol/records.ts";
@@ -42,7 +43,7 @@ function compacted(pairs: readonly string[], commit: number, fallen = commit) {
     const how = { highWatermark: to, prefixHash: 0, leaderEpoch: 0, reason: "divergence" } as const;
     stream.state({ kind: "LogTruncated", broker: 1, ...PLACE, from, to, ...how });
   };
-  return { clean, cut };
+  return { clean, cut, stream };
 }
 
 describe("compaction", () => {
@@ -102,5 +103,23 @@ describe("compaction", () => {
     cut(2);
     expect(clean(1)).not.toContain("CompactionKeepsSequences");
     expect(clean(1)).toContain("CompactionKeepsSequences");
+  });
+
+  it("may use it for as long as a fault of that broker's disk delays the cleaner [LOG-54]", () => {
+    const faults = fc.record({
+      kind: fc.constantFrom("slow-disk", "disk-stall", "latency"),
+      target: fc.constantFrom("b1", "b2"),
+      seconds: fc.integer({ min: 2, max: 20 }),
+    });
+    const isJudgedByTheDisk = ({ kind, target, seconds }) => {
+      const { clean, cut, stream } = compacted(["a=1", "b=2", "b=3"], 3);
+      const fault = { kind, duration: seconds * 1_000_000, by: 500_000 };
+      stream.observers.emit({ kind: "FaultStarted", fault, targets: [target] }, -1, stream.at);
+      cut(2);
+      stream.wait(seconds);
+      const isDelayed = target === "b1" && kind !== "latency";
+      return clean(1).includes("CompactionKeepsSequences") !== isDelayed;
+    };
+    fc.assert(fc.property(faults, isJudgedByTheDisk), { numRuns: 30 });
   });
 });

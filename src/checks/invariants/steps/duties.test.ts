@@ -1,5 +1,6 @@
 /** The step rules for what a node must do: each fires on the omission, and not in a similar situation. */
 import { describe, expect, it } from "vitest";
+import { newBatch, stampBatch } from "../../../protocol/records.ts";
 import { PLACE } from "../../testing/cluster-stream.ts";
 import { Stream } from "../../testing/stream.ts";
 import { emit, KRaftStory } from "../../waivers/testing/premises.ts";
@@ -223,6 +224,22 @@ describe("a follower", () => {
     expect(caught(false)).toContain("FollowerObeysCurrentLeader");
     expect(caught(true)).not.toContain("FollowerObeysCurrentLeader");
   });
+
+  it.each([
+    [4, 5, false],
+    [5, 5, true],
+    [4, 4, true],
+  ])(
+    "is checked if it remembers a batch with sequences 4 to 5 as %i to %i",
+    (firstSequence, lastSequence, isWrong) => {
+      const records = ["a", "b"].map((value) => ({ timestamp: 5, key: null, value, headers: [] }));
+      const made = newBatch({ records, producerId: 7, producerEpoch: 0, baseSequence: 4 });
+      const stream = new Stream().boot(2).append(2, stampBatch(made, 0, 0), false);
+      const producer = { producerId: 7, producerEpoch: 0, firstSequence, lastSequence };
+      const { caught } = inspected(stream, { logEndOffset: 2, producers: [producer] });
+      expect(caught.includes("ProducerStateMatchesLog")).toBe(isWrong);
+    },
+  );
 
   it("forgets its producers when its log starts over", () => {
     const caught = (producers: object[]) => {

@@ -46,6 +46,19 @@ function watchLogState(context: CheckContext): void {
   });
   /** No cache can describe a log whose epochs decrease. EpochCache reports such a log. */
   const disordered = new Set<ReplicaShadow>();
+  // A control plane that has lost committed metadata gives out old epochs again. A broker that leads in one
+  // drops the later entries of its cache [EPO-1].
+  let areEpochsReused = false;
+  for (const plane of [kafka.zooKeeper, kafka.view.quorum])
+    plane.onForgotten(() => {
+      areEpochsReused = true;
+    });
+  observers.on("BecameLeader", (o) => {
+    if (!areEpochsReused) return;
+    const replica = replicaOf(kafka, o);
+    const lastEpoch = replica.log.batches.at(-1)?.partitionLeaderEpoch ?? -1;
+    if (o.leaderEpoch < lastEpoch) disordered.add(replica);
+  });
   observers.on("LogAppended", (o, _node, at) => {
     const epoch = o.batch.partitionLeaderEpoch;
     const replica = replicaOf(kafka, o);
@@ -194,9 +207,11 @@ function mismatchOf(entry: ProducerEntry, last: RecordBatch): Problem | null {
       : failure("ended", "no open transaction");
   }
   if (last.isControl || last.baseSequence < 0) return null;
-  return entry.lastSequence === lastSequenceOf(last)
+  const { firstSequence = last.baseSequence, lastSequence } = entry;
+  if (lastSequence !== lastSequenceOf(last)) return failure("sequence", `sequence ${lastSequence}`);
+  return firstSequence === last.baseSequence
     ? null
-    : failure("sequence", `sequence ${entry.lastSequence}`);
+    : failure("sequence", `first sequence ${firstSequence}`);
 }
 
 /** Every aborted transaction with records in the log is in the index, and nothing else is. */

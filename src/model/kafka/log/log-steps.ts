@@ -9,6 +9,7 @@ import type {
   RecoveryPointSet,
 } from "../steps.ts";
 import type { LogSegment } from "./segment.ts";
+import type { ProducerView } from "./sequence-check.ts";
 
 /** The parts of a log that the steps report. */
 interface Log
@@ -25,6 +26,7 @@ interface Log
   readonly epochs: { readonly entries: LogInspected["epochs"] };
   readonly producers: {
     readonly active: LogInspected["producers"];
+    view(producerId: number): ProducerView | undefined;
     readonly aborted: { readonly all: LogInspected["aborted"] };
   };
 }
@@ -41,7 +43,10 @@ export function reportLogState(log: Log, after: LogInspected["after"]): void {
     highWatermark: log.highWatermark,
     logEndOffset: log.logEndOffset,
     epochs: log.epochs.entries,
-    producers: log.producers.active,
+    producers: log.producers.active.map((entry) => ({
+      ...entry,
+      firstSequence: log.producers.view(entry.producerId)?.batches.at(-1)?.firstSequence,
+    })),
     aborted: log.producers.aborted.all,
     expiredAt: context.wallMillis() - producerIdExpirationMs,
   });
