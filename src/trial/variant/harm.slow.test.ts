@@ -1,5 +1,8 @@
 /** Where Kafka passes, whatever a variant does to clients is a violation, and never expected or unexplained. */
+import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
+import { resolveScenario } from "../../scenario/scenario.ts";
+import { parseScenarioFile } from "../../scenario/scenario-file.ts";
 import { runTrial } from "../trial.ts";
 import { shortTrial } from "./testing/trials.ts";
 import { defineVariant } from "./variant.ts";
@@ -80,6 +83,21 @@ describe.each([
           { kill: "zk1", at: "0s", for: "1200ms" },
           { kill: "zk2", at: "1600ms", for: "1200ms" },
         ];
+
+  test.each(["1", "2", "3"])("violates three-guarantees with seed %s", (seed) => {
+    const text = readFileSync("scenarios/three-guarantees.yaml", "utf8");
+    const overrides = Object.entries(fields).map(([key, value]) => ({ key, value }));
+    const { variantReport } = runTrial({
+      scenario: resolveScenario(parseScenarioFile(text, "three-guarantees"), seed, overrides),
+      seed,
+      variant: defineVariant({
+        name: "solo",
+        kraftCommit: ({ logEndOffset }) => logEndOffset,
+        zabCommit: ({ hasLeaderAck }) => hasLeaderAck,
+      }),
+    });
+    expect(variantReport.attributions[0]?.cause).toBe("variant");
+  });
 
   test("is a violation even if no operator has written anything", () => {
     // A broker that shuts down makes the controller change an ISR.
