@@ -1,21 +1,35 @@
 /** A ZooKeeper ensemble keeps its guarantees to clients, whatever happens to its servers. */
+import fc from "fast-check";
 import {
   assertChecksHeld,
   assertProperty,
   clusters,
   faultPlans,
+  type TrialResult,
   trialProperty,
 } from "kafka-trial/fast-check";
 import { expect, test } from "vitest";
-import { counterexample, runs } from "./support/runs.js";
+import { counterexample, inTemporaryFolder, runs } from "./support/runs.js";
 
 const cluster = clusters({ brokers: 0 });
+const faults = faultPlans({ mixed: true });
 
 test("ZooKeeper keeps its writes in order, and no session goes back in time", () => {
-  const property = trialProperty({ cluster, faults: faultPlans({ mixed: true }) }, (result) =>
-    assertChecksHeld(result, "ZnodeWritesPersist", "ZnodeWritesInOrder", "SingleSystemImage"),
-  );
-  assertProperty(property, runs(180, 4));
+  const keepsGuarantees = (result: TrialResult) => {
+    // With this bug, real ZooKeeper does serve a session an older state. See docs/finds.md.
+    fc.pre(!result.outside.some(({ waiver }) => waiver === "zookeeper-kept-uncommitted"));
+    assertChecksHeld(result, "ZnodeWritesPersist", "ZnodeWritesInOrder", "SingleSystemImage");
+  };
+  assertProperty(trialProperty({ cluster, faults }, keepsGuarantees), runs(180, 4));
+});
+
+test("a session does go back in time if a server keeps uncommitted changes in a snapshot", () => {
+  const details = inTemporaryFolder((cwd) => {
+    const holds = (result: TrialResult) => assertChecksHeld(result, "SingleSystemImage");
+    const property = trialProperty({ cluster, faults }, holds, { cwd });
+    return fc.check(property, { seed: 4, path: "192", numRuns: 1, endOnFailure: true });
+  });
+  expect(fc.defaultReportMessage(details)).toMatch(/Cause +zookeeper-kept-uncommitted/);
 });
 
 test("a read can be stale if links are clogged", () => {
