@@ -22,6 +22,7 @@ import { FinalWrites } from "../workloads/final-writes.ts";
 import { HistoryRecorder } from "../workloads/history-recorder.ts";
 import { InputScript } from "../workloads/input-script.ts";
 import { ReaderProgress } from "../workloads/reader-progress.ts";
+import { Resumption } from "../workloads/resumption.ts";
 import { checkPlan } from "./assemble/check-plan.ts";
 import {
   addAdmin,
@@ -53,6 +54,7 @@ import type { TrialPhase } from "./result.ts";
 import { FinalReads } from "./settle/final-reads.ts";
 import { expectGroups } from "./settle/group-liveness.ts";
 import { LastTransfers } from "./settle/last-transfers.ts";
+import { LateLoad } from "./settle/late-load.ts";
 import { NeededRestarts } from "./settle/needed-restarts.ts";
 import { StepRunner } from "./steps/step-runner.ts";
 import { EventLog } from "./story/event-log.ts";
@@ -99,6 +101,7 @@ export class Assembly {
   readonly final: FinalReads;
   readonly operatorNode: SimNode | null;
   readonly own: OwnRuntime;
+  readonly lateLoad: LateLoad = new LateLoad(this);
   /** Null unless the trial has a user's variant. */
   readonly variant: VariantParticipant | null;
   readonly participants: readonly Participant[];
@@ -171,6 +174,7 @@ export class Assembly {
     const trialParts = this.#trialParts(parts.script, report);
     this.participants = [
       this.own,
+      this.lateLoad,
       ...joined,
       ...ensembleParticipants(trialParts),
       ...(scenario.steps ? [new StepRunner(trialParts, producers.schedules)] : []),
@@ -197,6 +201,7 @@ export class Assembly {
         : cluster.replaced,
       recorder: this.recorder,
       control,
+      resumption: new Resumption(),
       members,
       readers: new ReaderProgress(),
       load: topicLoads(scenario),
@@ -207,7 +212,7 @@ export class Assembly {
       lastTransfers:
         options.endsUnsettled && !scenario.clients
           ? undefined
-          : LastTransfers.of(world, scenario, control),
+          : LastTransfers.of(world, scenario, control, () => this.lateLoad.owesCommit()),
     };
     return { parts, additions };
   }

@@ -48,6 +48,8 @@ export interface OptionsOf<Trial> {
    * may be wrong.
    */
   readonly endsUnsettled?: boolean;
+  /** Ends the load as release 1.0.0 did, to repeat a trial whose result did not have `lateLoad`. */
+  readonly withoutLateLoad?: boolean;
   /** Replaces the model with another cluster backend. */
   readonly cluster?: (
     world: World,

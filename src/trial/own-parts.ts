@@ -35,6 +35,7 @@ import { inPresentNames } from "../util/former-names.ts";
 import { messageShape } from "../util/message-shape.ts";
 import { suggestion } from "../util/nearest.ts";
 import type { HistoryRecorder } from "../workloads/history-recorder.ts";
+import { SendCounter } from "../workloads/send-counter.ts";
 import { type CheckObservers, checkObservers } from "./observation-kinds.ts";
 import type { Contribution, Participant } from "./participant.ts";
 import { RecordedSends } from "./recorded-sends.ts";
@@ -156,11 +157,16 @@ export class OwnRuntime implements Participant {
   readonly #finishers: (() => void)[] = [];
   readonly #warnings = new Set<string>();
   readonly #events: TimelineEvent[] = [];
+  /** The workloads whose `main` has not returned, and whether each has created a producer. */
+  readonly #running = new Map<string, boolean>();
+  readonly #sends: SendCounter;
   readonly #applied: { readonly name: string; readonly at: Micros }[] = [];
 
   constructor(parts: OwnParts, surroundings: Surroundings) {
     this.#parts = parts;
     this.#surroundings = surroundings;
+    const names = (parts.workloads ?? []).map(({ name }) => name);
+    this.#sends = new SendCounter(surroundings.recorder, names);
     for (const check of parts.checks ?? []) this.#attach(check);
     for (const [i, workload] of (parts.workloads ?? []).entries()) {
       this.#nodes.push(this.#client(workload, FIRST_PROCESS + i * PROCESSES_PER_WORKLOAD));
@@ -187,6 +193,20 @@ export class OwnRuntime implements Participant {
       }
       world.at(world.now + delay, () => this.#apply(fault));
     }
+  }
+
+  get hasAppliedFault(): boolean {
+    return this.#applied.length > 0;
+  }
+
+  /** A producer that has not sent anything counts only if the trial would otherwise have no write. */
+  owesWrite(trustsRetries: boolean): boolean {
+    if (this.#running.size === 0) return false;
+    const { invoked, acknowledged, pending } = this.#sends.count();
+    if (acknowledged > 0 || (trustsRetries && pending > 0)) return false;
+    const { scenario, recorder } = this.#surroundings;
+    const isAlone = scenario.producers.length === 0 && recorder.acknowledged === 0;
+    return invoked > 0 || (isAlone && [...this.#running.values()].includes(true));
   }
 
   contribution(): Contribution {
@@ -257,10 +277,16 @@ export class OwnRuntime implements Participant {
       factory: (context) => {
         const process = firstProcess + context.incarnation - 1;
         sends.abandon();
-        context.spawn(name, main(this.#clientOf(name, context, process, sends)));
+        this.#running.set(name, false);
+        context.spawn(name, this.#toEnd(name, main(this.#clientOf(name, context, process, sends))));
         return {};
       },
     });
+  }
+
+  *#toEnd(workload: string, flow: Flow<void>): Flow<void> {
+    yield* flow;
+    this.#running.delete(workload);
   }
 
   /** Warns of unknown settings, and accepts a number for `acks`, as scenarios do. */
@@ -283,8 +309,10 @@ export class OwnRuntime implements Participant {
     const common = { context, clientId, addresses: cluster.addresses, replaced };
     return {
       context,
-      producer: (config = {}) =>
-        sends.attach(
+      producer: (config = {}) => {
+        if (this.#running.has(clientId) && !config["transactional.id"])
+          this.#running.set(clientId, true);
+        return sends.attach(
           createProducer({
             ...common,
             config: this.#reviewed(clientId, config, PRODUCER_DEFAULTS),
@@ -292,7 +320,8 @@ export class OwnRuntime implements Participant {
             valueSerializer: stringSerializer,
           }),
           config,
-        ),
+        );
+      },
       consumer: (config = {}) =>
         createConsumer({
           ...common,

@@ -23,8 +23,11 @@ export interface Participant {
   /** Extends the boot, once the cluster is up. */
   boot?(isStopped: () => boolean): void;
   startLoad?(): void;
-  /** True if it has clients that are meant to write, and none of their writes has succeeded yet. */
-  owesWrite?(): boolean;
+  /**
+   * True if it has clients that are meant to write, and none of their writes has succeeded yet. With
+   * `trustsRetries`, a write that its client is still retrying counts as a success.
+   */
+  owesWrite?(trustsRetries: boolean): boolean;
   /** Extends the load beyond the scenario's duration. */
   finishLoad?(isStopped: () => boolean): void;
   stopLoad?(): void;

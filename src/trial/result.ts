@@ -75,6 +75,8 @@ export interface TrialResult extends KafkaChanges, Partial<RealEvidence> {
   readonly variantReport?: VariantReport;
   /** The custom faults that were applied during the load. Absent if the trial has none. */
   readonly ownFaults?: readonly { readonly name: string; readonly at: Micros }[];
+  /** Set if the load went on after healing for one kind of client, or after listed faults. */
+  readonly lateLoad?: true;
   /** The values that the seed chose for the scenario. */
   readonly drawn: readonly Drawn[];
   /** The result in one word. Prefer it to `verdict`, which does not distinguish a known bug from a pass. */

@@ -18,6 +18,7 @@ import { type ClientFactory, MODEL_CLIENTS, type WorkloadProducer } from "./clie
 import { FailedSend, type FinalWrites } from "./final-writes.ts";
 import { type HistoryRecorder, PartitionNames } from "./history-recorder.ts";
 import type { InputScript } from "./input-script.ts";
+import type { Resumption } from "./resumption.ts";
 import { filled, textOfTemplate } from "./template.ts";
 
 /** The values of a producer's `partitioner` field. */
@@ -99,6 +100,7 @@ export interface ProduceOptions {
   readonly schedule: Schedule | null;
   /** Shared with the trial. Sending stops once `stopped` is set. */
   readonly control: { stopped: boolean };
+  readonly resumption: Resumption;
   /** The next value number. It persists across restarts, so that values stay unique. */
   readonly counter: { next: number };
   readonly open: OpenSends;
@@ -238,10 +240,11 @@ class ProduceProcess {
       return;
     }
     const timer = context.timer(() => {
-      if (options.control.stopped) return;
+      if (options.control.stopped && !options.resumption.isActive) return;
       timer.set(this.#period);
       this.#sendOne();
     });
+    options.resumption.register(options.name, () => context.after(1, () => timer.set(1)));
     const { now } = context.kernel;
     options.start.at ??= now + options.start.delay;
     timer.set(Math.max(0, options.start.at - now) + context.random.below(this.#period) + 1);

@@ -44,6 +44,7 @@ import { recordOffsetCommits } from "../../workloads/offset-commits.ts";
 import { Processing } from "../../workloads/processing.ts";
 import { OpenSends, produceWorkload, type Schedule } from "../../workloads/produce.ts";
 import type { ReaderProgress } from "../../workloads/reader-progress.ts";
+import type { Resumption } from "../../workloads/resumption.ts";
 import type { Additions } from "../extension.ts";
 import { consumerDelay, producerDelay } from "../settle/client-delays.ts";
 import type { Members } from "../settle/group-liveness.ts";
@@ -57,6 +58,7 @@ export interface ClientParts {
   readonly replaced: ReplacedByVariant;
   readonly recorder: HistoryRecorder;
   readonly control: { stopped: boolean };
+  readonly resumption: Resumption;
   /** Controls group members, which keep running until the cluster has converged. */
   readonly members: Members;
   readonly readers: ReaderProgress;
@@ -301,6 +303,7 @@ export function addProducers(parts: ClientParts): Producers {
           replaced,
           recorder,
           control,
+          resumption: parts.resumption,
           counter: { next: 0 },
           open,
           words: parts.words,

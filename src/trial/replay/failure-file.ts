@@ -85,6 +85,8 @@ export interface FailureFile extends KafkaChanges {
   readonly fuzzySnapshots?: true;
   /** Set if the clients ran without `cluster.formerClients`, which older files imply. */
   readonly clientStalls?: true;
+  /** The result's `lateLoad`. Without it, a replay ends the load as release 1.0.0 did. */
+  readonly lateLoad?: true;
   /** What external clients sent. Only format version 2 has it. */
   readonly inputs?: readonly OutsideInput[];
   /** The wall clock at the start, in milliseconds since 1970. The default is 0. */
@@ -215,6 +217,7 @@ const schema = z.strictObject({
   scenarioDigest: z.string().optional(),
   fuzzySnapshots: z.literal(true).optional(),
   clientStalls: z.literal(true).optional(),
+  lateLoad: z.literal(true).optional(),
   startDate: z.int().min(0).optional(),
   real: z.string().min(1).optional(),
   jvmStart: z.enum(["warm", "cold"]).optional(),
@@ -298,6 +301,7 @@ export function failureFile(
     ...(scenario.cluster.zookeeper > 0 &&
       !scenario.cluster.atomicZooKeeperFiles && { fuzzySnapshots: true }),
     ...(!scenario.cluster.formerClients && { clientStalls: true }),
+    ...(result.lateLoad && { lateLoad: true }),
     ...realKafkaOf(result),
     ...(dependencies ? { dependencies } : {}),
     ...(failedAt && { failedAt: failedAt.description }),

@@ -15,5 +15,6 @@ export function recordedOptions(file: FailureFile): TrialOptions {
     variant,
     plan,
     startDate: recordedStartDate(file),
+    withoutLateLoad: file.lateLoad !== true,
   };
 }

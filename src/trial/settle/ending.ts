@@ -8,7 +8,6 @@ import { type Micros, parseDuration, SECOND } from "../../sim/index.ts";
 import { finishStreams } from "../assemble/streams.ts";
 import type { Assembly } from "../assembly.ts";
 import { type BlockingSetting, watchBlockingSettings } from "./blocking-settings.ts";
-import { watchBlockedWriters } from "./late-load.ts";
 import { retryFailedProducers } from "./producers.ts";
 import { CatchingUp } from "./readers.ts";
 import { checksRecovery, probeRecovery, stalledStreams } from "./recovery-probe.ts";
@@ -85,7 +84,7 @@ export class Ending {
     this.#finishRollout(hasFault);
     reporter.livelock.watchRecovery();
     const until = world.now + LATE_LOAD_LIMIT;
-    const isBlocked = watchBlockedWriters(this.#parts);
+    const isBlocked = this.#parts.lateLoad.watchBlockedWriters();
     const written = (): boolean => reporter.stopped || !isBlocked();
     // Restarts take time, which is not part of the load's duration.
     this.#parts.clients.control.stopped = this.#settles && written();
@@ -106,7 +105,8 @@ export class Ending {
   #converge(): void {
     const { world, scenario, reporter, options } = this.#parts;
     this.#parts.outsideClients?.settle(reporter.isStopped);
-    this.#converges();
+    if (this.#converges() && this.#settles && this.#parts.lateLoad.resumeProducers())
+      this.#converges();
     if (reporter.stopped) return;
     this.#awaitWriters();
     if (this.#settles) this.#awaitTruncations();

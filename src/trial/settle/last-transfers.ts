@@ -29,11 +29,16 @@ export class LastTransfers {
   readonly #errors = new Map<string, string>();
 
   /** Returns undefined if the scenario has no transfers. */
-  static of(world: World, scenario: Scenario, load: Load): LastTransfers | undefined {
-    return scenario.transfers && new LastTransfers(world, scenario, load);
+  static of(
+    world: World,
+    scenario: Scenario,
+    load: Load,
+    owesCommit: () => boolean,
+  ): LastTransfers | undefined {
+    return scenario.transfers && new LastTransfers(world, scenario, load, owesCommit);
   }
 
-  private constructor(world: World, scenario: Scenario, load: Load) {
+  private constructor(world: World, scenario: Scenario, load: Load, owesCommit: () => boolean) {
     this.#world = world;
     this.#scenario = scenario;
     this.#mustRecover = scenario.clients !== undefined && checksRecovery(scenario);
@@ -47,10 +52,12 @@ export class LastTransfers {
     world.observers.on("RecordFailed", ({ producer, code }) => {
       this.#errors.set(producer, code);
     });
-    world.observers.on("TransferEnded", ({ client, code }) => {
+    world.observers.on("TransferEnded", ({ client, code, how }) => {
       this.#open.delete(client);
       if (code !== null) this.#errors.set(client, code);
-      if (this.#errors.has(client)) this.#owing.add(client);
+      const isLast = this.#open.size === 0 && [...this.#owing].every((one) => one === client);
+      const isLastAborted = load.stopped && isLast && how === "given up";
+      if (this.#errors.has(client) || (isLastAborted && owesCommit())) this.#owing.add(client);
       else if (load.stopped || !this.#mustRecover) this.#owing.delete(client);
     });
   }

@@ -1,29 +1,106 @@
 /** Keeps the load running after healing if faults have blocked every write of some kind of client. */
+import { every } from "../../cluster/convergence.ts";
+import { producerNames } from "../../scenario/facts.ts";
+import { type Micros, parseDuration, SECOND } from "../../sim/index.ts";
+import { SendCounter } from "../../workloads/send-counter.ts";
 import type { Assembly } from "../assembly.ts";
+import type { Contribution, Participant } from "../participant.ts";
+import { takesWrites } from "./recovery-probe.ts";
+import { producerPatience, whyPermanent } from "./stuck.ts";
 
-/**
- * Returns a test that stays true while such a kind of client has not written. Call it when the faults end. A
- * transfer that is blocked next to a working producer is repeated by `LastTransfers`.
- */
-export function watchBlockedWriters({
-  scenario,
-  recorder,
-  participants,
-  injector,
-}: Assembly): () => boolean {
-  const { nemesis, healAfter, producers, transfers } = scenario;
-  if (healAfter !== undefined) return () => false;
-  const owesWrite = (): boolean => participants.some((participant) => participant.owesWrite?.());
-  // A producer's last sends outlast listed faults by their retries. ZooKeeper's clients do not retry.
-  if (nemesis === undefined) return injector.applied.length > 0 ? owesWrite : () => false;
-  // Only their sends show whether applications and custom workloads are meant to write.
-  const hasSent = (): boolean => {
+export class LateLoad implements Participant {
+  readonly #parts: Assembly;
+  /** True if the load went on where release 1.0.0 ended it. */
+  #isExtended = false;
+
+  constructor(parts: Assembly) {
+    this.#parts = parts;
+  }
+
+  /**
+   * Returns a test that stays true while the load must not stop. Call it when the faults end. After listed
+   * faults, a send that is in flight gets its retries first, and `resumeProducers` does the rest.
+   */
+  watchBlockedWriters(): () => boolean {
+    const { scenario, recorder, participants } = this.#parts;
+    const { nemesis, healAfter, producers, transfers } = scenario;
+    const isRandom = nemesis !== undefined && healAfter === undefined;
+    const hasLoad = isRandom && (producers.length > 0 || transfers !== undefined);
+    const isIdle = (): boolean => hasLoad && recorder.acknowledged === 0;
+    if (!this.#applies) return isIdle;
+    const blocked = participants.filter((participant) => participant.owesWrite?.(!isRandom));
+    const applicationsOwe = this.#watchApplications(isRandom);
+    const producersOwe = (): boolean =>
+      isRandom &&
+      producers.length > 0 &&
+      recorder.acknowledged === recorder.acknowledgedInTransactions;
+    const owesWrite = (): boolean =>
+      producersOwe() || applicationsOwe() || blocked.some((one) => one.owesWrite?.(false));
+    return () => isIdle() || this.#extendsIf(owesWrite());
+  }
+
+  /** Only their sends show whether applications are meant to write. */
+  #watchApplications(isRandom: boolean): () => boolean {
+    const { scenario, recorder } = this.#parts;
+    if (scenario.apps.length === 0 || recorder.acknowledged > 0) return () => false;
     const { failed, indeterminate } = recorder.counts();
-    return recorder.pending + failed + indeterminate > 0;
-  };
-  const hasWriters = transfers !== undefined || (recorder.acknowledged === 0 && hasSent());
-  return () =>
-    (hasWriters && recorder.acknowledged === 0) ||
-    (producers.length > 0 && recorder.acknowledged === recorder.acknowledgedInTransactions) ||
-    owesWrite();
+    const { pending } = recorder;
+    const isBlocked = isRandom
+      ? pending + failed + indeterminate > 0
+      : pending === 0 && failed + indeterminate > 0 && scenario.producers.length === 0;
+    return () => isBlocked && recorder.acknowledged === 0;
+  }
+
+  /** True if a client whose transfer was aborted on purpose must try another, because none has committed. */
+  owesCommit(): boolean {
+    const { scenario, recorder } = this.#parts;
+    const canCommit = (scenario.transfers?.aborts ?? 0) < 100;
+    return this.#extendsIf(this.#applies && canCommit && recorder.acknowledgedInTransactions === 0);
+  }
+
+  /**
+   * Call it once the cluster has converged. If no producer has written by then, their load goes on until one
+   * has. Returns true if it did.
+   */
+  resumeProducers(): boolean {
+    const { scenario, recorder, clients, facts, world, duration, reporter } = this.#parts;
+    if (!this.#applies) return false;
+    const steady = scenario.producers.flatMap((group, i) => {
+      const { sends, start = "0s", topics = scenario.topics.map(({ name }) => name) } = group;
+      const isMeant = sends === undefined && (parseDuration(start) as Micros) < duration;
+      const canWrite = isMeant && topics.some((topic) => takesWrites(facts, topic));
+      return canWrite ? producerNames(scenario, i).map((name) => ({ ...group, name })) : [];
+    });
+    const all = scenario.producers.flatMap((_, i) => producerNames(scenario, i));
+    const sends = new SendCounter(recorder, all);
+    const isHopeless = ({ name }: { readonly name: string }): boolean =>
+      [...(clients.words.failed.get(name)?.values() ?? [])].some(
+        ({ error }) => whyPermanent(error) !== null,
+      );
+    const isDone = (): boolean =>
+      reporter.stopped || steady.every(isHopeless) || sends.count().acknowledged > 0;
+    if (!this.#extendsIf(!isDone())) return false;
+    const patience = steady.map(
+      ({ rate, config }) => Math.ceil(SECOND / rate) + producerPatience(scenario, config),
+    );
+    clients.resumption.during(() =>
+      world.runUntilCondition(every(20, isDone), world.now + Math.max(...patience)),
+    );
+    return true;
+  }
+
+  contribution(): Contribution {
+    return { activity: this.#isExtended ? { lateLoad: true } : {} };
+  }
+
+  get #applies(): boolean {
+    const { scenario, options, injector, own } = this.#parts;
+    if (options.withoutLateLoad || scenario.healAfter !== undefined) return false;
+    return scenario.nemesis !== undefined || injector.applied.length > 0 || own.hasAppliedFault;
+  }
+
+  #extendsIf(isBlocked: boolean): boolean {
+    this.#isExtended ||= isBlocked;
+    return isBlocked;
+  }
 }
