@@ -30,6 +30,7 @@ import {
   addOperator,
   addProducers,
   type ClientParts,
+  type Producers,
   topicLoads,
 } from "./assemble/clients.ts";
 import { nemesisOf } from "./assemble/nemesis.ts";
@@ -172,16 +173,25 @@ export class Assembly {
     this.operatorNode = addOperator(parts, this.liveness.operations, this.view);
     this.own = new OwnRuntime(options.own ?? {}, { ...parts, roles: this.roles, report });
     const trialParts = this.#trialParts(parts.script, report);
-    this.participants = [
-      this.own,
-      this.lateLoad,
-      ...joined,
-      ...ensembleParticipants(trialParts),
-      ...(scenario.steps ? [new StepRunner(trialParts, producers.schedules)] : []),
-      ...(this.variant ? [this.variant, new UndoneChanges(trialParts, this.variant.running)] : []),
-    ];
+    this.participants = this.#participants(trialParts, joined, producers);
     this.nemesis = options.plan == null ? this.#sampleNemesis() : null;
     this.overlap = OverlapProof.of(this);
+  }
+
+  #participants(
+    parts: TrialParts,
+    joined: readonly Participant[],
+    { schedules }: Producers,
+  ): Participant[] {
+    const { own, lateLoad, scenario, variant } = this;
+    return [
+      own,
+      lateLoad,
+      ...joined,
+      ...ensembleParticipants(parts),
+      ...(scenario.steps ? [new StepRunner(parts, schedules)] : []),
+      ...(variant ? [variant, new UndoneChanges(parts, variant.running)] : []),
+    ];
   }
 
   #clientParts(

@@ -1,19 +1,35 @@
 /** Keeps the load running after healing if faults have blocked every write of some kind of client. */
+
+import type { ClusterFacts } from "../../checks/invariants/index.ts";
 import { every } from "../../cluster/convergence.ts";
+import type { FaultInjector } from "../../faults/injector.ts";
 import { producerNames } from "../../scenario/facts.ts";
-import { type Micros, parseDuration, SECOND } from "../../sim/index.ts";
+import { type Micros, parseDuration, SECOND, type World } from "../../sim/index.ts";
 import { SendCounter } from "../../workloads/send-counter.ts";
-import type { Assembly } from "../assembly.ts";
+import type { ClientParts } from "../assemble/clients.ts";
+import type { OwnRuntime } from "../own-parts.ts";
 import type { Contribution, Participant } from "../participant.ts";
 import { takesWrites } from "./recovery-probe.ts";
 import { producerPatience, whyPermanent } from "./stuck.ts";
 
+interface Parts extends Pick<ClientParts, "scenario" | "recorder"> {
+  readonly options: { readonly withoutLateLoad?: boolean };
+  readonly world: World;
+  readonly facts: ClusterFacts;
+  readonly injector: FaultInjector;
+  readonly reporter: { readonly stopped: boolean };
+  readonly clients: ClientParts;
+  readonly own: OwnRuntime;
+  readonly participants: readonly Participant[];
+  readonly duration: Micros;
+}
+
 export class LateLoad implements Participant {
-  readonly #parts: Assembly;
-  /** True if the load went on where release 1.0.0 ended it. */
+  readonly #parts: Parts;
+  /** True if the load continued where release 1.0.0 ended it. */
   #isExtended = false;
 
-  constructor(parts: Assembly) {
+  constructor(parts: Parts) {
     this.#parts = parts;
   }
 
@@ -59,7 +75,7 @@ export class LateLoad implements Participant {
   }
 
   /**
-   * Call it once the cluster has converged. If no producer has written by then, their load goes on until one
+   * Call it once the cluster has converged. If no producer has written by then, their load continues until one
    * has. Returns true if it did.
    */
   resumeProducers(): boolean {

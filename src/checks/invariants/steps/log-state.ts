@@ -46,19 +46,7 @@ function watchLogState(context: CheckContext): void {
   });
   /** No cache can describe a log whose epochs decrease. EpochCache reports such a log. */
   const disordered = new Set<ReplicaShadow>();
-  // A control plane that has lost committed metadata gives out old epochs again. A broker that leads in one
-  // drops the later entries of its cache [EPO-1].
-  let areEpochsReused = false;
-  for (const plane of [kafka.zooKeeper, kafka.view.quorum])
-    plane.onForgotten(() => {
-      areEpochsReused = true;
-    });
-  observers.on("BecameLeader", (o) => {
-    if (!areEpochsReused) return;
-    const replica = replicaOf(kafka, o);
-    const lastEpoch = replica.log.batches.at(-1)?.partitionLeaderEpoch ?? -1;
-    if (o.leaderEpoch < lastEpoch) disordered.add(replica);
-  });
+  onReusedEpoch(context, (replica) => disordered.add(replica));
   observers.on("LogAppended", (o, _node, at) => {
     const epoch = o.batch.partitionLeaderEpoch;
     const replica = replicaOf(kafka, o);
@@ -109,6 +97,26 @@ function watchLogState(context: CheckContext): void {
     const batches = tail.filter(({ baseOffset }) => baseOffset >= step.logStartOffset);
     const problem = producerProblem(step, batches, replica) ?? indexProblem(step, batches, replica);
     producers(step, at, problem && { ...problem, text: `${problem.text} after the ${step.after}` });
+  });
+}
+
+/**
+ * A control plane that has lost committed metadata gives out old epochs again. A broker that leads in one
+ * drops the later entries of its cache [EPO-1].
+ */
+function onReusedEpoch(
+  { observers, kafka }: CheckContext,
+  listener: (leader: ReplicaShadow) => void,
+): void {
+  let hasForgotten = false;
+  for (const plane of [kafka.zooKeeper, kafka.view.quorum])
+    plane.onForgotten(() => {
+      hasForgotten = true;
+    });
+  observers.on("BecameLeader", (o) => {
+    if (!hasForgotten) return;
+    const replica = replicaOf(kafka, o);
+    if (o.leaderEpoch < (replica.log.batches.at(-1)?.partitionLeaderEpoch ?? -1)) listener(replica);
   });
 }
 
