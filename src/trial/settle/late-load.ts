@@ -75,8 +75,8 @@ export class LateLoad implements Participant {
   }
 
   /**
-   * Call it once the cluster has converged. If no producer has written by then, their load continues until one
-   * has. Returns true if it did.
+   * Call it once the cluster has converged. If no producer has written by then, their load continues
+   * until one has. Returns true if it did.
    */
   resumeProducers(): boolean {
     const { scenario, recorder, clients, facts, world, duration, reporter } = this.#parts;
