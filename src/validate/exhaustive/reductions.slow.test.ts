@@ -160,7 +160,7 @@ it.each([
 );
 
 it("keeps every reduction for a variant that reads none of their inputs", () => {
-  const partition = new SmallPartition(questionWith({}, [["leaveIsr", 1]]).claim);
+  const partition = new SmallPartition(questionWith({ kafka: "4.4" }, [["leaveIsr", 1]]).claim);
   shortest([searchOf(partition, "none", 2)]);
   expect(partition.reducer.reductions).toEqual(REDUCTIONS);
 }, 600_000);

@@ -1,7 +1,10 @@
 /** Compares the search of each row with one that skips nothing. `QUESTIONS=2` asks twice as many, with one more fault. */
 import fc from "fast-check";
 import { expect, it } from "vitest";
+import { formatStep } from "../../scenario/steps/steps.ts";
+import { RandomStreams } from "../../sim/index.ts";
 import { DAMAGES } from "./answer.ts";
+import { Conformance } from "./conformance.ts";
 import { destroysData } from "./partition/reasons.ts";
 import { SmallPartition } from "./partition/small-partition.ts";
 import { searchOf } from "./row-search.ts";
@@ -44,6 +47,45 @@ it("finds every kind of harm with as few faults and steps as a search that skips
   );
   fc.assert(property, { seed: 1, numRuns: 60 * SCALE, endOnFailure: true });
   expect([...harms].sort()).toEqual(["duplicate", "loss", "reorder"]);
+}, 3_600_000);
+
+it("skips no state of a deep search from which ordinary steps lead to harm", () => {
+  let checked = 0;
+  const changes = fc.uniqueArray(fc.constantFrom(...ALL_CHANGES), {
+    maxLength: 2,
+    selector: ([name]) => name,
+  });
+  const property = fc.property(settingsArbitrary, changes, fc.nat(), (settings, changed, seed) => {
+    const conformance = new Conformance(questionWith(settings, changed));
+    const { partition } = conformance;
+    fc.pre(partition.acknowledges);
+    const state = partition.initial.slice();
+    const expectNoHarm = (initial, path) => {
+      const plain = {
+        moves: partition.moves,
+        harmOf: (at) => partition.harmOf(at),
+        isSettled: () => false,
+      };
+      const found = shortest([new Search(plain, { initial, faults: 0, allows: () => true })]);
+      expect([partition.harmOf(initial), found], path.map(formatStep).join(", ")).toEqual([
+        null,
+        {},
+      ]);
+      checked++;
+    };
+    const path = conformance.randomPath(new RandomStreams(String(seed)).stream("paths"), 20, 6);
+    for (const [index, step] of path.entries()) {
+      partition.take(state, step);
+      const taken = path.slice(0, index + 1);
+      if (partition.isSettled(state)) expectNoHarm(state, taken);
+      for (const fault of index % 4 === 0 ? (partition.harmlessFaults(state) ?? []) : []) {
+        const next = state.slice();
+        if (fault.take(next)) expectNoHarm(next, [...taken, fault.step]);
+      }
+    }
+  });
+  fc.assert(property, { seed: 1, numRuns: 100 * SCALE, endOnFailure: true });
+  expect(checked).toBeGreaterThan(1000);
 }, 3_600_000);
 
 it("keeps the harm of stale leaders among three replicas", () => {

@@ -11,7 +11,6 @@ import {
   NONE,
   type PartitionState,
   type Proposal,
-  type Registration,
 } from "./messages.ts";
 import type { Replica } from "./replica.ts";
 
@@ -45,10 +44,7 @@ function rank(epoch: number, all: readonly number[]): number {
 // --- broker epochs --------------------------------------------------------------------------------
 
 export function rankControllerBrokerEpochs(controller: Controller): void {
-  const ranked = (brokers: readonly Registration[]): Registration[] =>
-    brokers.map(({ isActive }) => ({ isActive, epoch: CURRENT }));
-  controller.brokers = ranked(controller.brokers);
-  changeSent(controller, ({ states, brokers }) => ({ states, brokers: ranked(brokers) }));
+  controller.brokers = controller.brokers.map(({ isActive }) => ({ isActive, epoch: CURRENT }));
 }
 
 /** Only a current broker epoch passes from one part to another, so each replica ranks its own. */
@@ -170,10 +166,8 @@ function changeUndelivered(
   change: (state: PartitionState) => PartitionState,
 ): void {
   controller.queues = controller.queues.map((queue) => queue.map(change));
-  changeSent(controller, ({ states, brokers }) => ({ states: states.map(change), brokers }));
-}
-
-function changeSent(controller: Controller, change: (request: Metadata) => Metadata): void {
-  controller.inFlight = controller.inFlight.map((request) => request && change(request));
-  controller.late = controller.late.map((request) => request && change(request));
+  const changeSent = (request: Metadata | null): Metadata | null =>
+    request && { ...request, states: request.states.map(change) };
+  controller.inFlight = controller.inFlight.map(changeSent);
+  controller.late = controller.late.map(changeSent);
 }

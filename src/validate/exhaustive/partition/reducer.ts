@@ -40,13 +40,14 @@ export type Reduction = (typeof REDUCTIONS)[number];
 const EPOCH_BITS = 30;
 const ALL_EPOCHS = 2 ** EPOCH_BITS - 1;
 
-/** The reductions that are valid for all that the variant has read so far. */
+/** The reductions that apply, and are valid for all that the variant has read so far. */
 export function validReductions({ claim, tables }: Parts): Reduction[] {
   const { reducedInputsRead, replaced } = tables;
   const isReplaced = (name: string): boolean => replaced.some(({ decision }) => decision === name);
   // A late request can then make a replica lead that the controller has replaced with another.
   const mayLeadLate = !claim.isKRaft && isReplaced("electLeader");
-  const invalid: { readonly [Name in Reduction]?: boolean } = {
+  const isLeftOut: { readonly [Name in Reduction]?: boolean } = {
+    "broker-epochs": !claim.isKRaft,
     // That feature looks at the distance between two epochs.
     "leader-epochs": reducedInputsRead.has("epoch") || claim.broker["feature.missedElectionsCount"],
     "high-watermarks":
@@ -54,7 +55,7 @@ export function validReductions({ claim, tables }: Parts): Reduction[] {
       DECISIONS_WITH_HIGH_WATERMARKS.some(isReplaced) ||
       mayLeadLate,
   };
-  return REDUCTIONS.filter((name) => !invalid[name]);
+  return REDUCTIONS.filter((name) => !isLeftOut[name]);
 }
 
 export class Reducer {

@@ -2,15 +2,16 @@
  * Recognizes the states that cannot lead to harm without another fault. They are nearly all of those that
  * follow a search's last fault, and the search skips them.
  *
- * Such a state has a current leader that stays, and so never truncates. Its stale leaders can commit nothing,
+ * Such a state has a leader that stays, and so never truncates. Its stale leaders can commit nothing,
  * and no outcome of the remaining writes does harm.
  */
 import { isFault, type Step } from "../../../scenario/steps/steps.ts";
 import { Numbering } from "../machine.ts";
 import { NumberCache } from "../number-cache.ts";
 import type { State } from "../search.ts";
+import { LastingLeaders } from "./lasting-leaders.ts";
 import { NONE, type PartitionState } from "./messages.ts";
-import type { Parts } from "./parts.ts";
+import { CONTROLLER, type Parts } from "./parts.ts";
 import { type Outline, RemainingWrites } from "./remaining-writes.ts";
 import type { Leader } from "./replica.ts";
 import { StaleLeaders } from "./stale-leaders.ts";
@@ -28,6 +29,7 @@ export class SettledStates {
   readonly #parts: Parts;
   readonly #writes: RemainingWrites;
   readonly #staleLeaders: StaleLeaders;
+  readonly #lasting: LastingLeaders;
   readonly #outlines = new Numbering<Outline>();
   readonly #outlineOfCurrent = new NumberCache((replica) => this.#outline(replica, false));
   readonly #outlineOfStale = new NumberCache((replica) => this.#outline(replica, true));
@@ -36,10 +38,20 @@ export class SettledStates {
   constructor(parts: Parts) {
     this.#parts = parts;
     this.#writes = new RemainingWrites(parts);
+    this.#lasting = new LastingLeaders(parts);
     this.#staleLeaders = new StaleLeaders(parts);
   }
 
-  /** `leader` leads in the controller's current epoch. */
+  /** A broker that leads in an old epoch, and is the only one that can lead in a later one. Else NONE. */
+  lastingLeader(state: State): number {
+    for (const broker of this.#parts.claim.replicas) {
+      const { leads } = this.#parts.summaryIn(state, broker);
+      if (leads && this.#lasting.lasts(state[CONTROLLER] as number, broker)) return broker;
+    }
+    return NONE;
+  }
+
+  /** `leader` leads in the controller's current epoch, or is the `lastingLeader`. */
   isSettled(state: State, leader: number): boolean {
     const parts = this.#parts;
     const { queues, late } = parts.controllerIn(state);

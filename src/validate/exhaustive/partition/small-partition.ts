@@ -109,7 +109,8 @@ export class SmallPartition implements System<Step, Harm> {
   }
 
   isSettled(state: State): boolean {
-    const leader = this.currentLeader(state);
+    const current = this.currentLeader(state);
+    const leader = current === NONE ? this.#settled.lastingLeader(state) : current;
     return leader !== NONE && this.#settled.isSettled(state, leader);
   }
 
