@@ -2,8 +2,8 @@
  * The requests that a ZooKeeper-based controller has in flight to brokers that metadata does not reach.
  *
  * A controller sends each broker one request at a time. When it resigns, it drops its queues, but that one
- * request can still arrive. It has an effect only if it assigns a role, and only before the broker has heard
- * from the new controller.
+ * request can still arrive. It has an effect only if it assigns a role, and only before the broker gets
+ * a request from the new controller.
  */
 import type { Controller } from "./control-planes.ts";
 import type { Metadata } from "./messages.ts";
