@@ -43,9 +43,11 @@ test.skipIf(!hasImages).each([
     const question = questionWith({ kafka, acks: 1, "min.insync.replicas": 2 });
     const scenario = stepScenario(question, path.split(",").map(parseStep));
     writeFileSync(join(folder.path, "failover.yaml"), scenarioText(scenario.scenario));
-    const { out } = await folder.trial("run", "failover.yaml", "--seed", "1", "--real", "--json");
-    expect(out).not.toContain("was not possible");
-    expect(JSON.parse(out).outcome.lost).toBe(1);
+    const mode = question.claim.isKRaft ? "kraft" : "zookeeper";
+    const command = `run failover.yaml --seed 1 --kafka ${kafka} --mode ${mode} --real --json`;
+    const { warnings, outcome } = JSON.parse((await folder.trial(...command.split(" "))).out);
+    expect(warnings.join()).not.toContain("was not possible");
+    expect(outcome.lost).toBe(1);
   },
   1_200_000,
 );
