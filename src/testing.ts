@@ -55,7 +55,7 @@ export function expectTrial(
 }
 
 /**
- * Searches every order of events in one partition, up to a number of faults, as `trial explore` does. Each
+ * Searches every order of events in a partition or a quorum, up to a number of faults, as `trial explore` does. Each
  * counterexample has been confirmed on the full model, and leaves a failure file.
  *
  * @returns The verdict, which is `held` only if the bound was exhausted, and the answers behind it.

@@ -1,4 +1,4 @@
-/** `trial explore`: searches a partition for a user's question, or explores a named protocol. */
+/** `trial explore`: searches a partition or a quorum for a user's question, or explores a named protocol. */
 import { Store } from "../../campaign/files/store.ts";
 import { isPath, shippedScenarios } from "../../campaign/library.ts";
 import { TOOL } from "../../campaign/version.ts";
@@ -9,8 +9,14 @@ import { compact, plural, wall } from "../../ui/report/terminal/text.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import { type Answer, DAMAGES, type Damage } from "../../validate/exhaustive/answer.ts";
 import { mainCounterexample, ROW_LABELS } from "../../validate/exhaustive/answer-text.ts";
-import { BUDGET_ENDED, Exploration, MOST_FAULTS } from "../../validate/exhaustive/exploration.ts";
+import {
+  type AnyAnswer,
+  BUDGET_ENDED,
+  Exploration,
+  MOST_FAULTS,
+} from "../../validate/exhaustive/exploration.ts";
 import type { ExplorerProgress } from "../../validate/exhaustive/explorer.ts";
+import { mainQuorumCounterexample } from "../../validate/exhaustive/quorum/quorum-text.ts";
 import { ExitCode } from "../exit-code.ts";
 import type { Io } from "../io.ts";
 import { jsonLine } from "../json.ts";
@@ -19,6 +25,7 @@ import { outputOf, warnAboutStore } from "../output.ts";
 import { ProgressLine } from "../progress-line.ts";
 import { type RequestOptions, readRequest } from "../request/request-options.ts";
 import { exploreProtocols, PROTOCOL_NAMES, type ProtocolOptions } from "./explore-protocols.ts";
+import { quorumAnswerLines } from "./explore-quorum-screen.ts";
 import { answerLines } from "./explore-screen.ts";
 
 export interface ExploreCommandOptions extends ProtocolOptions, RequestOptions {
@@ -63,10 +70,10 @@ export async function exploreCommandLine(
   }
   if (subjects.length > 1)
     throw new UsageError(`expected one scenario, found ${subjects.join(", ")}`);
-  return searchPartition(subjects[0], options, io);
+  return search(subjects[0], options, io);
 }
 
-async function searchPartition(
+async function search(
   scenario: string | undefined,
   options: ExploreCommandOptions,
   io: Io,
@@ -93,11 +100,16 @@ async function searchPartition(
   });
   const wasInterrupted = await runWithProgress(exploration, budgetMs, io);
   const answers = exploration.answers(wasInterrupted ? "the search was interrupted" : BUDGET_ENDED);
-  const { verdict } = answers[0] as Answer;
+  const worst = answers[0] as AnyAnswer;
+  const { verdict } = worst;
   // This points `store/latest` at the counterexample that the screen leads with.
-  const file = mainCounterexample(answers[0] as Answer)?.file;
-  if (file != null) store.reuseFailure(file);
-  for (const answer of answers) say(answerLines(answer, colors));
+  const main =
+    worst.subject === "quorum" ? mainQuorumCounterexample(worst) : mainCounterexample(worst);
+  if (main?.file != null) store.reuseFailure(main.file);
+  for (const answer of answers)
+    say(
+      answer.subject === "quorum" ? quorumAnswerLines(answer, colors) : answerLines(answer, colors),
+    );
   warnAboutStore(store, io);
   if (options.json === true) io.out(jsonLine({ tool: TOOL, verdict, answers }));
   return EXIT_CODES[verdict];

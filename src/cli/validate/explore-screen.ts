@@ -1,16 +1,17 @@
-/** Lays out the answer of `trial explore`. */
+/** Lays out the answer of `trial explore` for a partition, and the parts that all answers have. */
 import { shellWord } from "../../campaign/shell-word.ts";
 import { commandLines, replayCommand } from "../../ui/report/terminal/commands.ts";
 import { field, items } from "../../ui/report/terminal/fields.ts";
 import { type Paint, screenWidth, wrap } from "../../ui/report/terminal/text.ts";
+import { plural } from "../../util/numbers.ts";
 import {
   type Answer,
   type AnswerRow,
+  type CommonAnswer,
   type Counterexample,
   endsSearch,
 } from "../../validate/exhaustive/answer.ts";
 import {
-  boundSentence,
   FAULT_NAMES,
   headlineOf,
   mainCounterexample,
@@ -18,28 +19,27 @@ import {
   ROW_LABELS,
   rowSentences,
   STATUS_WORDS,
+  searchedSentence,
   stepTable,
   variantSentence,
 } from "../../validate/exhaustive/answer-text.ts";
 
 export function answerLines(answer: Answer, colors: Paint): string[] {
-  const { verdict, doubts, warnings, rows, variant, leftOut, knownBugs } = answer;
-  const status = STATUS_WORDS[verdict];
-  const paint = { violated: colors.red, held: colors.green, unknown: colors.yellow }[verdict];
+  const { verdict, rows, variant, replicas, records, leftOut, knownBugs } = answer;
+  const scope = `${plural(replicas, "replica")} and ${plural(records, "record")}`;
   const main = mainCounterexample(answer);
   const isViolated = verdict === "violated";
   const statesBound = rows.some(({ counterexamples }) => !counterexamples.some(endsSearch));
   return [
-    `${colors.bold(paint(status))}  ${wrap(headlineOf(answer), screenWidth(), status.length + 2)}`,
-    "",
+    ...headlineLines(answer, headlineOf(answer), colors),
     ...(isViolated && main ? tableLines(main) : []),
-    ...items("Warning", [...doubts.slice(verdict === "unknown" ? 1 : 0), ...warnings]),
+    ...warningLines(answer),
     ...rows.flatMap((row) =>
       items(ROW_LABELS[row.damage], rowSentences(row, rows[0] as AnswerRow, variant !== null)),
     ),
     ...(variant === null ? [] : [field("Your variant", variantSentence(variant))]),
     field("Question", questionSentence(answer)),
-    field("Searched", boundSentence(answer)),
+    field("Searched", searchedSentence(answer, scope)),
     ...(statesBound ? [field("Faults", FAULT_NAMES), field("Left out", leftOut.join("; "))] : []),
     ...(statesBound && knownBugs.length > 0
       ? [field("Known bugs", `beyond this bound: ${knownBugs.join(", ")}`)]
@@ -52,8 +52,23 @@ export function answerLines(answer: Answer, colors: Paint): string[] {
           ...tableLines(main),
         ]
       : []),
-    ...commandsOf(answer, main),
+    ...commandsOf(answer, main, variant === null),
   ];
+}
+
+export function headlineLines(
+  { verdict }: CommonAnswer,
+  headline: string,
+  colors: Paint,
+): string[] {
+  const status = STATUS_WORDS[verdict];
+  const paint = { violated: colors.red, held: colors.green, unknown: colors.yellow }[verdict];
+  return [`${colors.bold(paint(status))}  ${wrap(headline, screenWidth(), status.length + 2)}`, ""];
+}
+
+/** The first doubt of an inconclusive answer is its headline. */
+export function warningLines({ verdict, doubts, warnings }: CommonAnswer): string[] {
+  return items("Warning", [...doubts.slice(verdict === "unknown" ? 1 : 0), ...warnings]);
 }
 
 function isWipe({ step }: Counterexample["steps"][number]): boolean {
@@ -64,7 +79,11 @@ function tableLines(counterexample: Counterexample): string[] {
   return [...stepTable(counterexample).map((line) => ` ${line}`), ""];
 }
 
-function commandsOf({ rows, variant }: Answer, main: Counterexample | undefined): string[] {
+export function commandsOf(
+  { rows }: CommonAnswer,
+  main: Pick<Counterexample, "file"> | undefined,
+  runsOnRealKafka: boolean,
+): string[] {
   if (main?.file == null) return [];
   const others = new Set(
     rows.flatMap((row) => row.counterexamples).flatMap(({ file }) => file ?? []),
@@ -73,7 +92,7 @@ function commandsOf({ rows, variant }: Answer, main: Counterexample | undefined)
   return commandLines([
     ["Replay", replayCommand(main.file)],
     ["View", `npx trial view ${shellWord(main.file)}`],
-    ...(variant === null ? [["Real Kafka", `${replayCommand(main.file)} --confirm`] as const] : []),
+    ...(runsOnRealKafka ? [["Real Kafka", `${replayCommand(main.file)} --confirm`] as const] : []),
     ...[...others].map(
       (file, index) => [index === 0 ? "The others" : "", replayCommand(file)] as const,
     ),

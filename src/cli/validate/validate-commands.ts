@@ -159,7 +159,7 @@ function registerExplore({ command, end, io }: Registrar): void {
     )
     .option(
       "--faults <count>",
-      "the most faults in a sequence (default: 3, or as many as --budget allows)",
+      "the most faults in a sequence (default: 3 for a partition, 1 to 4 for a quorum, or as many as --budget allows)",
     )
     .option(
       "--budget <duration>",

@@ -47,6 +47,8 @@ export function requireSupported(scenario: Scenario, version: string): void {
       `these jars are Kafka ${version}, which needs --kafka ${minor} and ZooKeeper mode`,
     );
   }
+  if (scenario.quorumSteps !== undefined)
+    throw new CannotRunKafka("quorumSteps: the steps of a quorum run only on the model");
   if (combined === true) {
     throw new CannotRunKafka(
       "cluster.combined: on real Kafka, controllers need their own nodes. Use " +

@@ -210,6 +210,8 @@ export const BROKER_DEFAULTS = {
    * proposal [MET-6].
    */
   "feature.knownStateIsNoNews": false,
+  /** Not in any release: a metadata fetch returns one batch, as if each batch filled the fetch size. */
+  "feature.fetchesOneMetadataBatch": false,
   /** Not in any release: a removed replica also leaves the ELR [K-31]. */
   "feature.onlyReplicasAreEligible": false,
 } as const;

@@ -175,6 +175,9 @@ const DIFFERENCES: { readonly [K in Feature]: Replaced<KafkaDecisions> } = {
    * proposal.
    */
   "feature.knownStateIsNoNews": { replica: { isNews: (isNewer) => isNewer } },
+
+  /** Not in any release: a metadata fetch returns one batch, as if each batch filled the fetch size. */
+  "feature.fetchesOneMetadataBatch": { quorum: { endOfFetch: (fetchOffset) => fetchOffset + 1 } },
 };
 
 /** The decisions for a process with this configuration and variant. */

@@ -6,7 +6,7 @@ export const FORMER_CLUSTER_FIELDS = {
     .boolean()
     .optional()
     .describe(
-      "Makes the model's ZooKeeper snapshots instant, and its snapshots, epoch files and log headers durable at once. Real ZooKeeper is worse than that, so this is only for repeating failures that earlier releases recorded",
+      "Makes the model's ZooKeeper snapshots instant, and its snapshots, epoch files and log headers durable at once. Real ZooKeeper is worse than that, so this is only for repeating failures that earlier releases recorded, and for the counterexamples of a search, which has no files",
     ),
   formerClients: z
     .boolean()

@@ -1,5 +1,6 @@
-/** The schema of a scenario's `steps`. */
+/** The schemas of a scenario's `steps` and `quorumSteps`. */
 import * as z from "zod";
+import { parseQuorumStep, QUORUMS, quorumStepKinds, serverName } from "./quorum-steps.ts";
 import { brokerCount, formatStep, parseStep, STEP_KINDS } from "./steps.ts";
 
 const FORMS = STEP_KINDS.map((kind) =>
@@ -12,4 +13,21 @@ export const stepsSchema = z
   )
   .describe(
     "The [steps of a counterexample](explore.md#steps), such as `kill b1`, which `trial explore` writes. The trial holds back fetches, writes and ISR proposals until a step lets them through, and its load lasts until the last step",
+  );
+
+const QUORUM_FORMS = QUORUMS.map(
+  (quorum) => `${quorumStepKinds(quorum).join(", ")} with servers such as ${serverName(quorum, 1)}`,
+);
+
+export const quorumStepsSchema = z
+  .array(
+    z
+      .string()
+      .refine(
+        (text) => parseQuorumStep(text) !== null,
+        `expected one of ${QUORUM_FORMS.join(", or one of ")}`,
+      ),
+  )
+  .describe(
+    "The [steps of a quorum's counterexample](explore-quorums.md#steps), such as `elect zk2 zk1`, which `trial explore` writes. The trial holds back the messages between the servers until a step lets them through. It runs only on the model",
   );

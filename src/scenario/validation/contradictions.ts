@@ -24,6 +24,7 @@ import { checkRollout, controllerCount } from "../rollout/steps.ts";
 import type { ParsedScenario as Scenario } from "../schema/scenario-schema.ts";
 import type { Complaint } from "../schema/schema-message.ts";
 import { splitLibrarySettings } from "../settings/clients/library-settings.ts";
+import { quorumStepComplaints } from "../steps/quorum-step-complaints.ts";
 import { stepComplaints } from "../steps/step-complaints.ts";
 import { impossibleOperation } from "./admin-operations.ts";
 import { ensembleComplaints } from "./ensemble.ts";
@@ -63,6 +64,7 @@ export function contradictions(scenario: Scenario): readonly Complaint[] {
     });
   }
   found.push(...settingsWithoutLibrary(scenario), ...stepComplaints(scenario));
+  found.push(...quorumStepComplaints(scenario));
   const { topic: accounts } = scenario.transfers ?? {};
   if (accounts !== undefined && !names.includes(accounts)) {
     fail(["transfers", "topic"], `no topic "${accounts}".${suggestion(accounts, names)}`);

@@ -19,7 +19,7 @@ export function ensembleComplaints(scenario: ParsedScenario): Complaint[] {
       },
     ];
   if (cluster.brokers > 0) return [];
-  if (zookeeperClients === undefined)
+  if (zookeeperClients === undefined && scenario.quorumSteps === undefined)
     return [
       {
         path: ["cluster", "brokers"],

@@ -6,9 +6,9 @@ import { ZnodeClients } from "./znode-clients.ts";
 
 export function ensembleParticipants(parts: TrialParts): Participant[] {
   const { ensemble, real } = parts.cluster;
-  const { zookeeperClients } = parts.scenario;
+  const { zookeeperClients, quorumSteps } = parts.scenario;
   if (ensemble === undefined) return [];
   if (zookeeperClients !== undefined)
     return [new ZnodeClients(parts, zookeeperClients), new FinalTrees(parts, ensemble)];
-  return real === undefined ? [] : [new FinalTrees(parts, ensemble)];
+  return real === undefined && quorumSteps === undefined ? [] : [new FinalTrees(parts, ensemble)];
 }

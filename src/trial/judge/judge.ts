@@ -186,7 +186,8 @@ export class Judge {
       if (cluster.invariants !== null) this.#checkOwedOutcome();
       const hasWriters =
         scenario.producers.length + scenario.apps.length > 0 || scenario.transfers !== undefined;
-      if (unknown?.isIdle && scenario.zookeeperClients !== undefined && !hasWriters) return;
+      const hasQuorumClients = (scenario.zookeeperClients ?? scenario.quorumSteps) !== undefined;
+      if (unknown?.isIdle && hasQuorumClients && !hasWriters) return;
       // A trial without any write is still conclusive if a waiver explains the stall.
       if (recorder.acknowledged === 0 && reporter.found.excusesStalling) return;
       const isIdle = scenario.producers.length > 0 && recorder.acknowledged === 0;

@@ -6,6 +6,7 @@ import { grouped, plural } from "../../util/numbers.ts";
 import {
   type Answer,
   type AnswerRow,
+  type CommonAnswer,
   type Counterexample,
   DAMAGES,
   type Damage,
@@ -111,6 +112,11 @@ export function stepTable({ steps }: Counterexample): string[] {
       ...cellsOf(step.after),
     ]),
   ];
+  return alignedRows(rows);
+}
+
+/** Pads the cells of each column to one width. */
+export function alignedRows(rows: readonly (readonly string[])[]): string[] {
   const widths = (rows[0] as string[]).map((_, column) =>
     Math.max(...rows.map((row) => row[column]?.length ?? 0)),
   );
@@ -148,8 +154,9 @@ const HIDDEN_DEFAULTS: { readonly [key: string]: unknown } = {
     PRODUCER_DEFAULTS["max.in.flight.requests.per.connection"],
 };
 
-export function boundSentence({ states, replicas, records, comparedPaths }: Answer): string {
-  const searched = `${plural(states, "state")} of ${plural(replicas, "replica")} and ${plural(records, "record")}`;
+/** `scope` says what the states are of. */
+export function searchedSentence({ states, comparedPaths }: CommonAnswer, scope: string): string {
+  const searched = `${plural(states, "state")} of ${scope}`;
   if (comparedPaths === 0) return searched;
   return `${searched}. The full model agrees after every step of ${plural(comparedPaths, "random path")}`;
 }

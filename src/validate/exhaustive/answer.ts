@@ -11,22 +11,22 @@ export const DAMAGES = ["none", "power-off", "wipe-disk"] as const;
 export type Damage = (typeof DAMAGES)[number];
 
 /** One step of a counterexample, with the state that the full model was in after it. */
-export interface CounterexampleStep {
+export interface CounterexampleStep<State = Picture> {
   /** As a scenario's `steps` has it, such as `kill b1`. */
   readonly step: string;
   readonly description: string;
   readonly isFault: boolean;
-  readonly after: Picture;
+  readonly after: State;
 }
 
 /** A sequence of steps whose harm the full model has shown, with the settings of the question. */
-export interface Counterexample {
-  readonly harm: Harm;
+export interface Counterexample<Kind = Harm, State = Picture> {
+  readonly harm: Kind;
   /** What happened to which record. */
   readonly description: string;
   /** The number of faults among its steps. */
   readonly faults: number;
-  readonly steps: readonly CounterexampleStep[];
+  readonly steps: readonly CounterexampleStep<State>[];
   /** The waiver or known bug that explains the harm, or null if Kafka promises that it does not happen. */
   readonly cause: string | null;
   /** The path of its failure file, or null if none could be written. */
@@ -43,7 +43,7 @@ export function endsSearch(found: Counterexample): boolean {
 }
 
 /** The result of a search with one set of faults. */
-export interface AnswerRow {
+export interface AnswerRow<Found = Counterexample> {
   readonly damage: Damage;
   /** True if a counterexample in this row makes the verdict `violated`. */
   readonly decides: boolean;
@@ -55,13 +55,13 @@ export interface AnswerRow {
    * The shortest one for each kind of harm and for each known bug, worst first. Without a variant, a row goes
    * on until a loss that is not a known bug.
    */
-  readonly counterexamples: readonly Counterexample[];
+  readonly counterexamples: readonly Found[];
   /** With a variant, the shortest ones whose harm Kafka has too, for the same reason. They do not count. */
-  readonly ofKafka: readonly Counterexample[];
+  readonly ofKafka: readonly Found[];
 }
 
-/** The answer for one topic and one kind of producer. */
-export interface Answer {
+/** What the answers for a partition and for a quorum have in common. */
+export interface CommonAnswer<Found = Counterexample<unknown, unknown>> {
   /** `held` means that the bound was exhausted, and says nothing about what lies beyond it. */
   readonly verdict: Verdict;
   /** Why the verdict is `unknown`. With another verdict, these still limit what the rows show. */
@@ -70,17 +70,12 @@ export interface Answer {
   readonly warnings: readonly string[];
   readonly kafka: string;
   readonly mode: "kraft" | "zookeeper";
-  readonly topic: string;
-  readonly replicas: number;
-  readonly records: number;
-  /** The settings that decide the answer, with the values that took effect. */
-  readonly settings: { readonly [key: string]: unknown };
   readonly variant: {
     readonly name: string;
     /** Each distinct input counts once. */
     readonly decisions: readonly { decision: string; calls: number; differed: number }[];
   } | null;
-  readonly rows: readonly AnswerRow[];
+  readonly rows: readonly AnswerRow<Found>[];
   /** The number of states that were visited, over all rows and bounds. */
   readonly states: number;
   /** The number of random paths on which the full model was compared with the search after every step. */
@@ -89,4 +84,14 @@ export interface Answer {
   readonly leftOut: readonly string[];
   /** The known bugs of this release that need more faults, or something that is left out. */
   readonly knownBugs: readonly string[];
+}
+
+/** The answer for one topic and one kind of producer. */
+export interface Answer extends CommonAnswer<Counterexample> {
+  readonly subject: "partition";
+  readonly topic: string;
+  readonly replicas: number;
+  readonly records: number;
+  /** The settings that decide the answer, with the values that took effect. */
+  readonly settings: { readonly [key: string]: unknown };
 }

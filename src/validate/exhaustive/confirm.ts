@@ -32,8 +32,8 @@ export interface Host {
   /** The variant as a trial takes it: the path of its file, or else its value. */
   readonly variant: TrialOptions["variant"];
   readonly extensions: readonly TrialExtension[];
-  /** Writes a failure file that fails on `harm`, and returns its path or null. */
-  save(result: TrialResult, harm: Harm, label: string): string | null;
+  /** Writes a failure file that fails on a violation and on `failsOn`. Returns its path or null. */
+  save(result: TrialResult, failsOn: Harm | "known-bug" | null, label: string): string | null;
 }
 
 /** A trial that has shown the harm. */

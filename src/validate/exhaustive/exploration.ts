@@ -14,10 +14,16 @@ import type { Answer, Damage } from "./answer.ts";
 import type { Host } from "./confirm.ts";
 import { DEFAULT_FAULTS, Explorer, type ExplorerProgress, type Limits } from "./explorer.ts";
 import { questionsOf } from "./question.ts";
+import type { QuorumAnswer } from "./quorum/quorum-answer.ts";
+import { defaultFaultsOf, QuorumExplorer } from "./quorum/quorum-explorer.ts";
+import { needsPartition, quorumQuestionsOf } from "./quorum/quorum-question.ts";
 import { scenarioDoubts } from "./reach.ts";
 
 /** A search of one replica has no new states long before this, and no other search gets this far. */
 export const MOST_FAULTS = 20;
+
+/** The answer for a partition or for a quorum. Its `subject` says which. */
+export type AnyAnswer = Answer | QuorumAnswer;
 
 export const BUDGET_ENDED = "the search used up its budget";
 
@@ -41,7 +47,7 @@ const DEFAULT_SCENARIO =
 const USUAL_MINIMUM: Override = { key: "min.insync.replicas", value: "2" };
 
 export class Exploration {
-  readonly #explorers: readonly Explorer[];
+  readonly #explorers: readonly (Explorer | QuorumExplorer)[];
   readonly #caveats: Pick<Answer, "doubts" | "warnings">;
 
   /** Throws UsageError or ScenarioError. */
@@ -52,18 +58,29 @@ export class Exploration {
         `faults: expected a whole number from 0 to ${MOST_FAULTS}, found ${faults}`,
       );
     }
-    const limits: Limits = {
-      faults: faults ?? (hasBudget ? MOST_FAULTS : DEFAULT_FAULTS),
-      requiredFaults: faults ?? DEFAULT_FAULTS,
+    const limitsOf = (usual: number): Limits => ({
+      faults: faults ?? (hasBudget ? MOST_FAULTS : usual),
+      requiredFaults: faults ?? usual,
       also,
-    };
+    });
     const resolved = resolve(request);
     const variant = locate(request);
-    const questions = questionsOf(resolved, variant);
-    this.#explorers = questions.map((question, index) => {
-      const suffix = questions.length === 1 ? "" : `-${index + 1}`;
-      return new Explorer(question, limits, hostOf(request, variant, suffix));
-    });
+    const quorums = quorumQuestionsOf(resolved, variant);
+    const partitions = needsPartition(resolved, variant) ? questionsOf(resolved, variant) : [];
+    this.#explorers = [
+      ...quorums.map(
+        (question) =>
+          new QuorumExplorer(
+            question,
+            limitsOf(defaultFaultsOf(question)),
+            hostOf(request, variant, ""),
+          ),
+      ),
+      ...partitions.map((question, index) => {
+        const suffix = partitions.length === 1 ? "" : `-${index + 1}`;
+        return new Explorer(question, limitsOf(DEFAULT_FAULTS), hostOf(request, variant, suffix));
+      }),
+    ];
     const warnings = (resolved.notes ?? []).flatMap(({ warning }) => warning ?? []);
     this.#caveats = { doubts: scenarioDoubts(resolved), warnings: [...new Set(warnings)] };
   }
@@ -83,7 +100,7 @@ export class Exploration {
   }
 
   /** Worst first. `interruption` begins a sentence about why the search was stopped, if it was. */
-  answers(interruption: string): Answer[] {
+  answers(interruption: string): AnyAnswer[] {
     const order = ["violated", "unknown", "held"];
     return this.#explorers
       .map((explorer) => explorer.answer(interruption, this.#caveats))
@@ -116,7 +133,7 @@ function locate({ variant, extensions }: ExplorationRequest): LocatedVariant | n
   if (variant === null) return null;
   if (typeof variant === "string" && !isVariantPath(variant)) {
     throw new UsageError(
-      `the variant ${variant} is a planted bug. The search of a partition takes only your own variant, such as ./my-change.ts`,
+      `the variant ${variant} is a planted bug. This search takes only your own variant, such as ./my-change.ts`,
     );
   }
   return extensions
@@ -132,10 +149,10 @@ function hostOf(
   return {
     variant: located?.file?.path ?? located?.variant ?? null,
     extensions,
-    save(result, harm, label) {
+    save(result, failsOn, label) {
       // No command could load a variant that has no file.
       if (located?.file === null) return null;
-      const file = failureFile(result, TOOL, [], undefined, [harm]);
+      const file = failureFile(result, TOOL, [], undefined, failsOn === null ? [] : [failsOn]);
       return store.writeFailure(
         "explore",
         `${label}${suffix}`,

@@ -7,7 +7,7 @@ import { type Variant, validateVariant } from "../../trial/variant/variant.ts";
 import { suggestion } from "../../util/nearest.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import { type Answer, DAMAGES, type Damage } from "./answer.ts";
-import { BUDGET_ENDED, Exploration } from "./exploration.ts";
+import { type AnyAnswer, BUDGET_ENDED, Exploration } from "./exploration.ts";
 
 /** The options of `explore`. Each has the meaning of the flag of `trial explore` with the same name. */
 export interface ExploreOptions {
@@ -19,7 +19,7 @@ export interface ExploreOptions {
   readonly set?: { readonly [key: string]: string | number | boolean };
   /** Your change to Kafka, as a value or the path of its file. */
   readonly variant?: Variant | string;
-  /** The most faults in a sequence. The default is 3. */
+  /** The most faults in a sequence. The default is 3 for a partition, and depends on the size of a quorum. */
   readonly faults?: number;
   /** The real time after which the search stops, such as `"60s"`. */
   readonly budget?: string;
@@ -33,8 +33,8 @@ export interface ExploreOptions {
 export interface ExploreResult {
   /** The worst verdict of the answers. */
   readonly verdict: Answer["verdict"];
-  /** One for each topic and producer whose settings differ, worst first. */
-  readonly answers: readonly Answer[];
+  /** One for each searched quorum, and for each topic and producer whose settings differ, worst first. */
+  readonly answers: readonly AnyAnswer[];
 }
 
 const OPTIONS = ["scenario", "kafka", "set", "variant", "faults", "budget", "also", "cwd"];
@@ -69,7 +69,7 @@ export function exploreWith(
   });
   for (const _ of exploration.run()) if (Date.now() > deadline) break;
   const answers = exploration.answers(BUDGET_ENDED);
-  return { verdict: (answers[0] as Answer).verdict, answers };
+  return { verdict: (answers[0] as AnyAnswer).verdict, answers };
 }
 
 /** A misspelled option must not produce a passing test. */

@@ -66,8 +66,6 @@ const ATTEMPTS = 12;
 
 const COMPARISON = { paths: 4, steps: 16, faults: 4 };
 
-const QUORUM_DECISIONS: readonly string[] = ["kraftVote", "kraftCommit", "zabVote", "zabCommit"];
-
 export class Explorer {
   readonly #question: Question;
   readonly #limits: Limits;
@@ -134,6 +132,7 @@ export class Explorer {
       .flatMap((row) => [...row.counterexamples, ...row.ofKafka])
       .map(({ cause }) => cause);
     return {
+      subject: "partition",
       verdict: isViolated ? "violated" : unrefuted,
       doubts,
       warnings: [
@@ -287,16 +286,7 @@ export class Explorer {
     if (this.#rows.some(isOpen) && !this.#isFinished)
       doubts.unshift(`${stop} before it had exhausted ${plural(requiredFaults, "fault")}`);
     const { replaced } = this.#partition.parts.tables;
-    const ofQuorum = replaced
-      .map(({ decision }) => decision)
-      .filter((name) => QUORUM_DECISIONS.includes(name));
-    if (ofQuorum.length > 0)
-      doubts.push(`the search has no quorum, so it never calls your ${ofQuorum.join(", ")}`);
-    else if (
-      !isViolated &&
-      replaced.length > 0 &&
-      replaced.every(({ differed }) => differed === 0)
-    ) {
+    if (!isViolated && replaced.length > 0 && replaced.every(({ differed }) => differed === 0)) {
       doubts.push(`your variant ${NEVER_DIFFERED}`);
     }
     return doubts;

@@ -123,11 +123,6 @@ export function releaseOf({ scenario }: Question): string {
 }
 
 function rejectUnsupported({ scenario, drawn }: ResolvedScenario): void {
-  if (scenario.topics.length === 0) {
-    throw new UsageError(
-      `the scenario ${scenario.name} has no topic, so it has no partition to search`,
-    );
-  }
   const config: BrokerConfig = brokerConfigOf(scenario);
   const isCurrent =
     config["feature.truncation"] === "epoch" &&

@@ -108,10 +108,20 @@ const REPLACED_FIELDS = [
   "nemesis",
   "admin",
   "steps",
+  "quorumSteps",
+  "zookeeperClients",
   "transfers",
   "streams",
   "apps",
 ] as const;
+
+export function replacedFieldsWarning(scenario: Scenario): string | false {
+  const replaced = REPLACED_FIELDS.filter((field) => isPresent(scenario[field]));
+  return (
+    replaced.length > 0 &&
+    `the search takes its own steps, and not the scenario's ${replaced.join(", ")}`
+  );
+}
 
 export function scenarioWarnings({ scenario, topic, producerSettings, claim }: Question): string[] {
   const { cluster } = scenario;
@@ -121,7 +131,6 @@ export function scenarioWarnings({ scenario, topic, producerSettings, claim }: Q
     ...Object.keys(topic.config),
     ...changedKeys(producerSettings, release.producer),
   ].filter((key) => !isSearchedSetting(key));
-  const replaced = REPLACED_FIELDS.filter((field) => isPresent(scenario[field]));
   const perBroker = new Set(Object.values(cluster.brokerConfig).flatMap((own) => Object.keys(own)));
   const assigned =
     topic.replicas?.[0] ?? claim.replicas.map((id) => id + (cluster.firstBroker ?? 1) - 1);
@@ -135,8 +144,7 @@ export function scenarioWarnings({ scenario, topic, producerSettings, claim }: Q
       `not varied, and used only to confirm a counterexample: ${[...new Set(unused)].join(", ")}`,
     perBroker.size > 0 &&
       `the settings of single brokers are not used: ${[...perBroker].join(", ")}`,
-    replaced.length > 0 &&
-      `the search takes its own steps, and not the scenario's ${replaced.join(", ")}`,
+    replacedFieldsWarning(scenario),
     cluster.combined === true && "the controllers run apart from the brokers",
   ].filter((warning) => warning !== false);
 }
@@ -160,7 +168,7 @@ function isPresent(value: Scenario[(typeof REPLACED_FIELDS)[number]]): boolean {
 }
 
 /** A resolved scenario has its release's defaults among its own settings. */
-function changedKeys(settings: object, defaults: object): string[] {
+export function changedKeys(settings: object, defaults: object): string[] {
   const changed = Object.entries(settings).filter(
     ([key, value]) => Reflect.get(defaults, key) !== value,
   );

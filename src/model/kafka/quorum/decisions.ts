@@ -67,6 +67,12 @@ export const QUORUM = {
    */
   tellsCommitted: (): boolean => false,
 
+  /**
+   * A fetch returns the batches that start below this offset. The model's batches are too small to reach
+   * Kafka's limit on the size of a response [KRA-18].
+   */
+  endOfFetch: (_fetchOffset: number, logEnd: number): number => logEnd,
+
   /** True if an observer tries any voter after its fetch timeout expires [KRA-22]. */
   observerTriesOtherVoters: (): boolean => true,
 

@@ -8,7 +8,7 @@ import { type EpochEntry, endOffsetFor } from "../log/leader-epoch-cache.ts";
 
 type SnapshotId = Pick<MetadataSnapshot, "endOffset" | "epoch">;
 
-interface Ends {
+export interface Ends {
   readonly epochs: readonly EpochEntry[];
   readonly endOffset: number;
   readonly lastEpoch: number;

@@ -182,7 +182,7 @@ export class Replication {
       const { now } = this.#quorum;
       state.observed(replicaId, replicaDirectoryId, fetchOffset, log.endOffset, now);
     }
-    const records = log.read(fetchOffset, log.endOffset);
+    const records = log.read(fetchOffset, options.decisions.endOfFetch(fetchOffset, log.endOffset));
     const result = this.#quorum.responseWith(ErrorCode.NONE);
     const { highWatermark } = this;
     const response = { ...result, highWatermark, divergingEpoch: null, records };

@@ -7,6 +7,7 @@ import type { EpochEnd } from "../../../model/variants/custom/decisions.ts";
 import { type CheckedDecision, checkedDecisions } from "../../../trial/variant/checked-decision.ts";
 import { getOrCreate } from "../../../util/maps.ts";
 import { keyOf } from "../machine.ts";
+import { isQuorumDecision } from "../quorum/quorum-tables.ts";
 import { type Claim, nowOf } from "./claim.ts";
 
 /** The inputs of decisions that have one value in the whole search, or few. */
@@ -34,7 +35,8 @@ export class VariantTables {
 
   constructor(claim: Claim, logEndOf: (broker: number) => EpochEnd) {
     const { broker: config, variant, racks } = claim;
-    this.replaced = variant === null ? [] : checkedDecisions(this.#watched(variant));
+    const all = variant === null ? [] : checkedDecisions(this.#watched(variant));
+    this.replaced = all.filter(({ decision }) => !isQuorumDecision(decision));
     const kafka = kafkaDecisions(config, {});
     const tables = this.replaced.map((checked) => ({
       decision: checked.decision,

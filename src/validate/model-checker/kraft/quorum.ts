@@ -11,11 +11,17 @@ import { brokerConfig } from "../../../model/kafka/config.ts";
 import { assignEpoch, type EpochEntry } from "../../../model/kafka/log/leader-epoch-cache.ts";
 import type { QuorumDecisions } from "../../../model/kafka/quorum/decisions.ts";
 import type { QuorumRole } from "../../../model/kafka/quorum/observations.ts";
-import { committedEnd, cutAt, divergence } from "../../../model/kafka/quorum/positions.ts";
+import {
+  committedEnd,
+  cutAt,
+  divergence,
+  type Ends,
+} from "../../../model/kafka/quorum/positions.ts";
 import { firstRole, hear, NO_VOTE } from "../../../model/kafka/quorum/transitions.ts";
 import { Ballot } from "../../../model/kafka/quorum/voting.ts";
 import { kafkaDecisions } from "../../../model/kafka/releases.ts";
 import { replacedBy, type VariantId } from "../../../model/variants/registry.ts";
+import { getOrCreate } from "../../../util/maps.ts";
 import type { Machine } from "../machine.ts";
 
 export interface QuorumSizes {
@@ -127,20 +133,25 @@ function smallestKey(
 
 // --- steps --------------------------------------------------------------------------------------------
 
-const CACHES = new Map<string, readonly EpochEntry[]>();
-
-/** Adapts a log for the model's decision functions. There are no snapshots. */
-function endsOf(log: string) {
-  let epochs = CACHES.get(log);
-  if (epochs === undefined) {
-    epochs = [];
-    for (const [offset, epoch] of [...log].entries()) {
-      if (epoch !== log[offset - 1]) epochs = assignEpoch(epochs, Number(epoch), offset);
-    }
-    CACHES.set(log, epochs);
+/** Adapts a log, given as the epoch of each record, for the model's decisions. There are no snapshots. */
+export function endsOfEpochs(log: readonly number[]): Ends {
+  let epochs: readonly EpochEntry[] = [];
+  for (const [offset, epoch] of log.entries()) {
+    if (epoch !== log[offset - 1]) epochs = assignEpoch(epochs, epoch, offset);
   }
-  const lastEpoch = lastEpochOf(log);
-  return { epochs, endOffset: log.length, lastEpoch, startOffset: 0, oldest: null };
+  return {
+    epochs,
+    endOffset: log.length,
+    lastEpoch: log.at(-1) ?? 0,
+    startOffset: 0,
+    oldest: null,
+  };
+}
+
+const ENDS = new Map<string, Ends>();
+
+function endsOf(log: string): Ends {
+  return getOrCreate(ENDS, log, () => endsOfEpochs([...log].map(Number)));
 }
 
 const lastEpochOf = (log: string): number => Number(log.at(-1) ?? 0);

@@ -1,0 +1,44 @@
+/** Lays out the answer of `trial explore` for a quorum. */
+import { field, items } from "../../ui/report/terminal/fields.ts";
+import type { Paint } from "../../ui/report/terminal/text.ts";
+import { plural } from "../../util/numbers.ts";
+import { isKnownBug } from "../../validate/exhaustive/answer.ts";
+import { searchedSentence, variantSentence } from "../../validate/exhaustive/answer-text.ts";
+import type { QuorumAnswer } from "../../validate/exhaustive/quorum/quorum-answer.ts";
+import {
+  mainQuorumCounterexample,
+  otherSizes,
+  QUORUM_FAULTS,
+  quorumHeadline,
+  quorumQuestionSentence,
+  quorumSentences,
+  quorumStepTable,
+} from "../../validate/exhaustive/quorum/quorum-text.ts";
+import { commandsOf, headlineLines, warningLines } from "./explore-screen.ts";
+
+export function quorumAnswerLines(answer: QuorumAnswer, colors: Paint): string[] {
+  const { mode, servers, writes, variant, leftOut, knownBugs } = answer;
+  const main = mainQuorumCounterexample(answer);
+  const scope = `${plural(servers, "server")} and ${plural(writes, "write")}`;
+  const bound = [
+    field("Faults", QUORUM_FAULTS[mode]),
+    field("Left out", [otherSizes(answer), ...leftOut].join("; ")),
+    ...(knownBugs.length > 0
+      ? [field("Known bugs", `beyond this bound: ${knownBugs.join(", ")}`)]
+      : []),
+  ];
+  return [
+    ...headlineLines(answer, quorumHeadline(answer), colors),
+    ...(main === undefined
+      ? []
+      : [...quorumStepTable(main, mode).map((line) => ` ${line}`.trimEnd()), ""]),
+    ...warningLines(answer),
+    ...items("Quorum", quorumSentences(answer)),
+    ...(variant === null ? [] : [field("Your variant", variantSentence(variant))]),
+    field("Question", quorumQuestionSentence(answer)),
+    field("Searched", searchedSentence(answer, scope)),
+    ...(main === undefined || isKnownBug(main) ? bound : []),
+    "",
+    ...commandsOf(answer, main, false),
+  ];
+}

@@ -1,0 +1,78 @@
+/**
+ * Takes the `quorumSteps` of a scenario one after another, on the model.
+ *
+ * A step holds or releases messages, and makes a timer fire if it needs that. So the scenario's timeouts must
+ * be too long to end by themselves.
+ */
+import { quorumOf } from "../../../scenario/steps/quorum-step-complaints.ts";
+import {
+  describeQuorumStep,
+  parseQuorumStep,
+  type QuorumStep,
+} from "../../../scenario/steps/quorum-steps.ts";
+import type { StepTaken } from "../../../scenario/steps/steps.ts";
+import type { Micros } from "../../../sim/index.ts";
+import type { TrialParts } from "../../extension.ts";
+import type { Contribution, Participant } from "../../participant.ts";
+import { type Script, startScript } from "../message-gate.ts";
+import { KRaftDriver } from "./kraft-driver.ts";
+import type { QuorumDriver } from "./quorum-driver.ts";
+import { ZooKeeperDriver } from "./zookeeper-driver.ts";
+
+export class QuorumStepRunner implements Participant {
+  readonly #parts: TrialParts;
+  readonly #steps: readonly QuorumStep[];
+  readonly #driver: QuorumDriver;
+  readonly #events: { at: Micros; description: string }[] = [];
+  readonly #notes: string[] = [];
+  #isDone = (): boolean => false;
+  #hasWritten = false;
+
+  constructor(parts: TrialParts) {
+    const { scenario, cluster } = parts;
+    this.#parts = parts;
+    this.#steps = (scenario.quorumSteps ?? []).flatMap((text) => parseQuorumStep(text) ?? []);
+    const isKRaft = quorumOf(scenario).quorum === "kraft";
+    this.#driver = isKRaft ? new KRaftDriver(parts) : new ZooKeeperDriver(parts);
+    cluster.world.observers.onStep("QuorumWriteAcknowledged", () => {
+      this.#hasWritten = true;
+    });
+  }
+
+  bootFirst(): void {
+    this.#driver.bootFirst?.();
+  }
+
+  startLoad(): void {
+    this.#isDone = startScript(this.#parts.cluster.world, this.#run());
+  }
+
+  /** Each wait of a step has a limit, so this ends. */
+  finishLoad(isStopped: () => boolean): void {
+    const isOver = (): boolean => this.#isDone() || isStopped();
+    this.#parts.cluster.world.runUntilCondition(isOver, Number.MAX_SAFE_INTEGER);
+  }
+
+  contribution(): Contribution {
+    const doubt = this.#hasWritten ? null : "nothing happened: the quorum acknowledged no write";
+    return { notes: this.#notes, events: this.#events, doubt };
+  }
+
+  *#run(): Script {
+    const { world } = this.#parts.cluster;
+    const report = (index: number): void => {
+      const taken: StepTaken = { kind: "StepTaken", index };
+      world.observeStep(taken, -1);
+    };
+    yield* this.#driver.setUp();
+    report(-1);
+    for (const [index, step] of this.#steps.entries()) {
+      const description = describeQuorumStep(step);
+      const at = world.now;
+      if (yield* this.#driver.take(step)) this.#events.push({ at, description });
+      else this.#notes.push(`step ${index + 1} was not possible: ${description}`);
+      report(index);
+    }
+    yield* this.#driver.finish();
+  }
+}

@@ -1,0 +1,252 @@
+/** Answers the question about one quorum. It deepens one fault at a time, and confirms each counterexample. */
+import { causeName } from "../../../checks/waivers/outside.ts";
+import {
+  describeQuorumStep,
+  FEWEST_SERVERS,
+  formatQuorumStep,
+  isQuorumFault,
+  type Quorum,
+  type QuorumStep,
+  serverName,
+} from "../../../scenario/steps/quorum-steps.ts";
+import { RandomStreams } from "../../../sim/index.ts";
+import { plural } from "../../../util/numbers.ts";
+import type { Answer } from "../answer.ts";
+import type { Host } from "../confirm.ts";
+import type { ExplorerProgress, Limits } from "../explorer.ts";
+import { MemoryLimit } from "../memory-limit.ts";
+import { WRITES } from "./ledger.ts";
+import type { QuorumAnswer, QuorumCounterexample } from "./quorum-answer.ts";
+import { type Comparison, QuorumConformance } from "./quorum-conformance.ts";
+import type { QuorumQuestion } from "./quorum-question.ts";
+import { QUORUM_LEFT_OUT, quorumBugsBeyond } from "./quorum-reach.ts";
+import { QuorumSearch } from "./quorum-search.ts";
+import type { QuorumPicture, SmallQuorum } from "./small-quorum.ts";
+
+/** For three, four and five servers. Each takes less than a minute. */
+const DEFAULT_FAULTS: { readonly [Name in Quorum]: readonly number[] } = {
+  zookeeper: [3, 2, 1],
+  kraft: [4, 3, 2],
+};
+
+/** The paths that the full model tries for one kind of event. */
+const ATTEMPTS = 12;
+
+const COMPARISON = { paths: 4, steps: 30 };
+
+export function defaultFaultsOf({ quorum, size }: QuorumQuestion): number {
+  return DEFAULT_FAULTS[quorum][size - FEWEST_SERVERS] as number;
+}
+
+export class QuorumExplorer {
+  readonly #question: QuorumQuestion;
+  readonly #limits: Limits;
+  readonly #host: Host;
+  readonly #conformance: QuorumConformance;
+  /** The counterexample that ends the search, or null. */
+  #own: QuorumCounterexample | null = null;
+  /** The known bugs, and the conflicts that Kafka has on the same path as a variant. */
+  readonly #ofKafka = new Map<string, QuorumCounterexample>();
+  /** The first conflict that the full model has not shown. */
+  #unconfirmed: readonly QuorumStep[] | null = null;
+  #exhausted = -1;
+  #states = 0;
+  #isOutOfMemory = false;
+
+  /** Throws VariantError. */
+  constructor(question: QuorumQuestion, limits: Limits, host: Host) {
+    this.#question = question;
+    this.#limits = limits;
+    this.#host = host;
+    this.#conformance = new QuorumConformance(question, host);
+  }
+
+  /** The caller may stop at any progress report, and still get an answer. Throws VariantError. */
+  *run(): Generator<ExplorerProgress, void, void> {
+    const { small } = this.#conformance;
+    if (small === null) return;
+    const memory = new MemoryLimit();
+    for (let faults = 0; faults <= this.#limits.faults; faults++) {
+      const search = new QuorumSearch(small, faults);
+      const attempts = { conflict: 0, "known-bug": 0 };
+      const before = this.#states;
+      for (const event of search.run()) {
+        this.#states = before + search.states;
+        if (event.kind === "progress") {
+          this.#isOutOfMemory = memory.isReached;
+          if (this.#isOutOfMemory) return;
+          yield { faults, damage: "none", states: search.states, done: event.done };
+        } else if (event.kind === "conflict") {
+          this.#examineConflict(event.path(), attempts);
+          if (this.#own !== null) return;
+        } else if (!this.#ofKafka.has(event.name) && attempts["known-bug"]++ < ATTEMPTS) {
+          this.#examineKnownBug(event.name, event.path());
+        }
+      }
+      this.#states = before + search.states;
+      if (this.#unconfirmed !== null) return;
+      this.#exhausted = faults;
+    }
+  }
+
+  /** `interruption` says why the caller has stopped early, if it has. Throws VariantError. */
+  answer(interruption: string, caveats: Pick<Answer, "doubts" | "warnings">): QuorumAnswer {
+    const { quorum, size, kafka, variant, warnings } = this.#question;
+    const { replaced } = this.#conformance.tables;
+    for (const decision of replaced) decision.repeatEarlyCalls();
+    const own = this.#own === null ? [] : [this.#own];
+    const ofKafka = [...this.#ofKafka.values()];
+    const counterexamples = variant === null ? [...own, ...ofKafka] : own;
+    const isViolated = counterexamples.length > 0;
+    const doubts = [...caveats.doubts, ...(this.#own === null ? this.#doubts(interruption) : [])];
+    const isCompared = this.#own === null && doubts.length === 0;
+    if (isCompared) doubts.push(...this.#disagreements());
+    const unrefuted = doubts.length === 0 ? "held" : "unknown";
+    const row = {
+      damage: "none",
+      decides: true,
+      exhausted: this.#exhausted,
+      isComplete: false,
+    } as const;
+    return {
+      subject: "quorum",
+      verdict: isViolated ? "violated" : unrefuted,
+      doubts,
+      warnings: [...caveats.warnings, ...warnings, ...this.#idleWarnings()],
+      kafka,
+      mode: quorum,
+      servers: size,
+      writes: WRITES,
+      variant: variant && {
+        name: variant.variant.name,
+        decisions: replaced.map(({ decision, calls, differed }) => ({ decision, calls, differed })),
+      },
+      rows: [{ ...row, counterexamples, ofKafka: variant === null ? [] : ofKafka }],
+      states: this.#states,
+      comparedPaths: isCompared && doubts.length === 0 ? COMPARISON.paths : 0,
+      leftOut: QUORUM_LEFT_OUT[quorum],
+      knownBugs: quorumBugsBeyond(quorum, [...this.#ofKafka.keys()]),
+    };
+  }
+
+  #examineConflict(steps: readonly QuorumStep[], attempts: { conflict: number }): void {
+    const isKafkas = this.#question.variant !== null && this.#conformance.hasConflictOnKafka(steps);
+    if ((isKafkas && this.#ofKafka.has("conflict")) || attempts.conflict++ >= ATTEMPTS) {
+      if (!isKafkas) this.#unconfirmed ??= steps;
+      return;
+    }
+    const comparison = this.#conformance.compare(steps);
+    const { disagreement, result, end } = comparison;
+    const [waived] = result.outside;
+    const { conflict } = end.ledger;
+    if (disagreement !== null || conflict === null || (result.verdict !== "violated" && !waived)) {
+      this.#unconfirmed ??= steps;
+      return;
+    }
+    const server = serverName(this.#question.quorum, conflict.server);
+    const found = this.#counterexample(steps, comparison, isKafkas, {
+      harm: conflict.harm,
+      description:
+        conflict.harm === "loss"
+          ? `write ${conflict.undone} was acknowledged, and ${server} commits a log without it`
+          : `${server} commits a log without ${entryPhrase(conflict.undone)}, which was committed before`,
+      cause: result.verdict === "violated" || waived === undefined ? null : causeName(waived),
+    });
+    if (isKafkas) this.#ofKafka.set("conflict", found);
+    else this.#own = found;
+  }
+
+  #examineKnownBug(name: string, steps: readonly QuorumStep[]): void {
+    const comparison = this.#conformance.compare(steps);
+    const { disagreement, result, end } = comparison;
+    const bug = (this.#conformance.small as SmallQuorum).knownBugIn(end);
+    if (
+      disagreement !== null ||
+      bug === null ||
+      !result.outside.some((one) => causeName(one) === name)
+    )
+      return;
+    const server = serverName(this.#question.quorum, bug.server);
+    const description = `${server} serves a write that its leader has told it to truncate`;
+    const found = { harm: "divergence", description, cause: name } as const;
+    this.#ofKafka.set(
+      name,
+      this.#counterexample(steps, comparison, this.#question.variant !== null, found),
+    );
+  }
+
+  /** Harm that a variant shares with Kafka gets no failure file. */
+  #counterexample(
+    steps: readonly QuorumStep[],
+    { result, pictures }: Comparison,
+    isShared: boolean,
+    found: Pick<QuorumCounterexample, "harm" | "description" | "cause">,
+  ): QuorumCounterexample {
+    const label = found.cause ?? `${this.#question.quorum}-${found.harm}`;
+    const failsOn = found.cause === null ? null : "known-bug";
+    return {
+      ...found,
+      faults: steps.filter(isQuorumFault).length,
+      steps: steps.map((step, index) => ({
+        step: formatQuorumStep(step),
+        description: describeQuorumStep(step),
+        isFault: isQuorumFault(step),
+        after: pictures[index + 1] as QuorumPicture,
+      })),
+      file: isShared ? null : this.#host.save(result, failsOn, label),
+    };
+  }
+
+  #doubts(interruption: string): string[] {
+    const { small, tables } = this.#conformance;
+    if (small === null) return ["no write reaches every server even without a fault"];
+    if (this.#unconfirmed !== null) {
+      const steps = this.#unconfirmed.map(formatQuorumStep).join(", ");
+      return [`the search undoes a commit, and the full model does not show that, after: ${steps}`];
+    }
+    const { requiredFaults, also } = this.#limits;
+    const stop = this.#isOutOfMemory ? "the search reached its limit on memory" : interruption;
+    const isIdle =
+      this.#question.variant !== null && tables.replaced.every(({ differed }) => differed === 0);
+    return [
+      this.#exhausted < requiredFaults &&
+        `${stop} before it had exhausted ${plural(requiredFaults, "fault")}`,
+      also.includes("wipe-disk") && "the search of a quorum loses no disk",
+      ...this.#question.doubts,
+      isIdle && `your variant ${this.#neverDiffered}`,
+    ].filter((doubt) => doubt !== false);
+  }
+
+  #idleWarnings(): string[] {
+    const { replaced } = this.#conformance.tables;
+    const idle = replaced.filter(({ differed }) => differed === 0).map(({ decision }) => decision);
+    const isPartlyIdle = this.#own === null && idle.length > 0 && idle.length < replaced.length;
+    return isPartlyIdle ? [`your ${idle.join(", ")} ${this.#neverDiffered}`] : [];
+  }
+
+  get #neverDiffered(): string {
+    const { size, quorum } = this.#question;
+    return `never decided differently from ${quorum === "kraft" ? "Kafka" : "ZooKeeper"} with ${size} servers`;
+  }
+
+  /** A variant may take the two where no test has. */
+  #disagreements(): string[] {
+    const random = new RandomStreams("1").stream("paths");
+    for (let path = 0; path < COMPARISON.paths; path++) {
+      const { disagreement } = this.#conformance.compare(
+        this.#conformance.randomPath(random, COMPARISON.steps),
+      );
+      if (disagreement === null) continue;
+      const steps = disagreement.steps.map(formatQuorumStep).join(", ") || "the first write";
+      return [
+        `the search and the full model disagree after: ${steps}. The search has ${disagreement.small}, and the full model ${disagreement.full}`,
+      ];
+    }
+    return [];
+  }
+}
+
+function entryPhrase(name: string): string {
+  const epoch = Number.parseInt(name, 10);
+  return Number.isNaN(epoch) ? `write ${name}` : `the first record of epoch ${name}`;
+}
