@@ -36,7 +36,12 @@ export type {
   CounterexampleStep,
   Damage,
 } from "./validate/exhaustive/answer.ts";
+export type { AnyAnswer } from "./validate/exhaustive/exploration.ts";
 export type { ExploreOptions, ExploreResult } from "./validate/exhaustive/explore.ts";
+export type {
+  QuorumAnswer,
+  QuorumCounterexample,
+} from "./validate/exhaustive/quorum/quorum-answer.ts";
 
 /**
  * Prepares trials for an expectation.

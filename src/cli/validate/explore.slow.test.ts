@@ -4,22 +4,13 @@ import fc from "fast-check";
 import { afterAll, describe, expect, it } from "vitest";
 import { storedExamples, trialProperty } from "../../fast-check.ts";
 import { TestFolder } from "../testing/captured.ts";
+import { exploreIn, variantIn } from "../testing/explore.ts";
 
 const folder = new TestFolder();
 afterAll(() => folder.remove());
 
-/** Runs the command, and returns its screen on one line. */
-async function explore(line) {
-  const { code, out, err } = await folder.trial("explore", ...line.split(" "), "--json");
-  const screen = err.replaceAll(/\s+/g, " ");
-  return { code, screen, ...(out === "" ? {} : JSON.parse(out)) };
-}
-
-function variant(name, decisions) {
-  const body = `export default defineVariant({ name: "${name}", ${decisions} });`;
-  folder.write(`${name}.ts`, `import { defineVariant } from "kafka-trial";\n${body}\n`);
-  return `--variant ./${name}.ts`;
-}
+const explore = (line) => exploreIn(folder, line);
+const variant = (name, decisions) => variantIn(folder, name, decisions);
 
 const faultsOf = ({ rows }) =>
   rows.map(({ counterexamples }) => counterexamples[0]?.faults ?? null);
@@ -209,11 +200,6 @@ describe("a variant", { timeout: 300_000 }, () => {
     const { code, screen } = await explore(`${flag} --faults 2`);
     expect(code).toBe(2);
     expect(screen).toMatch(/^INCONCLUSIVE your variant never decided differently.* reads racks/);
-  });
-
-  it("of a quorum is inconclusive", async () => {
-    const { code, screen } = await explore(`${variant("vote", "zabVote: () => true")} --faults 0`);
-    expect([code, screen]).toEqual([2, expect.stringContaining("never calls your zabVote")]);
   });
 
   it("that throws is an error", async () => {

@@ -32,6 +32,7 @@ const ZOOKEEPER_STEPS = {
 const KRAFT_STEPS = {
   write: { description: "a client writes to %" },
   fetch: { description: "% fetches from %" },
+  "lose-fetch": { description: "% fetches from %, and gets no response" },
   restart: { description: "% is killed, and restarts" },
   stand: { description: "% times out, and becomes a candidate", isFault: true },
   "pre-vote": { description: "% times out, and wins the pre-vote of *", isFault: true },

@@ -73,6 +73,8 @@ export class KRaftDriver implements QuorumDriver {
         return yield* this.#write(server);
       case "fetch":
         return yield* this.#fetch(server, others[0] as number);
+      case "lose-fetch":
+        return yield* this.#loseFetch(server, others[0] as number);
       case "restart":
         return yield* this.#restart(server);
       case "stand":
@@ -133,6 +135,14 @@ export class KRaftDriver implements QuorumDriver {
         return this.#view(follower).leader === controllerId(leader);
     }
     return false;
+  }
+
+  *#loseFetch(follower: number, leader: number): Script<boolean> {
+    const to = this.#node(follower);
+    const stopHolding = this.#gate.hold({ type: "FetchMetadata.response", to });
+    const type = yield* this.#exchange(follower, leader);
+    stopHolding();
+    return type === FETCH && this.#view(leader).role === "leader";
   }
 
   *#restart(server: number): Script<boolean> {

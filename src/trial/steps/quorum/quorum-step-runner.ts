@@ -4,6 +4,7 @@
  * A step holds or releases messages, and makes a timer fire if it needs that. So the scenario's timeouts must
  * be too long to end by themselves.
  */
+import type { CheckName } from "../../../checks/catalogue.ts";
 import { quorumOf } from "../../../scenario/steps/quorum-step-complaints.ts";
 import {
   describeQuorumStep,
@@ -18,6 +19,12 @@ import { type Script, startScript } from "../message-gate.ts";
 import { KRaftDriver } from "./kraft-driver.ts";
 import type { QuorumDriver } from "./quorum-driver.ts";
 import { ZooKeeperDriver } from "./zookeeper-driver.ts";
+
+const CHECKS_OF_RECORDS: readonly CheckName[] = [
+  "NoAcknowledgedWriteLost",
+  "OffsetImmutability",
+  "OrderPerKey",
+];
 
 export class QuorumStepRunner implements Participant {
   readonly #parts: TrialParts;
@@ -55,7 +62,10 @@ export class QuorumStepRunner implements Participant {
 
   contribution(): Contribution {
     const doubt = this.#hasWritten ? null : "nothing happened: the quorum acknowledged no write";
-    return { notes: this.#notes, events: this.#events, doubt };
+    const { producers } = this.#parts.scenario;
+    const skipped = producers.length > 0 ? [] : CHECKS_OF_RECORDS;
+    const coverage = new Map(skipped.map((check) => [check, "no client writes records"]));
+    return { notes: this.#notes, events: this.#events, coverage, doubt };
   }
 
   *#run(): Script {

@@ -15,7 +15,7 @@ import type { Answer } from "../answer.ts";
 import type { Host } from "../confirm.ts";
 import type { ExplorerProgress, Limits } from "../explorer.ts";
 import { MemoryLimit } from "../memory-limit.ts";
-import { WRITES } from "./ledger.ts";
+import { QUORUM_HARMS, type QuorumHarm, WRITES } from "./ledger.ts";
 import type { QuorumAnswer, QuorumCounterexample } from "./quorum-answer.ts";
 import { type Comparison, QuorumConformance } from "./quorum-conformance.ts";
 import type { QuorumQuestion } from "./quorum-question.ts";
@@ -43,8 +43,8 @@ export class QuorumExplorer {
   readonly #limits: Limits;
   readonly #host: Host;
   readonly #conformance: QuorumConformance;
-  /** The counterexample that ends the search, or null. */
-  #own: QuorumCounterexample | null = null;
+  /** The shortest one for each harm, among those with the fewest faults. */
+  readonly #own = new Map<QuorumHarm, QuorumCounterexample>();
   /** The known bugs, and the conflicts that Kafka has on the same path as a variant. */
   readonly #ofKafka = new Map<string, QuorumCounterexample>();
   /** The first conflict that the full model has not shown. */
@@ -68,7 +68,7 @@ export class QuorumExplorer {
     const memory = new MemoryLimit();
     for (let faults = 0; faults <= this.#limits.faults; faults++) {
       const search = new QuorumSearch(small, faults);
-      const attempts = { conflict: 0, "known-bug": 0 };
+      const attempts = { loss: 0, divergence: 0, "known-bug": 0 };
       const before = this.#states;
       for (const event of search.run()) {
         this.#states = before + search.states;
@@ -77,14 +77,14 @@ export class QuorumExplorer {
           if (this.#isOutOfMemory) return;
           yield { faults, damage: "none", states: search.states, done: event.done };
         } else if (event.kind === "conflict") {
-          this.#examineConflict(event.path(), attempts);
-          if (this.#own !== null) return;
+          if (!this.#own.has(event.harm)) this.#examineConflict(event.harm, event.path(), attempts);
+          if (this.#own.has("loss")) return;
         } else if (!this.#ofKafka.has(event.name) && attempts["known-bug"]++ < ATTEMPTS) {
           this.#examineKnownBug(event.name, event.path());
         }
       }
       this.#states = before + search.states;
-      if (this.#unconfirmed !== null) return;
+      if (this.#own.size > 0 || this.#unconfirmed !== null) return;
       this.#exhausted = faults;
     }
   }
@@ -94,12 +94,12 @@ export class QuorumExplorer {
     const { quorum, size, kafka, variant, warnings } = this.#question;
     const { replaced } = this.#conformance.tables;
     for (const decision of replaced) decision.repeatEarlyCalls();
-    const own = this.#own === null ? [] : [this.#own];
+    const own = QUORUM_HARMS.flatMap((harm) => this.#own.get(harm) ?? []);
     const ofKafka = [...this.#ofKafka.values()];
     const counterexamples = variant === null ? [...own, ...ofKafka] : own;
     const isViolated = counterexamples.length > 0;
-    const doubts = [...caveats.doubts, ...(this.#own === null ? this.#doubts(interruption) : [])];
-    const isCompared = this.#own === null && doubts.length === 0;
+    const doubts = [...caveats.doubts, ...(own.length === 0 ? this.#doubts(interruption) : [])];
+    const isCompared = own.length === 0 && doubts.length === 0;
     if (isCompared) doubts.push(...this.#disagreements());
     const unrefuted = doubts.length === 0 ? "held" : "unknown";
     const row = {
@@ -129,10 +129,15 @@ export class QuorumExplorer {
     };
   }
 
-  #examineConflict(steps: readonly QuorumStep[], attempts: { conflict: number }): void {
+  #examineConflict(
+    harm: QuorumHarm,
+    steps: readonly QuorumStep[],
+    attempts: Record<QuorumHarm, number>,
+  ): void {
     const isKafkas = this.#question.variant !== null && this.#conformance.hasConflictOnKafka(steps);
-    if ((isKafkas && this.#ofKafka.has("conflict")) || attempts.conflict++ >= ATTEMPTS) {
-      if (!isKafkas) this.#unconfirmed ??= steps;
+    if (isKafkas && this.#ofKafka.has(harm)) return;
+    if (attempts[harm]++ >= ATTEMPTS) {
+      this.#unconfirmed ??= steps;
       return;
     }
     const comparison = this.#conformance.compare(steps);
@@ -145,15 +150,15 @@ export class QuorumExplorer {
     }
     const server = serverName(this.#question.quorum, conflict.server);
     const found = this.#counterexample(steps, comparison, isKafkas, {
-      harm: conflict.harm,
+      harm,
       description:
-        conflict.harm === "loss"
+        harm === "loss"
           ? `write ${conflict.undone} was acknowledged, and ${server} commits a log without it`
           : `${server} commits a log without ${entryPhrase(conflict.undone)}, which was committed before`,
       cause: result.verdict === "violated" || waived === undefined ? null : causeName(waived),
     });
-    if (isKafkas) this.#ofKafka.set("conflict", found);
-    else this.#own = found;
+    if (isKafkas) this.#ofKafka.set(harm, found);
+    else this.#own.set(harm, found);
   }
 
   #examineKnownBug(name: string, steps: readonly QuorumStep[]): void {
@@ -220,7 +225,7 @@ export class QuorumExplorer {
   #idleWarnings(): string[] {
     const { replaced } = this.#conformance.tables;
     const idle = replaced.filter(({ differed }) => differed === 0).map(({ decision }) => decision);
-    const isPartlyIdle = this.#own === null && idle.length > 0 && idle.length < replaced.length;
+    const isPartlyIdle = this.#own.size === 0 && idle.length > 0 && idle.length < replaced.length;
     return isPartlyIdle ? [`your ${idle.join(", ")} ${this.#neverDiffered}`] : [];
   }
 

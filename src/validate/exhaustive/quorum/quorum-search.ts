@@ -1,13 +1,13 @@
 /** Visits every state of a small quorum up to a number of faults, by the number of steps. */
 import { isQuorumFault, type QuorumStep } from "../../../scenario/steps/quorum-steps.ts";
 import { StateSet } from "../../model-checker/state-set.ts";
-import { keyOfLedger } from "./ledger.ts";
+import { keyOfLedger, type QuorumHarm } from "./ledger.ts";
 import type { QuorumState, SmallQuorum } from "./small-quorum.ts";
 
 /** A search reports these as it goes. `done` is an estimate, from 0 to 1. */
 export type QuorumEvent =
   | { readonly kind: "progress"; readonly done: number }
-  | { readonly kind: "conflict"; path(): QuorumStep[] }
+  | { readonly kind: "conflict"; readonly harm: QuorumHarm; path(): QuorumStep[] }
   | { readonly kind: "known-bug"; readonly name: string; path(): QuorumStep[] };
 
 /** A search reports its progress after expanding this many states. */
@@ -82,7 +82,7 @@ export class QuorumSearch {
       const isLast = spent === this.#faults;
       const path = (): QuorumStep[] => this.#pathTo(index);
       if (state.ledger.conflict !== null) {
-        if (isLast) yield { kind: "conflict", path };
+        if (isLast) yield { kind: "conflict", harm: state.ledger.conflict.harm, path };
         continue;
       }
       const bug = isLast ? quorum.knownBugIn(state) : null;

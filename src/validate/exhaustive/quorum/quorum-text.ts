@@ -16,9 +16,8 @@ export const QUORUM_FAULTS: { readonly [Name in Quorum]: string } = {
 };
 
 const LEGENDS: { readonly [Name in Quorum]: string } = {
-  zookeeper: "Each server has its current epoch and its log. A star marks a leader.",
-  kraft:
-    "Each controller has its epoch and its log, in which a number starts an epoch. A star marks a leader.",
+  zookeeper: "Each server has its current epoch and its log. * marks a leader.",
+  kraft: "Each has its epoch and its log, where numbers start epochs. * marks a leader.",
 };
 
 export function mainQuorumCounterexample({ rows }: QuorumAnswer): QuorumCounterexample | undefined {

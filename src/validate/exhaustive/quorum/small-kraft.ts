@@ -99,6 +99,7 @@ export class SmallKRaft implements SmallQuorum<Controller, Election> {
     this.steps = [
       ...stepsOfKind("kraft", "write", size),
       ...stepsOfKind("kraft", "fetch", size, 1),
+      ...stepsOfKind("kraft", "lose-fetch", size, 1),
       ...(decisions.usesPreVote(size)
         ? stepsOfKind("kraft", "pre-vote", size, votes)
         : stepsOfKind("kraft", "stand", size)),
@@ -136,7 +137,9 @@ export class SmallKRaft implements SmallQuorum<Controller, Election> {
       case "write":
         return this.#write(draft, id);
       case "fetch":
-        return this.#fetch(draft, id, servers[1] as number);
+        return this.#fetch(draft, id, servers[1] as number, true);
+      case "lose-fetch":
+        return this.#fetch(draft, id, servers[1] as number, false);
       case "restart":
         return this.#restart(draft, id);
       case "stand":
@@ -256,25 +259,28 @@ export class SmallKRaft implements SmallQuorum<Controller, Election> {
     this.#advance(draft, id);
   }
 
-  /** A response has at most one record. */
-  #fetch(draft: Controllers, id: number, leaderId: number): boolean {
+  /** A response has at most one record. A candidate fetches only once a response has named the leader. */
+  #fetch(draft: Controllers, id: number, leaderId: number, getsResponse: boolean): boolean {
     const { role, epoch, votedFor, log, leader: followed } = draft.server(id);
     const { role: leaderRole, epoch: leaderEpoch, leader, log: leaderLog } = draft.server(leaderId);
     if (leaderRole !== "leader" || epoch !== leaderEpoch) return false;
-    if (role === "leader" || role === "resigned" || ![NONE, leader].includes(followed))
+    if (role === "leader" || role === "resigned" || (role === "candidate" && !getsResponse))
       return false;
-    const keepsOwnVote = votedFor === SELF && this.#decisions.followerKeepsVote();
-    draft.update(id, { role: "follower", leader, votedFor: keepsOwnVote ? SELF : NONE });
+    if (followed !== NONE && followed !== leader) return false;
     const { offset } = this.#endOf(log);
     const diverging = divergence(offset, log.lastStamp, this.#endsOf(leaderLog));
+    if (diverging === null) {
+      draft.update(id, { leader, reported: offset });
+      this.#advance(draft, leaderId);
+    }
+    if (!getsResponse) return diverging === null;
+    const keepsOwnVote = votedFor === SELF && this.#decisions.followerKeepsVote();
+    draft.update(id, { role: "follower", leader, votedFor: keepsOwnVote ? SELF : NONE });
+    const next = leaderLog.entries[log.length];
     if (diverging !== null) {
       const to = cutAt(diverging, this.#endsOf(log));
       draft.update(id, { log: log.upTo(to - this.#origin.position) });
-      return true;
-    }
-    const next = leaderLog.entries[log.length];
-    draft.update(id, { reported: offset, log: next === undefined ? log : log.plus(next) });
-    this.#advance(draft, leaderId);
+    } else if (next !== undefined) draft.update(id, { log: log.plus(next) });
     return true;
   }
 
