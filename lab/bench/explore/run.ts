@@ -11,28 +11,37 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { explore } from "../../../src/testing.ts";
-import type { Answer } from "../../../src/validate/exhaustive/answer.ts";
 import { headlineOf, mainCounterexample } from "../../../src/validate/exhaustive/answer-text.ts";
+import type { AnyAnswer } from "../../../src/validate/exhaustive/exploration.ts";
 import type { ExploreOptions } from "../../../src/validate/exhaustive/explore.ts";
+import {
+  mainQuorumCounterexample,
+  quorumHeadline,
+} from "../../../src/validate/exhaustive/quorum/quorum-text.ts";
 import { SAFE, UNSAFE } from "./cases.ts";
 import { fourFaults, prototypeQuestion, stopwatch, timePrototype } from "./depth.ts";
+import { SAFE_QUORUMS, UNSAFE_QUORUMS } from "./quorum-cases.ts";
 
 const { values, positionals } = parseArgs({
   options: { prototype: { type: "string" } },
   allowPositionals: true,
 });
-const cases = { ...UNSAFE, ...SAFE };
+const unsafe = { ...UNSAFE, ...UNSAFE_QUORUMS };
+const cases = { ...unsafe, ...SAFE, ...SAFE_QUORUMS };
 const cwd = mkdtempSync(join(tmpdir(), "explore-"));
 
 function runCase(name: string, options: ExploreOptions): boolean {
   const elapsed = stopwatch();
-  const answer = explore({ ...options, cwd }).answers[0] as Answer;
-  const isRight = answer.verdict === (name in UNSAFE ? "violated" : "held");
+  const answer = explore({ ...options, cwd }).answers[0] as AnyAnswer;
+  const isRight = answer.verdict === (name in unsafe ? "violated" : "held");
+  const isQuorum = answer.subject === "quorum";
+  const headline = isQuorum ? quorumHeadline(answer) : headlineOf(answer);
+  const main = isQuorum ? mainQuorumCounterexample(answer) : mainCounterexample(answer);
   const seconds = elapsed().toFixed(1);
   console.log(
-    `${isRight ? "right" : "WRONG"} ${name}: ${headlineOf(answer)} (${answer.states} states, ${seconds} s)`,
+    `${isRight ? "right" : "WRONG"} ${name}: ${headline} (${answer.states} states, ${seconds} s)`,
   );
-  const found = answer.verdict === "violated" ? mainCounterexample(answer) : undefined;
+  const found = answer.verdict === "violated" ? main : undefined;
   if (found)
     console.log(`  ${found.faults} faults: ${found.steps.map(({ step }) => step).join(", ")}`);
   for (const doubt of answer.doubts) console.log(`  ${doubt}`);

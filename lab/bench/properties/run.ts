@@ -47,6 +47,8 @@ const runsOr = (usual: number): number => Number(values.runs ?? usual);
 
 const README: SettingChoices = { acks: "all", "min.insync.replicas": 2 };
 const README_RUNS = 50;
+/** A case sets this field for a search, and a property chooses it with the cluster. */
+const ENSEMBLE_SIZE = "cluster.zookeeper";
 const UNCLEAN: SettingChoices = { ...README, "unclean.leader.election.enable": true };
 const WEAKENED: { readonly [name: string]: SettingChoices } = {
   "acks=1": { ...README, acks: 1 },
@@ -77,10 +79,14 @@ function property(
   choices: SettingChoices,
   predicate: TrialPredicate,
   options: TrialPropertyOptions,
-  { kafka }: Cases[string] = {},
+  { kafka, set }: Cases[string] = {},
 ) {
   const faults = faultPlans({ mixed: true });
-  const cluster = clusters(kafka === undefined ? {} : { kafka: String(kafka) });
+  const quorum = set?.[ENSEMBLE_SIZE];
+  const cluster = clusters({
+    ...(kafka !== undefined && { kafka: String(kafka) }),
+    ...(quorum !== undefined && { quorum: Number(quorum) }),
+  });
   const parts = { cluster, settings: settings(choices), faults };
   return trialProperty(parts, predicate, options);
 }
@@ -162,7 +168,7 @@ const MEASUREMENTS: { readonly [name: string]: () => void } = {
   unsafe() {
     const changes = Object.entries(UNSAFE_CHANGES).filter(([name]) => name.includes(values.only));
     const refuted = changes.filter(([name, change]) => {
-      const { set: changed, variant } = change;
+      const { set: { [ENSEMBLE_SIZE]: _, ...changed } = {}, variant } = change;
       const options = { cwd, ...(variant && { variant }) };
       const limit = runsOr(100);
       let runs = 0;

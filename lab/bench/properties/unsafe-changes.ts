@@ -1,9 +1,11 @@
-/** The unsafe changes that `trial explore` refutes, and some to the quorums, which it does not search. */
+/** The unsafe changes that `trial explore` refutes. */
 import { defineVariant } from "../../../src/trial/variant/variant.ts";
 import { type Cases, UNSAFE } from "../explore/cases.ts";
+import { UNSAFE_QUORUMS } from "../explore/quorum-cases.ts";
 
 export const UNSAFE_CHANGES: Cases = {
   ...UNSAFE,
+  ...UNSAFE_QUORUMS,
   "kraft-commits-alone": {
     variant: defineVariant({ name: "alone", kraftCommit: ({ logEndOffset }) => logEndOffset }),
   },

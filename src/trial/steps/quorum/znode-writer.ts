@@ -10,9 +10,9 @@ import type { Connection, ProcessContext, SimNode, World } from "../../../sim/in
 import type { QuorumWriteAcknowledged } from "./quorum-driver.ts";
 
 /** The server lowers it to its maximum. */
-const SESSION_TIMEOUT_MS = 2 ** 30;
+const SESSION_TIMEOUT_MS = 1_000_000_000;
 
-/** Each later write exceeds a third of the tree, so a leader never synchronizes from its log files [ZAB-21]. */
+/** A later write exceeds a third of the tree, so no leader synchronizes from its log files [ZAB-21]. */
 const DATA = "x".repeat(2_000);
 
 export class ZnodeWriter {

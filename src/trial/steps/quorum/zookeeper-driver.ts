@@ -152,7 +152,7 @@ export class ZooKeeperDriver implements QuorumDriver {
     return true;
   }
 
-  /** The voters hear only from each other. The remaining servers then join the leader that they have elected. */
+  /** The voters hear only from each other. The remaining servers then join their leader. */
   *#elect(leader: number, voters: readonly number[]): Script<boolean> {
     if (this.#servers.some((server) => this.#view(server).state !== "LOOKING")) return false;
     // A new connection starts with the sender's latest vote.

@@ -14,6 +14,7 @@ export const RECORDS = 3;
 
 /** Worst first. A record at an offset where another was acknowledged or read counts as a loss. */
 export const HARMS = ["loss", "reorder", "duplicate"] as const;
+/** What a path of a partition can do to a record. */
 export type Harm = (typeof HARMS)[number];
 
 export interface Clients {

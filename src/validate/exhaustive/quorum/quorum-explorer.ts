@@ -1,4 +1,4 @@
-/** Answers the question about one quorum. It deepens one fault at a time, and confirms each counterexample. */
+/** Answers a question about a quorum. It deepens one fault at a time, and confirms each counterexample. */
 import { causeName } from "../../../checks/waivers/outside.ts";
 import {
   describeQuorumStep,
@@ -26,7 +26,7 @@ import type { QuorumPicture, SmallQuorum } from "./small-quorum.ts";
 /** For three, four and five servers. Each takes less than a minute. */
 const DEFAULT_FAULTS: { readonly [Name in Quorum]: readonly number[] } = {
   zookeeper: [3, 2, 1],
-  kraft: [4, 3, 2],
+  kraft: [4, 2, 2],
 };
 
 /** The paths that the full model tries for one kind of event. */

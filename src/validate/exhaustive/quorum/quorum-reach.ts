@@ -8,12 +8,13 @@ export const QUORUM_LEFT_OUT: { readonly [Name in Quorum]: readonly string[] } =
     "lost disks, crashes in the middle of a file operation, and snapshots other than a new leader's",
     "elections that count an old vote, or in which two servers prefer each other",
     "synchronization from the leader's log files",
-    "writes after the last fault",
+    "writes and lost connections after the last fault",
     "sessions, reads and watches",
   ],
   kraft: [
     "lost disks, and a leader that loses a record after a follower has fetched it",
-    "epochs that no controller wins, and a follower's pre-vote before its own timeout",
+    "epochs that no controller wins",
+    "a follower's pre-vote before its own timeout, and a vote from a controller that knows a leader",
     "snapshots, observers and changes of the voters",
   ],
 };
