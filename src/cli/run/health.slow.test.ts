@@ -69,7 +69,7 @@ test("the outage of ZooKeeper clients that never recover lasts until the trial e
 });
 
 test.each([
-  ["failed-send", 64, "cannot be measured"],
+  ["failed-send", 0, "tests nothing"],
   ["offline", 64, "cannot be measured"],
   ["duplicate", 0, "tests nothing"],
   ["lag>1", 0, "tests nothing"],

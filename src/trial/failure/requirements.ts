@@ -94,8 +94,7 @@ export function isVacuous(
 
 /**
  * Says why a scenario cannot measure what a condition is about, or returns null if it can.
- * Such a condition is refused, unless it forbids harm to clients that the scenario does not have.
- * That harm cannot occur.
+ * A condition on health is then refused. Earlier releases accepted the others, so those get a warning.
  */
 export function whyUnmeasured(
   condition: string,
@@ -105,10 +104,8 @@ export function whyUnmeasured(
   if (failOn === null || failOn.of === "known-bug") return null;
   const { cluster, producers, consumers, streams, transfers, apps, zookeeperClients } = scenario;
   const refused = (reason: string) => ({ reason, isRefused: true });
-  const absent = (clients: string) => ({
-    reason: `the scenario has no ${clients}`,
-    isRefused: false,
-  });
+  const warned = (reason: string) => ({ reason, isRefused: false });
+  const absent = (clients: string) => warned(`the scenario has no ${clients}`);
   const hasSenders = producers.some(({ count }) => count > 0) || apps.length > 0;
   const hasWriters = hasSenders || transfers !== undefined;
   const hasReaders =
@@ -120,9 +117,9 @@ export function whyUnmeasured(
         : refused("the scenario has no brokers");
     case "failed-send":
       if (hasSenders) return null;
-      if (transfers) return refused("failed transactions are not counted as failed sends");
+      if (transfers) return warned("failed transactions are not counted as failed sends");
       return zookeeperClients
-        ? refused("failed writes to ZooKeeper are not counted as failed sends")
+        ? warned("failed writes to ZooKeeper are not counted as failed sends")
         : absent("producer");
     case "loss":
     case "unavailable":

@@ -13,11 +13,11 @@ const TOPIC = "topics: [{ name: orders }]";
 test.each([
   [`${TOPIC}\nproducers: [{}]\nconsumers: [{}]`, [], []],
   [`${TOPIC}\nproducers: [{}]`, ON_READERS, []],
-  [`${TOPIC}\nproducers: []\ntransfers: { count: 1 }`, [], ["failed-send"]],
+  [`${TOPIC}\nproducers: []\ntransfers: { count: 1 }`, ["failed-send"], []],
   [
     "cluster: { brokers: 0, zookeeper: 3 }\nzookeeperClients: { count: 1 }",
-    ["duplicate", "reorder", ...ON_READERS],
-    ["failed-send", ...ON_BROKERS],
+    ["duplicate", "reorder", "failed-send", ...ON_READERS],
+    ON_BROKERS,
   ],
 ])("each condition is measured, warned of or refused in %j", (text, warned, refused) => {
   const file = parseScenarioFile(`name: case\ndescription: A case.\n${text}`, "case.yaml");
