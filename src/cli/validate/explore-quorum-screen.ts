@@ -7,7 +7,6 @@ import { searchedSentence, variantSentence } from "../../validate/exhaustive/ans
 import type { QuorumAnswer } from "../../validate/exhaustive/quorum/quorum-answer.ts";
 import {
   mainQuorumCounterexample,
-  otherSizes,
   QUORUM_FAULTS,
   quorumHeadline,
   quorumQuestionSentence,
@@ -22,7 +21,7 @@ export function quorumAnswerLines(answer: QuorumAnswer, colors: Paint): string[]
   const scope = `${plural(servers, "server")} and ${plural(writes, "write")}`;
   const bound = [
     field("Faults", QUORUM_FAULTS[mode]),
-    field("Left out", [otherSizes(answer), ...leftOut].join("; ")),
+    field("Left out", leftOut.join("; ")),
     ...(knownBugs.length > 0
       ? [field("Known bugs", `beyond this bound: ${knownBugs.join(", ")}`)]
       : []),
@@ -34,7 +33,7 @@ export function quorumAnswerLines(answer: QuorumAnswer, colors: Paint): string[]
       : [...quorumStepTable(main, mode).map((line) => ` ${line}`.trimEnd()), ""]),
     ...warningLines(answer),
     ...items("Quorum", quorumSentences(answer)),
-    ...(variant === null ? [] : [field("Your variant", variantSentence(variant))]),
+    ...(variant?.decisions.length ? [field("Your variant", variantSentence(variant))] : []),
     field("Question", quorumQuestionSentence(answer)),
     field("Searched", searchedSentence(answer, scope)),
     ...(main === undefined || isKnownBug(main) ? bound : []),

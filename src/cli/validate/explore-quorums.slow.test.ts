@@ -1,6 +1,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
+import { ALL_RELEASES } from "../../scenario/cluster/kafka-release.ts";
+import { SEARCHED } from "../../validate/exhaustive/question.ts";
 import { TestFolder } from "../testing/captured.ts";
 import { exploreIn, variantIn } from "../testing/explore.ts";
 
@@ -87,6 +89,53 @@ describe("a change to a quorum", { timeout: 300_000 }, () => {
       "quorum held",
     ]);
   });
+
+  it.each([
+    "zabCommit: ({ acks, ensembleSize }) => acks === ensembleSize",
+    "zabVote: ({ offered: a, current: b }, kafka) => (a.zxid === b.zxid && a.epoch === b.epoch ? a.server < b.server : kafka())",
+  ])(
+    "%s has ZooKeeper's bug within the bound, although it differs on the way",
+    async (decisions) => {
+      const { answers } = await explore(
+        `${variant(`differs-${decisions.length}`, decisions)} --faults 2`,
+      );
+      expect(answers).toMatchObject([
+        { verdict: "held", knownBugs: [], rows: [{ ofKafka: [{ faults: 2 }] }] },
+      ]);
+    },
+  );
+
+  it.each(ALL_RELEASES)(
+    "is searched on Kafka $name, or rejected for its lack of KRaft",
+    async ({ name, modes }) => {
+      const flag = variant("all-voters", "kraftCommit: (l) => l.voterEndOffsets[2]");
+      const { code, screen, answers = [] } = await explore(`${flag} --kafka ${name} --faults 0`);
+      if (modes.includes("kraft")) expect([code, answers[0].warnings]).toEqual([0, []]);
+      else expect([code, screen]).toEqual([64, expect.stringContaining("has no KRaft quorum")]);
+    },
+  );
+
+  it("counts the calls that have kept the first write from committing", async () => {
+    const flag = variant(
+      "lags",
+      "kraftCommit: (l, kafka) => Math.min(kafka(), l.logEndOffset - 1)",
+    );
+    const { answers } = await explore(flag);
+    expect(answers[0].variant.decisions[0].differed).toBeGreaterThan(0);
+  });
+
+  it.each([...Object.values(SEARCHED).flat(), "log.retention.ms", "tickTime"])(
+    "warns of the setting %s",
+    async (key) => {
+      const flag = variant("all-voters", "kraftCommit: (l) => l.voterEndOffsets[2]");
+      const value = /enable/.test(key)
+        ? /unclean|eligible/.test(key)
+        : ({ acks: 1, "min.insync.replicas": 3 }[key] ?? 4);
+      const field = key === "tickTime" ? "cluster.zookeeperConfig.tickTime" : key;
+      const { answers } = await explore(`${flag} --faults 0 --set ${field}=${value}`);
+      expect(answers[0].warnings.join()).toContain(key.replace("flush.messages", "flush"));
+    },
+  );
 
   it("is rejected for more than five servers", async () => {
     const flag = variant("seven", "zabCommit: ({ acks }) => acks >= 2");

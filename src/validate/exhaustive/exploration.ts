@@ -16,7 +16,7 @@ import { DEFAULT_FAULTS, Explorer, type ExplorerProgress, type Limits } from "./
 import { questionsOf } from "./question.ts";
 import type { QuorumAnswer } from "./quorum/quorum-answer.ts";
 import { defaultFaultsOf, QuorumExplorer } from "./quorum/quorum-explorer.ts";
-import { needsPartition, quorumQuestionsOf } from "./quorum/quorum-question.ts";
+import { changesOnlyQuorums, needsPartition, quorumQuestionsOf } from "./quorum/quorum-question.ts";
 import { scenarioDoubts } from "./reach.ts";
 
 /** A search of one replica has no new states long before this, and no other search gets this far. */
@@ -63,8 +63,8 @@ export class Exploration {
       requiredFaults: faults ?? usual,
       also,
     });
-    const resolved = resolve(request);
     const variant = locate(request);
+    const resolved = resolve(request, variant);
     const quorums = quorumQuestionsOf(resolved, variant);
     const partitions = needsPartition(resolved, variant) ? questionsOf(resolved, variant) : [];
     this.#explorers = [
@@ -108,12 +108,10 @@ export class Exploration {
   }
 }
 
-function resolve({
-  source,
-  overrides,
-  notes = [],
-  extensions,
-}: ExplorationRequest): ResolvedScenario {
+function resolve(
+  { source, overrides, notes = [], extensions }: ExplorationRequest,
+  variant: LocatedVariant | null,
+): ResolvedScenario {
   if (source !== null) return prepare({ source, overrides, notes, extensions }).scenarioFor("1");
   const resolveWith = (all: readonly Override[]): ResolvedScenario =>
     prepareText(DEFAULT_SCENARIO, "the default scenario", {
@@ -126,7 +124,9 @@ function resolve({
   const isReplicated = plain.scenario.topics.every(
     ({ replicationFactor }) => replicationFactor > 1,
   );
-  return hasFile || !isReplicated ? plain : resolveWith([USUAL_MINIMUM, ...overrides]);
+  return hasFile || !isReplicated || changesOnlyQuorums(variant)
+    ? plain
+    : resolveWith([USUAL_MINIMUM, ...overrides]);
 }
 
 function locate({ variant, extensions }: ExplorationRequest): LocatedVariant | null {

@@ -2,6 +2,7 @@
 import { brokerConfigOf } from "../../../cluster/backend.ts";
 import { isQuorumFault, type QuorumStep } from "../../../scenario/steps/quorum-steps.ts";
 import type { RandomStream } from "../../../sim/index.ts";
+import type { VariantReport } from "../../../trial/variant/report.ts";
 import type { Host } from "../confirm.ts";
 import type { QuorumQuestion } from "./quorum-question.ts";
 import { QuorumTables } from "./quorum-tables.ts";
@@ -35,12 +36,13 @@ export class QuorumConformance {
   readonly #unmodified: SmallQuorum | null;
   readonly #question: QuorumQuestion;
   readonly #runner: Runner;
+  readonly #callsAtStart: VariantReport["decisions"];
 
   /** Throws VariantError. */
   constructor(question: QuorumQuestion, runner: Runner) {
     const { quorum, size, variant } = question;
     const config = brokerConfigOf(quorumScenario(question, []).scenario);
-    const { origin } = runQuorumSteps(question, [], runner);
+    const { origin, result } = runQuorumSteps(question, [], runner);
     const smallWith = ({ kraft, zookeeper }: QuorumTables): SmallQuorum | null => {
       if (origin === null) return null;
       return quorum === "kraft"
@@ -49,9 +51,19 @@ export class QuorumConformance {
     };
     this.#question = question;
     this.#runner = runner;
+    this.#callsAtStart = result.variantReport?.decisions ?? [];
     this.tables = new QuorumTables(quorum, config, variant);
     this.small = smallWith(this.tables);
     this.#unmodified = smallWith(new QuorumTables(quorum, config, null));
+  }
+
+  /** How often the search has called each decision, or the full model if there is nothing to search. */
+  get calls(): VariantReport["decisions"] {
+    return this.tables.replaced.map((checked) => {
+      const atStart = this.#callsAtStart.find(({ decision }) => decision === checked.decision);
+      const { decision, calls, differed } = this.small === null ? (atStart ?? checked) : checked;
+      return { decision, calls, differed };
+    });
   }
 
   hasConflictOnKafka(steps: readonly QuorumStep[]): boolean {

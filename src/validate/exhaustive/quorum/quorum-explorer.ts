@@ -11,7 +11,7 @@ import {
 } from "../../../scenario/steps/quorum-steps.ts";
 import { RandomStreams } from "../../../sim/index.ts";
 import { plural } from "../../../util/numbers.ts";
-import type { Answer } from "../answer.ts";
+import { type Answer, isKnownBug } from "../answer.ts";
 import type { Host } from "../confirm.ts";
 import type { ExplorerProgress, Limits } from "../explorer.ts";
 import { MemoryLimit } from "../memory-limit.ts";
@@ -19,7 +19,7 @@ import { QUORUM_HARMS, type QuorumHarm, WRITES } from "./ledger.ts";
 import type { QuorumAnswer, QuorumCounterexample } from "./quorum-answer.ts";
 import { type Comparison, QuorumConformance } from "./quorum-conformance.ts";
 import type { QuorumQuestion } from "./quorum-question.ts";
-import { QUORUM_LEFT_OUT, quorumBugsBeyond } from "./quorum-reach.ts";
+import { quorumBugsBeyond, quorumLeftOut } from "./quorum-reach.ts";
 import { QuorumSearch } from "./quorum-search.ts";
 import type { QuorumPicture, SmallQuorum } from "./small-quorum.ts";
 
@@ -112,20 +112,25 @@ export class QuorumExplorer {
       subject: "quorum",
       verdict: isViolated ? "violated" : unrefuted,
       doubts,
-      warnings: [...caveats.warnings, ...warnings, ...this.#idleWarnings()],
+      warnings: [
+        ...caveats.warnings,
+        ...warnings,
+        ...this.#idleWarnings(),
+        ...this.#powerWarnings(),
+      ],
       kafka,
       mode: quorum,
       servers: size,
       writes: WRITES,
       variant: variant && {
         name: variant.variant.name,
-        decisions: replaced.map(({ decision, calls, differed }) => ({ decision, calls, differed })),
+        decisions: this.#conformance.calls,
       },
       rows: [{ ...row, counterexamples, ofKafka: variant === null ? [] : ofKafka }],
       states: this.#states,
       comparedPaths: isCompared && doubts.length === 0 ? COMPARISON.paths : 0,
-      leftOut: QUORUM_LEFT_OUT[quorum],
-      knownBugs: quorumBugsBeyond(quorum, [...this.#ofKafka.keys()]),
+      leftOut: quorumLeftOut(quorum, size),
+      knownBugs: ofKafka.some(isKnownBug) ? [] : quorumBugsBeyond(quorum, this.#exhausted),
     };
   }
 
@@ -163,14 +168,12 @@ export class QuorumExplorer {
 
   #examineKnownBug(name: string, steps: readonly QuorumStep[]): void {
     const comparison = this.#conformance.compare(steps);
-    const { disagreement, result, end } = comparison;
+    const { disagreement, end } = comparison;
     const bug = (this.#conformance.small as SmallQuorum).knownBugIn(end);
-    if (
-      disagreement !== null ||
-      bug === null ||
-      !result.outside.some((one) => causeName(one) === name)
-    )
+    if (disagreement !== null || bug === null) {
+      this.#unconfirmed ??= steps;
       return;
+    }
     const server = serverName(this.#question.quorum, bug.server);
     const description = `${server} serves a write that its leader has told it to truncate`;
     const found = { harm: "divergence", description, cause: name } as const;
@@ -207,7 +210,7 @@ export class QuorumExplorer {
     if (small === null) return ["no write reaches every server even without a fault"];
     if (this.#unconfirmed !== null) {
       const steps = this.#unconfirmed.map(formatQuorumStep).join(", ");
-      return [`the search undoes a commit, and the full model does not show that, after: ${steps}`];
+      return [`the search has harm that the full model does not show, after: ${steps}`];
     }
     const { requiredFaults, also } = this.#limits;
     const stop = this.#isOutOfMemory ? "the search reached its limit on memory" : interruption;
@@ -220,6 +223,13 @@ export class QuorumExplorer {
       ...this.#question.doubts,
       isIdle && `your variant ${this.#neverDiffered}`,
     ].filter((doubt) => doubt !== false);
+  }
+
+  #powerWarnings(): string[] {
+    const isIgnored = this.#question.quorum === "kraft" && this.#limits.also.includes("power-off");
+    return isIgnored
+      ? ["a controller syncs before it responds, so a restart stands for a power loss"]
+      : [];
   }
 
   #idleWarnings(): string[] {

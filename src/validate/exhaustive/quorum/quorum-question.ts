@@ -63,8 +63,12 @@ export function needsPartition(
   { scenario }: ResolvedScenario,
   variant: LocatedVariant | null,
 ): boolean {
+  return scenario.topics.length > 0 && !changesOnlyQuorums(variant);
+}
+
+export function changesOnlyQuorums(variant: LocatedVariant | null): boolean {
   const replaced = decisionsOf(variant);
-  return scenario.topics.length > 0 && (replaced.length === 0 || !replaced.every(isQuorumDecision));
+  return replaced.length > 0 && replaced.every(isQuorumDecision);
 }
 
 function decisionsOf(variant: LocatedVariant | null): DecisionName[] {
@@ -72,49 +76,76 @@ function decisionsOf(variant: LocatedVariant | null): DecisionName[] {
 }
 
 function questionOf(
-  { scenario, drawn }: ResolvedScenario,
+  resolved: ResolvedScenario,
   quorum: Quorum,
   variant: LocatedVariant | null,
 ): QuorumQuestion {
+  const { scenario } = resolved;
+  const { name: kafka, modes } = releaseOfScenario(scenario);
+  if (quorum === "kraft" && !modes.includes(quorum))
+    throw new UsageError(
+      `the model of Kafka ${kafka} has no KRaft quorum. Add --kafka 3.9 or a later release`,
+    );
+  const { size, warning } = sizeOf(resolved, quorum);
+  const unused = unusedSettings(scenario, quorum, needsPartition(resolved, variant));
+  const warnings = [
+    warning,
+    unused.length > 0 && `the search of a quorum does not use ${unused.join(", ")}`,
+    scenario.cluster.combined === true && "the controllers run apart from the brokers",
+    replacedFieldsWarning(scenario),
+  ].filter((text) => text !== false);
+  const uncalled = decisionsOf(variant).filter((name) => !isQuorumDecision(name));
+  const isUncalled = scenario.topics.length === 0 && uncalled.length > 0;
+  const doubts = isUncalled
+    ? [`the scenario has no topic, so the search never calls your ${uncalled.join(", ")}`]
+    : [];
+  const features = Object.entries(scenario.cluster.config).filter(([key]) => isFeature(key));
+  return { quorum, size, kafka, features: Object.fromEntries(features), variant, warnings, doubts };
+}
+
+function sizeOf(
+  { scenario, drawn }: ResolvedScenario,
+  quorum: Quorum,
+): { size: number; warning: string | false } {
   const own = quorumOf(scenario);
-  const voters = scenario.cluster.voters ?? own.size;
   const field = SIZE_FIELDS[own.quorum];
-  const isDrawn = drawn.some(({ path }) => path === field);
-  const size = isDrawn ? FEWEST_SERVERS : Math.max(voters, FEWEST_SERVERS);
+  if (drawn.some(({ path }) => path === field)) {
+    const size = FEWEST_SERVERS;
+    return {
+      size,
+      warning: `the scenario chooses ${field} at random, and the search takes ${size}`,
+    };
+  }
+  const voters = scenario.cluster.voters ?? own.size;
+  const size = Math.max(voters, FEWEST_SERVERS);
   if (size > MOST_SERVERS) {
     throw new UsageError(
       `the cluster has ${serversIn(own.quorum, size)}, and the search takes at most ${MOST_SERVERS}. Add --set ${field}=${MOST_SERVERS}, or use a property`,
     );
   }
-  const config = Object.entries(scenario.cluster.config);
-  const features = config.filter(([key]) => key.startsWith("feature.") || key === "kraft.version");
-  const unused = unusedSettings(scenario, quorum);
-  const warnings = [
-    isDrawn && `the scenario chooses ${field} at random, and the search takes ${size}`,
-    !isDrawn &&
-      voters < size &&
-      `the scenario has ${serversIn(own.quorum, voters)}, and the search takes ${size}`,
-    unused.length > 0 &&
-      `the search of a quorum has its own timeouts and limits, and does not use ${unused.join(", ")}`,
-    replacedFieldsWarning(scenario),
-  ].filter((warning) => warning !== false);
-  const uncalled =
-    scenario.topics.length > 0
-      ? []
-      : decisionsOf(variant).filter((name) => !isQuorumDecision(name));
-  const doubts =
-    uncalled.length === 0
-      ? []
-      : [`the scenario has no topic, so the search never calls your ${uncalled.join(", ")}`];
-  const kafka = releaseOfScenario(scenario).name;
-  return { quorum, size, kafka, features: Object.fromEntries(features), variant, warnings, doubts };
+  const isOther = size !== voters || (own.quorum !== quorum && size !== FEWEST_SERVERS);
+  const warning = `the scenario has ${serversIn(own.quorum, voters)}, and the search takes ${serversIn(quorum, size)}`;
+  return { size, warning: isOther && warning };
 }
 
-function unusedSettings(scenario: Scenario, quorum: Quorum): string[] {
-  const { config, zookeeperConfig } = scenario.cluster;
-  if (quorum === "zookeeper") return Object.keys(zookeeperConfig);
-  const defaults = brokerDefaultsOf({ release: releaseOfScenario(scenario), from: null });
-  return changedKeys(config, defaults).filter((key) =>
-    /^(controller\.quorum|metadata)\./.test(key),
-  );
+function isFeature(key: string): boolean {
+  return key.startsWith("feature.") || key === "kraft.version";
+}
+
+/** The search of a partition reports on the settings that are not a quorum's. */
+function unusedSettings(scenario: Scenario, quorum: Quorum, hasPartition: boolean): string[] {
+  const { cluster, topics, producers } = scenario;
+  const release = releaseOfScenario(scenario);
+  const ofServers = [
+    ...changedKeys(cluster.config, brokerDefaultsOf({ release, from: null })),
+    ...Object.values(cluster.brokerConfig).flatMap((own) => Object.keys(own)),
+  ].filter((key) => quorum === "zookeeper" || !isFeature(key));
+  const ofRecords = [
+    ...topics.flatMap(({ config }) => Object.keys(config)),
+    ...producers.flatMap(({ config }) => changedKeys(config, release.producer)),
+  ];
+  const ofKafka = hasPartition
+    ? ofServers.filter((key) => /^(controller\.quorum|metadata)\./.test(key))
+    : [...ofServers, ...ofRecords];
+  return [...new Set([...Object.keys(cluster.zookeeperConfig), ...ofKafka])];
 }

@@ -1,9 +1,10 @@
 /** What the answer for a quorum does not cover. */
 import { knownBug } from "../../../checks/bugs/catalog.ts";
-import type { Quorum } from "../../../scenario/steps/quorum-steps.ts";
+import { MOST_SERVERS, type Quorum } from "../../../scenario/steps/quorum-steps.ts";
+import { SIZE_FIELDS } from "./quorum-question.ts";
 import { KEPT_UNCOMMITTED } from "./small-zab.ts";
 
-export const QUORUM_LEFT_OUT: { readonly [Name in Quorum]: readonly string[] } = {
+const LEFT_OUT: { readonly [Name in Quorum]: readonly string[] } = {
   zookeeper: [
     "lost disks, crashes in the middle of a file operation, and snapshots other than a new leader's",
     "elections that count an old vote, or in which two servers prefer each other",
@@ -13,14 +14,25 @@ export const QUORUM_LEFT_OUT: { readonly [Name in Quorum]: readonly string[] } =
   ],
   kraft: [
     "lost disks, and a leader that loses a record after a follower has fetched it",
-    "epochs that no controller wins",
+    "epochs that no controller wins, and fetches that copy several records",
     "a follower's pre-vote before its own timeout, and a vote from a controller that knows a leader",
     "snapshots, observers and changes of the voters",
   ],
 };
 
-/** The known bugs that a deeper search of the same quorum would find. */
-export function quorumBugsBeyond(quorum: Quorum, found: readonly (string | null)[]): string[] {
-  if (quorum === "kraft" || found.includes(KEPT_UNCOMMITTED)) return [];
+/** A change can be safe for one size of quorum, and unsafe for another. */
+export function quorumLeftOut(quorum: Quorum, size: number): string[] {
+  const other = size === MOST_SERVERS ? MOST_SERVERS - 1 : MOST_SERVERS;
+  return [
+    `other numbers of servers, such as --set ${SIZE_FIELDS[quorum]}=${other}`,
+    ...LEFT_OUT[quorum],
+  ];
+}
+
+const FAULTS_TO_KEEP_UNCOMMITTED = 2;
+
+/** The known bugs that need more faults than a search has exhausted. */
+export function quorumBugsBeyond(quorum: Quorum, exhausted: number): string[] {
+  if (quorum === "kraft" || exhausted >= FAULTS_TO_KEEP_UNCOMMITTED) return [];
   return [`${knownBug(KEPT_UNCOMMITTED).name} (two faults)`];
 }

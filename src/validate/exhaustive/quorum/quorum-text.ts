@@ -1,11 +1,11 @@
 /** Formats the parts of a quorum's answer as sentences and tables. */
 import { ZOOKEEPER_RELEASE } from "../../../model/zookeeper/config.ts";
-import { MOST_SERVERS, type Quorum, serverName } from "../../../scenario/steps/quorum-steps.ts";
+import { type Quorum, serverName } from "../../../scenario/steps/quorum-steps.ts";
 import { plural } from "../../../util/numbers.ts";
 import { isKnownBug } from "../answer.ts";
 import { alignedRows } from "../answer-text.ts";
 import type { QuorumAnswer, QuorumCounterexample } from "./quorum-answer.ts";
-import { SIZE_FIELDS, serversIn } from "./quorum-question.ts";
+import { serversIn } from "./quorum-question.ts";
 import type { ServerPicture } from "./small-quorum.ts";
 
 export const QUORUM_FAULTS: { readonly [Name in Quorum]: string } = {
@@ -44,10 +44,14 @@ export function quorumSentences({ rows: [row], variant, mode }: QuorumAnswer): s
   const harm = `${counterexamples.length > 0 ? "other " : ""}harm${variant === null ? "" : " from your variant"}`;
   const bound =
     exhausted < 0 ? "no bound was finished" : `no ${harm} with up to ${plural(exhausted, "fault")}`;
+  const hasStopped = !counterexamples.every(isKnownBug) && counterexamples[0]?.harm !== "loss";
   const owner = mode === "kraft" ? "Kafka's own" : "ZooKeeper's own";
   return [
     ...counterexamples.map(describe),
     ...(counterexamples.every(isKnownBug) ? [bound] : []),
+    ...(hasStopped
+      ? ["the search has stopped there, and more faults may lose an acknowledged write"]
+      : []),
     ...ofKafka.map((found) => `${owner}: ${describe(found)}`),
   ];
 }
@@ -60,21 +64,25 @@ export function quorumStepTable({ steps }: QuorumCounterexample, quorum: Quorum)
     ...after.servers.map(cellOf),
     `[${after.committed.join("")}]`,
   ]);
-  return [...alignedRows([["", ...names, "committed"], ...rows]), "", `  ${LEGENDS[quorum]}`];
+  const hasKept = steps.some(({ after }) => after.servers.some((server) => server.keepsTruncated));
+  const legends = [
+    LEGENDS[quorum],
+    ...(hasKept ? ["+ marks a server whose znodes have writes that its log lacks."] : []),
+  ];
+  return [
+    ...alignedRows([["", ...names, "committed"], ...rows]),
+    "",
+    ...legends.map((legend) => `  ${legend}`),
+  ];
 }
 
-function cellOf({ role, epoch, log }: ServerPicture): string {
-  return `${epoch}[${log.join("")}]${role === "leader" || role === "leading" ? "*" : ""}`;
+function cellOf({ role, epoch, log, keepsTruncated }: ServerPicture): string {
+  const leads = role === "leader" || role === "leading";
+  return `${epoch}[${log.join("")}]${keepsTruncated ? "+" : ""}${leads ? "*" : ""}`;
 }
 
 export function quorumQuestionSentence({ mode, kafka, servers }: QuorumAnswer): string {
   return mode === "kraft"
     ? `the KRaft quorum of Kafka ${kafka}, with ${serversIn(mode, servers)}`
     : `ZooKeeper ${ZOOKEEPER_RELEASE}, with ${plural(servers, "server")}`;
-}
-
-/** A change can be safe for one size of quorum, and unsafe for another. */
-export function otherSizes({ mode, servers }: QuorumAnswer): string {
-  const example = servers === MOST_SERVERS ? MOST_SERVERS - 1 : MOST_SERVERS;
-  return `other numbers of servers, such as --set ${SIZE_FIELDS[mode]}=${example}`;
 }

@@ -167,6 +167,13 @@ function watchZooKeeper({ world, view: { ensemble } }: Trial, commits: Commits):
     );
   const logOf = (server: number, zxid: number): string[] =>
     logUpTo(zxid, ensemble.server(server).hashAt(zxid) ?? 0);
+  const astray = new Set<number>();
+  observers.on("ZkUncommittedKept", ({ server }) => void astray.add(server));
+  observers.on("ZkSnapshotInstalled", ({ server, source }) => {
+    if (source === "disk") return;
+    const leader = [...ensemble.servers.values()].find(({ state }) => state === "LEADING");
+    astray[astray.has(leader?.id ?? 0) ? "add" : "delete"](server);
+  });
   observers.onStep("ZkEpochStored", ({ state, file, epoch }) =>
     epochs.set(`${file} ${state.server}`, epoch),
   );
@@ -183,6 +190,7 @@ function watchZooKeeper({ world, view: { ensemble } }: Trial, commits: Commits):
         role: state.toLowerCase(),
         epoch: epochs.get(`currentEpoch ${server}`) ?? 0,
         acceptedEpoch: epochs.get(`acceptedEpoch ${server}`) ?? 0,
+        keepsTruncated: astray.has(server),
         log: logOf(server, lastZxid),
       };
     },

@@ -10,6 +10,8 @@ export interface ServerPicture {
   readonly epoch: number;
   /** Only ZooKeeper has it. */
   readonly acceptedEpoch?: number;
+  /** Only ZooKeeper has it. True if its znodes have writes that it has truncated from its log. */
+  readonly keepsTruncated?: boolean;
   /** The names of its entries, from the write `a` on. */
   readonly log: readonly string[];
 }

@@ -90,7 +90,8 @@ export class SmallZab implements SmallQuorum<ZabServer, Leadership | null> {
     const { currentEpoch: epoch, acceptedEpoch, storage, link } = servers[id - 1] as ZabServer;
     const otherRole = link === null ? "looking" : "following";
     const role = shared?.leader === id ? "leading" : otherRole;
-    return { role, epoch, acceptedEpoch, log: storage.history.names };
+    const { keepsTruncated, history } = storage;
+    return { role, epoch, acceptedEpoch, keepsTruncated, log: history.names };
   }
 
   knownBugIn({ servers }: ZabState): { name: string; server: number } | null {
