@@ -199,7 +199,7 @@ export const CANDIDATES: readonly PlantedBug[] = [
   {
     name: "stale-isr-proposal-accepted",
     description: "The KRaft controller accepts an ISR proposal with a stale partition epoch.",
-    file: "kafka/quorum-controller/partition-control.ts",
+    file: "kafka/quorum-controller/isr-proposals.ts",
     site: "if («partitionEpoch < partition.partitionEpoch») return",
     wrong: "false",
   },
@@ -274,8 +274,8 @@ export const CANDIDATES: readonly PlantedBug[] = [
     name: "fenced-leader-changes-isr",
     description:
       "The ZooKeeper-based controller does not fence an ISR proposal from an earlier leader epoch.",
-    file: "kafka/controller/isr-changes.ts",
-    site: "if («leaderEpoch < current.leaderEpoch») return reject",
+    file: "kafka/controller/isr-proposals.ts",
+    site: "if («leaderEpoch < current.leaderEpoch») return",
     wrong: "false",
   },
   {

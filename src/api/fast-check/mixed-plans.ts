@@ -105,8 +105,20 @@ export class MixedPlans extends fc.Arbitrary<Plan> {
     const dice = diceOf(random);
     if (dice.between(1, 3) === 1) return this.#dense(random, setup, start);
     const clients = setup.brokers.length > 0 ? "brokers" : "clients";
-    const race = (at: Micros): Plan =>
-      this.#place(quorumRace(dice, setup.isKRaft, clients), dice, at);
+    const race = (at: Micros): Plan => {
+      const faults = this.#place(
+        quorumRace(dice, setup, clients),
+        dice,
+        at,
+        this.#given ?? MIXED_KINDS,
+      );
+      if (this.#given) return faults;
+      const canLosePower = setup.losses.has("quorum");
+      return faults.flatMap((fault) => {
+        if (kindOf(fault) !== "power-off") return fault;
+        return canLosePower ? asLoss(fault, "quorum") : [];
+      });
+    };
     const half = Math.floor(this.#pace.load / 2);
     const [first, second] = [race(start), dice.pick([true, false]) ? race(half) : []];
     const isComplete = first.length > 0 && second.length > 0;

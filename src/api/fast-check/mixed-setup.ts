@@ -14,6 +14,8 @@ export interface MixedSetup {
   readonly style: Style;
   readonly losses: ReadonlySet<SurvivableLoss>;
   readonly isKRaft: boolean;
+  /** The number of ZooKeeper servers or controllers. */
+  readonly servers: number;
   readonly brokers: readonly string[];
   readonly directories: readonly string[];
 }
@@ -45,7 +47,7 @@ export function drawStorageSettings(style: Style, dice: Dice): [name: string, va
 
 /** `scenario` has the run's settings, and the user's own actions and faults. */
 export function mixedSetupOf(style: Style, scenario: Scenario, hasOwnFaults: boolean): MixedSetup {
-  const { isKRaft, brokerIds, config } = shapeOf(scenario, false);
+  const { isKRaft, servers, brokerIds, config } = shapeOf(scenario, false);
   const needsQuiet = (loss: SurvivableLoss): boolean => loss === "alone" || loss === "eligible";
   const losses = [...survivableLosses(scenario)].filter(
     (loss) => !hasOwnFaults || !needsQuiet(loss),
@@ -54,6 +56,7 @@ export function mixedSetupOf(style: Style, scenario: Scenario, hasOwnFaults: boo
     style,
     losses: new Set(losses),
     isKRaft,
+    servers,
     brokers: brokerIds.map(brokerName),
     directories: String(config["log.dirs"]).split(","),
   };

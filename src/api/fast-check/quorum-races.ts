@@ -1,6 +1,7 @@
 /** Patterns that make the servers of a quorum differ. Their times suit `timeouts: fast`. */
 import { around, CUT, SESSION } from "../../scenario/situations/pattern.ts";
 import type { Dice } from "../../scenario/situations/schedule.ts";
+import type { MixedSetup } from "./mixed-setup.ts";
 import type { RaceStep } from "./race-steps.ts";
 
 /** Each leader in turn is cut off with entries that the next one lacks. */
@@ -75,11 +76,49 @@ function sessionsExpire(dice: Dice, clients: string): RaceStep[] {
   ];
 }
 
+/** The leader goes on with one follower, and fails just as the others are back. */
+function leaderKeepsOneFollower(dice: Dice): RaceStep[] {
+  const at = dice.between(SESSION / 2, (3 * SESSION) / 2);
+  const fields = { peers: "zookeeper" };
+  return [
+    { kinds: CUT, target: "zk-leader, any(zk-followers)", at: 0, duration: at, fields },
+    { kinds: ["kill", "pause"], target: "zk-leader", at, duration: around(dice, SESSION) },
+  ];
+}
+
+/**
+ * Half of the followers lag. The leader loses power before it has synced what the others have, and restarts
+ * without them. The server with the highest ID is the first leader.
+ */
+function leaderLosesUnsynced(dice: Dice, servers: number): RaceStep[] {
+  const followers = Array.from({ length: servers - 1 }, (_, index) => `zk${index + 1}`);
+  const half = Math.floor(servers / 2);
+  const at = dice.between(SESSION / 3, SESSION / 2);
+  const lagging = followers.slice(0, half).join(", ");
+  const ahead = followers.slice(half).join(", ");
+  return [
+    { kinds: CUT, target: lagging, at: 0, duration: at, fields: { peers: "zookeeper" } },
+    { kinds: ["slow-disk"], target: "zk-leader", at: 0, duration: at, by: at },
+    { kinds: ["kill"], target: ahead, at, duration: 2 * SESSION },
+    { kinds: ["power-off"], target: "zk-leader", at, duration: SESSION / 10 },
+  ];
+}
+
 /** `clients` are the nodes that have sessions with ZooKeeper. */
-export function quorumRace(dice: Dice, isKRaft: boolean, clients: string): RaceStep[] {
-  if (isKRaft) return leadersTakeTurns(dice, "any reports QuorumRoleChanged with role=leader");
+export function quorumRace(
+  dice: Dice,
+  { isKRaft, servers }: Pick<MixedSetup, "isKRaft" | "servers">,
+  clients: string,
+): RaceStep[] {
+  const newLeader = isKRaft
+    ? "any reports QuorumRoleChanged with role=leader"
+    : "zk-leader changes";
+  const races = [() => leadersTakeTurns(dice, newLeader)];
+  if (servers >= 3) races.push(() => leaderKeepsOneFollower(dice));
+  if (isKRaft) return dice.pick(races)();
+  if (servers >= 3) races.push(() => leaderLosesUnsynced(dice, servers));
   return dice.pick([
-    () => leadersTakeTurns(dice, "zk-leader changes"),
+    ...races,
     () => electionsAreInterrupted(dice),
     () => sessionsMove(dice, clients),
     () => sessionsExpire(dice, clients),
