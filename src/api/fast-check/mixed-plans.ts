@@ -114,9 +114,9 @@ export class MixedPlans extends fc.Arbitrary<Plan> {
       );
       if (this.#given) return faults;
       const canLosePower = setup.losses.has("quorum");
-      return faults.flatMap((fault) => {
-        if (kindOf(fault) !== "power-off") return fault;
-        return canLosePower ? asLoss(fault, "quorum") : [];
+      return faults.flatMap((fault): Plan => {
+        if (kindOf(fault) !== "power-off") return [fault];
+        return canLosePower ? [asLoss(fault, "quorum")] : [];
       });
     };
     const half = Math.floor(this.#pace.load / 2);

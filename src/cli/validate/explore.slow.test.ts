@@ -202,6 +202,35 @@ describe("a variant", { timeout: 300_000 }, () => {
     expect(screen).toMatch(/^INCONCLUSIVE your variant never decided differently.* reads racks/);
   });
 
+  it.each([
+    [
+      "joinIsr: (i, kafka) => kafka() || i.follower.logEndOffset > i.leaderEpochStartOffset",
+      "--kafka 4.4 --faults 2",
+      "replica.fetch.max.bytes=1",
+    ],
+    [
+      "joinIsr: (i, kafka) => kafka() || i.follower.logEndOffset === i.leaderEpochStartOffset + 2",
+      "--faults 2",
+      "replica.fetch.max.bytes=1",
+    ],
+    [
+      "truncate: (i, kafka) => (i.event === 'restart' && i.highWatermark > 1 ? i.highWatermark : kafka())",
+      "--set replicationFactor=1 --faults 1",
+      "store their high watermarks",
+    ],
+    [
+      "truncate: (i, kafka) => (i.event === 'restart' && i.highWatermark === 2 ? 1 : kafka())",
+      "--kafka 4.4 --set replicationFactor=1 --faults 1",
+      "VIOLATED",
+    ],
+  ])("%s is refuted by a partial fetch or a checkpoint", async (decisions, flags, words) => {
+    const { code, screen } = await explore(
+      `${variant(`late-${decisions.length}`, decisions)} ${flags}`,
+    );
+    expect([code, screen]).toEqual([1, expect.stringContaining(words)]);
+    expect((await folder.trial("replay", "store/latest/failure.json")).code).toBe(1);
+  });
+
   it("that throws is an error", async () => {
     const { code, screen } = await explore(
       variant("broken", "joinIsr() { throw new Error('no'); }"),

@@ -15,6 +15,7 @@ const ORDINARY = {
   "late-response": "% gets its delayed fetch response",
   "late-fetch": "an old fetch of % reaches %",
   "check-isr": "the leaders look for followers that lag",
+  checkpoint: "the brokers store their high watermarks",
   "alter-isr": "the controller answers the ISR proposal of %",
   resume: "% gets the metadata that it has missed",
   "late-metadata": "a request of the former controller reaches %",

@@ -1,6 +1,6 @@
 /** The steps that involve the controller: crashes, sessions, metadata and changes of the ISR. */
 import type { Fault } from "../../faults/plan.ts";
-import { lagCheckPeriod, stallTime } from "../../scenario/steps/steps.ts";
+import { checkpointWait, lagCheckPeriod, stallTime } from "../../scenario/steps/steps.ts";
 import { MILLISECOND, type Micros, SECOND, type SimNode } from "../../sim/index.ts";
 import { RECONNECT_TIME } from "./controller-steps.ts";
 import { REACTION_TIME, type Route, type Script } from "./message-gate.ts";
@@ -153,6 +153,12 @@ export class BrokerSteps {
   *checkIsr(): Script<boolean> {
     yield lagCheckPeriod(this.#stage.config);
     return true;
+  }
+
+  *checkpoint(): Script<boolean> {
+    const wait = checkpointWait(this.#stage.config);
+    yield wait ?? 0;
+    return wait !== null;
   }
 
   *stall(): Script<boolean> {

@@ -164,6 +164,8 @@ export class StepRunner implements Participant {
         return yield* brokers.alterIsr(broker);
       case "check-isr":
         return yield* brokers.checkIsr();
+      case "checkpoint":
+        return yield* brokers.checkpoint();
       case "stall":
         return yield* brokers.stall();
       case "elect":

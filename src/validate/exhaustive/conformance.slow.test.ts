@@ -31,7 +31,7 @@ it("agrees for generated clusters and settings", () => {
   });
   fc.assert(property, { seed: 1, numRuns: 60 * SCALE, endOnFailure: true });
   const expected = STEP_KINDS.filter(
-    (kind) => ![...Object.values(OF_VARIANTS), "late-metadata"].includes(kind),
+    (kind) => ![...Object.values(OF_VARIANTS), "late-metadata", "checkpoint"].includes(kind),
   );
   expect(expected.filter((kind) => !kinds.has(kind))).toEqual([]);
 }, 3_600_000);

@@ -13,7 +13,9 @@ import { UsageError } from "../../util/usage-error.ts";
 import type { Answer, Damage } from "./answer.ts";
 import type { Host } from "./confirm.ts";
 import { DEFAULT_FAULTS, Explorer, type ExplorerProgress, type Limits } from "./explorer.ts";
-import { questionsOf } from "./question.ts";
+import { BothRecordSizes, withLargeRecords } from "./fetch-sizes.ts";
+import { interleave } from "./interleave.ts";
+import { type Question, questionsOf } from "./question.ts";
 import type { QuorumAnswer } from "./quorum/quorum-answer.ts";
 import { defaultFaultsOf, QuorumExplorer } from "./quorum/quorum-explorer.ts";
 import { changesOnlyQuorums, needsPartition, quorumQuestionsOf } from "./quorum/quorum-question.ts";
@@ -47,7 +49,7 @@ const DEFAULT_SCENARIO =
 const USUAL_MINIMUM: Override = { key: "min.insync.replicas", value: "2" };
 
 export class Exploration {
-  readonly #explorers: readonly (Explorer | QuorumExplorer)[];
+  readonly #explorers: readonly (Explorer | BothRecordSizes | QuorumExplorer)[];
   readonly #caveats: Pick<Answer, "doubts" | "warnings">;
 
   /** Throws UsageError or ScenarioError. */
@@ -78,25 +80,19 @@ export class Exploration {
       ),
       ...partitions.map((question, index) => {
         const suffix = partitions.length === 1 ? "" : `-${index + 1}`;
-        return new Explorer(question, limitsOf(DEFAULT_FAULTS), hostOf(request, variant, suffix));
+        const explorerOf = (own: Question, label: string): Explorer =>
+          new Explorer(own, limitsOf(DEFAULT_FAULTS), hostOf(request, variant, suffix + label));
+        const large = withLargeRecords(question);
+        if (large === null) return explorerOf(question, "");
+        return new BothRecordSizes(explorerOf(question, ""), explorerOf(large, "-large-records"));
       }),
     ];
     const warnings = (resolved.notes ?? []).flatMap(({ warning }) => warning ?? []);
     this.#caveats = { doubts: scenarioDoubts(resolved), warnings: [...new Set(warnings)] };
   }
 
-  /** Every question gets to each number of faults before any goes deeper. */
-  *run(): Generator<ExplorerProgress, void, void> {
-    let running = this.#explorers.map((explorer) => explorer.run());
-    for (let faults = 0; running.length > 0; faults++) {
-      const unfinished = [];
-      for (const search of running) {
-        let next = search.next();
-        for (; !next.done && next.value.faults <= faults; next = search.next()) yield next.value;
-        if (!next.done) unfinished.push(search);
-      }
-      running = unfinished;
-    }
+  run(): Generator<ExplorerProgress, void, void> {
+    return interleave(this.#explorers.map((explorer) => explorer.run()));
   }
 
   /** Worst first. `interruption` begins a sentence about why the search was stopped, if it was. */

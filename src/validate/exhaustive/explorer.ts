@@ -123,7 +123,7 @@ export class Explorer {
     const { tables } = this.#partition.parts;
     for (const decision of tables.replaced) decision.repeatEarlyCalls();
     const rows = this.#rows.map((row) => this.#answerRow(row));
-    const isViolated = this.#isViolated;
+    const isViolated = this.isViolated;
     const doubts = [...caveats.doubts, ...this.#doubts(interruption, isViolated)];
     const isCompared = !isViolated && doubts.length === 0;
     if (isCompared) doubts.push(...this.#disagreements());
@@ -165,7 +165,7 @@ export class Explorer {
   /** Past three faults, a violation leaves only the search for what a known bug might hide. */
   #goesOn(row: Row, faults: number): boolean {
     if (row.isComplete || this.#isAnswered(row)) return false;
-    if (faults <= DEFAULT_FAULTS || !this.#isViolated) return true;
+    if (faults <= DEFAULT_FAULTS || !this.isViolated) return true;
     const deciding = this.#rows.filter((other) => this.#decides(other));
     return deciding.includes(row) && deciding.every(({ own }) => own.size === 0);
   }
@@ -247,7 +247,7 @@ export class Explorer {
     return this.#rows[0] as Row;
   }
 
-  get #isViolated(): boolean {
+  get isViolated(): boolean {
     return this.#rows.some((row) => this.#decides(row) && row.own.size + row.bugs.size > 0);
   }
 

@@ -33,6 +33,7 @@ export const SEARCHED = {
     "controlled.shutdown.enable",
     "replica.fetch.wait.max.ms",
     "replica.fetch.min.bytes",
+    "replica.fetch.max.bytes",
   ],
   producer: ["acks", "enable.idempotence", "retries", "max.in.flight.requests.per.connection"],
 } as const;

@@ -14,6 +14,7 @@ export const LEFT_OUT: readonly string[] = [
   "writes that time out during another fault (each timeout counts as a lose-response)",
   "losing only a part of the unflushed log, losing data within a session, or a power loss together with a lost disk",
   "a delayed response to an ISR proposal",
+  "without a variant, fetches that copy only a part of the log",
   "consumers that read from followers",
 ];
 

@@ -43,6 +43,11 @@ const LONG_AGO: Micros = 1;
 /** No batch of the search is smaller than this, so a lower `replica.fetch.min.bytes` parks no fetch of one. */
 const BATCH_BYTES = 61;
 
+/** A response has its first batch whatever the limit is. */
+export function fetchesOneRecord({ broker }: Claim): boolean {
+  return broker["replica.fetch.max.bytes"] < 2 * BATCH_BYTES;
+}
+
 export class LeaderRules {
   /** The responses to producers. The caller takes them out. */
   readonly responses: ProduceResponse[] = [];
@@ -171,7 +176,8 @@ export class LeaderRules {
     this.#noteProgress(leader, request);
     // A parked fetch gets the high watermark from after its own progress.
     const { highWatermark } = this.#isParked(end - offset) ? leader : log;
-    return { kind: "records", entries: leader.entries.slice(offset), highWatermark };
+    const entries = leader.entries.slice(offset, fetchesOneRecord(this.#claim) ? offset + 1 : end);
+    return { kind: "records", entries, highWatermark };
   }
 
   /** The records that a consumer can read. */

@@ -1,5 +1,10 @@
 /** The steps of the small partition, as exchanges of messages between its parts. */
-import { isFault, type Step, type StepKind } from "../../../scenario/steps/steps.ts";
+import {
+  checkpointWait,
+  isFault,
+  type Step,
+  type StepKind,
+} from "../../../scenario/steps/steps.ts";
 import type { Move, State } from "../search.ts";
 import { registrationOf } from "./control-planes.ts";
 import { NONE } from "./messages.ts";
@@ -11,6 +16,7 @@ type Take = (state: State) => boolean;
 /** These wait for a session or a timer. The session of a broker that has restarted would end first. */
 const SLOW: readonly StepKind[] = [
   "check-isr",
+  "checkpoint",
   "restart",
   "reconnect",
   "kill",
@@ -44,6 +50,9 @@ export function movesOf(parts: Parts): Move<Step>[] {
   addEach("alter-isr", alterIsr);
   // Kafka removes only the followers that a stall has left behind, and a stall includes the check.
   if (variant?.variant.leaveIsr !== undefined) add("check-isr", [], checkIsr(parts));
+  // Kafka itself does nothing with a restored high watermark that its checkpoint could make unsafe.
+  const usesCheckpoint = variant?.variant.truncate ?? variant?.variant.followerHighWatermark;
+  if (usesCheckpoint && checkpointWait(config) !== null) add("checkpoint", [], checkpoint(parts));
   addEach("restart", restart);
   addEach("reconnect", reconnect);
   addEach("register", register);
@@ -183,6 +192,11 @@ function checkIsr(parts: Parts): Take {
     });
     return proposing.length > 0 && parts.toController(state, count) !== null;
   };
+}
+
+function checkpoint(parts: Parts): Take {
+  const input = parts.replicas.input({ kind: "checkpoint" });
+  return (state) => parts.claim.replicas.every((id) => parts.toReplica(state, id, input) !== null);
 }
 
 function stall(parts: Parts): Take {

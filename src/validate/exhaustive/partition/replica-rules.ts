@@ -45,7 +45,7 @@ export type ReplicaInput =
   | { readonly kind: "retry-all" }
   | { readonly kind: "metadata"; readonly metadata: Metadata }
   | { readonly kind: "answer"; readonly errorCode: number; readonly state: PartitionState }
-  | { readonly kind: "stall" | "check-isr" }
+  | { readonly kind: "stall" | "check-isr" | "checkpoint" }
   | { readonly kind: "crash"; readonly how: Crash }
   | { readonly kind: "peer-crashed"; readonly broker: number }
   | { readonly kind: "start" }
@@ -113,6 +113,9 @@ export class ReplicaRules {
         replica.delayed = { request, response };
         return true;
       }
+      case "checkpoint":
+        if (replica.process === "up") replica.checkpoint = replica.highWatermark;
+        return true;
       case "end-delay":
         return this.#endDelay(replica);
       case "metadata":

@@ -77,6 +77,7 @@ export const settingsArbitrary: fc.Arbitrary<Settings> = fc
       { "unclean.leader.election.enable": true },
       { "flush.messages": 1 },
       { "controlled.shutdown.enable": false },
+      { "replica.fetch.max.bytes": 1 },
     ),
   )
   .map(([cluster, replicas, minIsr, producer, broker]) => ({
