@@ -159,3 +159,16 @@ test.each(["disk-stall", "pause", "clog"])("ending a %s early ends its outage", 
     .filter(({ value }) => value === "default");
   expect(resets.filter(({ setting }) => setting !== "flush.messages")).toEqual([]);
 });
+
+test("ZooKeeper's limit is tried if it keeps a broker from getting its session timeout", async () => {
+  const { remedies, err } = await why({
+    duration: "6s",
+    cluster: { zookeeper: 1, zookeeperConfig: { tickTime: 2_000 } },
+    topics: [{ name: "orders", replicas: [[2, 1, 3]] }],
+    faults: [{ "power-off": "b2", at: "1s", for: "8s" }],
+  });
+  const { effect, harm } = remedies.find(({ settings }) => settings[0].owner === "zookeeper");
+  expect(effect).toBe("reduces");
+  expect(harm.after).toBeGreaterThan(0);
+  expect(err).toMatch(/Recommended +tickTime=750 \(zookeeper\)\s+Harm +[\d.]+s -> [\d.]+s/);
+});

@@ -1,6 +1,7 @@
 /** Runs one twin in a worker, and reduces its result to what the experiments read. */
 
 import type { RealKafka } from "../../cluster/backend.ts";
+import { amountOf, type Work, workOf } from "../../trial/failure/amounts.ts";
 import { type Demands, unmetDemands } from "../../trial/failure/requirements.ts";
 import { findSought, type Sought } from "../../trial/failure/sought.ts";
 import { firedFaults } from "../../trial/judge/warnings.ts";
@@ -33,6 +34,9 @@ export interface TwinResult {
   readonly isHarmed: boolean | null;
   /** Without its lists of partitions and outages. */
   readonly outcome: Outcome;
+  /** How much of the sought harm it had. Absent for a variation. */
+  readonly amount?: number;
+  readonly work: Work;
   /** The number of faults that were injected. */
   readonly faults: number;
   /** Present if a variation failed. */
@@ -49,10 +53,10 @@ export function runTwinTask(
     ...(property && { own: property.own }),
   });
   const outcome = { ...result.outcome, partitions: [], outages: [] };
-  const common = { outcome, faults: firedFaults(result).length };
+  const common = { outcome, work: workOf(result), faults: firedFaults(result).length };
   if ("kind" in sought) {
     const found = findSought(sought, result, property?.predicate);
-    return { ...common, isHarmed: found && true };
+    return { ...common, isHarmed: found && true, amount: amountOf(sought, result, Boolean(found)) };
   }
   const headline = failureUnder(sought, result);
   if (headline === null) return { ...common, isHarmed: result.verdict === "held" ? false : null };

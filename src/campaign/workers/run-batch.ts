@@ -133,7 +133,8 @@ function runSeed(
       ...optionsOf(),
     };
     const compared = runCompared?.(options);
-    const result = compared?.result ?? runTrial(options);
+    const watch = controllerWatch(batch);
+    const result = compared?.result ?? runTrial({ ...options, ...watch.options });
     const wallMs = performance.now() - from;
     if (!task.verify) checkRepetition(result, options);
     const second = task.verify ? runTrial(options).fingerprint : null;
@@ -168,6 +169,7 @@ function runSeed(
       ...compareWithKafka(result, options),
       ...(logged === null ? {} : { logged }),
       ...(newerRelease && { newerRelease }),
+      ...watch.seen,
       fingerprint,
       secondFingerprint: second,
       events,
@@ -180,6 +182,25 @@ function runSeed(
     const ended = crashed(name, task, error, performance.now() - from);
     return error instanceof CannotRunKafka ? { ...ended, why: error.message, error: null } : ended;
   }
+}
+
+/** `seen` is filled in while a trial runs with `options`. Watching changes no event. */
+function controllerWatch({ controllerAfter }: Batch): {
+  readonly options: Pick<TrialOptions, "onWorld">;
+  readonly seen: Pick<TrialSummary, "controller">;
+} {
+  const seen: { controller?: string } = {};
+  if (controllerAfter === undefined) return { options: {}, seen };
+  const onWorld: TrialOptions["onWorld"] = ({ world, roles, phases }) => {
+    let isFirst = true;
+    world.observers.on("FaultStarted", () => {
+      if (!isFirst || world.now < (phases[0]?.to ?? 0) + controllerAfter) return;
+      isFirst = false;
+      const node = roles.controller();
+      if (node !== null) seen.controller = node.name;
+    });
+  };
+  return { options: { onWorld }, seen };
 }
 
 /** Returns null if the trial has not failed, and meets all demands. */

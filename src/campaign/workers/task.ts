@@ -7,6 +7,7 @@
 import type { GroupAccount } from "../../checks/group-accounts.ts";
 import type { ZnodeCounts } from "../../checks/znodes/counts.ts";
 import type { JvmStart, KafkaChanges } from "../../cluster/backend.ts";
+import type { Micros } from "../../sim/index.ts";
 import type { Followed } from "../../trial/applications/followed.ts";
 import type { ApplicationWork } from "../../trial/applications/work.ts";
 import type { Coverage } from "../../trial/judge/coverage.ts";
@@ -68,6 +69,8 @@ export interface Batch extends Omit<TrialRequest, "notes" | "implied">, KafkaCha
   readonly verdictOnly?: boolean;
   /** Also run each trial without the patch, and find the first difference. */
   readonly firstDifference?: boolean;
+  /** Note the active controller at the first fault that starts this long after the load, or later. */
+  readonly controllerAfter?: Micros;
   /** The real Kafka to run on: a release, or a folder of jars. */
   readonly real?: string;
   /** How real Kafka's JVMs must start. The default is `cold`. */
@@ -113,6 +116,8 @@ export interface TrialSummary {
   readonly compared?: ComparedTrial;
   /** Absent unless the batch requested it. */
   readonly firstDifference?: PatchDifference;
+  /** The node that was the active controller. Absent unless the batch requested it, and there was one. */
+  readonly controller?: string;
   /** An unexpected exception in the log of a real node. Only a failed trial has it. */
   readonly logged?: string;
   /** The newest release with the same control plane, if an older one violated a check. */

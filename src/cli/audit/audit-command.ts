@@ -38,6 +38,7 @@ import {
   exposureLines,
   heightOf,
   SCREEN_LINES,
+  unexposedLines,
 } from "../../ui/report/terminal/audit-screen.ts";
 import { commandLines } from "../../ui/report/terminal/commands.ts";
 import { settingLines } from "../../ui/report/terminal/setting-lines.ts";
@@ -159,7 +160,7 @@ function printReading(
     return;
   }
   const { say, colors, verbose } = outputOf(options, io);
-  const opening = exposureLines(reading, verbose, colors);
+  const opening = [...exposureLines(reading, verbose, colors), ...unexposedLines(reading)];
   say(opening);
   if (verbose)
     say([

@@ -7,20 +7,23 @@ import type { Extension } from "../../campaign/extension.ts";
 import type { SeedRange } from "../../campaign/planning/seeds.ts";
 import { prepareText } from "../../campaign/trial-request.ts";
 import { ScenarioError } from "../../scenario/scenario-error.ts";
+import { dependsOnRole } from "./active-controller.ts";
 import { type Applied, applyChanges, CHANGES, type Change, TRADE_OFFS } from "./changes.ts";
 import {
   cures,
   type Impact,
+  isCurable,
   MEASURE_NAMES,
   type Measure,
   provesNothing,
   steadyImprovements,
+  stopsWork,
 } from "./impact.ts";
 import { type Attack, attacksOf, type Incident } from "./incidents.ts";
 import { clientKindsOf } from "./kinds.ts";
 import type { System } from "./system.ts";
 import { timingOf } from "./timing.ts";
-import { type Impacts, scenarioText, type TrialOptions, Trials } from "./trials.ts";
+import { type Impacts, type Selection, scenarioText, type TrialOptions, Trials } from "./trials.ts";
 
 export interface AuditOptions extends TrialOptions {
   readonly system: System;
@@ -35,6 +38,11 @@ export interface Tested extends Applied {
   readonly after: Impacts;
 }
 
+/** The impacts of one incident with all the other recommended changes, and with this one too. */
+export interface Contribution extends Pick<Tested, "edits" | "before" | "after"> {
+  readonly change: Change;
+}
+
 export interface Audit {
   readonly system: System;
   readonly incidents: readonly Incident[];
@@ -43,6 +51,7 @@ export interface Audit {
   readonly ifUnsafe?: Impacts | undefined;
   /** Null if no change is essential or cures anything. */
   readonly recommended: Tested | null;
+  readonly contributions: readonly Contribution[];
   /** The changes that were run and cured nothing. */
   readonly rejected: readonly (Applied & Change)[];
   /** Each was run on top of the recommendation. */
@@ -56,7 +65,7 @@ export async function runAudit(options: AuditOptions): Promise<Audit> {
   const impacts = await trials.impactsOn(system, range);
   const ifUnsafe = options.unsafe && (await trials.impactsOn(options.unsafe, range));
   const needed = await neededChanges(system, impacts, trials, range);
-  const changed = applyChanges(system, needed);
+  const changed = applyChanges(system, [...needed.keys()]);
   const after = await trials.impactsOn(changed.system, range);
   const isEssential =
     changed.applied.some((one) => one.isEssential) &&
@@ -70,8 +79,10 @@ export async function runAudit(options: AuditOptions): Promise<Audit> {
     .map((one) => ({ ...one, ...applyChanges(base, [one]) }))
     .filter(({ edits }) => edits.length > 0);
   // A client's timeout acts alike on all partitions, so it is tried on the worst target of each incident.
+  const current = recommended?.after ?? impacts;
   const worstTargets = (incident: Incident, attacks: readonly Attack[]): readonly Attack[] => {
-    const worst = (recommended?.after ?? impacts).get(incident)?.worst.attack.target;
+    const attack = current.get(incident)?.worst.attack;
+    const worst = (attack?.reverses ?? attack)?.target;
     const same = attacks.filter(({ target }) => target === worst);
     return same.length > 0 && clientKindsOf(base).length === 1 ? same : attacks;
   };
@@ -79,16 +90,38 @@ export async function runAudit(options: AuditOptions): Promise<Audit> {
   for (const tradeOff of TRADE_OFFS) {
     const other = applyChanges(base, [tradeOff]);
     if (other.edits.length === 0 || !isValid(other.system, incidents)) continue;
+    // The producer does not notice what happens to a member of the group.
+    const isOfProducer = other.edits.every(({ owner }) => owner === "producer");
+    const selection: Selection = {
+      attacks: (incident, attacks) =>
+        isOfProducer && incident.aim === "groups" ? [] : worstTargets(incident, attacks),
+      bothRoles: (incident) => [current.get(incident) ?? []].flat().some(dependsOnRole),
+    };
     const ifHelpful = async (seeds: SeedRange): Promise<Tested | null> => {
-      const before = await trials.impactsOn(base, seeds, worstTargets);
-      const own = await trials.impactsOn(other.system, seeds, worstTargets);
+      const before = await trials.impactsOn(base, seeds, selection);
+      const own = await trials.impactsOn(other.system, seeds, selection);
       const helps = differences(before, own, steadyImprovements).length > 0;
       return helps && isProven(before, own) ? { ...other, before, after: own } : null;
     };
     const tested = (await ifHelpful(first)) && (await ifHelpful(range));
     if (tested !== null) tradeOffs.push({ ...tradeOff, ...tested });
   }
-  return { system, incidents, impacts, ifUnsafe, recommended, rejected, tradeOffs };
+  const contributions =
+    recommended === null ? [] : await contributionsTo(recommended, needed, system, trials, range);
+  return { system, incidents, impacts, ifUnsafe, recommended, contributions, rejected, tradeOffs };
+}
+
+/** The incident and the seeds that show why a change is needed. */
+interface Evidence {
+  readonly incident: string | undefined;
+  readonly seeds: SeedRange;
+}
+
+function only(name: string | undefined, bothRoles: boolean): Selection {
+  return {
+    attacks: (incident, attacks) => (incident.name === name ? attacks : []),
+    bothRoles: () => bothRoles,
+  };
 }
 
 /** One seed is enough to keep a change. It is only taken back if it cures nothing with any seed. */
@@ -97,33 +130,77 @@ async function neededChanges(
   impacts: Impacts,
   trials: Trials,
   range: SeedRange,
-): Promise<readonly Change[]> {
-  let kept = applyChanges(system, CHANGES).applied;
-  const helps = async (change: Change, seeds: SeedRange): Promise<boolean> => {
-    const others = kept.filter((one) => one !== change);
+): Promise<ReadonlyMap<Change, Evidence>> {
+  const first = { from: range.from, to: range.from };
+  const kept = new Map<Change, Evidence>(
+    applyChanges(system, CHANGES).applied.map((change) => [
+      change,
+      { incident: change.shownBy, seeds: first },
+    ]),
+  );
+  const evidenceFor = async (change: Change, seeds: SeedRange): Promise<Evidence | null> => {
+    const others = [...kept.keys()].filter((one) => one !== change);
     const without = applyChanges(system, others).system;
-    const withIt = await trials.impactsOn(applyChanges(system, kept).system, seeds);
-    // The first cure settles it, and is likeliest in an incident that the changes cure together.
-    const likely = differences(impacts, withIt, cures).map(({ incident }) => incident);
-    const isFirst = ({ name }: Incident): boolean => name === change.shownBy;
-    for (const next of new Set([
-      ...[...withIt.keys()].filter(isFirst),
-      ...likely,
-      ...withIt.keys(),
-    ])) {
-      const own = await trials.impactsOn(without, seeds, (incident, attacks) =>
-        incident === next ? attacks : [],
-      );
-      if (differences(own, withIt, cures).length > 0) return true;
+    const whole = applyChanges(system, [...kept.keys()]).system;
+    // The first cure settles it, and is likeliest in an incident that did harm. No change is for the failure
+    // of a group's member.
+    const harmful = [...impacts].flatMap(([incident, impact]) =>
+      isCurable(impact) ? incident : [],
+    );
+    const order = [
+      ...trials.incidents.filter(({ name }) => name === change.shownBy),
+      ...harmful,
+      ...trials.incidents,
+    ].filter(({ aim }) => aim !== "groups");
+    for (const { name } of new Set(order)) {
+      const isShown = async (bothRoles: boolean): Promise<boolean> => {
+        const own = await trials.impactsOn(without, seeds, only(name, false));
+        if (![...own.values()].some(isCurable)) return false;
+        const withIt = await trials.impactsOn(whole, seeds, only(name, bothRoles));
+        if (withIt.size === 0) return false;
+        return differences(own, withIt, cures).length > 0 || !keepsWorking(withIt, own);
+      };
+      // What looks like a cure may only be a leader that happened to have the milder role.
+      if ((await isShown(false)) && (await isShown(true))) return { incident: name, seeds };
     }
-    return false;
+    return null;
   };
-  for (const change of kept.filter(({ guardsAgainst }) => guardsAgainst === undefined)) {
-    if ((await helps(change, { from: range.from, to: range.from })) || (await helps(change, range)))
-      continue;
-    kept = kept.filter((one) => one !== change);
+  for (const change of [...kept.keys()].filter(
+    ({ guardsAgainst }) => guardsAgainst === undefined,
+  )) {
+    const evidence = (await evidenceFor(change, first)) ?? (await evidenceFor(change, range));
+    if (evidence === null) kept.delete(change);
+    else kept.set(change, evidence);
   }
   return kept;
+}
+
+/** Compares the recommendation with itself without each of its changes. */
+async function contributionsTo(
+  recommended: Tested,
+  evidence: ReadonlyMap<Change, Evidence>,
+  system: System,
+  trials: Trials,
+  range: SeedRange,
+): Promise<Contribution[]> {
+  const { applied } = recommended;
+  const contributions: Contribution[] = [];
+  for (const [i, change] of applied.entries()) {
+    const { incident, seeds } = evidence.get(change) as Evidence;
+    const rest = applyChanges(system, applied.toSpliced(i, 1)).system;
+    const isAlone = applied.length === 1;
+    const needsRoles = [...recommended.after].some(
+      ([{ name }, impact]) => name === incident && dependsOnRole(impact),
+    );
+    const [selection, own] = [only(incident, isAlone || needsRoles), isAlone ? range : seeds];
+    contributions.push({
+      change,
+      edits: change.apply(applyChanges(system, applied.slice(0, i)).system).edits,
+      before: await trials.impactsOn(rest, own, selection),
+      after: await trials.impactsOn(recommended.system, own, selection),
+    });
+  }
+  return contributions;
 }
 
 export interface Difference {
@@ -164,10 +241,21 @@ export function isBetter(before: Impacts, after: Impacts): boolean {
   );
 }
 
-/** False if a change led to a violation, or to a trial that could not be checked. */
+/** False if a topic stops working because of a change. Such a change has prevented nothing. */
+function keepsWorking(before: Impacts, after: Impacts): boolean {
+  return [...after].every(([incident, impact]) => {
+    const old = before.get(incident);
+    return old === undefined || !stopsWork(old, impact);
+  });
+}
+
+/** False if a change stopped the clients' work, or led to a violation or a trial that could not be checked. */
 function isProven(before: Impacts, after: Impacts): boolean {
-  return [...after].every(
-    ([incident, { status }]) => !provesNothing(status) || status === before.get(incident)?.status,
+  return (
+    keepsWorking(before, after) &&
+    [...after].every(
+      ([incident, { status }]) => !provesNothing(status) || status === before.get(incident)?.status,
+    )
   );
 }
 

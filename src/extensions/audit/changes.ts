@@ -7,6 +7,7 @@ import {
   clientEdits,
   clusterEdits,
   type Edit,
+  MACHINES,
   PLACEMENT,
   QUORUM_ZONES,
   RECOVERY,
@@ -16,6 +17,7 @@ import {
 import { USUAL_ZONES } from "./formats/deployment.ts";
 import { memberNeeds, nodeNeeds, quorumRisk } from "./growth.ts";
 import { besideLeader, topicKindsOf } from "./kinds.ts";
+import { crowdedMachines, uncrowded } from "./machines.ts";
 import {
   CLIENT_RULES,
   type ClientRule,
@@ -79,14 +81,17 @@ export const CHANGES: readonly Change[] = [
     name: "all replicas in sync",
     guardsAgainst: "the next failure finding no replica to spare",
     isEssential: true,
+    shownBy: "broker-crash",
     apply: withRecovery,
   },
   {
     name: "persistent storage",
     guardsAgainst: "losing every record when the containers are replaced together",
     isEssential: true,
+    shownBy: "rolling-restart",
     apply: withDisks,
   },
+  { name: "separate machines", shownBy: "power-loss", apply: withOwnMachines },
   { name: "a quorum of three", transition: quorumRisk, apply: withQuorum },
   { name: "three replicas", apply: withReplicas },
   {
@@ -121,6 +126,7 @@ export const CHANGES: readonly Change[] = [
   },
   {
     name: "clean elections",
+    shownBy: "double-failure",
     risk: TOPIC_RULES.cleanElections.risk,
     guardsAgainst: "losing records when all in-sync replicas are down at once",
     apply: (system) => withTopicSetting(system, TOPIC_RULES.cleanElections),
@@ -129,6 +135,7 @@ export const CHANGES: readonly Change[] = [
   ofClients(CLIENT_RULES.retries),
   {
     ...ofClients(CLIENT_RULES.idempotence),
+    shownBy: "network-partition",
     guardsAgainst: "duplicates and reordering when a send is retried",
   },
 ];
@@ -169,6 +176,7 @@ export function applyChanges(system: System, changes: readonly Change[]): Applie
     ...(nodesOf(result.system) > nodesOf(system) ? nodeNeeds(system) : []),
     ...more(({ brokers }) => new Set(brokers.map(({ zone }) => zone)).size, "zone"),
     ...result.needs,
+    ...newRacks(system, result),
   ];
   // Several channels may get a setting from one line.
   return {
@@ -177,6 +185,15 @@ export function applyChanges(system: System, changes: readonly Change[]): Applie
     needs,
     applied,
   };
+}
+
+/** Names the racks of the brokers that were added, unless an edit assigns every broker's. */
+function newRacks({ brokers }: System, { system, edits }: Changed): string[] {
+  const racks = system.brokers.slice(brokers.length).map(({ zone }) => zone);
+  const isOpen = system.isRackAware && !edits.some(({ setting }) => setting === "racks");
+  return isOpen && racks.length > 0 && !system.deployment.isManaged
+    ? [`broker.rack=${racks.join(", ")} for the new ${racks.length > 1 ? "brokers" : "broker"}`]
+    : [];
 }
 
 function withRecovery(system: System): Edited {
@@ -223,6 +240,22 @@ function withDisks(system: System): Changed {
         ? "a persistent volume for each broker"
         : "a copy of each node's logs in the new directory, because it would otherwise start empty",
     ],
+  };
+}
+
+function withOwnMachines(system: System): Changed {
+  const crowded = crowdedMachines(system);
+  if (crowded.length === 0) return { system, edits: [], needs: [] };
+  const moved = crowded.reduce(
+    (sum, { brokers, members }) =>
+      sum + Math.max(0, brokers.length - 1) + Math.max(0, members.length - 1),
+    0,
+  );
+  const value = crowded.map(({ name }) => name).join();
+  return {
+    system: uncrowded(system),
+    edits: [{ setting: MACHINES, value, owner: "cluster", file: null, line: null }],
+    needs: [`${plural(moved, "more machine")}, one for each server that moves`],
   };
 }
 
@@ -385,8 +418,9 @@ function withZones(system: System): Changed {
   const { brokers, isRackAware, deployment } = system;
   const members = quorumZonesOf(system);
   const lacksZones = isQuorumCrowded(withSpreadQuorum(system).system);
-  if (brokers.length < COPIES || !(isCrowded(system) || lacksZones))
-    return { system, edits: [], needs: [] };
+  // Servers on one machine cannot be in different zones.
+  const canSpread = brokers.length >= COPIES && crowdedMachines(system).length === 0;
+  if (!canSpread || !(isCrowded(system) || lacksZones)) return { system, edits: [], needs: [] };
   if (isRackAware && !lacksZones) {
     const reassigned = withReassignment(system);
     if (!isCrowded(reassigned.system)) return reassigned;

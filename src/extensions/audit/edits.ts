@@ -33,6 +33,8 @@ export const PLACEMENT = "placement";
 export const RECOVERY = "inSync";
 /** The setting of an edit that moves members of the quorum to other zones. */
 export const QUORUM_ZONES = "quorumZones";
+/** The setting of an edit that moves servers off a machine that they share. Its value lists the machines. */
+export const MACHINES = "machines";
 
 /** These fields of a scenario are not Kafka settings. */
 const FIELDS = [...COUNTS, "storage", "replicationFactor"];

@@ -192,6 +192,21 @@ export function steadyImprovements(before: Impact, after: Impact): Measure[] {
   );
 }
 
+function isIdle({ trial: { outcome } }: Run): boolean {
+  return outcome?.acknowledged === 0 || (outcome?.silent?.length ?? 0) > 0;
+}
+
+/**
+ * True if a topic that worked takes no write, or serves no read, in `after`. Every trial starts without its
+ * incident, so that is the settings' doing.
+ */
+export function stopsWork(before: Impact, after: Impact): boolean {
+  const idleTopics = ({ runs }: Impact): string[] =>
+    runs.filter(isIdle).flatMap(({ attack }) => attack.topics);
+  const already = new Set(idleTopics(before));
+  return idleTopics(after).some((topic) => !already.has(topic));
+}
+
 /** With Kafka's defaults, a KRaft cluster replaces a dead leader in less than this. */
 const FAILOVER: Micros = 15 * SECOND;
 
@@ -203,6 +218,17 @@ export function isHarmless(impact: Impact): boolean {
     MEASURE_NAMES.every(
       (name) => (impact.ifProlonged[name] ?? impact[name]) <= (isDuration(name) ? FAILOVER : 0),
     )
+  );
+}
+
+/** False if there is nothing that `cures` could find, whatever the other impact is. */
+export function isCurable(impact: Impact): boolean {
+  const isPlanned = impact.worst.attack.repairAfter === undefined;
+  return (
+    impact.untilRepair.length > 0 ||
+    (isPlanned && impact.noWrites >= NOTABLE.time) ||
+    impact.runs.some(isIdle) ||
+    MEASURE_NAMES.some((name) => !isDuration(name) && name !== "reprocessed" && impact[name] > 0)
   );
 }
 

@@ -1,7 +1,8 @@
 /** Groups a system's partitions, clients and replica placements into kinds that behave alike in an incident. */
 
 import { distinctBy, groupBy } from "../../util/group-by.ts";
-import { replicaFinder, requiredInSync } from "./state/availability.ts";
+import { machinesOf } from "./machines.ts";
+import { hits, replicaFinder, requiredInSync } from "./state/availability.ts";
 import {
   type Broker,
   type Consumer,
@@ -34,6 +35,8 @@ export interface TopicKind {
   readonly placements: readonly Replicas[];
   /** Like `placements`, but the most crowded first, and as bad as Kafka could make them in unknown zones. */
   readonly zonePlacements: readonly Replicas[];
+  /** Returns the names of the topics that have, or may have, one of those placements. */
+  namesWith(replicas: Replicas): ReadonlySet<string>;
 }
 
 /** One partition, or all of a topic whose partitions are not described. */
@@ -41,6 +44,9 @@ interface Member extends Pick<TopicKind, "inSync" | "lagging" | "down"> {
   readonly topic: Topic;
   readonly placed: readonly Broker[];
 }
+
+/** A placement, and the names of the topics that have it. */
+type Placed = readonly [Replicas, ReadonlySet<string>];
 
 const KINDS = new WeakMap<System, readonly TopicKind[]>();
 
@@ -119,8 +125,13 @@ function kindOf(members: readonly [Member, ...Member[]], system: System): TopicK
     zone: broker?.zone || (system.zones[0] as string),
     isController: false,
   });
-  const placementsIf = (isKnown: (topic: Topic) => boolean): Replicas[] =>
-    inSync === 0 ? [[standIn()]] : placementsOf(members, isKnown, system);
+  const holders = new Map<Replicas, ReadonlySet<string>>();
+  const placementsIf = (isKnown: (topic: Topic) => boolean): Replicas[] => {
+    const found: Placed[] =
+      inSync === 0 ? [[[standIn()], namesOf(members)]] : placementsOf(members, isKnown, system);
+    for (const [replicas, names] of found) holders.set(replicas, names);
+    return found.map(([replicas]) => replicas);
+  };
   const inZones = placementsIf(({ assignment }) => assignment !== null);
   const lacksOnlyZones =
     system.deployment.isLive && members.some((member) => member.topic.assignment === null);
@@ -131,7 +142,12 @@ function kindOf(members: readonly [Member, ...Member[]], system: System): TopicK
     down: first.down.map((broker) => ({ ...standIn(broker), isDown: true })),
     placements: lacksOnlyZones ? placementsIf(({ states }) => states !== undefined) : inZones,
     zonePlacements: inZones.toSorted((a, b) => besideLeader(b) - besideLeader(a)),
+    namesWith: (replicas) => holders.get(replicas) ?? new Set(),
   };
+}
+
+function namesOf(members: readonly Member[]): Set<string> {
+  return new Set(members.map(({ topic }) => topic.name));
 }
 
 /** Pairs the kinds of producers with the kinds of consumers, so that each takes part at least once. */
@@ -151,11 +167,14 @@ export function besideLeader(replicas: Replicas): number {
   return replicas.filter(({ zone }) => zone === replicas[0].zone).length;
 }
 
-/** Returns a function that numbers the brokers by zone, role and minimum ISR. */
+/** Returns a function that numbers the brokers by shared machine, minimum ISR, zone and role. */
 function classifier(system: System): (broker: Broker) => number {
   const zones = zonesBySize(system);
-  return ({ zone, isController, minIsr = 0 }) =>
-    (minIsr * zones.length + zones.indexOf(zone)) * 2 + Number(!isController);
+  const machines = machinesOf(system).map(({ name }): string | undefined => name);
+  return ({ zone, isController, minIsr = 0, machine }) => {
+    const own = minIsr * (machines.length + 1) + machines.indexOf(machine) + 1;
+    return (own * zones.length + zones.indexOf(zone)) * 2 + Number(!isController);
+  };
 }
 
 /** Returns the worst placement that Kafka might choose under each kind of leader. */
@@ -173,33 +192,34 @@ function placementsOf(
   members: readonly [Member, ...Member[]],
   isKnown: (topic: Topic) => boolean,
   system: System,
-): Replicas[] {
+): Placed[] {
   const classOf = classifier(system);
-  const known = members.filter(
-    ({ topic, placed }) => isKnown(topic) && placed.every(({ zone }) => zone),
-  );
-  const assigned = distinctBy(
-    known.map(({ placed }) => placed),
-    (placed) => placed.map(classOf).sort().join(),
+  const hasPlace = ({ topic, placed }: Member): boolean =>
+    isKnown(topic) && placed.every(({ zone }) => zone);
+  const assigned = groupBy(members.filter(hasPlace), ({ placed }) =>
+    placed.map(classOf).sort().join(),
   );
   const byClass = (some: readonly Broker[]): Broker[] =>
     some.toSorted((a, b) => classOf(a) - classOf(b));
   // Leadership moves, so any replica may be the leader.
-  const led = assigned.flatMap((replicas) =>
-    replicas.map(
-      (leader): Replicas => [leader, ...byClass(replicas.filter((one) => one !== leader))],
-    ),
+  const led = [...assigned.values()].flatMap((same) => {
+    const [{ placed }, names] = [same[0], namesOf(same)];
+    return placed.map(
+      (leader): Placed => [[leader, ...byClass(placed.filter((one) => one !== leader))], names],
+    );
+  });
+  const unplaced = namesOf(members.filter((member) => !hasPlace(member)));
+  const possible = (unplaced.size > 0 ? possiblePlacements(members[0].inSync, system) : []).map(
+    (replicas): Placed => [replicas, unplaced],
   );
-  const possible =
-    known.length < members.length ? possiblePlacements(members[0].inSync, system) : [];
-  const keyOf = (replicas: Replicas): string => replicas.map(classOf).join();
-  const voters = (replicas: Replicas): number => replicas.filter((one) => one.isController).length;
-  return distinctBy([...led, ...possible], keyOf).sort(
-    (a, b) => voters(b) - voters(a) || (keyOf(a) < keyOf(b) ? -1 : 1),
-  );
+  const keyOf = ([replicas]: Placed): string => replicas.map(classOf).join();
+  const voters = ([replicas]: Placed): number => replicas.filter((one) => one.isController).length;
+  return [...groupBy([...led, ...possible], keyOf).values()]
+    .map((same): Placed => [same[0][0], new Set(same.flatMap(([, names]) => [...names]))])
+    .sort((a, b) => voters(b) - voters(a) || (keyOf(a) < keyOf(b) ? -1 : 1));
 }
 
-/** Puts as many replicas into the leader's zone as Kafka might. With racks, it fills the racks evenly. */
+/** Puts as many replicas on the leader's machine and into its zone as Kafka might. With racks, it fills the racks evenly. */
 function worstPlacement(
   leader: Broker,
   brokers: readonly Broker[],
@@ -209,7 +229,8 @@ function worstPlacement(
   const replicas: [Broker, ...Broker[]] = [leader];
   const load = ({ zone }: Broker): number =>
     isRackAware ? replicas.filter((one) => one.zone === zone).length : 0;
-  const isAway = ({ zone }: Broker): number => Number(zone !== leader.zone);
+  const isAway = (broker: Broker): number =>
+    Number(broker.zone !== leader.zone) + Number(!hits(leader, broker));
   while (replicas.length < Math.min(factor, brokers.length)) {
     const free = brokers.filter((one) => !replicas.includes(one));
     replicas.push(free.sort((a, b) => load(a) - load(b) || isAway(a) - isAway(b))[0] as Broker);

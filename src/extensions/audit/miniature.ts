@@ -53,19 +53,21 @@ export interface Miniature {
   readonly faults: readonly Fields[];
 }
 
-export function miniatureOf(system: System, subject: Subject): Miniature {
+export function miniatureOf(
+  system: System,
+  subject: Subject,
+  brokers: readonly Broker[] = brokersFor(subject, system),
+): Miniature {
   const { kind, replicas, producer, consumer } = subject;
   const { kafka, timeouts, quorum, isRackAware } = system;
   const release = findRelease(String(kafka)) ?? NEWEST_KAFKA;
-  const brokers = brokersFor(subject, system);
   const [topic] = kind.topics;
   const ids = allReplicasOf(subject).map((broker) => brokers.indexOf(broker) + 1);
   const { admin, faults } = startingState(brokers, subject, subject.internal, system);
   const dedicated = quorum.isCombined ? [] : quorumZonesOf(system);
-  const prefix = quorum.kind === "zookeeper" ? "zk" : "ctl";
   const zoneOfNode = [
     ...brokers.map(({ zone }, i) => [`b${i + 1}`, zone] as const),
-    ...dedicated.map((zone, i) => [`${prefix}${i + 1}`, zone] as const),
+    ...dedicated.map((zone, i) => [memberName(system, i), zone] as const),
   ];
   const fields = {
     kafka,
@@ -112,6 +114,11 @@ export function miniatureOf(system: System, subject: Subject): Miniature {
     ...(admin.length > 0 && { admin }),
   };
   return { brokers, fields, faults, shape: shapeOf(system, subject, brokers) };
+}
+
+/** Returns the name that a dedicated member of the quorum has in a scenario. */
+export function memberName({ quorum }: System, position: number): string {
+  return `${quorum.kind === "zookeeper" ? "zk" : "ctl"}${position + 1}`;
 }
 
 function protectionOf(topic: Topic, system: System): Config {

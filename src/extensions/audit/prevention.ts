@@ -1,17 +1,8 @@
-/** Finds out which settings prevent a trial's harm, and what each of them costs in that trial. */
-import {
-  type Arm,
-  type Count,
-  compareArms,
-  type Runner,
-  runTimings,
-} from "../../campaign/twins/counts.ts";
-import type { TwinResult } from "../../campaign/twins/twin-job.ts";
+/** Tries settings against a trial's harm, alone and combined. */
+import type { Arm, Runner } from "../../campaign/twins/counts.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { contradictions } from "../../scenario/validation/contradictions.ts";
 import type { Sought } from "../../trial/failure/sought.ts";
-import type { Outcome } from "../../trial/outcome/outcome.ts";
-import { MEASURES, NOTABLE } from "./impact.ts";
 import {
   type ChangedScenario,
   remediesFor,
@@ -19,29 +10,10 @@ import {
   type ScenarioChange,
   type Setting,
 } from "./remedies.ts";
+import { compareRemedy, type RemedyComparison } from "./remedy-comparison.ts";
 
-const PRICES = {
-  ...MEASURES,
-  latency: (outcome: Outcome): number => outcome.latency.p50,
-};
-
-/** With fewer, as in a shrunk trial, the median latency is that of the sends that met the fault. */
-const FEWEST_SENDS = 20;
-
-/** A measure that was worse in every timing with the change than in any without it, with both medians. */
-export interface Price {
-  readonly measure: keyof typeof PRICES;
-  readonly before: number;
-  readonly after: number;
-}
-
-export interface Remedy {
+export interface Remedy extends RemedyComparison {
   readonly settings: readonly Setting[];
-  /** With `unclear`, the harm did not occur, but luck can explain that. */
-  readonly effect: "prevents" | "reduces" | "fails" | "unclear";
-  readonly with: Count;
-  readonly without: Count;
-  readonly prices: readonly Price[];
   /** The costs that this trial may not show. */
   readonly risks: readonly string[];
 }
@@ -65,18 +37,21 @@ export async function findRemedies(
 ): Promise<void> {
   const { scenario } = base.twin;
   const candidates = remediesFor(harm);
+  const attempt: Attempt = (changes) => tryChanges(runner, base, harm, changes);
   const tryEach = async (changes: readonly ScenarioChange[]): Promise<void> => {
     for (const change of changes) {
       untried.push(...applyAll(scenario, [change]).untried);
-      const remedy = await tryChanges(runner, base, [change]);
+      const remedy = await attempt([change]);
       if (remedy !== null) remedies.push(remedy);
     }
   };
   const isPrevented = (): boolean => remedies.some(({ effect }) => effect === "prevents");
   await tryEach(candidates);
-  if (!isPrevented()) await combine(runner, base, applyAll(scenario, candidates).applied, remedies);
+  if (!isPrevented()) await combine(attempt, applyAll(scenario, candidates).applied, remedies);
   if (!isPrevented()) await tryEach(resetsOf(scenario));
 }
+
+type Attempt = (changes: readonly ScenarioChange[]) => Promise<Remedy | null>;
 
 interface Applied extends ChangedScenario, Pick<Remedies, "untried"> {
   readonly applied: readonly ScenarioChange[];
@@ -107,27 +82,54 @@ function applyAll(original: Scenario, changes: readonly ScenarioChange[]): Appli
 }
 
 function lastValues(settings: readonly Setting[]): Setting[] {
-  return [...new Map(settings.map((entry) => [`${entry.owner} ${entry.setting}`, entry])).values()];
+  const keyOf = ({ owner, setting, only }: Setting): string => `${owner} ${setting} ${only}`;
+  // A value moves to the end when it is replaced, because it also replaces those of single clients.
+  return settings.filter(
+    (entry, i) =>
+      !settings
+        .slice(i + 1)
+        .map(keyOf)
+        .includes(keyOf(entry)),
+  );
 }
 
+export function isHelpful({ effect }: Pick<Remedy, "effect">): boolean {
+  return effect === "prevents" || effect === "reduces";
+}
+
+/** Adds the smallest combination that does as well as all changes together, unless one alone does. */
 async function combine(
-  runner: Runner,
-  base: Arm,
+  attempt: Attempt,
   changes: readonly ScenarioChange[],
   found: Remedy[],
 ): Promise<void> {
   if (changes.length < 2) return;
-  let applied = changes;
-  const together = await tryChanges(runner, base, applied);
+  const together = await attempt(changes);
   if (together === null) return;
-  found.push(together);
-  if (together.effect !== "prevents") return;
-  for (const change of applied.toReversed()) {
-    const rest = applied.filter((other) => other !== change);
-    const remedy = await tryChanges(runner, base, rest);
-    if (remedy?.effect !== "prevents") continue;
-    applied = rest;
-    found[found.length - 1] = remedy;
+  let [best, kept] = [together, changes];
+  const position = found.push(best) - 1;
+  // One change may spoil the others, as a minimum ISR above the number of replicas does.
+  for (const change of together.lostWork.length > 0 ? changes : []) {
+    const rest = changes.filter((other) => other !== change);
+    const remedy = await attempt(rest);
+    if (remedy === null || !isHelpful(remedy)) continue;
+    if (!isHelpful(best) || remedy.harm.after < best.harm.after) [best, kept] = [remedy, rest];
+    if (best.effect === "prevents") break;
+  }
+  if (!isHelpful(best)) return;
+  const isAsGood = (remedy: Remedy): boolean =>
+    isHelpful(remedy) && remedy.harm.after <= best.harm.after;
+  if (found.slice(0, position).some(isAsGood)) {
+    found.pop();
+    return;
+  }
+  found[position] = best;
+  for (const change of kept.toReversed()) {
+    const rest = kept.filter((other) => other !== change);
+    const remedy = rest.length > 1 ? await attempt(rest) : null;
+    if (remedy === null || !isAsGood(remedy)) continue;
+    kept = rest;
+    found[position] = remedy;
   }
 }
 
@@ -135,36 +137,15 @@ async function combine(
 async function tryChanges(
   runner: Runner,
   base: Arm,
+  harm: Sought,
   changes: readonly ScenarioChange[],
 ): Promise<Remedy | null> {
   const { scenario, settings, applied } = applyAll(base.twin.scenario, changes);
   if (applied.length === 0) return null;
   const arm = { ...base, twin: { ...base.twin, scenario } };
-  const { more, fewer, differs } = await compareArms(runner, base, arm);
-  const [ifRarer, otherwise] =
-    fewer.harmed > 0 ? (["reduces", "fails"] as const) : (["prevents", "unclear"] as const);
   return {
     settings,
-    effect: differs ? ifRarer : otherwise,
-    with: fewer,
-    without: more,
-    prices: pricesOf(await runTimings(runner, base), await runTimings(runner, arm)),
+    ...(await compareRemedy(runner, base, arm, harm)),
     risks: applied.flatMap(({ risk }) => risk ?? []),
   };
-}
-
-function pricesOf(without: readonly TwinResult[], changed: readonly TwinResult[]): Price[] {
-  const hasMedian = [...without, ...changed].every(
-    ({ outcome }) => outcome.acknowledged >= FEWEST_SENDS,
-  );
-  return (Object.keys(PRICES) as Price["measure"][]).flatMap((measure) => {
-    if (measure === "latency" && !hasMedian) return [];
-    const sorted = (results: readonly TwinResult[]): number[] =>
-      results.map(({ outcome }) => PRICES[measure](outcome)).sort((a, b) => a - b);
-    const [old, fresh] = [sorted(without), sorted(changed)];
-    const [before = 0, after = 0] = [old[old.length >> 1], fresh[fresh.length >> 1]];
-    const isWorse =
-      Math.min(...fresh) > Math.max(...old) && after - before >= before * NOTABLE.share;
-    return isWorse ? [{ measure, before, after }] : [];
-  });
 }

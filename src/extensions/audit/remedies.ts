@@ -1,10 +1,12 @@
 /** The changes to a scenario that are worth trying against a finding: the audit's, and some that it never advises. */
 
 import { BROKER_DEFAULTS, TOPIC_KEYS } from "../../model/kafka/config.ts";
+import { type ZooKeeperConfig, zooKeeperConfig } from "../../model/zookeeper/config.ts";
 import { brokerIds } from "../../scenario/cluster/broker-ids.ts";
 import { brokerDefaultsOf, findRelease } from "../../scenario/cluster/kafka-release.ts";
 import { TIMEOUTS } from "../../scenario/cluster/timeouts.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
+import { MILLISECOND, parseDuration } from "../../sim/index.ts";
 import type { Sought } from "../../trial/failure/sought.ts";
 import type { HarmName } from "../../trial/outcome/harm-names.ts";
 import { plural } from "../../util/numbers.ts";
@@ -19,7 +21,13 @@ import {
 } from "./setting-rules.ts";
 import { COPIES, type Config, settingOf } from "./system.ts";
 
-export type Setting = Pick<Edit, "owner" | "setting" | "value">;
+type OwnerName = Edit["owner"] | "zookeeper";
+
+export interface Setting extends Pick<Edit, "setting" | "value"> {
+  readonly owner: OwnerName;
+  /** The topics or clients that get it, as `--set` names them. Absent if all of them do. */
+  readonly only?: readonly string[];
+}
 
 export interface ChangedScenario {
   readonly scenario: Scenario;
@@ -40,8 +48,8 @@ type Aim = HarmName | "check";
 
 const OF_RECORDS: readonly Aim[] = ["check", "duplicate", "reorder", "skip", "reprocessed"];
 const OF_WAITING: readonly Aim[] = ["failed-send", "outage", "lag"];
-/** An outage counts as prevented if less than half of it is left, so halving a timeout would not do. */
-const SHORTER_BY = 3;
+/** The factor by which a timeout is changed. */
+const STEP = 3;
 
 /** In the order in which they are combined. */
 const REMEDIES: readonly (readonly [change: ScenarioChange, against: readonly Aim[]])[] = [
@@ -69,6 +77,22 @@ const REMEDIES: readonly (readonly [change: ScenarioChange, against: readonly Ai
     shorter("a follower that is only slow leaves the ISR", () => ["replica.lag.time.max.ms"]),
     OF_WAITING,
   ],
+  [
+    ofZooKeeper("a server that is only slow leaves the quorum", ({ syncLimit }, { cluster }) =>
+      cluster.zookeeper > 1 && syncLimit > 2 ? { syncLimit: Math.ceil(syncLimit / STEP) } : {},
+    ),
+    OF_WAITING,
+  ],
+  [
+    ofZooKeeper("a server that has hung is noticed later", ({ initLimit }, { cluster }) =>
+      cluster.zookeeper > 1 ? { initLimit: initLimit * STEP } : {},
+    ),
+    OF_WAITING,
+  ],
+  [
+    ofZooKeeper("a failover takes as long as the session that is granted", grantedSession),
+    ["loss", ...OF_RECORDS, ...OF_WAITING],
+  ],
 ];
 
 /** A property's own code may be about anything, so every remedy is worth trying against it. */
@@ -79,8 +103,66 @@ export function remediesFor({ kind, about }: Sought): ScenarioChange[] {
   );
 }
 
-function listed(owner: Edit["owner"], settings: Settings): Setting[] {
-  return Object.entries(settings).map(([setting, value]) => ({ owner, setting, value }));
+function listed(owner: OwnerName, settings: Settings, only?: readonly string[]): Setting[] {
+  return Object.entries(settings).map(([setting, value]) => ({
+    owner,
+    setting,
+    value,
+    ...(only && { only }),
+  }));
+}
+
+/** Lists a setting of some topics. */
+function listedFor(topics: Scenario["topics"], settings: Settings, scenario: Scenario): Setting[] {
+  if (topics.length === 0) return [];
+  const isAll = topics.length === scenario.topics.length;
+  return listed(
+    "topics",
+    settings,
+    isAll ? undefined : topics.map(({ name }) => `topics[${name}]`),
+  );
+}
+
+function ofZooKeeper(
+  risk: string,
+  settingsFor: (config: ZooKeeperConfig, scenario: Scenario) => Settings,
+): ScenarioChange {
+  return {
+    risk,
+    apply(scenario) {
+      const { timeouts, cluster } = scenario;
+      const config = zooKeeperConfig({
+        ...TIMEOUTS[timeouts].zookeeper,
+        ...cluster.zookeeperConfig,
+      });
+      const settings = cluster.zookeeper > 0 ? settingsFor(config, scenario) : {};
+      return {
+        scenario: OWNERS.zookeeper.edit(scenario, (own) => ({ ...own, ...settings })),
+        settings: listed("zookeeper", settings),
+      };
+    },
+  };
+}
+
+/** Moves ZooKeeper's limits, if they keep its clients from getting the session timeout that they request. */
+function grantedSession(
+  { tickTime, minSessionTimeoutTicks, maxSessionTimeoutTicks }: ZooKeeperConfig,
+  scenario: Scenario,
+): Settings {
+  const own = parseDuration(scenario.zookeeperClients?.sessionTimeout ?? "");
+  const wanted =
+    own === null
+      ? Number(brokerSettingsOf(scenario)["zookeeper.session.timeout.ms"])
+      : own / MILLISECOND;
+  if (wanted > maxSessionTimeoutTicks * tickTime)
+    return { maxSessionTimeoutTicks: Math.ceil(wanted / tickTime) };
+  return wanted < minSessionTimeoutTicks * tickTime
+    ? { tickTime: Math.max(1, Math.floor(wanted / minSessionTimeoutTicks)) }
+    : {};
+}
+
+function brokerSettingsOf({ timeouts, cluster }: Scenario): Partial<Config> {
+  return { ...BROKER_DEFAULTS, ...TIMEOUTS[timeouts].broker, ...cluster.config };
 }
 
 function withBrokerSettings(scenario: Scenario, settings: Settings): ChangedScenario {
@@ -97,15 +179,8 @@ function shorter(
   return {
     risk,
     apply(scenario) {
-      const config = {
-        ...BROKER_DEFAULTS,
-        ...TIMEOUTS[scenario.timeouts].broker,
-        ...scenario.cluster.config,
-      };
-      const entries = keysOf(scenario).map((key) => [
-        key,
-        Math.ceil(Number(config[key]) / SHORTER_BY),
-      ]);
+      const config = brokerSettingsOf(scenario);
+      const entries = keysOf(scenario).map((key) => [key, Math.ceil(Number(config[key]) / STEP)]);
       return withBrokerSettings(scenario, Object.fromEntries(entries));
     },
   };
@@ -118,9 +193,13 @@ function ofClients(rule: ClientRule): ScenarioChange {
       const { configsOf, edit } = OWNERS[rule.owner];
       const settingsFor = (config: Config): Settings =>
         clientSettings(rule, config, scenario.timeouts);
+      const each = configsOf(scenario).map(settingsFor);
+      const isAlike = new Set(each.map((settings) => JSON.stringify(settings))).size === 1;
       return {
         scenario: edit(scenario, (config) => ({ ...config, ...settingsFor(config) })),
-        settings: configsOf(scenario).flatMap((config) => listed(rule.owner, settingsFor(config))),
+        settings: each.flatMap((own, i) =>
+          listed(rule.owner, own, isAlike ? undefined : [`${rule.owner}s[${i}]`]),
+        ),
       };
     },
   };
@@ -148,7 +227,7 @@ function ofTopics({ risk, key, value, isWrong }: TopicRule): ScenarioChange {
       const { scenario, settings } = withBrokerSettings({ ...before, topics }, shared);
       return {
         scenario,
-        settings: [...settings, ...listed("topics", own.length > 0 ? { [key]: value } : {})],
+        settings: [...settings, ...listedFor(own, { [key]: value }, before)],
       };
     },
   };
@@ -171,10 +250,7 @@ function withReplicas(before: Scenario): ChangedScenario {
   );
   return {
     scenario,
-    settings: [
-      ...listed("topics", thin.length > 0 ? { replicationFactor: COPIES } : {}),
-      ...settings,
-    ],
+    settings: [...listedFor(thin, { replicationFactor: COPIES }, before), ...settings],
     obstacle:
       ids.length < COPIES ? `the cluster has only ${plural(ids.length, "broker")}` : undefined,
   };
@@ -186,14 +262,14 @@ export function resetsOf(scenario: Scenario): ScenarioChange[] {
   const { version, from } = typeof kafka === "object" ? kafka : { version: kafka, from: undefined };
   const release = findRelease(version ?? "");
   // A resolved scenario spells out the defaults of its release.
-  const ofRelease: { readonly [Name in Edit["owner"]]?: Partial<Config> } =
+  const ofRelease: { readonly [Name in OwnerName]?: Partial<Config> } =
     release === undefined
       ? {}
       : {
           cluster: brokerDefaultsOf({ release, from: findRelease(from ?? "") ?? null }),
           ...(clients === undefined && { producer: release.producer, consumer: release.consumer }),
         };
-  return (Object.keys(OWNERS) as Edit["owner"][]).flatMap((owner) => {
+  return (Object.keys(OWNERS) as OwnerName[]).flatMap((owner) => {
     const defaults = ofRelease[owner] ?? {};
     const { configsOf, edit } = OWNERS[owner];
     const changed = configsOf(scenario).flatMap((config) =>
@@ -234,7 +310,7 @@ function clientsOwner(list: "producers" | "consumers"): Owner {
   };
 }
 
-const OWNERS: { readonly [Name in Edit["owner"]]: Owner } = {
+const OWNERS: { readonly [Name in OwnerName]: Owner } = {
   topics: {
     configsOf: ({ topics }) => topics.map(({ config }) => config),
     edit: (scenario, editor) => ({
@@ -247,5 +323,12 @@ const OWNERS: { readonly [Name in Edit["owner"]]: Owner } = {
   cluster: {
     configsOf: ({ cluster }) => [cluster.config],
     edit: (scenario, editor) => ({ ...scenario, cluster: edited(scenario.cluster, editor) }),
+  },
+  zookeeper: {
+    configsOf: ({ cluster }) => (cluster.zookeeper > 0 ? [cluster.zookeeperConfig] : []),
+    edit: ({ cluster, ...scenario }, editor) => ({
+      ...scenario,
+      cluster: { ...cluster, zookeeperConfig: editor(cluster.zookeeperConfig) },
+    }),
   },
 };

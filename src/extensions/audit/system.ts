@@ -34,6 +34,8 @@ export interface Broker {
   readonly minIsr?: number | undefined;
   /** True if a change added it only to give each zone the same number of brokers. */
   readonly isFiller?: boolean;
+  /** Its machine, if another server runs there too. */
+  readonly machine?: string | undefined;
   /** The settings that only this broker has. */
   readonly config?: Config | undefined;
 }
@@ -45,6 +47,8 @@ export interface Quorum {
   readonly isCombined: boolean;
   /** The zones of the dedicated members that have a rack. */
   readonly zones?: readonly string[];
+  /** The machine of each dedicated member, if another server runs there too. */
+  readonly machines?: readonly (string | undefined)[];
 }
 
 /** A part of the system. `origins` has the lines of the user's files that define it. */
@@ -176,14 +180,20 @@ export function zonesBySize({ zones, brokers }: Pick<System, "zones" | "brokers"
   return zones.toSorted((a, b) => more(a, b, (one) => one.isController) || more(a, b, () => true));
 }
 
-/** Returns the zone of each member of the quorum. Those without a rack are spread evenly. */
+/** Returns the zone of each member of the quorum. Those that nothing places are spread evenly. */
 export function quorumZonesOf(system: Pick<System, "quorum" | "brokers" | "zones">): string[] {
   const { quorum, brokers } = system;
   if (quorum.isCombined) return brokers.flatMap((one) => (one.isController ? one.zone : []));
   const zones = zonesBySize(system);
-  const members = [...(quorum.zones ?? [])];
+  const { zones: stated = [], machines = [] } = quorum;
+  const members = Array.from({ length: quorum.size }, (_, i) => {
+    const beside = brokers.find(({ machine }) => machine !== undefined && machine === machines[i]);
+    return stated[i] ?? beside?.zone;
+  });
   const load = (zone: string): number => members.filter((one) => one === zone).length;
-  while (members.length < quorum.size)
-    members.push(zones.toSorted((a, b) => load(a) - load(b))[0] as string);
-  return members;
+  for (const [i, machine] of members.map((_, position) => machines[position]).entries()) {
+    const shared = machine === undefined ? undefined : members[machines.indexOf(machine)];
+    members[i] ??= shared ?? zones.toSorted((a, b) => load(a) - load(b))[0];
+  }
+  return members as string[];
 }

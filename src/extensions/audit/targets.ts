@@ -1,7 +1,7 @@
 /** Finds the kinds of targets that an incident can hit, and names them. */
 import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../../model/protocol/internal-topics.ts";
 import type { Incident } from "../../scenario/situations/incident.ts";
-import { distinctBy } from "../../util/group-by.ts";
+import { distinctBy, groupBy } from "../../util/group-by.ts";
 import {
   besideLeader,
   clientKindsOf,
@@ -9,15 +9,18 @@ import {
   type TopicKind,
   topicKindsOf,
 } from "./kinds.ts";
+import { machinesOf } from "./machines.ts";
 import type { Subject } from "./miniature.ts";
 import {
   type Availability,
   availabilityAfter,
   type Failure,
+  hits,
   keepsQuorum,
 } from "./state/availability.ts";
 import type { PlacedKind } from "./state/starting-state.ts";
 import {
+  type Broker,
   hasTransactions,
   isOfCoordinators,
   minIsrOf,
@@ -32,14 +35,17 @@ export interface Target extends Subject {
   readonly hitsCoordinator?: boolean;
   /** The zone that fails, if it is not the leader's. */
   readonly zone?: string;
+  /** The machine that fails, if it has only members of the quorum. */
+  readonly machine?: string;
 }
 
-export function targetsOf(aim: Aim, system: System): Target[] {
+export function targetsOf(incident: Incident, system: System): Target[] {
+  const { aim } = incident;
   const kinds = topicKindsOf(system);
   const clients = clientKindsOf(system);
   const data = placedKinds(
     kinds.filter(({ topics }) => !isOfCoordinators(topics[0])),
-    aim,
+    incident,
     system,
   );
   // An offline partition has nothing left to fail but the disk of its last replica.
@@ -60,7 +66,7 @@ export function targetsOf(aim: Aim, system: System): Target[] {
     .flatMap((name) =>
       placedKinds(
         kinds.filter(({ topics }) => topics[0].name === name),
-        aim,
+        incident,
         system,
       ),
     )
@@ -79,6 +85,7 @@ export function targetsOf(aim: Aim, system: System): Target[] {
     ...described,
     ...(aim === "leaders and coordinator" ? undescribedCoordinators(targets, system) : []),
     ...(aim === "zones" ? quorumZone(targets, system) : []),
+    ...(incident.scope === "any machine" ? quorumMachines(soundest(null), system) : []),
   ];
 }
 
@@ -96,19 +103,27 @@ export function availabilityOf(
 }
 
 /** Places each kind in every way that has another outcome, and covers each role of a leader at least once. */
-function placedKinds(kinds: readonly TopicKind[], aim: Aim, system: System): PlacedKind[] {
+function placedKinds(
+  kinds: readonly TopicKind[],
+  { aim, scope }: Incident,
+  system: System,
+): PlacedKind[] {
   const outcomeOf = (placed: PlacedKind): string => {
+    const { replicas } = placed;
     if (aim === "topics" || aim === "groups") return "";
     const failure = failureOf(placed, aim);
-    const share = aim === "zones" ? besideLeader(placed.replicas) : placed.replicas[0].minIsr;
-    return `${share} ${keepsQuorum(failure, system)} ${availabilityOf(placed, failure, system)}`;
+    const share = replicas.filter((replica) => hits(failure, replica)).length;
+    const own = aim === "zones" ? "" : `${replicas[0].minIsr} ${!replicas[0].machine}`;
+    return `${share} ${own} ${keepsQuorum(failure, system)} ${availabilityOf(placed, failure, system)}`;
   };
-  const all = kinds.map((kind) =>
-    (aim === "zones" ? kind.zonePlacements : kind.placements).map((replicas: Replicas) => ({
-      kind,
-      replicas,
-    })),
-  );
+  const fateOf = (placed: PlacedKind): unknown =>
+    scope === "quorum" ? placed.replicas.some((one) => one.isController) : outcomeOf(placed);
+  const all = kinds.map((kind) => {
+    const placements = aim === "zones" ? kind.zonePlacements : kind.placements;
+    const placed = placements.map((replicas: Replicas) => ({ kind, replicas }));
+    const alike = groupBy(placed, fateOf);
+    return placed.map((one) => narrowed(one, alike.get(fateOf(one)) ?? []));
+  });
   const chosen = all.flatMap((same) => distinctBy(same, outcomeOf));
   if (aim !== "leaders" && aim !== "leaders and coordinator") return chosen;
   // A role changes how long a failover takes, which only a partition that recovers can show.
@@ -119,6 +134,25 @@ function placedKinds(kinds: readonly TopicKind[], aim: Aim, system: System): Pla
   return [
     ...new Set([...chosen, ...distinctBy([...recovering, ...chosen, ...all.flat()], roleOf)]),
   ];
+}
+
+/** Keeps the topics whose placements fare like this one. The first has exactly this placement. */
+function narrowed({ kind, replicas }: PlacedKind, alike: readonly PlacedKind[]): PlacedKind {
+  const own = kind.namesWith(replicas);
+  const others = alike.map((other) => kind.namesWith(other.replicas));
+  const first = kind.topics.find(({ name }) => own.has(name)) ?? kind.topics[0];
+  const rest = kind.topics.filter(
+    (topic) => topic !== first && others.some((names) => names.has(topic.name)),
+  );
+  return { kind: { ...kind, topics: [first, ...rest] }, replicas };
+}
+
+/** A machine may have several members of the quorum, and no broker. */
+function quorumMachines(targets: readonly Target[], system: System): Target[] {
+  const [fullest] = machinesOf(system)
+    .filter(({ brokers, members }) => brokers.length === 0 && members.length > 1)
+    .sort((a, b) => b.members.length - a.members.length);
+  return fullest && targets[0] ? [{ ...targets[0], machine: fullest.name }] : [];
 }
 
 /** The group's coordinator is a target if the offsets have no replica to spare, and that of transactions if they are configured. */
@@ -147,11 +181,40 @@ function quorumZone(targets: readonly Target[], system: System): Target[] {
   return zone && targets[0] && system.quorum.zones ? [{ ...targets[0], zone }] : [];
 }
 
+export function canBeController({ isController }: Broker, { quorum }: System): boolean {
+  return quorum.kind === "zookeeper" || isController;
+}
+
+/** Gives the lead to the controller, or else takes it away. `brokers` are those of the miniature. */
+export function withRoleReversed(
+  target: Target,
+  controller: Broker,
+  brokers: readonly Broker[],
+  system: System,
+): Target | undefined {
+  const { replicas } = target;
+  const [leader] = replicas;
+  const candidates = controller === leader ? [...replicas, ...brokers] : [controller];
+  const next = candidates.find(
+    (broker) =>
+      broker !== leader &&
+      !broker.isDown &&
+      system.brokers.includes(broker) &&
+      broker.minIsr === leader.minIsr &&
+      // Another broker may stand in for a replica only if the same servers would fail with it.
+      (replicas.includes(broker) || (broker.machine ?? leader.machine) === undefined),
+  );
+  if (next === undefined) return undefined;
+  const followers = replicas.slice(1).map((broker) => (broker === next ? leader : broker));
+  return { ...target, replicas: [next, ...followers] };
+}
+
 /** Names a target by its topic, and by whatever sets it apart from the others. */
 export function formatTarget(target: Target, all: readonly Target[], isZone: boolean): string {
   const { producer, consumer, hitsCoordinator, internal } = target;
   if (target.isTransactional && !internal) return "the coordinator of a transactional producer";
   if (target.zone) return `the controllers in zone ${target.zone}`;
+  if (target.machine) return `the members of the quorum on ${target.machine}`;
   if (hitsCoordinator) return `the coordinator of the group ${consumer.fields.group}`;
   const varies = (part: (other: Target) => unknown): boolean => new Set(all.map(part)).size > 1;
   const { kind, replicas } = internal ?? target;
@@ -171,6 +234,7 @@ export function formatTarget(target: Target, all: readonly Target[], isZone: boo
     !isZone &&
       varies((other) => (other.internal ?? other).replicas[0].isController) &&
       `led by ${role}`,
+    !isZone && leader.machine && `with all servers on ${leader.machine}`,
     varies((other) => other.producer) && `written as in ${sourceOf(producer)}`,
     varies((other) => other.consumer) && `read as in ${sourceOf(consumer)}`,
   ]

@@ -1,6 +1,7 @@
 /** How long an audit's faults last. All times are in seconds. */
 import { CONSUMER_DEFAULTS, PRODUCER_DEFAULTS } from "../../model/clients/config.ts";
 import { BROKER_DEFAULTS } from "../../model/kafka/config.ts";
+import { zooKeeperConfig } from "../../model/zookeeper/config.ts";
 import { TIMEOUTS } from "../../scenario/cluster/timeouts.ts";
 import type { System } from "./system.ts";
 
@@ -19,12 +20,20 @@ export interface Timing {
   readonly isrShrinks: number;
 }
 
-export function timingOf({ timeouts, config, producers, consumers }: System): Timing {
+export function timingOf({
+  timeouts,
+  config,
+  zookeeperConfig,
+  producers,
+  consumers,
+}: System): Timing {
   const preset = TIMEOUTS[timeouts];
   const broker = { ...BROKER_DEFAULTS, ...preset.broker, ...config };
   // A leader checks its followers every half period.
   const lag = 1.5 * Number(broker["replica.lag.time.max.ms"]);
+  const ensemble = zooKeeperConfig({ ...preset.zookeeper, ...zookeeperConfig });
   const waits = [
+    ensemble.tickTime * Math.max(ensemble.minSessionTimeoutTicks, ensemble.syncLimit),
     lag,
     broker["broker.session.timeout.ms"],
     broker["zookeeper.session.timeout.ms"],

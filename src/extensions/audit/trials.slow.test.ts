@@ -71,3 +71,32 @@ test("an unsafe reading that accepts no write does not show that nothing can be 
   expect(gateOf([{ of: "loss" }], audit).isOpen).toBe(false);
   expect(gateOf([{ of: "loss" }], { ...audit, ifUnsafe }).isOpen).toBe(true);
 });
+
+test.each([
+  "broker.id=1\nzookeeper.connect=a:1,b:1,c:1",
+  "node.id=1\nprocess.roles=broker,controller\ncontroller.quorum.voters=1@a:1,2@b:1,3@c:1",
+])(
+  "one seed hits a leader both as the active controller and as another broker (%#)",
+  async (text) => {
+    const { runs, untilRepair } = await impact("hung-volume", 3, 2, { b: text });
+    const isController = ({ attack, trial }) =>
+      attack.fields.faults[0]["disk-hang"] === trial.controller;
+    expect(runs.map(isController).sort()).toEqual([false, true]);
+    expect(untilRepair).toContain("noWrites");
+  },
+);
+
+test.each(["power-loss", "lost-disk", "network-partition"])(
+  "%s stops the writes if the leader's machine has two of three ZooKeeper servers",
+  async (name) => {
+    const broker = (host, id) => [
+      host,
+      `broker.id=${id}\nlisteners=PLAINTEXT://${host}:9092\nzookeeper.connect=a:1,a:2,b:1`,
+    ];
+    const files = Object.fromEntries(["a", "b", "c"].map(broker));
+    const { untilRepair, worst, status } = await impact(name, 3, 2, files);
+    expect(untilRepair).toContain("noWrites");
+    expect(worst.attack.target).toContain("with all servers on a");
+    expect(["violated", "inconclusive"]).not.toContain(status);
+  },
+);

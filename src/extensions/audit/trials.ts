@@ -5,12 +5,14 @@ import { Campaign } from "../../campaign/campaign.ts";
 import type { SeedRange } from "../../campaign/planning/seeds.ts";
 import { type Alternative, namedRunner, SweepSchedule } from "../../campaign/sweep.ts";
 import type { BatchRunner, TrialSummary } from "../../campaign/workers/task.ts";
+import { SECOND } from "../../sim/index.ts";
 import { distinctBy } from "../../util/group-by.ts";
 import { getOrCreate } from "../../util/maps.ts";
+import { missingRole } from "./active-controller.ts";
 import { type Impact, impactOf, needsProlonging, type Run } from "./impact.ts";
 import { type Attack, attacksOf, type Incident } from "./incidents.ts";
 import type { System } from "./system.ts";
-import type { Timing } from "./timing.ts";
+import { FIRST_FAULT, type Timing } from "./timing.ts";
 
 export interface TrialOptions {
   readonly incidents: readonly Incident[];
@@ -21,6 +23,14 @@ export interface TrialOptions {
 
 /** The impact of each incident that can happen to a system. */
 export type Impacts = ReadonlyMap<Incident, Impact>;
+
+/** The part of the incidents to run. By default, all of them run. */
+export interface Selection {
+  /** Chooses among an incident's attacks. An incident without any is left out. */
+  attacks?(incident: Incident, attacks: readonly Attack[]): readonly Attack[];
+  /** Says whether a leader has to be hit both as the active controller and as another broker. */
+  bothRoles?(incident: Incident): boolean;
+}
 
 /** Returns an attack as a scenario file. */
 export function scenarioText({ description, target, fields }: Attack): string {
@@ -42,22 +52,37 @@ export class Trials {
     this.#timing = timing;
   }
 
-  /** `select` chooses among an incident's attacks. An incident without any is left out. */
-  async impactsOn(
-    system: System,
-    range: SeedRange,
-    select: (incident: Incident, attacks: readonly Attack[]) => readonly Attack[] = (_, attacks) =>
-      attacks,
-  ): Promise<Impacts> {
+  get incidents(): readonly Incident[] {
+    return this.#options.incidents;
+  }
+
+  async impactsOn(system: System, range: SeedRange, selection: Selection = {}): Promise<Impacts> {
     const planned = [...this.#attacksOn(system)]
-      .map(([incident, attacks]) => ({ incident, attacks: select(incident, attacks) }))
+      .map(([incident, attacks]) => ({
+        incident,
+        attacks: selection.attacks?.(incident, attacks) ?? attacks,
+      }))
       .filter(({ attacks }) => attacks.length > 0);
     const seeds = Array.from({ length: range.to - range.from + 1 }, (_, i) => range.from + i);
-    for (const seed of seeds)
-      await this.#run(
-        planned.flatMap(({ attacks }) => attacks),
-        seed,
-      );
+    const all = await this.#runsOf(
+      planned.flatMap(({ attacks }) => attacks),
+      seeds,
+    );
+    const parts = planned.map(({ incident, attacks }) => {
+      const runs = all.filter(({ attack }) => attacks.includes(attack));
+      const missing = selection.bothRoles?.(incident) === false ? undefined : missingRole(runs);
+      return { incident, runs, missing };
+    });
+    for (const seed of seeds) {
+      const due = parts.flatMap(({ missing }) => (missing?.seed === seed ? missing.attack : []));
+      for (const run of await this.#runsOf(due, [seed]))
+        parts.find(({ missing }) => missing?.attack === run.attack)?.runs.push(run);
+    }
+    return new Map(parts.map(({ incident, runs }) => [incident, impactOf(runs)]));
+  }
+
+  async #runsOf(attacks: readonly Attack[], seeds: readonly number[]): Promise<Run[]> {
+    for (const seed of seeds) await this.#run(attacks, seed);
     const runsOf = (attack: Attack): Run[] =>
       seeds.map((seed) => ({
         attack,
@@ -71,9 +96,7 @@ export class Trials {
       return lengths.some(Boolean) ? seeds[lengths.indexOf(Math.max(...lengths))] : undefined;
     };
     for (const seed of seeds) {
-      const doubtful = planned
-        .flatMap(({ attacks }) => attacks)
-        .filter((one) => seedToProlong(one) === seed);
+      const doubtful = attacks.filter((one) => seedToProlong(one) === seed);
       await this.#run(
         doubtful.flatMap(({ prolonged }) => prolonged ?? []),
         seed,
@@ -87,9 +110,7 @@ export class Trials {
           : run,
       );
     };
-    return new Map(
-      planned.map(({ incident, attacks }) => [incident, impactOf(attacks.flatMap(withProlonged))]),
-    );
+    return attacks.flatMap(withProlonged);
   }
 
   #attacksOn(system: System): ReadonlyMap<Incident, readonly Attack[]> {
@@ -125,10 +146,14 @@ export class Trials {
         knownSeeds: [],
       };
     });
+    const named = namedRunner(runner, alternatives);
     await new Campaign({
       scenarios: alternatives,
       schedule: new SweepSchedule(alternatives, { from: seed, to: seed }, null),
-      runner: namedRunner(runner, alternatives),
+      runner: {
+        ...named,
+        run: (batch) => named.run({ ...batch, controllerAfter: FIRST_FAULT * SECOND }),
+      },
       budgetMs: null,
       bail: null,
       onTrial: (trial) => {

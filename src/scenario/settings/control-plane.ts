@@ -15,6 +15,8 @@ export interface KRaftSettings {
   readonly controllers: number | null;
   /** True if each process is both a broker and a controller. */
   readonly combined: boolean;
+  /** True if the settings list the voters, which then cannot change. */
+  readonly isStatic: boolean;
 }
 
 /** Returns null if the broker settings do not indicate KRaft mode. */
@@ -42,7 +44,7 @@ export function kraftSettings(config: { readonly [name: string]: unknown }): KRa
   const servers = listed("controller.quorum.bootstrap.servers");
   const isComplete = servers.length > 1 || /^(localhost|127\.0\.0\.1):/.test(servers[0] ?? "");
   const controllers = voters.length || (isComplete ? servers.length : null);
-  return { controllers, combined: roles.length > 1 };
+  return { controllers, combined: roles.length > 1, isStatic: voters.length > 0 };
 }
 
 /** Names, or prefixes of names. */

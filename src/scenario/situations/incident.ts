@@ -12,6 +12,8 @@ export interface Site extends Pick<Dice, "pick"> {
   readonly shape: Shape;
   /** The target of a fault on one broker. */
   readonly victim: string;
+  /** The victim, and the other servers on its machine. */
+  readonly machine: string;
   /** The replicas that fetch from the victim. */
   readonly followers: string;
   readonly zone: string;
@@ -43,6 +45,8 @@ export interface Incident {
   readonly name: string;
   /** The audit plays it once for each kind of these that a system has. */
   readonly aim: "leaders" | "leaders and coordinator" | "zones" | "topics" | "groups";
+  /** What fails, if that is more than a process or a zone. Only `any machine` includes those without a broker. */
+  readonly scope?: "leader's machine" | "any machine" | "quorum";
   plan(site: Site): Plan;
 }
 
@@ -68,10 +72,15 @@ function siteOn(stage: Stage, { aim }: Incident): Site {
   const partition = stage.partition();
   const groups = aim === "leaders and coordinator" ? shape.groups : [];
   const lagMs = shape.config["replica.lag.time.max.ms"] / shape.scale;
+  const victim = stage.pick(
+    `leader(${partition})`,
+    ...groups.map(({ name }) => `coordinator(${name})`),
+  );
   return {
     shape,
     pick: (values) => stage.pick(...values),
-    victim: stage.pick(`leader(${partition})`, ...groups.map(({ name }) => `coordinator(${name})`)),
+    victim,
+    machine: victim,
     followers: `followers(${partition})`,
     zone: shape.zones[0] ?? "",
     away: stage.between(70, 100),

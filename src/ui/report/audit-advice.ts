@@ -1,13 +1,26 @@
 /** An audit's recommendation as plain data: what to change and where, what that brings, and what it costs. */
 
-import type { Audit, Tested } from "../../extensions/audit/audit.ts";
-import { type Edit, PLACEMENT, QUORUM_ZONES, RECOVERY } from "../../extensions/audit/edits.ts";
+import type { Audit, Contribution, Tested } from "../../extensions/audit/audit.ts";
+import {
+  type Edit,
+  MACHINES,
+  PLACEMENT,
+  QUORUM_ZONES,
+  RECOVERY,
+} from "../../extensions/audit/edits.ts";
 import { type Impact, MEASURE_NAMES, type Measure } from "../../extensions/audit/impact.ts";
 import type { Incident } from "../../extensions/audit/incidents.ts";
 import type { Place } from "../../extensions/audit/place.ts";
 import { DYNAMIC_SETTINGS } from "../../extensions/audit/state/tool-commands.ts";
 import type { System } from "../../extensions/audit/system.ts";
-import { costsOf, differenceLines, formatAmount, gainsOf, LABELS } from "./audit-amounts.ts";
+import {
+  costsOf,
+  differenceLines,
+  formatAmount,
+  formatDifferences,
+  gainsOf,
+  LABELS,
+} from "./audit-amounts.ts";
 
 export interface Advice {
   /** One sentence. */
@@ -17,6 +30,10 @@ export interface Advice {
   /** For a running cluster, the commands of Kafka's tools that make the changes, in order. */
   readonly commands: readonly string[];
   readonly needs: readonly string[];
+  /** What gets better, by incident, with the figures before and after. */
+  readonly gains: readonly string[];
+  /** For each change, the figures of an incident with all the others, and with it too. */
+  readonly contributions: readonly string[];
   /** Each measure that the changes make notably better or worse. */
   readonly comparison: readonly ComparisonRow[];
   /** What gets worse, by incident, and then the costs that the incidents may not show. */
@@ -45,10 +62,8 @@ export interface TradeOffReport {
   readonly price: readonly string[];
 }
 
-const TOPICS_MAX = 10;
-
 export function adviceOf(audit: Audit, commands: readonly string[] = []): Advice {
-  const { recommended, rejected, tradeOffs } = audit;
+  const { recommended, contributions = [], rejected, tradeOffs } = audit;
   const { system, after } = recommended ?? { system: audit.system, after: audit.impacts };
   const seeds = new Set(
     [...after.values()].flatMap(({ runs }) => runs.map(({ trial }) => trial.seed)),
@@ -64,6 +79,8 @@ export function adviceOf(audit: Audit, commands: readonly string[] = []): Advice
     })),
     commands,
     needs: recommended?.needs ?? [],
+    gains: recommended === null ? [] : differenceLines(gainsOf(recommended), recommended),
+    contributions: contributions.map(formatContribution),
     comparison: recommended === null ? [] : comparisonOf(recommended),
     price: recommended === null ? [] : priceOf(recommended),
     remaining: [
@@ -82,6 +99,19 @@ export function adviceOf(audit: Audit, commands: readonly string[] = []): Advice
   };
 }
 
+function formatContribution(contribution: Contribution): string {
+  const { change, edits, after } = contribution;
+  const [gain, cost] = [gainsOf(contribution), costsOf(contribution)].map((some) =>
+    formatDifferences(some, contribution),
+  );
+  const [incident] = after.keys();
+  const figures = [gain, cost && `at the price of ${cost}`].filter(Boolean).join(", ");
+  return [
+    `${formatSettings(edits)}: ${figures || "no difference"}${incident ? ` (${incident.title})` : ""}`,
+    ...(gain === "" && change.guardsAgainst ? [`It guards against ${change.guardsAgainst}`] : []),
+  ].join(". ");
+}
+
 function priceOf(tested: Tested): string[] {
   const measured = differenceLines(costsOf(tested), tested);
   return [
@@ -98,8 +128,9 @@ export function formatSettings(edits: readonly Edit[]): string {
 /** For example `acks=all for the producer (client.conf:3, request.required.acks)`. */
 function formatEdit(edit: Edit, { deployment }: System): string {
   const { setting, value, owner, topics = [], file, isPerBroker, isForControllers } = edit;
-  const more = topics.length > TOPICS_MAX ? ` and ${topics.length - TOPICS_MAX} more` : "";
-  const names = topics.slice(0, TOPICS_MAX).join(", ") + more;
+  const names = topics.join(", ");
+  if (setting === MACHINES)
+    return `at most one broker and one member of the quorum on ${String(value).replaceAll(",", ", ")}`;
   if (setting === RECOVERY)
     return `bring the replicas on broker${String(value).includes(",") ? "s" : ""} ${String(value).replaceAll(",", ", ")} back in sync`;
   if (setting === PLACEMENT)
@@ -133,18 +164,11 @@ function formatEdit(edit: Edit, { deployment }: System): string {
 
 function formatPlaces(edit: Edit): string {
   if (edit.isGuess) return "wherever that client is configured";
-  const places = [edit, ...(edit.alsoIn ?? [])];
-  const more = places.length - TOPICS_MAX;
-  const listed = places.slice(0, TOPICS_MAX).map(formatPlace).join("; ");
-  return listed + (more > 0 ? ` and ${more} more files that --json lists` : "");
+  return [edit, ...(edit.alsoIn ?? [])].map(formatPlace).join("; ");
 }
 
 function formatPlace({ file, line, spelling, section, ...edit }: Place): string {
-  const lines = edit.lines ?? [line];
-  const more = lines.length - TOPICS_MAX;
-  const numbers =
-    lines.slice(0, TOPICS_MAX).join(", ") +
-    (more > 0 ? ` and ${more} more lines that --json lists` : "");
+  const numbers = (edit.lines ?? [line]).join(", ");
   const parts =
     line === null
       ? [

@@ -32,16 +32,21 @@ export function formatAmount(measure: Measure, impact: Impact | undefined): stri
   return isDuration(measure) && amount > 0 ? briefly(amount) : grouped(amount);
 }
 
-export function gainsOf({ before, after }: Tested): Difference[] {
+type Compared = Pick<Tested, "before" | "after">;
+
+export function gainsOf({ before, after }: Compared): Difference[] {
   return differences(before, after, steadyImprovements);
 }
 
-export function costsOf({ before, after }: Tested): Difference[] {
+export function costsOf({ before, after }: Compared): Difference[] {
   return differences(after, before, steadyImprovements);
 }
 
 /** For example `lost 120 -> 0, no reads 30.0s -> 8.4s`. */
-export function formatDifferences(some: readonly Difference[], { before, after }: Tested): string {
+export function formatDifferences(
+  some: readonly Difference[],
+  { before, after }: Compared,
+): string {
   const format = ({ incident, measure }: Difference): string => {
     const [from, to] = [before, after].map((one) => formatAmount(measure, one.get(incident)));
     return before.has(incident)

@@ -1,5 +1,8 @@
 /** Facts about how a cluster is deployed. They are not Kafka settings, but they shape an audit's incidents. */
 
+import type { Override } from "../../../scenario/overrides.ts";
+import type { Server } from "./hosts.ts";
+
 /** What a node is written as, if no tool derives the nodes from a count. */
 export type NodeUnit = "service" | "Deployment" | "StatefulSet" | "file" | "host";
 
@@ -32,8 +35,17 @@ export interface Deployment {
   readonly isManaged?: boolean;
   /** The time from SIGTERM to SIGKILL. */
   readonly graceSeconds?: number;
-  /** The number of hosts in `zookeeper.connect`. */
-  readonly zookeeperHosts?: number;
+  /** The host of each address in `zookeeper.connect`. */
+  readonly zookeeperHosts?: readonly string[];
+  /** The host of each KRaft voter. */
+  readonly controllerHosts?: readonly (string | undefined)[];
+  /** The servers that ZooKeeper's own configuration lists. Empty for a standalone server. */
+  readonly ensemble?: readonly Server[];
+}
+
+/** What a list of voters implies on every release, as a default that a stated level replaces. */
+export function staticQuorum(from: string): Override {
+  return { key: "cluster.config.kraft.version", value: "0", from, isDefault: true };
 }
 
 /** The names of the notes that say that `run` and `campaign` do not apply these facts. */

@@ -9,6 +9,7 @@ import { isSnapshot } from "./snapshot/snapshot.ts";
 import { readProperties } from "./text/properties.ts";
 import { leavesOf, textAt, yamlTrees } from "./text/tree.ts";
 import { isTopicDescription } from "./topics/topic-description.ts";
+import { isZooKeeperConfig } from "./zookeeper-config.ts";
 
 export type Format =
   | "ansible"
@@ -21,7 +22,8 @@ export type Format =
   | "snapshot"
   | "terraform"
   | "topic description"
-  | "yaml";
+  | "yaml"
+  | "zookeeper";
 
 /** A script counts if `resourcesIn` has reduced it to its resources. */
 export function isYaml({ file, text }: NamedText): boolean {
@@ -35,7 +37,9 @@ export function formatOf({ file, text }: NamedText): Format {
   if (isTopicDescription(text)) return "topic description";
   if (/\.tf$/i.test(file)) return "terraform";
   if (isIniInventory(text)) return "ansible";
-  return isOfApplication(readProperties(text)) ? "application" : "properties";
+  const entries = readProperties(text);
+  if (isZooKeeperConfig(entries)) return "zookeeper";
+  return isOfApplication(entries) ? "application" : "properties";
 }
 
 function yamlFormatOf({ file, text }: NamedText): Format {

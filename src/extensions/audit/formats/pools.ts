@@ -1,6 +1,7 @@
 /** Counts a cluster's nodes from its groups of pods, containers or hosts. */
 import type { Override } from "../../../scenario/overrides.ts";
 import { type SettingNote, warningNote } from "../../../scenario/settings/read-settings.ts";
+import type { Address } from "./hosts.ts";
 
 /** Nodes with the same roles. */
 export interface Pool {
@@ -11,6 +12,8 @@ export interface Pool {
   readonly line: number;
   readonly id?: number;
   readonly rack?: string;
+  /** Present if its files tell its machine. */
+  readonly address?: Address | undefined;
   readonly isDown?: boolean;
   /** Only a running cluster reports this. */
   readonly minIsr?: number;

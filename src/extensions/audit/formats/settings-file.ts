@@ -31,6 +31,7 @@ import {
   type SettingNote,
   warningNote,
 } from "../../../scenario/settings/read-settings.ts";
+import { distinctBy } from "../../../util/group-by.ts";
 import { misspelt, nearest } from "../../../util/nearest.ts";
 import { retractTemplated } from "./accounting/expressions.ts";
 import { accountedParts, closeAccount } from "./accounting/parts.ts";
@@ -52,8 +53,9 @@ import {
   type NodeOrigins,
   type Part,
 } from "./contents.ts";
-import type { Deployment } from "./deployment.ts";
+import { type Deployment, staticQuorum } from "./deployment.ts";
 import { formatOf, isYaml } from "./formats.ts";
+import { addressesIn, addressOfNode } from "./hosts.ts";
 import { addUnreadMentions } from "./mentions.ts";
 import { kafkaEntries } from "./mixed-files.ts";
 import { ownedBy, type Placed, type SettingsPlace } from "./names/owners.ts";
@@ -68,6 +70,7 @@ import { interpolate, providersIn, type Variables } from "./text/variables.ts";
 import { addTopicDescription } from "./topics/topic-description.ts";
 import { sectionOf, unknownSetting } from "./unknown.ts";
 import { addYaml, treesOf } from "./yaml-settings.ts";
+import { addZooKeeperConfig } from "./zookeeper-config.ts";
 
 export type { SettingsPlace } from "./names/owners.ts";
 
@@ -318,7 +321,10 @@ function nodeIn(
   const identity = identityOf((setting) => find(setting)?.value);
   const roles = find("process.roles")?.value.match(/broker|controller/g) ?? ["broker"];
   const { line = 1 } = find("node.id") ?? find("broker.id") ?? {};
-  const hosts = find("zookeeper.connect")?.value.split(",");
+  const connect = addressesIn(find("zookeeper.connect")?.value);
+  const hosts = distinctBy(connect, (one) => (one.host ? `${one.host}:${one.port}` : one));
+  const voters = addressesIn(find("controller.quorum.voters")?.value);
+  const address = isOwnFile ? addressOfNode((setting) => find(setting)?.value) : undefined;
   const isNode = Object.keys(identity).length > 0;
   const logs = find("log.dirs") ?? find("log.dir");
   const storageDoubt = `${from}:${logs?.line}: the logs are in ${logs?.value}, which many systems empty at a reboot. The incidents keep them`;
@@ -329,11 +335,12 @@ function nodeIn(
     );
   const isWhole = isNode && isOwnFile && contents.shape.length === 0;
   return {
-    pools: isNode ? [{ name: from, replicas: 1, roles, from, line, ...identity }] : [],
+    pools: isNode ? [{ name: from, replicas: 1, roles, from, line, ...identity, address }] : [],
     origins: isWhole ? [{ file: from, hasBrokers: roles.includes("broker"), origins }] : [],
     deployment: {
       ...(isWhole && { unit: "file", zookeeperUnit: "file" }),
-      ...(hosts && { zookeeperHosts: hosts.length }),
+      ...(hosts.length > 0 && { zookeeperHosts: hosts.map(({ host = "" }) => host) }),
+      ...(isOwnFile && voters.length > 0 && { controllerHosts: voters.map(({ host }) => host) }),
       ...(isOwnFile && logs?.value.startsWith("/tmp/") && { storageDoubt }),
     },
   };
@@ -383,7 +390,10 @@ function addContents(
     addTopicDescription(first.text, options.isDeployed === true, contents);
   else if (format === "terraform") addTerraform(parts, options.valueFiles ?? [], contents);
   else if (format === "ansible") addInventory(first.text, contents);
-  else addProperties(first.text, place, options.isDeployed === true, contents);
+  else if (format === "zookeeper" && place === null) {
+    addZooKeeperConfig(readProperties(first.text), contents);
+    contents.set("mode", "zookeeper", "ZooKeeper's configuration");
+  } else addProperties(first.text, place, options.isDeployed === true, contents);
 }
 
 /** Returns the documents in an application's file. Spring separates those of a properties file with `#---`. */
@@ -500,7 +510,7 @@ function withVariables(
 function controlPlane(settings: { readonly [name: string]: string }, from: string): Override[] {
   const kraft = kraftSettings(settings);
   if (kraft === null) return [];
-  const { controllers, combined } = kraft;
+  const { controllers, combined, isStatic } = kraft;
   // Assume the newest Kafka unless the settings indicate an older release.
   const release = /^[23]\./.test(settings["inter.broker.protocol.version"] ?? "") ? "3.9" : null;
   return [
@@ -510,6 +520,7 @@ function controlPlane(settings: { readonly [name: string]: string }, from: strin
       ? []
       : [{ key: "cluster.controllers", value: `${controllers}`, from }]),
     ...(combined ? [{ key: "cluster.combined", value: "true", from }] : []),
+    ...(isStatic ? [staticQuorum(from)] : []),
   ];
 }
 

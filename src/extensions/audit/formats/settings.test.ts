@@ -219,6 +219,7 @@ describe("settings files", () => {
         "mode=kraft",
         "cluster.config.num.partitions=6",
         "topics[*].config.retention.ms=9",
+        "cluster.config.kraft.version=0",
       ],
     ],
     [

@@ -14,6 +14,7 @@ import { formatControlPlane } from "../../../trial/summary/format-cluster.ts";
 import { distinctBy, groupBy } from "../../../util/group-by.ts";
 import type { LibraryName } from "../formats/clients/client-libraries.ts";
 import { type Deployment, RACKS_NOTE, STORAGE_NOTE, USUAL_ZONES } from "../formats/deployment.ts";
+import { MACHINES_NOTE } from "../formats/hosts.ts";
 import { brokersOf, prevailing } from "../formats/node-settings.ts";
 import { BROKER_SETTINGS } from "../formats/unknown.ts";
 import { type Guess, hasTransactions, MIN_ISR, type System, transactionLogOf } from "../system.ts";
@@ -26,6 +27,8 @@ import {
   overridesOf,
   withOwnMembers,
 } from "./clients.ts";
+import { isOfZooKeeper } from "./ensemble.ts";
+import { withMachines } from "./machines.ts";
 import { addUpNodes, impliedRelease, type Nodes, nodeFilesOf, placeNodes } from "./nodes.ts";
 import type { Reading, Readings } from "./readings.ts";
 import { Remarks } from "./remarks.ts";
@@ -78,13 +81,8 @@ export function assemble(files: Omit<Readings, "skipped">, given: Given): System
   const { parts, nodes, ofCluster, stated, knowsBrokers } = partsOf(readings, given, remarks);
   const { from, topics, producers, consumers, deployment } = parts;
   const { scenario, notes: left } = resolve(parts, knowsBrokers, remarks);
-  const placement = placeNodes(
-    scenario.cluster,
-    nodes.pools,
-    deployment,
-    topics.brokerIds,
-    remarks,
-  );
+  const zoned = placeNodes(scenario.cluster, nodes.pools, deployment, topics.brokerIds, remarks);
+  const placement = withMachines(zoned, nodes.pools, readings, remarks);
   const { ids: _, ...placed } = placement;
   const all = topicsOf(topics, scenario, placement, remarks);
   for (const { origins } of topics.described) warnOfDisagreements(origins, remarks);
@@ -427,7 +425,7 @@ function isAccountedFor(
   isRackAware: boolean,
 ): boolean {
   return (
-    [STORAGE_NOTE, RACKS_NOTE, "replicationFactor"].includes(name) ||
+    [STORAGE_NOTE, RACKS_NOTE, MACHINES_NOTE, "replicationFactor"].includes(name) ||
     // A topic that states its own size needs no warning.
     (name === "num.partitions" && overriddenBy === "topic") ||
     (isRackAware && warning === undefined && settingOf(name) === "broker.rack")
@@ -456,7 +454,9 @@ function partsOf(
     .map(({ value }) => Number(value) || 0);
   const widest = Math.max(0, ...new Set(factors));
   const nodes = addUpNodes(readings, widest, remarks);
-  const deployment = deploymentOf(readings, nodes.overrides.length + nodes.pools.length > 0);
+  const ofEnsemble = readings.filter(isOfZooKeeper).flatMap(({ overrides }) => overrides);
+  const ofBrokers = nodes.overrides.filter((override) => !ofEnsemble.includes(override));
+  const deployment = deploymentOf(readings, ofBrokers.length + nodes.pools.length > 0);
   const ofCluster = agreed(nodes.overrides, readings, remarks);
   const producers = clientsIn(readings, "producers", given.library);
   const consumers = clientsIn(readings, "consumers", given.library);
@@ -481,9 +481,9 @@ function partsOf(
   const isKept = ({ key, isDefault }: Override): boolean => key !== "kafka" || !isDefault;
   const overrides = [...implied, ...stated.filter(isKept), ...given.overrides];
   const brokersNeeded = Math.max(widest, topics.brokerIds.length);
-  const knowsBrokers = ofCluster.length + nodes.pools.length + topics.overrides.length > 0;
+  const knowsBrokers = ofBrokers.length + nodes.pools.length + topics.overrides.length > 0;
   const hasBrokers =
-    nodes.pools.length > 0 || ofCluster.some(({ key }) => DESCRIBES_BROKERS.test(key));
+    nodes.pools.length > 0 || ofBrokers.some(({ key }) => DESCRIBES_BROKERS.test(key));
   const parts = {
     from,
     overrides,

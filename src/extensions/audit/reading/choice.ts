@@ -30,6 +30,7 @@ function homeOf({ source }: Reading): string {
 
 /** True if it configures brokers, unlike a file of topics or of a client. */
 export function isCluster({ overrides, pools, source }: Reading): boolean {
+  if (source.format === "zookeeper") return false;
   const isOfCluster = ({ key }: { key: string }): boolean => /^(cluster\.|mode$|kafka$)/.test(key);
   if (source.format !== "kubernetes") return pools.length > 0 || overrides.some(isOfCluster);
   const has = (kind: RegExp): boolean => source.files.some(({ text }) => kind.test(text));

@@ -8,6 +8,7 @@ import { ONLY_PARTITIONS } from "../formats/topics/topic-description.ts";
 import { channelNotes, profileNotes, withOutsideSettings } from "./applications.ts";
 import { filesOf, isCluster } from "./choice.ts";
 import { splitClients } from "./clients.ts";
+import { withEnsemble } from "./ensemble.ts";
 import { readFolder } from "./folder.ts";
 import { findInstallations, installationNotes } from "./installed.ts";
 import { connectorNotes, leftoverNotes, watched } from "./leftovers.ts";
@@ -48,7 +49,8 @@ export function readFiles(paths: readonly string[], given: AuditDisk): Readings 
     }
   }
   requireWholeTopics(whole);
-  const split = ofOneCluster(whole, disk).flatMap((one) => splitClients(one, disk));
+  const ensemble = withEnsemble(whole, named);
+  const split = ofOneCluster(ensemble.readings, disk).flatMap((one) => splitClients(one, disk));
   const readings = withOutsideSettings(split, [...named, ...inFolders], disk);
   const hasCluster = readings.some(isCluster);
   const template = hasCluster ? null : readTemplate(inFolders, disk);
@@ -57,6 +59,7 @@ export function readFiles(paths: readonly string[], given: AuditDisk): Readings 
   const { skipped, notes: ofConnectors } = withConnectors(
     [
       ...found.skipped.filter(({ file }) => file !== template?.source.files[0].file),
+      ...ensemble.skipped,
       ...unrelated.flatMap((file) =>
         referenced.has(file.replace(/^\.\//, "")) ? [] : { file, reason: NO_SETTINGS },
       ),
@@ -67,6 +70,7 @@ export function readFiles(paths: readonly string[], given: AuditDisk): Readings 
   const read = new Set([...used, ...(hasCluster ? [...found.referenced, ...referenced] : [])]);
   const notes = [
     ...found.notes,
+    ...ensemble.notes,
     ...ofConnectors,
     ...installationNotes(installations, read, inFolders),
     ...channelNotes(inFolders, disk),
@@ -77,20 +81,29 @@ export function readFiles(paths: readonly string[], given: AuditDisk): Readings 
     notes.push(warningNote("file", NO_BROKERS));
   if (readings.length > 0)
     return { readings: preferSnapshot(readings), skipped, notes: unlessDescribed(notes, readings) };
+  throw noSettingsError(paths, notes, [...found.failures.values()][0], refusal);
+}
+
+/** `failure` is the error of a file in a folder, and `refusal` that of a named file. */
+function noSettingsError(
+  paths: readonly string[],
+  notes: Readings["notes"],
+  failure: Error | undefined,
+  refusal: ScenarioError | undefined,
+): ScenarioError {
   const hints = notes.flatMap(({ warning }) => warning ?? []);
-  const [failure] = found.failures.values();
   const [problem] = failure instanceof ScenarioError ? failure.problems : [];
   if (failure instanceof ScenarioError && problem !== undefined) {
     const { file = failure.file, line, field, message } = problem;
     const others = hints.filter((hint) => !hint.includes(message));
     const rest = `nothing else in ${paths.join(", ")} gives Kafka settings`;
-    throw new ScenarioError(file, line, field, [message, rest, ...others].join("\n"));
+    return new ScenarioError(file, line, field, [message, rest, ...others].join("\n"));
   }
   const message = [
     "found no Kafka settings in any file, or none in a form that is read",
     ...hints,
   ].join("\n");
-  throw refusal ?? new ScenarioError(paths.join(", "), null, "", message);
+  return refusal ?? new ScenarioError(paths.join(", "), null, "", message);
 }
 
 /** A connector's file has Kafka settings, although no reader applies them. */

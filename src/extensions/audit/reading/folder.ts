@@ -39,6 +39,7 @@ const KAFKA_SETTING = new RegExp(
   ),
   "i",
 );
+const ZOOKEEPER_SETTING = /^\s*(tickTime|clientPort|syncLimit|server\.\d+)\s*[=:\s]/m;
 
 /** A cluster, a module that may be one, and any other resource of Kafka's. A resource's label says nothing. */
 const TERRAFORM_BLOCKS = [
@@ -137,6 +138,7 @@ function ifRelevant(named: NamedText): FoundFile[] {
   const mayMatter =
     ABOUT_KAFKA.test(text) ||
     KAFKA_SETTING.test(text) ||
+    ZOOKEEPER_SETTING.test(text) ||
     (/^services:/m.test(text) && /image:.*zookeeper/.test(text)) ||
     /\.tf$|values|override|application/.test(baseName(file));
   const isData = file.endsWith(".json") && text.length > JSON_MAX && !isSnapshot(text);

@@ -134,7 +134,7 @@ function countsOf(
  */
 export function impliedRelease(
   overrides: readonly Override[],
-  { zookeeperHosts = 0, releaseSource }: Deployment,
+  { zookeeperHosts = [], releaseSource }: Deployment,
   from: string,
   isDecided: boolean,
   remarks: Remarks,
@@ -144,7 +144,7 @@ export function impliedRelease(
   // A KRaft file selects the newest release without naming it.
   const named = overrides.findLast(({ key, isDefault }) => key === "kafka" && isDefault !== true);
   const release = findRelease(named?.value ?? given("kafka") ?? "");
-  const hasZooKeeper = zookeeperHosts > 0 || given("zookeeper") !== undefined;
+  const hasZooKeeper = zookeeperHosts.length > 0 || given("zookeeper") !== undefined;
   const mode = given("mode") ?? (hasZooKeeper ? "zookeeper" : (release?.modes[0] ?? "kraft"));
   const kafka = release?.name ?? (mode === "kraft" ? NEWEST_KAFKA.name : "3.9");
   const older = LESS_SAFE_RELEASES[mode === "kraft" ? "kraft" : "zookeeper"];
@@ -153,11 +153,11 @@ export function impliedRelease(
     remarks.guess({ key: "kafka", value: kafka, isUnsafe: false, readings });
   else if (named === undefined) remarks.takeDefault(`--kafka ${kafka}`);
   else if (named.from && releaseSource) remarks.assume(releaseSource);
-  const servers = mode === "zookeeper" && zookeeperHosts > 1;
+  const servers = mode === "zookeeper" && zookeeperHosts.length > 1;
   return [
     { key: "mode", value: mode, from },
     { key: "kafka", value: kafka, from },
-    ...(servers ? [{ key: "cluster.zookeeper", value: `${zookeeperHosts}`, from }] : []),
+    ...(servers ? [{ key: "cluster.zookeeper", value: `${zookeeperHosts.length}`, from }] : []),
   ];
 }
 

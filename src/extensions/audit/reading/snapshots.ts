@@ -1,6 +1,7 @@
 /** Lets the snapshot of a running cluster replace what other files say about its brokers and topics. */
 import { type SettingNote, warningNote } from "../../../scenario/settings/read-settings.ts";
 import { filesOf, isCluster } from "./choice.ts";
+import { isOfZooKeeper } from "./ensemble.ts";
 import { emptied, type Reading } from "./readings.ts";
 
 const OF_CLIENTS = /^(producers|consumers)\[/;
@@ -36,8 +37,9 @@ function isOfSnapshot({ source }: Reading): boolean {
   return source.format === "snapshot";
 }
 
-/** Keeps what a cluster cannot describe: the clients, and how it is deployed. */
+/** Keeps what a cluster cannot describe: the clients, ZooKeeper's own files, and how it is deployed. */
 function withoutCluster(reading: Reading, snapshot: Reading): Reading {
+  if (isOfZooKeeper(reading)) return reading;
   const overrides = reading.overrides.filter(({ key }) => OF_CLIENTS.test(key));
   if (overrides.length === reading.overrides.length && reading.pools.length === 0) return reading;
   const {

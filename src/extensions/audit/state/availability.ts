@@ -23,11 +23,15 @@ export interface ReplicaStates {
   readonly down: readonly Broker[];
 }
 
-/** One broker, or the name of a zone. */
+/** One broker with its machine, or the name of a zone. */
 export type Failure = Broker | string;
 
 export function hits(failure: Failure | null, broker: Broker): boolean {
-  return failure === broker || failure === broker.zone;
+  return failure === broker || failure === broker.zone || isOnMachine(failure, broker.machine);
+}
+
+function isOnMachine(failure: Failure | null, machine: string | undefined): boolean {
+  return machine !== undefined && typeof failure === "object" && failure?.machine === machine;
 }
 
 /** Returns a function that looks up a partition's brokers. One that no file describes has no zone or role. */
@@ -61,7 +65,8 @@ export function keepsQuorum(failure: Failure | null, system: System): boolean {
   const dedicated = typeof failure === "string" ? dedicatedZonesOf(system) : [];
   const lost =
     voters.filter((voter) => voter.isDown || hits(failure, voter)).length +
-    dedicated.filter((zone) => zone === failure).length;
+    dedicated.filter((zone) => zone === failure).length +
+    (quorum.machines ?? []).filter((machine) => isOnMachine(failure, machine)).length;
   return 2 * lost < quorum.size;
 }
 

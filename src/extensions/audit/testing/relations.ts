@@ -5,7 +5,7 @@
 import { inlineRunner } from "../../../campaign/workers/runners.ts";
 import type { Override } from "../../../scenario/overrides.ts";
 import { type Audit, differences, runAudit } from "../audit.ts";
-import { type Edit, PLACEMENT } from "../edits.ts";
+import { type Edit, PLACEMENT, QUORUM_ZONES } from "../edits.ts";
 import { type Impact, improvements, type Measure } from "../impact.ts";
 import { INCIDENTS } from "../incidents.ts";
 import { timingOf } from "../timing.ts";
@@ -115,7 +115,7 @@ function findingsOf(impacts: Impacts): string[] {
   );
 }
 
-function edited(system: PlainSystem, { setting, value, topics: names }: Edit): PlainSystem {
+export function edited(system: PlainSystem, { setting, value, topics: names }: Edit): PlainSystem {
   const { brokers, topics, mode } = system;
   const withTopics = (change: Partial<PlainTopic>): PlainSystem => ({
     ...system,
@@ -140,6 +140,19 @@ function edited(system: PlainSystem, { setting, value, topics: names }: Edit): P
           isController: mode === "combined" && i < count,
         })),
       };
+    case QUORUM_ZONES: {
+      const voters: PlainBroker[] = [];
+      for (const zone of String(value).split(","))
+        voters.push(
+          ...byRole.filter((one) => one.rack === zone && !voters.includes(one)).slice(0, 1),
+        );
+      const isController = (one: PlainBroker): boolean =>
+        mode === "combined" && voters.includes(one);
+      return {
+        ...system,
+        brokers: brokers.map((one) => ({ ...one, isController: isController(one) })),
+      };
+    }
     case PLACEMENT:
       return withTopics({ replicas: null });
     case "racks": {

@@ -45,10 +45,11 @@ export const INCIDENTS: readonly Situation[] = [
     ...asIncident({
       name: "power-loss",
       aim: "leaders",
-      plan: ({ victim, away }) =>
+      scope: "any machine",
+      plan: ({ machine, away }) =>
         single(
           "A broker's machine loses power, with what it had not synced to disk, and stays off",
-          { "power-off": victim, unsynced: "lost" },
+          { "power-off": machine, unsynced: "lost" },
           away,
         ),
     }),
@@ -61,10 +62,11 @@ export const INCIDENTS: readonly Situation[] = [
     ...asIncident({
       name: "lost-disk",
       aim: "leaders and coordinator",
-      plan: ({ victim, away }) =>
+      scope: "any machine",
+      plan: ({ machine, away }) =>
         single(
           "A broker's machine is replaced by one with an empty disk, and is away",
-          { "wipe-disk": victim },
+          { "wipe-disk": machine },
           away,
         ),
     }),
@@ -92,10 +94,14 @@ export const INCIDENTS: readonly Situation[] = [
     ...asIncident({
       name: "network-partition",
       aim: "leaders",
-      plan: ({ victim, away }) =>
+      scope: "leader's machine",
+      plan: ({ victim, machine, away }) =>
         single(
           "A leader is cut off from the other servers, but not from its clients,",
-          { partition: victim, peers: "servers" },
+          {
+            partition: machine,
+            peers: machine === victim ? "servers" : `except(servers, ${machine})`,
+          },
           away,
         ),
     }),
@@ -104,7 +110,7 @@ export const INCIDENTS: readonly Situation[] = [
     name: "the quorum loses its majority",
     focuses: ["cluster"],
     needs: [],
-    ...asIncident({ name: "lost-quorum", aim: "topics", plan: lostQuorum }),
+    ...asIncident({ name: "lost-quorum", aim: "topics", scope: "quorum", plan: lostQuorum }),
   },
   {
     name: "followers drop out, and then the leader fails",
@@ -114,6 +120,7 @@ export const INCIDENTS: readonly Situation[] = [
     ...asIncident({
       name: "double-failure",
       aim: "leaders",
+      scope: "leader's machine",
       plan: (site) =>
         doubleFailure(site, site.isrShrinks + site.extra, Math.ceil(site.away / 3) + site.extra),
     }),
@@ -236,7 +243,12 @@ function lostQuorum({ shape: { isKRaft, isCombined, servers, brokerIds }, away }
 
 /** The followers are back just after the leader has failed. The faults' times are in the caller's unit. */
 export function doubleFailure(
-  { victim, followers, pick }: Pick<Site, "victim" | "followers" | "pick">,
+  {
+    victim,
+    machine = victim,
+    followers,
+    pick,
+  }: Pick<Site, "victim" | "followers" | "pick"> & Partial<Site>,
   behind: number,
   off: number,
 ): Plan {
@@ -249,7 +261,7 @@ export function doubleFailure(
     description: `A leader's followers cannot replicate for ${behind} seconds. Then it loses power for ${off} seconds.`,
     faults: [
       { ...dropOut, at: 0, for: behind + 1 },
-      { [pick(["power-off", "kill"])]: victim, at: behind, for: off },
+      { [pick(["power-off", "kill"])]: machine, at: behind, for: off },
     ],
     end: behind + off,
     shortFault: off,

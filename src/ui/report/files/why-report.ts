@@ -1,21 +1,21 @@
 /** The answers of `trial explain --why`, worded for a trial's HTML report. */
 
 import type { Curve } from "../../../campaign/twins/inevitability.ts";
-import type { Remedy } from "../../../extensions/audit/prevention.ts";
+import { isHelpful, type Remedy } from "../../../extensions/audit/prevention.ts";
 import type { Explanation } from "../../../extensions/audit/why.ts";
 import type { TimelineEvent } from "../../../trial/result.ts";
 import {
   bestFirst,
-  EFFECTS,
   formatCount,
-  formatPrice,
   formatSettings,
+  labelOf,
   NOT_TRIED,
   ROLES,
+  remedyDetails,
 } from "../terminal/why-lines.ts";
 
 export interface WhyAnswer {
-  /** For example `Needed` or `Prevents it`. */
+  /** For example `Needed` or `Recommended`. */
   readonly label: string;
   readonly isDecisive: boolean;
   /** The faults that the experiment was about, or else a description of its subject. */
@@ -80,14 +80,10 @@ function untriedAnswer(untried: Explanation["untried"][number]): WhyAnswer {
 }
 
 function remedyAnswer(remedy: Remedy): WhyAnswer {
-  const { effect, risks } = remedy;
-  const price = formatPrice(remedy);
-  const drawbacks =
-    price === null ? [] : [`Price: ${price}`, ...risks.map((risk) => `Risk: ${risk}`)];
   return {
-    label: EFFECTS[effect],
-    isDecisive: effect === "prevents",
+    label: labelOf(remedy),
+    isDecisive: isHelpful(remedy),
     subject: formatSettings(remedy),
-    details: [compared(remedy), ...drawbacks],
+    details: remedyDetails(remedy).map(([label, text]) => `${label}: ${text}`),
   };
 }

@@ -110,6 +110,7 @@ function Recommendation({ advice }: { readonly advice: Advice }) {
       <Rows
         rows={[
           { label: "Change", lines: changes.map(({ text }) => text) },
+          { label: "Each change", lines: advice.contributions },
           { label: "Needs", lines: needs },
           { label: "Price", lines: price },
           { label: "Remains", lines: remaining },

@@ -37,7 +37,7 @@ export function WhyPanel({ why, ...jump }: JumpProps & { readonly why: WhyReport
           {ending("faults", "The reruns did not repeat the harm.")}
         </section>
         <section class="remedies">
-          <h3>What prevents it?</h3>
+          <h3>What would a change do?</h3>
           <Answers answers={why.remedies} {...jump} />
           {ending("remedies", "No setting is left to try.")}
         </section>

@@ -119,6 +119,7 @@ function adviceLines(advice: Advice, colors: Paint): string[] {
     ),
     ...commandRow({ label: "Run", lines: advice.commands }),
     ...comparisonLines(advice, colors),
+    ...items("Each change", advice.contributions),
     ...items("Needs", needs),
     ...items("Price", price),
     ...items("Remains", remaining),

@@ -1,4 +1,4 @@
-/** The default screen of an audit, which shows as much of each part as fits into 60 lines. */
+/** The default screen of an audit: the whole recommendation, and what else fits into 60 lines. */
 import type { SummaryRow } from "../../../trial/summary/summary.ts";
 import { grouped } from "../../../util/numbers.ts";
 import type { AuditReport } from "../audit-report.ts";
@@ -23,14 +23,10 @@ interface Section {
 const ROUNDS: { readonly [label: string]: number } = {
   Unknown: -4,
   "Settle with": -4,
-  Change: -3,
   "If unsafe": -3,
   Warning: -1,
-  Run: -1,
   Cluster: 0,
   Confirmed: 0,
-  Price: 1,
-  Needs: 2,
   Assumed: 2,
   Worst: 2,
   Reproduce: 1,
@@ -41,14 +37,20 @@ export function heightOf(entries: readonly string[]): number {
   return entries.reduce((sum, entry) => sum + entry.split("\n").length, 0);
 }
 
+/** What a dry run says instead of the exposed topics. An audit leaves that to its trials. */
+export function unexposedLines({ exposed }: SystemReport): string[] {
+  const text =
+    "Each topic that was read has the replicas to spare a broker. Only the incidents show whether it can lose records.";
+  return exposed.length > 0 ? [] : [wrap(text, screenWidth(), 0), ""];
+}
+
 /** Opens an audit, before any trial has run. */
 export function exposureLines(
   { exposed }: SystemReport,
   isVerbose: boolean,
   colors: Paint,
 ): string[] {
-  if (exposed.length === 0)
-    return [wrap("None of the topics that were read is exposed.", screenWidth(), 0), ""];
+  if (exposed.length === 0) return [];
   const lines = exposed
     .slice(0, isVerbose ? undefined : EXPOSURE_LINES)
     .map(({ text }) => `  ${text}`);
@@ -72,7 +74,19 @@ export function briefReading(reading: AuditReading, room: number): string[] {
 }
 
 export function briefAudit(report: AuditReport, colors: Paint, room: number): string[] {
-  const { summary, changes, commands, needs, price, remaining, tradeOffs } = report.advice;
+  const { summary, changes, commands, gains, contributions, needs, price, remaining, tradeOffs } =
+    report.advice;
+  const advice = [
+    ...items(
+      "Change",
+      changes.map(({ text }) => text),
+    ),
+    ...commandRow({ label: "Run", lines: commands }),
+    ...items("Needs", needs),
+    ...items("Gain", gains),
+    ...items("Price", price),
+    ...items("Each change", contributions),
+  ];
   const fixed = (...entries: string[]): Section => ({
     label: "",
     entries: [entries.join("\n")],
@@ -100,18 +114,14 @@ export function briefAudit(report: AuditReport, colors: Paint, room: number): st
         { label: "Reproduce", lines: told.flatMap(({ result }) => result?.command ?? []) },
         commandRow,
       ),
-      fixed("", colors.bold("recommendation"), `  ${wrap(summary, screenWidth(), 2)}`),
-      section({ label: "Change", lines: changes.map(({ text }) => text) }),
-      section({ label: "Run", lines: commands }, commandRow),
-      section({ label: "Needs", lines: needs }),
-      section({ label: "Price", lines: price }),
+      fixed("", colors.bold("recommendation"), `  ${wrap(summary, screenWidth(), 2)}`, ...advice),
       section({ label: "Remains", lines: remaining }),
       {
         ...section({ label: "Optional", lines: tradeOffs.map(({ settings }) => settings) }),
         round: Number.POSITIVE_INFINITY,
       },
     ],
-    room,
+    room + heightOf(advice),
     "--verbose and --report show each incident in full, and",
   );
 }

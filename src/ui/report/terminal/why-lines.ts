@@ -3,7 +3,8 @@
 import type { Count } from "../../../campaign/twins/counts.ts";
 import type { Curve, Jump } from "../../../campaign/twins/inevitability.ts";
 import type { LeftOut } from "../../../campaign/twins/needed-faults.ts";
-import type { Price, Remedy } from "../../../extensions/audit/prevention.ts";
+import { isHelpful, type Remedy } from "../../../extensions/audit/prevention.ts";
+import type { LostWork, Price } from "../../../extensions/audit/remedy-comparison.ts";
 import type { Explanation } from "../../../extensions/audit/why.ts";
 import { formatTime } from "../../../sim/index.ts";
 import { briefly } from "../../../trial/phrases.ts";
@@ -16,11 +17,10 @@ export const ROLES: { readonly [Role in LeftOut["role"]]: string } = {
   "not-needed": "Not needed",
   unclear: "Unclear",
 };
-export const EFFECTS: { readonly [Effect in Remedy["effect"]]: string } = {
-  prevents: "Prevents it",
-  reduces: "Less often",
-  fails: "Does not",
-  unclear: "Unclear",
+const WORK: { readonly [Measure in LostWork["measure"]]: string } = {
+  written: "records written and kept",
+  unread: "records left unread",
+  failures: "failed sends and stuck clients",
 };
 export const NOT_TRIED = "Not tried";
 const PRICES: {
@@ -65,7 +65,7 @@ export function whyLines(found: Explanation, colors: Paint): string[] {
     ...section("curves", "When did it become inevitable?", curves.flatMap(curveLines), ""),
     ...section(
       "remedies",
-      "What prevents it?",
+      "What would a change do?",
       [
         ...bestFirst(remedies).flatMap(remedyLines),
         ...found.untried.map((untried) =>
@@ -135,28 +135,62 @@ export function jumpLines({ before, events }: Jump): string[] {
     : [`(${plural(omitted, "earlier event")} since ${formatTime(before.at)})`, ...shown];
 }
 
+const LABELS = ["Recommended", "Trade-off", "Also tried"] as const;
+
+/** Within each label, the least harm comes first, and a change that stops the work comes last. */
 export function bestFirst(remedies: readonly Remedy[]): Remedy[] {
-  return Object.keys(EFFECTS).flatMap((name) => remedies.filter(({ effect }) => effect === name));
+  const rank = (remedy: Remedy): number =>
+    stopsWork(remedy) ? LABELS.length : LABELS.indexOf(labelOf(remedy));
+  return remedies.toSorted((a, b) => rank(a) - rank(b) || a.harm.after - b.harm.after);
+}
+
+function stopsWork({ lostWork }: Remedy): boolean {
+  return lostWork.some(({ hasFaults }) => !hasFaults);
+}
+
+export function labelOf(remedy: Remedy): (typeof LABELS)[number] {
+  if (isHelpful(remedy)) return "Recommended";
+  const { lostWork, harm } = remedy;
+  const isTradeOff = lostWork.length > 0 && !stopsWork(remedy) && harm.after < harm.before;
+  return isTradeOff ? "Trade-off" : "Also tried";
 }
 
 export function formatSettings({ settings }: Pick<Remedy, "settings">): string {
-  return settings.map(({ owner, setting, value }) => `${setting}=${value} (${owner})`).join(", ");
+  return settings
+    .map(({ owner, only, setting, value }) => `${setting}=${value} (${only?.join(", ") ?? owner})`)
+    .join(", ");
 }
 
-/** Returns null for a change that does not help, whose price is of no interest. */
-export function formatPrice({ effect, prices }: Remedy): string | null {
-  if (effect === "fails" || effect === "unclear") return null;
-  const measured = prices.map(({ measure, before, after }) => {
+/** Returns the labeled figures of a change: the harm before and after it, and what it costs. */
+export function remedyDetails(remedy: Remedy): (readonly [label: string, text: string])[] {
+  const { prices, lostWork, risks } = remedy;
+  const costs = prices.map(({ measure, before, after }) => {
     const [name, format] = PRICES[measure];
-    return `${name} from ${format(before)} to ${format(after)}`;
+    return `${name} ${format(before)} -> ${format(after)}`;
   });
-  return measured.join("; ") || "none measured in this trial";
+  const work = lostWork.map(
+    ({ measure, before, after, hasFaults }) =>
+      `${WORK[measure]} ${grouped(before)} -> ${grouped(after)}${hasFaults ? "" : " without faults"}`,
+  );
+  return [
+    ["Harm", formatHarm(remedy)],
+    ...(work.length > 0 ? [["Less work", work.join("; ")] as const] : []),
+    ["Price", costs.join("; ") || "none measured in this trial"],
+    ...(isHelpful(remedy) ? risks.map((risk) => ["Risk", risk] as const) : []),
+  ];
+}
+
+function formatHarm({ harm: { unit, before, after }, ...counts }: Remedy): string {
+  const time = (amount: number): string => (amount === 0 ? "0" : briefly(amount));
+  const timings = `in ${formatCount(counts.without)} -> ${formatCount(counts.with)} timings`;
+  if (unit === "occurrences") return timings;
+  if (unit === "microseconds") return `${time(before)} -> ${time(after)}`;
+  return `${grouped(before)} -> ${plural(after, "record")}; this finding ${timings}`;
 }
 
 function remedyLines(remedy: Remedy): string[] {
-  const first = field(EFFECTS[remedy.effect], `${formatSettings(remedy)}: ${compared(remedy)}`);
-  const price = formatPrice(remedy);
-  return price === null
-    ? [first]
-    : [first, field("  Price", price), ...items("  Risk", remedy.risks)];
+  return [
+    field(labelOf(remedy), formatSettings(remedy)),
+    ...remedyDetails(remedy).map(([label, text]) => field(`  ${label}`, text)),
+  ];
 }

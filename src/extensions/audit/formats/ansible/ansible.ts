@@ -2,10 +2,13 @@
 
 import { releaseOfImage } from "../containers/images.ts";
 import type { FileContents } from "../contents.ts";
+import { staticQuorum } from "../deployment.ts";
+import { hostOf, MACHINES_NOTE, SHARED_MACHINES_WARNING } from "../hosts.ts";
 import { addNodeSettings, addRacks, type ConfiguredNode, identityOf } from "../node-settings.ts";
 import { nodesOf } from "../pools.ts";
 import type { Entry } from "../text/properties.ts";
 import { at, fieldsOf, leavesOf, type Tree, textAt } from "../text/tree.ts";
+import { addServers, addZooKeeperSettings } from "../zookeeper-config.ts";
 import { Inventory } from "./ansible-inventory.ts";
 
 const BROKERS = "kafka_broker";
@@ -53,17 +56,29 @@ export function addInventory(source: Tree | string, contents: FileContents): voi
   contents.deployment = { ...contents.deployment, unit: "host", zookeeperUnit: "host" };
   contents.pools.push(...nodes);
   contents.shape.push(...nodesOf(nodes).shape);
-  if (controllers.length > 0) contents.set("mode", "kraft", CONTROLLERS);
-  else if (servers.length > 0) {
-    contents.set("mode", "zookeeper", "zookeeper");
-    contents.set("cluster.zookeeper", servers.length, "zookeeper");
-  }
+  if (controllers.length > 0) {
+    contents.set("mode", "kraft", CONTROLLERS);
+    contents.shape.push(staticQuorum(contents.file));
+    contents.deployment = { ...contents.deployment, controllerHosts: controllers.map(hostOf) };
+  } else if (servers.length > 0) addEnsemble(servers, inventory, contents);
   if (isCombined) {
     contents.warn(null, "each controller shares a host with a broker, so they run as one process");
   } else if ([...controllers, ...servers].some((host) => brokers.includes(host))) {
-    contents.warn(null, "the quorum shares hosts with the brokers, but has its own in this trial");
+    contents.warn(null, SHARED_MACHINES_WARNING, MACHINES_NOTE);
   }
   addPlaybookDefaults(inventory.variablesOf(brokers[0]), brokers.length, contents);
+}
+
+function addEnsemble(hosts: readonly string[], inventory: Inventory, contents: FileContents): void {
+  const servers = hosts.map((host, i) => ({
+    id: `${i + 1}`,
+    host: hostOf(host),
+    isObserver: textAt(inventory.variablesOf(host), "zookeeper_peer_type") === "observer",
+  }));
+  contents.set("mode", "zookeeper", "zookeeper");
+  addServers(servers, undefined, contents);
+  const variables = inventory.variablesOf(hosts[0] as string);
+  addZooKeeperSettings(leavesOf(at(variables, "zookeeper_custom_properties")), contents);
 }
 
 function nodeOf(
@@ -82,7 +97,9 @@ function nodeOf(
   const identity = identityOf(
     (key) => settings.get(key)?.value ?? (key === "broker.id" ? id : undefined),
   );
-  return { name, replicas: 1, roles, from, line: variables.line, settings, ...identity };
+  const host = hostOf(name);
+  const address = host === undefined ? undefined : { host, port: "" };
+  return { name, replicas: 1, roles, from, line: variables.line, settings, address, ...identity };
 }
 
 /** Fills in plain references such as `{{ min_isr }}`. Any other expression stays as it is. */

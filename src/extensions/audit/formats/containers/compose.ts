@@ -90,6 +90,7 @@ function serviceOf(
     replicas: Math.min(service.replicas, REPLICAS_MAX),
     environment,
     mounted,
+    zooKeeperFile: readZooKeeperFile(service.mounts, contents),
     unread: [...unread, ...missing.map((path) => `the env_file ${path}`)],
     profiles: service.profiles,
     volumes: [...service.volumeTargets, ...tmpfs].map((target) => ({
@@ -97,6 +98,16 @@ function serviceOf(
       isDurable: !tmpfs.includes(target),
     })),
   };
+}
+
+function readZooKeeperFile(
+  mounts: readonly Mount[],
+  contents: FileContents,
+): Container["zooKeeperFile"] {
+  const mount = mounts.find(({ target }) => /\/(zoo\.cfg|zookeeper\.properties)$/.test(target));
+  if (mount === undefined) return undefined;
+  const text = contents.neighbors.read(mount.source);
+  return text === null ? null : readProperties(text, contents.include(mount.source, text) + 1);
 }
 
 /** Reads a mounted `server.properties`, and the mounted scripts that the command runs. */

@@ -23,6 +23,7 @@ import { expanded, plainScript, variablesIn } from "../topics/shell.ts";
 import { ShellScript } from "../topics/shell-syntax.ts";
 import { ANYTHING, BROKER_SETTINGS, MORE_TOPICS, RACKS } from "../unknown.ts";
 import { type Addresses, hostsIn } from "./addresses.ts";
+import { addEnsemble, ensembleOf, type ZooKeeperContainer } from "./ensemble.ts";
 import {
   BROKER_IMAGE,
   imageOf,
@@ -33,7 +34,7 @@ import {
   ZOOKEEPER_IMAGE,
 } from "./images.ts";
 
-export interface Container {
+export interface Container extends Pick<ZooKeeperContainer, "zooKeeperFile"> {
   readonly name: string;
   readonly unit: NodeUnit;
   /** The names by which other containers reach it. */
@@ -392,11 +393,6 @@ function overridesIn({ command, environment }: Container): Entry[] {
   }));
 }
 
-function ensembleOf({ environment }: Container): string[] {
-  const list = environment.find(({ name }) => /^ZOO(KEEPER)?_SERVERS$/.test(name))?.value;
-  return hostsIn(list?.replace(/;[\d.]*:?\d+(?=\s|$)/g, " "));
-}
-
 function serversOf({ settings }: KafkaNode, servers: readonly Container[]): Container[] {
   const named = hostsIn(settings.get("zookeeper.connect")?.value);
   return servers.filter(({ hosts }) => hosts.some((host) => named.includes(host)));
@@ -506,17 +502,7 @@ function addNodes(
   const own = isShared && named.length > 0 ? named : servers;
   const [server] = named.length > 0 ? named : own;
   if (server === undefined) return;
-  for (const { name, value, line } of server.environment) {
-    const meaning = meaningOf(name.replace(/^ZOO(KEEPER)?_/, ""), "zookeeper");
-    if (meaning === null || !("alias" in meaning) || !/^\d+$/.test(value)) continue;
-    contents.set(`cluster.zookeeperConfig.${meaning.alias.key}`, value, name, line);
-  }
-  contents.set(
-    "cluster.zookeeper",
-    ensembleOf(server).length || totalOf(own),
-    "zookeeper",
-    server.line,
-  );
+  addEnsemble(server, totalOf(own), contents);
   contents.deployment = { ...contents.deployment, zookeeperUnit: server.unit };
   warnStandalone(named, contents);
   for (const { name, replicas, unit, line } of own) {
@@ -530,6 +516,7 @@ function addNodes(
 function warnStandalone(servers: readonly Container[], contents: FileContents): void {
   const isStandalone = (one: Container): boolean =>
     one.command.value === "" &&
+    one.zooKeeperFile === undefined &&
     !one.environment.some(({ name }) => /SERVERS$|SERVER_COUNT/.test(name));
   const [first, second] = servers;
   if (first === undefined || second === undefined || !servers.every(isStandalone)) return;

@@ -2,6 +2,7 @@
 
 import { releaseOfImage } from "../containers/images.ts";
 import { type FileContents, TOPIC_NAME } from "../contents.ts";
+import { staticQuorum } from "../deployment.ts";
 import type { Placed } from "../names/owners.ts";
 import { nodesOf, type Pool } from "../pools.ts";
 import { readProperties } from "../text/properties.ts";
@@ -14,6 +15,7 @@ import {
   topicSettings,
   unknownSetting,
 } from "../unknown.ts";
+import { addZooKeeperSettings } from "../zookeeper-config.ts";
 import { addDefaultRelease, allowedByStrimzi } from "./strimzi.ts";
 
 const nameOf = (resource: Tree | undefined) => textAt(resource, "metadata", "name");
@@ -204,15 +206,17 @@ function addStrimziCluster(
   if (usesPools && poolResources.length === 0 && !(isOwnSize && at(kafka, "replicas")))
     contents.unknown({ keys: ["cluster.brokers"], unlessStated: true }, kafka.line, NO_POOLS);
   addSettings(allowedByStrimzi(resource, contents), { place: "broker" }, contents);
-  if (isKRaft)
+  if (isKRaft) {
+    contents.shape.push(staticQuorum(contents.file));
     contents.entries.push({
       name: "process.roles",
       value: "broker",
       line: kafka.line,
       place: "broker",
     });
-  else {
+  } else {
     contents.set("mode", "zookeeper", "spec.zookeeper");
+    addZooKeeperSettings(leavesOf(at(zookeeper, "config")), contents);
     contents.setCount("cluster.zookeeper", at(zookeeper, "replicas"), "spec.zookeeper.replicas");
   }
   contents.syntax.broker = {
@@ -301,6 +305,7 @@ function addConfluentCluster(
   const kind = uses("kRaftController") ? "KRaftController" : fallback;
   if (kind !== undefined)
     contents.set("mode", kind === "Zookeeper" ? "zookeeper" : "kraft", "spec.dependencies");
+  if (kind === "KRaftController") contents.shape.push(staticQuorum(contents.file));
   setTotal(
     kind === "Zookeeper" ? "cluster.zookeeper" : "cluster.controllers",
     quorums.filter((one) => textAt(one, "kind") === kind).slice(0, sites.length),

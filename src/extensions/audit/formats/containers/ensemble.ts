@@ -1,0 +1,51 @@
+/** Reads the ensemble that a container of ZooKeeper belongs to. */
+import type { FileContents } from "../contents.ts";
+import type { Entry } from "../text/properties.ts";
+import {
+  addZooKeeperConfig,
+  addZooKeeperSettings,
+  settingsInVariables,
+} from "../zookeeper-config.ts";
+import { hostsIn } from "./addresses.ts";
+
+export interface ZooKeeperContainer {
+  readonly name: string;
+  readonly line: number;
+  readonly environment: readonly Entry[];
+  /** The settings in a mounted `zoo.cfg`, or null if that file cannot be read. */
+  readonly zooKeeperFile?: readonly Entry[] | null | undefined;
+}
+
+const SERVER_LIST = /^ZOO(KEEPER)?_SERVERS$/;
+
+export function ensembleOf({ environment }: ZooKeeperContainer): string[] {
+  const list = environment.find(({ name }) => SERVER_LIST.test(name))?.value;
+  return hostsIn(list?.replace(/;[\d.]*:?\d+(?=\s|$)/g, " "));
+}
+
+/** `count` is the number of containers, which stands for a list of servers that is not written down. */
+export function addEnsemble(
+  server: ZooKeeperContainer,
+  count: number,
+  contents: FileContents,
+): void {
+  const { zooKeeperFile, environment, line } = server;
+  // The images write their variables only to a file that does not exist yet.
+  if (zooKeeperFile) {
+    addZooKeeperConfig(zooKeeperFile, contents);
+    return;
+  }
+  if (zooKeeperFile === null)
+    contents.unknown(
+      { keys: ["cluster.zookeeper"] },
+      line,
+      `the mounted configuration of ${server.name} is not read`,
+    );
+  addZooKeeperSettings(settingsInVariables(environment), contents);
+  const list = environment.find(({ name }) => SERVER_LIST.test(name));
+  const observers = list?.value.match(/:observer\b/gi)?.length ?? 0;
+  if (list !== undefined && observers > 0)
+    contents.warn(list.line, "observers do not vote, and are not simulated");
+  const voters = Math.max(1, (ensembleOf(server).length || count) - observers);
+  contents.set("cluster.zookeeper", voters, "zookeeper", line);
+}

@@ -1,0 +1,109 @@
+/** Decides which of ZooKeeper's own files describe the ensemble of the audited cluster. */
+import { type SettingNote, warningNote } from "../../../scenario/settings/read-settings.ts";
+import { isSameHost, LOCALHOST } from "../formats/hosts.ts";
+import { listed } from "../formats/text/listed.ts";
+import { unknownNote } from "../formats/unknown.ts";
+import { filesOf } from "./choice.ts";
+import type { Reading, Readings } from "./readings.ts";
+
+const SIZE = "cluster.zookeeper";
+
+export function isOfZooKeeper({ source }: Reading): boolean {
+  return source.format === "zookeeper";
+}
+
+/** `named` are the files on the command line. Puts those that apply last, so that they decide the size. */
+export function withEnsemble(all: readonly Reading[], named: readonly string[]): Readings {
+  const [files, others] = [all.filter(isOfZooKeeper), all.filter((one) => !isOfZooKeeper(one))];
+  const connect = others.flatMap(({ deployment }) => deployment.zookeeperHosts ?? []);
+  const isNamed = (file: Reading): boolean => filesOf(file).some((path) => named.includes(path));
+  const obstacle = obstacleIn(others);
+  const chosen = obstacle === null ? choose(files, others, connect, isNamed) : [];
+  const left = files.filter((file) => !chosen.includes(file));
+  const reason = obstacle ?? "a sample, or another ensemble";
+  const size = Math.max(
+    0,
+    ...others.map(({ deployment }) => deployment.zookeeperHosts?.length ?? 0),
+  );
+  const { readings, notes } = reconciled(chosen, size);
+  return {
+    readings: [...others, ...readings],
+    skipped: left.flatMap(filesOf).map((file) => ({ file, reason })),
+    notes: [
+      ...notes,
+      ...left
+        .filter(isNamed)
+        .map((file) => warningNote("file", `${filesOf(file)} is not applied: ${reason}`)),
+    ],
+  };
+}
+
+function obstacleIn(readings: readonly Reading[]): string | null {
+  const modes = readings.flatMap(({ overrides }) => overrides.filter(({ key }) => key === "mode"));
+  if (modes.at(-1)?.value === "kraft") return "the cluster uses KRaft";
+  return readings.some(({ deployment }) => deployment.isManaged)
+    ? "the provider runs ZooKeeper"
+    : null;
+}
+
+function choose(
+  files: readonly Reading[],
+  others: readonly Reading[],
+  connect: readonly string[],
+  isNamed: (file: Reading) => boolean,
+): Reading[] {
+  if (files.some(isNamed)) return files.filter(isNamed);
+  const hostsOf = ({ deployment }: Reading): string[] =>
+    (deployment.ensemble ?? []).flatMap(({ host }) => host ?? []);
+  const matching = files.filter((file) =>
+    hostsOf(file).some((host) => connect.some((other) => isSameHost(host, other))),
+  );
+  if (matching.length > 0) return matching;
+  // A deployment has servers of its own, which a loose file may have nothing to do with.
+  if (others.some(({ overrides }) => overrides.some(({ key }) => key === SIZE))) return [];
+  const edited = files.filter((file) => !isSample(file));
+  const isLocal = connect.length > 0 && connect.every((host) => host === LOCALHOST);
+  if (edited.length === 0) return isLocal ? files.slice(0, 1) : [];
+  const lists = edited.filter((file) => hostsOf(file).length > 0);
+  return lists.length > 0 ? lists : edited;
+}
+
+/** Kafka and ZooKeeper come with the file of a standalone server that keeps its data in `/tmp`. */
+function isSample({ source, deployment }: Reading): boolean {
+  return (
+    deployment.ensemble?.length === 0 && /^dataDir=\/tmp\/zookeeper\s*$/m.test(source.files[0].text)
+  );
+}
+
+/** Makes a value unknown if the files disagree with each other, or with the `addresses` that brokers have. */
+function reconciled(
+  files: readonly Reading[],
+  addresses: number,
+): Pick<Readings, "readings" | "notes"> {
+  const from = files.flatMap(filesOf);
+  const valuesOf = (key: string): Set<string | undefined> =>
+    new Set(files.map(({ overrides }) => overrides.findLast((one) => one.key === key)?.value));
+  const keys = new Set(files.flatMap(({ overrides }) => overrides.map(({ key }) => key)));
+  const disputed = [...keys].filter((key) => valuesOf(key).size > 1);
+  const note = (key: string, text: string): SettingNote =>
+    unknownNote(
+      { keys: [key], from: from[0] ?? "", ...(key !== SIZE && { onlyAdds: true }) },
+      `${listed(from)}: ${text}`,
+    );
+  const notes = disputed.map((key) =>
+    note(
+      key,
+      `the servers' files disagree on ${key === SIZE ? "the voters" : key.split(".").at(-1)}`,
+    ),
+  );
+  const isStandalone = files.some(({ deployment }) => deployment.ensemble?.length === 0);
+  if (!isStandalone || addresses < 2) return { readings: files, notes };
+  const text = `no servers are listed, although zookeeper.connect has ${addresses} addresses`;
+  return {
+    readings: files.map((file) => ({
+      ...file,
+      overrides: file.overrides.filter(({ key }) => key !== SIZE),
+    })),
+    notes: [...notes, note(SIZE, text)],
+  };
+}

@@ -1,0 +1,75 @@
+/** The figures by which experiments compare trials: how much harm one had, and how much work it got done. */
+import { covered } from "../../observe/spans.ts";
+import type { TrialResult } from "../result.ts";
+import { failedSends } from "./harms.ts";
+import type { Sought } from "./sought.ts";
+
+/** The work of a trial's clients. */
+export interface Work {
+  /** The acknowledged writes that can be read at the end. */
+  readonly written: number;
+  /** The records that consumers skipped or never reached. */
+  readonly unread: number;
+  /** The sends that failed or could not start, and the clients that were stuck at the end. */
+  readonly failures: number;
+}
+
+export function workOf({ outcome, znodes }: Pick<TrialResult, "outcome" | "znodes">): Work {
+  const { backlogs = [], silent = [], stuck = [], unsent = 0 } = outcome;
+  const sum = (counts: readonly number[]): number => counts.reduce((a, b) => a + b, 0);
+  const kept = [outcome, znodes ?? []]
+    .flat()
+    .map(({ acknowledged, lost, unreadable }) => acknowledged - lost - unreadable);
+  const left = Math.max(
+    sum(backlogs.map((backlog) => backlog.left)),
+    sum(silent.map(({ records }) => records)),
+  );
+  return {
+    written: sum(kept),
+    unread: outcome.skipped + left,
+    failures: failedSends(outcome) + unsent + stuck.length,
+  };
+}
+
+/** `occurrences` is for a finding that has no size, such as a violation. Its amount is 0 or 1. */
+export function unitOf({ kind, about }: Sought): "microseconds" | "records" | "occurrences" {
+  if (about === undefined || kind === "stuck" || kind === "predicate") return "occurrences";
+  return about === "outage" ? "microseconds" : "records";
+}
+
+/** Returns the amount of the harm, whatever its cause. `isFound` says whether the trial has the same finding. */
+export function amountOf(sought: Sought, result: TrialResult, isFound: boolean): number {
+  if (unitOf(sought) === "occurrences") return Number(isFound);
+  // Some harms, such as an application's repeated inputs, are in no figure of the outcome.
+  return Math.max(Number(isFound), sizeOf(sought, result));
+}
+
+function sizeOf(sought: Sought, { outcome, znodes, followed }: TrialResult): number {
+  if (sought.kind === "outage") {
+    const { of, client, partition } = sought;
+    return covered(
+      outcome.outages
+        .filter((other) => other.of === of && other.client === client)
+        .filter((other) => other.partition === partition)
+        .filter(({ from, to }) => from < sought.to && to > sought.from),
+    );
+  }
+  switch (sought.about) {
+    case "loss":
+      return outcome.lost + outcome.unreadable + (znodes ? znodes.lost + znodes.unreadable : 0);
+    case "duplicate":
+      return outcome.duplicated || (followed?.repeated ?? 0);
+    case "reorder":
+      return outcome.outOfOrder;
+    case "skip":
+      return outcome.skipped;
+    case "reprocessed":
+      return outcome.reprocessed || (followed?.repeated ?? 0);
+    case "failed-send":
+      return failedSends(outcome);
+    case "lag":
+      return outcome.lag?.records ?? 0;
+    default:
+      return outcome.longestOutage;
+  }
+}
