@@ -5,10 +5,12 @@
  * - `--only first` measures the first answer for 5,000 topics. It may cost twice as much as that release's
  *   `--dry-run`, which only reads them, and twice as much as this build's readers alone.
  * - `--only full` measures an audit of six topics with one seed, which may cost half as much.
+ * - `--only same` compares full audits with a build of 1.0.0, and allows no more than its cost. It audits those six
+ *   topics and `--count` generated unsound clusters (default 3, from `--seed`), each with `--seeds` (default 1).
  */
 import { spawnSync } from "node:child_process";
-import { writeFileSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { mkdirSync, writeFileSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { requireRunnable } from "../../../src/extensions/audit/audit.ts";
 import { INCIDENTS } from "../../../src/extensions/audit/incidents.ts";
@@ -17,10 +19,20 @@ import { readFiles } from "../../../src/extensions/audit/reading/files.ts";
 import { MIN_ISR, UNCLEAN } from "../../../src/extensions/audit/system.ts";
 import { memoryDisk } from "../../../src/extensions/audit/testing/memory-disk.ts";
 import { snapshotOf, topicOf } from "../../../src/extensions/audit/testing/snapshots.ts";
+import { filesOf } from "../../../src/extensions/audit/testing/writers.ts";
 import { temporaryFolder } from "../../../src/extensions/runtime/temporary-folder.ts";
 import { systemReport } from "../../../src/ui/report/audit-system.ts";
+import { unsoundClusters } from "../../advice/printed-advice.ts";
 
-const { values } = parseArgs({ options: { base: { type: "string" }, only: { type: "string" } } });
+const { values } = parseArgs({
+  options: {
+    base: { type: "string" },
+    only: { type: "string" },
+    count: { type: "string", default: "3" },
+    seed: { type: "string", default: "1" },
+    seeds: { type: "string", default: "1" },
+  },
+});
 const { base, only } = values;
 if (base === undefined) throw new Error("expected --base FOLDER");
 const folder = temporaryFolder("audit-cost");
@@ -36,14 +48,18 @@ const TOPICS = [
 
 function secondsOf(build: string, snapshot: string, flags: string): number {
   writeFileSync(join(folder.path, "cluster.json"), snapshot);
-  const script = `TIMEFORMAT="%U %S"; time node "$0" audit cluster.json ${flags}`;
+  return timeAudit(build, `cluster.json ${flags}`);
+}
+
+function timeAudit(build: string, flags: string): number {
+  const script = `TIMEFORMAT="%U %S"; time node "$0" audit ${flags}`;
   const options = { cwd: folder.path, encoding: "utf8", maxBuffer: 2 ** 28 } as const;
   const { status, stdout, stderr } = spawnSync(
     "bash",
     ["-c", script, resolve(build, "bin/trial.js")],
     options,
   );
-  if (status !== 0) throw new Error(stdout + stderr);
+  if (status !== 0 && status !== 2) throw new Error(stdout + stderr);
   const seconds = stderr
     .trim()
     .split(/\s/)
@@ -60,7 +76,7 @@ function report(what: string, ratio: number, most: number): void {
   if (!(ratio <= most)) process.exitCode = 1;
 }
 
-if (only !== "full") {
+if (only === undefined || only === "first") {
   const topics = Array.from({ length: 5_000 }, (_, i) => ({
     ...(TOPICS[i % TOPICS.length] ?? OFFSETS),
     name: `topic-${i}`,
@@ -81,9 +97,29 @@ if (only !== "full") {
     Math.min(...[1, 2].map(() => secondsOf(build, text, "--dry-run")));
   report("the whole command, against the base", best(".") / best(base), 2);
 }
-if (only !== "first") {
+if (only === undefined || only === "full") {
   const audit = (build: string): number =>
     secondsOf(build, snapshotOf("abca", [OFFSETS, ...TOPICS]), "--seeds 1 --workers 1");
   report("a full audit of six topics, against the base", audit(".") / audit(base), 0.5);
+}
+if (only === "same") {
+  writeFileSync(join(folder.path, "cluster.json"), snapshotOf("abca", [OFFSETS, ...TOPICS]));
+  const generated = unsoundClusters(Number(values.count), Number(values.seed)).map(
+    ({ plain, kafka }, i) => {
+      for (const [name, text] of Object.entries(filesOf(plain))) {
+        const path = join(folder.path, `${i}`, name);
+        mkdirSync(dirname(path), { recursive: true });
+        writeFileSync(path, text);
+      }
+      return `${i} --kafka ${kafka}`;
+    },
+  );
+  let [own, other] = [0, 0];
+  for (const input of ["cluster.json", ...generated]) {
+    const flags = `${input} --seeds ${values.seeds} --workers 1`;
+    own += timeAudit(".", flags);
+    other += timeAudit(base, flags);
+  }
+  report(`${generated.length + 1} audits, against the base`, own / other, 1);
 }
 folder.remove();

@@ -1,0 +1,38 @@
+/** Tests a small sample of printed advice. The benchmarks `advice` and `why-advice` run larger ones. */
+import { afterAll, expect, test } from "vitest";
+import { TestFolder } from "../../src/cli/testing/captured.ts";
+import { followAdvice, unsoundClusters } from "./printed-advice.ts";
+import { followRemedies, weakScenarios } from "./printed-remedies.ts";
+
+const folder = new TestFolder();
+afterAll(() => folder.remove());
+
+test.each(unsoundClusters(2, 1))(
+  "the changes on the screen do what it says (%#)",
+  async (cluster) => {
+    const { screen, changes, promises, problems } = await followAdvice(cluster, [
+      "broker-crash",
+      "double-failure",
+    ]);
+    expect(problems, screen).toEqual([]);
+    expect(Math.min(changes, promises), screen).toBeGreaterThan(0);
+  },
+);
+
+test("no change that --why recommends stops the writes", async () => {
+  const [first, ...others] = weakScenarios(3, 1);
+  // Before Kafka 3.7, a minimum ISR above the number of replicas rejects every write.
+  const lone = {
+    ...first,
+    kafka: "3.6",
+    cluster: { zookeeper: 1, brokers: 1, config: {} },
+    topics: [{ name: "orders", partitions: 1, replicationFactor: 1, config: {} }],
+    producers: [{ rate: 4, config: { acks: "all" } }],
+    faults: [{ "wipe-disk": "b1", at: "2s", for: "300ms" }],
+  };
+  expect(await followRemedies(lone, folder)).toEqual({ recommended: [], problems: [] });
+  const found = [];
+  for (const scenario of others) found.push(await followRemedies(scenario, folder));
+  expect(found.flatMap((one) => one?.problems ?? [])).toEqual([]);
+  expect(found.flatMap((one) => one?.recommended ?? [])).not.toEqual([]);
+});
