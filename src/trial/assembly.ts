@@ -42,7 +42,7 @@ import { watchIncarnations } from "./judge/attributed-history.ts";
 import { INFERRED_CHECKS } from "./judge/library-checks.ts";
 import { OverlapProof } from "./judge/overlap-proof.ts";
 import { Reporter } from "./judge/reporter.ts";
-import type { OptionsOf, PlannedTrial } from "./options.ts";
+import type { OptionsOf, PlannedTrial, ReviewOption } from "./options.ts";
 import { blockedWrites } from "./outcome/causes.ts";
 import { ClusterWatch } from "./outcome/cluster-watch.ts";
 import { Deletions } from "./outcome/deletions.ts";
@@ -67,11 +67,12 @@ import type { RunAlone } from "./variant/twins.ts";
 import { UndoneChanges } from "./variant/undone-changes.ts";
 
 /** Only the twin of a trial is given its inputs. */
-type AssemblyOptions = OptionsOf<never> & {
-  readonly script?: InputScript;
-  /** Kafka's side of a comparison must end as the variant's does. */
-  readonly isTwinOfVariant?: boolean;
-};
+type AssemblyOptions = OptionsOf<never> &
+  ReviewOption & {
+    readonly script?: InputScript;
+    /** Kafka's side of a comparison must end as the variant's does. */
+    readonly isTwinOfVariant?: boolean;
+  };
 
 export class Assembly {
   readonly options: AssemblyOptions;

@@ -68,6 +68,17 @@ export interface OptionsOf<Trial> {
   readonly onWorld?: (trial: Trial) => void;
 }
 
+/** An internal option, for attempts at shrinking. */
+export interface ReviewOption {
+  /** If it returns false, the trial is not compared with its twins. */
+  readonly needsReview?: (found: Findings) => boolean;
+}
+
+export interface Findings {
+  readonly violations: readonly PublicFinding[];
+  readonly outside: readonly PublicFinding[];
+}
+
 export interface TrialExtension {
   /** Called before anything is built. */
   planTrial?(options: OptionsOf<never>): PlannedTrial;

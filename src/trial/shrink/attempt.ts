@@ -12,12 +12,16 @@ import type { FaultPlan } from "../../faults/plan.ts";
 import type { ResolvedScenario } from "../../scenario/scenario.ts";
 import type { Micros } from "../../sim/index.ts";
 import { withFormerNames } from "../../util/former-names.ts";
+import { ofCheck, type TrialFinding } from "../failure/findings.ts";
 import { findSought, isSoughtCheck } from "../failure/sought.ts";
 import { publicFieldsOf } from "../failure/trial-finding.ts";
+import type { ReviewOption } from "../options.ts";
 import type { TrialPhase, TrialResult } from "../result.ts";
 import { Trial, type TrialOptions } from "../trial.ts";
 import { applyTiming } from "../twins/twin.ts";
+import { mayBeViolatedOnReview } from "../variant/participant.ts";
 import type { Case } from "./case.ts";
+import { type Leads, leadsOf } from "./leads.ts";
 import { watchPlacement } from "./placement.ts";
 import { type Kept, needsWholeTrial, type ShrinkTarget, soughtByTarget } from "./target.ts";
 
@@ -36,6 +40,8 @@ export interface Outcome {
   readonly operations: number;
   /** The initial replica assignment of each partition, by topic. */
   readonly placement: ReadonlyMap<string, readonly number[][]>;
+  /** Writes the finding's story, which takes time. */
+  readonly leads: () => Leads;
 }
 
 export interface AttemptOptions {
@@ -80,8 +86,12 @@ export function attemptInput(
   let first: PublicFinding | undefined;
   let ended = false;
   let placement: Outcome["placement"] = new Map();
+  const review: ReviewOption = {
+    needsReview: (found) => isWhole || mayBeViolatedOnReview(target.check, found),
+  };
   const trial: Trial = new Trial({
     ...options.backend,
+    ...review,
     scenario: input.scenario,
     seed: input.seed,
     plan: input.plan,
@@ -102,7 +112,8 @@ export function attemptInput(
   const result = trial.run();
   ended = true;
   const sought = options.sought ?? soughtByTarget(target, result);
-  const found = sought && (isWhole ? findAtEnd(sought, target, result) : first);
+  const atEnd = sought && isWhole ? findAtEnd(sought, target, result) : undefined;
+  const found = isWhole ? atEnd && labeled(atEnd, target) : first;
   if (sought === undefined || found === undefined) return { outcome: null, events: result.events };
   const finding = withFormerNames(found);
   const last = trial.phases[trial.phases.length - 1];
@@ -118,6 +129,7 @@ export function attemptInput(
     loadFrom: boot?.to ?? 0,
     operations: operationsOf(trial) + (result.znodes ? requestsIn(result.znodes) : 0),
     placement,
+    leads: () => leadsOf(result, atEnd ?? ofCheck(found)),
   };
   return { outcome, events: result.events };
 }
@@ -127,12 +139,15 @@ function findAtEnd(
   sought: Kept,
   target: ShrinkTarget,
   result: TrialResult,
-): PublicFinding | undefined {
-  const { check, clause, predicate } = target;
+): TrialFinding | undefined {
+  const { clause, predicate } = target;
   const hasClause = clause === null || result.outside.some((waived) => waived.clause === clause);
   const found =
     result.verdict === sought.verdict && hasClause && findSought(sought, result, predicate);
-  if (!found) return undefined;
+  return found || undefined;
+}
+
+function labeled(found: TrialFinding, { check, clause }: ShrinkTarget): PublicFinding {
   return { ...publicFieldsOf(clause === null ? found : (found.waived ?? found)), check };
 }
 

@@ -7,7 +7,7 @@
  */
 import type { Fault } from "../../faults/plan.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
-import { formatDuration, type Micros, parseDuration } from "../../sim/index.ts";
+import { Fingerprint, formatDuration, type Micros, parseDuration } from "../../sim/index.ts";
 import type { Timing } from "../twins/twin.ts";
 
 export interface Case {
@@ -27,6 +27,14 @@ export type Topic = Scenario["topics"][number];
 /** Patches a case's scenario, leaving the faults unchanged. */
 export function withScenario(from: Case, patch: Partial<Scenario>): Case {
   return { ...from, scenario: { ...from.scenario, ...patch } };
+}
+
+/** Equal for cases that run the same trial. A case itself can list thousands of records. */
+export function digestOf({ scenario, seed, timing }: Case): string {
+  const text = JSON.stringify([scenario, seed, timing]);
+  const digest = new Fingerprint();
+  for (let i = 0; i < text.length; i++) digest.add(text.charCodeAt(i), i);
+  return digest.toString();
 }
 
 export function withSeed(from: Case, seed: string): Case {

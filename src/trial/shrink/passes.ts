@@ -3,6 +3,7 @@
  * nothing more can be removed. Finally each fault is removed individually, also under other seeds.
  */
 import type { Fault } from "../../faults/plan.ts";
+import type { Micros } from "../../sim/index.ts";
 import { withFaults } from "./case.ts";
 import { cutConsumers, cutRecords, cutZooKeeperClients, plainClients } from "./clients.ts";
 import { withExplicitReplicas, withExplicitSends, withSingleConsumers } from "./explicit.ts";
@@ -14,6 +15,7 @@ import { type Best, leaveOut, type Search, tryCase } from "./search.ts";
 import { cutSettings } from "./settings.ts";
 import { settle } from "./settle.ts";
 import {
+  cutLoad,
   findDuringLoad,
   roundDuration,
   roundTimes,
@@ -22,6 +24,7 @@ import {
   waitInFull,
   waitLess,
 } from "./times.ts";
+import { READABLE_PLAN } from "./timings.ts";
 import { cutTopology } from "./topology.ts";
 
 /** Maximum rounds through all passes. A round with no change ends the loop. */
@@ -32,10 +35,12 @@ const OTHERS = 3;
 export function* shrinkPasses(best: Best): Search {
   yield* cutSteps(best);
   yield* makeExplicit(best, OTHERS);
+  yield* cutLoad(best);
   yield* findDuringLoad(best);
   const { converge } = best.case.scenario;
   yield* waitLess(best);
   yield* trim(best);
+  yield* cutUnmentionedFaults(best);
   yield* cutConsumers(best);
   yield* cutTopology(best, 0);
   for (let round = 0; round < ROUNDS; round++) {
@@ -94,6 +99,19 @@ function* plainFaults(best: Best): Search {
   });
   if (JSON.stringify(plain) === JSON.stringify(best.case)) return false;
   return yield* tryCase(plain);
+}
+
+/** Removes the faults that the finding's story does not mention, or else those after the harm. */
+function* cutUnmentionedFaults(best: Best): Search {
+  const { faults } = best.case.scenario;
+  if (faults.length <= READABLE_PLAN) return false;
+  const { mentioned, harmAt } = best.outcome.leads();
+  const last = Math.max(harmAt, ...mentioned);
+  for (const isKept of [(at: Micros) => mentioned.has(at), (at: Micros) => at <= last]) {
+    const fewer = withFaults(best.case, (fault) => (isKept(fault.at) ? fault : null));
+    if (fewer.origins.length < faults.length && (yield* tryCase(fewer))) return true;
+  }
+  return false;
 }
 
 function* cutFaults(best: Best, others: number): Search {

@@ -24,7 +24,7 @@ import {
   attemptInput,
   type Outcome,
 } from "./attempt.ts";
-import { type Case, withFaults } from "./case.ts";
+import { type Case, digestOf, withFaults } from "./case.ts";
 import { caseOf, explicitFaults } from "./explicit.ts";
 import { shrinkPasses } from "./passes.ts";
 import { type Best, OTHER_SEEDS, type Search } from "./search.ts";
@@ -165,6 +165,8 @@ export class Shrinker {
   readonly #sought: Outcome["sought"];
   /** True if the failure is not that of a built-in check, and does not occur without the faults. */
   readonly #needsFaults: boolean;
+  /** The runs that did not have the finding. Later rounds of the passes suggest many of them again. */
+  readonly #passed = new Set<string>();
   #attempts = 0;
   #events = 0;
   /** The next case to try, or null when the search has finished. */
@@ -241,9 +243,9 @@ export class Shrinker {
     if (problems(candidate) > problems(best.case)) return false;
     const { keepSettings, scenario: original } = this.#request;
     if (keepSettings && !hasSettingsOf(original.scenario, candidate.scenario)) return false;
-    this.#attempts++;
     const isProbe = candidate.timing !== undefined;
     const { outcome, events } = this.#run(candidate, isProbe ? null : best.outcome.phase);
+    if (events > 0) this.#attempts++;
     this.#events += events;
     if (isProbe) return outcome !== null;
     if (outcome === null || (this.#needsFaults && this.#failsWithoutFaults(candidate)))
@@ -268,8 +270,10 @@ export class Shrinker {
   #run(candidate: Case, phase: Outcome["phase"]): Attempted {
     const { target, variant, isUnsupported } = this.#request;
     const lastPhase = phase === "boot" || phase === "chaos" ? "chaos" : "final reads";
+    const key = `${digestOf(candidate)} ${lastPhase}`;
+    if (this.#passed.has(key)) return { outcome: null, events: 0 };
     try {
-      return attemptCase(candidate, {
+      const attempted = attemptCase(candidate, {
         target,
         sought: this.#sought,
         variant,
@@ -277,6 +281,8 @@ export class Shrinker {
         maxEvents: this.#maxEvents,
         lastPhase,
       });
+      if (attempted.outcome === null) this.#passed.add(key);
+      return attempted;
     } catch (error) {
       if (isUnsupported?.(error) === true) return { outcome: null, events: 0 };
       throw error;

@@ -5,6 +5,7 @@
 
 import { isCheck } from "../../checks/catalogue.ts";
 import type { Fault } from "../../faults/plan.ts";
+import { scaleOf } from "../../scenario/cluster/timeouts.ts";
 import {
   formatDuration,
   MILLISECOND,
@@ -23,6 +24,7 @@ import {
   withScenario,
   withSends,
 } from "./case.ts";
+import { MARGINS } from "./leads.ts";
 import { mapOperations, operationAt, operationTime } from "./operations.ts";
 import { type Best, type Search, tryCase } from "./search.ts";
 
@@ -36,19 +38,40 @@ export function* trim(best: Best): Search {
   const end = Math.max(0, outcome.endedAt - outcome.loadFrom);
   const duration = Math.ceil((end + MARGIN) / SECOND) * SECOND;
   const before = best.case;
-  const sends = sendsOf(before);
-  const kept = sends.filter(({ send }) => sendTime(send) <= end);
-  const early = mapOperations(withSends(before, kept), (entry) =>
-    operationTime(entry) <= end ? entry : null,
-  );
-  let trimmed = withFaults(early, (fault) => (fault.at <= end ? fault : null));
+  let trimmed = upTo(before, end);
   if (duration < durationOf(before)) trimmed = withDuration(trimmed, duration);
   const same =
-    kept.length === sends.length &&
+    sendsOf(trimmed).length === sendsOf(before).length &&
     trimmed.origins.length === before.origins.length &&
     trimmed.scenario.admin.length === before.scenario.admin.length &&
     duration >= durationOf(before);
   return same ? false : yield* tryCase(trimmed);
+}
+
+/** Removes the records, operations and faults that start after a time. */
+function upTo(from: Case, end: Micros): Case {
+  const sends = sendsOf(from).filter(({ send }) => sendTime(send) <= end);
+  const early = mapOperations(withSends(from, sends), (entry) =>
+    operationTime(entry) <= end ? entry : null,
+  );
+  return withFaults(early, (fault) => (fault.at <= end ? fault : null));
+}
+
+/**
+ * Ends the load soon after the harm, if only the end of the trial showed that harm. Every later attempt
+ * would otherwise run the whole load.
+ */
+export function* cutLoad(best: Best): Search {
+  const { phase, leads } = best.outcome;
+  const { rollout, timeouts } = best.case.scenario;
+  if (phase === "boot" || phase === "chaos" || rollout !== undefined) return false;
+  const harmAt = Math.max(0, leads().harmAt);
+  for (const margin of MARGINS) {
+    const end = Math.ceil((harmAt + margin * scaleOf(timeouts)) / SECOND) * SECOND;
+    if (2 * end > durationOf(best.case)) return false;
+    if (yield* tryCase(withDuration(upTo(best.case, end), end))) return true;
+  }
+  return false;
 }
 
 /**

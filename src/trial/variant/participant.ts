@@ -1,8 +1,9 @@
 /** Judges a trial with a user's variant: which findings count, and which waivers stand. */
 
+import { isCheck } from "../../checks/catalogue.ts";
 import type { Finding } from "../../checks/finding.ts";
 import type { Outside } from "../../checks/waivers/outside.ts";
-import type { OptionsOf } from "../options.ts";
+import type { Findings, OptionsOf } from "../options.ts";
 import type { Contribution, Participant, Review, WaivedFinding } from "../participant.ts";
 import { formatStuckState } from "../phrases.ts";
 import type { TrialResult } from "../result.ts";
@@ -25,6 +26,12 @@ import type { RunningVariant } from "./running-variant.ts";
 import { type RunAlone, twinsOf } from "./twins.ts";
 
 const CHANGED_PROTOCOL = "it checks Kafka's protocol, which your variant changes";
+
+/** A review can attribute a violation, overrule a waiver or report a stuck client, but finds nothing else. */
+export function mayBeViolatedOnReview(check: string, { violations, outside }: Findings): boolean {
+  if (isCheck(check, "EverybodyGoesOn")) return true;
+  return [...violations, ...outside].some((finding) => finding.check === check);
+}
 
 export class VariantParticipant implements Participant {
   readonly running: RunningVariant;
