@@ -14,6 +14,6 @@ const BUNDLE = new URL("../dist/trial.cjs", import.meta.url);
 export function loadBundle(purpose, require = createRequire(BUNDLE)) {
   if (!existsSync(BUNDLE)) return null;
   // The code cache stores the name, and installations in different folders share a cache.
-  const { script, saveCodeCache } = compile(readFileSync(BUNDLE), "kafka-trial/trial.cjs", purpose);
-  return { parts: script.runInThisContext()(require, BUNDLE.href), saveCodeCache };
+  const { script, ...savers } = compile(readFileSync(BUNDLE), "kafka-trial/trial.cjs", purpose);
+  return { parts: script.runInThisContext()(require, BUNDLE.href), ...savers };
 }

@@ -100,17 +100,34 @@ function evictLeastRecentlyUsed(folder) {
  * Compiles an ASCII script. If no cache was usable, `saveCodeCache` stores the functions that have run by the time
  * of its first call. Each `purpose` has its own file, because it runs different functions.
  *
- * @type {(source: Buffer, filename: string, purpose: string) => { script: Script, saveCodeCache: () => void }}
+ * A library cannot know whether its user will ever run the model, so it saves a cache when it is imported.
+ * `saveWarmCodeCache` replaces that one after the model has run.
+ *
+ * @type {(source: Buffer, filename: string, purpose: string) =>
+ *   { script: Script, saveCodeCache: () => void, saveWarmCodeCache: () => void }}
  */
 export function compile(source, filename, purpose) {
   const file = attempt(() => fileFor(source, purpose));
-  const cachedData = file && attempt(() => read(file));
+  const warmFile = `${file}-warm`;
+  const warmData = file && attempt(() => read(warmFile));
+  const cachedData = warmData ?? (file && attempt(() => read(file)));
   const script = new Script(source.toString("latin1"), { filename, cachedData });
   const tag = cachedDataVersionTag();
+  const canSave = () => file !== undefined && cachedDataVersionTag() === tag;
   let needsSaving = cachedData === undefined || script.cachedDataRejected;
+  let isWarm = warmData !== undefined && !script.cachedDataRejected;
   function saveCodeCache() {
-    if (needsSaving && file && cachedDataVersionTag() === tag) attempt(() => write(file, script));
+    if (needsSaving && canSave()) attempt(() => write(file, script));
     needsSaving = false;
   }
-  return { script, saveCodeCache };
+  function saveWarmCodeCache() {
+    if (isWarm || !canSave()) return;
+    isWarm = true;
+    needsSaving = false;
+    attempt(() => {
+      write(warmFile, script);
+      rmSync(file, { force: true });
+    });
+  }
+  return { script, saveCodeCache, saveWarmCodeCache };
 }

@@ -27,6 +27,7 @@ export function commit() {
 const PARTS = {
   command: "cli/main",
   worker: "worker",
+  warmUp: "api/warm-up",
   ...Object.fromEntries(ENTRIES.map((name) => [name, name])),
 };
 

@@ -22,6 +22,7 @@ export function entryOf(name) {
   loaded ??= { parts: bundle.evaluate(dependency, import.meta.url) };
   const entry = loaded.parts[name]();
   loaded.saveCodeCache?.();
+  loaded.parts.warmUp().onceWarm(() => loaded.saveWarmCodeCache?.());
   return entry;
 }`,
 };

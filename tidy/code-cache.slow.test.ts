@@ -7,6 +7,7 @@ import {
   readdirSync,
   readFileSync,
   rmSync,
+  statSync,
   utimesSync,
   writeFileSync,
 } from "node:fs";
@@ -30,8 +31,13 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(home, { recursive: true }));
 
-async function start({ source = "6 * 7", flags = [], node = process.execPath } = {}) {
-  const args = [...flags, "--input-type=module", "-e", PROGRAM, source];
+async function start({
+  source = "6 * 7",
+  flags = [],
+  node = process.execPath,
+  program = PROGRAM,
+} = {}) {
+  const args = [...flags, "--input-type=module", "-e", program, source];
   const { stdout, stderr } = await promisify(execFile)(node, args, { env: { HOME: home } });
   return stdout + stderr;
 }
@@ -40,6 +46,17 @@ test("a second start uses the cache, but an edited script of the same length doe
   expect(await start()).toBe("42 compiled");
   expect(await start({ source: "6 + 7" })).toBe("13 compiled");
   expect(await start()).toBe("42 cached");
+});
+
+test("a cache that is saved after the model has run replaces the first one, and then stays", async () => {
+  await start();
+  const warm = PROGRAM.replaceAll("saveCodeCache", "saveWarmCodeCache");
+  expect(await start({ program: warm })).toBe("42 cached");
+  const [file] = files();
+  const { ino } = statSync(file);
+  expect(file).toMatch(/-warm$/);
+  for (const program of [PROGRAM, warm]) expect(await start({ program })).toBe("42 cached");
+  expect(files().map((path) => statSync(path).ino)).toEqual([ino]);
 });
 
 test("other flags and another binary of the same version get their own caches", async () => {

@@ -103,7 +103,7 @@ describe.each(NODES)("a read-only install on %s", (binary) => {
 
   test("runs the README's property", () => {
     expect(runProperty(home)).toMatch(/Tests +1 passed \(1\)/);
-    expect(codeCaches()).toContainEqual(expect.stringMatching(/^fast-check-/));
+    expect(codeCaches()).toContainEqual(expect.stringMatching(/^fast-check-\w+-warm /));
   });
 
   test("imports the library with an unwritable home, and with a cold and a warm cache", () => {

@@ -31,13 +31,19 @@ interface Counterexample {
   readonly code: FailedCode | undefined;
 }
 
-/** Stores a counterexample, and returns its summary with the commands that repeat it. */
+interface Saved {
+  /** The summary, with the commands that repeat the trial. */
+  readonly report: string;
+  /** The path of the failure file, or null if there is none. */
+  readonly file: string | null;
+}
+
 export function saveCounterexample(
   folder: string,
   { generated, text, result, code }: Counterexample,
   property: PropertyFailure | null,
   options: { readonly cwd?: string; readonly real?: boolean | string },
-): string {
+): Saved {
   const { cwd = process.cwd(), real } = options;
   const summary = summaryOf(result, property);
   const parts = ownPartLines(generated);
@@ -52,7 +58,7 @@ export function saveCounterexample(
         lines: ["Rerun this property with the seed that fast-check reports", ...hints],
       },
     ];
-    return formatSummary({ ...summary, rows: [...summary.rows, ...rows] });
+    return { report: formatSummary({ ...summary, rows: [...summary.rows, ...rows] }), file: null };
   }
   const store = new Store(cwd);
   const file = store.writeCounterexample(
@@ -61,8 +67,10 @@ export function saveCounterexample(
     text,
     formatFailureFile({ ...failureFile(result, TOOL), ...(property && { property }), generated }),
   );
-  if (file === null)
-    return `${formatSummary(summary)}\nThe counterexample could not be saved: ${store.problem}`;
+  if (file === null) {
+    const report = `${formatSummary(summary)}\nThe counterexample could not be saved: ${store.problem}`;
+    return { report, file };
+  }
   if (code !== undefined) store.replace(propertyPathOf(file), propertyText(code));
   const run = [
     `npx trial run ${shellWord(join(dirname(file), "scenario.yaml"))} --seed ${shellWord(result.seed)}`,
@@ -83,7 +91,7 @@ export function saveCounterexample(
     { label: "View", lines: [`npx trial view ${shellWord(file)}`] },
     ...(property === null ? [] : [{ label: "Trial only", lines: [run, WITHOUT_PROPERTY] }]),
   ];
-  return formatSummary({ ...summary, rows: [...summary.rows, ...commands] });
+  return { report: formatSummary({ ...summary, rows: [...summary.rows, ...commands] }), file };
 }
 
 export function summaryOf(result: TrialResult, property: PropertyFailure | null): Summary {

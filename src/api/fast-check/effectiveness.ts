@@ -12,6 +12,7 @@ import {
   whyUnfired,
 } from "../../trial/judge/warnings.ts";
 import type { Trial } from "../../trial/trial.ts";
+import { getOrCreate } from "../../util/maps.ts";
 import { messageShape } from "../../util/message-shape.ts";
 import { type GeneratedTrial, inTimeOrder } from "./generated-scenario.ts";
 import { writtenValue } from "./implied-settings.ts";
@@ -89,12 +90,13 @@ function unusedInWorkload({ settings, workload }: GeneratedTrial): string | null
 
 /** An option that has missed this often, and never taken effect, is not missing by chance. */
 const MAX_MISSES = 30;
-const SAMPLES = 200;
+/** A few samples usually show that an input has an effect, and generating them all takes long. */
+const SAMPLES = [8, 200];
 
 /** Follows the runs of one property. */
 export class Effectiveness {
   readonly #trials: fc.Arbitrary<GeneratedTrial>;
-  #samples: readonly GeneratedTrial[] | null = null;
+  readonly #samples = new Map<number, readonly GeneratedTrial[]>();
   /** By option: how often it has missed, or null once it has taken effect. */
   readonly #misses = new Map<string, number | null>();
 
@@ -130,7 +132,7 @@ export class Effectiveness {
     const within = Math.max(0, ...entries.map((entry) => originOf(entry)?.within ?? 0));
     const isTooShort = ({ workload }: GeneratedTrial) =>
       within > (parseDuration(String(workload.duration)) ?? within);
-    if (!isTooShort(trial) || !this.#sampled().every(isTooShort)) return;
+    if (!isTooShort(trial) || !this.#holdsForAll(isTooShort)) return;
     yield [
       "unused within",
       `within is ${formatDuration(within)}, but the load ends after ${trial.workload.duration}. Raise the workload's duration.`,
@@ -189,19 +191,19 @@ export class Effectiveness {
     const isOmitted = ({ settings }: GeneratedTrial) =>
       unmetBy === unmetBySetting && settings[name as keyof typeof settings] === undefined;
     const isUnmet = (one: GeneratedTrial) => isOmitted(one) || unmetBy(name, one) !== null;
-    return needs !== null && this.#sampled().every(isUnmet) ? needs : null;
+    return needs !== null && this.#holdsForAll(isUnmet) ? needs : null;
+  }
+
+  #holdsForAll(test: (trial: GeneratedTrial) => boolean): boolean {
+    return SAMPLES.every((count) => this.#sampled(count).every(test));
   }
 
   /** Trials with a long fault are left out, because their extended load is the exception. */
-  #sampled(): readonly GeneratedTrial[] {
-    this.#samples ??= fc
-      .sample(this.#trials, {
-        seed: 1,
-        numRuns: SAMPLES,
-        path: "",
-        examples: [],
-      })
-      .filter(({ faults }) => !hasLongFault(faults));
-    return this.#samples;
+  #sampled(numRuns: number): readonly GeneratedTrial[] {
+    return getOrCreate(this.#samples, numRuns, () =>
+      fc
+        .sample(this.#trials, { seed: 1, numRuns, path: "", examples: [] })
+        .filter(({ faults }) => !hasLongFault(faults)),
+    );
   }
 }

@@ -1,6 +1,7 @@
 /** Finds out whether a finished trial fails a property, and whether that refutes its claim. */
 
 import fc from "fast-check";
+import { harmFindings, ofCheck, type TrialFinding } from "../../trial/failure/findings.ts";
 import { HARMS, successOf } from "../../trial/failure/harms.ts";
 import {
   FailedCheck,
@@ -82,6 +83,18 @@ export class FailureFinder {
   harmOf({ result, generated }: Run, { code, property }: Failure): HarmName | undefined {
     if (code !== this.#predicate) return property?.harm;
     return harmReadBy((watched) => this.#predicate(watched, generated), result);
+  }
+
+  /** The earliest finding that a failure is about, or undefined if the predicate does not show which. */
+  findingOf(run: Run, failure: Failure): TrialFinding | undefined {
+    const { result } = run;
+    const reported =
+      result.violations[0] ?? result.outside.find(({ check }) => check === failure.property?.check);
+    if (reported !== undefined) return ofCheck(reported);
+    const harm = this.harmOf(run, failure);
+    const findings = harm === undefined ? [] : harmFindings(harm, result);
+    // A claim about outages usually has a limit, which the longest one exceeds.
+    return harm === "outage" ? findings[0] : findings.toSorted((a, b) => a.at - b.at)[0];
   }
 
   #checkFailure(result: TrialResult): Failure | null {

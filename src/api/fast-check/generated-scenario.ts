@@ -1,11 +1,14 @@
-/** Assembles generated parts into the text of a scenario file. A trial runs from that very text. */
+/** Assembles generated parts into a scenario. Its text is written only for a report or an error. */
 import { Document, isPair, isScalar, visit } from "yaml";
+import { type PreparedRequest, prepare, type prepareText } from "../../campaign/trial-request.ts";
 import type { WrittenFault } from "../../faults/written.ts";
 import { inItsMode } from "../../scenario/cluster/mode.ts";
 import { TIMEOUT_NAMES, type TimeoutName } from "../../scenario/cluster/timeouts.ts";
 import { applyOverrides } from "../../scenario/overrides.ts";
+import { parseScenarioFile, type ScenarioFile } from "../../scenario/scenario-file.ts";
+import { DEFAULT_DURATION } from "../../scenario/schema/scenario-schema.ts";
 import { FOLLOWED } from "../../scenario/settings/names/spelling.ts";
-import { parseDuration, RandomStreams } from "../../sim/index.ts";
+import { type Micros, parseDuration, RandomStreams } from "../../sim/index.ts";
 import { PROPERTY_DESCRIPTION } from "../../trial/judge/warnings.ts";
 import type { OwnFault, OwnWorkload } from "../../trial/own-parts.ts";
 import type { ClusterShape, KafkaSettings, OperatorAction } from "./generators.ts";
@@ -46,6 +49,10 @@ export function timeoutsOf({ timeouts = "fast" }: ClusterShape): TimeoutName {
   return timeouts;
 }
 
+export function loadOf({ workload }: Pick<GeneratedTrial, "workload">): Micros | null {
+  return parseDuration(String(workload.duration ?? DEFAULT_DURATION));
+}
+
 /** Fixed parts and custom generators bypass the validation of the generators' options. */
 function checkParts({ cluster, settings, workload, faults, actions, seed }: GeneratedTrial): void {
   checkOptions("cluster option", cluster, CLUSTER_FIELDS);
@@ -74,10 +81,47 @@ interface TextOptions {
 }
 
 /** Throws if a part is malformed or a setting is unknown. */
-export function scenarioTextOf(
+export function scenarioTextOf(trial: GeneratedTrial, options: TextOptions = {}): string {
+  return yamlOf(fieldsOf(trial, options));
+}
+
+/** Has the same effect as preparing the trial's text. */
+export function prepareGenerated(
   trial: GeneratedTrial,
-  { clients, scaleTcp, scaleReconnects }: TextOptions = {},
-): string {
+  options: TextOptions = {},
+  request: Parameters<typeof prepareText>[2] = {},
+  name = "generated scenario",
+): PreparedRequest & { readonly source: { readonly text: string } } {
+  const fields = fieldsOf(trial, options);
+  let text: string | undefined;
+  const source = {
+    argument: name,
+    file: name,
+    get text(): string {
+      return (text ??= yamlOf(fields));
+    },
+  };
+  const parsed = (): ScenarioFile => parseScenarioFile(source.text, name);
+  const file: ScenarioFile = {
+    file: name,
+    value: isJson(fields) ? JSON.parse(JSON.stringify(fields)) : parsed().value,
+    lineOf: (path) => parsed().lineOf(path),
+  };
+  return { ...prepare({ ...request, source }, file), source };
+}
+
+/** JSON and YAML treat other values differently, such as `NaN` or a `Map`. */
+function isJson(value: unknown): boolean {
+  if (value == null || typeof value === "string" || typeof value === "boolean") return true;
+  if (typeof value === "number") return Number.isFinite(value);
+  const isPlain = Array.isArray(value) || Object.getPrototypeOf(value) === Object.prototype;
+  return isPlain && Object.values(value).every(isJson);
+}
+
+function fieldsOf(
+  trial: GeneratedTrial,
+  { clients, scaleTcp, scaleReconnects }: TextOptions,
+): unknown {
   checkParts(trial);
   const { cluster, settings, workload, faults, actions } = trial;
   const { kafka, mode, brokers, quorum, partitions, replicationFactor } = cluster;
@@ -110,9 +154,11 @@ export function scenarioTextOf(
       const isForTransfers = workload.producers === undefined && FOLLOWED.producer.includes(name);
       return { key: isForTransfers ? `transfers.config.${name}` : name, value: String(value) };
     });
-  const document = new Document(applyOverrides(scenario, overrides), {
-    aliasDuplicateObjects: false,
-  });
+  return applyOverrides(scenario, overrides);
+}
+
+function yamlOf(fields: unknown): string {
+  const document = new Document(fields, { aliasDuplicateObjects: false });
   visit(document, {
     Map(_, node, path) {
       // Keep each fault, action, topic and client on one line.

@@ -94,6 +94,11 @@ function withSource<T>({ value, context }: fc.Value<T>, source: fc.Arbitrary<T>)
   return new fc.Value(value, { source, inner: context });
 }
 
+/** Replaces a value of a `Paced` whose source shrinks by the value alone. */
+export function editedValue<T>({ context }: fc.Value<T>, value: T): fc.Value<T> {
+  return new fc.Value(value, { ...(context as object), inner: undefined });
+}
+
 /** The default of `within`. It grows with the timeouts, as far as the load has room for that. */
 export function windowOf({ scale, load }: Pace): Micros {
   return Math.floor(FAULT_WINDOW * Math.min(scale, Math.max(1, load / LOAD)));

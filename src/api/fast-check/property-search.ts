@@ -15,12 +15,13 @@ import { type GeneratedTrial, SCENARIO_NAME } from "./generated-scenario.ts";
 import { PassSummary } from "./pass-summary.ts";
 import type { PropertyHost, TrialPredicate, TrialPropertyOptions } from "./property-options.ts";
 import { PropertyWarnings } from "./property-warnings.ts";
+import { type Progress, shrinkNotice } from "./shrink-notice.ts";
 import { type FailedRun, type PropertyContext, Shrinking } from "./shrinking.ts";
 import { labelsOf } from "./statistics.ts";
 import type { StoredExample } from "./stored-examples.ts";
 import { type Run, TrialRunner } from "./trial-runner.ts";
-import type { Trials } from "./trials.ts";
-import { ACQUITTALS, VariantBlame } from "./variant-blame.ts";
+import type { Derivation, Trials } from "./trials.ts";
+import { ACQUITTALS, type Evidence, VariantBlame, WEAK } from "./variant-blame.ts";
 
 const MAX_DISCARDED_IN_A_ROW = 3;
 /** A fault that waits for a rare message or disk operation misses much more often. */
@@ -31,6 +32,12 @@ const MAX_UNCHANGED = 100;
 const MAX_ACQUITTED_IN_A_ROW = 30;
 /** After a failure without damage, this many other runs may show some. Real programs get fewer. */
 const FURTHER_RUNS = { onModel: 30, onRealPrograms: 3 };
+
+interface ShrinkingState {
+  readonly search: Shrinking;
+  readonly folder: string;
+  readonly notify: ReturnType<typeof shrinkNotice>;
+}
 
 export class PropertySearch {
   /** What the runs have done since it was last replaced. */
@@ -49,7 +56,11 @@ export class PropertySearch {
   #unchanged: number | null = 0;
   /** The property fails on this run, unless one of the next has real damage. */
   #postponed: { readonly failed: FailedRun; runsLeft: number } | null = null;
-  #shrinking: { readonly search: Shrinking; readonly folder: string } | null = null;
+  #shrinking: ShrinkingState | null = null;
+  /** The counterexample that fast-check holds. */
+  #reported: (Progress & { readonly trial: GeneratedTrial }) | null = null;
+  /** The trial whose smaller form a `path` has named. */
+  #replayedFrom: GeneratedTrial | null = null;
   /** True if shrinking would not make the last error any clearer, as for an invalid trial. */
   #isFinal = false;
 
@@ -81,7 +92,7 @@ export class PropertySearch {
   }
 
   /** Throws if a newly generated trial fails. `mayGoOn` is false if fast-check would not try another. */
-  test(generated: GeneratedTrial, mayGoOn = true): void {
+  test(generated: GeneratedTrial, mayGoOn = true, evidence?: Evidence): void {
     this.#shrinking = null;
     this.#isFinal = true;
     const run = this.#run(generated);
@@ -89,7 +100,7 @@ export class PropertySearch {
     const failure = found ?? this.#context.finder.unfiredPlan(run);
     this.#isFinal = false;
     this.#discardIfMissed(run, failure, found !== null);
-    const standing = failure && this.#unlessAcquitted(run, failure);
+    const standing = failure && this.#unlessAcquitted(run, failure, evidence);
     if (mayGoOn && (standing === null || standing.mayYield)) this.#lookForDamage(run, standing);
     if (standing === null) {
       this.#count(run);
@@ -103,7 +114,11 @@ export class PropertySearch {
     this.#postponed = null;
     this.#trials.shrinkInstead(current, failed.run.generated);
     const folder = this.#folderOf(failed.run);
-    this.#shrinking = { search: new Shrinking(this.#context, failed), folder };
+    this.#shrinking = {
+      search: new Shrinking(this.#context, failed),
+      folder,
+      notify: shrinkNotice(),
+    };
     this.#fail(current, failed, folder);
   }
 
@@ -145,8 +160,8 @@ export class PropertySearch {
   }
 
   /** Discards a failed run that says nothing about the user's variant, and otherwise returns its failure. */
-  #unlessAcquitted(run: Run, failure: Failure): Failure {
-    const acquittal = this.#context.blame.acquittalOf(run, failure);
+  #unlessAcquitted(run: Run, failure: Failure, evidence?: Evidence): Failure {
+    const acquittal = this.#context.blame.acquittalOf(run, failure, evidence);
     if (acquittal === null) return failure;
     const reason = ACQUITTALS[acquittal];
     const example = firstLineOf(failure.error);
@@ -240,14 +255,26 @@ export class PropertySearch {
   }
 
   /** Throws if a shrinking attempt fails in the same way as the original did. */
-  testSmaller(generated: GeneratedTrial): void {
-    // When fast-check replays a `path`, it starts in the middle of a search.
-    if (this.#shrinking === null) {
-      if (!this.#isFinal) this.test(generated, false);
+  testSmaller(generated: GeneratedTrial, derivation: Derivation): void {
+    if (this.#shrinking === null || this.#reported?.trial !== derivation.parent) {
+      if (!this.#isFinal) this.#replay(generated, derivation);
       return;
     }
-    const failed = this.#shrinking.search.attempt(generated);
-    if (failed !== null) this.#fail(generated, failed, this.#shrinking.folder);
+    const { search, folder, notify } = this.#shrinking;
+    notify(this.#reported);
+    const failed = search.attempt(derivation.move, generated);
+    if (failed !== null) this.#fail(generated, failed, folder);
+  }
+
+  /**
+   * A `path` starts in the middle of a search. If its trial passes, fast-check goes on with the other moves
+   * from the same parent, and few of those are worth a run.
+   */
+  #replay(generated: GeneratedTrial, { parent, move }: Derivation): void {
+    const isNamedByPath = this.#replayedFrom !== parent;
+    this.#replayedFrom = parent;
+    if (isNamedByPath) this.test(generated, false, WEAK);
+    else if (move.kind === "simplify") this.test(generated, false);
   }
 
   #folderOf({ result, text }: Run): string {
@@ -259,8 +286,9 @@ export class PropertySearch {
     const { property, error, code } = failure;
     const harm = this.#context.finder.harmOf(run, failure);
     const recorded = property && { ...property, ...(harm && { harm }) };
-    const report = saveCounterexample(folder, { ...run, code }, recorded, this.#options);
+    const { report, file } = saveCounterexample(folder, { ...run, code }, recorded, this.#options);
     describeAs(current, `${run.text}\n${report}`);
+    this.#reported = { trial: current, error, file, text: run.text };
     throw error;
   }
 }

@@ -42,17 +42,23 @@ function mergedPlans(plan: Plan, maxDuration: Micros): Plan[] {
   );
 }
 
-/** Moves all timed faults by the same amount, which keeps the gaps between them. */
 function earlierPlans(plan: Plan, fewestFaults = 2): Plan[] {
-  const times = plan.flatMap((fault) => timeOf(fault["at"]) ?? []);
+  const times = startTimesOf(plan);
   if (times.length < fewestFaults) return [];
-  const first = Math.min(...times);
-  return shorterTimes(first).map((start) =>
-    plan.map((fault) => {
-      const at = timeOf(fault["at"]);
-      return at === null ? fault : changed(fault, "at", formatDuration(at - first + start));
-    }),
-  );
+  return shorterTimes(Math.min(...times)).map((start) => startingAt(plan, start));
+}
+
+/** Moves all timed faults by the same amount, which keeps the gaps between them. */
+export function startingAt(plan: Plan, start: Micros): Plan {
+  const first = Math.min(...startTimesOf(plan));
+  return plan.map((fault) => {
+    const at = timeOf(fault["at"]);
+    return at === null ? fault : changed(fault, "at", formatDuration(at - first + start));
+  });
+}
+
+function startTimesOf(plan: Plan): Micros[] {
+  return plan.flatMap((fault) => timeOf(fault["at"]) ?? []);
 }
 
 function simplerFaults(fault: FaultFields, simplest: string): FaultFields[] {

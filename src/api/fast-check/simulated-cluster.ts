@@ -1,6 +1,5 @@
 /** A cluster that a test operates step by step, for model-based tests with `fc.commands`. */
 
-import { prepareText } from "../../campaign/trial-request.ts";
 import { ModelDriver } from "../../cluster/driver/model-driver.ts";
 import type { DrivenProducer, DriverFinding, Settings } from "../../cluster/driver/types.ts";
 import { pendingServers } from "../../cluster/liveness.ts";
@@ -11,7 +10,7 @@ import { firstLineOf } from "../../util/first-line.ts";
 import { checkVariant } from "../test-options.ts";
 import { type Call, type Method, saveCalls } from "./call-file.ts";
 import { ClusterRecords, type RecordCounts } from "./cluster-records.ts";
-import { CLUSTER_FIELDS, scenarioTextOf } from "./generated-scenario.ts";
+import { CLUSTER_FIELDS, prepareGenerated } from "./generated-scenario.ts";
 import type { ClusterShape, KafkaSettings } from "./generators.ts";
 import { checkOptions, readDuration } from "./options.ts";
 import { warn } from "./print-warning.ts";
@@ -436,7 +435,7 @@ function scenarioOf(
       `${name}: has no effect on this ${cluster.mode} cluster with these settings, which has one topic and a plain producer`,
     );
   }
-  const { trialFor } = prepareText(scenarioTextOf(trial), "cluster options");
+  const { trialFor } = prepareGenerated(trial, {}, {}, "cluster options");
   const { scenario } = trialFor(String(seed)).scenario;
   for (const [subject, message] of unappliedSettings(Object.keys(settings), scenario))
     warn(message, subject);

@@ -39,7 +39,8 @@ export function trialProperty(
   const property = fc.property(trials, (trial) => {
     const stored = storedExampleOf(trial);
     if (stored !== undefined) return search.testStored(trial, stored);
-    return trials.isShrunk(trial) ? search.testSmaller(trial) : search.test(trial);
+    const derivation = trials.derivationOf(trial);
+    return derivation === undefined ? search.test(trial) : search.testSmaller(trial, derivation);
   });
   SEARCHES.set(property, search);
   return property;

@@ -1,7 +1,7 @@
 /** Runs the trials of one property. */
 
-import { prepareText } from "../../campaign/trial-request.ts";
 import { ZOOKEEPER_ALONE } from "../../cluster/backend.ts";
+import type { ReviewOption } from "../../trial/options.ts";
 import { watchReach } from "../../trial/outcome/reach.ts";
 import type { OwnCheck, OwnParts } from "../../trial/own-parts.ts";
 import type { FailureFile } from "../../trial/replay/failure-file.ts";
@@ -11,8 +11,9 @@ import { Trial, type TrialOptions } from "../../trial/trial.ts";
 import { applyTiming, type Timing } from "../../trial/twins/twin.ts";
 import { variantName } from "../../trial/variant/names.ts";
 import { firstLineOf } from "../../util/first-line.ts";
+import { countTrial } from "../warm-up.ts";
 import { type Attempt, attemptsOf } from "./effectiveness.ts";
-import { asOwnScenario, type GeneratedTrial, scenarioTextOf } from "./generated-scenario.ts";
+import { asOwnScenario, type GeneratedTrial, prepareGenerated } from "./generated-scenario.ts";
 import { realKafkaOverrides, withImpliedSettings } from "./implied-settings.ts";
 import { ownChecksOf } from "./invariants.ts";
 import { isMistake } from "./mistakes.ts";
@@ -29,6 +30,15 @@ export interface Run {
   readonly attempts: readonly Attempt[];
   readonly losses: ReadonlySet<Loss>;
   readonly reachOf: ReturnType<typeof watchReach>;
+}
+
+export type Shortcuts = Pick<TrialOptions, "stopAt"> & ReviewOption;
+
+interface RunOptions {
+  readonly timing?: Timing | undefined;
+  /** True to run without the user's variant. */
+  readonly isOnKafka?: boolean;
+  readonly shortcuts?: Shortcuts;
 }
 
 export class TrialRunner {
@@ -48,26 +58,25 @@ export class TrialRunner {
     });
   }
 
-  /** With `isOnKafka`, the trial runs without the user's variant. */
-  run(generated: GeneratedTrial, timing?: Timing, isOnKafka = false): Run {
+  run(generated: GeneratedTrial, { timing, isOnKafka, shortcuts }: RunOptions = {}): Run {
     const { real, clients } = this.#options;
     const variant = isOnKafka ? null : (this.#options.variant ?? null);
     // Dense faults are short, and rely on slow reconnects to end sessions.
     const isDense = generated.faults.some((fault) => originOf(fault)?.dense);
-    const text = scenarioTextOf(withImpliedSettings(generated), {
-      clients,
-      scaleTcp: true,
-      scaleReconnects: !real && !isDense,
-    });
     const { extensions } = this.#host;
     const overrides = real ? realKafkaOverrides(generated.settings) : [];
-    const { trialFor } = prepareText(text, "generated scenario", {
-      overrides,
-      variant: variantName(variant),
-      extensions,
-    });
+    const { trialFor, source } = prepareGenerated(
+      withImpliedSettings(generated),
+      { clients, scaleTcp: true, scaleReconnects: !real && !isDense },
+      { overrides, variant: variantName(variant), extensions },
+    );
     const trial = this.#trialOf(
-      { ...trialFor(String(generated.seed)), variant, ...(isOnKafka && { isTwinOfVariant: true }) },
+      {
+        ...trialFor(String(generated.seed)),
+        ...shortcuts,
+        variant,
+        ...(isOnKafka && { isTwinOfVariant: true }),
+      },
       generated.cluster.kafka,
       ownPartsOf(generated),
     );
@@ -75,8 +84,18 @@ export class TrialRunner {
     const reachOf = watchReach(trial);
     const losses = watchLosses(trial);
     const result = trial.run();
-    const attempts = attemptsOf(generated, trial);
-    return { generated, text: asOwnScenario(text), trial, result, reachOf, losses, attempts };
+    countTrial();
+    return {
+      generated,
+      get text() {
+        return asOwnScenario(source.text);
+      },
+      trial,
+      result,
+      reachOf,
+      losses,
+      attempts: attemptsOf(generated, trial),
+    };
   }
 
   /** Runs a failure file's trial under the property's present variant and invariants. */

@@ -1,15 +1,11 @@
 /** Combines the parts of a trial into one arbitrary. */
 
 import fc from "fast-check";
-import { prepareText } from "../../campaign/trial-request.ts";
 import { scaleOf } from "../../scenario/cluster/timeouts.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
-import { DEFAULT_DURATION } from "../../scenario/schema/scenario-schema.ts";
-import { type Micros, parseDuration, RandomStream } from "../../sim/index.ts";
-import { READABLE_PLAN } from "../../trial/shrink/timings.ts";
 import { DENSE_LOAD, drawDenseSetup } from "./dense-plans.ts";
 import { faultPlans } from "./fault-plans.ts";
-import { type GeneratedTrial, scenarioTextOf, timeoutsOf } from "./generated-scenario.ts";
+import { type GeneratedTrial, loadOf, prepareGenerated, timeoutsOf } from "./generated-scenario.ts";
 import { clusters, isEnsemble, settings, withVariations, yieldingTo } from "./generators.ts";
 import { writtenValue } from "./implied-settings.ts";
 import { longFaultsOf } from "./long-faults.ts";
@@ -20,9 +16,11 @@ import { OWN_PARTS } from "./own-parts.ts";
 import { type DenseSetup, LOAD, type LongFault, type Pace, Paced, withPace } from "./pace.ts";
 import { aimAtWorkload } from "./related-plans.ts";
 import { Sublists } from "./shrink-list.ts";
+import type { Move } from "./shrink-moves.ts";
+import { MAX_SEED, type Node, ShrinkTree } from "./shrink-tree.ts";
 import { diceOf, drawSituation, type SituationsTried } from "./situations.ts";
 import { survivableLosses } from "./survivable-losses.ts";
-import { workloads } from "./workloads.ts";
+import { endingAt, workloads } from "./workloads.ts";
 
 /** An arbitrary or a fixed value for each part of a trial. A missing part gets its default generator. */
 export type TrialArbitraries = {
@@ -35,34 +33,28 @@ export type TrialArbitraries = {
 const LONG_FAULT_ODDS = 10;
 /** One of this many other trials plays any situation of the library that suits its cluster and clients. */
 const SITUATION_ODDS = 5;
-const MAX_SEED = 99_999;
-/** A dense plan with more faults than `READABLE_PLAN` is worth this many further attempts at shrinking. */
-const OTHER_TIMINGS = 60;
 
-interface Context {
-  readonly values: readonly fc.Value<unknown>[];
-  /** The part that shrank last. */
-  readonly current: number;
+/** How an attempt at shrinking came about. */
+export interface Derivation {
+  readonly parent: GeneratedTrial;
+  readonly move: Move;
 }
 
-/**
- * Like `fc.record`, but it finishes shrinking one part before it returns to the earlier ones. Every attempt
- * is a whole trial, so starting over after each success would be slow.
- */
+/** Generates like `fc.record`, but shrinks along a `ShrinkTree`, because every attempt is a whole trial. */
 export class Trials extends fc.Arbitrary<GeneratedTrial> {
   readonly #names: readonly string[];
   readonly #parts: readonly fc.Arbitrary<unknown>[];
-  readonly #choosesSeed: boolean;
+  readonly #tree: ShrinkTree;
   readonly #isEnsemble: boolean;
-  readonly #shrunk = new WeakSet<GeneratedTrial>();
-  readonly #contexts = new WeakMap<GeneratedTrial, Context>();
+  readonly #derivations = new WeakMap<GeneratedTrial, Derivation>();
+  readonly #contexts = new WeakMap<GeneratedTrial, Node>();
   readonly #tried = new WeakMap<GeneratedTrial, SituationsTried>();
 
   constructor(arbitraries: TrialArbitraries) {
     super();
     const isAlone = isEnsemble(arbitraries?.cluster);
     const defaults = {
-      // They shrink in this order. Removing faults first makes all later attempts cheaper.
+      // They shrink in this order.
       faults: faultPlans(isAlone ? { dense: true } : {}),
       actions: new Paced(({ dense }) => new Sublists(dense?.actions ?? [])),
       cluster: clusters(),
@@ -79,7 +71,6 @@ export class Trials extends fc.Arbitrary<GeneratedTrial> {
         `${name}: expected a value or a generator, such as the result of settings()`,
       );
     }
-    this.#choosesSeed = arbitraries.seed === undefined;
     this.#isEnsemble = isAlone;
     this.#names = Object.keys(parts);
     this.#parts = Object.entries(parts).map(([name, part]) => {
@@ -88,11 +79,21 @@ export class Trials extends fc.Arbitrary<GeneratedTrial> {
         ? new Sublists(part)
         : fc.constant(part);
     });
+    const isEditable = (name: string, arbitrary: fc.Arbitrary<unknown>): boolean =>
+      name === "faults" || name === "workload"
+        ? arbitrary instanceof Paced
+        : !Object.hasOwn(arbitraries, name);
+    this.#tree = new ShrinkTree(
+      this.#parts.map((arbitrary, i) => {
+        const name = this.#names[i] as string;
+        return { name, arbitrary, isEditable: isEditable(name, arbitrary) };
+      }),
+    );
   }
 
-  /** True if the trial is an attempt to shrink another one. */
-  isShrunk(trial: GeneratedTrial): boolean {
-    return this.#shrunk.has(trial);
+  /** Returns undefined unless the trial is an attempt to shrink another one. */
+  derivationOf(trial: GeneratedTrial): Derivation | undefined {
+    return this.#derivations.get(trial);
   }
 
   /** From now on, `trial` shrinks as the earlier trial `other` would. */
@@ -195,52 +196,20 @@ export class Trials extends fc.Arbitrary<GeneratedTrial> {
   }
 
   shrink(trial: GeneratedTrial, context: unknown): fc.Stream<fc.Value<GeneratedTrial>> {
-    const { values, current } = this.#contexts.get(trial) ?? (context as Context);
-    const order = values.map((_, i) => (current + i) % values.length);
-    return fc.Stream.of(...order).flatMap((i) => {
-      const { value, context: ofPart } = values[i] as fc.Value<unknown>;
-      const smaller = (this.#parts[i] as fc.Arbitrary<unknown>)
-        .shrink(value, ofPart)
-        .map((part) => values.with(i, part));
-      const isPlan = this.#names[i] === "faults" && i === current;
-      return (isPlan ? smaller.join(this.#underOtherTimings(trial, values)) : smaller)
-        .map((parts) => {
-          const candidate = this.#assemble({ values: parts, current: i });
-          this.#shrunk.add(candidate.value);
-          return candidate;
-        })
-        .filter(({ value }) => i === this.#names.indexOf("faults") || survivesItsLosses(value));
-    });
+    const node = this.#contexts.get(trial) ?? (context as Node);
+    return fc
+      .stream(this.#tree.edgesFrom(node, this.#assemble(node).value))
+      .map(([move, next]) => {
+        const candidate = this.#assemble(next);
+        this.#derivations.set(candidate.value, { parent: trial, move });
+        const keepsPremises = move.kind !== "simplify" || this.#names[next.current] === "faults";
+        return { candidate, keepsPremises };
+      })
+      .filter(({ candidate, keepsPremises }) => keepsPremises || survivesItsLosses(candidate.value))
+      .map(({ candidate }) => candidate);
   }
 
-  /**
-   * A dense plan that stays long has hit a race, and most of its faults only set the timing. Half of them
-   * may hit the same race with another seed.
-   */
-  *#underOtherTimings(
-    trial: GeneratedTrial,
-    values: Context["values"],
-  ): Generator<fc.Value<unknown>[]> {
-    const plan = this.#names.indexOf("faults");
-    const faults = values[plan]?.value as GeneratedTrial["faults"];
-    const isDense = faults.every((fault) => originOf(fault)?.dense);
-    if (!this.#choosesSeed || !isDense || faults.length <= READABLE_PLAN) return;
-    const random = new RandomStream("shrink", `${trial.seed} ${faults.length}`);
-    for (let attempt = 0; attempt < OTHER_TIMINGS; attempt++) {
-      const kept = new Set(random.sample(faults, Math.ceil(faults.length / 2)));
-      yield values
-        .with(
-          plan,
-          new fc.Value(
-            faults.filter((fault) => kept.has(fault)),
-            undefined,
-          ),
-        )
-        .with(this.#names.indexOf("seed"), new fc.Value(random.between(0, MAX_SEED), undefined));
-    }
-  }
-
-  #assemble(context: Context): fc.Value<GeneratedTrial> {
+  #assemble(context: Node): fc.Value<GeneratedTrial> {
     const entries = this.#names.map((name, i) => [name, context.values[i]?.value]);
     const { thresholds, ...trial }: GeneratedTrial & Pick<DenseSetup, "thresholds"> =
       Object.fromEntries(entries);
@@ -248,21 +217,18 @@ export class Trials extends fc.Arbitrary<GeneratedTrial> {
     const faults = aimAtWorkload(trial.faults, trial.workload);
     const unset = thresholds.filter(([name]) => writtenValue(trial.settings, name) === undefined);
     const settings = withVariations(yieldingTo(trial.workload, trial.settings), unset);
-    const assembled = { ...trial, faults, settings };
+    const { end } = context;
+    const workload = end === undefined ? trial.workload : endingAt(trial.workload, end);
+    const assembled = { ...trial, workload, faults, settings };
     this.#contexts.set(assembled, context);
     return new fc.Value(assembled, context);
   }
 }
 
-function loadOf({ workload }: GeneratedTrial): Micros | null {
-  return parseDuration(String(workload.duration ?? DEFAULT_DURATION));
-}
-
 /** Returns null if the trial is invalid. Running it reports the error, together with the trial. */
 function scenarioOf(trial: GeneratedTrial): Scenario | null {
   try {
-    const { scenarioFor } = prepareText(scenarioTextOf(trial), "generated scenario");
-    return scenarioFor(String(trial.seed)).scenario;
+    return prepareGenerated(trial).scenarioFor(String(trial.seed)).scenario;
   } catch {
     return null;
   }

@@ -33,6 +33,8 @@ export interface Evidence {
 const STRONG: Evidence = { failures: 12, timings: 48 };
 /** Enough to keep a shrinking counterexample from drifting to a failure that Kafka has too. */
 export const WEAK: Evidence = { failures: 4, timings: 8 };
+/** One run on Kafka, without other timings. */
+export const SAME_TIMING: Evidence = { failures: 0, timings: 0 };
 
 export class VariantBlame {
   readonly #runner: TrialRunner;
@@ -62,18 +64,19 @@ export class VariantBlame {
       for (const reason of reasonsOf(twin.result, failure, harm)) unmatched.delete(reason);
       return unmatched.size === 0;
     };
-    const onKafka = this.#runner.run(run.generated, undefined, true);
+    const onKafka = this.#runner.run(run.generated, { isOnKafka: true });
     if (isKafkasToo(onKafka)) return "kafka";
     // A variant can lose what Kafka keeps even with acks=1, so a loss needs the comparison.
     if (harm !== "loss" && areOfClients(reasons, failure)) return "clients";
     const from = partingTime(run.result, onKafka.result, run.result.phases[0]?.to ?? 0);
     let failures = 0;
-    for (let number = 1; number <= evidence.timings; number++) {
-      if (isKafkasToo(this.#runner.run(run.generated, { from, number }, true))) return "kafka";
-      if (this.#hasFailure(this.#runner.run(run.generated, { from, number }), failure)) failures++;
-      if (failures === evidence.failures) return null;
+    for (let number = 1; failures < evidence.failures; number++) {
+      if (number > evidence.timings) return "chance";
+      const timing = { from, number };
+      if (isKafkasToo(this.#runner.run(run.generated, { timing, isOnKafka: true }))) return "kafka";
+      if (this.#hasFailure(this.#runner.run(run.generated, { timing }), failure)) failures++;
     }
-    return "chance";
+    return null;
   }
 
   #hasFailure(twin: Run, { signature }: Failure): boolean {

@@ -1,7 +1,7 @@
 /** Generates the clients of a scenario. */
 import fc from "fast-check";
 import type { ScenarioInput } from "../../scenario/schema/scenario-schema.ts";
-import { formatDuration } from "../../sim/index.ts";
+import { formatDuration, type Micros } from "../../sim/index.ts";
 import { COMMIT_POLICIES } from "../../workloads/consume-in-group.ts";
 import { type Choice, choose } from "./choices.ts";
 import { checkNames, checkOptions, isArbitrary, readDuration } from "./options.ts";
@@ -117,6 +117,21 @@ export function isReducedLoad(workload: Workload): boolean {
   return reduced.has(workload);
 }
 
+const withOpenDuration = new WeakSet<Workload>();
+
+/** True if the workload was generated, and the user did not choose its duration. */
+export function hasOpenDuration(workload: Workload): boolean {
+  return withOpenDuration.has(workload);
+}
+
+/** Returns the workload with a duration of at most `end`. */
+export function endingAt(workload: Workload, end: Micros): Workload {
+  if (readDuration("duration", workload.duration as string) <= end) return workload;
+  const shorter = { ...workload, duration: formatDuration(end) };
+  reduced.add(shorter);
+  return shorter;
+}
+
 /** Shrinks within the choices first. It then lowers the rate and the duration, if the user left them open. */
 class Workloads extends fc.Arbitrary<Workload> {
   readonly #generated: fc.Arbitrary<Workload>;
@@ -129,7 +144,7 @@ class Workloads extends fc.Arbitrary<Workload> {
   }
 
   generate(random: fc.Random, bias: number | undefined): fc.Value<Workload> {
-    return this.#generated.generate(random, bias);
+    return this.#marked(this.#generated.generate(random, bias));
   }
 
   canShrinkWithoutContext(_workload: unknown): _workload is Workload {
@@ -143,7 +158,15 @@ class Workloads extends fc.Arbitrary<Workload> {
     ];
     for (const one of smaller) reduced.add(one);
     const values = fc.Stream.of(...smaller.map((one) => new fc.Value(one, undefined)));
-    return reduced.has(workload) ? values : this.#generated.shrink(workload, context).join(values);
+    const all = reduced.has(workload)
+      ? values
+      : this.#generated.shrink(workload, context).join(values);
+    return all.map((value) => this.#marked(value));
+  }
+
+  #marked(workload: fc.Value<Workload>): fc.Value<Workload> {
+    if (this.#choices.duration === undefined) withOpenDuration.add(workload.value);
+    return workload;
   }
 }
 

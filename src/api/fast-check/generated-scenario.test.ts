@@ -1,0 +1,30 @@
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { prepareText } from "../../campaign/trial-request.ts";
+import { prepareGenerated, scenarioTextOf } from "./generated-scenario.ts";
+import { faultPlans, workloads } from "./index.ts";
+import { Trials } from "./trials.ts";
+
+function outcomeOf(prepare) {
+  try {
+    return JSON.stringify(prepare().scenarioFor("1"));
+  } catch (error) {
+    return error.message;
+  }
+}
+
+test("a generated trial gives the same scenario or the same error as its text", () => {
+  const rates = fc.constantFrom(5, "5", -1, Number.NaN, Infinity, 5n, undefined, null, new Map());
+  const trials = new Trials({
+    faults: fc.oneof(faultPlans(), faultPlans({ mixed: true })),
+    workload: fc.oneof(
+      workloads({ kind: ["records", "group", "transactions"] }),
+      rates.map((rate) => ({ duration: "8s", producers: [{ rate }] })),
+    ),
+  });
+  for (const trial of fc.sample(trials, { seed: 1, numRuns: 30 })) {
+    expect(outcomeOf(() => prepareGenerated(trial))).toBe(
+      outcomeOf(() => prepareText(scenarioTextOf(trial), "generated scenario")),
+    );
+  }
+});
