@@ -53,6 +53,7 @@ import {
   withFlushIntervals,
   yieldToFiles,
   yieldToRelease,
+  yieldToVoterChanges,
 } from "./settings/precedence.ts";
 import { type SettingNote, warningNote } from "./settings/read-settings.ts";
 import { unappliedNotes } from "./unapplied/index.ts";
@@ -169,7 +170,8 @@ function resolveFocused(
   );
 
   const base = isShipped ? yieldToFiles(settled.value, changes) : settled.value;
-  const concerned = withConcerned(applyOverrides(base, changes, left), seed, variant);
+  const applied = yieldToVoterChanges(base, changes, left);
+  const concerned = withConcerned(applyOverrides(base, applied, left), seed, variant);
   const value = drawValues(concerned, streams, drawn);
   const fitted = fitTopics(withTopicDefaults(value), changes, isShipped, left);
   const withLibrary = withClients(

@@ -167,7 +167,9 @@ test("ZooKeeper's limit is tried if it keeps a broker from getting its session t
     topics: [{ name: "orders", replicas: [[2, 1, 3]] }],
     faults: [{ "power-off": "b2", at: "1s", for: "8s" }],
   });
-  const { effect, harm } = remedies.find(({ settings }) => settings[0].owner === "zookeeper");
+  const { effect, harm } = remedies.find(({ settings }) =>
+    settings[0].setting.includes("zookeeperConfig"),
+  );
   expect(effect).toBe("reduces");
   expect(harm.after).toBeGreaterThan(0);
   expect(err).toMatch(/Recommended +tickTime=750 \(zookeeper\)\s+Harm +[\d.]+s -> [\d.]+s/);

@@ -4,6 +4,7 @@ import { resolve } from "node:path";
 import { folderName } from "../../campaign/files/store.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { realKafkaOf } from "../../cluster/backend.ts";
+import { remediesInJson } from "../../extensions/audit/prevention.ts";
 import { type Explanation, explainHarm, type Question } from "../../extensions/audit/why.ts";
 import { Trial } from "../../extensions/trials.ts";
 import type { TrialFinding } from "../../trial/failure/findings.ts";
@@ -104,7 +105,7 @@ export async function whyCommand(
         scenario: scenario.name,
         seed,
         variant,
-        why: { ...explanation, reruns },
+        why: { ...explanation, ...remediesInJson(explanation), reruns },
         ...(report !== undefined && { report }),
         tool: TOOL,
       }),

@@ -19,6 +19,28 @@ function resolved(
   return { ...result.scenario, warnings: settingWarnings(result.notes ?? []) };
 }
 
+describe("a file's list of voters", () => {
+  const text = "process.roles=broker\ncontroller.quorum.voters=1@a:1,2@b:1,3@c:1";
+  const levelOf = (fields: string) => {
+    const { cluster, warnings } = resolved("a", text, {
+      scenario: `kafka: "4.1"\n${PLAIN}\n${fields}`,
+    });
+    return [cluster.config["kraft.version"], warnings.some((one) => one.includes("static quorum"))];
+  };
+
+  test.each([
+    "admin: [{ at: 1s, remove-voter: ctl3 }]",
+    "cluster: { controllers: 3, voters: 2 }\nadmin: [{ at: 1s, add-voter: ctl3 }]",
+    "cluster: { controllers: 3, voters: 1 }",
+  ])("yields to %j, with a warning", (fields) => {
+    expect(levelOf(fields)).toEqual([1, true]);
+  });
+
+  test("makes the quorum of any other scenario static", () => {
+    expect(levelOf("cluster: { controllers: 3, voters: 3 }")).toEqual([0, false]);
+  });
+});
+
 describe("a broker file and a topic's own settings", () => {
   const scenario = `cluster: { brokerConfig: { 2: { min.insync.replicas: 3 } } }
 topics: [{ name: orders, replicationFactor: 3, config: { min.insync.replicas: 2, retention.ms: 9 } }]`;

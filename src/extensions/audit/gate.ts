@@ -18,7 +18,7 @@ export function gateOf(
   failOn: readonly FailOn[],
   { system, impacts, ifUnsafe = impacts }: Audit,
 ): Gate {
-  const unbounded = system.guesses.filter(({ readings }) => readings === undefined);
+  const unbounded = system.guesses.filter(({ readings, onlyWarns }) => !readings && !onlyWarns);
   const isUnproven = ifUnsafe !== impacts && [...ifUnsafe.values()].some(boundsNothing);
   const gates = failOn.map((condition): Gate => {
     const failures = unmet(condition, impacts);

@@ -51,6 +51,18 @@ export async function findRemedies(
   if (!isPrevented()) await tryEach(resetsOf(scenario));
 }
 
+/** In JSON, ZooKeeper's settings belong to the cluster, under the paths that `--set` takes. */
+export function remediesInJson({ remedies, untried }: Remedies): Remedies {
+  const inCluster = (one: Setting): Setting =>
+    one.owner === "zookeeper"
+      ? { ...one, owner: "cluster", setting: `cluster.zookeeperConfig.${one.setting}` }
+      : one;
+  return {
+    remedies: remedies.map((one) => ({ ...one, settings: one.settings.map(inCluster) })),
+    untried: untried.map((one) => ({ ...one, settings: one.settings.map(inCluster) })),
+  };
+}
+
 type Attempt = (changes: readonly ScenarioChange[]) => Promise<Remedy | null>;
 
 interface Applied extends ChangedScenario, Pick<Remedies, "untried"> {

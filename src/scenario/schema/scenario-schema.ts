@@ -133,6 +133,7 @@ const CONSUMER_SETTINGS = {
   ...settingSchemas(CONSUMER_DEFAULTS, CLIENT_RANGES),
   ...librarySchemas(LIBRARY_SETTINGS.consumer),
 };
+export const ENSEMBLE_MAX = 7;
 const ZOOKEEPER_SETTINGS = settingSchemas(ZOOKEEPER_DEFAULTS, ZOOKEEPER_RANGES);
 
 function build(wrap: Wrap, forFile: boolean) {
@@ -220,7 +221,7 @@ function build(wrap: Wrap, forFile: boolean) {
       ...endingFields(wrap),
       cluster: z
         .strictObject({
-          zookeeper: wrap(z.int().min(0).max(7))
+          zookeeper: wrap(z.int().min(0).max(ENSEMBLE_MAX))
             .default(3)
             .describe("The number of ZooKeeper servers, which are named `zk1`, `zk2` and so on"),
           controllers: wrap(z.int().min(1).max(7))

@@ -6,7 +6,7 @@
 import { BROKER_DEFAULTS, TOPIC_KEYS } from "../../model/kafka/config.ts";
 import { findRelease } from "../cluster/kafka-release.ts";
 import { type Fields, isFields } from "../fields.ts";
-import { type Override, overrideAt, settled } from "../overrides.ts";
+import { applyOverrides, type Override, overrideAt, settled } from "../overrides.ts";
 import { serverFiles } from "../rollout/files.ts";
 import type { ParsedScenario } from "../schema/scenario-schema.ts";
 import { BROKER_SETTINGS } from "../schema/setting-schema.ts";
@@ -14,6 +14,7 @@ import { type SettingNote, warningNote } from "./read-settings.ts";
 
 const MIN_ISR = "min.insync.replicas";
 const FACTOR = "default.replication.factor";
+const LEVEL = "kraft.version";
 const BROKER_PATH = "cluster.config.";
 
 /** Returns the broker settings that come from files, by Kafka's name. */
@@ -59,6 +60,35 @@ export function yieldToRelease(
   const release = findRelease(String(isFields(kafka) ? kafka["version"] : kafka));
   if (!release?.modes.includes("kraft")) return overrides;
   return overrides.filter(({ key, isDefault }) => key !== "kafka" || !isDefault);
+}
+
+/** A file's list of voters implies a static quorum, which yields to a scenario that changes its voters. */
+export function yieldToVoterChanges(
+  scenario: Fields,
+  overrides: readonly Override[],
+  notes: SettingNote[],
+): readonly Override[] {
+  const isImplied = ({ key, isDefault }: Override): boolean =>
+    key === `${BROKER_PATH}${LEVEL}` && isDefault === true;
+  const implied = overrides.find(isImplied);
+  if (implied === undefined) return overrides;
+  const others = overrides.filter((override) => !isImplied(override));
+  const { cluster, admin } = applyOverrides(scenario, others) as Fields;
+  const { config, voters, controllers } = isFields(cluster) ? cluster : ({} as Fields);
+  if (isFields(config) && config[LEVEL] !== undefined) return overrides;
+  const hasObservers = voters !== undefined && voters !== controllers;
+  if (!hasObservers && !changesVoters(admin)) return overrides;
+  const warning = `${implied.from} has a static quorum, whose voters cannot change. The scenario needs dynamic voters, so it keeps the release's ${LEVEL}`;
+  notes.push(warningNote(LEVEL, warning));
+  return others;
+}
+
+/** Looks into lists and random choices too. */
+function changesVoters(admin: unknown): boolean {
+  if (typeof admin !== "object" || admin === null) return false;
+  return (
+    "add-voter" in admin || "remove-voter" in admin || Object.values(admin).some(changesVoters)
+  );
 }
 
 /** In a scenario without topics, a bare name that both topics and brokers have means the brokers' setting. */

@@ -43,6 +43,8 @@ export interface Unknown {
   readonly unlessStated?: boolean;
   /** True if it can add harm, but cannot prevent any that the rest of the system shows. */
   readonly onlyAdds?: boolean;
+  /** True if it is listed as unknown, but leaves `--fail-on` to what was read. */
+  readonly onlyWarns?: boolean;
   /** How to settle them, if neither `--set` nor rendering the file does. */
   readonly remedy?: string;
   /** The file or the cluster that leaves them open. */

@@ -38,7 +38,7 @@ export function formatOf({ file, text }: NamedText): Format {
   if (/\.tf$/i.test(file)) return "terraform";
   if (isIniInventory(text)) return "ansible";
   const entries = readProperties(text);
-  if (isZooKeeperConfig(entries)) return "zookeeper";
+  if (isZooKeeperConfig(entries, file)) return "zookeeper";
   return isOfApplication(entries) ? "application" : "properties";
 }
 

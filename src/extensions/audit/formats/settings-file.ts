@@ -70,7 +70,7 @@ import { interpolate, providersIn, type Variables } from "./text/variables.ts";
 import { addTopicDescription } from "./topics/topic-description.ts";
 import { sectionOf, unknownSetting } from "./unknown.ts";
 import { addYaml, treesOf } from "./yaml-settings.ts";
-import { addZooKeeperConfig } from "./zookeeper-config.ts";
+import { addZooKeeperConfig, requireWholeNumbers } from "./zookeeper-config.ts";
 
 export type { SettingsPlace } from "./names/owners.ts";
 
@@ -391,7 +391,9 @@ function addContents(
   else if (format === "terraform") addTerraform(parts, options.valueFiles ?? [], contents);
   else if (format === "ansible") addInventory(first.text, contents);
   else if (format === "zookeeper" && place === null) {
-    addZooKeeperConfig(readProperties(first.text), contents);
+    const entries = readProperties(first.text);
+    if (options.isDeployed !== true) requireWholeNumbers(entries, contents);
+    addZooKeeperConfig(entries, contents);
     contents.set("mode", "zookeeper", "ZooKeeper's configuration");
   } else addProperties(first.text, place, options.isDeployed === true, contents);
 }

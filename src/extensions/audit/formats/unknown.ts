@@ -13,6 +13,8 @@ export const MORE_PARTS: Unknown = { keys: [], onlyAdds: true };
 /** There may be more topics than were read. */
 export const MORE_TOPICS: Unknown = { keys: ["topics"] };
 export const RACKS: Unknown = { keys: ["cluster.racks"] };
+/** ZooKeeper's files leave the voters in doubt, so the brokers' addresses or the containers are counted. */
+export const VOTERS: Unknown = { keys: ["cluster.zookeeper"], onlyWarns: true };
 
 const PROTECTIVE = ["min.insync.replicas", "unclean.leader.election.enable"];
 

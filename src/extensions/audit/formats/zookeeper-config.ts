@@ -1,11 +1,13 @@
 /** Reads ZooKeeper's own configuration, as in `zoo.cfg` or `zookeeper.properties`. */
 import { ZOOKEEPER_DEFAULTS, type ZooKeeperConfig } from "../../../model/zookeeper/config.ts";
 import { ScenarioError } from "../../../scenario/scenario-error.ts";
+import { ENSEMBLE_MAX } from "../../../scenario/schema/scenario-schema.ts";
 import { anyOf } from "../../../scenario/settings/names/patterns.ts";
+import { ZOOKEEPER_RANGES } from "../../../scenario/settings/setting-ranges.ts";
 import { baseName, type FileContents } from "./contents.ts";
 import { hostOf, MACHINES_NOTE, type Server, SHARED_MACHINES_WARNING } from "./hosts.ts";
 import { type Entry, readProperties } from "./text/properties.ts";
-import { ANYTHING, MORE_PARTS } from "./unknown.ts";
+import { ANYTHING, MORE_PARTS, type Unknown, unknownSetting, VOTERS } from "./unknown.ts";
 
 const SIZE = "cluster.zookeeper";
 const SERVER = /^server\.(.+)$/;
@@ -50,14 +52,20 @@ const WITHOUT_EFFECT = anyOf(
   ^(myid|version|fsync\.warningthresholdms|globalOutstandingLimit|jute\.maxbuffer)$ ^enforce\.auth\.`,
 );
 
-export function isZooKeeperConfig(entries: readonly Entry[]): boolean {
+function mayBeOfKafka({ name }: Entry): boolean {
+  const places = ["broker", "topic", "producer", "consumer"] as const;
+  return /kafka/i.test(name) || places.some((place) => unknownSetting(name, { place }));
+}
+
+/** A file that also has settings of Kafka's is ZooKeeper's only if its name says so. */
+export function isZooKeeperConfig(entries: readonly Entry[], file: string): boolean {
   if (entries.some(({ name }) => OF_KAFKA.test(name))) return false;
   const typical = new Set(entries.flatMap(({ name }) => (TYPICAL.test(name) ? name : [])));
-  return (
+  const isTypical =
     typical.size > 1 ||
     typical.has("tickTime") ||
-    entries.some(({ name, value }) => /^server\.\d+$/.test(name) && /:\d+:\d+/.test(value))
-  );
+    entries.some(({ name, value }) => /^server\.\d+$/.test(name) && /:\d+:\d+/.test(value));
+  return isTypical && (/zoo|zk/i.test(baseName(file)) || !entries.some(mayBeOfKafka));
 }
 
 /** Parses `host:2888:3888:observer;2181`. Returns null for anything else. */
@@ -70,8 +78,23 @@ export function serverOf(id: string, address: string): Server | null {
   return { id, host: hostOf(host), isObserver: role.toLowerCase() === "observer" };
 }
 
-/** Reads the whole file of one server. Throws ScenarioError. */
-export function addZooKeeperConfig(own: readonly Entry[], contents: FileContents): void {
+/** Throws ScenarioError for a value with which ZooKeeper would not start. */
+export function requireWholeNumbers(entries: readonly Entry[], contents: FileContents): void {
+  for (const { name, value, line } of entries) {
+    if (!Object.hasOwn(SIMULATED, name) || /^(-?\d+)?$/.test(value) || EXPRESSION.test(value))
+      continue;
+    const place = contents.locate(line);
+    const message = `expected a whole number, but found "${value}". ZooKeeper would not start`;
+    throw new ScenarioError(place.file, place.line, name, message);
+  }
+}
+
+/** Reads the whole file of one server. `deployed` is the number of servers that something else shows. */
+export function addZooKeeperConfig(
+  own: readonly Entry[],
+  contents: FileContents,
+  deployed = 1,
+): void {
   const entries = [...own, ...dynamicEntries(own, contents)];
   const last = [...new Map(entries.map((entry) => [entry.name, entry])).values()];
   const lines = last.filter(({ name }) => SERVER.test(name));
@@ -83,11 +106,9 @@ export function addZooKeeperConfig(own: readonly Entry[], contents: FileContents
   const isElsewhere = lines.length === 0 && own.some(({ name }) => name === "dynamicConfigFile");
   const { line = 1 } = unread ?? lines[0] ?? own[0] ?? {};
   if (unread !== undefined)
-    contents.unknown(
-      { keys: [SIZE] },
-      line,
-      `${unread.name} is not an address such as zk1:2888:3888`,
-    );
+    contents.unknown(VOTERS, line, `${unread.name} is not an address such as zk1:2888:3888`);
+  else if (lines.length === 0 && deployed > 1)
+    contents.unknown(VOTERS, line, `no servers are listed, although ${deployed} are deployed`);
   else if (!isElsewhere) addServers(known, line, contents);
   const isMarked = ({ name, value }: Entry): boolean =>
     name === "peerType" && value === "observer" && known.some(({ isObserver }) => isObserver);
@@ -109,11 +130,12 @@ export function addServers(
   const voters = servers.filter(({ isObserver }) => !isObserver);
   const observers = servers.filter(({ isObserver }) => isObserver).map(({ id }) => `server.${id}`);
   if (voters.length === 0 && observers.length > 0) {
-    contents.unknown(
-      { keys: [SIZE] },
-      line ?? null,
-      "every server is an observer, so none can lead",
-    );
+    contents.unknown(VOTERS, line ?? null, "every server is an observer, so none can lead");
+    return;
+  }
+  if (voters.length > ENSEMBLE_MAX) {
+    const text = `${voters.length} servers vote, but at most ${ENSEMBLE_MAX} are simulated`;
+    contents.unknown(VOTERS, line ?? null, text);
     return;
   }
   contents.set(SIZE, Math.max(1, voters.length), "zookeeper", line);
@@ -134,7 +156,7 @@ function dynamicEntries(entries: readonly Entry[], contents: FileContents): Entr
   const name = baseName(entry.value);
   const text = contents.neighbors.read(name);
   if (text !== null) return readProperties(text, contents.include(name, text) + 1);
-  contents.unknown({ keys: [SIZE] }, entry.line, `${name} lists the servers, but is not beside it`);
+  contents.unknown(VOTERS, entry.line, `${name} lists the servers, but is not beside it`);
   return [];
 }
 
@@ -151,43 +173,78 @@ export function settingsInVariables(variables: readonly Entry[]): Entry[] {
   });
 }
 
-/** Applies the settings that the model has. Any other that may matter is unknown. Throws ScenarioError. */
+/** Applies the settings that the model has. Any other that may matter is unknown. */
 export function addZooKeeperSettings(
   entries: readonly Entry[],
   contents: FileContents,
   defaultTick: number = ZOOKEEPER_DEFAULTS.tickTime,
 ): void {
-  const tick = Number(entries.findLast(({ name }) => name === "tickTime")?.value) || defaultTick;
+  const amountOf = (name: string): number | undefined => {
+    const value = entries.findLast((entry) => entry.name === name)?.value ?? "";
+    return /^\d+$/.test(value) && Number(value) > 0 ? Number(value) : undefined;
+  };
+  const tick = amountOf("tickTime") ?? ZOOKEEPER_DEFAULTS.tickTime;
+  const limits = {
+    tick: entries.some(({ name }) => name === "tickTime") ? tick : defaultTick,
+    shortest: amountOf("minSessionTimeout"),
+    longest: amountOf("maxSessionTimeout"),
+  };
   for (const entry of entries) {
     const { name, value, line } = entry;
     contents.accounted.add(line);
-    if (Object.hasOwn(SIMULATED, name)) addSimulated(entry, tick, contents);
+    if (Object.hasOwn(SIMULATED, name)) addSimulated(entry, limits, contents);
     else if (WITHOUT_EFFECT.test(name) || FIXED[name] === value.toLowerCase())
       contents.notes.push({ name, key: null });
     else {
       const remedy = `audit a copy of ${contents.locate(line).file} without the settings that are not simulated`;
-      // Groups and weights decide what a majority is.
-      const unknown = /^(group|weight)\.|^peerType$/.test(name) ? ANYTHING : MORE_PARTS;
-      contents.unknown({ ...unknown, remedy }, line, `ZooKeeper's ${name} is not simulated`, name);
+      const unknown = { ...reachOf(entry), remedy };
+      contents.unknown(unknown, line, `ZooKeeper's ${name} is not simulated`, name);
     }
   }
 }
 
-function addSimulated({ name, value, line }: Entry, tick: number, contents: FileContents): void {
-  const key = `cluster.zookeeperConfig.${SIMULATED[name]}`;
+/** Only what a majority is, and whether it syncs its log, can decide `--fail-on`. */
+function reachOf({ name, value }: Entry): Unknown {
+  if (/^(group|weight)\.\d+$/.test(name)) return ANYTHING;
+  return name === "forceSync" && value === "no" ? MORE_PARTS : { ...MORE_PARTS, onlyWarns: true };
+}
+
+/** The length of a tick and the stated limits of a session's timeout, in milliseconds. */
+interface Limits {
+  readonly tick: number;
+  readonly shortest: number | undefined;
+  readonly longest: number | undefined;
+}
+
+function addSimulated({ name, value, line }: Entry, limits: Limits, contents: FileContents): void {
+  const setting = SIMULATED[name] as keyof ZooKeeperConfig;
+  const key = `cluster.zookeeperConfig.${setting}`;
+  const unknown = { keys: [key], onlyWarns: true };
   const isInTicks = key.endsWith("Ticks");
   if (isInTicks && value === "-1") return;
   if (EXPRESSION.test(value) || value === "") {
-    contents.warnComputed(line, name, { keys: [key], onlyAdds: true });
+    contents.warnComputed(line, name, unknown);
     return;
   }
-  if (!/^\d+$/.test(value)) {
-    const place = contents.locate(line);
-    const message = `expected a whole number, but found "${value}". ZooKeeper would not start`;
-    throw new ScenarioError(place.file, place.line, name, message);
+  const {
+    tick,
+    shortest = ZOOKEEPER_DEFAULTS.minSessionTimeoutTicks * tick,
+    longest = ZOOKEEPER_DEFAULTS.maxSessionTimeoutTicks * tick,
+  } = limits;
+  const { least, most } = ZOOKEEPER_RANGES[setting];
+  const refuse = (reason: string): void =>
+    contents.unknown(unknown, line, `${name}=${value} is not applied: ${reason}`, name);
+  if (!/^\d+$/.test(value) || Number(value) < least || Number(value) > most)
+    refuse(`expected a whole number from ${least} to ${most}`);
+  else if (isInTicks && shortest > longest)
+    refuse(`the shortest session timeout (${shortest}) exceeds the longest (${longest})`);
+  else {
+    const amount = isInTicks ? Math.max(1, Math.round(Number(value) / tick)) : Number(value);
+    if (isInTicks && amount * tick !== Number(value))
+      contents.warn(
+        line,
+        `${name}=${value} is rounded to whole ticks, which makes ${amount * tick}`,
+      );
+    contents.set(key, amount, name, line);
   }
-  const amount = isInTicks ? Math.max(1, Math.round(Number(value) / tick)) : Number(value);
-  if (isInTicks && amount * tick !== Number(value))
-    contents.warn(line, `${name}=${value} is rounded to whole ticks, which makes ${amount * tick}`);
-  contents.set(key, amount, name, line);
 }

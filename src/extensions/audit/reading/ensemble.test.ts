@@ -1,7 +1,10 @@
 /** Tests what an audit reads about the quorum: its voters, its settings and the machines that it shares. */
 import { expect, test } from "vitest";
 import { applyChanges, CHANGES } from "../changes.ts";
+import { readSettingsFile } from "../formats/settings-file.ts";
+import { gateOf } from "../gate.ts";
 import { attacksOf, INCIDENTS } from "../incidents.ts";
+import { remediesInJson } from "../prevention.ts";
 import { systemIn } from "../testing/memory-disk.ts";
 import { snapshotOf, topicOf } from "../testing/snapshots.ts";
 import { timingOf } from "../timing.ts";
@@ -51,6 +54,79 @@ test.each([
 ])("what cannot be simulated or counted is unknown: %j", (text) => {
   const { guesses } = withZooKeeper(`tickTime=2000\n${text}`);
   expect(guesses).toContainEqual(expect.objectContaining({ from: "zoo.cfg" }));
+});
+
+const THREE = servers("a", "b", "c");
+const isOpen = (system) => gateOf([{ of: "loss" }], { system, impacts: new Map() }).isOpen;
+
+test.each(["forceSync=no", "group.1=0:1:2", "weight.1=0"])("%s leaves a gate open", (line) => {
+  expect(isOpen(withZooKeeper(`tickTime=2000\n${line}\n${THREE}`))).toBe(true);
+});
+
+test.each([
+  ...[
+    "someVendorKey=1\nleaderServes=no\nforceSync=true\npeerType=observer",
+    "syncLimit=5 # ticks\ninitLimit=0\ncommitLogCount=1\nsnapCount=99999999999",
+    "tickTime={{ tick }}\nsyncLimit=$SYNC\ndataDir={{ data }}\ninitLimit=@limit@",
+    "minSessionTimeout=90000",
+    "maxSessionTimeout=1000",
+    "server.9=nonsense",
+    servers(..."abcdefghi"),
+  ].map((lines) => `${THREE}${lines}`),
+  "{% for host in groups['kafka'] %}\nserver.{{ loop.index }}={{ host }}:2888:3888\n{% endfor %}",
+  "dynamicConfigFile=/conf/zoo.cfg.dynamic",
+  "dataDir=/data",
+])("a doubtful file gets a warning, and leaves a gate to the rest (%#)", (text) => {
+  const files = { ...brokers(["x", "y", "z"]), "zoo.cfg": `tickTime=2000\n${text}` };
+  for (const system of [systemIn(files), systemIn(files, ["."])]) {
+    expect([isOpen(system), system.quorum.size]).toEqual([false, 3]);
+    expect(system.notes.some(({ warning }) => warning?.startsWith("zoo.cfg"))).toBe(true);
+  }
+});
+
+test("no file wins if the servers' files disagree", () => {
+  const other = { "zz/zoo.cfg": `tickTime=500\n${servers("a")}` };
+  const system = withZooKeeper(`tickTime=4000\n${THREE}`, undefined, other);
+  expect([isOpen(system), system.quorum.size, system.zookeeperConfig]).toEqual([false, 3, {}]);
+});
+
+test.each([undefined, "tickTime=soon", "tickTime=2000\nserver.1=$HOST:1:2"])(
+  "containers are counted if their mounted file is %j",
+  (text) => {
+    const server = '{ image: zookeeper, volumes: ["./zoo.cfg:/conf/zoo.cfg"] }';
+    const broker =
+      '{ image: bitnami/kafka:3.6, environment: ["KAFKA_CFG_ZOOKEEPER_CONNECT=a:2181"] }';
+    const compose = `services:\n  a: ${server}\n  b: ${server}\n  c: ${server}\n  k: ${broker}`;
+    const system = systemIn({ "compose.yaml": compose, ...(text && { "zoo.cfg": text }) }, ["."]);
+    expect([isOpen(system), system.quorum.size]).toEqual([false, 3]);
+  },
+);
+
+test.each([
+  { key: "mode", value: "kraft" },
+  { key: "kafka", value: "4.1" },
+])("the command line's $key=$value wins over ZooKeeper's file", (override) => {
+  const files = { ...brokers(["x", "y", "z"]), "zoo.cfg": `tickTime=2000\n${THREE}` };
+  expect(systemIn(files, ["."], { overrides: [override] }).quorum.kind).toBe("controllers");
+});
+
+test("a word of ZooKeeper's does not make another file its own", () => {
+  const mixed = { "app.properties": "tickTime=2000\nmin.insync.replicas=3" };
+  expect(systemIn(mixed).config["min.insync.replicas"]).toBe(3);
+  expect(isOpen(withZooKeeper(THREE, undefined, { "a.yaml": "tickTime: [\n" }))).toBe(false);
+});
+
+test("--config rejects a value with which ZooKeeper would not start", () => {
+  expect(() => readSettingsFile("tickTime=soon", "zoo.cfg")).toThrow("expected a whole number");
+});
+
+test("in JSON, a change to ZooKeeper is one to the cluster", () => {
+  const changes = [{ settings: [{ owner: "zookeeper", setting: "syncLimit", value: 2 }] }];
+  const settings = [{ owner: "cluster", setting: "cluster.zookeeperConfig.syncLimit", value: 2 }];
+  expect(remediesInJson({ remedies: changes, untried: changes })).toEqual({
+    remedies: [{ settings }],
+    untried: [{ settings }],
+  });
 });
 
 test("the servers may be in a dynamic file", () => {

@@ -86,10 +86,7 @@ function reconciled(
   const keys = new Set(files.flatMap(({ overrides }) => overrides.map(({ key }) => key)));
   const disputed = [...keys].filter((key) => valuesOf(key).size > 1);
   const note = (key: string, text: string): SettingNote =>
-    unknownNote(
-      { keys: [key], from: from[0] ?? "", ...(key !== SIZE && { onlyAdds: true }) },
-      `${listed(from)}: ${text}`,
-    );
+    unknownNote({ keys: [key], from: from[0] ?? "", onlyWarns: true }, `${listed(from)}: ${text}`);
   const notes = disputed.map((key) =>
     note(
       key,
@@ -97,13 +94,20 @@ function reconciled(
     ),
   );
   const isStandalone = files.some(({ deployment }) => deployment.ensemble?.length === 0);
-  if (!isStandalone || addresses < 2) return { readings: files, notes };
+  const lacksServers = isStandalone && addresses > 1;
   const text = `no servers are listed, although zookeeper.connect has ${addresses} addresses`;
+  // The limits of a session count in ticks, and only make sense as a pair.
+  const ofSession = /\.(tickTime|\w+Ticks)$/;
+  const isSessionDisputed = disputed.some((key) => ofSession.test(key));
+  const isUnknown = (key: string): boolean =>
+    disputed.includes(key) ||
+    (lacksServers && key === SIZE) ||
+    (isSessionDisputed && key.endsWith("Ticks"));
   return {
     readings: files.map((file) => ({
       ...file,
-      overrides: file.overrides.filter(({ key }) => key !== SIZE),
+      overrides: file.overrides.filter(({ key }) => !isUnknown(key)),
     })),
-    notes: [...notes, note(SIZE, text)],
+    notes: lacksServers ? [...notes, note(SIZE, text)] : notes,
   };
 }

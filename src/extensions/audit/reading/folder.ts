@@ -138,7 +138,7 @@ function ifRelevant(named: NamedText): FoundFile[] {
   const mayMatter =
     ABOUT_KAFKA.test(text) ||
     KAFKA_SETTING.test(text) ||
-    ZOOKEEPER_SETTING.test(text) ||
+    (ZOOKEEPER_SETTING.test(text) && !isYaml(named) && formatOf(named) === "zookeeper") ||
     (/^services:/m.test(text) && /image:.*zookeeper/.test(text)) ||
     /\.tf$|values|override|application/.test(baseName(file));
   const isData = file.endsWith(".json") && text.length > JSON_MAX && !isSnapshot(text);

@@ -1,6 +1,7 @@
 /** Reads the ensemble that a container of ZooKeeper belongs to. */
 import type { FileContents } from "../contents.ts";
 import type { Entry } from "../text/properties.ts";
+import { VOTERS } from "../unknown.ts";
 import {
   addZooKeeperConfig,
   addZooKeeperSettings,
@@ -30,22 +31,16 @@ export function addEnsemble(
   contents: FileContents,
 ): void {
   const { zooKeeperFile, environment, line } = server;
-  // The images write their variables only to a file that does not exist yet.
-  if (zooKeeperFile) {
-    addZooKeeperConfig(zooKeeperFile, contents);
-    return;
-  }
-  if (zooKeeperFile === null)
-    contents.unknown(
-      { keys: ["cluster.zookeeper"] },
-      line,
-      `the mounted configuration of ${server.name} is not read`,
-    );
-  addZooKeeperSettings(settingsInVariables(environment), contents);
   const list = environment.find(({ name }) => SERVER_LIST.test(name));
   const observers = list?.value.match(/:observer\b/gi)?.length ?? 0;
+  const voters = Math.max(1, (ensembleOf(server).length || count) - observers);
+  if (zooKeeperFile === null)
+    contents.unknown(VOTERS, line, `the mounted configuration of ${server.name} is not read`);
+  // The images write their variables only to a file that does not exist yet.
+  if (zooKeeperFile) addZooKeeperConfig(zooKeeperFile, contents, voters);
+  else addZooKeeperSettings(settingsInVariables(environment), contents);
+  if (contents.deployment.ensemble !== undefined) return;
   if (list !== undefined && observers > 0)
     contents.warn(list.line, "observers do not vote, and are not simulated");
-  const voters = Math.max(1, (ensembleOf(server).length || count) - observers);
   contents.set("cluster.zookeeper", voters, "zookeeper", line);
 }
