@@ -13,23 +13,24 @@ import { counterexample, inTemporaryFolder, runs } from "./support/runs.js";
 
 const cluster = clusters({ brokers: 0 });
 const faults = faultPlans({ mixed: true });
+/** With these bugs, real ZooKeeper does serve a session an older state. See docs/finds.md. */
+const KNOWN_BUGS = ["zookeeper-kept-uncommitted", "zookeeper-snapshot-overwritten"];
 
 test("ZooKeeper keeps its writes in order, and no session goes back in time", () => {
   const keepsGuarantees = (result: TrialResult) => {
-    // With this bug, real ZooKeeper does serve a session an older state. See docs/finds.md.
-    fc.pre(!result.outside.some(({ waiver }) => waiver === "zookeeper-kept-uncommitted"));
+    fc.pre(!result.outside.some(({ waiver }) => KNOWN_BUGS.includes(waiver)));
     assertChecksHeld(result, "ZnodeWritesPersist", "ZnodeWritesInOrder", "SingleSystemImage");
   };
   assertProperty(trialProperty({ cluster, faults }, keepsGuarantees), runs(180, 4));
 });
 
-test("a session does go back in time if a server keeps uncommitted changes in a snapshot", () => {
+test("a session does go back in time if a server overwrites the snapshot from its leader", () => {
   const details = inTemporaryFolder((cwd) => {
     const holds = (result: TrialResult) => assertChecksHeld(result, "SingleSystemImage");
     const property = trialProperty({ cluster, faults }, holds, { cwd });
-    return fc.check(property, { seed: 4, path: "192", numRuns: 1, endOnFailure: true });
+    return fc.check(property, { seed: 4, path: "313", numRuns: 1, endOnFailure: true });
   });
-  expect(fc.defaultReportMessage(details)).toMatch(/Cause +zookeeper-kept-uncommitted/);
+  expect(fc.defaultReportMessage(details)).toMatch(/Cause +zookeeper-snapshot-overwritten/);
 });
 
 test("a read can be stale if links are clogged", () => {

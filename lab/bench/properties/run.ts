@@ -7,7 +7,8 @@
  * - `seeds`: for how many of ten fast-check seeds the property fails with real damage in its 50 runs, for
  * each one.
  * - `readme`: runs the property as written, 50 times unless `--runs` says otherwise. Prints its statistics
- *   and CPU time, and exits with 1 if it fails.
+ *   and CPU time, and exits with 1 if it fails. A run that loses records to a known bug of Kafka is no false
+ *   alarm, so it is printed and replaced.
  * - `unsafe`: how many runs it takes to refute each change in `unsafe-changes.ts`, up to 100. The runs that
  *   fast-check replaces count too.
  * - `claims`: how many runs it takes to refute each false claim in `claims.ts`, up to 100.
@@ -190,7 +191,15 @@ const MEASUREMENTS: { readonly [name: string]: () => void } = {
   },
   readme() {
     const statistics = new TrialStatistics();
-    const readme = property(README, guaranteesHold, { statistics }).afterEach(() => {
+    const holdsBesideKnownBugs: TrialPredicate = (result, trial) => {
+      const bug = result.outside.find(({ check }) => check === "NoAcknowledgedWriteLost")?.bug;
+      if (bug !== undefined && result.outcome.lost > 0) {
+        console.log(`${result.outcome.lost} records lost to the known bug ${bug.name}`);
+        fc.pre(false);
+      }
+      return guaranteesHold(result, trial);
+    };
+    const readme = property(README, holdsBesideKnownBugs, { statistics }).afterEach(() => {
       if (statistics.runs > 0 && statistics.runs % 250 === 0)
         console.log(`${statistics.runs} held`);
     });
