@@ -89,7 +89,12 @@ const EXPECTATIONS: { readonly [command: string]: (run: Invocation) => Promise<u
   play: writesPage,
   explain: mentionsSubject,
   claims: mentionsSubject,
-  explore: mentionsSubject,
+  /** The answer for a scenario states its bound. */
+  async explore(run) {
+    const faults = run.option("--faults");
+    if (faults === undefined) return mentionsSubject(run);
+    expect(await run.text()).toMatch(new RegExp(`^HOLDS .*up to ${faults} fault`, "m"));
+  },
 };
 
 /** Runs the arguments of a documented `npx trial` line and checks the result. */
