@@ -11,6 +11,7 @@ import { mainCounterexample } from "./answer-text.ts";
 import { confirm } from "./confirm.ts";
 import { KnownBugs } from "./known-bugs.ts";
 import { SmallPartition } from "./partition/small-partition.ts";
+import { knownBugsBeyond } from "./reach.ts";
 import { questionWith } from "./testing/questions.ts";
 
 const cwd = mkdtempSync(join(tmpdir(), "explore-"));
@@ -93,11 +94,11 @@ it("reports only counterexamples that need their faults, whatever the timeouts",
 }, 600_000);
 
 it.each([
-  ["4.4", "", 5],
-  ["3.9", "change-controller,", 6],
+  ["4.4", "", 5, "five"],
+  ["3.9", "change-controller,", 6, "six"],
 ])(
   "knows a path to missed-deposition on Kafka %s",
-  (kafka, failover, faults) => {
+  (kafka, failover, faults, inWords) => {
     const question = questionWith({ kafka, "min.insync.replicas": 2 });
     const steps =
       `stop b1, restart b1, fetch b1, alter-isr b2, write b2, fetch b3, delay-metadata b2,
@@ -106,6 +107,9 @@ it.each([
         .map(parseStep);
     const found = confirm(question, new SmallPartition(question.claim), steps, { extensions: [] });
     expect(found).toMatchObject({ harm: "loss", faults, cause: "missed-deposition" });
+    expect(knownBugsBeyond(question, [])).toContain(
+      `missed-deposition (${inWords} faults or more)`,
+    );
   },
   60_000,
 );

@@ -25,7 +25,7 @@ type Fix = "feature.missedElectionsCount" | "feature.knownStateIsNoNews";
 
 interface ReplicationBug {
   readonly name: string;
-  readonly needs: string;
+  needs(claim: Claim): string;
   /** The setting that turns on its fix, if the model has one. */
   readonly fix?: Fix;
   applies(claim: Claim, release: string): boolean;
@@ -35,25 +35,26 @@ interface ReplicationBug {
 const BUGS: readonly ReplicationBug[] = [
   {
     name: "missed-deposition",
-    needs: "five faults or more",
+    // With ZooKeeper, a broker misses an election only if the controller changes too.
+    needs: ({ isKRaft }) => `${isKRaft ? "five" : "six"} faults or more`,
     fix: "feature.missedElectionsCount",
     applies: ({ replicas }) => replicas.length > 2,
   },
   {
     name: "proposal-forgotten",
-    needs: "four faults",
+    needs: () => "four faults or more",
     fix: "feature.knownStateIsNoNews",
     applies: ({ isKRaft, replicas }) => isKRaft && replicas.length > 2,
   },
   {
     name: "follower-without-broker-epoch",
-    needs: "a loss of data just after a restart",
+    needs: () => "a loss of data just after a restart",
     applies: ({ isKRaft, replicas }, release) =>
       isKRaft && replicas.length > 1 && !isOlder(release, "3.5"),
   },
   {
     name: "producer-state-lost",
-    needs:
+    needs: () =>
       "two responses that are lost or time out, as in one long stall, and a leader that restarts",
     applies: ({ producer }) => producer["enable.idempotence"],
   },
@@ -71,7 +72,7 @@ export function knownBugsBeyond(question: Question, found: readonly (string | nu
   return BUGS.filter(
     ({ name, fix, applies }) =>
       applies(claim, release) && !(fix && claim.broker[fix]) && !found.includes(name),
-  ).map(({ name, needs }) => `${knownBug(name).name} (${needs})`);
+  ).map(({ name, needs }) => `${knownBug(name).name} (${needs(claim)})`);
 }
 
 const UNVARIED_INPUTS: { readonly [Input in UnvariedInput]: (claim: Claim) => string } = {
