@@ -14,7 +14,7 @@ import {
 } from "../../extensions/audit/formats/clients/client-libraries.ts";
 import type { Context } from "../../extensions/audit/formats/contents.ts";
 import { gateOf } from "../../extensions/audit/gate.ts";
-import type { Impact } from "../../extensions/audit/impact.ts";
+import { otherSources, type Run } from "../../extensions/audit/impact.ts";
 import { INCIDENTS } from "../../extensions/audit/incidents.ts";
 import { assemble, type Given } from "../../extensions/audit/reading/assemble.ts";
 import { boundsOf } from "../../extensions/audit/reading/bounds.ts";
@@ -28,7 +28,8 @@ import { EXTENSIONS } from "../../extensions/index.ts";
 import { createRunner } from "../../extensions/jobs.ts";
 import { runningLibrary } from "../../scenario/clients/library-overrides.ts";
 import { isWarning, settingWarnings } from "../../scenario/settings/names/relevance.ts";
-import { asUndecided, auditReport, type FileOf } from "../../ui/report/audit-report.ts";
+import { asUndecided, auditReport } from "../../ui/report/audit-report.ts";
+import type { FileOf } from "../../ui/report/audit-result.ts";
 import { type AuditReading, auditReading, systemReport } from "../../ui/report/audit-system.ts";
 import { reportHtml, writeReport } from "../../ui/report/files/html-report.ts";
 import { auditLines, readingLines } from "../../ui/report/terminal/audit-lines.ts";
@@ -105,6 +106,9 @@ export async function auditCommandLine(
     system,
     incidents: INCIDENTS,
     unsafe: unsafe === system ? undefined : unsafe,
+    // The default screen does not show them.
+    triesTradeOffs:
+      verbose || [options.json, options.report, options.write].some((flag) => flag !== undefined),
     range,
     runner,
     onTrial,
@@ -193,8 +197,8 @@ function readLibrary(name: string | undefined): LibraryName | undefined {
 }
 
 /**
- * Writes the worst scenario of each incident and any reassignment, so that the printed commands work. The
- * default folder is named after its contents, so a later audit cannot change what an earlier command runs.
+ * Writes the scenario behind each figure and any reassignment, so that the printed commands work. The default
+ * folder is named after its contents, so a later audit cannot change what an earlier command runs.
  */
 function writeFiles(
   audit: Audit,
@@ -211,16 +215,21 @@ function writeFiles(
     ...(recommended === null ? [] : [{ folder: "recommended", all: recommended.after }]),
     ...tradeOffs.map(({ name, after }) => ({ folder: name.replaceAll(" ", "-"), all: after })),
   ].flatMap(({ folder, all }) =>
-    [...all].map(([{ name }, impact]) => {
-      const text = (folder === "." ? comments.join("") : "") + scenarioText(impact.worst.attack);
-      return { impact, path: join(folder, `${name}.yaml`), text };
+    [...all].flatMap(([{ name }, impact]) => {
+      const runs = [impact.worst, ...otherSources(impact).keys()];
+      const attacks = [...new Set(runs.map(({ attack }) => attack))];
+      return attacks.map((attack, i) => ({
+        runs: runs.filter((run) => run.attack === attack),
+        path: join(folder, i === 0 ? `${name}.yaml` : `${name}-${i + 1}.yaml`),
+        text: (folder === "." ? comments.join("") : "") + scenarioText(attack),
+      }));
     }),
   );
   const digest = textDigest(scenarios.map(({ text }) => text).join("")).slice(0, 6);
   const root = options.write ?? join("store", `audit-${digest}`);
   for (const { path, text } of scenarios) write(join(root, path), text, options, io);
-  const files = new Map<Impact, string>(
-    scenarios.map(({ impact, path }) => [impact, join(root, path)]),
+  const files = new Map<Run, string>(
+    scenarios.flatMap(({ runs, path }) => runs.map((run) => [run, join(root, path)] as const)),
   );
   const save = (plan: string): string => {
     const path = join(root, `reassignment-${textDigest(plan).slice(0, 6)}.json`);
@@ -228,7 +237,7 @@ function writeFiles(
     return path;
   };
   return {
-    fileOf: (impact) => files.get(impact) as string,
+    fileOf: (run) => files.get(run) as string,
     commands:
       recommended && system.deployment.isLive
         ? toolCommands(system, recommended, options, save)

@@ -3,6 +3,7 @@ import { execFileSync } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
+import { MEASURE_NAMES, MEASURES } from "../../extensions/audit/impact.ts";
 import type { AuditReport } from "../../ui/report/audit-report.ts";
 import { TestFolder } from "../testing/captured.ts";
 
@@ -26,13 +27,17 @@ test("finds the loss that min.insync.replicas=1 allows, and its commands reprodu
   expect(lossy).toMatchObject([
     { remedies: [{ settings: "min.insync.replicas=2", measures: { lost: 0 } }] },
   ]);
-  for (const row of [lossy[0]?.result, lossy[0]?.remedies[0]]) {
-    const words = row?.command.split(" ").slice(2) ?? [];
-    const { outcome } = JSON.parse((await folder.trial(...words, "--json")).out);
-    expect(row?.measures.lost).toBe(outcome.lost);
-    // Each measure is the worst of the leader's two roles, and the command runs one of them.
-    expect(row?.measures.noWrites).toBeGreaterThanOrEqual(outcome.downtime.writes);
-    expect(row?.measures.noWrites).toBeLessThan(outcome.downtime.writes + 3e6);
+  const rows = [lossy[0]?.result, lossy[0]?.remedies[0]];
+  // The leader's two roles give these rows figures from more than one trial.
+  expect(rows.flatMap((row) => row.otherCommands)).not.toEqual([]);
+  for (const { command, otherCommands, measures: shown } of rows) {
+    const repeated = {};
+    for (const printed of [{ command, measures: MEASURE_NAMES }, ...otherCommands]) {
+      const words = printed.command.split(" ").slice(2);
+      const { outcome } = JSON.parse((await folder.trial(...words, "--json")).out);
+      for (const name of printed.measures) repeated[name] = MEASURES[name](outcome);
+    }
+    expect(repeated).toEqual(shown);
   }
 });
 

@@ -30,6 +30,8 @@ export interface AuditOptions extends TrialOptions {
   readonly range: SeedRange;
   /** The same system under the unsafe reading of its unknown values, if that differs. */
   readonly unsafe?: System | undefined;
+  /** The trade-offs take over a third of the trials, and decide nothing else. The default is true. */
+  readonly triesTradeOffs?: boolean;
 }
 
 /** A changed system, with the impacts on it and on the system that it is compared with. */
@@ -61,7 +63,6 @@ export interface Audit {
 export async function runAudit(options: AuditOptions): Promise<Audit> {
   const { system, incidents, range } = options;
   const trials = new Trials(options, timingOf(system));
-  const first = { from: range.from, to: range.from };
   const impacts = await trials.impactsOn(system, range);
   const ifUnsafe = options.unsafe && (await trials.impactsOn(options.unsafe, range));
   const needed = await neededChanges(system, impacts, trials, range);
@@ -78,8 +79,24 @@ export async function runAudit(options: AuditOptions): Promise<Audit> {
     .applied.filter((one) => recommended === null || !changed.applied.includes(one))
     .map((one) => ({ ...one, ...applyChanges(base, [one]) }))
     .filter(({ edits }) => edits.length > 0);
-  // A client's timeout acts alike on all partitions, so it is tried on the worst target of each incident.
-  const current = recommended?.after ?? impacts;
+  const tradeOffs =
+    options.triesTradeOffs === false
+      ? []
+      : await helpfulTradeOffs(base, recommended?.after ?? impacts, trials, range);
+  const contributions =
+    recommended === null ? [] : await contributionsTo(recommended, needed, system, trials, range);
+  return { system, incidents, impacts, ifUnsafe, recommended, contributions, rejected, tradeOffs };
+}
+
+/** `current` has the impacts on `base`. */
+async function helpfulTradeOffs(
+  base: System,
+  current: Impacts,
+  trials: Trials,
+  range: SeedRange,
+): Promise<(Tested & Change)[]> {
+  const first = { from: range.from, to: range.from };
+  // A timeout acts alike on all partitions, so it is tried on the worst target of each incident.
   const worstTargets = (incident: Incident, attacks: readonly Attack[]): readonly Attack[] => {
     const attack = current.get(incident)?.worst.attack;
     const worst = (attack?.reverses ?? attack)?.target;
@@ -89,12 +106,12 @@ export async function runAudit(options: AuditOptions): Promise<Audit> {
   const tradeOffs: (Tested & Change)[] = [];
   for (const tradeOff of TRADE_OFFS) {
     const other = applyChanges(base, [tradeOff]);
-    if (other.edits.length === 0 || !isValid(other.system, incidents)) continue;
-    // The producer does not notice what happens to a member of the group.
-    const isOfProducer = other.edits.every(({ owner }) => owner === "producer");
+    if (other.edits.length === 0 || !isValid(other.system, trials.incidents)) continue;
+    // Only a consumer's settings matter to what happens to a member of the group.
+    const isOfGroups = other.edits.some(({ owner }) => owner === "consumer");
     const selection: Selection = {
       attacks: (incident, attacks) =>
-        isOfProducer && incident.aim === "groups" ? [] : worstTargets(incident, attacks),
+        !isOfGroups && incident.aim === "groups" ? [] : worstTargets(incident, attacks),
       bothRoles: (incident) => [current.get(incident) ?? []].flat().some(dependsOnRole),
     };
     const ifHelpful = async (seeds: SeedRange): Promise<Tested | null> => {
@@ -106,9 +123,7 @@ export async function runAudit(options: AuditOptions): Promise<Audit> {
     const tested = (await ifHelpful(first)) && (await ifHelpful(range));
     if (tested !== null) tradeOffs.push({ ...tradeOff, ...tested });
   }
-  const contributions =
-    recommended === null ? [] : await contributionsTo(recommended, needed, system, trials, range);
-  return { system, incidents, impacts, ifUnsafe, recommended, contributions, rejected, tradeOffs };
+  return tradeOffs;
 }
 
 /** The incident and the seeds that show why a change is needed. */

@@ -6,6 +6,7 @@ import { type Micros, SECOND } from "../../sim/index.ts";
 import { failedSends } from "../../trial/failure/harms.ts";
 import type { Outcome } from "../../trial/outcome/outcome.ts";
 import { STATUSES, type Status } from "../../trial/status.ts";
+import { groupBy } from "../../util/group-by.ts";
 import type { Attack } from "./incidents.ts";
 import { FIRST_FAULT } from "./timing.ts";
 
@@ -155,6 +156,15 @@ export function impactOf(runs: readonly Run[]): Impact {
     worst,
     runs,
   };
+}
+
+/** Returns the runs behind the figures that the worst run does not have, each with its measures. */
+export function otherSources(impact: Impact): ReadonlyMap<Run, readonly Measure[]> {
+  const runs = worstFirst(impact.runs);
+  return groupBy(
+    MEASURE_NAMES.filter((name) => amountOf(impact.worst, name) !== impact[name]),
+    (name) => runs.find((run) => amountOf(run, name) === impact[name]) as Run,
+  );
 }
 
 /** A smaller change than this share, or than this time, could be chance. */

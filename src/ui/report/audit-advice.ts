@@ -13,14 +13,7 @@ import type { Incident } from "../../extensions/audit/incidents.ts";
 import type { Place } from "../../extensions/audit/place.ts";
 import { DYNAMIC_SETTINGS } from "../../extensions/audit/state/tool-commands.ts";
 import type { System } from "../../extensions/audit/system.ts";
-import {
-  costsOf,
-  differenceLines,
-  formatAmount,
-  formatDifferences,
-  gainsOf,
-  LABELS,
-} from "./audit-amounts.ts";
+import { costsOf, differenceLines, effectsOf, formatAmount, gainsOf, LABELS } from "./audit-amounts.ts";
 
 export interface Advice {
   /** One sentence. */
@@ -101,14 +94,12 @@ export function adviceOf(audit: Audit, commands: readonly string[] = []): Advice
 
 function formatContribution(contribution: Contribution): string {
   const { change, edits, after } = contribution;
-  const [gain, cost] = [gainsOf(contribution), costsOf(contribution)].map((some) =>
-    formatDifferences(some, contribution),
-  );
+  const { gains, costs } = effectsOf(contribution);
   const [incident] = after.keys();
-  const figures = [gain, cost && `at the price of ${cost}`].filter(Boolean).join(", ");
+  const figures = [gains, costs && `at the price of ${costs}`].filter(Boolean).join(", ");
   return [
     `${formatSettings(edits)}: ${figures || "no difference"}${incident ? ` (${incident.title})` : ""}`,
-    ...(gain === "" && change.guardsAgainst ? [`It guards against ${change.guardsAgainst}`] : []),
+    ...(gains === "" && change.guardsAgainst ? [`It guards against ${change.guardsAgainst}`] : []),
   ].join(". ");
 }
 

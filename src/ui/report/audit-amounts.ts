@@ -6,6 +6,7 @@ import {
   type Measure,
   steadyImprovements,
 } from "../../extensions/audit/impact.ts";
+import type { Incident } from "../../extensions/audit/incidents.ts";
 import { briefly } from "../../trial/phrases.ts";
 import { groupBy } from "../../util/group-by.ts";
 import { grouped } from "../../util/numbers.ts";
@@ -43,7 +44,7 @@ export function costsOf({ before, after }: Compared): Difference[] {
 }
 
 /** For example `lost 120 -> 0, no reads 30.0s -> 8.4s`. */
-export function formatDifferences(
+function formatDifferences(
   some: readonly Difference[],
   { before, after }: Compared,
 ): string {
@@ -54,6 +55,16 @@ export function formatDifferences(
       : `${LABELS[measure]} ${to}`;
   };
   return some.map(format).join(", ");
+}
+
+/** Words what gets better and what gets worse, in one incident or in all that were compared. */
+export function effectsOf(compared: Compared, only?: Incident): { gains: string; costs: string } {
+  const format = (all: readonly Difference[]): string =>
+    formatDifferences(
+      all.filter(({ incident }) => only === undefined || incident === only),
+      compared,
+    );
+  return { gains: format(gainsOf(compared)), costs: format(costsOf(compared)) };
 }
 
 /** Returns one line for each incident. */

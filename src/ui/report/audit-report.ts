@@ -9,7 +9,6 @@ import {
   isHarmless,
   MEASURE_NAMES,
   type Measure,
-  type Measures,
   provesNothing,
   worstFirst,
 } from "../../extensions/audit/impact.ts";
@@ -22,18 +21,11 @@ import { joined } from "../../trial/summary/format-outcome.ts";
 import { groupBy } from "../../util/group-by.ts";
 import { plural } from "../../util/numbers.ts";
 import { type Advice, adviceOf, formatSettings } from "./audit-advice.ts";
-import {
-  costsOf,
-  differenceLines,
-  formatAmount,
-  formatDifferences,
-  gainsOf,
-  LABELS,
-} from "./audit-amounts.ts";
+import { costsOf, differenceLines, formatAmount, LABELS, effectsOf } from "./audit-amounts.ts";
 import { causesOf } from "./audit-causes.ts";
 import { confirmationOf } from "./audit-exposure.ts";
+import { type FileOf, type Result, resultFor } from "./audit-result.ts";
 import type { SystemReport } from "./audit-system.ts";
-import { runCommand } from "./terminal/commands.ts";
 
 export interface AuditReport extends SystemReport {
   readonly tool: ToolVersion;
@@ -65,18 +57,6 @@ export interface IncidentReport {
   readonly tried: readonly string[];
 }
 
-interface Result {
-  readonly status: Status;
-  /** Counts of records, and durations in microseconds. Each is the worst of any target and seed. */
-  readonly measures: Measures;
-  /** The outages that did not end by themselves. */
-  readonly untilRepair: readonly Measure[];
-  /** The formatted value for each column. */
-  readonly cells: readonly string[];
-  /** Reproduces the worst trial. */
-  readonly command: string;
-}
-
 export interface RemedyReport extends Result {
   readonly settings: string;
   readonly isRecommended: boolean;
@@ -85,9 +65,6 @@ export interface RemedyReport extends Result {
   /** What gets worse in any incident. */
   readonly price: readonly string[];
 }
-
-/** Returns the file that has the worst scenario behind an impact. */
-export type FileOf = (impact: Impact) => string;
 
 const DAMAGE: readonly Measure[] = ["lost", "unreadable", "skipped", "duplicated", "outOfOrder"];
 
@@ -109,22 +86,7 @@ export function auditReport(
   const trials = impacts.flatMap(({ runs }) => runs.map(({ trial }) => trial));
   const coverage = new CoverageSum();
   for (const trial of trials) if (trial.coverage !== null) coverage.add(trial.coverage);
-  const resultOf = (impact: Impact): Result => {
-    const { seed, fingerprint } = impact.worst.trial;
-    return {
-      status: impact.status,
-      measures: Object.fromEntries(MEASURE_NAMES.map((one) => [one, impact[one]])) as Measures,
-      untilRepair: impact.untilRepair,
-      cells: shown.map((one) => formatAmount(one, impact)),
-      command: runCommand({
-        scenario: fileOf(impact),
-        seed,
-        variant: null,
-        overrides: [],
-        fingerprint,
-      }),
-    };
-  };
+  const resultOf = (impact: Impact): Result => resultFor(impact, shown, fileOf);
   return {
     ...about,
     status:
@@ -213,12 +175,7 @@ function incidentReport(
     };
   }
   const remedyOf = (tested: Tested): RemedyReport[] => {
-    const [gains = "", costs] = [gainsOf(tested), costsOf(tested)].map((all) =>
-      formatDifferences(
-        all.filter((one) => one.incident === incident),
-        tested,
-      ),
-    );
+    const { gains, costs } = effectsOf(tested, incident);
     const after = tested.after.get(incident);
     if (gains === "" || after === undefined) return [];
     const remedy = {

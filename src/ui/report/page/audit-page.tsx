@@ -2,6 +2,7 @@
 import type { SummaryRow } from "../../../trial/summary/summary.ts";
 import type { Advice } from "../audit-advice.ts";
 import type { AuditReport, IncidentReport } from "../audit-report.ts";
+import type { Result } from "../audit-result.ts";
 import { Badge, ThemeButton } from "./header.tsx";
 import { capitalized, SummaryRows } from "./summary.tsx";
 import "./sweep.css";
@@ -203,9 +204,20 @@ function Incident({ incident }: { readonly incident: IncidentReport }) {
       </header>
       <Rows rows={rows} />
       <ul class="commands">
-        {result !== null && <Command label="Reproduce" command={result.command} />}
-        {remedy && <Command label="Compare" command={remedy.command} />}
+        {result !== null && <Reproductions label="Reproduce" result={result} />}
+        {remedy && <Reproductions label="Compare" result={remedy} />}
       </ul>
     </section>
+  );
+}
+
+function Reproductions({ label, result }: { readonly label: string; readonly result: Result }) {
+  return (
+    <>
+      <Command label={label} command={result.command} />
+      {result.otherCommands.map(({ label: figures, command }) => (
+        <Command key={command} label={`${label} (${figures})`} command={command} />
+      ))}
+    </>
   );
 }

@@ -3,6 +3,7 @@
 import type { SummaryRow } from "../../../trial/summary/summary.ts";
 import type { Advice } from "../audit-advice.ts";
 import type { AuditReport, IncidentReport } from "../audit-report.ts";
+import type { Result } from "../audit-result.ts";
 import type { AuditReading } from "../audit-system.ts";
 import { commandLines } from "./commands.ts";
 import { items } from "./fields.ts";
@@ -46,6 +47,11 @@ export function settingTexts(settings: AuditReading["settings"]): string[] {
 /** Commands are not wrapped, so that they can be pasted. */
 export function commandRow({ label, lines }: SummaryRow): string[] {
   return commandLines(lines.map((line, i) => [i === 0 ? label : "", line] as const));
+}
+
+/** The worst trial comes first. A shell comment names the figures that each other trial has. */
+export function reproductions({ command, otherCommands }: Result): string[] {
+  return [command, ...otherCommands.map((other) => `${other.command} # ${other.label}`)];
 }
 
 /** A brief table has the losses, the outages and the other columns that fit beside them. */
@@ -103,7 +109,7 @@ function incidentLines(incident: IncidentReport, colors: Paint): string[] {
     ...items("Worst", outcomes.slice(0, 1)),
     ...items("Others", outcomes.slice(1)),
     ...items("Cause", causes),
-    ...commandLines([["Reproduce", result.command]]),
+    ...commandRow({ label: "Reproduce", lines: reproductions(result) }),
   ];
 }
 

@@ -3,7 +3,7 @@ import type { SummaryRow } from "../../../trial/summary/summary.ts";
 import { grouped } from "../../../util/numbers.ts";
 import type { AuditReport } from "../audit-report.ts";
 import type { AuditReading, SystemReport } from "../audit-system.ts";
-import { commandRow, settingTexts, tableLines } from "./audit-lines.ts";
+import { commandRow, reproductions, settingTexts, tableLines } from "./audit-lines.ts";
 import { field, items } from "./fields.ts";
 import { headlineLine, rowLines } from "./summary-lines.ts";
 import { type Paint, screenWidth, wrap } from "./text.ts";
@@ -69,12 +69,12 @@ export function briefReading(reading: AuditReading, room: number): string[] {
   return fitted(
     [...systemSections(reading), section({ label: "Settings", lines: settings })],
     room,
-    "--verbose shows",
+    (cut) => cut && `--verbose shows the rest of: ${cut}`,
   );
 }
 
 export function briefAudit(report: AuditReport, colors: Paint, room: number): string[] {
-  const { summary, changes, commands, gains, contributions, needs, price, remaining, tradeOffs } =
+  const { summary, changes, commands, gains, contributions, needs, price, remaining } =
     report.advice;
   const advice = [
     ...items(
@@ -111,18 +111,15 @@ export function briefAudit(report: AuditReport, colors: Paint, room: number): st
         ),
       }),
       section(
-        { label: "Reproduce", lines: told.flatMap(({ result }) => result?.command ?? []) },
+        { label: "Reproduce", lines: told.flatMap(({ result }) => (result ? reproductions(result) : [])) },
         commandRow,
       ),
       fixed("", colors.bold("recommendation"), `  ${wrap(summary, screenWidth(), 2)}`, ...advice),
       section({ label: "Remains", lines: remaining }),
-      {
-        ...section({ label: "Optional", lines: tradeOffs.map(({ settings }) => settings) }),
-        round: Number.POSITIVE_INFINITY,
-      },
     ],
     room + heightOf(advice),
-    "--verbose and --report show each incident in full, and",
+    (cut) =>
+      `--verbose and --report try shorter timeouts, and show each incident in full${cut && ` and the rest of: ${cut}`}`,
   );
 }
 
@@ -149,16 +146,17 @@ function section(
   };
 }
 
-/** Shows the most urgent entries that fit, and names the rows that have more. */
-function fitted(sections: readonly Section[], room: number, where: string): string[] {
+/** Shows the most urgent entries that fit. `more` words the last row, given the rows that were cut. */
+function fitted(sections: readonly Section[], room: number, more: (cut: string) => string): string[] {
   const counts = sections.map(() => 0);
   const render = (): string[] => {
     const cut = sections
       .filter(({ entries }, i) => entries.length !== counts[i])
       .map(({ label }) => label);
+    const hint = more(cut.join(", "));
     return [
       ...sections.flatMap(({ entries }, i) => entries.slice(0, counts[i])),
-      ...(cut.length > 0 ? [field("More", `${where} the rest of: ${cut.join(", ")}`)] : []),
+      ...(hint === "" ? [] : [field("More", hint)]),
     ];
   };
   for (let round = -SCREEN_LINES; round < SCREEN_LINES; round++) {
