@@ -43,6 +43,8 @@ export interface Tested extends Applied {
 /** The impacts of one incident with all the other recommended changes, and with this one too. */
 export interface Contribution extends Pick<Tested, "edits" | "before" | "after"> {
   readonly change: Change;
+  /** The edits of the other changes that cannot be made without it, and so are missing from `before`. */
+  readonly enables: Tested["edits"];
 }
 
 export interface Audit {
@@ -199,10 +201,12 @@ async function contributionsTo(
   range: SeedRange,
 ): Promise<Contribution[]> {
   const { applied } = recommended;
+  const editsOf = (change: Change): Tested["edits"] =>
+    change.apply(applyChanges(system, applied.slice(0, applied.indexOf(change))).system).edits;
   const contributions: Contribution[] = [];
   for (const [i, change] of applied.entries()) {
     const { incident, seeds } = evidence.get(change) as Evidence;
-    const rest = applyChanges(system, applied.toSpliced(i, 1)).system;
+    const { system: rest, applied: possible } = applyChanges(system, applied.toSpliced(i, 1));
     const isAlone = applied.length === 1;
     const needsRoles = [...recommended.after].some(
       ([{ name }, impact]) => name === incident && dependsOnRole(impact),
@@ -210,7 +214,10 @@ async function contributionsTo(
     const [selection, own] = [only(incident, isAlone || needsRoles), isAlone ? range : seeds];
     contributions.push({
       change,
-      edits: change.apply(applyChanges(system, applied.slice(0, i)).system).edits,
+      edits: editsOf(change),
+      enables: applied
+        .filter((other) => other !== change && !possible.includes(other))
+        .flatMap(editsOf),
       before: await trials.impactsOn(rest, own, selection),
       after: await trials.impactsOn(recommended.system, own, selection),
     });

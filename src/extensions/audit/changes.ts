@@ -41,6 +41,7 @@ import {
   transactionLogOf,
   zonesBySize,
 } from "./system.ts";
+import { ZOOKEEPER_TRADE_OFFS } from "./zookeeper-changes.ts";
 
 interface Edited {
   readonly system: System;
@@ -92,7 +93,7 @@ export const CHANGES: readonly Change[] = [
     apply: withDisks,
   },
   { name: "separate machines", shownBy: "power-loss", apply: withOwnMachines },
-  { name: "a quorum of three", transition: quorumRisk, apply: withQuorum },
+  { name: "a quorum that can spare a zone", transition: quorumRisk, apply: withQuorum },
   { name: "three replicas", apply: withReplicas },
   {
     name: "a quorum in three zones",
@@ -142,10 +143,11 @@ export const CHANGES: readonly Change[] = [
 
 /** These are never recommended, because only the user can weigh their price. */
 export const TRADE_OFFS: readonly Change[] = [
-  CLIENT_RULES.producerTimeout,
-  CLIENT_RULES.consumerTimeout,
-  CLIENT_RULES.sessionTimeout,
-].map(ofClients);
+  ofClients(CLIENT_RULES.producerTimeout),
+  ofClients(CLIENT_RULES.consumerTimeout),
+  ofClients(CLIENT_RULES.sessionTimeout),
+  ...ZOOKEEPER_TRADE_OFFS,
+];
 
 export interface Applied extends Changed {
   /** The changes that the system needed. */
@@ -286,25 +288,27 @@ function withBrokers(system: System, count: number): Edited {
   };
 }
 
+/** One of three zones has half of any quorum of one, two or four members. */
 function withQuorum(system: System): Changed {
   const { kind, size, isCombined } = system.quorum;
-  if (size >= COPIES) return { system, edits: [], needs: [] };
-  const grown = withBrokers(system, isCombined ? COPIES : 0);
+  const wanted = size === 4 ? 5 : Math.max(size, COPIES);
+  if (size === wanted) return { system, edits: [], needs: [] };
+  const grown = withBrokers(system, isCombined ? wanted : 0);
   const { brokers } = grown.system;
   const promoted = brokers
     .filter(({ isController }) => isCombined && !isController)
-    .slice(0, COPIES - size);
+    .slice(0, wanted - size);
   const noun = kind === "zookeeper" ? "more ZooKeeper server" : "more controller";
   return {
     system: {
       ...system,
-      quorum: { ...system.quorum, size: COPIES },
+      quorum: { ...system.quorum, size: wanted },
       brokers: brokers.map((one) =>
         promoted.includes(one) ? { ...one, isController: true } : one,
       ),
     },
-    edits: [...grown.edits, ...clusterEdits(system, { [kind]: COPIES })],
-    needs: [plural(COPIES - size, noun) + memberNeeds(system)],
+    edits: [...grown.edits, ...clusterEdits(system, { [kind]: wanted })],
+    needs: [plural(wanted - size, noun) + memberNeeds(system)],
   };
 }
 
@@ -418,13 +422,14 @@ function withZones(system: System): Changed {
   const { brokers, isRackAware, deployment } = system;
   const members = quorumZonesOf(system);
   const lacksZones = isQuorumCrowded(withSpreadQuorum(system).system);
-  // Servers on one machine cannot be in different zones.
-  const canSpread = brokers.length >= COPIES && crowdedMachines(system).length === 0;
-  if (!canSpread || !(isCrowded(system) || lacksZones)) return { system, edits: [], needs: [] };
+  const unchanged = { system, edits: [], needs: [] };
+  if (brokers.length < COPIES || !(isCrowded(system) || lacksZones)) return unchanged;
   if (isRackAware && !lacksZones) {
     const reassigned = withReassignment(system);
     if (!isCrowded(reassigned.system)) return reassigned;
   }
+  // Servers on one machine cannot be in different zones.
+  if (crowdedMachines(system).length > 0) return unchanged;
   const used = zonesBySize(system).filter((zone) => brokers.some((one) => one.zone === zone));
   const spare = [...new Set([...system.zones, "a", "b", "c"])].filter(
     (zone) => !used.includes(zone),

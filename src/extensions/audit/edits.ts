@@ -19,6 +19,8 @@ export interface Edit extends Place {
   readonly isPerBroker?: boolean;
   /** True if dedicated controllers need it too. */
   readonly isForControllers?: boolean;
+  /** True if it is a setting of the ZooKeeper servers. */
+  readonly isForZooKeeper?: boolean;
   /** True if the client's library is a guess, so that none of the files is known to configure it. */
   readonly isGuess?: boolean;
   /** The files of the other nodes, which need the same edit. */
@@ -124,6 +126,26 @@ export function clusterEdits(system: System, settings: Settings): Edit[] {
       ...(alsoIn.length > 0 && { alsoIn }),
     };
   });
+}
+
+/** `key` is the model's name for the setting. Returns undefined if nothing configures ZooKeeper. */
+export function zooKeeperEdit(
+  { origins }: System,
+  key: string,
+  change: Pick<Edit, "setting" | "value">,
+): Edit | undefined {
+  const stated = origins.filter((one) => one.key.startsWith("cluster.zookeeperConfig."));
+  const own = stated.findLast((one) => one.key.endsWith(`.${key}`));
+  const beside = own ?? stated.at(-1);
+  return (
+    beside && {
+      ...change,
+      owner: "cluster",
+      isForZooKeeper: true,
+      file: beside.from ?? null,
+      line: own?.line ?? null,
+    }
+  );
 }
 
 /** Returns one edit for the topics of a file that have the setting, and one for those that lack it. */

@@ -2,6 +2,7 @@
 
 import { brokenBy, type FailOn } from "../../trial/failure/requirements.ts";
 import type { Audit } from "./audit.ts";
+import { canCause } from "./ensemble-failures.ts";
 import { type Impact, provesNothing } from "./impact.ts";
 import type { Incident } from "./incidents.ts";
 import type { Guess, System } from "./system.ts";
@@ -19,14 +20,22 @@ export function gateOf(
   { system, impacts, ifUnsafe = impacts }: Audit,
 ): Gate {
   const unbounded = system.guesses.filter(({ readings, onlyWarns }) => !readings && !onlyWarns);
+  const affects = ({ onlyIf }: Guess, [incident, { worst }]: [Incident, Impact]): boolean =>
+    onlyIf === undefined || canCause(onlyIf, incident, worst.attack, system);
+  const relevant = unbounded.filter(
+    (guess) => guess.onlyIf === undefined || [...impacts].some((entry) => affects(guess, entry)),
+  );
   const isUnproven = ifUnsafe !== impacts && [...ifUnsafe.values()].some(boundsNothing);
   const gates = failOn.map((condition): Gate => {
     const failures = unmet(condition, impacts);
     const failsIfUnsafe = unmet(condition, ifUnsafe).length > 0;
     const standing = [...impacts].filter(
-      ([incident]) =>
-        !unbounded.some(
-          (guess) => mayPrevent(guess, incident, system) && mayCause(guess, condition),
+      (entry) =>
+        !relevant.some(
+          (guess) =>
+            affects(guess, entry) &&
+            mayPrevent(guess, entry[0], system) &&
+            mayCause(guess, condition),
         ),
     );
     const certain =
@@ -34,7 +43,7 @@ export function gateOf(
     if (failures.length > 0) return { failures: certain, isOpen: certain.length === 0 };
     return {
       failures,
-      isOpen: failsIfUnsafe || isUnproven || unbounded.some((guess) => mayCause(guess, condition)),
+      isOpen: failsIfUnsafe || isUnproven || relevant.some((guess) => mayCause(guess, condition)),
     };
   });
   return {

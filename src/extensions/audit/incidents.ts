@@ -36,6 +36,8 @@ export interface Attack extends Pick<Plan, "description" | "repairAfter"> {
   readonly target: string;
   /** The names of the topics that it stands for. */
   readonly topics: readonly string[];
+  /** True if its victims lose what they have not synced, and come back with the rest. */
+  readonly cutsPower: boolean;
   /** Present if it hits a leader that may be the active controller, in a partition that can recover. */
   readonly roles?: {
     readonly leader: string;
@@ -71,10 +73,14 @@ export function whyImpossible(incident: Incident, system: System): string {
   return (target && unmetNeed(incident.needs, miniatureOf(system, target).shape)?.reason) ?? "";
 }
 
+/** True if the servers that share the victim's machine fail with it. */
+export function hitsMachine({ scope }: Incident): boolean {
+  return scope === "any machine" || scope === "leader's machine";
+}
+
 /** Returns an empty list if the incident cannot happen to this system. */
 export function attacksOf(incident: Incident, audited: System, timing: Timing): Attack[] {
-  const hitsMachine = incident.scope === "any machine" || incident.scope === "leader's machine";
-  const system = withUniformQuorum(hitsMachine ? audited : withoutMachines(audited));
+  const system = withUniformQuorum(hitsMachine(incident) ? audited : withoutMachines(audited));
   const targets = targetsOf(incident, system).filter(
     (target) => unmetNeed(incident.needs, miniatureOf(system, target).shape) === null,
   );
@@ -155,6 +161,7 @@ function attackOn(
     ...plan,
     target: label + (rejoins ? ", while a member restarts" : ""),
     topics: (target.internal ?? target).kind.topics.map(({ name }) => name),
+    cutsPower: faults.some((fault) => "power-off" in fault),
     prediction,
     fields: {
       name: incident.name,

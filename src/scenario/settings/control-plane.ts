@@ -17,6 +17,8 @@ export interface KRaftSettings {
   readonly combined: boolean;
   /** True if the settings list the voters, which then cannot change. */
   readonly isStatic: boolean;
+  /** True if they only list addresses at which to find the voters. */
+  readonly hasBootstrapServers: boolean;
 }
 
 /** Returns null if the broker settings do not indicate KRaft mode. */
@@ -44,7 +46,12 @@ export function kraftSettings(config: { readonly [name: string]: unknown }): KRa
   const servers = listed("controller.quorum.bootstrap.servers");
   const isComplete = servers.length > 1 || /^(localhost|127\.0\.0\.1):/.test(servers[0] ?? "");
   const controllers = voters.length || (isComplete ? servers.length : null);
-  return { controllers, combined: roles.length > 1, isStatic: voters.length > 0 };
+  return {
+    controllers,
+    combined: roles.length > 1,
+    isStatic: voters.length > 0,
+    hasBootstrapServers: voters.length === 0 && servers.length > 0,
+  };
 }
 
 /** Names, or prefixes of names. */

@@ -68,8 +68,8 @@ export function yieldToVoterChanges(
   overrides: readonly Override[],
   notes: SettingNote[],
 ): readonly Override[] {
-  const isImplied = ({ key, isDefault }: Override): boolean =>
-    key === `${BROKER_PATH}${LEVEL}` && isDefault === true;
+  const isImplied = ({ key, value, isDefault }: Override): boolean =>
+    key === `${BROKER_PATH}${LEVEL}` && value === "0" && isDefault === true;
   const implied = overrides.find(isImplied);
   if (implied === undefined) return overrides;
   const others = overrides.filter((override) => !isImplied(override));

@@ -45,12 +45,20 @@ export interface Unknown {
   readonly onlyAdds?: boolean;
   /** True if it is listed as unknown, but leaves `--fail-on` to what was read. */
   readonly onlyWarns?: boolean;
+  /** Present if it matters only to an incident in which ZooKeeper servers fail in this way. */
+  readonly onlyIf?: EnsembleFailure;
   /** How to settle them, if neither `--set` nor rendering the file does. */
   readonly remedy?: string;
   /** The file or the cluster that leaves them open. */
   readonly from?: string;
   readonly line?: number | undefined;
 }
+
+export type EnsembleFailure =
+  /** Too many servers lose power for the others to preserve what was not synced. */
+  | { readonly of: "power" }
+  /** Of `voters` servers, one of the numbers in `failed` is away. Without them, any number counts. */
+  | { readonly of: "servers"; readonly voters?: number; readonly failed?: readonly number[] };
 
 export function warningNote(name: string, warning: string): SettingNote {
   return { name, key: null, warning };

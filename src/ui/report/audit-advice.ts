@@ -13,7 +13,14 @@ import type { Incident } from "../../extensions/audit/incidents.ts";
 import type { Place } from "../../extensions/audit/place.ts";
 import { DYNAMIC_SETTINGS } from "../../extensions/audit/state/tool-commands.ts";
 import type { System } from "../../extensions/audit/system.ts";
-import { costsOf, differenceLines, effectsOf, formatAmount, gainsOf, LABELS } from "./audit-amounts.ts";
+import {
+  costsOf,
+  differenceLines,
+  effectsOf,
+  formatAmount,
+  gainsOf,
+  LABELS,
+} from "./audit-amounts.ts";
 
 export interface Advice {
   /** One sentence. */
@@ -93,12 +100,14 @@ export function adviceOf(audit: Audit, commands: readonly string[] = []): Advice
 }
 
 function formatContribution(contribution: Contribution): string {
-  const { change, edits, after } = contribution;
+  const { change, edits, enables, after } = contribution;
   const { gains, costs } = effectsOf(contribution);
   const [incident] = after.keys();
   const figures = [gains, costs && `at the price of ${costs}`].filter(Boolean).join(", ");
+  const dependents =
+    enables.length > 0 ? ` (with ${formatSettings(enables)}, which it makes possible)` : "";
   return [
-    `${formatSettings(edits)}: ${figures || "no difference"}${incident ? ` (${incident.title})` : ""}`,
+    `${formatSettings(edits)}${dependents}: ${figures || "no difference"}${incident ? ` (${incident.title})` : ""}`,
     ...(gains === "" && change.guardsAgainst ? [`It guards against ${change.guardsAgainst}`] : []),
   ].join(". ");
 }
@@ -120,6 +129,8 @@ export function formatSettings(edits: readonly Edit[]): string {
 function formatEdit(edit: Edit, { deployment }: System): string {
   const { setting, value, owner, topics = [], file, isPerBroker, isForControllers } = edit;
   const names = topics.join(", ");
+  if (edit.isForZooKeeper)
+    return `${formatSettings([edit])} on every ZooKeeper server (${formatPlaces(edit)})`;
   if (setting === MACHINES)
     return `at most one broker and one member of the quorum on ${String(value).replaceAll(",", ", ")}`;
   if (setting === RECOVERY)
@@ -229,5 +240,5 @@ function wayOut(incident: string, impact: Impact, { quorum }: System): string {
   }
   if (impact.skipped > 0)
     return "With auto.offset.reset=earliest, it would read records again instead";
-  return "No setting that was tried helps. Only a faster repair, or a second cluster, would";
+  return "No change that was tried helps";
 }

@@ -44,10 +44,7 @@ export function costsOf({ before, after }: Compared): Difference[] {
 }
 
 /** For example `lost 120 -> 0, no reads 30.0s -> 8.4s`. */
-function formatDifferences(
-  some: readonly Difference[],
-  { before, after }: Compared,
-): string {
+function formatDifferences(some: readonly Difference[], { before, after }: Compared): string {
   const format = ({ incident, measure }: Difference): string => {
     const [from, to] = [before, after].map((one) => formatAmount(measure, one.get(incident)));
     return before.has(incident)

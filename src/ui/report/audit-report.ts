@@ -21,7 +21,7 @@ import { joined } from "../../trial/summary/format-outcome.ts";
 import { groupBy } from "../../util/group-by.ts";
 import { plural } from "../../util/numbers.ts";
 import { type Advice, adviceOf, formatSettings } from "./audit-advice.ts";
-import { costsOf, differenceLines, formatAmount, LABELS, effectsOf } from "./audit-amounts.ts";
+import { costsOf, differenceLines, effectsOf, formatAmount, LABELS } from "./audit-amounts.ts";
 import { causesOf } from "./audit-causes.ts";
 import { confirmationOf } from "./audit-exposure.ts";
 import { type FileOf, type Result, resultFor } from "./audit-result.ts";

@@ -48,6 +48,11 @@ export function staticQuorum(from: string): Override {
   return { key: "cluster.config.kraft.version", value: "0", from, isDefault: true };
 }
 
+/** What a controller without such a list implies, also on Kafka 3.9, whose default is a static quorum. */
+export function dynamicQuorum(from: string): Override {
+  return { ...staticQuorum(from), value: "1" };
+}
+
 /** The names of the notes that say that `run` and `campaign` do not apply these facts. */
 export const STORAGE_NOTE = "storage";
 export const RACKS_NOTE = "racks";

@@ -53,7 +53,7 @@ import {
   type NodeOrigins,
   type Part,
 } from "./contents.ts";
-import { type Deployment, staticQuorum } from "./deployment.ts";
+import { type Deployment, dynamicQuorum, staticQuorum } from "./deployment.ts";
 import { formatOf, isYaml } from "./formats.ts";
 import { addressesIn, addressOfNode } from "./hosts.ts";
 import { addUnreadMentions } from "./mentions.ts";
@@ -232,7 +232,7 @@ function overridesOf(meant: readonly Placed[], contents: FileContents) {
       : [{}, given];
     const read = readSettings(others, owner);
     notes.push(...read.notes);
-    if (owner === "broker") overrides.push(...controlPlane(given, file));
+    if (owner === "broker") overrides.push(...controlPlane(given, contents));
     for (const [key, value] of Object.entries({ ...read.config, ...ofLibrary })) {
       const name = read.names.get(key) ?? key;
       counted.add(name);
@@ -323,7 +323,9 @@ function nodeIn(
   const { line = 1 } = find("node.id") ?? find("broker.id") ?? {};
   const connect = addressesIn(find("zookeeper.connect")?.value);
   const hosts = distinctBy(connect, (one) => (one.host ? `${one.host}:${one.port}` : one));
-  const voters = addressesIn(find("controller.quorum.voters")?.value);
+  const voters = addressesIn(
+    (find("controller.quorum.voters") ?? find("controller.quorum.bootstrap.servers"))?.value,
+  );
   const address = isOwnFile ? addressOfNode((setting) => find(setting)?.value) : undefined;
   const isNode = Object.keys(identity).length > 0;
   const logs = find("log.dirs") ?? find("log.dir");
@@ -509,10 +511,19 @@ function withVariables(
 }
 
 /** Returns the overrides that select KRaft, if the settings indicate it. */
-function controlPlane(settings: { readonly [name: string]: string }, from: string): Override[] {
+function controlPlane(
+  settings: { readonly [name: string]: string },
+  { file: from, pools }: FileContents,
+): Override[] {
   const kraft = kraftSettings(settings);
   if (kraft === null) return [];
-  const { controllers, combined, isStatic } = kraft;
+  const { controllers, combined, isStatic, hasBootstrapServers } = kraft;
+  // A broker may find a static quorum in this way too, but a controller may not.
+  const hasController =
+    pools.some(({ roles }) => roles.includes("controller")) ||
+    Object.entries(settings).some(
+      ([name, value]) => settingOf(name) === "process.roles" && value.includes("controller"),
+    );
   // Assume the newest Kafka unless the settings indicate an older release.
   const release = /^[23]\./.test(settings["inter.broker.protocol.version"] ?? "") ? "3.9" : null;
   return [
@@ -523,6 +534,7 @@ function controlPlane(settings: { readonly [name: string]: string }, from: strin
       : [{ key: "cluster.controllers", value: `${controllers}`, from }]),
     ...(combined ? [{ key: "cluster.combined", value: "true", from }] : []),
     ...(isStatic ? [staticQuorum(from)] : []),
+    ...(hasBootstrapServers && hasController ? [dynamicQuorum(from)] : []),
   ];
 }
 

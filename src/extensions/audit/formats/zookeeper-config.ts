@@ -8,7 +8,9 @@ import { baseName, type FileContents } from "./contents.ts";
 import { hostOf, MACHINES_NOTE, type Server, SHARED_MACHINES_WARNING } from "./hosts.ts";
 import { type Entry, readProperties } from "./text/properties.ts";
 import { ANYTHING, MORE_PARTS, type Unknown, unknownSetting, VOTERS } from "./unknown.ts";
+import { deviationsOf, GROUP_SETTING, groupsIn } from "./zookeeper-groups.ts";
 
+const DOUBTFUL: Unknown = { ...MORE_PARTS, onlyWarns: true };
 const SIZE = "cluster.zookeeper";
 const SERVER = /^server\.(.+)$/;
 const TYPICAL = /^(tickTime|initLimit|syncLimit|clientPort|dataDir|dynamicConfigFile)$/;
@@ -41,6 +43,12 @@ const FIXED: { readonly [name: string]: string } = {
   "snapshot.trust.empty": "false",
   peerType: "participant",
 };
+
+/** The settings that change how an ensemble fails. A server's role is in the list of servers. */
+export const RELEVANT_SETTINGS: readonly string[] = [
+  ...Object.keys(SIMULATED),
+  ...Object.keys(FIXED),
+].filter((name) => name !== "peerType");
 
 /** Paths, ports, security, monitoring and housekeeping do not change how an ensemble fails. */
 const WITHOUT_EFFECT = anyOf(
@@ -160,19 +168,6 @@ function dynamicEntries(entries: readonly Entry[], contents: FileContents): Entr
   return [];
 }
 
-/** Keeps the variables of an image that stand for settings which matter, under ZooKeeper's names. */
-export function settingsInVariables(variables: readonly Entry[]): Entry[] {
-  const squashed = (name: string): string => name.toLowerCase().replace(/[._]/g, "");
-  const names = [...Object.keys(SIMULATED), ...Object.keys(FIXED)].filter(
-    (name) => name !== "peerType",
-  );
-  return variables.flatMap((variable) => {
-    const own = squashed(variable.name.replace(/^ZOO(KEEPER)?_/, ""));
-    const name = names.find((known) => squashed(known) === own);
-    return name === undefined ? [] : { ...variable, name };
-  });
-}
-
 /** Applies the settings that the model has. Any other that may matter is unknown. */
 export function addZooKeeperSettings(
   entries: readonly Entry[],
@@ -189,24 +184,43 @@ export function addZooKeeperSettings(
     shortest: amountOf("minSessionTimeout"),
     longest: amountOf("maxSessionTimeout"),
   };
+  const ofGroups = reachOfGroups(entries, contents.deployment.ensemble ?? []);
   for (const entry of entries) {
-    const { name, value, line } = entry;
+    const { name, line } = entry;
     contents.accounted.add(line);
     if (Object.hasOwn(SIMULATED, name)) addSimulated(entry, limits, contents);
-    else if (WITHOUT_EFFECT.test(name) || FIXED[name] === value.toLowerCase())
-      contents.notes.push({ name, key: null });
-    else {
-      const remedy = `audit a copy of ${contents.locate(line).file} without the settings that are not simulated`;
-      const unknown = { ...reachOf(entry), remedy };
-      contents.unknown(unknown, line, `ZooKeeper's ${name} is not simulated`, name);
-    }
+    else addUnsimulated(entry, GROUP_SETTING.test(name) ? ofGroups : reachOf(entry), contents);
   }
 }
 
-/** Only what a majority is, and whether it syncs its log, can decide `--fail-on`. */
-function reachOf({ name, value }: Entry): Unknown {
-  if (/^(group|weight)\.\d+$/.test(name)) return ANYTHING;
-  return name === "forceSync" && value === "no" ? MORE_PARTS : { ...MORE_PARTS, onlyWarns: true };
+/** `reach` is null for a setting that changes nothing. */
+function addUnsimulated(
+  { name, line }: Entry,
+  reach: Unknown | null,
+  contents: FileContents,
+): void {
+  const remedy = `audit a copy of ${contents.locate(line).file} without the settings that are not simulated`;
+  if (reach === null) contents.notes.push({ name, key: null });
+  else contents.unknown({ ...reach, remedy }, line, `ZooKeeper's ${name} is not simulated`, name);
+}
+
+/** ZooKeeper syncs its log unless `forceSync` is exactly `no`, which a placeholder may turn out to be. */
+function reachOf({ name, value }: Entry): Unknown | null {
+  if (WITHOUT_EFFECT.test(name) || FIXED[name] === value.toLowerCase()) return null;
+  const mayNotSync = name === "forceSync" && (value === "no" || EXPRESSION.test(value));
+  return mayNotSync ? { ...MORE_PARTS, onlyIf: { of: "power" } } : DOUBTFUL;
+}
+
+/** Groups and weights matter only where they disagree with a majority about the servers that are left. */
+function reachOfGroups(entries: readonly Entry[], servers: readonly Server[]): Unknown | null {
+  const own = entries.filter(({ name }) => GROUP_SETTING.test(name));
+  if (own.some(({ value }) => EXPRESSION.test(value)))
+    return { ...ANYTHING, onlyIf: { of: "servers" } };
+  const groups = groupsIn(own, servers);
+  if (groups === null) return DOUBTFUL;
+  const deviations = deviationsOf(groups);
+  if (deviations?.failed.length === 0) return null;
+  return { ...ANYTHING, onlyIf: { of: "servers", ...deviations } };
 }
 
 /** The length of a tick and the stated limits of a session's timeout, in milliseconds. */

@@ -1,10 +1,14 @@
 /** Tests what an audit reads about the quorum: its voters, its settings and the machines that it shares. */
 import { expect, test } from "vitest";
-import { applyChanges, CHANGES } from "../changes.ts";
+import { fakeTrial } from "../../../campaign/testing/fake-trial.ts";
+import { fakeOutcome } from "../../../trial/outcome/testing/fake-outcome.ts";
+import { applyChanges, CHANGES, TRADE_OFFS } from "../changes.ts";
 import { readSettingsFile } from "../formats/settings-file.ts";
 import { gateOf } from "../gate.ts";
+import { impactOf } from "../impact.ts";
 import { attacksOf, INCIDENTS } from "../incidents.ts";
 import { remediesInJson } from "../prevention.ts";
+import { keepsQuorum } from "../state/availability.ts";
 import { systemIn } from "../testing/memory-disk.ts";
 import { snapshotOf, topicOf } from "../testing/snapshots.ts";
 import { timingOf } from "../timing.ts";
@@ -47,7 +51,7 @@ test("limits apply in ticks, and a file without a tick has ZooKeeper's default",
 
 test.each([
   `forceSync=no\n${servers("a", "b", "c")}`,
-  `group.1=0:1:2\n${servers("a", "b", "c")}`,
+  `group.1=0:1:2\nweight.0=5\n${servers("a", "b", "c")}`,
   "dynamicConfigFile=/conf/zoo.cfg.dynamic",
   "server.1={{ host }}:2888:3888",
   "dataDir=/data",
@@ -57,10 +61,53 @@ test.each([
 });
 
 const THREE = servers("a", "b", "c");
-const isOpen = (system) => gateOf([{ of: "loss" }], { system, impacts: new Map() }).isOpen;
 
-test.each(["forceSync=no", "group.1=0:1:2", "weight.1=0"])("%s leaves a gate open", (line) => {
-  expect(isOpen(withZooKeeper(`tickTime=2000\n${line}\n${THREE}`))).toBe(true);
+/** Decides `--fail-on loss` as if only the named incident had lost records. */
+function gateWith(system, lossy = "") {
+  const impacts = INCIDENTS.flatMap((incident) => {
+    const outcome = fakeOutcome({ lost: Number(incident.name === lossy) });
+    const trial = { ...fakeTrial("a", { seed: "1" }), outcome };
+    const runs = attacks(incident.name, system).map((attack) => ({ attack, trial }));
+    return runs.length > 0 ? [[incident, impactOf(runs)]] : [];
+  });
+  return gateOf([{ of: "loss" }], { system, impacts: new Map(impacts) });
+}
+const isOpen = (system) => gateWith(system).isOpen;
+
+const HEAVY = "group.1=0:1:2\nweight.0=3";
+
+test.each([
+  ...["forceSync=no", "forceSync={{ sync }}", "forceSync=$SYNC"].flatMap((lines) => [
+    [lines, "abc", false],
+    [lines, "xyz", false],
+    [lines, "abcde", false],
+    [lines, "ab", false],
+    [lines, "a", true],
+    [lines, "aab", true],
+    [lines, "abcd", true],
+  ]),
+  ["forceSync=false", "a", false],
+  ["group.1=0:1:2", "abc", false],
+  ["group.1=0\ngroup.2=1\ngroup.3=2\nweight.1=9", "abc", false],
+  [HEAVY, "abc", true],
+  ["group.1=0:1\ngroup.2=2", "abc", true],
+  ["group.1={{ ids }}", "abc", true],
+  ["group.1=0:1:2:3:4\nweight.0=2", "abcde", true],
+  ["weight.1=0", "abc", false],
+  ["group.1=0:1", "abc", false],
+])("%j on the hosts %s leaves a gate open: %s", (lines, hosts, expected) => {
+  const connect = [...hosts].map((host, i) => `${host}:218${i}`).join();
+  const files = {
+    ...brokers(["x", "y", "z"], connect),
+    "zoo.cfg": `tickTime=2000\n${lines}\n${servers(...hosts)}`,
+  };
+  expect(isOpen(systemIn(files, ["."]))).toBe(expected);
+});
+
+test("weights put a loss in doubt only if its incident takes servers away", () => {
+  const system = withZooKeeper(`tickTime=2000\n${HEAVY}\n${THREE}`);
+  expect(gateWith(system, "lost-zone")).toEqual({ failures: [], isOpen: true });
+  expect(gateWith(system, "double-failure").failures).toHaveLength(1);
 });
 
 test.each([
@@ -159,6 +206,170 @@ test.each([
 ])("a list of voters makes the quorum static (%#)", (text) => {
   const file = text.startsWith("kind") ? "k.yaml" : "s.properties";
   expect(systemIn({ [file]: text }).config["kraft.version"]).toBe(0);
+});
+
+test.each([
+  ["controller.quorum.bootstrap.servers=a:1,b:1,c:1\nprocess.roles=controller", 1],
+  ["controller.quorum.bootstrap.servers=a:1,b:1,c:1\nprocess.roles=broker,controller", 1],
+  ["controller.quorum.bootstrap.servers=a:1,b:1,c:1\nprocess.roles=broker", 0],
+])(
+  "only a controller without a list of voters makes Kafka 3.9's quorum dynamic (%#)",
+  (text, level) => {
+    const overrides = [{ key: "kafka", value: "3.9" }];
+    const { config } = systemIn({ "s.properties": `node.id=1\n${text}` }, undefined, { overrides });
+    expect(config["kraft.version"] ?? 0).toBe(level);
+  },
+);
+
+test.each([
+  ["kraft: { enabled: true }\nimage: { tag: 4.0.0 }", 0],
+  ["overrideConfiguration: { num.partitions: 2 }\nkraftVersion: 0", 0],
+  ["overrideConfiguration: { num.partitions: 2 }", 1],
+])("Bitnami's chart decides whether the quorum is static (%#)", (values, level) => {
+  const text = `controller: { replicaCount: 3, controllerOnly: false }\n${values}`;
+  expect(systemIn({ "values.yaml": text }).config["kraft.version"]).toBe(level);
+});
+
+const BROKER = '{ image: bitnami/kafka:3.6, environment: ["KAFKA_CFG_ZOOKEEPER_CONNECT=z:2181"] }';
+const composed = (fields) => `services:\n  z: { image: zookeeper, ${fields} }\n  k: ${BROKER}`;
+const CHART =
+  "kraft: { enabled: false }\nbroker: { replicaCount: 3 }\nzookeeper:\n  enabled: true\n";
+const indented = (lines) => lines.map((line) => `    ${line}`).join("\n");
+const workload = (name, container, rest = "") =>
+  `kind: StatefulSet\nmetadata: { name: ${name} }\nspec: { template: { spec: { containers: [${container}]${rest} } } }`;
+
+/** Each writes `name=value` lines in a way in which a deployment can pass them to ZooKeeper. */
+const CARRIERS = {
+  "extra lines": (lines) => ({
+    "compose.yaml": composed(`environment: { ZOO_CFG_EXTRA: "${lines.join(" ")}" }`),
+  }),
+  "JVM flags": (lines) => ({
+    "compose.yaml": composed(
+      `environment: { JVMFLAGS: "-Xmx1g ${lines.map((line) => `-Dzookeeper.${line}`).join(" ")}" }`,
+    ),
+  }),
+  "JVM flags beside a file": (lines) => ({
+    "compose.yaml": composed(
+      `volumes: ["./z.cfg:/conf/zoo.cfg"], environment: { KAFKA_OPTS: "-Dzookeeper.${lines.join(" -Dzookeeper.")}" }`,
+    ),
+    "z.cfg": "tickTime=2000",
+  }),
+  "a mounted folder": (lines) => ({
+    "compose.yaml": composed('volumes: ["./z1/:/conf"]'),
+    "z1/zoo.cfg": lines.join("\n"),
+  }),
+  "a chart's values": (lines) => ({
+    "values.yaml": CHART + lines.map((line) => `  ${line.replace("=", ': "')}"`).join("\n"),
+  }),
+  "a chart's file": (lines) => ({
+    "values.yaml": `${CHART}  configuration: |\n${indented(lines)}`,
+  }),
+  "a ConfigMap": (lines) => ({
+    "k8s.yaml": [
+      `kind: ConfigMap\nmetadata: { name: c }\ndata:\n  zoo.cfg: |\n${indented(lines)}`,
+      workload("z", "{ image: zookeeper }", ", volumes: [{ name: c, configMap: { name: c } }]"),
+      workload(
+        "k",
+        '{ image: bitnami/kafka:3.6, env: [{ name: KAFKA_CFG_ZOOKEEPER_CONNECT, value: "z:2181" }] }',
+      ),
+    ].join("\n---\n"),
+  }),
+  "Confluent's operator": (lines) => ({
+    "cfk.yaml": [
+      `kind: Zookeeper\nspec: { replicas: 3, configOverrides: { server: ${JSON.stringify(lines)} } }`,
+      "kind: Kafka\nspec: { replicas: 3, dependencies: { zookeeper: { endpoint: z } } }",
+    ]
+      .map((text) => `apiVersion: platform.confluent.io/v1beta1\n${text}`)
+      .join("\n---\n"),
+  }),
+};
+
+test.each(Object.keys(CARRIERS))("a setting in %s applies, or is unknown", (carrier) => {
+  const files = CARRIERS[carrier](["snapCount=777", "forceSync=no"]);
+  const { zookeeperConfig, guesses } = systemIn(files, Object.keys(files).slice(0, 1));
+  expect(zookeeperConfig.snapCount).toBe(777);
+  expect(guesses).toContainEqual(expect.objectContaining({ onlyIf: { of: "power" } }));
+});
+
+test("the groups and weights in Confluent's variables are read", () => {
+  const fields = 'environment: { ZOOKEEPER_GROUPS: "1:2:3", ZOOKEEPER_WEIGHTS: "3;1;1" }';
+  expect(systemIn({ "compose.yaml": composed(fields) }).guesses).toContainEqual(
+    expect.objectContaining({ onlyIf: { of: "servers", voters: 3, failed: [1, 2] } }),
+  );
+});
+
+test.each(["aab", "aba", "abc"].flatMap((hosts) => [0, 1, 2].map((own) => [hosts, own])))(
+  "a wildcard changes no machine of the servers %s (server %i)",
+  (hosts, own) => {
+    const connect = [...hosts]
+      .map((host, i) => `${host}:218${i}`)
+      .reverse()
+      .join();
+    const machines = (list) =>
+      systemIn({ ...brokers(["a", "b", "c"], connect), "zoo.cfg": servers(...list) }, ["."]).quorum
+        .machines;
+    expect(machines([...hosts].with(own, "0.0.0.0"))).toEqual(machines([...hosts]));
+  },
+);
+
+test.each([
+  ["ansible_host=10.0.0.1", "10.0.0.1"],
+  ["ansible_host=127.0.0.1 ansible_port=220$", undefined],
+])("two names with %s share the machine %s", (variables, machine) => {
+  const host = (name, i) => `${name} ${variables.replace("$", i)}`;
+  const text = [
+    "[zookeeper]",
+    host("z1", 1),
+    host("z2", 2),
+    "z3",
+    "[kafka_broker]",
+    "k1",
+    "k2",
+    "k3",
+  ].join("\n");
+  expect(systemIn({ "hosts.ini": text }).quorum.machines?.[1]).toBe(machine);
+});
+
+test.each([1, 2, 3, 4, 5, 6, 7])("the changes let a quorum of %i spare any zone", (size) => {
+  const { system } = applyChanges(
+    withZooKeeper(
+      `tickTime=2000\n${servers(..."abcdefg".slice(0, size))}`,
+      undefined,
+      brokers(["x", "y", "z"], "a:2181"),
+    ),
+    CHANGES,
+  );
+  expect(system.zones.filter((zone) => !keepsQuorum(zone, system))).toEqual([]);
+});
+
+test.each([
+  ["h", "b", "c", "h"],
+  ["a", "b", "c", "d"],
+])("a reassignment over the racks needs no other machines (%#)", (...hosts) => {
+  const files = Object.entries(brokers(hosts, "p:1,q:1,r:1")).map(([file, text], i) => [
+    file,
+    `${text}broker.rack=${"abca"[i]}`,
+  ]);
+  const topic =
+    "Topic: t PartitionCount: 1 ReplicationFactor: 3 Configs:\n Topic: t Partition: 0 Leader: 1 Replicas: 1,0,3 Isr: 1,0,3";
+  const system = systemIn({ ...Object.fromEntries(files), "t.txt": topic }, ["."]);
+  const others = CHANGES.filter(({ name }) => name !== "separate machines");
+  expect(applyChanges(system, others).edits).toMatchObject([{ setting: "placement" }]);
+});
+
+test.each([
+  ["tickTime=2000\nsyncLimit=5", []],
+  ["tickTime=2000\nsyncLimit=60", ["syncLimit=9"]],
+  ["tickTime=3000\nminSessionTimeout=60000", ["minSessionTimeout=18000"]],
+  ["tickTime=15000", ["minSessionTimeout=15000", "syncLimit=2"]],
+])("ZooKeeper's limits are tried if they outlast the session: %j", (text, expected) => {
+  const own = TRADE_OFFS.filter(({ name }) => /sync limit|minimum session/.test(name));
+  const { system, edits } = applyChanges(withZooKeeper(`${text}\n${THREE}`), own);
+  const lines = edits.map(({ setting, value }) => `${setting}=${value}`);
+  expect(lines).toEqual(expected);
+  expect(edits.filter(({ file }) => file !== "zoo.cfg")).toEqual([]);
+  const edited = withZooKeeper([text, ...lines, THREE].join("\n"));
+  expect(edited.zookeeperConfig).toEqual(system.zookeeperConfig);
 });
 
 test("a machine takes all of its servers with it, and a process does not", () => {

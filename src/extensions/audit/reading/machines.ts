@@ -73,13 +73,23 @@ function memberHosts({ kind, size }: Placement["quorum"], readings: readonly Rea
   if (deployments.length < readings.length) return [];
   const servers = deployments.flatMap(({ ensemble = [] }) => ensemble);
   const voters = [...new Set(servers.flatMap(({ id, isObserver }) => (isObserver ? [] : id)))];
-  const lists: (readonly Host[] | undefined)[] =
-    kind === "controllers"
-      ? deployments.map(({ controllerHosts }) => controllerHosts)
-      : [
-          // A server's own file may have a wildcard for it.
-          voters.map((voter) => servers.find(({ id, host }) => id === voter && host)?.host),
-          ...deployments.map(({ zookeeperHosts }) => zookeeperHosts),
-        ];
-  return [...(lists.find((hosts) => hosts?.length === size) ?? [])];
+  const complete = (lists: readonly (readonly Host[] | undefined)[]): Host[] => [
+    ...(lists.find((hosts) => hosts?.length === size) ?? []),
+  ];
+  if (kind === "controllers")
+    return complete(deployments.map(({ controllerHosts }) => controllerHosts));
+  const listed = voters.map((voter) => servers.find(({ id, host }) => id === voter && host)?.host);
+  const connected = complete(deployments.map(({ zookeeperHosts }) => zookeeperHosts));
+  return listed.length === size ? withoutWildcards(listed, connected) : connected;
+}
+
+/** A server's own file may have a wildcard for it. Its host is then the one that only the brokers name. */
+function withoutWildcards(listed: readonly Host[], connected: readonly Host[]): Host[] {
+  const spare = [...connected];
+  for (const host of listed.filter((one) => one !== undefined)) {
+    const position = spare.findIndex((other) => other && isSameHost(host, other));
+    if (position < 0) return [...listed];
+    spare.splice(position, 1);
+  }
+  return listed.map((host) => host ?? spare.shift());
 }

@@ -111,7 +111,10 @@ export function briefAudit(report: AuditReport, colors: Paint, room: number): st
         ),
       }),
       section(
-        { label: "Reproduce", lines: told.flatMap(({ result }) => (result ? reproductions(result) : [])) },
+        {
+          label: "Reproduce",
+          lines: told.flatMap(({ result }) => (result ? reproductions(result) : [])),
+        },
         commandRow,
       ),
       fixed("", colors.bold("recommendation"), `  ${wrap(summary, screenWidth(), 2)}`, ...advice),
@@ -147,7 +150,11 @@ function section(
 }
 
 /** Shows the most urgent entries that fit. `more` words the last row, given the rows that were cut. */
-function fitted(sections: readonly Section[], room: number, more: (cut: string) => string): string[] {
+function fitted(
+  sections: readonly Section[],
+  room: number,
+  more: (cut: string) => string,
+): string[] {
   const counts = sections.map(() => 0);
   const render = (): string[] => {
     const cut = sections

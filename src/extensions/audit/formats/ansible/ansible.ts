@@ -59,7 +59,10 @@ export function addInventory(source: Tree | string, contents: FileContents): voi
   if (controllers.length > 0) {
     contents.set("mode", "kraft", CONTROLLERS);
     contents.shape.push(staticQuorum(contents.file));
-    contents.deployment = { ...contents.deployment, controllerHosts: controllers.map(hostOf) };
+    contents.deployment = {
+      ...contents.deployment,
+      controllerHosts: controllers.map((host) => machineOf(host, inventory.variablesOf(host))),
+    };
   } else if (servers.length > 0) addEnsemble(servers, inventory, contents);
   if (isCombined) {
     contents.warn(null, "each controller shares a host with a broker, so they run as one process");
@@ -72,7 +75,7 @@ export function addInventory(source: Tree | string, contents: FileContents): voi
 function addEnsemble(hosts: readonly string[], inventory: Inventory, contents: FileContents): void {
   const servers = hosts.map((host, i) => ({
     id: `${i + 1}`,
-    host: hostOf(host),
+    host: machineOf(host, inventory.variablesOf(host)),
     isObserver: textAt(inventory.variablesOf(host), "zookeeper_peer_type") === "observer",
   }));
   contents.set("mode", "zookeeper", "zookeeper");
@@ -97,9 +100,15 @@ function nodeOf(
   const identity = identityOf(
     (key) => settings.get(key)?.value ?? (key === "broker.id" ? id : undefined),
   );
-  const host = hostOf(name);
-  const address = host === undefined ? undefined : { host, port: "" };
+  const host = machineOf(name, variables);
+  const address = host === undefined ? undefined : { host, port: name };
   return { name, replicas: 1, roles, from, line: variables.line, settings, address, ...identity };
+}
+
+/** Several names may have one `ansible_host`. With a port of its own, that is a gateway or a forwarded port. */
+function machineOf(name: string, variables: Tree): string | undefined {
+  const isDirect = (textAt(variables, "ansible_port") ?? "22") === "22";
+  return (isDirect ? hostOf(textAt(variables, "ansible_host") ?? "") : undefined) ?? hostOf(name);
 }
 
 /** Fills in plain references such as `{{ min_isr }}`. Any other expression stays as it is. */

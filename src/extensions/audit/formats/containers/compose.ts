@@ -7,6 +7,8 @@ import { at, fieldsOf, itemsOf, type Tree, textAt } from "../text/tree.ts";
 import { ANYTHING } from "../unknown.ts";
 import { type ComposeDefinition, isActive, type Mount, readCompose } from "./compose-file.ts";
 import { addContainers, type Container, rolesOf } from "./containers.ts";
+import { ZOOKEEPER_FILES } from "./ensemble.ts";
+import { ZOOKEEPER_IMAGE } from "./images.ts";
 import { addServiceStorage, type Volume } from "./storage.ts";
 
 interface Service extends Container {
@@ -90,7 +92,7 @@ function serviceOf(
     replicas: Math.min(service.replicas, REPLICAS_MAX),
     environment,
     mounted,
-    zooKeeperFile: readZooKeeperFile(service.mounts, contents),
+    zooKeeperFile: readZooKeeperFile(service, contents),
     unread: [...unread, ...missing.map((path) => `the env_file ${path}`)],
     profiles: service.profiles,
     volumes: [...service.volumeTargets, ...tmpfs].map((target) => ({
@@ -100,14 +102,27 @@ function serviceOf(
   };
 }
 
+/** The file may be mounted itself, or be in a folder that is mounted as a ZooKeeper image's configuration. */
 function readZooKeeperFile(
-  mounts: readonly Mount[],
+  service: ComposeDefinition,
   contents: FileContents,
 ): Container["zooKeeperFile"] {
-  const mount = mounts.find(({ target }) => /\/(zoo\.cfg|zookeeper\.properties)$/.test(target));
-  if (mount === undefined) return undefined;
-  const text = contents.neighbors.read(mount.source);
-  return text === null ? null : readProperties(text, contents.include(mount.source, text) + 1);
+  const { mounts } = service;
+  const { neighbors } = contents;
+  const folders = ZOOKEEPER_IMAGE.test(service.text("image"))
+    ? mounts.filter(({ target }) => /\/(conf|config|etc\/kafka)\/?$/.test(target))
+    : [];
+  const path =
+    mounts.find(({ target }) => ZOOKEEPER_FILES.some((name) => target.endsWith(`/${name}`)))
+      ?.source ??
+    folders
+      .flatMap(({ source }) =>
+        ZOOKEEPER_FILES.map((name) => `${source.replace(/\/$/, "")}/${name}`),
+      )
+      .find((candidate) => neighbors.read(candidate) !== null);
+  if (path === undefined) return undefined;
+  const text = neighbors.read(path);
+  return text === null ? null : readProperties(text, contents.include(path, text) + 1);
 }
 
 /** Reads a mounted `server.properties`, and the mounted scripts that the command runs. */

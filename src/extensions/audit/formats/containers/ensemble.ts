@@ -2,11 +2,8 @@
 import type { FileContents } from "../contents.ts";
 import type { Entry } from "../text/properties.ts";
 import { VOTERS } from "../unknown.ts";
-import {
-  addZooKeeperConfig,
-  addZooKeeperSettings,
-  settingsInVariables,
-} from "../zookeeper-config.ts";
+import { addZooKeeperConfig, addZooKeeperSettings } from "../zookeeper-config.ts";
+import { settingsInVariables, systemPropertiesIn } from "../zookeeper-variables.ts";
 import { hostsIn } from "./addresses.ts";
 
 export interface ZooKeeperContainer {
@@ -17,11 +14,26 @@ export interface ZooKeeperContainer {
   readonly zooKeeperFile?: readonly Entry[] | null | undefined;
 }
 
+/** The names that ZooKeeper's images give its file. */
+export const ZOOKEEPER_FILES: readonly string[] = ["zoo.cfg", "zookeeper.properties"];
+
 const SERVER_LIST = /^ZOO(KEEPER)?_SERVERS$/;
 
 export function ensembleOf({ environment }: ZooKeeperContainer): string[] {
   const list = environment.find(({ name }) => SERVER_LIST.test(name))?.value;
   return hostsIn(list?.replace(/;[\d.]*:?\d+(?=\s|$)/g, " "));
+}
+
+/** Applies one server's file, or else its variables. `voters` is the size that the deployment shows. */
+export function addServerSettings(
+  { zooKeeperFile, environment }: Pick<ZooKeeperContainer, "zooKeeperFile" | "environment">,
+  voters: number,
+  contents: FileContents,
+): void {
+  const flags = systemPropertiesIn(environment);
+  // The images write their variables only to a file that does not exist yet.
+  if (zooKeeperFile) addZooKeeperConfig([...flags, ...zooKeeperFile], contents, voters);
+  else addZooKeeperSettings([...flags, ...settingsInVariables(environment)], contents);
 }
 
 /** `count` is the number of containers, which stands for a list of servers that is not written down. */
@@ -36,9 +48,7 @@ export function addEnsemble(
   const voters = Math.max(1, (ensembleOf(server).length || count) - observers);
   if (zooKeeperFile === null)
     contents.unknown(VOTERS, line, `the mounted configuration of ${server.name} is not read`);
-  // The images write their variables only to a file that does not exist yet.
-  if (zooKeeperFile) addZooKeeperConfig(zooKeeperFile, contents, voters);
-  else addZooKeeperSettings(settingsInVariables(environment), contents);
+  addServerSettings(server, voters, contents);
   if (contents.deployment.ensemble !== undefined) return;
   if (list !== undefined && observers > 0)
     contents.warn(list.line, "observers do not vote, and are not simulated");

@@ -10,7 +10,7 @@ import { valueSince } from "./installations.ts";
 export const KRAFT_BY_DEFAULT = 22_00;
 /** The first version with separate sections for controllers and brokers. */
 export const WITH_POOLS = 24_00;
-const WITHOUT_ZOOKEEPER = 32_00;
+export const WITHOUT_ZOOKEEPER = 32_00;
 export const NEWEST_CHART = 32_99;
 
 const RELEASES = `0.0=2.0 1.2=2.1 1.9=2.2 3.1=2.3 7.1=2.4 10.3=2.5 11.8=2.6 12.5=2.7 12.18=2.8 15.0=3.1 17.0=3.2

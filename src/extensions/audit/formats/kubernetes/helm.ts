@@ -8,6 +8,7 @@ import {
   isVariable,
   settingOf,
 } from "../../../../scenario/settings/names/spelling.ts";
+import { addServerSettings } from "../containers/ensemble.ts";
 import {
   BROKER_IMAGE,
   isSettingVariable,
@@ -16,6 +17,7 @@ import {
 } from "../containers/images.ts";
 import { isInside } from "../containers/storage.ts";
 import type { Defaults, FileContents } from "../contents.ts";
+import { staticQuorum } from "../deployment.ts";
 import { nodesOf } from "../pools.ts";
 import { type Entry, readProperties } from "../text/properties.ts";
 import type { Syntax } from "../text/syntax.ts";
@@ -31,6 +33,7 @@ import {
   releaseOfChart,
   syntaxOfChart,
   WITH_POOLS,
+  WITHOUT_ZOOKEEPER,
 } from "./bitnami.ts";
 import { addDoubts, type ChartSource, chartSourceOf } from "./chart-source.ts";
 import { ordinalOf } from "./installations.ts";
@@ -342,8 +345,13 @@ function addNodes(chart: Chart) {
     set("cluster.brokers", brokers || (isNew ? undefined : plain), brokers ? broker : values);
     if (enabled !== "false") set("cluster.zookeeper", servers, zookeeper);
     if (enabled !== "false" && layout.endsWith("bitnami")) assume({ "cluster.zookeeper": 1 });
+    if (enabled !== "false") addEnsembleValues(zookeeper, servers, contents);
     return { brokers: [broker], quorum: enabled === "false" ? [] : [zookeeper] };
   }
+  // Bitnami's chart lists the voters, until version 32 made that depend on kraftVersion.
+  const isStatic = version < WITHOUT_ZOOKEEPER || textAt(values, "kraftVersion") === "0";
+  if (layout.endsWith("bitnami") && isStatic && (isNew || kraft === "true"))
+    contents.shape.push(staticQuorum(contents.file));
   if (isNew) {
     const voters = controllers ?? 3;
     const isCombined = textAt(controller, "controllerOnly") !== "true";
@@ -376,6 +384,21 @@ function addNodes(chart: Chart) {
   return { brokers: [broker], quorum: isCombined ? [] : [controller] };
 }
 
+/** ZooKeeper's charts name their values after its settings, and take a whole file in `configuration`. */
+function addEnsembleValues(
+  section: Tree | undefined,
+  servers: number | undefined,
+  contents: FileContents,
+): void {
+  const file = at(section, "configuration");
+  const environment = fieldsOf(section).flatMap(([name, tree]): Entry[] => {
+    if (ENVIRONMENT.test(name)) return environmentIn(tree);
+    return tree.text && tree !== file ? [{ name, value: tree.text, line: tree.line }] : [];
+  });
+  const zooKeeperFile = file?.text ? readProperties(file.text, file.line + 1) : undefined;
+  addServerSettings({ environment, zooKeeperFile }, servers ?? 1, contents);
+}
+
 /** Reads a map of settings, or the text of a properties file. */
 function settingsIn(tree: Tree | undefined): Entry[] {
   const listed = itemsOf(tree).flatMap(({ text, line }) =>
@@ -385,12 +408,16 @@ function settingsIn(tree: Tree | undefined): Entry[] {
 }
 
 function variablesIn(tree: Tree | undefined): Entry[] {
+  return environmentIn(tree).filter(isSettingVariable);
+}
+
+function environmentIn(tree: Tree | undefined): Entry[] {
   const listed = (tree?.items ?? []).map((one) => ({
     name: textAt(one, "name") ?? "",
     value: textAt(one, "value") ?? "{{",
     line: one.line,
   }));
-  return [...listed, ...(tree?.fields ? leavesOf(tree) : [])].filter(isSettingVariable);
+  return [...listed, ...(tree?.fields ? leavesOf(tree) : [])];
 }
 
 /** Returns the values that may be settings, such as `defaultReplicationFactor`. */

@@ -1,5 +1,7 @@
 /** Reads how Kubernetes runs a cluster, from workloads and the ConfigMaps that they use. */
+
 import { addContainers, type Container } from "../containers/containers.ts";
+import { ZOOKEEPER_FILES } from "../containers/ensemble.ts";
 import { addPodStorage, type Volume } from "../containers/storage.ts";
 import type { FileContents } from "../contents.ts";
 import { ownedBy } from "../names/owners.ts";
@@ -78,6 +80,7 @@ function containersOf(resource: Tree, index: number, maps: Maps): PodContainer[]
   const absent = volumes
     .flatMap((one) => textAt(one, "configMap", "name") ?? [])
     .filter((name) => !maps.has(name));
+  const zooKeeperFile = files.find(([name]) => ZOOKEEPER_FILES.includes(name))?.[1];
   const replicas = at(spec, "replicas");
   const count = /^\d+$/.test(replicas?.text ?? "") ? Number(replicas?.text) : 1;
   const main = itemsOf(at(pod, "containers"));
@@ -126,6 +129,8 @@ function containersOf(resource: Tree, index: number, maps: Maps): PodContainer[]
       ],
       // A block scalar starts on the line after its key.
       mounted: configs.flatMap(([, { text = "", line }]) => readProperties(text, line + 1)),
+      zooKeeperFile:
+        zooKeeperFile && readProperties(zooKeeperFile.text ?? "", zooKeeperFile.line + 1),
       unread,
       pod,
       isDurable: durable.length > 0,

@@ -5,7 +5,7 @@ import { type FileContents, TOPIC_NAME } from "../contents.ts";
 import { staticQuorum } from "../deployment.ts";
 import type { Placed } from "../names/owners.ts";
 import { nodesOf, type Pool } from "../pools.ts";
-import { readProperties } from "../text/properties.ts";
+import { type Entry, readProperties } from "../text/properties.ts";
 import { at, fieldsOf, itemsOf, leavesOf, type Tree, textAt } from "../text/tree.ts";
 import {
   ANYTHING,
@@ -310,15 +310,17 @@ function addConfluentCluster(
     kind === "Zookeeper" ? "cluster.zookeeper" : "cluster.controllers",
     quorums.filter((one) => textAt(one, "kind") === kind).slice(0, sites.length),
   );
-  for (const { text = "", line } of itemsOf(at(spec, "configOverrides", "server"))) {
-    contents.entries.push(
-      ...readProperties(text, line).map((one) => ({
-        ...one,
-        place: "broker" as const,
-        isVerbatim: true,
-      })),
+  const overridesIn = (owner: Tree | undefined): Entry[] =>
+    itemsOf(at(owner, "spec", "configOverrides", "server")).flatMap(({ text = "", line }) =>
+      readProperties(text, line),
     );
-  }
+  for (const entry of overridesIn(resource))
+    contents.entries.push({ ...entry, place: "broker", isVerbatim: true });
+  if (kind === "Zookeeper")
+    addZooKeeperSettings(
+      overridesIn(quorums.find((one) => textAt(one, "kind") === kind)),
+      contents,
+    );
   contents.syntax.broker = {
     file: contents.locate(resource.line).file,
     section: "spec.configOverrides.server",
