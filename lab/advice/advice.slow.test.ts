@@ -31,8 +31,15 @@ test("no change that --why recommends stops the writes", async () => {
     faults: [{ "wipe-disk": "b1", at: "2s", for: "300ms" }],
   };
   expect(await followRemedies(lone, folder)).toEqual({ recommended: [], problems: [] });
+  const placed = {
+    ...lone,
+    cluster: { ...lone.cluster, brokers: 3 },
+    topics: [{ ...lone.topics[0], replicas: [[1]] }],
+  };
   const found = [];
-  for (const scenario of others) found.push(await followRemedies(scenario, folder));
+  for (const scenario of [...others, placed]) found.push(await followRemedies(scenario, folder));
   expect(found.flatMap((one) => one?.problems ?? [])).toEqual([]);
-  expect(found.flatMap((one) => one?.recommended ?? [])).not.toEqual([]);
+  expect(found.flatMap((one) => one?.recommended ?? [])).toContainEqual(
+    expect.stringContaining("replicas=[[1,2,3]]"),
+  );
 });

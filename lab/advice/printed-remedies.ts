@@ -4,7 +4,7 @@ import type { TestFolder } from "../../src/cli/testing/captured.ts";
 import { worksWithoutFaults } from "./screens.ts";
 
 type Config = { [key: string]: unknown };
-type Part = { config: Config; replicationFactor?: number };
+type Part = { config: Config; replicationFactor?: number; replicas?: number[][] };
 interface Failure {
   cluster: Part & { zookeeperConfig?: Config };
   topics: Part[];
@@ -46,7 +46,17 @@ export function weakScenarios(count: number, seed: number): Failure[] {
       consumers: [],
       faults: [fault],
     }));
-  return fc.sample(scenarios, { numRuns: count, seed });
+  return fc
+    .sample(scenarios, { numRuns: count, seed })
+    .map((scenario, i) => (i % 2 === 0 ? scenario : withPlacedReplicas(scenario)));
+}
+
+function withPlacedReplicas(scenario: Failure): Failure {
+  const topics = scenario.topics.map((topic) => ({
+    ...topic,
+    replicas: [Array.from({ length: topic.replicationFactor ?? 1 }, (_, i) => i + 1)],
+  }));
+  return { ...scenario, topics };
 }
 
 /** Returns null if the trial has no harm to explain. */
@@ -76,6 +86,7 @@ function withSettings(original: Failure, text: string): Failure {
     if (owner === "zookeeper")
       cluster.zookeeperConfig = { ...cluster.zookeeperConfig, [key]: value };
     else if (key === "replicationFactor") part.replicationFactor = Number(value);
+    else if (key === "replicas") part.replicas = JSON.parse(value);
     else if (value === "default") delete part.config[key];
     else part.config[key] = value;
   }

@@ -65,7 +65,7 @@ test("neither of two faults is needed if each is enough", async () => {
   const found = await why({ faults: [HARMLESS, ...wipes] });
   expect(found.enough.map(({ faults }) => faults)).toEqual([[1], [2]]);
   expect(roles(found)).toEqual({ 1: "not-needed", 2: "not-needed" });
-  expect(cures(found)).toEqual(["replicationFactor"]);
+  expect(cures(found)).toEqual(["replicationFactor,replicas"]);
   const [{ before, after, events }] = found.curves[1].jumps;
   expect([before.at, after.at]).toEqual([found.faults[1].at, found.faults[1].at + 1]);
   expect(events[0].description).toContain("wipe-disk b2");
@@ -93,7 +93,7 @@ test.each([0, 7])(
       topics: [{ name: "orders", replicas: [[firstBroker]] }],
       faults: [{ "wipe-disk": `b${firstBroker}`, at: "1s", for: "3s" }],
     });
-    expect(cures(found)).toContain("replicationFactor");
+    expect(cures(found)).toContain("replicationFactor,replicas");
   },
 );
 
@@ -174,3 +174,23 @@ test("ZooKeeper's limit is tried if it keeps a broker from getting its session t
   expect(harm.after).toBeGreaterThan(0);
   expect(err).toMatch(/Recommended +tickTime=750 \(zookeeper\)\s+Harm +[\d.]+s -> [\d.]+s/);
 });
+
+test.each([{ "delivery.timeout.ms": 3_500 }, { retries: 2, "enable.idempotence": false }])(
+  "a change that makes sends fail with %j is recommended with a producer that waits",
+  async (config) => {
+    const found = await why({
+      duration: "8s",
+      topics: [
+        { name: "orders", replicas: [[2, 1]], config: { "unclean.leader.election.enable": true } },
+      ],
+      producers: [{ rate: 4, config }],
+      faults: [
+        { kill: "b1", at: "500ms", for: "3s" },
+        { kill: "b2", at: "3s", for: "12s" },
+      ],
+    });
+    expect(cures(found)).toContain(
+      `unclean.leader.election.enable,${"retries" in config ? "retries," : ""}delivery.timeout.ms`,
+    );
+  },
+);

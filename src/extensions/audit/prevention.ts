@@ -5,6 +5,7 @@ import { contradictions } from "../../scenario/validation/contradictions.ts";
 import type { Sought } from "../../trial/failure/sought.ts";
 import {
   type ChangedScenario,
+  PATIENT_PRODUCER,
   remediesFor,
   resetsOf,
   type ScenarioChange,
@@ -26,8 +27,9 @@ export interface Remedies {
 }
 
 /**
- * Tries each change alone, then looks for a smallest combination, and at last undoes the scenario's own
- * settings one by one. Each step runs only if the earlier ones prevented nothing.
+ * Tries each change alone, then those that make sends fail with a more patient producer. It then looks for a
+ * smallest combination, and at last undoes the scenario's own settings one by one. Each step runs only if the
+ * earlier ones prevented nothing.
  */
 export async function findRemedies(
   runner: Runner,
@@ -38,17 +40,36 @@ export async function findRemedies(
   const { scenario } = base.twin;
   const candidates = remediesFor(harm);
   const attempt: Attempt = (changes) => tryChanges(runner, base, harm, changes);
+  const costly: ScenarioChange[] = [];
   const tryEach = async (changes: readonly ScenarioChange[]): Promise<void> => {
     for (const change of changes) {
       untried.push(...applyAll(scenario, [change]).untried);
       const remedy = await attempt([change]);
-      if (remedy !== null) remedies.push(remedy);
+      if (remedy === null) continue;
+      remedies.push(remedy);
+      if (tradesForFailedSends(remedy)) costly.push(change);
     }
   };
   const isPrevented = (): boolean => remedies.some(({ effect }) => effect === "prevents");
   await tryEach(candidates);
+  for (const change of costly) {
+    if (isPrevented()) break;
+    // The runner remembers its twins, so a producer that is patient already costs nothing.
+    const remedy = await attempt([...new Set([change, ...PATIENT_PRODUCER])]);
+    if (remedy !== null && isHelpful(remedy)) remedies.push(remedy);
+  }
   if (!isPrevented()) await combine(attempt, applyAll(scenario, candidates).applied, remedies);
   if (!isPrevented()) await tryEach(resetsOf(scenario));
+}
+
+/** True if a change lessens the harm, and is held back only by sends that fail during the faults. */
+function tradesForFailedSends({ harm, lostWork, prices }: Remedy): boolean {
+  return (
+    harm.after < harm.before &&
+    lostWork.length > 0 &&
+    lostWork.every(({ hasFaults }) => hasFaults) &&
+    prices.some(({ measure }) => measure === "failedSends")
+  );
 }
 
 /** In JSON, ZooKeeper's settings belong to the cluster, under the paths that `--set` takes. */

@@ -51,16 +51,23 @@ const OF_WAITING: readonly Aim[] = ["failed-send", "outage", "lag"];
 /** The factor by which a timeout is changed. */
 const STEP = 3;
 
+/** These let a send wait for the end of an outage instead of failing. */
+export const PATIENT_PRODUCER = [
+  ofClients(CLIENT_RULES.retries),
+  ofClients(CLIENT_RULES.deliveryTimeout),
+] as const;
+const [RETRIES, DELIVERY_TIMEOUT] = PATIENT_PRODUCER;
+
 /** In the order in which they are combined. */
 const REMEDIES: readonly (readonly [change: ScenarioChange, against: readonly Aim[]])[] = [
   [{ apply: withReplicas }, ["loss", ...OF_RECORDS, ...OF_WAITING]],
   [ofTopics(TOPIC_RULES.twoInSync), ["loss", ...OF_RECORDS, ...OF_WAITING]],
   [ofTopics(TOPIC_RULES.cleanElections), ["loss", ...OF_RECORDS]],
   [ofClients(CLIENT_RULES.acksAll), ["loss", ...OF_RECORDS]],
-  [ofClients(CLIENT_RULES.retries), ["failed-send", ...OF_RECORDS]],
+  [RETRIES, ["failed-send", ...OF_RECORDS]],
   [ofClients(CLIENT_RULES.idempotence), OF_RECORDS],
   [ofClients(CLIENT_RULES.producerTimeout), OF_WAITING],
-  [ofClients(CLIENT_RULES.deliveryTimeout), ["failed-send"]],
+  [DELIVERY_TIMEOUT, ["failed-send"]],
   [ofClients(CLIENT_RULES.consumerTimeout), ["outage", "lag"]],
   [ofClients(CLIENT_RULES.sessionTimeout), ["outage", "lag"]],
   [ofTopics(TOPIC_RULES.flushEachWrite), ["loss"]],
@@ -244,13 +251,22 @@ function withReplicas(before: Scenario): ChangedScenario {
     );
     return { ...topic, replicationFactor: COPIES, ...(replicas && { replicas }) };
   });
+  const placements = topics.flatMap((topic) =>
+    topic.replicas && !before.topics.includes(topic)
+      ? listedFor([topic], { replicas: JSON.stringify(topic.replicas) }, before)
+      : [],
+  );
   const { scenario, settings } = withBrokerSettings(
     { ...before, topics },
     internalReplication(before.cluster.config),
   );
   return {
     scenario,
-    settings: [...listedFor(thin, { replicationFactor: COPIES }, before), ...settings],
+    settings: [
+      ...listedFor(thin, { replicationFactor: COPIES }, before),
+      ...placements,
+      ...settings,
+    ],
     obstacle:
       ids.length < COPIES ? `the cluster has only ${plural(ids.length, "broker")}` : undefined,
   };

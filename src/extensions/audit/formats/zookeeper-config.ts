@@ -4,6 +4,7 @@ import { ScenarioError } from "../../../scenario/scenario-error.ts";
 import { ENSEMBLE_MAX } from "../../../scenario/schema/scenario-schema.ts";
 import { anyOf } from "../../../scenario/settings/names/patterns.ts";
 import { ZOOKEEPER_RANGES } from "../../../scenario/settings/setting-ranges.ts";
+import { distinctBy } from "../../../util/group-by.ts";
 import { baseName, type FileContents } from "./contents.ts";
 import { hostOf, MACHINES_NOTE, type Server, SHARED_MACHINES_WARNING } from "./hosts.ts";
 import { type Entry, readProperties } from "./text/properties.ts";
@@ -44,11 +45,11 @@ const FIXED: { readonly [name: string]: string } = {
   peerType: "participant",
 };
 
-/** The settings that change how an ensemble fails. A server's role is in the list of servers. */
+/** The settings that change how an ensemble fails. */
 export const RELEVANT_SETTINGS: readonly string[] = [
   ...Object.keys(SIMULATED),
   ...Object.keys(FIXED),
-].filter((name) => name !== "peerType");
+];
 
 /** Paths, ports, security, monitoring and housekeeping do not change how an ensemble fails. */
 const WITHOUT_EFFECT = anyOf(
@@ -166,6 +167,36 @@ function dynamicEntries(entries: readonly Entry[], contents: FileContents): Entr
   if (text !== null) return readProperties(text, contents.include(name, text) + 1);
   contents.unknown(VOTERS, entry.line, `${name} lists the servers, but is not beside it`);
   return [];
+}
+
+/**
+ * Returns the first server's entries, without the simulated settings on which the servers disagree. Those
+ * become unknown, as do the other servers' own settings that are not simulated.
+ */
+export function agreedEntries(
+  [first = [], ...others]: readonly (readonly Entry[])[],
+  contents: FileContents,
+): Entry[] {
+  const find = (entries: readonly Entry[], name: string): Entry | undefined =>
+    entries.findLast((entry) => entry.name === name);
+  const disputed = Object.keys(SIMULATED).filter((name) =>
+    others.some((other) => find(other, name)?.value !== find(first, name)?.value),
+  );
+  for (const name of disputed) {
+    const unknown = { keys: [`cluster.zookeeperConfig.${SIMULATED[name]}`], onlyWarns: true };
+    const line = find([first, ...others].flat(), name)?.line ?? null;
+    contents.unknown(unknown, line, `${name} is not applied: the servers disagree on it`, name);
+  }
+  const isExtra = ({ name, value }: Entry): boolean =>
+    (Object.hasOwn(FIXED, name) || GROUP_SETTING.test(name)) && find(first, name)?.value !== value;
+  const extras = distinctBy(others.flat().filter(isExtra), ({ name, value }) => `${name}=${value}`);
+  addZooKeeperSettings(extras, contents);
+  // The limits of a session count in ticks, and only make sense as a pair.
+  const isOfSession = (name: string): boolean => /^(tickTime|m..SessionTimeout)$/.test(name);
+  return first.filter(
+    ({ name }) =>
+      !disputed.includes(name) && !(name.endsWith("SessionTimeout") && disputed.some(isOfSession)),
+  );
 }
 
 /** Applies the settings that the model has. Any other that may matter is unknown. */

@@ -2,6 +2,7 @@
 
 import { distinctBy, groupBy } from "../../../util/group-by.ts";
 import { folderOf } from "../formats/contents.ts";
+import { LOCALHOST } from "../formats/hosts.ts";
 import { brokersOf } from "../formats/node-settings.ts";
 import { totalOf } from "../formats/pools.ts";
 import { listed } from "../formats/text/listed.ts";
@@ -75,11 +76,13 @@ function sizeOf(some: readonly Reading[]): number {
   return Number(stated?.value ?? totalOf(brokersOf(nodes)));
 }
 
-/** An unedited file is a node only if it lies beside edited ones, none of which has its ID. */
+/** An unedited file is a node only if it lies beside edited ones that share its ensemble, and none has its ID. */
 function withoutSamples(nodes: readonly Reading[]): readonly Reading[] {
   const edited = nodes.filter((one) => !isUnedited(one));
+  const hasLocalQuorum = ({ deployment }: Reading): boolean =>
+    deployment.zookeeperHosts?.includes(LOCALHOST) ?? true;
   const isNode = (sample: Reading): boolean =>
-    edited.some((one) => homeOf(one) === homeOf(sample)) &&
+    edited.some((one) => homeOf(one) === homeOf(sample) && hasLocalQuorum(one)) &&
     !edited.some(({ pools }) => pools[0]?.id === sample.pools[0]?.id);
   if (edited.length === 0)
     return nodes.filter((one) => homeOf(one) === homeOf(nodes[0] as Reading));

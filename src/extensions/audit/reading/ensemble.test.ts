@@ -291,6 +291,61 @@ test.each(Object.keys(CARRIERS))("a setting in %s applies, or is unknown", (carr
   expect(guesses).toContainEqual(expect.objectContaining({ onlyIf: { of: "power" } }));
 });
 
+/** Each writes three servers, of which the one at `odd` has settings of its own. */
+const ENSEMBLES = {
+  "compose.yaml": (odd) => {
+    const list = "server.1=z:1:2 server.2=y:1:2 server.3=x:1:2";
+    const own = (i) =>
+      i === odd ? "ZOO_TICK_TIME: 4000, ZOO_CFG_EXTRA: forceSync=no" : "ZOO_TICK_TIME: 500";
+    const services = ["z", "y", "x"].map(
+      (name, i) =>
+        `  ${name}: { image: zookeeper, environment: { ZOO_SERVERS: ${list}, ${own(i)} } }`,
+    );
+    return ["services:", ...services, `  k: ${BROKER}`].join("\n");
+  },
+  "hosts.yml": (odd) => {
+    const own = (i) => (i === odd ? 'tickTime: 4000, forceSync: "no"' : "tickTime: 500");
+    const hosts = [0, 1, 2].map((i) => `z${i}: { zookeeper_custom_properties: { ${own(i)} } }`);
+    return `zookeeper: { hosts: { ${hosts.join(", ")} } }\nkafka_broker: { hosts: { k1: {}, k2: {}, k3: {} } }`;
+  },
+};
+
+test.each(Object.keys(ENSEMBLES).flatMap((file) => [0, 1, 2].map((odd) => [file, odd])))(
+  "in %s, the settings of server %i neither win nor get lost",
+  (file, odd) => {
+    const { zookeeperConfig, guesses } = systemIn({ [file]: ENSEMBLES[file](odd) });
+    expect(zookeeperConfig).toEqual({});
+    expect(guesses.map(({ key }) => key)).toContain("cluster.zookeeperConfig.tickTime");
+    expect(guesses.map(({ onlyIf }) => onlyIf)).toContainEqual({ of: "power" });
+  },
+);
+
+test.each([
+  ['ZOO_SERVERS: "server.1=z:1:2 server.2=y:1:2 server.3=x:1:2"', "starts only 1"],
+  ["ZOOKEEPER_PEER_TYPE: observer", "peerType is not simulated"],
+])("a container with %s gets a warning", (variables, text) => {
+  const { notes } = systemIn({ "compose.yaml": composed(`environment: { ${variables} }`) });
+  expect(notes.map(({ warning }) => warning).join()).toContain(text);
+});
+
+test.each([
+  ["a:2181,b:2181,c:2181", 3],
+  ["localhost:2181", 4],
+])("beside brokers that connect to %s, Kafka's sample makes %i brokers", (connect, count) => {
+  const sample =
+    "# Licensed to the Apache Software Foundation\nbroker.id=9\nlog.dirs=/tmp/kafka-logs\nzookeeper.connect=localhost:2181";
+  const files = { ...brokers(["x", "y", "z"], connect), "server.properties": sample };
+  expect(systemIn(files, ["."]).brokers).toHaveLength(count);
+});
+
+test.each(["voters=1@a:1,2@a:2,3@b:1", "bootstrap.servers=a:1,a:2,b:1"])(
+  "controllers share a machine with controller.quorum.%s",
+  (line) => {
+    const text = `node.id=9\nprocess.roles=broker\ncontroller.quorum.${line}`;
+    expect(systemIn({ "s.properties": text }).quorum.machines).toEqual(["a", "a", undefined]);
+  },
+);
+
 test("the groups and weights in Confluent's variables are read", () => {
   const fields = 'environment: { ZOOKEEPER_GROUPS: "1:2:3", ZOOKEEPER_WEIGHTS: "3;1;1" }';
   expect(systemIn({ "compose.yaml": composed(fields) }).guesses).toContainEqual(

@@ -8,7 +8,7 @@ import { addNodeSettings, addRacks, type ConfiguredNode, identityOf } from "../n
 import { nodesOf } from "../pools.ts";
 import type { Entry } from "../text/properties.ts";
 import { at, fieldsOf, leavesOf, type Tree, textAt } from "../text/tree.ts";
-import { addServers, addZooKeeperSettings } from "../zookeeper-config.ts";
+import { addServers, addZooKeeperSettings, agreedEntries } from "../zookeeper-config.ts";
 import { Inventory } from "./ansible-inventory.ts";
 
 const BROKERS = "kafka_broker";
@@ -80,8 +80,10 @@ function addEnsemble(hosts: readonly string[], inventory: Inventory, contents: F
   }));
   contents.set("mode", "zookeeper", "zookeeper");
   addServers(servers, undefined, contents);
-  const variables = inventory.variablesOf(hosts[0] as string);
-  addZooKeeperSettings(leavesOf(at(variables, "zookeeper_custom_properties")), contents);
+  const each = hosts.map((host) =>
+    leavesOf(at(inventory.variablesOf(host), "zookeeper_custom_properties")),
+  );
+  addZooKeeperSettings(agreedEntries(each, contents), contents);
 }
 
 function nodeOf(

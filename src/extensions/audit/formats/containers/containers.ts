@@ -502,7 +502,7 @@ function addNodes(
   const own = isShared && named.length > 0 ? named : servers;
   const [server] = named.length > 0 ? named : own;
   if (server === undefined) return;
-  addEnsemble(server, totalOf(own), contents);
+  addEnsemble([server, ...own.filter((other) => other !== server)], totalOf(own), contents);
   contents.deployment = { ...contents.deployment, zookeeperUnit: server.unit };
   warnStandalone(named, contents);
   for (const { name, replicas, unit, line } of own) {

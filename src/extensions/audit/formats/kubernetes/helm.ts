@@ -396,7 +396,7 @@ function addEnsembleValues(
     return tree.text && tree !== file ? [{ name, value: tree.text, line: tree.line }] : [];
   });
   const zooKeeperFile = file?.text ? readProperties(file.text, file.line + 1) : undefined;
-  addServerSettings({ environment, zooKeeperFile }, servers ?? 1, contents);
+  addServerSettings([{ environment, zooKeeperFile }], servers ?? 1, contents);
 }
 
 /** Reads a map of settings, or the text of a properties file. */
