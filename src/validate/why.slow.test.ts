@@ -180,6 +180,7 @@ test.each([{ "delivery.timeout.ms": 3_500 }, { retries: 2, "enable.idempotence":
   async (config) => {
     const found = await why({
       duration: "8s",
+      cluster: { zookeeper: 1, brokers: 2 },
       topics: [
         { name: "orders", replicas: [[2, 1]], config: { "unclean.leader.election.enable": true } },
       ],
@@ -189,8 +190,6 @@ test.each([{ "delivery.timeout.ms": 3_500 }, { retries: 2, "enable.idempotence":
         { kill: "b2", at: "3s", for: "12s" },
       ],
     });
-    expect(cures(found)).toContain(
-      `unclean.leader.election.enable,${"retries" in config ? "retries," : ""}delivery.timeout.ms`,
-    );
+    expect(cures(found)).toEqual([expect.stringMatching(/^(min|unclean).*,delivery.timeout.ms$/)]);
   },
 );

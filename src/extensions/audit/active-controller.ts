@@ -2,7 +2,7 @@
  * A leader fails differently while it is the active controller, and the seed decides which broker that is. So
  * an incident's trials are completed with the role that none of them happened to hit.
  */
-import { type Impact, type Run, worstFirst } from "./impact.ts";
+import { type Run, worstFirst } from "./impact.ts";
 import type { Attack } from "./incidents.ts";
 
 /** Returns the attack and seed with the missing role, for the worst target whose leader can have both. */
@@ -15,9 +15,4 @@ export function missingRole(runs: readonly Run[]): { attack: Attack; seed: numbe
     return undefined;
   const attack = roles?.reversed(worst.trial.controller as string);
   return attack && { attack, seed: Number(worst.trial.seed) };
-}
-
-/** True if the role that was added is the worse one, and an outage lasts until the repair. */
-export function dependsOnRole({ worst, untilRepair }: Impact): boolean {
-  return worst.attack.reverses !== undefined && untilRepair.length > 0;
 }

@@ -7,7 +7,6 @@ import type { Extension } from "../../campaign/extension.ts";
 import type { SeedRange } from "../../campaign/planning/seeds.ts";
 import { prepareText } from "../../campaign/trial-request.ts";
 import { ScenarioError } from "../../scenario/scenario-error.ts";
-import { dependsOnRole } from "./active-controller.ts";
 import { type Applied, applyChanges, CHANGES, type Change, TRADE_OFFS } from "./changes.ts";
 import {
   cures,
@@ -19,8 +18,7 @@ import {
   steadyImprovements,
   stopsWork,
 } from "./impact.ts";
-import { type Attack, attacksOf, type Incident } from "./incidents.ts";
-import { clientKindsOf } from "./kinds.ts";
+import { attacksOf, type Incident } from "./incidents.ts";
 import type { System } from "./system.ts";
 import { timingOf } from "./timing.ts";
 import { type Impacts, type Selection, scenarioText, type TrialOptions, Trials } from "./trials.ts";
@@ -82,29 +80,19 @@ export async function runAudit(options: AuditOptions): Promise<Audit> {
     .map((one) => ({ ...one, ...applyChanges(base, [one]) }))
     .filter(({ edits }) => edits.length > 0);
   const tradeOffs =
-    options.triesTradeOffs === false
-      ? []
-      : await helpfulTradeOffs(base, recommended?.after ?? impacts, trials, range);
+    options.triesTradeOffs === false ? [] : await helpfulTradeOffs(base, trials, range);
   const contributions =
     recommended === null ? [] : await contributionsTo(recommended, needed, system, trials, range);
   return { system, incidents, impacts, ifUnsafe, recommended, contributions, rejected, tradeOffs };
 }
 
-/** `current` has the impacts on `base`. */
+/** Tries each trade-off on top of `base`, with every target and role, as an audit of the result would. */
 async function helpfulTradeOffs(
   base: System,
-  current: Impacts,
   trials: Trials,
   range: SeedRange,
 ): Promise<(Tested & Change)[]> {
   const first = { from: range.from, to: range.from };
-  // A timeout acts alike on all partitions, so it is tried on the worst target of each incident.
-  const worstTargets = (incident: Incident, attacks: readonly Attack[]): readonly Attack[] => {
-    const attack = current.get(incident)?.worst.attack;
-    const worst = (attack?.reverses ?? attack)?.target;
-    const same = attacks.filter(({ target }) => target === worst);
-    return same.length > 0 && clientKindsOf(base).length === 1 ? same : attacks;
-  };
   const tradeOffs: (Tested & Change)[] = [];
   for (const tradeOff of TRADE_OFFS) {
     const other = applyChanges(base, [tradeOff]);
@@ -112,9 +100,7 @@ async function helpfulTradeOffs(
     // Only a consumer's settings matter to what happens to a member of the group.
     const isOfGroups = other.edits.some(({ owner }) => owner === "consumer");
     const selection: Selection = {
-      attacks: (incident, attacks) =>
-        !isOfGroups && incident.aim === "groups" ? [] : worstTargets(incident, attacks),
-      bothRoles: (incident) => [current.get(incident) ?? []].flat().some(dependsOnRole),
+      attacks: ({ aim }, attacks) => (isOfGroups || aim !== "groups" ? attacks : []),
     };
     const ifHelpful = async (seeds: SeedRange): Promise<Tested | null> => {
       const before = await trials.impactsOn(base, seeds, selection);
@@ -137,7 +123,7 @@ interface Evidence {
 function only(name: string | undefined, bothRoles: boolean): Selection {
   return {
     attacks: (incident, attacks) => (incident.name === name ? attacks : []),
-    bothRoles: () => bothRoles,
+    bothRoles,
   };
 }
 
@@ -207,11 +193,8 @@ async function contributionsTo(
   for (const [i, change] of applied.entries()) {
     const { incident, seeds } = evidence.get(change) as Evidence;
     const { system: rest, applied: possible } = applyChanges(system, applied.toSpliced(i, 1));
-    const isAlone = applied.length === 1;
-    const needsRoles = [...recommended.after].some(
-      ([{ name }, impact]) => name === incident && dependsOnRole(impact),
-    );
-    const [selection, own] = [only(incident, isAlone || needsRoles), isAlone ? range : seeds];
+    const selection = only(incident, true);
+    const own = applied.length === 1 ? range : seeds;
     contributions.push({
       change,
       edits: editsOf(change),

@@ -44,8 +44,6 @@ export interface Attack extends Pick<Plan, "description" | "repairAfter"> {
     /** Returns the attack in which the leader has the other role, given the node that is the controller. */
     reversed(controller: string): Attack | undefined;
   };
-  /** The attack from which it differs only in that role. */
-  readonly reverses?: Attack;
   /** The fields of its scenario file, apart from the description. */
   readonly fields: object;
   /** Present if its faults are too short to show whether an outage would end by itself. */
@@ -98,7 +96,7 @@ export function attacksOf(incident: Incident, audited: System, timing: Timing): 
       const who = name === leader ? "another broker" : "its leader";
       const text = `${formatTarget(other, targets, false)}, while ${who} is the active controller`;
       const own = miniatureOf(system, other, brokers);
-      return { ...attackOn(other, own, text, { incident, system, timing }), reverses: attack };
+      return attackOn(other, own, text, { incident, system, timing });
     };
     return { ...attack, roles: { leader, reversed } };
   });

@@ -100,3 +100,22 @@ test.each(["power-loss", "lost-disk", "network-partition"])(
     expect(["violated", "inconclusive"]).not.toContain(status);
   },
 );
+
+test.each([
+  "broker.id=1\nzookeeper.connect=a:1,b:1,c:1\nmin.insync.replicas=2",
+  "node.id=1\nprocess.roles=broker,controller\ncontroller.quorum.voters=1@a:1,2@b:1,3@c:1\nmin.insync.replicas=2",
+])("an optional timeout has the figures of an audit with that timeout (%#)", async (text) => {
+  const rate = { key: "rate", value: "2" };
+  const read = (...overrides) =>
+    systemIn({ b: text }, undefined, { overrides: [rate, ...overrides] });
+  const incidents = INCIDENTS.filter(({ name }) => name === "power-loss");
+  const options = { incidents, runner: inlineRunner(), onTrial: () => {}, now: () => 0 };
+  const [system, range] = [read(), { from: 1, to: 1 }];
+  const [{ edits, after }] = (await runAudit({ ...options, system, range })).tradeOffs;
+  const changed = read({
+    key: `producers[*].config.${edits[0].setting}`,
+    value: `${edits[0].value}`,
+  });
+  const own = await new Trials(options, timingOf(system)).impactsOn(changed, range);
+  expect(after.get(incidents[0]).noWrites).toBe(own.get(incidents[0]).noWrites);
+});

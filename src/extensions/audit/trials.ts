@@ -28,8 +28,8 @@ export type Impacts = ReadonlyMap<Incident, Impact>;
 export interface Selection {
   /** Chooses among an incident's attacks. An incident without any is left out. */
   attacks?(incident: Incident, attacks: readonly Attack[]): readonly Attack[];
-  /** Says whether a leader has to be hit both as the active controller and as another broker. */
-  bothRoles?(incident: Incident): boolean;
+  /** False if a leader need not be hit both as the active controller and as another broker. */
+  readonly bothRoles?: boolean;
 }
 
 /** Returns an attack as a scenario file. */
@@ -70,7 +70,7 @@ export class Trials {
     );
     const parts = planned.map(({ incident, attacks }) => {
       const runs = all.filter(({ attack }) => attacks.includes(attack));
-      const missing = selection.bothRoles?.(incident) === false ? undefined : missingRole(runs);
+      const missing = selection.bothRoles === false ? undefined : missingRole(runs);
       return { incident, runs, missing };
     });
     for (const seed of seeds) {
