@@ -48,7 +48,7 @@ export function staticQuorum(from: string): Override {
   return { key: "cluster.config.kraft.version", value: "0", from, isDefault: true };
 }
 
-/** What a controller without such a list implies, also on Kafka 3.9, whose default is a static quorum. */
+/** A controller without such a list has dynamic voters, also on Kafka 3.9, whose default is static ones. */
 export function dynamicQuorum(from: string): Override {
   return { ...staticQuorum(from), value: "1" };
 }

@@ -6,7 +6,7 @@ import type { AuditReport, IncidentReport } from "../audit-report.ts";
 import type { Result } from "../audit-result.ts";
 import type { AuditReading } from "../audit-system.ts";
 import { commandLines } from "./commands.ts";
-import { items } from "./fields.ts";
+import { INDENT, items } from "./fields.ts";
 import { colored, headlineLine, rowLines } from "./summary-lines.ts";
 import { type Paint, screenWidth, wrap } from "./text.ts";
 
@@ -49,9 +49,13 @@ export function commandRow({ label, lines }: SummaryRow): string[] {
   return commandLines(lines.map((line, i) => [i === 0 ? label : "", line] as const));
 }
 
-/** The worst trial comes first. A shell comment names the figures that each other trial has. */
+/** The worst trial comes first. The line above each other command names the figures that it repeats. */
 export function reproductions({ command, otherCommands }: Result): string[] {
-  return [command, ...otherCommands.map((other) => `${other.command} # ${other.label}`)];
+  const newLine = `\n${" ".repeat(INDENT)}`;
+  return [
+    command,
+    ...otherCommands.map((other) => `for ${other.label}:${newLine}${other.command}`),
+  ];
 }
 
 /** A brief table has the losses, the outages and the other columns that fit beside them. */
