@@ -106,9 +106,7 @@ export async function auditCommandLine(
     system,
     incidents: INCIDENTS,
     unsafe: unsafe === system ? undefined : unsafe,
-    // The default screen does not show them.
-    triesTradeOffs:
-      verbose || [options.json, options.report, options.write].some((flag) => flag !== undefined),
+    triesTradeOffs: showsTradeOffs(options),
     range,
     runner,
     onTrial,
@@ -138,6 +136,11 @@ export async function auditCommandLine(
     io.out(jsonLine({ ...report, demandsNotMet: failures, ...(page && { report: page }) }));
   if (report.status === "violated" || failures.length > 0) return ExitCode.VIOLATED;
   return report.status === "inconclusive" ? ExitCode.UNKNOWN : ExitCode.HELD;
+}
+
+/** The default screen has no room for them, so an audit need not run their trials for it. */
+function showsTradeOffs({ verbose, json, report, write: folder }: AuditCommandOptions): boolean {
+  return verbose === true || json === true || report !== undefined || folder !== undefined;
 }
 
 /** A topic that cannot be created is an error in the files, but does not hide how exposed the others are. */

@@ -1,4 +1,4 @@
-/** Decides whether an incident takes away enough ZooKeeper servers for one of their unknown settings to matter. */
+/** Decides whether an incident takes away enough ZooKeeper servers for an unknown setting to matter. */
 import type { EnsembleFailure } from "../../scenario/settings/read-settings.ts";
 import { type Attack, hitsMachine, type Incident } from "./incidents.ts";
 import { machinesOf } from "./machines.ts";

@@ -1,12 +1,13 @@
-/** The changes to ZooKeeper's own limits that an audit tries, if those delay a failover beyond the brokers' session. */
+/** The changes that an audit tries if ZooKeeper's own limits outlast the brokers' session. */
 import { BROKER_DEFAULTS } from "../../model/kafka/config.ts";
 import { type ZooKeeperConfig, zooKeeperConfig } from "../../model/zookeeper/config.ts";
 import { TIMEOUTS } from "../../scenario/cluster/timeouts.ts";
-import type { Change } from "./changes.ts";
-import { zooKeeperEdit } from "./edits.ts";
+import { type Edit, zooKeeperEdit } from "./edits.ts";
 import type { System } from "./system.ts";
 
-interface Limit extends Required<Pick<Change, "name" | "risk">> {
+interface Limit {
+  readonly name: string;
+  readonly risk: string;
   /** The model's setting, which counts ticks. */
   readonly key: "minSessionTimeoutTicks" | "syncLimit";
   /** The fewest ticks that it is lowered to. */
@@ -32,16 +33,16 @@ const LIMITS: readonly Limit[] = [
   },
 ];
 
-export const ZOOKEEPER_TRADE_OFFS: readonly Change[] = LIMITS.map((limit) => ({
+export const ZOOKEEPER_TRADE_OFFS = LIMITS.map((limit) => ({
   name: limit.name,
   risk: limit.risk,
-  apply: (system) => withinSession(system, limit),
+  apply: (system: System) => withinSession(system, limit),
 }));
 
 function withinSession(
   system: System,
   { key, least, written }: Limit,
-): ReturnType<Change["apply"]> {
+): { system: System; edits: Edit[] } {
   const { quorum, timeouts, zookeeperConfig } = system;
   const preset = TIMEOUTS[timeouts];
   const config = zooKeeperConfig({ ...preset.zookeeper, ...zookeeperConfig });

@@ -16,7 +16,6 @@ import {
   misplacedInSpring,
 } from "../../../scenario/settings/clients/frameworks.ts";
 import { splitLibrarySettings } from "../../../scenario/settings/clients/library-settings.ts";
-import { kraftSettings } from "../../../scenario/settings/control-plane.ts";
 import {
   isSimulated,
   isVariable,
@@ -53,7 +52,8 @@ import {
   type NodeOrigins,
   type Part,
 } from "./contents.ts";
-import { type Deployment, dynamicQuorum, staticQuorum } from "./deployment.ts";
+import { controlPlane } from "./control-plane.ts";
+import type { Deployment } from "./deployment.ts";
 import { formatOf, isYaml } from "./formats.ts";
 import { addressesIn, addressOfNode } from "./hosts.ts";
 import { addUnreadMentions } from "./mentions.ts";
@@ -508,34 +508,6 @@ function withVariables(
   const message = `the variable ${missing} is not set. Set it, or give it a default, as in \${${missing}:-2}`;
   const where = contents.locate(line);
   throw new ScenarioError(where.file, where.line, name, message);
-}
-
-/** Returns the overrides that select KRaft, if the settings indicate it. */
-function controlPlane(
-  settings: { readonly [name: string]: string },
-  { file: from, pools }: FileContents,
-): Override[] {
-  const kraft = kraftSettings(settings);
-  if (kraft === null) return [];
-  const { controllers, combined, isStatic, hasBootstrapServers } = kraft;
-  // A broker may find a static quorum in this way too, but a controller may not.
-  const hasController =
-    pools.some(({ roles }) => roles.includes("controller")) ||
-    Object.entries(settings).some(
-      ([name, value]) => settingOf(name) === "process.roles" && value.includes("controller"),
-    );
-  // Assume the newest Kafka unless the settings indicate an older release.
-  const release = /^[23]\./.test(settings["inter.broker.protocol.version"] ?? "") ? "3.9" : null;
-  return [
-    { key: "kafka", value: release ?? NEWEST_KAFKA.name, from, isDefault: true },
-    { key: "mode", value: "kraft", from },
-    ...(controllers === null
-      ? []
-      : [{ key: "cluster.controllers", value: `${controllers}`, from }]),
-    ...(combined ? [{ key: "cluster.combined", value: "true", from }] : []),
-    ...(isStatic ? [staticQuorum(from)] : []),
-    ...(hasBootstrapServers && hasController ? [dynamicQuorum(from)] : []),
-  ];
 }
 
 function problemOf(entry: Placed): Problem {

@@ -76,7 +76,7 @@ function sizeOf(some: readonly Reading[]): number {
   return Number(stated?.value ?? totalOf(brokersOf(nodes)));
 }
 
-/** An unedited file is a node only if it lies beside edited ones that share its ensemble, and none has its ID. */
+/** An unedited file is a node only if it lies beside edited ones with its ensemble, and none has its ID. */
 function withoutSamples(nodes: readonly Reading[]): readonly Reading[] {
   const edited = nodes.filter((one) => !isUnedited(one));
   const hasLocalQuorum = ({ deployment }: Reading): boolean =>

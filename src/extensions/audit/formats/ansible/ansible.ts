@@ -107,7 +107,7 @@ function nodeOf(
   return { name, replicas: 1, roles, from, line: variables.line, settings, address, ...identity };
 }
 
-/** Several names may have one `ansible_host`. With a port of its own, that is a gateway or a forwarded port. */
+/** Several names may have one `ansible_host`. With another port than 22, it may only forward to them. */
 function machineOf(name: string, variables: Tree): string | undefined {
   const isDirect = (textAt(variables, "ansible_port") ?? "22") === "22";
   return (isDirect ? hostOf(textAt(variables, "ansible_host") ?? "") : undefined) ?? hostOf(name);

@@ -37,7 +37,7 @@ function entriesOf({ zooKeeperFile, environment }: Configured): Entry[] {
   );
 }
 
-/** The first of the servers has the list of voters, if any does. `voters` is the size that the deployment shows. */
+/** The first server's list of voters counts. `voters` is the size that the deployment shows. */
 export function addServerSettings(
   servers: readonly [Configured, ...Configured[]],
   voters: number,

@@ -8,7 +8,6 @@ import {
   isVariable,
   settingOf,
 } from "../../../../scenario/settings/names/spelling.ts";
-import { addServerSettings } from "../containers/ensemble.ts";
 import {
   BROKER_IMAGE,
   isSettingVariable,
@@ -17,7 +16,6 @@ import {
 } from "../containers/images.ts";
 import { isInside } from "../containers/storage.ts";
 import type { Defaults, FileContents } from "../contents.ts";
-import { staticQuorum } from "../deployment.ts";
 import { nodesOf } from "../pools.ts";
 import { type Entry, readProperties } from "../text/properties.ts";
 import type { Syntax } from "../text/syntax.ts";
@@ -33,9 +31,10 @@ import {
   releaseOfChart,
   syntaxOfChart,
   WITH_POOLS,
-  WITHOUT_ZOOKEEPER,
 } from "./bitnami.ts";
+import { addEnsembleValues, addQuorumKind } from "./chart-quorum.ts";
 import { addDoubts, type ChartSource, chartSourceOf } from "./chart-source.ts";
+import { ENVIRONMENT, environmentIn } from "./chart-variables.ts";
 import { ordinalOf } from "./installations.ts";
 import { addStorage } from "./operators.ts";
 
@@ -62,7 +61,6 @@ const CONFIGS = [
   "extraConfigYaml",
 ];
 const KAFKA_VALUES = /(^|[/\\])kafka([-_.]values|[/\\]values)?\.ya?ml$/;
-const ENVIRONMENT = /env/i;
 const COUNT = /^(replicaCount|replicas|brokers|brokerCount)$/i;
 /** Sections that belong to other programs. */
 const FOREIGN =
@@ -320,16 +318,12 @@ function addNodes(chart: Chart) {
     value !== undefined && contents.set(key, value, "replicaCount", sizeIn(section)?.line);
   const assume = (defaults: Defaults) => contents.setDefaults(nameOf(chart), defaults, "");
   const enabled = textAt(zookeeper, "enabled");
-  const usesKRaft =
-    version >= KRAFT_BY_DEFAULT &&
-    enabled !== "true" &&
-    !textAt(values, "externalZookeeper", "servers");
+  const external = textAt(values, "externalZookeeper", "servers");
+  const usesKRaft = version >= KRAFT_BY_DEFAULT && enabled !== "true" && !external;
   const kraft =
     textAt(values, "kraft", "enabled") ?? (layout === "old bitnami" ? `${usesKRaft}` : undefined);
   const isNew = layout === "bitnami";
-  const isExternal = Boolean(
-    textAt(values, "externalZookeeper", "servers") || textAt(zookeeper, "url"),
-  );
+  const isExternal = Boolean(external || textAt(zookeeper, "url"));
   const isImplied =
     isExternal ||
     layout === "confluent" ||
@@ -343,15 +337,14 @@ function addNodes(chart: Chart) {
   if (kraft === "false" || (kraft !== "true" && (enabled === "true" || isImplied))) {
     set("mode", "zookeeper");
     set("cluster.brokers", brokers || (isNew ? undefined : plain), brokers ? broker : values);
-    if (enabled !== "false") set("cluster.zookeeper", servers, zookeeper);
-    if (enabled !== "false" && layout.endsWith("bitnami")) assume({ "cluster.zookeeper": 1 });
-    if (enabled !== "false") addEnsembleValues(zookeeper, servers, contents);
-    return { brokers: [broker], quorum: enabled === "false" ? [] : [zookeeper] };
+    if (enabled === "false") return { brokers: [broker], quorum: [] };
+    set("cluster.zookeeper", servers, zookeeper);
+    if (layout.endsWith("bitnami")) assume({ "cluster.zookeeper": 1 });
+    addEnsembleValues(zookeeper, servers, contents);
+    return { brokers: [broker], quorum: [zookeeper] };
   }
-  // Bitnami's chart lists the voters, until version 32 made that depend on kraftVersion.
-  const isStatic = version < WITHOUT_ZOOKEEPER || textAt(values, "kraftVersion") === "0";
-  if (layout.endsWith("bitnami") && isStatic && (isNew || kraft === "true"))
-    contents.shape.push(staticQuorum(contents.file));
+  if (isNew || (layout === "old bitnami" && kraft === "true"))
+    addQuorumKind(version, values, contents);
   if (isNew) {
     const voters = controllers ?? 3;
     const isCombined = textAt(controller, "controllerOnly") !== "true";
@@ -384,21 +377,6 @@ function addNodes(chart: Chart) {
   return { brokers: [broker], quorum: isCombined ? [] : [controller] };
 }
 
-/** ZooKeeper's charts name their values after its settings, and take a whole file in `configuration`. */
-function addEnsembleValues(
-  section: Tree | undefined,
-  servers: number | undefined,
-  contents: FileContents,
-): void {
-  const file = at(section, "configuration");
-  const environment = fieldsOf(section).flatMap(([name, tree]): Entry[] => {
-    if (ENVIRONMENT.test(name)) return environmentIn(tree);
-    return tree.text && tree !== file ? [{ name, value: tree.text, line: tree.line }] : [];
-  });
-  const zooKeeperFile = file?.text ? readProperties(file.text, file.line + 1) : undefined;
-  addServerSettings([{ environment, zooKeeperFile }], servers ?? 1, contents);
-}
-
 /** Reads a map of settings, or the text of a properties file. */
 function settingsIn(tree: Tree | undefined): Entry[] {
   const listed = itemsOf(tree).flatMap(({ text, line }) =>
@@ -409,15 +387,6 @@ function settingsIn(tree: Tree | undefined): Entry[] {
 
 function variablesIn(tree: Tree | undefined): Entry[] {
   return environmentIn(tree).filter(isSettingVariable);
-}
-
-function environmentIn(tree: Tree | undefined): Entry[] {
-  const listed = (tree?.items ?? []).map((one) => ({
-    name: textAt(one, "name") ?? "",
-    value: textAt(one, "value") ?? "{{",
-    line: one.line,
-  }));
-  return [...listed, ...(tree?.fields ? leavesOf(tree) : [])];
 }
 
 /** Returns the values that may be settings, such as `defaultReplicationFactor`. */

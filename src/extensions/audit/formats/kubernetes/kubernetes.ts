@@ -80,7 +80,6 @@ function containersOf(resource: Tree, index: number, maps: Maps): PodContainer[]
   const absent = volumes
     .flatMap((one) => textAt(one, "configMap", "name") ?? [])
     .filter((name) => !maps.has(name));
-  const zooKeeperFile = files.find(([name]) => ZOOKEEPER_FILES.includes(name))?.[1];
   const replicas = at(spec, "replicas");
   const count = /^\d+$/.test(replicas?.text ?? "") ? Number(replicas?.text) : 1;
   const main = itemsOf(at(pod, "containers"));
@@ -129,8 +128,7 @@ function containersOf(resource: Tree, index: number, maps: Maps): PodContainer[]
       ],
       // A block scalar starts on the line after its key.
       mounted: configs.flatMap(([, { text = "", line }]) => readProperties(text, line + 1)),
-      zooKeeperFile:
-        zooKeeperFile && readProperties(zooKeeperFile.text ?? "", zooKeeperFile.line + 1),
+      zooKeeperFile: zooKeeperFileIn(files),
       unread,
       pod,
       isDurable: durable.length > 0,
@@ -159,6 +157,11 @@ function volumesOf(container: Tree, durable: readonly (string | undefined)[]): V
     target: textAt(one, "mountPath") ?? "",
     isDurable: durable.includes(textAt(one, "name")),
   }));
+}
+
+function zooKeeperFileIn(files: readonly (readonly [string, Tree])[]): Container["zooKeeperFile"] {
+  const [, file] = files.find(([name]) => ZOOKEEPER_FILES.includes(name)) ?? [];
+  return file && readProperties(file.text ?? "", file.line + 1);
 }
 
 function isBrokerFile(name: string, text: string): boolean {
