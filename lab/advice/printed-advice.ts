@@ -48,7 +48,7 @@ export async function followAdvice(
   const incidents = INCIDENTS.filter(({ name }) => names.includes(name));
   const options = { incidents, runner: inlineRunner(), onTrial() {}, now: () => 0 };
   const system = read(plain);
-  const audit = await runAudit({ ...options, system, range: SEED });
+  const audit = await runAudit({ ...options, system, range: SEED, triesTradeOffs: false });
   const about = { warnings: [], rows: [], settle: [], seeds: "1" } as never;
   const report = auditReport(about, audit, () => "incident.yaml");
   // A screen without any room must still have the whole recommendation.

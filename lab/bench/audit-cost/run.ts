@@ -7,6 +7,7 @@
  * - `--only full` measures an audit of six topics with one seed, which may cost half as much.
  * - `--only same` compares full audits with a build of 1.0.0, and allows no more than its cost. It audits those six
  *   topics and `--count` generated unsound clusters (default 3, from `--seed`), each with `--seeds` (default 1).
+ *   They print the default screen, unless you pass `--verbose`, with which this build also tries its optional timeouts.
  */
 import { spawnSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
@@ -31,6 +32,7 @@ const { values } = parseArgs({
     count: { type: "string", default: "3" },
     seed: { type: "string", default: "1" },
     seeds: { type: "string", default: "1" },
+    verbose: { type: "boolean" },
   },
 });
 const { base, only } = values;
@@ -116,7 +118,7 @@ if (only === "same") {
   );
   let [own, other] = [0, 0];
   for (const input of ["cluster.json", ...generated]) {
-    const flags = `${input} --seeds ${values.seeds} --workers 1`;
+    const flags = `${input} --seeds ${values.seeds} --workers 1${values.verbose ? " --verbose" : ""}`;
     own += timeAudit(".", flags);
     other += timeAudit(base, flags);
   }
