@@ -175,16 +175,19 @@ test("ZooKeeper's limit is tried if it keeps a broker from getting its session t
   expect(err).toMatch(/Recommended +tickTime=750 \(zookeeper\)\s+Harm +[\d.]+s -> [\d.]+s/);
 });
 
-test.each([{ "delivery.timeout.ms": 3_500 }, { retries: 2, "enable.idempotence": false }])(
+test.each([
+  { rate: 4, config: { "delivery.timeout.ms": 3_500 } },
+  { rate: 8, config: { "delivery.timeout.ms": 3_200, "enable.idempotence": false } },
+])(
   "a change that makes sends fail with %j is recommended with a producer that waits",
-  async (config) => {
+  async (producer) => {
     const found = await why({
       duration: "8s",
       cluster: { zookeeper: 1, brokers: 2 },
       topics: [
         { name: "orders", replicas: [[2, 1]], config: { "unclean.leader.election.enable": true } },
       ],
-      producers: [{ rate: 4, config }],
+      producers: [producer],
       faults: [
         { kill: "b1", at: "500ms", for: "3s" },
         { kill: "b2", at: "3s", for: "12s" },
