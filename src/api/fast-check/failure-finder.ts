@@ -12,6 +12,7 @@ import {
 } from "../../trial/failure/property.ts";
 import { predicateSignature } from "../../trial/failure/property-code.ts";
 import { signatureOf } from "../../trial/failure/signature.ts";
+import { isLoss } from "../../trial/judge/losses.ts";
 import { firedFaults } from "../../trial/judge/warnings.ts";
 import type { HarmName } from "../../trial/outcome/harm-names.ts";
 import type { TrialResult } from "../../trial/result.ts";
@@ -90,11 +91,13 @@ export class FailureFinder {
     const { result } = run;
     const reported =
       result.violations[0] ?? result.outside.find(({ check }) => check === failure.property?.check);
-    if (reported !== undefined) return ofCheck(reported);
-    const harm = this.harmOf(run, failure);
+    // The final checks see a loss long after it happened.
+    if (reported !== undefined && !isLoss(reported)) return ofCheck(reported);
+    const harm = reported === undefined ? this.harmOf(run, failure) : "loss";
     const findings = harm === undefined ? [] : harmFindings(harm, result);
     // A claim about outages usually has a limit, which the longest one exceeds.
-    return harm === "outage" ? findings[0] : findings.toSorted((a, b) => a.at - b.at)[0];
+    const [first] = harm === "outage" ? findings : findings.toSorted((a, b) => a.at - b.at);
+    return first ?? (reported && ofCheck(reported));
   }
 
   #checkFailure(result: TrialResult): Failure | null {

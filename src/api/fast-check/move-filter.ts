@@ -61,7 +61,8 @@ export class MoveFilter {
   isWorthARun(move: Move, smaller: GeneratedTrial): boolean {
     if (move.kind === "cut")
       return this.#cuts.has(move.end) && move.end - this.#harmAt > this.#shortMargin;
-    if (move.kind === "retry" || smaller.seed !== this.#trial.seed) return true;
+    if (move.kind === "isolate" || move.kind === "retry" || smaller.seed !== this.#trial.seed)
+      return true;
     if (move.kind === "advance" && !this.#starts.includes(move.count)) return false;
     if (move.kind === "remove" && !this.#isUnmentioned(move)) return false;
     if (move.kind === "simplify" && this.#isPointless(smaller)) return false;
@@ -72,7 +73,7 @@ export class MoveFilter {
   /** Call this if the smaller trial did not have the failure. */
   reject(move: Move, smaller: GeneratedTrial): void {
     if (move.kind === "cut") this.#shortMargin = move.end - this.#harmAt;
-    else this.#rejected.push(this.#changeOf(move, smaller));
+    else if (move.kind !== "isolate") this.#rejected.push(this.#changeOf(move, smaller));
   }
 
   #changeOf(move: Move, smaller: GeneratedTrial): Change {

@@ -39,6 +39,10 @@ interface ShrinkingState {
   readonly notify: ReturnType<typeof shrinkNotice>;
 }
 
+interface Saved extends Progress {
+  readonly report: string;
+}
+
 export class PropertySearch {
   /** What the runs have done since it was last replaced. */
   summary = new PassSummary();
@@ -58,7 +62,7 @@ export class PropertySearch {
   #postponed: { readonly failed: FailedRun; runsLeft: number } | null = null;
   #shrinking: ShrinkingState | null = null;
   /** The counterexample that fast-check holds. */
-  #reported: (Progress & { readonly trial: GeneratedTrial }) | null = null;
+  #reported: { readonly trial: GeneratedTrial; readonly save: () => Progress } | null = null;
   /** The trial whose smaller form a `path` has named. */
   #replayedFrom: GeneratedTrial | null = null;
   /** True if shrinking would not make the last error any clearer, as for an invalid trial. */
@@ -243,7 +247,8 @@ export class PropertySearch {
     const result = runner.runStored(file);
     const failure = finder.claimFailure({ result, generated }) ?? finder.idleness(result);
     if (failure !== null) {
-      describeAs(generated, `${path}\n\n${formatSummary(summaryOf(result, failure.property))}`);
+      const summary = formatSummary(summaryOf(result, failure.property));
+      describeAs(generated, () => `${path}\n\n${summary}`);
       throw failure.error;
     }
     this.summary.addExample();
@@ -261,9 +266,11 @@ export class PropertySearch {
       return;
     }
     const { search, folder, notify } = this.#shrinking;
-    notify(this.#reported);
+    notify(this.#reported.save);
     const failed = search.attempt(derivation.move, generated);
-    if (failed !== null) this.#fail(generated, failed, folder);
+    if (failed === null) return;
+    if (derivation.move.kind === "return") this.#fail(generated, search.whole(failed), folder);
+    this.#failForNow(generated, failed, () => this.#save(search.whole(failed), folder));
   }
 
   /**
@@ -282,21 +289,36 @@ export class PropertySearch {
   }
 
   /** fast-check reports `current` as the counterexample. */
-  #fail(current: GeneratedTrial, { run, failure }: FailedRun, folder: string): never {
+  #fail(current: GeneratedTrial, failed: FailedRun, folder: string): never {
+    const saved = this.#save(failed, folder);
+    describeAs(current, () => `${saved.text}\n${saved.report}`);
+    this.#reported = { trial: current, save: () => saved };
+    throw saved.error;
+  }
+
+  /** Most steps are soon replaced, so one is saved only if the search is slow or is interrupted at it. */
+  #failForNow(current: GeneratedTrial, { run, failure }: FailedRun, write: () => Saved): never {
+    let saved: Saved | undefined;
+    const save = (): Saved => (saved ??= write());
+    const isHeld = (): boolean => this.#reported?.trial === current;
+    describeAs(current, () => (isHeld() ? `${run.text}\n${save().report}` : run.text));
+    this.#reported = { trial: current, save };
+    throw failure.error;
+  }
+
+  #save({ run, failure }: FailedRun, folder: string): Saved {
     const { property, error, code } = failure;
     const harm = this.#context.finder.harmOf(run, failure);
     const recorded = property && { ...property, ...(harm && { harm }) };
     const { report, file } = saveCounterexample(folder, { ...run, code }, recorded, this.#options);
-    describeAs(current, `${run.text}\n${report}`);
-    this.#reported = { trial: current, error, file, text: run.text };
-    throw error;
+    return { error, file, report, text: run.text };
   }
 }
 
 /** fast-check prints the counterexample with this method, so its message has everything. */
-function describeAs(generated: GeneratedTrial, text: string): void {
+function describeAs(generated: GeneratedTrial, text: () => string): void {
   Object.defineProperty(generated, fc.toStringMethod, {
-    value: () => `\n\n${text}\n`,
+    value: () => `\n\n${text()}\n`,
     configurable: true,
   });
 }

@@ -10,24 +10,16 @@ interface Original {
   readonly run: Pick<Run, "result">;
 }
 
-/** A `step` that has the failure may be reported, so it must be whole. A `probe`'s result is discarded. */
-export function shortcutsFor(original: Original, purpose: "step" | "probe"): Shortcuts {
+/** An attempt ends at the violation that decides it, and needs Kafka's twin only to find that violation. */
+export function shortcutsFor(original: Original): Shortcuts {
   const { violations, variantReport } = original.run.result;
   const [sought] = violations;
-  if (sought === undefined) {
-    // The predicate does not run after a violation, so any violation is another failure.
-    return { stopAt: (_, clause) => clause === null, needsReview: () => true };
-  }
-  const isSought = (finding: PublicFinding): boolean => isSame(finding, sought);
-  let isFound = false;
+  // The first violation is the main one, except that a variant's are ranked at the end.
+  const decides = (finding: PublicFinding): boolean =>
+    sought === undefined || variantReport === undefined || isSame(finding, sought);
   return {
-    stopAt(finding, clause) {
-      if (clause !== null) return false;
-      isFound ||= isSought(finding);
-      // The first violation is the main one, except that a variant's are ranked at the end.
-      return isFound ? purpose === "probe" : variantReport === undefined;
-    },
-    needsReview: (result) => mayBeViolatedOnReview(sought.check, result),
+    stopAt: (finding, clause) => clause === null && decides(finding),
+    needsReview: (result) => sought === undefined || mayBeViolatedOnReview(sought.check, result),
   };
 }
 

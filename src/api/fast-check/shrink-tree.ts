@@ -1,19 +1,32 @@
 /** Lists the moves from a generated trial, and applies them to the values of its parts. */
 
 import fc from "fast-check";
-import { type Micros, RandomStream } from "../../sim/index.ts";
+import { scaleOf } from "../../scenario/cluster/timeouts.ts";
+import { type Micros, RandomStream, SECOND } from "../../sim/index.ts";
 import { READABLE_PLAN } from "../../trial/shrink/timings.ts";
 import type { FaultFields } from "./fault-fields.ts";
-import { type GeneratedTrial, loadOf } from "./generated-scenario.ts";
+import { type GeneratedTrial, loadOf, timeoutsOf } from "./generated-scenario.ts";
 import { originOf } from "./origins.ts";
 import { editedValue } from "./pace.ts";
-import { cutsOf, EARLY_START, type FaultRun, type Move, runsOf, startOf } from "./shrink-moves.ts";
+import {
+  cutsOf,
+  EARLY_START,
+  endOf,
+  type FaultRun,
+  type Move,
+  runsOf,
+  runsToIsolate,
+  startOf,
+  type Timed,
+} from "./shrink-moves.ts";
 import { shorterTimes, startingAt } from "./shrink-plan.ts";
 import { hasOpenDuration, isReducedLoad, type Workload } from "./workloads.ts";
 
 export const MAX_SEED = 99_999;
-/** A dense plan with more faults than `READABLE_PLAN` is worth this many further attempts at shrinking. */
-const OTHER_TIMINGS = 60;
+/** A dense plan with more faults than this is worth further attempts with other seeds. */
+const FEW_FAULTS = 3;
+const TIMINGS_PER_FAULT = 4;
+const MOST_TIMINGS = 60;
 /** Two faults can depend on each other, so that they can only be removed together. */
 const LONGEST_RETRY = 2;
 /** The arbitraries of these parts shrink one field at a time, although most fields rarely matter. */
@@ -40,8 +53,7 @@ export interface Part {
 }
 
 type Edge = readonly [Move, Node];
-/** Faults or actions, of which only the time matters here. */
-type Entries = readonly { readonly at?: string }[];
+type Entries = readonly Timed[];
 
 export class ShrinkTree {
   readonly #parts: readonly Part[];
@@ -69,6 +81,11 @@ export class ShrinkTree {
     const load = loadOf(trial) ?? 0;
     const faults = this.#isEditable("faults") ? trial.faults.length : 0;
     const earliest = this.#earliestEnd(node);
+    if (node.previous === undefined && faults > 0) {
+      const scale = scaleOf(timeoutsOf(trial.cluster));
+      for (const run of runsToIsolate(this.#entries(node, "faults"), load, scale))
+        yield [{ kind: "isolate", ...run }, this.#isolated(node, run, scale * SECOND)];
+    }
     for (const end of cutsOf(load).filter((time) => time > earliest))
       yield [{ kind: "cut", end }, this.#cut(node, end)];
     for (let count = 0; count < faults; count++) {
@@ -79,17 +96,16 @@ export class ShrinkTree {
     // An operator's background work can be half of a trial's events.
     if (this.#isEditable("actions") && trial.actions.length > 0)
       yield [{ kind: "simplify" }, this.#with(node, "actions", [])];
-    for (const next of this.#simplified(node)) yield [{ kind: "simplify" }, next];
+    for (const next of this.#simplified(node, trial)) yield [{ kind: "simplify" }, next];
     const lastFault = Math.max(earliest, ...trial.faults.map(startOf));
     for (const end of shorterTimes(load).filter((time) => time > lastFault))
       yield [{ kind: "simplify" }, this.#cut(node, end)];
     for (const run of runsOf(faults, faults > READABLE_PLAN ? 1 : LONGEST_RETRY))
       yield [{ kind: "retry", ...run }, this.#without(node, run)];
-    for (const next of this.#underOtherTimings(node, trial)) yield [{ kind: "simplify" }, next];
   }
 
   /** Finishes one part before it returns to the earlier ones, since starting over is slow. */
-  *#simplified(node: Node): Generator<Node> {
+  *#simplified(node: Node, trial: GeneratedTrial): Generator<Node> {
     const { values, current } = node;
     for (let offset = 0; offset < values.length; offset++) {
       const i = (current + offset) % values.length;
@@ -103,6 +119,8 @@ export class ShrinkTree {
       if (PARTS_WITH_FIELDS.includes(name)) yield withPart(simplestOf(arbitrary, part));
       for (const smaller of arbitrary.shrink(part.value, part.context))
         yield name === "faults" ? this.#followingPlan(node, withPart(smaller)) : withPart(smaller);
+      // A race is easier to hit again while the load is still heavy.
+      if (name === "faults" && offset === 0) yield* this.#underOtherTimings(node, trial);
     }
   }
 
@@ -113,9 +131,11 @@ export class ShrinkTree {
   *#underOtherTimings(node: Node, trial: GeneratedTrial): Generator<Node> {
     const faults = this.#entries(node, "faults");
     const isDense = faults.every((fault) => originOf(fault)?.dense);
-    if (!this.#isEditable("seed") || !isDense || faults.length <= READABLE_PLAN) return;
+    const few = this.#isEditable("faults") ? FEW_FAULTS : READABLE_PLAN;
+    if (!this.#isEditable("seed") || !isDense || faults.length <= few) return;
+    const attempts = Math.min(MOST_TIMINGS, TIMINGS_PER_FAULT * faults.length);
     const random = new RandomStream("shrink", `${trial.seed} ${faults.length}`);
-    for (let attempt = 0; attempt < OTHER_TIMINGS; attempt++) {
+    for (let attempt = 0; attempt < attempts; attempt++) {
       const kept = new Set(random.sample(faults, Math.ceil(faults.length / 2)));
       const half = faults.filter((fault) => kept.has(fault));
       const plan = this.#indexOf("faults");
@@ -152,6 +172,17 @@ export class ShrinkTree {
     const removed = new Set(faults.toSorted((a, b) => startOf(a) - startOf(b)).slice(from, to));
     const kept = faults.filter((fault) => !removed.has(fault));
     return this.#with(node, "faults", kept);
+  }
+
+  #isolated(node: Node, { from, to }: FaultRun, margin: Micros): Node {
+    const head = this.#without(node, { from: to, to: Infinity });
+    const kept = this.#advanced(head, from) ?? this.#without(head, { from: 0, to: from });
+    const end = Math.max(...this.#entries(kept, "faults").map(endOf)) + margin;
+    const isShorter = end > this.#earliestEnd(kept) && end < (kept.end ?? Infinity);
+    const cut = isShorter ? this.#cut(kept, end) : kept;
+    if (!this.#isEditable("actions")) return cut;
+    const actions = this.#entries(cut, "actions").filter((one) => !originOf(one)?.isBackground);
+    return this.#with(cut, "actions", actions);
   }
 
   /** Returns null if the remaining faults already start early. */

@@ -1,10 +1,11 @@
 /** Shrinking does little work, and fast-check's `seed` and `path` repeat its result. */
-import { existsSync, mkdtempSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, afterEach, expect, test, vi } from "vitest";
 import { parseDuration } from "../../sim/index.ts";
+import { Trial } from "../../trial/trial.ts";
 import { clusters, faultPlans, settings, trialProperty, workloads } from "./index.ts";
 
 const cwd = mkdtempSync(join(tmpdir(), "shrinking-"));
@@ -77,6 +78,74 @@ test("the load is cut first, and no trial runs twice", () => {
     attempts.map(({ trial, fingerprint }) => JSON.stringify([trial, fingerprint])),
   );
   expect(unique.size).toBe(attempts.length);
+});
+
+/** Returns the results of the trials that end from now on, without their twins. */
+function watchTrials() {
+  const { mock } = vi.spyOn(Trial.prototype, "run");
+  return () => mock.results.map(({ value }) => value).filter((result) => "verdict" in result);
+}
+
+const isWhole = ({ phases }) => phases.at(-1).name === "final reads";
+const commitsAtOnce = {
+  name: "commit-at-once",
+  highWatermark: ({ replicas }) => Math.max(...replicas.map((one) => one.logEndOffset)),
+};
+
+test.each([
+  ["an invariant", { invariants: [leaderStays] }],
+  ["a planted bug", { variant: "no-truncation" }],
+])("attempts end at the violation of %s, but the counterexample is whole", (_, options) => {
+  const results = watchTrials();
+  const parts = { settings: settings() };
+  const found = fc.check(propertyOf("", "dense", parts, [() => true, options]), { seed: 2 });
+  const violated = results().filter(({ verdict }) => verdict === "violated");
+  expect(violated.filter(isWhole).length).toBeLessThan(violated.length / 2);
+  const reported = violated.find(({ fingerprint }) => fingerprint === fingerprintOf(found));
+  expect(isWhole(reported)).toBe(true);
+});
+
+test("Kafka's twin checks the counterexample of a variant, but not each step", () => {
+  const results = watchTrials();
+  const parts = { settings: settings({ acks: "all" }) };
+  const claim = [() => true, { variant: commitsAtOnce }];
+  const found = fc.check(propertyOf("", "dense", parts, claim), { seed: 1 });
+  const violated = results().filter(({ verdict }) => verdict === "violated");
+  const compared = violated.filter(({ variantReport }) => variantReport.attributions.length > 0);
+  expect(compared.length).toBeLessThan(violated.length / 2);
+  const reported = compared.find(({ fingerprint }) => fingerprint === fingerprintOf(found));
+  expect(reported.variantReport.attributions[0].cause).toBe("variant");
+});
+
+test("a search that is interrupted at a step reports and saves its whole trial", () => {
+  const results = watchTrials();
+  const property = propertyOf("invariant", "dense");
+  const run = property.run.bind(property);
+  let failures = 0;
+  property.run = (values) => {
+    if (failures === 2) return new fc.PreconditionFailure(true);
+    const failure = run(values);
+    if (failure !== null && !fc.PreconditionFailure.isFailure(failure)) failures++;
+    return failure;
+  };
+  const found = fc.check(property, { seed: 1 });
+  expect([found.interrupted, found.numShrinks]).toEqual([true, 1]);
+  const [, file] = /trial replay (\S+)/.exec(fc.defaultReportMessage(found));
+  const { fingerprint } = results().findLast(isWhole);
+  expect(JSON.parse(readFileSync(join(cwd, file), "utf8")).fingerprint).toBe(fingerprint);
+  const replay = { seed: 1, path: found.counterexamplePath, endOnFailure: true };
+  expect(fingerprintOf(fc.check(propertyOf("invariant", "dense"), replay))).toBe(fingerprint);
+});
+
+test.each([
+  ["moves the leader", CLAIMS.invariant],
+  ["causes an outage", [({ outcome }) => outcome.longestOutage === 0, {}]],
+])("a dense plan shrinks at once to a long fault that %s", (_, claim) => {
+  const { failures } = fc.check(propertyOf("", "dense", {}, claim), { seed: 1, verbose: 1 });
+  const [[first], [second]] = failures;
+  expect(first.faults.length).toBeGreaterThan(10);
+  expect(second.faults).toHaveLength(1);
+  expect(parseDuration(second.workload.duration)).toBeLessThan(8_000_000);
 });
 
 test("shrinking keeps to a chosen duration, and to a filter on the plan", () => {

@@ -1,8 +1,9 @@
 /**
  * Decides which smaller trials count as the same failure.
  *
- * A step needs only one failing run. The tests that take further runs wait until no move is left. If the
- * smallest trial does not meet them, the search returns to one that does, and then tests every step.
+ * A step needs only one failing run, which ends at its violation if it has one. The whole trial and the tests
+ * that take further runs wait until no move is left. If the smallest trial does not meet them, the search
+ * returns to one that does, and then puts every step to the test that was not met.
  */
 
 import { ScenarioError } from "../../scenario/scenario-error.ts";
@@ -18,7 +19,7 @@ import type { TrialPropertyOptions } from "./property-options.ts";
 import { hasSoughtViolation, shortcutsFor } from "./shortcuts.ts";
 import type { Move } from "./shrink-moves.ts";
 import { keyOf } from "./trial-changes.ts";
-import type { Run, Shortcuts, TrialRunner } from "./trial-runner.ts";
+import type { Run, TrialRunner } from "./trial-runner.ts";
 import { SAME_TIMING, type VariantBlame, WEAK } from "./variant-blame.ts";
 import { isReducedLoad } from "./workloads.ts";
 
@@ -47,10 +48,11 @@ export class Shrinking {
   /** The trials that were run and did not become a step. */
   readonly #rejected = new Set<string>();
   readonly #probes = new Map<string, boolean>();
-  readonly #blamed = new Map<FailedRun, boolean>();
+  readonly #wholes = new Map<FailedRun, FailedRun>();
+  readonly #sound = new Map<FailedRun, boolean>();
   #filter: MoveFilter | undefined;
-  /** What every step has to meet at once, after the search has had to return. */
-  #required: ((failed: FailedRun) => boolean) | null = null;
+  /** True once the search has returned to a step that also fails under other timings. */
+  #mustBeReliable = false;
 
   constructor(context: PropertyContext, first: FailedRun) {
     this.#context = context;
@@ -80,6 +82,19 @@ export class Shrinking {
     return failed;
   }
 
+  /** Returns a step as it can be reported. One that ended at its violation runs again, to its end. */
+  whole(step: FailedRun): FailedRun {
+    if (!this.#isPartial(step)) return step;
+    return getOrCreate(this.#wholes, step, () => {
+      const run = this.#context.runner.run(step.run.generated);
+      return { run, failure: this.#context.finder.failureOf(run) ?? step.failure };
+    });
+  }
+
+  #isPartial(step: FailedRun): boolean {
+    return step !== this.#first && step.run.result.violations.length > 0;
+  }
+
   #startingPoint(): Parameters<MoveFilter["startFrom"]> {
     const { run, failure } = this.#smallest;
     const finding = this.#context.finder.findingOf(run, failure);
@@ -89,8 +104,10 @@ export class Shrinking {
   #isStep(failed: FailedRun): boolean {
     const { run, failure } = failed;
     const { blame, finder } = this.#context;
-    if (disablesFault(this.#smallest.run.attempts, run.attempts)) return false;
-    if (this.#required !== null) return this.#required(failed);
+    if (!this.#isPartial(failed) && disablesFault(this.#smallest.run.attempts, run.attempts))
+      return false;
+    if (this.#mustBeReliable && !this.#isReliable(failed)) return false;
+    if ([...this.#sound.values()].includes(false)) return this.#isSound(failed);
     // Without a finding, nothing suggests that the faults still matter.
     if (finder.findingOf(run, failure) === undefined && this.#failsByLoadAlone(run)) return false;
     return blame.acquittalOf(run, failure, SAME_TIMING) === null;
@@ -101,10 +118,10 @@ export class Shrinking {
     const last = this.#steps.length - 1;
     const isSound = (failed: FailedRun): boolean => this.#isSound(failed);
     const isBest = (failed: FailedRun): boolean => this.#isReliable(failed) && isSound(failed);
-    const best = this.#required === null ? this.#latest(isBest) : last;
+    const best = this.#latest(isBest);
     const index = best ?? this.#latest(isSound) ?? 0;
     if (steps !== last - index) return null;
-    this.#required ??= best === undefined ? isSound : isBest;
+    this.#mustBeReliable ||= best !== undefined;
     const [kept, next] = this.#steps.splice(index) as [FailedRun, FailedRun?];
     this.#steps.push(kept);
     if (next === undefined) return kept;
@@ -132,12 +149,17 @@ export class Shrinking {
   }
 
   /** True if the failure still has the causes that the first one had: its faults and the user's variant. */
-  #isSound(failed: FailedRun): boolean {
-    if (failed === this.#first) return true;
-    if (this.#failsByLoadAlone(failed.run)) return false;
-    const { blame } = this.#context;
-    const isBlamed = (): boolean => blame.acquittalOf(failed.run, failed.failure, WEAK) === null;
-    return getOrCreate(this.#blamed, failed, isBlamed);
+  #isSound(step: FailedRun): boolean {
+    if (step === this.#first) return true;
+    return getOrCreate(this.#sound, step, () => {
+      const { run, failure } = this.whole(step);
+      return (
+        failure.signature === this.#first.failure.signature &&
+        !disablesFault(this.#first.run.attempts, run.attempts) &&
+        !this.#failsByLoadAlone(run) &&
+        this.#context.blame.acquittalOf(run, failure, WEAK) === null
+      );
+    });
   }
 
   /** A tiny load can fail a predicate all by itself, as with one that expects 30 acknowledged records. */
@@ -157,30 +179,25 @@ export class Shrinking {
     return OTHER_TIMINGS.every((number) => this.#probe(generated, { from, number }));
   }
 
-  /** True if the trial has the failure. Nobody sees its result, so it can end at the violation. */
   #probe(generated: GeneratedTrial, timing?: Timing): boolean {
-    return getOrCreate(this.#probes, keyOf([generated, timing]), () => {
-      const run = this.#run(generated, timing, shortcutsFor(this.#first, "probe"));
-      if (run === null) return false;
-      return hasSoughtViolation(run.result, this.#first) || this.#failureOf(run) !== null;
-    });
+    const hasFailure = (): boolean => this.#repeat(generated, timing) !== null;
+    return getOrCreate(this.#probes, keyOf([generated, timing]), hasFailure);
   }
 
   /** Returns null unless the trial has the failure that is being shrunk. */
-  #repeat(generated: GeneratedTrial): FailedRun | null {
-    const run = this.#run(generated, undefined, shortcutsFor(this.#first, "step"));
-    const failure = run && this.#failureOf(run);
-    return run && failure && { run, failure };
+  #repeat(generated: GeneratedTrial, timing?: Timing): FailedRun | null {
+    const run = this.#run(generated, timing);
+    const failure = run && this.#context.finder.failureOf(run);
+    if (run === null || failure === null) return null;
+    const isSame =
+      failure.signature === this.#first.failure.signature ||
+      hasSoughtViolation(run.result, this.#first);
+    return isSame ? { run, failure } : null;
   }
 
-  #failureOf(run: Run): Failure | null {
-    const failure = this.#context.finder.failureOf(run);
-    return failure?.signature === this.#first.failure.signature ? failure : null;
-  }
-
-  #run(generated: GeneratedTrial, timing: Timing | undefined, shortcuts: Shortcuts): Run | null {
+  #run(generated: GeneratedTrial, timing: Timing | undefined): Run | null {
     try {
-      return this.#context.runner.run(generated, { timing, shortcuts });
+      return this.#context.runner.run(generated, { timing, shortcuts: shortcutsFor(this.#first) });
     } catch (error) {
       // A smaller cluster or workload may lack a node that a fault names.
       if (error instanceof ScenarioError) return null;

@@ -29,8 +29,10 @@ export function leadsOf(result: TrialResult, finding: TrialFinding): Leads {
   const told = mostImportant(narrative, STORY_EVENTS).filter(({ kind }) => kind === "fault");
   // A story blames faults only for a loss or an outage. Otherwise it shows the nearest ones.
   const mentioned = blamed.length > 0 ? blamed : told.filter(({ at }) => at <= finding.until);
+  // A record can be processed again long after the fault that kept its offset from being committed.
+  const written = finding.figure === "reprocessed" ? finding.records?.acknowledged?.[0] : undefined;
   return {
-    harmAt: finding.at - loadFrom,
+    harmAt: (written ?? finding.at) - loadFrom,
     until: finding.until - loadFrom,
     mentioned: new Set(mentioned.map(({ at }) => at - loadFrom)),
   };
