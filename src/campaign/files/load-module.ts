@@ -1,11 +1,11 @@
 /** Loads a user's TypeScript or JavaScript module. It is synchronous, and works in worker threads. */
 import { readFileSync } from "node:fs";
 import * as nodeModule from "node:module";
-import { dirname, resolve } from "node:path";
 import { compileFunction } from "node:vm";
 import type { transform as Transform } from "sucrase";
 import { defineVariant } from "../../trial/variant/variant.ts";
 import { orElse } from "../../util/or-else.ts";
+import { resolveImport } from "./resolve-import.ts";
 
 interface Module {
   readonly text: string;
@@ -38,12 +38,10 @@ export function evaluate(path: string, modules: Modules): Module["exports"] {
   const require = (name: string): unknown => {
     // This saves loading a second simulator, and works outside a project that has the package.
     if (/^kafka-trial(\/|$)/.test(name)) return { defineVariant };
-    if (!name.startsWith(".")) return nodeModule.createRequire(path)(name);
-    const base = resolve(dirname(path), name);
-    const spellings = [base, base.replace(/js$/, "ts"), `${base}.ts`, `${base}.js`];
-    const found = spellings.find((file) => sourceAt(file) !== null);
-    if (found === undefined) throw new Error(`cannot find ${name}`);
-    return evaluate(found, modules);
+    const found = resolveImport(name, path);
+    return "own" in found
+      ? evaluate(found.own, modules)
+      : nodeModule.createRequire(path)(found.ofNode);
   };
   compileFunction(code, ["module", "exports", "require"], { filename: path })(
     module,

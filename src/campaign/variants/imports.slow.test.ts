@@ -1,0 +1,62 @@
+/** A variant's imports lead to the same files as under tsx. */
+import { execFileSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { afterAll, expect, it } from "vitest";
+import { loadVariant } from "./load-variant.ts";
+
+const project = mkdtempSync(join(tmpdir(), "trial-imports-"));
+afterAll(() => rmSync(project, { recursive: true }));
+
+function write(path, text) {
+  mkdirSync(dirname(join(project, path)), { recursive: true });
+  writeFileSync(join(project, path), typeof text === "string" ? text : JSON.stringify(text));
+}
+
+const IMPORTS = {
+  "./bare": "src/bare.ts",
+  "./compiled.js": "src/compiled.ts",
+  "./module.mjs": "src/module.mts",
+  "./script": "src/script.js",
+  "./dotted.name": "src/dotted.name.ts",
+  "./folder": "src/folder/index.ts",
+  "../up/": "up/index.js",
+  "@rules/aliased": "rules/aliased.ts",
+  "#own": "rules/own.ts",
+  "only-import": "node_modules/only-import/main.js",
+};
+
+it("resolves every spelling as tsx does, and notices a change in any of the user's files", () => {
+  write("package.json", { type: "module", imports: { "#own": "./rules/own.ts" } });
+  write(
+    "base.json",
+    '{ /* shared */ "compilerOptions": { "paths": { "@rules/*": ["./rules/*"] } } }',
+  );
+  write("tsconfig.json", { extends: "./base.json" });
+  write("node_modules/only-import/package.json", {
+    type: "module",
+    exports: { import: "./main.js" },
+  });
+  for (const file of Object.values(IMPORTS)) write(file, `export const file = "${file}";`);
+  const names = Object.keys(IMPORTS);
+  const head = `${names.map((name, i) => `import { file as f${i} } from "${name}";`).join("\n")}
+const files = [${names.map((_, i) => `f${i}`)}];`;
+  write("src/print.ts", `${head} console.log(JSON.stringify(files));`);
+  write("src/mine.ts", `${head} export default { name: "mine", joinIsr: () => files };`);
+  const tsx = createRequire(import.meta.url).resolve("tsx/cli");
+  const expected = execFileSync(process.execPath, [tsx, "src/print.ts"], { cwd: project });
+  const load = () => loadVariant(join(project, "src/mine.ts"));
+  expect(load().variant.joinIsr()).toEqual(JSON.parse(expected));
+  for (const file of Object.values(IMPORTS).filter((path) => !path.startsWith("node_modules"))) {
+    const { digest } = load();
+    write(file, 'export const file = "changed";');
+    expect(load().digest, file).not.toBe(digest);
+  }
+});
+
+it("names an import that leads nowhere", () => {
+  write("src/broken.ts", 'import { file } from "./absent"; export default { name: file };');
+  expect(() => loadVariant(join(project, "src/broken.ts"))).toThrow(/cannot find \.\/absent/);
+});
