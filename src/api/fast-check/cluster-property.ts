@@ -3,6 +3,7 @@
 import fc from "fast-check";
 import { firstLineOf } from "../../util/first-line.ts";
 import { messageShape } from "../../util/message-shape.ts";
+import { noteBlocking } from "../blocked-worker.ts";
 import { COMMANDS_FOLDER } from "./call-file.ts";
 import { folderFor } from "./counterexample.ts";
 import { checkOptions, isArbitrary, isPass } from "./options.ts";
@@ -42,6 +43,7 @@ export function clusterProperty<Commands>(
   const search: Search = { first: null };
   const shapes = isArbitrary<SimulatedClusterOptions>(shape) ? shape : fc.constant(shape);
   return fc.property(new NewSearch(shapes, search), commands, (shape, sequence) => {
+    noteBlocking();
     const cluster = new SimulatedCluster(shape);
     try {
       const verdict: unknown = test(cluster, sequence);

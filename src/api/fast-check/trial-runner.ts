@@ -11,6 +11,7 @@ import { Trial, type TrialOptions } from "../../trial/trial.ts";
 import { applyTiming, type Timing } from "../../trial/twins/twin.ts";
 import { variantName } from "../../trial/variant/names.ts";
 import { firstLineOf } from "../../util/first-line.ts";
+import { noteBlocking } from "../blocked-worker.ts";
 import { countTrial } from "../warm-up.ts";
 import { type Attempt, attemptsOf } from "./effectiveness.ts";
 import { asOwnScenario, type GeneratedTrial, prepareGenerated } from "./generated-scenario.ts";
@@ -105,6 +106,7 @@ export class TrialRunner {
   }
 
   #trialOf(options: TrialOptions, kafka: string, own: OwnParts = {}): Trial {
+    noteBlocking();
     const { real, zookeeper } = this.#options;
     const release = options.scenario.scenario.cluster.brokers === 0 ? ZOOKEEPER_ALONE : kafka;
     return new Trial({

@@ -22,6 +22,7 @@ import type { Variant } from "../../trial/variant/variant.ts";
 import { suggestion } from "../../util/nearest.ts";
 import { plural } from "../../util/numbers.ts";
 import { checkName } from "../assert-checks.ts";
+import { noteBlocking } from "../blocked-worker.ts";
 import { checkAnyVariant, inlineVariantLines, type TestPlan, withPlan } from "../test-options.ts";
 
 /** The options of `expectTrial`. */
@@ -249,6 +250,7 @@ class TestTrials {
   }
 
   run(seed: string): TrialResult {
+    noteBlocking();
     const planned = this.#planned?.trialFor(seed);
     const plan = this.#planned?.recorded ?? null;
     // A recorded plan only repeats its trial if the scenario is unchanged.

@@ -1,4 +1,5 @@
 /** The exhaustive search, for tests. */
+import { noteBlocking } from "../../api/blocked-worker.ts";
 import type { Extension } from "../../campaign/extension.ts";
 import { Store } from "../../campaign/files/store.ts";
 import { findScenario } from "../../campaign/library.ts";
@@ -67,7 +68,10 @@ export function exploreWith(
     extensions,
     store: new Store(cwd),
   });
-  for (const _ of exploration.run()) if (Date.now() > deadline) break;
+  for (const _ of exploration.run()) {
+    noteBlocking();
+    if (Date.now() > deadline) break;
+  }
   const answers = exploration.answers(BUDGET_ENDED);
   return { verdict: (answers[0] as AnyAnswer).verdict, answers };
 }
