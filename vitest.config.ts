@@ -5,12 +5,16 @@
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { normalizePath } from "vite";
 import { defineConfig, type Plugin } from "vitest/config";
 import { CORE_FOLDERS } from "./scripts/subjects.ts";
 import "./bin/v8-flags.js";
 import { withSharedShapes } from "./scripts/shared-shapes.mjs";
 
 const CORE = `{${CORE_FOLDERS.join(",")}}`;
+
+/** Vite names modules with forward slashes on every platform. */
+const SOURCES = normalizePath(join(import.meta.dirname, "src/"));
 
 const PROJECTS = {
   // Slow tests that change the environment or replace globals, and so need a process each.
@@ -32,8 +36,7 @@ const sharedShapes: Plugin = {
   name: "shared-shapes",
   enforce: "pre",
   transform(code, id) {
-    if (!id.startsWith(join(import.meta.dirname, "src/")) || !/(?<!\.test)\.ts$/.test(id))
-      return null;
+    if (!id.startsWith(SOURCES) || !/(?<!\.test)\.ts$/.test(id)) return null;
     return { code: withSharedShapes(id, code), map: null };
   },
 };
@@ -45,7 +48,7 @@ const sharedShapes: Plugin = {
 const plainExports: Plugin = {
   name: "plain-exports",
   transform(code, id) {
-    if (!id.startsWith(join(import.meta.dirname, "src/")) || !id.endsWith(".ts")) return null;
+    if (!id.startsWith(SOURCES) || !id.endsWith(".ts")) return null;
     // Within an import cycle, an export may have no value yet. It keeps its getter.
     const flatten = `for (const [name, value] of Object.entries(__vite_ssr_exports__))
       if (value !== undefined) Object.defineProperty(__vite_ssr_exports__, name, { value, writable: true });

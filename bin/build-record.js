@@ -1,7 +1,7 @@
 // A build records a digest of each of its inputs, and is fresh for as long as they all match.
 // Paths are relative to the checkout. An installed package has neither sources nor a record.
 import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
-import { join, relative, resolve } from "node:path";
+import { join, relative, resolve, sep } from "node:path";
 
 // An import would also load Web Crypto.
 const { hash } = process.getBuiltinModule("crypto");
@@ -85,7 +85,7 @@ export async function recordBuild(root, target, build) {
   const startedAt = Date.now();
   const sources = digestsOf(root, sourceFiles(root));
   const others = (await build())
-    .map((file) => relative(root, resolve(root, file)))
+    .map((file) => relative(root, resolve(root, file)).replaceAll(sep, "/"))
     .filter((file) => !(file in sources) && existsSync(join(root, file)));
   const imported = [...new Set(others.map((file) => PACKAGE.exec(file)?.[0] ?? file))];
   const dependencies = digestDependencies(root, imported);

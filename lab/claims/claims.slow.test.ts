@@ -164,7 +164,7 @@ describe("durability matrix", () => {
     expect(command).toBe(
       `npx trial run scenarios/claims/crash.yaml --seed ${lost?.loss?.seed} --set acks=1 ` +
         "--set min.insync.replicas=2 --set unclean.leader.election.enable=false " +
-        "--set 'topics[0].replicationFactor=3'",
+        '--set "topics[0].replicationFactor=3"',
     );
   });
 

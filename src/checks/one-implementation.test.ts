@@ -2,10 +2,12 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
+import { withSlashes } from "../campaign/files/paths.ts";
 import { INVARIANTS } from "./invariants/index.ts";
 
 const SRC = join(import.meta.dirname, "..");
 const SOURCES = readdirSync(SRC, { recursive: true })
+  .map(withSlashes)
   .filter((path) => path.endsWith(".ts") && !/\.test\.ts$|\/testing\//.test(path))
   .map((path) => ({ path, text: readFileSync(join(SRC, path), "utf8") }));
 

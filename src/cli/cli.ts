@@ -16,6 +16,7 @@ import { programHelp } from "./help/program-help.ts";
 import type { DoctorOptions } from "./inspect/doctor-command.ts";
 import { registerLooking } from "./inspect/inspect-commands.ts";
 import type { Io } from "./io.ts";
+import { withPlainPaths } from "./path-arguments.ts";
 import { examplesText, JSON_HELP } from "./registrar.ts";
 import { registerAudit, registerInit, registerRunning } from "./run/run-commands.ts";
 import { registerKafkaTools } from "./serve/kafka-commands.ts";
@@ -34,7 +35,9 @@ export async function runCli(argv: readonly string[], given: Io): Promise<ExitCo
       const { containerCommandLine } = await import("./container/container-command.ts");
       return await containerCommandLine(argv.toSpliced(argv.indexOf(CONTAINER), 1), io);
     }
-    await program.parseAsync(withAttachedJvmOptions(argv), { from: "user" });
+    await program.parseAsync(withAttachedJvmOptions(withPlainPaths(argv, io.cwd)), {
+      from: "user",
+    });
     return code;
   } catch (error) {
     return report(asFullDisk(error) ?? error, argv, io);

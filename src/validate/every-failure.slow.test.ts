@@ -224,7 +224,7 @@ describe.each(FAILURES)("$kind: $check", (failure) => {
     expect((await report(shrunk.file)).finding).toMatchObject({ kind, check });
     expect(shrunk.screen.includes(" Keep ")).toBe(!predicate);
     if (!predicate) {
-      const kept = await trial(...shrunk.command.replaceAll("'", "").split(" ").slice(2));
+      const kept = await trial(...shrunk.command.replaceAll('"', "").split(" ").slice(2));
       expect(kept.code === 1).toBe(exitCode === 1);
     }
     // A waived election shrinks to a trial without records, whose reruns are inconclusive.

@@ -1,6 +1,7 @@
 /** Stores the counterexamples of properties. */
 import { createHash } from "node:crypto";
-import { dirname, join } from "node:path";
+import { dirname } from "node:path";
+import { joinPath } from "../../campaign/files/paths.ts";
 import { propertyPathOf, propertyText } from "../../campaign/files/property-file.ts";
 import { Store } from "../../campaign/files/store.ts";
 import { shellWord } from "../../campaign/shell-word.ts";
@@ -73,7 +74,7 @@ export function saveCounterexample(
   }
   if (code !== undefined) store.replace(propertyPathOf(file), propertyText(code));
   const run = [
-    `npx trial run ${shellWord(join(dirname(file), "scenario.yaml"))} --seed ${shellWord(result.seed)}`,
+    `npx trial run ${shellWord(joinPath(dirname(file), "scenario.yaml"))} --seed ${shellWord(result.seed)}`,
     result.variant === null ? [] : `--variant ${shellWord(result.variant)}`,
     real === true ? `--real --kafka ${result.scenario.kafka}` : [],
     typeof real === "string" ? `--real ${shellWord(real)} --kafka ${result.scenario.kafka}` : [],

@@ -1,10 +1,10 @@
 /** Reads stored counterexamples, so that a property can run its predicate on them again. */
 
 import { readdirSync } from "node:fs";
-import { basename, join } from "node:path";
+import { basename } from "node:path";
 import fc from "fast-check";
 import type { Extension } from "../../campaign/extension.ts";
-import { isFolder, isJsonFile } from "../../campaign/files/paths.ts";
+import { isFolder, isJsonFile, joinPath } from "../../campaign/files/paths.ts";
 import { readFailureFile } from "../../campaign/files/read-failure.ts";
 import { NEEDS_FILE } from "../../campaign/planning/known-failures.ts";
 import type { FailureFile } from "../../trial/replay/failure-file.ts";
@@ -55,5 +55,5 @@ function filesAt(path: string): string[] {
     (name) => isJsonFile(name) && basename(name) !== NEEDS_FILE,
   );
   if (names.length === 0) throw new RangeError(`${path}: has no failure files`);
-  return names.sort().map((name) => join(path, name));
+  return names.sort().map((name) => joinPath(path, name));
 }

@@ -71,12 +71,16 @@ function replace(path: string, parts: Iterable<string>, existing: Stats | undefi
   } catch (error) {
     const failure = error as NodeJS.ErrnoException;
     failure.message = failure.message.replace(partial, path);
-    if (failure.code !== "EBUSY") throw failure;
-    // A file that is mounted into a container cannot be replaced.
+    if (!isInUse(failure)) throw failure;
     overwrite(path, readFileSync(partial));
   } finally {
     rmSync(partial, { force: true });
   }
+}
+
+/** A file cannot be replaced while it is mounted into a container, or open in another program on Windows. */
+function isInUse({ syscall, code }: NodeJS.ErrnoException): boolean {
+  return syscall === "rename" && ["EBUSY", "EPERM", "EACCES"].includes(code ?? "");
 }
 
 /** Writes the part that needs new space first, so that a full disk shows before any old byte changes. */

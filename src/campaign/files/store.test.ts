@@ -1,14 +1,7 @@
 /** Tests the store's files, in a temporary folder. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import {
-  existsSync,
-  mkdtempSync,
-  readFileSync,
-  readlinkSync,
-  rmSync,
-  writeFileSync,
-} from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
@@ -27,15 +20,15 @@ describe("failure files", () => {
 
   test("are written to store/<scenario>/<seed>/failure.json, and linked from store/latest", () => {
     const path = store.writeFailure("swarm", "42", null, text("42", null));
-    expect(path).toBe(join("store", "swarm", "42", "failure.json"));
+    expect(path).toBe("store/swarm/42/failure.json");
     expect(readFileSync(join(cwd, path as string), "utf8")).toBe(text("42", null));
-    expect(readlinkSync(join(cwd, "store/latest"))).toBe(join("swarm", "42"));
+    expect(readFileSync(join(cwd, "store/latest/failure.json"), "utf8")).toBe(text("42", null));
   });
 
   test("the same seed with different settings gets its own folder", () => {
     const of = (rate: number) => JSON.stringify({ seed: "7", scenario: { producers: [{ rate }] } });
     const folders = [1, 2, 1].map((rate) => store.writeFailure("settings", "7", null, of(rate)));
-    const [first, other] = ["7", "7.2"].map((name) => join("store/settings", name, "failure.json"));
+    const [first, other] = ["7", "7.2"].map((name) => `store/settings/${name}/failure.json`);
     expect(folders).toEqual([first, other, first]);
   });
 
@@ -82,7 +75,7 @@ describe("journals", () => {
     await once(other, "spawn");
     const text = readFileSync(path, "utf8").replace(/"pid":\d+/, `"pid":${other.pid}`);
     const since = /^\S+ \(.*\) (?:\S+ ){19}(\d+)/.exec(
-      existsSync("/proc") ? readFileSync(`/proc/${other.pid}/stat`, "utf8") : "",
+      process.platform === "linux" ? readFileSync(`/proc/${other.pid}/stat`, "utf8") : "",
     )?.[1];
     writeFileSync(
       path,

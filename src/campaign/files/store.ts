@@ -13,10 +13,9 @@ import {
   readdirSync,
   readFileSync,
   rmSync,
-  symlinkSync,
   utimesSync,
 } from "node:fs";
-import { dirname, join, relative, resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { realKafkaOf } from "../../cluster/backend.ts";
 import type { FailureFile } from "../../trial/replay/failure-file.ts";
 import { orElse } from "../../util/or-else.ts";
@@ -24,7 +23,9 @@ import { noteQuiet } from "../planning/known-failures.ts";
 import { TOOL } from "../version.ts";
 import type { TrialSummary } from "../workers/task.ts";
 import { type JournalHeader, trialLine } from "./journal.ts";
+import { pointLatest } from "./latest.ts";
 import { writeOutput } from "./output-file.ts";
+import { legalName, relativePath } from "./paths.ts";
 import { thisProcess } from "./running.ts";
 
 export class Store {
@@ -51,15 +52,15 @@ export class Store {
   ): string | null {
     return this.#trying(() => {
       const name = folderName(seed, variant);
-      let folder = join(this.#root, scenario, name);
+      let folder = join(this.#folderOf(scenario), name);
       for (let i = 2; isOfAnother(join(folder, "failure.json"), text); i++) {
-        folder = join(this.#root, scenario, `${name}.${i}`);
+        folder = join(this.#folderOf(scenario), `${name}.${i}`);
       }
       const path = join(folder, "failure.json");
       mkdirSync(folder, { recursive: true });
       writeOutput(path, text);
       this.#pointLatest(folder);
-      return relative(this.#cwd, path);
+      return relativePath(this.#cwd, path);
     });
   }
 
@@ -74,11 +75,11 @@ export class Store {
   /** Creates a folder that no other caller gets, and returns its name: `name`, or `name.2` and so on. */
   reserveFolder(scenario: string, name: string): string {
     const reserved = this.#trying(() => {
-      mkdirSync(join(this.#root, scenario), { recursive: true });
+      mkdirSync(this.#folderOf(scenario), { recursive: true });
       for (let i = 1; ; i++) {
         const candidate = i === 1 ? name : `${name}.${i}`;
         try {
-          mkdirSync(join(this.#root, scenario, candidate));
+          mkdirSync(join(this.#folderOf(scenario), candidate));
           return candidate;
         } catch (error) {
           if ((error as NodeJS.ErrnoException).code !== "EEXIST") throw error;
@@ -97,12 +98,12 @@ export class Store {
     text: string,
   ): string | null {
     return this.#trying(() => {
-      const folder = join(this.#root, scenario, name);
+      const folder = join(this.#folderOf(scenario), name);
       mkdirSync(folder, { recursive: true });
       if (yaml !== null) writeOutput(join(folder, "scenario.yaml"), yaml);
       writeOutput(join(folder, "failure.json"), text);
       this.#pointLatest(folder);
-      return relative(this.#cwd, join(folder, "failure.json"));
+      return relativePath(this.#cwd, join(folder, "failure.json"));
     });
   }
 
@@ -110,8 +111,7 @@ export class Store {
   writeRecording(scenario: string, seed: string, parts: Iterable<string>): string | null {
     return this.#trying(() => {
       const folder = join(
-        this.#root,
-        scenario,
+        this.#folderOf(scenario),
         this.reserveFolder(scenario, folderName(seed, null)),
       );
       const path = join(folder, "failure.json");
@@ -123,7 +123,7 @@ export class Store {
         throw error;
       }
       this.#pointLatest(folder);
-      return relative(this.#cwd, path);
+      return relativePath(this.#cwd, path);
     });
   }
 
@@ -159,7 +159,7 @@ export class Store {
     if (this.#journal === null) return null;
     const process = thisProcess();
     this.#append({ kind: "campaign", tool: TOOL, at: now.toISOString(), process, ...header });
-    return this.#journal === null ? null : relative(this.#cwd, this.#journal);
+    return this.#journal === null ? null : relativePath(this.#cwd, this.#journal);
   }
 
   /** Returns the path for a new journal, or null if its folder cannot be created. */
@@ -210,14 +210,12 @@ export class Store {
     this.#trying(() => noteQuiet(this.#cwd, file, now.getTime()));
   }
 
+  #folderOf(scenario: string): string {
+    return join(this.#root, legalName(scenario));
+  }
+
   #pointLatest(folder: string): void {
-    const link = join(this.#root, "latest");
-    try {
-      rmSync(link, { force: true });
-      symlinkSync(relative(dirname(link), resolve(folder)), link);
-    } catch {
-      // Some file systems have no symbolic links, and `latest` is only a convenience.
-    }
+    this.#trying(() => pointLatest(this.#root, folder));
   }
 }
 
@@ -254,8 +252,8 @@ function isOfAnother(path: string, text: string): boolean {
 export function folderName(seed: string, variant: string | null): string {
   const whole = variant === null ? seed : `${seed}+${variant.replace(/^\.\//, "")}`;
   const safe = whole.replace(/[^A-Za-z0-9._+-]/g, "_").slice(0, 80);
-  if (safe === whole && !/^\.+$/.test(safe)) return safe;
+  if (safe === whole && !/^\.+$/.test(safe)) return legalName(safe);
   let hash = 0;
   for (let i = 0; i < whole.length; i++) hash = (Math.imul(hash, 31) + whole.charCodeAt(i)) >>> 0;
-  return `${safe.replace(/^\.+/, "_")}-${hash.toString(16)}`;
+  return legalName(`${safe.replace(/^\.+/, "_")}-${hash.toString(16)}`);
 }

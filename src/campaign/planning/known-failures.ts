@@ -10,6 +10,7 @@ import type { Override } from "../../scenario/overrides.ts";
 import { conditionsIn, hasDemands } from "../../trial/failure/requirements.ts";
 import type { FailureFile } from "../../trial/replay/failure-file.ts";
 import { jsonOf, orElse } from "../../util/or-else.ts";
+import { joinPath, legalName } from "../files/paths.ts";
 
 /** Maximum number of selected failures per scenario. */
 const MOST = 50;
@@ -51,14 +52,14 @@ export function knownFailures(
   scenario: string,
   filter: FailureFilter = {},
 ): KnownFailure[] {
-  const folder = join("store", scenario);
+  const folder = join("store", legalName(scenario));
   const quiet = quietRuns(cwd);
   const isActive = ({ file, since }: KnownFailure): boolean =>
     (quiet.get(file) ?? []).filter((at) => at > since).length < QUIET_FOR_LONG;
   const found = orElse(() => readdirSync(join(cwd, folder)), [])
     .flatMap(
       (name) =>
-        orElse(() => readKnown(cwd, join(folder, name, "failure.json"), filter), null) ?? [],
+        orElse(() => readKnown(cwd, joinPath(folder, name, "failure.json"), filter), null) ?? [],
     )
     .filter(isActive)
     .sort((a, b) => b.since - a.since || (a.file < b.file ? -1 : 1));

@@ -1,6 +1,6 @@
 /** Connects variants with their files, so that commands, workers and failure files can refer to them. */
 import { realpathSync } from "node:fs";
-import { isAbsolute, relative, resolve, sep } from "node:path";
+import { isAbsolute, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { FailureFile } from "../../trial/replay/failure-file.ts";
 import { isVariantPath } from "../../trial/variant/names.ts";
@@ -14,7 +14,7 @@ import { orElse } from "../../util/or-else.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import type { Extension } from "../extension.ts";
 import { sourceAt } from "../files/load-module.ts";
-import { foldersAbove } from "../files/paths.ts";
+import { foldersAbove, relativePath } from "../files/paths.ts";
 import { loadVariant } from "./load-variant.ts";
 
 /** A trial cannot read files, so it gets this in the way of an extension. */
@@ -22,7 +22,7 @@ export const VARIANT_FILES: Extension = { locateVariant, locateFiles };
 
 /** Returns the one spelling of a path that results and commands use. */
 export function variantPath(path: string, cwd = "."): string {
-  const near = relative(".", resolve(cwd, path)).replaceAll(sep, "/");
+  const near = relativePath(".", resolve(cwd, path));
   return isAbsolute(near) || near.startsWith("../") ? near : `./${near}`;
 }
 

@@ -2,8 +2,9 @@
 
 import { mkdirSync } from "node:fs";
 import { availableParallelism } from "node:os";
-import { dirname, join, resolve } from "node:path";
+import { dirname, resolve } from "node:path";
 import { writeOutput } from "../../campaign/files/output-file.ts";
+import { joinPath } from "../../campaign/files/paths.ts";
 import { textDigest } from "../../campaign/files/scenario-digest.ts";
 import { formatSeedRange, parseSeedRange, type SeedRange } from "../../campaign/planning/seeds.ts";
 import { TOOL } from "../../campaign/version.ts";
@@ -223,19 +224,19 @@ function writeFiles(
       const attacks = [...new Set(runs.map(({ attack }) => attack))];
       return attacks.map((attack, i) => ({
         runs: runs.filter((run) => run.attack === attack),
-        path: join(folder, i === 0 ? `${name}.yaml` : `${name}-${i + 1}.yaml`),
+        path: joinPath(folder, i === 0 ? `${name}.yaml` : `${name}-${i + 1}.yaml`),
         text: (folder === "." ? comments.join("") : "") + scenarioText(attack),
       }));
     }),
   );
   const digest = textDigest(scenarios.map(({ text }) => text).join("")).slice(0, 6);
-  const root = options.write ?? join("store", `audit-${digest}`);
-  for (const { path, text } of scenarios) write(join(root, path), text, options, io);
+  const root = options.write ?? joinPath("store", `audit-${digest}`);
+  for (const { path, text } of scenarios) write(joinPath(root, path), text, options, io);
   const files = new Map<Run, string>(
-    scenarios.flatMap(({ runs, path }) => runs.map((run) => [run, join(root, path)] as const)),
+    scenarios.flatMap(({ runs, path }) => runs.map((run) => [run, joinPath(root, path)] as const)),
   );
   const save = (plan: string): string => {
-    const path = join(root, `reassignment-${textDigest(plan).slice(0, 6)}.json`);
+    const path = joinPath(root, `reassignment-${textDigest(plan).slice(0, 6)}.json`);
     write(path, plan, options, io);
     return path;
   };

@@ -61,7 +61,7 @@ test("--fail-on is undecided if the readings of a value disagree, and one screen
   expect(out).toMatch(
     /^INCONCLUSIVE +--fail-on depends.*--kafka\s+4.4.*If unsafe +records are lost/ms,
   );
-  expect(out).toContain("--set 'producers[*].config.acks=all'");
+  expect(out).toContain('--set "producers[*].config.acks=all"');
   expect(code).toBe(2);
   expect(out.trimEnd().split("\n").length).toBeLessThanOrEqual(60);
 });

@@ -1,6 +1,7 @@
 /** Background jobs that share a campaign's workers: the canary, and shrinking new kinds of failures. */
 import { existsSync, readFileSync } from "node:fs";
-import { dirname, join, relative, resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
+import { relativePath } from "../../campaign/files/paths.ts";
 import type { Store } from "../../campaign/files/store.ts";
 import { NEEDS_FILE, type Needs } from "../../campaign/planning/known-failures.ts";
 import type { CampaignSummary } from "../../campaign/results/summary.ts";
@@ -81,7 +82,7 @@ export class BackgroundJobs {
   }
 
   #command(folder: string, seed: string): string {
-    const scenario = relative(this.#io.cwd, join(folder, SMALLEST));
+    const scenario = relativePath(this.#io.cwd, join(folder, SMALLEST));
     return runCommand({ scenario, seed, variant: null, overrides: [] });
   }
 

@@ -6,9 +6,11 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join, relative, resolve } from "node:path";
+import { join, resolve } from "node:path";
 import { writeOutput } from "../../campaign/files/output-file.ts";
+import { relativePath } from "../../campaign/files/paths.ts";
 import { rateOf } from "../../campaign/results/odds.ts";
+import { shellWord } from "../../campaign/shell-word.ts";
 import { realKafkaOf } from "../../cluster/backend.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import { isFitReal } from "../../scenario/real/fit.ts";
@@ -105,7 +107,10 @@ export async function bisectCommandLine(
  */
 function withJarsIn(tree: string, file: FailureFile, repository: string): FailureFile | null {
   if (file.real?.includes("/") !== true) return null;
-  const jars = relative(repository, existsSync(file.real) ? realpathSync(file.real) : file.real);
+  const jars = relativePath(
+    repository,
+    existsSync(file.real) ? realpathSync(file.real) : file.real,
+  );
   return jars.split("/")[0] === ".." ? null : { ...file, real: join(tree, jars) };
 }
 
@@ -178,7 +183,8 @@ function shows(of: {
 }): boolean | null {
   const { tree, file, check, seeds, failure, scenario, options } = of;
   const shell = (command: string, ...words: readonly string[]) =>
-    spawnSync("sh", ["-c", `${command} "$@"`, "sh", ...words], {
+    spawnSync([command, ...words.map(shellWord)].join(" "), {
+      shell: true,
       cwd: tree,
       encoding: "utf8",
       maxBuffer: 2 ** 28,

@@ -1,6 +1,6 @@
 /** Builds a campaign's plan from the command line, or from the journal of an interrupted campaign. */
 
-import { relative, resolve } from "node:path";
+import { resolve } from "node:path";
 import {
   type JournalHeader,
   readJournalHeader,
@@ -9,6 +9,7 @@ import {
   unfinishedJournal,
   type WrittenHeader,
 } from "../../campaign/files/journal.ts";
+import { relativePath } from "../../campaign/files/paths.ts";
 import { contentDigest, hasChanged, textDigest } from "../../campaign/files/scenario-digest.ts";
 import type { Store } from "../../campaign/files/store.ts";
 import { parseText, type ScenarioSource, shippedScenarios } from "../../campaign/library.ts";
@@ -333,7 +334,7 @@ function resumedPlan(
   if (path === null) {
     throw new UsageError("--resume: there is no unfinished campaign in store/campaigns");
   }
-  const shown = typeof resume === "string" ? resume : relative(io.cwd, path);
+  const shown = typeof resume === "string" ? resume : relativePath(io.cwd, path);
   const header = readJournalHeader(path, shown);
   rejectRunning(path, shown);
   const range = parseSeedRange(header.seeds);

@@ -1,7 +1,8 @@
 /** Output for CI pipelines: unmet requirements, JUnit XML and GitHub annotations. */
 
-import { relative, resolve } from "node:path";
+import { resolve } from "node:path";
 import { writeOutput } from "../../campaign/files/output-file.ts";
+import { relativePath } from "../../campaign/files/paths.ts";
 import { areOfZooKeeper } from "../../checks/bugs/releases.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import {
@@ -97,7 +98,7 @@ export function reportFailures(
   if (io.github === undefined) return;
   const workspace = resolve(io.cwd, io.github);
   const annotate = (level: string, one: Case, messages: readonly string[]) => {
-    const place = `file=${property(relative(workspace, resolve(io.cwd, one.file)))},title=${property(one.name)}`;
+    const place = `file=${property(relativePath(workspace, resolve(io.cwd, one.file)))},title=${property(one.name)}`;
     say([`${COMMAND}::${level} ${place}::${data([...messages, one.command].join("\n"))}`]);
   };
   const failed = cases.filter((one) => messagesOf(one).length > 0);

@@ -2,8 +2,9 @@
  * `trial merge` combines the journals of a campaign's shards, and gives the summary and exit code
  * of the whole.
  */
-import { relative } from "node:path";
+
 import { mergeJournals } from "../../campaign/files/merge.ts";
+import { relativePath } from "../../campaign/files/paths.ts";
 import { Store } from "../../campaign/files/store.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import type { ExitCode } from "../exit-code.ts";
@@ -20,7 +21,7 @@ export async function mergeCommandLine(
   const path = new Store(io.cwd).newJournal(new Date());
   if (path === null) throw new UsageError("store/campaigns cannot be written");
   const { missing } = mergeJournals(journals, io.cwd, path);
-  const resume = relative(io.cwd, path);
+  const resume = relativePath(io.cwd, path);
   const code = await campaignCommandLine(
     [],
     { ...options, resume, runs: false, missingShards: missing },

@@ -37,7 +37,7 @@ export const COMMAND_DETAILS: { readonly [command: string]: CommandDetails } = {
     details:
       "Runs many seeds of one or more scenarios on all cores, and sums up their results. Each finished trial is written to a journal, so an interrupted campaign can be resumed.",
     takes: [
-      "Scenarios, as for trial run, or patterns such as 'jepsen*'. The default is all shipped scenarios",
+      'Scenarios, as for trial run, or patterns such as "jepsen*". The default is all shipped scenarios',
     ],
     page: "campaigns.md",
   },

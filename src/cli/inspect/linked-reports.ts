@@ -1,6 +1,7 @@
 /** Writes the reports of the trials that a campaign's page links to. */
 import { existsSync, mkdirSync } from "node:fs";
-import { dirname, join, relative, resolve, sep } from "node:path";
+import { dirname, resolve, sep } from "node:path";
+import { joinPath, relativePath } from "../../campaign/files/paths.ts";
 import { folderName } from "../../campaign/files/store.ts";
 import type { CampaignScenario } from "../../campaign/planning/schedule.ts";
 import type { CampaignSummary } from "../../campaign/results/summary.ts";
@@ -43,10 +44,10 @@ export function writeLinkedReports(
     const html = file === null ? seedReport(trial, campaign) : failureReport(file, io);
     if (html === null) continue;
     const name = `${encodeURIComponent(scenario)}-${folderName(seed, campaign.variant)}.html`;
-    const path = file === null ? join(folder, name) : join(dirname(file), "report.html");
+    const path = file === null ? joinPath(folder, name) : joinPath(dirname(file), "report.html");
     writeReport(resolve(io.cwd, path), path, html);
-    const link = relative(dirname(resolve(io.cwd, page)), resolve(io.cwd, path));
-    links.set(trial, link.split(sep).map(encodeURIComponent).join("/"));
+    const link = relativePath(dirname(resolve(io.cwd, page)), resolve(io.cwd, path));
+    links.set(trial, link.split("/").map(encodeURIComponent).join("/"));
   }
   return links;
 }

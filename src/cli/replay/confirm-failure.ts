@@ -1,7 +1,8 @@
 /** `trial replay FILE --confirm`: carries a failure of the model over to real Kafka. */
 
 import { realpathSync } from "node:fs";
-import { dirname, join, relative, resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
+import { relativePath } from "../../campaign/files/paths.ts";
 import { Store } from "../../campaign/files/store.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { CannotRunKafka } from "../../cluster/errors.ts";
@@ -119,7 +120,7 @@ function writeScenario({ scenario }: Case, name: string, failure: string, { cwd 
   const path = join(dirname(realpathSync(resolve(cwd, failure))), name);
   const { expect: _, ...withoutExpectations } = scenario;
   if (new Store(cwd).write(path, scenarioText(withoutExpectations as Case["scenario"]))) {
-    return relative(realpathSync(cwd), path);
+    return relativePath(realpathSync(cwd), path);
   }
   throw new UsageError(`${failure}: its scenario cannot be written to ${path}`);
 }

@@ -1,7 +1,8 @@
 /** `trial replay FOLDER`: replays every failure file in and below a folder, as a regression suite. */
 import { readdirSync, readFileSync, realpathSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { isFolder, isJsonFile } from "../../campaign/files/paths.ts";
+import { isCopyOfLatest } from "../../campaign/files/latest.ts";
+import { isFolder, isJsonFile, joinPath } from "../../campaign/files/paths.ts";
 import { decodeText } from "../../campaign/files/text-file.ts";
 import { ScenarioError } from "../../scenario/scenario-error.ts";
 import { plural, screenWidth, wrap } from "../../ui/report/terminal/text.ts";
@@ -83,12 +84,12 @@ export async function replayFolder(
 /** A folder is listed once, even if a link such as `store/latest` leads to it again. */
 function failureFilesIn(folder: string, cwd: string, seen: Set<string> = new Set()): string[] {
   const real = realpathSync(resolve(cwd, folder));
-  if (seen.has(real)) return [];
+  if (seen.has(real) || (seen.size > 0 && isCopyOfLatest(real))) return [];
   seen.add(real);
   return readdirSync(real, { withFileTypes: true })
     .sort((a, b) => Number(a.isSymbolicLink()) - Number(b.isSymbolicLink()))
     .flatMap(({ name }) => {
-      const path = join(folder, name);
+      const path = joinPath(folder, name);
       if (isFolder(join(real, name)))
         return name === "node_modules" ? [] : failureFilesIn(path, cwd, seen);
       return isJsonFile(name) && !isOtherJson(join(real, name)) ? [path] : [];

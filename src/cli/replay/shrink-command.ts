@@ -1,7 +1,8 @@
 /** `trial shrink`: minimizes a failing trial, then prints the required faults and a narrative. */
 
-import { dirname, join, relative, resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { readCallFile } from "../../api/fast-check/call-file.ts";
+import { joinPath, legalName, relativePath } from "../../campaign/files/paths.ts";
 import { propertyPathOf } from "../../campaign/files/property-file.ts";
 import { folderName, Store } from "../../campaign/files/store.ts";
 import { shellWord } from "../../campaign/shell-word.ts";
@@ -150,9 +151,9 @@ function draftOf(
   io: Io,
 ): Draft {
   const store = new Store(io.cwd);
-  const path = join(
+  const path = joinPath(
     "store",
-    shrinker.smallest.scenario.name,
+    legalName(shrinker.smallest.scenario.name),
     `from-${folderName(seed, variant)}.yaml`,
   );
   let saved = JSON.stringify(shrinker.smallest);
@@ -240,10 +241,12 @@ function writeFiles(
   if (file !== null && choice.source !== undefined)
     store.replace(propertyPathOf(file), choice.source);
   const path = file === null ? null : join(dirname(resolve(io.cwd, file)), "scenario.yaml");
-  const named = path === null ? `${scenario.name}.yaml` : relative(io.cwd, path);
+  const named = path === null ? `${scenario.name}.yaml` : relativePath(io.cwd, path);
   const command = commandFor(named, result, kafka);
   const regression = regressionText(result, command);
   const isKept = path !== null && store.write(path, regression);
+  // Where `store/latest` is a copy, it lacks the files that came after the failure.
+  if (file !== null) store.reuseFailure(file);
   warnAboutStore(store, io);
   const found = findTarget(target, whole);
   const story = storyLines({

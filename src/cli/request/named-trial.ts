@@ -1,7 +1,8 @@
 /** Resolves a command's argument to a trial: either a failure file, or a scenario with a seed. */
 
 import { realpathSync } from "node:fs";
-import { dirname, join, relative, resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
+import { relativePath } from "../../campaign/files/paths.ts";
 import { Store } from "../../campaign/files/store.ts";
 import { shippedScenarios } from "../../campaign/library.ts";
 import type { SeededTrial, TrialRequest } from "../../campaign/trial-request.ts";
@@ -145,7 +146,7 @@ export function scenarioOfFailure(
   }
   const path = join(dirname(realpathSync(resolve(cwd, argument))), `${file.fingerprint}.yaml`);
   if (new Store(cwd).write(path, scenarioText(scenario))) {
-    return { scenario: relative(realpathSync(cwd), path), overrides: implied };
+    return { scenario: relativePath(realpathSync(cwd), path), overrides: implied };
   }
   throw new UsageError(`${argument}: its scenario cannot be written to ${path}`);
 }

@@ -1,6 +1,7 @@
 /** Writes the HTML pages for `--report`. */
 
-import { dirname, join, resolve } from "node:path";
+import { dirname, resolve } from "node:path";
+import { joinPath } from "../../campaign/files/paths.ts";
 import { folderName } from "../../campaign/files/store.ts";
 import { shellWord } from "../../campaign/shell-word.ts";
 import { TOOL } from "../../campaign/version.ts";
@@ -34,7 +35,7 @@ export function writeTrialReport(where: string | true, trial: ReportedTrial, io:
   const beside =
     file === null
       ? `${options.scenario.scenario.name}-${folderName(options.seed, variantName(options.variant))}.html`
-      : join(dirname(file), "report.html");
+      : joinPath(dirname(file), "report.html");
   const path = where === true ? beside : where;
   writeReport(
     resolve(io.cwd, path),

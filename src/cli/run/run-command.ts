@@ -1,9 +1,9 @@
 /** `trial run`: runs one scenario with one seed, in three steps: parse, run, print. */
 
-import { join, resolve } from "node:path";
+import { resolve } from "node:path";
 import { writeHistoryFile } from "../../campaign/files/history-file.ts";
 import { writeOutput } from "../../campaign/files/output-file.ts";
-import { isFolder } from "../../campaign/files/paths.ts";
+import { isFolder, joinPath } from "../../campaign/files/paths.ts";
 import { contentDigest } from "../../campaign/files/scenario-digest.ts";
 import { Store } from "../../campaign/files/store.ts";
 import { parseText } from "../../campaign/library.ts";
@@ -102,7 +102,7 @@ async function parse(argument: string, options: RunOptions, io: Io): Promise<Par
   const fingerprint = readFingerprint(options.fingerprint);
   if (project !== null) {
     writeStarter(surveyOf(new ProjectFiles(project)), parseText(source).value);
-    const saved = join(argument, PROJECT_SCENARIO);
+    const saved = joinPath(argument, PROJECT_SCENARIO);
     io.err(`Saved ${saved}. Edit it, and run: npx trial run ${shellWord(argument)}\n`);
   }
   const logs = options.logs === undefined ? null : resolve(io.cwd, options.logs);

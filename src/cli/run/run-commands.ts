@@ -144,7 +144,7 @@ export function registerRunning({ command, end, io }: Registrar): void {
     [
       "trial campaign --budget 60s",
       "trial campaign swarm --seeds 1..1000 --bail 1",
-      "trial campaign 'jepsen*' --seeds 1..20 --set min.insync.replicas=2",
+      'trial campaign "jepsen*" --seeds 1..20 --set min.insync.replicas=2',
       "trial campaign leader-crash --seeds 1..20 --with min.insync.replicas=1,2",
       "trial campaign --resume                     continue after a crash or Ctrl-C",
     ],

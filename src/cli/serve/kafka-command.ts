@@ -7,6 +7,7 @@ import { join, resolve } from "node:path";
 import { createInterface } from "node:readline";
 import { closest } from "fastest-levenshtein";
 import { writeOutput } from "../../campaign/files/output-file.ts";
+import { shellWord } from "../../campaign/shell-word.ts";
 import { type Terminal, TOOLS } from "../../extensions/serve/tools/index.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import { ExitCode } from "../exit-code.ts";
@@ -61,13 +62,17 @@ function install([folder]: readonly string[], { cwd, out }: Io): ExitCode {
   if (folder === undefined) throw new UsageError("expected a folder: trial kafka install ~/bin");
   const target = resolve(cwd, folder);
   const program = process.argv[1] ?? "trial";
-  const names = TOOLS.flatMap(({ name }) => [`kafka-${name}`, `kafka-${name}.sh`]);
+  const isWindows = process.platform === "win32";
+  const names = TOOLS.flatMap(({ name }) =>
+    isWindows ? `kafka-${name}.bat` : [`kafka-${name}`, `kafka-${name}.sh`],
+  );
   const taken = names.find((name) => existsSync(join(target, name)));
   if (taken !== undefined) throw new UsageError(`${join(target, taken)} already exists`);
   mkdirSync(target, { recursive: true });
-  const quoted = (path: string) => `'${path.replaceAll("'", "'\\''")}'`;
   for (const name of names) {
-    const script = `#!/bin/sh\nexec ${quoted(process.execPath)} ${quoted(program)} kafka ${name} "$@"\n`;
+    const words = [process.execPath, program, "kafka", name.replace(/\.bat$/, "")];
+    const command = words.map(shellWord).join(" ");
+    const script = isWindows ? `@${command} %*\r\n` : `#!/bin/sh\nexec ${command} "$@"\n`;
     writeOutput(join(target, name), script);
     chmodSync(join(target, name), 0o755);
   }

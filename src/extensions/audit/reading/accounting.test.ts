@@ -83,7 +83,7 @@ test.each([
   const { safe, unsafe } = boundsOf(systemIn({ [file]: text }), readings, { overrides: [] });
   expect(safe).not.toEqual(unsafe);
   const flags = settlingSteps(safe.guesses, readings).join(" ").replace("--kafka ", "--set kafka=");
-  const overrides = [...flags.matchAll(/--set '?(\S+)=([^\s']+)/g)].map(([, key, value]) => ({
+  const overrides = [...flags.matchAll(/--set "?(\S+)=([^\s"]+)/g)].map(([, key, value]) => ({
     key,
     value,
   }));

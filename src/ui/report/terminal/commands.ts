@@ -63,7 +63,7 @@ export function overrideArguments(overrides: readonly Override[]): string[] {
     ...[...files].flatMap((file) => ["--config", shellWord(file)]),
     ...single.flatMap(({ key, value }) =>
       hasOwnFlag({ key, value })
-        ? [`--${key}`, shellWord(value)].filter((word) => word !== "''")
+        ? [`--${key}`, ...(value === "" ? [] : [shellWord(value)])]
         : ["--set", shellWord(`${key}=${value}`)],
     ),
   ];

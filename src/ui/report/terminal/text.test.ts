@@ -24,7 +24,7 @@ test("wrap breaks at spaces and indents what follows", () => {
 });
 
 test("commands can be pasted into a shell", () => {
-  expect(["a b", "it's", "x=1", ""].map(shellWord)).toEqual(["'a b'", "'it'\\''s'", "x=1", "''"]);
+  expect(["a b", "it's", "x=1", ""].map(shellWord)).toEqual(['"a b"', `"it's"`, "x=1", '""']);
   const name = {
     scenario: "./my scenario.yaml",
     seed: "a b",
@@ -32,6 +32,6 @@ test("commands can be pasted into a shell", () => {
     overrides: [{ key: "min.insync.replicas", value: "2" }],
   };
   expect(runCommand(name)).toBe(
-    "npx trial run './my scenario.yaml' --seed 'a b' --set min.insync.replicas=2 --variant no-truncation",
+    'npx trial run "./my scenario.yaml" --seed "a b" --set min.insync.replicas=2 --variant no-truncation',
   );
 });

@@ -1,0 +1,47 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, it, onTestFinished, vi } from "vitest";
+import { TestFolder } from "./testing/captured.ts";
+
+const host = vi.hoisted(() => ({ allows: (_type) => true }));
+
+vi.mock("node:fs", async (original) => {
+  const fs = await original();
+  const symlinkSync = (target, path, type) => host.allows(type) && fs.symlinkSync(target, path);
+  return { ...fs, symlinkSync };
+});
+
+const deny = () => {
+  throw Object.assign(new Error("EPERM: operation not permitted, symlink"), { code: "EPERM" });
+};
+
+const SCENARIO = `timeouts: fast
+duration: 2s
+cluster: { brokers: 1, zookeeper: 1 }
+topics: [{ name: orders, replicationFactor: 1 }]
+producers: [{ rate: 5 }]
+faults: [{ wipe-disk: b1, at: 1s, for: 1s }]
+`;
+
+it.each([
+  ["symbolic links", () => true],
+  ["only junctions", (type) => type === "junction" || deny()],
+  ["no links", deny],
+  ["links that silently fail", () => false],
+])("store/latest leads to the newest failure on a file system with %s", async (_name, allows) => {
+  host.allows = allows;
+  const folder = new TestFolder();
+  onTestFinished(() => folder.remove());
+  const read = (path) => readFileSync(join(folder.path, path), "utf8");
+  const json = async (line) => JSON.parse((await folder.trial(...line.split(" "), "--json")).out);
+  folder.write("small.yaml", SCENARIO);
+  await json("run small.yaml --seed 1 --fail-on loss");
+  await folder.trial("view", "store/latest/failure.json", "--out=store/latest/page.html");
+  const { fingerprint } = await json("run small.yaml --seed 2 --fail-on loss");
+  expect(read("store/small/1/page.html")).toContain("<html");
+  expect(await json("replay store/latest/failure.json")).toMatchObject({ fingerprint });
+  expect((await json("replay store")).replays).toHaveLength(2);
+  const { file } = await json("shrink store/latest/failure.json");
+  for (const name of ["failure.json", "scenario.yaml"])
+    expect(read(`store/latest/${name}`)).toBe(read(join(file, "..", name)));
+});
