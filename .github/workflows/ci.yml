@@ -1,4 +1,4 @@
-# Calls .ci/run. This workflow passes actionlint, but it has not run on GitHub.
+# Calls .ci/run, and tests the core on Windows and macOS. This workflow passes actionlint, but it has not run on GitHub.
 name: CI
 
 on:
@@ -20,12 +20,30 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 20
     steps:
-      - uses: actions/checkout@v4.2.2
-      - uses: actions/setup-node@v4.4.0
+      - uses: actions/checkout@v6.0.2
+      - uses: actions/setup-node@v6.3.0
         with:
           node-version: 20.20.2
           cache: npm
       - run: .ci/run quick
+
+  core:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [windows-2025, macos-15]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v6.0.2
+      - uses: actions/setup-node@v6.3.0
+        with:
+          node-version: 20.20.2
+          cache: npm
+      - run: npm ci
+      - run: npm start
+      - run: npm test
+      - run: npm run fingerprints -- core
 
   full:
     needs: quick
@@ -36,18 +54,18 @@ jobs:
       image: node:20.20.2-bookworm
       options: --init --cap-add SYS_PTRACE --security-opt seccomp=unconfined
     steps:
-      - uses: actions/checkout@v4.2.2
+      - uses: actions/checkout@v6.0.2
       - run: |
           apt-get update
           apt-get install -y --no-install-recommends openjdk-17-jdk-headless maven python3-pip python3-venv
-      - uses: actions/setup-go@v5.5.0
+      - uses: actions/setup-go@v6.3.0
         with:
           go-version: 1.26.8
           cache-dependency-path: examples/go/go.sum
-      - uses: mamba-org/setup-micromamba@v2.0.5
+      - uses: mamba-org/setup-micromamba@v3.2.1
         with:
           init-shell: none
-      - uses: actions/cache@v4.2.3
+      - uses: actions/cache@v5.0.3
         with:
           path: |
             ~/.cache/kafka-trial-ci

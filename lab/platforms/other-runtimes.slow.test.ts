@@ -1,0 +1,183 @@
+/**
+ * Installs the tarball into a folder with a space in its name, and follows the README on Node's Windows build
+ * under Wine. Every result must equal that on Linux. KAFKA_TRIAL_WINDOWS_NODE is the path of `node.exe`.
+ */
+import { execFileSync, spawnSync } from "node:child_process";
+import {
+  closeSync,
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  openSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+
+const ROOT = join(import.meta.dirname, "../..");
+const WINDOWS_NODE = process.env.KAFKA_TRIAL_WINDOWS_NODE;
+const TRIAL = "node_modules/kafka-trial/bin/trial.js";
+const README = readFileSync(join(ROOT, "README.md"), "utf8");
+const SMALL = `timeouts: fast
+duration: 3s
+cluster: { brokers: 1, zookeeper: 1 }
+topics: [{ name: orders, replicationFactor: 1 }]
+producers: [{ rate: 5 }]
+faults: [{ wipe-disk: b1, at: 2s, for: 1s }]
+`;
+
+const scratch = mkdtempSync(join(tmpdir(), "trial-windows-"));
+const [linux, windows] = ["on linux", "on windows"].map((name) => join(scratch, name));
+const env = {
+  ...process.env,
+  NO_COLOR: "1",
+  WINEPREFIX: join(scratch, "prefix"),
+  WINEDEBUG: "-all",
+  // Wine would offer to download these two.
+  WINEDLLOVERRIDES: "mscoree,mshtml=",
+  XDG_CACHE_HOME: join(scratch, "cache"),
+};
+const has = (tool) => spawnSync(tool, ["--version"]).status === 0;
+
+/** Under Wine, Node cannot write to a Unix pipe, so the output goes through files. */
+function run(cwd, program, ...words) {
+  const files = ["out", "err"].map((name) => join(scratch, name));
+  const descriptors = files.map((file) => openSync(file, "w"));
+  const { status } = spawnSync(program, words, { cwd, env, stdio: ["ignore", ...descriptors] });
+  descriptors.forEach(closeSync);
+  const [out, err] = files.map((file) => readFileSync(file, "utf8"));
+  return { status, out, err };
+}
+
+const onLinux = (line) => run(linux, "sh", "-c", line.replace("npx trial", `node ${TRIAL}`));
+
+/** Like npx, `trial.cmd` passes its whole command line on. */
+function onWindows(line) {
+  writeFileSync(join(windows, "line.cmd"), `@${line.replace("npx trial", "trial.cmd")}\r\n`);
+  return run(windows, "wine", "cmd", "/c", "line.cmd");
+}
+
+function write(name, text) {
+  for (const project of [linux, windows]) {
+    mkdirSync(join(project, name, ".."), { recursive: true });
+    writeFileSync(join(project, name), text);
+  }
+}
+
+/** Returns the JSON that both print, apart from what depends on the host's speed. */
+function expectSameJson(line, fields, windowsLine = line) {
+  const [expected, actual] = [onLinux(`${line} --json`), onWindows(`${windowsLine} --json`)];
+  expect(actual.status, actual.err).toBe(expected.status);
+  const [wanted, found] = [expected, actual].map(({ out }) => JSON.parse(out));
+  for (const field of fields) {
+    expect(wanted[field], field).toBeDefined();
+    expect(found[field], field).toEqual(wanted[field]);
+  }
+  return found;
+}
+
+beforeAll(() => {
+  mkdirSync(linux);
+  const npm = (cwd, ...words) => execFileSync("npm", words, { cwd, encoding: "utf8" }).trim();
+  // The `prepack` script would write to dist, which other tests are using.
+  const tarball = npm(ROOT, "pack", "--silent", "--ignore-scripts", "--pack-destination", scratch);
+  const { devDependencies } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
+  writeFileSync(join(linux, "package.json"), '{ "type": "module" }');
+  const packages = [join(scratch, tarball), `fast-check@${devDependencies["fast-check"]}`];
+  npm(linux, "install", "--prefer-offline", "--no-audit", "--no-fund", ...packages);
+  cpSync(linux, windows, { recursive: true });
+  write("my files/small.yaml", SMALL);
+});
+
+afterAll(() => {
+  spawnSync("wineserver", ["-k"], { env });
+  spawnSync("wineserver", ["-w"], { env });
+  rmSync(scratch, { recursive: true });
+});
+
+describe.runIf(WINDOWS_NODE && has("wine"))("under Wine", () => {
+  beforeAll(() => {
+    cpSync(WINDOWS_NODE, join(windows, "node.exe"));
+    writeFileSync(join(windows, "trial.cmd"), `@node.exe ${TRIAL} %*\r\n`);
+    expect(run(windows, "wine", "winecfg", "-v", "win10").status).toBe(0);
+    expect(onWindows("node -p process.platform").out.trim()).toBe("win32");
+  });
+
+  test("the README's scenario fails, replays and shrinks", () => {
+    const [fail, replay, shrink] = /^npx trial run .* --fail-on loss\n.*\n.*/m
+      .exec(README)[0]
+      .split("\n");
+    expectSameJson(fail, ["fingerprint", "headline", "failureFile"]);
+    expect(expectSameJson(replay, ["fingerprint"]).replay.sameFingerprint).toBe(true);
+    // The default budget would end the two searches at different points on a busy machine.
+    expectSameJson(`${shrink} --budget 20m`, ["events", "necessary", "file", "command"]);
+    expectSameJson(replay, ["fingerprint"]);
+  }, 900_000);
+
+  test("the README's property runs the same trials", () => {
+    const [, property] = /```ts\n([^`]*trialProperty[^`]*)```/.exec(README);
+    // Wine 8 cannot load Vitest's compiler.
+    const script = property
+      .replace('import { test } from "vitest";', "const test = (_name, body) => body();")
+      .replace("assertChecksHeld(result", "console.log(result.fingerprint) ?? $&")
+      .replace(/numRuns: \d+/, "numRuns: 4");
+    write("property.js", script);
+    const [expected, actual] = [onLinux("node property.js"), onWindows("node property.js")];
+    expect(expected.out.match(/^[0-9a-f]{16}$/gm)).toHaveLength(4);
+    expect(actual).toEqual(expected);
+  });
+
+  test("cmd.exe runs the commands that a campaign on two workers prints", () => {
+    const line = 'npx trial campaign ".\\my files\\*.yaml" --seeds 1..2 --workers 2 --fail-on loss';
+    const { status, out } = onWindows(`${line} --set "producers[*].rate=6"`);
+    expect(status, out).toBe(1);
+    const commands = out.match(/npx trial (run|replay) .*/g);
+    expect(commands.join()).toContain('"./my files/small.yaml"');
+    for (const command of commands) expect(onWindows(command).status, command).toBe(1);
+  });
+
+  test("a seed may be the name of a device", () => {
+    const line = 'npx trial run "my files/small.yaml" --seed nul --fail-on loss';
+    const { failureFile } = expectSameJson(line, ["fingerprint"]);
+    expect(failureFile).toBe("store/small/_nul_/failure.json");
+    expect(onWindows(`npx trial view ${failureFile} --out page.html`).status).toBe(0);
+    expect(readFileSync(join(windows, "page.html"), "utf8")).toContain("<html");
+  });
+
+  test("a variant is loaded with its imports", () => {
+    write("my files/rules/index.ts", "export const joins: boolean = true;");
+    write(
+      "my files/mine.ts",
+      'import { joins } from "./rules"; export default { name: "mine", joinIsr: () => joins };',
+    );
+    const line = 'npx trial run "my files/small.yaml" --seed 1 --variant "my files/mine.ts"';
+    expectSameJson(line, ["fingerprint", "variant"], line.replaceAll("/", "\\"));
+  });
+
+  test("an audit reads a folder", () => {
+    write("deploy/kafka/server.properties", "broker.id=1\nzookeeper.connect=zk:2181\n");
+    write("deploy/kafka/producer.properties", "acks=1\n");
+    const line = "npx trial audit ./deploy/kafka/ --dry-run --verbose";
+    expect(onWindows(line.replaceAll("/", "\\"))).toEqual(onLinux(line));
+  });
+
+  test("what needs Linux says so, and the doctor agrees", () => {
+    const { features } = JSON.parse(onWindows("npx trial doctor --json").out);
+    expect(features[0].available).toBe(true);
+    const { obstacle } = features.find(({ name }) => name.startsWith("Real Kafka"));
+    expect(obstacle).toMatch(/needs Linux, and this is Windows/);
+    const { status, err } = onWindows("npx trial run healthy --real");
+    expect([status, err]).toEqual([64, expect.stringContaining(obstacle)]);
+  });
+});
+
+for (const [runtime, ...words] of [["bun"], ["deno", "run", "--allow-all"]]) {
+  test.runIf(has(runtime))(`${runtime} gives Node's fingerprint`, () => {
+    const line = "run jepsen-2013 --seed 1 --json";
+    const { out, err } = run(linux, runtime, ...words, TRIAL, ...line.split(" "));
+    expect(out, err).toContain(JSON.parse(onLinux(`npx trial ${line}`).out).fingerprint);
+  });
+}
