@@ -1,6 +1,6 @@
-/** Stops a search before it needs more than 4 GB. */
+/** Stops a search before it exhausts the memory of a usual machine. */
 
-/** A table that grows is copied into one of twice its size, so the limit leaves room for that. */
+/** A table that grows is copied into one of twice its size, which can briefly double this amount. */
 const MOST_BYTES = 2.5 * 2 ** 30;
 
 export class MemoryLimit {
