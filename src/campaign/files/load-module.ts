@@ -24,9 +24,11 @@ export function evaluate(path: string, modules: Modules): Module["exports"] {
   const known = modules.get(path);
   if (known !== undefined) return known.exports;
   const text = sourceAt(path) ?? "";
-  const module: Module = { text, exports: path.endsWith(".json") ? JSON.parse(text) : {} };
+  const isJson = path.endsWith(".json");
+  // Trimming also removes a byte order mark.
+  const module: Module = { text, exports: isJson ? JSON.parse(text.trim()) : {} };
   modules.set(path, module);
-  if (path.endsWith(".json")) return module.exports;
+  if (isJson) return module.exports;
   const { transform } = nodeModule.createRequire(import.meta.url)("sucrase") as {
     readonly transform: typeof Transform;
   };
@@ -35,10 +37,11 @@ export function evaluate(path: string, modules: Modules): Module["exports"] {
     filePath: path,
     disableESTransforms: true,
   });
+  const condition = /^\s*(import|export)\b/m.test(text) ? "import" : "require";
   const require = (name: string): unknown => {
     // This saves loading a second simulator, and works outside a project that has the package.
     if (/^kafka-trial(\/|$)/.test(name)) return { defineVariant };
-    const found = resolveImport(name, path);
+    const found = resolveImport(name, { path, condition });
     return "own" in found
       ? evaluate(found.own, modules)
       : nodeModule.createRequire(path)(found.ofNode);

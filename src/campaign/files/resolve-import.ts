@@ -5,44 +5,59 @@ import { dirname, isAbsolute, join } from "node:path";
 import type * as EnhancedResolve from "enhanced-resolve";
 import { orElse } from "../../util/or-else.ts";
 import { foldersAbove } from "./paths.ts";
+import { decodeText } from "./text-file.ts";
 
 const TYPESCRIPT = /\.([cm]?ts|tsx)$/;
+
+export interface Importer {
+  readonly path: string;
+  /** Selects among a package's entries. */
+  readonly condition: "import" | "require";
+}
 
 /** Returns the user's own file, or a name that Node can load: a built-in module, or a package's JavaScript. */
 export function resolveImport(
   name: string,
-  importer: string,
+  importer: Importer,
 ): { own: string } | { ofNode: string } {
   if (nodeModule.isBuiltin(name)) return { ofNode: name };
   const isPath = name.startsWith(".") || isAbsolute(name);
-  const file = find(name, importer, isPath);
-  if (isPath && file === null) throw new Error(`cannot find ${name}`);
-  if (file === null) return { ofNode: name };
+  const projects = (isPath ? [] : foldersAbove(importer.path))
+    .map((folder) => join(folder, "tsconfig.json"))
+    .filter((file) => fs.existsSync(file));
+  const file = [...projects, false as const]
+    .map((project) => find(name, importer, project))
+    .find((found) => found !== null);
+  if (isPath && file === undefined) throw new Error(`cannot find ${name}`);
+  if (file === undefined) return { ofNode: name };
   if (isPath || TYPESCRIPT.test(file)) return { own: file };
-  const required = orElse(() => nodeModule.createRequire(importer).resolve(name), null);
-  // A package that can only be imported has no entry for `require`.
-  if (/[/\\]node_modules[/\\]/.test(file)) return { ofNode: required ?? file };
-  return required === file && !name.startsWith("#") ? { ofNode: file } : { own: file };
+  const required = orElse(() => nodeModule.createRequire(importer.path).resolve(name), null);
+  // A package that is linked from a workspace lies outside of node_modules.
+  const isOfPackage = /[/\\]node_modules[/\\]/.test(file) || (required === file && name[0] !== "#");
+  return isOfPackage ? { ofNode: file } : { own: file };
 }
 
-function find(name: string, importer: string, isPath: boolean): string | null {
+function find(
+  name: string,
+  { path, condition }: Importer,
+  tsconfig: string | false,
+): string | null {
   const { create } = nodeModule.createRequire(import.meta.url)(
     "enhanced-resolve",
   ) as typeof EnhancedResolve;
-  const project = foldersAbove(importer)
-    .map((folder) => join(folder, "tsconfig.json"))
-    .find((file) => !isPath && fs.existsSync(file));
+  const readFileSync = (file: string): Buffer =>
+    Buffer.from(decodeText(fs.readFileSync(file), file));
   const resolve = create.sync({
-    // The default caches what it has seen, and files change while a command watches them.
-    fileSystem: fs as unknown as EnhancedResolve.FileSystem,
-    conditionNames: ["node", "import", "require"],
+    // The default caches files that may change while a command runs, and rejects a byte order mark.
+    fileSystem: { ...fs, readFileSync } as unknown as EnhancedResolve.FileSystem,
+    conditionNames: ["node", condition],
     extensions: [".ts", ".js", ".mts", ".mjs", ".cts", ".cjs", ".tsx", ".json"],
     extensionAlias: {
       ".js": [".js", ".ts", ".tsx"],
       ".mjs": [".mjs", ".mts"],
       ".cjs": [".cjs", ".cts"],
     },
-    tsconfig: project ?? false,
+    tsconfig,
   });
-  return orElse(() => resolve(dirname(importer), name) || null, null);
+  return orElse(() => resolve(dirname(path), name) || null, null);
 }

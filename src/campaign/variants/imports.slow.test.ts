@@ -25,16 +25,31 @@ const IMPORTS = {
   "../up/": "up/index.js",
   "@rules/aliased": "rules/aliased.ts",
   "#own": "rules/own.ts",
+  "#either": "rules/imported.js",
+  "./nested/plain": "src/nested/inner.ts",
+  dual: "node_modules/dual/main.mjs",
   "only-import": "node_modules/only-import/main.js",
 };
 
-it("resolves every spelling as tsx does, and notices a change in any of the user's files", () => {
-  write("package.json", { type: "module", imports: { "#own": "./rules/own.ts" } });
+it.each(["", "\ufeff"])("resolves every spelling as tsx does, and notices edits (%#)", (mark) => {
+  const either = { require: "./rules/other.cjs", import: "./rules/imported.js" };
+  write("package.json", {
+    type: "module",
+    imports: { "#own": "./rules/own.ts", "#either": either },
+  });
+  write("node_modules/dual/package.json", {
+    exports: { require: "./other.cjs", import: "./main.mjs" },
+  });
+  for (const file of ["node_modules/dual/other.cjs", "rules/other.cjs"])
+    write(file, 'exports.file = "required";');
+  write("src/nested/tsconfig.json", {});
+  write("src/nested/plain.ts", 'import "@rules/aliased"; export * from "./inner";');
+  write("src/data.json", `${mark}{}`);
   write(
     "base.json",
     '{ /* shared */ "compilerOptions": { "paths": { "@rules/*": ["./rules/*"] } } }',
   );
-  write("tsconfig.json", { extends: "./base.json" });
+  write("tsconfig.json", `${mark}{ "extends": "./base.json" }`);
   write("node_modules/only-import/package.json", {
     type: "module",
     exports: { import: "./main.js" },
@@ -42,6 +57,7 @@ it("resolves every spelling as tsx does, and notices a change in any of the user
   for (const file of Object.values(IMPORTS)) write(file, `export const file = "${file}";`);
   const names = Object.keys(IMPORTS);
   const head = `${names.map((name, i) => `import { file as f${i} } from "${name}";`).join("\n")}
+import "./data.json";
 const files = [${names.map((_, i) => `f${i}`)}];`;
   write("src/print.ts", `${head} console.log(JSON.stringify(files));`);
   write("src/mine.ts", `${head} export default { name: "mine", joinIsr: () => files };`);
