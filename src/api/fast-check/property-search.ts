@@ -20,7 +20,7 @@ import { type FailedRun, type PropertyContext, Shrinking } from "./shrinking.ts"
 import { labelsOf } from "./statistics.ts";
 import type { StoredExample } from "./stored-examples.ts";
 import { type Run, TrialRunner } from "./trial-runner.ts";
-import type { Derivation, Trials } from "./trials.ts";
+import { type Derivation, describeAs, type Trials } from "./trials.ts";
 import { ACQUITTALS, type Evidence, VariantBlame, WEAK } from "./variant-blame.ts";
 
 const MAX_DISCARDED_IN_A_ROW = 3;
@@ -261,6 +261,11 @@ export class PropertySearch {
 
   /** Throws if a shrinking attempt fails in the same way as the original did. */
   testSmaller(generated: GeneratedTrial, derivation: Derivation): void {
+    // A warning would blame the user for what shrinking has changed.
+    this.#warnings.silently(() => this.#testSmaller(generated, derivation));
+  }
+
+  #testSmaller(generated: GeneratedTrial, derivation: Derivation): void {
     if (this.#shrinking === null || this.#reported?.trial !== derivation.parent) {
       if (!this.#isFinal) this.#replay(generated, derivation);
       return;
@@ -313,12 +318,4 @@ export class PropertySearch {
     const { report, file } = saveCounterexample(folder, { ...run, code }, recorded, this.#options);
     return { error, file, report, text: run.text };
   }
-}
-
-/** fast-check prints the counterexample with this method, so its message has everything. */
-function describeAs(generated: GeneratedTrial, text: () => string): void {
-  Object.defineProperty(generated, fc.toStringMethod, {
-    value: () => `\n\n${text()}\n`,
-    configurable: true,
-  });
 }

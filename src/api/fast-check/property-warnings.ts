@@ -20,9 +20,19 @@ import { clientSettingsOf } from "./workloads.ts";
 /** Prints each warning of one property once. */
 export class PropertyWarnings {
   readonly #subjects = new Set<string>();
+  #isSilent = false;
 
   print(warning: Warning): void {
-    printOnce(this.#subjects, warning);
+    if (!this.#isSilent) printOnce(this.#subjects, warning);
+  }
+
+  silently(action: () => void): void {
+    this.#isSilent = true;
+    try {
+      action();
+    } finally {
+      this.#isSilent = false;
+    }
   }
 
   /** Warns of the inputs that took effect only in part. */
@@ -35,7 +45,7 @@ export class PropertyWarnings {
       changedSettings,
       clashingTimeouts,
     ]) {
-      for (const warning of find(trial, scenario)) printOnce(this.#subjects, warning);
+      for (const warning of find(trial, scenario)) this.print(warning);
     }
   }
 
@@ -51,7 +61,7 @@ export class PropertyWarnings {
       );
     if (timeouts === "default" || this.#subjects.has("durations")) return result;
     return watchDurations(result, (name) =>
-      printOnce(this.#subjects, [
+      this.print([
         "durations",
         `The predicate reads ${name}, but its trials run with shortened timeouts (timeouts: ${timeouts}), so they recover sooner than Kafka does by default. For a claim about time, use clusters({ timeouts: "default" }).`,
       ]),

@@ -147,12 +147,28 @@ export class ShrinkTree {
     }
   }
 
-  /** A cut must keep the first fault and all that the user wrote. Infinite if the user chose the duration. */
-  #earliestEnd(node: Node): Micros {
-    if (!this.#isEditable("workload") || !hasOpenDuration(this.#workload(node))) return Infinity;
-    const fixed = ["faults", "actions", "ownFaults"]
+  /**
+   * When the last fault or action that the user wrote has ended. Faults end with the load, so a shorter load
+   * would change them. A trigger can fire at any time.
+   */
+  endOfWritten(node: Node): Micros {
+    const written = this.#fixedEntries(node).filter((entry) => originOf(entry) === undefined);
+    return Math.max(
+      0,
+      ...written.map((entry) => (entry.when === undefined ? endOf(entry) : Infinity)),
+    );
+  }
+
+  #fixedEntries(node: Node): Entries {
+    return ["faults", "actions", "ownFaults"]
       .filter((name) => !this.#isEditable(name))
       .flatMap((name) => this.#entries(node, name));
+  }
+
+  /** A cut must keep the first fault and all that it cannot remove. Infinite if the user chose the duration. */
+  #earliestEnd(node: Node): Micros {
+    if (!this.#isEditable("workload") || !hasOpenDuration(this.#workload(node))) return Infinity;
+    const fixed = this.#fixedEntries(node);
     const starts = this.#entries(node, "faults").map(startOf);
     return Math.max(starts.length > 0 ? Math.min(...starts) : 0, ...fixed.map(startOf));
   }

@@ -158,6 +158,39 @@ test("shrinking keeps to a chosen duration, and to a filter on the plan", () => 
   expect(trial.workload.duration).toBe("7s");
 });
 
+test("shrinking never shortens what the user wrote, and warns of nothing that it changed", () => {
+  const warnings = [vi.spyOn(console, "warn"), vi.spyOn(process.stderr, "write")];
+  const keeps = (at, length, actionAt, isTriggered, parameters) => {
+    const when = isTriggered ? { when: "leader(orders-0) changes" } : { at: `${at}s` };
+    const parts = {
+      faults: [
+        { kill: "leader(orders-0)", at: "500ms", for: "2s" },
+        { pause: "b2", ...when, for: `${length}s` },
+      ],
+      actions: [{ elect: "preferred", at: `${actionAt}s` }],
+    };
+    const property = propertyOf("", "related", parts, [() => false, {}]);
+    const found = fc.check(property, { seed: at, verbose: 1, ...parameters });
+    const [first, last] = [found.failures[0], found.counterexample].map(([{ workload }]) =>
+      parseDuration(workload.duration),
+    );
+    const end = isTriggered ? first : Math.max(at + length, actionAt) * 1e6;
+    expect(last).toBeGreaterThanOrEqual(end);
+  };
+  const seconds = (max) => fc.noBias(fc.integer({ min: 1, max }));
+  const parameters = fc.constantFrom({}, { ignoreEqualValues: true }, { skipEqualValues: true });
+  fc.assert(fc.property(seconds(3), seconds(4), seconds(7), fc.boolean(), parameters, keeps), {
+    numRuns: 6,
+    endOnFailure: true,
+  });
+  expect(warnings.flatMap(({ mock }) => mock.calls).join()).not.toMatch(/never|Raise/);
+});
+
+test.each(["ignoreEqualValues", "skipEqualValues"])("%s changes no counterexample", (name) => {
+  const find = (parameters) => fc.check(propertyOf("loss", "mixed"), { seed: 1, ...parameters });
+  expect(find({ [name]: true }).counterexample).toEqual(find({}).counterexample);
+});
+
 test.each([
   [0, 0],
   [2_000, 1],

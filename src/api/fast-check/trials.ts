@@ -49,6 +49,7 @@ export class Trials extends fc.Arbitrary<GeneratedTrial> {
   readonly #derivations = new WeakMap<GeneratedTrial, Derivation>();
   readonly #contexts = new WeakMap<GeneratedTrial, Node>();
   readonly #tried = new WeakMap<GeneratedTrial, SituationsTried>();
+  #attempts = 0;
 
   constructor(arbitraries: TrialArbitraries) {
     super();
@@ -197,16 +198,27 @@ export class Trials extends fc.Arbitrary<GeneratedTrial> {
 
   shrink(trial: GeneratedTrial, context: unknown): fc.Stream<fc.Value<GeneratedTrial>> {
     const node = this.#contexts.get(trial) ?? (context as Node);
-    return fc
-      .stream(this.#tree.edgesFrom(node, this.#assemble(node).value))
-      .map(([move, next]) => {
-        const candidate = this.#assemble(next);
-        this.#derivations.set(candidate.value, { parent: trial, move });
-        const keepsPremises = move.kind !== "simplify" || this.#names[next.current] === "faults";
-        return { candidate, keepsPremises };
-      })
-      .filter(({ candidate, keepsPremises }) => keepsPremises || survivesItsLosses(candidate.value))
-      .map(({ candidate }) => candidate);
+    return fc.stream(this.#candidates(trial, node));
+  }
+
+  *#candidates(parent: GeneratedTrial, node: Node): Generator<fc.Value<GeneratedTrial>> {
+    const current = this.#assemble(node).value;
+    const load = loadOf(current) ?? 0;
+    for (const [move, next] of this.#tree.edgesFrom(node, current)) {
+      const candidate = this.#assemble(next);
+      const trial = candidate.value;
+      const keepsWritten = (loadOf(trial) ?? 0) >= Math.min(load, this.#tree.endOfWritten(next));
+      const keepsPremises = move.kind !== "simplify" || this.#names[next.current] === "faults";
+      if (!keepsWritten || !(keepsPremises || survivesItsLosses(trial))) continue;
+      this.#derivations.set(trial, { parent, move });
+      // With `ignoreEqualValues`, fast-check would repeat an earlier result for a trial that looks the same.
+      const number = ++this.#attempts;
+      describeAs(
+        trial,
+        () => `attempt ${number}: ${fc.stringify(Object.fromEntries(Object.entries(trial)))}`,
+      );
+      yield candidate;
+    }
   }
 
   #assemble(context: Node): fc.Value<GeneratedTrial> {
@@ -223,6 +235,14 @@ export class Trials extends fc.Arbitrary<GeneratedTrial> {
     this.#contexts.set(assembled, context);
     return new fc.Value(assembled, context);
   }
+}
+
+/** fast-check prints a trial with this method, so that its message can have everything. */
+export function describeAs(generated: GeneratedTrial, text: () => string): void {
+  Object.defineProperty(generated, fc.toStringMethod, {
+    value: () => `\n\n${text()}\n`,
+    configurable: true,
+  });
 }
 
 /** Returns null if the trial is invalid. Running it reports the error, together with the trial. */
