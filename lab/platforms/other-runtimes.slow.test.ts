@@ -137,6 +137,8 @@ describe.runIf(WINDOWS_NODE && has("wine"))("under Wine", () => {
     const commands = out.match(/npx trial (run|replay) .*/g);
     expect(commands.join()).toContain('"./my files/small.yaml"');
     for (const command of commands) expect(onWindows(command).status, command).toBe(1);
+    const merged = onWindows("npx trial merge store\\campaigns\\*.ndjson --json");
+    expect(JSON.parse(merged.out), merged.err).toMatchObject({ trials: 2 });
   });
 
   test("a seed may be the name of a device", () => {
@@ -145,6 +147,14 @@ describe.runIf(WINDOWS_NODE && has("wine"))("under Wine", () => {
     expect(failureFile).toBe("store/small/_nul_/failure.json");
     expect(onWindows(`npx trial view ${failureFile} --out page.html`).status).toBe(0);
     expect(readFileSync(join(windows, "page.html"), "utf8")).toContain("<html");
+  });
+
+  test("a seed stays as it is, and has its own files", () => {
+    const files = ["my files\\a", "A", "a"].map((seed) => {
+      const line = `npx trial run "my files/small.yaml" --seed "${seed}" --fail-on loss --report`;
+      return expectSameJson(line, ["seed", "fingerprint"]).failureFile.toLowerCase();
+    });
+    expect(new Set(files).size).toBe(3);
   });
 
   test("a variant is loaded with its imports", () => {
@@ -167,10 +177,12 @@ describe.runIf(WINDOWS_NODE && has("wine"))("under Wine", () => {
   test("what needs Linux says so, and the doctor agrees", () => {
     const { features } = JSON.parse(onWindows("npx trial doctor --json").out);
     expect(features[0].available).toBe(true);
-    const { obstacle } = features.find(({ name }) => name.startsWith("Real Kafka"));
-    expect(obstacle).toMatch(/needs Linux, and this is Windows/);
-    const { status, err } = onWindows("npx trial run healthy --real");
-    expect([status, err]).toEqual([64, expect.stringContaining(obstacle)]);
+    for (const { obstacle } of features) expect(obstacle ?? "WSL 2").toContain("WSL 2");
+    for (const flag of ["--real", "--container"]) {
+      const { obstacle } = features.find(({ name }) => name.includes(flag));
+      const { status, err } = onWindows(`npx trial run healthy ${flag}`);
+      expect([status, err]).toEqual([64, expect.stringContaining(obstacle)]);
+    }
   });
 });
 

@@ -35,7 +35,7 @@ export async function runCli(argv: readonly string[], given: Io): Promise<ExitCo
       const { containerCommandLine } = await import("./container/container-command.ts");
       return await containerCommandLine(argv.toSpliced(argv.indexOf(CONTAINER), 1), io);
     }
-    await program.parseAsync(withAttachedJvmOptions(withPlainPaths(argv, io.cwd)), {
+    await program.parseAsync(withAttachedJvmOptions(withPlainPaths(argv, program, io.cwd)), {
       from: "user",
     });
     return code;

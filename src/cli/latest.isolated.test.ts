@@ -44,4 +44,15 @@ it.each([
   const { file } = await json("shrink store/latest/failure.json");
   for (const name of ["failure.json", "scenario.yaml"])
     expect(read(`store/latest/${name}`)).toBe(read(join(file, "..", name)));
+  const edited = read("store/latest/scenario.yaml").replace(/^name: .*/m, "name: edited");
+  folder.write("store/latest/scenario.yaml", edited);
+  expect(await json("run store/latest/scenario.yaml --seed 1")).toMatchObject({
+    scenario: "edited",
+  });
+  folder.write("store/latest/notes.txt", "mine");
+  await json("run small.yaml --seed 3 --fail-on loss");
+  expect(["scenario.yaml", "notes.txt"].map((name) => read(join(file, "..", name)))).toEqual([
+    edited,
+    "mine",
+  ]);
 });

@@ -3,18 +3,18 @@
  * Windows denies those. A file system without either gets a copy of the folder's files, and its name.
  */
 import {
-  copyFileSync,
+  cpSync,
   existsSync,
   mkdirSync,
-  readdirSync,
   readFileSync,
   rmSync,
+  statSync,
   symlinkSync,
 } from "node:fs";
-import { dirname, join, resolve } from "node:path";
+import { basename, dirname, join, resolve } from "node:path";
 import { orElse } from "../../util/or-else.ts";
 import { writeOutput } from "./output-file.ts";
-import { joinPath, relativePath } from "./paths.ts";
+import { isFolder, joinPath, relativePath } from "./paths.ts";
 
 /** The file in a copy that names the original folder, relative to the store. */
 const ORIGIN = "origin.txt";
@@ -23,11 +23,37 @@ const ORIGIN = "origin.txt";
 export function pointLatest(store: string, folder: string): void {
   const latest = join(store, "latest");
   const target = relativePath(store, resolve(folder));
-  if (isCopyOfLatest(latest)) rmSync(latest, { recursive: true });
+  if (isCopyOfLatest(latest)) {
+    saveEdits(latest);
+    rmSync(latest, { recursive: true });
+  }
   if (link(latest, target, "dir") || link(latest, resolve(folder), "junction")) return;
   mkdirSync(latest);
   writeOutput(join(latest, ORIGIN), target);
-  for (const name of readdirSync(folder)) copyFileSync(join(folder, name), join(latest, name));
+  copyNewer(folder, latest);
+}
+
+/** Copies what the user has changed in the copy to the original. Returns false if that is gone. */
+function saveEdits(latest: string): boolean {
+  const original = resolve(latest, "..", originOf(latest));
+  if (!existsSync(original)) return false;
+  copyNewer(latest, original);
+  return true;
+}
+
+function copyNewer(from: string, to: string): void {
+  // A copy's time is rounded, so a difference in time alone proves no edit.
+  const isNewer = (source: string, target: string): boolean =>
+    !existsSync(target) ||
+    (statSync(source).mtimeMs > statSync(target).mtimeMs &&
+      !readFileSync(source).equals(readFileSync(target)));
+  const filter = (source: string, target: string): boolean =>
+    isFolder(source) || (basename(source) !== ORIGIN && isNewer(source, target));
+  cpSync(from, to, { recursive: true, preserveTimestamps: true, filter });
+}
+
+function originOf(latest: string): string {
+  return readFileSync(join(latest, ORIGIN), "utf8");
 }
 
 /** Some file systems report success without making a link. */
@@ -45,6 +71,6 @@ export function isCopyOfLatest(folder: string): boolean {
 export function followLatest(path: string, cwd: string): string {
   const [, latest, rest = ""] = /^((?:.*\/)?latest)(\/.*)?$/.exec(path) ?? [];
   if (latest === undefined || !isCopyOfLatest(resolve(cwd, latest))) return path;
-  const origin = joinPath(dirname(latest), readFileSync(resolve(cwd, latest, ORIGIN), "utf8"));
-  return existsSync(resolve(cwd, origin)) ? origin + rest : path;
+  const copy = resolve(cwd, latest);
+  return saveEdits(copy) ? joinPath(dirname(latest), originOf(copy)) + rest : path;
 }

@@ -246,13 +246,14 @@ function isOfAnother(path: string, text: string): boolean {
 }
 
 /**
- * Turns a seed into a safe folder name. If characters must be replaced, a hash keeps names
- * distinct.
+ * Turns a seed into a safe folder name. If characters must be replaced, or Windows would ignore their
+ * case, a hash keeps names distinct.
  */
 export function folderName(seed: string, variant: string | null): string {
   const whole = variant === null ? seed : `${seed}+${variant.replace(/^\.\//, "")}`;
   const safe = whole.replace(/[^A-Za-z0-9._+-]/g, "_").slice(0, 80);
-  if (safe === whole && !/^\.+$/.test(safe)) return legalName(safe);
+  const dependsOnCase = process.platform === "win32" && /[A-Z]/.test(safe);
+  if (safe === whole && !dependsOnCase && !/^\.+$/.test(safe)) return legalName(safe);
   let hash = 0;
   for (let i = 0; i < whole.length; i++) hash = (Math.imul(hash, 31) + whole.charCodeAt(i)) >>> 0;
   return legalName(`${safe.replace(/^\.+/, "_")}-${hash.toString(16)}`);

@@ -3,6 +3,9 @@
  * of the whole.
  */
 
+import { existsSync } from "node:fs";
+import { isAbsolute, resolve } from "node:path";
+import { globSync } from "tinyglobby";
 import { mergeJournals } from "../../campaign/files/merge.ts";
 import { relativePath } from "../../campaign/files/paths.ts";
 import { Store } from "../../campaign/files/store.ts";
@@ -20,7 +23,11 @@ export async function mergeCommandLine(
 ): Promise<ExitCode> {
   const path = new Store(io.cwd).newJournal(new Date());
   if (path === null) throw new UsageError("store/campaigns cannot be written");
-  const { missing } = mergeJournals(journals, io.cwd, path);
+  const { missing } = mergeJournals(
+    journals.flatMap((name) => expanded(name, io.cwd)),
+    io.cwd,
+    path,
+  );
   const resume = relativePath(io.cwd, path);
   const code = await campaignCommandLine(
     [],
@@ -33,4 +40,11 @@ export async function mergeCommandLine(
     );
   }
   return code;
+}
+
+/** The shells of Windows leave patterns to the program. One without a match stays, so that an error names it. */
+function expanded(name: string, cwd: string): string[] {
+  if (existsSync(resolve(cwd, name))) return [name];
+  const matches = globSync(name, { cwd, absolute: isAbsolute(name), expandDirectories: false });
+  return matches.length > 0 ? matches.sort() : [name];
 }

@@ -7,7 +7,7 @@ import { IN_CONTAINER } from "../../extensions/runtime/platform.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import { ExitCode } from "../exit-code.ts";
 import type { Io } from "../io.ts";
-import { findEngine, runEngine } from "./engine.ts";
+import { findEngine, NOT_ON_WINDOWS, runEngine } from "./engine.ts";
 import { ensureImage } from "./image.ts";
 import { mountOption, mountsFor } from "./mounts.ts";
 import { indexOfCommand, ON_LOOPBACK } from "./printed-commands.ts";
@@ -20,7 +20,7 @@ const LOOPBACK_URL = /^(--queue=)?rediss?:\/\/([^/]*@)?(localhost|127\.[\d.]+|\[
 /** `words` excludes `--container`. Resolves to the exit code of the command. Throws UsageError. */
 export async function containerCommandLine(words: readonly string[], io: Io): Promise<ExitCode> {
   const [command = "", ...rest] = words.slice(Math.max(0, indexOfCommand(words)));
-  if (process.platform === "win32") throw new UsageError("on Windows, run kafka-trial in WSL 2");
+  if (process.platform === "win32") throw new UsageError(NOT_ON_WINDOWS);
   if (ON_LOOPBACK.includes(command)) {
     throw new UsageError(
       `a container would cut trial ${command} off from this machine's ports. Leave out --container`,

@@ -34,8 +34,11 @@ function parseInfo(text: string): Info | null {
   return orElse(() => JSON.parse(text) as Info | null, null);
 }
 
+export const NOT_ON_WINDOWS = "--container does not run on Windows. Run kafka-trial in WSL 2";
+
 /** Returns the first engine that responds, or else what to do. */
 export function findEngine(): Engine | { readonly obstacle: string } {
+  if (process.platform === "win32") return { obstacle: NOT_ON_WINDOWS };
   const named = process.env["KAFKA_TRIAL_ENGINE"];
   let obstacle: string | null = null;
   for (const command of named ? [named] : ENGINES) {
