@@ -22,7 +22,7 @@ export function resolveImport(
 ): { own: string } | { ofNode: string } {
   if (nodeModule.isBuiltin(name)) return { ofNode: name };
   const isPath = name.startsWith(".") || isAbsolute(name);
-  const projects = (isPath ? [] : foldersAbove(importer.path))
+  const projects = (isPath ? [] : foldersAbove(fs.realpathSync(importer.path)))
     .map((folder) => join(folder, "tsconfig.json"))
     .filter((file) => fs.existsSync(file));
   const file = [...projects, false as const]
@@ -59,5 +59,9 @@ function find(
     },
     tsconfig,
   });
-  return orElse(() => resolve(dirname(path), name) || null, null);
+  // Without a slash, `.` could also mean a file that is named like the folder.
+  const request = name.replace(/(^|\/)\.\.?$/, "$&/");
+  const found = orElse(() => resolve(dirname(fs.realpathSync(path)), request), false);
+  // The result keeps a query or a fragment, and so escapes the `#` in a file's name.
+  return found === false ? null : found.replace(/(?<!\0)[?#].*/, "").replaceAll("\0", "");
 }

@@ -1,6 +1,6 @@
 /** A variant's imports lead to the same files as under tsx. */
 import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
@@ -25,6 +25,8 @@ const IMPORTS = {
   "../up/": "up/index.js",
   "@rules/aliased": "rules/aliased.ts",
   "#own": "rules/own.ts",
+  "./queried.ts?raw=no": "src/queried.ts",
+  "./self/inner": "src/self/index.ts",
   "#either": "rules/imported.js",
   "./nested/plain": "src/nested/inner.ts",
   dual: "node_modules/dual/main.mjs",
@@ -42,6 +44,8 @@ it.each(["", "\ufeff"])("resolves every spelling as tsx does, and notices edits 
   });
   for (const file of ["node_modules/dual/other.cjs", "rules/other.cjs"])
     write(file, 'exports.file = "required";');
+  write("src/self.ts", 'export const file = "sibling";');
+  write("src/self/inner.ts", 'export * from ".";');
   write("src/nested/tsconfig.json", {});
   write("src/nested/plain.ts", 'import "@rules/aliased"; export * from "./inner";');
   write("src/data.json", `${mark}{}`);
@@ -71,6 +75,20 @@ const files = [${names.map((_, i) => `f${i}`)}];`;
     expect(load().digest, file).not.toBe(digest);
   }
 });
+
+it.skipIf(process.platform === "win32")(
+  "resolves from the real file, whatever its folder is called",
+  () => {
+    write("c#/rule.ts", 'export const name = "real";');
+    write("rule.ts", 'export const name = "beside-the-link";');
+    write(
+      "c#/mine.ts",
+      'import { name } from "./rule"; export default { name, joinIsr: () => true };',
+    );
+    symlinkSync("c#/mine.ts", join(project, "link.ts"));
+    expect(loadVariant(join(project, "link.ts")).variant.name).toBe("real");
+  },
+);
 
 it("names an import that leads nowhere", () => {
   write("src/broken.ts", 'import { file } from "./absent"; export default { name: file };');
