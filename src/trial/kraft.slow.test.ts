@@ -142,6 +142,18 @@ it("recovers from a metadata snapshot when the rest of the log is gone [KRA-25]"
   expect(fetched).toEqual(["ctl2", "b1"]);
 });
 
+it.each([
+  ["{ controllers: 3, combined: true, brokers: 3 }", "brokers"],
+  ["{ controllers: 3, brokers: 3 }", "controllers"],
+  ["{ controllers: 5, brokers: 3 }", "controllers"],
+])("blames no vote on a quorum that has lost every disk: %s", (cluster, target) => {
+  const scenario = resolve(cluster, `{ wipe-disk: ${target}, at: 1s, for: 2s }`);
+  for (const seed of ["1", "2", "3"]) {
+    const { violations } = runTrial({ scenario, seed });
+    expect(violations.map(({ check }) => check)).not.toContain("QuorumVotesOnce");
+  }
+});
+
 it("replaces a voter while records flow [KRA-28]", () => {
   const cluster = "{ controllers: 4, voters: 3, config: { kraft.version: 1 } }";
   const faults = "{ wipe-disk: ctl2, at: 2s, for: 1s }, { kill: ctl1, at: 7s, for: 3s }";

@@ -88,7 +88,9 @@ export class LostMetadata {
       isForgotten() || (quorum.leader === null ? isSingle : !quorum.leader.has(last));
     const because = `${failure}; it restarted at ${time(at)} without committed metadata, which the quorum lost`;
     const extent = { at, because, isReached };
-    waive({ ...extent, checks: QUORUM });
+    // If no voter has it, the loss is certain before the election, whose epochs start again.
+    const isGone = (): boolean => ![...quorum.voters.values()].some((voter) => voter.has(last));
+    waive({ ...extent, isReached: () => isReached() || isGone(), checks: QUORUM });
     this.#clusterWide.push(waive({ ...extent, checks: UNFOUNDED }));
   }
 
