@@ -133,8 +133,8 @@ function kindOf(members: readonly [Member, ...Member[]], system: System): TopicK
     return found.map(([replicas]) => replicas);
   };
   const inZones = placementsIf(({ assignment }) => assignment !== null);
-  const lacksOnlyZones =
-    system.deployment.isLive && members.some((member) => member.topic.assignment === null);
+  const knowsBrokers = system.deployment.isLive || machinesOf(system).length > 0;
+  const lacksOnlyZones = knowsBrokers && members.some((member) => member.topic.assignment === null);
   return {
     topics: [topic, ...others.map((member) => member.topic)],
     inSync,

@@ -1,4 +1,5 @@
 /** Tests what an audit reads about the quorum: its voters, its settings and the machines that it shares. */
+import fc from "fast-check";
 import { expect, test } from "vitest";
 import { fakeTrial } from "../../../campaign/testing/fake-trial.ts";
 import { fakeOutcome } from "../../../trial/outcome/testing/fake-outcome.ts";
@@ -366,6 +367,54 @@ test.each(["aab", "aba", "abc"].flatMap((hosts) => [0, 1, 2].map((own) => [hosts
     expect(machines([...hosts].with(own, "0.0.0.0"))).toEqual(machines([...hosts]));
   },
 );
+
+test("how a server's own file names itself changes no machine", () => {
+  const hosts = fc.array(fc.constantFrom("a", "b", "c"), { minLength: 3, maxLength: 4 });
+  const isSame = (members, own, observer) => {
+    const connect = members.map((host, i) => `${host}:218${i}`).join();
+    const machines = (list) => {
+      const text = servers(...list).replace(`:388${observer}`, "$&:observer");
+      const system = systemIn({ ...brokers(["a", "b", "c"], connect), "zoo.cfg": text }, ["."]);
+      return [system.quorum.machines, system.brokers.map(({ machine }) => machine)];
+    };
+    expect(machines(members.with(own, "0.0.0.0"))).toEqual(machines(members));
+    if (new Set(members).size === 1)
+      expect(machines(members.map(() => "localhost"))).toEqual(machines(members));
+  };
+  fc.assert(fc.property(hosts, fc.nat(2), fc.nat(4), isSame), {
+    numRuns: 30,
+    examples: [[["b", "b", "b"], 0, 4]],
+  });
+});
+
+test("without racks, machines are spread over the zones, and stop only the topics that crowd them", () => {
+  const hosts = fc.shuffledSubarray(["h", "h", "i", "j", "k"], { minLength: 5 });
+  const replicas = fc.shuffledSubarray([0, 1, 2, 3, 4], { minLength: 3, maxLength: 3 });
+  const names = (machines, placements) => {
+    const topics = placements.map(
+      (ids, i) =>
+        `Topic: t${i} PartitionCount: 1 ReplicationFactor: 3 Configs:\n Topic: t${i} Partition: 0 Leader: ${ids[0]} Replicas: ${ids} Isr: ${ids}\n`,
+    );
+    const system = systemIn({ ...brokers(machines, "p:1,q:1,r:1"), "t.txt": topics.join("") }, [
+      ".",
+    ]);
+    expect(new Set(system.brokers.map(({ zone }) => zone)).size).toBe(3);
+    const crowded = placements.flatMap((ids, i) =>
+      ids.filter((id) => machines[id] === "h").length === 2 ? `t${i}` : [],
+    );
+    const stopped = attacks("power-loss", system).filter(
+      ({ fields }) =>
+        fields.faults[0]["power-off"]
+          .split(", ")
+          .filter((name) => fields.topics[0].replicas[0].includes(Number(name.slice(1)))).length ===
+        2,
+    );
+    expect([...new Set(stopped.flatMap(({ topics }) => topics))].sort()).toEqual(crowded);
+  };
+  fc.assert(fc.property(hosts, fc.array(replicas, { minLength: 1, maxLength: 3 }), names), {
+    numRuns: 30,
+  });
+});
 
 test.each([
   ["ansible_host=10.0.0.1", "10.0.0.1"],

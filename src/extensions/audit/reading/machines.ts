@@ -1,6 +1,7 @@
 /** Finds the servers that share a machine, from the hosts in their addresses. */
+import { distinctBy } from "../../../util/group-by.ts";
 import { plural } from "../../../util/numbers.ts";
-import { type Address, isSameHost, LOCALHOST } from "../formats/hosts.ts";
+import { type Address, isSameHost, LOCALHOST, type Server } from "../formats/hosts.ts";
 import { brokersOf } from "../formats/node-settings.ts";
 import type { Pool } from "../formats/pools.ts";
 import { machinesOf } from "../machines.ts";
@@ -30,14 +31,15 @@ export function withMachines(
   };
   if (!all.some(machineOf)) return placement;
   const machines = ofBrokers.map(machineOf);
+  // Without racks the zones are only assumed, and the machines are spread over them.
+  const distinct = [...new Set(brokers.map((broker, i) => machines[i] ?? broker))];
   const placed = {
     ...placement,
     brokers: brokers.map((broker, i) => {
       const machine = machines[i];
-      if (machine === undefined) return broker;
-      // Without racks the zones are only assumed, and a machine is in one of them.
-      const { zone } = (isRackAware ? undefined : brokers[machines.indexOf(machine)]) ?? broker;
-      return { ...broker, machine, zone };
+      const position = isRackAware ? i : distinct.indexOf(machine ?? broker);
+      const { zone } = brokers[position] ?? broker;
+      return { ...broker, zone, ...(machine !== undefined && { machine }) };
     }),
     quorum: { ...quorum, machines: ofQuorum.map(machineOf) },
   };
@@ -71,16 +73,33 @@ function memberHosts({ kind, size }: Placement["quorum"], readings: readonly Rea
     .map(({ deployment }) => deployment)
     .filter(({ unit }) => unit === undefined || unit === "file" || unit === "host");
   if (deployments.length < readings.length) return [];
-  const servers = deployments.flatMap(({ ensemble = [] }) => ensemble);
-  const voters = [...new Set(servers.flatMap(({ id, isObserver }) => (isObserver ? [] : id)))];
-  const complete = (lists: readonly (readonly Host[] | undefined)[]): Host[] => [
-    ...(lists.find((hosts) => hosts?.length === size) ?? []),
+  const withLength = (lists: readonly (readonly Host[] | undefined)[], length: number): Host[] => [
+    ...(lists.find((hosts) => hosts?.length === length) ?? []),
   ];
   if (kind === "controllers")
-    return complete(deployments.map(({ controllerHosts }) => controllerHosts));
-  const listed = voters.map((voter) => servers.find(({ id, host }) => id === voter && host)?.host);
-  const connected = complete(deployments.map(({ zookeeperHosts }) => zookeeperHosts));
-  return listed.length === size ? withoutWildcards(listed, connected) : connected;
+    return withLength(
+      deployments.map(({ controllerHosts }) => controllerHosts),
+      size,
+    );
+  const connects = deployments.map(({ zookeeperHosts }) => zookeeperHosts);
+  const all = deployments.flatMap(({ ensemble = [] }) => ensemble);
+  const servers = distinctBy(all, ({ id }) => id);
+  const voters = servers.filter(({ isObserver }) => !isObserver);
+  if (voters.length !== size) return withLength(connects, size);
+  const hostsOf = (some: readonly Server[]): Host[] =>
+    some.map((server) => all.find(({ id, host }) => id === server.id && host)?.host);
+  // Servers that reach each other on the loopback address are on the host that the brokers connect to.
+  if (hostsOf(servers).every((host) => host === LOCALHOST))
+    return voters.map(
+      () => connects.flat().find((host) => host && host !== LOCALHOST) ?? LOCALHOST,
+    );
+  // The brokers may connect to the observers too.
+  const withObservers = withLength(connects, servers.length);
+  if (withObservers.length === 0)
+    return withoutWildcards(hostsOf(voters), withLength(connects, size));
+  return withoutWildcards(hostsOf(servers), withObservers).filter(
+    (_, i) => !servers[i]?.isObserver,
+  );
 }
 
 /** A server's own file may have a wildcard for it. Its host is then the one that only the brokers name. */
