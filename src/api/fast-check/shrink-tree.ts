@@ -149,14 +149,14 @@ export class ShrinkTree {
 
   /**
    * When the last fault or action that the user wrote has ended. Faults end with the load, so a shorter load
-   * would change them. A trigger can fire at any time.
+   * would change them. A trigger can fire at any time, and a fault without a length lasts to the end.
    */
   endOfWritten(node: Node): Micros {
     const written = this.#fixedEntries(node).filter((entry) => originOf(entry) === undefined);
-    return Math.max(
-      0,
-      ...written.map((entry) => (entry.when === undefined ? endOf(entry) : Infinity)),
-    );
+    const actions = this.#entries(node, "actions");
+    const hasEnd = (entry: Timed): boolean =>
+      entry.when === undefined && (entry.for !== undefined || actions.includes(entry));
+    return Math.max(0, ...written.map((entry) => (hasEnd(entry) ? endOf(entry) : Infinity)));
   }
 
   #fixedEntries(node: Node): Entries {

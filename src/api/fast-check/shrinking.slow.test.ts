@@ -161,11 +161,12 @@ test("shrinking keeps to a chosen duration, and to a filter on the plan", () => 
 test("shrinking never shortens what the user wrote, and warns of nothing that it changed", () => {
   const warnings = [vi.spyOn(console, "warn"), vi.spyOn(process.stderr, "write")];
   const keeps = (at, length, actionAt, isTriggered, parameters) => {
+    const isOpen = length === 4;
     const when = isTriggered ? { when: "leader(orders-0) changes" } : { at: `${at}s` };
     const parts = {
       faults: [
         { kill: "leader(orders-0)", at: "500ms", for: "2s" },
-        { pause: "b2", ...when, for: `${length}s` },
+        { pause: "b2", ...when, ...(!isOpen && { for: `${length}s` }) },
       ],
       actions: [{ elect: "preferred", at: `${actionAt}s` }],
     };
@@ -174,7 +175,7 @@ test("shrinking never shortens what the user wrote, and warns of nothing that it
     const [first, last] = [found.failures[0], found.counterexample].map(([{ workload }]) =>
       parseDuration(workload.duration),
     );
-    const end = isTriggered ? first : Math.max(at + length, actionAt) * 1e6;
+    const end = isTriggered || isOpen ? first : Math.max(at + length, actionAt) * 1e6;
     expect(last).toBeGreaterThanOrEqual(end);
   };
   const seconds = (max) => fc.noBias(fc.integer({ min: 1, max }));
@@ -184,6 +185,24 @@ test("shrinking never shortens what the user wrote, and warns of nothing that it
     endOnFailure: true,
   });
   expect(warnings.flatMap(({ mock }) => mock.calls).join()).not.toMatch(/never|Raise/);
+});
+
+test.each([
+  ["has a failover", ({ outcome }) => outcome.failover.count > 0],
+  ["acknowledges enough", ({ outcome }) => outcome.acknowledged > 20],
+])("a loss stays in the counterexample to a claim that a trial also %s", (_, isBusy) => {
+  const claim = (result) => result.outcome.lost === 0 && isBusy(result);
+  const faults = faultPlans({
+    kinds: ["partition"],
+    targets: ["leader(orders-0)"],
+    triggers: false,
+  });
+  const found = fc.check(propertyOf("", "related", { faults }, [claim, {}]), {
+    seed: 1,
+    verbose: 1,
+  });
+  for (const [trial] of [found.failures[0], found.counterexample])
+    expect(fc.stringify(trial)).toMatch(/[1-9]\d* acknowledged records? (was|were) lost|Lost/);
 });
 
 test.each(["ignoreEqualValues", "skipEqualValues"])("%s changes no counterexample", (name) => {

@@ -43,6 +43,7 @@ export interface PropertyContext {
 export class Shrinking {
   readonly #context: PropertyContext;
   readonly #first: FailedRun;
+  readonly #isAboutFinding: boolean;
   /** The failures from the first to the smallest. */
   readonly #steps: FailedRun[];
   /** The trials that were run and did not become a step. */
@@ -58,6 +59,7 @@ export class Shrinking {
     this.#context = context;
     this.#first = first;
     this.#steps = [first];
+    this.#isAboutFinding = context.finder.findingOf(first.run, first.failure) !== undefined;
   }
 
   get #smallest(): FailedRun {
@@ -106,10 +108,13 @@ export class Shrinking {
     const { blame, finder } = this.#context;
     if (!this.#isPartial(failed) && disablesFault(this.#smallest.run.attempts, run.attempts))
       return false;
+    const hasFinding = finder.findingOf(run, failure) !== undefined;
+    // A predicate can fail for several reasons, and the harm that it saw must not shrink away.
+    if (this.#isAboutFinding && !hasFinding) return false;
     if (this.#mustBeReliable && !this.#isReliable(failed)) return false;
     if ([...this.#sound.values()].includes(false)) return this.#isSound(failed);
     // Without a finding, nothing suggests that the faults still matter.
-    if (finder.findingOf(run, failure) === undefined && this.#failsByLoadAlone(run)) return false;
+    if (!hasFinding && this.#failsByLoadAlone(run)) return false;
     return blame.acquittalOf(run, failure, SAME_TIMING) === null;
   }
 
