@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { cpSync, existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { TestFolder } from "./testing/captured.ts";
@@ -28,8 +28,9 @@ it.each([
   ["only junctions", (type) => type === "junction" || deny()],
   ["no links", deny],
   ["links that silently fail", () => false],
-])("store/latest leads to the newest failure on a file system with %s", async (_name, allows) => {
+])("store/latest leads to the newest failure on a file system with %s", async (name, allows) => {
   host.allows = allows;
+  const isCopy = !/symbolic|junctions/.test(name);
   const folder = new TestFolder();
   onTestFinished(() => folder.remove());
   const read = (path) => readFileSync(join(folder.path, path), "utf8");
@@ -49,10 +50,16 @@ it.each([
   expect(await json("run store/latest/scenario.yaml --seed 1")).toMatchObject({
     scenario: "edited",
   });
-  folder.write("store/latest/notes.txt", "mine");
+  rmSync(join(folder.path, file));
   await json("run small.yaml --seed 3 --fail-on loss");
-  expect(["scenario.yaml", "notes.txt"].map((name) => read(join(file, "..", name)))).toEqual([
-    edited,
-    "mine",
-  ]);
+  const kept = isCopy ? "store/latest.2" : join(file, "..");
+  expect(read(`${kept}/scenario.yaml`)).toBe(edited);
+  expect(existsSync(join(folder.path, file))).toBe(false);
+  // An archive of the store has a plain folder in place of the link.
+  rmSync(join(folder.path, "store/latest"), { recursive: true });
+  cpSync(join(folder.path, "store/small/3"), join(folder.path, "store/latest"), {
+    recursive: true,
+  });
+  const newest = await json("run small.yaml --seed 4 --fail-on loss");
+  expect(read("store/latest/failure.json")).toBe(read(newest.failureFile));
 });

@@ -1,59 +1,47 @@
 /**
  * `store/latest`, which leads to the folder of the newest failure. It is a symbolic link, or a junction where
- * Windows denies those. A file system without either gets a copy of the folder's files, and its name.
+ * Windows denies those. A file system without either gets a copy of the folder's files, with a note of their origin.
  */
 import {
-  cpSync,
+  copyFileSync,
   existsSync,
+  lstatSync,
   mkdirSync,
+  readdirSync,
   readFileSync,
+  renameSync,
   rmSync,
-  statSync,
   symlinkSync,
 } from "node:fs";
-import { basename, dirname, join, resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { orElse } from "../../util/or-else.ts";
 import { writeOutput } from "./output-file.ts";
 import { isFolder, joinPath, relativePath } from "./paths.ts";
+import { textDigest } from "./scenario-digest.ts";
 
-/** The file in a copy that names the original folder, relative to the store. */
 const ORIGIN = "origin.txt";
+
+/** The note in a copy. */
+interface Origin {
+  /** Relative to the store. */
+  readonly folder: string;
+  /** By name, the files as they were copied. */
+  readonly digests: { readonly [name: string]: string };
+}
 
 /** Throws the file system's error if not even a copy can be written. */
 export function pointLatest(store: string, folder: string): void {
   const latest = join(store, "latest");
   const target = relativePath(store, resolve(folder));
-  if (isCopyOfLatest(latest)) {
-    saveEdits(latest);
-    rmSync(latest, { recursive: true });
-  }
+  // A scenario with this name keeps its folder.
+  if (target.startsWith("latest/")) return;
+  if (lstatSync(latest, { throwIfNoEntry: false })?.isDirectory()) clearAway(latest);
   if (link(latest, target, "dir") || link(latest, resolve(folder), "junction")) return;
   mkdirSync(latest);
-  writeOutput(join(latest, ORIGIN), target);
-  copyNewer(folder, latest);
-}
-
-/** Copies what the user has changed in the copy to the original. Returns false if that is gone. */
-function saveEdits(latest: string): boolean {
-  const original = resolve(latest, "..", originOf(latest));
-  if (!existsSync(original)) return false;
-  copyNewer(latest, original);
-  return true;
-}
-
-function copyNewer(from: string, to: string): void {
-  // A copy's time is rounded, so a difference in time alone proves no edit.
-  const isNewer = (source: string, target: string): boolean =>
-    !existsSync(target) ||
-    (statSync(source).mtimeMs > statSync(target).mtimeMs &&
-      !readFileSync(source).equals(readFileSync(target)));
-  const filter = (source: string, target: string): boolean =>
-    isFolder(source) || (basename(source) !== ORIGIN && isNewer(source, target));
-  cpSync(from, to, { recursive: true, preserveTimestamps: true, filter });
-}
-
-function originOf(latest: string): string {
-  return readFileSync(join(latest, ORIGIN), "utf8");
+  const names = readdirSync(folder).filter((name) => !isFolder(join(folder, name)));
+  for (const name of names) copyFileSync(join(folder, name), join(latest, name));
+  const digests = Object.fromEntries(names.map((name) => [name, digestOf(join(latest, name))]));
+  writeOutput(join(latest, ORIGIN), JSON.stringify({ folder: target, digests }));
 }
 
 /** Some file systems report success without making a link. */
@@ -63,14 +51,41 @@ function link(path: string, target: string, type: "dir" | "junction"): boolean {
   return existsSync(path);
 }
 
-export function isCopyOfLatest(folder: string): boolean {
-  return /[/\\]latest$/.test(folder) && existsSync(join(folder, ORIGIN));
+/** Removes an untouched copy. Any other folder may have the user's work, and becomes `latest.2` or the like. */
+function clearAway(latest: string): void {
+  const origin = originOf(latest);
+  const names = readdirSync(latest).filter((name) => name !== ORIGIN);
+  if (origin !== null && !names.some((name) => isEdited(latest, name, origin))) {
+    rmSync(latest, { recursive: true });
+    return;
+  }
+  let number = 2;
+  while (existsSync(`${latest}.${number}`)) number++;
+  renameSync(latest, `${latest}.${number}`);
 }
 
-/** Returns the path to which a link would have led, so that commands read and write beside the original. */
+function originOf(latest: string): Origin | null {
+  return orElse(() => JSON.parse(readFileSync(join(latest, ORIGIN), "utf8")) as Origin, null);
+}
+
+function digestOf(file: string): string {
+  return orElse(() => textDigest(readFileSync(file, "utf8")), "");
+}
+
+function isEdited(latest: string, name: string, { digests }: Origin): boolean {
+  return existsSync(join(latest, name)) && digestOf(join(latest, name)) !== digests[name];
+}
+
+export function isCopyOfLatest(folder: string): boolean {
+  return /[/\\]latest$/.test(folder) && originOf(folder) !== null;
+}
+
+/** Returns the path to which a link would have led, unless the user has changed that file in the copy. */
 export function followLatest(path: string, cwd: string): string {
-  const [, latest, rest = ""] = /^((?:.*\/)?latest)(\/.*)?$/.exec(path) ?? [];
-  if (latest === undefined || !isCopyOfLatest(resolve(cwd, latest))) return path;
-  const copy = resolve(cwd, latest);
-  return saveEdits(copy) ? joinPath(dirname(latest), originOf(copy)) + rest : path;
+  const [, latest, name] = /^((?:.*\/)?latest)\/(.+)$/.exec(path) ?? [];
+  if (latest === undefined || name === undefined) return path;
+  const origin = originOf(resolve(cwd, latest));
+  if (origin === null || isEdited(resolve(cwd, latest), name, origin)) return path;
+  const folder = joinPath(dirname(latest), origin.folder);
+  return existsSync(resolve(cwd, folder)) ? `${folder}/${name}` : path;
 }

@@ -22,7 +22,11 @@ export const VARIANT_FILES: Extension = { locateVariant, locateFiles };
 
 /** Returns the one spelling of a path that results and commands use. */
 export function variantPath(path: string, cwd = "."): string {
-  const near = relativePath(".", resolve(cwd, path));
+  const written = resolve(cwd, path);
+  // Windows finds a file under any case of its name.
+  const isSamePath = (real: string): boolean => real.toLowerCase() === written.toLowerCase();
+  const real = process.platform === "win32" ? orElse(() => realpathSync.native(written), "") : "";
+  const near = relativePath(".", isSamePath(real) ? real : written);
   return isAbsolute(near) || near.startsWith("../") ? near : `./${near}`;
 }
 

@@ -79,6 +79,7 @@ export async function serveCommandLine(
   const say = (lines: readonly string[]) => io.out(`${lines.join("\n")}\n`);
   const colors = paint(io.color);
   const address = control.address() as { readonly port: number };
+  const controlUrl = `http://${cluster.advertisedHost}:${address.port}`;
 
   // A script may send its signal as soon as it has read READY.
   const stopped = interrupted(io);
@@ -94,8 +95,8 @@ export async function serveCommandLine(
       ? []
       : [field("log in", "SASL_PLAINTEXT with PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512")]),
     ...(cluster.saslServers === "" ? [] : [field("log in at", cluster.saslServers)]),
-    field("control", `http://${cluster.advertisedHost}:${address.port}`),
-    field("try a fault", 'npx trial fault "kill controller" --for 10s'),
+    field("control", controlUrl),
+    field("try a fault", `npx trial fault "kill controller" --for 10s --control ${controlUrl}`),
   ]);
   if (!LOOPBACK.test(host)) {
     io.err(
