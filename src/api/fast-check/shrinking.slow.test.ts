@@ -189,9 +189,14 @@ test("shrinking never shortens what the user wrote, and warns of nothing that it
 
 test.each([
   ["has a failover", ({ outcome }) => outcome.failover.count > 0],
-  ["acknowledges enough", ({ outcome }) => outcome.acknowledged > 20],
+  ["shrinks the ISR", ({ outcome }) => outcome.health.isrShrinks > 0],
 ])("a loss stays in the counterexample to a claim that a trial also %s", (_, isBusy) => {
-  const claim = (result) => result.outcome.lost === 0 && isBusy(result);
+  let hasLost = false;
+  const claim = (result) => {
+    hasLost ||= result.outcome.lost > 0 && isBusy(result);
+    fc.pre(hasLost);
+    return result.outcome.lost === 0 && isBusy(result);
+  };
   const faults = faultPlans({
     kinds: ["partition"],
     targets: ["leader(orders-0)"],
