@@ -309,17 +309,71 @@ describe("the comparison with a twin", () => {
   });
 
   test.each([
-    ["dlq.orders", undefined],
-    ["orders.dead-letters.v1", undefined],
-    ["parked", expect.stringContaining('ignore: ["topic parked"]')],
-  ])("accepts an input that is set aside in %s, or offers the line", (name, description) => {
+    ["dlq.orders", true, undefined],
+    ["orders.dead-letters.v1", true, undefined],
+    ["parked", false, undefined],
+    ["parked", true, expect.stringContaining('ignore: ["topic parked"]')],
+  ])("judges an input that is set aside in %s, with strict: %s", (name, strict, description) => {
     const work = `const { ok } = await fetch("http://bank/pay", { method: "POST", body: id, headers: { order: id } });
       if (!ok) await producer.send({ topic: "${name}", messages: [{ value: id }] });
       await commit()`;
-    const fields = { compare: {}, topics: [{ name: "orders" }, { name }] };
+    const fields = { compare: { strict }, topics: [{ name: "orders" }, { name }] };
     const { violations, warnings } = run(work, "shop.call-post-http-bank-pay.error", fields);
     expect(violations[0]?.description).toEqual(description);
     expect(warnings.join()).not.toContain("headers");
+  });
+
+  const IS_REPEAT = `const seen = db.collection("seen");
+    const isRepeat = !(await seen.updateOne({ _id: id }, { $set: { total: 60 } }, { upsert: true })).upsertedCount;`;
+  const onRepeat = (fields) =>
+    `if (isRepeat) await seen.updateOne({ _id: id }, { $set: ${fields} }); await send(id)`;
+
+  test.each([
+    ["passed", onRepeat('{ note: "again", repeats: 1 }')],
+    ["passed", 'if (isRepeat) await db.collection("repeats").insertOne({ id }); await send(id)'],
+    ["passed", "await send({ id, ...(isRepeat && { isRepeat }) })"],
+    [
+      "passed",
+      'await producer.send({ topic: "done", messages: [{ value: id, headers: { again: String(isRepeat) } }] })',
+    ],
+    ["violated", onRepeat("{ refund: -60 }")],
+    [
+      "violated",
+      'if (isRepeat) await db.collection("refunds").insertOne({ id, sum: 60 }); await send(id)',
+    ],
+    [
+      "violated",
+      'if (isRepeat) await fetch("http://bank/pay", { method: "POST", body: id }); await send(id)',
+    ],
+  ])("is %s by default if a repeat runs %s", (status, work) => {
+    const result = compare(IS_REPEAT + work);
+    expect(result.status, result.why).toBe(status);
+    if (status === "violated") return;
+    expect(result.warnings.join()).toContain("Taken for bookkeeping");
+    expect(compare(IS_REPEAT + work, { compare: { strict: true } }).status).toBe("violated");
+  });
+
+  test.each([
+    ["passed", "later", "await send(id)"],
+    ["violated", "orders-retry", "if (!tried.has(id)) await send(id)"],
+  ])("is %s if an input comes back from %s, and then runs %s", (status, name, finish) => {
+    const work = `const tried = (globalThis.tried ??= new Set());
+      const attempt = async (id) => {
+        if ((await fetch("http://bank/pay", { method: "POST", body: id })).ok) { ${finish}; return; }
+        tried.add(id); await producer.send({ topic: "${name}", messages: [{ value: id }] });
+      };
+      if (!globalThis.second) {
+        globalThis.second = kafka.consumer({ groupId: "again" });
+        second.subscribe({ topic: "${name}", fromBeginning: true })
+          .then(() => second.run({ eachMessage: ({ message }) => attempt(String(message.value)) }));
+      }
+      await attempt(id); await commit()`;
+    const topics = ["orders", "done", name].map((topic) => ({ name: topic }));
+    const flows = [{ input: "topic orders", causes: { "topic done": 1 }, atMost: {} }];
+    const ids = { "topic orders": ["value"], "topic done": ["value"] };
+    const effects = { readers: { shop: ["orders"] }, steps: STEPS, flows, ids };
+    const result = run(work, "shop.call-post-http-bank-pay.error", { topics, effects });
+    expect(result.status, result.why).toBe(status);
   });
 
   test("asks whether a login at each start is bookkeeping", () => {

@@ -88,8 +88,14 @@ export function compareSchema() {
     .describe(
       "Whether the values in Redis are compared too. `effects: learn` turns it on unless it is `false`",
     );
+  const strict = z
+    .boolean()
+    .optional()
+    .describe(
+      "Whether [what looks like bookkeeping](your-project.md#bookkeeping) fails a trial. By default, it gets a warning",
+    );
   return z
-    .union([z.literal(false), z.strictObject({ ignore, redis })])
+    .union([z.literal(false), z.strictObject({ ignore, redis, strict })])
     .optional()
     .describe(
       "[Compares](your-project.md#the-comparison-with-a-twin) the rows, records and outside calls with those of a run without faults. It needs `effects`, and `effects: learn` turns it on unless it is `false`",

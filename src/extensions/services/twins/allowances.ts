@@ -2,17 +2,30 @@
 import type { Input } from "../../../workloads/input-script.ts";
 import { type Difference, isRepeat, labelOf } from "../host/comparison/differences.ts";
 import { COUNT, inputsIn, SHARED } from "../host/comparison/end-state.ts";
-import { DEAD_LETTERS } from "../host/effects/baseline.ts";
-import { exchangesIn, itemsIn, keyOf, sentIn } from "./run-inputs.ts";
+import { DEAD_LETTERS, RETRIES } from "../host/effects/baseline.ts";
+import type { Item } from "../host/effects/items.ts";
+import { bareTable } from "../host/neighbors/statements.ts";
+import { Bookkeeping, type ComparedStates } from "./bookkeeping.ts";
+import { exchangesIn, hadOnlyCrashes, itemsIn, keyOf, sentIn } from "./run-inputs.ts";
 import type { ServiceRun } from "./service-run.ts";
 import type { Allowances } from "./witnesses.ts";
 
-const RETRIES = /^topic .*(\b|_)retry(\b|_)/i;
+/** True if a row has every value with which its input arrived, so that it can be processed later. */
+function isCopy(row: Item, input: Input, twin: ServiceRun): boolean {
+  const [original] = itemsIn(twin)
+    .filter((item) => item.at !== null && inputsIn(item, [input]).length > 0)
+    .sort((a, b) => (a.at ?? 0) - (b.at ?? 0));
+  return (original?.fields ?? [])
+    .filter(([path]) => /^(value|body)\b/.test(path))
+    .every(([, text]) => row.text.includes(text.toLowerCase()));
+}
 
 export class TrialAllowances implements Allowances {
-  /** The inputs that are in a dead letter topic, or in an ignored place that only faults fill. */
+  /** The inputs that are in a dead letter topic, or in another place that only faults fill. */
   readonly setAside: readonly Input[];
   readonly #trial: ServiceRun;
+  /** Null with `compare.strict`. */
+  readonly #bookkeeping: Bookkeeping | null;
   /** The places that a run without faults uses. */
   readonly #usual: ReadonlySet<string>;
   /** The topics that it writes once the load has started. A record at each startup is no repeated output. */
@@ -26,13 +39,34 @@ export class TrialAllowances implements Allowances {
       ({ kind, began }) => kind === "send" && began >= from,
     );
     this.#outputs = new Set(sends.map(({ place }) => `topic ${place}`));
-    const letters = itemsIn(trial).filter(
-      ({ kind, place }) =>
-        (kind === "record" || kind === "row") &&
-        !this.#usual.has(place) &&
-        (DEAD_LETTERS.test(place) || this.isIgnored(place)),
+    const { strict = false } = trial.result.scenario.compare || {};
+    this.#bookkeeping = strict ? null : new Bookkeeping(trial, twin);
+    const setAside = itemsIn(trial)
+      .filter(({ kind, place }) => (kind === "record" || kind === "row") && !this.#usual.has(place))
+      .flatMap((item) =>
+        inputsIn(item, sentIn(trial)).filter((input) => this.#setsAside(item, input, twin)),
+      );
+    this.setAside = [...new Set(setAside)];
+  }
+
+  #setsAside(item: Item, input: Input, twin: ServiceRun): boolean {
+    const { kind, place } = item;
+    if (DEAD_LETTERS.test(place) || this.isIgnored(place)) return true;
+    if (this.#bookkeeping === null || hadOnlyCrashes(this.#trial)) return false;
+    if (kind === "record") return !this.#isRetryTopic(place);
+    // An outbox is empty without faults, but it is no place for failed inputs.
+    const isWritten = twin.applications.steps.taken.some(({ tables = [] }) =>
+      tables.some((table) => bareTable(table) === bareTable(place)),
     );
-    this.setAside = [...new Set(letters.flatMap((item) => inputsIn(item, sentIn(trial))))];
+    return !isWritten && isCopy(item, input, twin);
+  }
+
+  #isRetryTopic(place: string): boolean {
+    return RETRIES.test(place) || this.#trial.applications.effects?.retryTopics.has(place) === true;
+  }
+
+  isBookkeeping(difference: Difference, compared: ComparedStates): boolean {
+    return this.#bookkeeping?.includes(difference, compared) === true;
   }
 
   /** The name that users see, and write in `compare.ignore`. */
@@ -51,7 +85,8 @@ export class TrialAllowances implements Allowances {
 
   /** True for the copies of failed inputs, and for what an input that was set aside has left unfinished. */
   isDeferred({ place, owner }: Difference, all: readonly Difference[]): boolean {
-    if (!this.#usual.has(place) && (DEAD_LETTERS.test(place) || RETRIES.test(place))) return true;
+    if (!this.#usual.has(place) && (DEAD_LETTERS.test(place) || this.#isRetryTopic(place)))
+      return true;
     if (!this.setAside.some(({ ids }) => ids[0] === owner)) return false;
     return all.some(
       (count) =>

@@ -48,3 +48,12 @@ export function deliveredIn(run: ServiceRun): Input[] {
     return isSentOnce(run, input) ? succeeded(exchange) : run.applications.wasDelivered(exchange);
   });
 }
+
+/** True if the faults only killed or paused applications, so that no request of theirs was made to fail. */
+export function hadOnlyCrashes({ result, applications }: ServiceRun): boolean {
+  return result.plan.faults.every(
+    ({ kind, target }) =>
+      (kind === "kill" || kind === "pause") &&
+      applications.nodes.some(({ name }) => name === target),
+  );
+}

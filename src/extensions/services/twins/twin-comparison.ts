@@ -24,6 +24,7 @@ import {
 } from "../host/comparison/end-state.ts";
 import { NO_EFFECTS } from "../host/effects/gaps.ts";
 import { succeeded } from "../host/neighbors/earlier-responses.ts";
+import { bareTable } from "../host/neighbors/statements.ts";
 import { TrialAllowances } from "./allowances.ts";
 import { differingHeaders } from "./headers.ts";
 import { InputOrder } from "./input-order.ts";
@@ -103,16 +104,15 @@ function whyNeeded(trial: ServiceRun, obstacle: string): string | null {
   const isIncidental = result.outcome.lost > 0 || obstacle === BROKEN_CHAIN;
   if ((isRepeatable && isIncidental) || scenario.effects === "learn") return null;
   const { ignore = [] } = scenario.compare || {};
-  const bare = (table: string): string => table.replace(/.*[ .]/, "").toLowerCase();
   const followed = (scenario.effects?.flows ?? [])
     .flatMap(({ causes }) => Object.keys(causes))
     .filter((place) => place.startsWith("table "));
-  const covered = new Set([...followed, ...ignore].map(bare));
+  const covered = new Set([...followed, ...ignore].map(bareTable));
   const [consumers, unchecked] = [new Set<string>(), new Set<string>()];
   for (const { kind, instance, tables = [] } of applications.steps.taken) {
     if (kind === "fetch") consumers.add(instance);
     if (!consumers.has(instance)) continue;
-    for (const table of tables) if (!covered.has(bare(table))) unchecked.add(table);
+    for (const table of tables) if (!covered.has(bareTable(table))) unchecked.add(table);
   }
   if (unchecked.size === 0 || scenario.checks.length > 0) return null;
   return (
@@ -355,7 +355,7 @@ class Comparison {
     throw new NotComparable("no stored field would show a lost input");
   }
 
-  #notesOn({ twin, differences, noise, unexplained }: Attempt): string[] {
+  #notesOn({ twin, differences, noise, bookkeeping, unexplained }: Attempt): string[] {
     const allowances = this.#allowances;
     const listed = (reason: string, omitted: readonly Difference[]): string[] => {
       const places = new Set(omitted.flatMap(({ path, place }) => (path === COUNT ? place : [])));
@@ -384,6 +384,12 @@ class Comparison {
       ...listed(
         "they belong to inputs that were set aside",
         differences.filter((field) => allowances.isDeferred(field, differences)),
+      ),
+      ...distinctBy(bookkeeping, ({ name, place }) =>
+        bookkeeping.some((count) => count.name === place) ? place : name,
+      ).map(
+        (field) =>
+          `Taken for bookkeeping: ${this.#format(field)}. To fail on that, set compare: { strict: true }`,
       ),
       ...listed("they also vary without faults", noise),
     ];

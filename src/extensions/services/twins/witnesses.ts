@@ -12,6 +12,7 @@ import {
   wholeEntries,
 } from "../host/comparison/end-state.ts";
 import { Noise } from "../host/comparison/noise.ts";
+import type { ComparedStates } from "./bookkeeping.ts";
 import { InputOrder, type Schedule } from "./input-order.ts";
 import { itemsIn, keyOfOrder, sentIn } from "./run-inputs.ts";
 import type { RunTwin, ServiceRun, TwinChanges } from "./service-run.ts";
@@ -29,6 +30,8 @@ export interface Allowances {
   isIgnored(name: string): boolean;
   /** Returns the differences that are not allowed. */
   notAllowed(differences: readonly Difference[]): Difference[];
+  /** True if a difference that is not allowed gets only a warning. */
+  isBookkeeping(difference: Difference, compared: ComparedStates): boolean;
 }
 
 /** One twin, compared with the trial. It is a witness if nothing is unexplained. */
@@ -38,6 +41,7 @@ export interface Attempt {
   readonly expected: EndState;
   readonly differences: readonly Difference[];
   readonly noise: readonly Difference[];
+  readonly bookkeeping: readonly Difference[];
   readonly unexplained: readonly Difference[];
   /** False if the twin or a control processed its inputs in another order than it got them. */
   readonly isInOrder: boolean;
@@ -152,20 +156,41 @@ export class Witnesses {
     );
     const isCompared = (name: string): boolean =>
       !differing.has(name) && !noise.fields.has(name) && !allowances.isIgnored(name);
+    const isBookkeeping = (field: Difference, varying: ReadonlySet<string>): boolean =>
+      allowances.isBookkeeping(field, { differences, expected, varying });
     let isInOrder = new InputOrder(twin).isAsSent;
     const outcome = (): Attempt => {
       const explained = noise.among(suspects);
-      let unexplained = suspects.filter((field) => !explained.includes(field));
+      const left = suspects.filter((field) => !explained.includes(field));
+      const bookkeeping = left.filter((field) => isBookkeeping(field, noise.fields));
+      let unexplained = left.filter((field) => !bookkeeping.includes(field));
       if (unexplained.length === 0) unexplained = misplaced(actual, entries, isCompared);
-      return { twin, inputs, expected, differences, noise: explained, unexplained, isInOrder };
+      return {
+        twin,
+        inputs,
+        expected,
+        differences,
+        noise: explained,
+        bookkeeping,
+        unexplained,
+        isInOrder,
+      };
     };
+    // What looks like bookkeeping may turn out to be noise, or to hide a second effect.
+    const isSettled = ({ unexplained, bookkeeping }: Attempt): boolean =>
+      unexplained.length + bookkeeping.length === 0;
     // The controls of a later attempt are worth their cost only if they could explain everything.
+    const varying = this.#varying;
     const stable = suspects.filter(
-      ({ name, place }) => this.#varying?.has(name) === false && !this.#varying.has(place),
+      (field) =>
+        varying !== null &&
+        !varying.has(field.name) &&
+        !varying.has(field.place) &&
+        !isBookkeeping(field, varying),
     );
     if (stable.length > 0) return { ...outcome(), unexplained: stable };
     for (const changes of controlsOf(result, load)) {
-      if (outcome().unexplained.length === 0 || (!isInOrder && canSlowDown)) return outcome();
+      if (isSettled(outcome()) || (!isInOrder && canSlowDown)) return outcome();
       const control = this.#run(changes);
       isInOrder &&= new InputOrder(control).isAsSent;
       // Whatever depends on the order would look like noise.

@@ -41,6 +41,10 @@ export function mayRepeat({ kind, place }: Difference): boolean {
   return kind === "record" || isReplacingCall(place);
 }
 
+export function isHeader({ kind, path }: Pick<Field, "kind" | "path">): boolean {
+  return (kind === "record" || kind === "call") && path.startsWith("headers.");
+}
+
 /** True if the trial only has more copies of the expected values, in a place that may get repeats. */
 export function isRepeat(difference: Difference): boolean {
   const { actual, expected } = difference;

@@ -31,6 +31,8 @@ export function hasUniformInputs({ apps, producers, http }: Scenario): boolean {
 
 /** Topics for inputs that could not be processed. */
 export const DEAD_LETTERS = /^topic .*(\b|_)(dlt|dlq|dead.?letters?)([._-]|$)/i;
+/** Topics for inputs that will be tried again. */
+export const RETRIES = /^topic .*(\b|_)retry(\b|_)/i;
 /** The topics that Kafka Streams keeps for itself. */
 export const STATE = /-(changelog|repartition)$/;
 /** The first and last inputs may differ from the rest. */

@@ -30,6 +30,8 @@ export interface EffectsChecked {
   /** The first problem of each kind, with the number of similar ones. */
   readonly problems: readonly EffectProblem[];
   readonly notes: readonly string[];
+  /** The topics that inputs have reached, although no rule names them. */
+  readonly detours: ReadonlySet<string>;
 }
 
 const isBranch = ({ when }: Flow): boolean => when !== undefined;
@@ -74,15 +76,20 @@ class Comparison {
   readonly repeatedTrails = new Set<Trail>();
   /** By topic: the inputs that ended up in a topic that no run without faults uses. */
   readonly diverted = new Map<string, number>();
+  readonly detours = new Set<string>();
   readonly #items: readonly Item[];
   readonly #rules: EffectRules;
+  readonly #retryTopics: ReadonlySet<string>;
 
-  constructor(items: readonly Item[], rules: EffectRules) {
+  constructor(items: readonly Item[], rules: EffectRules, retryTopics: ReadonlySet<string>) {
+    this.#retryTopics = retryTopics;
     this.#items = items;
     this.#rules = rules;
   }
 
   compare(trail: Trail, flow: Flow): void {
+    for (const { kind, place } of this.#unusualItems(trail, flow))
+      if (kind === "record") this.detours.add(place);
     this.#missing(trail, flow);
     this.#repeats(trail, flow);
   }
@@ -104,6 +111,25 @@ class Comparison {
     );
   }
 
+  #unusualItems(trail: Trail, flow: Flow): Item[] {
+    const related =
+      flow.when === undefined ? this.#rules.flows.filter(isBranch) : this.#rules.flows;
+    const isUsual = (place: string): boolean =>
+      place in this.#rules.ids || [flow, ...related].some((one) => place in one.causes);
+    return trail.all.filter(({ place }) => !isUsual(place));
+  }
+
+  /**
+   * The dead letter, for example, with which the application has dealt with a failure. An input that has come
+   * back from a retry topic owes all of its effects, unless it then went to another topic or to a table.
+   */
+  #endOf(trail: Trail, flow: Flow): Item | undefined {
+    const unusual = this.#unusualItems(trail, flow);
+    const others = unusual.filter(({ place }) => !this.#retryTopics.has(place));
+    const wasRetried = others.length < unusual.length;
+    return others.find(({ kind }) => kind === "record" || (wasRetried && kind === "row"));
+  }
+
   /** One effect in each place is enough, because a run without faults may have repeats too. */
   #missing(trail: Trail, flow: Flow): void {
     const { input, causes } = flow;
@@ -114,12 +140,7 @@ class Comparison {
         this.followed.set(flow, [...(this.followed.get(flow) ?? []), trail]);
       return;
     }
-    // A dead letter topic, for example. The application has dealt with the failure.
-    const related =
-      flow.when === undefined ? this.#rules.flows.filter(isBranch) : this.#rules.flows;
-    const isUsual = (place: string): boolean =>
-      place in this.#rules.ids || [flow, ...related].some((one) => place in one.causes);
-    const elsewhere = trail.all.find(({ kind, place }) => kind === "record" && !isUsual(place));
+    const elsewhere = this.#endOf(trail, flow);
     if (elsewhere !== undefined) {
       increment(this.diverted, elsewhere.place);
       return;
@@ -186,8 +207,9 @@ export function checkFlows(
   items: readonly Item[],
   rules: EffectRules,
   isComplete: (trail: Trail) => boolean,
+  retryTopics: ReadonlySet<string> = new Set(),
 ): EffectsChecked {
-  const comparison = new Comparison(items, rules);
+  const comparison = new Comparison(items, rules, retryTopics);
   const branches = rules.flows.filter(isBranch);
   const trunks = rules.flows.filter((flow) => !isBranch(flow));
   let inputs = 0;
@@ -222,5 +244,6 @@ export function checkFlows(
     ),
   ];
   const repeated = comparison.repeatedTrails.size;
-  return { inputs, followed: comparison.followed, repeated, problems, notes };
+  const { followed, detours } = comparison;
+  return { inputs, followed, repeated, problems, notes, detours };
 }

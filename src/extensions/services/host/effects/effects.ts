@@ -9,6 +9,7 @@ import { checkFlows, EFFECT_CHECKS, type EffectCheck, type EffectProblem } from 
 import { type Evidence, type Item, itemsOf } from "./items.ts";
 import { type Lesson, lessonOf } from "./lesson.ts";
 import { withoutLookups } from "./lookups.ts";
+import { retryTopicsOf } from "./retries.ts";
 import { unnoticedMistake } from "./self-test.ts";
 import type { Trail } from "./trails.ts";
 
@@ -34,6 +35,8 @@ export interface EffectsResult {
 }
 
 export class Effects {
+  /** The places from which the applications have taken inputs back. `check` finds them. */
+  retryTopics: ReadonlySet<string> = new Set();
   readonly #evidence: Evidence;
   readonly #items: readonly Item[];
   readonly #applications: readonly ApplicationActivity[];
@@ -128,7 +131,10 @@ export class Effects {
     const items = withoutLookups(this.#items, named).filter(
       ({ kind, place }) => kind !== "key" || places.includes(place),
     );
-    const checked = checkFlows(items, rules, this.#isComplete);
+    let checked = checkFlows(items, rules, this.#isComplete);
+    const retryTopics = retryTopicsOf(this.#applications, checked);
+    if (retryTopics.size > 0) checked = checkFlows(items, rules, this.#isComplete, retryTopics);
+    this.retryTopics = retryTopics;
     const { inputs, repeated, problems, notes } = checked;
     const readers = Object.entries(rules.readers);
     const stopped = readers.flatMap(([name, topics]) => this.#stopped(name, topics));
@@ -159,7 +165,9 @@ export class Effects {
       effects: Object.keys(causes),
     }));
     const mistake =
-      findings.length > 0 ? null : unnoticedMistake(items, rules, this.#isComplete, checked);
+      findings.length > 0
+        ? null
+        : unnoticedMistake(items, rules, this.#isComplete, checked, retryTopics);
     const doubt =
       mistake && `the checks do not notice when ${mistake}, so a pass would mean nothing`;
     return { findings, notes, skipped, followed, repeated, doubt };

@@ -119,7 +119,7 @@ function parsed(value: unknown): unknown {
 }
 
 /** Yields the path and text of each value, looking inside strings that hold JSON. */
-function* leaves(value: unknown, path: string): Generator<readonly [string, string]> {
+export function* leaves(value: unknown, path: string): Generator<readonly [string, string]> {
   const inner = parsed(value);
   if (inner === null || inner === undefined) return;
   if (inner !== value) yield* leaves(inner, path);

@@ -21,9 +21,10 @@ export function unnoticedMistake(
   rules: EffectRules,
   isComplete: (trail: Trail) => boolean,
   actual: EffectsChecked,
+  retryTopics?: ReadonlySet<string>,
 ): string | null {
   const check = (changed: readonly Item[]): EffectsChecked =>
-    checkFlows(changed, rules, isComplete);
+    checkFlows(changed, rules, isComplete, retryTopics);
   const seesRemoval = (effects: readonly Item[]): boolean =>
     check(items.filter((item) => !effects.includes(item))).problems.length > actual.problems.length;
   const seesRepeat = (flow: Flow, [effect]: readonly Item[]): boolean => {

@@ -27,6 +27,9 @@ export function writesIn(statement: string): string[] {
   );
 }
 
+/** The name of a table or of its place, without the schema. */
+export const bareTable = (table: string): string => table.replace(/.*[ .]/, "").toLowerCase();
+
 const ROUTINE = /^(select|call) (?:.*? from )?([\w."`]+) ?\(/i;
 
 /** Names a request without its values: by its last write, the routine that it calls, or its first word. */
