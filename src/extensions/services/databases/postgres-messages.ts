@@ -15,6 +15,18 @@ export type Status = "I" | "T" | "E" | "busy";
 /** Matches the command tag of a statement that changed rows. */
 export const WRITE_TAG = /^(INSERT 0|UPDATE|DELETE|MERGE|COPY) [1-9]/;
 
+const NO_ROWS_TAG = /^(INSERT 0|UPDATE|DELETE|MERGE) 0/;
+
+/** Leaves out the statements whose tags show that they changed no row. */
+export function withoutIdleWrites(
+  statements: readonly string[],
+  tags: readonly string[],
+): readonly string[] {
+  if (tags.every((tag) => NO_ROWS_TAG.test(tag))) return [];
+  if (statements.length !== tags.length) return statements;
+  return statements.filter((_, i) => !NO_ROWS_TAG.test(tags[i] as string));
+}
+
 /** Matches the tag of a statement that may have run a routine. Only the server knows whether it wrote. */
 export const ROUTINE_TAG = /^(SELECT|CALL|DO)\b/;
 

@@ -36,6 +36,7 @@ import { setupNotes, unfedNotes, whyUntested } from "./application-notes.ts";
 import { type Application, type HostParts, isBrief } from "./application-runtime.ts";
 import { ApplicationTransactions } from "./application-transactions.ts";
 import { checkedHttp, checkedRecords } from "./checked-traffic.ts";
+import { StoreTraffic } from "./comparison/store-traffic.ts";
 import { Completion, LONG_QUIET, longestIdle } from "./completion.ts";
 import { dependenciesOfTrial } from "./dependencies.ts";
 import { hasUniformInputs } from "./effects/baseline.ts";
@@ -118,6 +119,8 @@ export class Applications {
   effects: Effects | null = null;
   /** The values in Redis after the final reads, or why they are not compared. */
   keys: readonly Item[] | string = "compare.redis is not true";
+  /** Null until then, and without a database. */
+  stores: StoreTraffic | null = null;
   #followed: Omit<Followed, "faults"> = { inputs: [] };
   #nextProcess = FIRST_PROCESS;
 
@@ -466,6 +469,8 @@ export class Applications {
       this.keys =
         typeof keys === "string" ? keys : itemsOfKeys(keys, evidence.keyWrites, evidence.names);
     }
+    const log = this.#neighbours?.services.log;
+    if (log !== undefined) this.stores = new StoreTraffic(log, evidence.keyWrites, evidence.names);
     this.effects = new Effects(evidence, this.activities, this.#ending);
     const { flows } = scenario.effects;
     const rules = { ...scenario.effects, flows: flows ?? [] };

@@ -5,13 +5,13 @@
 
 import type { Finding } from "../../../checks/finding.ts";
 import { distinctBy, groupBy } from "../../../util/group-by.ts";
+import { getOrCreate } from "../../../util/maps.ts";
 import type { Input } from "../../../workloads/input-script.ts";
 import {
   type Difference,
   differsAtAnyPace,
   differsFromAll,
   formatDifference,
-  hasOnlyGrown,
   isRepeat,
   mayBeRegrouped,
 } from "../host/comparison/differences.ts";
@@ -36,6 +36,7 @@ import {
   keyOfOrder,
   sentIn,
 } from "./run-inputs.ts";
+import { SecondEffects, type Suspicion } from "./second-effects.ts";
 import type { RunTwin, ServiceRun } from "./service-run.ts";
 import { whyUnrepeatable } from "./twin-loads.ts";
 import { type Attempt, NotComparable, Witnesses, whyUnsettled } from "./witnesses.ts";
@@ -136,6 +137,8 @@ function shareDifference([first, ...others]: readonly [Attempt, ...Attempt[]]): 
   );
 }
 
+const ignoring = (label: string): string => `compare: { ignore: [${JSON.stringify(label)}] }`;
+
 class Comparison {
   readonly #trial: ServiceRun;
   readonly #witnesses: Witnesses;
@@ -146,6 +149,7 @@ class Comparison {
   readonly #actual: readonly Entry[];
   /** By the order of their inputs. */
   readonly #attempts = new Map<string, Attempt>();
+  readonly #suspicions = new Map<Attempt, readonly Suspicion[]>();
 
   /** Throws NotComparable. */
   constructor(trial: ServiceRun, runTwin: RunTwin, known: ServiceRun | null) {
@@ -177,6 +181,7 @@ class Comparison {
     let found: Attempt | Compared;
     try {
       found = this.#search();
+      if (!("findings" in found)) found = this.#reviewed(found);
     } catch (error) {
       if (!(error instanceof NotComparable)) throw error;
       const doubt = `the state differs from that without faults, and a further run could not explain it: ${error.message}`;
@@ -185,6 +190,39 @@ class Comparison {
     if ("findings" in found) return found;
     const evidence = this.#trial.applications.needsComparison ? [this.#sensitivity(found)] : [];
     return { findings: [], notes: [...evidence, ...this.#notesOn(found)], skipped: null };
+  }
+
+  /** What the noise may hide in the comparison with a witness. */
+  #suspicionsOf(witness: Attempt): readonly Suspicion[] {
+    return getOrCreate(this.#suspicions, witness, () =>
+      new SecondEffects(this.#trial, witness, this.#witnesses, {
+        label: (name) => this.#allowances.label(name),
+        mask: (text) => this.#mask(text),
+      }).find(),
+    );
+  }
+
+  #objectionsTo(witness: Attempt): Suspicion[] {
+    return this.#suspicionsOf(witness).filter(({ weight }) => weight !== "warning");
+  }
+
+  /** Returns the witness, unless its noise may hide a second effect. */
+  #reviewed(witness: Attempt): Attempt | Compared {
+    const objections = this.#objectionsTo(witness);
+    const [first] = objections;
+    if (first === undefined) return witness;
+    const notes = this.#notesOn(witness);
+    const findings = objections
+      .filter(({ weight }) => weight === "violation" && this.#unknown.length <= MOST_UNKNOWN)
+      .map(({ field, text }) => this.#finding(field, DESCRIPTION, text));
+    if (findings.length > 0) return { findings, notes, skipped: null };
+    const label = this.#allowances.label(first.field.name);
+    const isMessage = first.field.kind === "record" || first.field.kind === "call";
+    const advice = isMessage
+      ? `. If it is only a measurement, add ${ignoring(label)}`
+      : ". An update that adds in the database, such as SET total = total + $1 or INCRBY, would show it";
+    const skipped = `${label} may hide a second effect`;
+    return { findings, notes, skipped, doubt: first.text + advice };
   }
 
   /** Returns a witness, or else the result of a trial that has none. */
@@ -258,13 +296,19 @@ class Comparison {
   }
 
   #firstWitness(loads: readonly (readonly Input[])[]): Attempt | undefined {
+    const suspect: Attempt[] = [];
     for (const inputs of loads) {
       if (this.#attempts.has(keyOfOrder(inputs))) continue;
       const attempt = this.#witnesses.attempt(this.#actual, inputs, this.#allowances);
-      if (attempt.unexplained.length === 0) return attempt;
-      this.#attempts.set(keyOfOrder(inputs), attempt);
+      if (attempt.unexplained.length > 0) this.#attempts.set(keyOfOrder(inputs), attempt);
+      else if (this.#unknown.length === 0 || this.#objectionsTo(attempt).length === 0)
+        return attempt;
+      // The noise may hide whether an input of unknown outcome has taken effect.
+      else suspect.push(attempt);
     }
-    return undefined;
+    const isOnlyDoubted = (attempt: Attempt): boolean =>
+      this.#objectionsTo(attempt).every(({ weight }) => weight === "doubt");
+    return suspect.find(isOnlyDoubted) ?? suspect[0];
   }
 
   /** The sets of inputs that may have had no effect, the likeliest first. */
@@ -300,16 +344,15 @@ class Comparison {
     const unusual = differences.filter(
       ({ kind, place }) => kind === "record" && !this.#allowances.isUsual(place),
     );
-    const findings = distinctBy([...unusual, ...differences], ({ place }) => place).map(
-      (difference): Finding => ({
-        check: STATE_DIFFERS,
-        at: this.#trial.result.virtualMicros,
-        description: this.#guaranteeOf(difference, attempt),
-        detail: this.#mask(difference.name),
-        observed: this.#format(difference),
-      }),
+    const findings = distinctBy([...unusual, ...differences], ({ place }) => place).map((field) =>
+      this.#finding(field, this.#guaranteeOf(field, attempt), this.#format(field)),
     );
     return { findings, notes: this.#notesOn(attempt), skipped: null };
+  }
+
+  #finding({ name }: Difference, description: string, observed: string): Finding {
+    const at = this.#trial.result.virtualMicros;
+    return { check: STATE_DIFFERS, at, description, detail: this.#mask(name), observed };
   }
 
   #mask(text: string): string {
@@ -322,20 +365,16 @@ class Comparison {
     return formatDifference(difference, cause, (text) => this.#mask(text));
   }
 
-  /** No experiment tells a count of attempts from a total that was raised twice, so the user has to. */
-  #guaranteeOf(difference: Difference, { differences, unexplained }: Attempt): string {
+  /** Only what a run without faults lacks may be bookkeeping. A total that has changed never is. */
+  #guaranteeOf(difference: Difference, { differences, expected }: Attempt): string {
     if (this.#allowances.isCommittedTwice(difference, differences)) return EXACTLY_ONCE;
-    const { name, kind, path, place, owner } = difference;
+    const { name, kind, path, place, owner, actual } = difference;
     // A call that names no input may be a login, which each process makes once.
-    const isMessage = kind === "record" || (kind === "call" && owner !== SHARED);
-    const isOutput = path === COUNT && isMessage && this.#allowances.isUsual(place);
-    const covered = unexplained.filter((other) => `${other.name}.`.startsWith(`${name}.`));
-    if (isOutput || !covered.every(hasOnlyGrown)) return DESCRIPTION;
+    const mayBeLogin =
+      kind === "call" && owner === SHARED && actual.length > difference.expected.length;
+    if (path !== COUNT || (expected.has(place) && !mayBeLogin)) return DESCRIPTION;
     const label = this.#allowances.label(name);
-    return (
-      `${DESCRIPTION}. Is ${label} only bookkeeping, such as a count of attempts? ` +
-      `If so, add compare: { ignore: [${JSON.stringify(label)}] }`
-    );
+    return `${DESCRIPTION}. Is ${label} only bookkeeping? If so, add ${ignoring(label)}`;
   }
 
   /** Equal states are evidence only if a compared field changes when an input is lost. */
@@ -355,7 +394,9 @@ class Comparison {
     throw new NotComparable("no stored field would show a lost input");
   }
 
-  #notesOn({ twin, differences, noise, bookkeeping, unexplained }: Attempt): string[] {
+  #notesOn(attempt: Attempt): string[] {
+    const { twin, differences, noise, bookkeeping, unexplained } = attempt;
+    const suspicions = this.#suspicions.get(attempt) ?? [];
     const allowances = this.#allowances;
     const listed = (reason: string, omitted: readonly Difference[]): string[] => {
       const places = new Set(omitted.flatMap(({ path, place }) => (path === COUNT ? place : [])));
@@ -391,7 +432,13 @@ class Comparison {
         (field) =>
           `Taken for bookkeeping: ${this.#format(field)}. To fail on that, set compare: { strict: true }`,
       ),
-      ...listed("they also vary without faults", noise),
+      ...suspicions.flatMap(({ weight, text }) =>
+        weight === "warning" ? `Not decided: ${text}` : [],
+      ),
+      ...listed(
+        "they also vary without faults",
+        noise.filter(({ name }) => !suspicions.some(({ field }) => field.name === name)),
+      ),
     ];
   }
 }

@@ -45,6 +45,8 @@ export interface Attempt {
   readonly unexplained: readonly Difference[];
   /** False if the twin or a control processed its inputs in another order than it got them. */
   readonly isInOrder: boolean;
+  /** Runs all of the twin's controls. Throws NotComparable. */
+  controls(): readonly ServiceRun[];
 }
 
 export function whyUnsettled({
@@ -158,6 +160,12 @@ export class Witnesses {
       !differing.has(name) && !noise.fields.has(name) && !allowances.isIgnored(name);
     const isBookkeeping = (field: Difference, varying: ReadonlySet<string>): boolean =>
       allowances.isBookkeeping(field, { differences, expected, varying });
+    const runs: ServiceRun[] = [];
+    const controlAt = (changes: TwinChanges, i: number): ServiceRun => {
+      runs[i] ??= this.#run(changes);
+      return runs[i];
+    };
+    const controls = (): ServiceRun[] => controlsOf(result, load).map(controlAt);
     let isInOrder = new InputOrder(twin).isAsSent;
     const outcome = (): Attempt => {
       const explained = noise.among(suspects);
@@ -174,6 +182,7 @@ export class Witnesses {
         bookkeeping,
         unexplained,
         isInOrder,
+        controls,
       };
     };
     // What looks like bookkeeping may turn out to be noise, or to hide a second effect.
@@ -189,9 +198,9 @@ export class Witnesses {
         !isBookkeeping(field, varying),
     );
     if (stable.length > 0) return { ...outcome(), unexplained: stable };
-    for (const changes of controlsOf(result, load)) {
+    for (const [i, changes] of controlsOf(result, load).entries()) {
       if (isSettled(outcome()) || (!isInOrder && canSlowDown)) return outcome();
-      const control = this.#run(changes);
+      const control = controlAt(changes, i);
       isInOrder &&= new InputOrder(control).isAsSent;
       // Whatever depends on the order would look like noise.
       if (!isInOrder && canSlowDown) return outcome();

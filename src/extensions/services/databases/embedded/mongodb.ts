@@ -11,6 +11,7 @@ import type { Login } from "../../../../cluster/wire/wire-login.ts";
 import { type Flow, MILLISECOND, type Process } from "../../../../sim/index.ts";
 import { REJECTED } from "../../host/neighbors/rejections.ts";
 import type { Row, ServiceData, ServiceHost } from "../../host/neighbors/service-host.ts";
+import { MongoChanges } from "../mongodb-changes.ts";
 import { mongoLogin } from "../mongodb-login.ts";
 import { Catalog, MongoError } from "./mongodb-collections.ts";
 import { HANDLERS, OK } from "./mongodb-commands.ts";
@@ -74,6 +75,7 @@ export class MongoData implements ServiceData {
     const { context } = host;
     let rest: Buffer = Buffer.alloc(0);
     let login: Login = () => null;
+    const changes = new MongoChanges(host);
     const isJava = host.encrypts(client);
     const replyTo = (name: string, request: Request): Document => {
       const { command } = request;
@@ -101,6 +103,7 @@ export class MongoData implements ServiceData {
           rest = rest.subarray(rest.readInt32LE(0));
           const name = Object.keys(command)[0] as string;
           const reply = replyTo(name, request);
+          changes.replied(command, reply);
           const commits =
             command["autocommit"] === false ? name === "commitTransaction" : WRITES.has(name);
           const isWritten = commits && reply["ok"] === 1;

@@ -35,6 +35,7 @@ import {
   startupOf,
   WRITE_TAG,
   withOwnNames,
+  withoutIdleWrites,
 } from "../postgres-messages.ts";
 import { advanceSequences, POSTGRES_SEQUENCES } from "../sequences.ts";
 import { type PostgresEngine, postgresEngine } from "./postgres-engine.ts";
@@ -100,6 +101,8 @@ interface Session {
   readonly channels: Set<string>;
   /** Statements of the current transaction. */
   statements: string[];
+  /** Those that may have changed a row. */
+  changes: string[];
   writes: number;
   /** SQL of each prepared statement, by name. */
   readonly prepared: Map<string, string>;
@@ -292,6 +295,7 @@ class Server implements Process {
       settings,
       channels: new Set(),
       statements: [],
+      changes: [],
       writes: 0,
       prepared: new Map(),
     };
@@ -427,6 +431,7 @@ class Server implements Process {
     const answered = responseIn(bytes);
     session.status = answered.status;
     if (!isGuest) this.#owner = answered.status === "I" ? null : session;
+    session.changes.push(...withoutIdleWrites(statements, answered.tags));
     session.writes += answered.tags.filter((tag) => WRITE_TAG.test(tag)).length;
     for (const sql of statements) {
       if (SETTING.test(sql)) session.settings.push(sql.replace(/;\s*$/, ""));
@@ -445,8 +450,10 @@ class Server implements Process {
         if (!answered.tags.includes("ROLLBACK"))
           this.#host.committed(session.client, session.statements);
       }
+      if (!answered.tags.includes("ROLLBACK")) this.#host.changed(session.changes);
       session.writes = 0;
       session.statements = [];
+      session.changes = [];
     }
     this.#send(session, answered.bytes, after);
     for (const { channel, bytes: reported } of answered.notifications) {

@@ -8,6 +8,7 @@ import { type Flow, MILLISECOND } from "../../../../sim/index.ts";
 import { type NativeProgram, OWN_FOLDER } from "../../../runtime/native/native-process.ts";
 import { REJECTED } from "../../host/neighbors/rejections.ts";
 import type { Row } from "../../host/neighbors/service-host.ts";
+import { MongoChanges } from "../mongodb-changes.ts";
 import { mongoLogin } from "../mongodb-login.ts";
 import { type BsonDocument, decodeBson, encodeBson, int32 } from "./bson.ts";
 import type { Channel, Framing } from "./channel.ts";
@@ -172,6 +173,8 @@ class MongoGateway implements Gateway {
     const server = this.#server.connectAsClient();
     /** Descriptions of the requests that commit a write, by request ID. */
     const writes = new Map<number, string>();
+    const commands = new Map<number, BsonDocument>();
+    const changes = new MongoChanges(host);
     let login: Login = () => null;
     client.pipe(server, mongoMessage, (request) => {
       const command = bodyOf(request);
@@ -187,10 +190,14 @@ class MongoGateway implements Gateway {
         client.write(messageOf(request.readInt32LE(4), { ok: 0, code: 1, errmsg: REJECTED }));
         return null;
       }
+      if (commits || command["autocommit"] === false) commands.set(request.readInt32LE(4), command);
       if (commits) writes.set(request.readInt32LE(4), `${name} ${command[name]}`);
       return request;
     });
     server.pipe(client, mongoMessage, (response) => {
+      const command = commands.get(response.readInt32LE(8));
+      if (command !== undefined) changes.replied(command, bodyOf(response));
+      commands.delete(response.readInt32LE(8));
       const write = writes.get(response.readInt32LE(8));
       if (write === undefined) return response;
       writes.delete(response.readInt32LE(8));

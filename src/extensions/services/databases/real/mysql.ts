@@ -178,7 +178,10 @@ class MysqlGateway implements Gateway {
         this.#provide(user, database),
       );
       server.write(isOpen ? withoutPassword : response);
-      const commits = new Commits((statements) => this.#server.host.committed(from, statements));
+      const commits = new Commits((statements) => {
+        this.#server.host.committed(from, statements);
+        this.#server.host.changed(statements);
+      });
       let isLoggingIn = true;
       client.pipe(server, mysqlPacket, (packet) => {
         const sequence = packet[3] as number;

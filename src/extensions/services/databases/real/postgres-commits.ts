@@ -10,6 +10,7 @@ import {
   ROUTINE_TAG,
   sqlOf,
   WRITE_TAG,
+  withoutIdleWrites,
 } from "../postgres-messages.ts";
 import { typeOf } from "./postgres-session.ts";
 
@@ -73,7 +74,10 @@ export class PostgresCommits {
     const hasWritten = this.#tags.some(
       (tag) => WRITE_TAG.test(tag) || (this.#hasCommittedWrite && ROUTINE_TAG.test(tag)),
     );
-    if (hasWritten && !this.#isAborted) this.#host.committed(this.#client, this.#statements);
+    if (hasWritten && !this.#isAborted) {
+      this.#host.committed(this.#client, this.#statements);
+      this.#host.changed(withoutIdleWrites(this.#statements, this.#tags));
+    }
     this.#hasCommittedWrite = false;
     this.#statements = [];
     this.#tags = [];

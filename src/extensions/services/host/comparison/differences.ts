@@ -56,16 +56,6 @@ export function isRepeat(difference: Difference): boolean {
   );
 }
 
-/** True if the trial has only added values or raised numbers, as a count of attempts would. */
-export function hasOnlyGrown({ actual, expected }: Difference): boolean {
-  const descending = (values: readonly string[]): number[] =>
-    values.map(Number).sort((a, b) => b - a);
-  const added = descending(without(actual, expected));
-  return descending(without(expected, actual)).every(
-    (value, i) => (added[i] ?? Number.NaN) > value,
-  );
-}
-
 /** True if all twins agree on a field's values, whichever input has which, and the trial has others. */
 export function differsFromAll(
   difference: Difference,
@@ -112,7 +102,13 @@ export function labelOf({ name }: Pick<Difference, "name">): string {
   return name.replace(/^table /, "");
 }
 
-/** `cause` is what the twin lacks, such as `the crash`. Values are masked before they are shortened. */
+/** A value as a result shows it. It is masked before it is shortened. */
+export function quoted(value: string | undefined, mask: (text: string) => string): string {
+  const text = mask(value ?? "missing").replace(/\s+/g, " ");
+  return text.length > LONGEST_VALUE ? `${text.slice(0, LONGEST_VALUE)}...` : text;
+}
+
+/** `cause` is what the twin lacks, such as `the crash`. */
 export function formatDifference(
   difference: Difference,
   cause: string,
@@ -122,10 +118,6 @@ export function formatDifference(
   const scope = owner === SHARED ? "" : ` for input ${owner}`;
   if (path === COUNT)
     return `${place} has ${plural(actual.length, kind)}${scope}, and ${expected.length} without ${cause}`;
-  const shown = (value = "missing"): string => {
-    const text = mask(value).replace(/\s+/g, " ");
-    return text.length > LONGEST_VALUE ? `${text.slice(0, LONGEST_VALUE)}...` : text;
-  };
   const [[own], [other = expected[0]]] = [without(actual, expected), without(expected, actual)];
-  return `${mask(labelOf(difference))} is ${shown(own)}${scope}, and ${shown(other)} without ${cause}`;
+  return `${mask(labelOf(difference))} is ${quoted(own, mask)}${scope}, and ${quoted(other, mask)} without ${cause}`;
 }

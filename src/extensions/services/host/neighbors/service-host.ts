@@ -32,7 +32,11 @@ export interface ServiceHost {
   print(text: string): void;
   /** Reports that a client's write has been committed: a command, or the SQL statements of a transaction. */
   committed(client: string, write: string | readonly string[]): void;
-  /** True if a fault rejects this statement or command. Null stands for a script. */
+  /** Reports the committed statements that may have changed rows or documents. */
+  changed(statements: readonly string[]): void;
+  /** Reports the arguments of a command that reads keys. */
+  readKeys(keys: readonly string[]): void;
+  /** Reports a statement or command, and returns true if a fault rejects it. Null stands for a script. */
   rejects(statement: string | null): boolean;
   /** Reports a client's write to a key. Call the result if the server then refuses it. */
   wroteKey(client: string, command: readonly string[]): () => void;
@@ -54,7 +58,7 @@ export interface ServiceHost {
   unseen(what: string): void;
   /** Lets the trial read all committed rows. A cache such as Redis does not call this. */
   offerRows(read: () => Flow<Row[]>): void;
-  /** Lets a twin advance every sequence by `SEQUENCE_GAP`. */
+  /** Lets a twin advance every sequence by at least `SEQUENCE_GAP`. */
   offerSequences(advance: () => Flow<void>): void;
   /** Lets the trial read all keys of Redis. */
   offerKeys(read: () => Flow<StoredKey[]>): void;
@@ -77,6 +81,15 @@ export interface ServiceWritten {
   readonly what: string;
   /** Each verb with its table, such as `update stock`. `what` may be too short to have them. */
   readonly writes: readonly string[];
+}
+
+/** What the clients of all services have read and changed, apart from the writes to Redis. */
+export interface StoreLog {
+  /** The statements that were committed and may have changed something, without their literals. */
+  readonly changes: string[];
+  /** Every distinct statement that was received, in the same form. */
+  readonly statements: Set<string>;
+  readonly keysRead: Set<string>;
 }
 
 /** A Redis command that writes. */

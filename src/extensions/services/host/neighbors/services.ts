@@ -28,8 +28,9 @@ import type {
   ServiceHost,
   ServiceWritten,
   StoredKey,
+  StoreLog,
 } from "./service-host.ts";
-import { describeTransaction, requestName, writesIn } from "./statements.ts";
+import { codeOf, describeTransaction, requestName, writesIn } from "./statements.ts";
 
 interface ServicesParts {
   readonly cluster: Cluster;
@@ -56,6 +57,8 @@ interface Reader<T> {
 export class Services {
   /** They are kept only for `effects`. */
   readonly keyWrites = new Set<KeyWrite>();
+  /** It is empty unless the scenario has `compare`. */
+  readonly log: StoreLog = { changes: [], statements: new Set(), keysRead: new Set() };
   /** By client: when its last write was committed. */
   readonly lastWrites = new Map<string, number>();
   readonly #services: readonly Service[];
@@ -177,6 +180,7 @@ export class Services {
       scenario.apps.find((_, i) => applicationNames(scenario, i).includes(client));
     const gap = (what: string) =>
       `the embedded engine of ${name} ${what}. Install the real server (${engine.installHint}) and set engine: real`;
+    const log = scenario.compare ? this.log : null;
     return {
       context,
       spec,
@@ -206,8 +210,14 @@ export class Services {
         this.lastWrites.set(client, context.now());
         context.observe(fact);
       },
-      rejects: (statement) =>
-        isRejected(context, statement && requestName(secrets.mask(statement))),
+      changed: (statements) => log?.changes.push(...statements.map(codeOf)),
+      readKeys: (keys) => {
+        for (const key of keys) log?.keysRead.add(secrets.traffic.mask(key));
+      },
+      rejects: (statement) => {
+        if (statement !== null) log?.statements.add(codeOf(statement));
+        return isRejected(context, statement && requestName(secrets.mask(statement)));
+      },
       offerSequences: (advance) => {
         function* read(): Flow<never[]> {
           yield* advance();

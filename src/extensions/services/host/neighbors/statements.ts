@@ -19,10 +19,13 @@ const STATEMENT =
   /(?<!\b(?:do|for|key|on|then) )\b(insert|update|delete|merge|replace|findAndModify)(?: ignore| into| from| only)* ([\w."`]*[\w"`])(?=[ (;]|$)/gi;
 const LITERAL_OR_COMMENT = /'[^'\\]*(?:\\.[^'\\]*)*(?:'|$)|--[^\n]*|\/\*.*?\*\//gs;
 
+/** Returns a statement on one line, without its literals and comments. */
+export const codeOf = (statement: string): string =>
+  statement.replace(LITERAL_OR_COMMENT, " ").replace(/\s+/g, " ");
+
 /** Returns each verb that writes together with its table, such as `update stock`. */
 export function writesIn(statement: string): string[] {
-  const code = statement.replace(LITERAL_OR_COMMENT, " ").replace(/\s+/g, " ");
-  return [...code.matchAll(STATEMENT)].map(
+  return [...codeOf(statement).matchAll(STATEMENT)].map(
     ([, verb = "", table = ""]) => `${verb.toLowerCase()} ${table.replace(/["`]/g, "")}`,
   );
 }
