@@ -62,6 +62,7 @@ export interface AuditCommandOptions extends Omit<SettingsOptions, "config">, Li
   readonly write?: string;
   readonly report?: string | true;
   readonly failOn?: readonly string[];
+  readonly strict?: boolean;
   readonly dryRun?: boolean;
   readonly verbose?: boolean;
   readonly json?: boolean;
@@ -77,6 +78,8 @@ export async function auditCommandLine(
   const range = readSeeds(options);
   const workers = readWorkers(options.workers) ?? availableParallelism();
   const failOn = readFailOn(options.failOn);
+  if (options.strict === true && failOn.length === 0)
+    throw new UsageError("--strict needs --fail-on, such as --fail-on loss");
   const { overrides } = readSettingsOptions(options, io.cwd);
   const { files, readings } = await readInputs(paths, options, io, {
     library: runningLibrary(overrides),
@@ -114,7 +117,7 @@ export async function auditCommandLine(
     now: io.now,
   }).finally(() => runner.close());
   if (io.terminal) io.err("\n");
-  const { failures, isOpen } = gateOf(failOn, audit);
+  const { failures, isOpen } = gateOf(failOn, audit, options.strict);
   const { fileOf, commands } = writeFiles(audit, options, io);
   const found = auditReport(about, audit, fileOf, commands);
   const report = isOpen && failures.length === 0 ? asUndecided(found) : found;

@@ -79,6 +79,7 @@ export function registerAudit({ command, end, io }: Registrar): void {
     .option("--write <folder>", "save the scenarios here instead of in the store")
     .option("--report [file]", "write an HTML report")
     .addOption(repeated("--fail-on <what>", FAIL_ON_HELP))
+    .option("--strict", "with --fail-on, exit with 2 if an unread resource refers to Kafka")
     .option("--dry-run", "show the exposed topics and what was read, and run nothing")
     .option("--verbose", "show every topic, warning, incident and setting, instead of one screen")
     .option("--json", JSON_HELP)

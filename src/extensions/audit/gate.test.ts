@@ -32,3 +32,13 @@ test.each([
   });
   expect(failures.length > 0 ? "fails" : isOpen ? "is open" : "passes").toBe(expected);
 });
+
+test.each([null, "topics"])(
+  "an unread resource that may change %s counts only with --strict",
+  (key) => {
+    const system = { guesses: [{ key, onlyWarns: true }], deployment: {}, topics: [] };
+    const isOpen = (isStrict) =>
+      gateOf([{ of: "loss" }], { system, impacts: impactsWith(0) }, isStrict).isOpen;
+    expect([isOpen(false), isOpen(true)]).toEqual([false, true]);
+  },
+);

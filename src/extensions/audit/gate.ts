@@ -15,11 +15,15 @@ export interface Gate {
   readonly isOpen: boolean;
 }
 
+/** With `isStrict`, the unknown values that otherwise get only a warning count too. */
 export function gateOf(
   failOn: readonly FailOn[],
   { system, impacts, ifUnsafe = impacts }: Audit,
+  isStrict = false,
 ): Gate {
-  const unbounded = system.guesses.filter(({ readings, onlyWarns }) => !readings && !onlyWarns);
+  const unbounded = system.guesses.filter(
+    ({ readings, onlyWarns }) => !readings && (isStrict || !onlyWarns),
+  );
   const affects = ({ onlyIf }: Guess, [incident, { worst }]: [Incident, Impact]): boolean =>
     onlyIf === undefined || canCause(onlyIf, incident, worst.attack, system);
   const relevant = unbounded.filter(

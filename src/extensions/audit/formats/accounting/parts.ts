@@ -71,7 +71,7 @@ export function accountedParts(contents: FileContents, unread: readonly number[]
   }));
 }
 
-/** Notes each unknown part that has no note yet. */
+/** Warns about each unknown part that has no note yet. Only a mention of Kafka speaks against such a part. */
 export function closeAccount(contents: FileContents): void {
   const noted = new Set(contents.notes.map(({ unknown }) => `${unknown?.from} ${unknown?.line}`));
   for (const { name, status, line } of distinctParts(contents)) {
@@ -79,7 +79,11 @@ export function closeAccount(contents: FileContents): void {
     if (status === "unknown" && !noted.has(`${place.file} ${place.line}`)) {
       const remedy = `audit the running cluster, or a copy of ${place.file} without the unread parts`;
       const unknown = /topic/i.test(name) ? MORE_TOPICS : { ...MORE_PARTS, remedy };
-      contents.unknown(unknown, line, `${name} refers to Kafka, but is not read`);
+      contents.unknown(
+        { ...unknown, onlyWarns: true },
+        line,
+        `${name} refers to Kafka, but is not read`,
+      );
     }
   }
 }
