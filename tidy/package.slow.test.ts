@@ -133,6 +133,7 @@ it("has complete declarations, against which programs for earlier releases compi
     "f60f75c6/exports.ts",
     "c79291e0/exports.ts",
     "8caa64f1/exports.ts",
+    "9590d62a/exports.ts",
   ];
   const files = programs.flatMap((program, i) =>
     ["mts", "cts"].map((extension) => {
