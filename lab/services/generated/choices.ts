@@ -1,7 +1,11 @@
 /** The independent choices from which a service is generated, and whether they make a correct one. */
 import { RandomStream } from "../../../src/sim/index.ts";
 
-const OPTIONS = {
+/** A quarter of them are correct ledgers, of which there are 144. */
+const MOST_SERVICES = 400;
+
+/** The choices of service.cjs, which keeps its state in Redis. */
+const SHOP = {
   state: ["counter", "stock", "latest", "per-minute"],
   /** A script in Redis, a transaction that watches what it has read, or a plain read and then a write. */
   write: ["script", "watched", "read-then-write"],
@@ -25,14 +29,47 @@ const OPTIONS = {
   ],
   /** Whether the output has a header with a rate from a partner, and whether a default replaces a failed lookup. */
   header: ["none", "rate", "default-rate"],
-  /** Whether it counts its attempts, which the scenario then declares. */
+  /** Whether it counts its attempts, which the scenario then declares, as every release has required. */
   bookkeeping: [false, true],
+  /** Where the amount that a counter adds comes from. */
+  source: ["one", "clock", "random"],
+  /** A time that each attempt overwrites, one that only a repeat stores, or a header that a restart changes. */
+  trace: ["none", "stamp", "repeat-stamp", "header"],
 } as const;
 
-export type Choices = { readonly [Name in keyof typeof OPTIONS]: (typeof OPTIONS)[Name][number] };
+/** The choices of ledger.cjs, which books amounts in Postgres that differ from run to run. */
+const LEDGER = {
+  source: ["clock", "sequence", "random"],
+  /**
+   * A total of all inputs or a subtotal for each, to which the database adds, or the service after a read. Rows
+   * are appended, and a price is overwritten.
+   */
+  store: ["total", "subtotal", "read-total", "read-subtotal", "rows", "price"],
+  marker: ["atomic", "after", "none"],
+  /** It reports the stored amount, or that of the present attempt, or one that is stored nowhere. */
+  output: ["record", "call", "fresh-record", "fresh-call", "unstored-record"],
+  /** Which attempts overwrite `updated_at`. */
+  stamp: ["none", "always", "repeats"],
+} as const;
+
+type OneOfEach<Options extends Record<string, readonly unknown[]>> = {
+  readonly [Name in keyof Options]: Options[Name][number];
+};
+export type Choices = OneOfEach<typeof SHOP> | OneOfEach<typeof LEDGER>;
 
 /** Returns what is wrong with the service, which is nothing if it is correct. */
 export function defectsOf(choices: Choices): string[] {
+  return "store" in choices ? defectsOfLedger(choices) : defectsOfShop(choices);
+}
+
+function defectsOfLedger({ store, marker, output }: OneOfEach<typeof LEDGER>): string[] {
+  const defects: string[] = [];
+  if (marker !== "atomic" && store !== "price") defects.push("books an amount twice");
+  if (output !== "record" && output !== "call") defects.push("announces another amount");
+  return defects;
+}
+
+function defectsOfShop(choices: OneOfEach<typeof SHOP>): string[] {
   const { state, write, marker, errors, instances, output, header } = choices;
   const defects: string[] = [];
   const isMarkedLate = marker === "after" || marker === "none";
@@ -49,17 +86,29 @@ export function defectsOf(choices: Choices): string[] {
   return defects;
 }
 
+/**
+ * True if the defect changes only a value that varies anyway, in a way that a correct service might too. The
+ * verdict is then inconclusive.
+ */
+export function isUndecidable(choices: Choices): boolean {
+  if ("store" in choices)
+    return choices.output === "unstored-record" || choices.store.startsWith("read");
+  return choices.state === "counter" && choices.source !== "one";
+}
+
 /** Returns distinct services. Every other one is correct, and the rest have one defect, which is hardest to find. */
 export function generate(seed: string, count: number): Choices[] {
-  let all: object[] = [{}];
-  for (const [name, values] of Object.entries(OPTIONS))
-    all = all.flatMap((chosen) => values.map((value) => ({ ...chosen, [name]: value })));
-  const shuffled = new RandomStream("services", seed).shuffle(all as Choices[]);
-  const pools = [0, 1].map((defects) =>
-    shuffled.filter((choices) => defectsOf(choices).length === defects),
-  );
-  const most = 2 * Math.min(...pools.map(({ length }) => length));
-  if (!Number.isInteger(count) || count < 1 || count > most)
-    throw new RangeError(`expected a count from 1 to ${most}`);
-  return Array.from({ length: count }, (_, i) => pools[i % 2]?.[i >> 1] as Choices);
+  if (!Number.isInteger(count) || count < 1 || count > MOST_SERVICES)
+    throw new RangeError(`expected a count from 1 to ${MOST_SERVICES}`);
+  const random = new RandomStream("services", seed);
+  const services = new Map<string, Choices>();
+  while (services.size < count) {
+    const options = services.size % 4 < 2 ? SHOP : LEDGER;
+    const choices = Object.fromEntries(
+      Object.entries(options).map(([name, values]) => [name, values[random.below(values.length)]]),
+    ) as Choices;
+    if (defectsOf(choices).length === services.size % 2)
+      services.set(JSON.stringify(choices), choices);
+  }
+  return [...services.values()];
 }

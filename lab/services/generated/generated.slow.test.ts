@@ -1,7 +1,7 @@
 /** A seeded sample of the services of `npm run bench -- generated-services`. */
 import { expect, test } from "vitest";
-import { defectsOf, generate } from "./choices.ts";
-import { verdictOf } from "./verdict.ts";
+import { generate } from "./choices.ts";
+import { rightStatuses, verdictOf } from "./verdict.ts";
 
 const PLAIN = {
   state: "counter",
@@ -12,6 +12,8 @@ const PLAIN = {
   output: "record",
   header: "none",
   bookkeeping: false,
+  source: "one",
+  trace: "none",
 };
 const RARE = [
   { output: "stale-status", state: "per-minute", write: "read-then-write", errors: "crash" },
@@ -29,6 +31,6 @@ test.each([...generate("1", 4), ...RARE])(
   { timeout: 300_000 },
   (choices) => {
     const { status, reason } = verdictOf(choices);
-    expect(status, reason).toBe(defectsOf(choices).length === 0 ? "passed" : "violated");
+    expect(rightStatuses(choices), reason).toContain(status);
   },
 );

@@ -1,38 +1,50 @@
 // Applies each order to a state in Redis, and reports the result. CHOICES says how, as in choices.ts.
+const { randomInt } = require("node:crypto");
 const { Kafka } = require("kafkajs");
 const redis = require("./redis.cjs");
 
-const { state, write, marker, errors, output, header, bookkeeping } = JSON.parse(
+const { state, write, marker, errors, output, header, bookkeeping, source, trace } = JSON.parse(
   process.env.CHOICES,
 );
 const STOCK = 14;
 const kafka = new Kafka({ brokers: ["b1:9092"], logLevel: 0 });
 const consumer = kafka.consumer({ groupId: "shop", sessionTimeout: 12_000 });
 const producer = kafka.producer();
+let reported = 0;
 
 const SCRIPT = `
   local state, version, checks, marks = ARGV[1], ARGV[2], ARGV[3], ARGV[4]
+  local amount = tonumber(ARGV[5])
   local known = checks == "true" and redis.call("GET", KEYS[2])
   if known then return known end
   local value = tonumber(redis.call("GET", KEYS[1]) or "0")
   local result = (state == "stock" and value >= ${STOCK}) and "refused" or "accepted"
-  if state == "latest" then value = version elseif result == "accepted" then value = value + 1 end
+  if state == "latest" then value = version elseif result == "accepted" then value = value + amount end
   if marks == "true" then redis.call("MSET", KEYS[1], value, KEYS[2], result)
   else redis.call("MSET", KEYS[1], value) end
   return result`;
+
+/** Only a counter adds an amount that varies. */
+function nextAmount() {
+  if (state !== "counter" || source === "one") return 1;
+  return source === "clock" ? 86_400 - (Math.floor(Date.now() / 1000) % 86_400) : randomInt(1, 999);
+}
 
 async function change({ account, version }, done) {
   const minute = Math.floor(Date.now() / 60_000);
   const key = { latest: `latest:${account}`, "per-minute": `sales:${minute}` }[state] ?? state;
   const checks = marker === "atomic" || marker === "after";
   const marks = marker === "atomic";
-  if (write === "script") return redis("EVAL", SCRIPT, 2, key, done, state, version, checks, marks);
+  const amount = nextAmount();
+  if (write === "script")
+    return redis("EVAL", SCRIPT, 2, key, done, state, version, checks, marks, amount);
   for (;;) {
     if (write === "watched") await redis("WATCH", key, done);
     const [stored, known] = await redis("MGET", key, done);
     if (checks && known !== null) return known;
     const result = state === "stock" && Number(stored) >= STOCK ? "refused" : "accepted";
-    const value = state === "latest" ? version : Number(stored) + Number(result === "accepted");
+    const value =
+      state === "latest" ? version : Number(stored) + (result === "accepted" ? amount : 0);
     const pairs = [key, value, ...(marks ? [done, result] : [])];
     const update = ["MSET", ...pairs];
     const commands = write === "watched" ? [["MULTI"], update, ["EXEC"]] : [update];
@@ -53,9 +65,10 @@ function call(method, path, body, headers = {}) {
 }
 
 async function headersOfOutput() {
-  if (header === "none") return {};
+  const own = trace === "header" ? { number: String(++reported) } : {};
+  if (header === "none") return own;
   const lookup = call("GET", "rate");
-  return { rate: await (header === "rate" ? lookup : lookup.catch(() => "1")) };
+  return { ...own, rate: await (header === "rate" ? lookup : lookup.catch(() => "1")) };
 }
 
 async function report(id, result) {
@@ -83,6 +96,9 @@ async function setStatus(body, headers) {
 async function handle(order) {
   const done = `done:${order.id}`;
   if (bookkeeping) await redis("INCR", "attempts");
+  if (trace === "stamp") await redis("SET", `updated:${order.id}`, new Date().toISOString());
+  if (trace === "repeat-stamp" && (await redis("GET", done)) !== null)
+    await redis("SET", `repeated:${order.id}`, Date.now());
   if (marker === "before" && (await redis("SET", done, "started", "NX")) === null) return;
   const result = await change(order, done);
   if (marker === "after") await redis("SET", done, result);

@@ -1,5 +1,5 @@
 /** Learns a generated service's effects and steps, and runs its crash table as a campaign would. */
-import { resolve } from "node:path";
+import { join } from "node:path";
 import { probeFully } from "../../../src/extensions/services/scenarios/application-probe.ts";
 import { SMALL_CLUSTER } from "../../../src/extensions/services/testing/small-cluster.ts";
 import { runTrial } from "../../../src/extensions/trials.ts";
@@ -7,7 +7,7 @@ import { crashesOf } from "../../../src/scenario/applications/crashes.ts";
 import { learnedComparison } from "../../../src/scenario/applications/effects-schema.ts";
 import { resolveScenario } from "../../../src/scenario/scenario.ts";
 import { parseScenarioFile } from "../../../src/scenario/scenario-file.ts";
-import type { Choices } from "./choices.ts";
+import { type Choices, defectsOf, isUndecidable } from "./choices.ts";
 
 export interface Verdict {
   readonly status: "passed" | "violated" | "inconclusive";
@@ -16,9 +16,15 @@ export interface Verdict {
 }
 
 function scenarioOf(choices: Choices): object {
-  const module = resolve("lab/services/generated/service.cjs");
+  const isLedger = "store" in choices;
+  const module = join(import.meta.dirname, isLedger ? "ledger.cjs" : "service.cjs");
+  const count = isLedger ? 1 : choices.instances;
+  const database = isLedger
+    ? { postgres: "latest", init: [join(import.meta.dirname, "ledger.sql")] }
+    : { redis: 7 };
   const env = { CHOICES: JSON.stringify(choices) };
-  const type = choices.errors === "ignore-for-refunds" ? "{{any sale sale sale refund}}" : "sale";
+  const hasRefunds = !isLedger && choices.errors === "ignore-for-refunds";
+  const type = hasRefunds ? "{{any sale sale sale refund}}" : "sale";
   // The accounts are in different partitions, so a fault can change the order of the inputs.
   const producers = ["ann", "dan"].map((account) => ({
     topics: ["orders"],
@@ -31,14 +37,25 @@ function scenarioOf(choices: Choices): object {
     description: "A generated service",
     duration: "4s",
     cluster: SMALL_CLUSTER,
-    apps: [{ name: "shop", module, count: choices.instances, env, idle: "25s", restart: "2m" }],
-    services: [{ redis: 7, engine: "embedded" }],
+    apps: [{ name: "shop", module, count, env, idle: "25s", restart: "2m" }],
+    services: [{ ...database, engine: "embedded" }],
     topics: [{ name: "orders", partitions: 2 }, { name: "results" }],
     http: {
       answers: { "GET http://partner/rate": "200 7", "ANY http://partner/*": { body: "{{id}}" } },
     },
     producers,
   };
+}
+
+/** The only declaration is for a count of attempts that also has a value without faults. */
+export function declarationOf(choices: Choices): { readonly ignore?: readonly string[] } {
+  return "bookkeeping" in choices && choices.bookkeeping ? { ignore: ["Redis attempts"] } : {};
+}
+
+/** The statuses that are right for a service. */
+export function rightStatuses(choices: Choices): Verdict["status"][] {
+  if (defectsOf(choices).length === 0) return ["passed"];
+  return isUndecidable(choices) ? ["violated", "inconclusive"] : ["violated"];
 }
 
 /** Stops at the first violation. */
@@ -48,7 +65,7 @@ export function verdictOf(choices: Choices): Verdict {
   if (problem !== null || lesson === null || lesson.problems.length > 0)
     return { status: "inconclusive", trials: 0, reason: problem?.message ?? `${lesson?.problems}` };
   const effects = { ...lesson.rules, steps: [...steps] };
-  const compare = learnedComparison(choices.bookkeeping ? { ignore: ["Redis attempts"] } : {});
+  const compare = learnedComparison(declarationOf(choices));
   const file = { ...written, value: { ...written.value, effects, compare } };
   const shared = { knownTwins: new Map() };
   const crashes = crashesOf({ effects });
@@ -70,6 +87,6 @@ export function verdictOf(choices: Choices): Verdict {
   return {
     status: doubts.length > 0 ? "inconclusive" : "passed",
     trials: crashes.length,
-    reason: doubts.join("; "),
+    reason: doubts[0] ?? "",
   };
 }

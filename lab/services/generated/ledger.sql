@@ -1,0 +1,4 @@
+create sequence amounts;
+create table seen (id text primary key, amount int, updated_at timestamptz);
+create table totals (name text primary key, amount int not null);
+create table entries (amount int);
