@@ -172,8 +172,8 @@ describe("the comparison with a twin", () => {
     const work = "await take(); await send(id)";
     const { violations } = compare(work);
     expect(violations[0].observed).toMatch(/stock.taken is 7, and 6 without the crash/);
-    const offered = JSON.parse(/ignore: (\[.*\])/.exec(violations[0].description)[1]);
-    for (const ignore of [offered, ["stock"]])
+    expect(violations[0].description).not.toContain("ignore");
+    for (const ignore of [["stock.taken"], ["stock"]])
       expect(compare(work, { compare: { ignore } }).status).toBe("passed");
   });
 
@@ -188,10 +188,43 @@ describe("the comparison with a twin", () => {
 
   test("lists times and random IDs, and allows a repeated record", () => {
     const { status, warnings } = compare(
-      "await send({ id, at: Date.now(), random: Math.random() })",
+      "await send({ id, at: Date.now(), random: crypto.randomUUID() })",
     );
     expect(status).toBe("passed");
-    expect(warnings.join("\n")).toMatch(/done got repeats.*\n.*value.at, .*value.random/);
+    expect(warnings.join("\n")).toMatch(
+      /done got repeats.*\nNot decided: .*value.random.*\n.*value.at/,
+    );
+  });
+
+  const CLOCK = "Date.now() % 86400000";
+  const update = (change) =>
+    `await db.collection("totals").updateOne({ _id: id }, ${change}, { upsert: true }); await send(id)`;
+
+  test.each([
+    ["inconclusive", "await send({ id, amount: Math.random() })"],
+    ["inconclusive", `await send({ id, text: "You owe " + (${CLOCK}) + " cents" })`],
+    ["inconclusive", update("{ $inc: { owed: Math.random() } }")],
+    ["passed", update(`{ $setOnInsert: { owed: ${CLOCK} } }`)],
+    ["passed", update("{ $set: { at: new Date(), attempt: crypto.randomUUID() } }")],
+  ])("is %s if an amount or a stamp varies in %s", (status, work) => {
+    const result = compare(work);
+    expect(result.status, result.why).toBe(status);
+    if (status === "inconclusive") expect(result.why).toContain("varies anyway");
+  });
+
+  test.each([
+    ["violated", "owed = bills.owed + excluded.owed"],
+    ["violated", "due = bills.due + interval '30 days'"],
+    ["passed", "owed = excluded.owed, due = now()"],
+    ["passed", "owed = bills.owed + excluded.owed where false"],
+  ])("is %s if Postgres handles a repeat with %s", (status, change) => {
+    const schema = join(folder.path, "bills.sql");
+    writeFileSync(schema, "create table bills (id text primary key, owed float, due timestamptz);");
+    const work = `globalThis.pool ??= new (require("pg").Pool)({ host: "postgres", user: "postgres" });
+      await pool.query("insert into bills values ($1, $2, now()) on conflict (id) do update set ${change}", [id, Math.random()]);
+      await send(id)`;
+    const result = compare(work, { services: [{ postgres: "latest", init: [schema] }] });
+    expect(result.status, result.why).toBe(status);
   });
 
   test.each([
@@ -450,6 +483,17 @@ describe.each(["embedded", ...(isMissing("redis") ? [] : ["real"])])("%s Redis",
       );
     },
   );
+
+  test.each([
+    ["violated", 'await redis.incrbyfloat("total", Math.random())'],
+    ["violated", 'await redis.hincrby("bill:" + id, "owed", Date.now() % 86400000)'],
+    ["violated", 'await redis.set("charge:" + Date.now(), 5)'],
+    ["inconclusive", 'await redis.set("total", +(await redis.get("total")) + Math.random())'],
+    ["passed", 'await redis.set("price:" + id, Math.random())'],
+  ])("is %s if a repeat runs %s", (status, work) => {
+    const result = compare(work);
+    expect(result.status, result.why).toBe(status);
+  });
 
   const GAP =
     'if (await redis.sadd("seen", id)) setTimeout(() => redis.set("cache:" + id, 1), 100)';
