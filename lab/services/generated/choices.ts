@@ -91,9 +91,12 @@ function defectsOfShop(choices: OneOfEach<typeof SHOP>): string[] {
  * verdict is then inconclusive.
  */
 export function isUndecidable(choices: Choices): boolean {
-  if ("store" in choices)
-    return choices.output === "unstored-record" || choices.store.startsWith("read");
-  return choices.state === "counter" && choices.source !== "one";
+  if ("store" in choices) {
+    const isBookedTwice = choices.store.startsWith("read") && choices.marker !== "atomic";
+    return isBookedTwice || choices.output === "unstored-record";
+  }
+  const isUpdateWrong = defectsOf(choices).some((defect) => /update|overwrites/.test(defect));
+  return isUpdateWrong && choices.state === "counter" && choices.source !== "one";
 }
 
 /** Returns distinct services. Every other one is correct, and the rest have one defect, which is hardest to find. */

@@ -22,6 +22,8 @@ const RARE = [
   { errors: "ignore-for-refunds" },
   { header: "default-rate" },
   { header: "default-rate", output: "call" },
+  { header: "rate", trace: "header", errors: "crash" },
+  { source: "random", marker: "after" },
   { state: "per-minute", header: "rate" },
   { state: "per-minute", marker: "after" },
 ].map((choices) => ({ ...PLAIN, ...choices }));

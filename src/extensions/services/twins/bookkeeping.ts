@@ -36,7 +36,7 @@ const isSubset = (some: readonly string[], all: readonly string[]): boolean =>
 
 export class Bookkeeping {
   readonly #trial: ServiceRun;
-  /** What the lookups that failed in the trial return without faults. */
+  /** The values that the trial's failed lookups return without faults. */
   readonly #missedValues: ReadonlySet<string>;
 
   constructor(trial: ServiceRun, twin: ServiceRun) {
@@ -58,10 +58,15 @@ export class Bookkeeping {
     const { name, kind, place } = difference;
     const { expected } = compared;
     if (!expected.has(place)) return this.#isHarmlessPlace(difference, compared);
-    if (isHeader(difference))
-      return !difference.expected.some((value) => this.#missedValues.has(value));
+    if (isHeader(difference)) return !this.#comesFromFailedLookup(name, expected);
     if (!expected.has(name)) return !hasAmount(difference, expected);
     return kind === "value" && this.#isGapInCache(difference, compared);
+  }
+
+  /** One value may be that of a lookup by chance, as a count of attempts could be. */
+  #comesFromFailedLookup(name: string, expected: EndState): boolean {
+    const values = [...(expected.get(name)?.values.values() ?? [])].flat();
+    return values.length > 0 && values.every((value) => this.#missedValues.has(value));
   }
 
   /** An error may be reported anywhere. A crash only makes an input repeat, which must announce nothing new. */

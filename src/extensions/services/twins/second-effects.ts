@@ -1,5 +1,5 @@
 /**
- * Noise excuses a value, but not a second effect. A field that varies without faults cannot be compared, so
+ * Noise explains a value, but not a second effect. A field that varies without faults cannot be compared, so
  * this compares what does not vary: how often the field was written, and which other fields it agrees with.
  */
 import { groupBy } from "../../../util/group-by.ts";
@@ -164,7 +164,7 @@ export class SecondEffects {
     return null;
   }
 
-  /** Finds a repeat that says something else than the first message, which it does not replace. */
+  /** Finds a repeat that has another value than the first message, which it does not replace. */
   #secondMessage(all: readonly Difference[]): Suspicion | null {
     const repeats = all
       .filter(({ actual, expected }) => expected.length > 0 && actual.length > expected.length)

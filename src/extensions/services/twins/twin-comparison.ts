@@ -192,7 +192,7 @@ class Comparison {
     return { findings: [], notes: [...evidence, ...this.#notesOn(found)], skipped: null };
   }
 
-  /** What the noise may hide in the comparison with a witness. */
+  /** Returns the second effects that the noise in a witness may hide. */
   #suspicionsOf(witness: Attempt): readonly Suspicion[] {
     return getOrCreate(this.#suspicions, witness, () =>
       new SecondEffects(this.#trial, witness, this.#witnesses, {

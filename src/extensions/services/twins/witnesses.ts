@@ -185,7 +185,7 @@ export class Witnesses {
         controls,
       };
     };
-    // What looks like bookkeeping may turn out to be noise, or to hide a second effect.
+    // Apparent bookkeeping may turn out to be noise, or to hide a second effect.
     const isSettled = ({ unexplained, bookkeeping }: Attempt): boolean =>
       unexplained.length + bookkeeping.length === 0;
     // The controls of a later attempt are worth their cost only if they could explain everything.

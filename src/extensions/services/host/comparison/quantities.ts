@@ -1,4 +1,4 @@
-/** Tells the values that only stamp an entry, such as times and random IDs, from quantities. */
+/** Distinguishes quantities from the values that only stamp an entry, such as times and random IDs. */
 import type { Micros } from "../../../../sim/index.ts";
 import { type Difference, without } from "./differences.ts";
 

@@ -83,7 +83,7 @@ export interface ServiceWritten {
   readonly writes: readonly string[];
 }
 
-/** What the clients of all services have read and changed, apart from the writes to Redis. */
+/** The reads and changes of all clients of all services, apart from the writes to Redis. */
 export interface StoreLog {
   /** The statements that were committed and may have changed something, without their literals. */
   readonly changes: string[];
