@@ -1,7 +1,8 @@
 /**
  * What worked with build 3677d361 works: its commands with their exit codes and the fields of their JSON, its
  * scenario files, failure files and journals, and programs that were written against its library. So do the commands
- * and flags of 8caa64f1 and 9590d62a. The stored files were made with those builds, and are not to be changed.
+ * and flags of 8caa64f1 and 9590d62a. The stored files were made with those builds,
+ * and are not to be changed.
  */
 import { cpSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";

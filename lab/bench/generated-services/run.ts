@@ -5,8 +5,8 @@
  *
  * The services come from lab/services/generated, and half of them are broken. They run in this process, on
  * the in-process Node and the embedded Redis and Postgres. An inconclusive result counts as wrong, unless the
- * service has a defect that `isUndecidable` describes. No scenario has a declaration, except for one that counts
- * all of its attempts. Such a line says "declared".
+ * service has a defect that `isUndecidable` describes. No scenario has a declaration, except for one
+ * that counts all of its attempts. Such a line says "declared".
  */
 import "../../../bin/v8-flags.js";
 import { defectsOf, generate } from "../../services/generated/choices.ts";

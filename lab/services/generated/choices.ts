@@ -33,7 +33,7 @@ const SHOP = {
   bookkeeping: [false, true],
   /** Where the amount that a counter adds comes from. */
   source: ["one", "clock", "random"],
-  /** A time that each attempt overwrites, one that only a repeat stores, or a header that a restart changes. */
+  /** A time that each attempt or only a repeat stores, or a header that a restart changes. */
   trace: ["none", "stamp", "repeat-stamp", "header"],
 } as const;
 
@@ -41,8 +41,8 @@ const SHOP = {
 const LEDGER = {
   source: ["clock", "sequence", "random"],
   /**
-   * A total of all inputs or a subtotal for each, to which the database adds, or the service after a read. Rows
-   * are appended, and a price is overwritten.
+   * A total of all inputs or a subtotal for each, to which the database adds, or the service after a read.
+   * Rows are appended, and a price is overwritten.
    */
   store: ["total", "subtotal", "read-total", "read-subtotal", "rows", "price"],
   marker: ["atomic", "after", "none"],

@@ -3,8 +3,8 @@ import type { Flow } from "../../../sim/index.ts";
 import { SEQUENCE_GAP } from "../host/neighbors/service-host.ts";
 
 /**
- * Each of these generates one statement per sequence that has room for the gap. The gap depends on the name, so
- * that two sequences no longer agree by chance.
+ * Each of these generates one statement per sequence that has room for the gap. The gap depends on the
+ * name, so that two sequences no longer agree by chance.
  */
 export const POSTGRES_SEQUENCES = `select format('select setval(%L, %s)',
     format('%I.%I', schemaname, sequencename), coalesce(last_value, start_value) + ${SEQUENCE_GAP} + (hashtext(sequencename) & 65535))

@@ -1,6 +1,7 @@
 /**
  * The traces that a fault may leave in a correct service: a gap in a cache, a header, or a field or place
- * that only faults fill. No experiment proves them harmless, so they get a warning, or fail with `compare.strict`.
+ * that only faults fill. No experiment proves them harmless, so they get a warning, or fail with
+ * `compare.strict`.
  */
 import { type Difference, isHeader, without } from "../host/comparison/differences.ts";
 import { COUNT, type EndState, SHARED } from "../host/comparison/end-state.ts";
@@ -69,7 +70,7 @@ export class Bookkeeping {
     return values.length > 0 && values.every((value) => this.#missedValues.has(value));
   }
 
-  /** An error may be reported anywhere. A crash only makes an input repeat, which must announce nothing new. */
+  /** An error may be reported anywhere. A crash only repeats an input, which must announce nothing new. */
   #isHarmlessPlace({ kind, place, owner }: Difference, compared: ComparedStates): boolean {
     const movesAmount = compared.differences.some(
       (field) => field.place === place && hasAmount(field, compared.expected),

@@ -132,7 +132,7 @@ export class SecondEffects {
     return this.#actual.filter((entry) => entry.place === place && entry.owner === owner);
   }
 
-  /** Finds a message that names another value than the service has stored, although they always agree without faults. */
+  /** Finds a message that differs from a stored value, although the two always agree without faults. */
   #contradiction(all: readonly [Difference, ...Difference[]]): Suspicion | null {
     const [{ name, path }] = all;
     const { expected } = this.#witness;

@@ -77,11 +77,18 @@ function misplaced(
   ].filter(({ place, name }) => isCompared(place) && isCompared(name));
 }
 
+/** Apparent bookkeeping may still turn out to be noise, or to hide a second effect. */
+function isSettled({ unexplained, bookkeeping }: Attempt): boolean {
+  return unexplained.length + bookkeeping.length === 0;
+}
+
 export class Witnesses {
   readonly #trial: ServiceRun;
   readonly #runTwin: RunTwin;
   /** By pause and order. */
   readonly #twins = new Map<string, ServiceRun>();
+  /** By their changes. */
+  readonly #controls = new Map<string, ServiceRun>();
   /** The fields that have varied in the first attempt, or null before it. */
   #varying: ReadonlySet<string> | null = null;
 
@@ -160,12 +167,7 @@ export class Witnesses {
       !differing.has(name) && !noise.fields.has(name) && !allowances.isIgnored(name);
     const isBookkeeping = (field: Difference, varying: ReadonlySet<string>): boolean =>
       allowances.isBookkeeping(field, { differences, expected, varying });
-    const runs: ServiceRun[] = [];
-    const controlAt = (changes: TwinChanges, i: number): ServiceRun => {
-      runs[i] ??= this.#run(changes);
-      return runs[i];
-    };
-    const controls = (): ServiceRun[] => controlsOf(result, load).map(controlAt);
+    const controls = (): ServiceRun[] => controlsOf(result, load).map((run) => this.#control(run));
     let isInOrder = new InputOrder(twin).isAsSent;
     const outcome = (): Attempt => {
       const explained = noise.among(suspects);
@@ -185,9 +187,6 @@ export class Witnesses {
         controls,
       };
     };
-    // Apparent bookkeeping may turn out to be noise, or to hide a second effect.
-    const isSettled = ({ unexplained, bookkeeping }: Attempt): boolean =>
-      unexplained.length + bookkeeping.length === 0;
     // The controls of a later attempt are worth their cost only if they could explain everything.
     const varying = this.#varying;
     const stable = suspects.filter(
@@ -198,9 +197,9 @@ export class Witnesses {
         !isBookkeeping(field, varying),
     );
     if (stable.length > 0) return { ...outcome(), unexplained: stable };
-    for (const [i, changes] of controlsOf(result, load).entries()) {
+    for (const changes of controlsOf(result, load)) {
       if (isSettled(outcome()) || (!isInOrder && canSlowDown)) return outcome();
-      const control = controlAt(changes, i);
+      const control = this.#control(changes);
       isInOrder &&= new InputOrder(control).isAsSent;
       // Whatever depends on the order would look like noise.
       if (!isInOrder && canSlowDown) return outcome();
@@ -208,6 +207,10 @@ export class Witnesses {
     }
     this.#varying ??= noise.fields;
     return outcome();
+  }
+
+  #control(changes: TwinChanges): ServiceRun {
+    return getOrCreate(this.#controls, JSON.stringify(changes), () => this.#run(changes));
   }
 
   #run(changes: TwinChanges): ServiceRun {

@@ -172,6 +172,22 @@ export class Services {
     return { node, data, engine };
   }
 
+  /** The part of a host that fills the log. */
+  #logging(context: ProcessContext): Pick<ServiceHost, "changed" | "readKeys" | "rejects"> {
+    const { scenario, secrets } = this.#parts;
+    const log = scenario.compare ? this.log : null;
+    return {
+      changed: (statements) => log?.changes.push(...statements.map(codeOf)),
+      readKeys: (keys) => {
+        for (const key of keys) log?.keysRead.add(secrets.traffic.mask(key));
+      },
+      rejects: (statement) => {
+        if (statement !== null) log?.statements.add(codeOf(statement));
+        return isRejected(context, statement && requestName(secrets.mask(statement)));
+      },
+    };
+  }
+
   #hostOf(spec: ServiceSpec, engine: ChosenEngine, context: ProcessContext): ServiceHost {
     const { scenario, cluster, secrets, stuck } = this.#parts;
     const { name } = context;
@@ -180,7 +196,6 @@ export class Services {
       scenario.apps.find((_, i) => applicationNames(scenario, i).includes(client));
     const gap = (what: string) =>
       `the embedded engine of ${name} ${what}. Install the real server (${engine.installHint}) and set engine: real`;
-    const log = scenario.compare ? this.log : null;
     return {
       context,
       spec,
@@ -210,14 +225,7 @@ export class Services {
         this.lastWrites.set(client, context.now());
         context.observe(fact);
       },
-      changed: (statements) => log?.changes.push(...statements.map(codeOf)),
-      readKeys: (keys) => {
-        for (const key of keys) log?.keysRead.add(secrets.traffic.mask(key));
-      },
-      rejects: (statement) => {
-        if (statement !== null) log?.statements.add(codeOf(statement));
-        return isRejected(context, statement && requestName(secrets.mask(statement)));
-      },
+      ...this.#logging(context),
       offerSequences: (advance) => {
         function* read(): Flow<never[]> {
           yield* advance();
