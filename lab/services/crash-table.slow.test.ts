@@ -485,7 +485,7 @@ describe.each(["embedded", ...(isMissing("redis") ? [] : ["real"])])("%s Redis",
   );
 
   test.each([
-    ["violated", 'await redis.incrbyfloat("total", Math.random())'],
+    ["violated", 'await redis.incrby("total", Math.ceil(Math.random() * 999))'],
     ["violated", 'await redis.hincrby("bill:" + id, "owed", Date.now() % 86400000)'],
     ["violated", 'await redis.set("charge:" + Date.now(), 5)'],
     ["inconclusive", 'await redis.set("total", +(await redis.get("total")) + Math.random())'],
