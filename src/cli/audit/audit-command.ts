@@ -77,9 +77,7 @@ export async function auditCommandLine(
 ): Promise<ExitCode> {
   const range = readSeeds(options);
   const workers = readWorkers(options.workers) ?? availableParallelism();
-  const failOn = readFailOn(options.failOn);
-  if (options.strict === true && failOn.length === 0)
-    throw new UsageError("--strict needs --fail-on, such as --fail-on loss");
+  const failOn = readGate(options);
   const { overrides } = readSettingsOptions(options, io.cwd);
   const { files, readings } = await readInputs(paths, options, io, {
     library: runningLibrary(overrides),
@@ -140,6 +138,13 @@ export async function auditCommandLine(
     io.out(jsonLine({ ...report, demandsNotMet: failures, ...(page && { report: page }) }));
   if (report.status === "violated" || failures.length > 0) return ExitCode.VIOLATED;
   return report.status === "inconclusive" ? ExitCode.UNKNOWN : ExitCode.HELD;
+}
+
+function readGate({ failOn, strict }: AuditCommandOptions): ReturnType<typeof readFailOn> {
+  const conditions = readFailOn(failOn);
+  if (strict === true && conditions.length === 0)
+    throw new UsageError("--strict needs --fail-on, such as --fail-on loss");
+  return conditions;
 }
 
 /** The default screen has no room for them, so an audit need not run their trials for it. */

@@ -10,6 +10,7 @@ const TIME_OF_DAY = /\d{1,2}:\d\d(:\d\d(\.\d+)?)?/g;
 /** The seconds, milliseconds, microseconds or nanoseconds since 1970, from 2014 to 2065. */
 const EPOCH = /(?<![\d.])(1[4-9]|2\d)\d{8}(\d{3}){0,3}(\.\d+)?(?!\d)/g;
 const NUMBER = /-?\d+(\.\d+)?(e[+-]\d+)?/g;
+const DAY_OF_1970 = 719_484;
 const DAY_MS = 86_400_000;
 
 const withoutTimes = (text: string): string =>
@@ -30,9 +31,17 @@ export function differInQuantity(a: string, b: string): boolean {
   return own !== other && (ownForm.startsWith(otherForm) || otherForm.startsWith(ownForm));
 }
 
-/** In milliseconds. A date without a zone counts as UTC, whatever the host's zone is. */
+/** The days since 1970, up to the year 2099. Counting from March puts the leap day last. */
+function dayOf(date: string): number {
+  const [year = 0, month = 0, day = 0] = date.slice(0, 10).split("-").map(Number);
+  const daysOfYears = Math.floor(365.25 * (month < 3 ? year - 1 : year));
+  const daysOfMonths = Math.round(30.6 * ((month + 9) % 12));
+  return daysOfYears + daysOfMonths + day - DAY_OF_1970;
+}
+
+/** In milliseconds. A date counts without its time of day. */
 function timesIn(text: string): number[] {
-  const dates = (text.match(DATE) ?? []).map((date) => Date.parse(`${date.slice(0, 10)}T00:00Z`));
+  const dates = (text.match(DATE) ?? []).map((date) => dayOf(date) * DAY_MS);
   const epochs = (text.match(EPOCH) ?? []).map((digits) => Number(digits.slice(0, 10)) * 1000);
   return [...dates, ...epochs];
 }
