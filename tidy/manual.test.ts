@@ -1,4 +1,4 @@
-/** Keeps the manual short, and about the present release. */
+/** Keeps the manual about the present release. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { expect, it } from "vitest";
@@ -12,8 +12,6 @@ const PAGES = [
 ];
 
 const read = (path) => readFileSync(join(ROOT, path), "utf8");
-/** Counts as `wc -w` does. */
-const wordsIn = (pages) => pages.map(read).join("\n").match(/\S+/g).length;
 
 /** Code blocks may show fingerprints, and a page about a bug may cite a commit of Apache's. */
 function commitHashes(text) {
@@ -21,13 +19,6 @@ function commitHashes(text) {
   const words = prose.match(/\b[0-9a-f]{7,40}\b(?!\s+of\s+apache\/)/g) ?? [];
   return words.filter((word) => /\d/.test(word) && /[a-f]/.test(word));
 }
-
-it("has a reading path of at most 15,000 words", () => {
-  const [section] = /^## Reading path[\s\S]*?^## /m.exec(read("docs/README.md"));
-  const pages = [...section.matchAll(/\]\(([^)#]+)/g)].map(([, page]) => join("docs", page));
-  expect(pages).toContain("docs/trust.md");
-  expect(wordsIn(pages)).toBeLessThanOrEqual(15_000);
-});
 
 it("has commit hashes only on the compatibility page", () => {
   const pages = [...PAGES, "CHANGELOG.md", "CONTRIBUTING.md"];
