@@ -165,7 +165,9 @@ export class ShrinkTree {
       .flatMap((name) => this.#entries(node, name));
   }
 
-  /** A cut must keep the first fault and all that it cannot remove. Infinite if the user chose the duration. */
+  /**
+   * A cut must keep the first fault and all that it cannot remove. Infinite if the user chose the duration.
+   */
   #earliestEnd(node: Node): Micros {
     if (!this.#isEditable("workload") || !hasOpenDuration(this.#workload(node))) return Infinity;
     const fixed = this.#fixedEntries(node);

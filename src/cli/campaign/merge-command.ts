@@ -42,7 +42,9 @@ export async function mergeCommandLine(
   return code;
 }
 
-/** The shells of Windows leave patterns to the program. One without a match stays, so that an error names it. */
+/**
+ * The shells of Windows leave patterns to the program. One without a match stays, so that an error names it.
+ */
 function expanded(name: string, cwd: string): string[] {
   if (existsSync(resolve(cwd, name))) return [name];
   const matches = globSync(name, { cwd, absolute: isAbsolute(name), expandDirectories: false });
