@@ -1,5 +1,5 @@
 /** Learns a generated service's effects and steps, and runs its crash table as a campaign would. */
-import { join } from "node:path";
+import { resolve } from "node:path";
 import { probeFully } from "../../../src/extensions/services/scenarios/application-probe.ts";
 import { SMALL_CLUSTER } from "../../../src/extensions/services/testing/small-cluster.ts";
 import { runTrial } from "../../../src/extensions/trials.ts";
@@ -9,6 +9,9 @@ import { resolveScenario } from "../../../src/scenario/scenario.ts";
 import { parseScenarioFile } from "../../../src/scenario/scenario-file.ts";
 import { type Choices, defectsOf, isUndecidable } from "./choices.ts";
 
+/** It is relative to the repository, because the benchmark runs this file from a bundle. */
+const FOLDER = "lab/services/generated";
+
 export interface Verdict {
   readonly status: "passed" | "violated" | "inconclusive";
   readonly trials: number;
@@ -17,10 +20,10 @@ export interface Verdict {
 
 function scenarioOf(choices: Choices): object {
   const isLedger = "store" in choices;
-  const module = join(import.meta.dirname, isLedger ? "ledger.cjs" : "service.cjs");
+  const module = resolve(FOLDER, isLedger ? "ledger.cjs" : "service.cjs");
   const count = isLedger ? 1 : choices.instances;
   const database = isLedger
-    ? { postgres: "latest", init: [join(import.meta.dirname, "ledger.sql")] }
+    ? { postgres: "latest", init: [resolve(FOLDER, "ledger.sql")] }
     : { redis: 7 };
   const env = { CHOICES: JSON.stringify(choices) };
   const hasRefunds = !isLedger && choices.errors === "ignore-for-refunds";
