@@ -47,7 +47,7 @@ export const ZNODE_CHECKS = {
   ),
   WatchesFireInOrder: guarantee(
     "Watches",
-    "A watch fires once, only for a change, in the order of the changes, and before its session sees the new state.",
+    "A watch fires once, only for a change, in the order of the changes, and before its session sees the new state. Changes that a disconnected client has missed may come in any order.",
   ),
   SequentialNamesRise: guarantee(
     "Sequence Nodes",

@@ -14,6 +14,8 @@ interface Watch {
   /** The first state that is sure to trigger it, or Infinity. */
   readonly dueAt: number;
   wasDisconnected: boolean;
+  /** True from a disconnection to the next reply, before which the client has set the watch again. */
+  isBeingRestored: boolean;
 }
 
 export class SessionWatches {
@@ -37,15 +39,25 @@ export class SessionWatches {
     const due =
       seen &&
       states.find(read.path, since, Infinity, (znode) => znode?.[field] !== seen.znode?.[field]);
-    this.#pending.set(call, { read, seen, dueAt: due?.from ?? Infinity, wasDisconnected: false });
+    this.#pending.set(call, {
+      read,
+      seen,
+      dueAt: due?.from ?? Infinity,
+      wasDisconnected: false,
+      isBeingRestored: false,
+    });
   }
 
   disconnected(): void {
-    for (const watch of this.#pending.values()) watch.wasDisconnected = true;
+    for (const watch of this.#pending.values()) {
+      watch.wasDisconnected = true;
+      watch.isBeingRestored = true;
+    }
   }
 
   /** A reply has shown the session a state. `existing` is the path of a znode that it has read. */
   reached(state: number, at: Micros, existing?: string): void {
+    for (const watch of this.#pending.values()) watch.isBeingRestored = false;
     for (const [call, { read, seen, dueAt, wasDisconnected }] of this.#pending) {
       const awaitsCreation = seen?.znode === null;
       // The guide allows a disconnected client to miss a znode that is created and deleted again.
@@ -80,9 +92,10 @@ export class SessionWatches {
       );
       return 0;
     }
-    // After a reconnection, a server reports the missed changes by kind and path.
-    for (const [other, { dueAt, wasDisconnected }] of this.#pending) {
-      if (wasDisconnected || dueAt >= cause.from) continue;
+    for (const [other, { seen, dueAt, wasDisconnected, isBeingRestored }] of this.#pending) {
+      // Contrary to the guide, `DataTree.setWatches` reports the missed changes by kind and path.
+      if (isBeingRestored || dueAt >= cause.from) continue;
+      if (wasDisconnected && seen?.znode === null) continue;
       const changedAt = formatTime(this.#states.beganAt(dueAt));
       this.#miss(
         other,
