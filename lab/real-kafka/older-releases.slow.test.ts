@@ -1,22 +1,19 @@
-/** Two releases before 3.9 on cold JVMs. `npm run bench -- releases` runs all of them. */
+/** Old releases on real JVMs. `npm run bench -- releases` starts all of Kafka's warm. */
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
-import { timedCommand } from "../bench/real/timed-command.ts";
+import { afterAll, describe, expect, test } from "vitest";
+import { tryRelease } from "../bench/releases/try-release.ts";
 
-const SCENARIO = join(import.meta.dirname, "../bench/releases/leader-crash.yaml");
+const cwd = mkdtempSync(join(tmpdir(), "older-releases-"));
+afterAll(() => rmSync(cwd, { recursive: true }));
 const lacksTool =
   spawnSync("sh", ["-c", "command -v javac && command -v mvn && command -v cc"]).status !== 0;
 
-test.skipIf(lacksTool).each(["2.8.2", "3.4.1"])(
-  "a leader crash passes and repeats on Kafka %s",
-  (release) => {
-    const cwd = mkdtempSync(join(tmpdir(), "older-releases-"));
-    onTestFinished(() => rmSync(cwd, { recursive: true }));
-    const flags = ["--seed", "1", "--real", "--cold", "--kafka", release, "--verify", "--json"];
-    const { status, coverage } = JSON.parse(timedCommand(["run", SCENARIO, ...flags], cwd).stdout);
+describe.skipIf(lacksTool)("a leader crash passes and repeats", { timeout: 900_000 }, () => {
+  test.each(["2.8.2", "3.4.1"])("on cold JVMs of Kafka %s", (release) => {
+    const { status, coverage } = tryRelease(release, cwd, ["--cold"]).result;
     expect(status).toBe("passed");
     // These need the probe to read the Scala classes of settings, leader epochs and producers.
     expect(coverage.evaluated).toEqual(
@@ -27,6 +24,11 @@ test.skipIf(lacksTool).each(["2.8.2", "3.4.1"])(
       ]),
     );
     expect(coverage.skipped.map(({ check }) => check)).toContain("GroupRequestsApplied");
-  },
-  900_000,
-);
+  });
+
+  // Its servers abandon a thread pool, as they do in Kafka 3.0 to 3.3, whose warm-up costs much more.
+  test.skipIf(process.arch !== "x64")("on warm JVMs of ZooKeeper 3.6.3", () => {
+    const { result } = tryRelease("zookeeper-3.6.3", cwd);
+    expect(result).toMatchObject({ status: "passed", jvmStart: "warm" });
+  });
+});

@@ -38,6 +38,7 @@ const BROKERS = [1, 2, 3];
 export const SERVERS = [4, 5, 6];
 const KRAFT = "KRaftNodes";
 const ZOOKEEPER = "ZooKeeperNodes";
+const PATIENT = "PatientNodes";
 const portOf = (node: number, kind = 0) => 9000 + 100 * kind + node;
 export const ENSEMBLE = SERVERS.map((id) => `localhost:${portOf(id)}`).join();
 
@@ -69,16 +70,35 @@ const BROKER_SETTINGS: Settings = {
   "metadata.log.max.record.bytes.between.snapshots": 3000,
 };
 
-/** Returns the image for this installation, building it if necessary. Throws NoImage. */
+/** The session timeout of a patient warm-up, which outlasts the restart of a ZooKeeper server. */
+const PATIENT_SESSION_MS = 10_000;
+
+/**
+ * Returns the image for this installation, building it if necessary. Throws NoImage.
+ *
+ * The plain warm-up stops a broker right after it has restarted a ZooKeeper server. Depending on a release's
+ * timing, that broker is the last one in sync or stays registered, and the warm-up stalls. A patient one
+ * then follows. The plain one comes first, because another image would change every stored trial.
+ */
 export async function warmImage(
   kafka: Installation,
   reporter: ImageReporter,
   cache: typeof cachedImage | typeof cachedSmallImage = cachedImage,
 ): Promise<JvmImage> {
-  const { words, prepare } = clustersOf(kafka);
-  const classPath = `${kafka.jars}:${compileWarmUp(kafka)}`;
-  const options = imageOptions(kafka, classPath);
-  return cache({ options, command: ["WarmUp", ...words], prepare }, reporter);
+  const options = imageOptions(kafka, `${kafka.jars}:${compileWarmUp(kafka)}`);
+  const attempt = (isPatient: boolean): JvmImage | Promise<JvmImage> => {
+    const { words, prepare } = clustersOf(kafka, isPatient);
+    return cache({ options, command: ["WarmUp", ...words], prepare }, reporter);
+  };
+  // No stored trial ran warm on the releases that come with this ZooKeeper.
+  if (kafka.jars.includes("zookeeper-3.6.3")) return attempt(true);
+  try {
+    return await attempt(false);
+  } catch (error) {
+    const hasFailed = error instanceof NoImage && error.isPermanent;
+    if (!hasFailed || !modesOf(kafka.version).includes(ZOOKEEPER)) throw error;
+    return attempt(true);
+  }
 }
 
 export function imageOptions({ logging, jvmOptions = [] }: Code, classPath: string): string[] {
@@ -117,13 +137,20 @@ function modesOf(version: string): string[] {
 }
 
 /** Returns a warm-up's arguments, and the function that writes the files of its clusters. */
-function clustersOf(kafka: Installation): { words: string[]; prepare: (disk: string) => void } {
+function clustersOf(
+  kafka: Installation,
+  isPatient = false,
+): { words: string[]; prepare: (disk: string) => void } {
   const major = Number.parseInt(kafka.version, 10);
-  const modes = modesOf(kafka.version);
+  const modes = modesOf(kafka.version).map((mode) =>
+    isPatient && mode === ZOOKEEPER ? PATIENT : mode,
+  );
   const prepare = (disk: string): void => {
     for (const round of ROUNDS) {
       if (modes.includes(KRAFT)) prepareKRaft(disk, `${round}/${KRAFT}`, kafka.formatted);
       if (modes.includes(ZOOKEEPER)) prepareZooKeeper(disk, `${round}/${ZOOKEEPER}`);
+      if (modes.includes(PATIENT))
+        prepareZooKeeper(disk, `${round}/${PATIENT}`, PATIENT_SESSION_MS);
     }
   };
   return { words: [String(major), smallSegmentKey(kafka.version), ...modes], prepare };
@@ -136,6 +163,7 @@ function compileWarmUp({ jars, formatted, version }: Installation): string {
     name: "warm-up",
     folders: [
       "warm-up",
+      "warm-up/pools",
       "warm-up/watches",
       ...(modes.includes(ZOOKEEPER) ? ["warm-up/zookeeper"] : []),
     ],
@@ -174,7 +202,7 @@ function prepareKRaft(disk: string, cluster: string, formatted: string): void {
   }
 }
 
-export function prepareEnsemble(disk: string, cluster: string): void {
+export function prepareEnsemble(disk: string, cluster: string, sessionMs?: number): void {
   const peers = SERVERS.map((id) => [
     `server.${id}`,
     `localhost:${portOf(id, 1)}:${portOf(id, 2)}`,
@@ -184,20 +212,22 @@ export function prepareEnsemble(disk: string, cluster: string): void {
     writeSettings(disk, cluster, id, {
       ...zooKeeperSettings([], { ...TIMEOUTS.fast.zookeeper, snapCount: 100 }),
       ...Object.fromEntries(peers),
+      ...(sessionMs && { maxSessionTimeout: sessionMs }),
       dataDir: `./${cluster}/${id}/${ZOOKEEPER_DATA}`,
       clientPort: portOf(id),
     });
   }
 }
 
-function prepareZooKeeper(disk: string, cluster: string): void {
-  prepareEnsemble(disk, cluster);
+function prepareZooKeeper(disk: string, cluster: string, sessionMs?: number): void {
+  prepareEnsemble(disk, cluster, sessionMs);
   for (const id of BROKERS) {
     writeSettings(disk, cluster, id, {
       ...kafkaSettings(cluster, id),
       "broker.id": id,
       "zookeeper.connect": ENSEMBLE,
       "zookeeper.connection.timeout.ms": 30_000,
+      ...(sessionMs && { "zookeeper.session.timeout.ms": sessionMs }),
     });
   }
 }

@@ -45,7 +45,7 @@ export async function zooKeeperFiles(
   }
   if (!isCached(logging)) await make(logging, writeLogging);
   const classPath = classPathOf(jars, OTHER_LOGGERS);
-  const folders = ["zookeeper", "zookeeper/warm-up", "warm-up/watches"];
+  const folders = ["zookeeper", "zookeeper/warm-up", "warm-up/pools", "warm-up/watches"];
   return {
     release: ZOOKEEPER_ALONE,
     version: releaseNamed("3.9"),

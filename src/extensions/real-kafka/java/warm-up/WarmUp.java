@@ -104,7 +104,7 @@ public final class WarmUp {
       if (thread.isDaemon() || thread == Thread.currentThread() || thread.getName().equals("main")) continue;
       thread.interrupt();
       thread.join(STOP_MILLIS);
-      if (thread.isAlive()) throw new IllegalStateException("the thread " + thread.getName() + " does not stop");
+      if (thread.isAlive()) ThreadPools.shutDown(threads, thread);
     }
   }
 

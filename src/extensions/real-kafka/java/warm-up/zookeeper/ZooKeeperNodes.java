@@ -10,7 +10,7 @@ import org.apache.zookeeper.server.quorum.QuorumPeerMain;
 import scala.Option;
 
 /** Brokers with a ZooKeeper ensemble. */
-public final class ZooKeeperNodes extends Nodes {
+public class ZooKeeperNodes extends Nodes {
   private static final int ATTEMPTS = 10;
   private static final long RETRY_MILLIS = 2_000;
 

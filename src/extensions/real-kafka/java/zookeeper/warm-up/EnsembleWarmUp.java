@@ -77,6 +77,7 @@ public final class EnsembleWarmUp {
     for (Thread thread : threads) {
       thread.interrupt();
       thread.join(STOP_MILLIS);
+      if (thread.isAlive()) ThreadPools.shutDown(threads, thread);
     }
     var beans = ManagementFactory.getPlatformMBeanServer();
     for (ObjectName name : beans.queryNames(new ObjectName("org.apache.ZooKeeperService:*"), null)) beans.unregisterMBean(name);
