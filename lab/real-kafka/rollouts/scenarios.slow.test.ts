@@ -413,7 +413,10 @@ describe("real brokers", () => {
     writeFileSync(file, "log.roll.jitter.ms=7\nssl.key.password=hunter2\nlisteners=SSL://:1\n");
     const cluster =
       "cluster: { config: { num.io.threads: 3 }, brokerConfig: { 2: { num.io.threads: 4 } } }";
-    const result = resolved(cluster, { config: [file], set: ["queued.max.requests=9"] });
+    const result = resolved(`mode: kraft\n${cluster}`, {
+      config: [file],
+      set: ["queued.max.requests=9"],
+    });
     const { properties, brokerProperties } = result.scenario.cluster;
     expect(properties).toEqual({
       "num.io.threads": 3,
@@ -434,7 +437,7 @@ describe("real brokers", () => {
     const file = join(folder, "topic.properties");
     writeFileSync(file, "segment.jitter.ms=7\npreallocate=true\n");
     const set = ["index.interval.bytes=9", "topics[orders].config.compression.type=lz4"];
-    const { scenario, notes } = resolved("duration: 1s", { config: [`topic=${file}`], set });
+    const { scenario, notes } = resolved("mode: kraft", { config: [`topic=${file}`], set });
     expect(scenario.topics[0].properties).toEqual({
       "segment.jitter.ms": "7",
       "index.interval.bytes": "9",

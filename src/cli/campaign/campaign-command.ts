@@ -367,8 +367,9 @@ async function provideKafka(
   io: Io,
 ): Promise<{ readonly plan: CampaignPlan; readonly kafka: RealKafka | null }> {
   const own = realKafkaOf(plan.header);
-  const wanted =
-    own ?? (options.confirm === true ? wantedKafka({ ...options, real: true }, io) : null);
+  const mode = plan.overrides.findLast(({ key }) => key === "mode")?.value;
+  const confirming = { ...options, real: true, ...(mode && { mode }) } as const;
+  const wanted = own ?? (options.confirm === true ? wantedKafka(confirming, io) : null);
   if (wanted === null || options.runs === false) return { plan, kafka: wanted };
   if (own !== null && options.queue !== undefined) {
     rejectChanges(options, "workers of a --queue only run unchanged releases. Use --shard instead");

@@ -10,6 +10,7 @@ import type { Override } from "../../scenario/overrides.ts";
 import { runCommand } from "../../ui/report/terminal/commands.ts";
 import { field } from "../../ui/report/terminal/fields.ts";
 import { plural } from "../../ui/report/terminal/text.ts";
+import { isOlder } from "../../util/versions.ts";
 import { realOverrides } from "../request/real-option.ts";
 
 /** Only losses are confirmed, since other findings can have a different cause in every trial. */
@@ -18,8 +19,6 @@ const LOSSES: readonly string[] = [
   "lost-write",
   "unseen",
 ] satisfies CheckName[];
-/** Overrides that `--real` implies. */
-const IMPLIED = ["mode=kraft", "fit=real"];
 /** Maximum number of reruns. Each takes as long as many model trials. */
 const MOST = 5;
 
@@ -60,7 +59,9 @@ export class Confirmation {
       const seeds = [{ seed, verify: false, known: false }];
       const batch = { scenario: 0, source, variant: null, overrides, seeds, ...kafka };
       const [real] = await runner.run(batch);
-      const own = overrides.filter(({ key, value }) => !IMPLIED.includes(`${key}=${value}`));
+      // On a release with both control planes, the scenario could name the other one.
+      const implied = isOlder(kafka.real, "4.0") ? ["fit=real"] : ["fit=real", "mode=kraft"];
+      const own = overrides.filter(({ key, value }) => !implied.includes(`${key}=${value}`));
       const command = runCommand({
         scenario: source.argument,
         seed,
@@ -87,7 +88,7 @@ function verdictOn(reason: string, real: TrialSummary | undefined): string {
   const reasons = reasonsOf(real);
   if (reasons.includes(reason)) return "confirmed: real Kafka lost records for the same reason";
   if (reasons.length > 0)
-    return `real Kafka lost records for another reason: ${[...new Set(reasons)].join(", ")}`;
+    return `confirmed: real Kafka lost records too, but for another reason: ${[...new Set(reasons)].join(", ")}`;
   return real.verdict === "unknown"
     ? `inconclusive on real Kafka: ${real.why}`
     : "not reproduced on real Kafka";

@@ -9,14 +9,13 @@ test.each<[string, SettingsOptions, RegExp]>([
   ["kafka: 3.9", {}, /^kafka: 3.9 from a.yaml is not used: .* unless you pass --kafka$/],
   ["kafka: 3.9", { kafka: "4.1" }, /^$/],
   ["kafka: 3.9", { mode: "zookeeper" }, /^$/],
-  ["mode: zookeeper", {}, /^mode: zookeeper from a.yaml is not used/],
   ["", { set: ["kafka=4.1"] }, /^$/],
   ["", { mode: "zookeeper", set: ["kafka=3.6"] }, /^$/],
   ["", { set: ["transaction.version=0"] }, /^$/],
   ["", { set: ["transaction.version=2"] }, /^$/],
   ["", { kafka: "3.9", set: ["transaction.version=2"] }, /^transaction.version=2 is not used/],
 ])("--real says what it does not use of %j with %j", (line, given, expected) => {
-  const text = `name: a\ndescription: a\ntopics: [{ name: orders }]\n${line}`;
+  const text = `name: a\ndescription: a\ntopics: [{ name: orders }]\nmode: kraft\n${line}`;
   const flags = readRequest({ ...given, real: true }, { cwd: "." });
   const prepared = prepare({ ...flags, source: { argument: "a.yaml", file: "a.yaml", text } });
   const warnings = [

@@ -1,5 +1,5 @@
 /** Parses `--real`, the options that go with it, and `--kafka`. */
-import { existsSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 import { resolve } from "node:path";
 import type { ImpliedCluster } from "../../campaign/extension.ts";
 import {
@@ -15,6 +15,7 @@ import { findRelease, newestWith } from "../../scenario/cluster/kafka-release.ts
 import type { Override } from "../../scenario/overrides.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { TrialOptions } from "../../trial/trial.ts";
+import { orElse } from "../../util/or-else.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import type { Io } from "../io.ts";
 import { hasJavaClients, patchesClients, type SettingsOptions } from "./settings-option.ts";
@@ -126,6 +127,13 @@ function defaultRelease(mode: string | undefined): string {
 /** True if the flags select a release on which trials run only with ZooKeeper. */
 export function needsZooKeeper(options: Pick<SettingsOptions, "kafka" | "set">): boolean {
   return findRelease(withSetRelease(options).kafka ?? "")?.modes.includes("kraft") === false;
+}
+
+/** False if the user's jars lack ZooKeeper, or if a patch is for the default release. */
+export function canRunZooKeeper({ real, patch }: RealKafka, options: RealOptions): boolean {
+  if (typeof options.real !== "string")
+    return patch === undefined || withSetRelease(options).kafka !== undefined;
+  return orElse(() => readdirSync(real), []).some((name) => /^zookeeper-\d/.test(name));
 }
 
 /** Real Kafka defaults to KRaft, if its release has that. */

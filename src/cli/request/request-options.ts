@@ -6,13 +6,20 @@ import type { TrialRequest } from "../../campaign/trial-request.ts";
 import type { RealKafka } from "../../cluster/backend.ts";
 import { ZOOKEEPER_ALONE } from "../../cluster/backend.ts";
 import { ZOOKEEPER_RELEASE } from "../../model/zookeeper/config.ts";
+import { lacksZooKeeper, namedMode } from "../../scenario/cluster/named-mode.ts";
 import { isFields } from "../../scenario/fields.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import { isOlder } from "../../util/versions.ts";
 import type { Io } from "../io.ts";
 import { readVariant } from "../options.ts";
-import { forRealCode, needsZooKeeper, type RealOptions, wantedKafka } from "./real-option.ts";
+import {
+  canRunZooKeeper,
+  forRealCode,
+  needsZooKeeper,
+  type RealOptions,
+  wantedKafka,
+} from "./real-option.ts";
 import type { RolloutRequest } from "./rollout-files.ts";
 import { flagOverrides, readSettingsOptions, type SettingsOptions } from "./settings-option.ts";
 
@@ -72,7 +79,10 @@ export function forScenarios(
   io: Pick<Io, "cwd">,
 ): RequestFlags {
   const rollout = sources.find((source) => "rollout" in parseText(source).value);
-  if (rollout === undefined) return forEnsembles(flags, sources, options, io);
+  if (rollout === undefined) {
+    const named = inNamedMode(flags, sources, options, io);
+    return forEnsembles(named, sources, options, io);
+  }
   if (options.real === undefined) {
     throw new UsageError(
       `the model cannot migrate or upgrade a cluster. Add --real, as in: npx trial run ${shellWord(rollout.argument)} --real`,
@@ -89,6 +99,23 @@ export function forScenarios(
   const mode = needsZooKeeper(options) && { mode: "zookeeper" };
   const { overrides, kafka, implied } = readRequest({ ...start, ...mode, ...others }, io, sources);
   return { ...flags, overrides, kafka, implied };
+}
+
+/** Replaces the default of `--real` if every scenario names ZooKeeper, and the code to run has it. */
+function inNamedMode(
+  flags: RequestFlags,
+  sources: readonly ScenarioSource[],
+  options: RequestOptions,
+  io: Pick<Io, "cwd">,
+): RequestFlags {
+  const { kafka, given, implied } = flags;
+  if (kafka === null || implied.mode === undefined || sources.length === 0) return flags;
+  const namesZooKeeper = sources
+    .map((source) => parseText(source).value)
+    .every((file) => namedMode(file, given)?.mode === "zookeeper" && !lacksZooKeeper(file, given));
+  if (!namesZooKeeper || !canRunZooKeeper(kafka, options)) return flags;
+  const { variant: _, real = true, ...others } = options;
+  return { ...readRequest({ ...others, real, mode: "zookeeper" }, io), variant: flags.variant };
 }
 
 /** ZooKeeper's clients imply that mode, and an ensemble without brokers needs no Kafka. */

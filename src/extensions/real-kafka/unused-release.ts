@@ -1,31 +1,70 @@
-/** Warns of a release or a mode that the user wrote down, but that `--real` replaces with its default. */
+/** Warns where the defaults of `--real` replace a release or a control plane that the model would run. */
 
 import type { ImpliedCluster } from "../../campaign/extension.ts";
 import { findRelease } from "../../scenario/cluster/kafka-release.ts";
+import { namedMode } from "../../scenario/cluster/named-mode.ts";
 import { isFields } from "../../scenario/fields.ts";
 import type { Override } from "../../scenario/overrides.ts";
+import { isPick } from "../../scenario/random/draw.ts";
+import { resolveScenario } from "../../scenario/scenario.ts";
 import type { ScenarioFile } from "../../scenario/scenario-file.ts";
 import { type SettingNote, warningNote } from "../../scenario/settings/read-settings.ts";
+import { orElse } from "../../util/or-else.ts";
 
 export function unusedReleaseNotes(
-  { value, file }: ScenarioFile,
+  file: ScenarioFile,
   overrides: readonly Override[],
   implied: ImpliedCluster,
 ): SettingNote[] {
-  return Object.entries(implied).flatMap(([key, used]) => {
-    const own = value[key];
-    const written = [
-      { value: isFields(own) ? own["version"] : own, from: file },
-      ...overrides.filter((one) => one.key === key && one.isDefault !== true),
-    ];
-    // `--set mode` takes effect, whereas `--set kafka` may name a release that cannot run.
-    if (key === "mode" && written.at(-1)?.value !== used) return [];
-    const nameOf = (word: string): string => findRelease(word)?.name ?? word;
-    const other = written.findLast(
-      (one) => one.value !== undefined && nameOf(String(one.value)) !== used,
-    );
-    if (other === undefined) return [];
-    const what = `${key}: ${other.value} from ${other.from ?? "--set"}`;
-    return warningNote(key, `${what} is not used: --real runs ${used} unless you pass --${key}`);
-  });
+  return [
+    ...(implied.kafka === undefined ? [] : releaseNotes(file, overrides, implied.kafka)),
+    ...(implied.mode === undefined ? [] : modeNotes(file, withoutImplied(overrides, implied))),
+  ];
+}
+
+function releaseNotes(
+  { value: { kafka }, file }: ScenarioFile,
+  overrides: readonly Override[],
+  used: string,
+): SettingNote[] {
+  const written = [
+    { value: isFields(kafka) ? kafka["version"] : kafka, from: file },
+    ...overrides.filter((one) => one.key === "kafka" && one.isDefault !== true),
+  ];
+  const nameOf = (word: string): string => findRelease(word)?.name ?? word;
+  const other = written.findLast(
+    (one) => one.value !== undefined && nameOf(String(one.value)) !== used,
+  );
+  if (other === undefined) return [];
+  const what = `kafka: ${other.value} from ${other.from ?? "--set"}`;
+  return [warningNote("kafka", `${what} is not used: --real runs ${used} unless you pass --kafka`)];
+}
+
+/** The only mode that `--real` implies is KRaft. */
+function modeNotes(file: ScenarioFile, given: readonly Override[]): SettingNote[] {
+  const named = namedMode(file.value, given);
+  if (named?.mode === "kraft" || (named?.from === "--set" && given.some(isMode))) return [];
+  if (named !== null) {
+    const what = `ZooKeeper from ${named.from ?? file.file} is not used`;
+    const remedy = "ZooKeeper needs --mode zookeeper, and Kafka 3.9 or earlier";
+    return [warningNote("mode", `${what}: these trials run on KRaft. ${remedy}`)];
+  }
+  const isDrawn = isPick(file.value["mode"]);
+  // The trial itself reports an invalid scenario.
+  const onModel = () => resolveScenario(file, "1", given).scenario.cluster.zookeeper > 0;
+  if (!isDrawn && !orElse(onModel, false)) return [];
+  const model = isDrawn ? "the model's seeds choose" : "the model runs ZooKeeper";
+  return [warningNote("mode", `--real runs KRaft unless you pass --mode, whereas ${model}`)];
+}
+
+function isMode({ key, from }: Override): boolean {
+  return key === "mode" && from === undefined;
+}
+
+/** The implied overrides precede those of `--set`. */
+function withoutImplied(overrides: readonly Override[], implied: ImpliedCluster): Override[] {
+  const places = Object.keys(implied).map((name) =>
+    overrides.findIndex(({ key, from }) => key === name && from === undefined),
+  );
+  return overrides.filter((_, i) => !places.includes(i));
 }

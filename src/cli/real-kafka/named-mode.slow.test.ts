@@ -1,0 +1,74 @@
+/** Tests which cluster `--real` selects, without starting it. */
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, expect, test } from "vitest";
+import { prepare } from "../../extensions/scenarios.ts";
+import { forScenarios, readRequest } from "../request/request-options.ts";
+import { TestFolder } from "../testing/captured.ts";
+
+const folder = new TestFolder();
+afterAll(() => folder.remove());
+const io = { cwd: folder.path };
+for (const [name, jar] of [
+  ["old", "zookeeper-3.8.4.jar"],
+  ["new", "kafka_2.13-4.4.0.jar"],
+]) {
+  mkdirSync(join(folder.path, name));
+  writeFileSync(join(folder.path, name, jar), "");
+}
+
+function selected(lines: string[], given = {}) {
+  const options = { real: true, ...given };
+  const sources = lines.map((line) => ({
+    argument: "a.yaml",
+    file: "a.yaml",
+    text: `name: a\ntopics: [{ name: orders }]\n${line}`,
+  }));
+  const flags = forScenarios(readRequest(options, io, sources), sources, options, io);
+  const { notes, scenarioFor } = prepare({ ...flags, source: sources[0] });
+  return {
+    real: flags.kafka.real,
+    servers: scenarioFor("1").scenario.cluster.zookeeper,
+    warning: notes.map(({ warning }) => warning).join("\n"),
+  };
+}
+
+const FIVE = "cluster: { zookeeper: 5 }";
+const UNUSED = /^ZooKeeper from a.yaml is not used/m;
+
+test.each([
+  [FIVE, {}, "3.9.2", 5, /^$/],
+  ["mode: zookeeper", {}, "3.9.2", 3, /^$/],
+  ["cluster: { zookeeperConfig: { syncLimit: 7 } }", {}, "3.9.2", 3, /^$/],
+  ["", { set: ["zookeeper=1"] }, "3.9.2", 1, /^$/],
+  ["", { set: ["mode=zookeeper"] }, "3.9.2", 3, /^$/],
+  [FIVE, { kafka: "3.9.1" }, "3.9.1", 5, /^$/],
+  [FIVE, { real: "old" }, /old$/, 5, /^$/],
+  ["cluster: { controllers: 1 }", {}, "4.4.0", 0, /^$/],
+  ["mode: kraft", {}, "4.4.0", 0, /^$/],
+  ["kafka: 4.4", {}, "4.4.0", 0, /^$/],
+  [FIVE, { mode: "kraft" }, "4.4.0", 0, /^$/],
+  [FIVE, { set: ["mode=kraft"] }, "4.4.0", 0, /^$/],
+  [FIVE, { kafka: "4.1" }, /^4\.1/, 0, UNUSED],
+  [FIVE, { real: "new" }, /new$/, 0, UNUSED],
+  [FIVE, { patch: "new" }, "4.4.0", 0, UNUSED],
+  ["", {}, "4.4.0", 0, /^--real runs KRaft .* the model runs ZooKeeper$/],
+  ["", { kafka: "3.9" }, "3.9.2", 0, /the model runs ZooKeeper$/],
+  ["", { kafka: "4.1" }, /^4\.1/, 0, /^$/],
+  [`mode: { pick: [zookeeper, kraft] }\n${FIVE}`, {}, "4.4.0", 0, /the model's seeds choose$/],
+])("%j with %j runs on %s with %i ZooKeeper servers", (line, given, real, servers, warning) => {
+  expect(selected([line], given)).toEqual({
+    real: expect.stringMatching(real),
+    servers,
+    warning: expect.stringMatching(warning),
+  });
+});
+
+test("a campaign gets ZooKeeper if all of its scenarios name it, and warns otherwise", () => {
+  expect(selected([FIVE, "mode: zookeeper"])).toEqual({ real: "3.9.2", servers: 5, warning: "" });
+  expect(selected([FIVE, "mode: kraft"])).toEqual({
+    real: "4.4.0",
+    servers: 0,
+    warning: expect.stringMatching(UNUSED),
+  });
+});
