@@ -44,6 +44,15 @@ test.each(["zookeeper", "kraft"])(
   },
 );
 
+test.each([
+  [{}, true],
+  [{ variant: "no-truncation" }, false],
+])("with %j, a failure offers to confirm it on real Kafka: %s", (options, isOffered) => {
+  const property = trialProperty({}, () => false, { cwd, ...options });
+  const message = fc.defaultReportMessage(fc.check(property, { seed: 1, endOnFailure: true }));
+  expect(/Real Kafka +npx trial replay \S+ --confirm/.test(message)).toBe(isOffered);
+});
+
 test("properties that differ only in a captured value get their own folders", () => {
   const paths = [1, 2, 3].map(
     (limit) => refute({}, ({ counts }) => counts.acknowledged < limit, { endOnFailure: true }).path,

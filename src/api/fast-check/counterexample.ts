@@ -90,6 +90,9 @@ export function saveCounterexample(
     ...(property === null ? [{ label: "Reproduce", lines: [run] }] : []),
     { label: "Replay", lines: [`npx trial replay ${shellWord(file)}`] },
     { label: "View", lines: [`npx trial view ${shellWord(file)}`] },
+    ...(real || result.variant !== null || summary.status === "inconclusive"
+      ? []
+      : [{ label: "Real Kafka", lines: [`npx trial replay ${shellWord(file)} --confirm`] }]),
     ...(property === null ? [] : [{ label: "Trial only", lines: [run, WITHOUT_PROPERTY] }]),
   ];
   return { report: formatSummary({ ...summary, rows: [...summary.rows, ...commands] }), file };

@@ -3,10 +3,12 @@ import { describe, expect, it } from "vitest";
 import { toPublic } from "../../../checks/finding.ts";
 import { resolveScenario } from "../../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../../scenario/scenario-file.ts";
+import { ofCheck } from "../../../trial/failure/findings.ts";
 import { attemptInput } from "../../../trial/shrink/attempt.ts";
 import { scenarioText } from "../../../trial/shrink/regression.ts";
 import { runTrial } from "../../trials.ts";
 import { watchCircumstances } from "./circumstances.ts";
+import { claimOf } from "./claim.ts";
 import { matchOf } from "./match.ts";
 import { makePortable } from "./portable.ts";
 
@@ -57,18 +59,52 @@ describe("comparing a failure with real Kafka's", () => {
     why: null,
     coverage: { skipped: [] },
   };
-  const kindOf = (wanted, real) => matchOf(wanted, { ...held, ...real }).kind;
+  const match = (wanted, real, claim = claimOf(ofCheck(wanted), {})) =>
+    matchOf(claim, wanted, { ...held, ...real });
+  const kindOf = (wanted, real, claim) => match(wanted, real, claim).kind;
 
-  it("needs the same check and the same cause", () => {
+  it("confirms a failed check whatever its cause, and says whether that is the same", () => {
     const alike = toPublic({ check: "A", detail: "missing", observed: "two records are gone" });
-    expect(kindOf(violation, { violations: [alike] })).toBe("confirmed");
-    expect(
-      kindOf(violation, { violations: [toPublic({ ...violation, detail: "replaced" })] }),
-    ).toBe("other-cause");
+    const replaced = toPublic({ ...violation, detail: "replaced" });
+    for (const [wanted, real, hasSameCause] of [
+      [violation, { violations: [alike] }, true],
+      [violation, { violations: [replaced] }, false],
+      [waived, { outside: [waived] }, true],
+      [waived, { outside: [{ ...waived, bug: { name: "c" } }] }, false],
+    ])
+      expect(match(wanted, real)).toMatchObject({ kind: "confirmed", hasSameCause });
     expect(kindOf(violation, { outside: [waived] })).toBe("other-cause");
-    expect(kindOf(waived, { outside: [waived] })).toBe("confirmed");
-    expect(kindOf(waived, { outside: [{ ...waived, bug: { name: "c" } }] })).toBe("other-cause");
     expect(kindOf(waived, { outside: [{ ...waived, check: "B" }] })).toBe("same-cause");
+  });
+
+  const predicate = ({ outcome }) => outcome.duplicated < 3;
+  const property = { message: "The predicate returned false." };
+  it.each([
+    [{ kind: "condition", check: "--fail-on loss", condition: "loss" }, {}, { lost: 1 }, {}],
+    [{ kind: "harm", harm: "duplicate" }, { property }, { duplicated: 1 }, { lost: 1 }],
+    [
+      { kind: "predicate" },
+      { property, code: { predicate } },
+      { duplicated: 3 },
+      { duplicated: 2 },
+    ],
+  ])("tests the user's own claim of %j", (main, source, failing, passing) => {
+    const claim = claimOf(main, source);
+    const outcome = (counts) => ({
+      acknowledged: 9,
+      lost: 0,
+      unreadable: 0,
+      duplicated: 0,
+      ...counts,
+    });
+    expect(match(waived, { outcome: outcome(failing) }, claim)).toMatchObject({
+      kind: "confirmed",
+      hasSameCause: false,
+    });
+    expect(kindOf(waived, { outcome: outcome(passing) }, claim)).toBe("not-reproduced");
+    expect(kindOf(waived, { outcome: outcome(passing), outside: [waived] }, claim)).toBe(
+      "same-cause",
+    );
   });
 
   it("does not say that a check held unless it was evaluated", () => {

@@ -1,18 +1,19 @@
-/** Decides whether a trial on real Kafka shows the same failure as a trial of the model. */
+/** Decides whether a trial on real Kafka bears out a failure's claim, and whether for the same cause. */
 
 import { detailOf, type PublicFinding } from "../../../checks/finding.ts";
 import { causeName } from "../../../checks/waivers/outside.ts";
 import type { OutsideFinding, TrialResult } from "../../../trial/result.ts";
+import type { Claim } from "./claim.ts";
 
 export type Failure = PublicFinding | OutsideFinding;
 
 /**
  * Best first.
- * - `confirmed`: the same check failed for the same cause.
- * - `same-cause`: the same waiver or bug covered a finding of another check.
- * - `other-cause`: the same check failed, but for another cause.
- * - `not-reproduced`: the check was evaluated, and held.
- * - `inconclusive`: the trial did not finish, or real Kafka does not show what the check needs.
+ * - `confirmed`: the claim holds on real Kafka, for whatever cause.
+ * - `same-cause`: it does not, but the same waiver or bug covered a finding.
+ * - `other-cause`: it does not, but the same check failed for another cause.
+ * - `not-reproduced`: the trial shows none of these.
+ * - `inconclusive`: the trial did not finish, or real Kafka does not show what the claim needs.
  */
 export const MATCHES = [
   "confirmed",
@@ -23,11 +24,16 @@ export const MATCHES = [
 ] as const;
 
 export type Match =
-  | { readonly kind: "confirmed" | "same-cause" | "other-cause"; readonly finding: Failure }
+  | {
+      readonly kind: "confirmed";
+      readonly observed: string;
+      /** The finding that is closest to the model's, if a check reports one. */
+      readonly finding?: Failure;
+      readonly hasSameCause?: boolean;
+    }
+  | { readonly kind: "same-cause" | "other-cause"; readonly finding: Failure }
   | { readonly kind: "not-reproduced" }
   | { readonly kind: "inconclusive"; readonly why: string };
-
-type Result = Pick<TrialResult, "violations" | "outside" | "verdict" | "why" | "coverage">;
 
 /** The name of the bug or waiver that explains a finding, or null for a violation. */
 export function causeOf(finding: Failure): string | null {
@@ -37,23 +43,25 @@ export function causeOf(finding: Failure): string | null {
 /** Nothing names the cause of a violation, so two are alike if their check failed in the same way. */
 function hasSameCause(a: Failure, b: Failure): boolean {
   if (causeOf(a) !== causeOf(b)) return false;
-  return causeOf(a) !== null || detailOf(a) === detailOf(b);
+  return causeOf(a) !== null || (a.check === b.check && detailOf(a) === detailOf(b));
 }
 
-export function matchOf(wanted: Failure, real: Result): Match {
+/** `model` is the finding of a check that explains the claim in the model, if there is one. */
+export function matchOf(claim: Claim, model: Failure | undefined, real: TrialResult): Match {
   const findings = [...real.violations, ...real.outside];
-  const ofCheck = findings.filter(({ check }) => check === wanted.check);
-  const candidates = [
-    { kind: "confirmed", finding: ofCheck.find((one) => hasSameCause(one, wanted)) },
-    {
-      kind: "same-cause",
-      finding: real.outside.find((one) => causeOf(one) === causeOf(wanted)),
-    },
-    { kind: "other-cause", finding: ofCheck[0] },
-  ] as const;
-  for (const { kind, finding } of candidates) if (finding !== undefined) return { kind, finding };
+  const ofCheck = findings.filter(({ check }) => check === model?.check);
+  const alike = model && [...ofCheck, ...findings].find((one) => hasSameCause(one, model));
+  const finding = alike ?? ofCheck[0];
+  const observed = claim.observe(real);
+  if (observed !== undefined) {
+    const cause = model && { hasSameCause: alike !== undefined };
+    return { kind: "confirmed", observed, ...(finding && { finding }), ...cause };
+  }
+  if (finding !== undefined) return { kind: alike ? "same-cause" : "other-cause", finding };
   if (real.verdict === "unknown") return { kind: "inconclusive", why: real.why ?? "" };
-  const skipped = real.coverage.skipped.find(({ check }) => check === wanted.check);
+  if (claim.isOneSided)
+    return { kind: "inconclusive", why: "the invariant held, but it sees less than in the model" };
+  const skipped = real.coverage.skipped.find(({ check }) => check === claim.check);
   if (skipped === undefined) return { kind: "not-reproduced" };
-  return { kind: "inconclusive", why: `${wanted.check} was not evaluated: ${skipped.reason}` };
+  return { kind: "inconclusive", why: `${claim.check} was not evaluated: ${skipped.reason}` };
 }

@@ -13,8 +13,14 @@ export interface Attempt {
 }
 
 export interface Confirmation {
+  /** What was tested on real Kafka, such as `the property fails`. */
+  readonly claim: string;
+  /** Says what the claim has to do with a property. */
+  readonly note?: string | undefined;
   /** The model's finding. */
   readonly finding: Failure;
+  /** False if no built-in check reports that finding. */
+  readonly isOfCheck: boolean;
   readonly seeds: Portable["seeds"];
   readonly attempts: readonly Attempt[];
   /** The attempt that came closest. */
@@ -22,7 +28,7 @@ export interface Confirmation {
 }
 
 export function confirmationLines(confirmation: Confirmation, colors: Paint): string[] {
-  const { finding, seeds, attempts, best } = confirmation;
+  const { finding, isOfCheck, note, seeds, attempts, best } = confirmation;
   const { match } = best;
   const label = match.kind === "confirmed" ? "CONFIRMED" : "NOT CONFIRMED";
   const headline = wrap(headlineOf(confirmation), screenWidth(), label.length + 2);
@@ -32,8 +38,10 @@ export function confirmationLines(confirmation: Confirmation, colors: Paint): st
   return [
     `${colors.bold(colors.yellow(label))}  ${headline}`,
     "",
-    field("Model", formatFinding(finding)),
-    ...("finding" in match ? [field("Real Kafka", formatFinding(match.finding))] : []),
+    ...(note === undefined ? [] : [field("Property", note)]),
+    field("Model", isOfCheck ? formatFinding(finding) : finding.observed),
+    ...realLines(match),
+    ...causeLines(finding, match),
     ...(best.violated.length === 0
       ? []
       : [field("Violated", `${best.violated.join(", ")} on real Kafka`)]),
@@ -55,6 +63,7 @@ export function confirmationJson(confirmation: Confirmation): object {
   return {
     confirmation: best.match.kind,
     headline: headlineOf(confirmation),
+    claim: confirmation.claim,
     finding,
     modelSeeds: seeds,
     attempts: attempts.map(({ match: { kind, ...details }, ...attempt }) => ({
@@ -65,19 +74,32 @@ export function confirmationJson(confirmation: Confirmation): object {
   };
 }
 
-function headlineOf({ finding, best: { match } }: Confirmation): string {
-  const { check } = finding;
+function realLines(match: Match): string[] {
+  if ("finding" in match && match.finding)
+    return [field("Real Kafka", formatFinding(match.finding))];
+  return match.kind === "confirmed" ? [field("Real Kafka", match.observed)] : [];
+}
+
+function causeLines(finding: Failure, match: Match): string[] {
+  if (match.kind !== "confirmed" || match.hasSameCause === undefined) return [];
+  const cause = causeOf(finding) ?? `this violation of ${finding.check}`;
+  const text = match.hasSameCause
+    ? `the same as in the model: ${cause}`
+    : `not the model's: real Kafka did not show ${cause}`;
+  return [field("Cause", text)];
+}
+
+function headlineOf({ claim, finding, best: { match } }: Confirmation): string {
+  const missed = `no trial on real Kafka showed that ${claim}`;
   switch (match.kind) {
     case "confirmed":
-      return causeOf(finding) === null
-        ? `real Kafka violated ${check} in the same way`
-        : `${check} failed on real Kafka for the same cause, ${causeOf(finding)}`;
+      return `${claim} on real Kafka too`;
     case "same-cause":
-      return `real Kafka shows ${causeOf(finding)} too, but through ${match.finding.check} and not ${check}`;
+      return `${missed}, but one had the same cause, through ${match.finding.check}`;
     case "other-cause":
-      return `${check} failed on real Kafka too, but ${causeOf(finding) === causeOf(match.finding) ? "its finding reads differently" : "for another cause"}`;
+      return `${missed}, but ${finding.check} failed for another cause`;
     case "not-reproduced":
-      return `${check} held on real Kafka, so the model may be wrong, or these seeds missed a race`;
+      return `${missed}, so the model may be wrong, or these seeds missed a race`;
     case "inconclusive":
       return `no trial on real Kafka could tell: ${match.why}`;
   }

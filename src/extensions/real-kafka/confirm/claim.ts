@@ -1,0 +1,85 @@
+/** The claim of a failure file, in a form that a trial on real Kafka can be tested for. */
+
+import type { Expected } from "../../../scenario/scenario.ts";
+import { HARMS } from "../../../trial/failure/harms.ts";
+import {
+  failedCheckOf,
+  failedInvariant,
+  type PropertyFailure,
+} from "../../../trial/failure/property.ts";
+import {
+  type PropertyCode,
+  predicateFailure,
+  predicateSignature,
+} from "../../../trial/failure/property-code.ts";
+import { unmetDemands } from "../../../trial/failure/requirements.ts";
+import type { TrialFinding } from "../../../trial/failure/trial-finding.ts";
+import type { TrialResult } from "../../../trial/result.ts";
+
+export interface Claim {
+  /** Completes "on real Kafka too", as in `the property fails`. */
+  readonly text: string;
+  /** The check that a trial must evaluate in order to refute the claim. */
+  readonly check?: string;
+  /** True if real Kafka can bear out the claim, but not refute it. */
+  readonly isOneSided?: boolean;
+  /** Describes how a trial bears out the claim, or returns undefined if it does not. */
+  observe(result: TrialResult): string | undefined;
+}
+
+interface Source {
+  readonly property?: PropertyFailure | undefined;
+  readonly expected?: Expected | undefined;
+  /** The copy of the property's code, if it still fails in the model. */
+  readonly code?: PropertyCode | undefined;
+}
+
+/** `main` is the finding that the model's screen leads with. No claim depends on its cause. */
+export function claimOf(main: TrialFinding, { property, expected, code }: Source): Claim {
+  if (property !== undefined && code !== undefined) return ofProperty(property, code);
+  const { kind, check, condition, harm, reported } = main;
+  if (kind === "condition" || kind === "expect") {
+    const demands = condition === undefined ? { expected } : { failOn: [condition] };
+    return {
+      text: `${check} fails`,
+      observe: (result) =>
+        unmetDemands(demands, result).find((unmet) => unmet.check === check)?.observed,
+    };
+  }
+  if (kind === "harm" && harm !== undefined) {
+    // Every trial has some lag, and nearly every fault causes some outage.
+    const limit = harm === "outage" || harm === "lag" ? Math.floor((main.amount ?? 0) / 2) : 0;
+    return {
+      text: HARMS[harm].occurs,
+      ...(reported && { check: reported.check }),
+      observe: (result) => HARMS[harm].observe(result, limit) ?? undefined,
+    };
+  }
+  // A waived finding does not confirm a violation, unless `assertChecksHeld` rejects both.
+  const isAsserted = property !== undefined && failedCheckOf(property) !== null;
+  const countsWaived = kind === "waived" || isAsserted;
+  return {
+    text: `${check} ${countsWaived ? "fails" : "is violated"}`,
+    check,
+    observe: ({ violations, outside }) =>
+      [...violations, ...(countsWaived ? outside : [])].find((one) => one.check === check)
+        ?.observed,
+  };
+}
+
+function ofProperty(recorded: PropertyFailure, { predicate }: PropertyCode): Claim {
+  return {
+    text: "the property fails",
+    observe(result) {
+      // A predicate can fail merely because an unfinished trial lacks its figures.
+      if (predicate !== undefined && result.verdict === "unknown") return undefined;
+      const violation = result.violations.find(({ check }) => check === recorded.invariant);
+      if (violation !== undefined) return failedInvariant(violation).message;
+      const failure = predicateFailure(predicate, result);
+      const isSame = failure && predicateSignature(failure) === predicateSignature(recorded);
+      return isSame ? failure.message : undefined;
+    },
+    // Real Kafka lacks many of the model's observations, so an invariant's silence refutes nothing.
+    ...(recorded.invariant !== undefined && { isOneSided: true }),
+  };
+}
