@@ -80,5 +80,13 @@ describe.skipIf(lacksTool)("real ZooKeeper", { timeout: 600_000 }, () => {
       /diff-gap.*failure\.json$/.test(path),
     );
     expect(trial("replay", file)).toMatchObject({ exitCode, violations, fingerprint });
+    const { stdout } = spawnSync(process.execPath, [TRIAL, "replay", file], {
+      cwd,
+      encoding: "utf8",
+    });
+    expect(stdout).toMatch(/Possible bug +zookeeper-diff-gap/);
+    expect(stdout).toContain("--zookeeper 3.9.6 --variations 0");
+    const other = trial("replay", file, "--zookeeper", "3.8.4", "--variations", "0");
+    expect([other.zookeeper, other.status]).toEqual(["3.8.4", "passed"]);
   });
 });

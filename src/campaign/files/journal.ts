@@ -136,13 +136,23 @@ export function trialLine(
   };
 }
 
-type Evidence = Pick<TrialSummary, "executed" | "logged" | "newerRelease" | "firstDifference">;
+type Evidence = Pick<
+  TrialSummary,
+  "executed" | "logged" | "newerRelease" | "newerZooKeeper" | "firstDifference"
+>;
 
-function realEvidenceOf({ executed, logged, newerRelease, firstDifference }: Evidence): Evidence {
+function realEvidenceOf({
+  executed,
+  logged,
+  newerRelease,
+  newerZooKeeper,
+  firstDifference,
+}: Evidence): Evidence {
   return {
     ...(executed && { executed }),
     ...(logged && { logged }),
     ...(newerRelease && { newerRelease }),
+    ...(newerZooKeeper && { newerZooKeeper }),
     ...(firstDifference && { firstDifference }),
   };
 }

@@ -80,6 +80,8 @@ export interface FailureEntry {
   readonly logged?: string;
   /** The newest release with the same control plane, if an older one violated a check. */
   readonly newerRelease?: string;
+  /** The same for ZooKeeper. */
+  readonly newerZooKeeper?: string;
 }
 
 /** The fault kinds that a failure needs, and the command that runs its shrunk trial. */
@@ -326,7 +328,7 @@ export class CampaignSummary {
   #addFailure(trial: TrialSummary, file: string | null): void {
     const violation = trial.violations[0];
     this.#keepFingerprint(trial);
-    const { scenario, seed, error, logged, newerRelease } = trial;
+    const { scenario, seed, error, logged, newerRelease, newerZooKeeper } = trial;
     const kind =
       error !== null
         ? "internal error"
@@ -352,6 +354,7 @@ export class CampaignSummary {
       error,
       ...(logged && { logged }),
       ...(newerRelease && { newerRelease }),
+      ...(newerZooKeeper && { newerZooKeeper }),
     });
   }
 

@@ -20,7 +20,7 @@ import {
   formatFailureFile,
   parseFailureFile,
 } from "../../trial/replay/failure-file.ts";
-import { newerReleaseFor } from "../../trial/replay/newer-release.ts";
+import { newerReleaseFor, newerZooKeeperFor } from "../../trial/replay/newer-release.ts";
 import { recordedOptions } from "../../trial/replay/recorded-options.ts";
 import { checkRepetition } from "../../trial/replay/repetition.ts";
 import type { TrialResult } from "../../trial/result.ts";
@@ -143,6 +143,7 @@ function runSeed(
     const endedEarly = verdictOnly && verdict === "violated";
     const { executed, serverErrors } = result;
     const newerRelease = newerReleaseFor(result);
+    const newerZooKeeper = newerZooKeeperFor(result);
     const logged = failed ? formatUnexpectedError(serverErrors, violations[0]?.observed) : null;
     return {
       scenario: result.scenario.name,
@@ -169,6 +170,7 @@ function runSeed(
       ...compareWithKafka(result, options),
       ...(logged === null ? {} : { logged }),
       ...(newerRelease && { newerRelease }),
+      ...(newerZooKeeper && { newerZooKeeper }),
       ...watch.seen,
       fingerprint,
       secondFingerprint: second,

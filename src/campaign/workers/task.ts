@@ -122,6 +122,8 @@ export interface TrialSummary {
   readonly logged?: string;
   /** The newest release with the same control plane, if an older one violated a check. */
   readonly newerRelease?: string;
+  /** The same for ZooKeeper. */
+  readonly newerZooKeeper?: string;
   readonly fingerprint: string;
   /** Fingerprint of the verification run, or null if there was none. */
   readonly secondFingerprint: string | null;

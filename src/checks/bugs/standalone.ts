@@ -1,4 +1,4 @@
-/** Bugs that have no waiver of their own, so that no trial names them. A program or a scenario shows each. */
+/** Bugs that have no waiver, so that no trial recognizes them. A program or a scenario shows each. */
 import type { BugEntries } from "./entry.ts";
 
 export function program(name: string): string {
@@ -44,6 +44,7 @@ export const STANDALONE_BUGS = {
     harm: "loses ZooKeeper transactions",
     evidence: "upstream",
     ticket: "ZOOKEEPER-4925",
+    violates: { checks: ["ZabTotalOrder"], from: "3.9.3", to: "3.9.3" },
     scenario: "docs/finds/zookeeper-diff-gap.yaml",
     command: "trial run zookeeper-diff-gap --seed 1 --real --zookeeper 3.9.3",
   },
@@ -53,6 +54,7 @@ export const STANDALONE_BUGS = {
     versions: { zooKeeper: ["3.8.4"] },
     harm: "loses ZooKeeper transactions",
     evidence: "real",
+    violates: { checks: ["ZabLeaderLogCompleteness", "ZabCommittedLogDurability"], to: "3.8.4" },
     scenario: "docs/finds/zookeeper-epoch-before-log.yaml",
     command: "trial run zookeeper-epoch-before-log --seed 1 --real",
   },
@@ -62,6 +64,7 @@ export const STANDALONE_BUGS = {
     versions: { zooKeeper: ["3.8.4"] },
     harm: "loses ZooKeeper transactions",
     evidence: "real",
+    violates: { checks: ["ZabCommittedLogDurability"], to: "3.8.4" },
     scenario: "docs/finds/zookeeper-diff-not-applied.yaml",
     command: "trial run zookeeper-diff-not-applied --seed 1 --real",
   },

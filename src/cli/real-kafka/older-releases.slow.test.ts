@@ -1,11 +1,12 @@
 /** What releases before 3.9 need, short of a JVM. lab/real-kafka has their trials. */
 import { describe, expect, test } from "vitest";
+import { bugsThatViolate } from "../../checks/bugs/unwaived.ts";
 import { requireSupported } from "../../extensions/real-kafka/limits.ts";
 import { findScenario, prepare } from "../../extensions/scenarios.ts";
 import { runTrial } from "../../extensions/trials.ts";
 import { formatStep } from "../../scenario/rollout/steps.ts";
-import { newerReleaseFor } from "../../trial/replay/newer-release.ts";
-import { onRelease } from "../replay/other-release.ts";
+import { newerReleaseFor, newerZooKeeperFor } from "../../trial/replay/newer-release.ts";
+import { onRelease, onZooKeeper } from "../replay/other-release.ts";
 import { forScenarios, readRequest } from "../request/request-options.ts";
 
 const io = { cwd: "." };
@@ -109,4 +110,37 @@ test("a replay on another release changes only the servers' defaults", () => {
   expect(scenario.producers[0].config.acks).toBe("1");
   expect(() => onRelease(file, "4.4")).toThrow("the trial uses ZooKeeper");
   expect(() => onRelease({ ...file, real: undefined }, "3.9")).toThrow("--real");
+});
+
+test.each([
+  [{ zookeeper: "3.6.3" }, "Convergence", "3.9.6"],
+  [{}, "ZabTotalOrder", "3.9.6"],
+  [{}, "WatchesFireInOrder", "3.9.6"],
+  [{}, "LogMatching", undefined],
+  [{ zookeeper: "3.9.6" }, "ZabTotalOrder", undefined],
+  [{ real: undefined }, "ZabTotalOrder", undefined],
+  [{ patch: "/classes" }, "ZabTotalOrder", undefined],
+])("with %j, a violation of %s offers ZooKeeper %s", (ran, check, newest) => {
+  const scenario = resolved("healthy", { mode: "zookeeper" });
+  const result = { verdict: "violated", real: "3.9.2", scenario, violations: [{ check }], ...ran };
+  expect(newerZooKeeperFor(result)).toBe(newest);
+});
+
+test.each([
+  ["ZabTotalOrder", "3.9.3", ["zookeeper-diff-gap"]],
+  ["ZabTotalOrder", "3.8.4", []],
+  ["ZabLeaderLogCompleteness", "3.6.3", ["zookeeper-epoch-before-log"]],
+  ["ZabLeaderLogCompleteness", "3.9.3", []],
+])("a violation of %s on ZooKeeper %s may be %j", (check, release, names) => {
+  expect(bugsThatViolate(check, release).map(({ name }) => name)).toEqual(names);
+});
+
+test("only a trial on real ZooKeeper replays on another release of it", () => {
+  const file = { real: "3.9.2", scenario: resolved("healthy", { mode: "zookeeper" }) };
+  expect(onZooKeeper(file, "3.9.6")).toEqual({ ...file, zookeeper: "3.9.6" });
+  expect(() => onZooKeeper(file, "3.9")).toThrow("expected a release such as");
+  expect(() => onZooKeeper({ ...file, real: undefined }, "3.9.6")).toThrow("--real");
+  expect(() => onZooKeeper({ ...file, scenario: resolved("healthy", {}) }, "3.9.6")).toThrow(
+    "--real",
+  );
 });

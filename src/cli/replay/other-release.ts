@@ -1,5 +1,8 @@
-/** Applies the `--kafka` of `trial replay` to a failure file. */
-import { releaseNamed as versionNamed } from "../../extensions/real-kafka/install/releases.ts";
+/** Applies the `--kafka` and `--zookeeper` of `trial replay` to a failure file. */
+import {
+  releaseNamed as versionNamed,
+  zooKeeperNamed,
+} from "../../extensions/real-kafka/install/releases.ts";
 import { releaseNamed, withOwnRelease } from "../../scenario/cluster/kafka-release.ts";
 import type { FailureFile } from "../../trial/replay/failure-file.ts";
 import { withoutReleaseDefaults } from "../../trial/shrink/settings.ts";
@@ -30,4 +33,15 @@ export function onRelease(file: FailureFile, kafka: string): FailureFile {
     { key: "kafka", value: kafka },
   ];
   return { ...recorded, real, overrides, scenario: { ...scenario, kafka: name, cluster } };
+}
+
+export const NEEDS_REAL_ZOOKEEPER =
+  "--zookeeper: needs the failure file of a trial that ran with --real on ZooKeeper, without a rollout";
+
+/** Returns the same load and faults on another release of ZooKeeper. Throws UsageError. */
+export function onZooKeeper(file: FailureFile, release: string): FailureFile {
+  const { cluster, rollout } = file.scenario;
+  if (file.real === undefined || cluster.zookeeper === 0 || rollout !== undefined)
+    throw new UsageError(NEEDS_REAL_ZOOKEEPER);
+  return { ...file, zookeeper: fixable(() => zooKeeperNamed(release)) };
 }

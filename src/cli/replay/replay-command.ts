@@ -23,7 +23,12 @@ import { type Output, outputOf } from "../output.ts";
 import { trialOfFile } from "../request/named-trial.ts";
 import { execute, exitCodeOf, printResult } from "../run/execute.ts";
 import { hostChanges } from "./host-changes.ts";
-import { NEEDS_REAL_RELEASE, onRelease } from "./other-release.ts";
+import {
+  NEEDS_REAL_RELEASE,
+  NEEDS_REAL_ZOOKEEPER,
+  onRelease,
+  onZooKeeper,
+} from "./other-release.ts";
 import { NEEDS_REAL_KAFKA, showFirstDifference, withPatch } from "./patched-file.ts";
 import { replayCallFile } from "./replay-calls.ts";
 import {
@@ -39,6 +44,7 @@ export interface ReplayOptions extends VariationOptions {
   readonly attempts?: string;
   readonly patch?: string;
   readonly kafka?: string;
+  readonly zookeeper?: string;
   readonly log?: string | true;
   readonly verbose?: boolean;
   readonly json?: boolean;
@@ -51,10 +57,11 @@ export async function replayCommandLine(
 ): Promise<ExitCode> {
   const output = outputOf(options, io);
   const log = readLog(options.log);
-  const { patch, kafka } = options;
+  const { patch, kafka, zookeeper } = options;
   if (options.confirm === true) {
     if (patch !== undefined) throw new UsageError("--patch: does not apply to --confirm");
     if (kafka !== undefined) throw new UsageError("--kafka: does not apply to --confirm");
+    if (zookeeper !== undefined) throw new UsageError("--zookeeper: does not apply to --confirm");
     if (log !== null) throw new UsageError("--log: does not apply to --confirm");
     const { confirmFailure } = await import("./confirm-failure.ts");
     return confirmFailure(path, options, output);
@@ -63,9 +70,11 @@ export async function replayCommandLine(
   const calls = readCallFile(path, io.cwd);
   if (calls !== null && patch !== undefined) throw new UsageError(NEEDS_REAL_KAFKA);
   if (calls !== null && kafka !== undefined) throw new UsageError(NEEDS_REAL_RELEASE);
+  if (calls !== null && zookeeper !== undefined) throw new UsageError(NEEDS_REAL_ZOOKEEPER);
   if (calls !== null) return replayCallFile(calls, path, options, output);
   const stored = readFailureFile(path, io.cwd, io.err);
-  const released = kafka === undefined ? stored : onRelease(stored, kafka);
+  const onKafka = kafka === undefined ? stored : onRelease(stored, kafka);
+  const released = zookeeper === undefined ? onKafka : onZooKeeper(onKafka, zookeeper);
   const file = patch === undefined ? released : withPatch(released, patch, io);
   return replayFailure(file, path, options, output);
 }
@@ -77,7 +86,7 @@ async function replayFailure(
   output: Output,
 ): Promise<ExitCode> {
   const { io } = output;
-  const { patch, kafka } = options;
+  const { patch, kafka, zookeeper } = options;
   const log = readLog(options.log);
   const limits = readVariationLimits(options);
   const trial = await trialOfFile(file, io);
@@ -91,7 +100,10 @@ async function replayFailure(
   const variations = await runVariations(file, { trial, result }, limits, io);
   if (variations?.failed) failures.push(describeVariations(variations));
   const below = [field("Replayed", compareWithRecording(file, result))];
-  const commands = [...replayCommands(path, patch, kafka), ...newestCommands(result, path)];
+  const commands = [
+    ...replayCommands(path, patch, kafka, zookeeper),
+    ...newestCommands(result, path),
+  ];
   printResult({ ...executed, summary: summary ?? own }, trial, commands, output, {
     failures,
     below,

@@ -288,6 +288,7 @@ export function registerRunning({ command, end, io }: Registrar): void {
   ])
     .option("--patch <classes>", "replace classes of real Kafka, and show the first difference")
     .option("--kafka <release>", "run the same faults on another release of real Kafka")
+    .option("--zookeeper <release>", "run the same faults on another release of real ZooKeeper")
     .option("--variations <count>", "other timings to try if the failure seems fixed (default: 20)")
     .option("--budget <duration>", "time limit for a file's variations (default: 10m)")
     .option("--workers <count>", "worker threads for variations (default: one per core)")

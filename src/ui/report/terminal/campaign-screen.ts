@@ -19,7 +19,7 @@ import { lossTable, scenarioTable } from "./campaign-table.ts";
 import {
   type Commands,
   commandLines,
-  commandsOnRelease,
+  commandsOnReleases,
   lossCommands,
   replayCommand,
   runCommand,
@@ -286,7 +286,7 @@ function nextCommands(screen: CampaignScreen, outcome: CampaignOutcome): Command
   }
   if (failure?.file != null && failure.kind === "violated") {
     commands.push(["Shrink", `npx trial shrink ${shellWord(failure.file)}`]);
-    commands.push(...commandsOnRelease(failure.newerRelease, failure.file));
+    commands.push(...commandsOnReleases(failure, failure.file));
   }
   if (journal === null) return commands;
   if (summary.end?.reason === "interrupted")

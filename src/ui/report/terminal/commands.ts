@@ -3,7 +3,7 @@
 import { shellWord } from "../../../campaign/shell-word.ts";
 import { isOfNemesis, type Override } from "../../../scenario/overrides.ts";
 import { isFitReal } from "../../../scenario/real/fit.ts";
-import { newerReleaseFor } from "../../../trial/replay/newer-release.ts";
+import { newerReleaseFor, newerZooKeeperFor } from "../../../trial/replay/newer-release.ts";
 import type { TrialResult } from "../../../trial/result.ts";
 import { isOlder } from "../../../util/versions.ts";
 import { INDENT } from "./fields.ts";
@@ -135,9 +135,14 @@ function inModel(trial: TrialName): TrialName {
 }
 
 /** Commands for a trial that can only be repeated from its failure file. */
-export function replayCommands(file: string, patch?: string, kafka?: string): Commands {
+export function replayCommands(
+  file: string,
+  patch?: string,
+  kafka?: string,
+  zookeeper?: string,
+): Commands {
   const replay = replayCommand(file);
-  const changes = Object.entries({ kafka, patch }).flatMap(([flag, value]) =>
+  const changes = Object.entries({ kafka, zookeeper, patch }).flatMap(([flag, value]) =>
     value === undefined ? [] : `--${flag} ${shellWord(value)}`,
   );
   // `trial view` would show the trial without these changes.
@@ -151,12 +156,26 @@ export function replayCommands(file: string, patch?: string, kafka?: string): Co
 
 /** Offers a violation's faults on the newest release with that control plane, which may have a fix. */
 export function newestCommands(result: TrialResult, file: string | null): Commands {
-  return commandsOnRelease(newerReleaseFor(result), file);
+  const newer = {
+    newerRelease: newerReleaseFor(result),
+    newerZooKeeper: newerZooKeeperFor(result),
+  };
+  return commandsOnReleases(newer, file);
 }
 
-export function commandsOnRelease(release: string | undefined, file: string | null): Commands {
-  if (release === undefined || file === null) return [];
-  return [[`On ${release}`, `${replayCommand(file)} --kafka ${release} --variations 0`]];
+export function commandsOnReleases(
+  newer: {
+    readonly newerRelease?: string | undefined;
+    readonly newerZooKeeper?: string | undefined;
+  },
+  file: string | null,
+): Commands {
+  const releases = { kafka: newer.newerRelease, zookeeper: newer.newerZooKeeper };
+  return Object.entries(releases).flatMap(([flag, release]) =>
+    release === undefined || file === null
+      ? []
+      : [[`On ${release}`, `${replayCommand(file)} --${flag} ${release} --variations 0`] as const],
+  );
 }
 
 export function commandLines(commands: Commands): string[] {
