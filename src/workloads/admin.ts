@@ -74,10 +74,15 @@ export type AdminOperation = { readonly at: Micros } & (
 /** The observations that the operator emits. */
 export type AdminObservation =
   /** The operator started an operation, such as a reassignment. */
-  | { readonly kind: "AdminRequested"; readonly operation: string }
+  | {
+      readonly kind: "AdminRequested";
+      /** A description of the operation, such as `reassign orders-0 to 2,3,4`. */
+      readonly operation: string;
+    }
   /** An operation of the operator succeeded or failed. */
   | {
       readonly kind: "AdminEnded";
+      /** The same text as in `AdminRequested`. */
       readonly operation: string;
       /** The Kafka error name, or null on success. */
       readonly error: string | null;

@@ -10,7 +10,22 @@ const INTRODUCTION = `An *observation* is an event that a node emits when its st
 \`observers.on(KIND, listener)\`, and the listener receives the fields below. Use observations for a claim about what happens inside the cluster, and
 \`result.history\` for a claim about what clients saw. Real Kafka and real client libraries emit only some of them.
 
-A \`prefixHash\` is a digest of a log up to that point, so two logs with the same hash have the same contents.`;
+The listener's second argument is the simulator's number for the node that emitted the observation, which is not a broker ID. Its third is the virtual time
+in microseconds. A log end offset or a high watermark is the offset *after* the last record that it covers. A \`prefixHash\` is a digest of a log up to some
+point, so two logs with the same hash have the same contents up to there.
+
+These fields mean the same in every observation that does not describe them:`;
+
+/** Any other field needs a doc comment. */
+const COMMON_FIELDS: { readonly [name: string]: string } = {
+  topic: "The name of the topic.",
+  partition: "The index of the partition in `topic`.",
+  producer: "The producer's client ID, such as `p1`.",
+  consumer: "The consumer's client ID, such as `c1`.",
+  group: "The group ID.",
+  transactionalId: "The `transactional.id` of the producer.",
+  server: "The ID of the ZooKeeper server that emits the observation.",
+};
 
 /** One member of a union, with everything that it inherits. */
 interface Alternative {
@@ -68,18 +83,25 @@ export function observationsPage(root: string): md.Page & { readonly summaries: 
     const names = fields.map(({ name }) => name).join(", ");
     return [kind, `${text.replaceAll("`", "")}${names && ` Fields: ${names}.`}`];
   });
+  const undescribedKinds = entries
+    .filter(({ text }, i) => !text || entries.findIndex((other) => other.text === text) !== i)
+    .map(({ kind }) => kind);
+  const undescribedFields = entries.flatMap(({ kind, fields }) =>
+    fields
+      .filter(({ name, comment }) => comment === "" && !Object.hasOwn(COMMON_FIELDS, name))
+      .map(({ name }) => `${kind}.${name}`),
+  );
   return {
     text: md.pageText("Observations", [
       INTRODUCTION,
+      md.bullets(Object.entries(COMMON_FIELDS).map(([name, text]) => `${md.code(name)}: ${text}`)),
       ...entries.flatMap(({ kind, text, fields }) => [
         `### ${md.code(kind)}`,
         text,
         md.bullets(fields.map(memberText)),
       ]),
     ]),
-    undescribed: entries
-      .filter(({ text }, i) => !text || entries.findIndex((other) => other.text === text) !== i)
-      .map(({ kind }) => kind),
+    undescribed: [...undescribedKinds, ...undescribedFields],
     summaries: `${JSON.stringify(Object.fromEntries(summaries), null, 2)}\n`,
   };
 }

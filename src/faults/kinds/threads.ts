@@ -7,6 +7,7 @@ import { nodeFault } from "./kind.ts";
 /** A `thread-stall` has kept a thread from running. */
 export interface ThreadStalled {
   readonly kind: "ThreadStalled";
+  /** The name of the JVM's thread. */
   readonly thread: string;
 }
 

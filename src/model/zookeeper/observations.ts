@@ -13,42 +13,56 @@ export type ZooKeeperObservation =
   | {
       readonly kind: "ZkStateChanged";
       readonly server: number;
+      /** The state after the change. `LOOKING` means that the server is in an election. */
       readonly state: "LOOKING" | "FOLLOWING" | "LEADING";
     }
   /** A leader finished discovery and now owns `epoch` [ZAB-13]. */
   | {
       readonly kind: "ZkEpochEstablished";
       readonly server: number;
+      /** The new epoch. */
       readonly epoch: number;
+      /**
+       * The zxid of the last transaction that the leader has applied, which is from an earlier epoch.
+       */
       readonly lastZxid: number;
+      /** The hash of the leader's history through its last logged transaction. */
       readonly prefixHash: number;
     }
   /** A leader has a quorum of NEWLEADER acknowledgments and starts serving [ZAB-23]. */
   | {
       readonly kind: "ZkLeaderServing";
       readonly server: number;
+      /** The leader's epoch. */
       readonly epoch: number;
+      /** The leader's last processed zxid after it has begun the epoch. */
       readonly lastZxid: number;
+      /** The hash of the leader's history through its last logged transaction. */
       readonly prefixHash: number;
     }
   /** A transaction was appended to a server's log (not yet synced). */
   | {
       readonly kind: "ZkLogged";
       readonly server: number;
+      /** The transaction's zxid. */
       readonly zxid: number;
+      /** The hash of the server's history through this transaction. */
       readonly prefixHash: number;
     }
   /** A server loaded this log from disk at startup. */
   | {
       readonly kind: "ZkLogLoaded";
       readonly server: number;
+      /** The zxid of the last transaction that survived on disk, whether or not it was committed. */
       readonly lastZxid: number;
+      /** The hash of the server's history through `lastZxid`. */
       readonly prefixHash: number;
     }
   /** A server could not load its data at startup, and exits. */
   | {
       readonly kind: "ZkLoadFailed";
       readonly server: number;
+      /** A description of the error. */
       readonly reason: string;
       /** Set if a transaction log has no header (ZOOKEEPER-2332). */
       readonly emptyLog?: true;
@@ -63,8 +77,11 @@ export type ZooKeeperObservation =
   | {
       readonly kind: "ZkTransactionsMissing";
       readonly server: number;
+      /** The operation that left the files incomplete. */
       readonly interrupted: "snapshot" | "truncation" | "sync" | "roll" | "creation" | "diff";
+      /** The zxid of the last transaction before the missing ones. */
       readonly from: number;
+      /** The zxid up to which transactions are missing. */
       readonly upTo: number;
       /** True if it has later transactions, so that no leader can tell what it lacks. */
       readonly isGap: boolean;
@@ -73,10 +90,15 @@ export type ZooKeeperObservation =
   | {
       readonly kind: "ZkApplied";
       readonly server: number;
+      /** The transaction's zxid. */
       readonly zxid: number;
+      /**
+       * The transaction. Its `type`, such as `create` or `closeSession`, determines its other fields.
+       */
       readonly txn: Txn;
       /** The 1-based position in this server's history. */
       readonly index: number;
+      /** The hash of the server's history through this transaction. */
       readonly prefixHash: number;
       /** A digest of all znodes. Absent if the tree already contains later transactions. */
       readonly treeDigest?: number;
@@ -85,7 +107,9 @@ export type ZooKeeperObservation =
   | {
       readonly kind: "ZkTruncated";
       readonly server: number;
+      /** The zxid of the last transaction that remains. */
       readonly to: number;
+      /** The hash of the server's history through `to`. */
       readonly prefixHash: number;
     }
   /**
@@ -95,7 +119,9 @@ export type ZooKeeperObservation =
   | {
       readonly kind: "ZkUncommittedKept";
       readonly server: number;
+      /** The zxid to which the log was truncated. */
       readonly from: number;
+      /** The zxid of the last transaction that the snapshot contains. */
       readonly upTo: number;
     }
   /**
@@ -107,25 +133,40 @@ export type ZooKeeperObservation =
   | {
       readonly kind: "ZkSnapshotInstalled";
       readonly server: number;
+      /** The zxid of the last transaction that is covered. */
       readonly zxid: number;
+      /** The 1-based position of that transaction in the history. */
       readonly index: number;
+      /** The hash of the history through that transaction. */
       readonly prefixHash: number;
+      /** Whether the state came from the leader or from the server's own disk. */
       readonly source: "leader" | "disk";
     }
   /** The leader decided to expire a session. `sinceTouchMs` is the time since the last touch it saw. */
   | {
       readonly kind: "ZkSessionExpiring";
       readonly server: number;
+      /** The ID of the session. */
       readonly session: number;
+      /** The session's negotiated timeout, in milliseconds. */
       readonly timeoutMs: number;
+      /** The milliseconds since the leader last learned of activity in the session. */
       readonly sinceTouchMs: number;
     }
   // --- clients ------------------------------------------------------------------------------------
   /** The state of a ZooKeeper client's session changed. */
   | {
       readonly kind: "ZkClientState";
+      /** The ID of the client's session, or 0 if it has none yet. */
       readonly session: number;
+      /** The state after the change. */
       readonly state: "connecting" | "connected" | "disconnected" | "expired" | "closed";
     }
   /** A client received a response that reflects `zxid`. Used to check monotonic reads per session. */
-  | { readonly kind: "ZkClientAnswer"; readonly session: number; readonly zxid: number };
+  | {
+      readonly kind: "ZkClientAnswer";
+      /** The ID of the client's session. */
+      readonly session: number;
+      /** The zxid in the response's header. Responses to pings are not reported. */
+      readonly zxid: number;
+    };

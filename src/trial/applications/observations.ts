@@ -4,9 +4,21 @@ import type { Bytes } from "../../protocol/records.ts";
 /** An application's output and exit, for logs and reports. */
 export type ApplicationObservation =
   /** An application wrote a line to its output. */
-  | { readonly kind: "ApplicationPrinted"; readonly text: string; readonly stream: "out" | "err" }
+  | {
+      readonly kind: "ApplicationPrinted";
+      /** The line, with secrets masked. */
+      readonly text: string;
+      /** Whether the line went to standard output or to standard error. */
+      readonly stream: "out" | "err";
+    }
   /** An application's process exited. */
-  | { readonly kind: "ApplicationExited"; readonly code: number; readonly reason: string | null };
+  | {
+      readonly kind: "ApplicationExited";
+      /** The exit code of the process. */
+      readonly code: number;
+      /** Why the process was ended, or null if it exited voluntarily. */
+      readonly reason: string | null;
+    };
 
 /**
  * The equivalent of the model clients' record observations, used for record traces and waivers, but
@@ -15,18 +27,30 @@ export type ApplicationObservation =
 export type ApplicationRecordObservation = {
   readonly topic: string;
   readonly partition: number;
+  /** The value of the record, or null for a tombstone. */
   readonly value: string | null;
+  /**
+   * The name of the record in the history, such as `paid [2]`. It is set only if the value is null
+   * or not unique.
+   */
   readonly alias?: Bytes;
 } & (
   | {
       /** An application sent a record in a Produce request. */
       readonly kind: "ApplicationSent";
+      /** 1 for the first transmission of the record, and one more for each retry. */
       readonly attempt: number;
       /** True if brokers can deduplicate a retry. */
       readonly idempotent: boolean;
     }
   /** A broker acknowledged an application's record. */
-  | { readonly kind: "ApplicationAcknowledged"; readonly acks: number; readonly offset: number }
+  | {
+      readonly kind: "ApplicationAcknowledged";
+      /** The `acks` of the request: -1 (all), 0 or 1. */
+      readonly acks: number;
+      /** The record's offset, or -1 with acks=0. */
+      readonly offset: number;
+    }
   /** The connection closed before a leader had appended this record, which was sent with acks=0. */
   | { readonly kind: "ApplicationDisconnected" }
 );
@@ -34,6 +58,6 @@ export type ApplicationRecordObservation = {
 /** A client has enabled or requested an unclean election. */
 export interface ApplicationAllowedUnclean {
   readonly kind: "ApplicationAllowedUnclean";
-  /** Null for all topics. */
+  /** The topic that may have an unclean election, or null for all topics. */
   readonly topic: string | null;
 }

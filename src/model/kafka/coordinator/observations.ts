@@ -18,9 +18,13 @@ export type GroupObservation =
 /** The broker loaded a partition of `__consumer_offsets` and now coordinates its groups [GRP-60]. */
 export interface CoordinatorLoaded {
   readonly kind: "CoordinatorLoaded";
+  /** The ID of the new coordinator. */
   readonly broker: number;
+  /** The index of the partition of `__consumer_offsets`. */
   readonly partition: number;
+  /** The leader epoch of that partition for which the broker loaded it. */
   readonly leaderEpoch: number;
+  /** The IDs of the groups that were loaded. */
   readonly groups: readonly string[];
   /** The client ids of the loaded members, for each of `groups`. */
   readonly members: readonly (readonly string[])[];
@@ -30,9 +34,16 @@ export interface CoordinatorLoaded {
 /** The broker stopped coordinating the groups of a partition of `__consumer_offsets` [GRP-61]. */
 export interface CoordinatorUnloaded {
   readonly kind: "CoordinatorUnloaded";
+  /** The ID of the former coordinator. */
   readonly broker: number;
+  /** The index of the partition of `__consumer_offsets`. */
   readonly partition: number;
+  /**
+   * The leader epoch that came with the order to unload, and not the one at which the partition was
+   * loaded.
+   */
   readonly leaderEpoch: number;
+  /** The IDs of the groups that the broker coordinated until now. */
   readonly groups: readonly string[];
 }
 
@@ -45,7 +56,7 @@ interface OfGroup {
   /** The leader epoch at which the coordinator loaded that partition. */
   readonly coordinatorEpoch: number;
   readonly group: string;
-  /** In a consumer group (KIP-848), the assignment epoch. */
+  /** The group's current generation. In a consumer group (KIP-848), it is the assignment epoch. */
   readonly generation: number;
   /** Absent for a classic group. */
   readonly groupProtocol?: "consumer";
@@ -69,6 +80,7 @@ export type RebalanceReason =
 /** A group started to rebalance. `generation` is the one that ends. */
 export interface RebalanceBegan extends OfGroup {
   readonly kind: "RebalanceBegan";
+  /** What triggered the rebalance, such as `member joined` or `session expired`. */
   readonly reason: RebalanceReason;
   /** The client id of the member that triggered it, or null. */
   readonly client: string | null;
@@ -85,8 +97,14 @@ export interface GroupMemberInfo {
  */
 export interface GenerationBegan extends OfGroup {
   readonly kind: "GenerationBegan";
+  /** The name of the chosen assignor, or null if there is none, as in an empty group. */
   readonly protocol: string | null;
+  /**
+   * The member ID of the group's leader. It is null in an empty group and in a consumer group
+   * (KIP-848).
+   */
   readonly leader: string | null;
+  /** The `memberId`, `groupInstanceId` and `clientId` of each member of the new generation. */
   readonly members: readonly GroupMemberInfo[];
 }
 /**
@@ -95,6 +113,10 @@ export interface GenerationBegan extends OfGroup {
  */
 export interface GroupAssigned extends OfGroup {
   readonly kind: "GroupAssigned";
+  /**
+   * Each member with its whole assignment. Its `partitions` are null if the assignment is not one
+   * of a consumer.
+   */
   readonly members: readonly (GroupMemberInfo & {
     /** Null if the group does not use the consumer protocol. */
     readonly partitions: readonly { readonly topic: string; readonly partition: number }[] | null;
@@ -117,7 +139,12 @@ export interface AssignmentSkipped {
 /** The coordinator removed a member from its group. */
 export interface MemberRemoved extends OfGroup {
   readonly kind: "MemberRemoved";
+  /** The member's `memberId`, `groupInstanceId` and `clientId`. */
   readonly member: GroupMemberInfo;
+  /**
+   * Why the member was removed. The three that start with `did not` are timeouts in a rebalance,
+   * and `replaced` means that a static member joined again.
+   */
   readonly reason:
     | "left"
     | "session expired"
@@ -129,10 +156,16 @@ export interface MemberRemoved extends OfGroup {
 /** The coordinator of a consumer group (KIP-848) changed a member's epoch or partitions [CGP-13]. */
 export interface MemberReconciled extends OfGroup {
   readonly kind: "MemberReconciled";
+  /** The member's `memberId`, `groupInstanceId` and `clientId`. */
   readonly member: GroupMemberInfo;
-  /** -2 if a static member has left until it restarts. */
+  /** The member's epoch after the change. It is -2 while a static member has left to restart. */
   readonly memberEpoch: number;
+  /**
+   * The member's state after the change. It has reached its target, has to revoke partitions, or
+   * waits for other members to release some.
+   */
   readonly state: "Stable" | "UnrevokedPartitions" | "UnreleasedPartitions";
+  /** The member's whole assignment after the change, without the partitions in `revoking`. */
   readonly assigned: readonly { readonly topic: string; readonly partition: number }[];
   /** The partitions that the member has to give up first. */
   readonly revoking: readonly { readonly topic: string; readonly partition: number }[];
@@ -141,25 +174,31 @@ export interface MemberReconciled extends OfGroup {
 /** The coordinator responded to an offset commit for one partition. */
 export interface OffsetCommitAnswered extends OfGroup {
   readonly kind: "OffsetCommitAnswered";
+  /** The member ID in the request. It is empty for a commit from outside the group. */
   readonly memberId: string;
   /** The generation in the request, or -1. */
   readonly memberGeneration: number;
   /** The group's generation when the request arrived. */
   readonly admittedIn: number;
+  /** The client ID of the request. */
   readonly client: string;
   readonly topic: string;
   readonly partition: number;
+  /** The offset in the request, which is that of the next record to process. */
   readonly offset: number;
   /** The commit's offset in `__consumer_offsets`, or -1 if it was rejected. */
   readonly appendedAt: number;
+  /** Kafka's error code for the partition, or 0 on success. */
   readonly errorCode: number;
 }
 /** A commit marker made a transactional offset commit take effect [TXN-25]. */
 export interface OffsetsCommittedByTransaction extends OfGroup {
   readonly kind: "OffsetsCommittedByTransaction";
+  /** The producer ID of the transaction. */
   readonly producerId: number;
   readonly topic: string;
   readonly partition: number;
+  /** The committed offset, which is that of the next record to process. */
   readonly offset: number;
   /** The commit's offset in `__consumer_offsets`. */
   readonly appendedAt: number;
@@ -167,9 +206,11 @@ export interface OffsetsCommittedByTransaction extends OfGroup {
 /** The coordinator returned a committed offset, or -1 if there is none. */
 export interface OffsetsServed extends OfGroup {
   readonly kind: "OffsetsServed";
+  /** The client ID of the request. */
   readonly client: string;
   readonly topic: string;
   readonly partition: number;
+  /** The committed offset in the response, or -1 if there is none. */
   readonly offset: number;
   /** The commit's offset in `__consumer_offsets`, or -1. */
   readonly appendedAt: number;
@@ -179,6 +220,7 @@ export interface OffsetsServed extends OfGroup {
 /** The coordinator returned UNSTABLE_OFFSET_COMMIT because a commit is pending [GRP-52]. */
 export interface OffsetsWithheld extends OfGroup {
   readonly kind: "OffsetsWithheld";
+  /** The client ID of the request. */
   readonly client: string;
   readonly topic: string;
   readonly partition: number;
@@ -190,6 +232,11 @@ export interface OffsetsRemoved extends OfGroup {
   readonly kind: "OffsetsRemoved";
   readonly topic: string;
   readonly partition: number;
+  /** The offset that had been committed. */
   readonly offset: number;
+  /**
+   * Whether the offset's retention ended, a request deleted it or its group, or its topic was
+   * deleted.
+   */
   readonly reason: "expired" | "deleted" | "topic deleted";
 }

@@ -12,15 +12,20 @@ export type TransactionObservation =
 /** A transactional id's new state was written to the transaction log and replicated. */
 export interface TransactionChanged {
   readonly kind: "TransactionChanged";
+  /** The ID of the transaction coordinator. */
   readonly broker: number;
   /** Partition of `__transaction_state`. */
   readonly home: number;
   /** Leader epoch at which it was loaded. */
   readonly coordinatorEpoch: number;
   readonly transactionalId: string;
+  /** The state before the change, such as `Ongoing`. */
   readonly from: TransactionState;
+  /** The state after the change, such as `PrepareCommit`. */
   readonly to: TransactionState;
+  /** The producer ID after the change. */
   readonly producerId: number;
+  /** The producer epoch after the change. */
   readonly producerEpoch: number;
   /** The transaction's partitions. Empty once it is complete. */
   readonly topics: readonly TopicPartitions[];
@@ -38,8 +43,10 @@ export interface TransactionChanged {
  */
 export interface PartitionTakenForDeleted {
   readonly kind: "PartitionTakenForDeleted";
+  /** The ID of the transaction coordinator. */
   readonly broker: number;
   readonly transactionalId: string;
+  /** The producer ID of the transaction. */
   readonly producerId: number;
   readonly topic: string;
   readonly partition: number;
@@ -49,9 +56,16 @@ export interface PartitionTakenForDeleted {
 /** The broker loaded a partition of `__transaction_state` and now coordinates its ids. */
 export interface TransactionsLoaded {
   readonly kind: "TransactionsLoaded";
+  /** The ID of the new coordinator. */
   readonly broker: number;
+  /** The index of the partition of `__transaction_state`. */
   readonly partition: number;
+  /** The leader epoch of that partition for which the broker loaded it. */
   readonly leaderEpoch: number;
+  /**
+   * The state of each transactional ID as it was loaded, before the coordinator resumes any
+   * prepared transaction.
+   */
   readonly transactions: readonly {
     readonly transactionalId: string;
     readonly state: TransactionState;
@@ -63,7 +77,13 @@ export interface TransactionsLoaded {
 /** A broker stopped coordinating the transactions of one partition of `__transaction_state`. */
 export interface TransactionsUnloaded {
   readonly kind: "TransactionsUnloaded";
+  /** The ID of the former coordinator. */
   readonly broker: number;
+  /** The index of the partition of `__transaction_state`. */
   readonly partition: number;
+  /**
+   * The leader epoch that came with the order to unload, and not the one at which the partition was
+   * loaded.
+   */
   readonly leaderEpoch: number;
 }
