@@ -387,7 +387,8 @@ export class FaultInjector {
     nodes: readonly SimNode[],
     targets: readonly string[],
   ): void {
-    const fact: FaultObservation = { kind, fault, targets };
+    const { stalls } = KINDS[fault.kind];
+    const fact: FaultObservation = { kind, fault, targets, ...(stalls && { stalls }) };
     this.#world.observe(fact as Observation, (nodes[0] as SimNode).id);
   }
 }

@@ -14,8 +14,8 @@ export function watchSlowDisks(
     readonly from: Micros;
     readonly to: Micros;
   }[] = [];
-  observers.on("FaultStarted", ({ fault, targets }, _node, from) => {
-    if (!["slow-disk", "disk-stall", "disk-hang", "thread-stall"].includes(fault.kind)) return;
+  observers.on("FaultStarted", ({ fault, targets, stalls }, _node, from) => {
+    if (fault.kind !== "slow-disk" && stalls === undefined) return;
     const lastSync = fault.kind === "slow-disk" ? fault.by : 0;
     const to = from + (fault.duration ?? Number.POSITIVE_INFINITY) + lastSync;
     spans.push({ targets, from, to });

@@ -25,6 +25,7 @@ export const DISK_HANG = nodeFault({
   fields: {},
   needsBroker: true,
   obstacle: { of: "machine", subject: "the disk", state: "hung" },
+  stalls: "threads",
   sample: (sampler) => ({ target: sampleBroker(sampler), duration: sampler.duration() }),
   strike(_, struck) {
     const { disk } = struck.node;
@@ -54,6 +55,8 @@ export const SLOW_RECOVERY = nodeFault({
     ),
   },
   needsBroker: true,
+  stopsAs: ["NodeKilled"],
+  shutdown: "crash",
   sample(sampler) {
     const target = sampleBroker(sampler);
     const by = Math.ceil(sampler.duration() / SECOND) * SECOND;
@@ -106,6 +109,8 @@ export const NEW_ADDRESS = nodeFault({
   },
   needsBroker: true,
   obstacle: { of: "network", subject: "the address", state: "changed" },
+  stopsAs: ["NodeKilled", "NodeExited"],
+  shutdown: "graceful",
   sample: (sampler) => ({
     target: sampleBroker(sampler),
     duration: SECOND + sampler.duration(),

@@ -72,6 +72,7 @@ export const DISK_STALL = nodeFault({
   },
   fields: {},
   obstacle: { of: "machine", subject: "the disk", state: "stalled", isMild: true },
+  stalls: "syncs",
   sample: sampleDefect,
   strike({ duration: lasts }, struck) {
     const { world, stalls } = struck;
@@ -92,6 +93,8 @@ export const DISK_FULL = nodeFault({
   duration: UNTIL_HEAL,
   fields: {},
   obstacle: { of: "machine", subject: "the disk", state: "full", isMild: true },
+  stopsAs: ["NodeExited"],
+  shutdown: "crash",
   sample: sampleDefect,
   strike(_, struck) {
     const { disk } = struck.node;
@@ -114,6 +117,8 @@ export const IO_ERROR = nodeFault({
     ),
   },
   obstacle: { of: "machine", subject: "the disk", state: "failing", isMild: true },
+  stopsAs: ["NodeExited"],
+  shutdown: "crash",
   sample: (sampler) => ({ ...sampleDefect(sampler), directory: null }),
   strike({ directory }, struck) {
     const { disk } = struck.node;

@@ -65,6 +65,11 @@ interface Obstacle {
   readonly isMild?: true;
 }
 
+type ProcessStop = "NodeKilled" | "NodePoweredOff" | "NodeExited" | "NodePaused";
+
+/** `syncs` blocks only the work that waits for a sync, and `threads` can block any work. */
+export type Stall = "syncs" | "threads";
+
 interface Common<K extends string, F> {
   readonly kind: K;
   /** One sentence. */
@@ -73,6 +78,14 @@ interface Common<K extends string, F> {
   readonly fields: F;
   /** The fault can destroy data that was written to disk [MOD-2]. */
   readonly losesData?: true;
+  /** The observations by which the fault can stop or freeze a process. An outage is blamed by them. */
+  readonly stopsAs?: readonly ProcessStop[];
+  /** How the fault ends a process. A graceful shutdown that takes too long still ends in a kill. */
+  readonly shutdown?: "crash" | "graceful";
+  /** The process stays down for as long as the fault lasts. */
+  readonly keepsDown?: true;
+  /** What the fault blocks in a running process for as long as it lasts. */
+  readonly stalls?: Stall;
   /** Only real Kafka can have this fault. */
   readonly needsReal?: true;
   /** Only a broker can have this fault. It does nothing to other nodes. */

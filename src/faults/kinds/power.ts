@@ -17,6 +17,9 @@ export const POWER_OFF = nodeFault({
   },
   losesData: true,
   usual: true,
+  stopsAs: ["NodePoweredOff"],
+  shutdown: "crash",
+  keepsDown: true,
   sample: (sampler) => ({ ...sampler.outage(), torn: "maybe", unsynced: "maybe" }),
   strike: ({ torn, unsynced: outcome }, struck) =>
     struck.down(() => {
@@ -52,6 +55,8 @@ export const CRASH_POINT = nodeFault({
     by: word(["kill", "power-off"], "How it dies; a kill keeps the page cache"),
   },
   losesData: true,
+  stopsAs: ["NodeKilled", "NodePoweredOff"],
+  shutdown: "crash",
   sample(sampler) {
     const target = sampler.machine();
     const step = sampler.random.pick(["write", "sync"] as const);
@@ -94,6 +99,9 @@ export const WIPE_DISK = nodeFault({
   duration: UNTIL_HEAL,
   fields: {},
   losesData: true,
+  stopsAs: ["NodePoweredOff"],
+  shutdown: "crash",
+  keepsDown: true,
   sample: (sampler) => sampler.outage(),
   strike(_, struck) {
     const wiped = struck.down(() => {

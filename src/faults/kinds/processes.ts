@@ -12,6 +12,9 @@ export const KILL = nodeFault({
   duration: UNTIL_HEAL,
   fields: {},
   usual: true,
+  stopsAs: ["NodeKilled"],
+  shutdown: "crash",
+  keepsDown: true,
   sample: (sampler) => sampler.outage(),
   strike: (_, struck) => struck.end(() => struck.world.kill(struck.node)),
 });
@@ -23,6 +26,9 @@ export const STOP = nodeFault({
   duration: UNTIL_HEAL,
   fields: {},
   obstacle: { of: "machine", subject: "a shutdown", state: "requested", isMild: true },
+  stopsAs: ["NodeKilled", "NodeExited"],
+  shutdown: "graceful",
+  keepsDown: true,
   sample: (sampler) => sampler.outage(),
   strike: (_, struck) => struck.end(() => struck.stop()),
 });
@@ -34,6 +40,7 @@ export const ROLLING_RESTART = seriesFault({
   fields: {
     by: duration("The time from one node's restart to the next one's shutdown", 0, 5 * SECOND),
   },
+  shutdown: "graceful",
   sample(sampler) {
     const by = sampler.duration("short");
     return { duration: sampler.duration("short"), target: sampler.target ?? "brokers", by };
@@ -51,6 +58,9 @@ export const FAST_RESTART = nodeFault({
   duration: { rule: "default", duration: 20 * MILLISECOND },
   fields: {},
   usual: true,
+  stopsAs: ["NodeKilled"],
+  shutdown: "crash",
+  keepsDown: true,
   sample: (sampler) => sampler.outage("blink"),
   strike: (_, struck) => struck.end(() => struck.world.kill(struck.node)),
 });
@@ -62,6 +72,7 @@ export const PAUSE = nodeFault({
   duration: UNTIL_HEAL,
   fields: {},
   usual: true,
+  stopsAs: ["NodePaused"],
   sample: (sampler) => sampler.outage(),
   strike: (_, struck) => struck.pause(),
 });

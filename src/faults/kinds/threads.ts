@@ -21,6 +21,7 @@ export const THREAD_STALL = nodeFault({
   },
   needsReal: true,
   obstacle: { of: "machine", subject: "a thread", state: "stalled", isMild: true },
+  stalls: "threads",
   sample: (sampler) => ({
     target: sampler.target ?? "any(servers)",
     duration: sampler.duration("short"),

@@ -1,18 +1,9 @@
 /** Connects what happened to a node with the injected faults. */
 import type { AppliedFault } from "../../faults/injector.ts";
-import { type FaultKind, KINDS } from "../../faults/plan.ts";
-import { MILLISECOND, type Micros, type ObservationKind, SECOND } from "../../sim/index.ts";
+import { KINDS } from "../../faults/plan.ts";
+import { MILLISECOND, type Micros, SECOND } from "../../sim/index.ts";
 import type { MachineChange } from "./cluster-watch.ts";
 import type { BlamedFault, RootCause } from "./root-causes.ts";
-
-/** The kinds that keep a process down for as long as they last. */
-const KEEP_DOWN: readonly FaultKind[] = ["kill", "fast-restart", "stop", "power-off", "wipe-disk"];
-const STOPPED_BY: { readonly [Kind in ObservationKind]?: readonly FaultKind[] } = {
-  NodeKilled: ["kill", "fast-restart", "stop", "crash-point", "slow-recovery", "new-address"],
-  NodePoweredOff: ["power-off", "wipe-disk", "crash-point"],
-  NodeExited: ["stop", "disk-full", "io-error", "new-address"],
-  NodePaused: ["pause"],
-};
 
 /** Four such delays in a row are still shorter than an outage. */
 const SLIGHT_DELAY: Micros = 200 * MILLISECOND;
@@ -46,11 +37,12 @@ export function faultsOfStop(
 ): AppliedFault[] {
   const own = all.filter(({ targets }) => targets.includes(node));
   const first = own.findLast(
-    (one) => STOPPED_BY[stop.kind]?.includes(one.kind) && keepsDown(one, stop.at),
+    (one) => KINDS[one.kind].stopsAs?.some((kind) => kind === stop.kind) && keepsDown(one, stop.at),
   );
   if (first !== undefined && keepsDown(first, at)) return [first];
-  const kinds = stop.state === "paused" ? ["pause"] : KEEP_DOWN;
-  const next = own.find((one) => kinds.includes(one.kind) && isActive(one, at));
+  const prolongs = ({ kind }: AppliedFault) =>
+    stop.state === "paused" ? kind === "pause" : KINDS[kind].keepsDown;
+  const next = own.find((one) => prolongs(one) && isActive(one, at));
   return [first, next].filter((one) => one !== undefined);
 }
 
@@ -81,6 +73,7 @@ function clockShift(applied: AppliedFault, at: Micros): Micros {
 
 /** Estimates how long a fault holds up one request, without queuing. Undefined if its fields do not say. */
 export function delayOf({ fault, at, end }: AppliedFault): Micros | undefined {
+  const lasted = end === null ? undefined : end - at;
   switch (fault.kind) {
     case "latency":
       return STEPS * (fault.by + fault.jitter);
@@ -100,12 +93,9 @@ export function delayOf({ fault, at, end }: AppliedFault): Micros | undefined {
     case "pause":
     case "clog":
     case "partition":
-    case "disk-stall":
-    case "disk-hang":
-    case "thread-stall":
-      return end === null ? undefined : end - at;
+      return lasted;
     default:
-      return undefined;
+      return KINDS[fault.kind].stalls === undefined ? undefined : lasted;
   }
 }
 
@@ -117,7 +107,7 @@ export function isSlight(fault: AppliedFault, mildBelow: Micros = SLIGHT_DELAY):
 
 /** True if the fault can stop a process, or hold up a request for long. */
 export function isSevere(fault: AppliedFault): boolean {
-  const stops = Object.values(STOPPED_BY).some((kinds) => kinds.includes(fault.kind));
-  const obstructs = stops || KINDS[fault.kind].obstacle !== undefined;
+  const { stopsAs, obstacle } = KINDS[fault.kind];
+  const obstructs = stopsAs !== undefined || obstacle !== undefined;
   return obstructs && fault.targets.length > 0 && !isSlight(fault);
 }

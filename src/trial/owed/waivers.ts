@@ -24,14 +24,6 @@ const CHOSEN: readonly string[] = [
 ] satisfies WaiverId[];
 
 const BROKER = /^b\d+$/;
-const CRASHES: readonly FaultKind[] = [
-  "kill",
-  "fast-restart",
-  "slow-recovery",
-  "io-error",
-  "disk-full",
-];
-const SHUTDOWNS: readonly FaultKind[] = ["stop", "rolling-restart", "new-address"];
 const losesData = (kind: FaultKind): boolean => KINDS[kind].losesData === true;
 
 /** A known bug is a finding in its own right, so it keeps its name. */
@@ -44,9 +36,9 @@ export const unlistedWaivers: Promised = (trial, except) => {
   }
   // Kafka trusts no replica after a crash, even if its disk is intact.
   const crashed = struck(trial, BROKER, (kind, name) =>
-    SHUTDOWNS.includes(kind)
+    KINDS[kind].shutdown === "graceful"
       ? trial.killed.includes(name)
-      : CRASHES.includes(kind) || losesData(kind),
+      : KINDS[kind].shutdown === "crash" || losesData(kind),
   );
   const allowed =
     crashed < copiesOf(trial) ? listed : [...listed, "last-known-leader" satisfies WaiverId];

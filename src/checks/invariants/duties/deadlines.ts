@@ -174,15 +174,14 @@ export class Deadlines<Key> {
     });
   }
 
-  #onFault({ fault, targets }: FaultFact, change: 1 | -1, at: Micros): void {
+  #onFault({ fault, targets, stalls }: FaultFact, change: 1 | -1, at: Micros): void {
     const isDrift = fault.kind === "clock-drift" && Math.abs(fault.ppm) > HARMLESS_DRIFT_PPM;
     const isSlow = fault.kind === "slow" || fault.kind === "slow-disk";
-    const isStall = ["disk-stall", "disk-hang", "thread-stall"].includes(fault.kind);
-    if (!isDrift && !isSlow && !isStall) return;
+    if (!isDrift && !isSlow && stalls === undefined) return;
     // Work that has piled up takes a while, and a sync that has just started is still slow.
     const backlog = change < 0 && isSlow ? (fault.duration ?? 0) + fault.by : 0;
     // Healing does not release the syncs that a stall already holds.
-    const heldUntil = fault.kind === "disk-stall" ? fault.at + (fault.duration ?? 0) : 0;
+    const heldUntil = stalls === "syncs" ? fault.at + (fault.duration ?? 0) : 0;
     for (const name of targets) {
       // Clients have no disk.
       const node = this.#nodeOf(name) ?? (isDrift || fault.kind === "slow" ? ANY_NODE : null);

@@ -114,7 +114,9 @@ describe("compaction", () => {
     const isJudgedByTheDisk = ({ kind, target, seconds }) => {
       const { clean, cut, stream } = compacted(["a=1", "b=2", "b=3"], 3);
       const fault = { kind, duration: seconds * 1_000_000, by: 500_000 };
-      stream.observers.emit({ kind: "FaultStarted", fault, targets: [target] }, -1, stream.at);
+      const stalls = kind === "disk-stall" ? "syncs" : undefined;
+      const started = { kind: "FaultStarted", fault, targets: [target], stalls };
+      stream.observers.emit(started, -1, stream.at);
       cut(2);
       stream.wait(seconds);
       const isDelayed = target === "b1" && kind !== "latency";

@@ -3,7 +3,7 @@
 import type { Excuse } from "../../../checks/excuse.ts";
 import { brokerConfigOf } from "../../../cluster/backend.ts";
 import { type Pending, pendingServers } from "../../../cluster/liveness.ts";
-import type { FaultKind } from "../../../faults/plan.ts";
+import { KINDS } from "../../../faults/plan.ts";
 import type { RolloutEvent } from "../../../observe/rollout.ts";
 import type { ClusterView } from "../../../observe/state/cluster-view.ts";
 import { MigrationState } from "../../../observe/state/control-planes.ts";
@@ -47,7 +47,6 @@ export interface Obstacle extends Pending {
 /** Yields null during a deliberate pause. */
 export type Task = Generator<Obstacle | null, void>;
 
-const OUTAGES: readonly FaultKind[] = ["kill", "stop", "fast-restart", "power-off", "wipe-disk"];
 const RETRY = 2 * SECOND;
 /** A process that takes longer than this to shut down is killed. */
 const GRACE_PERIOD = 30 * SECOND;
@@ -72,7 +71,7 @@ export class Operator {
       ["FaultEnded", -1],
     ] as const) {
       parts.world.observers.on(kind, ({ fault, targets }) => {
-        if (!OUTAGES.includes(fault.kind) || fault.duration === 0) return;
+        if (!KINDS[fault.kind].keepsDown || fault.duration === 0) return;
         for (const name of targets)
           this.#outages.set(name, (this.#outages.get(name) ?? 0) + change);
       });

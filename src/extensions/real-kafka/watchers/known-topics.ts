@@ -37,10 +37,9 @@ export function watchKnownTopics(observers: Observers): TopicsSince {
     if (offset > changedAt && !applied.has(broker)) applied.set(broker, at + lag);
   });
   observers.on("BrokerStarting", ({ broker }) => void applied.delete(broker));
-  observers.on("FaultStarted", ({ fault }) => {
+  observers.on("FaultStarted", ({ fault, stalls }) => {
     if (fault.kind.includes("disk")) lag = Math.max(lag, SLOW_DISK_LAG);
-    if (fault.kind === "thread-stall" || fault.kind === "disk-hang")
-      lag = Math.max(lag, fault.duration ?? Infinity);
+    if (stalls === "threads") lag = Math.max(lag, fault.duration ?? Infinity);
   });
   return (broker, since) => ((applied.get(broker) ?? Infinity) < since ? topics : null);
 }
