@@ -138,7 +138,7 @@ export interface LogDirectoryFailed {
   readonly remaining: number;
 }
 /** A controller elected a leader for an existing partition. `broker` is the controller. */
-export interface PartitionLeaderElected extends OfReplica {
+export interface PartitionLeaderElected extends OfControllerDecision {
   readonly kind: "PartitionLeaderElected";
   /** Why the election took place. `unclean` is an offline election from outside the ISR. */
   readonly strategy: "offline" | "unclean" | "reassigned" | "preferred" | "controlledShutdown";
@@ -157,11 +157,11 @@ export interface PartitionLeaderElected extends OfReplica {
  * [CTL-43]. The znode may be its own write, whose response was lost [ZK-2]. No broker learns of the
  * leader until the next controller reads it (known weakness).
  */
-export interface FirstElectionFailed extends OfReplica {
+export interface FirstElectionFailed extends OfControllerDecision {
   readonly kind: "FirstElectionFailed";
 }
 /** A controller stored a new target assignment, or a cancellation [CTL-82]. */
-export interface ReassignmentStarted extends OfReplica {
+export interface ReassignmentStarted extends OfControllerDecision {
   readonly kind: "ReassignmentStarted";
   /**
    * The IDs of all brokers that are assigned during the reassignment, including those being added
@@ -176,7 +176,7 @@ export interface ReassignmentStarted extends OfReplica {
   readonly replaces: boolean;
 }
 /** The partition now has only the target replicas [CTL-84]. */
-export interface ReassignmentCompleted extends OfReplica {
+export interface ReassignmentCompleted extends OfControllerDecision {
   readonly kind: "ReassignmentCompleted";
   /** The IDs of the brokers in the final assignment. */
   readonly replicas: readonly number[];
@@ -238,12 +238,16 @@ export interface TopicConfigApplied {
   readonly uncleanLeaderElection: boolean;
 }
 
+interface OfControllerDecision {
+  /** The ID of the active controller, and not of a replica. */
+  readonly broker: number;
+  readonly topic: string;
+  readonly partition: number;
+}
+
 /** The fields that identify a replica in an observation. */
 interface OfReplica {
-  /**
-   * The ID of the broker that has the replica, or of the controller if the observation is a
-   * controller's decision.
-   */
+  /** The ID of the broker that emits the observation. */
   readonly broker: number;
   readonly topic: string;
   readonly partition: number;
