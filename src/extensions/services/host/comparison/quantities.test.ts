@@ -12,7 +12,7 @@ test.each([
   ["2026-01-01T00:00:20Z", "2025-12-31T23:59:50Z", true],
   ["1998", "999", false],
   ["12.50 EUR", "9 EUR", false],
-  ["INV-8", "INV-7", false],
+  ["inv-8", "inv-7", false],
   ["1767225607000,1767225620441,", "1767225607000,", false],
 ])("whether %s is only another stamp than %s", (actual, expected, isStamp) => {
   expect(isOnlyStamped({ actual: [actual], expected: [expected] }, 60e6)).toBe(isStamp);
