@@ -19,7 +19,7 @@ await build({
   plugins: [sharedShapes],
   external: ["esbuild", "istanbul-lib-instrument", "@stryker-mutator/instrumenter"],
   banner: {
-    js: 'import { createRequire } from "node:module"; const require = createRequire(import.meta.url);',
+    js: 'const require = process.getBuiltinModule("module").createRequire(import.meta.url);',
   },
 });
 // The kernel for commands, the Java agent, the probe and the drivers look for their sources next to the bundle.

@@ -3,7 +3,7 @@
  * reports an error if a worker cannot respond for a minute, whatever the test's timeout.
  */
 import { writeSync } from "node:fs";
-import { createRequire } from "node:module";
+import * as nodeModule from "node:module";
 import { join } from "node:path";
 import { setImmediate } from "node:timers";
 import { orElse } from "../util/or-else.ts";
@@ -34,6 +34,7 @@ export function noteBlocking(): void {
 
 /** A worker's script is a part of Vitest or of its pool, so it finds the release that is running. */
 function vitestVersion(): string {
-  const from = (file: string): string => createRequire(file)("vitest/package.json").version;
+  const from = (file: string): string =>
+    nodeModule.createRequire(file)("vitest/package.json").version;
   return orElse(() => from(process.argv[1] as string), null) ?? from(join(process.cwd(), "test"));
 }

@@ -62,7 +62,7 @@ export async function plantedProperties(
     },
     alias: { "kafka-trial": inProject("src/api/index.ts") },
     banner: {
-      js: 'import { createRequire } from "node:module"; const require = createRequire(import.meta.url);',
+      js: 'const require = process.getBuiltinModule("module").createRequire(import.meta.url);',
     },
     outfile,
     bundle: true,
