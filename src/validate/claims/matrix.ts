@@ -3,6 +3,7 @@
  * Each cell is a search that stops at the first lost record.
  */
 
+import { shellWord } from "../../campaign/shell-word.ts";
 import { isLoss } from "../../trial/judge/losses.ts";
 import { claimSource, overridesOf, scenarioPath } from "./exhibit.ts";
 import type { MeasuredCell } from "./measured.ts";
@@ -94,7 +95,7 @@ export function cellSettings(cell: Omit<LossCell, "name" | "failure">): {
 export function cellCommand(cell: Omit<LossCell, "name">, seed: string): string {
   const sets = Object.entries(cellSettings(cell)).map(([key, value]) => {
     if (key === "mode" || key === "kafka") return `--${key} ${value}`;
-    return key.includes("[") ? `--set '${key}=${value}'` : `--set ${key}=${value}`;
+    return `--set ${shellWord(`${key}=${value}`)}`;
   });
   return `npx trial run ${scenarioPath(cell.failure)} --seed ${seed} ${sets.join(" ")}`;
 }
