@@ -87,7 +87,8 @@ test.each(SCENARIOS)("%s has the same status, causes, counts and goals", async (
 
 const VARIANT = "truncate-to-high-watermark";
 
-test("the same violations confirm each other", async () => {
+test("the same violations count as having the same cause", async () => {
+  const unobserved = { observe: () => undefined };
   const kinds = await expectSame((product) => {
     const results = [VARIANT, "startup-truncates-to-high-watermark"].map((variant) =>
       product.runTrial(trialOf(product, "loss", "1", variant)),
@@ -96,11 +97,12 @@ test("the same violations confirm each other", async () => {
     return violations.flatMap((wanted) =>
       violations.map(
         (found) =>
-          product.matchOf(wanted, { ...results[0], outside: [], violations: [found] }).kind,
+          product.matchOf(unobserved, wanted, { ...results[0], outside: [], violations: [found] })
+            .kind,
       ),
     );
   });
-  expect(kinds).toEqual(expect.arrayContaining(["confirmed", "other-cause"]));
+  expect(kinds).toEqual(expect.arrayContaining(["same-cause", "other-cause"]));
 });
 
 test("a failure shrinks to the same trial", async () => {
