@@ -143,7 +143,7 @@ function waiverEntry([name, row]: [string, WaiverRow]): string[] {
     `${md.code(name)} (${row.clause}): ${md.withoutCitations(row.fact)}.`,
     md.bullets([
       md.labeled("Covers", md.sentence(row.reach)),
-      md.labeled("Checks", row.waives.map((check) => md.link(check)).join(", ")),
+      md.labeled("Checks", [...new Set(row.waives)].map((check) => md.link(check)).join(", ")),
       md.labeled("Bugs", bugs.join(", ")),
     ]),
   ];

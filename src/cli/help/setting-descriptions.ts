@@ -37,7 +37,7 @@ const BROKERS = {
     "how often the controller checks for leaderless partitions that allow an unclean election",
   "eligible.leader.replicas.enable":
     "replicas that leave an ISR below min.insync.replicas can still be elected, because they have every committed record (KIP-966)",
-  "controller.socket.timeout.ms": "the timeout for requests from the controller to a broker",
+  "controller.socket.timeout.ms": "the timeout for requests between the controller and a broker",
   "controlled.shutdown.enable": "a broker hands over its partitions before it stops",
   "controlled.shutdown.max.retries": "how many times a broker attempts a controlled shutdown",
   "controlled.shutdown.retry.backoff.ms": "the backoff between controlled shutdown attempts",

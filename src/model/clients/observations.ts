@@ -75,7 +75,7 @@ export interface TransactionCalled {
 interface OfRecord {
   readonly producer: string;
   readonly topic: string;
-  /** The index of the partition, or -1 if the record failed before a partition was chosen. */
+  /** The index of the partition. Only a record that failed before one was chosen has -1. */
   readonly partition: number;
   /** The record's serialized key, or null if it has none. */
   readonly key: Bytes | null;

@@ -294,7 +294,10 @@ export interface BecameLeader extends OfReplica {
   readonly isr: readonly number[];
   /** The leader's log end offset at this time. */
   readonly logEndOffset: number;
-  /** Where its term started, if it has appended since then as an unregistered broker [BRK-1]. */
+  /**
+   * The log end offset at which the broker began to lead in this epoch. It is set only for a real broker
+   * that has appended in this epoch before it registered [BRK-1]. Otherwise that offset is `logEndOffset`.
+   */
   readonly epochStartOffset?: number;
   /**
    * The high watermark that the replica had when it took the role. It can be lower than the

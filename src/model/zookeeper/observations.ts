@@ -70,14 +70,17 @@ export type ZooKeeperObservation =
       readonly lostHeader?: true;
     }
   /**
-   * A server's files do not yield the transactions after `from` up to `upTo`. It went down while it overwrote
-   * the leader's snapshot, or truncated, synced or rolled its log. Or it has deleted an open log, whose
-   * creation had failed, and which starts at `upTo`. Or a DIFF had the gap of its leader's log files.
+   * A server's files lack the transactions after `from`, up to `upTo`.
    */
   | {
       readonly kind: "ZkTransactionsMissing";
       readonly server: number;
-      /** The operation that left the files incomplete. */
+      /**
+       * The operation that left the files incomplete. `snapshot` means that the server went down while it
+       * overwrote the leader's snapshot. `truncation`, `sync` and `roll` mean that it went down during that
+       * operation on its log. `creation` means that it deleted an open log, which starts at `upTo`, after an
+       * attempt to create that log had failed. `diff` means that it copied a gap from its leader's log files.
+       */
       readonly interrupted: "snapshot" | "truncation" | "sync" | "roll" | "creation" | "diff";
       /** The zxid of the last transaction before the missing ones. */
       readonly from: number;

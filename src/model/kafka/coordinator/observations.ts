@@ -214,7 +214,10 @@ export interface OffsetsServed extends OfGroup {
   readonly offset: number;
   /** The commit's offset in `__consumer_offsets`, or -1. */
   readonly appendedAt: number;
-  /** Set if the request lacks `requireStable`, so that Kafka 4 responds as of its high watermark [CRT-2]. */
+  /**
+   * Set if the coordinator responded as of its high watermark. Kafka 4 does so for a request without
+   * `requireStable` [CRT-2].
+   */
   readonly readsReplicated?: true;
 }
 /** The coordinator returned UNSTABLE_OFFSET_COMMIT because a commit is pending [GRP-52]. */

@@ -95,9 +95,9 @@ export interface VariantDecisions {
   readonly fenceFetch?: Decision<FetchEpochInput, boolean>;
   /**
    * Decides on an idempotent producer's batch outside a transaction. `"duplicate"` acknowledges it without
-   * an append, at the offsets of the recent batch with that sequence, or else of the latest one. Kafka
-   * recognizes the recent batches, appends the next sequence or any from an unknown producer, and rejects
-   * gaps and old epochs.
+   * an append, at the offsets of the recent batch with that sequence, or else of the latest one. It is not
+   * a valid result if `recent` is empty. Kafka recognizes the recent batches, appends the next sequence or any
+   * from an unknown producer, and rejects gaps and old epochs.
    */
   readonly checkSequence?: Decision<SequenceInput, "append" | "duplicate" | "reject">;
   /**
