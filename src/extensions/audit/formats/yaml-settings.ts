@@ -6,7 +6,7 @@
 import { CLIENTS } from "../../../scenario/settings/clients/frameworks.ts";
 import { isRelevantName } from "../../../scenario/settings/names/relevance.ts";
 import { meaningOf } from "../../../scenario/settings/names/spelling.ts";
-import { account } from "./accounting/parts.ts";
+import { account, describeResource } from "./accounting/parts.ts";
 import { addInventory, isYamlInventory } from "./ansible/ansible.ts";
 import { libraryOf } from "./clients/client-libraries.ts";
 import { addApplication, applicationEntries } from "./clients/profiles.ts";
@@ -78,14 +78,7 @@ export function addYaml(
     if (WORKLOADS.includes(kind)) continue;
     const isRead = READ_KINDS.test(kind) || isRelease;
     const name = `${kind} ${textAt(resource, "metadata", "name") ?? ""}`.trim();
-    const describe = (): string =>
-      leavesOf(resource)
-        .flatMap((leaf) =>
-          /metadata|namespace/i.test(leaf.name) || /operator/.test(leaf.value)
-            ? []
-            : [leaf.key, leaf.value],
-        )
-        .join(" ");
+    const describe = (): string => describeResource(leavesOf(resource));
     account(
       "kubernetes",
       { name, line: resource.line, isRead, kind, describe, values: () => leavesOf(resource) },

@@ -208,6 +208,27 @@ test("values inside a HelmRelease are a cluster of their own", () => {
   expect(guesses.map(({ from }) => from)).toContain("the folder");
 });
 
+test.each([
+  ["kafka-ui", "https://provectus.github.io/kafka-ui-charts", "replicaCount", true],
+  ["kafka-lag-exporter", "https://seglo.github.io/repo", "pollIntervalSeconds", true],
+  ["kminion", "https://charts.example.com", "config.kafka.brokers", true],
+  ["prometheus-node-exporter", "https://charts.example.com", "hostNetwork", false],
+  ["strimzi-kafka-operator", "https://strimzi.io/charts/", "replicas", false],
+  ["kafka-operator", "https://charts.example.com", "replicas", false],
+])("Terraform and Argo CD agree on a release of %s", (chart, repository, key, warns) => {
+  const cluster = { "kafka.yaml": "kind: Kafka\nspec: { kafka: { version: 3.9.0, replicas: 3 } }" };
+  const releases = {
+    "release.tf": `resource "helm_release" "a" {\n name = "a"\n namespace = "kafka"\n repository = "${repository}"\n chart = "${chart}"\n set {\n name = "${key}"\n value = "1"\n }\n}`,
+    "release.yaml": `kind: Application\nmetadata: { name: a, namespace: kafka }\nspec:\n source: { repoURL: "${repository}", chart: ${chart}, helm: { parameters: [{ name: ${key}, value: "1" }] } }`,
+  };
+  for (const [file, text] of Object.entries(releases)) {
+    const { guesses, brokers } = inFolder({ ...cluster, [file]: text });
+    const own = guesses.filter(({ from }) => from === file).map(({ onlyWarns }) => onlyWarns);
+    expect([file, [...new Set(own)]]).toEqual([file, warns ? [true] : []]);
+    expect(brokers).toHaveLength(3);
+  }
+});
+
 test.each(["tf", "tf/env", "envs/prod"])(
   "values for Terraform in %s are not overlooked",
   (folder) => {

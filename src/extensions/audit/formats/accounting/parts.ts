@@ -6,6 +6,7 @@ import { anyOf } from "../../../../scenario/settings/names/patterns.ts";
 import { distinctBy } from "../../../../util/group-by.ts";
 import type { AccountedPart, FileContents } from "../contents.ts";
 import type { Entry } from "../text/properties.ts";
+import type { Leaf } from "../text/tree.ts";
 import { MORE_PARTS, MORE_TOPICS } from "../unknown.ts";
 
 const ABOUT_KAFKA = /kafka|msk|zookeeper|strimzi|redpanda|topic|\brpk\b|julie|jikkou/i;
@@ -45,6 +46,16 @@ interface Part {
   /** Returns what it does, without its labels. */
   describe(): string;
   values(): readonly Entry[];
+}
+
+/** Describes a Kubernetes resource or a Helm release without its labels. An operator has no brokers. */
+export function describeResource(leaves: readonly Leaf[]): string {
+  return leaves
+    .filter(
+      ({ name, value }) => !/metadata|namespace/i.test(name) && !/^\S*operator\S*$/.test(value),
+    )
+    .map(({ key, value }) => `${key} ${value}`)
+    .join(" ");
 }
 
 export function account(

@@ -5,9 +5,10 @@
  */
 
 import { isSimulated } from "../../../../scenario/settings/names/spelling.ts";
-import { account } from "../accounting/parts.ts";
+import { account, describeResource } from "../accounting/parts.ts";
 import { baseName, FileContents, type NamedText, type Neighbors, type Part } from "../contents.ts";
 import { USUAL_ZONES } from "../deployment.ts";
+import { declaredIn } from "../kubernetes/installations.ts";
 import type { Placed } from "../names/owners.ts";
 import { type Entry, readProperties } from "../text/properties.ts";
 import { at, fieldsOf, itemsOf, leavesOf, type Tree, textAt } from "../text/tree.ts";
@@ -174,27 +175,43 @@ function warnUnread(
 
 function accountFor(instance: Instance, contents: FileContents): void {
   const { type, label, tree, line, isDisabled } = instance;
-  // A file that Terraform installs is accounted for as a file. Operators and dashboards have no brokers.
+  // A file that Terraform installs is accounted for as a file.
   const bodyLine = at(tree, "yaml_body")?.textLine ?? line;
-  const isPassedOn =
-    contents.locate(bodyLine).file !== contents.locate(line).file ||
-    /operator|-ui|exporter/.test(textAt(tree, "chart") ?? "");
+  const isPassedOn = contents.locate(bodyLine).file !== contents.locate(line).file;
+  const isRelease = type === "helm_release";
+  const isStrimzi =
+    isRelease && declaredIn(tree, contents.file).some(({ product }) => product === "strimzi");
   const isRead =
-    isDisabled || isPassedOn || isCluster(instance) || TOPIC.test(type) || CONFIGURATION.test(type);
-  const describe = (): string =>
-    leavesOf(tree)
-      .filter(
-        ({ name }) =>
-          !/tags|labels|description|(^|[._])(name|id|arn|profile|group)s?$|depends_on/.test(name),
-      )
-      .map(({ key, value }) => `${key} ${value}`)
-      .join(" ");
+    isDisabled ||
+    isPassedOn ||
+    isStrimzi ||
+    isCluster(instance) ||
+    TOPIC.test(type) ||
+    CONFIGURATION.test(type);
+  const describe = (): string => (isRelease ? describeRelease(tree) : describeArguments(tree));
   const kind = type === "module" ? (textAt(tree, "source") ?? "") : type;
   account(
     "terraform",
     { name: `${type}.${label}`, line, isRead, kind, describe, values: () => leavesOf(tree) },
     contents,
   );
+}
+
+/** Describes a chart and its values. The `name` of a `set` block is the key of a value, and not a label. */
+function describeRelease(tree: Tree): string {
+  const leaves = leavesOf(tree).filter(({ name }) => !/^(name|description|depends_on)$/.test(name));
+  return describeResource(leaves);
+}
+
+/** Leaves out the arguments that only label a resource or point to another. */
+function describeArguments(tree: Tree): string {
+  return leavesOf(tree)
+    .filter(
+      ({ name }) =>
+        !/tags|labels|description|(^|[._])(name|id|arn|profile|group)s?$|depends_on/.test(name),
+    )
+    .map(({ key, value }) => `${key} ${value}`)
+    .join(" ");
 }
 
 function preferEnabled(instances: readonly Instance[]): readonly Instance[] {
