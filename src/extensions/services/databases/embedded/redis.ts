@@ -24,6 +24,7 @@ import {
   Table,
   written,
 } from "../redis-protocol.ts";
+import { writesDespiteEmptyReply } from "../redis-writes.ts";
 import { COMMANDS, integer, matcher } from "./redis-commands.ts";
 import { evaluate, Scripts } from "./redis-scripts.ts";
 import { checkSignature, Unsupported } from "./redis-signatures.ts";
@@ -35,7 +36,8 @@ const STARTS_IN = 50 * MILLISECOND;
 const RESPONSE_TIME = 50;
 /** Read-only commands. */
 const READS = new RegExp(
-  "^(GET|MGET|H(GET|MGET|GETALL|LEN|KEYS|VALS|EXISTS)|L(LEN|RANGE|INDEX)|S(MEMBERS|ISMEMBER|CARD)|" +
+  "^(GET|MGET|H(GET|MGET|GETALL|LEN|KEYS|VALS|EXISTS)|L(LEN|RANGE|INDEX)|" +
+    "S(MEMBERS|M?ISMEMBER|CARD|RANDMEMBER|INTER|DIFF|UNION)|" +
     "Z(SCORE|CARD|COUNT|RANGE|REVRANGE|RANK).*|EXISTS|TYPE|KEYS|SCAN|P?TTL|DBSIZE|STRLEN|LPOS|X(LEN|RANGE|REVRANGE))$",
 );
 
@@ -231,7 +233,8 @@ class Server {
     const reply = command(store, ...args);
     if (READS.test(name)) this.#host.readKeys(args);
     else this.#host.wroteKey(client, [name, ...args]);
-    if (!READS.test(name) && reply !== null && reply !== 0)
+    const isEmpty = reply === null || reply === 0;
+    if (!READS.test(name) && (!isEmpty || writesDespiteEmptyReply([name, ...args])))
       this.#host.committed(client, `${name} ${args[0] ?? ""}`);
     return reply;
   }

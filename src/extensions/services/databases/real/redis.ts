@@ -7,6 +7,7 @@ import { REJECTED } from "../../host/neighbors/rejections.ts";
 import type { ServiceHost, StoredKey } from "../../host/neighbors/service-host.ts";
 import { allKeys } from "../all-keys.ts";
 import { commandOf, written } from "../redis-protocol.ts";
+import { SCRIPTS, writesDespiteEmptyReply } from "../redis-writes.ts";
 import type { Channel, Framing } from "./channel.ts";
 import {
   type Gateway,
@@ -65,9 +66,10 @@ function endOfValue(bytes: Buffer, from: number): number {
 export const redisValue: Framing = (bytes) => endOfValue(bytes, 0);
 
 const encode = (args: readonly string[]) => Buffer.from(written(args, 2), "latin1");
-/** Errors, nil and zero, which mean that a command changed nothing. */
-const NO_EFFECT = /^(-|_|[$*]-1|:0\r)/;
-const SCRIPTS = ["eval", "evalsha", "fcall"];
+/** Nil and zero. */
+const EMPTY_REPLY = /^(_|\$-1|:0\r)/;
+/** An error, or a transaction that was aborted or a wait that timed out. */
+const REFUSAL = /^(-|\*-1)/;
 /** It replaces a rejected command, so that replies stay in order and the server aborts a MULTI. */
 const UNKNOWN_COMMAND = "KAFKA-TRIAL-REJECTED";
 
@@ -162,13 +164,20 @@ function describeWrite([name = "", key = ""]: Command): string {
   return name.toUpperCase() + (SCRIPTS.includes(name.toLowerCase()) ? "" : ` ${key}`);
 }
 
+interface PendingWrite {
+  readonly what: string;
+  /** True if it has written even if the reply is zero or nil. */
+  readonly ignoresReply: boolean;
+  readonly retract: () => void;
+}
+
 /** Pairs one connection's replies with its commands, and reports the writes. */
 class Commits {
   readonly #writeCommands: ReadonlySet<string>;
   readonly #host: ServiceHost;
   readonly #client: string;
   /** For each command that awaits its reply, the writes that it makes. */
-  readonly #pending: (readonly { readonly what: string; readonly retract: () => void }[])[] = [];
+  readonly #pending: (readonly PendingWrite[])[] = [];
   /** The writes since MULTI, or null outside a transaction. */
   #queued: Command[] | null = null;
   /** False once replies no longer correspond to commands, as after SUBSCRIBE. */
@@ -197,6 +206,8 @@ class Commits {
     this.#pending.push(
       writes.map((one) => ({
         what: describeWrite(one),
+        // In RESP3, nil is also the reply to an EXEC that was aborted.
+        ignoresReply: name !== "exec" && writesDespiteEmptyReply(one),
         retract: this.#host.wroteKey(this.#client, one),
       })),
     );
@@ -205,8 +216,8 @@ class Commits {
   reply(bytes: Buffer): Buffer {
     const start = bytes.toString("latin1", 0, 3);
     const writes = start.startsWith(">") ? [] : (this.#pending.shift() ?? []);
-    if (/^(-|\*-1)/.test(start)) for (const { retract } of writes) retract();
-    if (writes.length > 0 && !NO_EFFECT.test(start))
+    if (REFUSAL.test(start)) for (const { retract } of writes) retract();
+    else if (writes.some(({ ignoresReply }) => ignoresReply || !EMPTY_REPLY.test(start)))
       this.#host.committed(this.#client, writes.map(({ what }) => what).join("; "));
     const isRejection = start.startsWith("-") && bytes.includes(UNKNOWN_COMMAND);
     return isRejection ? Buffer.from(`-ERR ${REJECTED}\r\n`) : bytes;
