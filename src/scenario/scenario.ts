@@ -27,6 +27,7 @@ import {
 import { inItsMode, type Mode, modeOf, withoutZooKeeper } from "./cluster/mode.ts";
 import { withTopicDefaults } from "./cluster/topic-defaults.ts";
 import { inZooKeeperForm } from "./cluster/zookeeper-form.ts";
+import { splitExpectations } from "./expectations.ts";
 import { type Fields, isFields } from "./fields.ts";
 import { type Focused, withFocus } from "./focus/index.ts";
 import { withRounds } from "./focus/rounds.ts";
@@ -73,6 +74,8 @@ export interface ResolvedScenario {
   readonly notes?: readonly SettingNote[];
   /** The fields of `expect:` that the file sets explicitly. Only these are enforced. */
   readonly expected?: Expected;
+  /** What the file expects, but perhaps of another release or mode. A trial that differs gets a warning. */
+  readonly unenforced?: Expected;
   /** True if it was resolved from a scenario that comes with kafka-trial. */
   readonly isShipped?: boolean | undefined;
 }
@@ -205,12 +208,9 @@ function resolveFocused(
   const leveled = isReal ? withFeatureLevels(whole, kafka, isWritten) : whole;
   const searched = withCrash(withRolloutFaults(leveled, streams, drawn), seed, drawn);
   const scenario = withMaintenance(underLoad(withFormerNames(searched)), streams, drawn);
-  const { outside, ...demands } = writtenOf(resolved, scenario.expect);
-  // Which exemption applies depends on the control plane, so drop the expected ones if the scenario
-  // was converted.
-  const isOther = meant !== written || written !== own;
-  const expected = outside === undefined || isOther ? demands : { ...demands, outside };
-  return { scenario, drawn, notes: [...notes, ...settled.notes, ...left], expected, isShipped };
+  const choice = { own, converted: meant, kafka, overrides: implied, seed, variant, isShipped };
+  const expected = splitExpectations(writtenOf(resolved, scenario.expect), choice);
+  return { scenario, drawn, notes: [...notes, ...settled.notes, ...left], ...expected, isShipped };
 }
 
 function inRequestedMode(

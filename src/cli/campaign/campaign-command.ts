@@ -309,6 +309,7 @@ async function print(
     ),
     title: titleOf(session),
     notes: plan.notes,
+    unenforced: requirements.warnings(),
     journal,
     verbose,
   };

@@ -77,6 +77,7 @@ export interface LoadedScenario extends CampaignScenario {
   readonly cost: number;
   readonly expectedOutside: readonly string[];
   readonly expected: Expected;
+  readonly unenforced?: Expected | undefined;
   /** In a tour: the older Kafka that it runs as, whatever `--kafka` says. */
   readonly historical?: string;
   /** The engines that run its services on this machine. */
@@ -269,7 +270,7 @@ function load(
       ({ key }) => historical === null || (key !== "kafka" && key !== "mode"),
     );
     const { notes, scenarioFor } = prepare({ ...under, source, overrides }, file);
-    const { scenario, drawn, expected = {} } = scenarioFor(String(range.from));
+    const { scenario, drawn, expected = {}, unenforced } = scenarioFor(String(range.from));
     const { name, expect, nemesis } = scenario;
     if (scenarios.some((other) => other.name === name)) {
       throw new UsageError(`two scenarios are named "${name}": the second is ${source.file}`);
@@ -292,6 +293,7 @@ function load(
       ...planReruns(knownFailures(cwd, name, { ...under, overrides }), source, cwd, EXTENSIONS),
       expectedOutside: expect.outside,
       expected,
+      unenforced,
       ...(historical !== null && { historical }),
     });
   }

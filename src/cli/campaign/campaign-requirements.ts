@@ -10,7 +10,12 @@ import { causeName } from "../../checks/waivers/outside.ts";
 import { isUnder } from "../../checks/waivers/table.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import type { Expected } from "../../scenario/scenario.ts";
-import { expectedOfEach, unmetDemands } from "../../trial/failure/requirements.ts";
+import {
+  expectedOfEach,
+  notEnforced,
+  unenforcedWarnings,
+  unmetDemands,
+} from "../../trial/failure/requirements.ts";
 import type { Verdict } from "../../trial/result.ts";
 import { isVariantPath } from "../../trial/variant/names.ts";
 import { type Commands, replayCommand, runCommand } from "../../ui/report/terminal/commands.ts";
@@ -21,6 +26,7 @@ interface ScenarioRequirements {
   readonly name: string;
   readonly source: ScenarioSource;
   readonly expected: Expected;
+  readonly unenforced?: Expected | undefined;
   readonly overrides?: readonly Override[];
 }
 
@@ -46,6 +52,8 @@ export class CampaignRequirements {
   readonly #scenarios: readonly ScenarioRequirements[];
   /** The expected waivers and clauses that occurred, by scenario. */
   readonly #clauses = new Map<string, Set<string>>();
+  /** By scenario, the lowest seed that did not meet an expectation which is not enforced. */
+  readonly #warned = new Map<string, { readonly seed: string; readonly warning: string }>();
   readonly #asExpected = new Map<Verdict, number>();
   /** The failure files of trials that only failed a demand. */
   readonly #files: { readonly scenario: string; readonly seed: string; readonly file: string }[] =
@@ -96,12 +104,16 @@ export class CampaignRequirements {
     const position = this.#scenarios.findIndex(({ name }) => name === scenario);
     const required = this.#scenarios[position];
     if (required === undefined) return;
-    const { expected, source, overrides = [] } = required;
+    const { expected, unenforced, source, overrides = [] } = required;
     const clauses = this.#clauses.get(scenario) ?? new Set();
     this.#clauses.set(scenario, clauses);
-    for (const code of expected.outside ?? []) {
+    for (const code of expected.outside ?? unenforced?.outside ?? []) {
       if (trial.outside.some((finding) => isUnder(finding, code))) clauses.add(code);
     }
+    const [warning] = unenforcedWarnings({ unenforced: expectedOfEach(unenforced) }, trial);
+    const first = this.#warned.get(scenario);
+    if (warning !== undefined && (first === undefined || compareSeeds(seed, first.seed) < 0))
+      this.#warned.set(scenario, { seed, warning });
     if (expected.verdict === verdict) {
       this.#asExpected.set(verdict, (this.#asExpected.get(verdict) ?? 0) + 1);
     }
@@ -152,15 +164,31 @@ export class CampaignRequirements {
     const failed = this.cases.filter(({ failures }) => failures.length > 0);
     const named = failed.slice(0, NAMED).map(({ name, failures }) => `${name}: ${failures[0]}`);
     const more = failed.length - named.length;
+    return [
+      ...named,
+      ...(more > 0 ? [`and ${more} more trials`] : []),
+      ...this.#missing("expected"),
+    ];
+  }
+
+  /** Describes the unmet expectations that do not fail the campaign. */
+  warnings(): string[] {
+    const waived = this.#scenarios.flatMap(({ name }) => {
+      const first = this.#warned.get(name);
+      return first === undefined ? [] : `${name} seed ${first.seed}: ${first.warning}`;
+    });
+    return [...waived, ...this.#missing("unenforced").map(notEnforced)];
+  }
+
+  #missing(kind: "expected" | "unenforced"): string[] {
     // A user's variant may prevent the harm that a scenario expects of Kafka.
     const expecting = isVariantPath(this.#variant) ? [] : this.#scenarios;
-    const missing = expecting.flatMap(({ name, expected }) => {
+    return expecting.flatMap(({ name, [kind]: expected }) => {
       const seen = this.#clauses.get(name);
-      const clauses = (expected.outside ?? []).filter((clause) => seen?.has(clause) === false);
+      const clauses = (expected?.outside ?? []).filter((clause) => seen?.has(clause) === false);
       return clauses.length === 0
         ? []
         : [`${name}: expected ${clauses.join(", ")} in some trial, but it never occurred`];
     });
-    return [...named, ...(more > 0 ? [`and ${more} more trials`] : []), ...missing];
   }
 }

@@ -1,7 +1,7 @@
 /** Tests how `expect:` and `--fail-on` decide the exit code. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { afterAll, describe, expect, test } from "vitest";
 import { TestFolder } from "../testing/captured.ts";
 
 const folder = new TestFolder();
@@ -135,4 +135,40 @@ test.each([
   const run = await folder.trial("run", "named.yaml", "--seed", "1");
   const campaign = await folder.trial("campaign", "named.yaml", "--seeds", "1", "--workers", "0");
   expect([run.code, campaign.code]).toEqual([code, code]);
+});
+
+describe("expect.outside with a release or a mode", () => {
+  const LOSSY = `name: lossy
+duration: 4s
+producers: [{ rate: 20, config: { acks: 1, enable.idempotence: false } }]
+faults: [{ partition: leader(orders-0), at: 1s, for: 2s, peers: brokers }, { kill: leader(orders-0), at: 2s, for: 10s }]
+${SMALL}`;
+
+  test.each([
+    ["kafka: 4.4", "", "[]", "fails"],
+    ["kafka: { version: 4.4, from: 3.9 }", "", "[]", "fails"],
+    ["mode: { pick: [kraft, zookeeper] }", "", "[]", "fails"],
+    ["kafka: 4.4", "--kafka 4.4", "[]", "fails"],
+    ["", "--kafka 3.9", "[]", "fails"],
+    ["mode: kraft", "", "[acks-0]", "fails"],
+    ["mode: kraft", "--mode kraft", "[acks-1]", "passes"],
+    ["kafka: 4.4", "", "[acks-1]", "passes"],
+    // Shrinking writes files like this one.
+    ["kafka: 4.4", "", "[acks-0]", "warns"],
+    ["", "--kafka 3.9", "[acks-0]", "warns"],
+    ["kafka: 4.4", "--kafka 4.1", "[]", "warns"],
+    ["mode: kraft", "--mode zookeeper", "[]", "warns"],
+    ["", "--mode kraft", "[]", "warns"],
+  ])("'%s' with '%s' and the list %s %s", async (field, flags, list, result) => {
+    folder.write("released.yaml", `${LOSSY}${field}\nexpect: { outside: ${list} }\n`);
+    for (const command of ["run --seed 1", "campaign --seeds 1..1 --workers 0"]) {
+      const words = `${command} released.yaml ${flags}`.trim().split(" ");
+      const { code, out } = await folder.trial(...words);
+      const warns = /Warning .*expect\.outside is not enforced/.test(out.replace(/\s+/g, " "));
+      expect({ code, warns }).toEqual({
+        code: result === "fails" ? 1 : 0,
+        warns: result === "warns",
+      });
+    }
+  });
 });

@@ -139,8 +139,8 @@ async function print(
     ...trialCommands(name, file, result.outcome.lost > 0),
     ...newestCommands(result, file),
   ];
-  const { expected = {} } = trial.scenario;
-  const demands = { failOn: options.failOn, expected };
+  const { expected = {}, unenforced } = trial.scenario;
+  const demands = { failOn: options.failOn, expected, unenforced };
   const summary = summarize(result, output.verbose, demands);
   const failures = unmetDemands(demands, result).map(({ observed }) => observed);
   const above = sameTrial === false ? differentTrialLines(wanted, result.fingerprint, colors) : [];

@@ -150,6 +150,8 @@ export interface Demands {
   /** The values of `--fail-on`. */
   readonly failOn?: readonly string[] | undefined;
   readonly expected?: Expected | undefined;
+  /** The expectations that only cause a warning. */
+  readonly unenforced?: Expected | undefined;
 }
 
 /** A demand that a trial does not meet. `findingsOf` adds its time and subject. */
@@ -225,6 +227,15 @@ function unexpected({ verdict, outside }: Expected, seen: Seen): Unmet[] {
   if (outside?.length === 0 && seen.outside.length > 0)
     add("outside", `expected no waived findings, got ${clauses}`, seen.outside);
   return unmet;
+}
+
+/** Describes the expectations that a trial does not meet, but that do not fail it. */
+export function unenforcedWarnings({ unenforced = {} }: Demands, seen: Seen): string[] {
+  return unexpected(unenforced, seen).map(({ observed }) => notEnforced(observed));
+}
+
+export function notEnforced(unmet: string): string {
+  return `${unmet}. expect.outside is not enforced with this choice of release or mode`;
 }
 
 /** What a campaign expects of each trial. An expected waiver only has to occur in one of them. */

@@ -11,7 +11,7 @@ import { plural } from "../../util/numbers.ts";
 import { formatWork } from "../applications/work.ts";
 import { findingsOf, type Requirements } from "../failure/findings.ts";
 import { formatHealth } from "../failure/health.ts";
-import { untestedConditions } from "../failure/requirements.ts";
+import { unenforcedWarnings, untestedConditions } from "../failure/requirements.ts";
 import { failsRun } from "../failure/trial-finding.ts";
 import { changeCoverageOf, otherTrialOf } from "../judge/change-coverage.ts";
 import { realZooKeeperOf } from "../judge/real-zookeeper.ts";
@@ -69,6 +69,7 @@ export function summarize(
   // A full narrative is too long to precede the other rows.
   const isStoryEarly = !verbose && (result.story ?? []).length > 0;
   const untested = untestedConditions(required.failOn, result.scenario);
+  const unmet = unenforcedWarnings(required, result);
   const rows = [
     { label: "Must edit", lines: requiredEditLines(result.runbook) },
     ...violationRows(result, names),
@@ -82,7 +83,7 @@ export function summarize(
       ],
     },
     ...serverLogRows(result, verbose),
-    warningRow([...notCountedLines(result), ...result.warnings, ...untested]),
+    warningRow([...notCountedLines(result), ...unmet, ...result.warnings, ...untested]),
     ...damageRows(printing),
     ...(isStoryEarly ? [story] : []),
     { label: "Your variant", lines: variantLines(result.variantReport, verbose) },

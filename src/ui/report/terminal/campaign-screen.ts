@@ -49,6 +49,8 @@ export interface CampaignScreen {
   readonly title: string;
   /** Notes from reading the settings files. */
   readonly notes: readonly SettingNote[];
+  /** The expectations that trials did not meet, but that are not enforced. */
+  readonly unenforced?: readonly string[];
   readonly journal: string | null;
   /** The requirements that trials did not meet. Without a violation, the status is then FAILED. */
   readonly failures?: readonly string[];
@@ -146,7 +148,7 @@ function limited(entries: readonly string[], limit: number, noun: string): strin
 }
 
 function warningLines(
-  { summary, notes }: CampaignScreen,
+  { summary, notes, unenforced = [] }: CampaignScreen,
   outcome: CampaignOutcome,
   limit: number,
 ): string[] {
@@ -170,6 +172,7 @@ function warningLines(
     idle > 0 && summary.trials > 0 ? [`${plural(idle, "scenario")} did not run`] : [],
     unfinished.length > 0 ? [`not finished: ${unfinished.join(", ")}`] : [],
     gaps,
+    limited(unenforced, limit, "other unmet expectation"),
     limited(others, limit, "other warning"),
   ];
   return items("Warning", warnings.flat());

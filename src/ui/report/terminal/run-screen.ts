@@ -74,7 +74,8 @@ function linesIn(layout: Layout, screen: RunScreen, summary: Summary, colors: Pa
     ...rowLines(rows),
     // The summary begins with the settings that could change the result.
     ...settingLines((resolved.notes ?? []).filter((note) => !isWarning(note))),
-    ...unmetExpectationLines(result),
+    // An expectation that is not enforced has a warning in the summary.
+    ...(resolved.unenforced === undefined ? unmetExpectationLines(result) : []),
     ...setupLines(
       {
         resolved,
