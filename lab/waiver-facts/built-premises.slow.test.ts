@@ -2,6 +2,7 @@
 
 import { describe, expect, it } from "vitest";
 import { KNOWN_BUGS } from "../../src/checks/bugs/catalog.ts";
+import { FIXED_BUGS } from "../../src/checks/bugs/fixed.ts";
 import { STANDALONE_BUGS } from "../../src/checks/bugs/standalone.ts";
 import { WAIVERS, type WaiverRow } from "../../src/checks/waivers/table.ts";
 import { CLIENT_PREMISES } from "../../src/checks/waivers/testing/client-premises.ts";
@@ -32,9 +33,9 @@ describe.each(PREMISES)("%s", (id, cases) => {
 });
 
 describe("known bugs", () => {
-  it("each belong to a waiver, unless only a program shows them", () => {
+  it("each belong to a waiver, unless only a program or an older release shows them", () => {
     const named = Object.values<WaiverRow>(WAIVERS).flatMap(({ bugs = [] }) => bugs);
-    const all = [...new Set(named), ...Object.keys(STANDALONE_BUGS)];
+    const all = [...new Set(named), ...Object.keys({ ...STANDALONE_BUGS, ...FIXED_BUGS })];
     expect(all.sort()).toEqual(KNOWN_BUGS.map(({ name }) => name).sort());
   });
 });

@@ -59,7 +59,7 @@ const SIGNATURES: readonly Signature[] = [
     finding: /^EnoughCopies: /,
     evidence: ({ violations }) => violations.some(({ check }) => check === "HighWatermarkBelowIsr"),
   },
-  { bug: "KAFKA-14010", fixedIn: "3.3.0", finding: STUCK_ISR, evidence: hasFailedToRetry },
+  { bug: "KAFKA-14010", fixedIn: "3.2.1", finding: STUCK_ISR, evidence: hasFailedToRetry },
   { bug: "KAFKA-12686", finding: STUCK_ISR, evidence: hasLostProposal },
   { bug: "KAFKA-13091", finding: /^HighWatermarkFollowsIsr: / },
   {

@@ -5,6 +5,7 @@
 import { CAUSES } from "../causes/index.ts";
 import { bugsOf } from "../waivers/description.ts";
 import type { BugEntries, BugEntry, Releases, ZooKeeperReleases } from "./entry.ts";
+import { FIXED_BUGS } from "./fixed.ts";
 import { STANDALONE_BUGS } from "./standalone.ts";
 
 /** A known bug as results report it. */
@@ -44,7 +45,11 @@ export const EVIDENCE_DESCRIPTIONS: { readonly [E in KnownBug["evidence"]]: stri
   model: "suspected Kafka bugs, seen only in the model",
 };
 
-const BUGS: BugEntries = { ...Object.fromEntries(CAUSES.flatMap(bugsOf)), ...STANDALONE_BUGS };
+const BUGS: BugEntries = {
+  ...Object.fromEntries(CAUSES.flatMap(bugsOf)),
+  ...STANDALONE_BUGS,
+  ...FIXED_BUGS,
+};
 
 export function isBugName(name: string): boolean {
   return Object.hasOwn(BUGS, name);

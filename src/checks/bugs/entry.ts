@@ -27,7 +27,7 @@ interface Description {
   readonly aliases?: readonly string[];
   /** The path of a scenario that shows the bug. `trial run NAME` runs it. */
   readonly scenario?: string;
-  /** For a bug of ZooKeeper without a waiver: the checks that it violates, from one release to another. */
+  /** For a fixed bug without a waiver: the checks that it violates, from one release to another. */
   readonly violates?: {
     readonly checks: readonly string[];
     readonly from?: string;

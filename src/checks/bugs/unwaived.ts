@@ -1,14 +1,25 @@
-/** Finds the bugs of ZooKeeper that the catalog has, but that no waiver recognizes. */
+/** Finds the fixed bugs that the catalog has, but that no waiver recognizes. */
 import { isOlder } from "../../util/versions.ts";
 import { type KnownBug, knownBug } from "./catalog.ts";
 import type { BugEntries } from "./entry.ts";
+import { FIXED_BUGS } from "./fixed.ts";
+import { areOfZooKeeper } from "./releases.ts";
 import { STANDALONE_BUGS } from "./standalone.ts";
 
-/** Returns the bugs that violate a check on a release. A failed check alone does not prove any of them. */
-export function bugsThatViolate(check: string, zooKeeper: string): KnownBug[] {
-  return Object.entries<BugEntries[string]>(STANDALONE_BUGS).flatMap(([name, { violates }]) => {
+/** The releases of a trial's unmodified servers, such as `3.6.2`. */
+export interface RealReleases {
+  readonly kafka?: string | undefined;
+  readonly zooKeeper?: string | undefined;
+}
+
+/** Returns the bugs that violate a check on these releases. A failed check alone proves none of them. */
+export function bugsThatViolate(check: string, { kafka, zooKeeper }: RealReleases): KnownBug[] {
+  const entries: BugEntries = { ...STANDALONE_BUGS, ...FIXED_BUGS };
+  return Object.entries(entries).flatMap(([name, { violates }]) => {
     if (violates === undefined || !violates.checks.includes(check)) return [];
+    const bug = knownBug(name);
+    const release = areOfZooKeeper([bug]) ? zooKeeper : kafka;
     const { from = "0", to } = violates;
-    return isOlder(zooKeeper, from) || isOlder(to, zooKeeper) ? [] : knownBug(name);
+    return release === undefined || isOlder(release, from) || isOlder(to, release) ? [] : bug;
   });
 }

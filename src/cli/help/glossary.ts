@@ -84,7 +84,7 @@ export const ROW_LABELS: { readonly [label: string]: string } = {
   "by design": "The documented Kafka behavior behind a waiver.",
   "known bugs": "The known Kafka bugs that a campaign hit, each with an example trial.",
   "possible bug":
-    "A known bug of the real ZooKeeper that ran, which violates the same check. The trial does not prove that it was the cause.",
+    "A known bug of the real Kafka or ZooKeeper release that ran, which violates the same check. The trial does not prove that it was the cause.",
   "bug report": "Where a known Kafka bug is described.",
   "also damaged": "What applications and readers suffered, besides what the first line says.",
   unreadable: "Acknowledged records that the final read did not reach, by cause.",

@@ -132,7 +132,7 @@ test.each([
   ["ZabLeaderLogCompleteness", "3.6.3", ["zookeeper-epoch-before-log"]],
   ["ZabLeaderLogCompleteness", "3.9.3", []],
 ])("a violation of %s on ZooKeeper %s may be %j", (check, release, names) => {
-  expect(bugsThatViolate(check, release).map(({ name }) => name)).toEqual(names);
+  expect(bugsThatViolate(check, { zooKeeper: release }).map(({ name }) => name)).toEqual(names);
 });
 
 test("only a trial on real ZooKeeper replays on another release of it", () => {

@@ -2,7 +2,7 @@
 import { ZNODE_CHECKS } from "../../checks/znodes/guarantees.ts";
 import { findRelease, newestWith } from "../../scenario/cluster/kafka-release.ts";
 import { isOlder } from "../../util/versions.ts";
-import { realZooKeeperOf } from "../judge/real-zookeeper.ts";
+import { realZooKeeperOf } from "../judge/real-releases.ts";
 import type { TrialResult } from "../result.ts";
 
 const NEWEST_ZOOKEEPER = "3.9.6";

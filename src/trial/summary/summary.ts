@@ -14,7 +14,7 @@ import { formatHealth } from "../failure/health.ts";
 import { unenforcedWarnings, untestedConditions } from "../failure/requirements.ts";
 import { failsRun } from "../failure/trial-finding.ts";
 import { changeCoverageOf, otherTrialOf } from "../judge/change-coverage.ts";
-import { realZooKeeperOf } from "../judge/real-zookeeper.ts";
+import { realKafkaReleaseOf, realZooKeeperOf } from "../judge/real-releases.ts";
 import { whyNotCounted } from "../outside-clients.ts";
 import type { NarratedEvent } from "../result.ts";
 import { type LabeledStatus, statusLabel } from "../status.ts";
@@ -183,9 +183,9 @@ function violationRows({ violations }: SummaryInput, names: number): SummaryRow[
 /** No waiver recognizes these bugs, so they are candidates. */
 function possibleBugLines(result: SummaryInput): string[] {
   const check = result.violations[0]?.check;
-  const release = check && realZooKeeperOf(result);
-  if (!release) return [];
-  return bugsThatViolate(check, release).map(
+  if (check === undefined) return [];
+  const releases = { kafka: realKafkaReleaseOf(result), zooKeeper: realZooKeeperOf(result) };
+  return bugsThatViolate(check, releases).map(
     (bug) => `${formatBug(bug)} violates this check: ${bug.report}`,
   );
 }
