@@ -33,7 +33,12 @@ export {
   Observers,
   type StepKind,
 } from "./observation.ts";
-export { type Process, ProcessContext, type ProcessFactory } from "./process.ts";
+export {
+  type Process,
+  ProcessContext,
+  type ProcessFactory,
+  streamsOfProcesses,
+} from "./process.ts";
 export { RandomStream, RandomStreams } from "./random.ts";
 export { tcpTimers } from "./retransmission.ts";
 export {

@@ -67,6 +67,9 @@ interface Waiting {
   readonly since: Micros;
 }
 
+/** The prefix of the names of the random streams that a machine's processes get. */
+export const streamsOfProcesses = (machine: string): string => `process/${machine}/`;
+
 /**
  * A process's only access to the simulation: clocks, timers, flows, randomness, the disk and the
  * network. Each incarnation gets a new context, and its timers and flows stop when it ends. Times
@@ -101,7 +104,7 @@ export class ProcessContext {
     this.machine = machine;
     this.network = network;
     this.incarnation = incarnation;
-    this.random = kernel.random.stream(`process/${machine.name}/${incarnation}`);
+    this.random = kernel.random.stream(`${streamsOfProcesses(machine.name)}${incarnation}`);
   }
 
   get alive(): boolean {

@@ -92,23 +92,28 @@ export class RandomStream {
 export class RandomStreams {
   readonly seed: string;
   readonly #streams = new Map<string, RandomStream>();
-  #branch: string;
+  /** The seeds that replace it for the names with a prefix. A later entry wins. */
+  readonly #branches: { readonly prefix: string; readonly seed: string }[] = [];
 
   constructor(seed: string) {
     this.seed = seed;
-    this.#branch = seed;
   }
 
-  /** From now on, every stream yields other values, which follow from the seed and from `number`. */
-  branch(number: number): void {
-    this.#branch = `${this.seed}/branch ${number}`;
-    for (const stream of this.#streams.values()) stream.reseed(this.#branch);
+  /**
+   * From now on, every stream whose name starts with `prefix` yields other values, which follow from the seed
+   * and from `number`.
+   */
+  branch(number: number, prefix = ""): void {
+    const seed = `${this.seed}/branch ${number}`;
+    this.#branches.push({ prefix, seed });
+    for (const [name, stream] of this.#streams) if (name.startsWith(prefix)) stream.reseed(seed);
   }
 
   stream(name: string): RandomStream {
     let stream = this.#streams.get(name);
     if (stream === undefined) {
-      stream = new RandomStream(name, this.#branch);
+      const branch = this.#branches.findLast(({ prefix }) => name.startsWith(prefix));
+      stream = new RandomStream(name, branch?.seed ?? this.seed);
       this.#streams.set(name, stream);
     }
     return stream;
