@@ -204,6 +204,10 @@ describe("the comparison with a twin", () => {
     ["inconclusive", "await send({ id, amount: Math.random() })"],
     ["inconclusive", `await send({ id, text: "You owe " + (${CLOCK}) + " cents" })`],
     ["inconclusive", update("{ $inc: { owed: Math.random() } }")],
+    ["inconclusive", "await send({ id, fee: Date.now() % 1000 })"],
+    ["inconclusive", "await send({ id, prize: 'abcdefgh'[Math.floor(Math.random() * 8)] })"],
+    ["passed", "await send({ id, process: (globalThis.own ??= crypto.randomUUID()) })"],
+    ["passed", update("{ $set: { price: Math.random() } }")],
     ["passed", update(`{ $setOnInsert: { owed: ${CLOCK} } }`)],
     ["passed", update("{ $set: { at: new Date(), attempt: crypto.randomUUID() } }")],
   ])("is %s if an amount or a stamp varies in %s", (status, work) => {
@@ -216,6 +220,7 @@ describe("the comparison with a twin", () => {
     ["violated", "owed = bills.owed + excluded.owed"],
     ["violated", "due = bills.due + interval '30 days'"],
     ["passed", "owed = excluded.owed, due = now()"],
+    ["inconclusive", "due = greatest(bills.due, now()) + interval '1 hour'"],
     ["passed", "owed = bills.owed + excluded.owed where false"],
   ])("is %s if Postgres handles a repeat with %s", (status, change) => {
     const schema = join(folder.path, "bills.sql");
@@ -225,6 +230,19 @@ describe("the comparison with a twin", () => {
       await send(id)`;
     const result = compare(work, { services: [{ postgres: "latest", init: [schema] }] });
     expect(result.status, result.why).toBe(status);
+  });
+
+  test.each([
+    ["inconclusive", "bill.owed + Math.random()"],
+    ["passed", "Math.random()"],
+  ])("is %s if a write that names no input sets %s", (status, owed) => {
+    const { status: actual, why } = compare(`const bills = db.collection("bills");
+      const _id = id.slice(0, 5);
+      if ((await bills.findOne({ _id })) === null) await bills.insertOne({ _id, order: id, owed: 0 });
+      const bill = await bills.findOne({ _id });
+      await bills.updateOne({ _id }, { $set: { owed: ${owed} } });
+      await send(id)`);
+    expect(actual, why).toBe(status);
   });
 
   test.each([

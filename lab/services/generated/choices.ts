@@ -1,7 +1,7 @@
 /** The independent choices from which a service is generated, and whether they make a correct one. */
 import { RandomStream } from "../../../src/sim/index.ts";
 
-/** A quarter of them are correct ledgers, of which there are 144. */
+/** A quarter of them are correct ledgers, of which there are more than 100. */
 const MOST_SERVICES = 400;
 
 /** The choices of service.cjs, which keeps its state in Redis. */
@@ -15,7 +15,7 @@ const SHOP = {
   instances: [1, 2],
   /**
    * Where the result goes. A status is pending first, and a receipt has the ID that a partner has issued. A
-   * transfer is a PUT to a URL that the service chooses.
+   * transfer is a PUT to a URL that the service chooses, in which a random ID may look like a word.
    */
   output: [
     "record",
@@ -26,6 +26,7 @@ const SHOP = {
     "lost-receipt",
     "transfer",
     "new-transfer",
+    "new-transfer-by-word",
   ],
   /** Whether the output has a header with a rate from a partner, and whether a default replaces a failed lookup. */
   header: ["none", "rate", "default-rate"],
@@ -33,8 +34,11 @@ const SHOP = {
   bookkeeping: [false, true],
   /** Where the amount that a counter adds comes from. */
   source: ["one", "clock", "random"],
-  /** A time that each attempt or only a repeat stores, or a header that a restart changes. */
-  trace: ["none", "stamp", "repeat-stamp", "header"],
+  /**
+   * A time that each attempt or only a repeat stores, a header that a restart changes, a latency that each attempt
+   * overwrites, or a note of the order that has refreshed a cache.
+   */
+  trace: ["none", "stamp", "repeat-stamp", "header", "latency", "cache"],
 } as const;
 
 /** The choices of ledger.cjs, which books amounts in Postgres that differ from run to run. */
@@ -42,12 +46,16 @@ const LEDGER = {
   source: ["clock", "sequence", "random"],
   /**
    * A total of all inputs or a subtotal for each, to which the database adds, or the service after a read.
-   * Rows are appended, and a price is overwritten.
+   * Rows are appended, and a price is overwritten, perhaps after a read.
    */
-  store: ["total", "subtotal", "read-total", "read-subtotal", "rows", "price"],
+  store: ["total", "subtotal", "read-total", "read-subtotal", "rows", "price", "read-price"],
+  /** How the service reads. The copy is in another table, and in another unit. */
+  read: ["table", "view", "json", "copy"],
   marker: ["atomic", "after", "none"],
-  /** It reports the stored amount, or that of the present attempt, or one that is stored nowhere. */
-  output: ["record", "call", "fresh-record", "fresh-call", "unstored-record"],
+  /** It reports the stored amount, that of the present attempt, or an amount or a decision that is stored nowhere. */
+  output: ["record", "call", "fresh-record", "fresh-call", "unstored-record", "decision-record"],
+  /** The form of the time in its report. */
+  time: ["epoch", "protobuf", "array", "compact", "latency", "duration"],
   /** Which attempts overwrite `updated_at`. */
   stamp: ["none", "always", "repeats"],
 } as const;
@@ -64,7 +72,7 @@ export function defectsOf(choices: Choices): string[] {
 
 function defectsOfLedger({ store, marker, output }: OneOfEach<typeof LEDGER>): string[] {
   const defects: string[] = [];
-  if (marker !== "atomic" && store !== "price") defects.push("books an amount twice");
+  if (marker !== "atomic" && !store.endsWith("price")) defects.push("books an amount twice");
   if (output !== "record" && output !== "call") defects.push("announces another amount");
   return defects;
 }
@@ -76,7 +84,7 @@ function defectsOfShop(choices: OneOfEach<typeof SHOP>): string[] {
   if (errors === "give-up" || errors.startsWith("ignore")) defects.push("drops a failed input");
   if (output === "stale-status") defects.push("leaves a repeated input pending");
   if (output === "lost-receipt") defects.push("discards the response to a retry");
-  if (output === "new-transfer") defects.push("repeats a transfer under a new URL");
+  if (output.startsWith("new-transfer")) defects.push("repeats a transfer under a new URL");
   if (header === "default-rate") defects.push("makes up a header");
   if (marker === "before") defects.push("skips an input that it has marked");
   // Setting the latest value again is harmless, unless a paused instance does so after a handover.
@@ -92,8 +100,8 @@ function defectsOfShop(choices: OneOfEach<typeof SHOP>): string[] {
  */
 export function isUndecidable(choices: Choices): boolean {
   if ("store" in choices) {
-    const isBookedTwice = choices.store.startsWith("read") && choices.marker !== "atomic";
-    return isBookedTwice || choices.output === "unstored-record";
+    const isBookedTwice = /^read-.*total$/.test(choices.store) && choices.marker !== "atomic";
+    return isBookedTwice || ["unstored-record", "decision-record"].includes(choices.output);
   }
   const isUpdateWrong = defectsOf(choices).some((defect) => /update|overwrites/.test(defect));
   return isUpdateWrong && choices.state === "counter" && choices.source !== "one";

@@ -26,9 +26,27 @@ const RARE = [
   { source: "random", marker: "after" },
   { state: "per-minute", header: "rate" },
   { state: "per-minute", marker: "after" },
+  { output: "new-transfer-by-word" },
+  { trace: "latency" },
+  { trace: "cache" },
 ].map((choices) => ({ ...PLAIN, ...choices }));
+const LEDGER = {
+  source: "random",
+  store: "read-subtotal",
+  read: "table",
+  marker: "none",
+  output: "record",
+  time: "epoch",
+  stamp: "none",
+};
+const RARE_LEDGERS = [
+  { read: "view" },
+  { read: "copy", source: "sequence", store: "read-total" },
+  { store: "read-price", read: "json", source: "clock", time: "protobuf" },
+  { marker: "atomic", output: "decision-record", time: "latency" },
+].map((choices) => ({ ...LEDGER, ...choices }));
 
-test.each([...generate("1", 4), ...RARE])(
+test.each([...generate("1", 4), ...RARE, ...RARE_LEDGERS])(
   "the verdict follows from %j",
   { timeout: 300_000 },
   (choices) => {

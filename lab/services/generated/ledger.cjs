@@ -1,9 +1,11 @@
 // Books an amount for each order in Postgres, and reports it. CHOICES says how, as in choices.ts.
+const { randomInt } = require("node:crypto");
 const { Kafka } = require("kafkajs");
 const { Client } = require("pg");
 
-const { source, store, marker, output, stamp } = JSON.parse(process.env.CHOICES);
+const { source, store, read, marker, output, time, stamp } = JSON.parse(process.env.CHOICES);
 const DAY = 86_400_000;
+const DECISIONS = ["approved", "declined", "deferred", "escalated"];
 const kafka = new Kafka({ brokers: ["b1:9092"], logLevel: 0 });
 const consumer = kafka.consumer({ groupId: "shop", sessionTimeout: 12_000 });
 const producer = kafka.producer();
@@ -16,8 +18,15 @@ async function nextAmount() {
   return Number((await rows("select nextval('amounts')"))[0].nextval);
 }
 
+const READS = {
+  table: "select amount from totals where name = $1",
+  view: "select balance as amount from balances where name = $1",
+  json: "select (row_to_json(t) ->> 'amount')::int as amount from totals t where name = $1",
+  copy: "select (cents / 100)::int as amount from copies where name = $1",
+};
+
 async function book(id, amount) {
-  const name = store.endsWith("subtotal") || store === "price" ? id : "all";
+  const name = /(subtotal|price)$/.test(store) ? id : "all";
   const upsert = (value, update) =>
     rows(
       `insert into totals values ($1, $2) on conflict (name) do update set ${update}`,
@@ -27,12 +36,31 @@ async function book(id, amount) {
   if (store === "rows") return rows("insert into entries values ($1)", amount);
   if (store === "price") return upsert(amount + 1, "amount = excluded.amount");
   if (!store.startsWith("read")) return upsert(amount, "amount = totals.amount + excluded.amount");
-  const [known] = await rows("select amount from totals where name = $1", name);
-  return upsert((known?.amount ?? 0) + amount, "amount = $2");
+  const [known] = await rows(READS[read], name);
+  const total = (store === "read-price" ? 1 : (known?.amount ?? 0)) + amount;
+  await upsert(total, "amount = $2");
+  if (read !== "copy") return;
+  const copy = "insert into copies values ($1, $2) on conflict (name) do update set cents = $2";
+  await rows(copy, name, total * 100);
 }
 
-async function report(id, amount) {
-  const body = JSON.stringify({ id, amount, at: Date.now() });
+function timeOf({ sent, began }) {
+  const now = Date.now();
+  const parts = new Date(now).toISOString().match(/\d+/g);
+  return {
+    epoch: now,
+    protobuf: { seconds: Math.floor(now / 1000), nanos: (now % 1000) * 1e6 },
+    array: parts.map(Number),
+    compact: parts.slice(0, 6).join(""),
+    latency: now - sent,
+    duration: performance.now() - began,
+  }[time];
+}
+
+async function report(order, amount) {
+  const { id } = order;
+  const decision = output === "decision-record" ? DECISIONS[randomInt(DECISIONS.length)] : "booked";
+  const body = JSON.stringify({ id, amount, decision, at: timeOf(order) });
   if (output.endsWith("record"))
     return producer.send({ topic: "results", messages: [{ key: id, value: body }] });
   const headers = { "Idempotency-Key": id };
@@ -40,7 +68,9 @@ async function report(id, amount) {
   if (!ok) throw new Error("the partner has failed");
 }
 
-async function handle({ id }) {
+async function handle({ value, timestamp }) {
+  const { id } = JSON.parse(value);
+  const order = { id, sent: Number(timestamp), began: performance.now() };
   const amount = await nextAmount();
   const mark = () => rows("insert into seen values ($1, $2) on conflict do nothing", id, amount);
   await rows("begin");
@@ -51,8 +81,8 @@ async function handle({ id }) {
     await rows("update seen set updated_at = now() where id = $1", id);
   await rows("commit");
   if (marker === "after") await mark();
-  if (output === "unstored-record") return report(id, amount + 2);
-  return report(id, output.startsWith("fresh") ? amount : (known?.amount ?? amount));
+  if (output === "unstored-record") return report(order, amount + 2);
+  return report(order, output.startsWith("fresh") ? amount : (known?.amount ?? amount));
 }
 
 async function main() {
@@ -61,7 +91,7 @@ async function main() {
   await producer.connect();
   await consumer.subscribe({ topic: "orders", fromBeginning: true });
   await consumer.run({
-    eachMessage: ({ message }) => handle(JSON.parse(message.value)).catch(() => process.exit(1)),
+    eachMessage: ({ message }) => handle(message).catch(() => process.exit(1)),
   });
 }
 

@@ -80,6 +80,8 @@ async function report(id, result) {
   if (output === "transfer") return call("PUT", `transfers/${id}`, body, headers);
   if (output === "new-transfer")
     return call("PUT", `transfers/${crypto.randomUUID()}`, body, headers);
+  if (output === "new-transfer-by-word")
+    return call("PUT", `transfers/${Math.random().toString(36).slice(2, 10)}`, body, headers);
   if (output === "receipt") body.receipt = await post();
   if (output === "lost-receipt") body.receipt = await post().catch(() => post().then(() => "none"));
   const message = { key: id, value: JSON.stringify(body), headers };
@@ -93,10 +95,18 @@ async function setStatus(body, headers) {
   if (output === "stale-status") await redis("SET", `reported:${body.id}`, 1);
 }
 
+async function refreshCache({ id }) {
+  if ((await redis("GET", "cache:rate")) !== null) return;
+  await redis("SET", "cache:rate", 7, "EX", 2);
+  await redis("SET", "cache:refreshed-by", id);
+}
+
 async function handle(order) {
   const done = `done:${order.id}`;
   if (bookkeeping) await redis("INCR", "attempts");
   if (trace === "stamp") await redis("SET", `updated:${order.id}`, new Date().toISOString());
+  if (trace === "latency") await redis("SET", `latency:${order.id}`, Date.now() - order.sent);
+  if (trace === "cache") await refreshCache(order);
   if (trace === "repeat-stamp" && (await redis("GET", done)) !== null)
     await redis("SET", `repeated:${order.id}`, Date.now());
   if (marker === "before" && (await redis("SET", done, "started", "NX")) === null) return;
@@ -106,7 +116,7 @@ async function handle(order) {
 }
 
 async function eachMessage({ message, heartbeat }) {
-  const order = JSON.parse(message.value);
+  const order = { ...JSON.parse(message.value), sent: Number(message.timestamp) };
   for (let attempt = 1; ; attempt++) {
     try {
       return await handle(order);

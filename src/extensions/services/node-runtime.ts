@@ -52,6 +52,7 @@ export function nodeRuntime(longestTurnMs?: number): ApplicationRuntime {
       if (typeof program === "string" || program.java?.start === "warm") return program;
       return obstacleOf(program, false) ?? program;
     },
+    isExternal,
     launch: (host) => {
       if (host.command !== undefined) return launchCommand(host, host.command);
       return isJava(host.module) ? launchJar(host) : launch(host);

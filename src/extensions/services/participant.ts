@@ -13,15 +13,16 @@ import type { Applications } from "./host/applications.ts";
 import { NO_EFFECTS } from "./host/effects/gaps.ts";
 import type { AimedCrash } from "./twins/aimed-crash.ts";
 import { confirmedFindings } from "./twins/doubted-checks.ts";
-import type { RunTwin } from "./twins/service-run.ts";
+import { changeNoiseAtBoot, changeNoiseAtLoad } from "./twins/other-noise.ts";
+import type { RunTwin, ServiceChanges } from "./twins/service-run.ts";
 import { compareWithTwin, hasHeldSoFar, STATE_DIFFERS } from "./twins/twin-comparison.ts";
 
 interface Twins {
   /** Null if a twin cannot repeat the trial's load. */
   readonly runTwin: RunTwin | null;
   readonly crash: AimedCrash | null;
-  /** True if this run is the twin that shows which fields a sequence numbers. */
-  readonly advancesSequences: boolean;
+  /** It has none of its fields unless this run is a twin. */
+  readonly changes: ServiceChanges;
 }
 
 export class ApplicationsParticipant implements Participant {
@@ -44,6 +45,9 @@ export class ApplicationsParticipant implements Participant {
     this.targets = [...applications.nodes, ...applications.services];
     this.#parts = parts;
     this.#twins = twins;
+    const { advancesSequencesAt, hasOtherNoise } = twins.changes;
+    if (advancesSequencesAt !== undefined) applications.advanceSequencesAt(advancesSequencesAt);
+    if (hasOtherNoise) changeNoiseAtBoot(parts.cluster.world, parts.scenario);
   }
 
   pending(): string | null {
@@ -53,10 +57,12 @@ export class ApplicationsParticipant implements Participant {
 
   boot(isStopped: () => boolean): void {
     this.applications.startAhead(isStopped);
-    if (this.#twins.advancesSequences) this.applications.advanceSequences();
+    if (this.#twins.changes.advancesSequences) this.applications.advanceSequences();
   }
 
   startLoad(): void {
+    const { cluster, scenario } = this.#parts;
+    if (this.#twins.changes.hasOtherNoise) changeNoiseAtLoad(cluster.world, scenario);
     this.applications.start();
   }
 

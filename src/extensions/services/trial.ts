@@ -11,7 +11,7 @@ import { RecordSchemas } from "./host/schemas/record-schemas.ts";
 import { nodeRuntime } from "./node-runtime.ts";
 import { ApplicationsParticipant } from "./participant.ts";
 import { AimedCrash } from "./twins/aimed-crash.ts";
-import { type ServiceRun, type TwinChanges, twinsOf } from "./twins/service-run.ts";
+import { type ServiceChanges, type ServiceRun, twinsOf } from "./twins/service-run.ts";
 
 /** The options of `runTrial` and `Trial`. */
 export type TrialOptions = OptionsOf<Trial>;
@@ -38,10 +38,9 @@ export function servicesOn(runtime: ApplicationRuntime): TrialExtension {
 }
 
 function planTrial(
-  options: OptionsOf<never> & Pick<TwinChanges, "advancesSequences">,
+  options: OptionsOf<never> & ServiceChanges,
   runtime: ApplicationRuntime,
 ): PlannedTrial {
-  const { advancesSequences = false } = options;
   const crash = AimedCrash.of(options, twinsOf(options, runWithoutReview));
   const hasOwnLoad = options.outside !== undefined || (options.own?.workloads ?? []).length > 0;
   const runTwin = hasOwnLoad ? null : twinsOf(options, runWithoutReview);
@@ -59,7 +58,7 @@ function planTrial(
           const participant = new ApplicationsParticipant(applications, parts, {
             runTwin,
             crash,
-            advancesSequences,
+            changes: options,
           });
           return drivers ? [drivers, participant] : [participant];
         },

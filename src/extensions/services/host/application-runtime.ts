@@ -122,6 +122,8 @@ export interface ApplicationRuntime {
   /** Names files relative to `folder` if they are in it. */
   dependencies(world: World, folder: string | null): Dependencies;
   secrets(scenario: Scenario): SecretValues;
+  /** True for a program that runs in a process of its own, such as a JVM. */
+  isExternal(program: DriverProgram): boolean;
   launch(host: ApplicationHost): Process;
   /** Returns the engine that a service runs on. Throws ScenarioError if a required one is not installed. */
   engine(service: ServiceSpec): ChosenEngine;

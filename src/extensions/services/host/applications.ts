@@ -119,7 +119,7 @@ export class Applications {
   effects: Effects | null = null;
   /** The values in Redis after the final reads, or why they are not compared. */
   keys: readonly Item[] | string = "compare.redis is not true";
-  /** Null until then, and without a database. */
+  /** Null until then. */
   stores: StoreTraffic | null = null;
   #followed: Omit<Followed, "faults"> = { inputs: [] };
   #nextProcess = FIRST_PROCESS;
@@ -185,6 +185,11 @@ export class Applications {
   /** Why a pass would say nothing about the real services, or null. */
   get whyUnfaithful(): string | null {
     return this.#neighbours?.services.whyUnfaithful ?? null;
+  }
+
+  /** True if an application runs in a process of its own, which has its own random number generators. */
+  get areExternal(): boolean {
+    return this.#parts.scenario.apps.some(this.#parts.runtime.isExternal);
   }
 
   /** The recorded HTTP traffic, or null if the scenario has none. */
@@ -330,8 +335,13 @@ export class Applications {
 
   /** Leaves a gap in each sequence of the SQL databases. */
   advanceSequences(): void {
-    const failure = this.#neighbours?.services.advanceSequences() ?? null;
+    const failure = this.#neighbours?.services.readers.advanceSequences() ?? null;
     if (failure !== null) this.#giveUp(obstacleOf(failure));
+  }
+
+  advanceSequencesAt(at: Micros): void {
+    const { readers } = this.#neighbours?.services ?? {};
+    this.#parts.cluster.world.at(at, () => readers?.startAdvancingSequences());
   }
 
   /** Starts the load, and the applications that have not started ahead of it. */
@@ -444,7 +454,7 @@ export class Applications {
     const { scenario, cluster, report } = this.#parts;
     const { world } = cluster;
     if (typeof scenario.effects !== "object" || this.#ending === null) return;
-    const rows = this.#neighbours?.services.readRows() ?? [];
+    const rows = this.#neighbours?.services.readers.readRows() ?? [];
     if (typeof rows === "string") {
       this.#parts.unknown(rows);
       return;
@@ -465,12 +475,12 @@ export class Applications {
       names: new EffectNames(secrets, scenario.effects),
     };
     if (typeof scenario.compare === "object" && scenario.compare.redis) {
-      const keys = this.#neighbours?.services.readKeys() ?? [];
+      const keys = this.#neighbours?.services.readers.readKeys() ?? [];
       this.keys =
         typeof keys === "string" ? keys : itemsOfKeys(keys, evidence.keyWrites, evidence.names);
     }
-    const log = this.#neighbours?.services.log;
-    if (log !== undefined) this.stores = new StoreTraffic(log, evidence.keyWrites, evidence.names);
+    const { changes = [] } = this.#neighbours?.services ?? {};
+    this.stores = new StoreTraffic(changes, evidence.keyWrites, evidence.names);
     this.effects = new Effects(evidence, this.activities, this.#ending);
     const { flows } = scenario.effects;
     const rules = { ...scenario.effects, flows: flows ?? [] };

@@ -65,6 +65,10 @@ export class TrialAllowances implements Allowances {
     return RETRIES.test(place) || this.#trial.applications.effects?.retryTopics.has(place) === true;
   }
 
+  get isStrict(): boolean {
+    return this.#bookkeeping === null;
+  }
+
   isBookkeeping(difference: Difference, compared: ComparedStates): boolean {
     return this.#bookkeeping?.includes(difference, compared) === true;
   }

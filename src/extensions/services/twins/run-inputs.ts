@@ -1,9 +1,10 @@
 /** The inputs of a run that has ended, and what became of them. */
 import type { HttpExchange } from "../../../trial/applications/records.ts";
 import type { Input } from "../../../workloads/input-script.ts";
-import { inputsIn } from "../host/comparison/end-state.ts";
+import { inputsIn, SHARED } from "../host/comparison/end-state.ts";
 import type { Item } from "../host/effects/items.ts";
 import { succeeded } from "../host/neighbors/earlier-responses.ts";
+import type { TakenStep } from "../host/steps/step-log.ts";
 import type { ServiceRun } from "./service-run.ts";
 
 /** Identifies an input across runs. */
@@ -55,5 +56,13 @@ export function hadOnlyCrashes({ result, applications }: ServiceRun): boolean {
     ({ kind, target }) =>
       (kind === "kill" || kind === "pause") &&
       applications.nodes.some(({ name }) => name === target),
+  );
+}
+
+/** The writes that name an input. All writes count for the shared entries. */
+export function writesFor({ applications }: ServiceRun, owner: string): TakenStep[] {
+  return applications.steps.taken.filter(
+    ({ kind, inputs = [] }) =>
+      kind === "write" && (owner === SHARED || inputs.some(({ ids }) => ids[0] === owner)),
   );
 }

@@ -1,6 +1,7 @@
 /** The twins that a trial of services runs by itself, and what it reads from them. */
 
 import { worldSeed } from "../../../scenario/applications/crashes.ts";
+import type { Micros } from "../../../sim/index.ts";
 import type { OptionsOf } from "../../../trial/options.ts";
 import type { TrialResult } from "../../../trial/result.ts";
 import { type Twin, type TwinOptions, twinOptions } from "../../../trial/twins/twin.ts";
@@ -12,17 +13,25 @@ export interface ServiceRun {
   readonly applications: Applications;
 }
 
+/** The changes to a twin that only the services make. */
+export interface ServiceChanges {
+  /** True if every sequence starts with a gap, which shows the fields that it numbers. */
+  readonly advancesSequences?: boolean;
+  readonly advancesSequencesAt?: Micros;
+  /** True if the applications and databases have other clocks and random numbers, at the same timing. */
+  readonly hasOtherNoise?: boolean;
+}
+
 /** What a twin changes. By default, it has no faults and the trial's seed and date. */
-export type TwinChanges = Partial<Twin> &
-  Pick<Twin, "scenario"> & { readonly advancesSequences?: boolean };
+export type TwinChanges = Partial<Twin> & Pick<Twin, "scenario"> & ServiceChanges;
 
 export type RunTwin = (changes: TwinChanges) => ServiceRun;
 
 /** The twins that have run with the applications' present code. The most recently used one is last. */
 export type KnownTwins = Map<string, ServiceRun>;
 
-/** A twin, its controls, and a few with other inputs or another order. */
-const TWINS_KEPT = 10;
+/** A twin, its controls, and a few with other inputs, another order or a crash. */
+const TWINS_KEPT = 14;
 
 /** A twin has the backend of its trial, but none of its listeners, limits or custom parts. */
 export function twinsOf(
@@ -43,8 +52,8 @@ export function twinsOf(
     const twin: ServiceRun =
       knownTwins.get(key) ??
       run(twinOptions(wanted, { ...(extensions && { extensions }), ...(cluster && { cluster }) }));
-    // No other trial has the same faults.
-    if (wanted.plan.faults.length > 0) return twin;
+    // No other trial has the same faults, unless they are aimed at a twin's load.
+    if (wanted.plan.faults.length > 0 && changes.load === undefined) return twin;
     knownTwins.delete(key);
     knownTwins.set(key, twin);
     for (const old of [...knownTwins.keys()].slice(0, -TWINS_KEPT)) knownTwins.delete(old);

@@ -13,6 +13,7 @@ import {
   differsFromAll,
   formatDifference,
   isRepeat,
+  isSameIn,
   mayBeRegrouped,
 } from "../host/comparison/differences.ts";
 import {
@@ -36,8 +37,9 @@ import {
   keyOfOrder,
   sentIn,
 } from "./run-inputs.ts";
-import { SecondEffects, type Suspicion } from "./second-effects.ts";
+import { secondEffectsIn } from "./second-effects.ts";
 import type { RunTwin, ServiceRun } from "./service-run.ts";
+import { isMessage, type Suspicion } from "./suspicion.ts";
 import { whyUnrepeatable } from "./twin-loads.ts";
 import { type Attempt, NotComparable, Witnesses, whyUnsettled } from "./witnesses.ts";
 
@@ -122,10 +124,17 @@ function whyNeeded(trial: ServiceRun, obstacle: string): string | null {
   );
 }
 
-function unreadKeys({ applications: { keys }, result }: ServiceRun): string[] {
-  if (result.scenario.services.every(({ redis }) => redis === undefined)) return [];
+/** The places in Redis whose values are not compared, which are streams and keys that expire. */
+function expiringPlaces({ applications: { keys } }: ServiceRun): string[] {
+  if (typeof keys === "string") return [];
+  return [...new Set(keys.flatMap(({ place, fields }) => (fields ? [] : place)))];
+}
+
+function unreadKeys(run: ServiceRun): string[] {
+  const { keys } = run.applications;
+  if (run.result.scenario.services.every(({ redis }) => redis === undefined)) return [];
   if (typeof keys === "string") return [`Not covered: the values in Redis, because ${keys}`];
-  const places = [...new Set(keys.flatMap(({ place, fields }) => (fields ? [] : place)))];
+  const places = expiringPlaces(run);
   return places.length === 0
     ? []
     : [`Not covered: streams and keys that expire: ${places.join(", ")}`];
@@ -161,6 +170,7 @@ class Comparison {
     if (isChained && this.#inputs.length < sentIn(trial).length)
       throw new NotComparable(BROKEN_CHAIN);
     this.#witnesses = new Witnesses(trial, runTwin, known);
+    this.#witnesses.learnPlaces(this.#inputs);
     this.#actual = this.#witnesses.entriesIn(trial);
     const twin = this.#witnesses.twin(this.#inputs);
     this.#allowances = new TrialAllowances(trial, twin);
@@ -195,10 +205,16 @@ class Comparison {
   /** Returns the second effects that the noise in a witness may hide. */
   #suspicionsOf(witness: Attempt): readonly Suspicion[] {
     return getOrCreate(this.#suspicions, witness, () =>
-      new SecondEffects(this.#trial, witness, this.#witnesses, {
-        label: (name) => this.#allowances.label(name),
-        mask: (text) => this.#mask(text),
-      }).find(),
+      secondEffectsIn({
+        trial: this.#trial,
+        actual: this.#actual,
+        witness,
+        witnesses: this.#witnesses,
+        wording: {
+          label: (name) => this.#allowances.label(name),
+          mask: (text) => this.#mask(text),
+        },
+      }),
     );
   }
 
@@ -217,8 +233,7 @@ class Comparison {
       .map(({ field, text }) => this.#finding(field, DESCRIPTION, text));
     if (findings.length > 0) return { findings, notes, skipped: null };
     const label = this.#allowances.label(first.field.name);
-    const isMessage = first.field.kind === "record" || first.field.kind === "call";
-    const advice = isMessage
+    const advice = isMessage(first.field)
       ? `. If it is only a measurement, add ${ignoring(label)}`
       : ". An update that adds in the database, such as SET total = total + $1 or INCRBY, would show it";
     const skipped = `${label} may hide a second effect`;
@@ -258,7 +273,7 @@ class Comparison {
   }
 
   /**
-   * A fault also delays inputs, which moves them into another entry if totals are kept by the clock.
+   * A fault also delays inputs, which matters if totals are kept by the clock, or if a cache expires.
    * `differences` are those that no order explains.
    */
   #atOwnPace(
@@ -267,9 +282,10 @@ class Comparison {
     order: InputOrder,
   ): Attempt | Compared {
     const witnesses = this.#witnesses;
-    const mayDependOnTime = closest.unexplained.some(
-      (field) => mayBeRegrouped(field) && witnesses.hasNoise(field.place),
-    );
+    const hasCache = expiringPlaces(this.#trial).length > 0;
+    const mayDependOnTime =
+      hasCache ||
+      closest.unexplained.some((field) => mayBeRegrouped(field) && witnesses.hasNoise(field.place));
     const schedules = mayDependOnTime ? order.schedules(closest.inputs) : [];
     const states = [closest.expected];
     for (const schedule of schedules.slice(0, MOST_ATTEMPTS)) {
@@ -277,9 +293,17 @@ class Comparison {
       if (attempt.unexplained.length === 0) return attempt;
       states.push(attempt.expected);
     }
+    const paced = hasCache ? witnesses.statesAtOtherPaces(closest.inputs) : [];
     const actual = endStateOf(this.#actual);
-    const fixed = differences.filter((field) => differsAtAnyPace(field, actual, states));
+    const fixed = differences.filter((field) =>
+      differsAtAnyPace(field, actual, [...states, ...paced]),
+    );
     if (fixed.length > 0) return this.#violation(closest, fixed);
+    const { unexplained, bookkeeping } = closest;
+    const followsCache = (field: Difference): boolean =>
+      paced.length > 0 && !isSameIn(paced, field);
+    if (!this.#allowances.isStrict && unexplained.every(followsCache))
+      return { ...closest, unexplained: [], bookkeeping: [...bookkeeping, ...unexplained] };
     if (differences.length > 0)
       return this.#inconclusive(closest, "it depends on when the inputs are processed");
     return this.#inconclusive(

@@ -12,6 +12,7 @@ import {
   wholeEntries,
 } from "../host/comparison/end-state.ts";
 import { Noise } from "../host/comparison/noise.ts";
+import { addressesIn, RandomPlaces } from "../host/comparison/random-places.ts";
 import type { ComparedStates } from "./bookkeeping.ts";
 import { InputOrder, type Schedule } from "./input-order.ts";
 import { itemsIn, keyOfOrder, sentIn } from "./run-inputs.ts";
@@ -20,6 +21,7 @@ import { controlsOf, redelivery } from "./twin-loads.ts";
 
 /** The time that each input gets if they overtake each other at the scenario's own pace. */
 const PAUSE = 4 * SECOND;
+const SHORT_PAUSE = SECOND / 4;
 const LONGEST_LOAD = 600 * SECOND;
 
 /** Its message is the reason. */
@@ -47,6 +49,8 @@ export interface Attempt {
   readonly isInOrder: boolean;
   /** Runs all of the twin's controls. Throws NotComparable. */
   controls(): readonly ServiceRun[];
+  /** Runs the twin again with these changes. Throws NotComparable. */
+  vary(changes: Partial<TwinChanges>): ServiceRun;
 }
 
 export function whyUnsettled({
@@ -91,6 +95,7 @@ export class Witnesses {
   readonly #controls = new Map<string, ServiceRun>();
   /** The fields that have varied in the first attempt, or null before it. */
   #varying: ReadonlySet<string> | null = null;
+  #places = new RandomPlaces([]);
 
   /** `known` is a twin that has run already. */
   constructor(trial: ServiceRun, runTwin: RunTwin, known: ServiceRun | null) {
@@ -107,16 +112,32 @@ export class Witnesses {
     );
   }
 
+  /** Finds the URLs and keys that have random IDs. Call it before the entries of any run are compared. */
+  learnPlaces(inputs: readonly Input[]): void {
+    const entries = this.entriesIn(this.twin(inputs));
+    if (addressesIn(entries) === addressesIn(this.entriesIn(this.#trial))) return;
+    const { result } = this.#trial;
+    const controls = controlsOf(result, redelivery(result, inputs, 0));
+    try {
+      const others = controls.map((changes) => this.entriesIn(this.#control(changes)));
+      this.#places = new RandomPlaces([entries, ...others]);
+    } catch (error) {
+      // Any difference needs the controls again, and is inconclusive then.
+      if (!(error instanceof NotComparable)) throw error;
+    }
+  }
+
   entriesIn(run: ServiceRun): Entry[] {
     const { applications } = run;
     const keys = typeof this.#trial.applications.keys === "string" ? [] : applications.keys;
     if (typeof keys === "string") throw new NotComparable(`in that run, ${keys}`);
-    const values = keys.filter(({ fields }) => fields !== undefined);
+    const items = [...itemsIn(run), ...keys.filter(({ fields }) => fields !== undefined)];
     const instances = applications.nodes.map(({ name }) => name);
     const compacted = run.result.scenario.topics
       .filter(({ config }) => String(config["cleanup.policy"]).includes("compact"))
       .map(({ name }) => name);
-    return entriesOf([...itemsIn(run), ...values], sentIn(this.#trial), instances, compacted);
+    const entries = entriesOf(items, sentIn(this.#trial), instances, compacted);
+    return entries.map((entry) => this.#places.generalized(entry));
   }
 
   /** Compares a state with that of a twin that gets these inputs in this order. */
@@ -129,6 +150,16 @@ export class Witnesses {
       allowances,
       Math.min(PAUSE, Math.ceil(LONGEST_LOAD / inputs.length)),
     );
+  }
+
+  /** The end states of twins that keep this order, with pauses in which more or fewer keys expire. */
+  statesAtOtherPaces(inputs: readonly Input[]): EndState[] {
+    const longest = Math.ceil(LONGEST_LOAD / inputs.length);
+    const pauses = new Set([SHORT_PAUSE, PAUSE, longest].map((pause) => Math.min(pause, longest)));
+    return [...pauses]
+      .map((pause) => this.twin(inputs, pause))
+      .filter((twin) => new InputOrder(twin).isAsSent)
+      .map((twin) => endStateOf(this.entriesIn(twin)));
   }
 
   /** True if the controls have changed any field of this place. */
@@ -185,6 +216,7 @@ export class Witnesses {
         unexplained,
         isInOrder,
         controls,
+        vary: (changes) => this.#control({ ...load, ...changes }),
       };
     };
     // The controls of a later attempt are worth their cost only if they could explain everything.

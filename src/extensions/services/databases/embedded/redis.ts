@@ -231,8 +231,7 @@ class Server {
     const command = COMMANDS[name];
     if (command === undefined) throw new Unsupported(`has no command ${name}`);
     const reply = command(store, ...args);
-    if (READS.test(name)) this.#host.readKeys(args);
-    else this.#host.wroteKey(client, [name, ...args]);
+    if (!READS.test(name)) this.#host.wroteKey(client, [name, ...args]);
     const isEmpty = reply === null || reply === 0;
     if (!READS.test(name) && (!isEmpty || writesDespiteEmptyReply([name, ...args])))
       this.#host.committed(client, `${name} ${args[0] ?? ""}`);

@@ -196,7 +196,6 @@ class Commits {
     }
     if (!this.#isPaired || name === "") return;
     let writes = this.#writeCommands.has(name) ? [command] : [];
-    if (writes.length === 0) this.#host.readKeys(command.slice(1));
     if (name === "multi") this.#queued = [];
     else if (name === "exec" || name === "discard") {
       if (name === "exec") writes = this.#queued ?? [];

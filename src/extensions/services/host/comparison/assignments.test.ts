@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { changeOf, readsColumn } from "./assignments.ts";
+import { changeOf } from "./assignments.ts";
 
 test.each([
   ["update accounts set owed = owed + $2 where name = $1", "adds"],
@@ -7,25 +7,15 @@ test.each([
   ["insert into accounts values (?, ?) on duplicate key update owed = owed + values(owed)", "adds"],
   [
     "insert into accounts values ($1) on conflict (name) do update set owed = excluded.owed + 1",
-    "sets",
+    "writes",
   ],
-  ["update accounts set note = 'owed = owed + 1', owed = $1", "sets"],
-  ["insert into accounts values ($1, $2)", "sets"],
-  ["update accounts set owed = owed + case when $1 then 5 else 0 end", "unknown"],
-  ["update accounts", "unknown"],
+  ["update accounts set note = 'owed = owed + 1', owed = $1", "writes"],
+  ["insert into accounts values ($1, $2)", "writes"],
+  ["update accounts set owed = owed + case when $1 then 5 else 0 end", "writes"],
+  ["update accounts", "writes"],
   ["update accounts set at = $1 where owed = owed + 0", null],
   ["update accounts set owed = nextval('numbers')", null],
   ["update others set owed = owed + 1", null],
 ])("the change of accounts.owed in %s is %s", (statement, change) => {
   expect(changeOf(statement, "accounts", "owed")).toBe(change);
-});
-
-test.each([
-  ["select * from accounts", true],
-  ['SELECT a."owed" AS "a_owed" FROM "accounts" a', true],
-  ["update accounts set at = now() returning owed", true],
-  ["select count(*) from accounts where owed > 0", false],
-  ["select owed from others", false],
-])("whether %s reads accounts.owed", (statement, isRead) => {
-  expect(readsColumn(statement, "accounts", "owed")).toBe(isRead);
 });

@@ -1,8 +1,8 @@
-/** Reads from SQL statements how they change a column, and whether they read it. */
+/** Reads from SQL statements how they change a column. */
 import { bareTable, codeOf, writesIn } from "../neighbors/statements.ts";
 
-/** How a write changes a value: it adds to it, it stores one that the client sent, or that is not known. */
-export type Change = "adds" | "sets" | "unknown";
+/** A write either plainly adds to a value, or else may replace it, keep it or build on it. */
+export type Change = "adds" | "writes";
 
 const ASSIGNMENTS = /\b(?:set|key update) /g;
 const END_OF_LIST = /^( (where|from|returning)\b|;)/;
@@ -39,27 +39,17 @@ export function changeOf(statement: string, table: string, column: string): Chan
   if (!writesTable(statement, table)) return null;
   const code = normalized(statement);
   // A command of MongoDB has only its verb and its collection.
-  if (wordsIn(code).length <= 2) return code.startsWith("delete") ? null : "unknown";
+  if (wordsIn(code).length <= 2) return code.startsWith("delete") ? null : "writes";
   const assignments = [...code.matchAll(ASSIGNMENTS)]
     .flatMap(({ index, 0: keyword }) => listAt(code.slice(index + keyword.length)))
     .map((assignment) => assignment.split(/=(.*)/));
   const [, value] = assignments.find(([target = ""]) => wordsIn(target).includes(column)) ?? [];
   if (value === undefined) {
     const isInserted = assignments.length === 0 && /\b(insert|replace) into\b/.test(code);
-    return isInserted ? "sets" : null;
+    return isInserted ? "writes" : null;
   }
   const stored = value.replace(/\b(excluded|new)\.\w+|\bvalues ?\(\w+\)/g, "");
-  if (!wordsIn(stored).includes(column)) return GENERATED.test(value) ? null : "sets";
+  if (!wordsIn(stored).includes(column)) return GENERATED.test(value) ? null : "writes";
   const isPlainSum = ARITHMETIC.test(stored) && !CONDITION.test(stored) && !stored.includes("->");
-  return isPlainSum && writesIn(statement).length === 1 ? "adds" : "unknown";
-}
-
-/** True if the statement may hand the column's value to the client. */
-export function readsColumn(statement: string, table: string, column: string): boolean {
-  const code = normalized(statement).replace(/count ?\(\*\)/g, "");
-  const lists = [...code.matchAll(/\b(?:select|returning)\b(.*?)(?:\bfrom\b|$)/g)];
-  return (
-    wordsIn(code).includes(table) &&
-    lists.some(([, list = ""]) => list.includes("*") || wordsIn(list).includes(column))
-  );
+  return isPlainSum && writesIn(statement).length === 1 ? "adds" : "writes";
 }

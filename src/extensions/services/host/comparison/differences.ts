@@ -56,14 +56,18 @@ export function isRepeat(difference: Difference): boolean {
   );
 }
 
+/** The sorted values of a field, whichever input has which. */
+export function allValuesIn(state: EndState, { name }: Difference): string[] {
+  return [...(state.get(name)?.values.values() ?? [])].flat().sort();
+}
+
 /** True if all twins agree on a field's values, whichever input has which, and the trial has others. */
 export function differsFromAll(
   difference: Difference,
   trial: EndState,
   twins: readonly EndState[],
 ): boolean {
-  const allValues = (state: EndState): string[] =>
-    [...(state.get(difference.name)?.values.values() ?? [])].flat().sort();
+  const allValues = (state: EndState): string[] => allValuesIn(state, difference);
   const [usual = [], ...others] = twins.map(allValues);
   if (others.some((values) => JSON.stringify(values) !== JSON.stringify(usual))) return false;
   const own = allValues(trial);
@@ -85,16 +89,23 @@ export function mayBeRegrouped({ owner, actual, expected }: Difference): boolean
   );
 }
 
+export function valuesIn(state: EndState, { name, owner }: Difference): string[] {
+  return state.get(name)?.values.get(owner) ?? [];
+}
+
+export function isSameIn(states: readonly EndState[], field: Difference): boolean {
+  return new Set(states.map((state) => JSON.stringify(valuesIn(state, field)))).size === 1;
+}
+
 /** True if twins whose inputs came at different times agree on a field, or on a sum that the trial lacks. */
 export function differsAtAnyPace(
-  { name, owner }: Difference,
+  field: Difference,
   trial: EndState,
   twins: readonly EndState[],
 ): boolean {
-  const valuesIn = (state: EndState): string[] => state.get(name)?.values.get(owner) ?? [];
-  if (new Set(twins.map((twin) => JSON.stringify(valuesIn(twin)))).size === 1) return true;
-  const sums = new Set(twins.map((twin) => sumOf(valuesIn(twin))));
-  return sums.size === 1 && !sums.has(sumOf(valuesIn(trial)));
+  if (isSameIn(twins, field)) return true;
+  const sums = new Set(twins.map((twin) => sumOf(valuesIn(twin, field))));
+  return sums.size === 1 && !sums.has(sumOf(valuesIn(trial, field)));
 }
 
 /** The name that users see, and write in `compare.ignore`. */

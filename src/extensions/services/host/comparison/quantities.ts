@@ -1,20 +1,33 @@
 /** Distinguishes quantities from the values that only stamp an entry, such as times and random IDs. */
 import type { Micros } from "../../../../sim/index.ts";
 import { type Difference, without } from "./differences.ts";
+import type { Entry } from "./end-state.ts";
 
 const RANDOM_ID = /[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|(?=\d*[a-f])[0-9a-f]{16,}/gi;
 const DATE = /\d{4}-\d\d-\d\d(?:[T ]\d\d:\d\d(?::\d\d(?:\.\d+)?)?(?:Z|[+-]\d\d(?::?\d\d)?)?)?/g;
+const COMPACT_DATE = /(?<![\d.])20\d\d[01]\d[0-3]\dT?[0-2]\d[0-5]\d[0-5]\d(\.?\d{3})?(?!\d)/g;
 const DATE_IN_WORDS =
   /\d{1,2}[/.]\d{1,2}[/.]\d{4}|(\d{1,2} [a-z]{3,9}|[a-z]{3,9} \d{1,2},?) 20\d\d/gi;
 const TIME_OF_DAY = /\d{1,2}:\d\d(:\d\d(\.\d+)?)?/g;
 /** The seconds, milliseconds, microseconds or nanoseconds since 1970, from 2014 to 2065. */
 const EPOCH = /(?<![\d.])(1[4-9]|2\d)\d{8}(\d{3}){0,3}(\.\d+)?(?!\d)/g;
+/** The second half of a time in Protobuf, Java, Firestore or C. */
+const FRACTION = /(^|[._])(nanos?|nanoseconds|nsec|micros|usec)$/i;
+/** The year, month, day, hour and minute, with which Jackson's array for a time starts. */
+const TIME_ARRAY = /^20\d\d(,\d\d?){4}/;
 const NUMBER = /-?\d+(\.\d+)?(e[+-]\d+)?/g;
+/** The milliseconds in each unit of time, from nanoseconds to seconds. */
+const UNITS = [1e-6, 1e-3, 1, 1000];
 const DAY_OF_1970 = 719_484;
 const DAY_MS = 86_400_000;
+/** Rounding and the latencies of another run change a time by less than this. */
+const TOLERANCE_MS = 1000;
 
 const withoutTimes = (text: string): string =>
-  [DATE, DATE_IN_WORDS, TIME_OF_DAY, EPOCH].reduce((rest, time) => rest.replace(time, "@"), text);
+  [DATE, COMPACT_DATE, DATE_IN_WORDS, TIME_OF_DAY, EPOCH].reduce(
+    (rest, time) => rest.replace(time, "@"),
+    text,
+  );
 
 const withoutStamps = (text: string): string => withoutTimes(text.replace(RANDOM_ID, "#"));
 
@@ -31,27 +44,54 @@ export function differInQuantity(a: string, b: string): boolean {
   return own !== other && (ownForm.startsWith(otherForm) || otherForm.startsWith(ownForm));
 }
 
-/** The days since 1970, up to the year 2099. Counting from March puts the leap day last. */
-function dayOf(date: string): number {
-  const [year = 0, month = 0, day = 0] = date.slice(0, 10).split("-").map(Number);
-  const daysOfYears = Math.floor(365.25 * (month < 3 ? year - 1 : year));
-  const daysOfMonths = Math.round(30.6 * ((month + 9) % 12));
-  return daysOfYears + daysOfMonths + day - DAY_OF_1970;
+/** True if a field is a part of a time that is written as several numbers. */
+export function isPartOfTime(path: string, { fields }: Pick<Entry, "fields">): boolean {
+  const parentOf = (child: string): string => child.replace(/[^.]*$/, "");
+  const parts = fields.filter(([other]) => parentOf(other) === parentOf(path));
+  const values = parts.map(([, text]) => text);
+  if (FRACTION.test(path)) return values.some((text) => withoutTimes(text) === "@");
+  return path.endsWith("*") && TIME_ARRAY.test(values.join());
 }
 
-/** In milliseconds. A date counts without its time of day. */
+/** True if each number in a value is greater than in another by one of these times, in any unit. */
+export function isLaterBy(value: string, other: string, millis: readonly number[]): boolean {
+  const numbersIn = (text: string): number[] =>
+    (withoutStamps(text).match(NUMBER) ?? []).map(Number);
+  const formOf = (text: string): string => withoutStamps(text).replace(NUMBER, "0");
+  const others = numbersIn(other);
+  const isShift = (by: number): boolean =>
+    by === 0 ||
+    UNITS.some((unit) => millis.some((time) => Math.abs(by * unit - time) <= TOLERANCE_MS));
+  return (
+    formOf(value) === formOf(other) &&
+    numbersIn(value).every((number, i) => isShift(number - (others[i] as number)))
+  );
+}
+
+/** The milliseconds since 1970, up to the year 2099. Counting from March puts the leap day last. */
+function millisOf(date: string): number {
+  const parts = date.slice(0, 19).split(/\D/).map(Number);
+  const [year = 0, month = 0, day = 0, hour = 0, minute = 0, second = 0] = parts;
+  const daysOfYears = Math.floor(365.25 * (month < 3 ? year - 1 : year));
+  const daysOfMonths = Math.round(30.6 * ((month + 9) % 12));
+  const days = daysOfYears + daysOfMonths + day - DAY_OF_1970;
+  return days * DAY_MS + ((hour * 60 + minute) * 60 + second) * 1000;
+}
+
 function timesIn(text: string): number[] {
-  const dates = (text.match(DATE) ?? []).map((date) => dayOf(date) * DAY_MS);
+  const dates = (text.match(DATE) ?? []).map(millisOf);
   const epochs = (text.match(EPOCH) ?? []).map((digits) => Number(digits.slice(0, 10)) * 1000);
   return [...dates, ...epochs];
 }
 
-/** True if a field differs only as a stamp could in a trial that took this long. */
-export function isOnlyStamped({ actual, expected }: Difference, elapsed: Micros): boolean {
+/** True if a field differs only as a stamp could, given that a fault has delayed its write by up to `delay`. */
+export function isOnlyStamped({ actual, expected }: Difference, delay: Micros): boolean {
   const own = without(actual, expected);
   const usual = without(expected, actual);
-  if (own.some((value) => usual.some((other) => differInQuantity(value, other)))) return false;
+  const unreadable = (text: string): string =>
+    text.replace(RANDOM_ID, "#").replace(DATE, "@").replace(EPOCH, "@");
+  if (without(own.map(unreadable), usual.map(unreadable)).length > 0) return false;
   // A date that each input extends, such as the end of a subscription, moves further than the clock.
   const latest = (values: readonly string[]): number => Math.max(0, ...values.flatMap(timesIn));
-  return Math.abs(latest(own) - latest(usual)) <= elapsed / 1000 + DAY_MS;
+  return Math.abs(latest(own) - latest(usual)) <= delay / 1000 + TOLERANCE_MS;
 }

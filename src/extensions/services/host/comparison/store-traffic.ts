@@ -1,9 +1,9 @@
 /** Counts how often a run changed a stored field, which its final value does not show if it is noisy. */
 import { accumulates, placeOfKey } from "../effects/key-writes.ts";
 import type { EffectNames } from "../effects/names.ts";
-import type { KeyWrite, StoreLog } from "../neighbors/service-host.ts";
+import type { KeyWrite } from "../neighbors/service-host.ts";
 import { bareTable, requestName } from "../neighbors/statements.ts";
-import { type Change, changeOf, readsColumn, writesTable } from "./assignments.ts";
+import { type Change, changeOf, writesTable } from "./assignments.ts";
 import type { Field } from "./end-state.ts";
 
 type StoredField = Pick<Field, "kind" | "place" | "path">;
@@ -15,12 +15,12 @@ const HASH_WRITE = /^H(M?SET|INCRBY)/;
 const columnOf = ({ path }: StoredField): string => path.replace(/\..*/, "").toLowerCase();
 
 export class StoreTraffic {
-  readonly #log: StoreLog;
+  readonly #changes: readonly string[];
   readonly #keyWrites: readonly KeyWrite[];
   readonly #names: EffectNames;
 
-  constructor(log: StoreLog, keyWrites: readonly KeyWrite[], names: EffectNames) {
-    this.#log = log;
+  constructor(changes: readonly string[], keyWrites: readonly KeyWrite[], names: EffectNames) {
+    this.#changes = changes;
     this.#keyWrites = keyWrites;
     this.#names = names;
   }
@@ -30,19 +30,11 @@ export class StoreTraffic {
     if (field.kind === "value")
       return this.#keyWrites.flatMap(({ command }) => this.#changeOfKey(command, field) ?? []);
     const table = bareTable(field.place);
-    const { changes } = this.#log;
+    const changes = this.#changes;
     if (changes.some((statement) => writesTable(statement, table)))
       return changes.flatMap((statement) => changeOf(statement, table, columnOf(field)) ?? []);
     // No statement names the table, so a trigger or a routine writes it.
-    return changes.filter((statement) => requestName(statement).includes(" ")).map(() => "unknown");
-  }
-
-  /** True if an application may have read the field, and so may have added to it by itself. */
-  wasRead(field: StoredField): boolean {
-    if (field.kind === "value")
-      return [...this.#log.keysRead].some((key) => this.#isIn(key, field));
-    const table = bareTable(field.place);
-    return [...this.#log.statements].some((sql) => readsColumn(sql, table, columnOf(field)));
+    return changes.filter((statement) => requestName(statement).includes(" ")).map(() => "writes");
   }
 
   #isIn(key: string, { place }: StoredField): boolean {
@@ -52,13 +44,13 @@ export class StoreTraffic {
   #changeOfKey([first = "", ...args]: readonly string[], field: StoredField): Change | null {
     const name = first.toUpperCase();
     if (/^(EVAL|FCALL)/.test(name))
-      return args.slice(2).some((key) => this.#isIn(key, field)) ? "unknown" : null;
+      return args.slice(2).some((key) => this.#isIn(key, field)) ? "writes" : null;
     const keys = name === "MSET" ? args.filter((_, i) => i % 2 === 0) : args.slice(0, 1);
     if (!keys.some((key) => this.#isIn(key, field))) return null;
     if (KEEPS_VALUE.test(name) || args.slice(1).some((option) => /^NX$/i.test(option))) return null;
     const [, member = "*"] = field.path.split(".");
     const isOtherMember = member !== "*" && !args.some((arg) => arg.split(".")[0] === member);
     if (field.path === "key" || (HASH_WRITE.test(name) && isOtherMember)) return null;
-    return accumulates(`Redis ${name}`) ? "adds" : "sets";
+    return accumulates(`Redis ${name}`) ? "adds" : "writes";
   }
 }

@@ -34,8 +34,6 @@ export interface ServiceHost {
   committed(client: string, write: string | readonly string[]): void;
   /** Reports the committed statements that may have changed rows or documents. */
   changed(statements: readonly string[]): void;
-  /** Reports the arguments of a command that reads keys. */
-  readKeys(keys: readonly string[]): void;
   /** Reports a statement or command, and returns true if a fault rejects it. Null stands for a script. */
   rejects(statement: string | null): boolean;
   /** Reports a client's write to a key. Call the result if the server then refuses it. */
@@ -81,15 +79,6 @@ export interface ServiceWritten {
   readonly what: string;
   /** Each verb with its table, such as `update stock`. `what` may be too short to have them. */
   readonly writes: readonly string[];
-}
-
-/** The reads and changes of all clients of all services, apart from the writes to Redis. */
-export interface StoreLog {
-  /** The statements that were committed and may have changed something, without their literals. */
-  readonly changes: string[];
-  /** Every distinct statement that was received, in the same form. */
-  readonly statements: Set<string>;
-  readonly keysRead: Set<string>;
 }
 
 /** A Redis command that writes. */

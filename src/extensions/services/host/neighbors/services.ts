@@ -14,7 +14,7 @@ import {
 } from "../../../../scenario/applications/services-schema.ts";
 import { applicationNames } from "../../../../scenario/facts.ts";
 import type { Scenario } from "../../../../scenario/scenario.ts";
-import { type Flow, type ProcessContext, SECOND, type SimNode } from "../../../../sim/index.ts";
+import type { ProcessContext, SimNode } from "../../../../sim/index.ts";
 import type { ServiceEngine } from "../../../../trial/applications/records.ts";
 import type { ApplicationRuntime } from "../application-runtime.ts";
 import type { Secrets } from "../secrets.ts";
@@ -23,14 +23,12 @@ import { isRejected } from "./rejections.ts";
 import type {
   ChosenEngine,
   KeyWrite,
-  Row,
   ServiceData,
   ServiceHost,
   ServiceWritten,
-  StoredKey,
-  StoreLog,
 } from "./service-host.ts";
 import { codeOf, describeTransaction, requestName, writesIn } from "./statements.ts";
+import { StoreReaders } from "./store-readers.ts";
 
 interface ServicesParts {
   readonly cluster: Cluster;
@@ -41,38 +39,28 @@ interface ServicesParts {
   readonly stuck: (why: string) => void;
 }
 
-const READ_LIMIT = 60 * SECOND;
-
 interface Service {
   readonly node: SimNode;
   readonly data: ServiceData;
   readonly engine: ChosenEngine;
 }
 
-interface Reader<T> {
-  readonly context: ProcessContext;
-  readonly read: () => Flow<T[]>;
-}
-
 export class Services {
   /** They are kept only for `effects`. */
   readonly keyWrites = new Set<KeyWrite>();
-  /** It is empty unless the scenario has `compare`. */
-  readonly log: StoreLog = { changes: [], statements: new Set(), keysRead: new Set() };
+  /** With `compare`: the committed statements that may have changed something, without their literals. */
+  readonly changes: string[] = [];
+  readonly readers: StoreReaders;
   /** By client: when its last write was committed. */
   readonly lastWrites = new Map<string, number>();
   readonly #services: readonly Service[];
   readonly #parts: ServicesParts;
   readonly #unseen: string[] = [];
   #whyUnfaithful: string | null = null;
-  /** By machine name: how to read the rows of its latest incarnation. */
-  readonly #readers = new Map<string, Reader<Row>>();
-  /** By machine name: how to read the keys of its first incarnation. */
-  readonly #keyReaders = new Map<string, Reader<StoredKey>>();
-  readonly #sequences = new Map<string, Reader<never>>();
 
   constructor(parts: ServicesParts) {
     this.#parts = parts;
+    this.readers = new StoreReaders(parts.cluster.world);
     const { services } = parts.scenario;
     // This comes first, so that nothing is created if a server is missing.
     const engines = services.map((spec) => parts.runtime.engine(spec));
@@ -118,46 +106,6 @@ export class Services {
     return this.#whyUnfaithful;
   }
 
-  /** Reads all rows of all databases. Returns why that failed, if it did. */
-  readRows(): Row[] | string {
-    return this.#readAll(this.#readers, "rows");
-  }
-
-  /** Reads all keys of all Redis servers, or returns why they cannot be compared. */
-  readKeys(): StoredKey[] | string {
-    const [restarted] = [...this.#keyReaders].find(([, { context }]) => !context.alive) ?? [];
-    if (restarted !== undefined) return `${restarted} was restarted, and may have lost keys`;
-    return this.#readAll(this.#keyReaders, "keys");
-  }
-
-  /** Leaves a gap in each sequence of the SQL databases. Returns why that failed, or null. */
-  advanceSequences(): string | null {
-    const result = this.#readAll(this.#sequences, "sequences");
-    return typeof result === "string" ? result : null;
-  }
-
-  #readAll<T>(readers: ReadonlyMap<string, Reader<T>>, what: string): T[] | string {
-    const { world } = this.#parts.cluster;
-    const entries: T[] = [];
-    for (const [name, { context, read }] of readers) {
-      let failure: string | null = "it did not respond";
-      const reading = function* (): Flow<void> {
-        try {
-          for (const entry of yield* read()) entries.push(entry);
-          failure = null;
-        } catch (error) {
-          failure = error instanceof Error ? error.message : String(error);
-        }
-        isDone = true;
-      };
-      let isDone = !context.alive;
-      if (context.alive) context.after(0, () => context.spawn(what, reading()));
-      world.runUntilCondition(() => isDone, world.now + READ_LIMIT);
-      if (failure !== null) return `the ${what} of ${name} could not be read: ${failure}`;
-    }
-    return entries;
-  }
-
   #add(spec: ServiceSpec, place: number, engine: ChosenEngine): Service {
     const { cluster, runtime, addresses } = this.#parts;
     const data = runtime.service(spec, place, cluster.world);
@@ -170,22 +118,6 @@ export class Services {
     addresses.add(node, [nameOfService(spec)], spec);
     addresses.listens(node, portOfService(spec));
     return { node, data, engine };
-  }
-
-  /** The part of a host that fills the log. */
-  #logging(context: ProcessContext): Pick<ServiceHost, "changed" | "readKeys" | "rejects"> {
-    const { scenario, secrets } = this.#parts;
-    const log = scenario.compare ? this.log : null;
-    return {
-      changed: (statements) => log?.changes.push(...statements.map(codeOf)),
-      readKeys: (keys) => {
-        for (const key of keys) log?.keysRead.add(secrets.traffic.mask(key));
-      },
-      rejects: (statement) => {
-        if (statement !== null) log?.statements.add(codeOf(statement));
-        return isRejected(context, statement && requestName(secrets.mask(statement)));
-      },
-    };
   }
 
   #hostOf(spec: ServiceSpec, engine: ChosenEngine, context: ProcessContext): ServiceHost {
@@ -225,14 +157,11 @@ export class Services {
         this.lastWrites.set(client, context.now());
         context.observe(fact);
       },
-      ...this.#logging(context),
-      offerSequences: (advance) => {
-        function* read(): Flow<never[]> {
-          yield* advance();
-          return [];
-        }
-        this.#sequences.set(name, { context, read });
+      changed: (statements) => {
+        if (scenario.compare) this.changes.push(...statements.map(codeOf));
       },
+      rejects: (statement) =>
+        isRejected(context, statement && requestName(secrets.mask(statement))),
       wroteKey: (client, command) => {
         const write = {
           client,
@@ -242,10 +171,7 @@ export class Services {
         if (scenario.effects !== undefined) this.keyWrites.add(write);
         return () => void this.keyWrites.delete(write);
       },
-      offerRows: (read) => void this.#readers.set(name, { context, read }),
-      offerKeys: (read) => {
-        if (!this.#keyReaders.has(name)) this.#keyReaders.set(name, { context, read });
-      },
+      ...this.readers.offersOf(context),
       inconclusive: stuck,
       failed: (why) => stuck(`${name} cannot start: ${why}`),
       unsupported: (what) => stuck(gap(what)),

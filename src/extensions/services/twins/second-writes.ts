@@ -1,0 +1,119 @@
+/** Finds a second effect in a stored field that varies anyway. */
+import { plural } from "../../../util/numbers.ts";
+import type { Change } from "../host/comparison/assignments.ts";
+import { type Difference, quoted } from "../host/comparison/differences.ts";
+import { SHARED } from "../host/comparison/end-state.ts";
+import { isOnlyStamped, isPartOfTime } from "../host/comparison/quantities.ts";
+import { isDuration } from "./measurements.ts";
+import { writesFor } from "./run-inputs.ts";
+import type { ServiceRun } from "./service-run.ts";
+import { SingleAttempts } from "./single-attempts.ts";
+import { type Evidence, entriesOf, type NoisyField, type Suspicion } from "./suspicion.ts";
+
+function countIn({ applications }: ServiceRun, field: Difference, change: Change): number {
+  return applications.stores?.changesOf(field).filter((other) => other === change).length ?? 0;
+}
+
+export class SecondWrites {
+  readonly #evidence: Evidence;
+
+  constructor(evidence: Evidence) {
+    this.#evidence = evidence;
+  }
+
+  find(all: NoisyField): Suspicion | null {
+    return this.#secondSum(all[0]) ?? this.#secondWrite(all);
+  }
+
+  /** Null if the trial made as many such changes as its twin. */
+  #counts(field: Difference, change: Change): { own: number; usual: number } | null {
+    const own = countIn(this.#evidence.trial, field, change);
+    const usual = countIn(this.#evidence.witness.twin, field, change);
+    return own === usual ? null : { own, usual };
+  }
+
+  #fact(field: Difference, change: Change): string {
+    const { own = 0, usual = 0 } = this.#counts(field, change) ?? {};
+    const verb = change === "adds" ? "added to" : "written";
+    return `${this.#evidence.wording.label(field.name)} was ${verb} ${plural(own, "time")}, and ${usual} without faults`;
+  }
+
+  /** The count proves nothing if it also varies without faults, as it does if a timer makes the writes. */
+  #ofCounts(field: Difference, change: Change, weight: Suspicion["weight"]): Suspicion | null {
+    const counts = this.#counts(field, change);
+    if (counts === null) return null;
+    const { own, usual } = counts;
+    const isSteady = this.#evidence.witness
+      .controls()
+      .every((run) => countIn(run, field, change) === usual);
+    const fact = this.#fact(field, change);
+    if (!isSteady) return { weight: "warning", field, text: `${fact}, but that count varies too` };
+    if (weight === "violation") return { weight, field, text: fact };
+    const question = own > usual ? "a repeat replaced it or added to it" : "an update was lost";
+    const text = `${fact}. Its value varies anyway, so it does not show whether ${question}`;
+    return { weight, field, text };
+  }
+
+  /** Fewer additions may be those of a batch. */
+  #secondSum(field: Difference): Suspicion | null {
+    const { own = 0, usual = 0 } = this.#counts(field, "adds") ?? {};
+    return this.#ofCounts(field, "adds", own > usual && usual > 0 ? "violation" : "doubt");
+  }
+
+  /** The writes that name an input, less those without faults. */
+  #extraWrites(owner: string): number {
+    const { trial, witness } = this.#evidence;
+    return writesFor(trial, owner).length - writesFor(witness.twin, owner).length;
+  }
+
+  /** The values that were written more or less often. If those writes name no input, any may have been. */
+  #suspects(all: NoisyField): Difference[] {
+    const { twin, inputs } = this.#evidence.witness;
+    const fields = all.filter((field) => !this.#isStamp(field));
+    const isAttributed = inputs.some(
+      ({ ids: [id] }) => id !== undefined && this.#extraWrites(id) !== 0,
+    );
+    const isUsual = ({ owner }: Difference): boolean =>
+      owner !== SHARED && writesFor(twin, owner).length > 0 && this.#extraWrites(owner) === 0;
+    return isAttributed
+      ? fields.filter((field) => !isUsual(field))
+      : fields.map((field) => ({ ...field, owner: SHARED }));
+  }
+
+  #isStamp(field: Difference): boolean {
+    const { trial, witness } = this.#evidence;
+    const { twin } = witness;
+    const loadFrom = trial.result.phases[0]?.to ?? 0;
+    const lastWrite = Math.max(
+      0,
+      ...[trial, twin].map((run) => writesFor(run, SHARED).at(-1)?.began ?? 0),
+    );
+    return (
+      isOnlyStamped(field, lastWrite - loadFrom) ||
+      entriesOf(field, this.#evidence).every((entry) => isPartOfTime(field.path, entry))
+    );
+  }
+
+  /** A repeat may keep the value of the first attempt, or replace it with its own. */
+  #secondWrite(all: NoisyField): Suspicion | null {
+    if (this.#counts(all[0], "writes") === null) return null;
+    const fields = this.#suspects(all);
+    const suspicion = fields[0] && this.#ofCounts(fields[0], "writes", "doubt");
+    if (suspicion?.weight !== "doubt") return suspicion ?? null;
+    if (fields.some(({ owner }) => owner !== SHARED && this.#extraWrites(owner) < 0))
+      return suspicion;
+    const attempts = new SingleAttempts(this.#evidence);
+    const outcome = attempts.outcomeOf(fields);
+    if (outcome === "once") return null;
+    // A duration changes with the path that an attempt takes, so no twin may have the same one.
+    if (isDuration(suspicion.field, this.#evidence)) return { ...suspicion, weight: "warning" };
+    if (outcome === "unknown") return suspicion;
+    const [both, first, last] = [outcome.both, outcome.first, outcome.last].map((value) =>
+      quoted(value, this.#evidence.wording.mask),
+    );
+    const text =
+      `${this.#fact(suspicion.field, "writes")}, and a repeat may have added to it. Its value varies anyway, ` +
+      `but a twin that repeats the write ends with ${both}, while its attempts alone leave ${first} and ${last}`;
+    return { ...suspicion, text };
+  }
+}

@@ -1,0 +1,38 @@
+/** What the searches for a second effect take, and what they return. */
+import type { Difference } from "../host/comparison/differences.ts";
+import type { Entry } from "../host/comparison/end-state.ts";
+import type { ServiceRun } from "./service-run.ts";
+import type { Attempt, Witnesses } from "./witnesses.ts";
+
+export interface Suspicion {
+  /** A doubt makes the trial inconclusive. */
+  readonly weight: "violation" | "doubt" | "warning";
+  readonly field: Difference;
+  readonly text: string;
+}
+
+/** The name that users see, and the function that hides their private values. */
+export interface Wording {
+  label(name: string): string;
+  mask(text: string): string;
+}
+
+/** A trial, and a twin that explains its state apart from noise. */
+export interface Evidence {
+  readonly trial: ServiceRun;
+  readonly actual: readonly Entry[];
+  readonly witness: Attempt;
+  readonly witnesses: Witnesses;
+  readonly wording: Wording;
+}
+
+/** The differences of one field, by owner. */
+export type NoisyField = readonly [Difference, ...Difference[]];
+
+export const isMessage = ({ kind }: Pick<Entry, "kind">): boolean =>
+  kind === "record" || kind === "call";
+
+/** The trial's entries in which a field differs. */
+export function entriesOf({ place, owner }: Difference, { actual }: Evidence): Entry[] {
+  return actual.filter((entry) => entry.place === place && entry.owner === owner);
+}
