@@ -66,8 +66,9 @@ export function confirmationJson(confirmation: Confirmation): object {
     claim: confirmation.claim,
     finding,
     modelSeeds: seeds,
-    attempts: attempts.map(({ match: { kind, ...details }, ...attempt }) => ({
-      ...attempt,
+    attempts: attempts.map(({ command, violated, match: { kind, ...details } }) => ({
+      command,
+      violated,
       confirmation: kind,
       ...details,
     })),

@@ -1,0 +1,66 @@
+/** Tests `replay --confirm` without a JVM. Trials on the model stand in for those on real Kafka. */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, expect, test } from "vitest";
+import { findScenario, prepare } from "../../extensions/scenarios.ts";
+import { runTrial } from "../../extensions/trials.ts";
+import { outputOf } from "../output.ts";
+import { TestFolder } from "../testing/captured.ts";
+import { confirmFailure } from "./confirm-failure.ts";
+
+const folder = new TestFolder();
+afterAll(() => folder.remove());
+
+const FAULTS = [
+  { partition: "leader(orders-0)", peers: "brokers", at: "1s", for: "1s" },
+  { kill: "leader(orders-0)", at: "1900ms", for: "5s" },
+];
+writeFileSync(
+  join(folder.path, "lossy.yaml"),
+  `name: lossy
+timeouts: fast
+duration: 7s
+topics: [{ name: orders }]
+producers: [{ rate: 10, config: { acks: 1 } }]
+faults: ${JSON.stringify(FAULTS)}`,
+);
+
+/** `figures` replace those of each trial's outcome. */
+async function confirm(path, figures = {}) {
+  const printed = { out: "", err: "" };
+  const io = {
+    cwd: folder.path,
+    out: (text) => (printed.out += text),
+    err: (text) => (printed.err += text),
+  };
+  const options = { attempts: "2", json: true };
+  const code = await confirmFailure(path, options, outputOf(options, io), async (rerun) => {
+    const { trialFor } = prepare({ source: findScenario(rerun.scenario, folder.path) });
+    const result = runTrial({ ...trialFor(rerun.seed), own: rerun.own });
+    return { ...result, outcome: { ...result.outcome, ...figures } };
+  });
+  return { code, screen: printed.err.replace(/\s+/g, " "), ...JSON.parse(printed.out) };
+}
+
+async function failureOn(conditions) {
+  const flags = conditions.flatMap((condition) => ["--fail-on", condition]);
+  expect((await folder.trial("run", "lossy.yaml", "--seed", "1", ...flags)).code).toBe(1);
+  return "store/latest/failure.json";
+}
+
+test.each([
+  [["loss", "unavailable"], { lost: 0 }, "unavailable"],
+  [["under-replicated,isr-shrinks", "loss"], { health: undefined }, "loss"],
+])("any of the conditions %j confirms the failure", async (conditions, figures, met) => {
+  expect(await confirm(await failureOn(conditions), figures)).toMatchObject({
+    code: 0,
+    headline: `--fail-on ${met} fails on real Kafka too`,
+  });
+});
+
+test("a failure that is not confirmed names every condition", async () => {
+  const path = await failureOn(["loss", "under-replicated"]);
+  const { code, headline } = await confirm(path, { lost: 0, health: undefined });
+  expect(code).toBe(2);
+  expect(headline).toContain("--fail-on loss fails or --fail-on under-replicated fails");
+});

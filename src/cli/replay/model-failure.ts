@@ -1,0 +1,72 @@
+/** Finds what a failure of the model claims, so that `--confirm` can test it on real Kafka. */
+
+import { loadProperty } from "../../campaign/files/property-file.ts";
+import { type Claim, claimOf } from "../../extensions/real-kafka/confirm/claim.ts";
+import type { Failure } from "../../extensions/real-kafka/confirm/match.ts";
+import { recordedTrial } from "../../extensions/serve/server/recorded-trial.ts";
+import { failsRun, type TrialFinding } from "../../trial/failure/trial-finding.ts";
+import type { OwnParts } from "../../trial/own-parts.ts";
+import type { FailureFile } from "../../trial/replay/failure-file.ts";
+import { type ShrinkTarget, targetOf } from "../../trial/shrink/target.ts";
+import { describeVariant } from "../../trial/variant/names.ts";
+import { UsageError } from "../../util/usage-error.ts";
+import type { Io } from "../io.ts";
+import { readFailure } from "../request/named-failure.ts";
+
+/** A claim, with what the model shows about it. */
+export interface ModelClaim {
+  readonly claim: Claim;
+  /** How the model fails. */
+  readonly shown: TrialFinding;
+  /** The finding of a check that explains the claim. */
+  readonly finding: Failure | undefined;
+}
+
+export interface ModelFailure {
+  /** The finding that the model's screen leads with. */
+  readonly main: TrialFinding;
+  /** Any of these confirms the failure. The first is that of `main`. */
+  readonly claims: readonly ModelClaim[];
+  readonly target: ShrinkTarget;
+  /** The property's invariant. */
+  readonly own: OwnParts | undefined;
+  /** Says what the claim has to do with a property. */
+  readonly note: string | undefined;
+}
+
+/** Replays the file. Throws UsageError. */
+export function failureToConfirm(file: FailureFile, path: string, io: Io): ModelFailure {
+  const obstacles = [
+    file.real !== undefined && "already ran on real Kafka",
+    file.variant !== null && `has the ${describeVariant(file.variant)}, which real Kafka lacks`,
+    file.inputs !== undefined &&
+      "has the requests of external clients, which only repeat in the model",
+  ];
+  const obstacle = obstacles.find((text) => text !== false);
+  if (obstacle !== undefined) throw new UsageError(`--confirm: ${path} ${obstacle}`);
+  const failure = readFailure(recordedTrial(file), file, path, io);
+  const { findings, note } = failure;
+  // Without a demand or a property, only the finding of a check is a failure.
+  const isDemanded = file.property !== undefined || findings.some(failsRun);
+  const main = isDemanded ? failure.main : findings.find(({ reported }) => reported);
+  if (main === undefined) {
+    const why = note ?? `no check fails when ${path} is replayed in the model`;
+    throw new UsageError(`--confirm: ${why}`);
+  }
+  const code = failure.code && loadProperty(failure.code);
+  const { property, expected } = file;
+  const finding = main.reported;
+  const isOfCheck = finding !== undefined && code === undefined && main.kind !== "expect";
+  const target = isOfCheck
+    ? { check: finding.check, clause: "clause" in finding ? String(finding.clause) : null }
+    : targetOf(main, { expected, ...code });
+  // A run fails on any of its conditions, whereas only a violation confirms a violation.
+  const isDemand = main.kind === "condition" || main.kind === "expect";
+  const others = findings.filter((one) => isDemand && one !== main && one.kind === "condition");
+  const claims = [main, ...others].map((shown) => ({
+    claim: claimOf(shown, { property, expected, code }),
+    shown,
+    finding: shown.reported,
+  }));
+  return { main, claims, target, own: code?.own, note };
+}
