@@ -64,3 +64,11 @@ test("a failure that is not confirmed names every condition", async () => {
   expect(code).toBe(2);
   expect(headline).toContain("--fail-on loss fails or --fail-on under-replicated fails");
 });
+
+test.each([
+  [["loss"], "--real --fail-on loss"],
+  [["unavailable>1ms", "loss"], '--real --fail-on "unavailable>1ms" --fail-on loss'],
+])("the command of an attempt keeps the conditions %j", async (conditions, flags) => {
+  const { attempts } = await confirm(await failureOn(conditions));
+  expect(attempts[0].command).toContain(flags);
+});

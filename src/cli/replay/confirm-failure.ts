@@ -152,7 +152,7 @@ function bestOf<Matched extends { readonly match: Match }>(all: readonly Matched
 function commandOf(scenario: string, seed: string, file: FailureFile): string {
   const flags = { ...clusterOptionsOf(file.scenario), real: "" };
   const overrides = Object.entries(flags).map(([key, value]) => ({ key, value }));
-  return runCommand({ scenario, seed, variant: null, overrides });
+  return runCommand({ scenario, seed, variant: null, overrides, failOn: file.failOn ?? [] });
 }
 
 async function runOnRealKafka({ scenario, seed, file, own }: Rerun, io: Io): Promise<TrialResult> {

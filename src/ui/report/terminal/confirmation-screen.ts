@@ -52,6 +52,7 @@ export function confirmationLines(confirmation: Confirmation, colors: Paint): st
     ),
     "",
     `  ${"Reproduce".padEnd(13)}${best.command}`,
+    ...(note === undefined ? [] : [field("", "This runs the trial without the property.")]),
     ...(other === undefined
       ? []
       : [field("Also failed", other.violated.join(", ")), `  ${"".padEnd(13)}${other.command}`]),
