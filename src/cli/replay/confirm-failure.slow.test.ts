@@ -1,7 +1,10 @@
 /** Tests `replay --confirm` without a JVM. Trials on the model stand in for those on real Kafka. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
+import { assertChecksHeld } from "../../api/assert-checks.ts";
+import { clusters, settings, trialProperty, workloads } from "../../api/fast-check/index.ts";
 import { findScenario, prepare } from "../../extensions/scenarios.ts";
 import { runTrial } from "../../extensions/trials.ts";
 import { outputOf } from "../output.ts";
@@ -72,3 +75,26 @@ test.each([
   const { attempts } = await confirm(await failureOn(conditions));
   expect(attempts[0].command).toContain(flags);
 });
+
+function counterexample(predicate, options = {}) {
+  const parts = {
+    cluster: clusters({ mode: "kraft", quorum: 1, brokers: 3 }),
+    settings: settings({ acks: 1 }),
+    workload: workloads({ rate: 10, duration: "4s", producers: 1 }),
+    faults: FAULTS,
+  };
+  const property = trialProperty(parts, predicate, { cwd: folder.path, ...options });
+  const message = fc.defaultReportMessage(fc.check(property, { seed: 1, endOnFailure: true }));
+  return /trial replay (\S+) --confirm/.exec(message)[1];
+}
+
+test.each([[["NoAcknowledgedWriteLost"]], [["NoAcknowledgedWriteLost", "duplicate"]]])(
+  "assertChecksHeld of %j needs no saved code, although acks=1 rules out a check",
+  async (checks) => {
+    const path = counterexample((result) => assertChecksHeld(result, ...checks));
+    const { code, screen } = await confirm(path);
+    expect(code).toBe(0);
+    expect(screen).toContain("would rule out (loss)");
+    expect(screen).not.toContain("failure.property.mjs");
+  },
+);

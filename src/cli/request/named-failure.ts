@@ -93,12 +93,19 @@ function followProperty(
       ? { main: undefined, note: `The trial no longer has a finding of ${asserted}.` }
       : { main: ofCheck(reported), note: `This follows the finding of ${asserted}.` };
   }
+  const harm = property.harm && harmFindings(property.harm, result)[0];
+  // `assertChecksHeld` failed, so no code was saved.
+  if (property.unevaluated !== undefined) {
+    const checks = property.unevaluated.join(", ");
+    return harm
+      ? { main: harm, note: `This follows the harm that ${checks} would rule out (${harm.check}).` }
+      : { main: undefined, note: `The trial has no harm that ${checks} would rule out.` };
+  }
   const code = { path: resolve(io.cwd, path), invariant: property.invariant };
   const repeated = repeatProperty(property, code, replayed);
   if (typeof repeated !== "string")
     return { main: repeated, code, note: `This runs the copy of its ${repeated.kind} in ${path}.` };
   const problem = `Its code cannot run again, because ${path} ${repeated}.`;
-  const harm = property.harm && harmFindings(property.harm, result)[0];
   if (!harm) return { main: undefined, note: problem };
   return {
     main: harm,
