@@ -1,6 +1,6 @@
 /** Tests `replay --confirm` without a JVM. Trials on the model stand in for those on real Kafka. */
-import { writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { appendFileSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
 import { assertChecksHeld } from "../../api/assert-checks.ts";
@@ -76,12 +76,12 @@ test.each([
   expect(attempts[0].command).toContain(flags);
 });
 
-function counterexample(predicate, options = {}) {
+function counterexample(predicate, options = {}, faults = FAULTS) {
   const parts = {
     cluster: clusters({ mode: "kraft", quorum: 1, brokers: 3 }),
     settings: settings({ acks: 1 }),
-    workload: workloads({ rate: 10, duration: "4s", producers: 1 }),
-    faults: FAULTS,
+    workload: workloads({ rate: 10, duration: "7s", producers: 1 }),
+    faults,
   };
   const property = trialProperty(parts, predicate, { cwd: folder.path, ...options });
   const message = fc.defaultReportMessage(fc.check(property, { seed: 1, endOnFailure: true }));
@@ -98,3 +98,35 @@ test.each([[["NoAcknowledgedWriteLost"]], [["NoAcknowledgedWriteLost", "duplicat
     expect(screen).not.toContain("failure.property.mjs");
   },
 );
+
+const NONE = 0;
+const isWhole = ({ lost }) => lost === 0;
+
+test.each([
+  ["const NONE = 0;", ({ outcome }) => outcome.lost === NONE],
+  ["const isWhole = ({ lost }) => lost === 0;", (result) => isWhole({ ...result.outcome })],
+])("a predicate is undecided until its copy has %s", async (definition, predicate) => {
+  const path = counterexample(predicate);
+  const { code, screen, confirmation, attempts } = await confirm(path);
+  expect([code, confirmation, attempts.length]).toEqual([2, "inconclusive", 1]);
+  expect(screen).toMatch(/INCONCLUSIVE .* undecided .* is not defined/);
+  expect(screen).toMatch(/Real Kafka .* lost.* To decide Make \S+failure.property.mjs/);
+  appendFileSync(join(folder.path, dirname(path), "failure.property.mjs"), definition);
+  expect(await confirm(path)).toMatchObject({ code: 0, confirmation: "confirmed" });
+});
+
+test("a predicate that lacks a name only on real Kafka is undecided", async () => {
+  const path = counterexample(({ outcome }) => outcome.lost === 0 && outcome.duplicated === NONE);
+  const { confirmation, screen } = await confirm(path, { lost: 0 });
+  expect(confirmation).toBe("inconclusive");
+  expect(screen).toContain("NONE is not defined");
+});
+
+test("the offered command is no usage error if the trial has nothing to look for", async () => {
+  const path = counterexample(() => NONE > 0, { allowNoFaults: true }, []);
+  expect(await confirm(path)).toMatchObject({
+    code: 2,
+    confirmation: "inconclusive",
+    attempts: [],
+  });
+});

@@ -24,6 +24,8 @@ import {
   type Attempt,
   confirmationJson,
   confirmationLines,
+  untestedJson,
+  untestedLines,
 } from "../../ui/report/terminal/confirmation-screen.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import { ExitCode } from "../exit-code.ts";
@@ -61,6 +63,11 @@ export async function confirmFailure(
   const limit = readCount("--attempts", options.attempts, 1) ?? ATTEMPTS;
   const file = readFailureFile(path, io.cwd, io.err);
   const failure = failureToConfirm(file, path, io);
+  if (!("claims" in failure)) {
+    say(untestedLines(failure, colors));
+    if (options.json === true) io.out(jsonLine({ ...untestedJson(failure), tool: TOOL }));
+    return ExitCode.UNKNOWN;
+  }
   io.err("Expressing the faults in roles and triggers\n");
   const portable = portableFormOf(file, failure);
   const forms = [
@@ -68,7 +75,7 @@ export async function confirmFailure(
     writeScenario(portable.literal, "as-recorded.yaml", path, io),
   ];
   const attempts: TestedAttempt[] = [];
-  for (let i = 0; i < limit && attempts.at(-1)?.match.kind !== "confirmed"; i++) {
+  for (let i = 0; i < limit && !isFinal(attempts.at(-1)?.match, failure); i++) {
     // The two forms take turns, because a role can also select the wrong node.
     const [form, seed] = [forms[i % 2] as string, String(1 + Math.floor(i / 2))];
     io.err(`Running ${form} on real Kafka, seed ${seed}\n`);
@@ -143,9 +150,19 @@ function attempt(command: string, result: TrialResult, { claims }: ModelFailure)
   return { command, violated, ...bestOf(matches) };
 }
 
+/** True if further trials cannot tell more. */
+function isFinal(match: Match | undefined, { isUndecidable }: ModelFailure): boolean {
+  return match !== undefined && (match.kind === "confirmed" || (isUndecidable && isShown(match)));
+}
+
+function isShown(match: Match): boolean {
+  return "observed" in match && match.observed !== undefined;
+}
+
 /** Returns the first of those that came closest. */
 function bestOf<Matched extends { readonly match: Match }>(all: readonly Matched[]): Matched {
-  const rank = ({ match }: Matched): number => MATCHES.indexOf(match.kind);
+  const rank = ({ match }: Matched): number =>
+    2 * MATCHES.indexOf(match.kind) + (isShown(match) ? 0 : 1);
   return all.reduce((a, b) => (rank(b) < rank(a) ? b : a));
 }
 

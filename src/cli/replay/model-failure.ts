@@ -1,7 +1,13 @@
 /** Finds what a failure of the model claims, so that `--confirm` can test it on real Kafka. */
 
-import { loadProperty } from "../../campaign/files/property-file.ts";
-import { type Claim, claimOf } from "../../extensions/real-kafka/confirm/claim.ts";
+import { loadProperty, propertyPathOf } from "../../campaign/files/property-file.ts";
+import {
+  type Claim,
+  claimOf,
+  ofUnrepeatable,
+  type Undecided,
+  unrepeatable,
+} from "../../extensions/real-kafka/confirm/claim.ts";
 import type { Failure } from "../../extensions/real-kafka/confirm/match.ts";
 import { recordedTrial } from "../../extensions/serve/server/recorded-trial.ts";
 import { failsRun, type TrialFinding } from "../../trial/failure/trial-finding.ts";
@@ -30,12 +36,23 @@ export interface ModelFailure {
   readonly target: ShrinkTarget;
   /** The property's invariant. */
   readonly own: OwnParts | undefined;
+  /** True if no trial can decide the claims. */
+  readonly isUndecidable: boolean;
   /** Says what the claim has to do with a property. */
   readonly note: string | undefined;
 }
 
+/** A property whose code cannot run, and whose trial has nothing else to look for. */
+export interface Untestable extends Undecided {
+  readonly note: string | undefined;
+}
+
 /** Replays the file. Throws UsageError. */
-export function failureToConfirm(file: FailureFile, path: string, io: Io): ModelFailure {
+export function failureToConfirm(
+  file: FailureFile,
+  path: string,
+  io: Io,
+): ModelFailure | Untestable {
   const obstacles = [
     file.real !== undefined && "already ran on real Kafka",
     file.variant !== null && `has the ${describeVariant(file.variant)}, which real Kafka lacks`,
@@ -45,10 +62,13 @@ export function failureToConfirm(file: FailureFile, path: string, io: Io): Model
   const obstacle = obstacles.find((text) => text !== false);
   if (obstacle !== undefined) throw new UsageError(`--confirm: ${path} ${obstacle}`);
   const failure = readFailure(recordedTrial(file), file, path, io);
-  const { findings, note } = failure;
+  const { findings, note, isUnrepeatable } = failure;
   // Without a demand or a property, only the finding of a check is a failure.
   const isDemanded = file.property !== undefined || findings.some(failsRun);
-  const main = isDemanded ? failure.main : findings.find(({ reported }) => reported);
+  const ofCheck = findings.find(({ reported }) => reported);
+  const main = isDemanded ? (failure.main ?? (isUnrepeatable && ofCheck)) : ofCheck;
+  const codePath = propertyPathOf(path);
+  if (main === undefined && isUnrepeatable) return { ...unrepeatable(codePath), note };
   if (main === undefined) {
     const why = note ?? `no check fails when ${path} is replayed in the model`;
     throw new UsageError(`--confirm: ${why}`);
@@ -63,10 +83,11 @@ export function failureToConfirm(file: FailureFile, path: string, io: Io): Model
   // A run fails on any of its conditions, whereas only a violation confirms a violation.
   const isDemand = main.kind === "condition" || main.kind === "expect";
   const others = findings.filter((one) => isDemand && one !== main && one.kind === "condition");
-  const claims = [main, ...others].map((shown) => ({
-    claim: claimOf(shown, { property, expected, code }),
-    shown,
-    finding: shown.reported,
-  }));
-  return { main, claims, target, own: code?.own, note };
+  const claims = [main, ...others].map((shown) => {
+    const claim = claimOf(shown, { property, expected, code });
+    const tested = isUnrepeatable ? ofUnrepeatable(codePath, claim) : claim;
+    return { claim: tested, shown, finding: shown.reported };
+  });
+  const own = code?.own;
+  return { main, claims, target, own, note, isUndecidable: isUnrepeatable === true };
 }

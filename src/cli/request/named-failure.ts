@@ -36,6 +36,8 @@ export interface NamedFailure {
   readonly main: TrialFinding | undefined;
   /** The code that `main` needs. */
   readonly code?: PropertyFile;
+  /** Set if the copy of a property's code does not repeat its failure. `main` is then only a substitute. */
+  readonly isUnrepeatable?: true;
   /** For a counterexample, this says what `main` has to do with the property. */
   readonly note?: string;
 }
@@ -84,7 +86,7 @@ function followProperty(
   replayed: Replayed,
   path: string,
   io: Io,
-): Pick<NamedFailure, "main" | "code" | "note"> {
+): Pick<NamedFailure, "main" | "code" | "isUnrepeatable" | "note"> {
   const { result } = replayed;
   const asserted = failedCheckOf(property);
   if (asserted !== null) {
@@ -106,9 +108,10 @@ function followProperty(
   if (typeof repeated !== "string")
     return { main: repeated, code, note: `This runs the copy of its ${repeated.kind} in ${path}.` };
   const problem = `Its code cannot run again, because ${path} ${repeated}.`;
-  if (!harm) return { main: undefined, note: problem };
+  if (!harm) return { main: undefined, isUnrepeatable: true, note: problem };
   return {
     main: harm,
+    isUnrepeatable: true,
     note: `${problem} This follows the harm that the predicate read (${harm.check}), which may not always refute the property.`,
   };
 }

@@ -16,6 +16,8 @@ import { unmetDemands } from "../../../trial/failure/requirements.ts";
 import type { TrialFinding } from "../../../trial/failure/trial-finding.ts";
 import type { TrialResult } from "../../../trial/result.ts";
 
+const PROPERTY_FAILS = "the property fails";
+
 export interface Claim {
   /** Completes "on real Kafka too", as in `the property fails`. */
   readonly text: string;
@@ -23,8 +25,18 @@ export interface Claim {
   readonly check?: string;
   /** True if real Kafka can bear out the claim, but not refute it. */
   readonly isOneSided?: boolean;
+  /** Says why a trial can neither bear out the claim nor refute it, if that is so. */
+  undecidedBy?(result: TrialResult): Undecided | undefined;
   /** Describes how a trial bears out the claim, or returns undefined if it does not. */
   observe(result: TrialResult): string | undefined;
+}
+
+export interface Undecided {
+  readonly why: string;
+  /** What the user can do about it. */
+  readonly advice: string;
+  /** What the trial showed nevertheless. */
+  readonly observed?: string | undefined;
 }
 
 interface Source {
@@ -67,9 +79,41 @@ export function claimOf(main: TrialFinding, { property, expected, code }: Source
   };
 }
 
+/** The claim of a property whose code cannot run. Trials can only show what `substitute` observes. */
+export function ofUnrepeatable(codePath: string, substitute: Claim): Claim {
+  return {
+    text: PROPERTY_FAILS,
+    observe: () => undefined,
+    undecidedBy(result) {
+      const { why, advice } = unrepeatable(codePath);
+      const observed = substitute.observe(result);
+      if (observed !== undefined) return { why, advice, observed };
+      return { why: `${why}. Nor did real Kafka show that ${substitute.text}`, advice };
+    },
+  };
+}
+
+export function unrepeatable(codePath: string): Undecided {
+  return {
+    why: "the property's code cannot run, so its claim is undecided",
+    advice: `Make ${codePath} repeat the failure by itself, with the constants and imports that it needs, and confirm again. Or run the property with real: true.`,
+  };
+}
+
 function ofProperty(recorded: PropertyFailure, { predicate }: PropertyCode): Claim {
   return {
-    text: "the property fails",
+    text: PROPERTY_FAILS,
+    undecidedBy(result) {
+      if (result.verdict === "unknown") return undefined;
+      const failure = predicateFailure(predicate, result);
+      if (!failure || predicateSignature(failure) === predicateSignature(recorded))
+        return undefined;
+      return {
+        why: "the predicate fails in another way than in the model",
+        advice: "If the saved predicate lacks a name from your test, define or import it there.",
+        observed: failure.message,
+      };
+    },
     observe(result) {
       // A predicate can fail merely because an unfinished trial lacks its figures.
       if (predicate !== undefined && result.verdict === "unknown") return undefined;

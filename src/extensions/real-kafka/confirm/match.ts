@@ -3,7 +3,7 @@
 import { detailOf, type PublicFinding } from "../../../checks/finding.ts";
 import { causeName } from "../../../checks/waivers/outside.ts";
 import type { OutsideFinding, TrialResult } from "../../../trial/result.ts";
-import type { Claim } from "./claim.ts";
+import type { Claim, Undecided } from "./claim.ts";
 
 export type Failure = PublicFinding | OutsideFinding;
 
@@ -33,7 +33,7 @@ export type Match =
     }
   | { readonly kind: "same-cause" | "other-cause"; readonly finding: Failure }
   | { readonly kind: "not-reproduced" }
-  | { readonly kind: "inconclusive"; readonly why: string };
+  | ({ readonly kind: "inconclusive"; readonly why: string } & Partial<Undecided>);
 
 /** The name of the bug or waiver that explains a finding, or null for a violation. */
 export function causeOf(finding: Failure): string | null {
@@ -52,6 +52,8 @@ export function matchOf(claim: Claim, model: Failure | undefined, real: TrialRes
   const ofCheck = findings.filter(({ check }) => check === model?.check);
   const alike = model && [...ofCheck, ...findings].find((one) => hasSameCause(one, model));
   const finding = alike ?? ofCheck[0];
+  const undecided = claim.undecidedBy?.(real);
+  if (undecided !== undefined) return { kind: "inconclusive", ...undecided };
   const observed = claim.observe(real);
   if (observed !== undefined) {
     const cause = model && { hasSameCause: alike !== undefined };

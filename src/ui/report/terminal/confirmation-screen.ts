@@ -1,4 +1,5 @@
 /** The result of carrying a failure of the model over to real Kafka. */
+import type { Undecided } from "../../../extensions/real-kafka/confirm/claim.ts";
 import { causeOf, type Failure, type Match } from "../../../extensions/real-kafka/confirm/match.ts";
 import type { Portable } from "../../../extensions/real-kafka/confirm/portable.ts";
 import { field } from "./fields.ts";
@@ -30,13 +31,11 @@ export interface Confirmation {
 export function confirmationLines(confirmation: Confirmation, colors: Paint): string[] {
   const { finding, isOfCheck, note, seeds, attempts, best } = confirmation;
   const { match } = best;
-  const label = match.kind === "confirmed" ? "CONFIRMED" : "NOT CONFIRMED";
-  const headline = wrap(headlineOf(confirmation), screenWidth(), label.length + 2);
   const rewriting = `as recorded, ${seeds.literal} of ${seeds.tried} seeds fail in the model, and with roles and triggers ${seeds.rewritten}`;
   const unfinished = attempts.filter((one) => one.match.kind === "inconclusive").length;
   const other = attempts.find((one) => one !== best && one.violated.length > 0);
   return [
-    `${colors.bold(colors.yellow(label))}  ${headline}`,
+    firstLine(match.kind, headlineOf(confirmation), colors),
     "",
     ...(note === undefined ? [] : [field("Property", note)]),
     field("Model", isOfCheck ? formatFinding(finding) : finding.observed),
@@ -50,6 +49,7 @@ export function confirmationLines(confirmation: Confirmation, colors: Paint): st
       "Tried",
       `${plural(attempts.length, "trial")} on real Kafka${unfinished > 0 ? `, ${unfinished} inconclusive` : ""}`,
     ),
+    ...("advice" in match ? [field("To decide", match.advice)] : []),
     "",
     `  ${"Reproduce".padEnd(13)}${best.command}`,
     ...(note === undefined ? [] : [field("", "This runs the trial without the property.")]),
@@ -76,10 +76,33 @@ export function confirmationJson(confirmation: Confirmation): object {
   };
 }
 
+type Untested = Undecided & Pick<Confirmation, "note">;
+
+/** The result if there was nothing to try on real Kafka. */
+export function untestedLines({ why, advice, note }: Untested, colors: Paint): string[] {
+  return [
+    firstLine("inconclusive", why, colors),
+    "",
+    ...(note === undefined ? [] : [field("Property", note)]),
+    field("Tried", "no trial on real Kafka"),
+    field("To decide", advice),
+  ];
+}
+
+export function untestedJson({ why, advice }: Untested): object {
+  return { confirmation: "inconclusive", headline: why, advice, attempts: [] };
+}
+
+function firstLine(kind: Match["kind"], headline: string, colors: Paint): string {
+  const label =
+    kind === "confirmed" || kind === "inconclusive" ? kind.toUpperCase() : "NOT CONFIRMED";
+  return `${colors.bold(colors.yellow(label))}  ${wrap(headline, screenWidth(), label.length + 2)}`;
+}
+
 function realLines(match: Match): string[] {
   if ("finding" in match && match.finding)
     return [field("Real Kafka", formatFinding(match.finding))];
-  return match.kind === "confirmed" ? [field("Real Kafka", match.observed)] : [];
+  return "observed" in match && match.observed ? [field("Real Kafka", match.observed)] : [];
 }
 
 function causeLines(finding: Failure, match: Match): string[] {
