@@ -242,7 +242,7 @@ export class OwnRuntime implements Participant {
     const { workloads = [], faults = [] } = this.#parts;
     let current: Observed | undefined;
     const observers = checkObservers(
-      world.observers,
+      cluster.derived ? [world.observers, cluster.derived] : [world.observers],
       name,
       workloads.length + faults.length > 0,
       (listener) => (observation, node, at) => {

@@ -1,14 +1,22 @@
 /** docs/reference/observations.md and the sentences of `trial list observations`, generated from the types. */
 import { join } from "node:path";
+import { MISSING_OBSERVATIONS } from "../../src/extensions/real-kafka/missing-observations.ts";
 import { modeNeededBy } from "../../src/trial/observation-kinds.ts";
 import { type Module, moduleAt, type Node } from "./declarations.ts";
 import { memberText } from "./exports.ts";
 import * as md from "./markdown.ts";
 import { type Member, membersOf } from "./signatures.ts";
 
+const ON_REAL_KAFKA = `Real Kafka and real ZooKeeper lack these observations: ${MISSING_OBSERVATIONS.map((kind) => md.code(kind)).join(", ")}.
+They emit some others in fewer situations than the model. On real Kafka, \`PartitionLeaderElected\` is derived from each committed change of leader, and its
+\`strategy\` from what became of the former leader. If a broker is killed during its controlled shutdown, the election may count as \`offline\`, and a preferred
+election during a reassignment may count as \`reassigned\`. Only custom checks receive the derived observation.`;
+
 const INTRODUCTION = `An *observation* is an event that a node emits when its state changes. [A custom check](properties.md) subscribes to one kind with
 \`observers.on(KIND, listener)\`, and the listener receives the fields below. Use observations for a claim about what happens inside the cluster, and
-\`result.history\` for a claim about what clients saw. Real Kafka and real client libraries emit only some of them.
+\`result.history\` for a claim about what clients saw. Real client libraries emit only some of the clients' observations.
+
+${ON_REAL_KAFKA}
 
 The listener's second argument is the simulator's number for the node that emitted the observation, which is not a broker ID. Its third is the virtual time
 in microseconds. A log end offset or a high watermark is the offset *after* the last record that it covers. A \`prefixHash\` is a digest of a log up to some

@@ -29,7 +29,7 @@ faults: ${JSON.stringify(FAULTS)}`,
 );
 
 /** `figures` replace those of each trial's outcome. */
-async function confirm(path, figures = {}) {
+async function confirm(path, figures = {}, changes = {}) {
   const printed = { out: "", err: "" };
   const io = {
     cwd: folder.path,
@@ -39,7 +39,7 @@ async function confirm(path, figures = {}) {
   const options = { attempts: "2", json: true };
   const code = await confirmFailure(path, options, outputOf(options, io), async (rerun) => {
     const { trialFor } = prepare({ source: findScenario(rerun.scenario, folder.path) });
-    const result = runTrial({ ...trialFor(rerun.seed), own: rerun.own });
+    const result = runTrial({ ...trialFor(rerun.seed), own: rerun.own, ...changes });
     return { ...result, outcome: { ...result.outcome, ...figures } };
   });
   return { code, screen: printed.err.replace(/\s+/g, " "), ...JSON.parse(printed.out) };
@@ -129,4 +129,35 @@ test("the offered command is no usage error if the trial has nothing to look for
     confirmation: "inconclusive",
     attempts: [],
   });
+});
+
+const watching = (attach) => counterexample(() => true, { invariants: [{ name: "mine", attach }] });
+
+test.each([
+  ["BrokerFenced", (observers, fail) => observers.on("BrokerFenced", () => fail("fenced"))],
+  [
+    "HeartbeatExpired",
+    (observers, fail) => {
+      observers.on("HeartbeatExpired", () => {});
+      observers.on("NodeKilled", () => fail("killed"));
+    },
+  ],
+  ["every", (observers, fail) => observers.onAny(({ kind }) => kind === "NodeKilled" && fail("x"))],
+])(
+  "an invariant that reads %s observations is undecided, even if it fails",
+  async (kind, attach) => {
+    const { code, screen, attempts } = await confirm(watching(attach));
+    expect([code, attempts.length]).toEqual([2, 1]);
+    expect(screen).toMatch(new RegExp(`INCONCLUSIVE .* the invariant reads ${kind}.* To decide`));
+  },
+);
+
+test("an invariant that holds says nothing unless it received its observations", async () => {
+  const path = watching((observers, fail) => {
+    observers.on("PartitionLeaderElected", () => fail("it moved"));
+  });
+  expect(await confirm(path)).toMatchObject({ code: 1, confirmation: "confirmed" });
+  const { confirmation, headline } = await confirm(path, {}, { plan: { faults: [] } });
+  expect(confirmation).toBe("inconclusive");
+  expect(headline).toContain("PartitionLeaderElected, which it never received");
 });

@@ -10,6 +10,7 @@ import { EXTENSIONS } from "../../extensions/index.ts";
 import { watchCircumstances } from "../../extensions/real-kafka/confirm/circumstances.ts";
 import { MATCHES, type Match, matchOf } from "../../extensions/real-kafka/confirm/match.ts";
 import { makePortable, type Portable } from "../../extensions/real-kafka/confirm/portable.ts";
+import { Subscriptions } from "../../extensions/real-kafka/confirm/subscriptions.ts";
 import { findScenario, readFailureFile } from "../../extensions/scenarios.ts";
 import { runTrial } from "../../extensions/trials.ts";
 import { publicFieldsOf } from "../../trial/failure/trial-finding.ts";
@@ -79,8 +80,11 @@ export async function confirmFailure(
     // The two forms take turns, because a role can also select the wrong node.
     const [form, seed] = [forms[i % 2] as string, String(1 + Math.floor(i / 2))];
     io.err(`Running ${form} on real Kafka, seed ${seed}\n`);
-    const result = await run({ scenario: form, seed, file, own: failure.own }, io);
-    attempts.push(attempt(commandOf(form, seed, file), result, failure));
+    const reads = failure.own && new Subscriptions(failure.own);
+    const result = await run({ scenario: form, seed, file, own: reads?.own }, io);
+    attempts.push(attempt(commandOf(form, seed, file), result, failure, reads));
+    // No other trial would have that observation either.
+    if (reads?.missing !== undefined) break;
     // Lets Ctrl-C through.
     await new Promise<void>((resume) => setImmediate(resume));
   }
@@ -141,11 +145,18 @@ function writeScenario({ scenario }: Case, name: string, failure: string, { cwd 
   throw new UsageError(`${failure}: its scenario cannot be written to ${path}`);
 }
 
-function attempt(command: string, result: TrialResult, { claims }: ModelFailure): TestedAttempt {
-  const violated = [...new Set(result.violations.map(({ check }) => check))];
+function attempt(
+  command: string,
+  result: TrialResult,
+  { claims }: ModelFailure,
+  reads: Subscriptions | undefined,
+): TestedAttempt {
+  const unreliable = reads?.missing && reads.own.checks?.[0]?.name;
+  const checks = new Set(result.violations.map(({ check }) => check));
+  const violated = [...checks].filter((check) => check !== unreliable);
   const matches = claims.map((tested) => ({
     tested,
-    match: matchOf(tested.claim, tested.finding, result),
+    match: matchOf(tested.claim, tested.finding, result, reads),
   }));
   return { command, violated, ...bestOf(matches) };
 }

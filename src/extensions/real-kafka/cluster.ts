@@ -36,6 +36,7 @@ import type { Scenario } from "../../scenario/scenario.ts";
 import {
   formatTime,
   MILLISECOND,
+  type Observers,
   type ProcessContext,
   type SimNode,
   type World,
@@ -73,6 +74,7 @@ import { Rollout } from "./rollout/rollout.ts";
 import { BrokerWatcher } from "./watchers/broker-watcher.ts";
 import { withClock } from "./watchers/clock-watcher.ts";
 import { withConfig } from "./watchers/config-watcher.ts";
+import { watchElections } from "./watchers/elections.ts";
 import { Evidence } from "./watchers/evidence.ts";
 import { assignmentStepOf } from "./watchers/group-assignments.ts";
 import { positionStepsOf } from "./watchers/group-positions.ts";
@@ -109,6 +111,7 @@ export class RealCluster implements ClusterBackend {
   readonly evidence: Evidence;
   readonly notes: string[];
   readonly unjudged: ReadonlyMap<string, string>;
+  readonly derived: Observers;
   readonly rollout: Rollout | undefined;
   readonly ensemble: RealEnsemble | undefined;
   readonly zooKeepers: readonly SimNode[];
@@ -170,6 +173,7 @@ export class RealCluster implements ClusterBackend {
     this.unjudged = this.#deployments.unjudged;
     this.#watched = new BrokerWatcher(world, this.#view, this.config, installation.version);
     this.#reportReassignments = watchReassignments(world, this.#view);
+    this.derived = watchElections(world.observers, this.#view);
     this.#servers = serversOf(scenario);
     const random = world.random.stream("real/voters");
     this.#firstVoters = this.#servers

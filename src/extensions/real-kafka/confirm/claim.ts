@@ -23,8 +23,6 @@ export interface Claim {
   readonly text: string;
   /** The check that a trial must evaluate in order to refute the claim. */
   readonly check?: string;
-  /** True if real Kafka can bear out the claim, but not refute it. */
-  readonly isOneSided?: boolean;
   /** Says why a trial can neither bear out the claim nor refute it, if that is so. */
   undecidedBy?(result: TrialResult): Undecided | undefined;
   /** Describes how a trial bears out the claim, or returns undefined if it does not. */
@@ -123,7 +121,5 @@ function ofProperty(recorded: PropertyFailure, { predicate }: PropertyCode): Cla
       const isSame = failure && predicateSignature(failure) === predicateSignature(recorded);
       return isSame ? failure.message : undefined;
     },
-    // Real Kafka lacks many of the model's observations, so an invariant's silence refutes nothing.
-    ...(recorded.invariant !== undefined && { isOneSided: true }),
   };
 }

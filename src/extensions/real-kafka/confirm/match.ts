@@ -4,6 +4,7 @@ import { detailOf, type PublicFinding } from "../../../checks/finding.ts";
 import { causeName } from "../../../checks/waivers/outside.ts";
 import type { OutsideFinding, TrialResult } from "../../../trial/result.ts";
 import type { Claim, Undecided } from "./claim.ts";
+import type { Subscriptions } from "./subscriptions.ts";
 
 export type Failure = PublicFinding | OutsideFinding;
 
@@ -47,7 +48,12 @@ function hasSameCause(a: Failure, b: Failure): boolean {
 }
 
 /** `model` is the finding of a check that explains the claim in the model, if there is one. */
-export function matchOf(claim: Claim, model: Failure | undefined, real: TrialResult): Match {
+export function matchOf(
+  claim: Claim,
+  model: Failure | undefined,
+  real: TrialResult,
+  { missing, unseen }: Partial<Pick<Subscriptions, "missing" | "unseen">> = {},
+): Match {
   const findings = [...real.violations, ...real.outside];
   const ofCheck = findings.filter(({ check }) => check === model?.check);
   const alike = model && [...ofCheck, ...findings].find((one) => hasSameCause(one, model));
@@ -55,15 +61,15 @@ export function matchOf(claim: Claim, model: Failure | undefined, real: TrialRes
   const undecided = claim.undecidedBy?.(real);
   if (undecided !== undefined) return { kind: "inconclusive", ...undecided };
   const observed = claim.observe(real);
+  if (missing !== undefined) return { kind: "inconclusive", ...missing, observed };
   if (observed !== undefined) {
     const cause = model && { hasSameCause: alike !== undefined };
     return { kind: "confirmed", observed, ...(finding && { finding }), ...cause };
   }
+  const skipped = real.coverage.skipped.find(({ check }) => check === claim.check);
+  if (skipped !== undefined && real.verdict !== "unknown")
+    return { kind: "inconclusive", why: `${claim.check} was not evaluated: ${skipped.reason}` };
   if (finding !== undefined) return { kind: alike ? "same-cause" : "other-cause", finding };
   if (real.verdict === "unknown") return { kind: "inconclusive", why: real.why ?? "" };
-  if (claim.isOneSided)
-    return { kind: "inconclusive", why: "the invariant held, but it sees less than in the model" };
-  const skipped = real.coverage.skipped.find(({ check }) => check === claim.check);
-  if (skipped === undefined) return { kind: "not-reproduced" };
-  return { kind: "inconclusive", why: `${claim.check} was not evaluated: ${skipped.reason}` };
+  return unseen ? { kind: "inconclusive", ...unseen } : { kind: "not-reproduced" };
 }

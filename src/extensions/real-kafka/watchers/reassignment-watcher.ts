@@ -57,6 +57,6 @@ function without(ids: readonly number[], others: readonly number[]): number[] {
   return ids.filter((id) => !others.includes(id));
 }
 
-function nodeOf({ quorum, brokers }: ClusterView, controller: number): number {
+export function nodeOf({ quorum, brokers }: ClusterView, controller: number): number {
   return quorum.voters.get(controller)?.node ?? brokers[controller]?.node ?? -1;
 }
