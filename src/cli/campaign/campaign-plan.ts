@@ -50,6 +50,7 @@ import type { Io } from "../io.ts";
 import { generateSeed, readBudget, readVariant } from "../options.ts";
 import { forScenarios, type RequestOptions, readRequest } from "../request/request-options.ts";
 import { refuseUnmeasured } from "./ci-output.ts";
+import { forConfirmation } from "./confirm.ts";
 
 /** The grid has its own seeds, and the options for Kafka do not apply to an ensemble. */
 const RUN_BY_NAME = ["overlaps", "zookeeper-search"];
@@ -135,7 +136,8 @@ export function planCampaign(
   );
   // With `--confirm`, the model runs the trials that real Kafka would.
   const common = readRequest(confirm ? { ...options, real: true } : options, io, sources);
-  const flags = forScenarios(common, sources, options, io);
+  const requested = forScenarios(common, sources, options, io);
+  const flags = confirm ? forConfirmation(requested, sources) : requested;
   const { overrides: settings, notes, variant } = flags;
   const hasGrid = sources.length === 1 && sources.every((source) => isGrid(parseText(source)));
   const given = hasGrid

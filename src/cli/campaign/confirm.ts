@@ -2,16 +2,20 @@
  * `trial campaign --confirm`: reruns the model's losses on real Kafka. For each cause, the first
  * trial that lost records runs again with the same cluster, load and faults.
  */
-import type { ScenarioSource } from "../../campaign/library.ts";
+import { parseText, type ScenarioSource } from "../../campaign/library.ts";
 import type { BatchRunner, TrialSummary } from "../../campaign/workers/task.ts";
 import type { CheckName } from "../../checks/catalogue.ts";
+import { causeName } from "../../checks/waivers/outside.ts";
 import type { RealKafka } from "../../cluster/backend.ts";
+import { unusedReleaseNotes } from "../../extensions/real-kafka/unused-release.ts";
 import type { Override } from "../../scenario/overrides.ts";
+import { warningNote } from "../../scenario/settings/read-settings.ts";
 import { runCommand } from "../../ui/report/terminal/commands.ts";
 import { field } from "../../ui/report/terminal/fields.ts";
 import { plural } from "../../ui/report/terminal/text.ts";
 import { isOlder } from "../../util/versions.ts";
 import { realOverrides } from "../request/real-option.ts";
+import type { RequestFlags } from "../request/request-options.ts";
 
 /** Only losses are confirmed, since other findings can have a different cause in every trial. */
 const LOSSES: readonly string[] = [
@@ -30,9 +34,27 @@ interface Origin {
 }
 
 interface Loss {
-  /** The waiver's clause, or the name of the violated check. */
+  /** The name of the bug or waiver, or of the violated check. */
   readonly reason: string;
   readonly trial: TrialSummary;
+}
+
+/** Replaces the warnings about the defaults of `--real`, since `--confirm` applies them to the model too. */
+export function forConfirmation(
+  flags: RequestFlags,
+  sources: readonly ScenarioSource[],
+): RequestFlags {
+  const { overrides, implied, notes } = flags;
+  const isChanged = sources.some(
+    (source) => unusedReleaseNotes(parseText(source), overrides, implied).length > 0,
+  );
+  if (!isChanged) return { ...flags, implied: {} };
+  const defaults = [
+    implied.kafka === undefined ? [] : `Kafka ${implied.kafka} unless you pass --kafka`,
+    implied.mode === undefined ? [] : "KRaft unless you pass --mode",
+  ].flat();
+  const warning = `with --confirm, both the model and real Kafka run ${defaults.join(", and ")}`;
+  return { ...flags, implied: {}, notes: [...notes, warningNote("mode", warning)] };
 }
 
 export class Confirmation {
@@ -79,7 +101,7 @@ function reasonsOf({ violations, outside }: TrialSummary): string[] {
   const lost = (check: string) => LOSSES.includes(check);
   return [
     ...violations.filter(({ check }) => lost(check)).map(({ check }) => check),
-    ...outside.filter(({ check }) => lost(check)).map(({ clause }) => clause),
+    ...outside.filter(({ check }) => lost(check)).map(causeName),
   ];
 }
 

@@ -4,7 +4,9 @@
  */
 import { expect, test } from "vitest";
 import type { BatchRunner, TrialSummary } from "../../campaign/workers/task.ts";
-import { Confirmation } from "../campaign/confirm.ts";
+import { prepare } from "../../extensions/scenarios.ts";
+import { Confirmation, forConfirmation } from "../campaign/confirm.ts";
+import { readRequest } from "../request/request-options.ts";
 
 const source = { file: "/a/mine.yaml", argument: "./mine.yaml", text: "" };
 const overrides = [
@@ -13,15 +15,15 @@ const overrides = [
   { key: "fit", value: "real" },
 ];
 
-function trial(seed: string, ...clauses: readonly string[]): TrialSummary {
+function trial(seed: string, ...waivers: readonly string[]): TrialSummary {
   const finding = { check: "NoAcknowledgedWriteLost", at: 0, observed: "", description: "" };
-  const outside = clauses.map((clause) => ({ ...finding, clause, because: "", waiver: "" }));
+  const outside = waivers.map((waiver) => ({ ...finding, clause: "C-8", because: "", waiver }));
   return { scenario: "mine", seed, verdict: "held", violations: [], outside } as never;
 }
 
 test("each cause of loss is rerun once, with the first seed that had it", async () => {
   const confirmation = new Confirmation();
-  for (const one of [trial("1"), trial("2", "C-8"), trial("3", "C-8", "K-31")]) {
+  for (const one of [trial("1"), trial("2", "acks-0"), trial("3", "acks-0", "acks-1")]) {
     confirmation.add(one);
   }
   const tried: string[] = [];
@@ -30,7 +32,7 @@ test("each cause of loss is rerun once, with the first seed that had it", async 
     run: async ({ seeds: [task], real }) => {
       expect(real).toBe("4.0.0");
       tried.push(task?.seed ?? "");
-      return [task?.seed === "2" ? trial("2", "C-8") : trial("3")];
+      return [task?.seed === "2" ? trial("2", "acks-0") : trial("3")];
     },
     close: async () => {},
   };
@@ -45,9 +47,20 @@ test("each cause of loss is rerun once, with the first seed that had it", async 
   expect(printed).toEqual([
     "",
     "Rerunning 2 causes of loss on real Kafka:",
-    "  C-8          confirmed: real Kafka lost records for the same reason",
+    "  acks-0       confirmed: real Kafka lost records for the same reason",
     "  npx trial run ./mine.yaml --seed 2 --kafka 4.0 --real",
-    "  K-31         not reproduced on real Kafka",
+    "  acks-1       not reproduced on real Kafka",
     "  npx trial run ./mine.yaml --seed 3 --kafka 4.0 --real",
   ]);
+});
+
+test.each([
+  ["", {}, [/^with --confirm, both .* run Kafka \S+ unless you pass --kafka, and KRaft unless/]],
+  ["kafka: '3.9'", { mode: "kraft" }, [/^with --confirm, both .* unless you pass --kafka$/]],
+  ["mode: kraft", {}, []],
+])("with %j and %j, a warning says what --confirm runs", (line, options, expected) => {
+  const mine = { ...source, text: `name: mine\ntopics: [{ name: orders }]\n${line}` };
+  const flags = forConfirmation(readRequest({ ...options, real: true }, { cwd: "." }), [mine]);
+  const warnings = prepare({ ...flags, source: mine }).notes.flatMap((one) => one.warning ?? []);
+  expect(warnings).toEqual(expected.map((pattern) => expect.stringMatching(pattern)));
 });
