@@ -57,6 +57,7 @@ export class SessionChecker {
   run(): void {
     for (const event of this.#session.events) {
       if (event.type === "disconnected") this.#watches.disconnected();
+      else if (event.type === "watchesRestored") this.#watches.restored(event.zxid);
       else if (event.type === "watch")
         this.#notified = Math.max(
           this.#notified,

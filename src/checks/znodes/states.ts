@@ -72,6 +72,11 @@ export class ZnodeStates {
     return countWhile(this.commits, ({ at }) => at <= time);
   }
 
+  /** The state of a server whose last transaction has this zxid. */
+  stateAfter(zxid: number): number {
+    return countWhile(this.commits, (commit) => commit.zxid <= zxid);
+  }
+
   beganAt(state: number): Micros {
     return this.commits[state - 1]?.at ?? 0;
   }

@@ -12,10 +12,9 @@ interface Watch {
   /** What the read returned, or null if no state explains it. */
   readonly seen: Version | null;
   /** The first state that is sure to trigger it, or Infinity. */
-  readonly dueAt: number;
-  wasDisconnected: boolean;
-  /** True from a disconnection to the next reply, before which the client has set the watch again. */
-  isBeingRestored: boolean;
+  dueAt: number;
+  /** The guide allows a disconnected client to miss a znode that is created and deleted again. */
+  mayMissCreation: boolean;
 }
 
 export class SessionWatches {
@@ -23,6 +22,8 @@ export class SessionWatches {
   readonly #states: ZnodeStates;
   readonly #check: Check;
   readonly #pending = new Map<ZnodeCall, Watch>();
+  /** The newest state whose changes SetWatches may still report, or Infinity until its reply. */
+  #missedUpTo = 0;
 
   constructor(session: SessionHistory, states: ZnodeStates, check: Check) {
     this.#session = session;
@@ -39,29 +40,33 @@ export class SessionWatches {
     const due =
       seen &&
       states.find(read.path, since, Infinity, (znode) => znode?.[field] !== seen.znode?.[field]);
-    this.#pending.set(call, {
-      read,
-      seen,
-      dueAt: due?.from ?? Infinity,
-      wasDisconnected: false,
-      isBeingRestored: false,
-    });
+    this.#pending.set(call, { read, seen, dueAt: due?.from ?? Infinity, mayMissCreation: false });
   }
 
   disconnected(): void {
+    this.#missedUpTo = Infinity;
+    for (const watch of this.#pending.values()) watch.mayMissCreation = watch.seen?.znode === null;
+  }
+
+  /** A server has handled SetWatches after this transaction. Later ones trigger the watches as usual. */
+  restored(zxid: number): void {
+    const state = this.#states.stateAfter(zxid);
+    this.#missedUpTo = state;
     for (const watch of this.#pending.values()) {
-      watch.wasDisconnected = true;
-      watch.isBeingRestored = true;
+      if (watch.mayMissCreation && watch.dueAt < state) {
+        const due = this.#states.find(watch.read.path, state, Infinity, (znode) => znode !== null);
+        watch.dueAt = due?.from ?? Infinity;
+      }
+      watch.mayMissCreation = false;
     }
   }
 
   /** A reply has shown the session a state. `existing` is the path of a znode that it has read. */
   reached(state: number, at: Micros, existing?: string): void {
-    for (const watch of this.#pending.values()) watch.isBeingRestored = false;
-    for (const [call, { read, seen, dueAt, wasDisconnected }] of this.#pending) {
+    this.#missedUpTo = 0;
+    for (const [call, { read, seen, dueAt, mayMissCreation }] of this.#pending) {
       const awaitsCreation = seen?.znode === null;
-      // The guide allows a disconnected client to miss a znode that is created and deleted again.
-      const isOverdue = dueAt <= state && !(awaitsCreation && wasDisconnected);
+      const isOverdue = dueAt <= state && !mayMissCreation;
       if (!isOverdue && !(awaitsCreation && read.path === existing)) continue;
       this.#miss(
         call,
@@ -92,10 +97,10 @@ export class SessionWatches {
       );
       return 0;
     }
-    for (const [other, { seen, dueAt, wasDisconnected, isBeingRestored }] of this.#pending) {
-      // Contrary to the guide, `DataTree.setWatches` reports the missed changes by kind and path.
-      if (isBeingRestored || dueAt >= cause.from) continue;
-      if (wasDisconnected && seen?.znode === null) continue;
+    // Contrary to the guide, `DataTree.setWatches` reports the missed changes by kind and path.
+    if (cause.from <= this.#missedUpTo) return cause.from;
+    for (const [other, { dueAt, mayMissCreation }] of this.#pending) {
+      if (dueAt >= cause.from || mayMissCreation) continue;
       const changedAt = formatTime(this.#states.beganAt(dueAt));
       this.#miss(
         other,

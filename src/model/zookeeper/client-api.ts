@@ -104,4 +104,6 @@ export interface ZooKeeperClientOptions {
   readonly sessionTimeoutMs: number;
   /** Receives session events [WAT-6]. After `expired` the client is unusable and must be replaced. */
   readonly onStateChange: (state: SessionState) => void;
+  /** Receives the zxid in the reply to SetWatches. */
+  readonly onWatchesRestored?: ((zxid: number) => void) | undefined;
 }

@@ -341,7 +341,10 @@ export class ZooKeeperSession implements ZooKeeperClient, ConnectionHandler<Clie
     if (cxid === PING_CXID) return;
     if (zxid > this.#lastZxid) this.#lastZxid = zxid;
     emitObservation(this.#context, { kind: "ZkClientAnswer", session: this.#sessionId, zxid });
-    if (cxid === SET_WATCHES_CXID) return;
+    if (cxid === SET_WATCHES_CXID) {
+      this.#options.onWatchesRestored?.(zxid);
+      return;
+    }
     const call = this.#sent[0];
     if (call === undefined || call.cxid !== cxid) {
       // The real client also drops the connection on an out-of-order response.

@@ -48,7 +48,9 @@ export type SessionEvent =
       readonly event: WatchEvent;
       readonly at: Micros;
     }
-  | { readonly type: "disconnected" };
+  | { readonly type: "disconnected" }
+  /** The reply to SetWatches. It may be recorded before the events that the server sent ahead of it. */
+  | { readonly type: "watchesRestored"; readonly zxid: number };
 
 export interface SessionHistory {
   readonly client: string;

@@ -98,12 +98,15 @@ export class ZnodeClient {
     };
     this.#load.sessions.push(history);
     this.#session = session;
-    this.#library.open(this.#load.sessionTimeoutMs, (state, id) => {
+    const onState = (state: SessionState, id: number): void => {
       session.state = state;
       if (state === "connected") history.id = id;
       else if (state === "disconnected") history.events.push({ type: "disconnected" });
       else if (this.#session === session) this.#session = null;
-    });
+    };
+    this.#library.open(this.#load.sessionTimeoutMs, onState, (zxid) =>
+      history.events.push({ type: "watchesRestored", zxid }),
+    );
     return session;
   }
 

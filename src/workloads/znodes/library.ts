@@ -12,7 +12,12 @@ export interface CallListener {
 
 /** It has one session at a time, and calls the listeners in the order in which it learns of things. */
 export interface ZnodeLibrary {
-  open(timeoutMs: number, onState: (state: SessionState, session: number) => void): void;
+  /** `onWatchesRestored` gets the zxid in each reply to SetWatches, which the library sends when it reconnects. */
+  open(
+    timeoutMs: number,
+    onState: (state: SessionState, session: number) => void,
+    onWatchesRestored?: (zxid: number) => void,
+  ): void;
   submit(request: ZnodeRequest, listener: CallListener): void;
   close(): void;
 }
@@ -44,9 +49,14 @@ export function modelZnodeClients(world: World, servers: readonly SimNode[]): Ad
 function modelLibrary(context: ProcessContext, servers: readonly number[]): ZnodeLibrary {
   let session: ZooKeeperSession;
   return {
-    open(sessionTimeoutMs, onState) {
+    open(sessionTimeoutMs, onState, onWatchesRestored) {
       const onStateChange = (state: SessionState): void => onState(state, session.sessionId);
-      session = new ZooKeeperSession(context, { servers, sessionTimeoutMs, onStateChange });
+      session = new ZooKeeperSession(context, {
+        servers,
+        sessionTimeoutMs,
+        onStateChange,
+        onWatchesRestored,
+      });
     },
     submit(request, { replied, notified }) {
       session.submit(request, "watch" in request && request.watch ? notified : null, (reply) => {

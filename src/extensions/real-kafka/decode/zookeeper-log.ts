@@ -28,6 +28,8 @@ export const OP = {
   check: 13,
   multi: 14,
   create2: 15,
+  setWatches: 101,
+  setWatches2: 105,
   error: -1,
   createSession: -10,
   closeSession: -11,

@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
 import type { SocketHandler } from "../../../cluster/sockets.ts";
+import { makeZxid } from "../../../model/zookeeper/txn.ts";
 import { tapZooKeeper } from "./zookeeper-traffic.ts";
 
 const int = (value: number) => Buffer.from(new Int32Array([value]).buffer).reverse();
@@ -24,6 +25,7 @@ function tapped() {
       sent: (request) => seen.push(request),
       completed: ({ path }, code, data) => seen.push([path, code, data]),
       disconnected: () => seen.push("disconnected"),
+      watchesRestored: (zxid) => seen.push({ zxid }),
     },
   );
   // The handshake would read as a getData request.
@@ -53,6 +55,19 @@ it("finds the error of a create behind the check of the controller's epoch", () 
   client.write(framed(int(1), int(14), part(13), text("/epoch"), int(1), part(1), text("/state")));
   server.received(reply(1, 0, part(-1), int(0), part(-1), int(-110)));
   expect(seen).toEqual([{ op: "fencedCreate", path: "/state" }, ["/state", -110, ""]]);
+});
+
+it.each([
+  [101, 0, [{ zxid: makeZxid(3, 9) }]],
+  [105, 0, [{ zxid: makeZxid(3, 9) }]],
+  [101, -118, []],
+  [9, 0, []],
+])("takes the zxid of restored watches from request type %i with code %i", (type, code, zxids) => {
+  const { client, server, seen, greet } = tapped();
+  greet();
+  client.write(framed(int(7), int(type)));
+  server.received(Buffer.concat([reply(-1, 0), framed(int(7), int(3), int(9), int(code))]));
+  expect(seen).toEqual(zxids);
 });
 
 it("reports the end of a connection once, and only after its handshake", () => {

@@ -1,5 +1,6 @@
-/** Reads a real broker's requests to ZooKeeper, and their outcomes, from its connection. It changes no byte. */
+/** Reads a real client's requests to ZooKeeper, and their outcomes, from its connection. It changes no byte. */
 import type { SocketHandler, VirtualSocket } from "../../../cluster/sockets.ts";
+import { makeZxid, ZkCode } from "../../../model/zookeeper/txn.ts";
 import { FrameSplitter } from "../../../protocol/frame.ts";
 import { Reader } from "../../../protocol/reader.ts";
 import { OP } from "../decode/zookeeper-log.ts";
@@ -23,6 +24,8 @@ export interface ZooKeeperListener {
   completed(request: ZooKeeperRequest, code: number, data: string): void;
   /** A connection with a session has ended, from either side. */
   disconnected(): void;
+  /** A server has handled SetWatches, and `zxid` was its last transaction at that time. */
+  watchesRestored?(zxid: number): void;
 }
 
 const LARGEST = 1 << 30;
@@ -34,15 +37,16 @@ const REST_OF_MULTI_HEADER = 5;
 export function tapZooKeeper(
   handler: SocketHandler,
   open: (handler: SocketHandler) => VirtualSocket | null,
-  listener: ZooKeeperListener,
+  listener: Partial<ZooKeeperListener>,
 ): VirtualSocket | null {
   const [requests, replies] = [new FrameSplitter(LARGEST), new FrameSplitter(LARGEST)];
   const inFlight = new Map<number, ZooKeeperRequest>();
   // The first frame in each direction is the handshake, which has no header.
   let hasGreeted = false;
   let isConnected = false;
+  let setWatchesXid: number | null = null;
   const ended = (): void => {
-    if (isConnected) listener.disconnected();
+    if (isConnected) listener.disconnected?.();
     isConnected = false;
   };
   const socket = open({
@@ -54,7 +58,11 @@ export function tapZooKeeper(
         const request = isConnected ? inFlight.get(xid) : undefined;
         isConnected = true;
         inFlight.delete(xid);
-        if (request !== undefined) listener.completed(request, ...readReply(reader, request));
+        if (request !== undefined) listener.completed?.(request, ...readReply(reader, request));
+        else if (xid === setWatchesXid) {
+          const zxid = makeZxid(reader.int32(), reader.int32());
+          if (reader.int32() === ZkCode.OK) listener.watchesRestored?.(zxid);
+        }
       }
       handler.received(bytes);
     },
@@ -69,11 +77,13 @@ export function tapZooKeeper(
       for (const frame of requests.push(bytes)) {
         const reader = new Reader(frame);
         const xid = reader.int32();
-        const request = hasGreeted ? readRequest(reader) : null;
+        const type = hasGreeted ? reader.int32() : null;
         hasGreeted = true;
+        if (type === OP.setWatches || type === OP.setWatches2) setWatchesXid = xid;
+        const request = type === null ? null : readRequest(reader, type);
         if (request === null) continue;
         inFlight.set(xid, request);
-        listener.sent(request);
+        listener.sent?.(request);
       }
       socket.write(bytes);
     },
@@ -85,8 +95,7 @@ export function tapZooKeeper(
   };
 }
 
-function readRequest(reader: Reader): ZooKeeperRequest | null {
-  const type = reader.int32();
+function readRequest(reader: Reader, type: number): ZooKeeperRequest | null {
   if (type === OP.getData) return { op: "getData", path: textOf(reader) };
   if (type === OP.setData) {
     return { op: "setData", path: textOf(reader), data: textOf(reader), version: reader.int32() };

@@ -17,6 +17,7 @@ import type {
   ZnodeLibrary,
 } from "../../../workloads/znodes/library.ts";
 import { tcpOf } from "../../runtime/jvm/index.ts";
+import { tapZooKeeper } from "../network/zookeeper-traffic.ts";
 import { type Code, kafkaJvm } from "../nodes/kafka-jvm.ts";
 import { RealDisk } from "../nodes/real-disk.ts";
 import { STOPPED } from "../nodes/supervisor.ts";
@@ -77,7 +78,9 @@ export function realZnodeClients(host: DriverHost): AddZnodeClient {
           network: {
             listen: (port, accept) => tcp.listen(port, accept),
             connect: (to, port, handler) =>
-              port === COMMANDS_PORT ? library.accept(handler) : tcp.connect(to, port, handler),
+              port === COMMANDS_PORT
+                ? library.accept(handler)
+                : tapZooKeeper(handler, (tapped) => tcp.connect(to, port, tapped), library),
           },
           printed: (line) => host.keepLine(name, line),
           exited(exitCode, reason) {
@@ -100,6 +103,7 @@ class DrivenLibrary implements ZnodeLibrary {
   #unsent = "";
   #unread = "";
   #openId = 0;
+  #onWatchesRestored: ((zxid: number) => void) | undefined;
 
   constructor(context: ProcessContext, onReady: () => void) {
     this.#context = context;
@@ -115,7 +119,17 @@ class DrivenLibrary implements ZnodeLibrary {
     return { write: (bytes) => this.#received(bytes), finish() {}, end() {} };
   }
 
-  open(timeoutMs: number, onState: (state: SessionState, session: number) => void): void {
+  /** ZooKeeper's client has no callback for the reply to SetWatches, so it is read from the connection. */
+  watchesRestored(zxid: number): void {
+    this.#onWatchesRestored?.(zxid);
+  }
+
+  open(
+    timeoutMs: number,
+    onState: (state: SessionState, session: number) => void,
+    onWatchesRestored?: (zxid: number) => void,
+  ): void {
+    this.#onWatchesRestored = onWatchesRestored;
     this.#openId = this.#listeners.length;
     this.#listeners.push(({ state = "", session = 0 }) => {
       const known = STATES[state];
