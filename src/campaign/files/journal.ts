@@ -138,7 +138,7 @@ export function trialLine(
 
 type Evidence = Pick<
   TrialSummary,
-  "executed" | "logged" | "newerRelease" | "newerZooKeeper" | "firstDifference"
+  "executed" | "logged" | "newerRelease" | "newerZooKeeper" | "possibleBugs" | "firstDifference"
 >;
 
 function realEvidenceOf({
@@ -146,6 +146,7 @@ function realEvidenceOf({
   logged,
   newerRelease,
   newerZooKeeper,
+  possibleBugs,
   firstDifference,
 }: Evidence): Evidence {
   return {
@@ -153,6 +154,7 @@ function realEvidenceOf({
     ...(logged && { logged }),
     ...(newerRelease && { newerRelease }),
     ...(newerZooKeeper && { newerZooKeeper }),
+    ...(possibleBugs && { possibleBugs }),
     ...(firstDifference && { firstDifference }),
   };
 }

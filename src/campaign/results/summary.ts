@@ -82,6 +82,8 @@ export interface FailureEntry {
   readonly newerRelease?: string;
   /** The same for ZooKeeper. */
   readonly newerZooKeeper?: string;
+  /** The fixed bugs of the real releases that violate the same check. Absent if there are none. */
+  readonly possibleBugs?: readonly KnownBug[];
 }
 
 /** The fault kinds that a failure needs, and the command that runs its shrunk trial. */
@@ -328,7 +330,7 @@ export class CampaignSummary {
   #addFailure(trial: TrialSummary, file: string | null): void {
     const violation = trial.violations[0];
     this.#keepFingerprint(trial);
-    const { scenario, seed, error, logged, newerRelease, newerZooKeeper } = trial;
+    const { scenario, seed, error, logged, newerRelease, newerZooKeeper, possibleBugs } = trial;
     const kind =
       error !== null
         ? "internal error"
@@ -355,6 +357,7 @@ export class CampaignSummary {
       ...(logged && { logged }),
       ...(newerRelease && { newerRelease }),
       ...(newerZooKeeper && { newerZooKeeper }),
+      ...(possibleBugs && { possibleBugs }),
     });
   }
 

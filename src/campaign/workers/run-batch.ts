@@ -14,6 +14,7 @@ import { expectedOfEach, unmetDemands } from "../../trial/failure/requirements.t
 import { otherTrialOf } from "../../trial/judge/change-coverage.ts";
 import type { Coverage } from "../../trial/judge/coverage.ts";
 import { lossesOf } from "../../trial/judge/losses.ts";
+import { possibleBugsOf } from "../../trial/judge/possible-bugs.ts";
 import type { Outcome } from "../../trial/outcome/outcome.ts";
 import {
   failureFile,
@@ -115,6 +116,20 @@ function withPresent(reruns: readonly RerunSummary[], present: TrialSummary): Tr
   ];
 }
 
+/** Returns the leads for a violation on an older release: its fixed bugs, and the releases to try. */
+function releaseHints(
+  result: TrialResult,
+): Pick<TrialSummary, "newerRelease" | "newerZooKeeper" | "possibleBugs"> {
+  const newerRelease = newerReleaseFor(result);
+  const newerZooKeeper = newerZooKeeperFor(result);
+  const possibleBugs = possibleBugsOf(result);
+  return {
+    ...(newerRelease && { newerRelease }),
+    ...(newerZooKeeper && { newerZooKeeper }),
+    ...(possibleBugs.length > 0 && { possibleBugs }),
+  };
+}
+
 function runSeed(
   name: string,
   optionsOf: () => TrialOptions,
@@ -142,8 +157,6 @@ function runSeed(
     const { verdict, why, violations, outside, goals, fingerprint, events, virtualMicros } = result;
     const endedEarly = verdictOnly && verdict === "violated";
     const { executed, serverErrors } = result;
-    const newerRelease = newerReleaseFor(result);
-    const newerZooKeeper = newerZooKeeperFor(result);
     const logged = failed ? formatUnexpectedError(serverErrors, violations[0]?.observed) : null;
     return {
       scenario: result.scenario.name,
@@ -169,8 +182,7 @@ function runSeed(
       ...(compared && { firstDifference: compared.firstDifference }),
       ...compareWithKafka(result, options),
       ...(logged === null ? {} : { logged }),
-      ...(newerRelease && { newerRelease }),
-      ...(newerZooKeeper && { newerZooKeeper }),
+      ...releaseHints(result),
       ...watch.seen,
       fingerprint,
       secondFingerprint: second,

@@ -4,6 +4,7 @@
  * Summaries omit the history, so they stay small.
  */
 
+import type { KnownBug } from "../../checks/bugs/catalog.ts";
 import type { GroupAccount } from "../../checks/group-accounts.ts";
 import type { ZnodeCounts } from "../../checks/znodes/counts.ts";
 import type { JvmStart, KafkaChanges } from "../../cluster/backend.ts";
@@ -124,6 +125,8 @@ export interface TrialSummary {
   readonly newerRelease?: string;
   /** The same for ZooKeeper. */
   readonly newerZooKeeper?: string;
+  /** The fixed bugs of the real releases that violate the same check. Absent if there are none. */
+  readonly possibleBugs?: readonly KnownBug[];
   readonly fingerprint: string;
   /** Fingerprint of the verification run, or null if there was none. */
   readonly secondFingerprint: string | null;

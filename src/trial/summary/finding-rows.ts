@@ -216,3 +216,7 @@ function formatFailed(figure: RecordFigure, printing: Printing): string[] {
     },
   );
 }
+
+export function formatPossibleBug(bug: KnownBug): string {
+  return `${formatBug(bug)} violates this check: ${bug.report}`;
+}

@@ -4,7 +4,6 @@
  */
 
 import { areOfZooKeeper, isSuspicion } from "../../checks/bugs/releases.ts";
-import { bugsThatViolate } from "../../checks/bugs/unwaived.ts";
 import { isCustomCheck } from "../../checks/catalogue.ts";
 import { formatZnodeCounts } from "../../checks/znodes/counts.ts";
 import { plural } from "../../util/numbers.ts";
@@ -14,14 +13,14 @@ import { formatHealth } from "../failure/health.ts";
 import { unenforcedWarnings, untestedConditions } from "../failure/requirements.ts";
 import { failsRun } from "../failure/trial-finding.ts";
 import { changeCoverageOf, otherTrialOf } from "../judge/change-coverage.ts";
-import { realKafkaReleaseOf, realZooKeeperOf } from "../judge/real-releases.ts";
+import { possibleBugsOf } from "../judge/possible-bugs.ts";
 import { whyNotCounted } from "../outside-clients.ts";
 import type { NarratedEvent } from "../result.ts";
 import { type LabeledStatus, statusLabel } from "../status.ts";
 import { eventLines, mostImportant, omissionLines } from "../story/budget.ts";
 import { retold } from "../story/narrator.ts";
 import { variantLines } from "../variant/report.ts";
-import { damageRows, delayRows, formatBug } from "./finding-rows.ts";
+import { damageRows, delayRows, formatPossibleBug } from "./finding-rows.ts";
 import { formatCoverage, formatExemptions } from "./format-coverage.ts";
 import { formatBacklog, formatLateMember, formatTwins, shortened } from "./format-outcome.ts";
 import { changeLines, otherTrialLines, serverErrorLines } from "./format-real.ts";
@@ -73,7 +72,7 @@ export function summarize(
   const rows = [
     { label: "Must edit", lines: requiredEditLines(result.runbook) },
     ...violationRows(result, names),
-    { label: "Possible bug", lines: possibleBugLines(result) },
+    { label: "Possible bug", lines: possibleBugsOf(result).map(formatPossibleBug) },
     { label: "Reason", lines: reasonLines(result) },
     {
       label: "Your change",
@@ -178,16 +177,6 @@ function violationRows({ violations }: SummaryInput, names: number): SummaryRow[
     { label: "Observed", lines: [first.observed] },
     { label: "Also failed", lines: others.length === 0 ? [] : [formatNames(others, names)] },
   ];
-}
-
-/** No waiver recognizes these bugs, so they are candidates. */
-function possibleBugLines(result: SummaryInput): string[] {
-  const check = result.violations[0]?.check;
-  if (check === undefined) return [];
-  const releases = { kafka: realKafkaReleaseOf(result), zooKeeper: realZooKeeperOf(result) };
-  return bugsThatViolate(check, releases).map(
-    (bug) => `${formatBug(bug)} violates this check: ${bug.report}`,
-  );
 }
 
 /** The headline only has room for the start of a long reason, such as a stack trace. */

@@ -4,6 +4,7 @@ import type { CampaignSummary } from "../../../campaign/results/summary.ts";
 import { realKafkaOf } from "../../../cluster/backend.ts";
 import { planToJson } from "../../../faults/schema.ts";
 import { changeCoverageOf, otherTrialOf } from "../../../trial/judge/change-coverage.ts";
+import { possibleBugsOf } from "../../../trial/judge/possible-bugs.ts";
 import { knownBugsOf } from "../../../trial/judge/status-rules.ts";
 import type { ToolVersion } from "../../../trial/replay/failure-file.ts";
 import type { Difference } from "../../../trial/replay/verify.ts";
@@ -26,6 +27,7 @@ export function runJson(
   extras: RunExtras,
 ): { readonly [key: string]: unknown } {
   const { difference } = extras;
+  const possibleBugs = possibleBugsOf(result);
   return {
     scenario: result.scenario.name,
     seed: result.seed,
@@ -36,6 +38,7 @@ export function runJson(
     verdict: result.verdict,
     why: result.why,
     knownBugs: knownBugsOf(result),
+    ...(possibleBugs.length > 0 && { possibleBugs }),
     warnings: result.warnings,
     coverage: result.coverage,
     story: result.story ?? [],

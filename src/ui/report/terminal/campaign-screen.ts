@@ -10,7 +10,7 @@ import type { Override } from "../../../scenario/overrides.ts";
 import { settingWarnings } from "../../../scenario/settings/names/relevance.ts";
 import type { SettingNote } from "../../../scenario/settings/read-settings.ts";
 import { withFailures } from "../../../trial/summary/failed-summary.ts";
-import { formatBug } from "../../../trial/summary/finding-rows.ts";
+import { formatBug, formatPossibleBug } from "../../../trial/summary/finding-rows.ts";
 import { formatSkipped } from "../../../trial/summary/format-coverage.ts";
 import { changeLines } from "../../../trial/summary/format-real.ts";
 import type { SummaryRow } from "../../../trial/summary/summary.ts";
@@ -204,6 +204,7 @@ function failureLines(screen: CampaignScreen, limit: number, colors: Paint): str
         ["  Replay", kind === "not deterministic" ? `${run} --verify` : replay],
         ...(needs === null ? [] : [["  Minimal", needs.command] as const]),
       ]),
+      ...items("Possible bug", (first.possibleBugs ?? []).map(formatPossibleBug)),
     ];
   });
   const more = kinds.length - limit;
