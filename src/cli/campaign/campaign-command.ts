@@ -27,12 +27,11 @@ import { nodeRuntime } from "../../extensions/services/node-runtime.ts";
 import { CrashResults } from "../../extensions/services/twins/crash-results.ts";
 import { gridOf } from "../../scenario/overlaps/grid.ts";
 import { siteOf } from "../../scenario/overlaps/site.ts";
-import { isFitReal } from "../../scenario/real/fit.ts";
 import { isVacuous } from "../../trial/failure/requirements.ts";
 import { describeVariant } from "../../trial/variant/names.ts";
 import { type CampaignTrial, campaignTrial } from "../../ui/report/files/campaign-trial.ts";
 import { campaignJson } from "../../ui/report/files/json.ts";
-import { commandLines, overrideArguments } from "../../ui/report/terminal/commands.ts";
+import { commandLines } from "../../ui/report/terminal/commands.ts";
 import { differenceGroupLines } from "../../ui/report/terminal/first-difference-lines.ts";
 import { formatEngine } from "../../ui/report/terminal/setup-lines.ts";
 import { plural, screenWidth, wrap } from "../../ui/report/terminal/text.ts";
@@ -45,16 +44,12 @@ import { type Output, outputOf, warnAboutStore } from "../output.ts";
 import { Progress } from "../progress.ts";
 import { closeRunner, stopOrQuit } from "../quit.ts";
 import { backendFor } from "../request/backend.ts";
-import {
-  changeOverrides,
-  realOverrides,
-  rejectChanges,
-  wantedKafka,
-} from "../request/real-option.ts";
+import { realOverrides, rejectChanges, wantedKafka } from "../request/real-option.ts";
 import { BackgroundJobs } from "./background-jobs.ts";
 import { type CampaignPlan, type PlanOptions, planCampaign } from "./campaign-plan.ts";
 import { CampaignRequirements } from "./campaign-requirements.ts";
 import { readFailOn, reportFailures } from "./ci-output.ts";
+import { describeOverrides, describeServers } from "./cluster-title.ts";
 import { Confirmation } from "./confirm.ts";
 
 export interface CampaignCommandOptions extends PlanOptions {
@@ -440,19 +435,16 @@ function titleOf({ plan, options }: Session): string {
   const names = scenarios.map(({ name }) => name);
   const done = scenarios.reduce((sum, one) => sum + (one.done?.seeds.size ?? 0), 0);
   const build = resumed?.header.tool.build ?? TOOL.build;
+  const kafka = realKafkaOf(header);
   return [
     names.length > SCENARIOS_NAMED ? plural(names.length, "scenario") : names.join(", "),
     header.crashes === undefined ? "" : "a crash at every step",
     header.isGrid ? `cells ${formatSeedRange(range)}` : describeSeeds(range),
     shard === null ? "" : `shard ${formatShard(shard)}`,
     variant === null ? "" : describeVariant(variant),
-    header.real === undefined ? "" : `real Kafka ${header.real}`,
-    overrideArguments(changeOverrides(header)).join(" "),
-    realKafkaOf(header)?.jvmStart === "cold" ? "cold JVMs" : "",
+    ...describeServers(kafka),
     ...new Set(scenarios.flatMap(({ engines = [] }) => engines.map(formatEngine))),
-    overrideArguments(overrides.filter((one) => header.real === undefined || !isFitReal(one))).join(
-      " ",
-    ),
+    describeOverrides(overrides, kafka),
     resumed === null || options.runs === false ? "" : `resumed after ${plural(done, "trial")}`,
     build === TOOL.build ? "" : `started by build ${build}`,
   ]
