@@ -10,6 +10,9 @@ import type { RequestFrame } from "../../../model/protocol/frame.ts";
 import type { ApiName, ResponseBody } from "../../../protocol/apis.ts";
 import { ErrorCode } from "../../../protocol/errors.ts";
 
+/** A static member's ID is its instance ID, followed by this. */
+const UUID_SUFFIX = /-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
+
 /** Returns what a response means for its group's assignment, if anything. */
 export function assignmentStepOf(
   request: RequestFrame,
@@ -17,8 +20,8 @@ export function assignmentStepOf(
 ): AssignmentReceived | AssignmentSkipped | null {
   if (request.api === "JoinGroup") {
     const { groupId: group, groupInstanceId } = request.body;
-    const { skipAssignment } = response as ResponseBody["JoinGroup"];
-    if (!skipAssignment || groupInstanceId === null) return null;
+    const joined = response as ResponseBody["JoinGroup"];
+    if (groupInstanceId === null || !skipsAssignment(joined, groupInstanceId)) return null;
     return { kind: "AssignmentSkipped", group, groupInstanceId };
   }
   // Only a group's leader sends assignments.
@@ -29,4 +32,15 @@ export function assignmentStepOf(
   const protocolType = request.body.protocolType ?? CONSUMER_PROTOCOL;
   const partitions = assignments.flatMap((one) => assignedPartitions({ protocolType }, one) ?? []);
   return { kind: "AssignmentReceived", group, leader, partitions };
+}
+
+/** Before KIP-814, the response to a returning leader instead has its previous member ID as the leader. */
+function skipsAssignment(
+  { errorCode, skipAssignment, leader, memberId }: ResponseBody["JoinGroup"],
+  groupInstanceId: string,
+): boolean {
+  if (errorCode !== ErrorCode.NONE) return false;
+  return (
+    skipAssignment || (leader !== memberId && leader.replace(UUID_SUFFIX, "") === groupInstanceId)
+  );
 }

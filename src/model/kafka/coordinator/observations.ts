@@ -130,7 +130,7 @@ export interface AssignmentReceived {
   readonly leader: string | null;
   readonly partitions: readonly { readonly topic: string; readonly partition: number }[];
 }
-/** Only real Kafka reports this: a coordinator has told a static leader to keep its group's assignment. */
+/** Only real Kafka reports this: a coordinator has let a static leader return without a new assignment. */
 export interface AssignmentSkipped {
   readonly kind: "AssignmentSkipped";
   readonly group: string;
