@@ -45,8 +45,10 @@ function commandFor(command: string, trial: TrialName): string {
 const CHANGE_FLAGS = ["patch", "base", "assertions", "jvm-option", "zookeeper"];
 /** The flags that only apply to real Kafka. */
 const REAL_FLAGS = ["real", "cold", ...CHANGE_FLAGS];
+/** `--set` can give these too, and the last value applies. */
+const SETTING_FLAGS = ["mode", "kafka", "clients"];
 /** Overrides that have a dedicated flag instead of `--set`. */
-export const ON_THEIR_OWN = ["mode", "kafka", "clients", ...REAL_FLAGS];
+export const ON_THEIR_OWN = [...SETTING_FLAGS, ...REAL_FLAGS];
 
 /** A whole number of `zookeeper` is the size of the ensemble, whereas the flag takes a release. */
 function hasOwnFlag(override: Override): boolean {
@@ -58,7 +60,11 @@ function hasOwnFlag(override: Override): boolean {
 export function overrideArguments(overrides: readonly Override[]): string[] {
   const files = new Set(overrides.flatMap(({ from }) => from ?? []));
   const isReal = overrides.some(({ key }) => key === "real");
-  const single = overrides.filter((one) => one.from === undefined && !(isReal && isFitReal(one)));
+  const given = overrides.filter((one) => one.from === undefined && !(isReal && isFitReal(one)));
+  const single = given.filter(
+    (one, i) =>
+      !SETTING_FLAGS.includes(one.key) || given.findLastIndex(({ key }) => key === one.key) === i,
+  );
   return [
     ...[...files].flatMap((file) => ["--config", shellWord(file)]),
     ...single.flatMap(({ key, value }) =>
