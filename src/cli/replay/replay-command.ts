@@ -102,7 +102,7 @@ async function replayFailure(
   const below = [field("Replayed", compareWithRecording(file, result))];
   const commands = [
     ...replayCommands(path, patch, kafka, zookeeper),
-    ...newestCommands(result, path),
+    ...newestCommands(result, path, { kafka, zookeeper, patch }),
   ];
   printResult({ ...executed, summary: summary ?? own }, trial, commands, output, {
     failures,

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { overrideArguments } from "./commands.ts";
+import { newestCommands, overrideArguments } from "./commands.ts";
 
 test.each([
   ["kafka=4.1 mode=kraft kafka=4.1", "--mode kraft --kafka 4.1"],
@@ -11,4 +11,18 @@ test.each([
     .map((one) => one.split("="))
     .map(([key, value]) => ({ key, value }));
   expect(overrideArguments(overrides).join(" ")).toBe(printed);
+});
+
+test.each([
+  [
+    { kafka: "3.3.2", zookeeper: "3.6.3" },
+    ["--kafka 3.9.2 --zookeeper 3.6.3", "--kafka 3.3.2 --zookeeper 3.9.6"],
+  ],
+  [{ zookeeper: "3.8.4", patch: "fix" }, ["--zookeeper 3.9.6 --patch fix"]],
+])("after a replay with %j, each newer release changes only its own flag", (changes, flags) => {
+  const scenario = { cluster: { brokers: 3, zookeeper: 3 } };
+  const result = { verdict: "violated", violations: [], scenario, real: "3.3.2", ...changes };
+  expect(newestCommands(result, "f.json", changes).map(([, command]) => command)).toEqual(
+    flags.map((one) => `npx trial replay f.json ${one} --variations 0`),
+  );
 });

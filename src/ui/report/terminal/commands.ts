@@ -140,6 +140,19 @@ function inModel(trial: TrialName): TrialName {
   return { ...trial, overrides: [...like, ...own] };
 }
 
+/** What `trial replay` runs in place of what a failure file has recorded. */
+interface ReplayChanges {
+  readonly kafka?: string | undefined;
+  readonly zookeeper?: string | undefined;
+  readonly patch?: string | undefined;
+}
+
+function replayArguments({ kafka, zookeeper, patch }: ReplayChanges): string[] {
+  return Object.entries({ kafka, zookeeper, patch }).flatMap(([flag, value]) =>
+    value === undefined ? [] : `--${flag} ${shellWord(value)}`,
+  );
+}
+
 /** Commands for a trial that can only be repeated from its failure file. */
 export function replayCommands(
   file: string,
@@ -148,9 +161,7 @@ export function replayCommands(
   zookeeper?: string,
 ): Commands {
   const replay = replayCommand(file);
-  const changes = Object.entries({ kafka, zookeeper, patch }).flatMap(([flag, value]) =>
-    value === undefined ? [] : `--${flag} ${shellWord(value)}`,
-  );
+  const changes = replayArguments({ kafka, zookeeper, patch });
   // `trial view` would show the trial without these changes.
   if (changes.length > 0) return [["Replay", [replay, ...changes].join(" ")]];
   return [
@@ -160,13 +171,17 @@ export function replayCommands(
   ];
 }
 
-/** Offers a violation's faults on the newest release with that control plane, which may have a fix. */
-export function newestCommands(result: TrialResult, file: string | null): Commands {
+/** Offers a violation's faults on the newest release with that control plane, which may have a fix. `changes` led from the file to the result. */
+export function newestCommands(
+  result: TrialResult,
+  file: string | null,
+  changes: ReplayChanges = {},
+): Commands {
   const newer = {
     newerRelease: newerReleaseFor(result),
     newerZooKeeper: newerZooKeeperFor(result),
   };
-  return commandsOnReleases(newer, file);
+  return commandsOnReleases(newer, file, changes);
 }
 
 export function commandsOnReleases(
@@ -175,13 +190,14 @@ export function commandsOnReleases(
     readonly newerZooKeeper?: string | undefined;
   },
   file: string | null,
+  changes: ReplayChanges = {},
 ): Commands {
   const releases = { kafka: newer.newerRelease, zookeeper: newer.newerZooKeeper };
-  return Object.entries(releases).flatMap(([flag, release]) =>
-    release === undefined || file === null
-      ? []
-      : [[`On ${release}`, `${replayCommand(file)} --${flag} ${release} --variations 0`] as const],
-  );
+  return Object.entries(releases).flatMap(([flag, release]) => {
+    if (release === undefined || file === null) return [];
+    const flags = replayArguments({ ...changes, [flag]: release }).join(" ");
+    return [[`On ${release}`, `${replayCommand(file)} ${flags} --variations 0`] as const];
+  });
 }
 
 export function commandLines(commands: Commands): string[] {
