@@ -206,19 +206,22 @@ function parsePartition(role: string, text: string): { topic: string; partition:
 
 /** The node names that a target mentions. */
 export function namesIn(target: Target): readonly string[] {
+  return leavesOf(target).flatMap((leaf) => (leaf.type === "node" ? leaf.name : []));
+}
+
+/** The parts of a target that contain no other target. */
+export function leavesOf(target: Target): readonly Target[] {
   switch (target.type) {
-    case "node":
-      return [target.name];
     case "some":
     case "half":
     case "majority":
-      return namesIn(target.of);
+      return leavesOf(target.of);
     case "except":
-      return [...namesIn(target.of), ...namesIn(target.but)];
+      return [...leavesOf(target.of), ...leavesOf(target.but)];
     case "union":
-      return target.of.flatMap(namesIn);
+      return target.of.flatMap(leavesOf);
     default:
-      return [];
+      return [target];
   }
 }
 

@@ -17,11 +17,12 @@ for (const [name, jar] of [
   writeFileSync(join(folder.path, name, jar), "");
 }
 
-function selected(lines: string[], given = {}) {
+function selected(lines: string[], given = {}, isShipped = false) {
   const options = { real: true, ...given };
   const sources = lines.map((line) => ({
     argument: "a.yaml",
     file: "a.yaml",
+    isShipped,
     text: `name: a\ntopics: [{ name: orders }]\n${line}`,
   }));
   const flags = forScenarios(readRequest(options, io, sources), sources, options, io);
@@ -34,6 +35,7 @@ function selected(lines: string[], given = {}) {
 }
 
 const FIVE = "cluster: { zookeeper: 5 }";
+const fault = (fields: string) => `faults: [{ ${fields}, at: 1s, for: 1s }]`;
 const UNUSED = /^ZooKeeper from a.yaml is not used/m;
 
 test.each([
@@ -56,6 +58,18 @@ test.each([
   ["", { kafka: "3.9" }, "3.9.2", 0, /the model runs ZooKeeper$/],
   ["", { kafka: "4.1" }, /^4\.1/, 0, /^$/],
   [`mode: { pick: [zookeeper, kraft] }\n${FIVE}`, {}, "4.4.0", 0, /the model's seeds choose$/],
+  ["mode: { pick: [zookeeper, zookeeper] }", {}, "3.9.2", 3, /^$/],
+  ["mode: { pick: [kraft] }", {}, "4.4.0", 0, /^$/],
+  [fault("pause: 'b1, zk3'"), {}, "3.9.2", 3, /^$/],
+  [fault("partition: b1, peers: { pick: [zk2, b2] }"), {}, "3.9.2", 3, /^$/],
+  [fault("kill: b1, when: zk2 reports NodeStarted"), {}, "3.9.2", 3, /^$/],
+  [fault("kill: any(zk-followers)"), {}, "3.9.2", 3, /^$/],
+  [fault("kill: majority(zookeeper)"), {}, "3.9.2", 3, /^$/],
+  [fault("kill: zk-leader"), { mode: "kraft" }, "4.4.0", 0, /^$/],
+  [fault("kill: zk-leader"), { patch: "new" }, "4.4.0", 0, UNUSED],
+  [`kafka: 4.4\n${fault("kill: zk-leader")}`, {}, "4.4.0", 0, /^$/],
+  [`mode: kraft\n${fault("kill: zk-leader")}`, {}, "4.4.0", 0, /^$/],
+  [fault("partition: b1, peers: zookeeper"), {}, "4.4.0", 0, /the model runs ZooKeeper$/],
 ])("%j with %j runs on %s with %i ZooKeeper servers", (line, given, real, servers, warning) => {
   expect(selected([line], given)).toEqual({
     real: expect.stringMatching(real),
@@ -72,3 +86,17 @@ test("a campaign gets ZooKeeper if all of its scenarios name it, and warns other
     warning: expect.stringMatching(UNUSED),
   });
 });
+
+test("a shipped scenario names ZooKeeper with a server, but not with a role", () => {
+  expect(selected([fault("kill: zk2")], {}, true)).toMatchObject({ servers: 3 });
+  expect(selected([fault("kill: zk-leader")], {}, true)).toMatchObject({ servers: 0 });
+});
+
+test.each([{ mode: "kraft" }, { kafka: "4.1" }])(
+  "a ZooKeeper server is an error with %j",
+  (given) => {
+    expect(() => selected([fault("kill: zk2")], given)).toThrow(
+      'no node "zk2", because this cluster runs KRaft',
+    );
+  },
+);

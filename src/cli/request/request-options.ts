@@ -111,8 +111,10 @@ function inNamedMode(
   const { kafka, given, implied } = flags;
   if (kafka === null || implied.mode === undefined || sources.length === 0) return flags;
   const namesZooKeeper = sources
-    .map((source) => parseText(source).value)
-    .every((file) => namedMode(file, given)?.mode === "zookeeper" && !lacksZooKeeper(file, given));
+    .map((source) => ({ ...parseText(source), isShipped: source.isShipped }))
+    .every(
+      (file) => namedMode(file, given)?.mode === "zookeeper" && !lacksZooKeeper(file.value, given),
+    );
   if (!namesZooKeeper || !canRunZooKeeper(kafka, options)) return flags;
   const { variant: _, real = true, ...others } = options;
   return { ...readRequest({ ...others, real, mode: "zookeeper" }, io), variant: flags.variant };

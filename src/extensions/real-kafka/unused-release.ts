@@ -42,7 +42,7 @@ function releaseNotes(
 
 /** The only mode that `--real` implies is KRaft. */
 function modeNotes(file: ScenarioFile, given: readonly Override[]): SettingNote[] {
-  const named = namedMode(file.value, given);
+  const named = namedMode(file, given);
   if (named?.mode === "kraft" || (named?.from === "--set" && given.some(isMode))) return [];
   if (named !== null) {
     const what = `ZooKeeper from ${named.from ?? file.file} is not used`;
