@@ -95,7 +95,7 @@ describe("failure files and histories", () => {
     ...["property", "real-database", "real-warm"].map((name) => `f60f75c6/${name}.json`),
     ...["predicate", "client-library", "native-program"].map((name) => `c79291e0/${name}.json`),
     ...["rollout", "grid-cell", "fail-on"].map((name) => `8caa64f1/${name}.json`),
-    "9590d62a/fail-on.json",
+    ...["fail-on", "predicate/failure", "variant/failure"].map((name) => `9590d62a/${name}.json`),
   ])("%s opens whole", (name) => {
     const text = read(name);
     const reread = library.formatFailureFile(library.parseFailureFile(text, name));
@@ -110,6 +110,23 @@ describe("failure files and histories", () => {
   test("a predicate that failed on a false loss is inconclusive", async () => {
     const replayed = await json("replay", fixture("c79291e0/false-loss.json"));
     expect(replayed).toMatchObject({ status: "inconclusive", outcome: { lost: 0 } });
+  });
+
+  test("a variant's failure replays, and its digest still shows whether it was edited", async () => {
+    cpSync(fixture("9590d62a/variant"), folder.path, { recursive: true });
+    const same = { sameVerdict: true, sameVariant: true };
+    expect(await json("replay", "failure.json")).toMatchObject({ code: 1, replay: same });
+    const name = "commit-on-majority.ts";
+    folder.write(name, read(`9590d62a/variant/${name}`).replace("/ 2", "/ 1"));
+    expect(await json("replay", "failure.json")).toMatchObject({ replay: { sameVariant: false } });
+  });
+
+  test("shrinking runs the copy of a predicate", async () => {
+    cpSync(fixture("9590d62a/predicate"), folder.path, { recursive: true });
+    const { out } = await folder.trial("shrink", "failure.json");
+    expect(out).toMatch(/observed .*The predicate returned false/);
+    // The predicate allows one lost record, so both sends have to stay.
+    expect(out).toMatch(/operations +2 -> 2/);
   });
 
   test("a command sequence replays", async () => {
