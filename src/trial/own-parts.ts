@@ -26,6 +26,8 @@ import type { Scenario } from "../scenario/scenario.ts";
 import {
   type Flow,
   type Micros,
+  type Observation,
+  type ObservationListener,
   type ProcessContext,
   parseDuration,
   type SimNode,
@@ -251,8 +253,13 @@ export class OwnRuntime implements Participant {
         current = undefined;
       },
     );
+    const on = (kind: string, listener: ObservationListener<never>): void => {
+      if (cluster.missingKinds?.includes(kind))
+        this.#warnings.add(`your check "${name}" reads ${kind}, which real servers do not emit`);
+      observers.on<Observation>(kind, listener as ObservationListener<Observation>);
+    };
     const finish = attach(
-      observers,
+      { ...observers, on },
       (observed, about = partitionIn(current?.observation ?? {})) => {
         if (current && !this.failedAt.has(name)) this.failedAt.set(name, current);
         const finding = { check: name as CustomCheck, at: world.now, description, observed };

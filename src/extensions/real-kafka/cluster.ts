@@ -50,6 +50,7 @@ import { RealChecks } from "./checks/real-checks.ts";
 import { attributeTruncationsToHighWatermark } from "./decode/older-versions.ts";
 import type { ReplicaState, Report } from "./decode/probe-reports.ts";
 import { isBeforeKafka4, requireServers, requireSupported } from "./limits.ts";
+import { MISSING_OBSERVATIONS } from "./missing-observations.ts";
 import { ApplicationTap, onCommitAccepted, produceExchangeOf } from "./network/application-tap.ts";
 import { openTraffic } from "./network/broker-traffic.ts";
 import {
@@ -112,6 +113,7 @@ export class RealCluster implements ClusterBackend {
   readonly notes: string[];
   readonly unjudged: ReadonlyMap<string, string>;
   readonly derived: Observers;
+  readonly missingKinds = MISSING_OBSERVATIONS;
   readonly rollout: Rollout | undefined;
   readonly ensemble: RealEnsemble | undefined;
   readonly zooKeepers: readonly SimNode[];

@@ -5,6 +5,7 @@ import { ClusterView } from "../../../observe/state/cluster-view.ts";
 import { resolveScenario } from "../../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../../scenario/scenario-file.ts";
 import { runTrial } from "../../trials.ts";
+import { MISSING_OBSERVATIONS } from "../missing-observations.ts";
 import { watchElections } from "./elections.ts";
 
 const CASES = {
@@ -57,4 +58,19 @@ test.each(
   expect(runTrial({ ...trial, cluster, own: collecting(both) }).fingerprint).toBe(fingerprint);
   const sorted = (elections) => elections.map((one) => JSON.stringify(one)).sort();
   expect(sorted(both)).toEqual(sorted([...reported, ...reported]));
+});
+
+test("a custom check gets a warning for each kind that its cluster does not emit", () => {
+  const cluster = (...parts) =>
+    Object.assign(modelBackend(...parts), { missingKinds: MISSING_OBSERVATIONS });
+  function attach(observers) {
+    for (const kind of ["BrokerFenced", "LogTruncated", "RebalanceBegan"])
+      observers.on(kind, () => {});
+  }
+  const own = { checks: [{ name: "mine", attach }] };
+  const { warnings } = runTrial({ scenario: scenarioOf("kraft", ""), seed: "1", cluster, own });
+  expect(warnings.filter((warning) => warning.includes("mine"))).toEqual([
+    'your check "mine" reads BrokerFenced, which real servers do not emit',
+    'your check "mine" reads RebalanceBegan, which real servers do not emit',
+  ]);
 });
