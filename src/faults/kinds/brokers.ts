@@ -103,7 +103,7 @@ export const NEW_ADDRESS = nodeFault({
     ),
     old: word(
       ["silent", "reused"],
-      "Whether the old address drops all packets, or leads to the next broker in the order of IDs. The end of the fault then resets the misrouted connections and, with ZooKeeper, restarts a broker that other brokers missed",
+      "Whether the old address drops all packets, or leads to the next broker in the order of IDs. With `reused`, the end of the fault resets the misrouted connections. With ZooKeeper, it also restarts the moved broker if any broker connected to the old address",
     ),
     stale: word(["all", "clients", "brokers"], "Which processes keep the old address"),
   },
