@@ -12,7 +12,7 @@ const OFFSETS_TOPIC: typeof OffsetsTopic = "__consumer_offsets";
 export const FETCHER_DUTIES = {
   guarantees: {
     FollowersKeepFetching: stepRule(
-      "A broker that follows a leader sends it the next request within the fetch backoff, and gives up on a response after the request timeout.",
+      "A broker that follows a leader sends it the next request within twice the fetch backoff, and gives up on a response after the request timeout.",
       "[REP-80], [REP-83], KAFKA-8346",
       UNHINDERED,
     ),
