@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { DECISION_NAMES } from "../../model/variants/custom/adapters.ts";
 import { runTrial } from "../trial.ts";
+import { checkedDecisions } from "./checked-decision.ts";
 import { LAGGING_SUCCESSOR, shortTrial } from "./testing/trials.ts";
 import { defineVariant } from "./variant.ts";
 
@@ -33,6 +34,22 @@ describe("the decisions", () => {
     }
     expect(DECISION_NAMES.filter((name) => !called.has(name))).toEqual([]);
   });
+
+  it.each([
+    [1, { flush: (input, kafka) => kafka({ ...input, isLeader: true }) }],
+    [1, { highWatermark: ({ replicas }, kafka) => kafka(replicas) }],
+    [0, { flush: (input, kafka) => kafka(input) }],
+  ])(
+    "get %i warnings about an input for Kafka's rule, which a search rejects: %o",
+    (count, rules) => {
+      const warnings = run(rules).warnings.filter((text) => text.includes("input to kafka()"));
+      expect(warnings).toHaveLength(count);
+      const [decision] = checkedDecisions({ variant: { name: "mine", ...rules }, file: null });
+      const decide = expect(() => decision.decide({ replicas: [] }, true, [true]));
+      if (count === 0) decide.not.toThrow();
+      else decide.toThrow(/passes another input to kafka\(\)/);
+    },
+  );
 
   it.each([
     ["followerHighWatermark", () => 0, {}],

@@ -5,7 +5,7 @@
 
 /**
  * A replacement for one of Kafka's rules. `input` is frozen, and `kafka()` returns what the trial's release
- * of Kafka would decide. The result must depend on nothing else.
+ * of Kafka would decide for it. `kafka` takes no arguments. The result must depend on nothing else.
  */
 export type Decision<Input, Result> = (input: Input, kafka: () => Result) => Result;
 
