@@ -208,6 +208,8 @@ test("values inside a HelmRelease are a cluster of their own", () => {
   expect(guesses.map(({ from }) => from)).toContain("the folder");
 });
 
+const STRIMZI = { "kafka.yaml": "kind: Kafka\nspec: { kafka: { version: 3.9.0, replicas: 3 } }" };
+
 test.each([
   ["kafka-ui", "https://provectus.github.io/kafka-ui-charts", "replicaCount", true],
   ["kafka-lag-exporter", "https://seglo.github.io/repo", "pollIntervalSeconds", true],
@@ -216,17 +218,40 @@ test.each([
   ["strimzi-kafka-operator", "https://strimzi.io/charts/", "replicas", false],
   ["kafka-operator", "https://charts.example.com", "replicas", false],
 ])("Terraform and Argo CD agree on a release of %s", (chart, repository, key, warns) => {
-  const cluster = { "kafka.yaml": "kind: Kafka\nspec: { kafka: { version: 3.9.0, replicas: 3 } }" };
   const releases = {
     "release.tf": `resource "helm_release" "a" {\n name = "a"\n namespace = "kafka"\n repository = "${repository}"\n chart = "${chart}"\n set {\n name = "${key}"\n value = "1"\n }\n}`,
     "release.yaml": `kind: Application\nmetadata: { name: a, namespace: kafka }\nspec:\n source: { repoURL: "${repository}", chart: ${chart}, helm: { parameters: [{ name: ${key}, value: "1" }] } }`,
   };
   for (const [file, text] of Object.entries(releases)) {
-    const { guesses, brokers } = inFolder({ ...cluster, [file]: text });
+    const { guesses, brokers } = inFolder({ ...STRIMZI, [file]: text });
     const own = guesses.filter(({ from }) => from === file).map(({ onlyWarns }) => onlyWarns);
     expect([file, [...new Set(own)]]).toEqual([file, warns ? [true] : []]);
     expect(brokers).toHaveLength(3);
   }
+});
+
+const ADDRESS = 'bootstrap_servers = "bus:9092"';
+
+test.each([
+  ["acme/msk-alarms/aws", 'cluster_name = "bus"', true],
+  ["git::https://example.com/kafka-infra.git//modules/grafana?ref=v2", "", true],
+  ["../shared/kafka-acls", ADDRESS, true],
+  ["acme/datadog-kafka/aws", "brokers = var.brokers", true],
+  ["acme/monitoring-kafka/aws", "", false],
+  ["acme/monitoring-kafka/aws", "brokers = 3", false],
+  ["acme/kafka/grafana", "", false],
+  ["git::https://example.com/monitoring.git//kafka", "", false],
+  ["acme/kafka-with-monitoring/aws", "", false],
+  ["acme/kafka-topics/aws", ADDRESS, false],
+  ["acme/kafka-tuning/aws", ADDRESS, false],
+  ["acme/kafka-consumer/aws", `${ADDRESS}\n topic = "orders"`, false],
+  ["acme/kafka-monitoring/aws", "config = var.config", false],
+])("the unread module %s with %j only warns: %s", (source, inputs, onlyWarns) => {
+  const module = `module "a" {\n source = "${source}"\n ${inputs}\n}`;
+  const { guesses } = systemIn({ ...STRIMZI, "a.tf": module }, ["."]);
+  const own = guesses.filter(({ from }) => from === "a.tf");
+  expect(own).not.toEqual([]);
+  expect(own.every((guess) => guess.onlyWarns)).toBe(onlyWarns);
 });
 
 test.each(["tf", "tf/env", "envs/prod"])(

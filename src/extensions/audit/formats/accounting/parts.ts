@@ -7,7 +7,7 @@ import { distinctBy } from "../../../../util/group-by.ts";
 import type { AccountedPart, FileContents } from "../contents.ts";
 import type { Entry } from "../text/properties.ts";
 import type { Leaf } from "../text/tree.ts";
-import { MORE_PARTS, MORE_TOPICS } from "../unknown.ts";
+import { MORE_PARTS, MORE_TOPICS, type Unknown } from "../unknown.ts";
 
 const ABOUT_KAFKA = /kafka|msk|zookeeper|strimzi|redpanda|topic|\brpk\b|julie|jikkou/i;
 
@@ -88,13 +88,23 @@ export function closeAccount(contents: FileContents): void {
   for (const { name, status, line } of distinctParts(contents)) {
     const place = contents.locate(line);
     if (status === "unknown" && !noted.has(`${place.file} ${place.line}`)) {
-      const remedy = `audit the running cluster, or a copy of ${place.file} without the unread parts`;
-      const unknown = /topic/i.test(name) ? MORE_TOPICS : { ...MORE_PARTS, remedy };
-      contents.unknown(
-        { ...unknown, onlyWarns: true },
-        line,
-        `${name} refers to Kafka, but is not read`,
-      );
+      warnOfReference(name, line, contents);
     }
   }
+}
+
+/** Warns about an unread part that only refers to Kafka. */
+export function warnOfReference(name: string, line: number, contents: FileContents): void {
+  const { unknown, text } = referenceTo(name, contents.locate(line).file);
+  contents.unknown(unknown, line, text);
+}
+
+/** Returns what such a part leaves open, and the warning's text. */
+export function referenceTo(name: string, file: string): { unknown: Unknown; text: string } {
+  const remedy = `audit the running cluster, or a copy of ${file} without the unread parts`;
+  const unknown = /topic/i.test(name) ? MORE_TOPICS : { ...MORE_PARTS, remedy };
+  return {
+    unknown: { ...unknown, onlyWarns: true },
+    text: `${name} refers to Kafka, but is not read`,
+  };
 }
