@@ -13,6 +13,7 @@ import { readFolder } from "./folder.ts";
 import { findInstallations, installationNotes } from "./installed.ts";
 import { connectorNotes, leftoverNotes, watched } from "./leftovers.ts";
 import { NO_SETTINGS, type Reading, type Readings, type Skipped } from "./readings.ts";
+import { releaseNotes } from "./releases.ts";
 import { preferSnapshot, unlessDescribed } from "./snapshots.ts";
 import { readTemplate } from "./templates.ts";
 
@@ -68,11 +69,13 @@ export function readFiles(paths: readonly string[], given: AuditDisk): Readings 
   );
   // A file that another refers to was of no use if they gave no cluster.
   const read = new Set([...used, ...(hasCluster ? [...found.referenced, ...referenced] : [])]);
+  const ofReleases = releaseNotes([...named, ...inFolders], read, disk);
   const notes = [
     ...found.notes,
     ...ensemble.notes,
     ...ofConnectors,
     ...installationNotes(installations, read, inFolders),
+    ...ofReleases,
     ...channelNotes(inFolders, disk),
     ...profileNotes(whole, [...named, ...inFolders], disk),
     ...leftoverNotes(inFolders, read, skipped, disk),
@@ -80,7 +83,11 @@ export function readFiles(paths: readonly string[], given: AuditDisk): Readings 
   if (readings.length > 0 && inFolders.length > 0 && !readings.some(isCluster))
     notes.push(warningNote("file", NO_BROKERS));
   if (readings.length > 0)
-    return { readings: preferSnapshot(readings), skipped, notes: unlessDescribed(notes, readings) };
+    return {
+      readings: preferSnapshot(readings),
+      skipped: withReason(skipped, ofReleases, "a Helm release that is not read"),
+      notes: unlessDescribed(notes, readings),
+    };
   throw noSettingsError(paths, notes, [...found.failures.values()][0], refusal);
 }
 
@@ -110,12 +117,15 @@ function noSettingsError(
 function withConnectors(all: readonly Skipped[], disk: Disk): Omit<Readings, "readings"> {
   const unrelated = all.flatMap(({ file, reason }) => (reason === NO_SETTINGS ? file : []));
   const notes = connectorNotes(unrelated, disk);
+  return { skipped: withReason(all, notes, "a connector, whose effect is unknown"), notes };
+}
+
+/** Gives `reason` to the files that seemed to have no settings, but that `notes` are about. */
+function withReason(all: readonly Skipped[], notes: Readings["notes"], reason: string): Skipped[] {
   const noted = new Set(notes.map(({ unknown }) => unknown?.from));
-  const skipped = all.map(({ file, reason }) => ({
-    file,
-    reason: noted.has(file) ? "a connector, whose effect is unknown" : reason,
-  }));
-  return { skipped, notes };
+  return all.map((one) =>
+    one.reason === NO_SETTINGS && noted.has(one.file) ? { ...one, reason } : one,
+  );
 }
 
 /** Beside other files, a filtered description of topics gets only a warning. */

@@ -217,10 +217,13 @@ test.each([
   ["prometheus-node-exporter", "https://charts.example.com", "hostNetwork", false],
   ["strimzi-kafka-operator", "https://strimzi.io/charts/", "replicas", false],
   ["kafka-operator", "https://charts.example.com", "replicas", false],
-])("Terraform and Argo CD agree on a release of %s", (chart, repository, key, warns) => {
+])("all tools agree on a release of %s", (chart, repository, key, warns) => {
   const releases = {
     "release.tf": `resource "helm_release" "a" {\n name = "a"\n namespace = "kafka"\n repository = "${repository}"\n chart = "${chart}"\n set {\n name = "${key}"\n value = "1"\n }\n}`,
     "release.yaml": `kind: Application\nmetadata: { name: a, namespace: kafka }\nspec:\n source: { repoURL: "${repository}", chart: ${chart}, helm: { parameters: [{ name: ${key}, value: "1" }] } }`,
+    "helmfile.yaml": `releases:\n- { name: a, namespace: kafka, needs: [kafka/bus], chart: repo/${chart}, set: [{ name: ${key}, value: 1 }] }`,
+    "helmfile.yaml.gotmpl": `releases:\n{{ if .Values.a }}\n- name: a\n  chart: repo/${chart}\n  values:\n  - ${key}: {{ .Values.b }}\n{{ end }}`,
+    "kustomization.yaml": `kind: Kustomization\nhelmCharts:\n- { name: ${chart}, repo: "${repository}", namespace: kafka, valuesInline: { ${key}: 1 } }`,
   };
   for (const [file, text] of Object.entries(releases)) {
     const { guesses, brokers } = inFolder({ ...STRIMZI, [file]: text });
@@ -228,6 +231,32 @@ test.each([
     expect([file, [...new Set(own)]]).toEqual([file, warns ? [true] : []]);
     expect(brokers).toHaveLength(3);
   }
+});
+
+test.each([
+  ["a/Chart.yaml", "dependencies: [{ name: akhq, alias: ui, condition: ui.enabled }]", "ui"],
+  ["a/requirements.yaml", "dependencies: [{ name: kminion }]", "kminion"],
+  ["a/helmfile.yaml", "releases: [{ name: ui, chart: repo/akhq, values: [values.yaml] }]", "ui"],
+  ["a/kustomization.yml", "helmCharts: [{ name: akhq, valuesFile: values.yaml }]", "akhq"],
+])("a release in %s refers to Kafka if its file of values does", (file, text, name) => {
+  const warningsWith = (address) => {
+    const files = {
+      ...STRIMZI,
+      [file]: text,
+      "a/values.yaml": `${name}: { server: "${address}" }`,
+    };
+    const { guesses } = systemIn(files, ["."]);
+    return guesses.filter(({ from }) => from === file).map(({ onlyWarns }) => onlyWarns);
+  };
+  expect(["bus-kafka:9092", "db:5432"].map(warningsWith)).toEqual([[true], []]);
+});
+
+test.each([
+  ["Chart.yaml", "dependencies: [{ name: kafka-ui, condition: ui.enabled }]"],
+  ["helmfile.yaml", "releases: [{ name: ui, chart: repo/kafka-ui, installed: false }]"],
+])("a release that %s turns off gets no warning", (file, text) => {
+  const files = { ...STRIMZI, [file]: text, "values.yaml": "ui: { enabled: false }" };
+  expect(systemIn(files, ["."]).guesses.map(({ from }) => from)).not.toContain(file);
 });
 
 const ADDRESS = 'bootstrap_servers = "bus:9092"';

@@ -58,13 +58,17 @@ export function describeResource(leaves: readonly Leaf[]): string {
     .join(" ");
 }
 
+export function refersToKafka(description: string): boolean {
+  return ABOUT_KAFKA.test(description);
+}
+
 export function account(
   family: keyof typeof HARMLESS,
   { name, line, isRead, kind, describe, values }: Part,
   contents: FileContents,
 ): void {
   const isIrrelevant = (): boolean =>
-    HARMLESS[family].test(kind) || !ABOUT_KAFKA.test(`${kind} ${describe()}`);
+    HARMLESS[family].test(kind) || !refersToKafka(`${kind} ${describe()}`);
   const status = isRead ? "read" : isIrrelevant() ? "irrelevant" : "unknown";
   contents.parts.push({ name, line, status, values: status === "irrelevant" ? values() : [] });
 }

@@ -1,0 +1,3 @@
+releases:
+  - name: exporter
+    chart: prometheus-community/prometheus-kafka-exporter

@@ -1,0 +1,3 @@
+resources: [kafka.yaml]
+helmCharts:
+  - { name: kafka-ui, repo: "https://charts.example.com", version: 1.0.0 }
