@@ -192,7 +192,10 @@ export const BROKER_DEFAULTS = {
   "feature.droppedPatternRebalances": true,
   /** Since 4.3 (KIP-1251): a consumer group fences commits by partition [CGP-30]. */
   "feature.assignmentEpochs": false,
-  /** Since 4.3 (KAFKA-19975): a reassignment waits for the replicas that it adds [QCT-40]. */
+  /**
+   * Since 4.3 (KAFKA-19975): a reassignment completes once the added replicas are in the ISR. It waits
+   * for all target replicas only if it lowers the number of replicas [QCT-40].
+   */
   "feature.reassignmentAwaitsAdded": false,
   /** Since 4.3: a coordinator writes no transaction marker to a partition without a leader [TXN-22]. */
   "feature.skipsLeaderlessMarkers": false,
