@@ -123,6 +123,32 @@ export function overrideAt(
   return overrides.findLast(leadsTo) ?? null;
 }
 
+/** True if two lists have the same overrides, and those that may set the same value are in the same order. */
+export function areEquivalent(some: readonly Override[], others: readonly Override[]): boolean {
+  const rest = [...others];
+  for (const override of some) {
+    const index = rest.findIndex(
+      ({ key, value }) => key === override.key && value === override.value,
+    );
+    if (index < 0 || rest.slice(0, index).some((other) => mayOverlap(override, other)))
+      return false;
+    rest.splice(index, 1);
+  }
+  return rest.length === 0;
+}
+
+/** True if one path may be the other, or lead to it. An index and a name may mean the same element. */
+function mayOverlap(one: Override, another: Override): boolean {
+  const { path } = settled(another);
+  return settled(one).path.every((step, i) => {
+    const other = path[i];
+    if (other === undefined || typeof step !== typeof other) return true;
+    return typeof step === "object" && typeof other === "object"
+      ? step.named === other.named
+      : step === other;
+  });
+}
+
 /** Resolves an override to its full path, Kafka's name for the setting, and a typed value. */
 export function settled({ key, value, from }: Override): {
   readonly path: readonly Step[];

@@ -33,3 +33,26 @@ test("reruns the newest few of each kind, and drops seeds that keep passing", ()
   fail("7", "lost-write", -60);
   expect(known()).toEqual(["7", "1", "2", "3", "6"]);
 });
+
+test.each([
+  ["acks=1 brokers=5 min.insync.replicas=1", true],
+  ["topics[a].partitions=1 topics[b].partitions=2", true],
+  ["topics[0].partitions=1 topics[1].partitions=2", true],
+  ["acks=1 acks=all", false],
+  ["brokers=5 cluster.brokers=4", false],
+  ["partitions=1 topics[a].partitions=2", false],
+  ["topics[0].partitions=1 topics[a].partitions=2", false],
+])("a failure with %s is rerun with the flags reversed: %s", (flags, isRerun) => {
+  const overrides = flags.split(" ").map((flag) => {
+    const [key, value] = flag.split("=");
+    return { key, value };
+  });
+  const folder = join(root, "store/ordered/1");
+  mkdirSync(folder, { recursive: true });
+  writeFileSync(join(folder, "failure.json"), JSON.stringify({ seed: "1", overrides }));
+  const reruns = (own) => knownFailures(root, "ordered", { overrides: own }).length > 0;
+  expect(reruns(overrides)).toBe(true);
+  expect(reruns(overrides.toReversed())).toBe(isRerun);
+  expect(reruns(overrides.slice(1))).toBe(false);
+  expect(reruns([...overrides, { key: "linger.ms", value: "1" }])).toBe(false);
+});

@@ -6,7 +6,7 @@
 import { appendFileSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { changesOf, type RealKafka } from "../../cluster/backend.ts";
-import type { Override } from "../../scenario/overrides.ts";
+import { areEquivalent, type Override } from "../../scenario/overrides.ts";
 import { conditionsIn, hasDemands } from "../../trial/failure/requirements.ts";
 import type { FailureFile } from "../../trial/replay/failure-file.ts";
 import { jsonOf, orElse } from "../../util/or-else.ts";
@@ -100,14 +100,14 @@ function readKnown(cwd: string, file: string, filter: FailureFilter): KnownFailu
 
 function matches(file: Partial<FailureFile>, filter: FailureFilter): boolean {
   const { variant = null, overrides = [], given = overrides, kafka, failOn } = filter;
-  const settingsOf = (list: readonly Override[] = []): string =>
-    list.map(({ key, value }) => `${key}=${value}`).join("\n");
   const codeOf = (record: Partial<RealKafka>): string =>
     JSON.stringify([record.real, changesOf(record)]);
   return (
     (file.variant ?? null) === variant &&
     codeOf(file) === codeOf(kafka ?? {}) &&
-    [overrides, kafka ? given : overrides].map(settingsOf).includes(settingsOf(file.overrides)) &&
+    [overrides, kafka ? given : overrides].some((own) =>
+      areEquivalent(own, file.overrides ?? []),
+    ) &&
     (file.verdict !== "held" ||
       !hasDemands(file) ||
       conditionsIn(failOn).some((condition) => file.failOn?.includes(condition)))
