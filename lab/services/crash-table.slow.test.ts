@@ -207,13 +207,24 @@ describe("the comparison with a twin", () => {
     ["inconclusive", "await send({ id, fee: Date.now() % 1000 })"],
     ["inconclusive", "await send({ id, prize: 'abcdefgh'[Math.floor(Math.random() * 8)] })"],
     ["passed", "await send({ id, process: (globalThis.own ??= crypto.randomUUID()) })"],
+    ["inconclusive", "await send({ id, cents: 1.5e9 + Math.floor(Math.random() * 1e9) })"],
+    [
+      "passed",
+      "await send({ id, event: 'e-' + Date.now() + '-' + Math.floor(Math.random() * 99) })",
+    ],
+    [
+      "passed",
+      "const from = Date.now(); await new Promise((done) => setTimeout(done, Math.random() * 90)); await send({ id, took: Date.now() - from })",
+    ],
     ["passed", update("{ $set: { price: Math.random() } }")],
     ["passed", update(`{ $setOnInsert: { owed: ${CLOCK} } }`)],
     ["passed", update("{ $set: { at: new Date(), attempt: crypto.randomUUID() } }")],
   ])("is %s if an amount or a stamp varies in %s", (status, work) => {
     const result = compare(work);
     expect(result.status, result.why).toBe(status);
-    if (status === "inconclusive") expect(result.why).toContain("varies anyway");
+    if (status !== "inconclusive") return;
+    expect(result.why).toContain("varies anyway");
+    expect(result.why).not.toContain("ignore");
   });
 
   test.each([

@@ -36,9 +36,21 @@ const SHOP = {
   source: ["one", "clock", "random"],
   /**
    * A time that each attempt or only a repeat stores, a header that a restart changes, a latency that each attempt
-   * overwrites, or a note of the order that has refreshed a cache.
+   * overwrites, a note of the order that has refreshed a cache, or a small random quote for each order or account.
+   * A fee that only a repeat adds is a defect.
    */
-  trace: ["none", "stamp", "repeat-stamp", "header", "latency", "cache"],
+  trace: [
+    "none",
+    "stamp",
+    "repeat-stamp",
+    "header",
+    "latency",
+    "rounded-latency",
+    "cache",
+    "quotes",
+    "account-quote",
+    "repeat-fee",
+  ],
 } as const;
 
 /** The choices of ledger.cjs, which books amounts in Postgres that differ from run to run. */
@@ -86,6 +98,8 @@ function defectsOfShop(choices: OneOfEach<typeof SHOP>): string[] {
   if (output === "lost-receipt") defects.push("discards the response to a retry");
   if (output.startsWith("new-transfer")) defects.push("repeats a transfer under a new URL");
   if (header === "default-rate") defects.push("makes up a header");
+  if (choices.trace === "repeat-fee" && marker !== "none" && marker !== "before")
+    defects.push("adds a fee to a repeat");
   if (marker === "before") defects.push("skips an input that it has marked");
   // Setting the latest value again is harmless, unless a paused instance does so after a handover.
   if (isMarkedLate && state !== "latest") defects.push("repeats an update");

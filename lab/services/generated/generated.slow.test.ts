@@ -29,6 +29,10 @@ const RARE = [
   { output: "new-transfer-by-word" },
   { trace: "latency" },
   { trace: "cache" },
+  { trace: "rounded-latency" },
+  { trace: "quotes" },
+  { trace: "account-quote" },
+  { trace: "repeat-fee" },
 ].map((choices) => ({ ...PLAIN, ...choices }));
 const LEDGER = {
   source: "random",

@@ -106,6 +106,12 @@ async function handle(order) {
   if (bookkeeping) await redis("INCR", "attempts");
   if (trace === "stamp") await redis("SET", `updated:${order.id}`, new Date().toISOString());
   if (trace === "latency") await redis("SET", `latency:${order.id}`, Date.now() - order.sent);
+  if (trace === "rounded-latency")
+    await redis("SET", `latency:${order.id}`, Math.round((Date.now() - order.sent) / 1000));
+  if (trace === "quotes") await redis("HSET", "quotes", order.id, randomInt(10, 20));
+  if (trace === "account-quote") await redis("SET", `quote:${order.account}`, randomInt(1, 999));
+  if (trace === "repeat-fee" && (await redis("GET", done)) !== null)
+    await redis("INCRBY", `fees:${order.account}`, randomInt(20, 99));
   if (trace === "cache") await refreshCache(order);
   if (trace === "repeat-stamp" && (await redis("GET", done)) !== null)
     await redis("SET", `repeated:${order.id}`, Date.now());

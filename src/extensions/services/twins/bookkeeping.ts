@@ -60,8 +60,17 @@ export class Bookkeeping {
     const { expected } = compared;
     if (!expected.has(place)) return this.#isHarmlessPlace(difference, compared);
     if (isHeader(difference)) return !this.#comesFromFailedLookup(name, expected);
-    if (!expected.has(name)) return !hasAmount(difference, expected);
+    if (!expected.has(name)) return !hasAmount(difference, expected) && !this.#isSum(difference);
     return kind === "value" && this.#isGapInCache(difference, compared);
+  }
+
+  /** True if the database has added more to a field than a count of attempts would get. */
+  #isSum(field: Difference): boolean {
+    if (field.path === COUNT || (field.kind !== "row" && field.kind !== "value")) return false;
+    const changes = this.#trial.applications.stores?.changesOf(field) ?? [];
+    const isLarge = (value: string): boolean =>
+      Math.abs(Number(value)) > Math.max(changes.length, SMALLEST_AMOUNT - 1);
+    return changes.includes("adds") && field.actual.some(isLarge);
   }
 
   /** One value may be that of a lookup by chance, as a count of attempts could be. */
@@ -73,7 +82,8 @@ export class Bookkeeping {
   /** An error may be reported anywhere. A crash only repeats an input, which must announce nothing new. */
   #isHarmlessPlace({ kind, place, owner }: Difference, compared: ComparedStates): boolean {
     const movesAmount = compared.differences.some(
-      (field) => field.place === place && hasAmount(field, compared.expected),
+      (field) =>
+        field.place === place && (hasAmount(field, compared.expected) || this.#isSum(field)),
     );
     if (!hadOnlyCrashes(this.#trial)) return kind !== "call" || !movesAmount;
     return kind === "record" || kind === "call" ? owner === SHARED : !movesAmount;

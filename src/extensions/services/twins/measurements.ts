@@ -1,14 +1,20 @@
 /** Distinguishes measurements of time from amounts, by how they respond to other noise. */
+import { MILLISECOND, type Micros } from "../../../sim/index.ts";
 import type { Difference } from "../host/comparison/differences.ts";
 import { endStateOf } from "../host/comparison/end-state.ts";
-import { isLaterBy } from "../host/comparison/quantities.ts";
+import { isLaterBy, isUnitOfTime } from "../host/comparison/quantities.ts";
 import { AHEAD_MS } from "./other-noise.ts";
+import type { ServiceRun } from "./service-run.ts";
 import type { Evidence } from "./suspicion.ts";
 
 /** 17 days, hours, minutes and seconds, so that no part of a time moves as far as a latency does. */
 const POSTPONED_MS = 1_531_037_000;
 /** How far those clocks move a latency, a time from the input, and a time of the service. */
 const SHIFTS_OF_TIMES = [AHEAD_MS, POSTPONED_MS, AHEAD_MS + POSTPONED_MS];
+
+/** An amount is this close to a line through so many points only by rare chance. */
+const EXPLAINED_VARIANCE = 0.9;
+const FEWEST_POINTS = 12;
 
 /** True if each value of a field has a match in a twin with the same timing and other noise. */
 function matchesWithOtherNoise(
@@ -36,5 +42,41 @@ export function followsClock(field: Difference, evidence: Evidence): boolean {
     field,
     evidence,
     (value, other) => value !== other && isLaterBy(other, value, SHIFTS_OF_TIMES),
+  );
+}
+
+/** The time from an instance's previous fetch, send or commit to each message that names one input. */
+function workTimesIn({ applications }: ServiceRun): Map<string, Micros> {
+  const times = new Map<string, Micros>();
+  const idleSince = new Map<string, Micros>();
+  for (const { kind, instance, began, tookEffect, inputs = [] } of applications.steps.taken) {
+    const owners = new Set(inputs.map(({ ids }) => ids[0]));
+    const [owner] = owners;
+    if (owner !== undefined && owners.size === 1 && !times.has(owner) && kind !== "write")
+      times.set(owner, began - (idleSince.get(instance) ?? 0));
+    if (kind !== "write" && kind !== "call") idleSince.set(instance, tookEffect ?? began);
+  }
+  return times;
+}
+
+/** True if a number is the time that each input really took, in any unit, whatever made that time vary. */
+export function followsWork({ name }: Difference, { witness, witnesses }: Evidence): boolean {
+  const points = [witness.twin, ...witness.controls()].flatMap((run) => {
+    const values = endStateOf(witnesses.entriesIn(run)).get(name)?.values;
+    return [...workTimesIn(run)].flatMap(([owner, time]) =>
+      (values?.get(owner) ?? []).map((value) => ({ x: time, y: Number.parseFloat(value) })),
+    );
+  });
+  const mean = (of: (point: (typeof points)[number]) => number): number =>
+    points.reduce((sum, point) => sum + of(point), 0) / points.length;
+  const meanX = mean(({ x }) => x);
+  const meanY = mean(({ y }) => y);
+  const covariance = mean(({ x, y }) => (x - meanX) * (y - meanY));
+  const varianceX = mean(({ x }) => (x - meanX) * (x - meanX));
+  const varianceY = mean(({ y }) => (y - meanY) * (y - meanY));
+  return (
+    points.length >= FEWEST_POINTS &&
+    isUnitOfTime(varianceX / covariance / MILLISECOND) &&
+    covariance * covariance > EXPLAINED_VARIANCE * varianceX * varianceY
   );
 }

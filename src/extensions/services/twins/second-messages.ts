@@ -6,7 +6,7 @@ import {
   differInQuantity,
   isPartOfTime,
 } from "../host/comparison/quantities.ts";
-import { followsClock, isDuration } from "./measurements.ts";
+import { followsClock, followsWork, isDuration } from "./measurements.ts";
 import type { ServiceRun } from "./service-run.ts";
 import {
   type Evidence,
@@ -94,7 +94,8 @@ export class SecondMessages {
     const text = `a repeat has another ${label(name)}${example}. That value varies anyway, so it does not show whether the repeat announces a second effect`;
     const mayAnnounce = withQuantity !== undefined || this.#isChoice(field);
     const isHarmless =
-      !mayAnnounce || isDuration(field, this.#evidence) || followsClock(field, this.#evidence);
+      !mayAnnounce ||
+      [followsWork, isDuration, followsClock].some((isSo) => isSo(field, this.#evidence));
     return { weight: isHarmless ? "warning" : "doubt", field, text };
   }
 

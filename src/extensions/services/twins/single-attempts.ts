@@ -40,7 +40,7 @@ export class SingleAttempts {
   outcomeOf(fields: readonly Difference[]): RepeatOutcome {
     const items = itemsIn(this.#witness.twin);
     const experiments = distinctBy(
-      fields.map((field) => ({ field, writes: this.#writesOf(field.owner) })),
+      fields.map((field) => ({ field, writes: this.#writesOf(field) })),
       ({ writes }) => writes.map((write) => [write.place, inputTypesOf(write, items)]).join(),
     );
     try {
@@ -57,11 +57,16 @@ export class SingleAttempts {
 
   /**
    * The writes of an input in the run without faults, of the kinds that the trial made more or less often. If
-   * no write names the input, they are the last ones of that run, to which no further input adds.
+   * no write names the input, they are the last ones to the field, to which no further input adds.
    */
-  #writesOf(input: string): TakenStep[] {
-    const { twin } = this.#witness;
-    const owner = writesFor(twin, input).length > 0 ? input : SHARED;
+  #writesOf(field: Difference): TakenStep[] {
+    const { twin, inputs } = this.#witness;
+    const owner = writesFor(twin, field.owner).length > 0 ? field.owner : SHARED;
+    const until = twin.applications.stores?.lastChangeOf(field) ?? Infinity;
+    const ofLastInput = (writes: readonly TakenStep[]): TakenStep[] =>
+      writes
+        .filter(({ began }) => began <= until)
+        .slice(-Math.max(1, Math.round(writes.length / inputs.length)));
     const placesIn = (run: ServiceRun): Map<string, TakenStep[]> =>
       groupBy(writesFor(run, owner), ({ place }) => place);
     const own = placesIn(this.#trial);
@@ -70,12 +75,8 @@ export class SingleAttempts {
     const hasOtherPath = [...own.keys()].some((place) => !usual.has(place));
     return [...usual]
       .filter(([place, writes]) => hasOtherPath || own.get(place)?.length !== writes.length)
-      .flatMap(([, writes]) => (owner === SHARED ? this.#ofLastInput(writes) : writes))
+      .flatMap(([, writes]) => (owner === SHARED ? ofLastInput(writes) : writes))
       .sort((a, b) => a.began - b.began);
-  }
-
-  #ofLastInput(writes: readonly TakenStep[]): TakenStep[] {
-    return writes.slice(-Math.max(1, Math.round(writes.length / this.#witness.inputs.length)));
   }
 
   #crashAround(writes: readonly TakenStep[], field: Difference): RepeatOutcome {

@@ -234,8 +234,8 @@ class Comparison {
     if (findings.length > 0) return { findings, notes, skipped: null };
     const label = this.#allowances.label(first.field.name);
     const advice = isMessage(first.field)
-      ? `. If it is only a measurement, add ${ignoring(label)}`
-      : ". An update that adds in the database, such as SET total = total + $1 or INCRBY, would show it";
+      ? ""
+      : ". If it is a total, an update that adds in the database, such as SET total = total + $1 or INCRBY, would show it";
     const skipped = `${label} may hide a second effect`;
     return { findings, notes, skipped, doubt: first.text + advice };
   }

@@ -237,6 +237,10 @@ export class Witnesses {
       if (!isInOrder && canSlowDown) return outcome();
       noise.add(endStateOf(this.entriesIn(control)), changes.advancesSequences === true);
     }
+    if (outcome().unexplained.length > 0) {
+      const delayed = this.#control({ ...load, hasOtherNoise: true });
+      if (new InputOrder(delayed).isAsSent) noise.addDelayed(endStateOf(this.entriesIn(delayed)));
+    }
     this.#varying ??= noise.fields;
     return outcome();
   }

@@ -18,6 +18,8 @@ test.each([
   ["a missing time", ["9:00"], ["10:00"], [null], false, false],
   ["a total that expires in the control", ["20"], [], ["21"], false, false],
   ["a total under another day's name", ["20"], [null], ["21"], false, false],
+  ["a price that both runs have by chance", ["11", "17"], ["11", "15"], ["12", "14"], false, true],
+  ["a total next to a price", ["600", "17"], ["600", "15"], ["660", "14"], false, false],
   ["a gap in a sequence", ["1", "2"], ["1000002", "1000003"], ["1", "3"], true, true],
   ["a total that the gap has broken", ["20"], ["0"], ["21"], true, false],
 ])("whether %s is noise", (_, twin, control, trial, hasAdvancedSequences, isNoise) => {

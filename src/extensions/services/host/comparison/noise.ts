@@ -3,6 +3,7 @@ import { getOrCreate } from "../../../../util/maps.ts";
 import { SEQUENCE_GAP } from "../neighbors/service-host.ts";
 import { type Difference, differencesOf, mayRepeat, without } from "./differences.ts";
 import { COUNT, type EndState, SHARED } from "./end-state.ts";
+import { isTime } from "./quantities.ts";
 
 /** What varies for one input may vary for any other, but says nothing about the shared entries. */
 const scopeOf = ({ name, owner }: Difference): string => `${name} ${owner === SHARED}`;
@@ -15,6 +16,12 @@ function isRenumbered({ actual, expected }: Difference): boolean {
   const hasGap = (value: string): boolean =>
     value.match(/\d+/g)?.some((digits) => Number(digits) >= SEQUENCE_GAP) === true;
   return actual.length === expected.length && without(actual, expected).every(hasGap);
+}
+
+/** True if a number is about as large as one that has varied. It may have been in every run by chance. */
+function isLikeAny(value: string, varied: ReadonlySet<string>): boolean {
+  const ratios = [...varied].map((other) => Number(value) / Number(other));
+  return ratios.some((ratio) => ratio >= 1 / 2 && ratio <= 2 && !isTime(value));
 }
 
 export class Noise {
@@ -32,9 +39,13 @@ export class Noise {
 
   /** A gap in a sequence may break inputs that name a row, so such a control counts only for its numbers. */
   add(control: EndState, hasAdvancedSequences: boolean): void {
-    for (const difference of differencesOf(control, this.#twin)) {
+    const differences = differencesOf(control, this.#twin);
+    this.#addAll(hasAdvancedSequences ? differences.filter(isRenumbered) : differences, control);
+  }
+
+  #addAll(differences: readonly Difference[], control: EndState): void {
+    for (const difference of differences) {
       const { name, place, path, owner, actual, expected } = difference;
-      if (hasAdvancedSequences && !isRenumbered(difference)) continue;
       // A key that has expired in one run says nothing about its value.
       const isInBoth = [control, this.#twin].every((state) => state.get(place)?.values.has(owner));
       if (path !== COUNT && !isInBoth) continue;
@@ -46,6 +57,18 @@ export class Noise {
       for (const value of [...without(expected, actual), ...without(actual, expected)])
         values.add(value);
     }
+  }
+
+  /**
+   * Takes a control whose services see each input late. It shows the numbers that depend on a delay, even if
+   * they are rounded. It does not count if the delay has changed what the services did.
+   */
+  addDelayed(control: EndState): void {
+    const differences = differencesOf(control, this.#twin);
+    const isOtherNumber = ({ actual, expected }: Difference): boolean =>
+      actual.length === expected.length && !Number.isNaN(Number(without(actual, expected)[0]));
+    if (differences.every(({ path }) => path !== COUNT))
+      this.#addAll(differences.filter(isOtherNumber), control);
   }
 
   /** Returns the differences that are noise. An entry that may be absent takes its fields with it. */
@@ -68,7 +91,7 @@ export class Noise {
       surplus === 0 || (surplus > 0 && expected.length > 0 && mayRepeat(difference));
     return (
       (hasUsualCount || this.#counts.has(scopeOf(difference))) &&
-      without(expected, actual).every((value) => values.has(value))
+      without(expected, actual).every((value) => values.has(value) || isLikeAny(value, values))
     );
   }
 }

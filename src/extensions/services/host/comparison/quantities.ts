@@ -11,10 +11,13 @@ const DATE_IN_WORDS =
 const TIME_OF_DAY = /\d{1,2}:\d\d(:\d\d(\.\d+)?)?/g;
 /** The seconds, milliseconds, microseconds or nanoseconds since 1970, from 2014 to 2065. */
 const EPOCH = /(?<![\d.])(1[4-9]|2\d)\d{8}(\d{3}){0,3}(\.\d+)?(?!\d)/g;
+/** An ID that is made of a time and a random part, once the time has been replaced. */
+const TIME_WITH_SUFFIX = /@[-_]\w+/g;
 /** The second half of a time in Protobuf, Java, Firestore or C. */
 const FRACTION = /(^|[._])(nanos?|nanoseconds|nsec|micros|usec)$/i;
 /** The year, month, day, hour and minute, with which Jackson's array for a time starts. */
 const TIME_ARRAY = /^20\d\d(,\d\d?){4}/;
+const WHOLE_NUMBER = /^\d+$/;
 const NUMBER = /-?\d+(\.\d+)?(e[+-]\d+)?/g;
 /** The milliseconds in each unit of time, from nanoseconds to seconds. */
 const UNITS = [1e-6, 1e-3, 1, 1000];
@@ -29,14 +32,26 @@ const withoutTimes = (text: string): string =>
     text,
   );
 
-const withoutStamps = (text: string): string => withoutTimes(text.replace(RANDOM_ID, "#"));
+const withoutStamps = (text: string): string =>
+  withoutTimes(text.replace(RANDOM_ID, "#")).replace(TIME_WITH_SUFFIX, "#");
+
+export const isTime = (text: string): boolean => withoutTimes(text) === "@";
+
+/** A large amount may look like a time, but two times of one trial are close. */
+function areDistantNumbers(a: string, b: string): boolean {
+  if (![a, b].every((text) => WHOLE_NUMBER.test(text))) return false;
+  const [own, other] = [a, b].map((text) => timesIn(text)[0]);
+  if (own === undefined && other === undefined) return false;
+  return own === undefined || other === undefined || Math.abs(own - other) > DAY_MS;
+}
 
 /** True if two values differ in more than their times. */
 export const differBeyondTimes = (a: string, b: string): boolean =>
-  withoutTimes(a) !== withoutTimes(b);
+  areDistantNumbers(a, b) || withoutTimes(a) !== withoutTimes(b);
 
 /** True if two values have the same form but other numbers, or if one continues the other. */
 export function differInQuantity(a: string, b: string): boolean {
+  if (areDistantNumbers(a, b)) return true;
   const own = withoutStamps(a);
   const other = withoutStamps(b);
   const ownForm = own.replace(NUMBER, "0");
@@ -49,15 +64,21 @@ export function isPartOfTime(path: string, { fields }: Pick<Entry, "fields">): b
   const parentOf = (child: string): string => child.replace(/[^.]*$/, "");
   const parts = fields.filter(([other]) => parentOf(other) === parentOf(path));
   const values = parts.map(([, text]) => text);
-  if (FRACTION.test(path)) return values.some((text) => withoutTimes(text) === "@");
+  if (FRACTION.test(path)) return values.some(isTime);
   return path.endsWith("*") && TIME_ARRAY.test(values.join());
+}
+
+/** True if so many milliseconds are roughly one nanosecond, microsecond, millisecond or second. */
+export function isUnitOfTime(millis: number): boolean {
+  return UNITS.some((unit) => Math.abs(millis / unit - 1) < 0.2);
 }
 
 /** True if each number in a value is greater than in another by one of these times, in any unit. */
 export function isLaterBy(value: string, other: string, millis: readonly number[]): boolean {
-  const numbersIn = (text: string): number[] =>
-    (withoutStamps(text).match(NUMBER) ?? []).map(Number);
-  const formOf = (text: string): string => withoutStamps(text).replace(NUMBER, "0");
+  // An amount may look like a time, so a plain number has to move like one too.
+  const compared = (text: string): string => (WHOLE_NUMBER.test(text) ? text : withoutStamps(text));
+  const numbersIn = (text: string): number[] => (compared(text).match(NUMBER) ?? []).map(Number);
+  const formOf = (text: string): string => compared(text).replace(NUMBER, "0");
   const others = numbersIn(other);
   const isShift = (by: number): boolean =>
     by === 0 ||

@@ -1,4 +1,5 @@
 /** Counts how often a run changed a stored field, which its final value does not show if it is noisy. */
+import type { Micros } from "../../../../sim/index.ts";
 import { accumulates, placeOfKey } from "../effects/key-writes.ts";
 import type { EffectNames } from "../effects/names.ts";
 import type { KeyWrite } from "../neighbors/service-host.ts";
@@ -35,6 +36,12 @@ export class StoreTraffic {
       return changes.flatMap((statement) => changeOf(statement, table, columnOf(field)) ?? []);
     // No statement names the table, so a trigger or a routine writes it.
     return changes.filter((statement) => requestName(statement).includes(" ")).map(() => "writes");
+  }
+
+  /** When a key's field was last written. It is Infinity for a column, which each write of its table may change. */
+  lastChangeOf(field: StoredField): Micros {
+    if (field.kind !== "value") return Infinity;
+    return this.#keyWrites.findLast(({ command }) => this.#changeOfKey(command, field))?.at ?? 0;
   }
 
   #isIn(key: string, { place }: StoredField): boolean {
