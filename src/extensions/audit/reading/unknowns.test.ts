@@ -259,30 +259,6 @@ test.each([
   expect(systemIn(files, ["."]).guesses.map(({ from }) => from)).not.toContain(file);
 });
 
-const ADDRESS = 'bootstrap_servers = "bus:9092"';
-
-test.each([
-  ["acme/msk-alarms/aws", 'cluster_name = "bus"', true],
-  ["git::https://example.com/kafka-infra.git//modules/grafana?ref=v2", "", true],
-  ["../shared/kafka-acls", ADDRESS, true],
-  ["acme/datadog-kafka/aws", "brokers = var.brokers", true],
-  ["acme/monitoring-kafka/aws", "", false],
-  ["acme/monitoring-kafka/aws", "brokers = 3", false],
-  ["acme/kafka/grafana", "", false],
-  ["git::https://example.com/monitoring.git//kafka", "", false],
-  ["acme/kafka-with-monitoring/aws", "", false],
-  ["acme/kafka-topics/aws", ADDRESS, false],
-  ["acme/kafka-tuning/aws", ADDRESS, false],
-  ["acme/kafka-consumer/aws", `${ADDRESS}\n topic = "orders"`, false],
-  ["acme/kafka-monitoring/aws", "config = var.config", false],
-])("the unread module %s with %j only warns: %s", (source, inputs, onlyWarns) => {
-  const module = `module "a" {\n source = "${source}"\n ${inputs}\n}`;
-  const { guesses } = systemIn({ ...STRIMZI, "a.tf": module }, ["."]);
-  const own = guesses.filter(({ from }) => from === "a.tf");
-  expect(own).not.toEqual([]);
-  expect(own.every((guess) => guess.onlyWarns)).toBe(onlyWarns);
-});
-
 test.each(["tf", "tf/env", "envs/prod"])(
   "values for Terraform in %s are not overlooked",
   (folder) => {

@@ -92,18 +92,13 @@ export function closeAccount(contents: FileContents): void {
   for (const { name, status, line } of distinctParts(contents)) {
     const place = contents.locate(line);
     if (status === "unknown" && !noted.has(`${place.file} ${place.line}`)) {
-      warnOfReference(name, line, contents);
+      const { unknown, text } = referenceTo(name, place.file);
+      contents.unknown(unknown, line, text);
     }
   }
 }
 
-/** Warns about an unread part that only refers to Kafka. */
-export function warnOfReference(name: string, line: number, contents: FileContents): void {
-  const { unknown, text } = referenceTo(name, contents.locate(line).file);
-  contents.unknown(unknown, line, text);
-}
-
-/** Returns what such a part leaves open, and the warning's text. */
+/** Returns what an unread part that refers to Kafka leaves open, and the warning's text. */
 export function referenceTo(name: string, file: string): { unknown: Unknown; text: string } {
   const remedy = `audit the running cluster, or a copy of ${file} without the unread parts`;
   const unknown = /topic/i.test(name) ? MORE_TOPICS : { ...MORE_PARTS, remedy };

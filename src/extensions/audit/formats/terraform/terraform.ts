@@ -5,7 +5,7 @@
  */
 
 import { isSimulated } from "../../../../scenario/settings/names/spelling.ts";
-import { account, describeResource, warnOfReference } from "../accounting/parts.ts";
+import { account, describeResource } from "../accounting/parts.ts";
 import { baseName, FileContents, type NamedText, type Neighbors, type Part } from "../contents.ts";
 import { USUAL_ZONES } from "../deployment.ts";
 import { declaredIn } from "../kubernetes/installations.ts";
@@ -22,7 +22,6 @@ import {
 } from "../unknown.ts";
 import { parseHcl } from "./hcl.ts";
 import { COMPUTED, isNull } from "./hcl-values.ts";
-import { onlyRefersToCluster } from "./module-purpose.ts";
 import { OVERRIDE_FILE } from "./override-files.ts";
 import { filesIn, type Instance, Module } from "./terraform-module.ts";
 
@@ -164,10 +163,7 @@ function warnUnread(
     const hasTopics =
       type === "module" && fieldsOf(tree).some(([name]) => /^(kafka_)?topics$/.test(name));
     const isRead = clusters.some((one) => one.tree === tree);
-    if (line === 0) continue;
-    if (isModule && !isRead && !hasTopics && onlyRefersToCluster(tree))
-      warnOfReference(`${type}.${label}`, line, contents);
-    else if (isChart || hasTopics || (isModule && !isRead)) {
+    if (line > 0 && (isChart || hasTopics || (isModule && !isRead))) {
       contents.unknown(
         isRead || hasTopics ? MORE_TOPICS : ANYTHING,
         line,
