@@ -27,7 +27,7 @@ const RARE = [
   { state: "per-minute", header: "rate" },
   { state: "per-minute", marker: "after" },
   { output: "new-transfer-by-word" },
-  { trace: "latency" },
+  { trace: "latency", output: "status", errors: "crash" },
   { trace: "cache" },
   { trace: "rounded-latency" },
   { trace: "quotes" },

@@ -66,6 +66,14 @@ export class SecondWrites {
     return writesFor(trial, owner).length - writesFor(witness.twin, owner).length;
   }
 
+  /** A write may also name an earlier input that was read in between, so its own is the last. */
+  #lacksWrite(owner: string): boolean {
+    const { trial, witness } = this.#evidence;
+    const ownIn = (run: ServiceRun): number =>
+      writesFor(run, owner).filter(({ inputs }) => inputs?.at(-1)?.ids[0] === owner).length;
+    return this.#extraWrites(owner) < 0 && ownIn(trial) < ownIn(witness.twin);
+  }
+
   /** The values that were written more or less often. If those writes name no input, any may have been. */
   #suspects(all: NoisyField): Difference[] {
     const { twin, inputs } = this.#evidence.witness;
@@ -100,8 +108,7 @@ export class SecondWrites {
     const fields = this.#suspects(all);
     const suspicion = fields[0] && this.#ofCounts(fields[0], "writes", "doubt");
     if (suspicion?.weight !== "doubt") return suspicion ?? null;
-    if (fields.some(({ owner }) => owner !== SHARED && this.#extraWrites(owner) < 0))
-      return suspicion;
+    if (fields.some(({ owner }) => this.#lacksWrite(owner))) return suspicion;
     const attempts = new SingleAttempts(this.#evidence);
     const outcome = attempts.outcomeOf(fields);
     if (outcome === "once") return null;
