@@ -46,7 +46,7 @@ const LEDGER = {
 const RARE_LEDGERS = [
   { read: "view" },
   { read: "copy", source: "sequence", store: "read-total" },
-  { store: "read-price", read: "json", source: "clock", time: "protobuf" },
+  { store: "read-price", read: "json", source: "clock", time: "duration" },
   { marker: "atomic", output: "decision-record", time: "latency" },
 ].map((choices) => ({ ...LEDGER, ...choices }));
 

@@ -1,8 +1,8 @@
 /** Distinguishes measurements of time from amounts, by how they respond to other noise. */
 import { MILLISECOND, type Micros } from "../../../sim/index.ts";
-import type { Difference } from "../host/comparison/differences.ts";
+import { allValuesIn, type Difference } from "../host/comparison/differences.ts";
 import { endStateOf } from "../host/comparison/end-state.ts";
-import { isLaterBy, isUnitOfTime } from "../host/comparison/quantities.ts";
+import { isLaterBy, UNITS } from "../host/comparison/quantities.ts";
 import { AHEAD_MS } from "./other-noise.ts";
 import type { ServiceRun } from "./service-run.ts";
 import type { Evidence } from "./suspicion.ts";
@@ -12,9 +12,9 @@ const POSTPONED_MS = 1_531_037_000;
 /** How far those clocks move a latency, a time from the input, and a time of the service. */
 const SHIFTS_OF_TIMES = [AHEAD_MS, POSTPONED_MS, AHEAD_MS + POSTPONED_MS];
 
-/** An amount is this close to a line through so many points only by rare chance. */
-const EXPLAINED_VARIANCE = 0.9;
-const FEWEST_POINTS = 12;
+/** An amount follows the time this closely in so many samples only by rare chance. */
+const UNEXPLAINED_SPREAD = 1 / 3;
+const FEWEST_SAMPLES = 12;
 
 /** True if each value of a field has a match in a twin with the same timing and other noise. */
 function matchesWithOtherNoise(
@@ -33,7 +33,13 @@ function matchesWithOtherNoise(
 /** An external program seeds its generators before the load, so its random numbers look like durations. */
 export function isDuration(field: Difference, evidence: Evidence): boolean {
   if (evidence.trial.applications.areExternal) return false;
-  return matchesWithOtherNoise(field, evidence, (value, other) => value === other);
+  // Other numbers make a message longer or shorter, which changes its latency slightly.
+  const tolerance = spreadOf(allValuesIn(evidence.witness.expected, field).map(Number)) / 10;
+  return matchesWithOtherNoise(
+    field,
+    evidence,
+    (value, other) => value === other || Math.abs(Number(value) - Number(other)) < tolerance,
+  );
 }
 
 /** True for a latency, or for a time in any unit and from any origin. */
@@ -54,29 +60,36 @@ function workTimesIn({ applications }: ServiceRun): Map<string, Micros> {
     const [owner] = owners;
     if (owner !== undefined && owners.size === 1 && !times.has(owner) && kind !== "write")
       times.set(owner, began - (idleSince.get(instance) ?? 0));
-    if (kind !== "write" && kind !== "call") idleSince.set(instance, tookEffect ?? began);
+    if (kind !== "write" && kind !== "call")
+      idleSince.set(instance, Math.max(idleSince.get(instance) ?? 0, tookEffect ?? began));
   }
   return times;
 }
 
 /** True if a number is the time that each input really took, in any unit, whatever made that time vary. */
 export function followsWork({ name }: Difference, { witness, witnesses }: Evidence): boolean {
-  const points = [witness.twin, ...witness.controls()].flatMap((run) => {
+  const samples = [witness.twin, ...witness.controls()].flatMap((run) => {
     const values = endStateOf(witnesses.entriesIn(run)).get(name)?.values;
     return [...workTimesIn(run)].flatMap(([owner, time]) =>
-      (values?.get(owner) ?? []).map((value) => ({ x: time, y: Number.parseFloat(value) })),
+      (values?.get(owner) ?? []).map((text) => ({
+        millis: time / MILLISECOND,
+        value: Number.parseFloat(text),
+      })),
     );
   });
-  const mean = (of: (point: (typeof points)[number]) => number): number =>
-    points.reduce((sum, point) => sum + of(point), 0) / points.length;
-  const meanX = mean(({ x }) => x);
-  const meanY = mean(({ y }) => y);
-  const covariance = mean(({ x, y }) => (x - meanX) * (y - meanY));
-  const varianceX = mean(({ x }) => (x - meanX) * (x - meanX));
-  const varianceY = mean(({ y }) => (y - meanY) * (y - meanY));
-  return (
-    points.length >= FEWEST_POINTS &&
-    isUnitOfTime(varianceX / covariance / MILLISECOND) &&
-    covariance * covariance > EXPLAINED_VARIANCE * varianceX * varianceY
+  if (samples.length < FEWEST_SAMPLES || samples.some(({ value }) => Number.isNaN(value)))
+    return false;
+  const spread = spreadOf(samples.map(({ value }) => value));
+  return UNITS.some(
+    (unit) =>
+      spreadOf(samples.map(({ millis, value }) => millis / unit - value)) <
+      spread * UNEXPLAINED_SPREAD,
   );
+}
+
+/** The interquartile range, which ignores outliers such as the input that opens a connection. */
+function spreadOf(numbers: readonly number[]): number {
+  const sorted = numbers.toSorted((a, b) => a - b);
+  const quarter = sorted.length >> 2;
+  return (sorted.at(-1 - quarter) ?? 0) - (sorted[quarter] ?? 0);
 }

@@ -20,7 +20,7 @@ const TIME_ARRAY = /^20\d\d(,\d\d?){4}/;
 const WHOLE_NUMBER = /^\d+$/;
 const NUMBER = /-?\d+(\.\d+)?(e[+-]\d+)?/g;
 /** The milliseconds in each unit of time, from nanoseconds to seconds. */
-const UNITS = [1e-6, 1e-3, 1, 1000];
+export const UNITS = [1e-6, 1e-3, 1, 1000];
 const DAY_OF_1970 = 719_484;
 const DAY_MS = 86_400_000;
 /** Rounding and the latencies of another run change a time by less than this. */
@@ -66,11 +66,6 @@ export function isPartOfTime(path: string, { fields }: Pick<Entry, "fields">): b
   const values = parts.map(([, text]) => text);
   if (FRACTION.test(path)) return values.some(isTime);
   return path.endsWith("*") && TIME_ARRAY.test(values.join());
-}
-
-/** True if so many milliseconds are roughly one nanosecond, microsecond, millisecond or second. */
-export function isUnitOfTime(millis: number): boolean {
-  return UNITS.some((unit) => Math.abs(millis / unit - 1) < 0.2);
 }
 
 /** True if each number in a value is greater than in another by one of these times, in any unit. */
