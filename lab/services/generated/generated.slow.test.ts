@@ -31,7 +31,7 @@ const RARE = [
   { trace: "cache" },
   { trace: "rounded-latency" },
   { trace: "quotes" },
-  { trace: "account-quote" },
+  { trace: "account-quote", state: "latest", marker: "after", bookkeeping: true },
   { trace: "repeat-fee" },
 ].map((choices) => ({ ...PLAIN, ...choices }));
 const LEDGER = {

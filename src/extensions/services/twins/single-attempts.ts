@@ -8,6 +8,7 @@ import { type Micros, SECOND } from "../../../sim/index.ts";
 import { distinctBy, groupBy } from "../../../util/group-by.ts";
 import { allValuesIn, type Difference, valuesIn, without } from "../host/comparison/differences.ts";
 import { endStateOf, SHARED } from "../host/comparison/end-state.ts";
+import { bareTable } from "../host/neighbors/statements.ts";
 import { inputTypesOf } from "../host/steps/input-steps.ts";
 import type { TakenStep } from "../host/steps/step-log.ts";
 import { itemsIn, writesFor } from "./run-inputs.ts";
@@ -55,18 +56,11 @@ export class SingleAttempts {
     }
   }
 
-  /**
-   * The writes of an input in the run without faults, of the kinds that the trial made more or less often. If
-   * no write names the input, they are the last ones to the field, to which no further input adds.
-   */
+  /** The writes of an input without faults, of the kinds that the trial made more or less often. */
   #writesOf(field: Difference): TakenStep[] {
-    const { twin, inputs } = this.#witness;
-    const owner = writesFor(twin, field.owner).length > 0 ? field.owner : SHARED;
-    const until = twin.applications.stores?.lastChangeOf(field) ?? Infinity;
-    const ofLastInput = (writes: readonly TakenStep[]): TakenStep[] =>
-      writes
-        .filter(({ began }) => began <= until)
-        .slice(-Math.max(1, Math.round(writes.length / inputs.length)));
+    const { twin } = this.#witness;
+    const { owner } = field;
+    if (owner === SHARED || writesFor(twin, owner).length === 0) return this.#lastWritesTo(field);
     const placesIn = (run: ServiceRun): Map<string, TakenStep[]> =>
       groupBy(writesFor(run, owner), ({ place }) => place);
     const own = placesIn(this.#trial);
@@ -75,8 +69,24 @@ export class SingleAttempts {
     const hasOtherPath = [...own.keys()].some((place) => !usual.has(place));
     return [...usual]
       .filter(([place, writes]) => hasOtherPath || own.get(place)?.length !== writes.length)
-      .flatMap(([, writes]) => (owner === SHARED ? ofLastInput(writes) : writes))
+      .flatMap(([, writes]) => writes)
       .sort((a, b) => a.began - b.began);
+  }
+
+  /** No further input adds to these. A crash at another write would change the numbers that they get. */
+  #lastWritesTo(field: Difference): TakenStep[] {
+    const { twin, inputs } = this.#witness;
+    const all = writesFor(twin, SHARED);
+    if (field.kind === "value") {
+      const until = twin.applications.stores?.lastChangeOf(field) ?? 0;
+      return all.filter(({ began }) => began <= until).slice(-1);
+    }
+    const named = all.filter(({ tables = [] }) =>
+      tables.map(bareTable).includes(bareTable(field.place)),
+    );
+    // A trigger or a routine may write the table.
+    const writes = named.length > 0 ? named : all;
+    return writes.slice(-Math.max(1, Math.round(writes.length / inputs.length)));
   }
 
   #crashAround(writes: readonly TakenStep[], field: Difference): RepeatOutcome {

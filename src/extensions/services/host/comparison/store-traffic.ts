@@ -38,9 +38,8 @@ export class StoreTraffic {
     return changes.filter((statement) => requestName(statement).includes(" ")).map(() => "writes");
   }
 
-  /** When a key's field was last written. It is Infinity for a column, which each write of its table may change. */
+  /** When a key's field was last written. */
   lastChangeOf(field: StoredField): Micros {
-    if (field.kind !== "value") return Infinity;
     return this.#keyWrites.findLast(({ command }) => this.#changeOfKey(command, field))?.at ?? 0;
   }
 
