@@ -29,6 +29,7 @@ const RARE = [
   { output: "new-transfer-by-word" },
   { trace: "latency", output: "status", errors: "crash" },
   { trace: "cache" },
+  { trace: "cache", output: "stale-status", state: "latest", marker: "after" },
   { trace: "rounded-latency" },
   { trace: "quotes" },
   { trace: "account-quote", state: "latest", marker: "after", bookkeeping: true },

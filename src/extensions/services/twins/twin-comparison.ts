@@ -302,8 +302,13 @@ class Comparison {
     const { unexplained, bookkeeping } = closest;
     const followsCache = (field: Difference): boolean =>
       paced.length > 0 && !isSameIn(paced, field);
-    if (!this.#allowances.isStrict && unexplained.every(followsCache))
-      return { ...closest, unexplained: [], bookkeeping: [...bookkeeping, ...unexplained] };
+    if (!this.#allowances.isStrict && unexplained.every(followsCache)) {
+      const misplaced = closest.misplaced();
+      if (misplaced.length === 0)
+        return { ...closest, unexplained: [], bookkeeping: [...bookkeeping, ...unexplained] };
+      const inAnyOrder = misplaced.filter((field) => this.#differsInAnyOrder(field));
+      if (inAnyOrder.length > 0) return this.#violation(closest, inAnyOrder);
+    }
     if (differences.length > 0)
       return this.#inconclusive(closest, "it depends on when the inputs are processed");
     return this.#inconclusive(

@@ -45,6 +45,8 @@ export interface Attempt {
   readonly noise: readonly Difference[];
   readonly bookkeeping: readonly Difference[];
   readonly unexplained: readonly Difference[];
+  /** Finds the right values in the wrong place. `unexplained` has them only if nothing else differs. */
+  misplaced(): Difference[];
   /** False if the twin or a control processed its inputs in another order than it got them. */
   readonly isInOrder: boolean;
   /** Runs all of the twin's controls. Throws NotComparable. */
@@ -214,6 +216,7 @@ export class Witnesses {
         noise: explained,
         bookkeeping,
         unexplained,
+        misplaced: () => misplaced(actual, entries, isCompared),
         isInOrder,
         controls,
         vary: (changes) => this.#control({ ...load, ...changes }),
