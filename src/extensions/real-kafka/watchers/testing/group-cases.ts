@@ -160,7 +160,11 @@ export const GROUP_CASES = [
     play(kafka, isWrong) {
       const { respond } = coordinate(kafka);
       for (const memberId of isWrong ? ["m"] : ["m", "next"])
-        respond("JoinGroup", { memberId: "", groupInstanceId: "i" }, { memberId, generationId: 2 });
+        respond(
+          "JoinGroup",
+          { memberId: "", groupInstanceId: "i" },
+          { memberId, leader: memberId, generationId: 2 },
+        );
       kafka.client("InstanceFenced", {
         consumer: "c1",
         group: "g",
