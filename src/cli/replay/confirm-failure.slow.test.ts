@@ -33,6 +33,7 @@ async function confirm(path, figures = {}, changes = {}) {
   const printed = { out: "", err: "" };
   const io = {
     cwd: folder.path,
+    color: false,
     out: (text) => (printed.out += text),
     err: (text) => (printed.err += text),
   };
