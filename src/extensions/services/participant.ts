@@ -62,7 +62,9 @@ export class ApplicationsParticipant implements Participant {
 
   startLoad(): void {
     const { cluster, scenario } = this.#parts;
-    if (this.#twins.changes.hasOtherNoise) changeNoiseAtLoad(cluster.world, scenario);
+    const { hasOtherNoise, branchesAtLoad } = this.#twins.changes;
+    if (hasOtherNoise) changeNoiseAtLoad(cluster.world, scenario);
+    if (branchesAtLoad) cluster.world.random.branch(1);
     this.applications.start();
   }
 

@@ -30,9 +30,18 @@ function matchesWithOtherNoise(
   );
 }
 
-/** An external program seeds its generators before the load, so its random numbers look like durations. */
+/** True if a twin with other latencies has the same values, as it does for a generator that is seeded early. */
+function isFixedBeforeLoad(field: Difference, { witness, witnesses }: Evidence): boolean {
+  const twin = witness.vary({ branchesAtLoad: true });
+  const states = [witness.expected, endStateOf(witnesses.entriesIn(twin))];
+  // The inputs may come in another order, and then get each other's random numbers.
+  const [usual, other] = states.map((state) => allValuesIn(state, field).toSorted().join());
+  return usual === other;
+}
+
 export function isDuration(field: Difference, evidence: Evidence): boolean {
-  if (evidence.trial.applications.areExternal) return false;
+  // An external program seeds its generators before the load, so other noise does not change their numbers.
+  if (evidence.trial.applications.areExternal && isFixedBeforeLoad(field, evidence)) return false;
   // Other numbers make a message longer or shorter, which changes its latency slightly.
   const tolerance = spreadOf(allValuesIn(evidence.witness.expected, field).map(Number)) / 10;
   return matchesWithOtherNoise(

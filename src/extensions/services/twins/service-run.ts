@@ -20,6 +20,8 @@ export interface ServiceChanges {
   readonly advancesSequencesAt?: Micros;
   /** True if the applications and databases have other clocks and random numbers, at the same timing. */
   readonly hasOtherNoise?: boolean;
+  /** True if all random numbers are new from the start of the load, including the network's latencies. */
+  readonly branchesAtLoad?: boolean;
 }
 
 /** What a twin changes. By default, it has no faults and the trial's seed and date. */
