@@ -4,7 +4,7 @@ import type { ProducerConfig } from "../../model/clients/config.ts";
 import { resolveProducerConfig } from "../../model/clients/producer/producer-config.ts";
 import { type BrokerConfig, TOPIC_KEYS, topicConfig } from "../../model/kafka/config.ts";
 import { alternateRacks } from "../../model/kafka/controller/assignment.ts";
-import { releaseOfScenario } from "../../scenario/cluster/kafka-release.ts";
+import { clientDefaults, releaseOfScenario } from "../../scenario/cluster/kafka-release.ts";
 import { TIMEOUTS } from "../../scenario/cluster/timeouts.ts";
 import { stringify } from "../../scenario/facts.ts";
 import type { ResolvedScenario, Scenario } from "../../scenario/scenario.ts";
@@ -55,9 +55,10 @@ export function questionsOf(
 ): Question[] {
   const { scenario } = resolved;
   rejectUnsupported(resolved);
+  const { producer: defaults } = clientDefaults(scenario, false);
   const questions = scenario.topics.flatMap((topic) => {
     const writers = scenario.producers.filter(({ topics }) => topics?.includes(topic.name) ?? true);
-    const settings = writers.length === 0 ? [{}] : writers.map(({ config }) => config);
+    const settings = writers.length === 0 ? [defaults] : writers.map(({ config }) => config);
     const partitions = topic.replicas?.map((replicas) => ({ ...topic, replicas: [replicas] }));
     return (partitions ?? [topic]).flatMap((one) =>
       settings.map((own) => questionOf(scenario, one, own, variant)),
