@@ -2,8 +2,8 @@
  * Extension points for custom workloads, checks and faults written in TypeScript.
  *
  * Failure files cannot store functions, so a replay must supply the same extensions. Extensions
- * must be deterministic: take time from `context.now()` and randomness from `context.random`, and
- * use no promises or platform timers.
+ * must be deterministic: take time and randomness from the simulation, as a workload does through its
+ * `context`, and use no promises or platform timers.
  */
 
 import type { CustomCheck, Finding, PublicFinding } from "../checks/finding.ts";
