@@ -272,9 +272,18 @@ export function unfinishedJournal(folder: string): string | null {
   for (const name of names.sort().reverse()) {
     const path = join(folder, name);
     const { end, writer } = stateOf(path);
-    if (writer === null && (end === null || end.reason === "interrupted")) return path;
+    if (writer === null && !isFinalEnd(end)) return path;
   }
   return null;
+}
+
+/** False if the journal's campaign was killed or interrupted, or is still running. */
+export function hasFinished(path: string): boolean {
+  return isFinalEnd(stateOf(path).end);
+}
+
+function isFinalEnd(end: JournalState["end"]): boolean {
+  return end !== null && end.reason !== "interrupted";
 }
 
 interface JournalState {

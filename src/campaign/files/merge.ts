@@ -3,11 +3,16 @@ import { appendFileSync, existsSync, statSync, writeFileSync } from "node:fs";
 import { basename, resolve } from "node:path";
 import { UsageError } from "../../util/usage-error.ts";
 import { formatShard, parseShard } from "../planning/shard.ts";
-import { readJournalHeader, readJournalTrials, type WrittenHeader } from "./journal.ts";
+import {
+  hasFinished,
+  readJournalHeader,
+  readJournalTrials,
+  type WrittenHeader,
+} from "./journal.ts";
 import { eachLine } from "./text-file.ts";
 
 export interface Merged {
-  /** The shards for which no journal was given. */
+  /** The shards for which no finished journal was given. */
   readonly missing: readonly string[];
   readonly header: WrittenHeader;
 }
@@ -63,7 +68,9 @@ export function mergeJournals(names: readonly string[], cwd: string, path: strin
     });
     flush();
   }
-  const given = new Set(parts.map((part) => part.header.shard));
+  const given = new Set(
+    parts.filter(({ file }) => hasFinished(file)).map((part) => part.header.shard),
+  );
   const of = shard === undefined || shard === null ? 0 : parseShard(shard).of;
   const all = Array.from({ length: of }, (_, i) => formatShard({ number: i + 1, of }));
   return { missing: all.filter((one) => !given.has(one)), header };

@@ -60,7 +60,8 @@ function byFrequency<Entry extends Occurrences>(entries: ReadonlyMap<string, Ent
 function missingPhrase({ missingShards: missing }: CampaignSummary): string {
   if (missing.length === 0) return "";
   const names = formatNames(missing, 3);
-  return missing.length === 1 ? `shard ${names} is missing` : `shards ${names} are missing`;
+  const subject = missing.length === 1 ? `shard ${names} is` : `shards ${names} are`;
+  return `${subject} missing or unfinished`;
 }
 
 function statusPhrase(summary: CampaignSummary): string {
