@@ -30,7 +30,7 @@ function matchesWithOtherNoise(
   );
 }
 
-/** True if a twin with other latencies has the same values, as it does for a generator that is seeded early. */
+/** True if a twin with other latencies has the same values, as if a generator was seeded at startup. */
 function isFixedBeforeLoad(field: Difference, { witness, witnesses }: Evidence): boolean {
   const twin = witness.vary({ branchesAtLoad: true });
   const states = [witness.expected, endStateOf(witnesses.entriesIn(twin))];
