@@ -32,6 +32,8 @@ interface Description {
     readonly checks: readonly string[];
     readonly from?: string;
     readonly to: string;
+    /** The patch release from which an earlier minor release has the fix too. */
+    readonly backportedTo?: string;
   };
   /** True if a cluster has the bug. If absent, every cluster does. */
   readonly affects?: (facts: ClusterFacts) => boolean;

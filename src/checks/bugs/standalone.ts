@@ -51,20 +51,24 @@ export const STANDALONE_BUGS = {
   "zookeeper-epoch-before-log": {
     summary:
       "A ZooKeeper follower stores a new epoch and acknowledges its leader before it has logged the DIFF, so a crash loses committed transactions (ZOOKEEPER-4785).",
-    versions: { zooKeeper: ["3.8.4"] },
+    versions: { zooKeeper: ["3.8.4", "3.9.1"] },
     harm: "loses ZooKeeper transactions",
     evidence: "real",
-    violates: { checks: ["ZabLeaderLogCompleteness", "ZabCommittedLogDurability"], to: "3.8.4" },
+    violates: {
+      checks: ["ZabLeaderLogCompleteness", "ZabCommittedLogDurability"],
+      to: "3.9.1",
+      backportedTo: "3.8.5",
+    },
     scenario: "docs/finds/zookeeper-epoch-before-log.yaml",
     command: "trial run zookeeper-epoch-before-log --seed 1 --real",
   },
   "zookeeper-diff-not-applied": {
     summary:
       "A ZooKeeper follower that loses its leader right after a DIFF can lead without those transactions, and makes the others truncate them.",
-    versions: { zooKeeper: ["3.8.4"] },
+    versions: { zooKeeper: ["3.8.4", "3.9.2"] },
     harm: "loses ZooKeeper transactions",
     evidence: "real",
-    violates: { checks: ["ZabCommittedLogDurability"], to: "3.8.4" },
+    violates: { checks: ["ZabCommittedLogDurability"], to: "3.9.2" },
     scenario: "docs/finds/zookeeper-diff-not-applied.yaml",
     command: "trial run zookeeper-diff-not-applied --seed 1 --real",
   },

@@ -1,10 +1,12 @@
 /** Finds the fixed bugs that the catalog has, but that no waiver recognizes. */
-import { isOlder } from "../../util/versions.ts";
+import { isOlder, minorOf } from "../../util/versions.ts";
 import { type KnownBug, knownBug } from "./catalog.ts";
 import type { BugEntries } from "./entry.ts";
 import { FIXED_BUGS } from "./fixed.ts";
 import { areOfZooKeeper } from "./releases.ts";
 import { STANDALONE_BUGS } from "./standalone.ts";
+
+type Violates = NonNullable<BugEntries[string]["violates"]>;
 
 /** The releases of a trial's unmodified servers, such as `3.6.2`. */
 export interface RealReleases {
@@ -19,7 +21,12 @@ export function bugsThatViolate(check: string, { kafka, zooKeeper }: RealRelease
     if (violates === undefined || !violates.checks.includes(check)) return [];
     const bug = knownBug(name);
     const release = areOfZooKeeper([bug]) ? zooKeeper : kafka;
-    const { from = "0", to } = violates;
-    return release === undefined || isOlder(release, from) || isOlder(to, release) ? [] : bug;
+    return release !== undefined && lacksFix(release, violates) ? bug : [];
   });
+}
+
+function lacksFix(release: string, { from = "0", to, backportedTo }: Violates): boolean {
+  if (isOlder(release, from) || isOlder(to, release)) return false;
+  if (backportedTo === undefined || minorOf(backportedTo) !== minorOf(release)) return true;
+  return isOlder(release, backportedTo);
 }

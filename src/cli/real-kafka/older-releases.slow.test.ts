@@ -1,5 +1,7 @@
 /** What releases before 3.9 need, short of a JVM. lab/real-kafka has their trials. */
+import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
+import { STANDALONE_BUGS } from "../../checks/bugs/standalone.ts";
 import { bugsThatViolate } from "../../checks/bugs/unwaived.ts";
 import { requireSupported } from "../../extensions/real-kafka/limits.ts";
 import { findScenario, prepare } from "../../extensions/scenarios.ts";
@@ -134,6 +136,21 @@ test.each([
 ])("a violation of %s on ZooKeeper %s may be %j", (check, release, names) => {
   expect(bugsThatViolate(check, { zooKeeper: release }).map(({ name }) => name)).toEqual(names);
 });
+
+test.each(Object.entries(STANDALONE_BUGS).filter(([, bug]) => "violates" in bug))(
+  "%s is named on each release that its page calls affected, and on none that passes",
+  (name, { violates }) => {
+    const [row] = /^\| Affects .*/m.exec(readFileSync(`docs/finds/${name}.md`, "utf8"));
+    const releasesIn = (text = "") => text.match(/\d+\.\d+\.\d+/g) ?? [];
+    const [affected, passing] = row.split("passes on");
+    const isNamed = (zooKeeper) =>
+      bugsThatViolate(violates.checks[0], { zooKeeper }).some((bug) => bug.name === name);
+    expect(releasesIn(row).filter(isNamed)).toEqual(releasesIn(affected));
+    // No release between the last affected one and the first that passes was left untried.
+    const next = violates.to.replace(/\d+$/, (patch) => Number(patch) + 1);
+    if (passing !== undefined) expect(releasesIn(passing)).toContain(next);
+  },
+);
 
 test("only a trial on real ZooKeeper replays on another release of it", () => {
   const file = { real: "3.9.2", scenario: resolved("healthy", { mode: "zookeeper" }) };
