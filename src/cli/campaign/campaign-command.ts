@@ -110,7 +110,7 @@ export async function campaignCommandLine(
     store,
     summary: new CampaignSummary(scenarios, changedCode && new ChangeSum(changedCode, jvmStart)),
     requirements: new CampaignRequirements(plan.failOn ?? [], scenarios, variant),
-    confirmation: options.confirm === true ? new Confirmation() : null,
+    confirmation: options.confirm === true ? new Confirmation(plan.failOn) : null,
     differences: new DifferenceGroups(),
     trials: [],
   };

@@ -1,6 +1,6 @@
 /**
- * `trial campaign --confirm`: reruns the model's losses on real Kafka. For each cause, the first
- * trial that lost records runs again with the same cluster, load and faults.
+ * `trial campaign --confirm`: reruns trials of the model on real Kafka, with the same cluster, load and
+ * faults. It takes the first trial that had each cause of loss, and the first that met each `--fail-on`.
  */
 import { parseText, type ScenarioSource } from "../../campaign/library.ts";
 import type { BatchRunner, TrialSummary } from "../../campaign/workers/task.ts";
@@ -10,6 +10,7 @@ import type { RealKafka } from "../../cluster/backend.ts";
 import { unusedReleaseNotes } from "../../extensions/real-kafka/unused-release.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import { warningNote } from "../../scenario/settings/read-settings.ts";
+import { conditionsIn, unmetDemands } from "../../trial/failure/requirements.ts";
 import { runCommand } from "../../ui/report/terminal/commands.ts";
 import { field } from "../../ui/report/terminal/fields.ts";
 import { plural } from "../../ui/report/terminal/text.ts";
@@ -17,7 +18,7 @@ import { isOlder } from "../../util/versions.ts";
 import { realOverrides } from "../request/real-option.ts";
 import type { RequestFlags } from "../request/request-options.ts";
 
-/** Only losses are confirmed, since other findings can have a different cause in every trial. */
+/** Only losses are confirmed unasked, since other findings can have a different cause in every trial. */
 const LOSSES: readonly string[] = [
   "NoAcknowledgedWriteLost",
   "lost-write",
@@ -33,10 +34,12 @@ interface Origin {
   readonly kafka: RealKafka;
 }
 
-interface Loss {
-  /** The name of the bug or waiver, or of the violated check. */
+interface Rerun {
+  /** The name of the bug or waiver, of the violated check, or of the condition. */
   readonly reason: string;
   readonly trial: TrialSummary;
+  /** Set if the trial is rerun for this `--fail-on` condition. */
+  readonly condition?: string | undefined;
 }
 
 /** Replaces the warnings about the defaults of `--real`, since `--confirm` applies them to the model too. */
@@ -58,11 +61,21 @@ export function forConfirmation(
 }
 
 export class Confirmation {
-  readonly #losses = new Map<string, Loss>();
+  readonly #conditions: readonly string[];
+  readonly #losses = new Map<string, Rerun>();
+  readonly #met = new Map<string, Rerun>();
+
+  constructor(failOn: readonly string[] = []) {
+    this.#conditions = conditionsIn(failOn);
+  }
 
   add(trial: TrialSummary): void {
     for (const reason of reasonsOf(trial)) {
       if (!this.#losses.has(reason)) this.#losses.set(reason, { reason, trial });
+    }
+    for (const condition of this.#conditions) {
+      if (!this.#met.has(condition) && howMet(condition, trial) !== undefined)
+        this.#met.set(condition, { reason: condition, trial, condition });
     }
   }
 
@@ -73,14 +86,16 @@ export class Confirmation {
     say: (lines: readonly string[]) => void,
   ): Promise<void> {
     const losses = [...this.#losses.values()];
-    say(["", `Rerunning ${plural(losses.length, "cause")} of loss on real Kafka:`]);
-    for (const { reason, trial } of losses.slice(0, MOST)) {
+    const results = new Map<TrialSummary, TrialSummary | undefined>();
+    say(["", headingOf(this.#met.size, losses.length)]);
+    for (const { reason, trial, condition } of [...this.#met.values(), ...losses.slice(0, MOST)]) {
       const { scenario, seed } = trial;
       const source = scenarios.find(({ name }) => name === scenario)?.source;
       if (source === undefined) continue;
       const seeds = [{ seed, verify: false, known: false }];
       const batch = { scenario: 0, source, variant: null, overrides, seeds, ...kafka };
-      const [real] = await runner.run(batch);
+      if (!results.has(trial)) results.set(trial, (await runner.run(batch))[0]);
+      const real = results.get(trial);
       // On a release with both control planes, the scenario could name the other one.
       const implied = isOlder(kafka.real, "4.0") ? ["fit=real"] : ["fit=real", "mode=kraft"];
       const own = overrides.filter(({ key, value }) => !implied.includes(`${key}=${value}`));
@@ -89,8 +104,9 @@ export class Confirmation {
         seed,
         variant: null,
         overrides: [...own, ...realOverrides(kafka)],
+        failOn: condition === undefined ? [] : [condition],
       });
-      say([field(reason, verdictOn(reason, real)), `  ${command}`]);
+      say([field(reason, verdictOn({ reason, condition }, real)), `  ${command}`]);
     }
     const left = losses.length - MOST;
     if (left > 0) say([field("", `${plural(left, "other cause")}, not tried`)]);
@@ -105,12 +121,37 @@ function reasonsOf({ violations, outside }: TrialSummary): string[] {
   ];
 }
 
-function verdictOn(reason: string, real: TrialSummary | undefined): string {
+function headingOf(conditions: number, losses: number): string {
+  const subjects = [
+    conditions > 0 ? plural(conditions, "--fail-on condition") : [],
+    losses > 0 ? `${plural(losses, "cause")} of loss` : [],
+  ].flat();
+  return subjects.length === 0
+    ? "Nothing was rerun on real Kafka, because no trial lost a record or met a --fail-on condition."
+    : `Rerunning ${subjects.join(" and ")} on real Kafka:`;
+}
+
+/** Describes how a trial meets a condition, or returns undefined if it does not. */
+function howMet(condition: string, trial: TrialSummary): string | undefined {
+  return unmetDemands({ failOn: [condition] }, trial)[0]?.observed;
+}
+
+/** Describes how real Kafka lost records, or returns undefined if it lost none. */
+function howLost(reason: string, real: TrialSummary): string | undefined {
+  const reasons = [...new Set(reasonsOf(real))];
+  if (reasons.length === 0) return undefined;
+  return reasons.includes(reason)
+    ? "real Kafka lost records for the same reason"
+    : `real Kafka lost records too, but for another reason: ${reasons.join(", ")}`;
+}
+
+function verdictOn(
+  { reason, condition }: Omit<Rerun, "trial">,
+  real: TrialSummary | undefined,
+): string {
   if (real === undefined) return "not run";
-  const reasons = reasonsOf(real);
-  if (reasons.includes(reason)) return "confirmed: real Kafka lost records for the same reason";
-  if (reasons.length > 0)
-    return `confirmed: real Kafka lost records too, but for another reason: ${[...new Set(reasons)].join(", ")}`;
+  const shown = condition === undefined ? howLost(reason, real) : howMet(condition, real);
+  if (shown !== undefined) return `confirmed: ${shown}`;
   return real.verdict === "unknown"
     ? `inconclusive on real Kafka: ${real.why}`
     : "not reproduced on real Kafka";

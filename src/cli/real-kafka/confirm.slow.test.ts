@@ -55,6 +55,38 @@ test("each cause of loss is rerun once, with the first seed that had it", async 
 });
 
 test.each([
+  [
+    ["reprocessed>5"],
+    9,
+    ["Rerunning 1 --fail-on condition on", "confirmed: 9 ", '"reprocessed>5"'],
+  ],
+  [["loss,reprocessed>5"], 5, ["Rerunning 1 --fail-on condition on", "not reproduced"]],
+  [
+    ["reprocessed", "reprocessed>5"],
+    1,
+    ["2 --fail-on conditions", "confirmed: 1 ", "not reproduced"],
+  ],
+  [["reprocessed>7"], 9, ["Nothing was rerun"]],
+])("%j is tested if real Kafka reprocesses %i records", async (failOn, count, phrases) => {
+  const reprocessing = (seed, reprocessed) => ({
+    ...trial(seed),
+    outcome: { acknowledged: 9, lost: 0, unreadable: 0, reprocessed },
+  });
+  const confirmation = new Confirmation(failOn);
+  for (const one of [reprocessing("1", 0), reprocessing("2", 7)]) confirmation.add(one);
+  const tried = [];
+  const run = async ({ seeds: [{ seed }] }) => {
+    tried.push(seed);
+    return [reprocessing(seed, count)];
+  };
+  const printed = [];
+  const origin = { scenarios: [{ name: "mine", source }], overrides, kafka: { real: "4.0.0" } };
+  await confirmation.run({ run }, origin, (lines) => printed.push(...lines));
+  expect(tried).toEqual(phrases.length > 1 ? ["2"] : []);
+  for (const phrase of phrases) expect(printed.join("\n")).toContain(phrase);
+});
+
+test.each([
   ["", {}, [/^with --confirm, both .* run Kafka \S+ unless you pass --kafka, and KRaft unless/]],
   ["kafka: '3.9'", { mode: "kraft" }, [/^with --confirm, both .* unless you pass --kafka$/]],
   ["mode: kraft", {}, []],

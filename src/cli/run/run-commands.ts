@@ -175,7 +175,10 @@ export function registerRunning({ command, end, io }: Registrar): void {
       "--first-difference",
       "with --patch: group where trials first differ from unpatched ones",
     )
-    .option("--confirm", "rerun one trial on real Kafka for each cause of loss in the model")
+    .option(
+      "--confirm",
+      "rerun one trial on real Kafka for each cause of loss and each --fail-on condition that the model met",
+    )
     .option("--bail <count>", "stop after this many failures")
     .option("--verdict-only", "end each trial at its first violation, and write no failure files")
     .option("--resume [journal]", "continue an interrupted campaign (default: the newest)");
