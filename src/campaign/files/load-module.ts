@@ -20,7 +20,8 @@ export function sourceAt(path: string): string | null {
   return orElse(() => readFileSync(path, "utf8").replaceAll("\r\n", "\n"), null);
 }
 
-export function evaluate(path: string, modules: Modules): Module["exports"] {
+/** The module looks in `scope` for the names that it does not define, before it looks among the globals. */
+export function evaluate(path: string, modules: Modules, scope?: object): Module["exports"] {
   const known = modules.get(path);
   if (known !== undefined) return known.exports;
   const text = sourceAt(path) ?? "";
@@ -46,10 +47,7 @@ export function evaluate(path: string, modules: Modules): Module["exports"] {
       ? evaluate(found.own, modules)
       : nodeModule.createRequire(path)(found.ofNode);
   };
-  compileFunction(code, ["module", "exports", "require"], { filename: path })(
-    module,
-    module.exports,
-    require,
-  );
+  const options = { filename: path, contextExtensions: scope ? [scope] : [] };
+  compileFunction(code, ["module", "exports", "require"], options)(module, module.exports, require);
   return module.exports;
 }

@@ -4,6 +4,8 @@
  */
 import { compileFunction } from "node:vm";
 import type { PropertyCode } from "../../trial/failure/property-code.ts";
+import type { OwnCheck } from "../../trial/own-parts.ts";
+import type { TrialResult } from "../../trial/result.ts";
 import { orElse } from "../../util/or-else.ts";
 import { guarded } from "../guarded-invariant.ts";
 import { evaluate } from "./load-module.ts";
@@ -43,11 +45,51 @@ export function propertyText(code: (...args: never[]) => unknown): string | null
   return expression === undefined ? null : `${HEADER}\nexport default ${expression};\n`;
 }
 
+/**
+ * Notices when a copy uses a name that only its test defines. The ReferenceError is not enough, because the
+ * code may catch it, and then answer differently than in its test.
+ */
+class NameWatch {
+  missing: string | undefined;
+  /** A scope must be an ordinary object, so the proxy is its prototype. */
+  readonly scope: object = Object.create(
+    new Proxy(
+      {},
+      {
+        has: (_, name) => {
+          if (!(name in globalThis)) this.missing ??= String(name);
+          return false;
+        },
+      },
+    ),
+  );
+}
+
 /** Throws if the file cannot be loaded. */
 export function loadProperty({ path, invariant }: PropertyFile): PropertyCode {
-  const code = evaluate(path, new Map()).default;
+  const names = new NameWatch();
+  const code = evaluate(path, new Map(), names.scope).default;
   if (typeof code !== "function") throw new TypeError("its default export is not a function");
-  if (invariant === undefined) return { own: {}, predicate: (result) => code(result, NO_PARTS) };
-  const attach = guarded(invariant, (observers, fail) => code(observers, fail), new Set());
-  return { own: { checks: [{ name: invariant, attach }] } };
+  const missingName = (): string | undefined => names.missing;
+  if (invariant === undefined) {
+    const predicate = (result: TrialResult): unknown => {
+      names.missing = undefined;
+      try {
+        const answer: unknown = code(result, NO_PARTS);
+        if (names.missing === undefined) return answer;
+      } catch (error) {
+        if (names.missing === undefined) throw error;
+      }
+      throw new ReferenceError(`${names.missing} is not defined`);
+    };
+    return { own: {}, predicate, missingName };
+  }
+  const attachCopy = guarded(invariant, (observers, fail) => code(observers, fail), new Set());
+  const attach: OwnCheck["attach"] = (observers, fail) => {
+    names.missing = undefined;
+    return attachCopy(observers, (...failure) => {
+      if (names.missing === undefined) fail(...failure);
+    });
+  };
+  return { own: { checks: [{ name: invariant, attach }] }, missingName };
 }

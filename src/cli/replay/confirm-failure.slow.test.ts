@@ -1,8 +1,9 @@
 /** Tests `replay --confirm` without a JVM. Trials on the model stand in for those on real Kafka. */
-import { appendFileSync, writeFileSync } from "node:fs";
+import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
+import { parse } from "yaml";
 import { assertChecksHeld } from "../../api/assert-checks.ts";
 import { clusters, settings, trialProperty, workloads } from "../../api/fast-check/index.ts";
 import { findScenario, prepare } from "../../extensions/scenarios.ts";
@@ -100,12 +101,53 @@ test.each([[["NoAcknowledgedWriteLost"]], [["NoAcknowledgedWriteLost", "duplicat
   },
 );
 
+/** The length of the load and of each fault, in both scenarios that `--confirm` has written. */
+function lengthsNextTo(path) {
+  return ["as-recorded.yaml", "with-roles.yaml"].map((name) => {
+    const { duration, faults } = parse(
+      readFileSync(join(folder.path, dirname(path), name), "utf8"),
+    );
+    return [duration, ...faults.map((fault) => fault.for)];
+  });
+}
+
+test.each([
+  ["a count", () => counterexample(({ outcome }) => outcome.acknowledged - outcome.lost === 70)],
+  ["an outage", () => failureOn(["unavailable>1s"])],
+  ["a loss", () => failureOn(["loss"])],
+])("a user's claim about %s keeps the lengths of the load and the faults", async (_, fail) => {
+  const path = await fail();
+  await confirm(path);
+  const [recorded, rewritten] = lengthsNextTo(path);
+  expect(rewritten).toEqual(recorded);
+});
+
+test("the failure of a built-in check gets time to spare", async () => {
+  const path = counterexample((result) => assertChecksHeld(result, "NoAcknowledgedWriteLost"));
+  await confirm(path);
+  expect(lengthsNextTo(path).map(([load]) => load)).toEqual(["7s", "10s"]);
+});
+
 const NONE = 0;
 const isWhole = ({ lost }) => lost === 0;
 
 test.each([
   ["const NONE = 0;", ({ outcome }) => outcome.lost === NONE],
   ["const isWhole = ({ lost }) => lost === 0;", (result) => isWhole({ ...result.outcome })],
+  [
+    "const NONE = 0; // Its absence is caught.",
+    ({ outcome }) => {
+      try {
+        return outcome.lost === NONE;
+      } catch {
+        return false;
+      }
+    },
+  ],
+  [
+    "const NONE = 0; // Its absence is tested.",
+    ({ outcome }) => typeof NONE === "number" && !outcome.lost,
+  ],
 ])("a predicate is undecided until its copy has %s", async (definition, predicate) => {
   const path = counterexample(predicate);
   const { code, screen, confirmation, attempts } = await confirm(path);
@@ -152,6 +194,32 @@ test.each([
     expect(screen).toMatch(new RegExp(`INCONCLUSIVE .* the invariant reads ${kind}.* To decide`));
   },
 );
+
+test("an invariant that catches the absence of a name is undecided", async () => {
+  const path = watching((observers, fail) => {
+    observers.on("PartitionLeaderElected", () => {
+      try {
+        if (NONE === 0) fail("it moved");
+      } catch {
+        fail("it moved");
+      }
+    });
+  });
+  const { confirmation, screen } = await confirm(path);
+  expect(confirmation).toBe("inconclusive");
+  expect(screen).toContain("NONE is not defined");
+});
+
+test("an invariant that lacks a name only on real Kafka is undecided", async () => {
+  const path = watching((observers, fail) => {
+    observers.on("PartitionLeaderElected", ({ leader }) => leader > 0 && fail("it moved"));
+    observers.on("NodePaused", () => NONE);
+  });
+  const pause = { kind: "pause", target: "b1", at: 5_000_000, duration: 10_000 };
+  const { confirmation, headline } = await confirm(path, {}, { plan: { faults: [pause] } });
+  expect(confirmation).toBe("inconclusive");
+  expect(headline).toContain("uses NONE");
+});
 
 test("an invariant that holds says nothing unless it received its observations", async () => {
   const path = watching((observers, fail) => {

@@ -106,7 +106,8 @@ export async function confirmFailure(
   return best.match.kind === "confirmed" ? ExitCode.HELD : ExitCode.UNKNOWN;
 }
 
-function portableFormOf(file: FailureFile, { main: finding, target, own }: ModelFailure): Portable {
+function portableFormOf(file: FailureFile, failure: ModelFailure): Portable {
+  const { main: finding, target, own, claims } = failure;
   const { scenario, drawn, seed, plan, startDate = 0 } = file;
   const options: AttemptOptions = {
     target,
@@ -128,11 +129,9 @@ function portableFormOf(file: FailureFile, { main: finding, target, own }: Model
   if (outcome === null)
     throw new UsageError(`--confirm: the finding of ${finding.check} cannot be isolated`);
   const { sought } = outcome;
-  return makePortable(outcome, circumstances, {
-    ...options,
-    sought,
-    maxEvents: 100_000 + 3 * events,
-  });
+  const ofRewrites = { ...options, sought, maxEvents: 100_000 + 3 * events };
+  const mayLengthen = claims.every(({ claim }) => claim.isGeneral);
+  return makePortable(outcome, circumstances, ofRewrites, mayLengthen);
 }
 
 /** Writes a scenario next to the failure file, and returns its path. Throws UsageError. */

@@ -124,10 +124,12 @@ function repeatProperty(
 ): TrialFinding | string {
   if (!existsSync(code.path)) return "does not exist";
   try {
-    const { own, predicate } = loadProperty(code);
+    const { own, predicate, missingName } = loadProperty(code);
     const result = predicate ? replayed.result : runTrial({ ...replayed.trial, own });
     const violation = result.violations.find(({ check }) => check === code.invariant);
     const failure = violation ? failedInvariant(violation) : predicateFailure(predicate, result);
+    const name = missingName?.();
+    if (failure === undefined && name !== undefined) return `fails (${name} is not defined)`;
     if (failure === undefined) return "does not fail in this trial";
     if (predicateSignature(failure) !== predicateSignature(recorded))
       return `fails in another way (${failure.message})`;

@@ -9,6 +9,8 @@ import { type PropertyFailure, RETURNED_FALSE, thrownByPredicate } from "./prope
 export interface PropertyCode {
   readonly own: OwnParts;
   readonly predicate?: (result: TrialResult) => unknown;
+  /** For a copy, a name that it used in the latest trial but does not define. Its result is then void. */
+  readonly missingName?: () => string | undefined;
 }
 
 /** Returns undefined if there is no predicate, or if it accepts the result. */

@@ -23,6 +23,8 @@ export interface Claim {
   readonly text: string;
   /** The check that a trial must evaluate in order to refute the claim. */
   readonly check?: string;
+  /** Set if a trial with a longer load or longer faults would bear it out too. A user's own claim never is. */
+  readonly isGeneral?: true;
   /** Says why a trial can neither bear out the claim nor refute it, if that is so. */
   undecidedBy?(result: TrialResult): Undecided | undefined;
   /** Describes how a trial bears out the claim, or returns undefined if it does not. */
@@ -58,10 +60,12 @@ export function claimOf(main: TrialFinding, { property, expected, code }: Source
   }
   if (kind === "harm" && harm !== undefined) {
     // Every trial has some lag, and nearly every fault causes some outage.
-    const limit = harm === "outage" || harm === "lag" ? Math.floor((main.amount ?? 0) / 2) : 0;
+    const isUsual = harm === "outage" || harm === "lag";
+    const limit = isUsual ? Math.floor((main.amount ?? 0) / 2) : 0;
     return {
       text: HARMS[harm].occurs,
       ...(reported && { check: reported.check }),
+      ...(!isUsual && { isGeneral: true }),
       observe: (result) => HARMS[harm].observe(result, limit) ?? undefined,
     };
   }
@@ -71,6 +75,7 @@ export function claimOf(main: TrialFinding, { property, expected, code }: Source
   return {
     text: `${check} ${countsWaived ? "fails" : "is violated"}`,
     check,
+    isGeneral: true,
     observe: ({ violations, outside }) =>
       [...violations, ...(countsWaived ? outside : [])].find((one) => one.check === check)
         ?.observed,
@@ -98,17 +103,25 @@ export function unrepeatable(codePath: string): Undecided {
   };
 }
 
-function ofProperty(recorded: PropertyFailure, { predicate }: PropertyCode): Claim {
+function ofProperty(recorded: PropertyFailure, { predicate, missingName }: PropertyCode): Claim {
   return {
     text: PROPERTY_FAILS,
     undecidedBy(result) {
       if (result.verdict === "unknown") return undefined;
       const failure = predicateFailure(predicate, result);
+      const name = missingName?.();
+      if (name !== undefined) {
+        return {
+          why: `the property's code uses ${name}, which its copy does not define`,
+          advice: `Define or import ${name} in the saved code, and confirm again.`,
+          observed: failure?.message,
+        };
+      }
       if (!failure || predicateSignature(failure) === predicateSignature(recorded))
         return undefined;
       return {
         why: "the predicate fails in another way than in the model",
-        advice: "If the saved predicate lacks a name from your test, define or import it there.",
+        advice: "Run the property with real: true, which reports a failure of any kind.",
         observed: failure.message,
       };
     },

@@ -40,7 +40,7 @@ faults:
     const { outcome } = attemptInput({ scenario, seed: "1", plan: null }, options, (trial) => {
       circumstances = watchCircumstances(trial, ["orders-0"]);
     });
-    const { literal, rewritten, seeds } = makePortable(outcome, circumstances, options);
+    const { literal, rewritten, seeds } = makePortable(outcome, circumstances, options, true);
     expect(literal.scenario.faults.map(({ target }) => target)).toEqual(["b2", "b2"]);
     expect(rewritten.scenario.faults[0].target).toBe("leader(orders-0)");
     expect(seeds.rewritten).toBeGreaterThanOrEqual(seeds.literal);

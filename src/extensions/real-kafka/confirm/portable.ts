@@ -35,17 +35,22 @@ const CHOICES = 2;
 /** A shrunk trial ends right after its failure, which real Kafka may reach later. */
 const SPARE_TIME: Micros = 3 * SECOND;
 
-/** `circumstances` come from watching the trial of `outcome`. */
+/**
+ * `circumstances` come from watching the trial of `outcome`. `mayLengthen` is true if the failure would count
+ * just as much with a longer load and longer faults.
+ */
 export function makePortable(
   outcome: Outcome,
   circumstances: ReadonlyMap<Micros, Circumstances>,
   options: AttemptOptions,
+  mayLengthen: boolean,
 ): Portable {
   const explicit = withExplicitReplicas(caseOf(outcome), outcome);
   const search = new Rewriting(explicit, options);
   const literal = search.best;
   const failsLiterally = search.failing;
-  search.tryCase(withDuration(literal, durationOf(literal) + SPARE_TIME), "no worse");
+  if (mayLengthen)
+    search.tryCase(withDuration(literal, durationOf(literal) + SPARE_TIME), "no worse");
   for (const [i, original] of literal.scenario.faults.entries()) {
     const then = circumstances.get(original.at + outcome.loadFrom);
     if (then === undefined) continue;
@@ -58,6 +63,7 @@ export function makePortable(
       const from = Math.max(0, armedAt - outcome.loadFrom);
       if (search.tryFault(i, (fault) => ({ ...fault, at: from, when }), "no worse")) break;
     }
+    if (!mayLengthen) continue;
     // Shrinking leaves a fault just long enough for the model.
     search.tryFault(
       i,
