@@ -19,6 +19,8 @@ export class UnevaluatedCheck extends Error {
 
 /** Throws RangeError unless the result accounts for a check with this name. */
 export function checkName({ coverage }: TrialResult, check: string): void {
+  if (typeof check !== "string")
+    throw new RangeError(`expected the name of one check, found ${JSON.stringify(check)}`);
   const known = [
     ...coverage.evaluated,
     ...coverage.skipped.map((one) => one.check),

@@ -159,6 +159,9 @@ test("assertChecksHeld rejects unknown, unevaluated and waived checks", () => {
   const [result] = expectTrial("acks-1-loss").toHold();
   assertChecksHeld(result, "LogMatching");
   expect(() => assertChecksHeld(result, "LogMaching")).toThrow('Did you mean "LogMatching"?');
+  expect(() => assertChecksHeld(result, ["LogMatching"])).toThrow(
+    'one check, found ["LogMatching"]',
+  );
   expect(() => assertChecksHeld(result, "SumKept")).toThrow("SumKept was not evaluated");
   expect(() => assertChecksHeld(result, "lost-write")).toThrow("lost-write failed at");
 });
