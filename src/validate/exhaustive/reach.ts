@@ -78,7 +78,8 @@ export function knownBugsBeyond(question: Question, found: readonly (string | nu
 const UNVARIED_INPUTS: { readonly [Input in UnvariedInput]: (claim: Claim) => string } = {
   rack: racksOf,
   racks: racksOf,
-  lagMs: () => "lagMs, which is only 0, 1.5 times maxLagMs or infinite",
+  lagMs: () =>
+    "lagMs, which is only 0, 1.5 times maxLagMs or infinite. To test real lags, use a property",
   topic: ({ topic }) => `the topic, which is always ${topic}`,
   partition: () => "the partition, which is always 0",
   isReadCommitted: () => "isReadCommitted, which is always false",
