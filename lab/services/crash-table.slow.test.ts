@@ -445,6 +445,17 @@ describe("the comparison with a twin", () => {
     expect(violations[0].description).toContain('ignore: ["POST http://bank/pay"]');
   });
 
+  test.each(["{}", "{ amount: Math.random() }"])(
+    "offers no declaration for a call that each input makes with %s",
+    (body) => {
+      const { violations, warnings } = compare(
+        `await fetch("http://bank/pay", { method: "POST", body: JSON.stringify(${body}) }); await send(id)`,
+      );
+      expect(violations[0].observed).toContain("POST http://bank/pay has");
+      expect([violations[0].description, ...warnings].join()).not.toContain("bookkeeping");
+    },
+  );
+
   test("gets a mock's first response again for the same idempotency key", () => {
     const work = `const body = JSON.stringify({ idempotencyKey: id });
       await fetch("http://bank/pay", { method: "POST", body }); await send(id)`;

@@ -37,7 +37,7 @@ const SHOP = {
   /**
    * A time that each attempt or only a repeat stores, a header that a restart changes, a latency that each attempt
    * overwrites, a note of the order that has refreshed a cache, or a small random quote for each order or account.
-   * A fee that only a repeat adds is a defect.
+   * The output may say which attempt has succeeded. A fee that only a repeat adds is a defect.
    */
   trace: [
     "none",
@@ -50,8 +50,17 @@ const SHOP = {
     "quotes",
     "account-quote",
     "repeat-fee",
+    "attempt",
   ],
 } as const;
+
+const UNSTORED_OUTPUTS = [
+  "unstored-record",
+  "decision-record",
+  "field-record",
+  "topic-record",
+  "anonymous-record",
+] as const;
 
 /** The choices of ledger.cjs, which books amounts in Postgres that differ from run to run. */
 const LEDGER = {
@@ -63,11 +72,17 @@ const LEDGER = {
   store: ["total", "subtotal", "read-total", "read-subtotal", "rows", "price", "read-price"],
   /** How the service reads. The copy is in another table, and in another unit. */
   read: ["table", "view", "json", "copy"],
-  marker: ["atomic", "after", "none"],
-  /** It reports the stored amount, that of the present attempt, or an amount or a decision that is stored nowhere. */
-  output: ["record", "call", "fresh-record", "fresh-call", "unstored-record", "decision-record"],
+  /** The last one is atomic too, but a repeat adds zero to a total. */
+  marker: ["atomic", "after", "none", "zero"],
+  /**
+   * It reports the stored amount, that of the present attempt, or an amount or a decision that is stored nowhere.
+   * The decision may choose a field or a topic, and an anonymous record lacks the order's ID.
+   */
+  output: ["record", "call", "fresh-record", "fresh-call", ...UNSTORED_OUTPUTS],
   /** The form of the time in its report. */
-  time: ["epoch", "protobuf", "array", "compact", "latency", "duration"],
+  time: ["epoch", "protobuf", "array", "compact", "underscored", "latency", "duration"],
+  /** What tells its attempts apart in the report. The first attempt may have stored its own. */
+  tag: ["none", "numeric-id", "stored-id", "stored-duration"],
   /** Which attempts overwrite `updated_at`. */
   stamp: ["none", "always", "repeats"],
 } as const;
@@ -82,9 +97,11 @@ export function defectsOf(choices: Choices): string[] {
   return "store" in choices ? defectsOfLedger(choices) : defectsOfShop(choices);
 }
 
+const isRepeated = (marker: string): boolean => marker === "after" || marker === "none";
+
 function defectsOfLedger({ store, marker, output }: OneOfEach<typeof LEDGER>): string[] {
   const defects: string[] = [];
-  if (marker !== "atomic" && !store.endsWith("price")) defects.push("books an amount twice");
+  if (isRepeated(marker) && !store.endsWith("price")) defects.push("books an amount twice");
   if (output !== "record" && output !== "call") defects.push("announces another amount");
   return defects;
 }
@@ -92,7 +109,6 @@ function defectsOfLedger({ store, marker, output }: OneOfEach<typeof LEDGER>): s
 function defectsOfShop(choices: OneOfEach<typeof SHOP>): string[] {
   const { state, write, marker, errors, instances, output, header } = choices;
   const defects: string[] = [];
-  const isMarkedLate = marker === "after" || marker === "none";
   if (errors === "give-up" || errors.startsWith("ignore")) defects.push("drops a failed input");
   if (output === "stale-status") defects.push("leaves a repeated input pending");
   if (output === "lost-receipt") defects.push("discards the response to a retry");
@@ -102,7 +118,7 @@ function defectsOfShop(choices: OneOfEach<typeof SHOP>): string[] {
     defects.push("adds a fee to a repeat");
   if (marker === "before") defects.push("skips an input that it has marked");
   // Setting the latest value again is harmless, unless a paused instance does so after a handover.
-  if (isMarkedLate && state !== "latest") defects.push("repeats an update");
+  if (isRepeated(marker) && state !== "latest") defects.push("repeats an update");
   const isUnguarded = write === "read-then-write" || marker === "none";
   if (instances === 2 && isUnguarded) defects.push("overwrites a newer value");
   return defects;
@@ -114,8 +130,8 @@ function defectsOfShop(choices: OneOfEach<typeof SHOP>): string[] {
  */
 export function isUndecidable(choices: Choices): boolean {
   if ("store" in choices) {
-    const isBookedTwice = /^read-.*total$/.test(choices.store) && choices.marker !== "atomic";
-    return isBookedTwice || ["unstored-record", "decision-record"].includes(choices.output);
+    const isBookedTwice = /^read-.*total$/.test(choices.store) && isRepeated(choices.marker);
+    return isBookedTwice || UNSTORED_OUTPUTS.some((output) => output === choices.output);
   }
   const isUpdateWrong = defectsOf(choices).some((defect) => /update|overwrites/.test(defect));
   return isUpdateWrong && choices.state === "counter" && choices.source !== "one";

@@ -34,6 +34,7 @@ const RARE = [
   { trace: "quotes" },
   { trace: "account-quote", state: "latest", marker: "after", bookkeeping: true },
   { trace: "repeat-fee" },
+  { trace: "attempt" },
 ].map((choices) => ({ ...PLAIN, ...choices }));
 const LEDGER = {
   source: "random",
@@ -43,12 +44,19 @@ const LEDGER = {
   output: "record",
   time: "epoch",
   stamp: "none",
+  tag: "none",
 };
 const RARE_LEDGERS = [
   { read: "view" },
   { read: "copy", source: "sequence", store: "read-total" },
   { store: "read-price", read: "json", source: "clock", time: "duration" },
   { marker: "atomic", output: "decision-record", time: "latency" },
+  { marker: "zero", store: "total", time: "underscored", tag: "numeric-id" },
+  { marker: "zero", store: "subtotal", source: "clock", tag: "stored-id" },
+  { marker: "atomic", tag: "stored-duration" },
+  { marker: "atomic", output: "field-record" },
+  { marker: "atomic", output: "topic-record" },
+  { marker: "atomic", output: "anonymous-record" },
 ].map((choices) => ({ ...LEDGER, ...choices }));
 
 test.each([...generate("1", 4), ...RARE, ...RARE_LEDGERS])(

@@ -1,9 +1,9 @@
 // Books an amount for each order in Postgres, and reports it. CHOICES says how, as in choices.ts.
-const { randomInt } = require("node:crypto");
+const { randomInt, randomUUID } = require("node:crypto");
 const { Kafka } = require("kafkajs");
 const { Client } = require("pg");
 
-const { source, store, read, marker, output, time, stamp } = JSON.parse(process.env.CHOICES);
+const { source, store, read, marker, output, time, stamp, tag } = JSON.parse(process.env.CHOICES);
 const DAY = 86_400_000;
 const DECISIONS = ["approved", "declined", "deferred", "escalated"];
 const kafka = new Kafka({ brokers: ["b1:9092"], logLevel: 0 });
@@ -52,17 +52,36 @@ function timeOf({ sent, began }) {
     protobuf: { seconds: Math.floor(now / 1000), nanos: (now % 1000) * 1e6 },
     array: parts.map(Number),
     compact: parts.slice(0, 6).join(""),
+    underscored: `${parts.slice(0, 3).join("")}_${parts.slice(3, 6).join("")}`,
     latency: now - sent,
     duration: performance.now() - began,
   }[time];
 }
 
+/** The fields that identify an attempt. */
+async function tagsOf({ id, began }) {
+  if (tag === "none") return {};
+  if (tag === "numeric-id") return { eventId: `EVT-${randomInt(1e5, 1e6)}` };
+  const trace = tag === "stored-id" ? randomUUID() : (performance.now() - began).toFixed(3);
+  await rows("insert into traces values ($1, $2) on conflict do nothing", id, trace);
+  return { trace };
+}
+
+function contentOf({ id }, amount, decision) {
+  if (output === "anonymous-record") return { amount: 1 + (amount % 20) };
+  if (output === "field-record") return { id, [decision]: true };
+  if (output === "topic-record") return { id };
+  return { id, amount, decision: output === "decision-record" ? decision : "booked" };
+}
+
 async function report(order, amount) {
   const { id } = order;
-  const decision = output === "decision-record" ? DECISIONS[randomInt(DECISIONS.length)] : "booked";
-  const body = JSON.stringify({ id, amount, decision, at: timeOf(order) });
+  const decision = DECISIONS[randomInt(DECISIONS.length)];
+  const content = contentOf(order, amount, decision);
+  const body = JSON.stringify({ ...content, ...(await tagsOf(order)), at: timeOf(order) });
+  const topic = output === "topic-record" ? decision : "results";
   if (output.endsWith("record"))
-    return producer.send({ topic: "results", messages: [{ key: id, value: body }] });
+    return producer.send({ topic, messages: [{ key: content.id ?? "all", value: body }] });
   const headers = { "Idempotency-Key": id };
   const { ok } = await fetch("http://partner/results", { method: "POST", headers, body });
   if (!ok) throw new Error("the partner has failed");
@@ -77,11 +96,12 @@ async function handle({ value, timestamp }) {
   const [known] = await rows("select amount from seen where id = $1", id);
   if (marker !== "after") await mark();
   if (known === undefined || marker === "none") await book(id, amount);
+  else if (marker === "zero" && /^(sub)?total$/.test(store)) await book(id, 0);
   if (stamp === "always" || (stamp === "repeats" && known !== undefined))
     await rows("update seen set updated_at = now() where id = $1", id);
   await rows("commit");
   if (marker === "after") await mark();
-  if (output === "unstored-record") return report(order, amount + 2);
+  if (/^(unstored|anonymous)/.test(output)) return report(order, amount + 2);
   return report(order, output.startsWith("fresh") ? amount : (known?.amount ?? amount));
 }
 

@@ -4,3 +4,4 @@ create table totals (name text primary key, amount int not null);
 create table entries (amount int);
 create table copies (name text primary key, cents bigint not null);
 create view balances as select name, amount as balance from totals;
+create table traces (id text primary key, trace text);

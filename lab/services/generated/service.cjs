@@ -71,9 +71,9 @@ async function headersOfOutput() {
   return { ...own, rate: await (header === "rate" ? lookup : lookup.catch(() => "1")) };
 }
 
-async function report(id, result) {
+async function report({ id, attempt }, result) {
   const headers = await headersOfOutput();
-  const body = { id, result, at: Date.now() };
+  const body = { id, result, at: Date.now(), ...(trace === "attempt" && { attempt }) };
   const post = () => call("POST", "results", body, { ...headers, "Idempotency-Key": id });
   if (output === "call") return post();
   if (output.endsWith("status")) return setStatus(body, headers);
@@ -118,14 +118,14 @@ async function handle(order) {
   if (marker === "before" && (await redis("SET", done, "started", "NX")) === null) return;
   const result = await change(order, done);
   if (marker === "after") await redis("SET", done, result);
-  await report(order.id, result);
+  await report(order, result);
 }
 
 async function eachMessage({ message, heartbeat }) {
   const order = { ...JSON.parse(message.value), sent: Number(message.timestamp) };
   for (let attempt = 1; ; attempt++) {
     try {
-      return await handle(order);
+      return await handle({ ...order, attempt });
     } catch {
       if (errors === "crash") process.exit(1);
       if (errors === "ignore-for-refunds" && order.type === "refund") return;

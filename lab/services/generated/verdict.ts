@@ -28,6 +28,10 @@ function scenarioOf(choices: Choices): object {
   const env = { CHOICES: JSON.stringify(choices) };
   const hasRefunds = !isLedger && choices.errors === "ignore-for-refunds";
   const type = hasRefunds ? "{{any sale sale sale refund}}" : "sale";
+  const outputs =
+    choices.output === "topic-record"
+      ? ["approved", "declined", "deferred", "escalated"]
+      : ["results"];
   // The accounts are in different partitions, so a fault can change the order of the inputs.
   const producers = ["ann", "dan"].map((account) => ({
     topics: ["orders"],
@@ -42,7 +46,7 @@ function scenarioOf(choices: Choices): object {
     cluster: SMALL_CLUSTER,
     apps: [{ name: "shop", module, count, env, idle: "25s", restart: "2m" }],
     services: [{ ...database, engine: "embedded" }],
-    topics: [{ name: "orders", partitions: 2 }, { name: "results" }],
+    topics: [{ name: "orders", partitions: 2 }, ...outputs.map((name) => ({ name }))],
     http: {
       answers: { "GET http://partner/rate": "200 7", "ANY http://partner/*": { body: "{{id}}" } },
     },

@@ -1,9 +1,15 @@
 /**
- * The traces that a fault may leave in a correct service: a gap in a cache, a header, or a field or place
- * that only faults fill. No experiment proves them harmless, so they get a warning, or fail with
- * `compare.strict`.
+ * The traces that a fault may leave in a correct service: a gap in a cache, a header, a count of attempts,
+ * or a field or place that only faults fill. No experiment proves them harmless, so they get a warning, or
+ * fail with `compare.strict`.
  */
-import { type Difference, isHeader, without } from "../host/comparison/differences.ts";
+import {
+  allValuesIn,
+  type Difference,
+  isHeader,
+  isMessage,
+  without,
+} from "../host/comparison/differences.ts";
 import { COUNT, type EndState, SHARED } from "../host/comparison/end-state.ts";
 import { endpointOf, leaves } from "../host/effects/items.ts";
 import { hadOnlyCrashes } from "./run-inputs.ts";
@@ -37,11 +43,13 @@ const isSubset = (some: readonly string[], all: readonly string[]): boolean =>
 
 export class Bookkeeping {
   readonly #trial: ServiceRun;
+  readonly #twin: ServiceRun;
   /** The values that the trial's failed lookups return without faults. */
   readonly #missedValues: ReadonlySet<string>;
 
   constructor(trial: ServiceRun, twin: ServiceRun) {
     this.#trial = trial;
+    this.#twin = twin;
     const lookupsIn = ({ applications }: ServiceRun) =>
       (applications.http?.calls ?? []).filter(({ method }) => method === "GET");
     const endpoint = (url: string): string => endpointOf(url.replace(/\?.*/, ""));
@@ -61,7 +69,26 @@ export class Bookkeeping {
     if (!expected.has(place)) return this.#isHarmlessPlace(difference, compared);
     if (isHeader(difference)) return !this.#comesFromFailedLookup(name, expected);
     if (!expected.has(name)) return !hasAmount(difference, expected) && !this.#isSum(difference);
+    if (this.#countsAttempts(difference, expected)) return true;
     return kind === "value" && this.#isGapInCache(difference, compared);
+  }
+
+  /** True if errors have raised a whole number that is otherwise always 0 or 1, with no further write. */
+  #countsAttempts(field: Difference, expected: EndState): boolean {
+    const { name, path, owner, actual } = field;
+    if (path === COUNT || owner === SHARED || hadOnlyCrashes(this.#trial)) return false;
+    const [usual, ...others] = new Set(allValuesIn(expected, field));
+    if (others.length > 0 || (usual !== "0" && usual !== "1")) return false;
+    const isRaised =
+      actual.every((value) => /^\d+$/.test(value) && Number(value) >= Number(usual)) &&
+      actual.some((value) => value !== usual);
+    if (!isRaised || hasAmount(field, expected) || this.#comesFromFailedLookup(name, expected))
+      return false;
+    if (isMessage(field)) return true;
+    const [own, ofTwin] = [this.#trial, this.#twin].map(
+      ({ applications }) => applications.stores?.changesOf(field).length,
+    );
+    return own !== undefined && own === ofTwin;
   }
 
   /** True if the database has added more to a field than a count of attempts would get. */

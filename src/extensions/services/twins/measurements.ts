@@ -1,8 +1,8 @@
 /** Distinguishes measurements of time from amounts, by how they respond to other noise. */
 import { MILLISECOND, type Micros } from "../../../sim/index.ts";
 import { allValuesIn, type Difference } from "../host/comparison/differences.ts";
-import { endStateOf } from "../host/comparison/end-state.ts";
-import { isLaterBy, UNITS } from "../host/comparison/quantities.ts";
+import { endStateOf, SHARED } from "../host/comparison/end-state.ts";
+import { isLaterBy, isLaterInDayBy, UNITS } from "../host/comparison/quantities.ts";
 import { AHEAD_MS } from "./other-noise.ts";
 import type { ServiceRun } from "./service-run.ts";
 import type { Evidence } from "./suspicion.ts";
@@ -16,6 +16,11 @@ const SHIFTS_OF_TIMES = [AHEAD_MS, POSTPONED_MS, AHEAD_MS + POSTPONED_MS];
 const UNEXPLAINED_SPREAD = 1 / 3;
 const FEWEST_SAMPLES = 12;
 
+/** Takes sorted texts. Those that are no numbers keep their order. */
+function ascending(values: readonly string[]): string[] {
+  return values.toSorted((a, b) => Number(a) - Number(b) || 0);
+}
+
 /** True if each value of a field has a match in a twin with the same timing and other noise. */
 function matchesWithOtherNoise(
   { name }: Difference,
@@ -25,9 +30,16 @@ function matchesWithOtherNoise(
   const startDate = (trial.result.startDate ?? 0) + POSTPONED_MS;
   const run = witness.vary({ startDate, hasOtherNoise: true, advancesSequences: true });
   const others = endStateOf(witnesses.entriesIn(run)).get(name)?.values;
-  return [...(witness.expected.get(name)?.values ?? [])].every(([owner, values]) =>
-    values.every((value) => others?.get(owner)?.some((other) => isMatch(value, other))),
-  );
+  return [...(witness.expected.get(name)?.values ?? [])].every(([owner, values]) => {
+    const candidates = others?.get(owner) ?? [];
+    if (owner !== SHARED)
+      return values.every((value) => candidates.some((other) => isMatch(value, other)));
+    // Among the values of all inputs, any number would find one that is close to it.
+    const sorted = ascending(candidates);
+    return ascending(values).every(
+      (value, i) => i < sorted.length && isMatch(value, sorted[i] as string),
+    );
+  });
 }
 
 /** True if a twin with other latencies has the same values, as if a generator was seeded at startup. */
@@ -56,7 +68,9 @@ export function followsClock(field: Difference, evidence: Evidence): boolean {
   return matchesWithOtherNoise(
     field,
     evidence,
-    (value, other) => value !== other && isLaterBy(other, value, SHIFTS_OF_TIMES),
+    (value, other) =>
+      value !== other &&
+      [isLaterBy, isLaterInDayBy].some((isLater) => isLater(other, value, SHIFTS_OF_TIMES)),
   );
 }
 

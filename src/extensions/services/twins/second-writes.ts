@@ -22,7 +22,7 @@ export class SecondWrites {
   }
 
   find(all: NoisyField): Suspicion | null {
-    return this.#secondSum(all[0]) ?? this.#secondWrite(all);
+    return this.#secondSum(all) ?? this.#secondWrite(all);
   }
 
   /** Null if the trial made as many such changes as its twin. */
@@ -54,10 +54,21 @@ export class SecondWrites {
     return { weight, field, text };
   }
 
-  /** Fewer additions may be those of a batch. */
-  #secondSum(field: Difference): Suspicion | null {
+  /** Fewer additions may be those of a batch. A further one may add nothing, or only a correction. */
+  #secondSum(all: NoisyField): Suspicion | null {
+    const [field] = all;
     const { own = 0, usual = 0 } = this.#counts(field, "adds") ?? {};
-    return this.#ofCounts(field, "adds", own > usual && usual > 0 ? "violation" : "doubt");
+    const suspicion = this.#ofCounts(
+      field,
+      "adds",
+      own > usual && usual > 0 ? "violation" : "doubt",
+    );
+    if (suspicion?.weight !== "violation") return suspicion;
+    const fields = this.#suspects(all);
+    if (fields.length === 0 || new SingleAttempts(this.#evidence).outcomeOf(fields) !== "once")
+      return suspicion;
+    const text = `${suspicion.text}, but a twin that repeats an addition ends with the total of one attempt`;
+    return { weight: "warning", field, text };
   }
 
   /** The writes that name an input, less those without faults. */

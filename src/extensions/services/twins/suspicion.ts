@@ -1,6 +1,7 @@
 /** What the searches for a second effect take, and what they return. */
 import type { Difference } from "../host/comparison/differences.ts";
 import type { Entry } from "../host/comparison/end-state.ts";
+import { isPartOfTime } from "../host/comparison/quantities.ts";
 import type { ServiceRun } from "./service-run.ts";
 import type { Attempt, Witnesses } from "./witnesses.ts";
 
@@ -29,10 +30,14 @@ export interface Evidence {
 /** The differences of one field, by owner. */
 export type NoisyField = readonly [Difference, ...Difference[]];
 
-export const isMessage = ({ kind }: Pick<Entry, "kind">): boolean =>
-  kind === "record" || kind === "call";
-
 /** The trial's entries in which a field differs. */
 export function entriesOf({ place, owner }: Difference, { actual }: Evidence): Entry[] {
   return actual.filter((entry) => entry.place === place && entry.owner === owner);
+}
+
+/** Those of them that replace no earlier message, and in which the field is no part of a time. */
+export function addedMessagesOf(field: Difference, evidence: Evidence): Entry[] {
+  return entriesOf(field, evidence).filter(
+    (message) => message.address === undefined && !isPartOfTime(field.path, message),
+  );
 }

@@ -12,6 +12,7 @@ import {
   differsAtAnyPace,
   differsFromAll,
   formatDifference,
+  isMessage,
   isRepeat,
   isSameIn,
   mayBeRegrouped,
@@ -39,7 +40,7 @@ import {
 } from "./run-inputs.ts";
 import { secondEffectsIn } from "./second-effects.ts";
 import type { RunTwin, ServiceRun } from "./service-run.ts";
-import { isMessage, type Suspicion } from "./suspicion.ts";
+import type { Suspicion } from "./suspicion.ts";
 import { whyUnrepeatable } from "./twin-loads.ts";
 import { type Attempt, NotComparable, Witnesses, whyUnsettled } from "./witnesses.ts";
 
@@ -233,9 +234,10 @@ class Comparison {
       .map(({ field, text }) => this.#finding(field, DESCRIPTION, text));
     if (findings.length > 0) return { findings, notes, skipped: null };
     const label = this.#allowances.label(first.field.name);
-    const advice = isMessage(first.field)
-      ? ""
-      : ". If it is a total, an update that adds in the database, such as SET total = total + $1 or INCRBY, would show it";
+    const advice =
+      isMessage(first.field) || first.field.path === COUNT
+        ? ""
+        : ". If it is a total, an update that adds in the database, such as SET total = total + $1 or INCRBY, would show it";
     const skipped = `${label} may hide a second effect`;
     return { findings, notes, skipped, doubt: first.text + advice };
   }
@@ -399,8 +401,11 @@ class Comparison {
     if (this.#allowances.isCommittedTwice(difference, differences)) return EXACTLY_ONCE;
     const { name, kind, path, place, owner, actual } = difference;
     // A call that names no input may be a login, which each process makes once.
+    const usual = difference.expected.length;
+    const isOncePerProcess =
+      usual <= this.#trial.applications.nodes.length && usual < this.#inputs.length;
     const mayBeLogin =
-      kind === "call" && owner === SHARED && actual.length > difference.expected.length;
+      kind === "call" && owner === SHARED && actual.length > usual && isOncePerProcess;
     if (path !== COUNT || (expected.has(place) && !mayBeLogin)) return DESCRIPTION;
     const label = this.#allowances.label(name);
     return `${DESCRIPTION}. Is ${label} only bookkeeping? If so, add ${ignoring(label)}`;
@@ -424,7 +429,11 @@ class Comparison {
   }
 
   #notesOn(attempt: Attempt): string[] {
-    const { twin, differences, noise, bookkeeping, unexplained } = attempt;
+    const { twin, differences, noise, unexplained } = attempt;
+    // A further call has further headers, which need no warning of their own.
+    const bookkeeping = attempt.bookkeeping.filter(
+      ({ place }) => !unexplained.some(({ name }) => name === place),
+    );
     const suspicions = this.#suspicions.get(attempt) ?? [];
     const allowances = this.#allowances;
     const listed = (reason: string, omitted: readonly Difference[]): string[] => {

@@ -114,6 +114,12 @@ export class Witnesses {
     );
   }
 
+  /** Like `twin`, but an instance is killed for a second. */
+  twinWithCrash(inputs: readonly Input[], instance: string, at: Micros): ServiceRun {
+    const faults = [{ kind: "kill", target: instance, at, duration: SECOND } as const];
+    return this.#control({ ...redelivery(this.#trial.result, inputs, 0), plan: { faults } });
+  }
+
   /** Finds the URLs and keys that have random IDs. Call it before the entries of any run are compared. */
   learnPlaces(inputs: readonly Input[]): void {
     const entries = this.entriesIn(this.twin(inputs));

@@ -41,8 +41,12 @@ export function mayRepeat({ kind, place }: Difference): boolean {
   return kind === "record" || isReplacingCall(place);
 }
 
-export function isHeader({ kind, path }: Pick<Field, "kind" | "path">): boolean {
-  return (kind === "record" || kind === "call") && path.startsWith("headers.");
+export function isMessage({ kind }: Pick<Field, "kind">): boolean {
+  return kind === "record" || kind === "call";
+}
+
+export function isHeader(field: Pick<Field, "kind" | "path">): boolean {
+  return isMessage(field) && field.path.startsWith("headers.");
 }
 
 /** True if the trial only has more copies of the expected values, in a place that may get repeats. */

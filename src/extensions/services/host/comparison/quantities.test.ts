@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { isLaterBy, isOnlyStamped, isPartOfTime } from "./quantities.ts";
+import { isLaterBy, isLaterInDayBy, isOnlyStamped, isPartOfTime } from "./quantities.ts";
 
 test.each([
   ["2026-01-01T00:00:20.441Z", "2026-01-01T00:00:07Z", true],
@@ -26,6 +26,17 @@ test.each([
   ["7325 EUR", "4 USD", false],
 ])("whether %s is 7,321 milliseconds later than %s", (value, other, isLater) => {
   expect(isLaterBy(value, other, [7321])).toBe(isLater);
+});
+
+test.each([
+  ["20260102_000104", "20260101_000057", true],
+  ["02.01.26 00h01m04s", "01.01.26 00h00m57s", true],
+  ["000003.500", "235956.100", true],
+  ["20260101_000114", "20260101_000057", false],
+  ["000104: 45 EUR", "000057: 12 EUR", false],
+  ["863837", "863830", false],
+])("whether %s is 7,321 milliseconds later in its day than %s", (value, other, isLater) => {
+  expect(isLaterInDayBy(value, other, [7321])).toBe(isLater);
 });
 
 test.each([

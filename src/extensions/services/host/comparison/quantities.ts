@@ -17,6 +17,8 @@ const TIME_WITH_SUFFIX = /@[-_]\w+/g;
 const FRACTION = /(^|[._])(nanos?|nanoseconds|nsec|micros|usec)$/i;
 /** The year, month, day, hour and minute, with which Jackson's array for a time starts. */
 const TIME_ARRAY = /^20\d\d(,\d\d?){4}/;
+const DIGITS_OF_DATES = [0, 6, 8];
+const DIGITS_OF_TIME = /^([0-2]\d)([0-5]\d)([0-5]\d)(\d{3}){0,3}$/;
 const WHOLE_NUMBER = /^\d+$/;
 const NUMBER = /-?\d+(\.\d+)?(e[+-]\d+)?/g;
 /** The milliseconds in each unit of time, from nanoseconds to seconds. */
@@ -82,6 +84,24 @@ export function isLaterBy(value: string, other: string, millis: readonly number[
     formOf(value) === formOf(other) &&
     numbersIn(value).every((number, i) => isShift(number - (others[i] as number)))
   );
+}
+
+/** Reads the digits of a value as hours, minutes and seconds, perhaps between a date and a fraction. */
+function timesOfDayIn(text: string): number[] {
+  const digits = text.replace(/\D/g, "");
+  return DIGITS_OF_DATES.map((length) => {
+    const [, hour, minute, second] = DIGITS_OF_TIME.exec(digits.slice(length)) ?? [];
+    return ((Number(hour) * 60 + Number(minute)) * 60 + Number(second)) * 1000;
+  });
+}
+
+/** True if a value is a later time of day than another by one of these times, whatever its separators are. */
+export function isLaterInDayBy(value: string, other: string, millis: readonly number[]): boolean {
+  const others = timesOfDayIn(other);
+  return timesOfDayIn(value).some((time, i) => {
+    const by = (time - (others[i] as number) + DAY_MS) % DAY_MS;
+    return millis.some((shift) => Math.abs(by - (shift % DAY_MS)) <= TOLERANCE_MS);
+  });
 }
 
 /** The milliseconds since 1970, up to the year 2099. Counting from March puts the leap day last. */
