@@ -67,9 +67,18 @@ const LEDGER = {
   source: ["clock", "sequence", "random"],
   /**
    * A total of all inputs or a subtotal for each, to which the database adds, or the service after a read.
-   * Rows are appended, and a price is overwritten, perhaps after a read.
+   * Periods are totals for five seconds each. Rows are appended, and a price is overwritten, perhaps after a read.
    */
-  store: ["total", "subtotal", "read-total", "read-subtotal", "rows", "price", "read-price"],
+  store: [
+    "total",
+    "subtotal",
+    "periods",
+    "read-total",
+    "read-subtotal",
+    "rows",
+    "price",
+    "read-price",
+  ],
   /** How the service reads. The copy is in another table, and in another unit. */
   read: ["table", "view", "json", "copy"],
   /** The last one is atomic too, but a repeat adds zero to a total. */

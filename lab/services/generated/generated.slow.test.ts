@@ -53,6 +53,7 @@ const RARE_LEDGERS = [
   { marker: "atomic", output: "decision-record", time: "latency" },
   { marker: "zero", store: "total", time: "underscored", tag: "numeric-id" },
   { marker: "zero", store: "subtotal", source: "clock", tag: "stored-id" },
+  { store: "periods" },
   { marker: "atomic", tag: "stored-duration" },
   { marker: "atomic", output: "field-record" },
   { marker: "atomic", output: "topic-record" },

@@ -26,7 +26,8 @@ const READS = {
 };
 
 async function book(id, amount) {
-  const name = /(subtotal|price)$/.test(store) ? id : "all";
+  const shared = store === "periods" ? `period ${Math.floor(Date.now() / 5000)}` : "all";
+  const name = /(subtotal|price)$/.test(store) ? id : shared;
   const upsert = (value, update) =>
     rows(
       `insert into totals values ($1, $2) on conflict (name) do update set ${update}`,
@@ -96,7 +97,7 @@ async function handle({ value, timestamp }) {
   const [known] = await rows("select amount from seen where id = $1", id);
   if (marker !== "after") await mark();
   if (known === undefined || marker === "none") await book(id, amount);
-  else if (marker === "zero" && /^(sub)?total$/.test(store)) await book(id, 0);
+  else if (marker === "zero" && /^(total|subtotal|periods)$/.test(store)) await book(id, 0);
   if (stamp === "always" || (stamp === "repeats" && known !== undefined))
     await rows("update seen set updated_at = now() where id = $1", id);
   await rows("commit");

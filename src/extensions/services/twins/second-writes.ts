@@ -1,7 +1,7 @@
 /** Finds a second effect in a stored field that varies anyway. */
 import { plural } from "../../../util/numbers.ts";
 import type { Change } from "../host/comparison/assignments.ts";
-import { type Difference, quoted } from "../host/comparison/differences.ts";
+import { type Difference, quoted, sumOf } from "../host/comparison/differences.ts";
 import { SHARED } from "../host/comparison/end-state.ts";
 import { isOnlyStamped, isPartOfTime } from "../host/comparison/quantities.ts";
 import { isDuration } from "./measurements.ts";
@@ -64,11 +64,17 @@ export class SecondWrites {
       own > usual && usual > 0 ? "violation" : "doubt",
     );
     if (suspicion?.weight !== "violation") return suspicion;
-    const fields = this.#suspects(all);
-    if (fields.length === 0 || new SingleAttempts(this.#evidence).outcomeOf(fields) !== "once")
-      return suspicion;
+    if (!this.#addsOnce(this.#suspects(all))) return suspicion;
     const text = `${suspicion.text}, but a twin that repeats an addition ends with the total of one attempt`;
     return { weight: "warning", field, text };
+  }
+
+  /** A repeat may add to another entry, such as the next hour's total, so this compares sums. */
+  #addsOnce(fields: readonly Difference[]): boolean {
+    if (fields.length === 0 || fields.some(({ actual }) => Number.isNaN(sumOf(actual))))
+      return false;
+    const attempts = new SingleAttempts(this.#evidence, (values) => [String(sumOf(values))]);
+    return attempts.outcomeOf(fields) === "once";
   }
 
   /** The writes that name an input, less those without faults. */

@@ -30,11 +30,17 @@ export class SingleAttempts {
   readonly #trial: ServiceRun;
   readonly #witness: Attempt;
   readonly #witnesses: Witnesses;
+  readonly #compared: (values: string[]) => string[];
 
-  constructor({ trial, witness, witnesses }: Evidence) {
+  /** `compared` turns the values that a twin ends with into those that are compared. */
+  constructor(
+    { trial, witness, witnesses }: Evidence,
+    compared = (values: string[]): string[] => values,
+  ) {
     this.#trial = trial;
     this.#witness = witness;
     this.#witnesses = witnesses;
+    this.#compared = compared;
   }
 
   /** Takes the differences of one field. One input of each type stands for the others. */
@@ -94,7 +100,7 @@ export class SingleAttempts {
     const isUnnamed = field.owner === SHARED || writesFor(twin, field.owner).length === 0;
     const valuesOf = (run: ServiceRun): string[] => {
       const state = endStateOf(this.#witnesses.entriesIn(run));
-      return isUnnamed ? allValuesIn(state, field) : valuesIn(state, field);
+      return this.#compared(isUnnamed ? allValuesIn(state, field) : valuesIn(state, field));
     };
     const countIn = (run: ServiceRun): number =>
       run.applications.stores?.changesOf(field).length ?? 0;

@@ -82,7 +82,7 @@ export function differsFromAll(
 }
 
 /** It is rounded, so that the order of the additions does not change it. */
-function sumOf(values: readonly string[]): number {
+export function sumOf(values: readonly string[]): number {
   return Number(values.reduce((sum, value) => sum + Number(value), 0).toPrecision(12));
 }
 
