@@ -6,7 +6,8 @@ const MOST_SERVICES = 400;
 
 /** The choices of service.cjs, which keeps its state in Redis. */
 const SHOP = {
-  state: ["counter", "stock", "latest", "per-minute"],
+  /** A period has five seconds, so that a repeat comes in another one. */
+  state: ["counter", "stock", "latest", "per-minute", "per-period"],
   /** A script in Redis, a transaction that watches what it has read, or a plain read and then a write. */
   write: ["script", "watched", "read-then-write"],
   /** When the input is marked as done, relative to the change. */
@@ -143,7 +144,8 @@ export function isUndecidable(choices: Choices): boolean {
     return isBookedTwice || UNSTORED_OUTPUTS.some((output) => output === choices.output);
   }
   const isUpdateWrong = defectsOf(choices).some((defect) => /update|overwrites/.test(defect));
-  return isUpdateWrong && choices.state === "counter" && choices.source !== "one";
+  const { state, source } = choices;
+  return isUpdateWrong && (state === "per-period" || (state === "counter" && source !== "one"));
 }
 
 /** Returns distinct services. Every other one is correct, and the rest have one defect, which is hardest to find. */

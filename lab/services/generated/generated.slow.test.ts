@@ -26,6 +26,7 @@ const RARE = [
   { source: "random", marker: "after" },
   { state: "per-minute", header: "rate" },
   { state: "per-minute", marker: "after" },
+  { state: "per-period", marker: "none", write: "read-then-write" },
   { output: "new-transfer-by-word" },
   { trace: "latency", output: "status", errors: "crash" },
   { trace: "cache" },

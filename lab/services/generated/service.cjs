@@ -31,8 +31,9 @@ function nextAmount() {
 }
 
 async function change({ account, version }, done) {
-  const minute = Math.floor(Date.now() / 60_000);
-  const key = { latest: `latest:${account}`, "per-minute": `sales:${minute}` }[state] ?? state;
+  const period = Math.floor(Date.now() / (state === "per-minute" ? 60_000 : 5000));
+  const name = state === "latest" ? `latest:${account}` : state;
+  const key = state.startsWith("per-") ? `sales:${period}` : name;
   const checks = marker === "atomic" || marker === "after";
   const marks = marker === "atomic";
   const amount = nextAmount();

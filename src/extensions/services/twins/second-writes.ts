@@ -1,8 +1,8 @@
 /** Finds a second effect in a stored field that varies anyway. */
 import { plural } from "../../../util/numbers.ts";
 import type { Change } from "../host/comparison/assignments.ts";
-import { type Difference, quoted, sumOf } from "../host/comparison/differences.ts";
-import { SHARED } from "../host/comparison/end-state.ts";
+import { allValuesIn, type Difference, quoted, sumOf } from "../host/comparison/differences.ts";
+import { endStateOf, SHARED } from "../host/comparison/end-state.ts";
 import { isOnlyStamped, isPartOfTime } from "../host/comparison/quantities.ts";
 import { isDuration } from "./measurements.ts";
 import { writesFor } from "./run-inputs.ts";
@@ -119,6 +119,20 @@ export class SecondWrites {
     );
   }
 
+  /** The entries of a field are totals if other clocks regroup them, but leave their sum as it is. */
+  #otherSum(suspicion: Suspicion): Suspicion | null {
+    const { actual, witness, witnesses } = this.#evidence;
+    const { field } = suspicion;
+    const states = witness.controls().map((run) => endStateOf(witnesses.entriesIn(run)));
+    const lists = [witness.expected, ...states].map((state) => allValuesIn(state, field));
+    const [usual = Number.NaN, ...others] = lists.map(sumOf);
+    const isRegrouped = new Set(lists.map(String)).size > 1;
+    const own = sumOf(allValuesIn(endStateOf(actual), field));
+    if (!isRegrouped || others.some((sum) => sum !== usual) || own === usual) return null;
+    const text = `${this.#fact(field, "writes")}. Its values vary anyway, but their sum is ${own}, and ${usual} in each run without faults`;
+    return { ...suspicion, text };
+  }
+
   /** A repeat may keep the value of the first attempt, or replace it with its own. */
   #secondWrite(all: NoisyField): Suspicion | null {
     if (this.#counts(all[0], "writes") === null) return null;
@@ -129,6 +143,8 @@ export class SecondWrites {
     const attempts = new SingleAttempts(this.#evidence);
     const outcome = attempts.outcomeOf(fields);
     if (outcome === "once") return null;
+    if (outcome === "elsewhere")
+      return this.#otherSum(suspicion) ?? { ...suspicion, weight: "warning" };
     // A duration changes with the path that an attempt takes, so no twin may have the same one.
     if (isDuration(suspicion.field, this.#evidence)) return { ...suspicion, weight: "warning" };
     if (outcome === "unknown") return suspicion;

@@ -23,8 +23,12 @@ export interface CombinedValue {
   readonly last: string | undefined;
 }
 
-/** `once` means that the repeat kept the value or replaced it, and `unknown` that no twin repeated the write. */
-export type RepeatOutcome = "once" | "unknown" | CombinedValue;
+/**
+ * - `once`: the repeat kept the value or replaced it.
+ * - `elsewhere`: it wrote to a further entry, such as that of the next minute, so both values remain.
+ * - `unknown`: no twin repeated the write.
+ */
+export type RepeatOutcome = "once" | "elsewhere" | "unknown" | CombinedValue;
 
 export class SingleAttempts {
   readonly #trial: ServiceRun;
@@ -50,12 +54,14 @@ export class SingleAttempts {
       fields.map((field) => ({ field, writes: this.#writesOf(field) })),
       ({ writes }) => writes.map((write) => [write.place, inputTypesOf(write, items)]).join(),
     );
+    let worst: RepeatOutcome = "once";
     try {
       for (const { field, writes } of experiments) {
         const outcome = this.#crashAround(writes, field);
-        if (outcome !== "once") return outcome;
+        if (outcome === "elsewhere") worst = outcome;
+        else if (outcome !== "once") return outcome;
       }
-      return "once";
+      return worst;
     } catch (error) {
       if (error instanceof NotComparable) return "unknown";
       throw error;
@@ -105,6 +111,7 @@ export class SingleAttempts {
     const countIn = (run: ServiceRun): number =>
       run.applications.stores?.changesOf(field).length ?? 0;
     let isShown = false;
+    let isElsewhere = false;
     for (const [instance, steps] of groupBy(writes, (write) => write.instance)) {
       const restart = (steps.at(-1)?.tookEffect ?? 0) + SECOND;
       for (const { tookEffect } of steps) {
@@ -116,12 +123,14 @@ export class SingleAttempts {
         if (fresh.length === 0) continue;
         const once = valuesOf(this.#crashing(instance, steps[0].began - 1, restart));
         const [both] = without(fresh, once);
+        isElsewhere ||= valuesOf(twice).length > valuesOf(twin).length;
         if (both === undefined) continue;
         const [first] = without(valuesOf(twin), valuesOf(twice));
         return { both, first, last: without(once, valuesOf(twice))[0] };
       }
     }
-    return isShown ? "once" : "unknown";
+    if (!isShown) return "unknown";
+    return isElsewhere ? "elsewhere" : "once";
   }
 
   /** All twins with the same `restart` have the same latencies, random numbers and sequences from then on. */
