@@ -32,6 +32,13 @@ const RARE = [
   { trace: "cache" },
   { trace: "cache", output: "stale-status", state: "latest", marker: "after" },
   { trace: "rounded-latency" },
+  {
+    trace: "rounded-latency",
+    write: "watched",
+    errors: "crash",
+    output: "status",
+    bookkeeping: true,
+  },
   { trace: "quotes" },
   { trace: "account-quote", state: "latest", marker: "after", bookkeeping: true },
   { trace: "repeat-fee" },

@@ -91,17 +91,27 @@ export class SecondWrites {
     return this.#extraWrites(owner) < 0 && ownIn(trial) < ownIn(witness.twin);
   }
 
+  /** A command to Redis shows by itself which value it writes, so the input's other writes do not count. */
+  #isWrittenAsUsual(field: Difference): boolean {
+    const { trial, witness } = this.#evidence;
+    const { owner, kind } = field;
+    if (owner === SHARED) return false;
+    const [own = 0, usual = 0] = [trial, witness.twin].map(({ applications }) =>
+      kind === "value" ? applications.stores?.commandsNaming(owner, field) : 0,
+    );
+    if (usual > 0 && own === usual) return true;
+    return writesFor(witness.twin, owner).length > 0 && this.#extraWrites(owner) === 0;
+  }
+
   /** The values that were written more or less often. If those writes name no input, any may have been. */
   #suspects(all: NoisyField): Difference[] {
-    const { twin, inputs } = this.#evidence.witness;
+    const { inputs } = this.#evidence.witness;
     const fields = all.filter((field) => !this.#isStamp(field));
     const isAttributed = inputs.some(
       ({ ids: [id] }) => id !== undefined && this.#extraWrites(id) !== 0,
     );
-    const isUsual = ({ owner }: Difference): boolean =>
-      owner !== SHARED && writesFor(twin, owner).length > 0 && this.#extraWrites(owner) === 0;
     return isAttributed
-      ? fields.filter((field) => !isUsual(field))
+      ? fields.filter((field) => !this.#isWrittenAsUsual(field))
       : fields.map((field) => ({ ...field, owner: SHARED }));
   }
 

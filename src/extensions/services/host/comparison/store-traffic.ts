@@ -38,6 +38,14 @@ export class StoreTraffic {
     return changes.filter((statement) => requestName(statement).includes(" ")).map(() => "writes");
   }
 
+  /** The number of commands that have changed a key's field, and that name an ID themselves. */
+  commandsNaming(id: string, field: StoredField): number {
+    return this.#keyWrites.filter(
+      ({ command }) =>
+        command.some((word) => word.includes(id)) && this.#changeOfKey(command, field),
+    ).length;
+  }
+
   /** When a key's field was last written. */
   lastChangeOf(field: StoredField): Micros {
     return this.#keyWrites.findLast(({ command }) => this.#changeOfKey(command, field))?.at ?? 0;
