@@ -60,7 +60,7 @@ const RARE_LEDGERS = [
   { store: "read-price", read: "json", source: "clock", time: "duration" },
   { marker: "atomic", output: "decision-record", time: "latency" },
   { marker: "zero", store: "total", time: "underscored", tag: "numeric-id" },
-  { marker: "zero", store: "subtotal", source: "clock", tag: "stored-id" },
+  { marker: "zero", store: "subtotal", stamp: "always", tag: "stored-id" },
   { store: "periods" },
   { marker: "atomic", tag: "stored-duration" },
   { marker: "atomic", output: "field-record" },

@@ -64,15 +64,17 @@ export class SecondWrites {
       own > usual && usual > 0 ? "violation" : "doubt",
     );
     if (suspicion?.weight !== "violation") return suspicion;
-    if (!this.#addsOnce(this.#suspects(all))) return suspicion;
+    if (!this.#addsOnce(all)) return suspicion;
     const text = `${suspicion.text}, but a twin that repeats an addition ends with the total of one attempt`;
     return { weight: "warning", field, text };
   }
 
   /** A repeat may add to another entry, such as the next hour's total, so this compares sums. */
-  #addsOnce(fields: readonly Difference[]): boolean {
-    if (fields.length === 0 || fields.some(({ actual }) => Number.isNaN(sumOf(actual))))
-      return false;
+  #addsOnce(all: NoisyField): boolean {
+    const suspects = this.#suspects(all);
+    // If the repeat has added nothing, its input may have no difference. The last input then stands for it.
+    const fields = suspects.length > 0 ? suspects : [{ ...all[0], owner: SHARED }];
+    if (fields.some(({ actual }) => Number.isNaN(sumOf(actual)))) return false;
     const attempts = new SingleAttempts(this.#evidence, (values) => [String(sumOf(values))]);
     return attempts.outcomeOf(fields) === "once";
   }
