@@ -19,6 +19,7 @@ const RARE = [
   { output: "stale-status", state: "per-minute", write: "read-then-write", errors: "crash" },
   { output: "lost-receipt" },
   { output: "new-transfer" },
+  { output: "new-transfer", state: "per-minute" },
   { errors: "ignore-for-refunds" },
   { header: "default-rate" },
   { header: "default-rate", output: "call" },
@@ -68,20 +69,11 @@ const RARE_LEDGERS = [
   { marker: "atomic", output: "anonymous-record" },
 ].map((choices) => ({ ...LEDGER, ...choices }));
 
-function expectRightVerdict(choices) {
-  const { status, reason } = verdictOf(choices);
-  expect(rightStatuses(choices), reason).toContain(status);
-}
-
-const [first, unordered, ...others] = generate("1", 4);
-
-test.each([first, ...others, ...RARE, ...RARE_LEDGERS])(
+test.each([...generate("1", 4), ...RARE, ...RARE_LEDGERS])(
   "the verdict follows from %j",
   { timeout: 300_000 },
-  expectRightVerdict,
+  (choices) => {
+    const { status, reason } = verdictOf(choices);
+    expect(rightStatuses(choices), reason).toContain(status);
+  },
 );
-
-// This broken service should be violated. It is inconclusive, because no order of its inputs is recovered.
-test.fails("a repeated transfer is violated in a service with totals per minute", () => {
-  expectRightVerdict(unordered);
-}, 900_000);

@@ -141,10 +141,19 @@ function unreadKeys(run: ServiceRun): string[] {
     : [`Not covered: streams and keys that expire: ${places.join(", ")}`];
 }
 
-function shareDifference([first, ...others]: readonly [Attempt, ...Attempt[]]): boolean {
-  return first.unexplained.some(({ name }) =>
-    others.every(({ unexplained }) => unexplained.some((other) => other.name === name)),
+/** Includes the misplaced values, which any other difference keeps out of `unexplained`. */
+function mismatchesOf(attempt: Attempt): Difference[] {
+  return distinctBy(
+    [...attempt.unexplained, ...attempt.misplaced()],
+    ({ name, owner }) => `${name} ${owner}`,
   );
+}
+
+function shareDifference(attempts: readonly Attempt[]): boolean {
+  const names = attempts.map((attempt) => new Set(mismatchesOf(attempt).map(({ name }) => name)));
+  return attempts
+    .flatMap(({ unexplained }) => unexplained)
+    .some(({ name }) => names.every((own) => own.has(name)));
 }
 
 const ignoring = (label: string): string => `compare: { ignore: [${JSON.stringify(label)}] }`;
@@ -260,7 +269,7 @@ class Comparison {
     const isExhaustive = this.#unknown.length <= MOST_UNKNOWN && loads.length <= MOST_ATTEMPTS;
     const attempts = [...this.#attempts.values()];
     const closest = attempts.reduce((best, next) =>
-      next.unexplained.length < best.unexplained.length ? next : best,
+      mismatchesOf(next).length < mismatchesOf(best).length ? next : best,
     );
     const isCertain =
       isExhaustive && order.isCertain && attempts.every(({ isInOrder }) => isInOrder);
@@ -361,8 +370,10 @@ class Comparison {
   #differsInAnyOrder(difference: Difference): boolean {
     const { name, owner, path } = difference;
     const attempts = [...this.#attempts.values()];
-    const hasSameCount = ({ unexplained }: Attempt): boolean =>
-      unexplained.some((other) => other.name === name && other.owner === owner && isRepeat(other));
+    const hasSameCount = (attempt: Attempt): boolean =>
+      mismatchesOf(attempt).some(
+        (other) => other.name === name && other.owner === owner && isRepeat(other),
+      );
     if (path === COUNT && attempts.every(hasSameCount)) return true;
     const twins = attempts.map(({ twin }) => this.#witnesses.entriesIn(twin));
     return [endStateOf, latestEntries].some((stateOf) =>
