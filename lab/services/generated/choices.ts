@@ -38,7 +38,8 @@ const SHOP = {
   /**
    * A time that each attempt or only a repeat stores, a header that a restart changes, a latency that each attempt
    * overwrites, a note of the order that has refreshed a cache, or a small random quote for each order or account.
-   * The output may say which attempt has succeeded. A fee that only a repeat adds is a defect.
+   * The output may say which attempt has succeeded, and a total may count the time of all attempts. A fee that
+   * only a repeat adds is a defect, and so is one that each attempt adds for the order's age.
    */
   trace: [
     "none",
@@ -52,6 +53,8 @@ const SHOP = {
     "account-quote",
     "repeat-fee",
     "attempt",
+    "busy-time",
+    "waiting-fee",
   ],
 } as const;
 
@@ -91,8 +94,11 @@ const LEDGER = {
   output: ["record", "call", "fresh-record", "fresh-call", ...UNSTORED_OUTPUTS],
   /** The form of the time in its report. */
   time: ["epoch", "protobuf", "array", "compact", "underscored", "latency", "duration"],
-  /** What tells its attempts apart in the report. The first attempt may have stored its own. */
-  tag: ["none", "numeric-id", "stored-id", "stored-duration"],
+  /**
+   * What tells its attempts apart in the report. The first attempt may have stored its own, or each may add its
+   * duration to a total.
+   */
+  tag: ["none", "numeric-id", "stored-id", "stored-duration", "summed-duration"],
   /** Which attempts overwrite `updated_at`. */
   stamp: ["none", "always", "repeats"],
 } as const;
@@ -126,6 +132,7 @@ function defectsOfShop(choices: OneOfEach<typeof SHOP>): string[] {
   if (header === "default-rate") defects.push("makes up a header");
   if (choices.trace === "repeat-fee" && marker !== "none" && marker !== "before")
     defects.push("adds a fee to a repeat");
+  if (choices.trace === "waiting-fee") defects.push("charges for each attempt");
   if (marker === "before") defects.push("skips an input that it has marked");
   // Setting the latest value again is harmless, unless a paused instance does so after a handover.
   if (isRepeated(marker) && state !== "latest") defects.push("repeats an update");

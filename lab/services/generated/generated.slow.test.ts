@@ -44,6 +44,8 @@ const RARE = [
   { trace: "account-quote", state: "latest", marker: "after", bookkeeping: true },
   { trace: "repeat-fee" },
   { trace: "attempt" },
+  { trace: "busy-time", instances: 2 },
+  { trace: "waiting-fee" },
 ].map((choices) => ({ ...PLAIN, ...choices }));
 const LEDGER = {
   source: "random",
@@ -64,6 +66,7 @@ const RARE_LEDGERS = [
   { marker: "zero", store: "subtotal", stamp: "always", tag: "stored-id" },
   { store: "periods" },
   { marker: "atomic", tag: "stored-duration" },
+  { marker: "atomic", tag: "summed-duration" },
   { marker: "atomic", output: "field-record" },
   { marker: "atomic", output: "topic-record" },
   { marker: "atomic", output: "anonymous-record" },

@@ -64,7 +64,8 @@ async function tagsOf({ id, began }) {
   if (tag === "none") return {};
   if (tag === "numeric-id") return { eventId: `EVT-${randomInt(1e5, 1e6)}` };
   const trace = tag === "stored-id" ? randomUUID() : (performance.now() - began).toFixed(3);
-  await rows("insert into traces values ($1, $2) on conflict do nothing", id, trace);
+  if (tag === "summed-duration") await rows("update metrics set busy = busy + $1", trace);
+  else await rows("insert into traces values ($1, $2) on conflict do nothing", id, trace);
   return { trace };
 }
 

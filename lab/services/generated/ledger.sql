@@ -5,3 +5,5 @@ create table entries (amount int);
 create table copies (name text primary key, cents bigint not null);
 create view balances as select name, amount as balance from totals;
 create table traces (id text primary key, trace text);
+create table metrics (busy numeric not null);
+insert into metrics values (0);

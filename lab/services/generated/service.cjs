@@ -113,12 +113,16 @@ async function handle(order) {
   if (trace === "account-quote") await redis("SET", `quote:${order.account}`, randomInt(1, 999));
   if (trace === "repeat-fee" && (await redis("GET", done)) !== null)
     await redis("INCRBY", `fees:${order.account}`, randomInt(20, 99));
+  if (trace === "waiting-fee") await redis("INCRBY", "fees", Date.now() - order.sent);
   if (trace === "cache") await refreshCache(order);
   if (trace === "repeat-stamp" && (await redis("GET", done)) !== null)
     await redis("SET", `repeated:${order.id}`, Date.now());
   if (marker === "before" && (await redis("SET", done, "started", "NX")) === null) return;
+  const began = performance.now();
   const result = await change(order, done);
+  const micros = Math.round((performance.now() - began) * 1000);
   if (marker === "after") await redis("SET", done, result);
+  if (trace === "busy-time") await redis("INCRBY", "busy", micros);
   await report(order, result);
 }
 

@@ -4,6 +4,7 @@ import type { Change } from "../host/comparison/assignments.ts";
 import { allValuesIn, type Difference, quoted, sumOf } from "../host/comparison/differences.ts";
 import { endStateOf, SHARED } from "../host/comparison/end-state.ts";
 import { isOnlyStamped, isPartOfTime } from "../host/comparison/quantities.ts";
+import { isBusyTime } from "./busy-time.ts";
 import { isDuration } from "./measurements.ts";
 import { writesFor } from "./run-inputs.ts";
 import type { ServiceRun } from "./service-run.ts";
@@ -64,9 +65,22 @@ export class SecondWrites {
       own > usual && usual > 0 ? "violation" : "doubt",
     );
     if (suspicion?.weight !== "violation") return suspicion;
-    if (!this.#addsOnce(all)) return suspicion;
-    const text = `${suspicion.text}, but a twin that repeats an addition ends with the total of one attempt`;
-    return { weight: "warning", field, text };
+    const excuse = this.#excuseFor(all, usual);
+    if (excuse === null) return suspicion;
+    return { weight: "warning", field, text: `${suspicion.text}, but ${excuse}` };
+  }
+
+  /** Returns why a further addition may be harmless, or null. `usual` is their number without faults. */
+  #excuseFor(all: NoisyField, usual: number): string | null {
+    if (this.#addsOnce(all))
+      return "a twin that repeats an addition ends with the total of one attempt";
+    const { trial, witness } = this.#evidence;
+    const { strict = false } = trial.result.scenario.compare || {};
+    // With several additions for each input, one column may hold both a time and a charge.
+    const mayBeTime = !strict && usual <= witness.inputs.length;
+    return mayBeTime && isBusyTime(all[0], this.#evidence)
+      ? "it is the time that the attempts took. To fail on that, set compare: { strict: true }"
+      : null;
   }
 
   /** A repeat may add to another entry, such as the next hour's total, so this compares sums. */

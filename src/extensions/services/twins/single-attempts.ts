@@ -30,6 +30,21 @@ export interface CombinedValue {
  */
 export type RepeatOutcome = "once" | "elsewhere" | "unknown" | CombinedValue;
 
+/** No further input adds to these. A crash at another write would change the numbers that they get. */
+export function lastWritesTo(field: Difference, { twin, inputs }: Attempt): TakenStep[] {
+  const all = writesFor(twin, SHARED);
+  if (field.kind === "value") {
+    const until = twin.applications.stores?.lastChangeOf(field) ?? 0;
+    return all.filter(({ began }) => began <= until).slice(-1);
+  }
+  const named = all.filter(({ tables = [] }) =>
+    tables.map(bareTable).includes(bareTable(field.place)),
+  );
+  // A trigger or a routine may write the table.
+  const writes = named.length > 0 ? named : all;
+  return writes.slice(-Math.max(1, Math.round(writes.length / inputs.length)));
+}
+
 export class SingleAttempts {
   readonly #trial: ServiceRun;
   readonly #witness: Attempt;
@@ -72,7 +87,8 @@ export class SingleAttempts {
   #writesOf(field: Difference): TakenStep[] {
     const { twin } = this.#witness;
     const { owner } = field;
-    if (owner === SHARED || writesFor(twin, owner).length === 0) return this.#lastWritesTo(field);
+    if (owner === SHARED || writesFor(twin, owner).length === 0)
+      return lastWritesTo(field, this.#witness);
     const placesIn = (run: ServiceRun): Map<string, TakenStep[]> =>
       groupBy(writesFor(run, owner), ({ place }) => place);
     const own = placesIn(this.#trial);
@@ -83,22 +99,6 @@ export class SingleAttempts {
       .filter(([place, writes]) => hasOtherPath || own.get(place)?.length !== writes.length)
       .flatMap(([, writes]) => writes)
       .sort((a, b) => a.began - b.began);
-  }
-
-  /** No further input adds to these. A crash at another write would change the numbers that they get. */
-  #lastWritesTo(field: Difference): TakenStep[] {
-    const { twin, inputs } = this.#witness;
-    const all = writesFor(twin, SHARED);
-    if (field.kind === "value") {
-      const until = twin.applications.stores?.lastChangeOf(field) ?? 0;
-      return all.filter(({ began }) => began <= until).slice(-1);
-    }
-    const named = all.filter(({ tables = [] }) =>
-      tables.map(bareTable).includes(bareTable(field.place)),
-    );
-    // A trigger or a routine may write the table.
-    const writes = named.length > 0 ? named : all;
-    return writes.slice(-Math.max(1, Math.round(writes.length / inputs.length)));
   }
 
   #crashAround(writes: readonly TakenStep[], field: Difference): RepeatOutcome {
