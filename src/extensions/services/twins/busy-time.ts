@@ -1,7 +1,7 @@
 /**
- * Finds out by experiment whether a total is the time that a service has spent on its inputs, to which a repeat
- * rightly adds. A pause during an input raises such a total by its own length. A pause before the input leaves
- * it alone, which it would not if the amounts came from the time of day or from the input's age.
+ * Finds out by experiment whether a total is the time that a service has spent on its inputs, to which a
+ * repeat rightly adds. A pause during an input raises such a total by its own length. A pause before the
+ * input leaves it alone, which it would not if the amounts came from the time of day or from the input's age.
  */
 import { MILLISECOND, type Micros, SECOND } from "../../../sim/index.ts";
 import { allValuesIn, type Difference, sumOf } from "../host/comparison/differences.ts";
