@@ -7,7 +7,7 @@ import type { Item } from "../host/effects/items.ts";
 import { bareTable } from "../host/neighbors/statements.ts";
 import { Bookkeeping, type ComparedStates } from "./bookkeeping.ts";
 import { exchangesIn, hadOnlyCrashes, itemsIn, keyOf, sentIn } from "./run-inputs.ts";
-import type { ServiceRun } from "./service-run.ts";
+import { isStrict, type ServiceRun } from "./service-run.ts";
 import type { Allowances } from "./witnesses.ts";
 
 /** True if a row has every value with which its input arrived, so that it can be processed later. */
@@ -39,8 +39,7 @@ export class TrialAllowances implements Allowances {
       ({ kind, began }) => kind === "send" && began >= from,
     );
     this.#outputs = new Set(sends.map(({ place }) => `topic ${place}`));
-    const { strict = false } = trial.result.scenario.compare || {};
-    this.#bookkeeping = strict ? null : new Bookkeeping(trial, twin);
+    this.#bookkeeping = isStrict(trial) ? null : new Bookkeeping(trial, twin);
     const setAside = itemsIn(trial)
       .filter(({ kind, place }) => (kind === "record" || kind === "row") && !this.#usual.has(place))
       .flatMap((item) =>
@@ -63,10 +62,6 @@ export class TrialAllowances implements Allowances {
 
   #isRetryTopic(place: string): boolean {
     return RETRIES.test(place) || this.#trial.applications.effects?.retryTopics.has(place) === true;
-  }
-
-  get isStrict(): boolean {
-    return this.#bookkeeping === null;
   }
 
   isBookkeeping(difference: Difference, compared: ComparedStates): boolean {

@@ -9,7 +9,7 @@ import {
 import { type EndState, endStateOf, SHARED } from "../host/comparison/end-state.ts";
 import { differBeyondTimes, differInQuantity } from "../host/comparison/quantities.ts";
 import { followsClock, followsWork, isDuration } from "./measurements.ts";
-import type { ServiceRun } from "./service-run.ts";
+import { isStrict, type ServiceRun } from "./service-run.ts";
 import {
   addedMessagesOf,
   type Evidence,
@@ -79,8 +79,8 @@ export class SecondMessages {
       if (source === undefined) return null;
       const { label, mask } = this.#evidence.wording;
       const hasQuantity = storedIn(source).some((stored) => differInQuantity(stored, value));
-      const { strict = false } = this.#evidence.trial.result.scenario.compare || {};
-      const weight = strict || this.#mayAnnounce(field, hasQuantity) ? "violation" : "warning";
+      const fails = isStrict(this.#evidence.trial) || this.#mayAnnounce(field, hasQuantity);
+      const weight = fails ? "violation" : "warning";
       const text =
         `${label(name)} is ${quoted(value, mask)} for input ${field.owner}, but ${label(source)} ` +
         `is ${quoted(storedIn(source)[0], mask)}. Without faults, the two are equal`;

@@ -7,7 +7,7 @@ import { isOnlyStamped, isPartOfTime } from "../host/comparison/quantities.ts";
 import { isBusyTime } from "./busy-time.ts";
 import { isDuration } from "./measurements.ts";
 import { writesFor } from "./run-inputs.ts";
-import type { ServiceRun } from "./service-run.ts";
+import { isStrict, type ServiceRun } from "./service-run.ts";
 import { SingleAttempts } from "./single-attempts.ts";
 import { type Evidence, entriesOf, type NoisyField, type Suspicion } from "./suspicion.ts";
 
@@ -75,9 +75,8 @@ export class SecondWrites {
     if (this.#addsOnce(all))
       return "a twin that repeats an addition ends with the total of one attempt";
     const { trial, witness } = this.#evidence;
-    const { strict = false } = trial.result.scenario.compare || {};
     // With several additions for each input, one column may hold both a time and a charge.
-    const mayBeTime = !strict && usual <= witness.inputs.length;
+    const mayBeTime = !isStrict(trial) && usual <= witness.inputs.length;
     return mayBeTime && isBusyTime(all[0], this.#evidence)
       ? "it is the time that the attempts took. To fail on that, set compare: { strict: true }"
       : null;

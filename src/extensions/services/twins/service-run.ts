@@ -13,6 +13,12 @@ export interface ServiceRun {
   readonly applications: Applications;
 }
 
+/** True if the scenario fails on the differences that otherwise get a warning. */
+export function isStrict({ result }: ServiceRun): boolean {
+  const { strict = false } = result.scenario.compare || {};
+  return strict;
+}
+
 /** The changes to a twin that only the services make. */
 export interface ServiceChanges {
   /** True if every sequence starts with a gap, which shows the fields that it numbers. */

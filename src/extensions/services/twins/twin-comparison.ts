@@ -39,7 +39,7 @@ import {
   sentIn,
 } from "./run-inputs.ts";
 import { secondEffectsIn } from "./second-effects.ts";
-import type { RunTwin, ServiceRun } from "./service-run.ts";
+import { isStrict, type RunTwin, type ServiceRun } from "./service-run.ts";
 import type { Suspicion } from "./suspicion.ts";
 import { whyUnrepeatable } from "./twin-loads.ts";
 import { type Attempt, NotComparable, Witnesses, whyUnsettled } from "./witnesses.ts";
@@ -313,7 +313,7 @@ class Comparison {
     const { unexplained, bookkeeping } = closest;
     const followsCache = (field: Difference): boolean =>
       paced.length > 0 && !isSameIn(paced, field);
-    if (!this.#allowances.isStrict && unexplained.every(followsCache)) {
+    if (!isStrict(this.#trial) && unexplained.every(followsCache)) {
       const misplaced = closest.misplaced();
       if (misplaced.length === 0)
         return { ...closest, unexplained: [], bookkeeping: [...bookkeeping, ...unexplained] };
