@@ -1,6 +1,6 @@
 import { expectTrial } from "kafka-trial/testing";
 import { describe, test } from "vitest";
-import { isMissing } from "../src/extensions/services/databases/testing/scenarios.ts";
+import { isMissing } from "../extensions/services/databases/testing/scenarios.ts";
 
 const BUGS = [
   ["early-event", "invoiced"],

@@ -13,7 +13,7 @@ const named = process.argv.slice(2);
 const folder = mkdtempSync(join(tmpdir(), "trial-agent-"));
 try {
   const outfile = join(folder, "prebuild.mjs");
-  const entry = join(root, "src/extensions/runtime/prebuild.ts");
+  const entry = join(root, "extensions/runtime/prebuild.ts");
   await build({ entryPoints: [entry], outfile, bundle: true, platform: "node", format: "esm" });
   const { prebuildRuntimes } = await import(pathToFileURL(outfile).href);
   rmSync(join(root, "dist/agents"), { recursive: true, force: true });

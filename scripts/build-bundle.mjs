@@ -56,7 +56,7 @@ runSearchThread(workerData);
 export async function buildBundle() {
   mkdirSync(join(root, "dist"), { recursive: true });
   // The drivers of client libraries, which are built on first use.
-  cpSync(join(root, "src/extensions/services/clients/drivers"), join(root, "dist/drivers"), {
+  cpSync(join(root, "extensions/services/clients/drivers"), join(root, "dist/drivers"), {
     recursive: true,
   });
   const contents = Object.entries(PARTS)

@@ -7,7 +7,7 @@ import {
   compileKernel,
   hasKernelPlatform,
   shippedKernel,
-} from "../src/extensions/runtime/native/kernel-installation.ts";
+} from "../extensions/runtime/native/kernel-installation.ts";
 import { root } from "./entries.mjs";
 
 const sources = join(root, "dist/kernel");

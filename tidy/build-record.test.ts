@@ -91,7 +91,7 @@ test("the bundle alone does not count as a whole build", async () => {
 });
 
 test.each([
-  ["src/testing.ts", (file) => write(file, "added")],
+  ["entries/testing.ts", (file) => write(file, "added")],
   ["scripts/build-page.mjs", (file) => write(file, "edited", later())],
   ["src/ui/page.css", (file) => rmSync(join(root, file))],
 ])("the command's warning names %s", (file, change) => {

@@ -68,12 +68,12 @@ export const TOO_LONG: readonly string[] = [
   // src/ui/report
   "src/ui/report/page/draw-replica.ts drawReplica",
   "src/ui/report/page/timeline.ts walkFacts",
-  // src/extensions/serve/rest
-  "src/extensions/serve/rest/clusters-v3.ts clustersV3",
-  "src/extensions/serve/rest/groups-v3.ts groupsV3",
-  "src/extensions/serve/rest/topics-v2.ts topicsV2",
-  // src/extensions/services
-  "src/extensions/services/node/builtins/files.ts makeFiles",
+  // extensions/serve/rest
+  "extensions/serve/rest/clusters-v3.ts clustersV3",
+  "extensions/serve/rest/groups-v3.ts groupsV3",
+  "extensions/serve/rest/topics-v2.ts topicsV2",
+  // extensions/services
+  "extensions/services/node/builtins/files.ts makeFiles",
   // src/scenario
   "src/scenario/validation/contradictions.ts contradictions",
   // src/trial

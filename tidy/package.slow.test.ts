@@ -87,7 +87,7 @@ it("runs a campaign on a worker thread and explains a claim", () => {
 
 it("loads every module of the command without any optional peer dependency", () => {
   const { metafile } = buildSync({
-    entryPoints: ["src/cli/main.ts", "src/worker.ts"].map((path) => join(ROOT, path)),
+    entryPoints: ["entries/main.ts", "entries/worker.ts"].map((path) => join(ROOT, path)),
     ...{ bundle: true, packages: "external", platform: "node", format: "esm", splitting: true },
     ...{ outdir: project, write: false, metafile: true },
   });

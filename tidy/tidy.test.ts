@@ -80,14 +80,14 @@ const LAYERS: readonly (readonly string[])[] = [
   ["src/explore"],
   ["src/api"],
   // The core ends here.
-  ["src/extensions/runtime"],
-  ["src/extensions/audit", "src/extensions/real-kafka"],
-  ["src/extensions/services"],
-  ["src/extensions/index.ts"],
-  ["src/extensions/scenarios.ts", "src/extensions/trials.ts", "src/extensions/jobs.ts"],
-  ["src/extensions/serve"],
+  ["extensions/runtime"],
+  ["extensions/audit", "extensions/real-kafka"],
+  ["extensions/services"],
+  ["extensions/index.ts"],
+  ["extensions/scenarios.ts", "extensions/trials.ts", "extensions/jobs.ts"],
+  ["extensions/serve"],
   ["src/ui", "src/validate"],
-  ["src/cli", "src/index.ts", "src/testing.ts", "src/fast-check.ts", "src/sim.ts", "src/worker.ts"],
+  ["src/cli", "entries/index.ts", "entries/testing.ts", "entries/fast-check.ts", "entries/sim.ts", "entries/worker.ts"],
   // Benchmarks and compatibility tests. Nothing imports them.
   ["lab"],
 ];
@@ -245,12 +245,12 @@ describe("layers", () => {
 
   it("has no dead files", () => {
     const entries = [
-      "src/index.ts",
-      "src/testing.ts",
-      "src/fast-check.ts",
-      "src/sim.ts",
-      "src/cli/main.ts",
-      "src/worker.ts",
+      "entries/index.ts",
+      "entries/testing.ts",
+      "entries/fast-check.ts",
+      "entries/sim.ts",
+      "entries/main.ts",
+      "entries/worker.ts",
       "src/api/explore/search-thread.ts",
       "src/ui/report/page/main.tsx",
       "src/ui/report/page/simulator.ts",

@@ -1,5 +1,5 @@
 /** Decides whether a row of an answer agrees with a trial's harm. */
-import type { AnswerRow } from "../../src/testing.ts";
+import type { AnswerRow } from "../../entries/testing.ts";
 import type { Harm } from "./harms.ts";
 
 /**

@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type Answer, type ExploreOptions, explore } from "../../src/testing.ts";
+import { type Answer, type ExploreOptions, explore } from "../../entries/testing.ts";
 import { getOrCreate } from "../../src/util/maps.ts";
 import { type GeneratedTrial, scenarioOf } from "./trials.ts";
 

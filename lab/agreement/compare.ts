@@ -1,5 +1,5 @@
 /** Runs a trial, and compares each of its harms with the search's answer for the same scenario. */
-import type { ExploreOptions } from "../../src/testing.ts";
+import type { ExploreOptions } from "../../entries/testing.ts";
 import { plural } from "../../src/util/numbers.ts";
 import { type Agreement, agreementOf } from "./agreement.ts";
 import { answerFor } from "./answers.ts";

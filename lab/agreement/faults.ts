@@ -6,7 +6,7 @@ import fc from "fast-check";
 import { resolveProducerConfig } from "../../src/model/clients/producer/producer-config.ts";
 import { brokerConfig } from "../../src/model/kafka/config.ts";
 import { TIMEOUTS } from "../../src/scenario/cluster/timeouts.ts";
-import type { Damage } from "../../src/testing.ts";
+import type { Damage } from "../../entries/testing.ts";
 import type { Settings } from "./settings.ts";
 import { weighted } from "./weighted.ts";
 

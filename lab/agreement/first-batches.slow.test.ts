@@ -1,7 +1,7 @@
 /** A leader may reject a producer's first batches and accept the next. These trials aim at that moment. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { parseScenarioFile, resolveScenario, runTrial } from "../../src/index.ts";
+import { parseScenarioFile, resolveScenario, runTrial } from "../../entries/index.ts";
 import { compareWithSearch, reproductionOf } from "./compare.ts";
 import { harmsOf } from "./harms.ts";
 import { SETTINGS } from "./settings.ts";

@@ -1,6 +1,6 @@
 /** Runs a generated trial, and reads its harms as `trial run` counts them. */
-import { parseScenarioFile, resolveScenario, runTrial } from "../../src/index.ts";
-import type { Counterexample } from "../../src/testing.ts";
+import { parseScenarioFile, resolveScenario, runTrial } from "../../entries/index.ts";
+import type { Counterexample } from "../../entries/testing.ts";
 import { type GeneratedTrial, scenarioOf } from "./trials.ts";
 
 export type Harm = Counterexample["harm"];

@@ -1,7 +1,7 @@
 /** One fault hides a restart only if it ends within milliseconds of the session. These trials aim there. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { parseScenarioFile, resolveScenario, runTrial } from "../../src/index.ts";
+import { parseScenarioFile, resolveScenario, runTrial } from "../../entries/index.ts";
 import { compareWithSearch, reproductionOf } from "./compare.ts";
 import { harmsOf } from "./harms.ts";
 import { isSafe, SETTINGS } from "./settings.ts";

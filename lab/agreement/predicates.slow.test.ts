@@ -1,8 +1,8 @@
 /** A predicate that rules out a situation would hold wrongly, if only ordinary trials had that situation. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { parseScenarioFile, resolveScenario, runTrial } from "../../src/index.ts";
-import { explore } from "../../src/testing.ts";
+import { parseScenarioFile, resolveScenario, runTrial } from "../../entries/index.ts";
+import { explore } from "../../entries/testing.ts";
 import { scenarioOf } from "./trials.ts";
 
 /** In microseconds. A ZooKeeper-based controller needs a few milliseconds for a change that is one step. */

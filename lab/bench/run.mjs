@@ -23,10 +23,10 @@ await build({
   },
 });
 // The kernel for commands, the Java agent, the probe and the drivers look for their sources next to the bundle.
-symlinkSync(resolve("src/extensions/services/clients/drivers"), join(folder, "drivers"));
-symlinkSync(resolve("src/extensions/runtime/jvm"), join(folder, "jvm"));
-symlinkSync(resolve("src/extensions/real-kafka/java"), join(folder, "java"));
-symlinkSync(resolve("src/extensions/runtime/native/kernel"), join(folder, "kernel"));
+symlinkSync(resolve("extensions/services/clients/drivers"), join(folder, "drivers"));
+symlinkSync(resolve("extensions/runtime/jvm"), join(folder, "jvm"));
+symlinkSync(resolve("extensions/real-kafka/java"), join(folder, "java"));
+symlinkSync(resolve("extensions/runtime/native/kernel"), join(folder, "kernel"));
 const nodeOptions = process.env.NODE_FLAGS ? process.env.NODE_FLAGS.split(" ") : [];
 const { status } = spawnSync(process.execPath, [...nodeOptions, out, ...rest], {
   stdio: "inherit",

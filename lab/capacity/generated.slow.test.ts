@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { readSettingsFile } from "../../src/extensions/audit/formats/settings-file.ts";
+import { readSettingsFile } from "../../extensions/settings-files/settings-file.ts";
 import { BROKER_DEFAULTS, RACK_AWARE_SELECTOR } from "../../src/model/kafka/config.ts";
 import { asProperty } from "../../src/scenario/real/real-settings.ts";
 import { resolveScenario } from "../../src/scenario/scenario.ts";

@@ -2,12 +2,12 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { inlineRunner } from "../../src/campaign/workers/runners.ts";
-import { INCIDENTS } from "../../src/extensions/audit/incidents.ts";
-import { plainSystems } from "../../src/extensions/audit/testing/generated.ts";
-import { systemIn } from "../../src/extensions/audit/testing/memory-disk.ts";
-import { filesOf } from "../../src/extensions/audit/testing/writers.ts";
-import { timingOf } from "../../src/extensions/audit/timing.ts";
-import { Trials } from "../../src/extensions/audit/trials.ts";
+import { INCIDENTS } from "../../extensions/audit/incidents.ts";
+import { plainSystems } from "../../extensions/audit/testing/generated.ts";
+import { systemIn } from "../../extensions/audit/testing/memory-disk.ts";
+import { filesOf } from "../../extensions/audit/testing/writers.ts";
+import { timingOf } from "../../extensions/audit/timing.ts";
+import { Trials } from "../../extensions/audit/trials.ts";
 import { auditReport } from "../../src/ui/report/audit-report.ts";
 
 const overrides = [{ key: "rate", value: "2" }];

@@ -7,7 +7,7 @@ import { cpSync, existsSync, readdirSync, readFileSync, symlinkSync } from "node
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { packageRoot } from "../../src/campaign/library.ts";
-import { temporaryFolder } from "../../src/extensions/runtime/temporary-folder.ts";
+import { temporaryFolder } from "../../extensions/runtime/temporary-folder.ts";
 
 const HERE = import.meta.dirname;
 

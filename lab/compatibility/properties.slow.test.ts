@@ -2,7 +2,7 @@
 import fc from "fast-check";
 import { afterAll, afterEach, expect, test, vi } from "vitest";
 import { TestFolder } from "../../src/cli/testing/captured.ts";
-import { trialProperty, workloads } from "../../src/fast-check.ts";
+import { trialProperty, workloads } from "../../entries/fast-check.ts";
 
 const folder = new TestFolder();
 afterAll(() => folder.remove());

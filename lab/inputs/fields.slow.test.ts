@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { parse, parseDocument } from "yaml";
 import * as z from "zod";
-import { runTrial } from "../../src/extensions/trials.ts";
+import { runTrial } from "../../extensions/trials.ts";
 import type { Fields } from "../../src/scenario/fields.ts";
 import { resolveScenario } from "../../src/scenario/scenario.ts";
 import { parseScenarioFile } from "../../src/scenario/scenario-file.ts";
@@ -39,7 +39,7 @@ const CASES = readFileSync(new URL("fields.txt", import.meta.url), "utf8")
 const ELSEWHERE =
   /^(name|description|stepStates|focus|overlaps|notCovered|missing|topics\.0\.properties|(owed|rollout)\..*|cluster\.(features|scheduler|\w*[pP]roperties)|expect\.(status|verdict|outside)|cluster\.\w*[cC]onfig.*|(\w+\.0|transfers)\.config\..*)$/;
 
-/** The fields that need a real program. The tests in `src/extensions/services` run those. */
+/** The fields that need a real program. The tests in `extensions/services` run those. */
 const OF_PROGRAMS: { readonly [section: string]: string } = {
   "": "checks compare compare.ignore compare.redis compare.strict effects hostView masks nemesis.load",
   "clients.": "library version patch cold module command env producer consumer",

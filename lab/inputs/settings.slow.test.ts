@@ -7,8 +7,8 @@ import { afterEach, describe, expect, test, vi } from "vitest";
 import {
   readSettingsFile,
   type SettingsPlace,
-} from "../../src/extensions/audit/formats/settings-file.ts";
-import { Trial } from "../../src/extensions/trials.ts";
+} from "../../extensions/settings-files/settings-file.ts";
+import { Trial } from "../../extensions/trials.ts";
 import {
   CONSUMER_DEFAULTS,
   PRODUCER_DEFAULTS,

@@ -1,6 +1,6 @@
 /** What the two shrinkers make of a loss. Both steer toward the smallest trial that seems to have one. */
 import fc from "fast-check";
-import { clusters, faultPlans, trialProperty, workloads } from "../../src/fast-check.ts";
+import { clusters, faultPlans, trialProperty, workloads } from "../../entries/fast-check.ts";
 import { isLoss } from "../../src/trial/judge/losses.ts";
 import type { TrialResult } from "../../src/trial/result.ts";
 import { shrink } from "../../src/trial/shrink/shrink.ts";

@@ -23,7 +23,7 @@ cp -a package.json bin dist scenarios claims "$payload/tool"
   npm ls --omit=dev --all --parseable | grep -o 'node_modules/.*' | xargs cp -a --parents -t "$payload/tool"
 cp -a "$jars" "$payload"
 ln -sf /usr/bin/python3 "$payload/project/python/.venv/bin/python"
-for source in src/extensions/runtime/native/testing/{machine,linux/*}.c "$here/confine.c"; do
+for source in extensions/runtime/native/testing/{machine,linux/*}.c "$here/confine.c"; do
   program=$payload/programs/$(basename "$source" .c)
   [ "$program" -nt "$source" ] || "${compile[@]}" -o "$program" "$source"
 done

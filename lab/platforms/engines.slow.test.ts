@@ -16,7 +16,7 @@ import { NODE_BINARIES } from "./node-binaries.ts";
 const ROOT = join(import.meta.dirname, "../..");
 const JOBS: readonly FingerprintJob[] = [
   { file: join(ROOT, "scenarios/swarm.yaml"), seeds: ["1", "a text"] },
-  { file: join(ROOT, "src/extensions/services/node/testing/applications.yaml"), seeds: ["1"] },
+  { file: join(ROOT, "extensions/services/node/testing/applications.yaml"), seeds: ["1"] },
 ];
 
 let folder = "";

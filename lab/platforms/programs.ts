@@ -5,8 +5,8 @@
 import { spawnSync } from "node:child_process";
 import { linkSync, mkdirSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { runProgram } from "../../src/extensions/runtime/native/testing/run-program.ts";
-import { temporaryFolder } from "../../src/extensions/runtime/temporary-folder.ts";
+import { runProgram } from "../../extensions/runtime/native/testing/run-program.ts";
+import { temporaryFolder } from "../../extensions/runtime/temporary-folder.ts";
 
 const temporary = temporaryFolder("programs");
 

@@ -7,7 +7,7 @@ import { Conformance } from "../../src/explore/partition/conformance.ts";
 import { withTimeouts } from "../../src/explore/partition/question.ts";
 import { RealPaths } from "../../src/explore/partition/real/real-paths.ts";
 import { questionWith } from "../../src/explore/testing/questions.ts";
-import { missingTools } from "../../src/extensions/real-kafka/install/required-tools.ts";
+import { missingTools } from "../../extensions/real-kafka/install/required-tools.ts";
 import { hasTimeoutSteps, parseStep } from "../../src/scenario/steps/steps.ts";
 import { runTrial } from "../../src/trial/trial.ts";
 

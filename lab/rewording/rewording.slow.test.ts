@@ -8,8 +8,8 @@ import { reword } from "./testing/reword.ts";
 
 const ENTRY = `
 export { TestFolder } from "./src/cli/testing/captured.ts";
-export { parseScenarioFile, resolveScenario, runTrial, shrink } from "./src/index.ts";
-export { matchOf } from "./src/extensions/real-kafka/confirm/match.ts";`;
+export { parseScenarioFile, resolveScenario, runTrial, shrink } from "./entries/index.ts";
+export { matchOf } from "./extensions/real-kafka/confirm/match.ts";`;
 
 function load(code: string) {
   const module = { exports: {} };

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { packageRoot } from "../../src/campaign/library.ts";
 import { TestFolder } from "../../src/cli/testing/captured.ts";
-import { SMALL_CLUSTER } from "../../src/extensions/services/testing/small-cluster.ts";
+import { SMALL_CLUSTER } from "../../extensions/services/testing/small-cluster.ts";
 
 const scenarioWith = (strict) => `
 name: shop

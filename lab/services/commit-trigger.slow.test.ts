@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { packageRoot } from "../../src/campaign/library.ts";
 import { TestFolder } from "../../src/cli/testing/captured.ts";
-import { missing } from "../../src/extensions/runtime/jvm/testing/missing.ts";
+import { missing } from "../../extensions/runtime/jvm/testing/missing.ts";
 
 const lacksMaven = spawnSync("sh", ["-c", "command -v mvn"]).status !== 0;
 

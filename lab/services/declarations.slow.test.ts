@@ -3,10 +3,10 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { installation } from "../../src/extensions/runtime/jvm/installation.ts";
-import { missing } from "../../src/extensions/runtime/jvm/testing/missing.ts";
-import { temporaryFolder } from "../../src/extensions/runtime/temporary-folder.ts";
-import { runScenario } from "../../src/extensions/services/databases/testing/scenarios.ts";
+import { installation } from "../../extensions/runtime/jvm/installation.ts";
+import { missing } from "../../extensions/runtime/jvm/testing/missing.ts";
+import { temporaryFolder } from "../../extensions/runtime/temporary-folder.ts";
+import { runScenario } from "../../extensions/services/databases/testing/scenarios.ts";
 import { failureFile, formatFailureFile } from "../../src/trial/replay/failure-file.ts";
 
 const folder = temporaryFolder("declarations");

@@ -5,7 +5,7 @@
  */
 import { Command, CommanderError, Option } from "commander";
 import { TOOL } from "../campaign/version.ts";
-import { isInContainer } from "../extensions/runtime/platform.ts";
+import { isInContainer } from "../../extensions/runtime/platform.ts";
 import { ScenarioError } from "../scenario/scenario-error.ts";
 import { formatTool } from "../ui/report/terminal/setup-lines.ts";
 import { UsageError } from "../util/usage-error.ts";

@@ -3,8 +3,8 @@
 import { availableParallelism } from "node:os";
 import type { TwinTask } from "../campaign/twins/twin-job.ts";
 import { TwinRunner } from "../campaign/twins/twin-runner.ts";
-import { work } from "../extensions/jobs.ts";
-import { clustersAtOnce } from "../extensions/real-kafka/limits.ts";
+import { work } from "../../extensions/jobs.ts";
+import { clustersAtOnce } from "../../extensions/real-kafka/limits.ts";
 import { plural, wall } from "../ui/report/terminal/text.ts";
 import type { Io } from "./io.ts";
 import { readBudget, readWorkers } from "./options.ts";

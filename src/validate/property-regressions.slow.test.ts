@@ -11,7 +11,7 @@ import {
   storedExamples,
   trialProperty,
   workloads,
-} from "../fast-check.ts";
+} from "../../entries/fast-check.ts";
 
 const folder = new TestFolder();
 afterAll(() => folder.remove());

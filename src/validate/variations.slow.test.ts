@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { packageRoot } from "../campaign/library.ts";
 import { TestFolder } from "../cli/testing/captured.ts";
-import { SMALL_CLUSTER } from "../extensions/services/testing/small-cluster.ts";
+import { SMALL_CLUSTER } from "../../extensions/services/testing/small-cluster.ts";
 
 const ROOT = packageRoot();
 const folder = new TestFolder();

@@ -1,6 +1,6 @@
 /** docs/reference/observations.md and the sentences of `trial list observations`, generated from the types. */
 import { join } from "node:path";
-import { MISSING_OBSERVATIONS } from "../../src/extensions/real-kafka/missing-observations.ts";
+import { MISSING_OBSERVATIONS } from "../../extensions/real-kafka/missing-observations.ts";
 import { modeNeededBy } from "../../src/trial/observation-kinds.ts";
 import { type Module, moduleAt, type Node } from "./declarations.ts";
 import { memberText } from "./exports.ts";

@@ -3,8 +3,8 @@
  * of their output.
  */
 import { realpathSync } from "node:fs";
-import { Bench } from "../../../src/extensions/runtime/native/testing/run-program.ts";
-import { temporaryFolder } from "../../../src/extensions/runtime/temporary-folder.ts";
+import { Bench } from "../../../extensions/runtime/native/testing/run-program.ts";
+import { temporaryFolder } from "../../../extensions/runtime/temporary-folder.ts";
 import { VENV } from "./environments.ts";
 
 const MODULES = [

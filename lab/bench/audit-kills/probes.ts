@@ -1,8 +1,8 @@
 /** Finds out what works on a running cluster, by writing to each partition and committing for each group. */
 import { setTimeout as pause } from "node:timers/promises";
-import { KafkaClient } from "../../../src/extensions/serve/client/client.ts";
-import { check } from "../../../src/extensions/serve/client/errors.ts";
-import { commitOffsets } from "../../../src/extensions/serve/client/groups.ts";
+import { KafkaClient } from "../../../extensions/serve/client/client.ts";
+import { check } from "../../../extensions/serve/client/errors.ts";
+import { commitOffsets } from "../../../extensions/serve/client/groups.ts";
 import { writeBatches } from "../../../src/protocol/record-batch.ts";
 import { newBatch } from "../../../src/protocol/records.ts";
 

@@ -14,21 +14,21 @@ import { parseArgs } from "node:util";
 import fc from "fast-check";
 import { inlineRunner } from "../../../src/campaign/workers/runners.ts";
 import { readLiveCluster } from "../../../src/cli/audit/live-cluster.ts";
-import { INCIDENTS } from "../../../src/extensions/audit/incidents.ts";
-import { assemble } from "../../../src/extensions/audit/reading/assemble.ts";
-import { boundsOf } from "../../../src/extensions/audit/reading/bounds.ts";
-import { readFiles } from "../../../src/extensions/audit/reading/files.ts";
-import { type Exposure, exposuresOf } from "../../../src/extensions/audit/state/exposure.ts";
-import { MIN_ISR, type System, UNCLEAN } from "../../../src/extensions/audit/system.ts";
-import { memoryDisk } from "../../../src/extensions/audit/testing/memory-disk.ts";
-import { timingOf } from "../../../src/extensions/audit/timing.ts";
-import { Trials } from "../../../src/extensions/audit/trials.ts";
-import { releaseFolder } from "../../../src/extensions/real-kafka/install/kafka-jars.ts";
+import { INCIDENTS } from "../../../extensions/audit/incidents.ts";
+import { assemble } from "../../../extensions/audit/reading/assemble.ts";
+import { boundsOf } from "../../../extensions/audit/reading/bounds.ts";
+import { readFiles } from "../../../extensions/audit/reading/files.ts";
+import { type Exposure, exposuresOf } from "../../../extensions/audit/state/exposure.ts";
+import { MIN_ISR, type System, UNCLEAN } from "../../../extensions/audit/system.ts";
+import { memoryDisk } from "../../../extensions/audit/testing/memory-disk.ts";
+import { timingOf } from "../../../extensions/audit/timing.ts";
+import { Trials } from "../../../extensions/audit/trials.ts";
+import { releaseFolder } from "../../../extensions/real-kafka/install/kafka-jars.ts";
 import {
   type Configuration,
   configure,
-} from "../../../src/extensions/serve/describe/testing/configured.ts";
-import { RealCluster } from "../../../src/extensions/serve/testing/real-cluster.ts";
+} from "../../../extensions/serve/describe/testing/configured.ts";
+import { RealCluster } from "../../../extensions/serve/testing/real-cluster.ts";
 import { confirmationOf, exposureReport } from "../../../src/ui/report/audit-exposure.ts";
 import { distinctBy } from "../../../src/util/group-by.ts";
 import { failing, type Probe, withClient } from "./probes.ts";

@@ -9,7 +9,7 @@ import {
   FORMATS,
   outcomeOf,
   wrappedValues,
-} from "../../../src/extensions/audit/testing/wrapped.ts";
+} from "../../../extensions/audit/testing/wrapped.ts";
 import { distinctBy } from "../../../src/util/group-by.ts";
 
 const { values } = parseArgs({

@@ -11,8 +11,8 @@ import {
   type PlainSystem,
   plainSystems,
   renamings,
-} from "../../../src/extensions/audit/testing/generated.ts";
-import { Relations } from "../../../src/extensions/audit/testing/relations.ts";
+} from "../../../extensions/audit/testing/generated.ts";
+import { Relations } from "../../../extensions/audit/testing/relations.ts";
 
 const { values } = parseArgs({
   options: {

@@ -9,7 +9,7 @@
  */
 import { readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
-import { realKafkaFor } from "../../../src/extensions/real-kafka/properties.ts";
+import { realKafkaFor } from "../../../extensions/real-kafka/properties.ts";
 import { resolveScenario } from "../../../src/scenario/scenario.ts";
 import { parseScenarioFile } from "../../../src/scenario/scenario-file.ts";
 import { REQUEST } from "../../../src/scenario/situations/pattern.ts";

@@ -14,12 +14,12 @@ import { cpSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
-import { temporaryFolder } from "../../../src/extensions/runtime/temporary-folder.ts";
+import { temporaryFolder } from "../../../extensions/runtime/temporary-folder.ts";
 import {
   isMissing,
   runScenario,
   writersOf,
-} from "../../../src/extensions/services/databases/testing/scenarios.ts";
+} from "../../../extensions/services/databases/testing/scenarios.ts";
 import type { ServiceKind } from "../../../src/scenario/applications/services-schema.ts";
 
 const SEEDS = Number(process.env["SEEDS"] ?? 10);
@@ -27,7 +27,7 @@ const RUNS = Number(process.env["RUNS"] ?? 5);
 const COST_ROUNDS = 3;
 const TICKS_PER_SECOND = 100;
 const BUGS = ["early-event", "skipped-row", "lost-update"];
-const APPLICATIONS = resolve("src/extensions/services/databases/testing");
+const APPLICATIONS = resolve("extensions/services/databases/testing");
 
 function report(holds: boolean, text: string): void {
   console.log(`${holds ? "ok  " : "FAIL"} ${text}`);
@@ -129,7 +129,7 @@ if (args[0] === "--fingerprints") {
   console.log(JSON.stringify(fingerprints(args[1] as ServiceKind)));
 } else {
   // The runtime's sources must be next to the bundle, as in the package.
-  cpSync("src/extensions/runtime/native/lockstep", join(import.meta.dirname, "lockstep"), {
+  cpSync("extensions/runtime/native/lockstep", join(import.meta.dirname, "lockstep"), {
     recursive: true,
   });
   const all = ["examples", "cost", "postgres", "redis", "mariadb", "mongodb"];

@@ -7,7 +7,7 @@ import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { KNOWN_BUGS } from "../../../src/checks/bugs/catalog.ts";
-import { fetchKafka } from "../../../src/extensions/real-kafka/install/kafka-jars.ts";
+import { fetchKafka } from "../../../extensions/real-kafka/install/kafka-jars.ts";
 
 const wanted = process.argv.slice(2);
 const bugs = KNOWN_BUGS.filter(

@@ -1,8 +1,8 @@
 /** Generates projects that should pass in CI. They use only what 1.0.0 had. */
 import { readFileSync } from "node:fs";
 import fc from "fast-check";
-import { type PlainSystem, plainSystems } from "../../../src/extensions/audit/testing/generated.ts";
-import { CLUSTER_WRITERS, formsOf } from "../../../src/extensions/audit/testing/writers.ts";
+import { type PlainSystem, plainSystems } from "../../../extensions/audit/testing/generated.ts";
+import { CLUSTER_WRITERS, formsOf } from "../../../extensions/audit/testing/writers.ts";
 import { defectsOf, generate } from "../../services/generated/choices.ts";
 import { declarationOf, FOLDER, scenarioOf } from "../../services/generated/verdict.ts";
 

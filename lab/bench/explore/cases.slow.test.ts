@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { mainCounterexample } from "../../../src/explore/partition/partition-text.ts";
-import { explore } from "../../../src/testing.ts";
+import { explore } from "../../../entries/testing.ts";
 import { SAFE, UNSAFE } from "./cases.ts";
 
 const cwd = mkdtempSync(join(tmpdir(), "explore-"));

@@ -12,7 +12,7 @@ import { boundOf, ReducedSearch } from "../../../src/explore/partition/row-searc
 import { SmallPartition } from "../../../src/explore/partition/small-partition.ts";
 import { questionWith } from "../../../src/explore/testing/questions.ts";
 import type { StepKind } from "../../../src/scenario/steps/steps.ts";
-import { explore } from "../../../src/testing.ts";
+import { explore } from "../../../entries/testing.ts";
 
 /** The prototype loses a response to a fetch, which is a `delay-response` whose follower gives up at once. */
 const PROTOTYPE_STEPS: readonly StepKind[] = [

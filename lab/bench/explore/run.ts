@@ -17,7 +17,7 @@ import {
   mainQuorumCounterexample,
   quorumHeadline,
 } from "../../../src/explore/quorum/quorum-text.ts";
-import { explore } from "../../../src/testing.ts";
+import { explore } from "../../../entries/testing.ts";
 import { SAFE, UNSAFE } from "./cases.ts";
 import { fourFaults, prototypeQuestion, stopwatch, timePrototype } from "./depth.ts";
 import { SAFE_QUORUMS, UNSAFE_QUORUMS } from "./quorum-cases.ts";

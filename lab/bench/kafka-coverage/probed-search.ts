@@ -10,8 +10,8 @@ import {
   classPathOf,
   fetchKafka,
   make,
-} from "../../../src/extensions/real-kafka/install/kafka-jars.ts";
-import { cacheFolder } from "../../../src/extensions/runtime/cache-folder.ts";
+} from "../../../extensions/real-kafka/install/kafka-jars.ts";
+import { cacheFolder } from "../../../extensions/runtime/cache-folder.ts";
 import { javaTool } from "../mutations/java-tool.ts";
 import { RELEASE } from "../mutations/mutations.ts";
 import { type Search, search } from "../mutations/search.ts";

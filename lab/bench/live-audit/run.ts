@@ -9,13 +9,13 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import fc from "fast-check";
-import { temporaryFolder } from "../../../src/extensions/runtime/temporary-folder.ts";
+import { temporaryFolder } from "../../../extensions/runtime/temporary-folder.ts";
 import {
   assertReadBack,
   type Configuration,
   configure,
-} from "../../../src/extensions/serve/describe/testing/configured.ts";
-import { RealCluster } from "../../../src/extensions/serve/testing/real-cluster.ts";
+} from "../../../extensions/serve/describe/testing/configured.ts";
+import { RealCluster } from "../../../extensions/serve/testing/real-cluster.ts";
 
 const { values } = parseArgs({
   options: {

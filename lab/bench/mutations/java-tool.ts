@@ -5,10 +5,10 @@ import {
   classPathOf,
   fetchJars,
   runTool,
-} from "../../../src/extensions/real-kafka/install/kafka-jars.ts";
-import { cacheFolder } from "../../../src/extensions/runtime/cache-folder.ts";
-import { findJava } from "../../../src/extensions/runtime/jvm/installation.ts";
-import { compileJar } from "../../../src/extensions/runtime/jvm/javac.ts";
+} from "../../../extensions/real-kafka/install/kafka-jars.ts";
+import { cacheFolder } from "../../../extensions/runtime/cache-folder.ts";
+import { findJava } from "../../../extensions/runtime/jvm/installation.ts";
+import { compileJar } from "../../../extensions/runtime/jvm/javac.ts";
 
 /** `library` is `group:artifact:version`. Returns a function that runs the program. */
 export async function javaTool(

@@ -9,7 +9,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { classPathOf, fetchKafka } from "../../../src/extensions/real-kafka/install/kafka-jars.ts";
+import { classPathOf, fetchKafka } from "../../../extensions/real-kafka/install/kafka-jars.ts";
 import { javaTool } from "./java-tool.ts";
 import { MUTATIONS, type Mutation, RELEASE } from "./mutations.ts";
 import { firstViolated } from "./search.ts";

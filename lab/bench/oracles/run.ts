@@ -17,7 +17,7 @@ import { join } from "node:path";
 import { parseArgs } from "node:util";
 import fc from "fast-check";
 import { realKafkaOverrides } from "../../../src/api/fast-check/implied-settings.ts";
-import { realKafkaFor } from "../../../src/extensions/real-kafka/properties.ts";
+import { realKafkaFor } from "../../../extensions/real-kafka/properties.ts";
 import { resolveScenario } from "../../../src/scenario/scenario.ts";
 import { parseScenarioFile } from "../../../src/scenario/scenario-file.ts";
 import { missedInputs } from "../../../src/trial/judge/warnings.ts";

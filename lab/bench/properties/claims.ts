@@ -4,7 +4,7 @@ import {
   type TrialArbitraries,
   type TrialPredicate,
   workloads,
-} from "../../../src/fast-check.ts";
+} from "../../../entries/fast-check.ts";
 
 export interface FalseClaim {
   readonly claim: string;

@@ -30,7 +30,7 @@ import {
   type TrialPropertyOptions,
   TrialStatistics,
   trialProperty,
-} from "../../../src/fast-check.ts";
+} from "../../../entries/fast-check.ts";
 import type { Cases } from "../explore/cases.ts";
 import { FALSE_CLAIMS } from "./claims.ts";
 import { UNSAFE_CHANGES } from "./unsafe-changes.ts";

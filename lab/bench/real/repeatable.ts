@@ -9,7 +9,7 @@ import { once } from "node:events";
 import { cpSync, existsSync, mkdtempSync, readdirSync, rmSync, statfsSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
-import { cacheFolder } from "../../../src/extensions/runtime/cache-folder.ts";
+import { cacheFolder } from "../../../extensions/runtime/cache-folder.ts";
 import { RunningCampaign } from "./campaign.ts";
 import { isRunning, treeOf } from "./process-tree.ts";
 

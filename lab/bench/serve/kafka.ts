@@ -7,7 +7,7 @@ import { spawn } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
-import type { Keeper } from "../../../src/extensions/real-kafka/install/keeper.ts";
+import type { Keeper } from "../../../extensions/real-kafka/install/keeper.ts";
 
 /** The flags of `kafka-server-start.sh`, with a smaller heap. */
 const FLAGS = ["-server", "-Xmx512m", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20"];

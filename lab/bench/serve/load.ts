@@ -4,10 +4,10 @@
  * nearly all the work.
  */
 
-import { KafkaClient } from "../../../src/extensions/serve/client/client.ts";
-import { check, KafkaError } from "../../../src/extensions/serve/client/errors.ts";
-import { byLeader } from "../../../src/extensions/serve/client/partitions.ts";
-import { createTopic } from "../../../src/extensions/serve/client/topics.ts";
+import { KafkaClient } from "../../../extensions/serve/client/client.ts";
+import { check, KafkaError } from "../../../extensions/serve/client/errors.ts";
+import { byLeader } from "../../../extensions/serve/client/partitions.ts";
+import { createTopic } from "../../../extensions/serve/client/topics.ts";
 import { Reader } from "../../../src/protocol/reader.ts";
 import { HEADER, OVERHEAD, writeBatches } from "../../../src/protocol/record-batch.ts";
 import { newBatch } from "../../../src/protocol/records.ts";

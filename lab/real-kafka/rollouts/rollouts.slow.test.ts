@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { withoutCase } from "../../../src/extensions/real-kafka/watchers/testing/wrong-data.ts";
+import { withoutCase } from "../../../extensions/real-kafka/watchers/testing/wrong-data.ts";
 
 const cwd = mkdtempSync(join(tmpdir(), "rollouts-"));
 afterAll(() => rmSync(cwd, { recursive: true }));

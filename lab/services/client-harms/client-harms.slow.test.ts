@@ -1,6 +1,6 @@
 /** A sample of `npm run bench -- clients faults`, and a trial for each difference that was corrected. */
 import { describe, expect, test } from "vitest";
-import { missing } from "../../../src/extensions/runtime/jvm/testing/missing.ts";
+import { missing } from "../../../extensions/runtime/jvm/testing/missing.ts";
 import { RandomStream } from "../../../src/sim/index.ts";
 import { isAccepted } from "../../recount/scenarios.ts";
 import { cellsOf } from "./cells.ts";

@@ -9,9 +9,9 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { cacheFolder } from "../../../src/extensions/runtime/cache-folder.ts";
-import { temporaryFolder } from "../../../src/extensions/runtime/temporary-folder.ts";
-import { isMissing } from "../../../src/extensions/services/databases/testing/scenarios.ts";
+import { cacheFolder } from "../../../extensions/runtime/cache-folder.ts";
+import { temporaryFolder } from "../../../extensions/runtime/temporary-folder.ts";
+import { isMissing } from "../../../extensions/services/databases/testing/scenarios.ts";
 
 const FAILURES = Number(process.env["FAILURES"] ?? 1);
 const isFull = FAILURES > 1;

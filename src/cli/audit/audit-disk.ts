@@ -2,8 +2,8 @@
 import { readdirSync, statSync } from "node:fs";
 import { join, posix } from "node:path";
 import { placeOfFile } from "../../campaign/library.ts";
-import type { NamedText } from "../../extensions/audit/formats/contents.ts";
-import type { AuditDisk } from "../../extensions/audit/reading/files.ts";
+import type { NamedText } from "../../../extensions/settings-files/contents.ts";
+import type { AuditDisk } from "../../../extensions/audit/reading/files.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import { diskAt } from "../request/settings-option.ts";
 

@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { MEASURE_NAMES, MEASURES } from "../../extensions/audit/impact.ts";
+import { MEASURE_NAMES, MEASURES } from "../../../extensions/audit/impact.ts";
 import type { AuditReport } from "../../ui/report/audit-report.ts";
 import { TestFolder } from "../testing/captured.ts";
 

@@ -2,8 +2,8 @@
 import { once } from "node:events";
 import { createServer } from "node:net";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { scram } from "../../extensions/serve/client/security/sasl.ts";
-import { startCluster } from "../../extensions/serve/server/test-cluster.ts";
+import { scram } from "../../../extensions/serve/client/security/sasl.ts";
+import { startCluster } from "../../../extensions/serve/server/test-cluster.ts";
 import { ExitCode } from "../exit-code.ts";
 import { TestFolder } from "../testing/captured.ts";
 

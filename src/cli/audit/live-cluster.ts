@@ -1,10 +1,10 @@
 /** `trial audit --bootstrap-server`: takes a snapshot of a running cluster, for the audit to read like a file. */
 import { resolve } from "node:path";
 import { readText } from "../../campaign/library.ts";
-import type { NamedText } from "../../extensions/audit/formats/contents.ts";
-import { snapshotText } from "../../extensions/audit/formats/snapshot/snapshot.ts";
-import { readServers } from "../../extensions/serve/client/client.ts";
-import { takeSnapshot } from "../../extensions/serve/describe/take-snapshot.ts";
+import type { NamedText } from "../../../extensions/settings-files/contents.ts";
+import { snapshotText } from "../../../extensions/settings-files/snapshot/snapshot.ts";
+import { readServers } from "../../../extensions/serve/client/client.ts";
+import { takeSnapshot } from "../../../extensions/serve/describe/take-snapshot.ts";
 import { orElse } from "../../util/or-else.ts";
 import { UsageError } from "../../util/usage-error.ts";
 
@@ -36,7 +36,7 @@ export async function readLiveCluster(
   const text = file === undefined ? "" : readText(resolve(cwd, file), file, "properties file");
   // Only a live audit pays for loading the library that reads key stores.
   const { readCommandConfig } = await import(
-    "../../extensions/serve/client/security/command-config.ts"
+    "../../../extensions/serve/client/security/command-config.ts"
   );
   const config = readCommandConfig(text, file ?? "", cwd, process.env["KAFKA_OPTS"]);
   const taken = await takeSnapshot(servers, config);

@@ -3,21 +3,21 @@ import { pbkdf2Sync } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
-import { missingTools } from "../../extensions/real-kafka/install/required-tools.ts";
-import { KafkaClient } from "../../extensions/serve/client/client.ts";
-import { reassign } from "../../extensions/serve/client/placement.ts";
-import { allow } from "../../extensions/serve/describe/testing/acls.ts";
+import { missingTools } from "../../../extensions/real-kafka/install/required-tools.ts";
+import { KafkaClient } from "../../../extensions/serve/client/client.ts";
+import { reassign } from "../../../extensions/serve/client/placement.ts";
+import { allow } from "../../../extensions/serve/describe/testing/acls.ts";
 import {
   assertReadBack,
   type Configuration,
   configure,
-} from "../../extensions/serve/describe/testing/configured.ts";
+} from "../../../extensions/serve/describe/testing/configured.ts";
 import {
   createStores,
   KEY_PASSWORD,
   STORE_PASSWORD,
-} from "../../extensions/serve/describe/testing/stores.ts";
-import { RealCluster } from "../../extensions/serve/testing/real-cluster.ts";
+} from "../../../extensions/serve/describe/testing/stores.ts";
+import { RealCluster } from "../../../extensions/serve/testing/real-cluster.ts";
 import { ExitCode } from "../exit-code.ts";
 import { TestFolder } from "../testing/captured.ts";
 

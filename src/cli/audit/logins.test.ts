@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { readCommandConfig } from "../../extensions/serve/client/security/command-config.ts";
+import { readCommandConfig } from "../../../extensions/serve/client/security/command-config.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "logins-"));
 afterAll(() => rmSync(folder, { recursive: true }));

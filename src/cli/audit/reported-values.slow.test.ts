@@ -2,15 +2,15 @@
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { requireRunnable } from "../../extensions/audit/audit.ts";
-import { INCIDENTS } from "../../extensions/audit/incidents.ts";
-import { MIN_ISR, UNCLEAN } from "../../extensions/audit/system.ts";
-import { systemIn } from "../../extensions/audit/testing/memory-disk.ts";
-import { snapshotOf, topicOf } from "../../extensions/audit/testing/snapshots.ts";
-import { fetchKafka } from "../../extensions/real-kafka/install/kafka-jars.ts";
-import { Keeper } from "../../extensions/real-kafka/install/keeper.ts";
-import { missingTools } from "../../extensions/real-kafka/install/required-tools.ts";
-import { temporaryFolder } from "../../extensions/runtime/temporary-folder.ts";
+import { requireRunnable } from "../../../extensions/audit/audit.ts";
+import { INCIDENTS } from "../../../extensions/audit/incidents.ts";
+import { MIN_ISR, UNCLEAN } from "../../../extensions/audit/system.ts";
+import { systemIn } from "../../../extensions/audit/testing/memory-disk.ts";
+import { snapshotOf, topicOf } from "../../../extensions/audit/testing/snapshots.ts";
+import { fetchKafka } from "../../../extensions/real-kafka/install/kafka-jars.ts";
+import { Keeper } from "../../../extensions/real-kafka/install/keeper.ts";
+import { missingTools } from "../../../extensions/real-kafka/install/required-tools.ts";
+import { temporaryFolder } from "../../../extensions/runtime/temporary-folder.ts";
 import { isSimulated } from "../../scenario/settings/names/spelling.ts";
 
 async function legalValues() {

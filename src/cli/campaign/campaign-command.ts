@@ -19,12 +19,12 @@ import {
   type TrialSummary,
 } from "../../campaign/workers/task.ts";
 import { type RealKafka, realKafkaOf } from "../../cluster/backend.ts";
-import { createRunner } from "../../extensions/jobs.ts";
-import { ChangeSum, isSameChange } from "../../extensions/real-kafka/change-sum.ts";
-import { DifferenceGroups } from "../../extensions/real-kafka/first-difference/difference-groups.ts";
-import { realRunner } from "../../extensions/real-kafka/workers.ts";
-import { nodeRuntime } from "../../extensions/services/node-runtime.ts";
-import { CrashResults } from "../../extensions/services/twins/crash-results.ts";
+import { createRunner } from "../../../extensions/jobs.ts";
+import { ChangeSum, isSameChange } from "../../../extensions/real-kafka/change-sum.ts";
+import { DifferenceGroups } from "../../../extensions/real-kafka/first-difference/difference-groups.ts";
+import { realRunner } from "../../../extensions/real-kafka/workers.ts";
+import { nodeRuntime } from "../../../extensions/services/node-runtime.ts";
+import { CrashResults } from "../../../extensions/services/twins/crash-results.ts";
 import { gridOf } from "../../scenario/overlaps/grid.ts";
 import { siteOf } from "../../scenario/overlaps/site.ts";
 import { isVacuous } from "../../trial/failure/requirements.ts";
@@ -144,7 +144,7 @@ async function forecastCells(queue: CellQueue, plan: CampaignPlan, io: Io): Prom
   const kafka = realKafkaOf(plan.header);
   if (kafka?.patch === undefined || changedCode === undefined) return;
   const { installOptions } = await import("../request/real-setup.ts");
-  const { forecastsFor } = await import("../../extensions/real-kafka/operation-methods.ts");
+  const { forecastsFor } = await import("../../../extensions/real-kafka/operation-methods.ts");
   const request = { kafka, changedCode, site: siteOf(plan.overrides, null), cells: queue.size };
   queue.expect(await forecastsFor(request, installOptions(kafka.jvmStart, io)));
 }

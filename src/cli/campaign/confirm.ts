@@ -7,7 +7,7 @@ import type { BatchRunner, TrialSummary } from "../../campaign/workers/task.ts";
 import type { CheckName } from "../../checks/catalogue.ts";
 import { causeName } from "../../checks/waivers/outside.ts";
 import type { RealKafka } from "../../cluster/backend.ts";
-import { unusedReleaseNotes } from "../../extensions/real-kafka/unused-release.ts";
+import { unusedReleaseNotes } from "../../../extensions/real-kafka/unused-release.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import { warningNote } from "../../scenario/settings/read-settings.ts";
 import { conditionsIn, unmetDemands } from "../../trial/failure/requirements.ts";

@@ -4,7 +4,7 @@ import { TOOL } from "../../campaign/version.ts";
 import { type FarJob, queueWorker } from "../../campaign/workers/queue.ts";
 import { workerPool } from "../../campaign/workers/runners.ts";
 import { changesOf, type RealKafka, realKafkaOf } from "../../cluster/backend.ts";
-import { releaseNamed } from "../../extensions/real-kafka/install/releases.ts";
+import { releaseNamed } from "../../../extensions/real-kafka/install/releases.ts";
 import { formatTool } from "../../ui/report/terminal/setup-lines.ts";
 import { plural } from "../../ui/report/terminal/text.ts";
 import { getOrCreate } from "../../util/maps.ts";

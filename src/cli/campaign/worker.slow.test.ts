@@ -14,7 +14,7 @@ let runner: BatchRunner;
 beforeAll(async () => {
   const outfile = join(folder, "worker.mjs");
   await build({
-    entryPoints: [new URL("../../worker.ts", import.meta.url).pathname],
+    entryPoints: [new URL("../../../entries/worker.ts", import.meta.url).pathname],
     outfile,
     bundle: true,
     format: "esm",

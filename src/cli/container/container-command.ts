@@ -2,8 +2,8 @@
 import { mkdirSync, realpathSync } from "node:fs";
 import { join } from "node:path";
 import { isatty } from "node:tty";
-import { cacheFolder } from "../../extensions/runtime/cache-folder.ts";
-import { IN_CONTAINER } from "../../extensions/runtime/platform.ts";
+import { cacheFolder } from "../../../extensions/runtime/cache-folder.ts";
+import { IN_CONTAINER } from "../../../extensions/runtime/platform.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import { ExitCode } from "../exit-code.ts";
 import type { Io } from "../io.ts";

@@ -11,7 +11,7 @@ import {
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from "vitest";
-import { programOf } from "../../extensions/services/native/command.ts";
+import { programOf } from "../../../extensions/services/native/command.ts";
 import { TestFolder } from "../testing/captured.ts";
 import { mountOption, mountsFor } from "./mounts.ts";
 

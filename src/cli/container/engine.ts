@@ -1,7 +1,7 @@
 /** Finds Docker or Podman, and runs its commands. */
 import { type StdioOptions, spawn, spawnSync } from "node:child_process";
 import { constants } from "node:os";
-import { signalChild } from "../../extensions/runtime/signal.ts";
+import { signalChild } from "../../../extensions/runtime/signal.ts";
 import { orElse } from "../../util/or-else.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import type { Io } from "../io.ts";

@@ -4,7 +4,7 @@ import {
   IN_CONTAINER,
   LINUX_ENVIRONMENT,
   USE_CONTAINER,
-} from "../../extensions/runtime/platform.ts";
+} from "../../../extensions/runtime/platform.ts";
 import type { Io } from "../io.ts";
 
 export const CONTAINER = "--container";

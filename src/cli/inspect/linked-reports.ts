@@ -6,7 +6,7 @@ import { folderName } from "../../campaign/files/store.ts";
 import type { CampaignScenario } from "../../campaign/planning/schedule.ts";
 import type { CampaignSummary } from "../../campaign/results/summary.ts";
 import type { RealKafka } from "../../cluster/backend.ts";
-import { prepare } from "../../extensions/scenarios.ts";
+import { prepare } from "../../../extensions/scenarios.ts";
 import { ScenarioError } from "../../scenario/scenario-error.ts";
 import { warningNote } from "../../scenario/settings/read-settings.ts";
 import { expectedOfEach } from "../../trial/failure/requirements.ts";

@@ -4,7 +4,7 @@
  */
 import { expect, test } from "vitest";
 import type { BatchRunner, TrialSummary } from "../../campaign/workers/task.ts";
-import { prepare } from "../../extensions/scenarios.ts";
+import { prepare } from "../../../extensions/scenarios.ts";
 import { Confirmation, forConfirmation } from "../campaign/confirm.ts";
 import { readRequest } from "../request/request-options.ts";
 

@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { prepare } from "../../extensions/scenarios.ts";
+import { prepare } from "../../../extensions/scenarios.ts";
 import { forScenarios, readRequest } from "../request/request-options.ts";
 import { TestFolder } from "../testing/captured.ts";
 

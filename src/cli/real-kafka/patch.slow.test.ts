@@ -3,10 +3,10 @@ import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { classPathOf, fetchKafka } from "../../extensions/real-kafka/install/kafka-jars.ts";
-import { missingTools } from "../../extensions/real-kafka/install/required-tools.ts";
-import { installation } from "../../extensions/runtime/jvm/index.ts";
-import { missing } from "../../extensions/runtime/jvm/testing/missing.ts";
+import { classPathOf, fetchKafka } from "../../../extensions/real-kafka/install/kafka-jars.ts";
+import { missingTools } from "../../../extensions/real-kafka/install/required-tools.ts";
+import { installation } from "../../../extensions/runtime/jvm/index.ts";
+import { missing } from "../../../extensions/runtime/jvm/testing/missing.ts";
 import { TestFolder } from "../testing/captured.ts";
 
 const FIXTURES = join(import.meta.dirname, "../../../lab/compatibility");

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { prepare } from "../../extensions/scenarios.ts";
+import { prepare } from "../../../extensions/scenarios.ts";
 import { unusedFeatureLevels } from "../../trial/assemble/feature-levels.ts";
 import { forRealCode, wantedKafka } from "../request/real-option.ts";
 import { readRequest } from "../request/request-options.ts";

@@ -1,7 +1,7 @@
 /** Names what differs between the host that recorded a failure and the one that replays it. */
 import { basename } from "node:path";
-import { isHostPart } from "../../extensions/runtime/host-parts.ts";
-import { changedDependencies } from "../../extensions/services/native/dependencies.ts";
+import { isHostPart } from "../../../extensions/runtime/host-parts.ts";
+import { changedDependencies } from "../../../extensions/services/native/dependencies.ts";
 import { referencesIn } from "../../scenario/applications/secret-references.ts";
 import { commandFolder } from "../../scenario/facts.ts";
 import type { FailureFile } from "../../trial/replay/failure-file.ts";

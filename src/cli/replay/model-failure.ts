@@ -7,9 +7,9 @@ import {
   ofUnrepeatable,
   type Undecided,
   unrepeatable,
-} from "../../extensions/real-kafka/confirm/claim.ts";
-import type { Failure } from "../../extensions/real-kafka/confirm/match.ts";
-import { recordedTrial } from "../../extensions/serve/server/recorded-trial.ts";
+} from "../../../extensions/real-kafka/confirm/claim.ts";
+import type { Failure } from "../../../extensions/real-kafka/confirm/match.ts";
+import { recordedTrial } from "../../../extensions/serve/server/recorded-trial.ts";
 import { failsRun, type TrialFinding } from "../../trial/failure/trial-finding.ts";
 import type { OwnParts } from "../../trial/own-parts.ts";
 import type { FailureFile } from "../../trial/replay/failure-file.ts";

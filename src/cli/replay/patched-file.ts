@@ -3,8 +3,8 @@ import {
   compareWithUnpatched,
   type PatchComparison,
   withoutPatch,
-} from "../../extensions/real-kafka/first-difference/patch-difference.ts";
-import type { Trace } from "../../extensions/real-kafka/first-difference/trace.ts";
+} from "../../../extensions/real-kafka/first-difference/patch-difference.ts";
+import type { Trace } from "../../../extensions/real-kafka/first-difference/trace.ts";
 import type { FailureFile } from "../../trial/replay/failure-file.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import { comparisonLines } from "../../ui/report/terminal/first-difference-lines.ts";

@@ -2,7 +2,7 @@
 
 import { readCallFile } from "../../api/fast-check/call-file.ts";
 import { TOOL } from "../../campaign/version.ts";
-import { Trace } from "../../extensions/real-kafka/first-difference/trace.ts";
+import { Trace } from "../../../extensions/real-kafka/first-difference/trace.ts";
 import { formatChange } from "../../trial/replay/changed-scenario.ts";
 import { Exposure } from "../../trial/replay/exposure.ts";
 import type { FailureFile } from "../../trial/replay/failure-file.ts";

@@ -3,8 +3,8 @@ import { cpSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { clusters, trialProperty, workloads } from "../../fast-check.ts";
-import { assertChecksHeld, testFailureFiles } from "../../testing.ts";
+import { clusters, trialProperty, workloads } from "../../../entries/fast-check.ts";
+import { assertChecksHeld, testFailureFiles } from "../../../entries/testing.ts";
 import { TestFolder } from "../testing/captured.ts";
 import { variantIn } from "../testing/explore.ts";
 

@@ -6,7 +6,7 @@ import type { Conditions } from "../../campaign/twins/twin-job.ts";
 import { variantDigest } from "../../campaign/variants/variant-files.ts";
 import { withKind } from "../../checks/waivers/outside.ts";
 import { LOSS } from "../../explore/partition/harms/record-harms.ts";
-import { readFailureFile } from "../../extensions/scenarios.ts";
+import { readFailureFile } from "../../../extensions/scenarios.ts";
 import type { SettingNote } from "../../scenario/settings/read-settings.ts";
 import { conditionsIn, type FailOn, hasDemands } from "../../trial/failure/requirements.ts";
 import { type Change, changeScenario } from "../../trial/replay/changed-scenario.ts";

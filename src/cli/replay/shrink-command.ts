@@ -9,7 +9,7 @@ import { shellWord } from "../../campaign/shell-word.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { type RealKafka, realKafkaOf } from "../../cluster/backend.ts";
 import { CannotRunKafka } from "../../cluster/errors.ts";
-import { runTrial, Shrinker } from "../../extensions/trials.ts";
+import { runTrial, Shrinker } from "../../../extensions/trials.ts";
 import {
   type FailureFile,
   failureFile,

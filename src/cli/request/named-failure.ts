@@ -6,7 +6,7 @@ import {
   type PropertyFile,
   propertyPathOf,
 } from "../../campaign/files/property-file.ts";
-import { runTrial } from "../../extensions/trials.ts";
+import { runTrial } from "../../../extensions/trials.ts";
 import {
   findingsOf,
   harmFindings,

@@ -5,7 +5,7 @@ import { RETIRED_BUGS } from "../../checks/bugs/retired.ts";
 import { CATALOGUE } from "../../checks/catalogue.ts";
 import { GROUP_CAUSES } from "../../checks/group-causes.ts";
 import { WAIVERS } from "../../checks/waivers/table.ts";
-import { findScenario, parseSource } from "../../extensions/scenarios.ts";
+import { findScenario, parseSource } from "../../../extensions/scenarios.ts";
 import { FAULT_KINDS, KINDS } from "../../faults/plan.ts";
 import { TRIGGERS } from "../../faults/triggers/index.ts";
 import { RULES } from "../../model/rules.ts";

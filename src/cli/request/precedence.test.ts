@@ -1,6 +1,6 @@
 /** Tests that a trial runs the system in the user's files, or warns where it does not. */
 import { describe, expect, test } from "vitest";
-import { readSettingsFile } from "../../extensions/audit/formats/settings-file.ts";
+import { readSettingsFile } from "../../../extensions/settings-files/settings-file.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";

@@ -10,7 +10,7 @@ import {
 } from "../../cluster/backend.ts";
 import { CannotRunKafka } from "../../cluster/errors.ts";
 import type { ChangedCode } from "../../cluster/real-evidence.ts";
-import { releaseNamed, zooKeeperNamed } from "../../extensions/real-kafka/install/releases.ts";
+import { releaseNamed, zooKeeperNamed } from "../../../extensions/real-kafka/install/releases.ts";
 import { findRelease, newestWith } from "../../scenario/cluster/kafka-release.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import type { Scenario } from "../../scenario/scenario.ts";

@@ -5,11 +5,11 @@ import { CannotRunKafka } from "../../cluster/errors.ts";
 import {
   type InstallOptions,
   installKafka,
-} from "../../extensions/real-kafka/install/installation.ts";
-import { progressLines } from "../../extensions/real-kafka/install/progress-lines.ts";
-import { jvmStartOf } from "../../extensions/real-kafka/nodes/kafka-jvm.ts";
-import { onRealKafka } from "../../extensions/real-kafka/real-trial.ts";
-import { NoJava } from "../../extensions/runtime/jvm/index.ts";
+} from "../../../extensions/real-kafka/install/installation.ts";
+import { progressLines } from "../../../extensions/real-kafka/install/progress-lines.ts";
+import { jvmStartOf } from "../../../extensions/real-kafka/nodes/kafka-jvm.ts";
+import { onRealKafka } from "../../../extensions/real-kafka/real-trial.ts";
+import { NoJava } from "../../../extensions/runtime/jvm/index.ts";
 import { ESCAPE } from "../../ui/report/terminal/safe-output.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import type { Io } from "../io.ts";

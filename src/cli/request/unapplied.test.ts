@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { parse } from "yaml";
-import { readSettingsFile } from "../../extensions/audit/formats/settings-file.ts";
+import { readSettingsFile } from "../../../extensions/settings-files/settings-file.ts";
 import { type ResolvedScenario, resolveScenario } from "../../scenario/scenario.ts";
 import { settingWarnings } from "../../scenario/settings/names/relevance.ts";
 

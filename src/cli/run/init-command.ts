@@ -2,15 +2,15 @@
 import { join, resolve } from "node:path";
 import { isFolder } from "../../campaign/files/paths.ts";
 import { shellWord } from "../../campaign/shell-word.ts";
-import { nothingToRun } from "../../extensions/services/infer/modules.ts";
-import { ProjectFiles } from "../../extensions/services/infer/project-files.ts";
+import { nothingToRun } from "../../../extensions/services/infer/modules.ts";
+import { ProjectFiles } from "../../../extensions/services/infer/project-files.ts";
 import {
   PROJECT_SCENARIO,
   refuseToOverwrite,
   writeStarter,
-} from "../../extensions/services/infer/starter.ts";
-import { absentServices, surveyOf } from "../../extensions/services/infer/survey.ts";
-import { unsetVariables } from "../../extensions/services/infer/unset-variables.ts";
+} from "../../../extensions/services/infer/starter.ts";
+import { absentServices, surveyOf } from "../../../extensions/services/infer/survey.ts";
+import { unsetVariables } from "../../../extensions/services/infer/unset-variables.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import { ExitCode } from "../exit-code.ts";
 import type { Io } from "../io.ts";

@@ -10,14 +10,14 @@ import { parseText } from "../../campaign/library.ts";
 import { isSeedRange } from "../../campaign/planning/seeds.ts";
 import { shellWord } from "../../campaign/shell-word.ts";
 import { TOOL } from "../../campaign/version.ts";
-import { findScenario } from "../../extensions/scenarios.ts";
-import { ProjectFiles } from "../../extensions/services/infer/project-files.ts";
+import { findScenario } from "../../../extensions/scenarios.ts";
+import { ProjectFiles } from "../../../extensions/services/infer/project-files.ts";
 import {
   PROJECT_SCENARIO,
   refuseToOverwrite,
   writeStarter,
-} from "../../extensions/services/infer/starter.ts";
-import { surveyOf } from "../../extensions/services/infer/survey.ts";
+} from "../../../extensions/services/infer/starter.ts";
+import { surveyOf } from "../../../extensions/services/infer/survey.ts";
 import {
   type FailOn,
   hasDemands,

@@ -8,7 +8,7 @@ import { createInterface } from "node:readline";
 import { closest } from "fastest-levenshtein";
 import { writeOutput } from "../../campaign/files/output-file.ts";
 import { shellWord } from "../../campaign/shell-word.ts";
-import { type Terminal, TOOLS } from "../../extensions/serve/tools/index.ts";
+import { type Terminal, TOOLS } from "../../../extensions/serve/tools/index.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import { ExitCode } from "../exit-code.ts";
 import type { Io } from "../io.ts";

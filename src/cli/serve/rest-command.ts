@@ -1,7 +1,7 @@
 /** `trial rest`: runs the REST proxy until Ctrl-C. */
 
-import { readServers } from "../../extensions/serve/client/client.ts";
-import { startRest } from "../../extensions/serve/rest/server.ts";
+import { readServers } from "../../../extensions/serve/client/client.ts";
+import { startRest } from "../../../extensions/serve/rest/server.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import { ExitCode } from "../exit-code.ts";
 import type { Io } from "../io.ts";

@@ -7,15 +7,15 @@ import {
   compareStory,
   hasFailed,
   type Script,
-} from "../../extensions/real-kafka/stories/compare.ts";
+} from "../../../extensions/real-kafka/stories/compare.ts";
 import {
   readCompared,
   withComparison,
   writeCompared,
-} from "../../extensions/real-kafka/stories/compared.ts";
-import { installStoryCode } from "../../extensions/real-kafka/stories/story-code.ts";
-import { NoJava } from "../../extensions/runtime/jvm/index.ts";
-import { platformObstacle } from "../../extensions/runtime/platform.ts";
+} from "../../../extensions/real-kafka/stories/compared.ts";
+import { installStoryCode } from "../../../extensions/real-kafka/stories/story-code.ts";
+import { NoJava } from "../../../extensions/runtime/jvm/index.ts";
+import { platformObstacle } from "../../../extensions/runtime/platform.ts";
 import { modeOf } from "../../scenario/cluster/mode.ts";
 import { formatTime } from "../../sim/index.ts";
 import { StoryError } from "../../stories/arguments.ts";

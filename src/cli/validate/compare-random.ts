@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { packageRoot } from "../../campaign/library.ts";
 import { CannotRunKafka } from "../../cluster/errors.ts";
-import { NoJava } from "../../extensions/runtime/jvm/index.ts";
+import { NoJava } from "../../../extensions/runtime/jvm/index.ts";
 import { VARIANT_IDS } from "../../model/variants/registry.ts";
 import { grouped, paint, plural } from "../../ui/report/terminal/text.ts";
 import { suggestion } from "../../util/nearest.ts";

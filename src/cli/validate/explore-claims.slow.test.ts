@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import fc from "fast-check";
 import { afterAll, describe, expect, it } from "vitest";
-import { explore as exploreInTest } from "../../testing.ts";
+import { explore as exploreInTest } from "../../../entries/testing.ts";
 import { REPLICATION_PROPERTIES } from "../../trial/steps/checks/replication-properties.ts";
 import { TestFolder } from "../testing/captured.ts";
 import { exploreIn, variantIn } from "../testing/explore.ts";

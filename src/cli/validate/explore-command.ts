@@ -20,8 +20,8 @@ import {
   quorumHeadline,
   quorumQuestionSentence,
 } from "../../explore/quorum/quorum-text.ts";
-import { EXTENSIONS } from "../../extensions/index.ts";
-import { findScenario } from "../../extensions/scenarios.ts";
+import { EXTENSIONS } from "../../../extensions/index.ts";
+import { findScenario } from "../../../extensions/scenarios.ts";
 import type { Verdict } from "../../trial/result.ts";
 import { isVariantPath } from "../../trial/variant/names.ts";
 import { replayCommand } from "../../ui/report/terminal/commands.ts";

@@ -6,7 +6,7 @@ import { resolve } from "node:path";
 import { writeOutput } from "../../campaign/files/output-file.ts";
 import type { SearchName } from "../../campaign/variants/searches.ts";
 import { TOOL } from "../../campaign/version.ts";
-import { findScenario, prepare } from "../../extensions/scenarios.ts";
+import { findScenario, prepare } from "../../../extensions/scenarios.ts";
 import { VARIANT_IDS, VARIANTS, type VariantId } from "../../model/variants/registry.ts";
 import { settingWarnings } from "../../scenario/settings/names/relevance.ts";
 import { formatTool } from "../../ui/report/terminal/setup-lines.ts";

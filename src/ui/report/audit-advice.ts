@@ -1,18 +1,18 @@
 /** An audit's recommendation as plain data: what to change and where, what that brings, and what it costs. */
 
-import type { Audit, Contribution, Tested } from "../../extensions/audit/audit.ts";
+import type { Audit, Contribution, Tested } from "../../../extensions/audit/audit.ts";
 import {
   type Edit,
   MACHINES,
   PLACEMENT,
   QUORUM_ZONES,
   RECOVERY,
-} from "../../extensions/audit/edits.ts";
-import { type Impact, MEASURE_NAMES, type Measure } from "../../extensions/audit/impact.ts";
-import type { Incident } from "../../extensions/audit/incidents.ts";
-import type { Place } from "../../extensions/audit/place.ts";
-import { DYNAMIC_SETTINGS } from "../../extensions/audit/state/tool-commands.ts";
-import type { System } from "../../extensions/audit/system.ts";
+} from "../../../extensions/audit/edits.ts";
+import { type Impact, MEASURE_NAMES, type Measure } from "../../../extensions/audit/impact.ts";
+import type { Incident } from "../../../extensions/audit/incidents.ts";
+import type { Place } from "../../../extensions/audit/place.ts";
+import { DYNAMIC_SETTINGS } from "../../../extensions/audit/state/tool-commands.ts";
+import type { System } from "../../../extensions/audit/system.ts";
 import {
   costsOf,
   differenceLines,

@@ -1,12 +1,12 @@
 /** Formats the measures of an audit, and how a change affects them. */
-import { type Difference, differences, type Tested } from "../../extensions/audit/audit.ts";
+import { type Difference, differences, type Tested } from "../../../extensions/audit/audit.ts";
 import {
   type Impact,
   isDuration,
   type Measure,
   steadyImprovements,
-} from "../../extensions/audit/impact.ts";
-import type { Incident } from "../../extensions/audit/incidents.ts";
+} from "../../../extensions/audit/impact.ts";
+import type { Incident } from "../../../extensions/audit/incidents.ts";
 import { briefly } from "../../trial/phrases.ts";
 import { groupBy } from "../../util/group-by.ts";
 import { grouped } from "../../util/numbers.ts";

@@ -1,7 +1,7 @@
 /** An audit's result as plain data, for the terminal, the HTML page and `--json`. */
 
 import { CoverageSum } from "../../campaign/results/coverage-sum.ts";
-import type { Audit, Tested } from "../../extensions/audit/audit.ts";
+import type { Audit, Tested } from "../../../extensions/audit/audit.ts";
 import {
   type Impact,
   impactOf,
@@ -11,8 +11,8 @@ import {
   type Measure,
   provesNothing,
   worstFirst,
-} from "../../extensions/audit/impact.ts";
-import { type Incident, whyImpossible } from "../../extensions/audit/incidents.ts";
+} from "../../../extensions/audit/impact.ts";
+import { type Incident, whyImpossible } from "../../../extensions/audit/incidents.ts";
 import { briefly } from "../../trial/phrases.ts";
 import type { ToolVersion } from "../../trial/replay/failure-file.ts";
 import { STATUSES, type Status } from "../../trial/status.ts";

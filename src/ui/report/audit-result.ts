@@ -6,7 +6,7 @@ import {
   type Measures,
   otherSources,
   type Run,
-} from "../../extensions/audit/impact.ts";
+} from "../../../extensions/audit/impact.ts";
 import type { Status } from "../../trial/status.ts";
 import { formatAmount, LABELS } from "./audit-amounts.ts";
 import { runCommand } from "./terminal/commands.ts";

@@ -1,5 +1,5 @@
 /** Lists the exceptions that a story also reproduces on real Kafka, and on which versions. */
-import type { AllCompared } from "../../extensions/real-kafka/stories/compared.ts";
+import type { AllCompared } from "../../../extensions/real-kafka/stories/compared.ts";
 import { optionsOf, VERSIONS } from "../../stories/versions.ts";
 
 /** Maps exhibit files to stories. */

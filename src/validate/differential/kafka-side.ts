@@ -3,7 +3,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
 import { CannotRunKafka } from "../../cluster/errors.ts";
-import type { Keeper } from "../../extensions/real-kafka/install/keeper.ts";
+import type { Keeper } from "../../../extensions/real-kafka/install/keeper.ts";
 
 const STDERR_LIMIT = 4_000;
 

@@ -3,7 +3,7 @@
 import { setImmediate } from "node:timers/promises";
 import { type HuntResult, type HuntTask, hunt } from "../../campaign/variants/hunt.ts";
 import { workerPool } from "../../campaign/workers/runners.ts";
-import { EXTENSIONS } from "../../extensions/index.ts";
+import { EXTENSIONS } from "../../../extensions/index.ts";
 
 export interface HuntRunner {
   /** Hunts to keep in flight. */

@@ -1,13 +1,13 @@
 /** An outside client that speaks Kafka's protocol to a served cluster in virtual time, without sockets. */
 
-import { checkedFault } from "../../../../src/extensions/serve/server/fault-text.ts";
-import type { Outside, OutsideListener } from "../../../../src/extensions/serve/server/outside.ts";
-import type { CountingLimits } from "../../../../src/extensions/serve/server/outside-history.ts";
+import { checkedFault } from "../../../../extensions/serve/server/fault-text.ts";
+import type { Outside, OutsideListener } from "../../../../extensions/serve/server/outside.ts";
+import type { CountingLimits } from "../../../../extensions/serve/server/outside-history.ts";
 import {
   outsideClients,
   UNLIMITED,
-} from "../../../../src/extensions/serve/server/recorded-trial.ts";
-import { Trial } from "../../../../src/extensions/trials.ts";
+} from "../../../../extensions/serve/server/recorded-trial.ts";
+import { Trial } from "../../../../extensions/trials.ts";
 import type { RequestOf, ResponseOf } from "../../../../src/protocol/api.ts";
 import { type AnyApi, WIRE_APIS, type WireApiName } from "../../../../src/protocol/apis.ts";
 import { readResponseBody, writeRequest } from "../../../../src/protocol/frame.ts";

@@ -1,6 +1,6 @@
 /** Formats the output and the exits of applications. */
 
-import type { OutsideAsked } from "../../../extensions/services/host/neighbors/http-outside.ts";
+import type { OutsideAsked } from "../../../../extensions/services/host/neighbors/http-outside.ts";
 import type { Observation } from "../../../sim/index.ts";
 import type { ApplicationObservation } from "../../../trial/applications/observations.ts";
 

@@ -1,0 +1,64 @@
+/**
+ * Property-based testing of Kafka with fast-check: generators for trials, a property that runs them, and a
+ * cluster handle for model-based tests. It uses the fast-check that your project has installed.
+ */
+import type fc from "fast-check";
+import type { GeneratedTrial } from "../src/api/fast-check/generated-scenario.ts";
+import { readExamples } from "../src/api/fast-check/stored-examples.ts";
+import {
+  trialProperty as coreProperty,
+  type TrialArbitraries,
+  type TrialPredicate,
+  type TrialPropertyOptions,
+} from "../src/api/fast-check/trial-property.ts";
+import { EXTENSIONS } from "../extensions/index.ts";
+import { realKafkaFor } from "../extensions/real-kafka/properties.ts";
+
+export * from "../src/api/fast-check/index.ts";
+
+/**
+ * Creates a property that runs one trial for each generated case.
+ *
+ * The property fails if a check is violated, the trial is inconclusive, the predicate fails, or no fault
+ * took effect. (If a plan from `faultPlans` misses or blocks every
+ * write, the run is replaced, up to three times in a row.)
+ * With a variant, a run is also replaced if the variant did not cause its failure.
+ * Shrinking keeps the same failure. The report has the minimal
+ * scenario as YAML, an explanation, and commands that replay it from `store/`.
+ *
+ * Timeouts are shortened unless the cluster has `timeouts: "default"`. A predicate that reads a duration
+ * under shortened timeouts gets a warning on standard error.
+ *
+ * @param arbitraries The parts of the trial: `cluster`, `settings`, `workload`, `faults`, `actions`, `seed`,
+ *   `ownFaults` and `ownWorkloads`.
+ * @param predicate Your claim about the result. It also sees losses that are expected or due to a known bug.
+ * @returns A synchronous property for `assertProperty` or `fc.assert`.
+ * @example
+ * fc.assert(
+ *   trialProperty(
+ *     { settings: settings({ acks: "all" }), faults: faultPlans({ kinds: ["kill", "partition"] }) },
+ *     (result) => result.outcome.lost === 0,
+ *   ),
+ * );
+ */
+export function trialProperty(
+  arbitraries: TrialArbitraries,
+  predicate: TrialPredicate,
+  options: TrialPropertyOptions = {},
+): fc.IPropertyWithHooks<[GeneratedTrial]> {
+  return coreProperty(arbitraries, predicate, options, { extensions: EXTENSIONS, realKafkaFor });
+}
+
+/**
+ * Reads failure files as `examples` for a `trialProperty`. Each runs with its recorded scenario and faults,
+ * whatever the generators now produce, and the property's predicate and invariants decide whether it passes.
+ *
+ * @param paths Failure files, or folders that are searched for them.
+ * @returns A value for fast-check's `examples` parameter. Examples count toward `numRuns`.
+ * @throws If a path has no failure file, or a file is invalid.
+ * @example
+ * fc.assert(property, { examples: storedExamples("test/counterexamples") });
+ */
+export function storedExamples(...paths: string[]): [GeneratedTrial][] {
+  return readExamples(paths, EXTENSIONS);
+}

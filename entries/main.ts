@@ -1,0 +1,39 @@
+/** The entry point of the bundled command. */
+import { setScreenWidth } from "../src/ui/report/terminal/text.ts";
+import { runCli } from "../src/cli/cli.ts";
+import { ExitCode } from "../src/cli/exit-code.ts";
+import { processIo } from "../src/cli/io.ts";
+import { exitAfterOutput, releaseWorkers } from "../src/cli/quit.ts";
+
+export { runCli } from "../src/cli/cli.ts";
+
+/** Runs the command line of this process. */
+export function main(): Promise<ExitCode> {
+  prepareOutput();
+  const args = process.argv.slice(2);
+  return runCli(args, processIo()).finally(() => {
+    releaseWorkers();
+    // A search promises to end with its budget.
+    if (args[0] === "explore") exitAfterOutput();
+  });
+}
+
+/** Runs `npm start`. */
+export async function start(): Promise<ExitCode> {
+  prepareOutput();
+  return (await import("../src/cli/start.ts")).start(processIo());
+}
+
+function prepareOutput(): void {
+  // A closed pipe, as with `| head`, must not change the exit code.
+  process.stdout.on("error", (error: NodeJS.ErrnoException) => {
+    if (error.code === "EPIPE") return;
+    process.stderr.write(`error: the output cannot be written: ${error.message}\n`);
+    process.on("exit", () => {
+      if (!process.exitCode) process.exitCode = ExitCode.INTERNAL;
+    });
+  });
+  // A failure to write progress or warnings does not affect the result.
+  process.stderr.on("error", () => {});
+  if (process.stdout.isTTY) setScreenWidth(process.stdout.columns);
+}

@@ -1,0 +1,98 @@
+/** Decides `--fail-on`. An unknown value counts only if it could change the answer. */
+
+import { brokenBy, type FailOn } from "../../src/trial/failure/requirements.ts";
+import type { Audit } from "./audit.ts";
+import { canCause } from "./ensemble-failures.ts";
+import { type Impact, provesNothing } from "./impact.ts";
+import type { Incident } from "./incidents.ts";
+import type { Guess, System } from "./system.ts";
+import type { Impacts } from "./trials.ts";
+
+export interface Gate {
+  /** The conditions that are met under every reading, with the worst trial of each incident. */
+  readonly failures: readonly string[];
+  /** True if some condition depends on an unknown value. */
+  readonly isOpen: boolean;
+}
+
+/** With `isStrict`, the unknown values that otherwise get only a warning count too. */
+export function gateOf(
+  failOn: readonly FailOn[],
+  { system, impacts, ifUnsafe = impacts }: Audit,
+  isStrict = false,
+): Gate {
+  const unbounded = system.guesses.filter(
+    ({ readings, holdsGate }) => !readings && (isStrict || holdsGate),
+  );
+  const affects = ({ onlyIf }: Guess, [incident, { worst }]: [Incident, Impact]): boolean =>
+    onlyIf === undefined || canCause(onlyIf, incident, worst.attack, system);
+  const relevant = unbounded.filter(
+    (guess) => guess.onlyIf === undefined || [...impacts].some((entry) => affects(guess, entry)),
+  );
+  const isUnproven = ifUnsafe !== impacts && [...ifUnsafe.values()].some(boundsNothing);
+  const gates = failOn.map((condition): Gate => {
+    const failures = unmet(condition, impacts);
+    const failsIfUnsafe = unmet(condition, ifUnsafe).length > 0;
+    const standing = [...impacts].filter(
+      (entry) =>
+        !relevant.some(
+          (guess) =>
+            affects(guess, entry) &&
+            mayPrevent(guess, entry[0], system) &&
+            mayCause(guess, condition),
+        ),
+    );
+    const certain =
+      failsIfUnsafe && !restsOnAssumedTopic(system) ? unmet(condition, new Map(standing)) : [];
+    if (failures.length > 0) return { failures: certain, isOpen: certain.length === 0 };
+    return {
+      failures,
+      isOpen: failsIfUnsafe || isUnproven || relevant.some((guess) => mayCause(guess, condition)),
+    };
+  });
+  return {
+    failures: gates.flatMap(({ failures }) => failures),
+    isOpen: gates.some(({ isOpen }) => isOpen),
+  };
+}
+
+/** A reading under which no write succeeds loses nothing, although a value between the two readings might. */
+function boundsNothing({ status, runs }: Impact): boolean {
+  return provesNothing(status) || runs.some(({ trial }) => trial.outcome?.acknowledged === 0);
+}
+
+function isOfClient({ key }: Guess): boolean {
+  return /^(producers|consumers)\[/.test(key ?? "");
+}
+
+/** Of a client's settings, only those with two readings decide whether an acknowledged record survives. */
+function mayCause(guess: Guess, { of }: FailOn): boolean {
+  return of !== "loss" || !isOfClient(guess) || guess.isUnsafe;
+}
+
+function mayPrevent({ key, onlyAdds }: Guess, { aim }: Incident, { deployment }: System): boolean {
+  // A log directory that is not known is already taken to be durable.
+  if (onlyAdds || key === "topics" || key === "cluster.config.log.dirs") return false;
+  // No file changes what a running cluster has reported.
+  if (key === null) return !deployment.isLive;
+  return aim === "zones" || (key !== "cluster.racks" && key !== "cluster.brokers");
+}
+
+/** True if the files have topics, but none is known for certain. */
+function restsOnAssumedTopic({ topics, guesses }: System): boolean {
+  return (
+    topics.every(({ origins }) => origins.length === 0) &&
+    guesses.some(({ key }) => key?.startsWith("topics"))
+  );
+}
+
+function unmet(condition: FailOn, impacts: Impacts): string[] {
+  return [...impacts].flatMap(([{ title }, { worst, runs }]) =>
+    [worst, ...runs]
+      .flatMap(({ trial, attack }) => {
+        const broken = brokenBy(condition, trial);
+        return broken === null ? [] : `${title}: ${broken} (${attack.target})`;
+      })
+      .slice(0, 1),
+  );
+}

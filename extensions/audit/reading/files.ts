@@ -1,0 +1,154 @@
+/** Reads the files and folders that an audit is given, and lists the files that it leaves out. */
+
+import { ScenarioError } from "../../../src/scenario/scenario-error.ts";
+import { warningNote } from "../../../src/scenario/settings/read-settings.ts";
+import { UnrelatedFileError } from "../../settings-files/settings-file.ts";
+import { type Disk, readSource, sourcesOf } from "../../settings-files/sources.ts";
+import { ONLY_PARTITIONS } from "../../settings-files/topics/topic-description.ts";
+import { channelNotes, profileNotes, withOutsideSettings } from "./applications.ts";
+import { filesOf, isCluster } from "./choice.ts";
+import { splitClients } from "./clients.ts";
+import { withEnsemble } from "./ensemble.ts";
+import { readFolder } from "./folder.ts";
+import { findInstallations, installationNotes } from "./installed.ts";
+import { connectorNotes, leftoverNotes, watched } from "./leftovers.ts";
+import { NO_SETTINGS, type Reading, type Readings, type Skipped } from "./readings.ts";
+import { releaseNotes } from "./releases.ts";
+import { preferSnapshot, unlessDescribed } from "./snapshots.ts";
+import { readTemplate } from "./templates.ts";
+
+const NO_BROKERS =
+  "no file that is read describes the brokers, so the results hold only for the assumed cluster";
+
+export interface AuditDisk extends Disk {
+  /** Returns the files below a folder, or null if `path` is not a folder. */
+  filesIn(path: string): readonly string[] | null;
+}
+
+/** Throws UsageError or ScenarioError if a named file is malformed, or if no file is about Kafka. */
+export function readFiles(paths: readonly string[], given: AuditDisk): Readings {
+  const listings = paths.map((path) => ({ path, files: given.filesIn(path) }));
+  const named = listings.flatMap(({ path, files }) => (files === null ? path : []));
+  const inFolders = listings.flatMap(({ files }) => files ?? []);
+  const installations = findInstallations(named, inFolders, given);
+  const disk = { ...given, context: { ...given.context, installations } };
+  const found = readFolder(
+    inFolders.filter((file) => !named.includes(file)),
+    disk,
+  );
+  const whole = [...found.readings];
+  const referenced = new Set<string>();
+  const unrelated: string[] = [];
+  let refusal: ScenarioError | undefined;
+  for (const source of sourcesOf(named, disk)) {
+    try {
+      whole.push({ ...readSource(source, watched(disk, source, referenced), true), source });
+    } catch (error) {
+      if (!(error instanceof UnrelatedFileError)) throw error;
+      refusal ??= error;
+      unrelated.push(...source.files.map(({ file }) => file));
+    }
+  }
+  requireWholeTopics(whole);
+  const ensemble = withEnsemble(whole, named);
+  const split = ofOneCluster(ensemble.readings, disk).flatMap((one) => splitClients(one, disk));
+  const readings = withOutsideSettings(split, [...named, ...inFolders], disk);
+  const hasCluster = readings.some(isCluster);
+  const template = hasCluster ? null : readTemplate(inFolders, disk);
+  if (template !== null) readings.push(template);
+  const used = readings.flatMap(filesOf);
+  const { skipped, notes: ofConnectors } = withConnectors(
+    [
+      ...found.skipped.filter(({ file }) => file !== template?.source.files[0].file),
+      ...ensemble.skipped,
+      ...unrelated.flatMap((file) =>
+        referenced.has(file.replace(/^\.\//, "")) ? [] : { file, reason: NO_SETTINGS },
+      ),
+    ],
+    disk,
+  );
+  // A file that another refers to was of no use if they gave no cluster.
+  const read = new Set([...used, ...(hasCluster ? [...found.referenced, ...referenced] : [])]);
+  const ofReleases = releaseNotes([...named, ...inFolders], read, disk);
+  const notes = [
+    ...found.notes,
+    ...ensemble.notes,
+    ...ofConnectors,
+    ...installationNotes(installations, read, inFolders),
+    ...ofReleases,
+    ...channelNotes(inFolders, disk),
+    ...profileNotes(whole, [...named, ...inFolders], disk),
+    ...leftoverNotes(inFolders, read, skipped, disk),
+  ];
+  if (readings.length > 0 && inFolders.length > 0 && !readings.some(isCluster))
+    notes.push(warningNote("file", NO_BROKERS));
+  if (readings.length > 0)
+    return {
+      readings: preferSnapshot(readings),
+      skipped: withReason(skipped, ofReleases, "a Helm release that is not read"),
+      notes: unlessDescribed(notes, readings),
+    };
+  throw noSettingsError(paths, notes, [...found.failures.values()][0], refusal);
+}
+
+/** `failure` is the error of a file in a folder, and `refusal` that of a named file. */
+function noSettingsError(
+  paths: readonly string[],
+  notes: Readings["notes"],
+  failure: Error | undefined,
+  refusal: ScenarioError | undefined,
+): ScenarioError {
+  const hints = notes.flatMap(({ warning }) => warning ?? []);
+  const [problem] = failure instanceof ScenarioError ? failure.problems : [];
+  if (failure instanceof ScenarioError && problem !== undefined) {
+    const { file = failure.file, line, field, message } = problem;
+    const others = hints.filter((hint) => !hint.includes(message));
+    const rest = `nothing else in ${paths.join(", ")} gives Kafka settings`;
+    return new ScenarioError(file, line, field, [message, rest, ...others].join("\n"));
+  }
+  const message = [
+    "found no Kafka settings in any file, or none in a form that is read",
+    ...hints,
+  ].join("\n");
+  return refusal ?? new ScenarioError(paths.join(", "), null, "", message);
+}
+
+/** A connector's file has Kafka settings, although no reader applies them. */
+function withConnectors(all: readonly Skipped[], disk: Disk): Omit<Readings, "readings"> {
+  const unrelated = all.flatMap(({ file, reason }) => (reason === NO_SETTINGS ? file : []));
+  const notes = connectorNotes(unrelated, disk);
+  return { skipped: withReason(all, notes, "a connector, whose effect is unknown"), notes };
+}
+
+/** Gives `reason` to the files that seemed to have no settings, but that `notes` are about. */
+function withReason(all: readonly Skipped[], notes: Readings["notes"], reason: string): Skipped[] {
+  const noted = new Set(notes.map(({ unknown }) => unknown?.from));
+  return all.map((one) =>
+    one.reason === NO_SETTINGS && noted.has(one.file) ? { ...one, reason } : one,
+  );
+}
+
+/** Beside other files, a filtered description of topics gets only a warning. */
+function requireWholeTopics(readings: readonly Reading[]): void {
+  const isFiltered = ({ source, overrides }: Reading): boolean =>
+    source.format === "topic description" && overrides.length === 0;
+  if (readings.length > 0 && readings.every(isFiltered))
+    throw new ScenarioError(readings.flatMap(filesOf).join(", "), null, "", ONLY_PARTITIONS);
+}
+
+/** An operator's topics and node pools may be in other folders than the cluster that they name. */
+function ofOneCluster(readings: readonly Reading[], disk: Disk): readonly Reading[] {
+  const cluster = readings.find(({ deployment }) => deployment.cluster)?.deployment.cluster;
+  if (cluster === undefined) return readings;
+  return readings.map((reading) => {
+    const { source, deployment } = reading;
+    const isLabeled =
+      source.format === "kubernetes" &&
+      source.files.some(({ text }) => text.includes("strimzi.io/cluster"));
+    if (deployment.cluster !== undefined || !isLabeled) return reading;
+    return {
+      ...readSource(source, { ...disk, context: { ...disk.context, cluster } }, true),
+      source,
+    };
+  });
+}

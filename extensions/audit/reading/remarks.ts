@@ -1,0 +1,36 @@
+/** Collects the assumptions and warnings that arise while an audit reads its files. */
+
+import { type SettingNote, warningNote } from "../../../src/scenario/settings/read-settings.ts";
+import type { Guess } from "../system.ts";
+
+export class Remarks {
+  readonly assumptions: string[] = [];
+  readonly guesses: Guess[] = [];
+  /** The flags that would state the defaults that were taken. */
+  readonly defaults: string[] = [];
+  readonly notes: SettingNote[] = [];
+
+  /** Records a value that the files left open. */
+  assume(text: string): void {
+    this.assumptions.push(text);
+  }
+
+  /** Records an unknown value that matters.  */
+  guess(guess: Guess): void {
+    this.guesses.push(guess);
+  }
+
+  /** Records the default for a value that files of this kind never state. */
+  takeDefault(flag: string): void {
+    this.defaults.push(flag);
+  }
+
+  defaultNotes(): SettingNote[] {
+    const warning = `the files leave out values, which get their defaults. To state them, adjust and pass ${this.defaults.join(" ")}`;
+    return this.defaults.length > 0 ? [warningNote("file", warning)] : [];
+  }
+
+  warn(text: string): void {
+    this.notes.push(warningNote("file", text));
+  }
+}

@@ -1,0 +1,119 @@
+/** Takes a scenario's applications through the phases of a trial, and compares them with their twins. */
+import type { SimNode } from "../../src/sim/index.ts";
+import type { TrialParts } from "../../src/trial/extension.ts";
+import type {
+  Contribution,
+  Participant,
+  Polled,
+  Review,
+  UnreadInput,
+} from "../../src/trial/participant.ts";
+import type { TrialResult } from "../../src/trial/result.ts";
+import type { Applications } from "./host/applications.ts";
+import { NO_EFFECTS } from "./host/effects/gaps.ts";
+import type { AimedCrash } from "./twins/aimed-crash.ts";
+import { confirmedFindings } from "./twins/doubted-checks.ts";
+import { changeNoiseAtBoot, changeNoiseAtLoad } from "./twins/other-noise.ts";
+import type { RunTwin, ServiceChanges } from "./twins/service-run.ts";
+import { compareWithTwin, hasHeldSoFar, STATE_DIFFERS } from "./twins/twin-comparison.ts";
+
+interface Twins {
+  /** Null if a twin cannot repeat the trial's load. */
+  readonly runTwin: RunTwin | null;
+  readonly crash: AimedCrash | null;
+  /** It has none of its fields unless this run is a twin. */
+  readonly changes: ServiceChanges;
+}
+
+export class ApplicationsParticipant implements Participant {
+  readonly applications: Applications;
+  readonly servers: readonly SimNode[];
+  readonly targets: readonly SimNode[];
+  readonly #parts: TrialParts;
+  readonly #twins: Twins;
+  #comparison: ReturnType<typeof compareWithTwin> = {
+    findings: [],
+    notes: [],
+    skipped: "no twin ran",
+  };
+  /** It is read before the world closes. */
+  #setup: Partial<TrialResult> | null = null;
+
+  constructor(applications: Applications, parts: TrialParts, twins: Twins) {
+    this.applications = applications;
+    this.servers = applications.services;
+    this.targets = [...applications.nodes, ...applications.services];
+    this.#parts = parts;
+    this.#twins = twins;
+    const { advancesSequencesAt, hasOtherNoise } = twins.changes;
+    if (advancesSequencesAt !== undefined) applications.advanceSequencesAt(advancesSequencesAt);
+    if (hasOtherNoise) changeNoiseAtBoot(parts.cluster.world, parts.scenario);
+  }
+
+  pending(): string | null {
+    const service = this.applications.startingService;
+    return service === null ? null : `${service} is not ready`;
+  }
+
+  boot(isStopped: () => boolean): void {
+    this.applications.startAhead(isStopped);
+    if (this.#twins.changes.advancesSequences) this.applications.advanceSequences();
+  }
+
+  startLoad(): void {
+    const { cluster, scenario } = this.#parts;
+    const { hasOtherNoise, branchesAtLoad } = this.#twins.changes;
+    if (hasOtherNoise) changeNoiseAtLoad(cluster.world, scenario);
+    if (branchesAtLoad) cluster.world.random.branch(1);
+    this.applications.start();
+  }
+
+  stopLoad(): void {
+    this.applications.stopLoad();
+  }
+
+  isDone(node: SimNode): boolean {
+    return this.applications.isDone(node);
+  }
+
+  settle(isStopped: () => boolean): UnreadInput[] {
+    return this.applications.finish(isStopped);
+  }
+
+  check(records: readonly Polled[], isStopped: () => boolean): void {
+    this.applications.judge(records, isStopped);
+  }
+
+  contribution(): Contribution {
+    const { applications } = this;
+    const { scenario, injector } = this.#parts;
+    const { crash } = this.#twins;
+    if (scenario.compare) applications.coverage.set(STATE_DIFFERS, this.#comparison.skipped);
+    this.#setup ??= {
+      ...(scenario.services.length > 0 && { services: applications.engines }),
+      ...applications.dependencies(),
+    };
+    return {
+      notes: [...applications.notes, ...this.#comparison.notes],
+      coverage: applications.coverage,
+      doubt: applications.whyUnfaithful,
+      doubtUntilReview: applications.needsComparison ? NO_EFFECTS : null,
+      ...(crash && { whyMissed: () => crash.whyMissed(applications, injector) }),
+      setup: this.#setup,
+      activity: applications.inputs(injector),
+    };
+  }
+
+  review(result: TrialResult): Review | null {
+    const { applications } = this;
+    const { scenario, report } = this.#parts;
+    const { runTwin, crash } = this.#twins;
+    if (runTwin === null || !(scenario.compare || applications.doubted.length > 0)) return null;
+    const run = { result, applications };
+    for (const finding of confirmedFindings(run, runTwin)) applications.confirm(finding);
+    if (!scenario.compare) return {};
+    this.#comparison = compareWithTwin(run, runTwin, crash?.twin ?? null);
+    for (const finding of this.#comparison.findings) report(finding);
+    return hasHeldSoFar(run) ? { doubt: this.#comparison.doubt ?? null } : {};
+  }
+}

@@ -1,0 +1,71 @@
+/** Facts about how a cluster is deployed. They are not Kafka settings, but they shape an audit's incidents. */
+
+import type { Override } from "../../src/scenario/overrides.ts";
+import type { Server } from "./hosts.ts";
+
+/** What a node is written as, if no tool derives the nodes from a count. */
+export type NodeUnit = "service" | "Deployment" | "StatefulSet" | "file" | "host";
+
+export interface Deployment {
+  /** What each of Kafka's nodes is written as. */
+  readonly unit?: NodeUnit;
+  readonly zookeeperUnit?: NodeUnit;
+  readonly isStrimzi?: boolean;
+  /** True if a running cluster has described itself. */
+  readonly isLive?: boolean;
+  /** The consumer groups that it has listed. */
+  readonly groups?: readonly string[];
+  /** The name of an operator's `Kafka` resource. */
+  readonly cluster?: string;
+  /** The chart or operator that chose the release, if the files name none. */
+  readonly releaseSource?: string;
+  /** A replaced pod starts with an empty disk. */
+  readonly isEphemeral?: boolean;
+  /** The files that define the ephemeral storage. */
+  readonly ephemeralIn?: readonly string[];
+  /** The mount path of a volume that the brokers have, but do not write their logs to. */
+  readonly missedVolume?: string;
+  /** A warning about storage that is taken as persistent, but may not be. */
+  readonly storageDoubt?: string;
+  /** True if that is because the log directory is not known. */
+  readonly isStorageGuessed?: boolean;
+  /** The number of zones that Kafka knows as racks, if the platform assigns them. */
+  readonly zones?: number;
+  /** The provider spreads the quorum over three zones, even if the brokers use only two. */
+  readonly isManaged?: boolean;
+  /** The time from SIGTERM to SIGKILL. */
+  readonly graceSeconds?: number;
+  /** True if a broker has a setting that only one with ZooKeeper reads. */
+  readonly mentionsZooKeeper?: boolean;
+  /** The host of each address in `zookeeper.connect`. */
+  readonly zookeeperHosts?: readonly string[];
+  /** The host of each KRaft voter. */
+  readonly controllerHosts?: readonly (string | undefined)[];
+  /** The servers that ZooKeeper's own configuration lists. Empty for a standalone server. */
+  readonly ensemble?: readonly Server[];
+}
+
+/** What a list of voters implies on every release, as a default that a stated level replaces. */
+export function staticQuorum(from: string): Override {
+  return { key: "cluster.config.kraft.version", value: "0", from, isDefault: true };
+}
+
+/** A controller without such a list has dynamic voters, also on Kafka 3.9, whose default is static ones. */
+export function dynamicQuorum(from: string): Override {
+  return { ...staticQuorum(from), value: "1" };
+}
+
+/** The names of the notes that say that `run` and `campaign` do not apply these facts. */
+export const STORAGE_NOTE = "storage";
+export const RACKS_NOTE = "racks";
+
+export const EPHEMERAL_WARNING =
+  "ephemeral storage is not simulated. A replaced pod loses its logs, which trial audit and the wipe-disk fault show";
+export const RACKS_WARNING = "the racks depend on the platform. Set cluster.racks in the scenario";
+/** Platforms that assign racks usually have this many zones. */
+export const USUAL_ZONES = 3;
+
+export const SOME_RACKS_WARNING =
+  "only some brokers have a rack, so an audit gives each of the others a zone of its own, and other trials have no racks";
+/** Starts the name of such a zone. */
+export const NO_RACK = "no-rack-";

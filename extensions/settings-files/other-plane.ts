@@ -1,0 +1,48 @@
+/** Lets the files of brokers decide the control plane, and not those of a quorum. */
+import type { Override } from "../../src/scenario/overrides.ts";
+import { type SettingNote, warningNote } from "../../src/scenario/settings/read-settings.ts";
+import { brokersOf } from "./node-settings.ts";
+import type { SettingsFile } from "./settings-file.ts";
+import type { Source } from "./sources.ts";
+
+type Read = SettingsFile & { readonly source: Source };
+
+function planeOf({ overrides, deployment }: Read): string | undefined {
+  const mode = overrides.findLast(({ key }) => key === "mode")?.value;
+  return mode ?? (deployment.mentionsZooKeeper ? "zookeeper" : undefined);
+}
+
+/** True for the files of ZooKeeper or of controllers. */
+export function isOfQuorum({ source, pools }: Read): boolean {
+  return source.format === "zookeeper" || (pools.length > 0 && brokersOf(pools).length === 0);
+}
+
+function isDefaultRelease({ key, isDefault }: Override): boolean {
+  return key === "kafka" && isDefault === true;
+}
+
+/**
+ * Leaves out the files of ZooKeeper or of controllers if the brokers' files show the other control plane. The
+ * release that the brokers' files suggest outweighs theirs too.
+ */
+export function withoutOtherPlane<File extends Read>(
+  files: readonly File[],
+): { readonly kept: File[]; readonly notes: SettingNote[] } {
+  const planes = new Set(files.flatMap((file) => (isOfQuorum(file) ? [] : (planeOf(file) ?? []))));
+  const isLeftOut = (file: File): boolean =>
+    planes.size === 1 && isOfQuorum(file) && !planes.has(planeOf(file) ?? "kraft");
+  const hasRelease = files.some(
+    (file) => !isOfQuorum(file) && file.overrides.some(isDefaultRelease),
+  );
+  const withoutOwnRelease = (file: File): File =>
+    hasRelease && isOfQuorum(file)
+      ? { ...file, overrides: file.overrides.filter((one) => !isDefaultRelease(one)) }
+      : file;
+  const used = planes.has("kraft") ? "KRaft" : "ZooKeeper";
+  const noteOn = ({ source }: File): SettingNote =>
+    warningNote("file", `${source.files[0].file} is not applied: the cluster uses ${used}`);
+  return {
+    kept: files.filter((file) => !isLeftOut(file)).map(withoutOwnRelease),
+    notes: files.filter(isLeftOut).map(noteOn),
+  };
+}

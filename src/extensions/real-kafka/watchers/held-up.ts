@@ -1,8 +1,0 @@
-/** Tells whether a real server is idle at the end of a turn, or is being kept from its work. */
-import type { SimNode } from "../../../sim/index.ts";
-import type { RealDisk } from "../nodes/real-disk.ts";
-
-/** A thread that waits for a sync or is stalled may be halfway through a change, and may hold locks. */
-export function isHeldUp({ disk, process }: SimNode): boolean {
-  return (disk as RealDisk).isSyncing || process?.hasStalledThread === true;
-}

@@ -1,2 +1,0 @@
-/** The entry point of worker threads. Piscina calls the default export with each job. */
-export { work as default } from "./extensions/jobs.ts";
