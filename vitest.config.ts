@@ -7,23 +7,24 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { normalizePath } from "vite";
 import { defineConfig, type Plugin } from "vitest/config";
-import { CORE_FOLDERS } from "./scripts/subjects.ts";
+import { CORE_FOLDERS, SOURCE_FOLDERS } from "./scripts/subjects.ts";
 import "./bin/v8-flags.js";
 import { withSharedShapes } from "./scripts/shared-shapes.mjs";
 
 const CORE = `{${CORE_FOLDERS.join(",")}}`;
 
 /** Vite names modules with forward slashes on every platform. */
-const SOURCES = normalizePath(join(import.meta.dirname, "src/"));
+const SOURCES = SOURCE_FOLDERS.map((name) => normalizePath(join(import.meta.dirname, name, "/")));
+const isSource = (id: string): boolean => SOURCES.some((folder) => id.startsWith(folder));
 
 const PROJECTS = {
   // Slow tests that need a process each. They change the environment, replace globals, or collect garbage so
   // often that what earlier files have left on the heap would slow them down.
-  isolated: "{src,lab}/**/*.{isolated,browser}.test.ts",
+  isolated: "{src,extensions,lab}/**/*.{isolated,browser}.test.ts",
   "core-slow": `${CORE}/**/*.slow.test.ts`,
   core: `${CORE}/**/*.test.ts`,
   // The extensions, and whatever joins them to the core.
-  product: "{src,lab,examples,tidy}/**/*.test.ts",
+  product: "{src,extensions,entries,lab,examples,tidy}/**/*.test.ts",
 };
 
 /** An object of exports is a hash table, until V8 has seen it used as a prototype. */
@@ -37,7 +38,7 @@ const sharedShapes: Plugin = {
   name: "shared-shapes",
   enforce: "pre",
   transform(code, id) {
-    if (!id.startsWith(SOURCES) || !/(?<!\.test)\.ts$/.test(id)) return null;
+    if (!isSource(id) || !/(?<!\.test)\.ts$/.test(id)) return null;
     return { code: withSharedShapes(id, code), map: null };
   },
 };
@@ -49,7 +50,7 @@ const sharedShapes: Plugin = {
 const plainExports: Plugin = {
   name: "plain-exports",
   transform(code, id) {
-    if (!id.startsWith(SOURCES) || !id.endsWith(".ts")) return null;
+    if (!isSource(id) || !id.endsWith(".ts")) return null;
     // Within an import cycle, an export may have no value yet. It keeps its getter.
     const flatten = `for (const [name, value] of Object.entries(__vite_ssr_exports__))
       if (value !== undefined) Object.defineProperty(__vite_ssr_exports__, name, { value, writable: true });
@@ -64,7 +65,7 @@ const alias = Object.keys(exports)
   .filter((key) => key !== "./package.json")
   .map((key) => ({
     find: new RegExp(`^kafka-trial${key.slice(1)}$`),
-    replacement: join(import.meta.dirname, "src", `${key.slice(2) || "index"}.ts`),
+    replacement: join(import.meta.dirname, "entries", `${key.slice(2) || "index"}.ts`),
   }));
 
 /** The core's tests get the same exports without the extensions. */

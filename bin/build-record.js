@@ -19,7 +19,7 @@ const { hash } = process.getBuiltinModule("crypto");
  */
 
 const RECORD = "dist/build-record.json";
-const SOURCE_FOLDERS = ["src", "bin", "scripts", "scenarios/stories"];
+const SOURCE_FOLDERS = ["src", "extensions", "entries", "bin", "scripts", "scenarios/stories"];
 const CONFIGURATION = /^(package|package-lock|tsconfig.*)\.json$/;
 const TESTS = /\.test\.tsx?$|^testing$/;
 const PACKAGE = /^.*node_modules\/(?:@[^/]+\/)?[^/]+/;

@@ -3,6 +3,8 @@
  * cluster handle for model-based tests. It uses the fast-check that your project has installed.
  */
 import type fc from "fast-check";
+import { EXTENSIONS } from "../extensions/index.ts";
+import { realKafkaFor } from "../extensions/real-kafka/properties.ts";
 import type { GeneratedTrial } from "../src/api/fast-check/generated-scenario.ts";
 import { readExamples } from "../src/api/fast-check/stored-examples.ts";
 import {
@@ -11,8 +13,6 @@ import {
   type TrialPredicate,
   type TrialPropertyOptions,
 } from "../src/api/fast-check/trial-property.ts";
-import { EXTENSIONS } from "../extensions/index.ts";
-import { realKafkaFor } from "../extensions/real-kafka/properties.ts";
 
 export * from "../src/api/fast-check/index.ts";
 

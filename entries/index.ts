@@ -3,7 +3,6 @@
  * returns results; the caller handles files, terminals and threads.
  */
 
-export * from "../src/api/index.ts";
 export {
   runTrial,
   Shrinker,
@@ -12,3 +11,4 @@ export {
   type TrialOptions,
   verifyTrial,
 } from "../extensions/trials.ts";
+export * from "../src/api/index.ts";

@@ -1,9 +1,10 @@
 /** The entry point of the bundled command. */
-import { setScreenWidth } from "../src/ui/report/terminal/text.ts";
+
 import { runCli } from "../src/cli/cli.ts";
 import { ExitCode } from "../src/cli/exit-code.ts";
 import { processIo } from "../src/cli/io.ts";
 import { exitAfterOutput, releaseWorkers } from "../src/cli/quit.ts";
+import { setScreenWidth } from "../src/ui/report/terminal/text.ts";
 
 export { runCli } from "../src/cli/cli.ts";
 

@@ -3,16 +3,25 @@
  * order of faults, and `startCluster` starts a cluster for your clients that the test can break. Requires Node.
  */
 
-import { type ExploreOptions, type ExploreResult, exploreWith } from "../src/api/explore/explore.ts";
+import { EXTENSIONS } from "../extensions/index.ts";
+import { testSubject } from "../extensions/services/scenarios/test-subject.ts";
+import {
+  type ExploreOptions,
+  type ExploreResult,
+  exploreWith,
+} from "../src/api/explore/explore.ts";
 import {
   type ExpectedTrialOptions,
   expectSubject,
   type Main,
   type TrialExpectation,
 } from "../src/api/test/expect-trial.ts";
-import { EXTENSIONS } from "../extensions/index.ts";
-import { testSubject } from "../extensions/services/scenarios/test-subject.ts";
 
+export {
+  type StartClusterOptions,
+  startCluster,
+  type TestCluster,
+} from "../extensions/serve/server/test-cluster.ts";
 export { assertChecksHeld } from "../src/api/assert-checks.ts";
 export type { ExploreOptions, ExploreResult } from "../src/api/explore/explore.ts";
 export {
@@ -20,7 +29,10 @@ export {
   type TrialExpectation,
   TrialExpectationError,
 } from "../src/api/test/expect-trial.ts";
-export { type FailureFileTestOptions, testFailureFiles } from "../src/api/test/failure-file-tests.ts";
+export {
+  type FailureFileTestOptions,
+  testFailureFiles,
+} from "../src/api/test/failure-file-tests.ts";
 export type { TestPlan } from "../src/api/test-options.ts";
 export type {
   AnswerRow,
@@ -30,17 +42,16 @@ export type {
   Sample,
   SampledHarm,
 } from "../src/explore/engine/answer.ts";
-export type { Answer, AnsweredInput, ClaimResult } from "../src/explore/partition/partition-answer.ts";
+export type {
+  Answer,
+  AnsweredInput,
+  ClaimResult,
+} from "../src/explore/partition/partition-answer.ts";
 export type { AnyAnswer } from "../src/explore/plan.ts";
 export type {
   QuorumAnswer,
   QuorumCounterexample,
 } from "../src/explore/quorum/quorum-answer.ts";
-export {
-  type StartClusterOptions,
-  startCluster,
-  type TestCluster,
-} from "../extensions/serve/server/test-cluster.ts";
 export type {
   PartitionProperty,
   PartitionSnapshot,

@@ -25,11 +25,11 @@ export function commit() {
 
 /** Each part is evaluated on demand, because it may need Node or an optional peer dependency. */
 const PARTS = {
-  command: "cli/main",
-  worker: "worker",
-  searchThread: "api/explore/search-thread",
-  warmUp: "api/warm-up",
-  ...Object.fromEntries(ENTRIES.map((name) => [name, name])),
+  command: "entries/main",
+  worker: "entries/worker",
+  searchThread: "src/api/explore/search-thread",
+  warmUp: "src/api/warm-up",
+  ...Object.fromEntries(ENTRIES.map((name) => [name, `entries/${name}`])),
 };
 
 /** The module that piscina imports. Workers are terminated without notice, so the first task saves the code cache. */
@@ -60,7 +60,7 @@ export async function buildBundle() {
     recursive: true,
   });
   const contents = Object.entries(PARTS)
-    .map(([name, path]) => `exports["${name}"] = () => require("./src/${path}.ts");`)
+    .map(([name, path]) => `exports["${name}"] = () => require("./${path}.ts");`)
     .join("\n");
   const { metafile } = await build({
     absWorkingDir: root,

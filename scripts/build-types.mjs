@@ -10,11 +10,11 @@ import { mergeDeclarations } from "./merge-declarations.mjs";
 export function buildTypes() {
   const modules = emitDeclarations();
   const { shared, entries } = mergeDeclarations(
-    ENTRIES.map((name) => join(modules, `${name}.d.ts`)),
+    ENTRIES.map((name) => join(modules, `entries/${name}.d.ts`)),
   );
   const sources = readdirSync(modules, { recursive: true })
     .filter((name) => name.endsWith(".d.ts"))
-    .map((name) => join("src", name.replace(/\.d\.ts$/, ".ts")));
+    .map((name) => name.replace(/\.d\.ts$/, ".ts"));
   rmSync(modules, { recursive: true });
   const types = join(root, "dist/types");
   mkdirSync(types, { recursive: true });
@@ -30,8 +30,8 @@ export function buildTypes() {
 function emitDeclarations() {
   const modules = join(root, "dist/declarations");
   const project = join(root, "dist/tsconfig.json");
-  const files = [...ENTRIES.map((name) => `${name}.ts`), "sim/seedrandom.d.ts"];
-  const config = { extends: "../tsconfig.types.json", files: files.map((one) => `../src/${one}`) };
+  const files = [...ENTRIES.map((name) => `entries/${name}.ts`), "src/sim/seedrandom.d.ts"];
+  const config = { extends: "../tsconfig.types.json", files: files.map((one) => `../${one}`) };
   writeFileSync(project, JSON.stringify(config));
   const typescript = dirname(createRequire(import.meta.url).resolve("typescript/package.json"));
   const flags = ["-p", project, "--outDir", modules, "--singleThreaded"];

@@ -6,7 +6,7 @@ import { fileURLToPath } from "node:url";
 export const root = join(dirname(fileURLToPath(import.meta.url)), "..");
 export const manifest = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
 
-/** To add an entry point, write src/NAME.ts and add "./NAME" to `exports`. "." is entries/index.ts. */
+/** To add an entry point, write entries/NAME.ts and add "./NAME" to `exports`. "." is entries/index.ts. */
 export const ENTRIES = Object.keys(manifest.exports)
   .filter((key) => key !== "./package.json")
   .map((key) => (key === "." ? "index" : key.slice("./".length)));

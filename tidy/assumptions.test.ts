@@ -2,19 +2,20 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { expect, test } from "vitest";
+import { SOURCE_FOLDERS } from "../scripts/subjects.ts";
 
-const SRC = resolve(import.meta.dirname, "../src");
-const TABLES = readdirSync(SRC, { recursive: true, encoding: "utf8" }).filter((path) =>
-  path.endsWith("ASSUMPTIONS.md"),
-);
+const ROOT = resolve(import.meta.dirname, "..");
+const TABLES = SOURCE_FOLDERS.flatMap((folder) =>
+  readdirSync(join(ROOT, folder), { recursive: true }).map((path) => join(folder, path)),
+).filter((path) => path.endsWith("ASSUMPTIONS.md"));
 
 test.each(TABLES)("%s", (table) => {
-  const rows = readFileSync(join(SRC, table), "utf8").match(/^\| .*\|$/gm) ?? [];
+  const rows = readFileSync(join(ROOT, table), "utf8").match(/^\| .*\|$/gm) ?? [];
   const [, ...named] = rows;
   expect(named.length).toBeGreaterThan(0);
   for (const row of named) {
     const [, file = "", name = ""] = /\| `([^`]+\.test\.ts)`: ([^|]+) \|$/.exec(row) ?? [];
-    const path = join(SRC, dirname(table), file);
+    const path = join(ROOT, dirname(table), file);
     expect(existsSync(path) && readFileSync(path, "utf8").includes(name), row).toBe(true);
   }
 });

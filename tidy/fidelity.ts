@@ -4,6 +4,7 @@
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
+import { SOURCE_FOLDERS } from "../scripts/subjects.ts";
 import { LEFT_OUT, type Rule } from "../src/model/rules.ts";
 
 export const ROOT = resolve(import.meta.dirname, "..");
@@ -32,7 +33,7 @@ export function citedIn(text: string): string[] {
 /** All citations in sources, tests, scenarios and stories. */
 export function citations(): Citations {
   const found = new Map<string, Map<string, number>>();
-  for (const folder of ["src", "scenarios"]) {
+  for (const folder of [...SOURCE_FOLDERS, "scenarios"]) {
     const entries = readdirSync(join(ROOT, folder), { withFileTypes: true, recursive: true });
     for (const entry of entries) {
       if (!entry.isFile() || !/\.(ts|tsx|txt|yaml)$/.test(entry.name)) continue;

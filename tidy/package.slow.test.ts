@@ -45,7 +45,9 @@ beforeAll(() => {
 afterAll(() => rmSync(project, { recursive: true }));
 
 it("contains no sources and no path of the machine that built it", () => {
-  expect(paths.filter((path) => /^(src\/|scenarios\/.*\.ts$)/.test(path))).toEqual([]);
+  expect(
+    paths.filter((path) => /^((src|extensions|entries)\/|scenarios\/.*\.ts$)/.test(path)),
+  ).toEqual([]);
   const built = paths.filter((path) => /^dist\/[^/]+\.(c?js|html)$/.test(path));
   expect(built).toEqual(expect.arrayContaining(["dist/report.html", "dist/play.html"]));
   expect(built.filter((path) => readFileSync(join(ROOT, path)).includes(ROOT))).toEqual([]);

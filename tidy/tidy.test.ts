@@ -7,11 +7,10 @@ import { readdirSync, readFileSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { parseSync } from "vite";
 import { describe, expect, it } from "vitest";
-import { CORE_FOLDERS } from "../scripts/subjects.ts";
+import { CORE_FOLDERS, SOURCE_FOLDERS } from "../scripts/subjects.ts";
 import { functionsOf, type MeasuredFunction, TOO_LONG } from "./functions.ts";
 
 const ROOT = resolve(import.meta.dirname, "..");
-const SRC = join(ROOT, "src");
 
 interface Source {
   /** The path from the repository root, with forward slashes. */
@@ -60,8 +59,8 @@ function importsOf(
   return imports;
 }
 
-const ALL = [...sources(SRC), ...sources(join(ROOT, "lab"))];
-const PRODUCT = ALL.filter(({ path, isTest }) => path.startsWith("src/") && !isTest);
+const ALL = [...SOURCE_FOLDERS, "lab"].flatMap((folder) => sources(join(ROOT, folder)));
+const PRODUCT = ALL.filter(({ path, isTest }) => !path.startsWith("lab/") && !isTest);
 
 /** The layers, lowest first. A folder imports only from itself and from lower layers. */
 const LAYERS: readonly (readonly string[])[] = [
@@ -80,14 +79,15 @@ const LAYERS: readonly (readonly string[])[] = [
   ["src/explore"],
   ["src/api"],
   // The core ends here.
-  ["extensions/runtime"],
+  ["extensions/runtime", "extensions/settings-files"],
   ["extensions/audit", "extensions/real-kafka"],
   ["extensions/services"],
   ["extensions/index.ts"],
   ["extensions/scenarios.ts", "extensions/trials.ts", "extensions/jobs.ts"],
   ["extensions/serve"],
   ["src/ui", "src/validate"],
-  ["src/cli", "entries/index.ts", "entries/testing.ts", "entries/fast-check.ts", "entries/sim.ts", "entries/worker.ts"],
+  ["src/cli"],
+  ["entries"],
   // Benchmarks and compatibility tests. Nothing imports them.
   ["lab"],
 ];
@@ -115,7 +115,7 @@ const layerOf = (path: string) =>
   LAYERS.findIndex((layer) => layer.some((folder) => within(path, folder)));
 
 const DETERMINISTIC =
-  /^(src\/(sim|util|protocol|model|observe|faults|workloads|checks|scenario|cluster|extensions\/services\/(host|twins)|trial|api\/simulation|validate\/model-checker))\//;
+  /^(src\/(sim|util|protocol|model|observe|faults|workloads|checks|scenario|cluster|trial|api\/simulation|validate\/model-checker)|extensions\/services\/(host|twins))\//;
 
 describe("layers", () => {
   it("each folder imports only from lower layers", () => {
@@ -158,7 +158,7 @@ describe("layers", () => {
       .filter(({ path }) => isCore(path))
       .flatMap(({ path, imports }) =>
         imports
-          .filter(({ target }) => /^(src|lab)\//.test(target) && !isCore(target))
+          .filter(({ target }) => /^(src|extensions|entries|lab)\//.test(target) && !isCore(target))
           .map(({ target }) => `${path} imports ${target}`),
       );
     expect(wrong).toEqual([]);

@@ -3,6 +3,7 @@
 import { TOPIC_KEYS } from "../../src/model/kafka/config.ts";
 import { distinctBy } from "../../src/util/group-by.ts";
 import { plural } from "../../src/util/numbers.ts";
+import { USUAL_ZONES } from "../settings-files/deployment.ts";
 import {
   clientEdits,
   clusterEdits,
@@ -14,7 +15,6 @@ import {
   type Settings,
   topicEdits,
 } from "./edits.ts";
-import { USUAL_ZONES } from "../settings-files/deployment.ts";
 import { memberNeeds, nodeNeeds, quorumRisk } from "./growth.ts";
 import { besideLeader, topicKindsOf } from "./kinds.ts";
 import { crowdedMachines, uncrowded } from "./machines.ts";

@@ -1,7 +1,6 @@
 /** Follows an audit's advice as a user would: reads it from the screen, edits the files, and tests them again. */
 import fc from "fast-check";
 import pc from "picocolors";
-import { inlineRunner } from "../../src/campaign/workers/runners.ts";
 import { runAudit } from "../../extensions/audit/audit.ts";
 import { type Edit, PLACEMENT, QUORUM_ZONES } from "../../extensions/audit/edits.ts";
 import { type Impact, isDuration, MEASURE_NAMES } from "../../extensions/audit/impact.ts";
@@ -13,6 +12,7 @@ import { edited } from "../../extensions/audit/testing/relations.ts";
 import { filesOf } from "../../extensions/audit/testing/writers.ts";
 import { timingOf } from "../../extensions/audit/timing.ts";
 import { Trials } from "../../extensions/audit/trials.ts";
+import { inlineRunner } from "../../src/campaign/workers/runners.ts";
 import { LABELS } from "../../src/ui/report/audit-amounts.ts";
 import { auditReport } from "../../src/ui/report/audit-report.ts";
 import { briefAudit } from "../../src/ui/report/terminal/audit-screen.ts";

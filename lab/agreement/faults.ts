@@ -3,10 +3,10 @@
  * usually makes writes wait, and each later one starts near a timeout or the end of the previous one.
  */
 import fc from "fast-check";
+import type { Damage } from "../../entries/testing.ts";
 import { resolveProducerConfig } from "../../src/model/clients/producer/producer-config.ts";
 import { brokerConfig } from "../../src/model/kafka/config.ts";
 import { TIMEOUTS } from "../../src/scenario/cluster/timeouts.ts";
-import type { Damage } from "../../entries/testing.ts";
 import type { Settings } from "./settings.ts";
 import { weighted } from "./weighted.ts";
 

@@ -1,13 +1,13 @@
 /** Tests on generated systems that an audit's headline and causes are about the harms in its table. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { inlineRunner } from "../../src/campaign/workers/runners.ts";
 import { INCIDENTS } from "../../extensions/audit/incidents.ts";
 import { plainSystems } from "../../extensions/audit/testing/generated.ts";
 import { systemIn } from "../../extensions/audit/testing/memory-disk.ts";
 import { filesOf } from "../../extensions/audit/testing/writers.ts";
 import { timingOf } from "../../extensions/audit/timing.ts";
 import { Trials } from "../../extensions/audit/trials.ts";
+import { inlineRunner } from "../../src/campaign/workers/runners.ts";
 import { auditReport } from "../../src/ui/report/audit-report.ts";
 
 const overrides = [{ key: "rate", value: "2" }];

@@ -6,8 +6,8 @@ import { spawnSync } from "node:child_process";
 import { cpSync, existsSync, readdirSync, readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { packageRoot } from "../../src/campaign/library.ts";
 import { temporaryFolder } from "../../extensions/runtime/temporary-folder.ts";
+import { packageRoot } from "../../src/campaign/library.ts";
 
 const HERE = import.meta.dirname;
 

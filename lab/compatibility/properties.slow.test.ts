@@ -1,8 +1,8 @@
 /** Properties that passed with f60f75c6. They still pass, unless that pass was wrong. */
 import fc from "fast-check";
 import { afterAll, afterEach, expect, test, vi } from "vitest";
-import { TestFolder } from "../../src/cli/testing/captured.ts";
 import { trialProperty, workloads } from "../../entries/fast-check.ts";
+import { TestFolder } from "../../src/cli/testing/captured.ts";
 
 const folder = new TestFolder();
 afterAll(() => folder.remove());

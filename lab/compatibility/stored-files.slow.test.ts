@@ -5,14 +5,14 @@
 import { cpSync, mkdirSync, readdirSync, readFileSync, renameSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { TestFolder } from "../../src/cli/testing/captured.ts";
-import { missing } from "../../extensions/runtime/jvm/testing/missing.ts";
-import { isMissing } from "../../extensions/services/databases/testing/scenarios.ts";
 import * as fastCheck from "../../entries/fast-check.ts";
 import * as library from "../../entries/index.ts";
 import * as sim from "../../entries/sim.ts";
-import { runStory } from "../../src/stories/story.ts";
 import * as testing from "../../entries/testing.ts";
+import { missing } from "../../extensions/runtime/jvm/testing/missing.ts";
+import { isMissing } from "../../extensions/services/databases/testing/scenarios.ts";
+import { TestFolder } from "../../src/cli/testing/captured.ts";
+import { runStory } from "../../src/stories/story.ts";
 
 const fixture = (name: string) => join(import.meta.dirname, name);
 const read = (name: string) => readFileSync(fixture(name), "utf8");

@@ -1,5 +1,6 @@
 /** Takes paths of the exhaustive search on unmodified Kafka, and on a model that differs from it. */
 import { afterAll, expect, test } from "vitest";
+import { missingTools } from "../../extensions/real-kafka/install/required-tools.ts";
 import { backendFor } from "../../src/cli/request/backend.ts";
 import { wantedKafka } from "../../src/cli/request/real-option.ts";
 import { TestFolder } from "../../src/cli/testing/captured.ts";
@@ -7,7 +8,6 @@ import { Conformance } from "../../src/explore/partition/conformance.ts";
 import { withTimeouts } from "../../src/explore/partition/question.ts";
 import { RealPaths } from "../../src/explore/partition/real/real-paths.ts";
 import { questionWith } from "../../src/explore/testing/questions.ts";
-import { missingTools } from "../../extensions/real-kafka/install/required-tools.ts";
 import { hasTimeoutSteps, parseStep } from "../../src/scenario/steps/steps.ts";
 import { runTrial } from "../../src/trial/trial.ts";
 

@@ -1,8 +1,8 @@
 /** The examples of Kafka Connect and Kafka Streams, each next to the control that fails. */
 import { spawnSync } from "node:child_process";
 import { describe, expect, test } from "vitest";
-import { missing } from "../../extensions/runtime/jvm/testing/missing.ts";
 import { expectTrial } from "../../entries/testing.ts";
+import { missing } from "../../extensions/runtime/jvm/testing/missing.ts";
 
 const lacksMaven = spawnSync("sh", ["-c", "command -v mvn"]).status !== 0;
 

@@ -2,10 +2,10 @@
 import { symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { packageRoot } from "../../src/campaign/library.ts";
 import { temporaryFolder } from "../../extensions/runtime/temporary-folder.ts";
 import { runScenario } from "../../extensions/services/databases/testing/scenarios.ts";
 import { SCHEMA_FORMATS } from "../../extensions/services/schemas/formats.ts";
+import { packageRoot } from "../../src/campaign/library.ts";
 
 const folder = temporaryFolder("schemas");
 symlinkSync(join(packageRoot(), "node_modules"), join(folder.path, "node_modules"));

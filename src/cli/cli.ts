@@ -4,8 +4,8 @@
  * Commands other than `run` are imported on demand, so that a single run starts quickly.
  */
 import { Command, CommanderError, Option } from "commander";
-import { TOOL } from "../campaign/version.ts";
 import { isInContainer } from "../../extensions/runtime/platform.ts";
+import { TOOL } from "../campaign/version.ts";
 import { ScenarioError } from "../scenario/scenario-error.ts";
 import { formatTool } from "../ui/report/terminal/setup-lines.ts";
 import { UsageError } from "../util/usage-error.ts";

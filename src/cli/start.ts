@@ -1,12 +1,12 @@
 /** `npm start`: tests the three guarantees on both control planes, and then shows a loss and a counterexample. */
 
+import { findScenario, prepare } from "../../extensions/scenarios.ts";
+import { Trial } from "../../extensions/trials.ts";
 import { sampleVariant } from "../api/explore/variant-sample.ts";
 import { Store } from "../campaign/files/store.ts";
 import { Exploration } from "../explore/exploration.ts";
 import type { Answer } from "../explore/partition/partition-answer.ts";
 import { headlineOf, mainCounterexample } from "../explore/partition/partition-text.ts";
-import { findScenario, prepare } from "../../extensions/scenarios.ts";
-import { Trial } from "../../extensions/trials.ts";
 import { watchReach } from "../trial/outcome/reach.ts";
 import { stepTable } from "../trial/steps/step-table.ts";
 import type { TrialName } from "../ui/report/terminal/commands.ts";

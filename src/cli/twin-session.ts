@@ -1,10 +1,10 @@
 /** Gives a command a runner for twins, with progress on stderr and an orderly end at Ctrl-C. */
 
 import { availableParallelism } from "node:os";
-import type { TwinTask } from "../campaign/twins/twin-job.ts";
-import { TwinRunner } from "../campaign/twins/twin-runner.ts";
 import { work } from "../../extensions/jobs.ts";
 import { clustersAtOnce } from "../../extensions/real-kafka/limits.ts";
+import type { TwinTask } from "../campaign/twins/twin-job.ts";
+import { TwinRunner } from "../campaign/twins/twin-runner.ts";
 import { plural, wall } from "../ui/report/terminal/text.ts";
 import type { Io } from "./io.ts";
 import { readBudget, readWorkers } from "./options.ts";

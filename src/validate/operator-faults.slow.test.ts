@@ -1,7 +1,7 @@
 /** A fault that hits only the operator's own machine breaks none of Kafka's guarantees. */
 import { expect, test } from "vitest";
-import { resolved } from "../../lab/recount/scenarios.ts";
 import { runTrial } from "../../extensions/trials.ts";
+import { resolved } from "../../lab/recount/scenarios.ts";
 
 const OPERATIONS = [
   "configure: orders, set: { min.insync.replicas: 2 }",

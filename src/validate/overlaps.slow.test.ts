@@ -2,10 +2,10 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { CellQueue } from "../campaign/overlaps/cell-queue.ts";
-import { TestFolder } from "../cli/testing/captured.ts";
 import { findScenario, prepare } from "../../extensions/scenarios.ts";
 import { runTrial } from "../../extensions/trials.ts";
+import { CellQueue } from "../campaign/overlaps/cell-queue.ts";
+import { TestFolder } from "../cli/testing/captured.ts";
 import { gridOf } from "../scenario/overlaps/grid.ts";
 import { siteOf } from "../scenario/overlaps/site.ts";
 import { groupBy } from "../util/group-by.ts";

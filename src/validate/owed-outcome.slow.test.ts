@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { detailOf } from "../checks/finding.ts";
 import { runTrial } from "../../extensions/trials.ts";
+import { detailOf } from "../checks/finding.ts";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";
 import type { TrialResult } from "../trial/result.ts";

@@ -3,7 +3,6 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, afterEach, expect, test, vi } from "vitest";
-import { TestFolder } from "../cli/testing/captured.ts";
 import {
   faultPlans,
   operatorActions,
@@ -12,6 +11,7 @@ import {
   trialProperty,
   workloads,
 } from "../../entries/fast-check.ts";
+import { TestFolder } from "../cli/testing/captured.ts";
 
 const folder = new TestFolder();
 afterAll(() => folder.remove());

@@ -24,7 +24,7 @@ PRODUCER.push({
 
 const MODULES = `api/fast-check/fault-plans api/fast-check/generators api/fast-check/trials
   api/fast-check/operator-actions
-  extensions/audit/incidents extensions/audit/testing/memory-disk extensions/audit/timing
+  ../extensions/audit/incidents ../extensions/audit/testing/memory-disk ../extensions/audit/timing
   scenario/scenario scenario/scenario-file scenario/situations/index
   scenario/situations/needs scenario/situations/shape scenario/situations/stage sim/index`;
 

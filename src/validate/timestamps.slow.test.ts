@@ -1,8 +1,8 @@
 /** Record timestamps in whole trials: clocks that are set back, and topics with LogAppendTime. */
 import { describe, expect, test } from "vitest";
-import { TOOL } from "../campaign/version.ts";
 import { recordedTrial } from "../../extensions/serve/server/recorded-trial.ts";
 import { runTrial } from "../../extensions/trials.ts";
+import { TOOL } from "../campaign/version.ts";
 import { faultFileSchema } from "../faults/schema.ts";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";

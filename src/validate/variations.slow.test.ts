@@ -3,9 +3,9 @@ import { spawnSync } from "node:child_process";
 import { copyFileSync, readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { SMALL_CLUSTER } from "../../extensions/services/testing/small-cluster.ts";
 import { packageRoot } from "../campaign/library.ts";
 import { TestFolder } from "../cli/testing/captured.ts";
-import { SMALL_CLUSTER } from "../../extensions/services/testing/small-cluster.ts";
 
 const ROOT = packageRoot();
 const folder = new TestFolder();

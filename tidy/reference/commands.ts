@@ -2,10 +2,10 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Argument, Command, Option } from "commander";
+import { TOOLS } from "../../extensions/serve/tools/index.ts";
 import { buildProgram } from "../../src/cli/cli.ts";
 import { COMMAND_DETAILS } from "../../src/cli/help/command-details.ts";
 import type { Io } from "../../src/cli/io.ts";
-import { TOOLS } from "../../extensions/serve/tools/index.ts";
 import { FAIL_ON_FORMS } from "../../src/trial/failure/requirements.ts";
 import { code, fenced, link, type Page, pageText, sentence, table } from "./markdown.ts";
 

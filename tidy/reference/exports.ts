@@ -101,7 +101,7 @@ function entryPointsOf(root: string) {
   const { exports } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
   const [main = ".", ...others] = Object.keys(exports).filter((key) => !key.endsWith(".json"));
   return [...others, main].map((key) => {
-    const module = moduleAt(join(root, "src", `${key.slice(2) || "index"}.ts`));
+    const module = moduleAt(join(root, "entries", `${key.slice(2) || "index"}.ts`));
     const named = module.exportedNames().map((name): [string, Declaration] => {
       const declaration = module.exported(name);
       if (declaration === undefined) throw new Error(`${module.path}: cannot find ${name}`);
@@ -232,5 +232,5 @@ function undescribedIn(declaration: Declaration): string[] {
   return [
     ...(comment === "" ? [name] : []),
     ...members.filter((member) => member.comment === "").map((member) => `${name}.${member.name}`),
-  ].map((entry) => `${module.path.replace(/.*\/src\//, "src/")} ${entry}`);
+  ].map((entry) => `${module.path.replace(/.*\/(?=(src|extensions|entries)\/)/, "")} ${entry}`);
 }

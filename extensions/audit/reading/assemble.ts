@@ -13,7 +13,12 @@ import type { SettingNote } from "../../../src/scenario/settings/read-settings.t
 import { formatControlPlane } from "../../../src/trial/summary/format-cluster.ts";
 import { distinctBy, groupBy } from "../../../src/util/group-by.ts";
 import type { LibraryName } from "../../settings-files/clients/client-libraries.ts";
-import { type Deployment, RACKS_NOTE, STORAGE_NOTE, USUAL_ZONES } from "../../settings-files/deployment.ts";
+import {
+  type Deployment,
+  RACKS_NOTE,
+  STORAGE_NOTE,
+  USUAL_ZONES,
+} from "../../settings-files/deployment.ts";
 import { MACHINES_NOTE } from "../../settings-files/hosts.ts";
 import { brokersOf, prevailing } from "../../settings-files/node-settings.ts";
 import { BROKER_SETTINGS } from "../../settings-files/unknown.ts";

@@ -14,7 +14,13 @@ import { SCRIPT } from "../../settings-files/kubernetes/here-documents.ts";
 import { mentionsIn } from "../../settings-files/mentions.ts";
 import { UnrelatedFileError } from "../../settings-files/settings-file.ts";
 import { isSnapshot } from "../../settings-files/snapshot/snapshot.ts";
-import { type Disk, namedText, readSource, type Source, servicesOf } from "../../settings-files/sources.ts";
+import {
+  type Disk,
+  namedText,
+  readSource,
+  type Source,
+  servicesOf,
+} from "../../settings-files/sources.ts";
 import { COMPUTED } from "../../settings-files/terraform/hcl-values.ts";
 import { renderedTemplates } from "../../settings-files/terraform/terraform.ts";
 import { MORE_PARTS, unknownNote, unreadNote } from "../../settings-files/unknown.ts";

@@ -2,7 +2,10 @@
 
 import type { SettingNote } from "../../../src/scenario/settings/read-settings.ts";
 import { pathFrom } from "../../settings-files/contents.ts";
-import { type Installation, installationsIn } from "../../settings-files/kubernetes/installations.ts";
+import {
+  type Installation,
+  installationsIn,
+} from "../../settings-files/kubernetes/installations.ts";
 import { mentionsIn, unknownsOf } from "../../settings-files/mentions.ts";
 import type { Disk } from "../../settings-files/sources.ts";
 import { ANYTHING, unknownNote } from "../../settings-files/unknown.ts";

@@ -4,7 +4,14 @@ import type { SettingNote } from "../../../src/scenario/settings/read-settings.t
 import { baseName, pathFrom } from "../../settings-files/contents.ts";
 import { mentionsIn, unknownsOf } from "../../settings-files/mentions.ts";
 import type { Disk } from "../../settings-files/sources.ts";
-import { at, itemsOf, leavesOf, type Tree, textAt, yamlTrees } from "../../settings-files/text/tree.ts";
+import {
+  at,
+  itemsOf,
+  leavesOf,
+  type Tree,
+  textAt,
+  yamlTrees,
+} from "../../settings-files/text/tree.ts";
 import { unknownNote } from "../../settings-files/unknown.ts";
 import { textOf } from "./leftovers.ts";
 

@@ -2,11 +2,22 @@
 
 import type { SettingNote } from "../../../src/scenario/settings/read-settings.ts";
 import { orElse } from "../../../src/util/or-else.ts";
-import { describeResource, referenceTo, refersToKafka } from "../../settings-files/accounting/parts.ts";
+import {
+  describeResource,
+  referenceTo,
+  refersToKafka,
+} from "../../settings-files/accounting/parts.ts";
 import { baseName, pathFrom } from "../../settings-files/contents.ts";
 import { declaredIn } from "../../settings-files/kubernetes/installations.ts";
 import type { Disk } from "../../settings-files/sources.ts";
-import { at, itemsOf, leavesOf, type Tree, textAt, yamlTrees } from "../../settings-files/text/tree.ts";
+import {
+  at,
+  itemsOf,
+  leavesOf,
+  type Tree,
+  textAt,
+  yamlTrees,
+} from "../../settings-files/text/tree.ts";
 import { unknownNote } from "../../settings-files/unknown.ts";
 import { isKustomization } from "./kustomize.ts";
 import { textOf } from "./leftovers.ts";

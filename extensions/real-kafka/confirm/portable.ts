@@ -7,7 +7,11 @@
  */
 import type { Fault } from "../../../src/faults/plan.ts";
 import { type Micros, SECOND } from "../../../src/sim/index.ts";
-import { type AttemptOptions, attemptCase, type Outcome } from "../../../src/trial/shrink/attempt.ts";
+import {
+  type AttemptOptions,
+  attemptCase,
+  type Outcome,
+} from "../../../src/trial/shrink/attempt.ts";
 import {
   type Case,
   durationOf,

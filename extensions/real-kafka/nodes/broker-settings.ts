@@ -10,7 +10,11 @@ import {
 import { controllerId, controllerName } from "../../../src/observe/state/roles.ts";
 import { TIMEOUTS } from "../../../src/scenario/cluster/timeouts.ts";
 import type { NodeMode } from "../../../src/scenario/rollout/schema.ts";
-import { controllerCount, firstMode, hasDynamicVoters } from "../../../src/scenario/rollout/steps.ts";
+import {
+  controllerCount,
+  firstMode,
+  hasDynamicVoters,
+} from "../../../src/scenario/rollout/steps.ts";
 import type { Scenario } from "../../../src/scenario/scenario.ts";
 import { isBeforeKafka4 } from "../limits.ts";
 import { MIGRATION_PROTOCOL, PROTOCOL_VERSION } from "../runbook/guide.ts";

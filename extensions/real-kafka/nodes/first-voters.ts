@@ -3,7 +3,12 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { bytesToText } from "../../../src/protocol/bytes.ts";
 import { writeBatches } from "../../../src/protocol/record-batch.ts";
-import { newBatch, type Record, type RecordBatch, stampBatch } from "../../../src/protocol/records.ts";
+import {
+  newBatch,
+  type Record,
+  type RecordBatch,
+  stampBatch,
+} from "../../../src/protocol/records.ts";
 import { int16, int64, struct, type Type } from "../../../src/protocol/schema.ts";
 import { Writer } from "../../../src/protocol/writer.ts";
 import { ControlType, VOTERS_RECORD } from "../decode/metadata-records.ts";

@@ -2,7 +2,12 @@
 import { appendFileSync, mkdirSync } from "node:fs";
 import { join, relative } from "node:path";
 import { ClusterError } from "../../../src/cluster/cluster.ts";
-import { formatTime, MILLISECOND, type Process, type ProcessContext } from "../../../src/sim/index.ts";
+import {
+  formatTime,
+  MILLISECOND,
+  type Process,
+  type ProcessContext,
+} from "../../../src/sim/index.ts";
 import type { RealCluster } from "../../real-kafka/cluster.ts";
 import { kafkaNetwork } from "../../real-kafka/network/network.ts";
 import { CLIENT_PORT } from "../../real-kafka/nodes/broker-settings.ts";

@@ -14,7 +14,10 @@ import {
   decodeRecord,
   type GroupRecord,
 } from "../../../src/model/kafka/coordinator/consumer/records.ts";
-import { readStored, type StoredGroup } from "../../../src/model/kafka/coordinator/offset-records.ts";
+import {
+  readStored,
+  type StoredGroup,
+} from "../../../src/model/kafka/coordinator/offset-records.ts";
 import type { ConsumerGroupWritten } from "../../../src/model/kafka/coordinator/steps.ts";
 import type { AssignmentComputed } from "../../../src/model/protocol/assignment-steps.ts";
 import { OFFSETS_TOPIC } from "../../../src/model/protocol/internal-topics.ts";

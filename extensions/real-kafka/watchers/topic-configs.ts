@@ -1,5 +1,9 @@
 /** Follows the settings of topics in KRaft's committed metadata. */
-import { type BrokerConfig, TOPIC_KEYS, type TopicConfigKey } from "../../../src/model/kafka/config.ts";
+import {
+  type BrokerConfig,
+  TOPIC_KEYS,
+  type TopicConfigKey,
+} from "../../../src/model/kafka/config.ts";
 import type { QuorumView } from "../../../src/observe/state/quorum-view.ts";
 
 export type TopicSetting = (key: TopicConfigKey | "file.delete.delay.ms") => string;

@@ -24,7 +24,12 @@ import type {
   OffsetCommitResponse,
 } from "../../../src/protocol/messages/groups.ts";
 import type { EndTxnRequest, EndTxnResponse } from "../../../src/protocol/messages/transactions.ts";
-import { identityOf, type Record, type RecordBatch, recordAt } from "../../../src/protocol/records.ts";
+import {
+  identityOf,
+  type Record,
+  type RecordBatch,
+  recordAt,
+} from "../../../src/protocol/records.ts";
 import { type Micros, type ProcessContext, SECOND } from "../../../src/sim/index.ts";
 import type {
   ApplicationAllowedUnclean,

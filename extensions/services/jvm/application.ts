@@ -3,7 +3,13 @@
 import { existsSync, mkdirSync, readdirSync, rmSync, statSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { isFolder } from "../../../src/campaign/files/paths.ts";
-import { type Disk, MILLISECOND, type Process, SECOND, type World } from "../../../src/sim/index.ts";
+import {
+  type Disk,
+  MILLISECOND,
+  type Process,
+  SECOND,
+  type World,
+} from "../../../src/sim/index.ts";
 import { noteHostPart } from "../../runtime/host-parts.ts";
 import { markUsed, stampOf } from "../../runtime/jvm/cache.ts";
 import { JvmDisk, type PowerLossSettings } from "../../runtime/jvm/disk.ts";

@@ -2,9 +2,9 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:
 import { tmpdir } from "node:os";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
+import { expectTrial } from "../../../entries/testing.ts";
 import type { JudgedTopics, Main } from "../../../src/api/test/expect-trial.ts";
 import { resolveScenario } from "../../../src/scenario/scenario.ts";
-import { expectTrial } from "../../../entries/testing.ts";
 import type { Trial } from "../../../src/trial/trial.ts";
 import { parseSource } from "../../scenarios.ts";
 import { runTrial } from "../../trials.ts";

@@ -1,6 +1,10 @@
 /** Finds what `expectTrial` tests, which may include an application or a check that is a function. */
 import { resolve } from "node:path";
-import type { ExpectedTrialOptions, Main, TestSubject } from "../../../src/api/test/expect-trial.ts";
+import type {
+  ExpectedTrialOptions,
+  Main,
+  TestSubject,
+} from "../../../src/api/test/expect-trial.ts";
 import type { Extension } from "../../../src/campaign/extension.ts";
 import { parseSource, type ScenarioSource } from "../../../src/campaign/library.ts";
 import type { ScenarioFile } from "../../../src/scenario/scenario-file.ts";

@@ -1,7 +1,11 @@
 /** Finds the Kafka cluster among the containers of a Compose file or of Kubernetes workloads. */
 
 import { isRelevantName } from "../../../src/scenario/settings/names/relevance.ts";
-import { isSimulated, meaningOf, settingOf } from "../../../src/scenario/settings/names/spelling.ts";
+import {
+  isSimulated,
+  meaningOf,
+  settingOf,
+} from "../../../src/scenario/settings/names/spelling.ts";
 import { account } from "../accounting/parts.ts";
 import type { FileContents, NodeOrigins } from "../contents.ts";
 import type { NodeUnit } from "../deployment.ts";

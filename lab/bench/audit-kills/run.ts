@@ -12,8 +12,6 @@ import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import fc from "fast-check";
-import { inlineRunner } from "../../../src/campaign/workers/runners.ts";
-import { readLiveCluster } from "../../../src/cli/audit/live-cluster.ts";
 import { INCIDENTS } from "../../../extensions/audit/incidents.ts";
 import { assemble } from "../../../extensions/audit/reading/assemble.ts";
 import { boundsOf } from "../../../extensions/audit/reading/bounds.ts";
@@ -29,6 +27,8 @@ import {
   configure,
 } from "../../../extensions/serve/describe/testing/configured.ts";
 import { RealCluster } from "../../../extensions/serve/testing/real-cluster.ts";
+import { inlineRunner } from "../../../src/campaign/workers/runners.ts";
+import { readLiveCluster } from "../../../src/cli/audit/live-cluster.ts";
 import { confirmationOf, exposureReport } from "../../../src/ui/report/audit-exposure.ts";
 import { distinctBy } from "../../../src/util/group-by.ts";
 import { failing, type Probe, withClient } from "./probes.ts";

@@ -5,11 +5,7 @@
  */
 import { parseArgs } from "node:util";
 import fc from "fast-check";
-import {
-  FORMATS,
-  outcomeOf,
-  wrappedValues,
-} from "../../../extensions/audit/testing/wrapped.ts";
+import { FORMATS, outcomeOf, wrappedValues } from "../../../extensions/audit/testing/wrapped.ts";
 import { distinctBy } from "../../../src/util/group-by.ts";
 
 const { values } = parseArgs({

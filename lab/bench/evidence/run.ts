@@ -6,8 +6,8 @@ import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { KNOWN_BUGS } from "../../../src/checks/bugs/catalog.ts";
 import { fetchKafka } from "../../../extensions/real-kafka/install/kafka-jars.ts";
+import { KNOWN_BUGS } from "../../../src/checks/bugs/catalog.ts";
 
 const wanted = process.argv.slice(2);
 const bugs = KNOWN_BUGS.filter(

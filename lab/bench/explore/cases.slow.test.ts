@@ -3,8 +3,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { mainCounterexample } from "../../../src/explore/partition/partition-text.ts";
 import { explore } from "../../../entries/testing.ts";
+import { mainCounterexample } from "../../../src/explore/partition/partition-text.ts";
 import { SAFE, UNSAFE } from "./cases.ts";
 
 const cwd = mkdtempSync(join(tmpdir(), "explore-"));

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { build } from "esbuild";
+import { explore } from "../../../entries/testing.ts";
 import { isKnownBug } from "../../../src/explore/engine/answer.ts";
 import type { State } from "../../../src/explore/engine/search.ts";
 import type { Answer } from "../../../src/explore/partition/partition-answer.ts";
@@ -12,7 +13,6 @@ import { boundOf, ReducedSearch } from "../../../src/explore/partition/row-searc
 import { SmallPartition } from "../../../src/explore/partition/small-partition.ts";
 import { questionWith } from "../../../src/explore/testing/questions.ts";
 import type { StepKind } from "../../../src/scenario/steps/steps.ts";
-import { explore } from "../../../entries/testing.ts";
 
 /** The prototype loses a response to a fetch, which is a `delay-response` whose follower gives up at once. */
 const PROTOTYPE_STEPS: readonly StepKind[] = [

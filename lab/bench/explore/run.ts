@@ -10,6 +10,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
+import { explore } from "../../../entries/testing.ts";
 import type { ExploreOptions } from "../../../src/api/explore/explore.ts";
 import { headlineOf, mainCounterexample } from "../../../src/explore/partition/partition-text.ts";
 import type { AnyAnswer } from "../../../src/explore/plan.ts";
@@ -17,7 +18,6 @@ import {
   mainQuorumCounterexample,
   quorumHeadline,
 } from "../../../src/explore/quorum/quorum-text.ts";
-import { explore } from "../../../entries/testing.ts";
 import { SAFE, UNSAFE } from "./cases.ts";
 import { fourFaults, prototypeQuestion, stopwatch, timePrototype } from "./depth.ts";
 import { SAFE_QUORUMS, UNSAFE_QUORUMS } from "./quorum-cases.ts";

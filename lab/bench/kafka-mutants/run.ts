@@ -15,8 +15,8 @@
 import { mkdirSync, readFileSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
-import { isUnreached } from "../../../src/campaign/workers/task.ts";
 import { classPathOf, fetchKafka } from "../../../extensions/real-kafka/install/kafka-jars.ts";
+import { isUnreached } from "../../../src/campaign/workers/task.ts";
 import { DECISIONS } from "../kafka-coverage/probed-search.ts";
 import { javaTool } from "../mutations/java-tool.ts";
 import { RELEASE } from "../mutations/mutations.ts";

@@ -2,14 +2,14 @@
 
 import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { findScenario } from "../../../src/campaign/library.ts";
-import { runBatch } from "../../../src/campaign/workers/run-batch.ts";
-import type { TrialSummary } from "../../../src/campaign/workers/task.ts";
 import { installKafka } from "../../../extensions/real-kafka/install/installation.ts";
 import { withProbe } from "../../../extensions/real-kafka/install/probe.ts";
 import { progressLines } from "../../../extensions/real-kafka/install/progress-lines.ts";
 import { onRealKafka } from "../../../extensions/real-kafka/real-trial.ts";
 import { cached } from "../../../extensions/runtime/jvm/cache.ts";
+import { findScenario } from "../../../src/campaign/library.ts";
+import { runBatch } from "../../../src/campaign/workers/run-batch.ts";
+import type { TrialSummary } from "../../../src/campaign/workers/task.ts";
 import type { Override } from "../../../src/scenario/overrides.ts";
 import { RELEASE } from "../mutations/mutations.ts";
 

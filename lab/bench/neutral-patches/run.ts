@@ -10,10 +10,10 @@ import { spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, readdirSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
-import { readJournalTrials } from "../../../src/campaign/files/journal.ts";
-import { parseSeedRange } from "../../../src/campaign/planning/seeds.ts";
 import { classPathOf, fetchKafka } from "../../../extensions/real-kafka/install/kafka-jars.ts";
 import { temporaryFolder } from "../../../extensions/runtime/temporary-folder.ts";
+import { readJournalTrials } from "../../../src/campaign/files/journal.ts";
+import { parseSeedRange } from "../../../src/campaign/planning/seeds.ts";
 import { javaTool } from "../mutations/java-tool.ts";
 import { RELEASE } from "../mutations/mutations.ts";
 

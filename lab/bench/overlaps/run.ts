@@ -6,11 +6,11 @@
  */
 import "../../../bin/v8-flags.js";
 import { parseArgs } from "node:util";
-import { findScenario } from "../../../src/campaign/library.ts";
-import { runBatch } from "../../../src/campaign/workers/run-batch.ts";
 import { installKafka } from "../../../extensions/real-kafka/install/installation.ts";
 import { progressLines } from "../../../extensions/real-kafka/install/progress-lines.ts";
 import { onRealKafka } from "../../../extensions/real-kafka/real-trial.ts";
+import { findScenario } from "../../../src/campaign/library.ts";
+import { runBatch } from "../../../src/campaign/workers/run-batch.ts";
 import { gridOf } from "../../../src/scenario/overlaps/grid.ts";
 import { siteOf } from "../../../src/scenario/overlaps/site.ts";
 import { RELEASE } from "../mutations/mutations.ts";

@@ -41,7 +41,7 @@ export async function plantedProperties(
           ? { path: join(FOLDER, "collect.ts") }
           : { path, external: true },
       );
-      bundler.onLoad({ filter: /\/src\/.*\.ts$/ }, ({ path }) => {
+      bundler.onLoad({ filter: /\/(src|extensions)\/.*\.ts$/ }, ({ path }) => {
         const own = bugs.filter(({ file }) => inProject(`src/model/${file}`) === path);
         const source = withSwitches(readFileSync(path, "utf8"), own);
         const header = `import { plant } from ${JSON.stringify(join(FOLDER, "switches.ts"))};`;

@@ -14,10 +14,10 @@ import { spawn } from "node:child_process";
 import { mkdtempSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { CannotRunKafka } from "../../../src/cluster/errors.ts";
 import { classPathOf, fetchKafka } from "../../../extensions/real-kafka/install/kafka-jars.ts";
 import { Keeper } from "../../../extensions/real-kafka/install/keeper.ts";
 import { checkTools } from "../../../extensions/real-kafka/install/required-tools.ts";
+import { CannotRunKafka } from "../../../src/cluster/errors.ts";
 import { type Started, startKafka } from "./kafka.ts";
 import { firstMessage, measure } from "./load.ts";
 

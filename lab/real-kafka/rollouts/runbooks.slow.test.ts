@@ -4,7 +4,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { forScenarios, readRequest } from "../../../src/cli/request/request-options.ts";
 import { classPathOf, fetchKafka } from "../../../extensions/real-kafka/install/kafka-jars.ts";
 import { missingTools } from "../../../extensions/real-kafka/install/required-tools.ts";
 import { addressConflicts } from "../../../extensions/real-kafka/runbook/addresses.ts";
@@ -13,6 +12,7 @@ import { sharedSettings } from "../../../extensions/real-kafka/runbook/running-s
 import { stagesOf } from "../../../extensions/real-kafka/runbook/stages.ts";
 import { validate } from "../../../extensions/real-kafka/runbook/validation.ts";
 import { findScenario, prepare } from "../../../extensions/scenarios.ts";
+import { forScenarios, readRequest } from "../../../src/cli/request/request-options.ts";
 import { clusterFacts } from "../../../src/scenario/facts.ts";
 import { overrideArguments } from "../../../src/ui/report/terminal/commands.ts";
 

@@ -1,10 +1,11 @@
 /** Rewords the sentences in a bundle of the product, differently at each place where one is written. */
 import { readdirSync, readFileSync } from "node:fs";
 import { parseAst } from "vitest/node";
+import { SOURCE_FOLDERS } from "../../../scripts/subjects.ts";
 
 /** The code between a check and the screen. Elsewhere, words are also syntax or bytes on the wire. */
 const REWORDED =
-  /^src\/(checks|trial|observe|cluster|workloads(?!\/probes)|campaign|ui|cli|api|extensions\/(audit(?!\/formats)|services\/(host|twins|scenarios)|real-kafka\/(confirm|first-difference)))\//;
+  /^(src\/(checks|trial|observe|cluster|workloads(?!\/probes)|campaign|advice|ui|cli|api)|extensions\/(audit|\w[\w-]*\/(cli|screens)|services\/(host|twins|scenarios)|real-kafka\/(confirm|first-difference)))\//;
 
 /** Words that are data. */
 const NOT_SENTENCES = [
@@ -18,11 +19,11 @@ const NOT_SENTENCES = [
 
 /** The members of union types, such as `"final reads"`. The compiler keeps their uses in step. */
 function unionMembers(): string[] {
-  const paths = readdirSync("src", { recursive: true }).filter((path) =>
-    /(?<!test)\.ts$/.test(path),
-  );
+  const paths = SOURCE_FOLDERS.flatMap((folder) =>
+    readdirSync(folder, { recursive: true }).map((path) => `${folder}/${path}`),
+  ).filter((path) => /(?<!test)\.ts$/.test(path));
   return paths.flatMap((path) =>
-    [...readFileSync(`src/${path}`, "utf8").matchAll(/ \| "([^"\n]+)"|"([^"\n]+)" \| /g)].map(
+    [...readFileSync(path, "utf8").matchAll(/ \| "([^"\n]+)"|"([^"\n]+)" \| /g)].map(
       ([, after, before]) => after ?? before,
     ),
   );

@@ -3,17 +3,7 @@
 import { mkdirSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { dirname, resolve } from "node:path";
-import { writeOutput } from "../../campaign/files/output-file.ts";
-import { joinPath } from "../../campaign/files/paths.ts";
-import { textDigest } from "../../campaign/files/scenario-digest.ts";
-import { formatSeedRange, parseSeedRange, type SeedRange } from "../../campaign/planning/seeds.ts";
-import { TOOL } from "../../campaign/version.ts";
 import { type Audit, requireRunnable, runAudit } from "../../../extensions/audit/audit.ts";
-import {
-  LIBRARY_NAMES,
-  type LibraryName,
-} from "../../../extensions/settings-files/clients/client-libraries.ts";
-import type { Context } from "../../../extensions/settings-files/contents.ts";
 import { gateOf } from "../../../extensions/audit/gate.ts";
 import { otherSources, type Run } from "../../../extensions/audit/impact.ts";
 import { INCIDENTS } from "../../../extensions/audit/incidents.ts";
@@ -27,6 +17,16 @@ import type { System } from "../../../extensions/audit/system.ts";
 import { scenarioText } from "../../../extensions/audit/trials.ts";
 import { EXTENSIONS } from "../../../extensions/index.ts";
 import { createRunner } from "../../../extensions/jobs.ts";
+import {
+  LIBRARY_NAMES,
+  type LibraryName,
+} from "../../../extensions/settings-files/clients/client-libraries.ts";
+import type { Context } from "../../../extensions/settings-files/contents.ts";
+import { writeOutput } from "../../campaign/files/output-file.ts";
+import { joinPath } from "../../campaign/files/paths.ts";
+import { textDigest } from "../../campaign/files/scenario-digest.ts";
+import { formatSeedRange, parseSeedRange, type SeedRange } from "../../campaign/planning/seeds.ts";
+import { TOOL } from "../../campaign/version.ts";
 import { runningLibrary } from "../../scenario/clients/library-overrides.ts";
 import { isWarning, settingWarnings } from "../../scenario/settings/names/relevance.ts";
 import { asUndecided, auditReport } from "../../ui/report/audit-report.ts";

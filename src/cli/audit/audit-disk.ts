@@ -1,9 +1,9 @@
 /** Gives an audit the user's files, and the files below a folder. */
 import { readdirSync, statSync } from "node:fs";
 import { join, posix } from "node:path";
-import { placeOfFile } from "../../campaign/library.ts";
-import type { NamedText } from "../../../extensions/settings-files/contents.ts";
 import type { AuditDisk } from "../../../extensions/audit/reading/files.ts";
+import type { NamedText } from "../../../extensions/settings-files/contents.ts";
+import { placeOfFile } from "../../campaign/library.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import { diskAt } from "../request/settings-option.ts";
 

@@ -1,10 +1,10 @@
 /** `trial audit --bootstrap-server`: takes a snapshot of a running cluster, for the audit to read like a file. */
 import { resolve } from "node:path";
-import { readText } from "../../campaign/library.ts";
-import type { NamedText } from "../../../extensions/settings-files/contents.ts";
-import { snapshotText } from "../../../extensions/settings-files/snapshot/snapshot.ts";
 import { readServers } from "../../../extensions/serve/client/client.ts";
 import { takeSnapshot } from "../../../extensions/serve/describe/take-snapshot.ts";
+import type { NamedText } from "../../../extensions/settings-files/contents.ts";
+import { snapshotText } from "../../../extensions/settings-files/snapshot/snapshot.ts";
+import { readText } from "../../campaign/library.ts";
 import { orElse } from "../../util/or-else.ts";
 import { UsageError } from "../../util/usage-error.ts";
 

@@ -1,6 +1,12 @@
 /** `trial campaign`: many seeds of one or more scenarios on worker threads. */
 
 import { availableParallelism } from "node:os";
+import { createRunner } from "../../../extensions/jobs.ts";
+import { ChangeSum, isSameChange } from "../../../extensions/real-kafka/change-sum.ts";
+import { DifferenceGroups } from "../../../extensions/real-kafka/first-difference/difference-groups.ts";
+import { realRunner } from "../../../extensions/real-kafka/workers.ts";
+import { nodeRuntime } from "../../../extensions/services/node-runtime.ts";
+import { CrashResults } from "../../../extensions/services/twins/crash-results.ts";
 import { Campaign } from "../../campaign/campaign.ts";
 import { type JournalTrial, readJournalTrials } from "../../campaign/files/journal.ts";
 import { Store } from "../../campaign/files/store.ts";
@@ -19,12 +25,6 @@ import {
   type TrialSummary,
 } from "../../campaign/workers/task.ts";
 import { type RealKafka, realKafkaOf } from "../../cluster/backend.ts";
-import { createRunner } from "../../../extensions/jobs.ts";
-import { ChangeSum, isSameChange } from "../../../extensions/real-kafka/change-sum.ts";
-import { DifferenceGroups } from "../../../extensions/real-kafka/first-difference/difference-groups.ts";
-import { realRunner } from "../../../extensions/real-kafka/workers.ts";
-import { nodeRuntime } from "../../../extensions/services/node-runtime.ts";
-import { CrashResults } from "../../../extensions/services/twins/crash-results.ts";
 import { gridOf } from "../../scenario/overlaps/grid.ts";
 import { siteOf } from "../../scenario/overlaps/site.ts";
 import { isVacuous } from "../../trial/failure/requirements.ts";

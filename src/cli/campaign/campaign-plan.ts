@@ -1,6 +1,9 @@
 /** Builds a campaign's plan from the command line, or from the journal of an interrupted campaign. */
 
 import { resolve } from "node:path";
+import { EXTENSIONS } from "../../../extensions/index.ts";
+import { findScenarios, parseOnce, prepare } from "../../../extensions/scenarios.ts";
+import { engineOf } from "../../../extensions/services/databases/index.ts";
 import {
   type JournalHeader,
   readJournalHeader,
@@ -28,9 +31,6 @@ import type { TrialRequest } from "../../campaign/trial-request.ts";
 import { variantDigest } from "../../campaign/variants/variant-files.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { realKafkaOf } from "../../cluster/backend.ts";
-import { EXTENSIONS } from "../../../extensions/index.ts";
-import { findScenarios, parseOnce, prepare } from "../../../extensions/scenarios.ts";
-import { engineOf } from "../../../extensions/services/databases/index.ts";
 import { type Crash, crashesOf } from "../../scenario/applications/crashes.ts";
 import { historicalRelease } from "../../scenario/cluster/historical.ts";
 import { isFields } from "../../scenario/fields.ts";

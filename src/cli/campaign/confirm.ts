@@ -2,12 +2,13 @@
  * `trial campaign --confirm`: reruns trials of the model on real Kafka, with the same cluster, load and
  * faults. It takes the first trial that had each cause of loss, and the first that met each `--fail-on`.
  */
+
+import { unusedReleaseNotes } from "../../../extensions/real-kafka/unused-release.ts";
 import { parseText, type ScenarioSource } from "../../campaign/library.ts";
 import type { BatchRunner, TrialSummary } from "../../campaign/workers/task.ts";
 import type { CheckName } from "../../checks/catalogue.ts";
 import { causeName } from "../../checks/waivers/outside.ts";
 import type { RealKafka } from "../../cluster/backend.ts";
-import { unusedReleaseNotes } from "../../../extensions/real-kafka/unused-release.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import { warningNote } from "../../scenario/settings/read-settings.ts";
 import { conditionsIn, unmetDemands } from "../../trial/failure/requirements.ts";

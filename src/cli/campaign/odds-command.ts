@@ -4,6 +4,9 @@
  */
 import { availableParallelism } from "node:os";
 import { resolve } from "node:path";
+import { createRunner } from "../../../extensions/jobs.ts";
+import { realRunner } from "../../../extensions/real-kafka/workers.ts";
+import { findScenario } from "../../../extensions/scenarios.ts";
 import { Campaign } from "../../campaign/campaign.ts";
 import { readJournalHeader, readJournalTrials } from "../../campaign/files/journal.ts";
 import { Schedule } from "../../campaign/planning/schedule.ts";
@@ -12,9 +15,6 @@ import { chanceOfNewFailure, quietSeeds, type Rate, rateOf } from "../../campaig
 import { TOOL } from "../../campaign/version.ts";
 import { isFailure, type TrialSummary } from "../../campaign/workers/task.ts";
 import { type RealKafka, realKafkaOf } from "../../cluster/backend.ts";
-import { createRunner } from "../../../extensions/jobs.ts";
-import { realRunner } from "../../../extensions/real-kafka/workers.ts";
-import { findScenario } from "../../../extensions/scenarios.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import { runCommand } from "../../ui/report/terminal/commands.ts";
 import {

@@ -3,6 +3,8 @@
  * settings.
  */
 import { availableParallelism } from "node:os";
+import { createRunner } from "../../../extensions/jobs.ts";
+import { parseOnce, prepare } from "../../../extensions/scenarios.ts";
 import { Campaign } from "../../campaign/campaign.ts";
 import { Store } from "../../campaign/files/store.ts";
 import { describeSeeds } from "../../campaign/planning/seeds.ts";
@@ -12,8 +14,6 @@ import type { TrialRequest } from "../../campaign/trial-request.ts";
 import { TOOL } from "../../campaign/version.ts";
 import type { TrialSummary } from "../../campaign/workers/task.ts";
 import { isFailure } from "../../campaign/workers/task.ts";
-import { createRunner } from "../../../extensions/jobs.ts";
-import { parseOnce, prepare } from "../../../extensions/scenarios.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import { ScenarioError } from "../../scenario/scenario-error.ts";
 import { isWarning } from "../../scenario/settings/names/relevance.ts";

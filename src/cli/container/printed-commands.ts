@@ -1,10 +1,11 @@
 /** Makes the commands and the advice on a screen work for a user who needs `--container`. */
-import { shellWord } from "../../campaign/shell-word.ts";
+
 import {
   IN_CONTAINER,
   LINUX_ENVIRONMENT,
   USE_CONTAINER,
 } from "../../../extensions/runtime/platform.ts";
+import { shellWord } from "../../campaign/shell-word.ts";
 import type { Io } from "../io.ts";
 
 export const CONTAINER = "--container";

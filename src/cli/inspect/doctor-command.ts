@@ -1,6 +1,5 @@
 /** `trial doctor`: lists what this machine can run, and what the rest needs. */
 
-import { CannotRunKafka } from "../../cluster/errors.ts";
 import { checkTools } from "../../../extensions/real-kafka/install/required-tools.ts";
 import { installation } from "../../../extensions/runtime/jvm/installation.ts";
 import { NoJava } from "../../../extensions/runtime/jvm/run-tool.ts";
@@ -9,6 +8,7 @@ import { isInContainer, systemName, USE_CONTAINER } from "../../../extensions/ru
 import { prebuildRuntimes } from "../../../extensions/runtime/prebuild.ts";
 import { obstacleOfLibrary } from "../../../extensions/services/clients/platform.ts";
 import { obstacleOfServer, REAL_SERVERS } from "../../../extensions/services/databases/index.ts";
+import { CannotRunKafka } from "../../cluster/errors.ts";
 import { CLIENT_LIBRARIES } from "../../scenario/clients/clients-schema.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import { findEngine } from "../container/engine.ts";

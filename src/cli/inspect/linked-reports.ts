@@ -1,12 +1,12 @@
 /** Writes the reports of the trials that a campaign's page links to. */
 import { existsSync, mkdirSync } from "node:fs";
 import { dirname, resolve, sep } from "node:path";
+import { prepare } from "../../../extensions/scenarios.ts";
 import { joinPath, relativePath } from "../../campaign/files/paths.ts";
 import { folderName } from "../../campaign/files/store.ts";
 import type { CampaignScenario } from "../../campaign/planning/schedule.ts";
 import type { CampaignSummary } from "../../campaign/results/summary.ts";
 import type { RealKafka } from "../../cluster/backend.ts";
-import { prepare } from "../../../extensions/scenarios.ts";
 import { ScenarioError } from "../../scenario/scenario-error.ts";
 import { warningNote } from "../../scenario/settings/read-settings.ts";
 import { expectedOfEach } from "../../trial/failure/requirements.ts";

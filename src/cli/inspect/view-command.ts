@@ -1,13 +1,13 @@
 /** `trial view`: writes a trial's report as a self-contained HTML page. */
 
 import { resolve } from "node:path";
+import { findScenario, prepare, readFailureFile } from "../../../extensions/scenarios.ts";
+import { recordedTrial } from "../../../extensions/serve/server/recorded-trial.ts";
 import { readCallFile } from "../../api/fast-check/call-file.ts";
 import { folderName } from "../../campaign/files/store.ts";
 import { shippedScenarios } from "../../campaign/library.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { realKafkaOf } from "../../cluster/backend.ts";
-import { findScenario, prepare, readFailureFile } from "../../../extensions/scenarios.ts";
-import { recordedTrial } from "../../../extensions/serve/server/recorded-trial.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import { warningNote } from "../../scenario/settings/read-settings.ts";
 import { findingsOf, type TrialFinding } from "../../trial/failure/findings.ts";

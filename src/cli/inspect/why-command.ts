@@ -1,12 +1,12 @@
 /** `trial explain --why`: reruns a trial to find the faults, the time and the settings that decide its harm. */
 
 import { resolve } from "node:path";
-import { folderName } from "../../campaign/files/store.ts";
-import { TOOL } from "../../campaign/version.ts";
-import { realKafkaOf } from "../../cluster/backend.ts";
 import { remediesInJson } from "../../../extensions/audit/remedies/prevention.ts";
 import { type Explanation, explainHarm, type Question } from "../../../extensions/audit/why.ts";
 import { Trial } from "../../../extensions/trials.ts";
+import { folderName } from "../../campaign/files/store.ts";
+import { TOOL } from "../../campaign/version.ts";
+import { realKafkaOf } from "../../cluster/backend.ts";
 import { declaredRemedies } from "../../trial/failure/declared-remedies.ts";
 import type { TrialFinding } from "../../trial/failure/findings.ts";
 import { type Sought, soughtOf } from "../../trial/failure/sought.ts";

@@ -1,9 +1,9 @@
 import { inspect } from "node:util";
 import { afterAll, describe, expect, test, vi } from "vitest";
+import { expectTrial } from "../../../entries/testing.ts";
 import { assertChecksHeld } from "../../api/assert-checks.ts";
 import { TrialExpectationError } from "../../api/test/expect-trial.ts";
 import { TestFolder } from "../../cli/testing/captured.ts";
-import { expectTrial } from "../../../entries/testing.ts";
 import { runTrial } from "../../trial/trial.ts";
 
 const folder = new TestFolder();

@@ -3,8 +3,8 @@
  * printed.
  */
 import { expect, test } from "vitest";
-import type { BatchRunner, TrialSummary } from "../../campaign/workers/task.ts";
 import { prepare } from "../../../extensions/scenarios.ts";
+import type { BatchRunner, TrialSummary } from "../../campaign/workers/task.ts";
 import { Confirmation, forConfirmation } from "../campaign/confirm.ts";
 import { readRequest } from "../request/request-options.ts";
 

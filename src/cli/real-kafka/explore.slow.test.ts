@@ -2,10 +2,10 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { stepScenario } from "../../explore/partition/step-trial.ts";
-import { questionWith } from "../../explore/testing/questions.ts";
 import { missingTools } from "../../../extensions/real-kafka/install/required-tools.ts";
 import { missing } from "../../../extensions/runtime/jvm/testing/missing.ts";
+import { stepScenario } from "../../explore/partition/step-trial.ts";
+import { questionWith } from "../../explore/testing/questions.ts";
 import { parseStep } from "../../scenario/steps/steps.ts";
 import { scenarioText } from "../../trial/shrink/regression.ts";
 import { TestFolder } from "../testing/captured.ts";

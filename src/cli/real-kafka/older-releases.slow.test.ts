@@ -1,11 +1,11 @@
 /** What releases before 3.9 need, short of a JVM. lab/real-kafka has their trials. */
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { STANDALONE_BUGS } from "../../checks/bugs/standalone.ts";
-import { bugsThatViolate } from "../../checks/bugs/unwaived.ts";
 import { requireSupported } from "../../../extensions/real-kafka/limits.ts";
 import { findScenario, prepare } from "../../../extensions/scenarios.ts";
 import { runTrial } from "../../../extensions/trials.ts";
+import { STANDALONE_BUGS } from "../../checks/bugs/standalone.ts";
+import { bugsThatViolate } from "../../checks/bugs/unwaived.ts";
 import { formatStep } from "../../scenario/rollout/steps.ts";
 import { newerReleaseFor, newerZooKeeperFor } from "../../trial/replay/newer-release.ts";
 import { onRelease, onZooKeeper } from "../replay/other-release.ts";

@@ -2,10 +2,6 @@
 
 import { realpathSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { relativePath } from "../../campaign/files/paths.ts";
-import { Store } from "../../campaign/files/store.ts";
-import { TOOL } from "../../campaign/version.ts";
-import { CannotRunKafka } from "../../cluster/errors.ts";
 import { EXTENSIONS } from "../../../extensions/index.ts";
 import { watchCircumstances } from "../../../extensions/real-kafka/confirm/circumstances.ts";
 import { MATCHES, type Match, matchOf } from "../../../extensions/real-kafka/confirm/match.ts";
@@ -13,6 +9,10 @@ import { makePortable, type Portable } from "../../../extensions/real-kafka/conf
 import { Subscriptions } from "../../../extensions/real-kafka/confirm/subscriptions.ts";
 import { findScenario, readFailureFile } from "../../../extensions/scenarios.ts";
 import { runTrial } from "../../../extensions/trials.ts";
+import { relativePath } from "../../campaign/files/paths.ts";
+import { Store } from "../../campaign/files/store.ts";
+import { TOOL } from "../../campaign/version.ts";
+import { CannotRunKafka } from "../../cluster/errors.ts";
 import { publicFieldsOf } from "../../trial/failure/trial-finding.ts";
 import type { OwnParts } from "../../trial/own-parts.ts";
 import type { FailureFile } from "../../trial/replay/failure-file.ts";

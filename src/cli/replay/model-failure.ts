@@ -1,6 +1,5 @@
 /** Finds what a failure of the model claims, so that `--confirm` can test it on real Kafka. */
 
-import { loadProperty, propertyPathOf } from "../../campaign/files/property-file.ts";
 import {
   type Claim,
   claimOf,
@@ -10,6 +9,7 @@ import {
 } from "../../../extensions/real-kafka/confirm/claim.ts";
 import type { Failure } from "../../../extensions/real-kafka/confirm/match.ts";
 import { recordedTrial } from "../../../extensions/serve/server/recorded-trial.ts";
+import { loadProperty, propertyPathOf } from "../../campaign/files/property-file.ts";
 import { failsRun, type TrialFinding } from "../../trial/failure/trial-finding.ts";
 import type { OwnParts } from "../../trial/own-parts.ts";
 import type { FailureFile } from "../../trial/replay/failure-file.ts";

@@ -1,8 +1,8 @@
 /** `trial replay`: repeats the trial in a failure file, and reports whether it still runs the same way. */
 
+import { Trace } from "../../../extensions/real-kafka/first-difference/trace.ts";
 import { readCallFile } from "../../api/fast-check/call-file.ts";
 import { TOOL } from "../../campaign/version.ts";
-import { Trace } from "../../../extensions/real-kafka/first-difference/trace.ts";
 import { formatChange } from "../../trial/replay/changed-scenario.ts";
 import { Exposure } from "../../trial/replay/exposure.ts";
 import type { FailureFile } from "../../trial/replay/failure-file.ts";

@@ -1,12 +1,12 @@
 /** Reads a failure file, and applies the flags with which `trial replay` changes its trial. */
 import { resolve } from "node:path";
+import { readFailureFile } from "../../../extensions/scenarios.ts";
 import { propertyPathOf } from "../../campaign/files/property-file.ts";
 import { memoryError } from "../../campaign/memory.ts";
 import type { Conditions } from "../../campaign/twins/twin-job.ts";
 import { variantDigest } from "../../campaign/variants/variant-files.ts";
 import { withKind } from "../../checks/waivers/outside.ts";
 import { LOSS } from "../../explore/partition/harms/record-harms.ts";
-import { readFailureFile } from "../../../extensions/scenarios.ts";
 import type { SettingNote } from "../../scenario/settings/read-settings.ts";
 import { conditionsIn, type FailOn, hasDemands } from "../../trial/failure/requirements.ts";
 import { type Change, changeScenario } from "../../trial/replay/changed-scenario.ts";

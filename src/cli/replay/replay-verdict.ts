@@ -1,9 +1,10 @@
 /** Decides whether a replayed failure remains, is fixed, or was not tested. */
+
+import { runTrial } from "../../../extensions/trials.ts";
 import { assertChecksHeld } from "../../api/assert-checks.ts";
 import { assertedChecks, recheckProperty } from "../../campaign/twins/property-recheck.ts";
 import { failureUnder, unmetConditions } from "../../campaign/twins/twin-job.ts";
 import { locateVariant } from "../../campaign/variants/variant-files.ts";
-import { runTrial } from "../../../extensions/trials.ts";
 import { isVacuous } from "../../trial/failure/requirements.ts";
 import { Exposure } from "../../trial/replay/exposure.ts";
 import { withPropertyFailure } from "../../trial/replay/property-failure.ts";

@@ -1,6 +1,7 @@
 /** `trial shrink`: minimizes a failing trial, then prints the required faults and a narrative. */
 
 import { dirname, join, resolve } from "node:path";
+import { runTrial, Shrinker } from "../../../extensions/trials.ts";
 import { readCallFile } from "../../api/fast-check/call-file.ts";
 import { joinPath, legalName, relativePath } from "../../campaign/files/paths.ts";
 import { propertyPathOf } from "../../campaign/files/property-file.ts";
@@ -9,7 +10,6 @@ import { shellWord } from "../../campaign/shell-word.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { type RealKafka, realKafkaOf } from "../../cluster/backend.ts";
 import { CannotRunKafka } from "../../cluster/errors.ts";
-import { runTrial, Shrinker } from "../../../extensions/trials.ts";
 import {
   type FailureFile,
   failureFile,

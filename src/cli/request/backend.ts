@@ -1,7 +1,7 @@
 /** Selects the cluster that a command's trials run on: the model or real Kafka. */
 
-import type { RealKafka } from "../../cluster/backend.ts";
 import { EXTENSIONS } from "../../../extensions/index.ts";
+import type { RealKafka } from "../../cluster/backend.ts";
 import type { Io } from "../io.ts";
 import type { Backend } from "./real-option.ts";
 

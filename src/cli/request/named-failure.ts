@@ -1,12 +1,12 @@
 /** Finds the failures of the trial that a command names, so that other trials can be tested for them. */
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
+import { runTrial } from "../../../extensions/trials.ts";
 import {
   loadProperty,
   type PropertyFile,
   propertyPathOf,
 } from "../../campaign/files/property-file.ts";
-import { runTrial } from "../../../extensions/trials.ts";
 import {
   findingsOf,
   harmFindings,

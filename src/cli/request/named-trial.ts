@@ -2,14 +2,14 @@
 
 import { realpathSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
+import { findScenario, prepare, readFailureFile } from "../../../extensions/scenarios.ts";
+import { recordedTrial } from "../../../extensions/serve/server/recorded-trial.ts";
+import { runTrial } from "../../../extensions/trials.ts";
 import { relativePath } from "../../campaign/files/paths.ts";
 import { Store } from "../../campaign/files/store.ts";
 import { shippedScenarios } from "../../campaign/library.ts";
 import type { SeededTrial, TrialRequest } from "../../campaign/trial-request.ts";
 import { realKafkaOf } from "../../cluster/backend.ts";
-import { findScenario, prepare, readFailureFile } from "../../../extensions/scenarios.ts";
-import { recordedTrial } from "../../../extensions/serve/server/recorded-trial.ts";
-import { runTrial } from "../../../extensions/trials.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import type { ScenarioFile } from "../../scenario/scenario-file.ts";
 import { whyFaultsNeedReal } from "../../trial/assemble/real-only.ts";

@@ -1,11 +1,12 @@
 /** The index of names that `trial list` prints and `trial explain` looks up. */
+
+import { findScenario, parseSource } from "../../../extensions/scenarios.ts";
 import { shippedRollouts, shippedScenarios } from "../../campaign/library.ts";
 import { EVIDENCE_DESCRIPTIONS, KNOWN_BUGS } from "../../checks/bugs/catalog.ts";
 import { RETIRED_BUGS } from "../../checks/bugs/retired.ts";
 import { CATALOGUE } from "../../checks/catalogue.ts";
 import { GROUP_CAUSES } from "../../checks/group-causes.ts";
 import { WAIVERS } from "../../checks/waivers/table.ts";
-import { findScenario, parseSource } from "../../../extensions/scenarios.ts";
 import { FAULT_KINDS, KINDS } from "../../faults/plan.ts";
 import { TRIGGERS } from "../../faults/triggers/index.ts";
 import { RULES } from "../../model/rules.ts";

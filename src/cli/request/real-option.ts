@@ -1,6 +1,7 @@
 /** Parses `--real`, the options that go with it, and `--kafka`. */
 import { existsSync, readdirSync } from "node:fs";
 import { resolve } from "node:path";
+import { releaseNamed, zooKeeperNamed } from "../../../extensions/real-kafka/install/releases.ts";
 import type { ImpliedCluster } from "../../campaign/extension.ts";
 import {
   changesOf,
@@ -10,7 +11,6 @@ import {
 } from "../../cluster/backend.ts";
 import { CannotRunKafka } from "../../cluster/errors.ts";
 import type { ChangedCode } from "../../cluster/real-evidence.ts";
-import { releaseNamed, zooKeeperNamed } from "../../../extensions/real-kafka/install/releases.ts";
 import { findRelease, newestWith } from "../../scenario/cluster/kafka-release.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import type { Scenario } from "../../scenario/scenario.ts";

@@ -1,7 +1,5 @@
 /** Sets up real Kafka for a command. This module is only imported when real Kafka is used. */
 
-import { changesOf, type JvmStart, type RealKafka } from "../../cluster/backend.ts";
-import { CannotRunKafka } from "../../cluster/errors.ts";
 import {
   type InstallOptions,
   installKafka,
@@ -10,6 +8,8 @@ import { progressLines } from "../../../extensions/real-kafka/install/progress-l
 import { jvmStartOf } from "../../../extensions/real-kafka/nodes/kafka-jvm.ts";
 import { onRealKafka } from "../../../extensions/real-kafka/real-trial.ts";
 import { NoJava } from "../../../extensions/runtime/jvm/index.ts";
+import { changesOf, type JvmStart, type RealKafka } from "../../cluster/backend.ts";
+import { CannotRunKafka } from "../../cluster/errors.ts";
 import { ESCAPE } from "../../ui/report/terminal/safe-output.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import type { Io } from "../io.ts";

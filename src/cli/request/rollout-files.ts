@@ -1,10 +1,13 @@
 /** Reads `--config` for a rollout, which also needs each server's file as it is written. */
 
+import { PROTOCOL_VERSION } from "../../../extensions/real-kafka/runbook/guide.ts";
 import { ownedBy } from "../../../extensions/settings-files/names/owners.ts";
 import type { SettingsFile } from "../../../extensions/settings-files/settings-file.ts";
 import { type Disk, readSource, type Source } from "../../../extensions/settings-files/sources.ts";
-import { type Entry, readJavaProperties } from "../../../extensions/settings-files/text/properties.ts";
-import { PROTOCOL_VERSION } from "../../../extensions/real-kafka/runbook/guide.ts";
+import {
+  type Entry,
+  readJavaProperties,
+} from "../../../extensions/settings-files/text/properties.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import {
   authorizerSettings,

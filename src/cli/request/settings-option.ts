@@ -2,11 +2,11 @@
 
 import { readdirSync, statSync } from "node:fs";
 import { basename, dirname, resolve } from "node:path";
-import { placeOfFile, readText } from "../../campaign/library.ts";
 import type { Neighbors } from "../../../extensions/settings-files/contents.ts";
 import { brokersOf } from "../../../extensions/settings-files/node-settings.ts";
 import { withoutOtherPlane } from "../../../extensions/settings-files/other-plane.ts";
 import { type Disk, readSource, sourcesOf } from "../../../extensions/settings-files/sources.ts";
+import { placeOfFile, readText } from "../../campaign/library.ts";
 import { runningLibrary } from "../../scenario/clients/library-overrides.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import { withheldNotes } from "../../scenario/real/real-settings.ts";

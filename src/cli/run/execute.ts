@@ -1,6 +1,7 @@
 /** Runs a single trial for `run` and `replay`, with its log or progress, and prints its result. */
-import { TOOL } from "../../campaign/version.ts";
+
 import { runTrial, verifyTrial } from "../../../extensions/trials.ts";
+import { TOOL } from "../../campaign/version.ts";
 import type { NemesisDraw } from "../../faults/nemesis.ts";
 import { checkRepetition } from "../../trial/replay/repetition.ts";
 import type { Difference } from "../../trial/replay/verify.ts";

@@ -1,7 +1,5 @@
 /** `trial init`: writes a project's scenario from its files, without building or running anything. */
 import { join, resolve } from "node:path";
-import { isFolder } from "../../campaign/files/paths.ts";
-import { shellWord } from "../../campaign/shell-word.ts";
 import { nothingToRun } from "../../../extensions/services/infer/modules.ts";
 import { ProjectFiles } from "../../../extensions/services/infer/project-files.ts";
 import {
@@ -11,6 +9,8 @@ import {
 } from "../../../extensions/services/infer/starter.ts";
 import { absentServices, surveyOf } from "../../../extensions/services/infer/survey.ts";
 import { unsetVariables } from "../../../extensions/services/infer/unset-variables.ts";
+import { isFolder } from "../../campaign/files/paths.ts";
+import { shellWord } from "../../campaign/shell-word.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import { ExitCode } from "../exit-code.ts";
 import type { Io } from "../io.ts";

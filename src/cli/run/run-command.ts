@@ -1,6 +1,14 @@
 /** `trial run`: runs one scenario with one seed, in three steps: parse, run, print. */
 
 import { resolve } from "node:path";
+import { findScenario } from "../../../extensions/scenarios.ts";
+import { ProjectFiles } from "../../../extensions/services/infer/project-files.ts";
+import {
+  PROJECT_SCENARIO,
+  refuseToOverwrite,
+  writeStarter,
+} from "../../../extensions/services/infer/starter.ts";
+import { surveyOf } from "../../../extensions/services/infer/survey.ts";
 import { writeHistoryFile } from "../../campaign/files/history-file.ts";
 import { writeOutput } from "../../campaign/files/output-file.ts";
 import { isFolder, joinPath } from "../../campaign/files/paths.ts";
@@ -10,14 +18,6 @@ import { parseText } from "../../campaign/library.ts";
 import { isSeedRange } from "../../campaign/planning/seeds.ts";
 import { shellWord } from "../../campaign/shell-word.ts";
 import { TOOL } from "../../campaign/version.ts";
-import { findScenario } from "../../../extensions/scenarios.ts";
-import { ProjectFiles } from "../../../extensions/services/infer/project-files.ts";
-import {
-  PROJECT_SCENARIO,
-  refuseToOverwrite,
-  writeStarter,
-} from "../../../extensions/services/infer/starter.ts";
-import { surveyOf } from "../../../extensions/services/infer/survey.ts";
 import {
   type FailOn,
   hasDemands,

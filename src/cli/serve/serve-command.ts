@@ -3,13 +3,13 @@
  * it.
  */
 import { isIP } from "node:net";
-import { Store } from "../../campaign/files/store.ts";
-import { TOOL } from "../../campaign/version.ts";
 import { findScenario, prepare } from "../../../extensions/scenarios.ts";
 import { serveControl } from "../../../extensions/serve/server/control.ts";
 import { DEVELOPMENT, developmentSettings } from "../../../extensions/serve/server/development.ts";
 import { FaultTextError, readFaultText } from "../../../extensions/serve/server/fault-text.ts";
 import { MOST_RECORDED, ServedCluster } from "../../../extensions/serve/server/served-cluster.ts";
+import { Store } from "../../campaign/files/store.ts";
+import { TOOL } from "../../campaign/version.ts";
 import { toWritten } from "../../faults/written.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import { failureFile, failureFileParts } from "../../trial/replay/failure-file.ts";

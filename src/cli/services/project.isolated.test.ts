@@ -3,11 +3,11 @@ import { mkdirSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { parse } from "yaml";
-import { packageRoot } from "../../campaign/library.ts";
 import { lineupOf } from "../../../extensions/services/infer/lineup.ts";
 import { ProjectFiles } from "../../../extensions/services/infer/project-files.ts";
 import { surveyOf } from "../../../extensions/services/infer/survey.ts";
 import { SMALL_CLUSTER } from "../../../extensions/services/testing/small-cluster.ts";
+import { packageRoot } from "../../campaign/library.ts";
 import { TestFolder } from "../testing/captured.ts";
 
 const folder = new TestFolder();

@@ -4,11 +4,11 @@
  */
 import { availableParallelism } from "node:os";
 import { basename } from "node:path";
+import { type AllCompared, readCompared } from "../../../extensions/real-kafka/stories/compared.ts";
 import { packageRoot } from "../../campaign/library.ts";
 import type { OutcomeSummary } from "../../campaign/results/outcome-sum.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { waiversOf } from "../../checks/waivers/table.ts";
-import { type AllCompared, readCompared } from "../../../extensions/real-kafka/stories/compared.ts";
 import { NEWEST_KAFKA, releaseNamed } from "../../scenario/cluster/kafka-release.ts";
 import { briefly } from "../../trial/phrases.ts";
 import { formatTool } from "../../ui/report/terminal/setup-lines.ts";

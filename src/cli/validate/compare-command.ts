@@ -1,7 +1,5 @@
 /** `trial compare` runs stories on the model and on real Kafka, and reports the differences. */
 import { resolve } from "node:path";
-import { packageRoot } from "../../campaign/library.ts";
-import { CannotRunKafka } from "../../cluster/errors.ts";
 import {
   type Comparison,
   compareStory,
@@ -16,6 +14,8 @@ import {
 import { installStoryCode } from "../../../extensions/real-kafka/stories/story-code.ts";
 import { NoJava } from "../../../extensions/runtime/jvm/index.ts";
 import { platformObstacle } from "../../../extensions/runtime/platform.ts";
+import { packageRoot } from "../../campaign/library.ts";
+import { CannotRunKafka } from "../../cluster/errors.ts";
 import { modeOf } from "../../scenario/cluster/mode.ts";
 import { formatTime } from "../../sim/index.ts";
 import { StoryError } from "../../stories/arguments.ts";

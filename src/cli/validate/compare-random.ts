@@ -1,8 +1,8 @@
 /** `trial compare --random`: the model beside Kafka's own classes, by random steps. */
 import { join } from "node:path";
+import { NoJava } from "../../../extensions/runtime/jvm/index.ts";
 import { packageRoot } from "../../campaign/library.ts";
 import { CannotRunKafka } from "../../cluster/errors.ts";
-import { NoJava } from "../../../extensions/runtime/jvm/index.ts";
 import { VARIANT_IDS } from "../../model/variants/registry.ts";
 import { grouped, paint, plural } from "../../ui/report/terminal/text.ts";
 import { suggestion } from "../../util/nearest.ts";

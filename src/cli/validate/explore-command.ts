@@ -1,5 +1,7 @@
 /** `trial explore`: searches a partition or a quorum for a user's question, or explores a named protocol. */
 
+import { EXTENSIONS } from "../../../extensions/index.ts";
+import { findScenario } from "../../../extensions/scenarios.ts";
 import { sampleVariant } from "../../api/explore/variant-sample.ts";
 import { Store } from "../../campaign/files/store.ts";
 import { isPath, shippedScenarios } from "../../campaign/library.ts";
@@ -20,8 +22,6 @@ import {
   quorumHeadline,
   quorumQuestionSentence,
 } from "../../explore/quorum/quorum-text.ts";
-import { EXTENSIONS } from "../../../extensions/index.ts";
-import { findScenario } from "../../../extensions/scenarios.ts";
 import type { Verdict } from "../../trial/result.ts";
 import { isVariantPath } from "../../trial/variant/names.ts";
 import { replayCommand } from "../../ui/report/terminal/commands.ts";

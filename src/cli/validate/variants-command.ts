@@ -3,10 +3,10 @@
 import { existsSync, readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { resolve } from "node:path";
+import { findScenario, prepare } from "../../../extensions/scenarios.ts";
 import { writeOutput } from "../../campaign/files/output-file.ts";
 import type { SearchName } from "../../campaign/variants/searches.ts";
 import { TOOL } from "../../campaign/version.ts";
-import { findScenario, prepare } from "../../../extensions/scenarios.ts";
 import { VARIANT_IDS, VARIANTS, type VariantId } from "../../model/variants/registry.ts";
 import { settingWarnings } from "../../scenario/settings/names/relevance.ts";
 import { formatTool } from "../../ui/report/terminal/setup-lines.ts";

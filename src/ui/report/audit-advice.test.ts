@@ -1,10 +1,10 @@
 /** Tests that an audit's advice can be typed into the user's files as it stands. */
 import { expect, test } from "vitest";
-import { fakeTrial } from "../../campaign/testing/fake-trial.ts";
 import { applyChanges, CHANGES, TRADE_OFFS } from "../../../extensions/audit/changes.ts";
 import { impactOf } from "../../../extensions/audit/impact.ts";
 import { INCIDENTS } from "../../../extensions/audit/incidents.ts";
 import { systemIn } from "../../../extensions/audit/testing/memory-disk.ts";
+import { fakeTrial } from "../../campaign/testing/fake-trial.ts";
 import { fakeOutcome } from "../../trial/outcome/testing/fake-outcome.ts";
 import { adviceOf } from "./audit-advice.ts";
 

@@ -1,7 +1,7 @@
 /** Explains the worst trial of an incident. Each line names the harm that it is about. */
 
-import type { TrialSummary } from "../../campaign/workers/task.ts";
 import { hidesOutage, impactOf, type Measure, type Run } from "../../../extensions/audit/impact.ts";
+import type { TrialSummary } from "../../campaign/workers/task.ts";
 import { covered } from "../../observe/spans.ts";
 import { knownBugsOf } from "../../trial/judge/status-rules.ts";
 import { spansOf } from "../../trial/outcome/outages.ts";

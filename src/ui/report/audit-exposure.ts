@@ -1,8 +1,9 @@
 /** Describes the exposed topics, and whether the trials bear that out. */
-import { listed } from "../../../extensions/settings-files/text/listed.ts";
+
 import { impactOf } from "../../../extensions/audit/impact.ts";
 import type { Exposure, Failures } from "../../../extensions/audit/state/exposure.ts";
 import type { Impacts } from "../../../extensions/audit/trials.ts";
+import { listed } from "../../../extensions/settings-files/text/listed.ts";
 import { groupBy } from "../../util/group-by.ts";
 import { plural } from "../../util/numbers.ts";
 import { LABELS } from "./audit-amounts.ts";

@@ -1,8 +1,8 @@
 /** Tests that an audit's report leads with the worst target, and explains that one. */
 import { expect, test } from "vitest";
-import { fakeTrial } from "../../campaign/testing/fake-trial.ts";
 import { impactOf } from "../../../extensions/audit/impact.ts";
 import { INCIDENTS } from "../../../extensions/audit/incidents.ts";
+import { fakeTrial } from "../../campaign/testing/fake-trial.ts";
 import { fakeOutcome } from "../../trial/outcome/testing/fake-outcome.ts";
 import { auditReport } from "./audit-report.ts";
 

@@ -1,6 +1,5 @@
 /** An audit's result as plain data, for the terminal, the HTML page and `--json`. */
 
-import { CoverageSum } from "../../campaign/results/coverage-sum.ts";
 import type { Audit, Tested } from "../../../extensions/audit/audit.ts";
 import {
   type Impact,
@@ -13,6 +12,7 @@ import {
   worstFirst,
 } from "../../../extensions/audit/impact.ts";
 import { type Incident, whyImpossible } from "../../../extensions/audit/incidents.ts";
+import { CoverageSum } from "../../campaign/results/coverage-sum.ts";
 import { briefly } from "../../trial/phrases.ts";
 import type { ToolVersion } from "../../trial/replay/failure-file.ts";
 import { STATUSES, type Status } from "../../trial/status.ts";

@@ -1,6 +1,5 @@
 /** Describes the system that an audit read from the files. */
 
-import type { AccountedPart } from "../../../extensions/settings-files/contents.ts";
 import { clientKindsOf } from "../../../extensions/audit/kinds.ts";
 import { inForce } from "../../../extensions/audit/reading/assemble.ts";
 import type { Bounds } from "../../../extensions/audit/reading/bounds.ts";
@@ -9,6 +8,7 @@ import { settlingSteps } from "../../../extensions/audit/reading/settling.ts";
 import { shortName, UNSAFE_READING } from "../../../extensions/audit/reading/unknowns.ts";
 import { exposuresOf } from "../../../extensions/audit/state/exposure.ts";
 import { type Guess, minIsrOf, type System } from "../../../extensions/audit/system.ts";
+import type { AccountedPart } from "../../../extensions/settings-files/contents.ts";
 import { PRODUCER_DEFAULTS } from "../../model/clients/config.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import { settingWarnings } from "../../scenario/settings/names/relevance.ts";

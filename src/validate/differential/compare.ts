@@ -5,11 +5,11 @@
 import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { CannotRunKafka } from "../../cluster/errors.ts";
 import { compiledForRelease } from "../../../extensions/real-kafka/install/java-sources.ts";
 import { fetchKafka } from "../../../extensions/real-kafka/install/kafka-jars.ts";
 import { Keeper } from "../../../extensions/real-kafka/install/keeper.ts";
 import { missingTools } from "../../../extensions/real-kafka/install/required-tools.ts";
+import { CannotRunKafka } from "../../cluster/errors.ts";
 import {
   brokerDefaultsOf,
   findRelease,

@@ -2,8 +2,8 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
-import { CannotRunKafka } from "../../cluster/errors.ts";
 import type { Keeper } from "../../../extensions/real-kafka/install/keeper.ts";
+import { CannotRunKafka } from "../../cluster/errors.ts";
 
 const STDERR_LIMIT = 4_000;
 

@@ -1,9 +1,9 @@
 /** Runs hunts on worker threads or on the current thread. */
 
 import { setImmediate } from "node:timers/promises";
+import { EXTENSIONS } from "../../../extensions/index.ts";
 import { type HuntResult, type HuntTask, hunt } from "../../campaign/variants/hunt.ts";
 import { workerPool } from "../../campaign/workers/runners.ts";
-import { EXTENSIONS } from "../../../extensions/index.ts";
 
 export interface HuntRunner {
   /** Hunts to keep in flight. */

@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { setTimeout as pause } from "node:timers/promises";
 import { BROKER_RESOURCE } from "../../../../src/protocol/constants.ts";
-import { parseSnapshot } from "../../../settings-files/snapshot/snapshot.ts";
 import { systemIn } from "../../../audit/testing/memory-disk.ts";
 import type { Settings } from "../../../real-kafka/nodes/broker-settings.ts";
+import { parseSnapshot } from "../../../settings-files/snapshot/snapshot.ts";
 import { KafkaClient } from "../../client/client.ts";
 import { check } from "../../client/errors.ts";
 import type { ClusterPlan, RealCluster } from "../../testing/real-cluster.ts";

@@ -1,6 +1,9 @@
 /** Writes and reads records in Confluent's wire format: a zero, the schema's ID in four bytes, and the data. */
 import type { Bytes, Record } from "../../../../src/protocol/records.ts";
-import { type RecordPart, schemaFileOf } from "../../../../src/scenario/applications/record-schemas.ts";
+import {
+  type RecordPart,
+  schemaFileOf,
+} from "../../../../src/scenario/applications/record-schemas.ts";
 import type { Scenario } from "../../../../src/scenario/scenario.ts";
 import { ScenarioError } from "../../../../src/scenario/scenario-error.ts";
 import type { World } from "../../../../src/sim/index.ts";

@@ -1,7 +1,11 @@
 /** Counts what an application read and wrote, from the steps that it took. */
 
 import { isLookup } from "../../../../src/scenario/applications/crashes.ts";
-import { type ApplicationWork, type Counts, summed } from "../../../../src/trial/applications/work.ts";
+import {
+  type ApplicationWork,
+  type Counts,
+  summed,
+} from "../../../../src/trial/applications/work.ts";
 import type { TakenStep } from "./step-log.ts";
 
 export function workOf(name: string, taken: readonly TakenStep[]): ApplicationWork {

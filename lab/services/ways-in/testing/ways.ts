@@ -1,12 +1,16 @@
 /** Runs one case through each way in. The working directory must be the root of the repository. */
 import { resolve } from "node:path";
 import fc from "fast-check";
-import type { RecordCounts } from "../../../../src/api/fast-check/cluster-records.ts";
+import {
+  type ClusterShape,
+  SimulatedCluster,
+  trialProperty,
+} from "../../../../entries/fast-check.ts";
 import { parseSource } from "../../../../extensions/scenarios.ts";
 import { recordedTrial } from "../../../../extensions/serve/server/recorded-trial.ts";
 import { STARTS_IN } from "../../../../extensions/services/node/application.ts";
 import { runTrial } from "../../../../extensions/trials.ts";
-import { type ClusterShape, SimulatedCluster, trialProperty } from "../../../../entries/fast-check.ts";
+import type { RecordCounts } from "../../../../src/api/fast-check/cluster-records.ts";
 import type { WrittenFault } from "../../../../src/faults/written.ts";
 import { encodeUtf8 } from "../../../../src/model/clients/serializers.ts";
 import { type ResolvedScenario, resolveScenario } from "../../../../src/scenario/scenario.ts";

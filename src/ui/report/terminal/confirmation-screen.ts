@@ -1,6 +1,10 @@
 /** The result of carrying a failure of the model over to real Kafka. */
 import type { Undecided } from "../../../../extensions/real-kafka/confirm/claim.ts";
-import { causeOf, type Failure, type Match } from "../../../../extensions/real-kafka/confirm/match.ts";
+import {
+  causeOf,
+  type Failure,
+  type Match,
+} from "../../../../extensions/real-kafka/confirm/match.ts";
 import type { Portable } from "../../../../extensions/real-kafka/confirm/portable.ts";
 import { field } from "./fields.ts";
 import { type Paint, plural, screenWidth, wrap } from "./text.ts";

@@ -1,12 +1,12 @@
 /** Describes where patched trials part from unpatched ones. */
 
+import type { DifferenceGroup } from "../../../../extensions/real-kafka/first-difference/difference-groups.ts";
+import type { PatchComparison } from "../../../../extensions/real-kafka/first-difference/patch-difference.ts";
 import type {
   EventDifference,
   FieldDifference,
   PatchDifference,
 } from "../../../campaign/results/patch-difference.ts";
-import type { DifferenceGroup } from "../../../../extensions/real-kafka/first-difference/difference-groups.ts";
-import type { PatchComparison } from "../../../../extensions/real-kafka/first-difference/patch-difference.ts";
 import { errorName } from "../../../protocol/errors.ts";
 import { formatTime, MILLISECOND } from "../../../sim/index.ts";
 import { items } from "./fields.ts";

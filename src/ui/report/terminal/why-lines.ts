@@ -1,11 +1,15 @@
 /** The screen of `trial explain --why`. */
 
+import type {
+  LostWork,
+  Objection,
+  Price,
+} from "../../../../extensions/audit/remedies/comparison.ts";
+import { isHelpful, type Remedy } from "../../../../extensions/audit/remedies/prevention.ts";
+import type { Explanation } from "../../../../extensions/audit/why.ts";
 import type { Count } from "../../../campaign/twins/counts.ts";
 import type { Curve, Jump } from "../../../campaign/twins/inevitability.ts";
 import type { LeftOut } from "../../../campaign/twins/needed-faults.ts";
-import type { LostWork, Objection, Price } from "../../../../extensions/audit/remedies/comparison.ts";
-import { isHelpful, type Remedy } from "../../../../extensions/audit/remedies/prevention.ts";
-import type { Explanation } from "../../../../extensions/audit/why.ts";
 import { formatTime } from "../../../sim/index.ts";
 import { briefly } from "../../../trial/phrases.ts";
 import { field, items } from "./fields.ts";

@@ -2,14 +2,17 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { withSlashes } from "../campaign/files/paths.ts";
-import { INVARIANTS } from "./invariants/index.ts";
+import { SOURCE_FOLDERS } from "../scripts/subjects.ts";
+import { withSlashes } from "../src/campaign/files/paths.ts";
+import { INVARIANTS } from "../src/checks/invariants/index.ts";
 
-const SRC = join(import.meta.dirname, "..");
-const SOURCES = readdirSync(SRC, { recursive: true })
+const ROOT = join(import.meta.dirname, "..");
+const SOURCES = SOURCE_FOLDERS.flatMap((folder) =>
+  readdirSync(join(ROOT, folder), { recursive: true }).map((path) => join(folder, path)),
+)
   .map(withSlashes)
   .filter((path) => path.endsWith(".ts") && !/\.test\.ts$|\/testing\//.test(path))
-  .map((path) => ({ path, text: readFileSync(join(SRC, path), "utf8") }));
+  .map((path) => ({ path, text: readFileSync(join(ROOT, path), "utf8") }));
 
 const namesIn = (text, pattern) =>
   [...text.matchAll(pattern)]
@@ -17,7 +20,7 @@ const namesIn = (text, pattern) =>
     .filter((name) => Object.hasOwn(INVARIANTS, name));
 
 it("no two files define the same invariant", () => {
-  const defined = SOURCES.filter(({ path }) => path.startsWith("checks/invariants/")).flatMap(
+  const defined = SOURCES.filter(({ path }) => path.startsWith("src/checks/invariants/")).flatMap(
     ({ text }) => namesIn(text, /^ {4}(\w+): (?:\{|stepRule\()$/gm),
   );
   expect(defined.sort()).toEqual(Object.keys(INVARIANTS).sort());
@@ -25,7 +28,8 @@ it("no two files define the same invariant", () => {
 
 it("a check's name is compared through isCheck, which rejects a misspelling", () => {
   const direct = SOURCES.filter(
-    ({ path, text }) => /^(checks|cluster|trial)\//.test(path) && /\bcheck [!=]== "/.test(text),
+    ({ path, text }) =>
+      /^src\/(checks|cluster|trial)\//.test(path) && /\bcheck [!=]== "/.test(text),
   );
   expect(direct.map(({ path }) => path)).toEqual([]);
 });
@@ -33,7 +37,7 @@ it("a check's name is compared through isCheck, which rejects a misspelling", ()
 it("no backend names an invariant or reads its description, which a finding needs", () => {
   const backends = SOURCES.filter(
     ({ path }) =>
-      /^(extensions\/(real-kafka|runtime|services)|cluster|stories)\//.test(path) &&
+      /^(extensions\/(real-kafka|runtime|services)|src\/(cluster|stories))\//.test(path) &&
       // This file only lists what real Kafka does and does not show.
       path !== "extensions/real-kafka/checks/unobservable.ts",
   );
