@@ -21,6 +21,8 @@ export interface ImportedName {
 export interface ModuleContext {
   readonly module: { readonly exports: unknown };
   readonly require: (name: string) => unknown;
+  /** Replaces `require` in an import statement none of whose names is used as a value. */
+  readonly requireUnused: (name: string) => unknown;
   readonly meta: { readonly filename: string; readonly dirname: string };
 }
 
@@ -45,6 +47,8 @@ export class CompiledModule {
   readonly #map: nodeModule.SourceMap | null = null;
   /** Where names and keywords start. A match at any other index is inside a literal or a comment. */
   readonly #tokens = new Set<number>();
+  /** How often each of them occurs. */
+  readonly #counts = new Map<string, number>();
 
   constructor(path: string, text: string) {
     const code = compileWithTsx(path, text).replace(/^\ufeff?#!/, "//");
@@ -62,8 +66,11 @@ export class CompiledModule {
       parse(this.#code, {
         ecmaVersion: "latest",
         allowReturnOutsideFunction: true,
-        onToken: ({ type, start }) => {
-          if (type === tokTypes.name || type.keyword) this.#tokens.add(start);
+        onToken: ({ type, start, end }) => {
+          if (type !== tokTypes.name && !type.keyword) return;
+          const name = this.#code.slice(start, end);
+          this.#tokens.add(start);
+          this.#counts.set(name, (this.#counts.get(name) ?? 0) + 1);
         },
       });
     }
@@ -77,8 +84,7 @@ export class CompiledModule {
     for (const { 1: variable = "", 2: interop, 3: literal = "", index } of this.#code.matchAll(
       IMPORT,
     )) {
-      const isImport = interop !== undefined || variable.startsWith("import_");
-      if (!isImport || !this.#tokens.has(index)) continue;
+      if (!this.#isImport(variable, interop, index)) continue;
       const names = imports.get(decode(literal)) ?? [];
       imports.set(decode(literal), names);
       variables.set(variable, names);
@@ -108,7 +114,7 @@ export class CompiledModule {
   }
 
   /** Names that the code does not define are looked up in `scope`, and then among the globals. */
-  run({ module, require, meta }: ModuleContext, scope?: object): void {
+  run({ module, require, requireUnused, meta }: ModuleContext, scope?: object): void {
     const values = {
       module,
       exports: module.exports,
@@ -116,11 +122,12 @@ export class CompiledModule {
       __filename: meta.filename,
       __dirname: meta.dirname,
       __meta: meta,
+      __spare: requireUnused,
       __load: (name: string): Promise<unknown> =>
         Promise.resolve().then(() => ({ default: require(name), ...Object(require(name)) })),
     };
     // tsx leaves `import()` to Node, and its `import.meta` lacks `resolve`. The padding preserves columns.
-    const code = this.#code.replace(
+    const code = this.#withUnusedMarked().replace(
       /(?<![\w$]|[^.]\.)(?:import(?=\(["'`]|\([^()]*\)\.then\()|define_import_meta_default\b(?!=\{))/g,
       (token: string, index: number) =>
         !this.#tokens.has(index)
@@ -147,6 +154,22 @@ export class CompiledModule {
     };
     return [head, ...frames.map((frame) => frame.replace(/^(\d+):(\d+)/, toSource))].join(
       `${this.#path}:`,
+    );
+  }
+
+  #isImport(variable: string, interop: string | undefined, index: number): boolean {
+    const hasForm = interop !== undefined || variable.startsWith("import_");
+    return this.isStrict && hasForm && this.#tokens.has(index);
+  }
+
+  /** The new name is as long as `require`, which preserves columns. */
+  #withUnusedMarked(): string {
+    return this.#code.replace(
+      IMPORT,
+      (statement, variable: string, interop: string | undefined, _literal, index: number) =>
+        this.#isImport(variable, interop, index) && this.#counts.get(variable) === 1
+          ? statement.replace(/(?<=[=(])require\(/, "__spare(")
+          : statement,
     );
   }
 

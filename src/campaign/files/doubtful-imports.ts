@@ -16,6 +16,14 @@ export function warnOfDefault(importer: string, specifier: string): void {
   );
 }
 
+export function warnOfUnused(importer: string, specifier: string, error: unknown): void {
+  const [reason] = (error instanceof Error ? error.message : String(error)).split("\n");
+  warn(
+    importer,
+    `no value of ${specifier} is used, so it is skipped although it does not load (${reason}). If it only provides types, use "import type"`,
+  );
+}
+
 /** `starred` has the exports of each `export *` in the file, in their order. */
 export function warnOfConflicts(file: string, exports: Exports, starred: readonly Exports[]): void {
   for (const name of new Set(starred.flatMap(Object.keys))) {

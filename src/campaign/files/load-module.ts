@@ -7,9 +7,10 @@ import { isModuleNamespaceObject } from "node:util/types";
 import { defineVariant } from "../../trial/variant/variant.ts";
 import { orElse } from "../../util/or-else.ts";
 import { CompiledModule } from "./compiled-module.ts";
-import { warnOfConflicts, warnOfDefault } from "./doubtful-imports.ts";
+import { warnOfConflicts, warnOfDefault, warnOfUnused } from "./doubtful-imports.ts";
 import { checkImports, type Link } from "./missing-imports.ts";
 import { isEsModule, isOnlyTypes, resolveImport } from "./resolve-import.ts";
+import { effectImports, typeImports } from "./written-imports.ts";
 
 interface Module {
   exports: { readonly default?: unknown; readonly __esModule?: boolean };
@@ -44,7 +45,7 @@ export class ModuleLoader {
   readonly #sources = new Map<string, Source>();
   readonly #modules = new Map<string, Module>();
   readonly #compiled: CompiledModule[] = [];
-  readonly #links: (Omit<Link, "exports"> & { readonly target: Module })[] = [];
+  #links: (Omit<Link, "exports"> & { readonly target: Module })[] = [];
 
   /** The path is absolute. */
   constructor(entry: string) {
@@ -128,13 +129,22 @@ export class ModuleLoader {
     }, nodeRequire);
   }
 
+  /** Runs a file from which `importer` uses no value. Before 1.2.0, such a file did not have to load. */
+  #attempt(require: (specifier: string) => unknown, specifier: string, importer: string): unknown {
+    try {
+      return require(specifier);
+    } catch (error) {
+      this.#links = this.#links.filter((link) => this.#modules.has(link.importer));
+      warnOfUnused(importer, specifier, error);
+      return {};
+    }
+  }
+
   #run(path: string, { text, uses }: Source, module: Module, scope?: object): void {
     const compiled = new CompiledModule(path, text);
     this.#compiled.push(compiled);
     const imports = compiled.imports();
-    const effects = [...text.matchAll(/\b(?:import|export\s*\*\s*from)\s*["'](.*?)["']/g)].map(
-      ([, name]) => name,
-    );
+    const effects = effectImports(text);
     const starred = new Map<string | undefined, Record<string, unknown>>(
       [...text.matchAll(/\bexport\s*\*\s*from\s*["'](.*?)["']/g)].map(([, name]) => [name, {}]),
     );
@@ -164,6 +174,10 @@ export class ModuleLoader {
         ? inCycle(target)
         : target.exports;
     };
+    const requireUnused = (specifier: string): unknown => {
+      if (effects.includes(specifier)) return require(specifier);
+      return typeImports(text).includes(specifier) ? {} : this.#attempt(require, specifier, path);
+    };
     const meta = importMeta(realpathSync(path), resolve);
     Object.assign(require, { resolve, cache: nodeRequire.cache, main: nodeRequire.main });
     Object.assign(module, {
@@ -173,7 +187,7 @@ export class ModuleLoader {
       path: meta.dirname,
     });
     const { exports } = module;
-    compiled.run({ module, require, meta }, scope);
+    compiled.run({ module, require, requireUnused, meta }, scope);
     // A file may have both `export` and assignments to `exports`, and the former replaces that object.
     if (compiled.isStrict && module.exports !== exports && module.exports?.__esModule)
       for (const [name, value] of Object.entries(exports)) Reflect.set(module.exports, name, value);

@@ -40,7 +40,7 @@ export function resolveImport(
   return isOfPackage ? { ofNode: file } : { own: file };
 }
 
-/** With `verbatimModuleSyntax`, an import of types stays in the code, although it may have only a `.d.ts` file. */
+/** True if the import has only a `.d.ts` file. */
 export function isOnlyTypes(name: string, importer: Importer): boolean {
   const exists = (path: string): boolean => find(path, importer, false) !== null;
   return name.startsWith(".") && !exists(name) && exists(`${name.replace(/\.js$/, "")}.d.ts`);
