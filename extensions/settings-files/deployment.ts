@@ -37,6 +37,8 @@ export interface Deployment {
   readonly graceSeconds?: number;
   /** True if a broker has a setting that only one with ZooKeeper reads. */
   readonly mentionsZooKeeper?: boolean;
+  /** True if that setting is more than a possible leftover: its address, or one that KRaft rejects. */
+  readonly needsZooKeeper?: boolean;
   /** The host of each address in `zookeeper.connect`. */
   readonly zookeeperHosts?: readonly string[];
   /** The host of each KRaft voter. */

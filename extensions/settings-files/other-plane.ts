@@ -9,7 +9,7 @@ type Read = SettingsFile & { readonly source: Source };
 
 function planeOf({ overrides, deployment }: Read): string | undefined {
   const mode = overrides.findLast(({ key }) => key === "mode")?.value;
-  return mode ?? (deployment.mentionsZooKeeper ? "zookeeper" : undefined);
+  return mode ?? (deployment.needsZooKeeper ? "zookeeper" : undefined);
 }
 
 /** True for the files of ZooKeeper or of controllers. */
@@ -23,12 +23,17 @@ function isDefaultRelease({ key, isDefault }: Override): boolean {
 
 /**
  * Leaves out the files of ZooKeeper or of controllers if the brokers' files show the other control plane. The
- * release that the brokers' files suggest outweighs theirs too.
+ * release that the brokers' files suggest outweighs theirs too. A setting that may be left over from ZooKeeper
+ * decides only if there is a file of ZooKeeper as well, which `hasEnsemble` says.
  */
 export function withoutOtherPlane<File extends Read>(
   files: readonly File[],
+  hasEnsemble: boolean = files.some(({ source }) => source.format === "zookeeper"),
 ): { readonly kept: File[]; readonly notes: SettingNote[] } {
   const planes = new Set(files.flatMap((file) => (isOfQuorum(file) ? [] : (planeOf(file) ?? []))));
+  const isHinted =
+    hasEnsemble && files.some((file) => !isOfQuorum(file) && file.deployment.mentionsZooKeeper);
+  if (planes.size === 0 && isHinted) planes.add("zookeeper");
   const isLeftOut = (file: File): boolean =>
     planes.size === 1 && isOfQuorum(file) && !planes.has(planeOf(file) ?? "kraft");
   const hasRelease = files.some(

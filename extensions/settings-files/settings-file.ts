@@ -16,7 +16,6 @@ import {
   misplacedInSpring,
 } from "../../src/scenario/settings/clients/frameworks.ts";
 import { splitLibrarySettings } from "../../src/scenario/settings/clients/library-settings.ts";
-import { mentionsZooKeeper } from "../../src/scenario/settings/control-plane.ts";
 import { isOfThrottles } from "../../src/scenario/settings/lenient-settings.ts";
 import {
   isSimulated,
@@ -55,7 +54,7 @@ import {
   type NodeOrigins,
   type Part,
 } from "./contents.ts";
-import { controlPlane } from "./control-plane.ts";
+import { controlPlane, zooKeeperSigns } from "./control-plane.ts";
 import type { Deployment } from "./deployment.ts";
 import { formatOf, isYaml } from "./formats.ts";
 import { addressesIn, addressOfNode } from "./hosts.ts";
@@ -344,7 +343,7 @@ function nodeIn(
     origins: isWhole ? [{ file: from, hasBrokers: roles.includes("broker"), origins }] : [],
     deployment: {
       ...(isWhole && { unit: "file", zookeeperUnit: "file" }),
-      ...(mentionsZooKeeper(own.map(({ name }) => name)) && { mentionsZooKeeper: true }),
+      ...zooKeeperSigns(Object.fromEntries(own.map(({ name, value }) => [name, value]))),
       ...(hosts.length > 0 && { zookeeperHosts: hosts.map(({ host = "" }) => host) }),
       ...(isOwnFile && voters.length > 0 && { controllerHosts: voters.map(({ host }) => host) }),
       ...(isOwnFile && logs?.value.startsWith("/tmp/") && { storageDoubt }),

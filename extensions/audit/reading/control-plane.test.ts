@@ -17,6 +17,7 @@ const OF_ZOOKEEPER = [
 ];
 const OF_KRAFT = [
   "process.roles=broker",
+  "controller.listener.names=CONTROLLER",
   "controller.quorum.voters=1@a:9093,2@b:9093,3@c:9093",
   "controller.quorum.bootstrap.servers=a:9093,b:9093,c:9093",
 ];
@@ -45,11 +46,42 @@ test("settings of either control plane select it, and those of KRaft outweigh le
         const audited = systemIn(files, config);
         const { overrides } = readSettingsOptions({ config }, folder.path);
         const { scenario } = resolveScenario(file, "1", overrides);
-        expect(audited.quorum.kind).toBe(ofKRaft.length > 0 ? "controllers" : "zookeeper");
-        expect(scenario.cluster.zookeeper > 0).toBe(ofKRaft.length === 0);
+        const hasOnlyControllers =
+          config.includes("controller.properties") && !config.includes("zoo.cfg");
+        const isKRaft = ofKRaft.length > 0 || hasOnlyControllers;
+        expect(audited.quorum.kind).toBe(isKRaft ? "controllers" : "zookeeper");
+        expect(scenario.cluster.zookeeper > 0).toBe(!isKRaft);
         expect(releaseOfScenario(audited).name).toBe(releaseOfScenario(scenario).name);
       },
     ),
     { seed: 1, numRuns: 40 },
   );
+});
+
+const LISTENER = "controller.listener.names=CONTROLLER";
+const VOTERS = "controller.quorum.voters=1@a:9093,2@b:9093,3@c:9093";
+const CONNECT = "zookeeper.connect=a:2181,b:2181,c:2181";
+
+test.each([
+  [[LISTENER, "inter.broker.protocol.version=3.7"], "controllers", "4.4"],
+  [[LISTENER, "inter.broker.protocol.version=2.8"], "controllers", "4.4"],
+  [[LISTENER, "zookeeper.session.timeout.ms=6000"], "controllers", "4.4"],
+  [[LISTENER, "control.plane.listener.name=CONTROL"], "controllers", "4.4"],
+  [[LISTENER, CONNECT], "controllers", "4.4"],
+  [[LISTENER, CONNECT, "zookeeper.metadata.migration.enable=false"], "controllers", "4.4"],
+  [[LISTENER, CONNECT, VOTERS, "zookeeper.metadata.migration.enable=true"], "zookeeper", "3.9"],
+  [["controller.listener.names=", CONNECT], "zookeeper", "3.9"],
+  [[VOTERS, CONNECT], "zookeeper", "3.9"],
+  [[VOTERS, "control.plane.listener.name=CONTROL"], "zookeeper", "3.9"],
+  [[VOTERS, "inter.broker.protocol.version=2.8"], "zookeeper", "3.9"],
+  [[VOTERS, "inter.broker.protocol.version=3.7"], "controllers", "3.9"],
+])("a setting that is rejected outweighs one that is ignored: %j", (lines, kind, release) => {
+  const system = systemIn({ "server.properties": ["broker.id=1", ...lines].join("\n") });
+  expect([system.quorum.kind, releaseOfScenario(system).name]).toEqual([kind, release]);
+});
+
+test("a container without roles uses ZooKeeper, because nothing else can give it any", () => {
+  const environment = { KAFKA_ZOOKEEPER_CONNECT: "z:2181", KAFKA_CONTROLLER_LISTENER_NAMES: "C" };
+  const services = { kafka: { image: "confluentinc/cp-kafka:7.6.0", environment } };
+  expect(systemIn({ "compose.yaml": JSON.stringify({ services }) }).quorum.kind).toBe("zookeeper");
 });

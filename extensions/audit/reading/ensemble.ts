@@ -14,6 +14,7 @@ export function withEnsemble(all: readonly Reading[], named: readonly string[]):
   const files = all.filter(isOfZooKeeper);
   const { kept: others, notes: leftOut } = withoutOtherPlane(
     all.filter((one) => !files.includes(one)),
+    files.some((file) => !isSample(file)),
   );
   const connect = others.flatMap(({ deployment }) => deployment.zookeeperHosts ?? []);
   const isNamed = (file: Reading): boolean => filesOf(file).some((path) => named.includes(path));
