@@ -1,5 +1,6 @@
 /** `npm run bench -- agreement` runs thousands of the generated trials. */
 import { expect, test } from "vitest";
+import { withFresh } from "../../src/util/testing/samples.ts";
 import { compareWithSearch, reproductionOf } from "./compare.ts";
 import { isSafe } from "./settings.ts";
 import { generateTrials } from "./trials.ts";
@@ -7,7 +8,9 @@ import { generateTrials } from "./trials.ts";
 const TRIALS = 240;
 
 test("the search denies no harm that a generated trial has", () => {
-  const comparisons = generateTrials(1, TRIALS).flatMap(compareWithSearch);
+  const comparisons = withFresh(generateTrials(1, TRIALS), (seed) =>
+    generateTrials(seed, 500),
+  ).flatMap(compareWithSearch);
   const denied = comparisons.filter(({ agreement }) => agreement === "denied");
   expect(denied.map(reproductionOf)).toEqual([]);
 

@@ -4,14 +4,17 @@ import { relative } from "node:path";
 // esbuild keeps the working directory in which it was loaded, and some tests enter one that they then delete.
 import "esbuild";
 import fc from "fast-check";
-import { afterAll, expect } from "vitest";
+import { afterAll, expect, vi } from "vitest";
 import "../../../bin/v8-flags.js";
 import { cpuSeconds } from "./cpu-time.ts";
+import { soakSeed } from "./samples.ts";
 
 const { PROPERTY_RUNS, TEST_CPU_LOG } = process.env;
 
-// A long search, which `PROPERTY_RUNS` requests, needs a fresh seed.
-if (PROPERTY_RUNS === undefined) fc.configureGlobal({ seed: 1 });
+// A long search, which `PROPERTY_RUNS` requests, needs a fresh seed. The soak brings its own.
+if (soakSeed !== null || PROPERTY_RUNS === undefined) fc.configureGlobal({ seed: soakSeed ?? 1 });
+// The soak has its own limit for each file.
+if (soakSeed !== null) vi.setConfig({ testTimeout: 0 });
 
 if (TEST_CPU_LOG !== undefined) {
   const file = relative(".", expect.getState().testPath as string);
