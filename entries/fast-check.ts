@@ -3,7 +3,7 @@
  * cluster handle for model-based tests. It uses the fast-check that your project has installed.
  */
 import type fc from "fast-check";
-import { EXTENSIONS } from "../extensions/index.ts";
+import { EXTENSIONS } from "./extensions.ts";
 import { realKafkaFor } from "../extensions/real-kafka/properties.ts";
 import type { GeneratedTrial } from "../src/api/fast-check/generated-scenario.ts";
 import { readExamples } from "../src/api/fast-check/stored-examples.ts";

@@ -10,5 +10,5 @@ export {
   Trial,
   type TrialOptions,
   verifyTrial,
-} from "../extensions/trials.ts";
+} from "./trials.ts";
 export * from "../src/api/index.ts";

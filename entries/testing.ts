@@ -3,7 +3,7 @@
  * order of faults, and `startCluster` starts a cluster for your clients that the test can break. Requires Node.
  */
 
-import { EXTENSIONS } from "../extensions/index.ts";
+import { EXTENSIONS } from "./extensions.ts";
 import { testSubject } from "../extensions/services/scenarios/test-subject.ts";
 import {
   type ExploreOptions,

@@ -25,7 +25,7 @@ import {
   internalReplication,
   TOPIC_RULES,
   type TopicRule,
-} from "./setting-rules.ts";
+} from "../../src/advice/setting-rules.ts";
 import {
   type Broker,
   COPIES,

@@ -13,9 +13,9 @@ import { filesOf } from "../../extensions/audit/testing/writers.ts";
 import { timingOf } from "../../extensions/audit/timing.ts";
 import { Trials } from "../../extensions/audit/trials.ts";
 import { inlineRunner } from "../../src/campaign/workers/runners.ts";
-import { LABELS } from "../../src/ui/report/audit-amounts.ts";
-import { auditReport } from "../../src/ui/report/audit-report.ts";
-import { briefAudit } from "../../src/ui/report/terminal/audit-screen.ts";
+import { LABELS } from "../../extensions/audit/screens/audit-amounts.ts";
+import { auditReport } from "../../extensions/audit/screens/audit-report.ts";
+import { briefAudit } from "../../extensions/audit/screens/audit-screen.ts";
 import { rowsOf, worksWithoutFaults } from "./screens.ts";
 
 export interface UnsoundCluster {

@@ -8,7 +8,7 @@ import { filesOf } from "../../extensions/audit/testing/writers.ts";
 import { timingOf } from "../../extensions/audit/timing.ts";
 import { Trials } from "../../extensions/audit/trials.ts";
 import { inlineRunner } from "../../src/campaign/workers/runners.ts";
-import { auditReport } from "../../src/ui/report/audit-report.ts";
+import { auditReport } from "../../extensions/audit/screens/audit-report.ts";
 
 const overrides = [{ key: "rate", value: "2" }];
 const NO_ADVICE = { recommended: null, rejected: [], tradeOffs: [] };

@@ -8,7 +8,7 @@ import {
   readSettingsFile,
   type SettingsPlace,
 } from "../../extensions/settings-files/settings-file.ts";
-import { Trial } from "../../extensions/trials.ts";
+import { Trial } from "../../entries/trials.ts";
 import {
   CONSUMER_DEFAULTS,
   PRODUCER_DEFAULTS,

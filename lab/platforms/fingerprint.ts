@@ -4,8 +4,8 @@
  */
 import { readFileSync } from "node:fs";
 import { parentPort, workerData } from "node:worker_threads";
-import { parseSource } from "../../extensions/scenarios.ts";
-import { runTrial } from "../../extensions/trials.ts";
+import { parseSource } from "../../entries/testing/scenarios.ts";
+import { runTrial } from "../../entries/trials.ts";
 import { resolveScenario } from "../../src/scenario/scenario.ts";
 
 export interface FingerprintJob {

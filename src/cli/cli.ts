@@ -9,19 +9,19 @@ import { TOOL } from "../campaign/version.ts";
 import { ScenarioError } from "../scenario/scenario-error.ts";
 import { formatTool } from "../ui/report/terminal/setup-lines.ts";
 import { UsageError } from "../util/usage-error.ts";
-import { CONTAINER, inContainer, withWayOut } from "./container/printed-commands.ts";
+import { CONTAINER, inContainer, withWayOut } from "../../extensions/runtime/cli/printed-commands.ts";
 import { ExitCode } from "./exit-code.ts";
 import { withDetails } from "./help/command-details.ts";
 import { groupFlags } from "./help/flag-groups.ts";
 import { programHelp } from "./help/program-help.ts";
-import type { DoctorOptions } from "./inspect/doctor-command.ts";
+import type { DoctorOptions } from "../../entries/doctor-command.ts";
 import { registerLooking } from "./inspect/inspect-commands.ts";
 import type { Io } from "./io.ts";
 import { withPlainPaths } from "./path-arguments.ts";
 import { examplesText, JSON_HELP } from "./registrar.ts";
 import { registerAudit, registerInit, registerRunning } from "./run/run-commands.ts";
-import { registerKafkaTools } from "./serve/kafka-commands.ts";
-import { registerServing } from "./serve/serve-commands.ts";
+import { registerKafkaTools } from "../../extensions/serve/cli/kafka-commands.ts";
+import { registerServing } from "../../extensions/serve/cli/serve-commands.ts";
 import { registerJudging } from "./validate/validate-commands.ts";
 
 /** `argv` excludes the Node executable and the script. Never throws. */
@@ -33,7 +33,7 @@ export async function runCli(argv: readonly string[], given: Io): Promise<ExitCo
   });
   try {
     if (argv.includes(CONTAINER)) {
-      const { containerCommandLine } = await import("./container/container-command.ts");
+      const { containerCommandLine } = await import("../../extensions/runtime/cli/container-command.ts");
       return await containerCommandLine(argv.toSpliced(argv.indexOf(CONTAINER), 1), io);
     }
     await program.parseAsync(withAttachedJvmOptions(withPlainPaths(argv, program, io.cwd)), {
@@ -95,7 +95,7 @@ export function buildProgram(io: Io, end: (code: ExitCode) => void): Command {
     .option("--json", JSON_HELP)
     .addOption(new Option("--prebuild", "compile the runtimes into the package").hideHelp())
     .action(async (options: DoctorOptions) => {
-      const { doctorCommandLine } = await import("./inspect/doctor-command.ts");
+      const { doctorCommandLine } = await import("../../entries/doctor-command.ts");
       end(doctorCommandLine(options, io));
     });
   command("completion <shell>", "print the completion script for bash, zsh or fish", [

@@ -1,7 +1,7 @@
 /** `npm start`: tests the three guarantees on both control planes, and then shows a loss and a counterexample. */
 
-import { findScenario, prepare } from "../../extensions/scenarios.ts";
-import { Trial } from "../../extensions/trials.ts";
+import { findScenario, prepare } from "../../entries/testing/scenarios.ts";
+import { Trial } from "../../entries/trials.ts";
 import { sampleVariant } from "../api/explore/variant-sample.ts";
 import { Store } from "../campaign/files/store.ts";
 import { Exploration } from "../explore/exploration.ts";

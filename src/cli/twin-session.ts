@@ -1,7 +1,7 @@
 /** Gives a command a runner for twins, with progress on stderr and an orderly end at Ctrl-C. */
 
 import { availableParallelism } from "node:os";
-import { work } from "../../extensions/jobs.ts";
+import { work } from "../campaign/workers/work.ts";
 import { clustersAtOnce } from "../../extensions/real-kafka/limits.ts";
 import type { TwinTask } from "../campaign/twins/twin-job.ts";
 import { TwinRunner } from "../campaign/twins/twin-runner.ts";

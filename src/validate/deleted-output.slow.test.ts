@@ -1,6 +1,6 @@
 /** Deleting a workload's output on purpose does not change what took effect. */
 import { describe, expect, test } from "vitest";
-import { runTrial } from "../../extensions/trials.ts";
+import { runTrial } from "../../entries/trials.ts";
 import { resolved } from "../../lab/recount/scenarios.ts";
 import { formatStreamAccount } from "../trial/summary/format-streams.ts";
 import type { TrialResult } from "../trial/trial.ts";

@@ -1,6 +1,6 @@
 /** A fault that hits only the operator's own machine breaks none of Kafka's guarantees. */
 import { expect, test } from "vitest";
-import { runTrial } from "../../extensions/trials.ts";
+import { runTrial } from "../../entries/trials.ts";
 import { resolved } from "../../lab/recount/scenarios.ts";
 
 const OPERATIONS = [

@@ -2,8 +2,8 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { findScenario, prepare } from "../../extensions/scenarios.ts";
-import { runTrial } from "../../extensions/trials.ts";
+import { findScenario, prepare } from "../../entries/testing/scenarios.ts";
+import { runTrial } from "../../entries/trials.ts";
 import { CellQueue } from "../campaign/overlaps/cell-queue.ts";
 import { TestFolder } from "../cli/testing/captured.ts";
 import { gridOf } from "../scenario/overlaps/grid.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { runTrial } from "../../extensions/trials.ts";
+import { runTrial } from "../../entries/trials.ts";
 import { detailOf } from "../checks/finding.ts";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";

@@ -1,7 +1,7 @@
 /** A report draws as lost exactly the acknowledged writes that the final reader did not receive. */
 import { expect, test } from "vitest";
-import { findScenario, prepare } from "../../extensions/scenarios.ts";
-import { runTrial } from "../../extensions/trials.ts";
+import { findScenario, prepare } from "../../entries/testing/scenarios.ts";
+import { runTrial } from "../../entries/trials.ts";
 import { TOOL } from "../campaign/version.ts";
 import { lostValues, recordWay } from "../ui/report/page/record-path.ts";
 import { mainPartition, mainRecord } from "../ui/report/page/subject.ts";

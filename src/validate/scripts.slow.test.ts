@@ -1,6 +1,6 @@
 /** The responses that the scripts expect are those of Kafka 3.9.2 and 4.4.0. */
 import { afterEach, expect, it, vi } from "vitest";
-import { runTrial } from "../../extensions/trials.ts";
+import { runTrial } from "../../entries/trials.ts";
 import { GroupClient } from "../model/clients/consumer/group/group-client.ts";
 import { TransactionManager } from "../model/clients/producer/transaction/transaction-manager.ts";
 import { ConsumerGroups } from "../model/kafka/coordinator/consumer/consumer-groups.ts";

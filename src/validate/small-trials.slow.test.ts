@@ -1,8 +1,8 @@
 /** Small trials in which one operation overlaps one fault, each with the verdict that Kafka's rules give. */
 
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { findScenario, parseSource } from "../../extensions/scenarios.ts";
-import { runTrial } from "../../extensions/trials.ts";
+import { findScenario, parseSource } from "../../entries/testing/scenarios.ts";
+import { runTrial } from "../../entries/trials.ts";
 import { PartitionQueue } from "../model/clients/producer/partition-queue.ts";
 import { ConfigChangeListener } from "../model/kafka/broker/topic-configs.ts";
 import { Partition } from "../model/kafka/replica/partition.ts";

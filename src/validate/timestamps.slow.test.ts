@@ -1,7 +1,7 @@
 /** Record timestamps in whole trials: clocks that are set back, and topics with LogAppendTime. */
 import { describe, expect, test } from "vitest";
 import { recordedTrial } from "../../extensions/serve/server/recorded-trial.ts";
-import { runTrial } from "../../extensions/trials.ts";
+import { runTrial } from "../../entries/trials.ts";
 import { TOOL } from "../campaign/version.ts";
 import { faultFileSchema } from "../faults/schema.ts";
 import { resolveScenario } from "../scenario/scenario.ts";

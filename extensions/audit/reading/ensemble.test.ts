@@ -8,7 +8,7 @@ import { applyChanges, CHANGES, TRADE_OFFS } from "../changes.ts";
 import { gateOf } from "../gate.ts";
 import { impactOf } from "../impact.ts";
 import { attacksOf, INCIDENTS } from "../incidents.ts";
-import { remediesInJson } from "../remedies/prevention.ts";
+import { remediesInJson } from "../../../src/advice/remedies/prevention.ts";
 import { keepsQuorum } from "../state/availability.ts";
 import { systemIn } from "../testing/memory-disk.ts";
 import { snapshotOf, topicOf } from "../testing/snapshots.ts";

@@ -1,7 +1,7 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: the inputs have variables of Compose and Spring.
 /** Tests that an audit takes each value from the right file, and says which file that is. */
 import { expect, test } from "vitest";
-import { auditReading } from "../../../src/ui/report/audit-system.ts";
+import { auditReading } from "../screens/audit-system.ts";
 import { memoryDisk, systemIn } from "../testing/memory-disk.ts";
 import { readFiles } from "./files.ts";
 

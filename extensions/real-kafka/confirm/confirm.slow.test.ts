@@ -6,7 +6,7 @@ import { parseScenarioFile } from "../../../src/scenario/scenario-file.ts";
 import { ofCheck } from "../../../src/trial/failure/findings.ts";
 import { attemptInput } from "../../../src/trial/shrink/attempt.ts";
 import { scenarioText } from "../../../src/trial/shrink/regression.ts";
-import { runTrial } from "../../trials.ts";
+import { runTrial } from "../../../entries/trials.ts";
 import { watchCircumstances } from "./circumstances.ts";
 import { claimOf } from "./claim.ts";
 import { matchOf } from "./match.ts";

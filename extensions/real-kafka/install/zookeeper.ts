@@ -8,7 +8,7 @@ import type { Code, Installation } from "../nodes/kafka-jvm.ts";
 import { compiledJar } from "./java-sources.ts";
 import { classPathOf, fetchJars, make } from "./kafka-jars.ts";
 import { loggingOptions, writeLogging } from "./logging.ts";
-import { releaseNamed, zooKeeperNamed } from "./releases.ts";
+import { releaseNamed, zooKeeperNamed } from "../../../src/cluster/real-releases.ts";
 import { checkPlatform } from "./required-tools.ts";
 import { ENSEMBLE, imageOptions, prepareEnsemble, ROUNDS, SERVERS } from "./warm-image.ts";
 

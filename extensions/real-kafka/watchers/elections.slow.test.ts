@@ -4,7 +4,7 @@ import { modelBackend } from "../../../src/cluster/model-backend.ts";
 import { ClusterView } from "../../../src/observe/state/cluster-view.ts";
 import { resolveScenario } from "../../../src/scenario/scenario.ts";
 import { parseScenarioFile } from "../../../src/scenario/scenario-file.ts";
-import { runTrial } from "../../trials.ts";
+import { runTrial } from "../../../entries/trials.ts";
 import { MISSING_OBSERVATIONS } from "../missing-observations.ts";
 import { watchElections } from "./elections.ts";
 

@@ -5,7 +5,7 @@ import { ErrorCode } from "../../../src/protocol/errors.ts";
 import { writeBatches } from "../../../src/protocol/record-batch.ts";
 import { newBatch } from "../../../src/protocol/records.ts";
 import { resolveScenario } from "../../../src/scenario/scenario.ts";
-import { parseSource } from "../../scenarios.ts";
+import { parseSource } from "../../../entries/testing/scenarios.ts";
 import { DEVELOPMENT } from "./development.ts";
 import { readFaultText } from "./fault-text.ts";
 import { ServedCluster } from "./served-cluster.ts";

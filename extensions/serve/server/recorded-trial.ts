@@ -5,7 +5,7 @@ import type { OutsideInput } from "../../../src/trial/outside-clients.ts";
 import type { FailureFile } from "../../../src/trial/replay/failure-file.ts";
 import { recordedOptions } from "../../../src/trial/replay/recorded-options.ts";
 import type { Trial, TrialOptions } from "../../../src/trial/trial.ts";
-import { EXTENSIONS } from "../../index.ts";
+import { EXTENSIONS } from "../../../entries/extensions.ts";
 import { decompress } from "../../runtime/compression.ts";
 import { Outside, type OutsideListener } from "./outside.ts";
 import { type CountingLimits, OutsideHistory } from "./outside-history.ts";

@@ -8,8 +8,8 @@ import {
   formatFailureFile,
   parseFailureFile,
 } from "../../../src/trial/replay/failure-file.ts";
-import { parseSource } from "../../scenarios.ts";
-import { runTrial } from "../../trials.ts";
+import { parseSource } from "../../../entries/testing/scenarios.ts";
+import { runTrial } from "../../../entries/trials.ts";
 import { serveControl } from "./control.ts";
 import { DEVELOPMENT } from "./development.ts";
 import { readFaultText } from "./fault-text.ts";

@@ -15,7 +15,7 @@ import { formatDuration, type Micros, type SimNode } from "../../../src/sim/inde
 import type { Refusal } from "../../../src/trial/outside-clients.ts";
 import type { TrialResult } from "../../../src/trial/result.ts";
 import { suggestion } from "../../../src/util/nearest.ts";
-import { Trial } from "../../trials.ts";
+import { Trial } from "../../../entries/trials.ts";
 import { BrokerPort } from "./broker-port.ts";
 import { FaultTextError } from "./fault-text.ts";
 import type { Outside, OutsideListener } from "./outside.ts";

@@ -7,7 +7,7 @@ import { javaHash, OFFSETS_TOPIC } from "../../../src/model/protocol/internal-to
 import type { ErrorCode } from "../../../src/protocol/errors.ts";
 import type { Mode } from "../../../src/scenario/cluster/mode.ts";
 import type { TrialResult } from "../../../src/trial/result.ts";
-import { findScenario, prepare, prepareText } from "../../scenarios.ts";
+import { findScenario, prepare, prepareText } from "../../../entries/testing/scenarios.ts";
 import { KafkaClient } from "../client/client.ts";
 import { electLeaders, reassign } from "../client/placement.ts";
 import { describeTopic } from "../client/topics.ts";

@@ -3,7 +3,7 @@ import { Kafka, logLevel } from "kafkajs";
 import { expect, test } from "vitest";
 import { resolveScenario } from "../../../src/scenario/scenario.ts";
 import { SECOND } from "../../../src/sim/index.ts";
-import { parseSource } from "../../scenarios.ts";
+import { parseSource } from "../../../entries/testing/scenarios.ts";
 import { DEVELOPMENT } from "./development.ts";
 import { ServedCluster } from "./served-cluster.ts";
 

@@ -8,8 +8,8 @@ import { trialProperty } from "../../../entries/fast-check.ts";
 import { catalogueEntry } from "../../../src/checks/catalogue.ts";
 import { resolveScenario } from "../../../src/scenario/scenario.ts";
 import type { TrialResult } from "../../../src/trial/result.ts";
-import { parseSource } from "../../scenarios.ts";
-import { runTrial } from "../../trials.ts";
+import { parseSource } from "../../../entries/testing/scenarios.ts";
+import { runTrial } from "../../../entries/trials.ts";
 import { driverOf } from "./libraries.ts";
 
 function run(fields: string, partitions = 2, topic = "") {

@@ -7,8 +7,8 @@ import { findJava } from "../../runtime/jvm/installation.ts";
 import { compileJar, javaFilesIn } from "../../runtime/jvm/javac.ts";
 import { missing } from "../../runtime/jvm/testing/missing.ts";
 import { temporaryFolder } from "../../runtime/temporary-folder.ts";
-import { parseSource } from "../../scenarios.ts";
-import { runTrial } from "../../trials.ts";
+import { parseSource } from "../../../entries/testing/scenarios.ts";
+import { runTrial } from "../../../entries/trials.ts";
 import { programOfArguments } from "../jvm/argument-file.ts";
 import { driverOf } from "./libraries.ts";
 

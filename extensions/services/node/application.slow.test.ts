@@ -6,8 +6,8 @@ import { expectTrial } from "../../../entries/testing.ts";
 import type { JudgedTopics, Main } from "../../../src/api/test/expect-trial.ts";
 import { resolveScenario } from "../../../src/scenario/scenario.ts";
 import type { Trial } from "../../../src/trial/trial.ts";
-import { parseSource } from "../../scenarios.ts";
-import { runTrial } from "../../trials.ts";
+import { parseSource } from "../../../entries/testing/scenarios.ts";
+import { runTrial } from "../../../entries/trials.ts";
 import { nodeRuntime } from "../node-runtime.ts";
 import { servicesOn } from "../trial.ts";
 

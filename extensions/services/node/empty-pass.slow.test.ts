@@ -7,8 +7,8 @@ import { resolveScenario } from "../../../src/scenario/scenario.ts";
 import { brokenBy, parseFailOn } from "../../../src/trial/failure/requirements.ts";
 import { headlineOf } from "../../../src/trial/summary/headline.ts";
 import { temporaryFolder } from "../../runtime/temporary-folder.ts";
-import { parseSource } from "../../scenarios.ts";
-import { runTrial } from "../../trials.ts";
+import { parseSource } from "../../../entries/testing/scenarios.ts";
+import { runTrial } from "../../../entries/trials.ts";
 import { isMissing } from "../databases/testing/scenarios.ts";
 import { SMALL_CLUSTER } from "../testing/small-cluster.ts";
 

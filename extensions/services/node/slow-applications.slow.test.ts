@@ -7,8 +7,8 @@ import { readHistory } from "../../../src/observe/history/reader.ts";
 import { resolveScenario } from "../../../src/scenario/scenario.ts";
 import { SECOND } from "../../../src/sim/index.ts";
 import { temporaryFolder } from "../../runtime/temporary-folder.ts";
-import { parseSource } from "../../scenarios.ts";
-import { runTrial } from "../../trials.ts";
+import { parseSource } from "../../../entries/testing/scenarios.ts";
+import { runTrial } from "../../../entries/trials.ts";
 
 const folder = temporaryFolder("slow-applications");
 symlinkSync(join(packageRoot(), "node_modules"), join(folder.path, "node_modules"));

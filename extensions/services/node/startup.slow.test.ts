@@ -9,8 +9,8 @@ import {
   parseFailureFile,
 } from "../../../src/trial/replay/failure-file.ts";
 import type { Trial } from "../../../src/trial/trial.ts";
-import { parseSource } from "../../scenarios.ts";
-import { runTrial } from "../../trials.ts";
+import { parseSource } from "../../../entries/testing/scenarios.ts";
+import { runTrial } from "../../../entries/trials.ts";
 
 const file = fileURLToPath(new URL("testing/startup.yaml", import.meta.url));
 const LOAD =

@@ -2,8 +2,8 @@
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { parseSource } from "../../../extensions/scenarios.ts";
-import { runTrial } from "../../../extensions/trials.ts";
+import { parseSource } from "../../../entries/testing/scenarios.ts";
+import { runTrial } from "../../../entries/trials.ts";
 import { resolveScenario } from "../../../src/scenario/scenario.ts";
 import { isInstalled, SERVICES, scenarioOf } from "./environments.ts";
 

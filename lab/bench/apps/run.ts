@@ -10,8 +10,8 @@
  * (cpython.ts). environments.ts says where they look for Python, Go and the add-on.
  */
 import { readFileSync } from "node:fs";
-import { parseSource } from "../../../extensions/scenarios.ts";
-import { runTrial } from "../../../extensions/trials.ts";
+import { parseSource } from "../../../entries/testing/scenarios.ts";
+import { runTrial } from "../../../entries/trials.ts";
 import { resolveScenario } from "../../../src/scenario/scenario.ts";
 import { checkServices } from "./acceptance.ts";
 import { compareCosts } from "./cost.ts";

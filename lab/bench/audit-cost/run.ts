@@ -22,7 +22,7 @@ import { memoryDisk } from "../../../extensions/audit/testing/memory-disk.ts";
 import { snapshotOf, topicOf } from "../../../extensions/audit/testing/snapshots.ts";
 import { filesOf } from "../../../extensions/audit/testing/writers.ts";
 import { temporaryFolder } from "../../../extensions/runtime/temporary-folder.ts";
-import { systemReport } from "../../../src/ui/report/audit-system.ts";
+import { systemReport } from "../../../extensions/audit/screens/audit-system.ts";
 import { unsoundClusters } from "../../advice/printed-advice.ts";
 
 const { values } = parseArgs({

@@ -28,8 +28,8 @@ import {
 } from "../../../extensions/serve/describe/testing/configured.ts";
 import { RealCluster } from "../../../extensions/serve/testing/real-cluster.ts";
 import { inlineRunner } from "../../../src/campaign/workers/runners.ts";
-import { readLiveCluster } from "../../../src/cli/audit/live-cluster.ts";
-import { confirmationOf, exposureReport } from "../../../src/ui/report/audit-exposure.ts";
+import { readLiveCluster } from "../../../extensions/audit/cli/live-cluster.ts";
+import { confirmationOf, exposureReport } from "../../../extensions/audit/screens/audit-exposure.ts";
 import { distinctBy } from "../../../src/util/group-by.ts";
 import { failing, type Probe, withClient } from "./probes.ts";
 

@@ -1,7 +1,7 @@
 /** Runs the trials of the client benchmarks in this process. */
 import { readFileSync } from "node:fs";
-import { parseSource } from "../../../extensions/scenarios.ts";
-import { runTrial } from "../../../extensions/trials.ts";
+import { parseSource } from "../../../entries/testing/scenarios.ts";
+import { runTrial } from "../../../entries/trials.ts";
 import { resolveScenario } from "../../../src/scenario/scenario.ts";
 import type { TrialResult } from "../../../src/trial/result.ts";
 

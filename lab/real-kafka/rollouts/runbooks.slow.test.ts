@@ -11,7 +11,7 @@ import { planRunbook } from "../../../extensions/real-kafka/runbook/runbook.ts";
 import { sharedSettings } from "../../../extensions/real-kafka/runbook/running-settings.ts";
 import { stagesOf } from "../../../extensions/real-kafka/runbook/stages.ts";
 import { validate } from "../../../extensions/real-kafka/runbook/validation.ts";
-import { findScenario, prepare } from "../../../extensions/scenarios.ts";
+import { findScenario, prepare } from "../../../entries/testing/scenarios.ts";
 import { forScenarios, readRequest } from "../../../src/cli/request/request-options.ts";
 import { clusterFacts } from "../../../src/scenario/facts.ts";
 import { overrideArguments } from "../../../src/ui/report/terminal/commands.ts";

@@ -1,6 +1,6 @@
 /** Compares the harm that one fault does to Java's clients with what it does to the model's. */
-import { parseSource } from "../../../extensions/scenarios.ts";
-import { runTrial } from "../../../extensions/trials.ts";
+import { parseSource } from "../../../entries/testing/scenarios.ts";
+import { runTrial } from "../../../entries/trials.ts";
 import type { Override } from "../../../src/scenario/overrides.ts";
 import { resolveScenario } from "../../../src/scenario/scenario.ts";
 import { SECOND } from "../../../src/sim/index.ts";

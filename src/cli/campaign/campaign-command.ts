@@ -1,7 +1,7 @@
 /** `trial campaign`: many seeds of one or more scenarios on worker threads. */
 
 import { availableParallelism } from "node:os";
-import { createRunner } from "../../../extensions/jobs.ts";
+import { createRunner } from "../../campaign/workers/work.ts";
 import { ChangeSum, isSameChange } from "../../../extensions/real-kafka/change-sum.ts";
 import { DifferenceGroups } from "../../../extensions/real-kafka/first-difference/difference-groups.ts";
 import { realRunner } from "../../../extensions/real-kafka/workers.ts";
@@ -32,7 +32,7 @@ import { describeVariant } from "../../trial/variant/names.ts";
 import { type CampaignTrial, campaignTrial } from "../../ui/report/files/campaign-trial.ts";
 import { campaignJson } from "../../ui/report/files/json.ts";
 import { commandLines } from "../../ui/report/terminal/commands.ts";
-import { differenceGroupLines } from "../../ui/report/terminal/first-difference-lines.ts";
+import { differenceGroupLines } from "../../../extensions/real-kafka/screens/first-difference-lines.ts";
 import { formatEngine } from "../../ui/report/terminal/setup-lines.ts";
 import { plural, screenWidth, wrap } from "../../ui/report/terminal/text.ts";
 import { UsageError } from "../../util/usage-error.ts";
@@ -50,7 +50,7 @@ import { type CampaignPlan, type PlanOptions, planCampaign } from "./campaign-pl
 import { CampaignRequirements } from "./campaign-requirements.ts";
 import { readFailOn, reportFailures, withExitCode } from "./ci-output.ts";
 import { describeOverrides, describeServers } from "./cluster-title.ts";
-import { Confirmation } from "./confirm.ts";
+import { Confirmation } from "../../../extensions/real-kafka/cli/confirm.ts";
 
 export interface CampaignCommandOptions extends PlanOptions {
   readonly workers?: string;
@@ -143,7 +143,7 @@ async function forecastCells(queue: CellQueue, plan: CampaignPlan, io: Io): Prom
   const { changedCode } = plan.header;
   const kafka = realKafkaOf(plan.header);
   if (kafka?.patch === undefined || changedCode === undefined) return;
-  const { installOptions } = await import("../request/real-setup.ts");
+  const { installOptions } = await import("../../../extensions/real-kafka/cli/real-setup.ts");
   const { forecastsFor } = await import("../../../extensions/real-kafka/operation-methods.ts");
   const request = { kafka, changedCode, site: siteOf(plan.overrides, null), cells: queue.size };
   queue.expect(await forecastsFor(request, installOptions(kafka.jvmStart, io)));

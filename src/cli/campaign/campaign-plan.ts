@@ -1,8 +1,8 @@
 /** Builds a campaign's plan from the command line, or from the journal of an interrupted campaign. */
 
 import { resolve } from "node:path";
-import { EXTENSIONS } from "../../../extensions/index.ts";
-import { findScenarios, parseOnce, prepare } from "../../../extensions/scenarios.ts";
+import { EXTENSIONS } from "../../../entries/extensions.ts";
+import { findScenarios, parseOnce, prepare } from "../../../entries/testing/scenarios.ts";
 import { engineOf } from "../../../extensions/services/databases/index.ts";
 import {
   type JournalHeader,
@@ -50,7 +50,7 @@ import type { Io } from "../io.ts";
 import { generateSeed, readBudget, readVariant } from "../options.ts";
 import { forScenarios, type RequestOptions, readRequest } from "../request/request-options.ts";
 import { refuseUnmeasured } from "./ci-output.ts";
-import { forConfirmation } from "./confirm.ts";
+import { forConfirmation } from "../../../extensions/real-kafka/cli/confirm.ts";
 
 /** The grid has its own seeds, and the options for Kafka do not apply to an ensemble. */
 const RUN_BY_NAME = ["overlaps", "zookeeper-search"];

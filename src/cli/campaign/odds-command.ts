@@ -4,9 +4,9 @@
  */
 import { availableParallelism } from "node:os";
 import { resolve } from "node:path";
-import { createRunner } from "../../../extensions/jobs.ts";
+import { createRunner } from "../../campaign/workers/work.ts";
 import { realRunner } from "../../../extensions/real-kafka/workers.ts";
-import { findScenario } from "../../../extensions/scenarios.ts";
+import { findScenario } from "../../../entries/testing/scenarios.ts";
 import { Campaign } from "../../campaign/campaign.ts";
 import { readJournalHeader, readJournalTrials } from "../../campaign/files/journal.ts";
 import { Schedule } from "../../campaign/planning/schedule.ts";

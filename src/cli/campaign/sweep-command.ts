@@ -3,8 +3,8 @@
  * settings.
  */
 import { availableParallelism } from "node:os";
-import { createRunner } from "../../../extensions/jobs.ts";
-import { parseOnce, prepare } from "../../../extensions/scenarios.ts";
+import { createRunner } from "../../campaign/workers/work.ts";
+import { parseOnce, prepare } from "../../../entries/testing/scenarios.ts";
 import { Campaign } from "../../campaign/campaign.ts";
 import { Store } from "../../campaign/files/store.ts";
 import { describeSeeds } from "../../campaign/planning/seeds.ts";

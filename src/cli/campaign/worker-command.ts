@@ -1,6 +1,6 @@
 /** `trial worker`: runs trials from a campaign's queue until Ctrl-C. */
 import { availableParallelism } from "node:os";
-import { releaseNamed } from "../../../extensions/real-kafka/install/releases.ts";
+import { releaseNamed } from "../../cluster/real-releases.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { type FarJob, queueWorker } from "../../campaign/workers/queue.ts";
 import { workerPool } from "../../campaign/workers/runners.ts";

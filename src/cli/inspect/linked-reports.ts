@@ -1,7 +1,7 @@
 /** Writes the reports of the trials that a campaign's page links to. */
 import { existsSync, mkdirSync } from "node:fs";
 import { dirname, resolve, sep } from "node:path";
-import { prepare } from "../../../extensions/scenarios.ts";
+import { prepare } from "../../../entries/testing/scenarios.ts";
 import { joinPath, relativePath } from "../../campaign/files/paths.ts";
 import { folderName } from "../../campaign/files/store.ts";
 import type { CampaignScenario } from "../../campaign/planning/schedule.ts";

@@ -1,7 +1,7 @@
 /** `trial view`: writes a trial's report as a self-contained HTML page. */
 
 import { resolve } from "node:path";
-import { findScenario, prepare, readFailureFile } from "../../../extensions/scenarios.ts";
+import { findScenario, prepare, readFailureFile } from "../../../entries/testing/scenarios.ts";
 import { recordedTrial } from "../../../extensions/serve/server/recorded-trial.ts";
 import { readCallFile } from "../../api/fast-check/call-file.ts";
 import { folderName } from "../../campaign/files/store.ts";

@@ -1,9 +1,9 @@
 /** `trial explain --why`: reruns a trial to find the faults, the time and the settings that decide its harm. */
 
 import { resolve } from "node:path";
-import { remediesInJson } from "../../../extensions/audit/remedies/prevention.ts";
-import { type Explanation, explainHarm, type Question } from "../../../extensions/audit/why.ts";
-import { Trial } from "../../../extensions/trials.ts";
+import { remediesInJson } from "../../advice/remedies/prevention.ts";
+import { type Explanation, explainHarm, type Question } from "../../advice/why.ts";
+import { Trial } from "../../../entries/trials.ts";
 import { folderName } from "../../campaign/files/store.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { realKafkaOf } from "../../cluster/backend.ts";

@@ -2,7 +2,7 @@
 import {
   releaseNamed as versionNamed,
   zooKeeperNamed,
-} from "../../../extensions/real-kafka/install/releases.ts";
+} from "../../cluster/real-releases.ts";
 import { releaseNamed, withOwnRelease } from "../../scenario/cluster/kafka-release.ts";
 import type { FailureFile } from "../../trial/replay/failure-file.ts";
 import { withoutReleaseDefaults } from "../../trial/shrink/settings.ts";

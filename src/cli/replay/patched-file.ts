@@ -7,7 +7,7 @@ import {
 import type { Trace } from "../../../extensions/real-kafka/first-difference/trace.ts";
 import type { FailureFile } from "../../trial/replay/failure-file.ts";
 import type { TrialResult } from "../../trial/result.ts";
-import { comparisonLines } from "../../ui/report/terminal/first-difference-lines.ts";
+import { comparisonLines } from "../../../extensions/real-kafka/screens/first-difference-lines.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import type { Io } from "../io.ts";
 import type { Output } from "../output.ts";

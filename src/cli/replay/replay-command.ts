@@ -23,7 +23,7 @@ import { readLog } from "../options.ts";
 import { type Output, outputOf } from "../output.ts";
 import { trialOfFile } from "../request/named-trial.ts";
 import { execute, printResult } from "../run/execute.ts";
-import { hostChanges } from "./host-changes.ts";
+import { hostChanges } from "../../../extensions/services/cli/host-changes.ts";
 import { NEEDS_REAL_RELEASE, NEEDS_REAL_ZOOKEEPER } from "./other-release.ts";
 import { NEEDS_REAL_KAFKA, showFirstDifference } from "./patched-file.ts";
 import { replayCallFile } from "./replay-calls.ts";
@@ -68,7 +68,7 @@ export async function replayCommandLine(
     const flag = NOT_WITH_CONFIRM.find((name) => isGiven(options[name]));
     if (flag !== undefined) throw new UsageError(`--${flag}: does not apply to --confirm`);
     if (isGiven(options.failOn)) throw new UsageError("--fail-on: does not apply to --confirm");
-    const { confirmFailure } = await import("./confirm-failure.ts");
+    const { confirmFailure } = await import("../../../extensions/real-kafka/cli/confirm-failure.ts");
     return confirmFailure(path, options, output);
   }
   if (options.attempts !== undefined) throw new UsageError("--attempts: needs --confirm");

@@ -1,6 +1,6 @@
 /** Reads a failure file, and applies the flags with which `trial replay` changes its trial. */
 import { resolve } from "node:path";
-import { readFailureFile } from "../../../extensions/scenarios.ts";
+import { readFailureFile } from "../../../entries/testing/scenarios.ts";
 import { propertyPathOf } from "../../campaign/files/property-file.ts";
 import { memoryError } from "../../campaign/memory.ts";
 import type { Conditions } from "../../campaign/twins/twin-job.ts";

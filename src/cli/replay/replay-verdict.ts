@@ -1,6 +1,6 @@
 /** Decides whether a replayed failure remains, is fixed, or was not tested. */
 
-import { runTrial } from "../../../extensions/trials.ts";
+import { runTrial } from "../../../entries/trials.ts";
 import { assertChecksHeld } from "../../api/assert-checks.ts";
 import { assertedChecks, recheckProperty } from "../../campaign/twins/property-recheck.ts";
 import { failureUnder, unmetConditions } from "../../campaign/twins/twin-job.ts";

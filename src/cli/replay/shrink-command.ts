@@ -1,7 +1,7 @@
 /** `trial shrink`: minimizes a failing trial, then prints the required faults and a narrative. */
 
 import { dirname, join, resolve } from "node:path";
-import { runTrial, Shrinker } from "../../../extensions/trials.ts";
+import { runTrial, Shrinker } from "../../../entries/trials.ts";
 import { readCallFile } from "../../api/fast-check/call-file.ts";
 import { joinPath, legalName, relativePath } from "../../campaign/files/paths.ts";
 import { propertyPathOf } from "../../campaign/files/property-file.ts";

@@ -1,6 +1,6 @@
 /** Selects the cluster that a command's trials run on: the model or real Kafka. */
 
-import { EXTENSIONS } from "../../../extensions/index.ts";
+import { EXTENSIONS } from "../../../entries/extensions.ts";
 import type { RealKafka } from "../../cluster/backend.ts";
 import type { Io } from "../io.ts";
 import type { Backend } from "./real-option.ts";
@@ -17,7 +17,7 @@ export async function backendFor(
   logs: string | null = null,
 ): Promise<Backend> {
   if (wanted === null) return { backend: { extensions: EXTENSIONS }, kafka: null };
-  const { realBackend } = await import("./real-setup.ts");
+  const { realBackend } = await import("../../../extensions/real-kafka/cli/real-setup.ts");
   const real = await realBackend(wanted, io, logs);
   return { ...real, backend: { ...real.backend, extensions: EXTENSIONS } };
 }

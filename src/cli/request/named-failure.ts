@@ -1,7 +1,7 @@
 /** Finds the failures of the trial that a command names, so that other trials can be tested for them. */
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
-import { runTrial } from "../../../extensions/trials.ts";
+import { runTrial } from "../../../entries/trials.ts";
 import {
   loadProperty,
   type PropertyFile,

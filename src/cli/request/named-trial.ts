@@ -2,9 +2,9 @@
 
 import { realpathSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { findScenario, prepare, readFailureFile } from "../../../extensions/scenarios.ts";
+import { findScenario, prepare, readFailureFile } from "../../../entries/testing/scenarios.ts";
 import { recordedTrial } from "../../../extensions/serve/server/recorded-trial.ts";
-import { runTrial } from "../../../extensions/trials.ts";
+import { runTrial } from "../../../entries/trials.ts";
 import { relativePath } from "../../campaign/files/paths.ts";
 import { Store } from "../../campaign/files/store.ts";
 import { shippedScenarios } from "../../campaign/library.ts";

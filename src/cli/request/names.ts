@@ -1,6 +1,6 @@
 /** The index of names that `trial list` prints and `trial explain` looks up. */
 
-import { findScenario, parseSource } from "../../../extensions/scenarios.ts";
+import { findScenario, parseSource } from "../../../entries/testing/scenarios.ts";
 import { shippedRollouts, shippedScenarios } from "../../campaign/library.ts";
 import { EVIDENCE_DESCRIPTIONS, KNOWN_BUGS } from "../../checks/bugs/catalog.ts";
 import { RETIRED_BUGS } from "../../checks/bugs/retired.ts";

@@ -1,7 +1,7 @@
 /** Parses `--real`, the options that go with it, and `--kafka`. */
 import { existsSync, readdirSync } from "node:fs";
 import { resolve } from "node:path";
-import { releaseNamed, zooKeeperNamed } from "../../../extensions/real-kafka/install/releases.ts";
+import { releaseNamed, zooKeeperNamed } from "../../cluster/real-releases.ts";
 import type { ImpliedCluster } from "../../campaign/extension.ts";
 import {
   changesOf,

@@ -20,7 +20,7 @@ import {
   type RealOptions,
   wantedKafka,
 } from "./real-option.ts";
-import type { RolloutRequest } from "./rollout-files.ts";
+import type { RolloutRequest } from "../../../extensions/settings-files/cli/rollout-files.ts";
 import { flagOverrides, readSettingsOptions, type SettingsOptions } from "./settings-option.ts";
 
 export interface RequestOptions extends SettingsOptions, RealOptions {

@@ -14,7 +14,7 @@ import { whyWithheldFromFile } from "../../scenario/settings/names/withheld.ts";
 import type { SettingNote } from "../../scenario/settings/read-settings.ts";
 import { orElse } from "../../util/or-else.ts";
 import { UsageError } from "../../util/usage-error.ts";
-import { type RolloutRequest, readRolloutFile } from "./rollout-files.ts";
+import { type RolloutRequest, readRolloutFile } from "../../../extensions/settings-files/cli/rollout-files.ts";
 
 export interface SettingsOptions {
   readonly set?: readonly string[];

@@ -6,7 +6,7 @@ import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { SimulatedCluster, trialProperty } from "../../../entries/fast-check.ts";
 import { expectTrial } from "../../../entries/testing.ts";
 import { startCluster } from "../../../extensions/serve/server/test-cluster.ts";
-import { runTrial } from "../../../extensions/trials.ts";
+import { runTrial } from "../../../entries/trials.ts";
 import { resolveScenario } from "../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../scenario/scenario-file.ts";
 import * as sizes from "../../trial/assemble/size.ts";

@@ -1,6 +1,6 @@
 /** Runs a single trial for `run` and `replay`, with its log or progress, and prints its result. */
 
-import { runTrial, verifyTrial } from "../../../extensions/trials.ts";
+import { runTrial, verifyTrial } from "../../../entries/trials.ts";
 import { TOOL } from "../../campaign/version.ts";
 import type { NemesisDraw } from "../../faults/nemesis.ts";
 import { checkRepetition } from "../../trial/replay/repetition.ts";

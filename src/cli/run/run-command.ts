@@ -1,7 +1,7 @@
 /** `trial run`: runs one scenario with one seed, in three steps: parse, run, print. */
 
 import { resolve } from "node:path";
-import { findScenario } from "../../../extensions/scenarios.ts";
+import { findScenario } from "../../../entries/testing/scenarios.ts";
 import { ProjectFiles } from "../../../extensions/services/infer/project-files.ts";
 import {
   PROJECT_SCENARIO,

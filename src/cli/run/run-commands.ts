@@ -7,7 +7,7 @@ import { Option } from "commander";
 import { isFolder } from "../../campaign/files/paths.ts";
 import { FAIL_ON_FORMS } from "../../trial/failure/requirements.ts";
 import { UsageError } from "../../util/usage-error.ts";
-import type { AuditCommandOptions } from "../audit/audit-command.ts";
+import type { AuditCommandOptions } from "../../../extensions/audit/cli/audit-command.ts";
 import type { BisectOptions } from "../campaign/bisect-command.ts";
 import type { CampaignCommandOptions } from "../campaign/campaign-command.ts";
 import type { MergeOptions } from "../campaign/merge-command.ts";
@@ -73,7 +73,7 @@ export function registerAudit({ command, end, io }: Registrar): void {
     .option("--verbose", "show every topic, warning, incident and setting, instead of one screen")
     .option("--json", JSON_HELP)
     .action(async (files: string[], options: AuditCommandOptions) => {
-      const { auditCommandLine } = await import("../audit/audit-command.ts");
+      const { auditCommandLine } = await import("../../../extensions/audit/cli/audit-command.ts");
       end(await auditCommandLine(files, options, io));
     });
 }
@@ -83,7 +83,7 @@ export function registerInit({ command, end, io }: Registrar): void {
     "trial init",
     "trial init services/orders",
   ]).action(async (folder = ".") => {
-    const { initCommandLine } = await import("./init-command.ts");
+    const { initCommandLine } = await import("../../../extensions/services/cli/init-command.ts");
     end(initCommandLine(folder, io));
   });
 }

@@ -5,7 +5,7 @@
 
 import { unwatchFile, watchFile } from "node:fs";
 import { resolve } from "node:path";
-import { findScenario } from "../../../extensions/scenarios.ts";
+import { findScenario } from "../../../entries/testing/scenarios.ts";
 import { ScenarioError } from "../../scenario/scenario-error.ts";
 import { ESCAPE } from "../../ui/report/terminal/safe-output.ts";
 import { UsageError } from "../../util/usage-error.ts";

@@ -1,6 +1,6 @@
 /** Runs the searches for `trial claims`, with workers, progress output and Ctrl-C handling. */
 
-import { createRunner } from "../../../extensions/jobs.ts";
+import { createRunner } from "../../campaign/workers/work.ts";
 import { grouped } from "../../ui/report/terminal/text.ts";
 import type { SearchOptions } from "../../validate/claims/search.ts";
 import type { Io } from "../io.ts";

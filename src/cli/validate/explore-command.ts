@@ -1,7 +1,7 @@
 /** `trial explore`: searches a partition or a quorum for a user's question, or explores a named protocol. */
 
-import { EXTENSIONS } from "../../../extensions/index.ts";
-import { findScenario } from "../../../extensions/scenarios.ts";
+import { EXTENSIONS } from "../../../entries/extensions.ts";
+import { findScenario } from "../../../entries/testing/scenarios.ts";
 import { sampleVariant } from "../../api/explore/variant-sample.ts";
 import { Store } from "../../campaign/files/store.ts";
 import { isPath, shippedScenarios } from "../../campaign/library.ts";

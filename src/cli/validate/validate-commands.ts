@@ -12,8 +12,8 @@ import {
   withChanges,
 } from "../registrar.ts";
 import type { ClaimsCommandOptions } from "./claims-command.ts";
-import type { CompareOptions } from "./compare-command.ts";
-import type { RandomOptions } from "./compare-random.ts";
+import type { CompareOptions } from "../../../extensions/real-kafka/cli/compare-command.ts";
+import type { RandomOptions } from "../../../extensions/real-kafka/cli/compare-random.ts";
 import type { ExploreCommandOptions } from "./explore-command.ts";
 import type { VariantsCommandOptions } from "./variants-command.ts";
 
@@ -106,10 +106,10 @@ export function registerJudging({ command, end, io }: Registrar): void {
     .option("--json", JSON_HELP)
     .action(async (stories: string[], options: CompareOptions & RandomOptions) => {
       if (options.random !== undefined) {
-        const { compareRandomly } = await import("./compare-random.ts");
+        const { compareRandomly } = await import("../../../extensions/real-kafka/cli/compare-random.ts");
         return end(await compareRandomly(options, io));
       }
-      const { compareCommandLine } = await import("./compare-command.ts");
+      const { compareCommandLine } = await import("../../../extensions/real-kafka/cli/compare-command.ts");
       end(await compareCommandLine(stories, options, io));
     });
 

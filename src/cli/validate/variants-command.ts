@@ -3,7 +3,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { resolve } from "node:path";
-import { findScenario, prepare } from "../../../extensions/scenarios.ts";
+import { findScenario, prepare } from "../../../entries/testing/scenarios.ts";
 import { writeOutput } from "../../campaign/files/output-file.ts";
 import type { SearchName } from "../../campaign/variants/searches.ts";
 import { TOOL } from "../../campaign/version.ts";

@@ -1,7 +1,7 @@
 /** Runs hunts on worker threads or on the current thread. */
 
 import { setImmediate } from "node:timers/promises";
-import { EXTENSIONS } from "../../../extensions/index.ts";
+import { EXTENSIONS } from "../../../entries/extensions.ts";
 import { type HuntResult, type HuntTask, hunt } from "../../campaign/variants/hunt.ts";
 import { workerPool } from "../../campaign/workers/runners.ts";
 

@@ -6,8 +6,8 @@ import { resolveScenario } from "../../../../src/scenario/scenario.ts";
 import { ScenarioError } from "../../../../src/scenario/scenario-error.ts";
 import type { TrialResult } from "../../../../src/trial/result.ts";
 import type { Trial } from "../../../../src/trial/trial.ts";
-import { parseSource } from "../../../scenarios.ts";
-import { runTrial } from "../../../trials.ts";
+import { parseSource } from "../../../../entries/testing/scenarios.ts";
+import { runTrial } from "../../../../entries/trials.ts";
 import { engineOf } from "../index.ts";
 
 const FOLDER = fileURLToPath(new URL(".", import.meta.url));

@@ -1,7 +1,7 @@
 /** The answers of `trial explain --why`, worded for a trial's HTML report. */
 
-import { isHelpful, type Remedy } from "../../../../extensions/audit/remedies/prevention.ts";
-import type { Explanation } from "../../../../extensions/audit/why.ts";
+import { isHelpful, type Remedy } from "../../../advice/remedies/prevention.ts";
+import type { Explanation } from "../../../advice/why.ts";
 import type { Curve } from "../../../campaign/twins/inevitability.ts";
 import type { TimelineEvent } from "../../../trial/result.ts";
 import {

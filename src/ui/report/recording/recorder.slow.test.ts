@@ -1,7 +1,7 @@
 /** Tests that a recording matches the trial: the same run, every append, and the window's messages. */
 import { describe, expect, it } from "vitest";
-import { findScenario, parseSource } from "../../../../extensions/scenarios.ts";
-import { runTrial } from "../../../../extensions/trials.ts";
+import { findScenario, parseSource } from "../../../../entries/testing/scenarios.ts";
+import { runTrial } from "../../../../entries/trials.ts";
 import type { LogAppended } from "../../../model/kafka/observations.ts";
 import { resolveScenario } from "../../../scenario/scenario.ts";
 import type { TrialOptions } from "../../../trial/trial.ts";

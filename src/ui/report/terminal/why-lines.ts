@@ -4,9 +4,9 @@ import type {
   LostWork,
   Objection,
   Price,
-} from "../../../../extensions/audit/remedies/comparison.ts";
-import { isHelpful, type Remedy } from "../../../../extensions/audit/remedies/prevention.ts";
-import type { Explanation } from "../../../../extensions/audit/why.ts";
+} from "../../../advice/remedies/comparison.ts";
+import { isHelpful, type Remedy } from "../../../advice/remedies/prevention.ts";
+import type { Explanation } from "../../../advice/why.ts";
 import type { Count } from "../../../campaign/twins/counts.ts";
 import type { Curve, Jump } from "../../../campaign/twins/inevitability.ts";
 import type { LeftOut } from "../../../campaign/twins/needed-faults.ts";

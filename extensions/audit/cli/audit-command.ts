@@ -1,0 +1,283 @@
+/** `trial audit FILES...`: runs common incidents against a model of the user's cluster. */
+
+import { mkdirSync } from "node:fs";
+import { availableParallelism } from "node:os";
+import { dirname, resolve } from "node:path";
+import { type Audit, requireRunnable, runAudit } from "../audit.ts";
+import { gateOf } from "../gate.ts";
+import { otherSources, type Run } from "../impact.ts";
+import { INCIDENTS } from "../incidents.ts";
+import { assemble, type Given } from "../reading/assemble.ts";
+import { boundsOf } from "../reading/bounds.ts";
+import { readFiles } from "../reading/files.ts";
+import { withPossibleTopics } from "../reading/possible-topics.ts";
+import type { Readings } from "../reading/readings.ts";
+import { toolCommands } from "../state/tool-commands.ts";
+import type { System } from "../system.ts";
+import { scenarioText } from "../trials.ts";
+import { EXTENSIONS } from "../../../entries/extensions.ts";
+import { createRunner } from "../../../src/campaign/workers/work.ts";
+import {
+  LIBRARY_NAMES,
+  type LibraryName,
+} from "../../settings-files/clients/client-libraries.ts";
+import type { Context } from "../../settings-files/contents.ts";
+import { writeOutput } from "../../../src/campaign/files/output-file.ts";
+import { joinPath } from "../../../src/campaign/files/paths.ts";
+import { textDigest } from "../../../src/campaign/files/scenario-digest.ts";
+import { formatSeedRange, parseSeedRange, type SeedRange } from "../../../src/campaign/planning/seeds.ts";
+import { TOOL } from "../../../src/campaign/version.ts";
+import { runningLibrary } from "../../../src/scenario/clients/library-overrides.ts";
+import { isWarning, settingWarnings } from "../../../src/scenario/settings/names/relevance.ts";
+import { asUndecided, auditReport } from "../screens/audit-report.ts";
+import type { FileOf } from "../screens/audit-result.ts";
+import { type AuditReading, auditReading, systemReport } from "../screens/audit-system.ts";
+import { reportHtml, writeReport } from "../../../src/ui/report/files/html-report.ts";
+import { auditLines, readingLines } from "../screens/audit-lines.ts";
+import {
+  briefAudit,
+  briefReading,
+  exposureLines,
+  heightOf,
+  SCREEN_LINES,
+  unexposedLines,
+} from "../screens/audit-screen.ts";
+import { commandLines } from "../../../src/ui/report/terminal/commands.ts";
+import { settingLines } from "../../../src/ui/report/terminal/setting-lines.ts";
+import { UsageError } from "../../../src/util/usage-error.ts";
+import { failedLines, readFailOn } from "../../../src/cli/campaign/ci-output.ts";
+import { ExitCode } from "../../../src/cli/exit-code.ts";
+import type { Io } from "../../../src/cli/io.ts";
+import { jsonLine } from "../../../src/cli/json.ts";
+import { readWorkers } from "../../../src/cli/options.ts";
+import { outputOf } from "../../../src/cli/output.ts";
+import { readSettingsOptions, type SettingsOptions } from "../../../src/cli/request/settings-option.ts";
+import { auditDiskAt } from "./audit-disk.ts";
+import { type LiveOptions, readLiveCluster } from "./live-cluster.ts";
+
+export interface AuditCommandOptions extends Omit<SettingsOptions, "config">, LiveOptions {
+  readonly seeds: string;
+  readonly client?: string;
+  readonly workers?: string;
+  readonly write?: string;
+  readonly report?: string | true;
+  readonly failOn?: readonly string[];
+  readonly strict?: boolean;
+  readonly dryRun?: boolean;
+  readonly verbose?: boolean;
+  readonly json?: boolean;
+}
+
+const SEEDS_MAX = 10_000;
+
+export async function auditCommandLine(
+  paths: readonly string[],
+  options: AuditCommandOptions,
+  io: Io,
+): Promise<ExitCode> {
+  const range = readSeeds(options);
+  const workers = readWorkers(options.workers) ?? availableParallelism();
+  const failOn = readGate(options);
+  const { overrides } = readSettingsOptions(options, io.cwd);
+  const { files, readings } = await readInputs(paths, options, io, {
+    library: runningLibrary(overrides),
+  });
+  const given = { overrides, library: readLibrary(options.client) };
+  const read = readSystem(readings, given, options, io);
+  requireRunnable(read, INCIDENTS, files.join(", "), EXTENSIONS);
+  const bounds = boundsOf(read, readings, given);
+  if (options.dryRun === true) {
+    printReading(auditReading(read, readings, overrides, bounds), read, options, io);
+    return ExitCode.HELD;
+  }
+  const { safe: system, unsafe } = bounds;
+  // A folder that cannot be written should not be noticed only after all the trials.
+  write(options.write ?? "store", null, options, io);
+  const about = {
+    tool: TOOL,
+    files,
+    seeds: formatSeedRange(range),
+    ...systemReport(system, readings, bounds),
+  };
+  const { say, colors, verbose } = outputOf(options, io);
+  const opening = exposureLines(about, verbose, colors);
+  say(opening);
+  const runner = await createRunner(workers);
+  const onTrial = () => io.terminal && io.err(".");
+  const audit = await runAudit({
+    system,
+    incidents: INCIDENTS,
+    unsafe: unsafe === system ? undefined : unsafe,
+    triesTradeOffs: showsTradeOffs(options),
+    range,
+    runner,
+    onTrial,
+    now: io.now,
+  }).finally(() => runner.close());
+  if (io.terminal) io.err("\n");
+  const { failures, isOpen } = gateOf(failOn, audit, options.strict);
+  const { fileOf, commands } = writeFiles(audit, options, io);
+  const found = auditReport(about, audit, fileOf, commands);
+  const report = isOpen && failures.length === 0 ? asUndecided(found) : found;
+  const page = options.report === true ? "audit.html" : options.report;
+  const closing = commandLines(page === undefined ? [] : [["Report", page]]);
+  // The table shows the other incidents that fail.
+  const failed = failedLines(verbose ? failures : failures.slice(0, 1), colors);
+  const room = SCREEN_LINES - heightOf([...opening, ...failed, ...closing]);
+  say([...failed, ...(verbose ? auditLines(report, colors) : briefAudit(report, colors, room))]);
+  if (verbose) say(["", ...settingLines(system.notes.filter((note) => !isWarning(note)))]);
+  if (page !== undefined) {
+    writeReport(
+      resolve(io.cwd, page),
+      page,
+      reportHtml({ title: `audit · ${files.join(", ")}`, audit: report }),
+    );
+    say(closing);
+  }
+  if (options.json === true)
+    io.out(jsonLine({ ...report, demandsNotMet: failures, ...(page && { report: page }) }));
+  if (report.status === "violated" || failures.length > 0) return ExitCode.VIOLATED;
+  return report.status === "inconclusive" ? ExitCode.UNKNOWN : ExitCode.HELD;
+}
+
+function readGate({ failOn, strict }: AuditCommandOptions): ReturnType<typeof readFailOn> {
+  const conditions = readFailOn(failOn);
+  if (strict === true && conditions.length === 0)
+    throw new UsageError("--strict needs --fail-on, such as --fail-on loss");
+  return conditions;
+}
+
+/** The default screen has no room for them, so an audit need not run their trials for it. */
+function showsTradeOffs({ verbose, json, report, write: folder }: AuditCommandOptions): boolean {
+  return verbose === true || json === true || report !== undefined || folder !== undefined;
+}
+
+/** A topic that cannot be created is an error in the files, but does not hide how exposed the others are. */
+function readSystem(files: Readings, given: Given, options: AuditCommandOptions, io: Io): System {
+  try {
+    return assemble(files, given);
+  } catch (error) {
+    const rest = withPossibleTopics(error, files, given);
+    const report = rest && systemReport(rest.safe, files, rest);
+    const { say, colors, verbose } = outputOf(options, io);
+    if (report?.exposed.length) say(exposureLines(report, verbose, colors));
+    throw error;
+  }
+}
+
+function printReading(
+  reading: AuditReading,
+  { notes }: System,
+  options: AuditCommandOptions,
+  io: Io,
+): void {
+  if (options.json === true) {
+    io.out(jsonLine(reading));
+    return;
+  }
+  const { say, colors, verbose } = outputOf(options, io);
+  const opening = [...exposureLines(reading, verbose, colors), ...unexposedLines(reading)];
+  say(opening);
+  if (verbose)
+    say([
+      ...readingLines(reading),
+      ...settingLines(notes.filter((note) => !isWarning(note) && note.key === null)),
+    ]);
+  else say(briefReading(reading, SCREEN_LINES - heightOf(opening)));
+}
+
+/** The snapshot is saved first, so that it exists even if the audit rejects it. */
+async function readInputs(
+  paths: readonly string[],
+  options: AuditCommandOptions,
+  io: Io,
+  context: Context,
+): Promise<{ files: readonly string[]; readings: Readings }> {
+  const live = await readLiveCluster(options, io.cwd);
+  const files = live === undefined ? paths : [...paths, live.file];
+  if (files.length === 0) throw new UsageError("expected files, a folder or --bootstrap-server");
+  const { snapshot } = options;
+  if (live && snapshot !== undefined)
+    write(snapshot, live.text, { ...options, write: snapshot }, io);
+  return { files, readings: readFiles(files, { ...auditDiskAt(io.cwd, live), context }) };
+}
+
+function readLibrary(name: string | undefined): LibraryName | undefined {
+  const library = LIBRARY_NAMES.find((one) => one === name?.toLowerCase());
+  if (name === undefined || library !== undefined) return library;
+  throw new UsageError(`--client ${name}: expected one of ${LIBRARY_NAMES.join(", ")}`);
+}
+
+/**
+ * Writes the scenario behind each figure and any reassignment, so that the printed commands work. The default
+ * folder is named after its contents, so a later audit cannot change what an earlier command runs.
+ */
+function writeFiles(
+  audit: Audit,
+  options: AuditCommandOptions,
+  io: Io,
+): { fileOf: FileOf; commands: string[] } {
+  const { system, impacts, recommended, tradeOffs } = audit;
+  const comments = [
+    ...(system.assumptions.length > 0 ? [`Assumed: ${system.assumptions.join("; ")}`] : []),
+    ...settingWarnings(system.notes).map((warning) => `Warning: ${warning}`),
+  ].map((line) => `# ${line.replace(/\s+/g, " ")}\n`);
+  const scenarios = [
+    { folder: ".", all: impacts },
+    ...(recommended === null ? [] : [{ folder: "recommended", all: recommended.after }]),
+    ...tradeOffs.map(({ name, after }) => ({ folder: name.replaceAll(" ", "-"), all: after })),
+  ].flatMap(({ folder, all }) =>
+    [...all].flatMap(([{ name }, impact]) => {
+      const runs = [impact.worst, ...otherSources(impact).keys()];
+      const attacks = [...new Set(runs.map(({ attack }) => attack))];
+      return attacks.map((attack, i) => ({
+        runs: runs.filter((run) => run.attack === attack),
+        path: joinPath(folder, i === 0 ? `${name}.yaml` : `${name}-${i + 1}.yaml`),
+        text: (folder === "." ? comments.join("") : "") + scenarioText(attack),
+      }));
+    }),
+  );
+  const digest = textDigest(scenarios.map(({ text }) => text).join("")).slice(0, 6);
+  const root = options.write ?? joinPath("store", `audit-${digest}`);
+  for (const { path, text } of scenarios) write(joinPath(root, path), text, options, io);
+  const files = new Map<Run, string>(
+    scenarios.flatMap(({ runs, path }) => runs.map((run) => [run, joinPath(root, path)] as const)),
+  );
+  const save = (plan: string): string => {
+    const path = joinPath(root, `reassignment-${textDigest(plan).slice(0, 6)}.json`);
+    write(path, plan, options, io);
+    return path;
+  };
+  return {
+    fileOf: (run) => files.get(run) as string,
+    commands:
+      recommended && system.deployment.isLive
+        ? toolCommands(system, recommended, options, save)
+        : [],
+  };
+}
+
+/** Writes a file, or creates a folder if `text` is null. */
+function write(path: string, text: string | null, options: AuditCommandOptions, io: Io): void {
+  const place = resolve(io.cwd, path);
+  try {
+    mkdirSync(text === null ? place : dirname(place), { recursive: true });
+    if (text !== null) writeOutput(place, text);
+  } catch (error) {
+    const hint = options.write === undefined ? ". Choose another folder with --write" : "";
+    throw new UsageError(`${path}: cannot be written: ${(error as Error).message}${hint}`);
+  }
+}
+
+function readSeeds(options: AuditCommandOptions): SeedRange {
+  const range = parseSeedRange(options.seeds);
+  if (range.to === Number.POSITIVE_INFINITY) {
+    throw new UsageError(`--seeds ${options.seeds}: expected a closed range, such as 1..10`);
+  }
+  if (range.to - range.from >= SEEDS_MAX) {
+    throw new UsageError(
+      `--seeds ${options.seeds}: expected at most ${SEEDS_MAX} seeds, because each runs every incident many times`,
+    );
+  }
+  return range;
+}

@@ -1,0 +1,259 @@
+/** An audit's result as plain data, for the terminal, the HTML page and `--json`. */
+
+import type { Audit, Tested } from "../audit.ts";
+import {
+  type Impact,
+  impactOf,
+  isDuration,
+  isHarmless,
+  MEASURE_NAMES,
+  type Measure,
+  provesNothing,
+  worstFirst,
+} from "../impact.ts";
+import { type Incident, whyImpossible } from "../incidents.ts";
+import { CoverageSum } from "../../../src/campaign/results/coverage-sum.ts";
+import { briefly } from "../../../src/trial/phrases.ts";
+import type { ToolVersion } from "../../../src/trial/replay/failure-file.ts";
+import { STATUSES, type Status } from "../../../src/trial/status.ts";
+import { formatCoverage } from "../../../src/trial/summary/format-coverage.ts";
+import { joined } from "../../../src/trial/summary/format-outcome.ts";
+import { groupBy } from "../../../src/util/group-by.ts";
+import { plural } from "../../../src/util/numbers.ts";
+import { type Advice, adviceOf, formatSettings } from "./audit-advice.ts";
+import { costsOf, differenceLines, effectsOf, formatAmount, LABELS } from "./audit-amounts.ts";
+import { causesOf } from "./audit-causes.ts";
+import { confirmationOf } from "./audit-exposure.ts";
+import { type FileOf, type Result, resultFor } from "./audit-result.ts";
+import type { SystemReport } from "./audit-system.ts";
+
+export interface AuditReport extends SystemReport {
+  readonly tool: ToolVersion;
+  readonly files: readonly string[];
+  readonly seeds: string;
+  readonly status: Status;
+  readonly headline: string;
+  /** The measures that the table shows. */
+  readonly columns: readonly { readonly measure: Measure; readonly label: string }[];
+  readonly incidents: readonly IncidentReport[];
+  readonly advice: Advice;
+}
+
+export interface IncidentReport {
+  readonly name: string;
+  readonly title: string;
+  readonly description: string;
+  /** Null if the incident cannot happen to this system. */
+  readonly result: Result | null;
+  /** True if its row in the table says all that there is to say. */
+  readonly isHarmless: boolean;
+  /** What it did to each kind of target, with the worst first. */
+  readonly targets: readonly { readonly target: string; readonly effect: string }[];
+  /** Why the worst trial went as it did. */
+  readonly causes: readonly string[];
+  /** The recommendation and the trade-offs, if they improve this incident. */
+  readonly remedies: readonly RemedyReport[];
+  /** The settings that were run and did not help. */
+  readonly tried: readonly string[];
+}
+
+export interface RemedyReport extends Result {
+  readonly settings: string;
+  readonly isRecommended: boolean;
+  /** The measures that got better or worse in this incident. */
+  readonly effect: string;
+  /** What gets worse in any incident. */
+  readonly price: readonly string[];
+}
+
+const DAMAGE: readonly Measure[] = ["lost", "unreadable", "skipped", "duplicated", "outOfOrder"];
+
+/** The other measures get a column only if they occurred. */
+const ALWAYS: readonly Measure[] = ["lost", "duplicated", "noWrites", "noReads"];
+
+export function auditReport(
+  about: Pick<AuditReport, "tool" | "files" | "seeds"> & SystemReport,
+  audit: Audit,
+  fileOf: FileOf,
+  commands: readonly string[] = [],
+): AuditReport {
+  const confirmation = confirmationOf(audit.impacts);
+  const ifUnsafe = unsafeLines(audit);
+  const impacts = [...audit.impacts.values()];
+  const shown = MEASURE_NAMES.filter(
+    (name) => ALWAYS.includes(name) || impacts.some((one) => one[name] > 0),
+  );
+  const trials = impacts.flatMap(({ runs }) => runs.map(({ trial }) => trial));
+  const coverage = new CoverageSum();
+  for (const trial of trials) if (trial.coverage !== null) coverage.add(trial.coverage);
+  const resultOf = (impact: Impact): Result => resultFor(impact, shown, fileOf);
+  return {
+    ...about,
+    status:
+      STATUSES.find((status) => impacts.some((one) => one.status === status)) ?? "inconclusive",
+    headline: qualifierOf(audit, ifUnsafe) + headlineOf(audit),
+    warnings: [
+      ...new Set([
+        ...confirmation.warnings,
+        ...about.warnings,
+        ...trials.flatMap(({ warnings }) => warnings),
+      ]),
+    ],
+    rows: [
+      ...about.rows,
+      ...(audit.ifUnsafe
+        ? [{ label: "If unsafe", lines: ifUnsafe.length > 0 ? ifUnsafe : [SAME_IF_UNSAFE] }]
+        : []),
+      { label: "Confirmed", lines: [confirmation.summary] },
+      { label: "Checked", lines: [formatCoverage(coverage.coverage())] },
+    ],
+    columns: shown.map((measure) => ({ measure, label: LABELS[measure] })),
+    incidents: audit.incidents.map((incident) => incidentReport(incident, audit, resultOf)),
+    advice: adviceOf(audit, commands),
+  };
+}
+
+const SAME_IF_UNSAFE = "the unsafe reading adds no damage and no lasting outage";
+
+/** Lists the harms that only the unsafe reading has. Their amounts would be guesses, so they are left out. */
+function unsafeLines({ impacts, ifUnsafe }: Audit): string[] {
+  const harmsOf = (impact: Impact | undefined): string[] =>
+    impact === undefined
+      ? []
+      : [
+          ...(provesNothing(impact.status) ? [`the trial is ${impact.status}`] : []),
+          ...DAMAGE.filter((name) => impact[name] > 0).map((name) => `records are ${LABELS[name]}`),
+          ...impact.untilRepair.map((name) => `${LABELS[name]} until the repair`),
+        ];
+  const added = [...(ifUnsafe ?? [])].flatMap(([incident, impact]) =>
+    harmsOf(impact)
+      .filter((harm) => !harmsOf(impacts.get(incident)).includes(harm))
+      .map((harm) => ({ harm, title: incident.title, isLoss: impact.lost > 0 })),
+  );
+  const byHarm = groupBy(
+    added.sort((a, b) => Number(b.isLoss) - Number(a.isLoss)),
+    ({ harm }) => harm,
+  );
+  return [...byHarm].map(([harm, own]) => `${harm} (${own.map(({ title }) => title).join(", ")})`);
+}
+
+function qualifierOf({ system: { guesses } }: Audit, ifUnsafe: readonly string[]): string {
+  if (ifUnsafe.length > 0) return "if the unknown values are safe, ";
+  return guesses.some(({ readings }) => readings === undefined)
+    ? "as far as it could be read, "
+    : "";
+}
+
+/** Makes a result inconclusive, because `--fail-on` depends on an unknown value. */
+export function asUndecided(report: AuditReport): AuditReport {
+  if (provesNothing(report.status)) return report;
+  return {
+    ...report,
+    status: "inconclusive",
+    headline: `--fail-on depends on unknown values: ${report.headline}`,
+  };
+}
+
+function incidentReport(
+  incident: Incident,
+  audit: Audit,
+  resultOf: (impact: Impact) => Result,
+): IncidentReport {
+  const { name, title } = incident;
+  const impact = audit.impacts.get(incident);
+  if (impact === undefined) {
+    return {
+      name,
+      title,
+      description: whyImpossible(incident, audit.system),
+      result: null,
+      isHarmless: false,
+      targets: [],
+      causes: [],
+      remedies: [],
+      tried: [],
+    };
+  }
+  const remedyOf = (tested: Tested): RemedyReport[] => {
+    const { gains, costs } = effectsOf(tested, incident);
+    const after = tested.after.get(incident);
+    if (gains === "" || after === undefined) return [];
+    const remedy = {
+      ...resultOf(after),
+      settings: formatSettings(tested.edits),
+      isRecommended: tested === audit.recommended,
+      effect: costs === "" ? gains : `${gains}, but ${costs}`,
+      price: differenceLines(costsOf(tested), tested),
+    };
+    return [remedy];
+  };
+  return {
+    name,
+    title,
+    description: impact.worst.attack.description,
+    result: resultOf(impact),
+    isHarmless: isHarmless(impact),
+    targets: targetsOf(impact),
+    causes: causesOf(impact.worst),
+    remedies: [audit.recommended ?? [], audit.tradeOffs].flat().flatMap(remedyOf),
+    tried: audit.rejected.map(({ edits }) => formatSettings(edits)),
+  };
+}
+
+function targetsOf({ runs }: Impact): IncidentReport["targets"] {
+  return [...groupBy(worstFirst(runs), ({ attack }) => attack.target)].map(([target, own]) => {
+    const impact = impactOf(own);
+    const harms = MEASURE_NAMES.filter(
+      (name) => impact[name] > 0 || impact.untilRepair.includes(name),
+    );
+    const effects = harms.map((name) => {
+      const amount = formatAmount(name, impact);
+      if (impact.untilRepair.includes(name)) return `${LABELS[name]} until the repair`;
+      const full = impact.ifProlonged[name];
+      const more = full === undefined ? "" : ` (${briefly(full)} if the fault lasts longer)`;
+      return isDuration(name)
+        ? `${LABELS[name]} for ${amount}${more}`
+        : `${amount} ${LABELS[name]}`;
+    });
+    const unharmed = impact.status === "inconclusive" ? "not known" : "no harm";
+    return { target, effect: effects.join(", ") || unharmed };
+  });
+}
+
+function headlineOf({ impacts }: Audit): string {
+  const ran = [...impacts].map(([{ title }, impact]) => ({ title, impact }));
+  const where = (test: (impact: Impact) => boolean, phrase: string) => {
+    const titles = ran.filter(({ impact }) => test(impact)).map(({ title }) => title);
+    if (titles.length === 0) return "";
+    const which = titles.length > 2 ? "" : ` (${titles.join(", ")})`;
+    return `${phrase} in ${titles.length} of ${plural(ran.length, "incident")}${which}`;
+  };
+  const failed = [
+    where(({ status }) => status === "violated", "a guarantee was violated"),
+    where(({ status }) => status === "inconclusive", "nothing could be proven"),
+    where(({ status }) => status === "known-bug", "a known bug was hit"),
+  ];
+  const loss = where(
+    ({ lost, unreadable }) => lost + unreadable > 0,
+    "acknowledged records were lost",
+  );
+  const [otherDamage = ""] = (["skipped", "duplicated", "outOfOrder"] as const)
+    .map((name) => where((impact) => impact[name] > 0, `records were ${LABELS[name]}`))
+    .filter((phrase) => phrase !== "");
+  const isChecked = failed[0] === "" && failed[1] === "";
+  const stopped = where(
+    ({ untilRepair }) => untilRepair.includes("noWrites"),
+    "writes stopped until the repair",
+  );
+  const [slowest] = ran.toSorted((a, b) => b.impact.noWrites - a.impact.noWrites);
+  const { noWrites = 0 } = slowest?.impact ?? {};
+  return joined([
+    ...failed,
+    loss || otherDamage,
+    loss === "" && isChecked
+      ? `no acknowledged record was lost in ${plural(ran.length, "incident")}`
+      : "",
+    stopped ||
+      (noWrites === 0 ? "" : `no writes for up to ${briefly(noWrites)} (${slowest?.title})`),
+  ]);
+}

@@ -1,0 +1,53 @@
+/** One row of an audit's table: its figures, and the commands that reproduce them. */
+import {
+  type Impact,
+  MEASURE_NAMES,
+  type Measure,
+  type Measures,
+  otherSources,
+  type Run,
+} from "../impact.ts";
+import type { Status } from "../../../src/trial/status.ts";
+import { formatAmount, LABELS } from "./audit-amounts.ts";
+import { runCommand } from "../../../src/ui/report/terminal/commands.ts";
+
+export interface Result {
+  readonly status: Status;
+  /** Counts of records, and durations in microseconds. Each is the worst of any target and seed. */
+  readonly measures: Measures;
+  /** The outages that did not end by themselves. */
+  readonly untilRepair: readonly Measure[];
+  /** The formatted value for each column. */
+  readonly cells: readonly string[];
+  /** Reproduces the worst trial, which has every figure that `otherCommands` does not list. */
+  readonly command: string;
+  /** Reproduce the figures that come from another target, role or seed. */
+  readonly otherCommands: readonly {
+    readonly measures: readonly Measure[];
+    /** Those measures in words. */
+    readonly label: string;
+    readonly command: string;
+  }[];
+}
+
+/** Returns the file that has a run's scenario. */
+export type FileOf = (run: Run) => string;
+
+export function resultFor(impact: Impact, columns: readonly Measure[], fileOf: FileOf): Result {
+  const commandOf = (run: Run): string => {
+    const { seed, fingerprint } = run.trial;
+    return runCommand({ scenario: fileOf(run), seed, variant: null, overrides: [], fingerprint });
+  };
+  return {
+    status: impact.status,
+    measures: Object.fromEntries(MEASURE_NAMES.map((name) => [name, impact[name]])) as Measures,
+    untilRepair: impact.untilRepair,
+    cells: columns.map((name) => formatAmount(name, impact)),
+    command: commandOf(impact.worst),
+    otherCommands: [...otherSources(impact)].map(([run, measures]) => ({
+      measures,
+      label: measures.map((name) => LABELS[name]).join(", "),
+      command: commandOf(run),
+    })),
+  };
+}

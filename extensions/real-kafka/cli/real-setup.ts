@@ -1,0 +1,51 @@
+/** Sets up real Kafka for a command. This module is only imported when real Kafka is used. */
+
+import {
+  type InstallOptions,
+  installKafka,
+} from "../install/installation.ts";
+import { progressLines } from "../install/progress-lines.ts";
+import { jvmStartOf } from "../nodes/kafka-jvm.ts";
+import { onRealKafka } from "../real-trial.ts";
+import { NoJava } from "../../runtime/jvm/index.ts";
+import { changesOf, type JvmStart, type RealKafka } from "../../../src/cluster/backend.ts";
+import { CannotRunKafka } from "../../../src/cluster/errors.ts";
+import { ESCAPE } from "../../../src/ui/report/terminal/safe-output.ts";
+import { UsageError } from "../../../src/util/usage-error.ts";
+import type { Io } from "../../../src/cli/io.ts";
+import type { Backend } from "../../../src/cli/request/real-option.ts";
+
+const BAR_WIDTH = 20;
+
+/** See `backendFor`. */
+export async function realBackend(
+  wanted: RealKafka,
+  io: Pick<Io, "err" | "terminal">,
+  logs: string | null,
+): Promise<Backend> {
+  try {
+    const installation = await installKafka(wanted.real, {
+      ...installOptions(wanted.jvmStart, io),
+      changes: changesOf(wanted),
+    });
+    const kafka = { ...wanted, jvmStart: jvmStartOf(installation) };
+    return {
+      backend: onRealKafka(installation, { logs }),
+      kafka,
+      changedCode: installation.changedCode,
+    };
+  } catch (error) {
+    const isFixable = error instanceof NoJava || error instanceof CannotRunKafka;
+    throw isFixable ? new UsageError(error.message) : error;
+  }
+}
+
+/** Returns options that report on stderr, with a progress bar if it is a terminal. */
+export function installOptions(start: JvmStart, io: Pick<Io, "err" | "terminal">): InstallOptions {
+  const say = (text: string) => io.err(`${text}\n`);
+  const drawBar = (task: string, percent: number) => {
+    const bar = "█".repeat(Math.floor((percent * BAR_WIDTH) / 100)).padEnd(BAR_WIDTH, "░");
+    io.err(`${ESCAPE}[G${ESCAPE}[K${percent === 100 ? "" : `${bar} ${percent}%  ${task}`}`);
+  };
+  return { start, say, progress: io.terminal ? drawBar : progressLines(say) };
+}

@@ -1,0 +1,118 @@
+/** A change to a scenario, and the parts of a scenario that have settings. */
+import type { Scenario } from "../../scenario/scenario.ts";
+import type { Edit, Settings } from "../../../extensions/audit/edits.ts";
+import type { Config } from "../../../extensions/audit/system.ts";
+
+export type OwnerName = Edit["owner"] | "zookeeper";
+
+export interface Setting extends Pick<Edit, "setting" | "value"> {
+  readonly owner: OwnerName;
+  /** The topics or clients that get it, as `--set` names them. Absent if all of them do. */
+  readonly only?: readonly string[];
+  /** The value for which `default` stands, if that is known. */
+  readonly default?: string;
+}
+
+export interface ChangedScenario {
+  readonly scenario: Scenario;
+  /** Empty if the scenario does not need the change. */
+  readonly settings: readonly Setting[];
+  /** Why the scenario cannot have these settings. */
+  readonly obstacle?: string | undefined;
+}
+
+export interface ScenarioChange {
+  /** The cost that a trial may not show. */
+  readonly risk?: string | undefined;
+  apply(scenario: Scenario): ChangedScenario;
+}
+
+/** Makes one change out of several, each of which sees the result of those before it. */
+export function together(changes: readonly ScenarioChange[], risk?: string): ScenarioChange {
+  return {
+    risk,
+    apply: (scenario) =>
+      changes.reduce<ChangedScenario>(
+        (before, change) => {
+          const after = change.apply(before.scenario);
+          return { ...after, settings: [...before.settings, ...after.settings] };
+        },
+        { scenario, settings: [] },
+      ),
+  };
+}
+
+export function listed(owner: OwnerName, settings: Settings, only?: readonly string[]): Setting[] {
+  return Object.entries(settings).map(([setting, value]) => ({
+    owner,
+    setting,
+    value,
+    ...(only && { only }),
+  }));
+}
+
+/** Lists a setting of some topics. */
+export function listedFor(
+  topics: Scenario["topics"],
+  settings: Settings,
+  scenario: Scenario,
+): Setting[] {
+  if (topics.length === 0) return [];
+  const isAll = topics.length === scenario.topics.length;
+  return listed(
+    "topics",
+    settings,
+    isAll ? undefined : topics.map(({ name }) => `topics[${name}]`),
+  );
+}
+
+export function withBrokerSettings(scenario: Scenario, settings: Settings): ChangedScenario {
+  return {
+    scenario: OWNERS.cluster.edit(scenario, (config) => ({ ...config, ...settings })),
+    settings: listed("cluster", settings),
+  };
+}
+
+export type Editor = (config: Config) => Config;
+
+interface Owner {
+  configsOf(scenario: Scenario): Config[];
+  edit(scenario: Scenario, editor: Editor): Scenario;
+}
+
+export function edited<Part extends { readonly config: Config }>(part: Part, editor: Editor): Part {
+  return { ...part, config: editor(part.config) };
+}
+
+function clientsOwner(list: "producers" | "consumers"): Owner {
+  return {
+    configsOf: (scenario) => scenario[list].map(({ config }) => config),
+    edit: (scenario, editor) => ({
+      ...scenario,
+      [list]: scenario[list].map((client) => edited(client, editor)),
+    }),
+  };
+}
+
+export const OWNERS: { readonly [Name in OwnerName]: Owner } = {
+  topics: {
+    configsOf: ({ topics }) => topics.map(({ config }) => config),
+    edit: (scenario, editor) => ({
+      ...scenario,
+      topics: scenario.topics.map((topic) => edited(topic, editor)),
+    }),
+  },
+  producer: clientsOwner("producers"),
+  consumer: clientsOwner("consumers"),
+  cluster: {
+    configsOf: ({ cluster }) => [cluster.config],
+    edit: (scenario, editor) => ({ ...scenario, cluster: edited(scenario.cluster, editor) }),
+  },
+  zookeeper: {
+    configsOf: ({ cluster }) => (cluster.zookeeper > 0 ? [cluster.zookeeperConfig] : []),
+    edit: ({ cluster, ...scenario }, editor) => ({
+      ...scenario,
+      cluster: { ...cluster, zookeeperConfig: editor(cluster.zookeeperConfig) },
+    }),
+  },
+};

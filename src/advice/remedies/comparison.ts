@@ -1,0 +1,174 @@
+/** Compares a trial with and without a change: the harm, the work that clients got done, and the price. */
+import {
+  type Arm,
+  type Count,
+  compareArms,
+  type Runner,
+  runTimings,
+} from "../../campaign/twins/counts.ts";
+import type { TwinResult } from "../../campaign/twins/twin-job.ts";
+import { unitOf, type Work } from "../../trial/failure/amounts.ts";
+import { healthOf } from "../../trial/failure/health.ts";
+import type { Sought } from "../../trial/failure/sought.ts";
+import type { Outcome } from "../../trial/outcome/outcome.ts";
+import { briefly } from "../../trial/phrases.ts";
+import { withDisturbances } from "../../trial/twins/disturbances.ts";
+import { isDuration, MEASURES } from "../../../extensions/audit/impact.ts";
+
+const PRICES = {
+  ...MEASURES,
+  latency: (outcome: Outcome): number => outcome.latency.p50,
+  underReplicated: (outcome: Outcome): number => healthOf(outcome)?.underReplicated ?? 0,
+};
+
+/** With fewer, as in a shrunk trial, the median latency is that of the sends that met the fault. */
+const FEWEST_SENDS = 20;
+
+/** A figure without the change, and with it. */
+export interface Figures {
+  readonly before: number;
+  readonly after: number;
+}
+
+/** A measure that was worse in every timing with the change than in any without it, with both medians. */
+export interface Price extends Figures {
+  readonly measure: keyof typeof PRICES;
+}
+
+/** A way in which the clients got less of their work done. */
+export interface LostWork extends Figures {
+  readonly measure: keyof Work;
+  readonly hasFaults: boolean;
+}
+
+export type Objection =
+  | "stops-work"
+  | "less-work"
+  | "loses-records"
+  | "unchecked"
+  | "other-cause"
+  | "luck";
+
+export interface RemedyComparison {
+  /**
+   * `prevents`: no timing has any of the harm. `reduces`: it is smaller or rarer than luck explains.
+   * `unclear`: it did not occur, but luck can explain that. A change always `fails` if it has
+   * `lostWork`, or loses more records.
+   */
+  readonly effect: "prevents" | "reduces" | "fails" | "unclear";
+  /** Why the change is not recommended, although there was less of the harm with it. */
+  readonly objection?: Objection;
+  /** The timings that have the same finding. */
+  readonly with: Count;
+  readonly without: Count;
+  /** The largest amount of the harm in any of those timings. */
+  readonly harm: Figures & {
+    readonly unit: ReturnType<typeof unitOf>;
+    /** The smallest amount with the change. */
+    readonly least: number;
+  };
+  readonly lostWork: readonly LostWork[];
+  readonly prices: readonly Price[];
+}
+
+export async function compareRemedy(
+  runner: Runner,
+  base: Arm,
+  changed: Arm,
+  sought: Sought,
+): Promise<RemedyComparison> {
+  const { more, fewer, differs } = await compareArms(runner, base, changed);
+  const timings = more.timings + more.inconclusive;
+  const old = await runTimings(runner, base, timings);
+  const fresh = await runTimings(runner, changed, timings);
+  const unit = unitOf(sought);
+  const amount = ({ amount: size = 0 }: TwinResult): number => size;
+  const [before = 0, after = 0] = [old, fresh].map((results) => Math.max(...results.map(amount)));
+  const isChecked = fresh.every(({ outcome }) => outcome.isReadBackSkipped !== true);
+  const isSmaller =
+    isChecked &&
+    fewer.timings > 0 &&
+    increase(fresh, old, amount, unit === "microseconds") !== null;
+  const helps = isSmaller || (differs && (after < before || fewer.harmed > 0));
+  const lostWork = [
+    ...(helps || after === 0 ? await lostWithoutFaults(runner, base, changed) : []),
+    ...lostWithFaults(old, fresh),
+  ];
+  const [ifHelpful, otherwise] =
+    after > 0 ? (["reduces", "fails"] as const) : (["prevents", "unclear"] as const);
+  const prices = pricesOf(old, fresh);
+  const cost = costOf(lostWork, prices);
+  const isRarer = fewer.harmed * more.timings < more.harmed * fewer.timings;
+  const doubt = !isChecked || fewer.timings === 0 ? "unchecked" : differs ? "other-cause" : "luck";
+  const objection = after < before || isRarer ? (cost ?? (helps ? null : doubt)) : null;
+  return {
+    effect: cost !== null ? "fails" : helps ? ifHelpful : otherwise,
+    ...(objection && { objection }),
+    with: fewer,
+    without: more,
+    harm: { unit, before, after, least: Math.min(...fresh.map(amount)) },
+    lostWork,
+    prices,
+  };
+}
+
+function costOf(lostWork: readonly LostWork[], prices: readonly Price[]): Objection | null {
+  if (lostWork.some(({ hasFaults }) => !hasFaults)) return "stops-work";
+  if (prices.some(({ measure }) => measure === "lost")) return "loses-records";
+  return lostWork.length > 0 ? "less-work" : null;
+}
+
+/** Returns both medians if a figure is higher in every timing of `fresh` than in any of `old`. */
+function increase(
+  old: readonly TwinResult[],
+  fresh: readonly TwinResult[],
+  figure: (result: TwinResult) => number,
+  isTime = false,
+): Figures | null {
+  const sorted = (results: readonly TwinResult[]): number[] =>
+    results.map(figure).sort((a, b) => a - b);
+  const [low, high] = [sorted(old), sorted(fresh)];
+  const [before = 0, after = 0] = [low[low.length >> 1], high[high.length >> 1]];
+  const looksSame = isTime && briefly(before) === briefly(after);
+  return Math.min(...high) > Math.max(...low) && !looksSame ? { before, after } : null;
+}
+
+function lostWithFaults(old: readonly TwinResult[], fresh: readonly TwinResult[]): LostWork[] {
+  const gain = increase(fresh, old, ({ work }) => work.written);
+  const unread = increase(old, fresh, ({ work }) => work.unread);
+  const written = gain && { before: gain.after, after: gain.before };
+  return [
+    ...(written ? [{ measure: "written" as const, ...written, hasFaults: true }] : []),
+    ...(unread ? [{ measure: "unread" as const, ...unread, hasFaults: true }] : []),
+  ];
+}
+
+/** The faults may destroy all work either way. Only a trial without them shows what a change stops. */
+async function lostWithoutFaults(runner: Runner, base: Arm, changed: Arm): Promise<LostWork[]> {
+  const calm = ({ twin }: Arm): Arm["twin"] => {
+    const { admin } = twin.scenario;
+    return { ...twin, scenario: { ...withDisturbances(twin.scenario, []), admin } };
+  };
+  const [old, fresh] = (await runner.run([calm(base), calm(changed)])).map(({ work }) => work) as [
+    Work,
+    Work,
+  ];
+  const isWorse: { readonly [Measure in keyof Work]: boolean } = {
+    written: fresh.written === 0 && old.written > 0,
+    failures: fresh.failures > 0 && old.failures === 0,
+    unread: fresh.unread > 0 && old.unread === 0,
+  };
+  return (Object.keys(isWorse) as (keyof Work)[])
+    .filter((measure) => isWorse[measure])
+    .map((measure) => ({ measure, before: old[measure], after: fresh[measure], hasFaults: false }));
+}
+
+function pricesOf(old: readonly TwinResult[], fresh: readonly TwinResult[]): Price[] {
+  const hasMedian = [...old, ...fresh].every(({ outcome }) => outcome.acknowledged >= FEWEST_SENDS);
+  return (Object.keys(PRICES) as Price["measure"][]).flatMap((measure) => {
+    if (measure === "latency" && !hasMedian) return [];
+    const isTime = measure === "latency" || measure === "underReplicated" || isDuration(measure);
+    const figures = increase(old, fresh, ({ outcome }) => PRICES[measure](outcome), isTime);
+    return figures === null ? [] : [{ measure, ...figures }];
+  });
+}

@@ -1,0 +1,220 @@
+/** Tries changes against a trial's harm, alone and combined. */
+import type { Arm, Runner } from "../../campaign/twins/counts.ts";
+import type { RemedyName } from "../../checks/waivers/remedy-names.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import { contradictions } from "../../scenario/validation/contradictions.ts";
+import type { Sought } from "../../trial/failure/sought.ts";
+import { changesNamed, generalRemedies, PATIENT_PRODUCER } from "./catalog.ts";
+import type { ChangedScenario, ScenarioChange, Setting } from "./change.ts";
+import { compareRemedy, type RemedyComparison } from "./comparison.ts";
+import { type Exposure, withSameExposure } from "./counts.ts";
+import { resetsOf } from "./settings.ts";
+
+export interface Remedy extends RemedyComparison {
+  readonly settings: readonly Setting[];
+  /** The costs that this trial may not show. */
+  readonly risks: readonly string[];
+}
+
+/** It is filled in as the experiment goes. */
+export interface Remedies {
+  readonly remedies: Remedy[];
+  /** The changes that might help, but that this scenario cannot have. */
+  readonly untried: { readonly settings: readonly Setting[]; readonly reason: string }[];
+}
+
+/** What is known about the trial whose harm is to be prevented. */
+export interface Target extends Exposure {
+  readonly harm: Sought;
+  /** The remedies that its causes and blocking states declare. */
+  readonly declared: readonly RemedyName[];
+  /** Why it cannot be rerun on another release. */
+  readonly whyBoundToRelease?: string | undefined;
+}
+
+/**
+ * Tries each declared remedy alone, and then the general ones unless the harm has been halved. It goes on
+ * with a more patient producer for those that make sends fail, looks for a smallest combination, and at last
+ * undoes the scenario's own settings one by one. Each step runs only if the earlier ones prevented nothing.
+ */
+export async function findRemedies(
+  runner: Runner,
+  base: Arm,
+  target: Target,
+  { remedies, untried }: Remedies,
+): Promise<void> {
+  const { scenario } = base.twin;
+  const attempt: Attempt = (changes) => tryChanges(runner, base, target, changes);
+  const alone = new Map<ScenarioChange, Remedy | null>();
+  const tryEach = async (changes: readonly ScenarioChange[]): Promise<void> => {
+    for (const change of changes.filter((one) => !alone.has(one))) {
+      untried.push(...applyAll(scenario, [change], target).untried);
+      const remedy = await attempt([change]);
+      alone.set(change, remedy);
+      if (remedy !== null) remedies.push(remedy);
+    }
+  };
+  const isPrevented = (): boolean => remedies.some(({ effect }) => effect === "prevents");
+  await tryEach(changesNamed(target.declared));
+  const isHalved = remedies.some((one) => isHelpful(one) && 2 * one.harm.after <= one.harm.before);
+  const general = isHalved ? [] : generalRemedies(target.harm);
+  await tryEach(changesNamed(general));
+  for (const [change, own] of alone) {
+    if (remedies.some(preventsBySettings) || own === null || !tradesForFailedSends(own)) continue;
+    // The runner remembers its twins, so a producer that is patient already costs nothing.
+    const remedy = await attempt([...new Set([change, ...PATIENT_PRODUCER])]);
+    if (remedy !== null && isHelpful(remedy)) remedies.push(remedy);
+  }
+  const parts = withoutOpposites(changesNamed([...target.declared, ...general]), alone);
+  if (!isPrevented()) await combine(attempt, applyAll(scenario, parts, target).applied, remedies);
+  if (!isPrevented()) await tryEach(resetsOf(scenario));
+}
+
+function preventsBySettings({ effect, settings }: Remedy): boolean {
+  const needsServers = settings.some(({ setting }) =>
+    /^(brokers|zookeeper|controllers|kafka)$/.test(setting),
+  );
+  return effect === "prevents" && !needsServers;
+}
+
+/** Of the changes that begin with the same setting, keeps the one that left the least harm by itself. */
+function withoutOpposites(
+  changes: readonly ScenarioChange[],
+  alone: ReadonlyMap<ScenarioChange, Remedy | null>,
+): ScenarioChange[] {
+  const tried = changes.flatMap((change) => {
+    const { settings: [first] = [], harm } = alone.get(change) ?? {};
+    return first && harm
+      ? { change, key: `${first.owner} ${first.setting}`, left: harm.after }
+      : [];
+  });
+  const ranked = tried.toSorted((a, b) => a.left - b.left);
+  const beaten = tried.filter((one) => ranked.find(({ key }) => key === one.key) !== one);
+  return changes.filter((change) => !beaten.some((one) => one.change === change));
+}
+
+/** True if a change lessens the harm, and is held back only by sends that fail during the faults. */
+function tradesForFailedSends({ harm, lostWork, prices }: Remedy): boolean {
+  return (
+    harm.after < harm.before &&
+    lostWork.length > 0 &&
+    lostWork.every(({ hasFaults }) => hasFaults) &&
+    prices.some(({ measure }) => measure === "failedSends")
+  );
+}
+
+/** In JSON, ZooKeeper's settings belong to the cluster, under the paths that `--set` takes. */
+export function remediesInJson({ remedies, untried }: Remedies): Remedies {
+  const inCluster = (one: Setting): Setting =>
+    one.owner === "zookeeper"
+      ? { ...one, owner: "cluster", setting: `cluster.zookeeperConfig.${one.setting}` }
+      : one;
+  return {
+    remedies: remedies.map((one) => ({ ...one, settings: one.settings.map(inCluster) })),
+    untried: untried.map((one) => ({ ...one, settings: one.settings.map(inCluster) })),
+  };
+}
+
+type Attempt = (changes: readonly ScenarioChange[]) => Promise<Remedy | null>;
+
+interface Applied extends ChangedScenario, Pick<Remedies, "untried"> {
+  readonly applied: readonly ScenarioChange[];
+}
+
+/** Applies in order the changes that the scenario needs and can have. */
+function applyAll(original: Scenario, changes: readonly ScenarioChange[], target: Target): Applied {
+  const known = contradictions(original).map(({ message }) => message);
+  const applied: ScenarioChange[] = [];
+  const untried: Remedies["untried"] = [];
+  const settings: Setting[] = [];
+  let scenario = original;
+  for (const change of changes) {
+    const changed = change.apply(scenario);
+    if (changed.settings.length === 0) continue;
+    const reason =
+      changed.obstacle ??
+      (changed.settings.some(({ setting }) => setting === "kafka")
+        ? target.whyBoundToRelease
+        : undefined) ??
+      contradictions(changed.scenario).find(({ message }) => !known.includes(message))?.message;
+    if (reason !== undefined) {
+      untried.push({ settings: lastValues(changed.settings), reason });
+      continue;
+    }
+    scenario = changed.scenario;
+    settings.push(...changed.settings);
+    applied.push(change);
+  }
+  scenario = withSameExposure(scenario, original, target);
+  return { scenario, settings: lastValues(settings), applied, untried };
+}
+
+function lastValues(settings: readonly Setting[]): Setting[] {
+  const keyOf = ({ owner, setting, only }: Setting): string => `${owner} ${setting} ${only}`;
+  // A value moves to the end when it is replaced, because it also replaces those of single clients.
+  return settings.filter(
+    (entry, i) =>
+      !settings
+        .slice(i + 1)
+        .map(keyOf)
+        .includes(keyOf(entry)),
+  );
+}
+
+export function isHelpful({ effect }: Pick<Remedy, "effect">): boolean {
+  return effect === "prevents" || effect === "reduces";
+}
+
+/** Adds the smallest combination that does as well as all changes together, unless one alone does. */
+async function combine(
+  attempt: Attempt,
+  changes: readonly ScenarioChange[],
+  found: Remedy[],
+): Promise<void> {
+  if (changes.length < 2) return;
+  const together = await attempt(changes);
+  if (together === null) return;
+  let [best, kept] = [together, changes];
+  const position = found.push(best) - 1;
+  // One change may spoil the others, as a minimum ISR above the number of replicas does.
+  for (const change of together.lostWork.length > 0 ? changes : []) {
+    const rest = changes.filter((other) => other !== change);
+    const remedy = await attempt(rest);
+    if (remedy === null || !isHelpful(remedy)) continue;
+    if (!isHelpful(best) || remedy.harm.after < best.harm.after) [best, kept] = [remedy, rest];
+    if (best.effect === "prevents") break;
+  }
+  if (!isHelpful(best)) return;
+  // What is left of a harm varies with the timing, so ranges that overlap show no difference.
+  const isAsGood = (remedy: Remedy): boolean =>
+    isHelpful(remedy) && remedy.harm[best.harm.after > 0 ? "least" : "after"] <= best.harm.after;
+  if (found.slice(0, position).some(isAsGood)) {
+    found.pop();
+    return;
+  }
+  found[position] = best;
+  for (const change of kept.toReversed()) {
+    const rest = kept.filter((other) => other !== change);
+    const remedy = rest.length > 1 ? await attempt(rest) : null;
+    if (remedy === null || !isAsGood(remedy)) continue;
+    kept = rest;
+    found[position] = remedy;
+  }
+}
+
+/** Returns null if the scenario has these settings already, or cannot have them. */
+async function tryChanges(
+  runner: Runner,
+  base: Arm,
+  target: Target,
+  changes: readonly ScenarioChange[],
+): Promise<Remedy | null> {
+  const { scenario, settings, applied } = applyAll(base.twin.scenario, changes, target);
+  if (applied.length === 0) return null;
+  const arm = { ...base, twin: { ...base.twin, scenario } };
+  return {
+    settings,
+    ...(await compareRemedy(runner, base, arm, target.harm)),
+    risks: applied.flatMap(({ risk }) => risk ?? []),
+  };
+}

@@ -1,0 +1,104 @@
+/** The three experiments of `trial explain --why`, and their combined result. */
+import { type Arm, type Count, countHarm } from "../campaign/twins/counts.ts";
+import { type Curve, traceCurve } from "../campaign/twins/inevitability.ts";
+import {
+  findNeededFaults,
+  leaveOutVariant,
+  type NeededFaults,
+  type VariantLeftOut,
+} from "../campaign/twins/needed-faults.ts";
+import type { TwinRunner } from "../campaign/twins/twin-runner.ts";
+import { recordedStartDate } from "../trial/assemble/recorded-date.ts";
+import type { Sought } from "../trial/failure/sought.ts";
+import type { TimelineEvent, TrialResult } from "../trial/result.ts";
+import { type Disturbance, withDisturbances } from "../trial/twins/disturbances.ts";
+import { findRemedies, type Remedies, type Target } from "./remedies/prevention.ts";
+
+export interface Question extends Omit<Target, "whyBoundToRelease" | "resizedFaults"> {
+  readonly result: TrialResult;
+  /** True if the clients wrote or read nothing, as in many shrunk trials. */
+  readonly isIdle: boolean;
+  readonly disturbances: readonly Disturbance[];
+  /** The trial's events that may mark a jump. */
+  readonly events: readonly TimelineEvent[];
+}
+
+export interface Explanation extends NeededFaults, Remedies {
+  readonly harm: Sought;
+  /** How often the unchanged trial has the harm under other timings. Null if time ran out. */
+  baseline: Count | null;
+  /** The trial's faults and operations. `enough` and `leftOut` refer to positions in this list. */
+  readonly faults: readonly TimelineEvent[];
+  /** Whether the harm needs the trial's variant, if it has one. */
+  variant?: VariantLeftOut;
+  /** Set if the scenario has steps. They may include faults, and no experiment leaves them out. */
+  readonly hasSteps?: true;
+  readonly curves: readonly Curve[];
+  /** The experiments that the budget or an interruption cut short. */
+  readonly unfinished: ("faults" | "remedies" | "curves")[];
+}
+
+/** Each experiment gets an equal share of the time that is left. Spare time goes to those that ran out. */
+export async function explainHarm(
+  runner: TwinRunner,
+  { result, isIdle, disturbances, events, ...known }: Question,
+  budgetMs: number,
+): Promise<Explanation> {
+  const { seed, variant, phases } = result;
+  const { harm } = known;
+  const resizedFaults = disturbances.flatMap(({ resized, faults }) => resized ?? faults);
+  const target = { ...known, resizedFaults, whyBoundToRelease: whyBoundToRelease(result) };
+  const scenario = withDisturbances(result.scenario, disturbances);
+  // An expectation or a predicate may be about the verdict itself.
+  const allowIdle = isIdle && harm.kind !== "expect" && harm.kind !== "predicate";
+  const base: Arm = {
+    twin: { scenario, seed, variant, allowIdle, startDate: recordedStartDate(result) },
+    from: phases[0]?.to ?? 0,
+  };
+  const until = harm.kind === "outage" ? harm.to : result.virtualMicros;
+  const kinds =
+    scenario.faults.length > 0 ? (["continue", "end"] as const) : (["continue"] as const);
+  const deadline = performance.now() + budgetMs;
+  const pass = async (isShared: boolean): Promise<Explanation> => {
+    const found: Explanation = {
+      harm,
+      baseline: null,
+      faults: disturbances.map(({ at, description }) => ({ at, description })),
+      ...((scenario.steps ?? scenario.quorumSteps) && { hasSteps: true }),
+      enough: [],
+      leftOut: [],
+      remedies: [],
+      untried: [],
+      unfinished: [],
+      curves: kinds.map((faults) => ({ faults, points: [], jumps: [] })),
+    };
+    const experiments = {
+      async faults(): Promise<void> {
+        found.baseline = await countHarm(runner, base);
+        await findNeededFaults(runner, base, disturbances, found);
+        if (variant !== null) found.variant = await leaveOutVariant(runner, base, variant);
+      },
+      remedies: (): Promise<void> => findRemedies(runner, base, target, found),
+      async curves(): Promise<void> {
+        for (const curve of found.curves) await traceCurve(runner, base, { events, until }, curve);
+      },
+    };
+    const names = Object.keys(experiments) as Explanation["unfinished"];
+    for (const [i, name] of names.entries()) {
+      const share = (deadline - performance.now()) / (isShared ? names.length - i : 1);
+      if (!(await runner.within(share, experiments[name]))) found.unfinished.push(name);
+    }
+    return found;
+  };
+  const first = await pass(true);
+  // The runner remembers its twins, so a second pass continues where the first one stopped.
+  return first.unfinished.length === 0 ? first : pass(false);
+}
+
+function whyBoundToRelease({ real, variant, scenario }: TrialResult): string | undefined {
+  if (real !== undefined) return "the reruns use the trial's own jars. Run it again with --kafka";
+  if (variant !== null) return "the variant belongs to the trial's release";
+  return (scenario.rollout ?? scenario.steps ?? scenario.quorumSteps)
+    ? "the scenario's steps belong to its release"
+    : undefined;
+}
