@@ -1,6 +1,7 @@
 /** `trial doctor`: lists what this machine can run, and what the rest needs. */
 
 import { checkTools } from "../extensions/real-kafka/install/required-tools.ts";
+import { findEngine } from "../extensions/runtime/cli/engine.ts";
 import { installation } from "../extensions/runtime/jvm/installation.ts";
 import { NoJava } from "../extensions/runtime/jvm/run-tool.ts";
 import { CannotRun, kernelPath } from "../extensions/runtime/native/kernel-installation.ts";
@@ -8,12 +9,11 @@ import { isInContainer, systemName, USE_CONTAINER } from "../extensions/runtime/
 import { prebuildRuntimes } from "../extensions/runtime/prebuild.ts";
 import { obstacleOfLibrary } from "../extensions/services/clients/platform.ts";
 import { obstacleOfServer, REAL_SERVERS } from "../extensions/services/databases/index.ts";
+import { ExitCode } from "../src/cli/exit-code.ts";
+import type { Io } from "../src/cli/io.ts";
 import { CannotRunKafka } from "../src/cluster/errors.ts";
 import { CLIENT_LIBRARIES } from "../src/scenario/clients/clients-schema.ts";
 import { UsageError } from "../src/util/usage-error.ts";
-import { findEngine } from "../extensions/runtime/cli/engine.ts";
-import { ExitCode } from "../src/cli/exit-code.ts";
-import type { Io } from "../src/cli/io.ts";
 
 export interface DoctorOptions {
   readonly json?: boolean;

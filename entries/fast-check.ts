@@ -3,7 +3,6 @@
  * cluster handle for model-based tests. It uses the fast-check that your project has installed.
  */
 import type fc from "fast-check";
-import { EXTENSIONS } from "./extensions.ts";
 import { realKafkaFor } from "../extensions/real-kafka/properties.ts";
 import type { GeneratedTrial } from "../src/api/fast-check/generated-scenario.ts";
 import { readExamples } from "../src/api/fast-check/stored-examples.ts";
@@ -13,6 +12,7 @@ import {
   type TrialPredicate,
   type TrialPropertyOptions,
 } from "../src/api/fast-check/trial-property.ts";
+import { EXTENSIONS } from "./extensions.ts";
 
 export * from "../src/api/fast-check/index.ts";
 

@@ -3,6 +3,7 @@
  * returns results; the caller handles files, terminals and threads.
  */
 
+export * from "../src/api/index.ts";
 export {
   runTrial,
   Shrinker,
@@ -11,4 +12,3 @@ export {
   type TrialOptions,
   verifyTrial,
 } from "./trials.ts";
-export * from "../src/api/index.ts";

@@ -2,17 +2,16 @@
 
 import { runCli } from "../src/cli/cli.ts";
 import { ExitCode } from "../src/cli/exit-code.ts";
-import { processIo } from "../src/cli/io.ts";
 import { exitAfterOutput, releaseWorkers } from "../src/cli/quit.ts";
+import { processTerminal } from "../src/cli/terminal.ts";
 import { setScreenWidth } from "../src/ui/report/terminal/text.ts";
-
-export { runCli } from "../src/cli/cli.ts";
+import { COMMAND_EXTENSIONS } from "./command-extensions.ts";
 
 /** Runs the command line of this process. */
 export function main(): Promise<ExitCode> {
   prepareOutput();
   const args = process.argv.slice(2);
-  return runCli(args, processIo()).finally(() => {
+  return runCli(args, processTerminal(), COMMAND_EXTENSIONS).finally(() => {
     releaseWorkers();
     // A search promises to end with its budget.
     if (args[0] === "explore") exitAfterOutput();
@@ -22,7 +21,10 @@ export function main(): Promise<ExitCode> {
 /** Runs `npm start`. */
 export async function start(): Promise<ExitCode> {
   prepareOutput();
-  return (await import("../src/cli/start.ts")).start(processIo());
+  return (await import("../src/cli/start.ts")).start({
+    ...processTerminal(),
+    extensions: COMMAND_EXTENSIONS,
+  });
 }
 
 function prepareOutput(): void {

@@ -3,7 +3,11 @@
  * order of faults, and `startCluster` starts a cluster for your clients that the test can break. Requires Node.
  */
 
-import { EXTENSIONS } from "./extensions.ts";
+import {
+  type StartClusterOptions,
+  startClusterWith,
+  type TestCluster,
+} from "../extensions/serve/server/test-cluster.ts";
 import { testSubject } from "../extensions/services/scenarios/test-subject.ts";
 import {
   type ExploreOptions,
@@ -16,11 +20,11 @@ import {
   type Main,
   type TrialExpectation,
 } from "../src/api/test/expect-trial.ts";
+import { EXTENSIONS } from "./extensions.ts";
 
-export {
-  type StartClusterOptions,
-  startCluster,
-  type TestCluster,
+export type {
+  StartClusterOptions,
+  TestCluster,
 } from "../extensions/serve/server/test-cluster.ts";
 export { assertChecksHeld } from "../src/api/assert-checks.ts";
 export type { ExploreOptions, ExploreResult } from "../src/api/explore/explore.ts";
@@ -86,4 +90,21 @@ export function expectTrial(
  */
 export function explore(options: ExploreOptions = {}): ExploreResult {
   return exploreWith(options, EXTENSIONS);
+}
+
+/**
+ * Starts a simulated Kafka cluster on 127.0.0.1 that any Kafka client can connect to.
+ *
+ * @param options The scenario, seed, config overrides, port and SASL users. All are optional.
+ * @returns The cluster, ready for clients. Call `stop` when the test is done.
+ * @throws ScenarioError or UsageError if the scenario or an override is invalid.
+ * @example
+ * const cluster = await startCluster({ mode: "kraft" });
+ * const kafka = new Kafka({ brokers: cluster.bootstrapServers.split(",") });
+ * // Produce to the topic "orders", then:
+ * cluster.kill("leader(orders-0)", "10s");
+ * const { verdict } = await cluster.stop();
+ */
+export async function startCluster(options: StartClusterOptions = {}): Promise<TestCluster> {
+  return startClusterWith(options, EXTENSIONS);
 }

@@ -1,4 +1,6 @@
 /** The core's ways to run a trial, with all extensions passed in. The package exports these. */
+
+import { Trial, type TrialOptions } from "../extensions/services/trial.ts";
 import { type Verification, verifyWith } from "../src/trial/replay/verify.ts";
 import type { TrialResult } from "../src/trial/result.ts";
 import {
@@ -9,7 +11,6 @@ import {
   type ShrinkResult,
 } from "../src/trial/shrink/shrink.ts";
 import { EXTENSIONS } from "./extensions.ts";
-import { Trial, type TrialOptions } from "../extensions/services/trial.ts";
 
 export { Trial, type TrialOptions };
 

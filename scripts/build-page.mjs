@@ -77,7 +77,7 @@ export async function buildPage(file) {
   const inputs = [];
   const [script, html] = await Promise.all([
     workerOf("src/ui/report/page/simulator.ts", inputs),
-    htmlOf("src/ui/report/page", inputs),
+    htmlOf("entries/report-page", inputs),
   ]);
   writeFileSync(file, fillSlot(html, "text/plain", "simulator", packed(script)));
   return inputs;

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
-import { launchBrowser } from "../src/ui/report/page/testing/browser.ts";
+import { launchBrowser } from "../lab/package/testing/browser.ts";
 
 const ROOT = resolve(import.meta.dirname, "..");
 /** The trial whose result the README shows. */

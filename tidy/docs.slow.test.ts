@@ -5,8 +5,8 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { describe, expect, it } from "vitest";
+import { type Captured, TestFolder } from "../entries/testing/captured.ts";
 import { waiversOf } from "../src/checks/waivers/table.ts";
-import { type Captured, TestFolder } from "../src/cli/testing/captured.ts";
 import { resolveScenario } from "../src/scenario/scenario.ts";
 import { parseScenarioFile } from "../src/scenario/scenario-file.ts";
 import { distinctBy } from "../src/util/group-by.ts";

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
-import type { TestFolder } from "../src/cli/testing/captured.ts";
+import type { TestFolder } from "../entries/testing/captured.ts";
 
 interface Invocation {
   /** The positional arguments before the first option. */

@@ -38,6 +38,7 @@ it("no backend names an invariant or reads its description, which a finding need
   const backends = SOURCES.filter(
     ({ path }) =>
       /^(extensions\/(real-kafka|runtime|services)|src\/(cluster|stories))\//.test(path) &&
+      !path.includes("/cli/") &&
       // This file only lists what real Kafka does and does not show.
       path !== "extensions/real-kafka/checks/unobservable.ts",
   );

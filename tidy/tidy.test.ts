@@ -5,9 +5,10 @@
 
 import { readdirSync, readFileSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
+import { globSync } from "tinyglobby";
 import { parseSync } from "vite";
 import { describe, expect, it } from "vitest";
-import { CORE_FOLDERS, SOURCE_FOLDERS } from "../scripts/subjects.ts";
+import { CORE_FOLDERS, SOURCE_FOLDERS, subjectOf } from "../scripts/subjects.ts";
 import { functionsOf, type MeasuredFunction, TOO_LONG } from "./functions.ts";
 
 const ROOT = resolve(import.meta.dirname, "..");
@@ -78,15 +79,15 @@ const LAYERS: readonly (readonly string[])[] = [
   ["src/explore/partition", "src/explore/quorum", "src/explore/running"],
   ["src/explore"],
   ["src/api"],
-  // The core ends here.
-  ["extensions/runtime", "extensions/settings-files"],
-  ["extensions/audit", "extensions/real-kafka"],
-  ["extensions/services"],
-  ["entries/extensions.ts"],
-  ["entries/testing/scenarios.ts", "entries/trials.ts", "src/campaign/workers/work.ts"],
-  ["extensions/serve"],
+  ["src/advice"],
   ["src/ui", "src/validate"],
   ["src/cli"],
+  // The core ends here.
+  ["extensions/runtime", "extensions/settings-files"],
+  ["extensions/real-kafka"],
+  ["extensions/services"],
+  ["extensions/serve"],
+  ["extensions/audit"],
   ["entries"],
   // Benchmarks and compatibility tests. Nothing imports them.
   ["lab"],
@@ -252,7 +253,7 @@ describe("layers", () => {
       "entries/main.ts",
       "entries/worker.ts",
       "src/api/explore/search-thread.ts",
-      "src/ui/report/page/start.tsx",
+      "entries/report-page/main.tsx",
       "src/ui/report/page/simulator.ts",
       "src/ui/playground/page/main.tsx",
       "src/ui/playground/engine/worker.ts",
@@ -271,6 +272,13 @@ describe("layers", () => {
     );
     expect(dead).toEqual([]);
   });
+});
+
+it("every test has one subject", () => {
+  const tests = globSync("**/*.test.ts", { cwd: ROOT, ignore: ["**/node_modules", "store"] });
+  expect(tests.length).toBeGreaterThan(500);
+  for (const path of tests) expect(() => subjectOf(path)).not.toThrow();
+  expect(() => subjectOf("extensions/loose.test.ts")).toThrow("has no subject");
 });
 
 describe("the pages", () => {

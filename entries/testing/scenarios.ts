@@ -1,16 +1,17 @@
-/** The core's ways from a file to a trial, with all extensions passed in. */
+/** The core's ways from a file to a trial, with all extensions passed in, for tests and benchmarks. */
+
+import { recordedClients } from "../../extensions/serve/server/recorded-trial.ts";
 import * as failures from "../../src/campaign/files/read-failure.ts";
 import * as library from "../../src/campaign/library.ts";
 import * as requests from "../../src/campaign/trial-request.ts";
 import type { ScenarioFile } from "../../src/scenario/scenario-file.ts";
 import type { FailureFile } from "../../src/trial/replay/failure-file.ts";
+import { recordedOptions } from "../../src/trial/replay/recorded-options.ts";
+import type { TrialOptions } from "../../src/trial/trial.ts";
 import { EXTENSIONS } from "../extensions.ts";
-import { findScenario } from "../../extensions/services/scenarios/find-scenario.ts";
 
-export { findScenario };
-
-export function findScenarios(argument: string, cwd: string): library.ScenarioSource[] {
-  return library.findScenarios(argument, cwd, findScenario);
+export function findScenario(argument: string, cwd: string): library.ScenarioSource {
+  return library.findScenario(argument, cwd, EXTENSIONS);
 }
 
 export function parseSource(source: library.ScenarioSource): ScenarioFile {
@@ -34,4 +35,8 @@ export function readFailureFile(
   replacesVariant?: boolean,
 ): FailureFile {
   return failures.readFailureFile(argument, cwd, warn, EXTENSIONS, replacesVariant);
+}
+
+export function recordedTrial(file: FailureFile): TrialOptions {
+  return { ...recordedOptions(file), extensions: EXTENSIONS, ...recordedClients(file) };
 }

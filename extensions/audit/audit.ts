@@ -3,6 +3,7 @@
  * each one without which no incident goes worse. What is left is the recommendation.
  */
 
+import { MEASURE_NAMES, type Measure } from "../../src/advice/measures.ts";
 import type { Extension } from "../../src/campaign/extension.ts";
 import type { SeedRange } from "../../src/campaign/planning/seeds.ts";
 import { prepareText } from "../../src/campaign/trial-request.ts";
@@ -12,8 +13,6 @@ import {
   cures,
   type Impact,
   isCurable,
-  MEASURE_NAMES,
-  type Measure,
   provesNothing,
   steadyImprovements,
   stopsWork,

@@ -1,5 +1,22 @@
 /** The changes that an audit may recommend. It tries each of them on all incidents before it does. */
 
+import {
+  CLIENT_RULES,
+  type ClientRule,
+  clientSettings,
+  internalReplication,
+  TOPIC_RULES,
+  type TopicRule,
+} from "../../src/advice/setting-rules.ts";
+import {
+  COPIES,
+  MIN_ISR,
+  OFFSETS_FACTOR,
+  type Settings,
+  settingOf,
+  TRANSACTIONS_FACTOR,
+  TRANSACTIONS_MIN_ISR,
+} from "../../src/advice/settings.ts";
 import { TOPIC_KEYS } from "../../src/model/kafka/config.ts";
 import { distinctBy } from "../../src/util/group-by.ts";
 import { plural } from "../../src/util/numbers.ts";
@@ -12,32 +29,17 @@ import {
   PLACEMENT,
   QUORUM_ZONES,
   RECOVERY,
-  type Settings,
   topicEdits,
 } from "./edits.ts";
 import { memberNeeds, nodeNeeds, quorumRisk } from "./growth.ts";
 import { besideLeader, topicKindsOf } from "./kinds.ts";
 import { crowdedMachines, uncrowded } from "./machines.ts";
 import {
-  CLIENT_RULES,
-  type ClientRule,
-  clientSettings,
-  internalReplication,
-  TOPIC_RULES,
-  type TopicRule,
-} from "../../src/advice/setting-rules.ts";
-import {
   type Broker,
-  COPIES,
-  MIN_ISR,
-  OFFSETS_FACTOR,
   offsetsFactorOf,
   quorumZonesOf,
   type System,
-  settingOf,
   type Topic,
-  TRANSACTIONS_FACTOR,
-  TRANSACTIONS_MIN_ISR,
   transactionLogOf,
   zonesBySize,
 } from "./system.ts";

@@ -1,18 +1,23 @@
 /** One setting that a user would change, and where. */
 
+import {
+  type SettingOwner,
+  type Settings,
+  type SettingValue,
+  UNCLEAN,
+} from "../../src/advice/settings.ts";
 import { groupBy } from "../../src/util/group-by.ts";
 import { keyIn } from "../settings-files/text/syntax.ts";
 import { COUNTS, nodePlaces } from "./growth.ts";
 import type { Place } from "./place.ts";
 import { UNSAFE_READING } from "./reading/unknowns.ts";
 import type { Client, Defined, System, Topic } from "./system.ts";
-import { UNCLEAN } from "./system.ts";
 
 export interface Edit extends Place {
   /** Kafka's name for it, or the name of a scenario's field. */
   readonly setting: string;
-  readonly value: string | number | boolean;
-  readonly owner: "cluster" | "topics" | "producer" | "consumer";
+  readonly value: SettingValue;
+  readonly owner: SettingOwner;
   /** The topics that it is for. */
   readonly topics?: readonly string[];
   /** True if it has to be repeated for each broker. */
@@ -26,8 +31,6 @@ export interface Edit extends Place {
   /** The files of the other nodes, which need the same edit. */
   readonly alsoIn?: readonly Place[];
 }
-
-export type Settings = { readonly [setting: string]: Edit["value"] };
 
 /** The setting of an edit that moves replicas, which no file can do. */
 export const PLACEMENT = "placement";

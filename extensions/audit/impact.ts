@@ -1,31 +1,19 @@
 /** The impact of an incident: the worst value of each measure over all targets and seeds. */
 
+import {
+  isDuration,
+  MEASURE_NAMES,
+  MEASURES,
+  type Measure,
+  type Measures,
+} from "../../src/advice/measures.ts";
 import { compareSeeds } from "../../src/campaign/results/summary.ts";
 import type { TrialSummary } from "../../src/campaign/workers/task.ts";
 import { type Micros, SECOND } from "../../src/sim/index.ts";
-import { failedSends } from "../../src/trial/failure/harms.ts";
-import type { Outcome } from "../../src/trial/outcome/outcome.ts";
 import { STATUSES, type Status } from "../../src/trial/status.ts";
 import { groupBy } from "../../src/util/group-by.ts";
 import type { Attack } from "./incidents.ts";
 import { FIRST_FAULT } from "./timing.ts";
-
-/** The measures, most serious first. */
-export const MEASURES = {
-  lost: (outcome: Outcome) => outcome.lost,
-  unreadable: (outcome: Outcome) => outcome.unreadable,
-  skipped: (outcome: Outcome) => outcome.skipped,
-  duplicated: (outcome: Outcome) => outcome.duplicated,
-  outOfOrder: (outcome: Outcome) => outcome.outOfOrder,
-  failedSends,
-  noWrites: (outcome: Outcome): Micros => outcome.downtime?.writes ?? 0,
-  noReads: (outcome: Outcome): Micros => outcome.downtime?.reads ?? 0,
-  reprocessed: (outcome: Outcome) => outcome.reprocessed,
-};
-
-export type Measure = keyof typeof MEASURES;
-export type Measures = { readonly [M in Measure]: number };
-export const MEASURE_NAMES = Object.keys(MEASURES) as Measure[];
 
 export interface Run {
   readonly attack: Attack;
@@ -47,10 +35,6 @@ export interface Impact extends Measures {
 
 /** Clients notice a fault and its repair a little late. */
 const SLACK: Micros = 3 * SECOND;
-
-export function isDuration(measure: Measure): boolean {
-  return measure === "noWrites" || measure === "noReads";
-}
 
 export function provesNothing(status: Status): boolean {
   return status === "violated" || status === "inconclusive";

@@ -1,5 +1,6 @@
 /** Groups a system's partitions, clients and replica placements into kinds that behave alike in an incident. */
 
+import { MIN_ISR, settingOf, UNCLEAN } from "../../src/advice/settings.ts";
 import { distinctBy, groupBy } from "../../src/util/group-by.ts";
 import { machinesOf } from "./machines.ts";
 import { hits, replicaFinder, requiredInSync } from "./state/availability.ts";
@@ -7,12 +8,9 @@ import {
   type Broker,
   type Consumer,
   isOfCoordinators,
-  MIN_ISR,
   type Producer,
   type System,
-  settingOf,
   type Topic,
-  UNCLEAN,
   zonesBySize,
 } from "./system.ts";
 

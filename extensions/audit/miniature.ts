@@ -3,6 +3,13 @@
  * producer and one group, and only the brokers that the topic and the group's offsets need.
  */
 
+import {
+  type Config,
+  MIN_ISR,
+  settingOf,
+  TRANSACTIONS_MIN_ISR,
+  UNCLEAN,
+} from "../../src/advice/settings.ts";
 import { BROKER_DEFAULTS } from "../../src/model/kafka/config.ts";
 import { OFFSETS_TOPIC } from "../../src/model/protocol/internal-topics.ts";
 import {
@@ -16,17 +23,12 @@ import { type ClientKind, isCompacted } from "./kinds.ts";
 import { allReplicasOf, type PlacedKind, startingState } from "./state/starting-state.ts";
 import {
   type Broker,
-  type Config,
-  MIN_ISR,
   minIsrOf,
   offsetsFactorOf,
   quorumZonesOf,
   type System,
-  settingOf,
   type Topic,
-  TRANSACTIONS_MIN_ISR,
   transactionLogOf,
-  UNCLEAN,
   zonesBySize,
 } from "./system.ts";
 

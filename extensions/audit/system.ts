@@ -1,6 +1,14 @@
 /** The system that an audit tests, at its full size: its nodes, topics and clients. */
 
-import { BROKER_DEFAULTS, TOPIC_KEYS } from "../../src/model/kafka/config.ts";
+import {
+  type Config,
+  MIN_ISR,
+  OFFSETS_FACTOR,
+  settingOf,
+  TRANSACTIONS_FACTOR,
+  TRANSACTIONS_MIN_ISR,
+} from "../../src/advice/settings.ts";
+import { BROKER_DEFAULTS } from "../../src/model/kafka/config.ts";
 import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../../src/model/protocol/internal-topics.ts";
 import type { Override } from "../../src/scenario/overrides.ts";
 import type { Scenario } from "../../src/scenario/scenario.ts";
@@ -8,18 +16,6 @@ import type { SettingNote, Unknown } from "../../src/scenario/settings/read-sett
 import type { Deployment } from "../settings-files/deployment.ts";
 import type { Syntax } from "../settings-files/text/syntax.ts";
 import type { PartitionState } from "../settings-files/topics/partition-state.ts";
-
-export const MIN_ISR = "min.insync.replicas";
-export const UNCLEAN = "unclean.leader.election.enable";
-export const OFFSETS_FACTOR = "offsets.topic.replication.factor";
-
-export const TRANSACTIONS_FACTOR = "transaction.state.log.replication.factor";
-export const TRANSACTIONS_MIN_ISR = "transaction.state.log.min.isr";
-
-/** The number of replicas that an audit recommends. */
-export const COPIES = 3;
-
-export type Config = Scenario["cluster"]["config"];
 
 export interface Broker {
   readonly zone: string;
@@ -126,15 +122,6 @@ export interface System extends Defined, Pick<Scenario, "kafka" | "timeouts" | "
   readonly assumptions: readonly string[];
   readonly guesses: readonly Guess[];
   readonly notes: readonly SettingNote[];
-}
-
-/** Returns the value that is in force for a topic: its own, the brokers', or Kafka's default. */
-export function settingOf(
-  topic: Pick<Topic, "config">,
-  key: keyof typeof TOPIC_KEYS,
-  { config }: Pick<System, "config">,
-): unknown {
-  return topic.config[key] ?? config[TOPIC_KEYS[key]] ?? BROKER_DEFAULTS[TOPIC_KEYS[key]];
 }
 
 export function minIsrOf(topic: Pick<Topic, "config">, system: Pick<System, "config">): number {

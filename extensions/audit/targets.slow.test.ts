@@ -1,11 +1,11 @@
 /** Tests that the incidents reach the controllers and the internal topics as the files configure them. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { TRANSACTIONS_FACTOR, TRANSACTIONS_MIN_ISR } from "../../src/advice/settings.ts";
 import { createRunner } from "../../src/campaign/workers/runners.ts";
 import { RACK_AWARE_SELECTOR } from "../../src/model/kafka/config.ts";
 import { runAudit } from "./audit.ts";
 import { attacksOf, INCIDENTS } from "./incidents.ts";
-import { TRANSACTIONS_FACTOR, TRANSACTIONS_MIN_ISR } from "./system.ts";
 import { systemIn } from "./testing/memory-disk.ts";
 import { timingOf } from "./timing.ts";
 

@@ -5,7 +5,8 @@ import { ChangeSum, isSameChange } from "./change-sum.ts";
 test("a campaign is inconclusive until a trial has executed the change", () => {
   const method = { class: "Log", name: "append", descriptor: "()V", probe: 0, lines: [7] };
   const change = new ChangeSum({ digest: "a", classes: ["Log"], methods: [method] }, "warm");
-  const summary = new CampaignSummary([], change);
+  const summary = new CampaignSummary([]);
+  summary.change = change;
   summary.statuses.passed = 1;
   change.add({ digest: "a", probes: [0] });
   expect(summary.status).toBe("inconclusive");

@@ -2,9 +2,9 @@
 
 import { resolve } from "node:path";
 import { changesOf, ZOOKEEPER_ALONE } from "../../src/cluster/backend.ts";
+import { releaseNamed } from "../../src/cluster/real-releases.ts";
 import { ZOOKEEPER_RELEASE } from "../../src/model/zookeeper/config.ts";
 import { installNow } from "./install/install-now.ts";
-import { releaseNamed } from "../../src/cluster/real-releases.ts";
 import { onRealKafka } from "./real-trial.ts";
 
 /** Returns the trial options for a release or a folder of jars, downloading the release if necessary. */

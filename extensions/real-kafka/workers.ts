@@ -1,9 +1,7 @@
 /** Real Kafka in a campaign's workers. */
 
 import { existsSync } from "node:fs";
-import type { RunCompared } from "../../src/campaign/workers/run-batch.ts";
-import { workerRunner } from "../../src/campaign/workers/runners.ts";
-import type { BatchRunner } from "../../src/campaign/workers/task.ts";
+import type { RunCompared } from "../../src/campaign/results/patch-difference.ts";
 import { changesOf, type RealKafka } from "../../src/cluster/backend.ts";
 import { runTrial, type TrialOptions } from "../../src/trial/trial.ts";
 import { compareWithUnpatched, withoutPatch } from "./first-difference/patch-difference.ts";
@@ -11,12 +9,6 @@ import { Trace } from "./first-difference/trace.ts";
 import type { InstallJob } from "./install/install-now.ts";
 import type { Installation } from "./install/installation.ts";
 import { progressLines } from "./install/progress-lines.ts";
-import { clustersAtOnce } from "./limits.ts";
-
-/** Creates a runner for real Kafka, with no more threads than there is memory for clusters. */
-export function realRunner(workers: number): Promise<BatchRunner> {
-  return workerRunner(clustersAtOnce(workers), undefined, { waits: true });
-}
 
 export async function install({ install: kafka, ...options }: InstallJob): Promise<Installation> {
   const { installKafka } = await import("./install/installation.ts");
@@ -27,8 +19,7 @@ export async function install({ install: kafka, ...options }: InstallJob): Promi
 const installations = new Map<string, Installation>();
 
 /** The command has already installed Kafka and reported any missing tools. */
-export async function backendOf(kafka: RealKafka | null): Promise<Partial<TrialOptions>> {
-  if (kafka === null) return {};
+export async function backendOf(kafka: RealKafka): Promise<Partial<TrialOptions>> {
   const { installKafka } = await import("./install/installation.ts");
   const { onRealKafka } = await import("./real-trial.ts");
   const key = JSON.stringify(kafka);

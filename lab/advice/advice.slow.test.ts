@@ -1,6 +1,6 @@
 /** Tests a small sample of printed advice. The benchmarks `advice` and `why-advice` run larger ones. */
 import { afterAll, expect, test } from "vitest";
-import { TestFolder } from "../../src/cli/testing/captured.ts";
+import { TestFolder } from "../../entries/testing/captured.ts";
 import { followAdvice, unsoundClusters } from "./printed-advice.ts";
 import { followRemedies, weakScenarios } from "./printed-remedies.ts";
 

@@ -3,8 +3,11 @@ import fc from "fast-check";
 import pc from "picocolors";
 import { runAudit } from "../../extensions/audit/audit.ts";
 import { type Edit, PLACEMENT, QUORUM_ZONES } from "../../extensions/audit/edits.ts";
-import { type Impact, isDuration, MEASURE_NAMES } from "../../extensions/audit/impact.ts";
+import type { Impact } from "../../extensions/audit/impact.ts";
 import { attacksOf, INCIDENTS, type Incident } from "../../extensions/audit/incidents.ts";
+import { LABELS } from "../../extensions/audit/screens/audit-amounts.ts";
+import { auditReport } from "../../extensions/audit/screens/audit-report.ts";
+import { briefAudit } from "../../extensions/audit/screens/audit-screen.ts";
 import type { System } from "../../extensions/audit/system.ts";
 import { type PlainSystem, plainSystems } from "../../extensions/audit/testing/generated.ts";
 import { systemIn } from "../../extensions/audit/testing/memory-disk.ts";
@@ -12,10 +15,8 @@ import { edited } from "../../extensions/audit/testing/relations.ts";
 import { filesOf } from "../../extensions/audit/testing/writers.ts";
 import { timingOf } from "../../extensions/audit/timing.ts";
 import { Trials } from "../../extensions/audit/trials.ts";
+import { isDuration, MEASURE_NAMES } from "../../src/advice/measures.ts";
 import { inlineRunner } from "../../src/campaign/workers/runners.ts";
-import { LABELS } from "../../extensions/audit/screens/audit-amounts.ts";
-import { auditReport } from "../../extensions/audit/screens/audit-report.ts";
-import { briefAudit } from "../../extensions/audit/screens/audit-screen.ts";
 import { rowsOf, worksWithoutFaults } from "./screens.ts";
 
 export interface UnsoundCluster {

@@ -1,6 +1,6 @@
 /** Reads the changes that `explain --why` recommends from its screen, and checks that writes still succeed. */
 import fc from "fast-check";
-import type { TestFolder } from "../../src/cli/testing/captured.ts";
+import type { TestFolder } from "../../entries/testing/captured.ts";
 import { worksWithoutFaults } from "./screens.ts";
 
 type Config = { [key: string]: unknown };

@@ -2,13 +2,13 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { INCIDENTS } from "../../extensions/audit/incidents.ts";
+import { auditReport } from "../../extensions/audit/screens/audit-report.ts";
 import { plainSystems } from "../../extensions/audit/testing/generated.ts";
 import { systemIn } from "../../extensions/audit/testing/memory-disk.ts";
 import { filesOf } from "../../extensions/audit/testing/writers.ts";
 import { timingOf } from "../../extensions/audit/timing.ts";
 import { Trials } from "../../extensions/audit/trials.ts";
 import { inlineRunner } from "../../src/campaign/workers/runners.ts";
-import { auditReport } from "../../extensions/audit/screens/audit-report.ts";
 
 const overrides = [{ key: "rate", value: "2" }];
 const NO_ADVICE = { recommended: null, rejected: [], tradeOffs: [] };

@@ -1,9 +1,9 @@
 /** The scenario that shows a bug on real Kafka must give it the same name on the model. */
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
+import { TestFolder } from "../../entries/testing/captured.ts";
 import { KNOWN_BUGS } from "../../src/checks/bugs/catalog.ts";
 import { waiversOf } from "../../src/checks/waivers/table.ts";
-import { TestFolder } from "../../src/cli/testing/captured.ts";
 
 /** The model lacks ZooKeeper's other bugs, or needs other faults for them. lab/real-kafka runs those. */
 const IN_ZOOKEEPER_MODEL = [

@@ -4,11 +4,13 @@
  * and flags of 8caa64f1, 9590d62a and 5d95ce3b. The stored files were made with those builds,
  * and are not to be changed.
  */
+
 import { cpSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { COMMAND_EXTENSIONS } from "../../entries/command-extensions.ts";
+import { TestFolder } from "../../entries/testing/captured.ts";
 import { buildProgram } from "../../src/cli/cli.ts";
-import { TestFolder } from "../../src/cli/testing/captured.ts";
 import { flagsOf } from "./flags.ts";
 import library from "./programs/library.ts";
 import testing from "./programs/testing.ts";
@@ -50,7 +52,7 @@ test.each(COMMANDS)("trial $line: $code", async ({ line, code, shape }) => {
 });
 
 test.each(RELEASES)("every command and flag of %s still exists", (release) => {
-  const current = flagsOf(buildProgram({}, () => {}));
+  const current = flagsOf(buildProgram({ extensions: COMMAND_EXTENSIONS }, () => {}));
   const released = readFileSync(join(HERE, release, "flags.txt"), "utf8")
     .trim()
     .split("\n");

@@ -2,7 +2,7 @@
 import fc from "fast-check";
 import { afterAll, afterEach, expect, test, vi } from "vitest";
 import { trialProperty, workloads } from "../../entries/fast-check.ts";
-import { TestFolder } from "../../src/cli/testing/captured.ts";
+import { TestFolder } from "../../entries/testing/captured.ts";
 
 const folder = new TestFolder();
 afterAll(() => folder.remove());

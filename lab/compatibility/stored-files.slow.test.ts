@@ -8,10 +8,10 @@ import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import * as fastCheck from "../../entries/fast-check.ts";
 import * as library from "../../entries/index.ts";
 import * as sim from "../../entries/sim.ts";
+import { TestFolder } from "../../entries/testing/captured.ts";
 import * as testing from "../../entries/testing.ts";
 import { missing } from "../../extensions/runtime/jvm/testing/missing.ts";
 import { isMissing } from "../../extensions/services/databases/testing/scenarios.ts";
-import { TestFolder } from "../../src/cli/testing/captured.ts";
 import { runStory } from "../../src/stories/story.ts";
 
 const fixture = (name: string) => join(import.meta.dirname, name);

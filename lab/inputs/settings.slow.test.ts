@@ -4,11 +4,11 @@
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { afterEach, describe, expect, test, vi } from "vitest";
+import { Trial } from "../../entries/trials.ts";
 import {
   readSettingsFile,
   type SettingsPlace,
 } from "../../extensions/settings-files/settings-file.ts";
-import { Trial } from "../../entries/trials.ts";
 import {
   CONSUMER_DEFAULTS,
   PRODUCER_DEFAULTS,

@@ -1,9 +1,11 @@
 /** Takes paths of the exhaustive search on unmodified Kafka, and on a model that differs from it. */
+
 import { afterAll, expect, test } from "vitest";
+import { COMMAND_EXTENSIONS } from "../../entries/command-extensions.ts";
+import { TestFolder } from "../../entries/testing/captured.ts";
 import { missingTools } from "../../extensions/real-kafka/install/required-tools.ts";
 import { backendFor } from "../../src/cli/request/backend.ts";
 import { wantedKafka } from "../../src/cli/request/real-option.ts";
-import { TestFolder } from "../../src/cli/testing/captured.ts";
 import { Conformance } from "../../src/explore/partition/conformance.ts";
 import { withTimeouts } from "../../src/explore/partition/question.ts";
 import { RealPaths } from "../../src/explore/partition/real/real-paths.ts";
@@ -32,7 +34,7 @@ test.skipIf(missingTools().length > 0)(
   "real Kafka agrees with the search after every step of three paths",
   { timeout: 900_000 },
   async () => {
-    const io = { cwd: folder.path, err() {}, terminal: false };
+    const io = { extensions: COMMAND_EXTENSIONS, cwd: folder.path, err() {}, terminal: false };
     const { backend } = await backendFor(wantedKafka({ real: true, kafka: "4.4" }, io), io);
     const answer = take(3, backend);
     expect(answer).toMatchObject({ verdict: "held", paths: { taken: 3, agreed: 3 } });

@@ -7,8 +7,8 @@
  */
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { TestFolder } from "../../entries/testing/captured.ts";
 import { testFailureFiles } from "../../entries/testing.ts";
-import { TestFolder } from "../../src/cli/testing/captured.ts";
 import { variantIn } from "../../src/cli/testing/explore.ts";
 import { RandomStream } from "../../src/sim/index.ts";
 import { CAUSES, FIXED_SETTINGS, UNRELATED_DECISION, UNRELATED_SETTINGS } from "./causes.ts";

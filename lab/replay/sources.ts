@@ -4,7 +4,7 @@ import { join } from "node:path";
 import fc from "fast-check";
 import { clusters, trialProperty, workloads } from "../../entries/fast-check.ts";
 import type { TrialResult } from "../../entries/index.ts";
-import type { TestFolder } from "../../src/cli/testing/captured.ts";
+import type { TestFolder } from "../../entries/testing/captured.ts";
 import { variantIn } from "../../src/cli/testing/explore.ts";
 import type { RandomStream } from "../../src/sim/index.ts";
 import type { Cause, Settings } from "./causes.ts";

@@ -7,7 +7,7 @@ import { EXTERNAL } from "../../scripts/entries.mjs";
 import { reword } from "./testing/reword.ts";
 
 const ENTRY = `
-export { TestFolder } from "./src/cli/testing/captured.ts";
+export { TestFolder } from "./entries/testing/captured.ts";
 export { parseScenarioFile, resolveScenario, runTrial, shrink } from "./entries/index.ts";
 export { matchOf } from "./extensions/real-kafka/confirm/match.ts";`;
 

@@ -1,7 +1,7 @@
 /** The screens of generated scenarios shorten their stories to fit a terminal, and their stories agree with the raw observations. */
 import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
-import { TestFolder } from "../../src/cli/testing/captured.ts";
+import { TestFolder } from "../../entries/testing/captured.ts";
 import { runTrial } from "../../src/trial/trial.ts";
 import { resolved } from "../recount/scenarios.ts";
 import { checkSentence, recordTrace } from "./evidence.ts";

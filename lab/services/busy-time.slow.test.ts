@@ -2,9 +2,9 @@
 import { symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { TestFolder } from "../../entries/testing/captured.ts";
 import { SMALL_CLUSTER } from "../../extensions/services/testing/small-cluster.ts";
 import { packageRoot } from "../../src/campaign/library.ts";
-import { TestFolder } from "../../src/cli/testing/captured.ts";
 
 const scenarioWith = (strict) => `
 name: shop

@@ -3,9 +3,9 @@ import { spawnSync } from "node:child_process";
 import { symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { TestFolder } from "../../entries/testing/captured.ts";
 import { missing } from "../../extensions/runtime/jvm/testing/missing.ts";
 import { packageRoot } from "../../src/campaign/library.ts";
-import { TestFolder } from "../../src/cli/testing/captured.ts";
 
 const lacksMaven = spawnSync("sh", ["-c", "command -v mvn"]).status !== 0;
 

@@ -6,8 +6,8 @@ import { mkdirSync, readdirSync, readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { TestFolder } from "../../entries/testing/captured.ts";
 import { packageRoot } from "../../src/campaign/library.ts";
-import { TestFolder } from "../../src/cli/testing/captured.ts";
 import { withUnpacked } from "../../src/cli/testing/unpacked.ts";
 
 const folder = new TestFolder();

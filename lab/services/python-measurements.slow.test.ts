@@ -5,8 +5,8 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
+import { TestFolder } from "../../entries/testing/captured.ts";
 import { canCompile } from "../../extensions/runtime/native/testing/run-program.ts";
-import { TestFolder } from "../../src/cli/testing/captured.ts";
 
 const PYTHON = resolve("examples/python/.venv/bin/python");
 

@@ -3,16 +3,17 @@
 import { CONSUMER_DEFAULTS, PRODUCER_DEFAULTS } from "../model/clients/config.ts";
 import type { TOPIC_KEYS } from "../model/kafka/config.ts";
 import { TIMEOUTS } from "../scenario/cluster/timeouts.ts";
-import type { Edit, Settings } from "../../extensions/audit/edits.ts";
 import {
   COPIES,
   type Config,
   MIN_ISR,
   OFFSETS_FACTOR,
+  type Settings,
+  type SettingValue,
   TRANSACTIONS_FACTOR,
   TRANSACTIONS_MIN_ISR,
   UNCLEAN,
-} from "../../extensions/audit/system.ts";
+} from "./settings.ts";
 
 const FEW_RETRIES = 100;
 const SHORT_TIMEOUT_MS = 10_000;
@@ -21,7 +22,7 @@ const DELIVERY_TIMEOUT = "delivery.timeout.ms";
 
 export interface TopicRule {
   readonly key: keyof typeof TOPIC_KEYS;
-  readonly value: Edit["value"];
+  readonly value: SettingValue;
   /** The cost that a trial may not show. */
   readonly risk: string;
   isWrong(current: unknown, replicationFactor: number): boolean;

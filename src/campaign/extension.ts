@@ -1,13 +1,20 @@
 /** What an extension can add on the way from a file to a trial. The entry files pass in a list of these. */
+import type { RealKafka } from "../cluster/backend.ts";
 import type { Override } from "../scenario/overrides.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import type { ScenarioFile } from "../scenario/scenario-file.ts";
 import type { SettingNote } from "../scenario/settings/read-settings.ts";
 import type { TrialExtension } from "../trial/options.ts";
 import type { FailureFile } from "../trial/replay/failure-file.ts";
+import type { TrialOptions } from "../trial/trial.ts";
+import { UsageError } from "../util/usage-error.ts";
+import type { RunCompared } from "./results/patch-difference.ts";
+import type { ScenarioSource } from "./scenario-source.ts";
 
 /** Each method may throw UsageError or ScenarioError. */
 export interface Extension extends TrialExtension {
+  /** Derives a scenario if the argument names something else, such as a program. */
+  findScenario?(argument: string, cwd: string): ScenarioSource | null;
   /** Resolves the paths in a scenario file, and builds what they name. */
   prepareFile?(file: ScenarioFile): ScenarioFile;
   /** Returns notes that apply to every seed. */
@@ -25,6 +32,29 @@ export interface Extension extends TrialExtension {
     cwd: string,
     warn: (line: string) => void,
   ): FailureFile;
+  /** Returns the further options that repeat a stored trial, such as its external clients. */
+  completeRecording?(file: FailureFile): Partial<TrialOptions>;
+  /** Runs the trials that name a real Kafka. */
+  readonly backend?: BackendProvider;
+}
+
+/** Supplies real Kafka to the threads that run trials. The command has already installed it. */
+export interface BackendProvider {
+  optionsFor(kafka: RealKafka): Promise<Partial<TrialOptions>>;
+  /** Returns a function that compares each patched trial with the same trial on unpatched Kafka. */
+  comparedWithUnpatched(kafka: RealKafka): Promise<RunCompared>;
+  /** How many of the `wanted` trials fit in memory at once. The result is at least one. */
+  clustersAtOnce(wanted: number): number;
+}
+
+/** Throws UsageError if no extension runs real Kafka. */
+export function backendProviderOf(extensions: readonly Extension[]): BackendProvider {
+  return extensions.find(({ backend }) => backend)?.backend ?? missingExtension("real Kafka");
+}
+
+/** Rejects what only an extension can do. */
+export function missingExtension(feature: string): never {
+  throw new UsageError(`${feature} needs an extension that this program does not include`);
 }
 
 /** The values of `kafka` and `mode` that are defaults of `--real`. */

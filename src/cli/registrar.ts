@@ -1,21 +1,46 @@
 /** Shared definitions for the modules that register commands. */
+
 import { type Command, Option } from "commander";
+import { FAIL_ON_FORMS } from "../trial/failure/requirements.ts";
 import type { ExitCode } from "./exit-code.ts";
+import type { CommandDetails } from "./help/command-details.ts";
 import type { Io } from "./io.ts";
 
 export interface Registrar {
+  readonly program: Command;
   /** Registers a command with its usage, a one-line description and examples. */
-  readonly command: (usage: string, description: string, examples: readonly string[]) => Command;
+  readonly command: (
+    usage: string,
+    description: string,
+    examples: readonly string[],
+    listing?: Listing,
+  ) => Command;
+  /** Adds flags to the commands with these names. Their help shows them under the heading. */
+  readonly flags: (
+    commands: readonly string[],
+    heading: string,
+    create: () => readonly Option[],
+  ) => void;
+  /** Replaces the action of a registered command. `run` is the former action. */
+  readonly wrap: (
+    command: string,
+    action: (command: Command, run: () => Promise<void>) => Promise<void>,
+  ) => void;
   /** Every command calls this with its exit code. */
   readonly end: (code: ExitCode) => void;
   readonly io: Io;
 }
 
+/** How the help lists a command of an extension. */
+export interface Listing extends CommandDetails {
+  /** Its heading in `trial --help`, such as `Inspect:`. */
+  readonly group: string;
+  /** The command that follows it. By default, it follows all that have been registered. */
+  readonly before?: string;
+}
+
 export const KAFKA_HELP = "use the behavior and defaults of this Kafka release, such as 4.4 or 3.9";
-export const CLIENTS_HELP =
-  "run the workloads on java, librdkafka or franz-go (optionally @VERSION), or on your driver";
-export const COLD_HELP = "start fresh JVMs for Kafka instead of restoring a warm one";
-export const REAL_HELP = "run real Kafka instead of the model, optionally from a folder of jars";
+export const FAIL_ON_HELP = `also exit with 1 on: ${FAIL_ON_FORMS}`;
 export const JSON_HELP = "print JSON to stdout, and the text output to stderr";
 export const SET_HELP = "override a scenario field or Kafka setting; may be repeated";
 export const CONFIG_HELP = "apply a settings file: server.properties, Compose or Spring";
@@ -38,26 +63,7 @@ export function withSettings(command: Command): Command {
   return command
     .option("--kafka <release>", KAFKA_HELP)
     .option("--mode <mode>", MODE_HELP)
-    .option("--clients <library>", CLIENTS_HELP)
     .addOption(repeated("--set <key=value>", SET_HELP))
     .addOption(repeated("--config <file>", CONFIG_HELP))
     .option("--variant <name>", `run your change to Kafka from a file, or ${VARIANT_HELP}`);
-}
-
-/** Adds the options that apply to a scenario but not to a failure file. */
-export function ofScenario(command: Command): Command {
-  return withSettings(command).option("--real [folder]", REAL_HELP).option("--cold", COLD_HELP);
-}
-
-/** Adds the options for testing a change to Kafka. */
-export function withChanges(command: Command): Command {
-  return command
-    .option("--patch <classes>", "with --real or --clients java: classes that replace Kafka's")
-    .option(
-      "--base <release>",
-      "with --real: report which changes since this release or folder ran",
-    )
-    .option("--zookeeper <release>", "with --real: the release of ZooKeeper, such as 3.9.3")
-    .option("--assertions", "with --real: enable Kafka's Java assertions")
-    .addOption(repeated("--jvm-option <option>", "with --real: a JVM option; may be repeated"));
 }

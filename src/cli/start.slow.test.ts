@@ -9,7 +9,7 @@ afterAll(() => folder.remove());
 function started(seeds, variant = null) {
   let out = "";
   const code = start(
-    { out: (text) => (out += text), cwd: folder.path, color: false },
+    { out: (text) => (out += text), cwd: folder.path, color: false, extensions: [] },
     seeds,
     variant,
   );

@@ -1,14 +1,15 @@
 /** `npm start`: tests the three guarantees on both control planes, and then shows a loss and a counterexample. */
 
-import { findScenario, prepare } from "../../entries/testing/scenarios.ts";
-import { Trial } from "../../entries/trials.ts";
 import { sampleVariant } from "../api/explore/variant-sample.ts";
 import { Store } from "../campaign/files/store.ts";
+import { findScenario } from "../campaign/library.ts";
+import { prepare } from "../campaign/trial-request.ts";
 import { Exploration } from "../explore/exploration.ts";
 import type { Answer } from "../explore/partition/partition-answer.ts";
 import { headlineOf, mainCounterexample } from "../explore/partition/partition-text.ts";
 import { watchReach } from "../trial/outcome/reach.ts";
 import { stepTable } from "../trial/steps/step-table.ts";
+import { Trial } from "../trial/trial.ts";
 import type { TrialName } from "../ui/report/terminal/commands.ts";
 import { commandLines, replayCommand } from "../ui/report/terminal/commands.ts";
 import { type NamedResult, startLines, worstOf } from "../ui/report/terminal/start-screen.ts";
@@ -27,8 +28,10 @@ const CLUSTERS = [
 /** `variant` plants a bug in the trials of the guarantees. */
 export function start(io: Io, seeds = 10, variant: string | null = null): ExitCode {
   const run = (name: TrialName): NamedResult => {
-    const source = findScenario(name.scenario, io.cwd);
-    const trial = new Trial(prepare({ ...name, source }).trialFor(name.seed));
+    const source = findScenario(name.scenario, io.cwd, io.extensions);
+    const trial = new Trial(
+      prepare({ ...name, source, extensions: io.extensions }).trialFor(name.seed),
+    );
     const reachOf = watchReach(trial);
     const result = trial.run();
     return { name, result, reach: reachOf() };

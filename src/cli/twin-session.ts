@@ -1,10 +1,10 @@
 /** Gives a command a runner for twins, with progress on stderr and an orderly end at Ctrl-C. */
 
 import { availableParallelism } from "node:os";
-import { work } from "../campaign/workers/work.ts";
-import { clustersAtOnce } from "../../extensions/real-kafka/limits.ts";
-import type { TwinTask } from "../campaign/twins/twin-job.ts";
+import { backendProviderOf } from "../campaign/extension.ts";
+import type { TwinResult, TwinTask } from "../campaign/twins/twin-job.ts";
 import { TwinRunner } from "../campaign/twins/twin-runner.ts";
+import { runTwinJob } from "../campaign/workers/work.ts";
 import { plural, wall } from "../ui/report/terminal/text.ts";
 import type { Io } from "./io.ts";
 import { readBudget, readWorkers } from "./options.ts";
@@ -43,8 +43,12 @@ export async function withTwinRunner<Result>(
     line.show(
       (ms) => `${plural(trials, "rerun")} in ${wall(ms)}, with a budget of ${wall(budgetMs)}`,
     );
+  const { extensions } = io;
   const workers =
-    task.kafka === null ? task.workers : Math.min(task.workers, clustersAtOnce(task.workers));
+    task.kafka === null
+      ? task.workers
+      : Math.min(task.workers, backendProviderOf(extensions).clustersAtOnce(task.workers));
+  const work = (twin: TwinTask): Promise<TwinResult> => runTwinJob(twin, extensions);
   const runner = new TwinRunner({ ...task, workers, work, onTrial });
   const release = stopOrQuit(io, () => {
     runner.isInterrupted = true;

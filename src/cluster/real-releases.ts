@@ -1,12 +1,8 @@
 /** The Kafka releases on which trials run: 2.8.0 and newer, with their patch releases. */
 
-import { CannotRunKafka } from "./errors.ts";
-import {
-  findRelease,
-  NEWEST_KAFKA,
-  OLDEST_KAFKA,
-} from "../scenario/cluster/kafka-release.ts";
+import { findRelease, NEWEST_KAFKA, OLDEST_KAFKA } from "../scenario/cluster/kafka-release.ts";
 import { isOlder } from "../util/versions.ts";
+import { CannotRunKafka } from "./errors.ts";
 
 /** Returns the version on Maven Central for `4.4` or `4.4.0`. Throws CannotRunKafka for any other release. */
 export function releaseNamed(name: string = NEWEST_KAFKA.name): string {

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { inflateRawSync } from "node:zlib";
 import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { clusters, trialProperty } from "../../entries/fast-check.ts";
+import { clusters, trialProperty } from "../api/fast-check/index.ts";
 import { TestFolder } from "../cli/testing/captured.ts";
 import { FINDING_KINDS } from "../trial/failure/trial-finding.ts";
 import { HARM_NAMES } from "../trial/outcome/harm-names.ts";

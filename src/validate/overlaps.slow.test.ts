@@ -2,12 +2,13 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { findScenario, prepare } from "../../entries/testing/scenarios.ts";
-import { runTrial } from "../../entries/trials.ts";
+import { findScenario } from "../campaign/library.ts";
 import { CellQueue } from "../campaign/overlaps/cell-queue.ts";
+import { prepare } from "../campaign/trial-request.ts";
 import { TestFolder } from "../cli/testing/captured.ts";
 import { gridOf } from "../scenario/overlaps/grid.ts";
 import { siteOf } from "../scenario/overlaps/site.ts";
+import { runTrial } from "../trial/trial.ts";
 import { groupBy } from "../util/group-by.ts";
 
 const overridesOf = (set) =>

@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
-import { runTrial } from "../../entries/trials.ts";
 import { detailOf } from "../checks/finding.ts";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";
 import type { TrialResult } from "../trial/result.ts";
 import { scenarioText } from "../trial/shrink/regression.ts";
 import type { TrialOptions } from "../trial/trial.ts";
+import { runTrial } from "../trial/trial.ts";
 
 const BASE = {
   name: "owed",

@@ -1,10 +1,10 @@
 /** The owed outcome must allow for every wait that a setting asks for. */
 import { expect, it } from "vitest";
-import { runTrial } from "../../entries/trials.ts";
 import { CONSUMER_DEFAULTS, PRODUCER_DEFAULTS } from "../model/clients/config.ts";
 import { BROKER_DEFAULTS } from "../model/kafka/config.ts";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";
+import { runTrial } from "../trial/trial.ts";
 
 const DEFAULTS = {
   broker: BROKER_DEFAULTS,

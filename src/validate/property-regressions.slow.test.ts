@@ -10,7 +10,7 @@ import {
   storedExamples,
   trialProperty,
   workloads,
-} from "../../entries/fast-check.ts";
+} from "../api/fast-check/index.ts";
 import { TestFolder } from "../cli/testing/captured.ts";
 
 const folder = new TestFolder();

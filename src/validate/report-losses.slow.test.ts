@@ -1,8 +1,9 @@
 /** A report draws as lost exactly the acknowledged writes that the final reader did not receive. */
 import { expect, test } from "vitest";
-import { findScenario, prepare } from "../../entries/testing/scenarios.ts";
-import { runTrial } from "../../entries/trials.ts";
+import { findScenario } from "../campaign/library.ts";
+import { prepare } from "../campaign/trial-request.ts";
 import { TOOL } from "../campaign/version.ts";
+import { runTrial } from "../trial/trial.ts";
 import { lostValues, recordWay } from "../ui/report/page/record-path.ts";
 import { mainPartition, mainRecord } from "../ui/report/page/subject.ts";
 import { Timeline } from "../ui/report/page/timeline.ts";

@@ -1,6 +1,5 @@
 /** The responses that the scripts expect are those of Kafka 3.9.2 and 4.4.0. */
 import { afterEach, expect, it, vi } from "vitest";
-import { runTrial } from "../../entries/trials.ts";
 import { GroupClient } from "../model/clients/consumer/group/group-client.ts";
 import { TransactionManager } from "../model/clients/producer/transaction/transaction-manager.ts";
 import { ConsumerGroups } from "../model/kafka/coordinator/consumer/consumer-groups.ts";
@@ -9,6 +8,7 @@ import { Rebalances } from "../model/kafka/coordinator/rebalances.ts";
 import { ReassignmentControl } from "../model/kafka/quorum-controller/reassignment-control.ts";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";
+import { runTrial } from "../trial/trial.ts";
 
 function run(probe: string) {
   const config = {

@@ -1,14 +1,14 @@
 /** Small trials in which one operation overlaps one fault, each with the verdict that Kafka's rules give. */
 
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { findScenario, parseSource } from "../../entries/testing/scenarios.ts";
-import { runTrial } from "../../entries/trials.ts";
+import { findScenario, parseSource } from "../campaign/library.ts";
 import { PartitionQueue } from "../model/clients/producer/partition-queue.ts";
 import { ConfigChangeListener } from "../model/kafka/broker/topic-configs.ts";
 import { Partition } from "../model/kafka/replica/partition.ts";
 import { ErrorCode } from "../protocol/errors.ts";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";
+import { runTrial } from "../trial/trial.ts";
 
 function run(text, variant = null) {
   const file = parseScenarioFile(

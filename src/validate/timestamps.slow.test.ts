@@ -1,13 +1,13 @@
 /** Record timestamps in whole trials: clocks that are set back, and topics with LogAppendTime. */
 import { describe, expect, test } from "vitest";
-import { recordedTrial } from "../../extensions/serve/server/recorded-trial.ts";
-import { runTrial } from "../../entries/trials.ts";
+import { recordedTrial } from "../campaign/files/recorded-trial.ts";
 import { TOOL } from "../campaign/version.ts";
 import { faultFileSchema } from "../faults/schema.ts";
 import { resolveScenario } from "../scenario/scenario.ts";
 import { parseScenarioFile } from "../scenario/scenario-file.ts";
 import { modelSession } from "../stories/commands/cluster.ts";
 import { failureFile, formatFailureFile, parseFailureFile } from "../trial/replay/failure-file.ts";
+import { runTrial } from "../trial/trial.ts";
 
 const DAY = 86_400_000_000;
 
@@ -76,7 +76,9 @@ test("a failure file without a start date repeats from 1970", () => {
   const result = runTrial({ ...trialOf(setBack("-180d")), startDate: 0 });
   const text = formatFailureFile(failureFile(result, TOOL));
   expect(text).not.toContain("startDate");
-  expect(runTrial(recordedTrial(parseFailureFile(text, ""))).fingerprint).toBe(result.fingerprint);
+  expect(runTrial(recordedTrial(parseFailureFile(text, ""), [])).fingerprint).toBe(
+    result.fingerprint,
+  );
 });
 
 test("with LogAppendTime, producers, consumers and lookups see the broker's time, also after a retry", () => {

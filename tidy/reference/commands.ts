@@ -1,11 +1,13 @@
 /** docs/reference/commands.md, generated from the program that parses the command line. */
+
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Argument, Command, Option } from "commander";
+import { COMMAND_EXTENSIONS } from "../../entries/command-extensions.ts";
 import { TOOLS } from "../../extensions/serve/tools/index.ts";
 import { buildProgram } from "../../src/cli/cli.ts";
-import { COMMAND_DETAILS } from "../../src/cli/help/command-details.ts";
 import type { Io } from "../../src/cli/io.ts";
+import type { TrialCommand } from "../../src/cli/program.ts";
 import { FAIL_ON_FORMS } from "../../src/trial/failure/requirements.ts";
 import { code, fenced, link, type Page, pageText, sentence, table } from "./markdown.ts";
 
@@ -16,7 +18,7 @@ one in square brackets is optional, and \`...\` means that you can give several.
 and [\`--clients\`](client-libraries.md).`;
 
 export function commandsPage(): Page {
-  const program = buildProgram({} as Io, () => {});
+  const program = buildProgram({ extensions: COMMAND_EXTENSIONS } as Io, () => {});
   const { commands } = program;
   const groups = [...new Set(commands.map((command) => command.helpGroup()))];
   const text = pageText("Commands", [
@@ -37,7 +39,7 @@ export function commandsPage(): Page {
 
 function undescribedIn(command: Command): string[] {
   const parts = [...command.registeredArguments, ...command.options];
-  const hasDetails = command.parent === null || command.name() in COMMAND_DETAILS;
+  const hasDetails = command.parent === null || (command as TrialCommand).details !== undefined;
   return [
     ...(hasDetails ? [] : [command.name()]),
     ...parts.filter((part) => !part.description).map((part) => `${command.name()} ${part.name()}`),
@@ -46,7 +48,7 @@ function undescribedIn(command: Command): string[] {
 
 function entryOf(command: Command): string[] {
   const name = `trial ${command.name()}`;
-  const page = COMMAND_DETAILS[command.name()]?.page;
+  const page = (command as TrialCommand).details?.page;
   const details = withCode(command.description());
   const usage = [name, ...command.registeredArguments.map(usageOf)].join(" ");
   return [

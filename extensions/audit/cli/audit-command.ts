@@ -3,6 +3,34 @@
 import { mkdirSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { dirname, resolve } from "node:path";
+import { writeOutput } from "../../../src/campaign/files/output-file.ts";
+import { joinPath } from "../../../src/campaign/files/paths.ts";
+import { textDigest } from "../../../src/campaign/files/scenario-digest.ts";
+import {
+  formatSeedRange,
+  parseSeedRange,
+  type SeedRange,
+} from "../../../src/campaign/planning/seeds.ts";
+import { TOOL } from "../../../src/campaign/version.ts";
+import { modelRunner } from "../../../src/campaign/workers/work.ts";
+import { failedLines, readFailOn } from "../../../src/cli/campaign/ci-output.ts";
+import { ExitCode } from "../../../src/cli/exit-code.ts";
+import type { Io } from "../../../src/cli/io.ts";
+import { jsonLine } from "../../../src/cli/json.ts";
+import { readWorkers } from "../../../src/cli/options.ts";
+import { outputOf } from "../../../src/cli/output.ts";
+import {
+  readSettingsOptions,
+  type SettingsOptions,
+} from "../../../src/cli/request/settings-option.ts";
+import { runningLibrary } from "../../../src/scenario/clients/library-overrides.ts";
+import { isWarning, settingWarnings } from "../../../src/scenario/settings/names/relevance.ts";
+import { reportHtml, writeReport } from "../../../src/ui/report/files/html-report.ts";
+import { commandLines } from "../../../src/ui/report/terminal/commands.ts";
+import { settingLines } from "../../../src/ui/report/terminal/setting-lines.ts";
+import { UsageError } from "../../../src/util/usage-error.ts";
+import { LIBRARY_NAMES, type LibraryName } from "../../settings-files/clients/client-libraries.ts";
+import type { Context } from "../../settings-files/contents.ts";
 import { type Audit, requireRunnable, runAudit } from "../audit.ts";
 import { gateOf } from "../gate.ts";
 import { otherSources, type Run } from "../impact.ts";
@@ -12,28 +40,9 @@ import { boundsOf } from "../reading/bounds.ts";
 import { readFiles } from "../reading/files.ts";
 import { withPossibleTopics } from "../reading/possible-topics.ts";
 import type { Readings } from "../reading/readings.ts";
-import { toolCommands } from "../state/tool-commands.ts";
-import type { System } from "../system.ts";
-import { scenarioText } from "../trials.ts";
-import { EXTENSIONS } from "../../../entries/extensions.ts";
-import { createRunner } from "../../../src/campaign/workers/work.ts";
-import {
-  LIBRARY_NAMES,
-  type LibraryName,
-} from "../../settings-files/clients/client-libraries.ts";
-import type { Context } from "../../settings-files/contents.ts";
-import { writeOutput } from "../../../src/campaign/files/output-file.ts";
-import { joinPath } from "../../../src/campaign/files/paths.ts";
-import { textDigest } from "../../../src/campaign/files/scenario-digest.ts";
-import { formatSeedRange, parseSeedRange, type SeedRange } from "../../../src/campaign/planning/seeds.ts";
-import { TOOL } from "../../../src/campaign/version.ts";
-import { runningLibrary } from "../../../src/scenario/clients/library-overrides.ts";
-import { isWarning, settingWarnings } from "../../../src/scenario/settings/names/relevance.ts";
+import { auditLines, readingLines } from "../screens/audit-lines.ts";
 import { asUndecided, auditReport } from "../screens/audit-report.ts";
 import type { FileOf } from "../screens/audit-result.ts";
-import { type AuditReading, auditReading, systemReport } from "../screens/audit-system.ts";
-import { reportHtml, writeReport } from "../../../src/ui/report/files/html-report.ts";
-import { auditLines, readingLines } from "../screens/audit-lines.ts";
 import {
   briefAudit,
   briefReading,
@@ -42,16 +51,10 @@ import {
   SCREEN_LINES,
   unexposedLines,
 } from "../screens/audit-screen.ts";
-import { commandLines } from "../../../src/ui/report/terminal/commands.ts";
-import { settingLines } from "../../../src/ui/report/terminal/setting-lines.ts";
-import { UsageError } from "../../../src/util/usage-error.ts";
-import { failedLines, readFailOn } from "../../../src/cli/campaign/ci-output.ts";
-import { ExitCode } from "../../../src/cli/exit-code.ts";
-import type { Io } from "../../../src/cli/io.ts";
-import { jsonLine } from "../../../src/cli/json.ts";
-import { readWorkers } from "../../../src/cli/options.ts";
-import { outputOf } from "../../../src/cli/output.ts";
-import { readSettingsOptions, type SettingsOptions } from "../../../src/cli/request/settings-option.ts";
+import { type AuditReading, auditReading, systemReport } from "../screens/audit-system.ts";
+import { toolCommands } from "../state/tool-commands.ts";
+import type { System } from "../system.ts";
+import { scenarioText } from "../trials.ts";
 import { auditDiskAt } from "./audit-disk.ts";
 import { type LiveOptions, readLiveCluster } from "./live-cluster.ts";
 
@@ -78,13 +81,13 @@ export async function auditCommandLine(
   const range = readSeeds(options);
   const workers = readWorkers(options.workers) ?? availableParallelism();
   const failOn = readGate(options);
-  const { overrides } = readSettingsOptions(options, io.cwd);
+  const { overrides } = readSettingsOptions(options, io);
   const { files, readings } = await readInputs(paths, options, io, {
     library: runningLibrary(overrides),
   });
   const given = { overrides, library: readLibrary(options.client) };
   const read = readSystem(readings, given, options, io);
-  requireRunnable(read, INCIDENTS, files.join(", "), EXTENSIONS);
+  requireRunnable(read, INCIDENTS, files.join(", "), io.extensions);
   const bounds = boundsOf(read, readings, given);
   if (options.dryRun === true) {
     printReading(auditReading(read, readings, overrides, bounds), read, options, io);
@@ -102,7 +105,7 @@ export async function auditCommandLine(
   const { say, colors, verbose } = outputOf(options, io);
   const opening = exposureLines(about, verbose, colors);
   say(opening);
-  const runner = await createRunner(workers);
+  const runner = await modelRunner(workers, io.extensions);
   const onTrial = () => io.terminal && io.err(".");
   const audit = await runAudit({
     system,
@@ -127,11 +130,11 @@ export async function auditCommandLine(
   say([...failed, ...(verbose ? auditLines(report, colors) : briefAudit(report, colors, room))]);
   if (verbose) say(["", ...settingLines(system.notes.filter((note) => !isWarning(note)))]);
   if (page !== undefined) {
-    writeReport(
-      resolve(io.cwd, page),
-      page,
-      reportHtml({ title: `audit · ${files.join(", ")}`, audit: report }),
-    );
+    const content = {
+      title: `audit · ${files.join(", ")}`,
+      extension: { slot: "audit", data: report },
+    };
+    writeReport(resolve(io.cwd, page), page, reportHtml(content));
     say(closing);
   }
   if (options.json === true)

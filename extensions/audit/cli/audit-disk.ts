@@ -1,11 +1,11 @@
 /** Gives an audit the user's files, and the files below a folder. */
 import { readdirSync, statSync } from "node:fs";
 import { join, posix } from "node:path";
-import type { AuditDisk } from "../reading/files.ts";
-import type { NamedText } from "../../settings-files/contents.ts";
 import { placeOfFile } from "../../../src/campaign/library.ts";
 import { UsageError } from "../../../src/util/usage-error.ts";
-import { diskAt } from "../../../src/cli/request/settings-option.ts";
+import { diskAt } from "../../settings-files/cli/disk.ts";
+import type { NamedText } from "../../settings-files/contents.ts";
+import type { AuditDisk } from "../reading/files.ts";
 
 /** Hidden folders, dependencies, build output and the scenarios of earlier audits. */
 const NOT_SEARCHED = /^(\..*|node_modules|vendor|venv|target|build|dist|store)$/;

@@ -3,9 +3,9 @@ import { execFileSync } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { MEASURE_NAMES, MEASURES } from "../impact.ts";
+import { TestFolder } from "../../../entries/testing/captured.ts";
+import { MEASURE_NAMES, MEASURES } from "../../../src/advice/measures.ts";
 import type { AuditReport } from "../screens/audit-report.ts";
-import { TestFolder } from "../../../src/cli/testing/captured.ts";
 
 const folder = new TestFolder();
 afterAll(() => folder.remove());

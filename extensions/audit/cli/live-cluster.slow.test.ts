@@ -2,10 +2,10 @@
 import { once } from "node:events";
 import { createServer } from "node:net";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { scram } from "../../serve/client/security/sasl.ts";
-import { startCluster } from "../../serve/server/test-cluster.ts";
+import { TestFolder } from "../../../entries/testing/captured.ts";
+import { startCluster } from "../../../entries/testing.ts";
 import { ExitCode } from "../../../src/cli/exit-code.ts";
-import { TestFolder } from "../../../src/cli/testing/captured.ts";
+import { scram } from "../../serve/client/security/sasl.ts";
 
 const folder = new TestFolder();
 const silent = createServer((socket) => socket.on("error", () => {}).resume());

@@ -1,12 +1,12 @@
 /** `trial audit --bootstrap-server`: takes a snapshot of a running cluster, for the audit to read like a file. */
 import { resolve } from "node:path";
+import { readText } from "../../../src/campaign/library.ts";
+import { orElse } from "../../../src/util/or-else.ts";
+import { UsageError } from "../../../src/util/usage-error.ts";
 import { readServers } from "../../serve/client/client.ts";
 import { takeSnapshot } from "../../serve/describe/take-snapshot.ts";
 import type { NamedText } from "../../settings-files/contents.ts";
 import { snapshotText } from "../../settings-files/snapshot/snapshot.ts";
-import { readText } from "../../../src/campaign/library.ts";
-import { orElse } from "../../../src/util/or-else.ts";
-import { UsageError } from "../../../src/util/usage-error.ts";
 
 export interface LiveOptions {
   readonly bootstrapServer?: string;
@@ -35,9 +35,7 @@ export async function readLiveCluster(
     );
   const text = file === undefined ? "" : readText(resolve(cwd, file), file, "properties file");
   // Only a live audit pays for loading the library that reads key stores.
-  const { readCommandConfig } = await import(
-    "../../serve/client/security/command-config.ts"
-  );
+  const { readCommandConfig } = await import("../../serve/client/security/command-config.ts");
   const config = readCommandConfig(text, file ?? "", cwd, process.env["KAFKA_OPTS"]);
   const taken = await takeSnapshot(servers, config);
   return { file: "the running cluster", text: snapshotText(taken) };

@@ -3,6 +3,8 @@ import { pbkdf2Sync } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import { TestFolder } from "../../../entries/testing/captured.ts";
+import { ExitCode } from "../../../src/cli/exit-code.ts";
 import { missingTools } from "../../real-kafka/install/required-tools.ts";
 import { KafkaClient } from "../../serve/client/client.ts";
 import { reassign } from "../../serve/client/placement.ts";
@@ -12,14 +14,8 @@ import {
   type Configuration,
   configure,
 } from "../../serve/describe/testing/configured.ts";
-import {
-  createStores,
-  KEY_PASSWORD,
-  STORE_PASSWORD,
-} from "../../serve/describe/testing/stores.ts";
+import { createStores, KEY_PASSWORD, STORE_PASSWORD } from "../../serve/describe/testing/stores.ts";
 import { RealCluster } from "../../serve/testing/real-cluster.ts";
-import { ExitCode } from "../../../src/cli/exit-code.ts";
-import { TestFolder } from "../../../src/cli/testing/captured.ts";
 
 const lacksTools = missingTools().length > 0;
 const folder = new TestFolder();

@@ -2,16 +2,16 @@
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { requireRunnable } from "../audit.ts";
-import { INCIDENTS } from "../incidents.ts";
-import { MIN_ISR, UNCLEAN } from "../system.ts";
-import { systemIn } from "../testing/memory-disk.ts";
-import { snapshotOf, topicOf } from "../testing/snapshots.ts";
+import { MIN_ISR, UNCLEAN } from "../../../src/advice/settings.ts";
+import { isSimulated } from "../../../src/scenario/settings/names/spelling.ts";
 import { fetchKafka } from "../../real-kafka/install/kafka-jars.ts";
 import { Keeper } from "../../real-kafka/install/keeper.ts";
 import { missingTools } from "../../real-kafka/install/required-tools.ts";
 import { temporaryFolder } from "../../runtime/temporary-folder.ts";
-import { isSimulated } from "../../../src/scenario/settings/names/spelling.ts";
+import { requireRunnable } from "../audit.ts";
+import { INCIDENTS } from "../incidents.ts";
+import { systemIn } from "../testing/memory-disk.ts";
+import { snapshotOf, topicOf } from "../testing/snapshots.ts";
 
 async function legalValues() {
   const { path } = temporaryFolder("legal-values");

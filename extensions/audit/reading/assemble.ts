@@ -3,6 +3,7 @@
  * usual value, which is listed as an assumption.
  */
 
+import { MIN_ISR } from "../../../src/advice/settings.ts";
 import { formatClients } from "../../../src/scenario/clients/format-clients.ts";
 import type { Override } from "../../../src/scenario/overrides.ts";
 import { resolveScenario, type Scenario } from "../../../src/scenario/scenario.ts";
@@ -22,7 +23,7 @@ import {
 import { MACHINES_NOTE } from "../../settings-files/hosts.ts";
 import { brokersOf, prevailing } from "../../settings-files/node-settings.ts";
 import { BROKER_SETTINGS } from "../../settings-files/unknown.ts";
-import { type Guess, hasTransactions, MIN_ISR, type System, transactionLogOf } from "../system.ts";
+import { type Guess, hasTransactions, type System, transactionLogOf } from "../system.ts";
 import { LOAD_START } from "../timing.ts";
 import { filesOf, isCluster, isOfZooKeeper } from "./choice.ts";
 import {

@@ -1,8 +1,8 @@
 /** An audit and `--config` take the same release and control plane from the settings of a broker. */
 import fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
+import { TestFolder } from "../../../entries/testing/captured.ts";
 import { readSettingsOptions } from "../../../src/cli/request/settings-option.ts";
-import { TestFolder } from "../../../src/cli/testing/captured.ts";
 import { releaseOfScenario } from "../../../src/scenario/cluster/kafka-release.ts";
 import { resolveScenario } from "../../../src/scenario/scenario.ts";
 import { parseScenarioFile } from "../../../src/scenario/scenario-file.ts";
@@ -44,7 +44,10 @@ test("settings of either control plane select it, and those of KRaft outweigh le
         const config = [...new Set([...order, "server.properties"])];
         for (const name of config) folder.write(name, files[name]);
         const audited = systemIn(files, config);
-        const { overrides } = readSettingsOptions({ config }, folder.path);
+        const { overrides } = readSettingsOptions(
+          { config },
+          { cwd: folder.path, extensions: folder.extensions },
+        );
         const { scenario } = resolveScenario(file, "1", overrides);
         const hasOnlyControllers =
           config.includes("controller.properties") && !config.includes("zoo.cfg");

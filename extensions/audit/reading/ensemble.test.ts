@@ -1,6 +1,7 @@
 /** Tests what an audit reads about the quorum: its voters, its settings and the machines that it shares. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { remediesInJson } from "../../../src/advice/remedies/prevention.ts";
 import { fakeTrial } from "../../../src/campaign/testing/fake-trial.ts";
 import { fakeOutcome } from "../../../src/trial/outcome/testing/fake-outcome.ts";
 import { readSettingsFile } from "../../settings-files/settings-file.ts";
@@ -8,7 +9,6 @@ import { applyChanges, CHANGES, TRADE_OFFS } from "../changes.ts";
 import { gateOf } from "../gate.ts";
 import { impactOf } from "../impact.ts";
 import { attacksOf, INCIDENTS } from "../incidents.ts";
-import { remediesInJson } from "../../../src/advice/remedies/prevention.ts";
 import { keepsQuorum } from "../state/availability.ts";
 import { systemIn } from "../testing/memory-disk.ts";
 import { snapshotOf, topicOf } from "../testing/snapshots.ts";

@@ -1,7 +1,8 @@
 /** Tests that a generated system reads back the same in every format, however its files are split and ordered. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { minIsrOf, offsetsFactorOf, UNCLEAN } from "../system.ts";
+import { UNCLEAN } from "../../../src/advice/settings.ts";
+import { minIsrOf, offsetsFactorOf } from "../system.ts";
 import { plainSystems } from "../testing/generated.ts";
 import { systemIn } from "../testing/memory-disk.ts";
 import { CLUSTER_WRITERS, formsOf } from "../testing/writers.ts";

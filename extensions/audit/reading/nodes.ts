@@ -1,5 +1,6 @@
 /** Adds up the nodes of all files, and places them in zones. */
 
+import { MIN_ISR } from "../../../src/advice/settings.ts";
 import { findRelease, NEWEST_KAFKA } from "../../../src/scenario/cluster/kafka-release.ts";
 import type { Override } from "../../../src/scenario/overrides.ts";
 import type { Scenario } from "../../../src/scenario/scenario.ts";
@@ -14,7 +15,7 @@ import {
 import { brokersOf } from "../../settings-files/node-settings.ts";
 import { type Pool, totalOf } from "../../settings-files/pools.ts";
 import { SIZES_MAX } from "../../settings-files/topics/reported.ts";
-import { type Broker, MIN_ISR, type NodeFile, quorumZonesOf, type System } from "../system.ts";
+import { type Broker, type NodeFile, quorumZonesOf, type System } from "../system.ts";
 import type { Reading } from "./readings.ts";
 import type { Remarks } from "./remarks.ts";
 

@@ -1,13 +1,14 @@
 /** Tests how audits and scenarios read the snapshot of a cluster. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { MIN_ISR, UNCLEAN } from "../../../src/advice/settings.ts";
 import { resolveScenario } from "../../../src/scenario/scenario.ts";
 import { parseScenarioFile } from "../../../src/scenario/scenario-file.ts";
 import { readSettingsFile } from "../../settings-files/settings-file.ts";
 import { type Snapshot, snapshotText } from "../../settings-files/snapshot/snapshot.ts";
 import { applyChanges, CHANGES } from "../changes.ts";
 import { topicKindsOf } from "../kinds.ts";
-import { MIN_ISR, quorumZonesOf, UNCLEAN } from "../system.ts";
+import { quorumZonesOf } from "../system.ts";
 import { systemIn } from "../testing/memory-disk.ts";
 
 const config = { [MIN_ISR]: "2", [UNCLEAN]: "false" };

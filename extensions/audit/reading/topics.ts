@@ -1,19 +1,18 @@
 /** Adds up the topics of all files. Only one of each set of equal topics goes through a scenario's validation. */
 
+import {
+  type Config,
+  MIN_ISR,
+  OFFSETS_FACTOR,
+  TRANSACTIONS_FACTOR,
+  TRANSACTIONS_MIN_ISR,
+  UNCLEAN,
+} from "../../../src/advice/settings.ts";
 import type { Override } from "../../../src/scenario/overrides.ts";
 import type { Scenario } from "../../../src/scenario/scenario.ts";
 import { groupBy } from "../../../src/util/group-by.ts";
 import type { PartitionState } from "../../settings-files/topics/partition-state.ts";
-import {
-  type Config,
-  isOfCoordinators,
-  MIN_ISR,
-  OFFSETS_FACTOR,
-  type Topic,
-  TRANSACTIONS_FACTOR,
-  TRANSACTIONS_MIN_ISR,
-  UNCLEAN,
-} from "../system.ts";
+import { isOfCoordinators, type Topic } from "../system.ts";
 import type { Placement } from "./nodes.ts";
 import type { Reading } from "./readings.ts";
 import type { Remarks } from "./remarks.ts";

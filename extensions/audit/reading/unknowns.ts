@@ -1,9 +1,10 @@
 /** Decides which unknown values matter to an audit, and gives each its safe or its unsafe reading. */
 
+import { COPIES, MIN_ISR, UNCLEAN } from "../../../src/advice/settings.ts";
 import type { Override } from "../../../src/scenario/overrides.ts";
 import type { SettingNote } from "../../../src/scenario/settings/read-settings.ts";
 import type { Unknown } from "../../settings-files/unknown.ts";
-import { COPIES, type Guess, MIN_ISR, UNCLEAN } from "../system.ts";
+import type { Guess } from "../system.ts";
 import type { Reading, Readings } from "./readings.ts";
 import { emptied } from "./readings.ts";
 import type { Remarks } from "./remarks.ts";

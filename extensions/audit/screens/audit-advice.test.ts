@@ -1,11 +1,11 @@
 /** Tests that an audit's advice can be typed into the user's files as it stands. */
 import { expect, test } from "vitest";
+import { fakeTrial } from "../../../src/campaign/testing/fake-trial.ts";
+import { fakeOutcome } from "../../../src/trial/outcome/testing/fake-outcome.ts";
 import { applyChanges, CHANGES, TRADE_OFFS } from "../changes.ts";
 import { impactOf } from "../impact.ts";
 import { INCIDENTS } from "../incidents.ts";
 import { systemIn } from "../testing/memory-disk.ts";
-import { fakeTrial } from "../../../src/campaign/testing/fake-trial.ts";
-import { fakeOutcome } from "../../../src/trial/outcome/testing/fake-outcome.ts";
 import { adviceOf } from "./audit-advice.ts";
 
 function advice(files, changes = CHANGES, after = new Map()) {

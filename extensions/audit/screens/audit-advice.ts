@@ -1,14 +1,9 @@
 /** An audit's recommendation as plain data: what to change and where, what that brings, and what it costs. */
 
+import { MEASURE_NAMES, type Measure } from "../../../src/advice/measures.ts";
 import type { Audit, Contribution, Tested } from "../audit.ts";
-import {
-  type Edit,
-  MACHINES,
-  PLACEMENT,
-  QUORUM_ZONES,
-  RECOVERY,
-} from "../edits.ts";
-import { type Impact, MEASURE_NAMES, type Measure } from "../impact.ts";
+import { type Edit, MACHINES, PLACEMENT, QUORUM_ZONES, RECOVERY } from "../edits.ts";
+import type { Impact } from "../impact.ts";
 import type { Incident } from "../incidents.ts";
 import type { Place } from "../place.ts";
 import { DYNAMIC_SETTINGS } from "../state/tool-commands.ts";

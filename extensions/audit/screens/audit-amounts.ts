@@ -1,15 +1,12 @@
 /** Formats the measures of an audit, and how a change affects them. */
-import { type Difference, differences, type Tested } from "../audit.ts";
-import {
-  type Impact,
-  isDuration,
-  type Measure,
-  steadyImprovements,
-} from "../impact.ts";
-import type { Incident } from "../incidents.ts";
+
+import { isDuration, type Measure } from "../../../src/advice/measures.ts";
 import { briefly } from "../../../src/trial/phrases.ts";
 import { groupBy } from "../../../src/util/group-by.ts";
 import { grouped } from "../../../src/util/numbers.ts";
+import { type Difference, differences, type Tested } from "../audit.ts";
+import { type Impact, steadyImprovements } from "../impact.ts";
+import type { Incident } from "../incidents.ts";
 
 export const LABELS: { readonly [M in Measure]: string } = {
   lost: "lost",

@@ -1,6 +1,6 @@
 /** Explains the worst trial of an incident. Each line names the harm that it is about. */
 
-import { hidesOutage, impactOf, type Measure, type Run } from "../impact.ts";
+import type { Measure } from "../../../src/advice/measures.ts";
 import type { TrialSummary } from "../../../src/campaign/workers/task.ts";
 import { covered } from "../../../src/observe/spans.ts";
 import { knownBugsOf } from "../../../src/trial/judge/status-rules.ts";
@@ -8,6 +8,7 @@ import { spansOf } from "../../../src/trial/outcome/outages.ts";
 import { formatBug } from "../../../src/trial/summary/finding-rows.ts";
 import { shortened } from "../../../src/trial/summary/format-outcome.ts";
 import { groupBy } from "../../../src/util/group-by.ts";
+import { hidesOutage, impactOf, type Run } from "../impact.ts";
 import { LABELS } from "./audit-amounts.ts";
 
 const HIDDEN_OUTAGE =

@@ -1,11 +1,11 @@
 /** Describes the exposed topics, and whether the trials bear that out. */
 
+import { groupBy } from "../../../src/util/group-by.ts";
+import { plural } from "../../../src/util/numbers.ts";
+import { listed } from "../../settings-files/text/listed.ts";
 import { impactOf } from "../impact.ts";
 import type { Exposure, Failures } from "../state/exposure.ts";
 import type { Impacts } from "../trials.ts";
-import { listed } from "../../settings-files/text/listed.ts";
-import { groupBy } from "../../../src/util/group-by.ts";
-import { plural } from "../../../src/util/numbers.ts";
 import { LABELS } from "./audit-amounts.ts";
 
 export interface ExposureReport extends Exposure {

@@ -1,14 +1,14 @@
 /** Formats an audit in full: the headline, one table row per incident, the recommendation, and the causes. */
 
 import type { SummaryRow } from "../../../src/trial/summary/summary.ts";
-import type { Advice } from "./audit-advice.ts";
-import type { AuditReport, IncidentReport } from "./audit-report.ts";
-import type { Result } from "./audit-result.ts";
-import type { AuditReading } from "./audit-system.ts";
 import { commandLines } from "../../../src/ui/report/terminal/commands.ts";
 import { INDENT, items } from "../../../src/ui/report/terminal/fields.ts";
 import { colored, headlineLine, rowLines } from "../../../src/ui/report/terminal/summary-lines.ts";
 import { type Paint, screenWidth, wrap } from "../../../src/ui/report/terminal/text.ts";
+import type { Advice } from "./audit-advice.ts";
+import type { AuditReport, IncidentReport } from "./audit-report.ts";
+import type { Result } from "./audit-result.ts";
+import type { AuditReading } from "./audit-system.ts";
 
 const GAP = "  ";
 const FIRST_COLUMNS = ["lost", "noWrites", "noReads"];

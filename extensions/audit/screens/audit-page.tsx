@@ -1,10 +1,10 @@
 /** The report for `trial audit`: one table of incidents, the recommendation, and each incident's cause. */
 import type { SummaryRow } from "../../../src/trial/summary/summary.ts";
+import { Badge, ThemeButton } from "../../../src/ui/report/page/header.tsx";
+import { capitalized, SummaryRows } from "../../../src/ui/report/page/summary.tsx";
 import type { Advice } from "./audit-advice.ts";
 import type { AuditReport, IncidentReport } from "./audit-report.ts";
 import type { Result } from "./audit-result.ts";
-import { Badge, ThemeButton } from "../../../src/ui/report/page/header.tsx";
-import { capitalized, SummaryRows } from "../../../src/ui/report/page/summary.tsx";
 import "../../../src/ui/report/page/sweep.css";
 import { warningRow } from "../../../src/trial/summary/row.ts";
 import { Command } from "../../../src/ui/report/page/verdict.tsx";

@@ -1,9 +1,9 @@
 /** Tests that an audit's report leads with the worst target, and explains that one. */
 import { expect, test } from "vitest";
-import { impactOf } from "../impact.ts";
-import { INCIDENTS } from "../incidents.ts";
 import { fakeTrial } from "../../../src/campaign/testing/fake-trial.ts";
 import { fakeOutcome } from "../../../src/trial/outcome/testing/fake-outcome.ts";
+import { impactOf } from "../impact.ts";
+import { INCIDENTS } from "../incidents.ts";
 import { auditReport } from "./audit-report.ts";
 
 function run(target, seconds, outcome = {}) {

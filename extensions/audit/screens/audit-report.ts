@@ -1,17 +1,6 @@
 /** An audit's result as plain data, for the terminal, the HTML page and `--json`. */
 
-import type { Audit, Tested } from "../audit.ts";
-import {
-  type Impact,
-  impactOf,
-  isDuration,
-  isHarmless,
-  MEASURE_NAMES,
-  type Measure,
-  provesNothing,
-  worstFirst,
-} from "../impact.ts";
-import { type Incident, whyImpossible } from "../incidents.ts";
+import { isDuration, MEASURE_NAMES, type Measure } from "../../../src/advice/measures.ts";
 import { CoverageSum } from "../../../src/campaign/results/coverage-sum.ts";
 import { briefly } from "../../../src/trial/phrases.ts";
 import type { ToolVersion } from "../../../src/trial/replay/failure-file.ts";
@@ -20,6 +9,9 @@ import { formatCoverage } from "../../../src/trial/summary/format-coverage.ts";
 import { joined } from "../../../src/trial/summary/format-outcome.ts";
 import { groupBy } from "../../../src/util/group-by.ts";
 import { plural } from "../../../src/util/numbers.ts";
+import type { Audit, Tested } from "../audit.ts";
+import { type Impact, impactOf, isHarmless, provesNothing, worstFirst } from "../impact.ts";
+import { type Incident, whyImpossible } from "../incidents.ts";
 import { type Advice, adviceOf, formatSettings } from "./audit-advice.ts";
 import { costsOf, differenceLines, effectsOf, formatAmount, LABELS } from "./audit-amounts.ts";
 import { causesOf } from "./audit-causes.ts";

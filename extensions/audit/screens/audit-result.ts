@@ -1,15 +1,9 @@
 /** One row of an audit's table: its figures, and the commands that reproduce them. */
-import {
-  type Impact,
-  MEASURE_NAMES,
-  type Measure,
-  type Measures,
-  otherSources,
-  type Run,
-} from "../impact.ts";
+import { MEASURE_NAMES, type Measure, type Measures } from "../../../src/advice/measures.ts";
 import type { Status } from "../../../src/trial/status.ts";
-import { formatAmount, LABELS } from "./audit-amounts.ts";
 import { runCommand } from "../../../src/ui/report/terminal/commands.ts";
+import { type Impact, otherSources, type Run } from "../impact.ts";
+import { formatAmount, LABELS } from "./audit-amounts.ts";
 
 export interface Result {
   readonly status: Status;

@@ -1,12 +1,12 @@
 /** The default screen of an audit: the whole recommendation, and what else fits into 60 lines. */
 import type { SummaryRow } from "../../../src/trial/summary/summary.ts";
-import { grouped } from "../../../src/util/numbers.ts";
-import type { AuditReport } from "./audit-report.ts";
-import type { AuditReading, SystemReport } from "./audit-system.ts";
-import { commandRow, reproductions, settingTexts, tableLines } from "./audit-lines.ts";
 import { field, items } from "../../../src/ui/report/terminal/fields.ts";
 import { headlineLine, rowLines } from "../../../src/ui/report/terminal/summary-lines.ts";
 import { type Paint, screenWidth, wrap } from "../../../src/ui/report/terminal/text.ts";
+import { grouped } from "../../../src/util/numbers.ts";
+import { commandRow, reproductions, settingTexts, tableLines } from "./audit-lines.ts";
+import type { AuditReport } from "./audit-report.ts";
+import type { AuditReading, SystemReport } from "./audit-system.ts";
 
 export const SCREEN_LINES = 60;
 const EXPOSURE_LINES = 10;

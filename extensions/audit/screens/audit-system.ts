@@ -1,5 +1,13 @@
 /** Describes the system that an audit read from the files. */
 
+import { PRODUCER_DEFAULTS } from "../../../src/model/clients/config.ts";
+import type { Override } from "../../../src/scenario/overrides.ts";
+import { settingWarnings } from "../../../src/scenario/settings/names/relevance.ts";
+import { formatBackend } from "../../../src/trial/summary/format-cluster.ts";
+import type { SummaryRow } from "../../../src/trial/summary/summary.ts";
+import { groupBy } from "../../../src/util/group-by.ts";
+import { grouped, plural } from "../../../src/util/numbers.ts";
+import type { AccountedPart } from "../../settings-files/contents.ts";
 import { clientKindsOf } from "../kinds.ts";
 import { inForce } from "../reading/assemble.ts";
 import type { Bounds } from "../reading/bounds.ts";
@@ -8,14 +16,6 @@ import { settlingSteps } from "../reading/settling.ts";
 import { shortName, UNSAFE_READING } from "../reading/unknowns.ts";
 import { exposuresOf } from "../state/exposure.ts";
 import { type Guess, minIsrOf, type System } from "../system.ts";
-import type { AccountedPart } from "../../settings-files/contents.ts";
-import { PRODUCER_DEFAULTS } from "../../../src/model/clients/config.ts";
-import type { Override } from "../../../src/scenario/overrides.ts";
-import { settingWarnings } from "../../../src/scenario/settings/names/relevance.ts";
-import { formatBackend } from "../../../src/trial/summary/format-cluster.ts";
-import type { SummaryRow } from "../../../src/trial/summary/summary.ts";
-import { groupBy } from "../../../src/util/group-by.ts";
-import { grouped, plural } from "../../../src/util/numbers.ts";
 import { type ExposureReport, exposureReport } from "./audit-exposure.ts";
 
 export interface SystemReport {

@@ -1,16 +1,9 @@
 /** The arithmetic that decides whether a partition keeps working when some nodes fail. */
+
+import { MIN_ISR, settingOf, UNCLEAN } from "../../../src/advice/settings.ts";
 import { getOrCreate } from "../../../src/util/maps.ts";
 import type { PartitionState } from "../../settings-files/topics/partition-state.ts";
-import {
-  type Broker,
-  MIN_ISR,
-  minIsrOf,
-  quorumZonesOf,
-  type System,
-  settingOf,
-  type Topic,
-  UNCLEAN,
-} from "../system.ts";
+import { type Broker, minIsrOf, quorumZonesOf, type System, type Topic } from "../system.ts";
 
 /** A partition that is `stalled` has a leader, but completes no write with `acks=all`. */
 export type Availability = "available" | "stalled" | "offline";

@@ -1,7 +1,7 @@
 /** Tests the arithmetic on a cluster's state, and the commands that repair it. */
 import { expect, test } from "vitest";
+import { MIN_ISR, UNCLEAN } from "../../../src/advice/settings.ts";
 import { applyChanges, CHANGES } from "../changes.ts";
-import { MIN_ISR, UNCLEAN } from "../system.ts";
 import { systemIn } from "../testing/memory-disk.ts";
 import { snapshotOf, topicOf } from "../testing/snapshots.ts";
 import { exposuresOf } from "./exposure.ts";

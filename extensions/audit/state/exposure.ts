@@ -1,5 +1,6 @@
 /** Works out, without a trial, which topics and groups are broken now or cannot spare a broker or a rack. */
 
+import { MIN_ISR, UNCLEAN } from "../../../src/advice/settings.ts";
 import {
   javaHash,
   OFFSETS_TOPIC,
@@ -12,12 +13,10 @@ import { possiblePlacements } from "../kinds.ts";
 import {
   type Broker,
   hasTransactions,
-  MIN_ISR,
   offsetsFactorOf,
   type System,
   type Topic,
   transactionLogOf,
-  UNCLEAN,
 } from "../system.ts";
 import {
   availabilityAfter,

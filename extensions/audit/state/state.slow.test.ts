@@ -1,9 +1,9 @@
 /** Tests that the trials start from a cluster's state, and agree with the arithmetic. */
 import { expect, test } from "vitest";
+import { MIN_ISR, UNCLEAN } from "../../../src/advice/settings.ts";
 import { inlineRunner } from "../../../src/campaign/workers/runners.ts";
 import { impactOf } from "../impact.ts";
 import { INCIDENTS } from "../incidents.ts";
-import { MIN_ISR, UNCLEAN } from "../system.ts";
 import { systemIn } from "../testing/memory-disk.ts";
 import { snapshotOf, topicOf } from "../testing/snapshots.ts";
 import { timingOf } from "../timing.ts";

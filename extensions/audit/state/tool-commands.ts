@@ -1,8 +1,10 @@
 /** Writes the advice for a running cluster as commands for Kafka's tools. The audit never runs them. */
+
+import { MIN_ISR, UNCLEAN } from "../../../src/advice/settings.ts";
 import { shellWord } from "../../../src/campaign/shell-word.ts";
 import type { Changed } from "../changes.ts";
 import { RECOVERY } from "../edits.ts";
-import { MIN_ISR, type System, UNCLEAN } from "../system.ts";
+import type { System } from "../system.ts";
 import { keepsRacks, newBrokerIds, reassignmentOf } from "./reassignment.ts";
 
 export interface Connection {

@@ -2,11 +2,13 @@
  * The relations between audits that need trials. Each returns the ways in which it does not hold.
  * They share no assumption with the audit about which targets matter.
  */
+
+import type { Measure } from "../../../src/advice/measures.ts";
 import { inlineRunner } from "../../../src/campaign/workers/runners.ts";
 import type { Override } from "../../../src/scenario/overrides.ts";
 import { type Audit, differences, runAudit } from "../audit.ts";
 import { type Edit, PLACEMENT, QUORUM_ZONES } from "../edits.ts";
-import { type Impact, improvements, type Measure } from "../impact.ts";
+import { type Impact, improvements } from "../impact.ts";
 import { INCIDENTS } from "../incidents.ts";
 import { timingOf } from "../timing.ts";
 import { type Impacts, type TrialOptions, Trials } from "../trials.ts";

@@ -1,11 +1,12 @@
 /** Writes small snapshots for tests and benchmarks. */
+
+import { MIN_ISR, UNCLEAN } from "../../../src/advice/settings.ts";
 import {
   DOWN,
   type Snapshot,
   type SnapshotTopic,
   snapshotText,
 } from "../../settings-files/snapshot/snapshot.ts";
-import { MIN_ISR, UNCLEAN } from "../system.ts";
 
 /** A partition is written as its replicas and its ISR, such as `123/21`. The first in the ISR leads. */
 export function topicOf(

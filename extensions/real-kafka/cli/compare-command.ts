@@ -1,20 +1,14 @@
 /** `trial compare` runs stories on the model and on real Kafka, and reports the differences. */
 import { resolve } from "node:path";
-import {
-  type Comparison,
-  compareStory,
-  hasFailed,
-  type Script,
-} from "../stories/compare.ts";
-import {
-  readCompared,
-  withComparison,
-  writeCompared,
-} from "../stories/compared.ts";
-import { installStoryCode } from "../stories/story-code.ts";
-import { NoJava } from "../../runtime/jvm/index.ts";
-import { platformObstacle } from "../../runtime/platform.ts";
 import { packageRoot } from "../../../src/campaign/library.ts";
+import { ExitCode } from "../../../src/cli/exit-code.ts";
+import type { Io } from "../../../src/cli/io.ts";
+import { readJvmStart } from "../../../src/cli/request/real-option.ts";
+import {
+  findStory,
+  type StoryFile,
+  shippedStories,
+} from "../../../src/cli/validate/story-files.ts";
 import { CannotRunKafka } from "../../../src/cluster/errors.ts";
 import { modeOf } from "../../../src/scenario/cluster/mode.ts";
 import { formatTime } from "../../../src/sim/index.ts";
@@ -30,11 +24,13 @@ import {
 } from "../../../src/stories/versions.ts";
 import { paint } from "../../../src/ui/report/terminal/text.ts";
 import { UsageError } from "../../../src/util/usage-error.ts";
-import { ExitCode } from "../../../src/cli/exit-code.ts";
-import type { Io } from "../../../src/cli/io.ts";
-import { readJvmStart } from "../../../src/cli/request/real-option.ts";
+import { readCompared, writeCompared } from "../../../src/validate/claims/compared.ts";
+import { NoJava } from "../../runtime/jvm/index.ts";
+import { platformObstacle } from "../../runtime/platform.ts";
+import { type Comparison, compareStory, hasFailed, type Script } from "../stories/compare.ts";
+import { withComparison } from "../stories/compared.ts";
+import { installStoryCode } from "../stories/story-code.ts";
 import { installOptions } from "./real-setup.ts";
-import { findStory, type StoryFile, shippedStories } from "../../../src/cli/validate/story-files.ts";
 
 export interface CompareOptions {
   readonly kafka?: string;

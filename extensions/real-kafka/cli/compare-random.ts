@@ -1,19 +1,19 @@
 /** `trial compare --random`: the model beside Kafka's own classes, by random steps. */
 import { join } from "node:path";
-import { NoJava } from "../../runtime/jvm/index.ts";
 import { packageRoot } from "../../../src/campaign/library.ts";
+import { ExitCode } from "../../../src/cli/exit-code.ts";
+import type { Io } from "../../../src/cli/io.ts";
+import { stopOrQuit } from "../../../src/cli/quit.ts";
 import { CannotRunKafka } from "../../../src/cluster/errors.ts";
 import { VARIANT_IDS } from "../../../src/model/variants/registry.ts";
 import { grouped, paint, plural } from "../../../src/ui/report/terminal/text.ts";
 import { suggestion } from "../../../src/util/nearest.ts";
 import { UsageError } from "../../../src/util/usage-error.ts";
+import { NoJava } from "../../runtime/jvm/index.ts";
 import { compareByRandom } from "../differential/compare.ts";
 import type { Found, Outcome } from "../differential/comparison.ts";
 import { type Subject, spell } from "../differential/subject.ts";
 import { SUBJECTS } from "../differential/subjects.ts";
-import { ExitCode } from "../../../src/cli/exit-code.ts";
-import type { Io } from "../../../src/cli/io.ts";
-import { stopOrQuit } from "../../../src/cli/quit.ts";
 
 export interface RandomOptions {
   readonly random?: string | true;

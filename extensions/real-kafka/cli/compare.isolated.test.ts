@@ -1,6 +1,6 @@
 /** The errors of `trial compare` that occur before real Kafka starts. */
 import { afterAll, afterEach, describe, expect, test, vi } from "vitest";
-import { TestFolder } from "../../../src/cli/testing/captured.ts";
+import { TestFolder } from "../../../entries/testing/captured.ts";
 import { format } from "./compare-command.ts";
 
 const folder = new TestFolder();

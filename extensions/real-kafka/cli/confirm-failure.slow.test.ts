@@ -3,13 +3,13 @@ import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { parse } from "yaml";
+import { TestFolder } from "../../../entries/testing/captured.ts";
 import { findScenario, prepare } from "../../../entries/testing/scenarios.ts";
 import { runTrial } from "../../../entries/trials.ts";
 import { assertChecksHeld } from "../../../src/api/assert-checks.ts";
 import { assertProperty } from "../../../src/api/fast-check/assert-property.ts";
 import { clusters, settings, trialProperty, workloads } from "../../../src/api/fast-check/index.ts";
 import { outputOf } from "../../../src/cli/output.ts";
-import { TestFolder } from "../../../src/cli/testing/captured.ts";
 import { confirmFailure } from "./confirm-failure.ts";
 
 const folder = new TestFolder();
@@ -34,6 +34,7 @@ async function confirm(path, figures = {}, changes = {}) {
   const printed = { out: "", err: "" };
   const io = {
     cwd: folder.path,
+    extensions: folder.extensions,
     color: false,
     out: (text) => (printed.out += text),
     err: (text) => (printed.err += text),

@@ -2,33 +2,11 @@
 
 import { realpathSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { EXTENSIONS } from "../../../entries/extensions.ts";
-import { watchCircumstances } from "../confirm/circumstances.ts";
-import { MATCHES, type Match, matchOf } from "../confirm/match.ts";
-import { makePortable, type Portable } from "../confirm/portable.ts";
-import { Subscriptions } from "../confirm/subscriptions.ts";
-import { findScenario, readFailureFile } from "../../../entries/testing/scenarios.ts";
-import { runTrial } from "../../../entries/trials.ts";
 import { relativePath } from "../../../src/campaign/files/paths.ts";
+import { readFailureFile } from "../../../src/campaign/files/read-failure.ts";
 import { Store } from "../../../src/campaign/files/store.ts";
+import { findScenario } from "../../../src/campaign/library.ts";
 import { TOOL } from "../../../src/campaign/version.ts";
-import { CannotRunKafka } from "../../../src/cluster/errors.ts";
-import { publicFieldsOf } from "../../../src/trial/failure/trial-finding.ts";
-import type { OwnParts } from "../../../src/trial/own-parts.ts";
-import type { FailureFile } from "../../../src/trial/replay/failure-file.ts";
-import type { TrialResult } from "../../../src/trial/result.ts";
-import { type AttemptOptions, attemptInput } from "../../../src/trial/shrink/attempt.ts";
-import type { Case } from "../../../src/trial/shrink/case.ts";
-import { scenarioText } from "../../../src/trial/shrink/regression.ts";
-import { runCommand } from "../../../src/ui/report/terminal/commands.ts";
-import {
-  type Attempt,
-  confirmationJson,
-  confirmationLines,
-  untestedJson,
-  untestedLines,
-} from "../screens/confirmation-screen.ts";
-import { UsageError } from "../../../src/util/usage-error.ts";
 import { ExitCode } from "../../../src/cli/exit-code.ts";
 import type { Io } from "../../../src/cli/io.ts";
 import { jsonLine } from "../../../src/cli/json.ts";
@@ -37,6 +15,28 @@ import type { Output } from "../../../src/cli/output.ts";
 import { trialOfRequest } from "../../../src/cli/request/named-trial.ts";
 import { clusterOptionsOf } from "../../../src/cli/request/real-option.ts";
 import { readRequest } from "../../../src/cli/request/request-options.ts";
+import { CannotRunKafka } from "../../../src/cluster/errors.ts";
+import { publicFieldsOf } from "../../../src/trial/failure/trial-finding.ts";
+import type { OwnParts } from "../../../src/trial/own-parts.ts";
+import type { FailureFile } from "../../../src/trial/replay/failure-file.ts";
+import type { TrialResult } from "../../../src/trial/result.ts";
+import { type AttemptOptions, attemptInput } from "../../../src/trial/shrink/attempt.ts";
+import type { Case } from "../../../src/trial/shrink/case.ts";
+import { scenarioText } from "../../../src/trial/shrink/regression.ts";
+import { runTrial } from "../../../src/trial/trial.ts";
+import { runCommand } from "../../../src/ui/report/terminal/commands.ts";
+import { UsageError } from "../../../src/util/usage-error.ts";
+import { watchCircumstances } from "../confirm/circumstances.ts";
+import { MATCHES, type Match, matchOf } from "../confirm/match.ts";
+import { makePortable, type Portable } from "../confirm/portable.ts";
+import { Subscriptions } from "../confirm/subscriptions.ts";
+import {
+  type Attempt,
+  confirmationJson,
+  confirmationLines,
+  untestedJson,
+  untestedLines,
+} from "../screens/confirmation-screen.ts";
 import { failureToConfirm, type ModelClaim, type ModelFailure } from "./model-failure.ts";
 
 const ATTEMPTS = 10;
@@ -62,7 +62,7 @@ export async function confirmFailure(
   run = runOnRealKafka,
 ): Promise<ExitCode> {
   const limit = readCount("--attempts", options.attempts, 1) ?? ATTEMPTS;
-  const file = readFailureFile(path, io.cwd, io.err);
+  const file = readFailureFile(path, io.cwd, io.err, io.extensions);
   const failure = failureToConfirm(file, path, io);
   if (!("claims" in failure)) {
     say(untestedLines(failure, colors));
@@ -70,7 +70,7 @@ export async function confirmFailure(
     return ExitCode.UNKNOWN;
   }
   io.err("Expressing the faults in roles and triggers\n");
-  const portable = portableFormOf(file, failure);
+  const portable = portableFormOf(file, failure, io);
   const forms = [
     writeScenario(portable.rewritten, "with-roles.yaml", path, io),
     writeScenario(portable.literal, "as-recorded.yaml", path, io),
@@ -106,13 +106,13 @@ export async function confirmFailure(
   return best.match.kind === "confirmed" ? ExitCode.HELD : ExitCode.UNKNOWN;
 }
 
-function portableFormOf(file: FailureFile, failure: ModelFailure): Portable {
+function portableFormOf(file: FailureFile, failure: ModelFailure, io: Io): Portable {
   const { main: finding, target, own, claims } = failure;
   const { scenario, drawn, seed, plan, startDate = 0 } = file;
   const options: AttemptOptions = {
     target,
     variant: null,
-    backend: { startDate, extensions: EXTENSIONS, ...(own && { own }) },
+    backend: { startDate, extensions: io.extensions, ...(own && { own }) },
     maxEvents: MAX_EVENTS,
     lastPhase: "final reads",
   };
@@ -184,7 +184,7 @@ function commandOf(scenario: string, seed: string, file: FailureFile): string {
 
 async function runOnRealKafka({ scenario, seed, file, own }: Rerun, io: Io): Promise<TrialResult> {
   const flags = readRequest({ ...clusterOptionsOf(file.scenario), real: true }, io);
-  const source = findScenario(scenario, io.cwd);
+  const source = findScenario(scenario, io.cwd, io.extensions);
   const { trial } = await trialOfRequest({ ...flags, source }, seed, io);
   try {
     return runTrial({ ...trial, ...(own && { own }) });

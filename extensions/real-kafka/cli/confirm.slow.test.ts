@@ -5,8 +5,7 @@
 import { expect, test } from "vitest";
 import { prepare } from "../../../entries/testing/scenarios.ts";
 import type { BatchRunner, TrialSummary } from "../../../src/campaign/workers/task.ts";
-import { Confirmation, forConfirmation } from "./confirm.ts";
-import { readRequest } from "../../../src/cli/request/request-options.ts";
+import { Confirmation, readConfirmationFlags } from "./confirm.ts";
 
 const source = { file: "/a/mine.yaml", argument: "./mine.yaml", text: "" };
 const overrides = [
@@ -92,7 +91,7 @@ test.each([
   ["mode: kraft", {}, []],
 ])("with %j and %j, a warning says what --confirm runs", (line, options, expected) => {
   const mine = { ...source, text: `name: mine\ntopics: [{ name: orders }]\n${line}` };
-  const flags = forConfirmation(readRequest({ ...options, real: true }, { cwd: "." }), [mine]);
+  const flags = readConfirmationFlags(options, [mine], { cwd: "." });
   const warnings = prepare({ ...flags, source: mine }).notes.flatMap((one) => one.warning ?? []);
   expect(warnings).toEqual(
     [/the voters are static/, ...expected].map((pattern) => expect.stringMatching(pattern)),

@@ -3,11 +3,14 @@
  * faults. It takes the first trial that had each cause of loss, and the first that met each `--fail-on`.
  */
 
-import { unusedReleaseNotes } from "../unused-release.ts";
 import { parseText, type ScenarioSource } from "../../../src/campaign/library.ts";
 import type { BatchRunner, TrialSummary } from "../../../src/campaign/workers/task.ts";
 import type { CheckName } from "../../../src/checks/catalogue.ts";
 import { causeName } from "../../../src/checks/waivers/outside.ts";
+import type { FlagReader } from "../../../src/cli/campaign/campaign-plan.ts";
+import { realOverrides } from "../../../src/cli/request/real-option.ts";
+import type { RequestFlags } from "../../../src/cli/request/request-options.ts";
+import { forScenarios, readRequest } from "../../../src/cli/request/request-options.ts";
 import type { RealKafka } from "../../../src/cluster/backend.ts";
 import type { Override } from "../../../src/scenario/overrides.ts";
 import { warningNote } from "../../../src/scenario/settings/read-settings.ts";
@@ -16,8 +19,7 @@ import { runCommand } from "../../../src/ui/report/terminal/commands.ts";
 import { field } from "../../../src/ui/report/terminal/fields.ts";
 import { plural } from "../../../src/ui/report/terminal/text.ts";
 import { isOlder } from "../../../src/util/versions.ts";
-import { realOverrides } from "../../../src/cli/request/real-option.ts";
-import type { RequestFlags } from "../../../src/cli/request/request-options.ts";
+import { unusedReleaseNotes } from "../unused-release.ts";
 
 /** Only losses are confirmed unasked, since other findings can have a different cause in every trial. */
 const LOSSES: readonly string[] = [
@@ -43,8 +45,17 @@ interface Rerun {
   readonly condition?: string | undefined;
 }
 
+/** The model runs the trials that real Kafka would. */
+export const readConfirmationFlags: FlagReader = (options, sources, io) => {
+  const common = readRequest({ ...options, real: true }, io, sources);
+  return {
+    ...withConfirmationNotes(forScenarios(common, sources, options, io), sources),
+    kafka: null,
+  };
+};
+
 /** Replaces the warnings about the defaults of `--real`, since `--confirm` applies them to the model too. */
-export function forConfirmation(
+function withConfirmationNotes(
   flags: RequestFlags,
   sources: readonly ScenarioSource[],
 ): RequestFlags {

@@ -2,13 +2,13 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { missingTools } from "../install/required-tools.ts";
-import { missing } from "../../runtime/jvm/testing/missing.ts";
+import { TestFolder } from "../../../entries/testing/captured.ts";
 import { stepScenario } from "../../../src/explore/partition/step-trial.ts";
 import { questionWith } from "../../../src/explore/testing/questions.ts";
 import { parseStep } from "../../../src/scenario/steps/steps.ts";
 import { scenarioText } from "../../../src/trial/shrink/regression.ts";
-import { TestFolder } from "../../../src/cli/testing/captured.ts";
+import { missing } from "../../runtime/jvm/testing/missing.ts";
+import { missingTools } from "../install/required-tools.ts";
 
 const folder = new TestFolder();
 afterAll(() => folder.remove());

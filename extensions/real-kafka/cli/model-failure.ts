@@ -1,5 +1,15 @@
 /** Finds what a failure of the model claims, so that `--confirm` can test it on real Kafka. */
 
+import { loadProperty, propertyPathOf } from "../../../src/campaign/files/property-file.ts";
+import { recordedTrial } from "../../../src/campaign/files/recorded-trial.ts";
+import type { Io } from "../../../src/cli/io.ts";
+import { readFailure } from "../../../src/cli/request/named-failure.ts";
+import { failsRun, type TrialFinding } from "../../../src/trial/failure/trial-finding.ts";
+import type { OwnParts } from "../../../src/trial/own-parts.ts";
+import type { FailureFile } from "../../../src/trial/replay/failure-file.ts";
+import { type ShrinkTarget, targetOf } from "../../../src/trial/shrink/target.ts";
+import { describeVariant } from "../../../src/trial/variant/names.ts";
+import { UsageError } from "../../../src/util/usage-error.ts";
 import {
   type Claim,
   claimOf,
@@ -8,16 +18,6 @@ import {
   unrepeatable,
 } from "../confirm/claim.ts";
 import type { Failure } from "../confirm/match.ts";
-import { recordedTrial } from "../../serve/server/recorded-trial.ts";
-import { loadProperty, propertyPathOf } from "../../../src/campaign/files/property-file.ts";
-import { failsRun, type TrialFinding } from "../../../src/trial/failure/trial-finding.ts";
-import type { OwnParts } from "../../../src/trial/own-parts.ts";
-import type { FailureFile } from "../../../src/trial/replay/failure-file.ts";
-import { type ShrinkTarget, targetOf } from "../../../src/trial/shrink/target.ts";
-import { describeVariant } from "../../../src/trial/variant/names.ts";
-import { UsageError } from "../../../src/util/usage-error.ts";
-import type { Io } from "../../../src/cli/io.ts";
-import { readFailure } from "../../../src/cli/request/named-failure.ts";
 
 /** A claim, with what the model shows about it. */
 export interface ModelClaim {
@@ -61,7 +61,7 @@ export function failureToConfirm(
   ];
   const obstacle = obstacles.find((text) => text !== false);
   if (obstacle !== undefined) throw new UsageError(`--confirm: ${path} ${obstacle}`);
-  const failure = readFailure(recordedTrial(file), file, path, io);
+  const failure = readFailure(recordedTrial(file, io.extensions), file, path, io);
   const { findings, note, isUnrepeatable } = failure;
   // Without a demand or a property, only the finding of a check is a failure.
   const isDemanded = file.property !== undefined || findings.some(failsRun);

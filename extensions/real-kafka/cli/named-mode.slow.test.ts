@@ -2,13 +2,13 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
+import { TestFolder } from "../../../entries/testing/captured.ts";
 import { prepare } from "../../../entries/testing/scenarios.ts";
 import { forScenarios, readRequest } from "../../../src/cli/request/request-options.ts";
-import { TestFolder } from "../../../src/cli/testing/captured.ts";
 
 const folder = new TestFolder();
 afterAll(() => folder.remove());
-const io = { cwd: folder.path };
+const io = { cwd: folder.path, extensions: folder.extensions };
 for (const [name, jar] of [
   ["old", "zookeeper-3.8.4.jar"],
   ["new", "kafka_2.13-4.4.0.jar"],

@@ -1,17 +1,19 @@
 /** What releases before 3.9 need, short of a JVM. lab/real-kafka has their trials. */
+
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { requireSupported } from "../limits.ts";
+import { COMMAND_EXTENSIONS } from "../../../entries/command-extensions.ts";
 import { findScenario, prepare } from "../../../entries/testing/scenarios.ts";
 import { runTrial } from "../../../entries/trials.ts";
 import { STANDALONE_BUGS } from "../../../src/checks/bugs/standalone.ts";
 import { bugsThatViolate } from "../../../src/checks/bugs/unwaived.ts";
-import { formatStep } from "../../../src/scenario/rollout/steps.ts";
-import { newerReleaseFor, newerZooKeeperFor } from "../../../src/trial/replay/newer-release.ts";
 import { onRelease, onZooKeeper } from "../../../src/cli/replay/other-release.ts";
 import { forScenarios, readRequest } from "../../../src/cli/request/request-options.ts";
+import { formatStep } from "../../../src/scenario/rollout/steps.ts";
+import { newerReleaseFor, newerZooKeeperFor } from "../../../src/trial/replay/newer-release.ts";
+import { requireSupported } from "../limits.ts";
 
-const io = { cwd: "." };
+const io = { cwd: ".", extensions: COMMAND_EXTENSIONS };
 
 /** `scenario` is a shipped name, or lines of YAML. */
 function prepared(scenario, given) {

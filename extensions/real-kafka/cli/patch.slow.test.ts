@@ -3,11 +3,11 @@ import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { classPathOf, fetchKafka } from "../install/kafka-jars.ts";
-import { missingTools } from "../install/required-tools.ts";
+import { TestFolder } from "../../../entries/testing/captured.ts";
 import { installation } from "../../runtime/jvm/index.ts";
 import { missing } from "../../runtime/jvm/testing/missing.ts";
-import { TestFolder } from "../../../src/cli/testing/captured.ts";
+import { classPathOf, fetchKafka } from "../install/kafka-jars.ts";
+import { missingTools } from "../install/required-tools.ts";
 
 const FIXTURES = join(import.meta.dirname, "../../../lab/compatibility");
 /** It was recorded with the patch `reads-log-end`. */

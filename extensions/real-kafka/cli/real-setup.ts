@@ -1,19 +1,16 @@
 /** Sets up real Kafka for a command. This module is only imported when real Kafka is used. */
 
-import {
-  type InstallOptions,
-  installKafka,
-} from "../install/installation.ts";
-import { progressLines } from "../install/progress-lines.ts";
-import { jvmStartOf } from "../nodes/kafka-jvm.ts";
-import { onRealKafka } from "../real-trial.ts";
-import { NoJava } from "../../runtime/jvm/index.ts";
+import type { Io } from "../../../src/cli/io.ts";
+import type { Backend } from "../../../src/cli/request/extension.ts";
 import { changesOf, type JvmStart, type RealKafka } from "../../../src/cluster/backend.ts";
 import { CannotRunKafka } from "../../../src/cluster/errors.ts";
 import { ESCAPE } from "../../../src/ui/report/terminal/safe-output.ts";
 import { UsageError } from "../../../src/util/usage-error.ts";
-import type { Io } from "../../../src/cli/io.ts";
-import type { Backend } from "../../../src/cli/request/real-option.ts";
+import { NoJava } from "../../runtime/jvm/index.ts";
+import { type InstallOptions, installKafka } from "../install/installation.ts";
+import { progressLines } from "../install/progress-lines.ts";
+import { jvmStartOf } from "../nodes/kafka-jvm.ts";
+import { onRealKafka } from "../real-trial.ts";
 
 const BAR_WIDTH = 20;
 

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { prepare } from "../../../entries/testing/scenarios.ts";
-import { unusedFeatureLevels } from "../../../src/trial/assemble/feature-levels.ts";
 import { forRealCode, wantedKafka } from "../../../src/cli/request/real-option.ts";
 import { readRequest } from "../../../src/cli/request/request-options.ts";
 import type { SettingsOptions } from "../../../src/cli/request/settings-option.ts";
+import { unusedFeatureLevels } from "../../../src/trial/assemble/feature-levels.ts";
 
 const ONLY_VOTERS = /^with real Kafka, the voters are static .*$/;
 

@@ -5,16 +5,16 @@
 import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { compiledForRelease } from "../install/java-sources.ts";
-import { fetchKafka } from "../install/kafka-jars.ts";
-import { Keeper } from "../install/keeper.ts";
-import { missingTools } from "../install/required-tools.ts";
 import { CannotRunKafka } from "../../../src/cluster/errors.ts";
 import {
   brokerDefaultsOf,
   findRelease,
   type KafkaRelease,
 } from "../../../src/scenario/cluster/kafka-release.ts";
+import { compiledForRelease } from "../install/java-sources.ts";
+import { fetchKafka } from "../install/kafka-jars.ts";
+import { Keeper } from "../install/keeper.ts";
+import { missingTools } from "../install/required-tools.ts";
 import { type Comparing, type Outcome, RandomComparison } from "./comparison.ts";
 import { KafkaSide } from "./kafka-side.ts";
 import { SUBJECTS } from "./subjects.ts";

@@ -2,8 +2,8 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
-import type { Keeper } from "../install/keeper.ts";
 import { CannotRunKafka } from "../../../src/cluster/errors.ts";
+import type { Keeper } from "../install/keeper.ts";
 
 const STDERR_LIMIT = 4_000;
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { findRelease } from "../../../src/scenario/cluster/kafka-release.ts";
 import { releaseNamed } from "../../../src/cluster/real-releases.ts";
+import { findRelease } from "../../../src/scenario/cluster/kafka-release.ts";
 
 test.each([
   ["2.8.0", "2.8.0"],

@@ -2,13 +2,13 @@
 import { join } from "node:path";
 import { ZOOKEEPER_ALONE } from "../../../src/cluster/backend.ts";
 import { CannotRunKafka } from "../../../src/cluster/errors.ts";
+import { releaseNamed, zooKeeperNamed } from "../../../src/cluster/real-releases.ts";
 import { cacheFolder, isCached } from "../../runtime/cache-folder.ts";
 import { cachedImage, type ImageReporter, type JvmImage } from "../../runtime/jvm/index.ts";
 import type { Code, Installation } from "../nodes/kafka-jvm.ts";
 import { compiledJar } from "./java-sources.ts";
 import { classPathOf, fetchJars, make } from "./kafka-jars.ts";
 import { loggingOptions, writeLogging } from "./logging.ts";
-import { releaseNamed, zooKeeperNamed } from "../../../src/cluster/real-releases.ts";
 import { checkPlatform } from "./required-tools.ts";
 import { ENSEMBLE, imageOptions, prepareEnsemble, ROUNDS, SERVERS } from "./warm-image.ts";
 

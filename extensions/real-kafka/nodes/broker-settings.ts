@@ -9,6 +9,7 @@ import {
 } from "../../../src/model/kafka/config.ts";
 import { controllerId, controllerName } from "../../../src/observe/state/roles.ts";
 import { TIMEOUTS } from "../../../src/scenario/cluster/timeouts.ts";
+import { PROTOCOL_VERSION } from "../../../src/scenario/rollout/files.ts";
 import type { NodeMode } from "../../../src/scenario/rollout/schema.ts";
 import {
   controllerCount,
@@ -17,7 +18,7 @@ import {
 } from "../../../src/scenario/rollout/steps.ts";
 import type { Scenario } from "../../../src/scenario/scenario.ts";
 import { isBeforeKafka4 } from "../limits.ts";
-import { MIGRATION_PROTOCOL, PROTOCOL_VERSION } from "../runbook/guide.ts";
+import { MIGRATION_PROTOCOL } from "../runbook/guide.ts";
 import { sharedSettings } from "../runbook/running-settings.ts";
 import { logFoldersOf } from "./log-folders.ts";
 import { connectString } from "./zookeeper-server.ts";

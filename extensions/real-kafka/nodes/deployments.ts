@@ -7,13 +7,13 @@ import { settingsOfLevels } from "../../../src/scenario/cluster/feature-levels.t
 import { findRelease } from "../../../src/scenario/cluster/kafka-release.ts";
 import { brokerConfigs, featuresOf } from "../../../src/scenario/facts.ts";
 import type { Fields } from "../../../src/scenario/fields.ts";
+import { PROTOCOL_VERSION } from "../../../src/scenario/rollout/files.ts";
 import type { NodeMode } from "../../../src/scenario/rollout/schema.ts";
 import { firstMode, releaseOfStep, serversIn } from "../../../src/scenario/rollout/steps.ts";
 import type { Scenario } from "../../../src/scenario/scenario.ts";
 import { getOrCreate } from "../../../src/util/maps.ts";
 import { minorOf } from "../../../src/util/versions.ts";
 import { unobservableIn } from "../checks/unobservable.ts";
-import { PROTOCOL_VERSION } from "../runbook/guide.ts";
 import type { Installation } from "./kafka-jvm.ts";
 
 interface Deployment {

@@ -2,13 +2,14 @@
 import { ErrorCode, errorName } from "../../../src/protocol/errors.ts";
 import { Reader } from "../../../src/protocol/reader.ts";
 import { brokerIds } from "../../../src/scenario/cluster/broker-ids.ts";
+import { PROTOCOL_VERSION } from "../../../src/scenario/rollout/files.ts";
 import { serversIn } from "../../../src/scenario/rollout/steps.ts";
 import type { Scenario } from "../../../src/scenario/scenario.ts";
 import type { World } from "../../../src/sim/index.ts";
 import { senderOf } from "../decode/controller-requests.ts";
 import type { Message } from "../network/broker-traffic.ts";
 import type { Deployments } from "../nodes/deployments.ts";
-import { MIGRATION_PROTOCOL, PROTOCOL_VERSION } from "../runbook/guide.ts";
+import { MIGRATION_PROTOCOL } from "../runbook/guide.ts";
 
 /** The error code follows the length, the correlation ID, empty tagged fields and the throttle time. */
 const ERROR_CODE_AT = 13;

@@ -6,6 +6,7 @@ import {
   ALLOW_EVERYONE,
   AUTHORIZER,
   idOf,
+  PROTOCOL_VERSION,
   type Properties,
   SUPER_USERS,
 } from "../../../src/scenario/rollout/files.ts";
@@ -22,7 +23,6 @@ import {
 } from "./listeners.ts";
 import { addQuorum, type Quorum } from "./quorum.ts";
 
-export const PROTOCOL_VERSION = "inter.broker.protocol.version";
 export const MIGRATION_PROTOCOL = "3.9";
 export const ANONYMOUS = "User:ANONYMOUS";
 

@@ -5,6 +5,7 @@ import {
   authorizerSettings,
   idOf,
   mergedProperties,
+  PROTOCOL_VERSION,
   roleOf,
   serverFiles,
 } from "../../../src/scenario/rollout/files.ts";
@@ -18,7 +19,7 @@ import { whyWithheld } from "../../../src/scenario/settings/names/withheld.ts";
 import type { Installation } from "../nodes/kafka-jvm.ts";
 import { addressConflicts } from "./addresses.ts";
 import { writtenMode } from "./edited-file.ts";
-import { ANONYMOUS, MIGRATION_PROTOCOL, PROTOCOL_VERSION } from "./guide.ts";
+import { ANONYMOUS, MIGRATION_PROTOCOL } from "./guide.ts";
 import { type Stage, stagesOf } from "./stages.ts";
 import { type Validation, validate } from "./validation.ts";
 

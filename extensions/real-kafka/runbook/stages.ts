@@ -3,6 +3,7 @@ import type { FileEdit } from "../../../src/cluster/runbook.ts";
 import { releaseOfScenario } from "../../../src/scenario/cluster/kafka-release.ts";
 import {
   mergedProperties,
+  PROTOCOL_VERSION,
   type Properties,
   type ServerFile,
   type ServerRole,
@@ -18,7 +19,7 @@ import {
 import type { Scenario } from "../../../src/scenario/scenario.ts";
 import { minorOf } from "../../../src/util/versions.ts";
 import { type EditedFile, writtenMode } from "./edited-file.ts";
-import { brokerFile, controllerFile, finalizedFile, PROTOCOL_VERSION } from "./guide.ts";
+import { brokerFile, controllerFile, finalizedFile } from "./guide.ts";
 import { quorumOf } from "./quorum.ts";
 import { replaceRemoved } from "./removed-settings.ts";
 

@@ -1,13 +1,10 @@
 /** The result of carrying a failure of the model over to real Kafka. */
-import type { Undecided } from "../confirm/claim.ts";
-import {
-  causeOf,
-  type Failure,
-  type Match,
-} from "../confirm/match.ts";
-import type { Portable } from "../confirm/portable.ts";
+
 import { field } from "../../../src/ui/report/terminal/fields.ts";
 import { type Paint, plural, screenWidth, wrap } from "../../../src/ui/report/terminal/text.ts";
+import type { Undecided } from "../confirm/claim.ts";
+import { causeOf, type Failure, type Match } from "../confirm/match.ts";
+import type { Portable } from "../confirm/portable.ts";
 
 /** One trial on real Kafka. */
 export interface Attempt {

@@ -1,7 +1,5 @@
 /** Describes where patched trials part from unpatched ones. */
 
-import type { DifferenceGroup } from "../first-difference/difference-groups.ts";
-import type { PatchComparison } from "../first-difference/patch-difference.ts";
 import type {
   EventDifference,
   FieldDifference,
@@ -11,6 +9,8 @@ import { errorName } from "../../../src/protocol/errors.ts";
 import { formatTime, MILLISECOND } from "../../../src/sim/index.ts";
 import { items } from "../../../src/ui/report/terminal/fields.ts";
 import { plural } from "../../../src/ui/report/terminal/text.ts";
+import type { DifferenceGroup } from "../first-difference/difference-groups.ts";
+import type { PatchComparison } from "../first-difference/patch-difference.ts";
 
 const MAX_FIELDS = 4;
 const MAX_VALUE = 360;

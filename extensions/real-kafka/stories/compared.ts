@@ -1,23 +1,6 @@
-/** The stored results of comparisons with real Kafka, by version and story. */
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
-import { writeOutput } from "../../../src/campaign/files/output-file.ts";
+/** Adds the result of a comparison to the stored ones. */
+import type { AllCompared, Compared } from "../../../src/validate/claims/compared.ts";
 import type { Comparison } from "./compare.ts";
-
-export interface Compared {
-  readonly lines: number;
-  /** The number of commands whose output differed. */
-  readonly differing: number;
-  /** The checks that real Kafka violated and the model did not. Absent if there were none. */
-  readonly violated?: readonly string[];
-  /** Why some commands ran only in the model. Empty if all ran on both. */
-  readonly modelOnly: string;
-}
-
-/** By Kafka version, then by story. */
-export interface AllCompared {
-  readonly [kafka: string]: { readonly [story: string]: Compared };
-}
 
 export function withComparison(all: AllCompared, comparison: Comparison): AllCompared {
   const { kafka, story, lines, differences, violations, modelOnly } = comparison;
@@ -30,15 +13,4 @@ export function withComparison(all: AllCompared, comparison: Comparison): AllCom
     modelOnly: why.join("; "),
   };
   return { ...all, [kafka]: { ...all[kafka], [story]: compared } };
-}
-
-/** `root` is the package root. */
-const path = (root: string) => join(root, "claims", "compared.json");
-
-export function readCompared(root: string): AllCompared {
-  return JSON.parse(readFileSync(path(root), "utf8"));
-}
-
-export function writeCompared(root: string, all: AllCompared): void {
-  writeOutput(path(root), `${JSON.stringify(all, null, 2)}\n`);
 }

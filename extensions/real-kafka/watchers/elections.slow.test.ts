@@ -1,10 +1,10 @@
 /** The model knows why it elects a leader, so it is the oracle for what the committed states show. */
 import { expect, test } from "vitest";
+import { runTrial } from "../../../entries/trials.ts";
 import { modelBackend } from "../../../src/cluster/model-backend.ts";
 import { ClusterView } from "../../../src/observe/state/cluster-view.ts";
 import { resolveScenario } from "../../../src/scenario/scenario.ts";
 import { parseScenarioFile } from "../../../src/scenario/scenario-file.ts";
-import { runTrial } from "../../../entries/trials.ts";
 import { MISSING_OBSERVATIONS } from "../missing-observations.ts";
 import { watchElections } from "./elections.ts";
 

@@ -2,11 +2,11 @@
 import { mkdirSync, realpathSync } from "node:fs";
 import { join } from "node:path";
 import { isatty } from "node:tty";
-import { cacheFolder } from "../cache-folder.ts";
-import { IN_CONTAINER } from "../platform.ts";
-import { UsageError } from "../../../src/util/usage-error.ts";
 import { ExitCode } from "../../../src/cli/exit-code.ts";
 import type { Io } from "../../../src/cli/io.ts";
+import { UsageError } from "../../../src/util/usage-error.ts";
+import { cacheFolder } from "../cache-folder.ts";
+import { IN_CONTAINER } from "../platform.ts";
 import { findEngine, NOT_ON_WINDOWS, runEngine } from "./engine.ts";
 import { ensureImage } from "./image.ts";
 import { mountOption, mountsFor } from "./mounts.ts";

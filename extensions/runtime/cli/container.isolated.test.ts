@@ -11,8 +11,8 @@ import {
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from "vitest";
+import { TestFolder } from "../../../entries/testing/captured.ts";
 import { programOf } from "../../services/native/command.ts";
-import { TestFolder } from "../../../src/cli/testing/captured.ts";
 import { mountOption, mountsFor } from "./mounts.ts";
 
 const folder = new TestFolder();

@@ -1,10 +1,10 @@
 /** Finds Docker or Podman, and runs its commands. */
 import { type StdioOptions, spawn, spawnSync } from "node:child_process";
 import { constants } from "node:os";
-import { signalChild } from "../signal.ts";
+import type { Io } from "../../../src/cli/io.ts";
 import { orElse } from "../../../src/util/or-else.ts";
 import { UsageError } from "../../../src/util/usage-error.ts";
-import type { Io } from "../../../src/cli/io.ts";
+import { signalChild } from "../signal.ts";
 
 export interface Engine {
   readonly command: string;

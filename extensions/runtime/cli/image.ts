@@ -4,10 +4,10 @@ import { createHash } from "node:crypto";
 import { cpSync, existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { temporaryFolder } from "../temporary-folder.ts";
-import { UsageError } from "../../../src/util/usage-error.ts";
 import { ExitCode } from "../../../src/cli/exit-code.ts";
 import type { Io } from "../../../src/cli/io.ts";
+import { UsageError } from "../../../src/util/usage-error.ts";
+import { temporaryFolder } from "../temporary-folder.ts";
 import { type Engine, runEngine } from "./engine.ts";
 
 const PARTS = [

@@ -1,12 +1,8 @@
 /** Makes the commands and the advice on a screen work for a user who needs `--container`. */
 
-import {
-  IN_CONTAINER,
-  LINUX_ENVIRONMENT,
-  USE_CONTAINER,
-} from "../platform.ts";
 import { shellWord } from "../../../src/campaign/shell-word.ts";
 import type { Io } from "../../../src/cli/io.ts";
+import { IN_CONTAINER, LINUX_ENVIRONMENT, USE_CONTAINER } from "../platform.ts";
 
 export const CONTAINER = "--container";
 

@@ -6,12 +6,12 @@ import { chmodSync, existsSync, mkdirSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { createInterface } from "node:readline";
 import { closest } from "fastest-levenshtein";
-import { type Terminal, TOOLS } from "../tools/index.ts";
 import { writeOutput } from "../../../src/campaign/files/output-file.ts";
 import { shellWord } from "../../../src/campaign/shell-word.ts";
-import { UsageError } from "../../../src/util/usage-error.ts";
 import { ExitCode } from "../../../src/cli/exit-code.ts";
 import type { Io } from "../../../src/cli/io.ts";
+import { UsageError } from "../../../src/util/usage-error.ts";
+import { type Terminal, TOOLS } from "../tools/index.ts";
 
 export async function kafkaCommandLine(args: readonly string[], io: Io): Promise<ExitCode> {
   const [name = "--help", ...words] = args;

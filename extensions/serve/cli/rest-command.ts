@@ -1,11 +1,11 @@
 /** `trial rest`: runs the REST proxy until Ctrl-C. */
 
-import { readServers } from "../client/client.ts";
-import { startRest } from "../rest/server.ts";
-import { UsageError } from "../../../src/util/usage-error.ts";
 import { ExitCode } from "../../../src/cli/exit-code.ts";
 import type { Io } from "../../../src/cli/io.ts";
 import { readCount } from "../../../src/cli/options.ts";
+import { UsageError } from "../../../src/util/usage-error.ts";
+import { readServers } from "../client/client.ts";
+import { startRest } from "../rest/server.ts";
 
 export interface RestCommandOptions {
   readonly bootstrapServer: string;

@@ -2,14 +2,20 @@
  * `trial serve` exposes a simulated cluster to real clients, and `trial fault` injects faults into
  * it.
  */
+
 import { isIP } from "node:net";
-import { findScenario, prepare } from "../../../entries/testing/scenarios.ts";
-import { serveControl } from "../server/control.ts";
-import { DEVELOPMENT, developmentSettings } from "../server/development.ts";
-import { FaultTextError, readFaultText } from "../server/fault-text.ts";
-import { MOST_RECORDED, ServedCluster } from "../server/served-cluster.ts";
 import { Store } from "../../../src/campaign/files/store.ts";
+import { findScenario } from "../../../src/campaign/library.ts";
+import { prepare } from "../../../src/campaign/trial-request.ts";
 import { TOOL } from "../../../src/campaign/version.ts";
+import { ExitCode } from "../../../src/cli/exit-code.ts";
+import type { Io } from "../../../src/cli/io.ts";
+import { readCount, readSeed, readVariant } from "../../../src/cli/options.ts";
+import { warnAboutStore } from "../../../src/cli/output.ts";
+import {
+  readSettingsOptions,
+  type SettingsOptions,
+} from "../../../src/cli/request/settings-option.ts";
 import { toWritten } from "../../../src/faults/written.ts";
 import type { Override } from "../../../src/scenario/overrides.ts";
 import { failureFile, failureFileParts } from "../../../src/trial/replay/failure-file.ts";
@@ -22,11 +28,10 @@ import { settingLines } from "../../../src/ui/report/terminal/setting-lines.ts";
 import { setupLines } from "../../../src/ui/report/terminal/setup-lines.ts";
 import { paint } from "../../../src/ui/report/terminal/text.ts";
 import { UsageError } from "../../../src/util/usage-error.ts";
-import { ExitCode } from "../../../src/cli/exit-code.ts";
-import type { Io } from "../../../src/cli/io.ts";
-import { readCount, readSeed, readVariant } from "../../../src/cli/options.ts";
-import { warnAboutStore } from "../../../src/cli/output.ts";
-import { readSettingsOptions, type SettingsOptions } from "../../../src/cli/request/settings-option.ts";
+import { serveControl } from "../server/control.ts";
+import { DEVELOPMENT, developmentSettings } from "../server/development.ts";
+import { FaultTextError, readFaultText } from "../server/fault-text.ts";
+import { MOST_RECORDED, ServedCluster } from "../server/served-cluster.ts";
 
 export interface ServeCommandOptions extends SettingsOptions {
   readonly seed?: string;
@@ -47,13 +52,14 @@ export async function serveCommandLine(
   options: ServeCommandOptions,
   io: Io,
 ): Promise<ExitCode> {
-  const { overrides, notes, brokerIds } = readSettingsOptions(options, io.cwd);
+  const { overrides, notes, brokerIds } = readSettingsOptions(options, io);
   const variant = readVariant(options.variant, io.cwd);
   const { seed } = readSeed(options.seed);
-  const source = argument === undefined ? DEVELOPMENT : findScenario(argument, io.cwd);
+  const source =
+    argument === undefined ? DEVELOPMENT : findScenario(argument, io.cwd, io.extensions);
   const own = argument === undefined ? developmentSettings(overrides, brokerIds) : [];
   const request = { source, variant, overrides: [...own, ...overrides], notes, isServed: true };
-  const resolved = prepare(request).trialFor(seed).scenario;
+  const resolved = prepare({ ...request, extensions: io.extensions }).trialFor(seed).scenario;
   const ports = readListeners(options, resolved.scenario.cluster.brokers);
   const controlPort = readCount("--control-port", options.controlPort, 0) as number;
   const { host, advertisedHost } = options;

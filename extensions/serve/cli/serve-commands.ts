@@ -2,6 +2,7 @@
 import {
   CONFIG_HELP,
   KAFKA_HELP,
+  type Listing,
   MODE_HELP,
   type Registrar,
   repeated,
@@ -12,12 +13,34 @@ import type { FaultCommandOptions, ServeCommandOptions } from "./serve-command.t
 
 const CONTROL_PORT = "9190";
 
+const SERVE_LISTING: Listing = {
+  details:
+    "Starts a simulated cluster that speaks Kafka's protocol, with one port per broker, so that your own clients can connect to it. Ctrl-C heals the cluster and checks it like any other trial.",
+  takes: [
+    "The name of a shipped scenario, or the path of a scenario file. The default is three healthy brokers",
+  ],
+  page: "your-clients.md",
+  group: "Serve real clients:",
+};
+
+const FAULT_LISTING: Listing = {
+  details: "Injects one fault into a cluster that trial serve is running.",
+  takes: ["A kind of fault and its target, or a fault in the YAML notation of scenarios"],
+  page: "your-clients.md",
+  group: "Serve real clients:",
+};
+
 export function registerServing({ command, end, io }: Registrar): void {
-  command("serve [scenario]", "serve a simulated cluster to real clients (default: no faults)", [
-    "trial serve",
-    "trial serve leader-crash --seed 7",
-    "trial serve --config server.properties --port 0",
-  ])
+  command(
+    "serve [scenario]",
+    "serve a simulated cluster to real clients (default: no faults)",
+    [
+      "trial serve",
+      "trial serve leader-crash --seed 7",
+      "trial serve --config server.properties --port 0",
+    ],
+    SERVE_LISTING,
+  )
     .option("--seed <seed>", "the seed, which is a number or any text (default: random)")
     .option("--kafka <release>", KAFKA_HELP)
     .option("--mode <mode>", MODE_HELP)
@@ -51,10 +74,12 @@ export function registerServing({ command, end, io }: Registrar): void {
       end(await serveCommandLine(scenario, options, io));
     });
 
-  command("fault <fault>", "inject a fault into a served cluster", [
-    'trial fault "kill leader(orders-0)" --for 10s',
-    'trial fault "partition b1" --for 5s',
-  ])
+  command(
+    "fault <fault>",
+    "inject a fault into a served cluster",
+    ['trial fault "kill leader(orders-0)" --for 10s', 'trial fault "partition b1" --for 5s'],
+    FAULT_LISTING,
+  )
     .option("--for <duration>", "how long the fault lasts (default: depends on the kind)")
     .option(
       "--control <url>",

@@ -1,11 +1,11 @@
 /** Chooses the settings that go into a snapshot. Only values that cannot be secrets are kept. */
 
+import { MIN_ISR, UNCLEAN } from "../../../src/advice/settings.ts";
 import { BROKER_DEFAULTS, parseSetting, TOPIC_KEYS } from "../../../src/model/kafka/config.ts";
 import { DEFAULT_CONFIG, DYNAMIC_TOPIC_CONFIG } from "../../../src/protocol/constants.ts";
 import { findRelease } from "../../../src/scenario/cluster/kafka-release.ts";
 import { isSimulated, meaningOf } from "../../../src/scenario/settings/names/spelling.ts";
 import { whyWithheld } from "../../../src/scenario/settings/names/withheld.ts";
-import { MIN_ISR, UNCLEAN } from "../../audit/system.ts";
 import type { DescribedConfig } from "./describer.ts";
 
 export type Settings = DescribedConfig["configs"];

@@ -1,6 +1,7 @@
 /** Tests the REST proxy against a served cluster. */
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { startCluster, type TestCluster } from "../server/test-cluster.ts";
+import { startCluster } from "../../../entries/testing.ts";
+import type { TestCluster } from "../server/test-cluster.ts";
 import { type RestServer, startRest } from "./server.ts";
 
 let cluster: TestCluster;

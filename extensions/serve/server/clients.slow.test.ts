@@ -5,8 +5,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { resolveScenario } from "../../../src/scenario/scenario.ts";
 import { parseSource } from "../../../entries/testing/scenarios.ts";
+import { resolveScenario } from "../../../src/scenario/scenario.ts";
 import { DEVELOPMENT } from "./development.ts";
 import { readFaultText } from "./fault-text.ts";
 import { ServedCluster } from "./served-cluster.ts";

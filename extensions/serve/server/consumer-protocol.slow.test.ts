@@ -1,11 +1,11 @@
 /** Tests what clients of Kafka 4 meet on a served cluster: its group protocols and stopped brokers. */
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { parseSource } from "../../../entries/testing/scenarios.ts";
 import type { OffsetCommitAnswered } from "../../../src/model/kafka/coordinator/observations.ts";
 import { ErrorCode } from "../../../src/protocol/errors.ts";
 import { writeBatches } from "../../../src/protocol/record-batch.ts";
 import { newBatch } from "../../../src/protocol/records.ts";
 import { resolveScenario } from "../../../src/scenario/scenario.ts";
-import { parseSource } from "../../../entries/testing/scenarios.ts";
 import { DEVELOPMENT } from "./development.ts";
 import { readFaultText } from "./fault-text.ts";
 import { ServedCluster } from "./served-cluster.ts";

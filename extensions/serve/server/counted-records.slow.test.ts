@@ -7,7 +7,7 @@ import { join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { CompressionTypes, Kafka, logLevel } from "kafkajs";
 import { expect, onTestFinished, test } from "vitest";
-import { startCluster } from "./test-cluster.ts";
+import { startCluster } from "../../../entries/testing.ts";
 
 const BIN = resolve(import.meta.dirname, "../../../bin/trial.js");
 const WIPE = { "wipe-disk": "leader(single-0)" };

@@ -1,6 +1,7 @@
 /** Tests requests that our own client does not send: older API versions and common topic configs. */
 import { Kafka, logLevel } from "kafkajs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { startCluster } from "../../../entries/testing.ts";
 import {
   CONFIG_APPEND,
   CONFIG_DELETE,
@@ -11,7 +12,7 @@ import { ErrorCode } from "../../../src/protocol/errors.ts";
 import { writeBatches } from "../../../src/protocol/record-batch.ts";
 import { newBatch } from "../../../src/protocol/records.ts";
 import { KafkaClient } from "../client/client.ts";
-import { startCluster, type TestCluster } from "./test-cluster.ts";
+import type { TestCluster } from "./test-cluster.ts";
 import { ask } from "./testing/version-client.ts";
 
 const TOPIC = 2;

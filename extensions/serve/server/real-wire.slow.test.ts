@@ -3,12 +3,12 @@
  * release, and compares the responses. Every accepted difference is listed here.
  */
 import { beforeAll, describe, expect, test } from "vitest";
+import { startCluster } from "../../../entries/testing.ts";
 import type { ResponseOf } from "../../../src/protocol/api.ts";
 import { apiOf, type WIRE_APIS } from "../../../src/protocol/apis.ts";
 import { NEWEST_KAFKA } from "../../../src/scenario/cluster/kafka-release.ts";
 import { missingTools } from "../../real-kafka/install/required-tools.ts";
 import { RealCluster } from "../testing/real-cluster.ts";
-import { startCluster } from "./test-cluster.ts";
 import { runAdminScript, type Transcript } from "./testing/admin-script.ts";
 
 type Versions = ResponseOf<typeof WIRE_APIS.ApiVersions>;

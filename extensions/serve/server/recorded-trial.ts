@@ -3,9 +3,7 @@
 import { wireCluster } from "../../../src/cluster/wire/wire-cluster.ts";
 import type { OutsideInput } from "../../../src/trial/outside-clients.ts";
 import type { FailureFile } from "../../../src/trial/replay/failure-file.ts";
-import { recordedOptions } from "../../../src/trial/replay/recorded-options.ts";
 import type { Trial, TrialOptions } from "../../../src/trial/trial.ts";
-import { EXTENSIONS } from "../../../entries/extensions.ts";
 import { decompress } from "../../runtime/compression.ts";
 import { Outside, type OutsideListener } from "./outside.ts";
 import { type CountingLimits, OutsideHistory } from "./outside-history.ts";
@@ -46,13 +44,8 @@ const NOBODY: OutsideListener = {
   close: () => {},
 };
 
-/** Builds the options that replay a failure file's trial exactly. */
-export function recordedTrial(file: FailureFile): TrialOptions {
-  const { inputs } = file;
-  const outside = (trial: Trial) => outsideClients(trial, NOBODY, inputs);
-  return {
-    ...recordedOptions(file),
-    extensions: EXTENSIONS,
-    ...(inputs === undefined ? {} : { outside, limits: UNLIMITED }),
-  };
+/** Returns the options that repeat the requests of a failure file's external clients, if it has any. */
+export function recordedClients({ inputs }: FailureFile): Partial<TrialOptions> {
+  if (inputs === undefined) return {};
+  return { outside: (trial) => outsideClients(trial, NOBODY, inputs), limits: UNLIMITED };
 }

@@ -4,13 +4,14 @@ import { once } from "node:events";
 import { createConnection } from "node:net";
 import { Kafka, logLevel } from "kafkajs";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { startCluster } from "../../../entries/testing.ts";
 import type { RequestOf, ResponseOf } from "../../../src/protocol/api.ts";
 import { type AnyApi, WIRE_APIS, type WireApiName } from "../../../src/protocol/apis.ts";
 import { ErrorCode } from "../../../src/protocol/errors.ts";
 import { readResponseBody, writeRequest } from "../../../src/protocol/frame.ts";
 import { Reader } from "../../../src/protocol/reader.ts";
 import type { Partly } from "../../../src/protocol/schema.ts";
-import { startCluster, type TestCluster } from "./test-cluster.ts";
+import type { TestCluster } from "./test-cluster.ts";
 
 let cluster: TestCluster;
 

@@ -1,6 +1,8 @@
 /** Tests an unmodified third-party client against a served cluster. */
 import { type Consumer, Kafka, logLevel } from "kafkajs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { parseSource, recordedTrial } from "../../../entries/testing/scenarios.ts";
+import { runTrial } from "../../../entries/trials.ts";
 import { MODES } from "../../../src/scenario/cluster/mode.ts";
 import { resolveScenario } from "../../../src/scenario/scenario.ts";
 import {
@@ -8,12 +10,9 @@ import {
   formatFailureFile,
   parseFailureFile,
 } from "../../../src/trial/replay/failure-file.ts";
-import { parseSource } from "../../../entries/testing/scenarios.ts";
-import { runTrial } from "../../../entries/trials.ts";
 import { serveControl } from "./control.ts";
 import { DEVELOPMENT } from "./development.ts";
 import { readFaultText } from "./fault-text.ts";
-import { recordedTrial } from "./recorded-trial.ts";
 import { readRefusal } from "./refusal-text.ts";
 import { ServedCluster } from "./served-cluster.ts";
 

@@ -5,6 +5,7 @@
  * The simulation never waits for clients. The process sleeps between events, and incoming bytes
  * enter at the current virtual time. Under heavy load, virtual time falls behind.
  */
+
 import type { Socket } from "node:net";
 import { inKRaft } from "../../../src/faults/kraft-terms.ts";
 import type { Fault } from "../../../src/faults/plan.ts";
@@ -15,7 +16,7 @@ import { formatDuration, type Micros, type SimNode } from "../../../src/sim/inde
 import type { Refusal } from "../../../src/trial/outside-clients.ts";
 import type { TrialResult } from "../../../src/trial/result.ts";
 import { suggestion } from "../../../src/util/nearest.ts";
-import { Trial } from "../../../entries/trials.ts";
+import { Trial } from "../../services/trial.ts";
 import { BrokerPort } from "./broker-port.ts";
 import { FaultTextError } from "./fault-text.ts";
 import type { Outside, OutsideListener } from "./outside.ts";

@@ -1,9 +1,10 @@
 /** Tests the `startCluster` API. */
 import { Kafka, logLevel } from "kafkajs";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { startCluster } from "../../../entries/testing.ts";
 import { readSettingsFile } from "../../settings-files/settings-file.ts";
 import { developmentSettings } from "./development.ts";
-import { startCluster, type TestCluster } from "./test-cluster.ts";
+import type { TestCluster } from "./test-cluster.ts";
 
 let cluster: TestCluster;
 let kafka: Kafka;

@@ -2,12 +2,15 @@
  * A simulated cluster for use in your own tests. Start it with `startCluster`, connect any Kafka
  * client to `bootstrapServers`, and inject faults from the test.
  */
+
 import { setTimeout as pause } from "node:timers/promises";
+import type { Extension } from "../../../src/campaign/extension.ts";
+import { findScenario } from "../../../src/campaign/library.ts";
+import { prepare, prepareText } from "../../../src/campaign/trial-request.ts";
 import { javaHash, OFFSETS_TOPIC } from "../../../src/model/protocol/internal-topics.ts";
 import type { ErrorCode } from "../../../src/protocol/errors.ts";
 import type { Mode } from "../../../src/scenario/cluster/mode.ts";
 import type { TrialResult } from "../../../src/trial/result.ts";
-import { findScenario, prepare, prepareText } from "../../../entries/testing/scenarios.ts";
 import { KafkaClient } from "../client/client.ts";
 import { electLeaders, reassign } from "../client/placement.ts";
 import { describeTopic } from "../client/topics.ts";
@@ -35,30 +38,22 @@ export interface StartClusterOptions {
   readonly users?: { readonly [name: string]: string };
 }
 
-/**
- * Starts a simulated Kafka cluster on 127.0.0.1 that any Kafka client can connect to.
- *
- * @param options The scenario, seed, config overrides, port and SASL users. All are optional.
- * @returns The cluster, ready for clients. Call `stop` when the test is done.
- * @throws ScenarioError or UsageError if the scenario or an override is invalid.
- * @example
- * const cluster = await startCluster({ mode: "kraft" });
- * const kafka = new Kafka({ brokers: cluster.bootstrapServers.split(",") });
- * // Produce to the topic "orders", then:
- * cluster.kill("leader(orders-0)", "10s");
- * const { verdict } = await cluster.stop();
- */
-export async function startCluster(options: StartClusterOptions = {}): Promise<TestCluster> {
+/** See `startCluster`. */
+export async function startClusterWith(
+  options: StartClusterOptions,
+  extensions: readonly Extension[],
+): Promise<TestCluster> {
   const { scenario, seed = "1", mode, set = {}, port = 0, users } = options;
   const overrides = Object.entries(set).map(([key, value]) => ({ key, value }));
   if (mode !== undefined) overrides.push({ key: "mode", value: mode });
   const fitting = scenario === undefined ? replicasFor(overrides) : [];
-  const request = { overrides: [...fitting, ...overrides], isServed: true };
+  const request = { overrides: [...fitting, ...overrides], isServed: true, extensions };
   const { trialFor } = scenario?.includes("\n")
     ? prepareText(scenario, "(scenario)", request)
     : prepare({
         ...request,
-        source: scenario === undefined ? DEVELOPMENT : findScenario(scenario, process.cwd()),
+        source:
+          scenario === undefined ? DEVELOPMENT : findScenario(scenario, process.cwd(), extensions),
       });
   const started = { ...trialFor(`${seed}`), host: "127.0.0.1", port };
   const known = users === undefined ? {} : { users: new Map(Object.entries(users)) };

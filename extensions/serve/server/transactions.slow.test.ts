@@ -1,9 +1,9 @@
 /** Tests an unmodified third-party transactional producer against a served cluster. */
 import { Kafka, logLevel } from "kafkajs";
 import { expect, test } from "vitest";
+import { parseSource } from "../../../entries/testing/scenarios.ts";
 import { resolveScenario } from "../../../src/scenario/scenario.ts";
 import { SECOND } from "../../../src/sim/index.ts";
-import { parseSource } from "../../../entries/testing/scenarios.ts";
 import { DEVELOPMENT } from "./development.ts";
 import { ServedCluster } from "./served-cluster.ts";
 

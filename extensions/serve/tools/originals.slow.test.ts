@@ -6,7 +6,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { startCluster, type TestCluster } from "../server/test-cluster.ts";
+import { startCluster } from "../../../entries/testing.ts";
+import type { TestCluster } from "../server/test-cluster.ts";
 import { findOriginals, Originals } from "./testing/originals.ts";
 import { runTool, type ToolOutput } from "./testing/run-tool.ts";
 

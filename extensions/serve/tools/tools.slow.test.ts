@@ -5,8 +5,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Kafka, logLevel } from "kafkajs";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { startCluster } from "../../../entries/testing.ts";
 import { KafkaClient } from "../client/client.ts";
-import { startCluster, type TestCluster } from "../server/test-cluster.ts";
+import type { TestCluster } from "../server/test-cluster.ts";
 import { runTool, type ToolOutput } from "./testing/run-tool.ts";
 
 let cluster: TestCluster;

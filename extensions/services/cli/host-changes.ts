@@ -1,14 +1,29 @@
 /** Names what differs between the host that recorded a failure and the one that replays it. */
+
 import { basename } from "node:path";
-import { isHostPart } from "../../runtime/host-parts.ts";
-import { changedDependencies } from "../native/dependencies.ts";
+import type { Output } from "../../../src/cli/output.ts";
+import type { ReplayPart } from "../../../src/cli/replay/replay-parts.ts";
 import { referencesIn } from "../../../src/scenario/applications/secret-references.ts";
 import { commandFolder } from "../../../src/scenario/facts.ts";
 import type { FailureFile } from "../../../src/trial/replay/failure-file.ts";
+import { field } from "../../../src/ui/report/terminal/fields.ts";
+import { isHostPart } from "../../runtime/host-parts.ts";
+import { changedDependencies } from "../native/dependencies.ts";
 
 type Run = Pick<FailureFile, "scenario" | "fingerprint" | "dependencies">;
 
 const NAMES_SHOWN = 5;
+
+/** Prints the row `Changed` below a replay. */
+export function hostChangesPart(file: FailureFile, { say }: Output): ReplayPart {
+  return {
+    report(result) {
+      const changed = hostChanges(file, result);
+      if (changed !== null) say([field("Changed", changed)]);
+      return {};
+    },
+  };
+}
 
 /** Returns a phrase, or null if nothing that the file records has changed. */
 export function hostChanges(recorded: Run, replayed: Run): string | null {

@@ -1,19 +1,15 @@
 /** `trial init`: writes a project's scenario from its files, without building or running anything. */
 import { join, resolve } from "node:path";
-import { nothingToRun } from "../infer/modules.ts";
-import { ProjectFiles } from "../infer/project-files.ts";
-import {
-  PROJECT_SCENARIO,
-  refuseToOverwrite,
-  writeStarter,
-} from "../infer/starter.ts";
-import { absentServices, surveyOf } from "../infer/survey.ts";
-import { unsetVariables } from "../infer/unset-variables.ts";
 import { isFolder } from "../../../src/campaign/files/paths.ts";
 import { shellWord } from "../../../src/campaign/shell-word.ts";
-import { UsageError } from "../../../src/util/usage-error.ts";
 import { ExitCode } from "../../../src/cli/exit-code.ts";
 import type { Io } from "../../../src/cli/io.ts";
+import { UsageError } from "../../../src/util/usage-error.ts";
+import { nothingToRun } from "../infer/modules.ts";
+import { ProjectFiles } from "../infer/project-files.ts";
+import { PROJECT_SCENARIO, refuseToOverwrite, writeStarter } from "../infer/starter.ts";
+import { absentServices, surveyOf } from "../infer/survey.ts";
+import { unsetVariables } from "../infer/unset-variables.ts";
 
 /** Throws UsageError. */
 export function initCommandLine(folder: string, io: Io): ExitCode {

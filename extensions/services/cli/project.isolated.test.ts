@@ -3,12 +3,12 @@ import { mkdirSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { parse } from "yaml";
+import { TestFolder } from "../../../entries/testing/captured.ts";
+import { packageRoot } from "../../../src/campaign/library.ts";
 import { lineupOf } from "../infer/lineup.ts";
 import { ProjectFiles } from "../infer/project-files.ts";
 import { surveyOf } from "../infer/survey.ts";
 import { SMALL_CLUSTER } from "../testing/small-cluster.ts";
-import { packageRoot } from "../../../src/campaign/library.ts";
-import { TestFolder } from "../../../src/cli/testing/captured.ts";
 
 const folder = new TestFolder();
 const elsewhere = new TestFolder();

@@ -5,8 +5,8 @@ import { mkdirSync, readdirSync, readFileSync, renameSync, symlinkSync } from "n
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, expect, test, vi } from "vitest";
+import { TestFolder } from "../../../entries/testing/captured.ts";
 import { packageRoot } from "../../../src/campaign/library.ts";
-import { TestFolder } from "../../../src/cli/testing/captured.ts";
 import { withUnpacked } from "../../../src/cli/testing/unpacked.ts";
 
 const folder = new TestFolder();

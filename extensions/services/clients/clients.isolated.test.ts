@@ -5,11 +5,11 @@ import { join } from "node:path";
 import fc from "fast-check";
 import { afterEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { trialProperty } from "../../../entries/fast-check.ts";
+import { parseSource } from "../../../entries/testing/scenarios.ts";
+import { runTrial } from "../../../entries/trials.ts";
 import { catalogueEntry } from "../../../src/checks/catalogue.ts";
 import { resolveScenario } from "../../../src/scenario/scenario.ts";
 import type { TrialResult } from "../../../src/trial/result.ts";
-import { parseSource } from "../../../entries/testing/scenarios.ts";
-import { runTrial } from "../../../entries/trials.ts";
 import { driverOf } from "./libraries.ts";
 
 function run(fields: string, partitions = 2, topic = "") {

@@ -1,14 +1,14 @@
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
+import { parseSource } from "../../../entries/testing/scenarios.ts";
+import { runTrial } from "../../../entries/trials.ts";
 import { resolveScenario } from "../../../src/scenario/scenario.ts";
 import { changeCoverageOf } from "../../../src/trial/judge/change-coverage.ts";
 import { findJava } from "../../runtime/jvm/installation.ts";
 import { compileJar, javaFilesIn } from "../../runtime/jvm/javac.ts";
 import { missing } from "../../runtime/jvm/testing/missing.ts";
 import { temporaryFolder } from "../../runtime/temporary-folder.ts";
-import { parseSource } from "../../../entries/testing/scenarios.ts";
-import { runTrial } from "../../../entries/trials.ts";
 import { programOfArguments } from "../jvm/argument-file.ts";
 import { driverOf } from "./libraries.ts";
 

@@ -1,9 +1,9 @@
 import { fileURLToPath } from "node:url";
 import { expect, it } from "vitest";
-import { resolveScenario } from "../../../src/scenario/scenario.ts";
-import type { Trial } from "../../../src/trial/trial.ts";
 import { parseSource } from "../../../entries/testing/scenarios.ts";
 import { runTrial } from "../../../entries/trials.ts";
+import { resolveScenario } from "../../../src/scenario/scenario.ts";
+import type { Trial } from "../../../src/trial/trial.ts";
 
 const folder = fileURLToPath(new URL("testing/", import.meta.url));
 

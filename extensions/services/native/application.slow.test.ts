@@ -3,6 +3,9 @@
 import { appendFileSync, existsSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
+import { EXTENSIONS } from "../../../entries/extensions.ts";
+import { parseSource } from "../../../entries/testing/scenarios.ts";
+import { runTrial } from "../../../entries/trials.ts";
 import { resolveScenario } from "../../../src/scenario/scenario.ts";
 import {
   failureFile,
@@ -12,11 +15,8 @@ import {
 import { checkRepetition } from "../../../src/trial/replay/repetition.ts";
 import { shortened } from "../../../src/trial/summary/format-outcome.ts";
 import type { Trial } from "../../../src/trial/trial.ts";
-import { EXTENSIONS } from "../../../entries/extensions.ts";
 import { canCompile, compile } from "../../runtime/native/testing/run-program.ts";
 import { temporaryFolder } from "../../runtime/temporary-folder.ts";
-import { parseSource } from "../../../entries/testing/scenarios.ts";
-import { runTrial } from "../../../entries/trials.ts";
 import { changedDependencies } from "./dependencies.ts";
 
 const PYTHON = resolve("examples/python/.venv/bin/python");

@@ -2,12 +2,12 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:
 import { tmpdir } from "node:os";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
+import { parseSource } from "../../../entries/testing/scenarios.ts";
 import { expectTrial } from "../../../entries/testing.ts";
+import { runTrial } from "../../../entries/trials.ts";
 import type { JudgedTopics, Main } from "../../../src/api/test/expect-trial.ts";
 import { resolveScenario } from "../../../src/scenario/scenario.ts";
 import type { Trial } from "../../../src/trial/trial.ts";
-import { parseSource } from "../../../entries/testing/scenarios.ts";
-import { runTrial } from "../../../entries/trials.ts";
 import { nodeRuntime } from "../node-runtime.ts";
 import { servicesOn } from "../trial.ts";
 

@@ -2,13 +2,13 @@
 import { symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
+import { parseSource } from "../../../entries/testing/scenarios.ts";
+import { runTrial } from "../../../entries/trials.ts";
 import { packageRoot } from "../../../src/campaign/library.ts";
 import { resolveScenario } from "../../../src/scenario/scenario.ts";
 import { brokenBy, parseFailOn } from "../../../src/trial/failure/requirements.ts";
 import { headlineOf } from "../../../src/trial/summary/headline.ts";
 import { temporaryFolder } from "../../runtime/temporary-folder.ts";
-import { parseSource } from "../../../entries/testing/scenarios.ts";
-import { runTrial } from "../../../entries/trials.ts";
 import { isMissing } from "../databases/testing/scenarios.ts";
 import { SMALL_CLUSTER } from "../testing/small-cluster.ts";
 

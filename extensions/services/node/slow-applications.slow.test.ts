@@ -2,13 +2,13 @@
 import { symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
+import { parseSource } from "../../../entries/testing/scenarios.ts";
+import { runTrial } from "../../../entries/trials.ts";
 import { packageRoot } from "../../../src/campaign/library.ts";
 import { readHistory } from "../../../src/observe/history/reader.ts";
 import { resolveScenario } from "../../../src/scenario/scenario.ts";
 import { SECOND } from "../../../src/sim/index.ts";
 import { temporaryFolder } from "../../runtime/temporary-folder.ts";
-import { parseSource } from "../../../entries/testing/scenarios.ts";
-import { runTrial } from "../../../entries/trials.ts";
 
 const folder = temporaryFolder("slow-applications");
 symlinkSync(join(packageRoot(), "node_modules"), join(folder.path, "node_modules"));

@@ -1,6 +1,8 @@
 /** How applications start and restart, and how the load and the faults are timed around that. */
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
+import { parseSource } from "../../../entries/testing/scenarios.ts";
+import { runTrial } from "../../../entries/trials.ts";
 import { TOOL } from "../../../src/campaign/version.ts";
 import { resolveScenario } from "../../../src/scenario/scenario.ts";
 import {
@@ -9,8 +11,6 @@ import {
   parseFailureFile,
 } from "../../../src/trial/replay/failure-file.ts";
 import type { Trial } from "../../../src/trial/trial.ts";
-import { parseSource } from "../../../entries/testing/scenarios.ts";
-import { runTrial } from "../../../entries/trials.ts";
 
 const file = fileURLToPath(new URL("testing/startup.yaml", import.meta.url));
 const LOAD =

@@ -5,7 +5,7 @@ import { basename, dirname, join } from "node:path";
 import { isFolder } from "../../../src/campaign/files/paths.ts";
 import {
   checkFile,
-  findScenario as findScenarioFile,
+  findScenario,
   isPath,
   placeOfFile,
   readText,
@@ -39,15 +39,15 @@ nemesis:
 `;
 }
 
-/** Reads a scenario by name or path, or derives one. Throws UsageError if there is no such file. */
-export function findScenario(argument: string, cwd: string): ScenarioSource {
+/** Returns null if the argument names a complete scenario. Throws UsageError if there is no such file. */
+export function deriveScenario(argument: string, cwd: string): ScenarioSource | null {
   const path = placeOfFile(argument, cwd);
   const file = shortPath(path, cwd);
   if (MODULE.test(argument)) {
     checkFile(path, argument, "module");
     return { argument, file, text: scenarioOfModule(file) };
   }
-  if (!isPath(argument)) return findScenarioFile(argument, cwd);
+  if (!isPath(argument)) return null;
   if (isFolder(path) && !/.ya?ml$/.test(argument)) {
     const own = join(path, PROJECT_SCENARIO);
     if (!existsSync(own)) return { argument, file, text: completed(path, file, "{}") };
@@ -58,8 +58,8 @@ export function findScenario(argument: string, cwd: string): ScenarioSource {
       text: completed(path, name, readText(own, own, "scenario file")),
     };
   }
-  const source = findScenarioFile(argument, cwd);
-  if (!isOpenScenario(source.text)) return source;
+  const source = findScenario(argument, cwd);
+  if (!isOpenScenario(source.text)) return null;
   return { argument, file, text: completed(dirname(path), file, source.text) };
 }
 

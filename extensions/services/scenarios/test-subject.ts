@@ -1,4 +1,5 @@
 /** Finds what `expectTrial` tests, which may include an application or a check that is a function. */
+
 import { resolve } from "node:path";
 import type {
   ExpectedTrialOptions,
@@ -6,11 +7,11 @@ import type {
   TestSubject,
 } from "../../../src/api/test/expect-trial.ts";
 import type { Extension } from "../../../src/campaign/extension.ts";
-import { parseSource, type ScenarioSource } from "../../../src/campaign/library.ts";
+import { findScenario, parseSource, type ScenarioSource } from "../../../src/campaign/library.ts";
 import type { ScenarioFile } from "../../../src/scenario/scenario-file.ts";
 import { UsageError } from "../../../src/util/usage-error.ts";
 import { isModule, writeModule } from "../node/source.ts";
-import { findScenario, scenarioOfModule } from "./find-scenario.ts";
+import { scenarioOfModule } from "./find-scenario.ts";
 
 export function testSubject(
   scenario: string | Main,

@@ -1,9 +1,9 @@
 /** Tests that `kafka:` selects a release's control plane, feature levels and defaults. */
 import { describe, expect, test } from "vitest";
-import { readSettingsFile } from "../settings-file.ts";
 import type { Override } from "../../../src/scenario/overrides.ts";
 import { resolveScenario } from "../../../src/scenario/scenario.ts";
 import { parseScenarioFile } from "../../../src/scenario/scenario-file.ts";
+import { readSettingsFile } from "../settings-file.ts";
 
 const resolve = (text: string, overrides: readonly Override[] = []) => {
   const file = parseScenarioFile(

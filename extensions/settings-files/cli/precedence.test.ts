@@ -1,10 +1,10 @@
 /** Tests that a trial runs the system in the user's files, or warns where it does not. */
 import { describe, expect, test } from "vitest";
-import { readSettingsFile } from "../settings-file.ts";
 import type { Override } from "../../../src/scenario/overrides.ts";
 import { resolveScenario } from "../../../src/scenario/scenario.ts";
 import { parseScenarioFile } from "../../../src/scenario/scenario-file.ts";
 import { settingWarnings } from "../../../src/scenario/settings/names/relevance.ts";
+import { readSettingsFile } from "../settings-file.ts";
 
 const PLAIN = "topics: [{ name: orders }]\nproducers: [{ rate: 1 }]\nconsumers: [{ group: g }]";
 

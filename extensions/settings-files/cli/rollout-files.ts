@@ -1,16 +1,10 @@
 /** Reads `--config` for a rollout, which also needs each server's file as it is written. */
 
-import { PROTOCOL_VERSION } from "../../real-kafka/runbook/guide.ts";
-import { ownedBy } from "../names/owners.ts";
-import type { SettingsFile } from "../settings-file.ts";
-import { type Disk, readSource, type Source } from "../sources.ts";
-import {
-  type Entry,
-  readJavaProperties,
-} from "../text/properties.ts";
+import type { RolloutRequest } from "../../../src/cli/request/extension.ts";
 import type { Override } from "../../../src/scenario/overrides.ts";
 import {
   authorizerSettings,
+  PROTOCOL_VERSION,
   type Properties,
   REFERENCE,
   roleOf,
@@ -24,12 +18,10 @@ import {
 } from "../../../src/scenario/settings/names/spelling.ts";
 import { isAssigned, whyWithheld } from "../../../src/scenario/settings/names/withheld.ts";
 import { warningNote } from "../../../src/scenario/settings/read-settings.ts";
-
-export interface RolloutRequest {
-  readonly isMigration: boolean;
-  /** The values of `--set`, which replace those in a file. */
-  readonly sets: readonly Override[];
-}
+import { ownedBy } from "../names/owners.ts";
+import type { SettingsFile } from "../settings-file.ts";
+import { type Disk, readSource, type Source } from "../sources.ts";
+import { type Entry, readJavaProperties } from "../text/properties.ts";
 
 const BROKER_PATH = /^cluster\.(config|properties)\./;
 

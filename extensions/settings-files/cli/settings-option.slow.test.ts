@@ -1,17 +1,22 @@
 /** Tests how the Compose files on a command line become one project. */
+
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { settingWarnings } from "../../../src/scenario/settings/names/relevance.ts";
 import { readSettingsOptions } from "../../../src/cli/request/settings-option.ts";
+import { settingWarnings } from "../../../src/scenario/settings/names/relevance.ts";
+import { SETTINGS_FILES_CLI } from "./extension.ts";
 
 function read(files, config = ["compose.yaml"]) {
   const folder = mkdtempSync(join(tmpdir(), "compose-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   mkdirSync(join(folder, "other"));
   for (const [name, text] of Object.entries<string>(files)) writeFileSync(join(folder, name), text);
-  const { overrides, notes } = readSettingsOptions({ config }, folder);
+  const { overrides, notes } = readSettingsOptions(
+    { config },
+    { cwd: folder, extensions: [SETTINGS_FILES_CLI] },
+  );
   const find = (name) => overrides.findLast(({ key }) => key.endsWith(name));
   return { find, brokers: find("brokers")?.value, warnings: settingWarnings(notes).join("\n") };
 }

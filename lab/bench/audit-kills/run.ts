@@ -12,12 +12,17 @@ import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import fc from "fast-check";
+import { readLiveCluster } from "../../../extensions/audit/cli/live-cluster.ts";
 import { INCIDENTS } from "../../../extensions/audit/incidents.ts";
 import { assemble } from "../../../extensions/audit/reading/assemble.ts";
 import { boundsOf } from "../../../extensions/audit/reading/bounds.ts";
 import { readFiles } from "../../../extensions/audit/reading/files.ts";
+import {
+  confirmationOf,
+  exposureReport,
+} from "../../../extensions/audit/screens/audit-exposure.ts";
 import { type Exposure, exposuresOf } from "../../../extensions/audit/state/exposure.ts";
-import { MIN_ISR, type System, UNCLEAN } from "../../../extensions/audit/system.ts";
+import type { System } from "../../../extensions/audit/system.ts";
 import { memoryDisk } from "../../../extensions/audit/testing/memory-disk.ts";
 import { timingOf } from "../../../extensions/audit/timing.ts";
 import { Trials } from "../../../extensions/audit/trials.ts";
@@ -27,9 +32,8 @@ import {
   configure,
 } from "../../../extensions/serve/describe/testing/configured.ts";
 import { RealCluster } from "../../../extensions/serve/testing/real-cluster.ts";
+import { MIN_ISR, UNCLEAN } from "../../../src/advice/settings.ts";
 import { inlineRunner } from "../../../src/campaign/workers/runners.ts";
-import { readLiveCluster } from "../../../extensions/audit/cli/live-cluster.ts";
-import { confirmationOf, exposureReport } from "../../../extensions/audit/screens/audit-exposure.ts";
 import { distinctBy } from "../../../src/util/group-by.ts";
 import { failing, type Probe, withClient } from "./probes.ts";
 

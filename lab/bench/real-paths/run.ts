@@ -5,7 +5,9 @@
  *
  * With dynamic voters available, every other path has them. It exits with 1 if a path has a finding.
  */
+
 import { parseArgs } from "node:util";
+import { COMMAND_EXTENSIONS } from "../../../entries/command-extensions.ts";
 import { backendFor } from "../../../src/cli/request/backend.ts";
 import { wantedKafka } from "../../../src/cli/request/real-option.ts";
 import { CoveringPaths } from "../../../src/explore/partition/real/covering-paths.ts";
@@ -27,6 +29,7 @@ const { values } = parseArgs({
 });
 const { kafka, mode } = values;
 const io = {
+  extensions: COMMAND_EXTENSIONS,
   cwd: process.cwd(),
   err: (text: string) => void process.stderr.write(text),
   terminal: false,

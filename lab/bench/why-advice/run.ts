@@ -3,7 +3,7 @@
  * requires that all sends succeed without faults. Run `npm run bench -- why-advice [--count 100] [--seed 1]`.
  */
 import { parseArgs } from "node:util";
-import { TestFolder } from "../../../src/cli/testing/captured.ts";
+import { TestFolder } from "../../../entries/testing/captured.ts";
 import { followRemedies, weakScenarios } from "../../advice/printed-remedies.ts";
 
 const { values } = parseArgs({

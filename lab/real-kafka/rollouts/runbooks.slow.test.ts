@@ -1,9 +1,12 @@
 /** The user's files in a rollout, from the command line to Kafka's own classes. No server runs. */
+
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { COMMAND_EXTENSIONS } from "../../../entries/command-extensions.ts";
+import { findScenario, prepare } from "../../../entries/testing/scenarios.ts";
 import { classPathOf, fetchKafka } from "../../../extensions/real-kafka/install/kafka-jars.ts";
 import { missingTools } from "../../../extensions/real-kafka/install/required-tools.ts";
 import { addressConflicts } from "../../../extensions/real-kafka/runbook/addresses.ts";
@@ -11,7 +14,6 @@ import { planRunbook } from "../../../extensions/real-kafka/runbook/runbook.ts";
 import { sharedSettings } from "../../../extensions/real-kafka/runbook/running-settings.ts";
 import { stagesOf } from "../../../extensions/real-kafka/runbook/stages.ts";
 import { validate } from "../../../extensions/real-kafka/runbook/validation.ts";
-import { findScenario, prepare } from "../../../entries/testing/scenarios.ts";
 import { forScenarios, readRequest } from "../../../src/cli/request/request-options.ts";
 import { clusterFacts } from "../../../src/scenario/facts.ts";
 import { overrideArguments } from "../../../src/ui/report/terminal/commands.ts";
@@ -37,7 +39,8 @@ function resolvedWith(name, files, given = {}) {
   });
   const source = findScenario(name, cwd);
   const options = { real: true, config, ...given };
-  const flags = forScenarios(readRequest(options, { cwd }, [source]), [source], options, { cwd });
+  const io = { cwd, extensions: COMMAND_EXTENSIONS };
+  const flags = forScenarios(readRequest(options, io, [source]), [source], options, io);
   return prepare({ ...flags, source }).scenarioFor("1");
 }
 

@@ -1,13 +1,15 @@
 /** The parts of a rollout that need no JVM. lab/real-kafka/rollouts has the trials on real Kafka. */
+
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
+import { COMMAND_EXTENSIONS } from "../../../entries/command-extensions.ts";
+import { findScenario, prepare } from "../../../entries/testing/scenarios.ts";
+import { runTrial } from "../../../entries/trials.ts";
 import { Deployments } from "../../../extensions/real-kafka/nodes/deployments.ts";
 import { MetadataCopies } from "../../../extensions/real-kafka/rollout/metadata-copies.ts";
 import { MigrationChecks } from "../../../extensions/real-kafka/rollout/migration-checks.ts";
-import { findScenario, prepare } from "../../../entries/testing/scenarios.ts";
-import { runTrial } from "../../../entries/trials.ts";
 import { shippedRollouts } from "../../../src/campaign/library.ts";
 import { Stream } from "../../../src/checks/testing/stream.ts";
 import { WaiverRegistry } from "../../../src/checks/waivers/registry.ts";
@@ -26,7 +28,7 @@ import { handover } from "../../../src/trial/outcome/waits/leadership.ts";
 import { cutSteps } from "../../../src/trial/shrink/rollout.ts";
 import { Trial } from "../../../src/trial/trial.ts";
 
-const io = { cwd: "." };
+const io = { cwd: ".", extensions: COMMAND_EXTENSIONS };
 
 /** `scenario` is a shipped name, or lines of YAML. */
 function prepared(scenario: string, given = {}) {

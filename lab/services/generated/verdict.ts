@@ -1,8 +1,8 @@
 /** Learns a generated service's effects and steps, and runs its crash table as a campaign would. */
 import { resolve } from "node:path";
+import { runTrial } from "../../../entries/trials.ts";
 import { probeFully } from "../../../extensions/services/scenarios/application-probe.ts";
 import { SMALL_CLUSTER } from "../../../extensions/services/testing/small-cluster.ts";
-import { runTrial } from "../../../entries/trials.ts";
 import { type Crash, crashesOf } from "../../../src/scenario/applications/crashes.ts";
 import { learnedComparison } from "../../../src/scenario/applications/effects-schema.ts";
 import { resolveScenario } from "../../../src/scenario/scenario.ts";

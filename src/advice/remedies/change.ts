@@ -1,11 +1,14 @@
 /** A change to a scenario, and the parts of a scenario that have settings. */
+
 import type { Scenario } from "../../scenario/scenario.ts";
-import type { Edit, Settings } from "../../../extensions/audit/edits.ts";
-import type { Config } from "../../../extensions/audit/system.ts";
+import type { Config, SettingOwner, Settings, SettingValue } from "../settings.ts";
 
-export type OwnerName = Edit["owner"] | "zookeeper";
+export type OwnerName = SettingOwner | "zookeeper";
 
-export interface Setting extends Pick<Edit, "setting" | "value"> {
+export interface Setting {
+  /** Kafka's name for it, or the name of a scenario's field. */
+  readonly setting: string;
+  readonly value: SettingValue;
   readonly owner: OwnerName;
   /** The topics or clients that get it, as `--set` names them. Absent if all of them do. */
   readonly only?: readonly string[];

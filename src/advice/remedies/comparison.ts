@@ -13,7 +13,7 @@ import type { Sought } from "../../trial/failure/sought.ts";
 import type { Outcome } from "../../trial/outcome/outcome.ts";
 import { briefly } from "../../trial/phrases.ts";
 import { withDisturbances } from "../../trial/twins/disturbances.ts";
-import { isDuration, MEASURES } from "../../../extensions/audit/impact.ts";
+import { isDuration, MEASURES } from "../measures.ts";
 
 const PRICES = {
   ...MEASURES,

@@ -4,7 +4,7 @@ import { retargetFault } from "../../scenario/cluster/mode.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { ENSEMBLE_MAX } from "../../scenario/schema/scenario-schema.ts";
 import { internalReplication } from "../setting-rules.ts";
-import { COPIES } from "../../../extensions/audit/system.ts";
+import { COPIES } from "../settings.ts";
 import { type ChangedScenario, listed, listedFor, withBrokerSettings } from "./change.ts";
 
 type Topic = Scenario["topics"][number];

@@ -7,9 +7,8 @@ import { TIMEOUTS } from "../../scenario/cluster/timeouts.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { MILLISECOND, parseDuration } from "../../sim/index.ts";
 import { WORKLOAD_CONSUMER } from "../../workloads/consume.ts";
-import type { Settings } from "../../../extensions/audit/edits.ts";
 import { type ClientRule, clientSettings, type TopicRule } from "../setting-rules.ts";
-import { type Config, settingOf } from "../../../extensions/audit/system.ts";
+import { type Config, type Settings, settingOf } from "../settings.ts";
 import {
   type Editor,
   edited,

@@ -1,11 +1,7 @@
 /** The changes that add a replication throttle, or remove all of them. */
-import {
-  isThrottledRate,
-  THROTTLED_RATES,
-  THROTTLED_REPLICAS,
-} from "../../model/kafka/config.ts";
+import { isThrottledRate, THROTTLED_RATES, THROTTLED_REPLICAS } from "../../model/kafka/config.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
-import type { Config } from "../../../extensions/audit/system.ts";
+import type { Config } from "../settings.ts";
 import {
   type ChangedScenario,
   listed,

@@ -1,5 +1,8 @@
 /** What a journal records about the first difference between a patched and an unpatched trial. */
+
 import type { Micros } from "../../sim/index.ts";
+import type { TrialResult } from "../../trial/result.ts";
+import type { TrialOptions } from "../../trial/trial.ts";
 
 /** An event of a trace, without its content. */
 export interface EventHeader {
@@ -38,3 +41,9 @@ export type PatchDifference =
   /** The runs parted before any changed method ran. */
   | { readonly kind: "unrelated"; readonly at: Micros }
   | { readonly kind: "incomparable"; readonly reason: string };
+
+/** Runs a trial, and compares it with the same trial on another backend. */
+export type RunCompared = (options: TrialOptions) => {
+  readonly result: TrialResult;
+  readonly firstDifference: PatchDifference;
+};

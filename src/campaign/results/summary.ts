@@ -123,7 +123,7 @@ export class CampaignSummary {
   readonly statuses = noStatuses();
   readonly coverage = new CoverageSum();
   /** Null without a patch or a base. */
-  readonly change: ChangeTally | null;
+  change: ChangeTally | null = null;
   /** Null without a user's variant. */
   comparison: ComparisonSum | null = null;
   variantDigest: string | undefined;
@@ -155,9 +155,7 @@ export class CampaignSummary {
 
   constructor(
     scenarios: readonly { readonly name: string; readonly expectedOutside: readonly string[] }[],
-    change: ChangeTally | null = null,
   ) {
-    this.change = change;
     for (const { name, expectedOutside } of scenarios) {
       this.scenarios.set(name, {
         name,

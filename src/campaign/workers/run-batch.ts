@@ -35,7 +35,7 @@ import { runTrial, type TrialOptions } from "../../trial/trial.ts";
 import type { Extension } from "../extension.ts";
 import { originOf } from "../files/scenario-digest.ts";
 import { parseOnce } from "../library.ts";
-import type { PatchDifference } from "../results/patch-difference.ts";
+import type { RunCompared } from "../results/patch-difference.ts";
 import { prepare } from "../trial-request.ts";
 import { compareWithKafka } from "../variants/comparison.ts";
 import { TOOL } from "../version.ts";
@@ -50,12 +50,6 @@ import {
 
 /** Options that apply to every trial in the batch, such as the cluster backend. */
 type Otherwise = Partial<TrialOptions> & { readonly extensions?: readonly Extension[] };
-
-/** Runs a trial, and compares it with the same trial on another backend. */
-export type RunCompared = (options: TrialOptions) => {
-  readonly result: TrialResult;
-  readonly firstDifference: PatchDifference;
-};
 
 /** Where an extension keeps the twins that the trials of one campaign share. */
 type KnownTwins = Map<string, unknown>;

@@ -1,47 +1,72 @@
-/** Runs a campaign's jobs with all extensions, in a worker or in the main thread. */
-
+/** Runs a campaign's jobs, in a worker or in the main thread. */
+import { type RealKafka, realKafkaOf } from "../../cluster/backend.ts";
+import type { TrialOptions } from "../../trial/trial.ts";
+import { backendProviderOf, type Extension } from "../extension.ts";
 import { runTwinTask, type TwinResult, type TwinTask } from "../twins/twin-job.ts";
 import { type HuntResult, type HuntTask, hunt } from "../variants/hunt.ts";
 import { respond, type WorkerResponse } from "./respond.ts";
-import {
-  createRunner as createCoreRunner,
-  type RunnerOptions,
-} from "./runners.ts";
+import { createRunner, type RunnerOptions, workerRunner } from "./runners.ts";
 import { type Cut, type CutTask, shrinkFailure } from "./shrink-job.ts";
 import type { Batch, BatchRunner } from "./task.ts";
-import { type RealKafka, realKafkaOf } from "../../cluster/backend.ts";
-import type { TrialOptions } from "../../trial/trial.ts";
-import { EXTENSIONS } from "../../../entries/extensions.ts";
-import type { InstallJob } from "../../../extensions/real-kafka/install/install-now.ts";
-import type { Installation } from "../../../extensions/real-kafka/install/installation.ts";
-import { backendOf, comparedWithUnpatched, install } from "../../../extensions/real-kafka/workers.ts";
 
-export function work(job: Batch): WorkerResponse | Promise<WorkerResponse>;
-export function work(job: TwinTask): Promise<TwinResult>;
-export function work(job: { readonly hunt: HuntTask }): HuntResult;
-export function work(job: { readonly cut: CutTask }): Cut | null;
-export function work(job: InstallJob): Promise<Installation>;
-export function work(
-  job: Batch | TwinTask | { readonly hunt: HuntTask } | { readonly cut: CutTask } | InstallJob,
-): WorkerResponse | HuntResult | Cut | null | Promise<WorkerResponse | Installation | TwinResult> {
-  if ("install" in job) return install(job);
-  if ("hunt" in job) return hunt(job.hunt, EXTENSIONS);
-  if ("cut" in job) return shrinkFailure(job.cut, EXTENSIONS);
-  if ("twin" in job) return optionsFor(job.kafka).then((options) => runTwinTask(job, options));
-  const kafka = realKafkaOf(job);
-  return kafka === null ? respond(job, { extensions: EXTENSIONS }) : onRealCode(job, kafka);
+type Extensions = readonly Extension[];
+
+export type Job = Batch | TwinTask | { readonly hunt: HuntTask } | { readonly cut: CutTask };
+
+export type JobResult =
+  | WorkerResponse
+  | HuntResult
+  | Cut
+  | null
+  | Promise<WorkerResponse | TwinResult>;
+
+export function runJob(job: Job, extensions: Extensions): JobResult {
+  if ("hunt" in job) return hunt(job.hunt, extensions);
+  if ("cut" in job) return shrinkFailure(job.cut, extensions);
+  return "twin" in job ? runTwinJob(job, extensions) : runBatchJob(job, extensions);
 }
 
-async function onRealCode(batch: Batch, kafka: RealKafka): Promise<WorkerResponse> {
-  const runCompared = batch.firstDifference ? await comparedWithUnpatched(kafka) : undefined;
-  return respond(batch, await optionsFor(kafka), runCompared);
+export async function runTwinJob(task: TwinTask, extensions: Extensions): Promise<TwinResult> {
+  return runTwinTask(task, await optionsFor(task.kafka, extensions));
 }
 
-async function optionsFor(kafka: RealKafka | null): Promise<Partial<TrialOptions>> {
-  return { ...(await backendOf(kafka)), extensions: EXTENSIONS };
+function runBatchJob(
+  batch: Batch,
+  extensions: Extensions,
+): WorkerResponse | Promise<WorkerResponse> {
+  const kafka = realKafkaOf(batch);
+  return kafka === null ? respond(batch, { extensions }) : onRealKafka(batch, kafka, extensions);
 }
 
-/** Creates a runner with `workers` threads. With 0, batches run in the current thread. */
-export function createRunner(workers: number, options: RunnerOptions = {}): Promise<BatchRunner> {
-  return createCoreRunner(workers, { ...options, work: (batch) => work(batch) });
+async function onRealKafka(
+  batch: Batch,
+  kafka: RealKafka,
+  extensions: Extensions,
+): Promise<WorkerResponse> {
+  const runCompared = batch.firstDifference
+    ? await backendProviderOf(extensions).comparedWithUnpatched(kafka)
+    : undefined;
+  return respond(batch, await optionsFor(kafka, extensions), runCompared);
+}
+
+async function optionsFor(
+  kafka: RealKafka | null,
+  extensions: Extensions,
+): Promise<Partial<TrialOptions>> {
+  return { ...(kafka && (await backendProviderOf(extensions).optionsFor(kafka))), extensions };
+}
+
+/** Creates a runner for the model with `workers` threads. With 0, batches run in the current thread. */
+export function modelRunner(
+  workers: number,
+  extensions: Extensions,
+  options: RunnerOptions = {},
+): Promise<BatchRunner> {
+  return createRunner(workers, { ...options, work: (batch) => runBatchJob(batch, extensions) });
+}
+
+/** Creates a runner for real Kafka, with no more threads than there is memory for clusters. */
+export function realRunner(workers: number, extensions: Extensions): Promise<BatchRunner> {
+  const threads = backendProviderOf(extensions).clustersAtOnce(workers);
+  return workerRunner(threads, undefined, { waits: true });
 }

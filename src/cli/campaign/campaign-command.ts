@@ -1,21 +1,14 @@
 /** `trial campaign`: many seeds of one or more scenarios on worker threads. */
 
 import { availableParallelism } from "node:os";
-import { createRunner } from "../../campaign/workers/work.ts";
-import { ChangeSum, isSameChange } from "../../../extensions/real-kafka/change-sum.ts";
-import { DifferenceGroups } from "../../../extensions/real-kafka/first-difference/difference-groups.ts";
-import { realRunner } from "../../../extensions/real-kafka/workers.ts";
-import { nodeRuntime } from "../../../extensions/services/node-runtime.ts";
-import { CrashResults } from "../../../extensions/services/twins/crash-results.ts";
 import { Campaign } from "../../campaign/campaign.ts";
 import { type JournalTrial, readJournalTrials } from "../../campaign/files/journal.ts";
 import { Store } from "../../campaign/files/store.ts";
-import type { CellQueue } from "../../campaign/overlaps/cell-queue.ts";
 import { GridResults } from "../../campaign/overlaps/grid-results.ts";
 import { GridSchedule } from "../../campaign/overlaps/grid-schedule.ts";
 import { REMOTE_BATCH_MS, Schedule } from "../../campaign/planning/schedule.ts";
 import { describeSeeds, formatSeedRange } from "../../campaign/planning/seeds.ts";
-import { formatShard, isInShard } from "../../campaign/planning/shard.ts";
+import { formatShard } from "../../campaign/planning/shard.ts";
 import { CampaignSummary } from "../../campaign/results/summary.ts";
 import { TOOL } from "../../campaign/version.ts";
 import {
@@ -24,7 +17,8 @@ import {
   isUnreached,
   type TrialSummary,
 } from "../../campaign/workers/task.ts";
-import { type RealKafka, realKafkaOf } from "../../cluster/backend.ts";
+import { modelRunner, realRunner } from "../../campaign/workers/work.ts";
+import { realKafkaOf } from "../../cluster/backend.ts";
 import { gridOf } from "../../scenario/overlaps/grid.ts";
 import { siteOf } from "../../scenario/overlaps/site.ts";
 import { isVacuous } from "../../trial/failure/requirements.ts";
@@ -32,10 +26,8 @@ import { describeVariant } from "../../trial/variant/names.ts";
 import { type CampaignTrial, campaignTrial } from "../../ui/report/files/campaign-trial.ts";
 import { campaignJson } from "../../ui/report/files/json.ts";
 import { commandLines } from "../../ui/report/terminal/commands.ts";
-import { differenceGroupLines } from "../../../extensions/real-kafka/screens/first-difference-lines.ts";
 import { formatEngine } from "../../ui/report/terminal/setup-lines.ts";
 import { plural, screenWidth, wrap } from "../../ui/report/terminal/text.ts";
-import { UsageError } from "../../util/usage-error.ts";
 import { ExitCode } from "../exit-code.ts";
 import type { Io } from "../io.ts";
 import { jsonLine } from "../json.ts";
@@ -43,21 +35,18 @@ import { readCount, readWorkers } from "../options.ts";
 import { type Output, outputOf, warnAboutStore } from "../output.ts";
 import { Progress } from "../progress.ts";
 import { closeRunner, stopOrQuit } from "../quit.ts";
-import { backendFor } from "../request/backend.ts";
-import { realOverrides, rejectChanges, wantedKafka } from "../request/real-option.ts";
+import { realOverrides } from "../request/real-option.ts";
 import { BackgroundJobs } from "./background-jobs.ts";
+import { type CampaignPart, joinCampaign } from "./campaign-parts.ts";
 import { type CampaignPlan, type PlanOptions, planCampaign } from "./campaign-plan.ts";
 import { CampaignRequirements } from "./campaign-requirements.ts";
 import { readFailOn, reportFailures, withExitCode } from "./ci-output.ts";
 import { describeOverrides, describeServers } from "./cluster-title.ts";
-import { Confirmation } from "../../../extensions/real-kafka/cli/confirm.ts";
 
 export interface CampaignCommandOptions extends PlanOptions {
   readonly workers?: string;
   readonly bail?: string;
   readonly verdictOnly?: boolean;
-  /** Redis URL for distributing trials to remote workers. */
-  readonly queue?: string;
   /** Settings to compare. See sweep-command.ts. */
   readonly with?: readonly string[];
   readonly json?: boolean;
@@ -79,8 +68,7 @@ interface Session {
   readonly store: Store;
   readonly summary: CampaignSummary;
   readonly requirements: CampaignRequirements;
-  readonly confirmation: Confirmation | null;
-  readonly differences: DifferenceGroups;
+  readonly parts: readonly CampaignPart[];
   /** Only collected for `--report`. */
   readonly trials: CampaignTrial[];
 }
@@ -96,22 +84,25 @@ export async function campaignCommandLine(
   };
   readFailOn(options.failOn);
   const store = new Store(io.cwd);
-  checkRealOptions(options);
-  const planned = planCampaign(names, options, store, io);
-  const { plan: provided, kafka } = await provideKafka(planned, options, io);
-  const plan = withClientChanges(provided);
+  const parts = await joinCampaign(options, io);
+  let plan = planCampaign(
+    names,
+    options,
+    store,
+    io,
+    parts.find((part) => part.readFlags)?.readFlags,
+  );
+  for (const part of parts) plan = (await part.completePlan?.(plan)) ?? plan;
   const { scenarios, variant, resumed } = plan;
   // A resumed campaign takes its conditions from the journal.
   readFailOn(plan.failOn);
-  const { changedCode, jvmStart } = plan.header;
   const session: Session = {
     plan,
     options,
     store,
-    summary: new CampaignSummary(scenarios, changedCode && new ChangeSum(changedCode, jvmStart)),
+    summary: new CampaignSummary(scenarios),
     requirements: new CampaignRequirements(plan.failOn ?? [], scenarios, variant),
-    confirmation: options.confirm === true ? new Confirmation(plan.failOn) : null,
-    differences: new DifferenceGroups(),
+    parts,
     trials: [],
   };
   session.summary.notRerun = scenarios.flatMap(({ skipped = [] }) => skipped);
@@ -121,32 +112,14 @@ export async function campaignCommandLine(
   if (plan.header.isGrid === true) {
     const grid = gridOf(siteOf(plan.overrides, variant));
     session.summary.grid = new GridResults(grid, plan.range, plan.shard);
-    if (options.runs !== false) await forecastCells(session.summary.grid.queue, plan, io);
   }
-  const crashResults = new CrashResults();
-  session.summary.crashes = crashResults;
-  for (const [name, crashes] of Object.entries(plan.header.crashes ?? {}))
-    crashResults.plan(
-      name,
-      crashes.filter((_, i) => isInShard(plan.shard, i)),
-    );
+  for (const part of parts) await part.begin?.(plan, session.summary);
   if (resumed !== null) {
     readJournalTrials(resumed.path, resumed.shown, (trial, at) => count(session, trial, at));
   }
   const journal = await runTrials(session, limits, io);
-  await print(session, journal, kafka, outputOf(options, io));
+  await print(session, journal, outputOf(options, io));
   return exitCodeOf(session.summary, session.requirements);
-}
-
-/** Tells the queue which operations run a patch's methods. */
-async function forecastCells(queue: CellQueue, plan: CampaignPlan, io: Io): Promise<void> {
-  const { changedCode } = plan.header;
-  const kafka = realKafkaOf(plan.header);
-  if (kafka?.patch === undefined || changedCode === undefined) return;
-  const { installOptions } = await import("../../../extensions/real-kafka/cli/real-setup.ts");
-  const { forecastsFor } = await import("../../../extensions/real-kafka/operation-methods.ts");
-  const request = { kafka, changedCode, site: siteOf(plan.overrides, null), cells: queue.size };
-  queue.expect(await forecastsFor(request, installOptions(kafka.jvmStart, io)));
 }
 
 function count(session: Session, { trial, file }: JournalTrial, elapsedMs: number): void {
@@ -161,8 +134,7 @@ function count(session: Session, { trial, file }: JournalTrial, elapsedMs: numbe
   session.requirements.add(trial, file);
   // These name a trial by its seed, which may not give a stored trial.
   if (trial.rerun?.isExtra) return;
-  session.differences.add(trial);
-  session.confirmation?.add(trial);
+  for (const part of session.parts) part.add?.(trial);
 }
 
 /** Stores a new failure. Returns the path of the trial's file, or null if it has none. */
@@ -216,8 +188,8 @@ async function runTrials(
   const runner = await (queue !== undefined
     ? remoteRunner(queue, io)
     : real !== null
-      ? realRunner(threads)
-      : createRunner(threads, { waits: bail === 1, isWatched: io.terminal }));
+      ? realRunner(threads, io.extensions)
+      : modelRunner(threads, io.extensions, { waits: bail === 1, isWatched: io.terminal }));
   const journal = resumed?.shown ?? store.beginJournal(plan.header, new Date());
   if (resumed !== null) store.continueJournal(resumed.path, new Date());
   const jobs = new BackgroundJobs(runner, summary, store, io);
@@ -282,14 +254,8 @@ async function pageWriter(
   return (runs) => writeCampaignReport(report, { ...campaign, runs }, io);
 }
 
-/** `kafka` is the real Kafka that `--confirm` runs on. */
-async function print(
-  session: Session,
-  journal: string | null,
-  kafka: RealKafka | null,
-  output: Output,
-): Promise<void> {
-  const { plan, options, summary, requirements, confirmation } = session;
+async function print(session: Session, journal: string | null, output: Output): Promise<void> {
+  const { plan, options, summary, requirements, parts } = session;
   const { scenarios, variant, overrides } = plan;
   const { io, say, colors, verbose } = output;
   const { campaignLines } = await import("../../ui/report/terminal/campaign-screen.ts");
@@ -312,14 +278,8 @@ async function print(
   const failedCommand = requirements.cases.find((trial) => trial.failures.length > 0)?.command;
   say(campaignLines({ ...screen, failures, failedCommand }, colors));
   say(commandLines(requirements.replayCommands()));
-  const firstDifferences = session.differences.ranked();
-  say(differenceGroupLines(firstDifferences, verbose));
-  if (confirmation !== null && kafka !== null && summary.end?.reason !== "interrupted") {
-    const runner = await realRunner(1);
-    await confirmation
-      .run(runner, { scenarios, overrides, kafka }, say)
-      .finally(() => runner.close());
-  }
+  const added = {};
+  for (const part of parts) Object.assign(added, await part.report?.(plan, summary, output));
   const cases = withExitCode(requirements.cases, exitCodeOf(summary, requirements), failures);
   reportFailures(cases, options.junit, say, io);
   const report = (await pageWriter(session, journal, io))(false);
@@ -330,68 +290,10 @@ async function print(
       demandsNotMet: failures,
       ...(summary.crashes.cells.length > 0 && { crashes: summary.crashes.cells }),
       ...(summary.grid && { grid: summary.grid.toJSON() }),
-      ...(plan.header.firstDifference && { firstDifferences }),
+      ...added,
     };
     io.out(jsonLine(report === null ? json : { ...json, report }));
   }
-}
-
-/** Rejects the options that conflict with `--resume` or `--confirm`. Throws UsageError. */
-function checkRealOptions(options: CampaignCommandOptions): void {
-  const { real, confirm = false, resume } = options;
-  if (resume !== undefined) {
-    if (real !== undefined)
-      throw new UsageError("--real: cannot be changed when resuming a campaign");
-    rejectChanges(options, "cannot be changed when resuming a campaign");
-    if (options.cold === true && !confirm) {
-      throw new UsageError("--cold: cannot be changed when resuming a campaign");
-    }
-  }
-  if (confirm) rejectChanges(options, "needs --real, and cannot be combined with --confirm");
-  if (real !== undefined && confirm) {
-    throw new UsageError(
-      "--confirm: reruns the model's losses on real Kafka, so it cannot be combined with --real",
-    );
-  }
-}
-
-/**
- * Installs the real Kafka that the campaign or `--confirm` runs on, unless remote workers will. The
- * returned plan records how its JVMs actually start. Throws UsageError.
- */
-async function provideKafka(
-  plan: CampaignPlan,
-  options: CampaignCommandOptions,
-  io: Io,
-): Promise<{ readonly plan: CampaignPlan; readonly kafka: RealKafka | null }> {
-  const own = realKafkaOf(plan.header);
-  const mode = plan.overrides.findLast(({ key }) => key === "mode")?.value;
-  const confirming = { ...options, real: true, ...(mode && { mode }) } as const;
-  const wanted = own ?? (options.confirm === true ? wantedKafka(confirming, io) : null);
-  if (wanted === null || options.runs === false) return { plan, kafka: wanted };
-  if (own !== null && options.queue !== undefined) {
-    rejectChanges(options, "workers of a --queue only run unchanged releases. Use --shard instead");
-    if (own.zookeeper !== undefined)
-      throw new UsageError(
-        "--queue: workers cannot run ZooKeeper by itself or in another release. Use --shard instead",
-      );
-    if (!own.real.includes("/")) return { plan, kafka: own };
-    throw new UsageError(
-      `--queue: workers download a Kafka release and cannot use ${own.real}. Use --shard instead`,
-    );
-  }
-  const { kafka, changedCode } = await backendFor(wanted, io);
-  if (own === null) return { plan, kafka };
-  if (plan.resumed !== null && kafka?.jvmStart !== own.jvmStart) {
-    throw new UsageError(
-      "--resume: the campaign ran on warm JVMs, so it cannot continue on cold ones",
-    );
-  }
-  if (plan.resumed !== null && !isSameChange(plan.header.changedCode, changedCode)) {
-    throw new UsageError("--resume: the changed classes differ from those that the campaign ran");
-  }
-  const header = { ...plan.header, ...kafka, ...(changedCode && { changedCode }) };
-  return { plan: { ...plan, header }, kafka };
 }
 
 /** Imported on demand, because the queue's libraries are slow to load. */
@@ -468,20 +370,4 @@ export function exitCodeOf(summary: CampaignSummary, requirements: CampaignRequi
   return summary.unknown > requirements.expected("unknown") || summary.trials === 0
     ? ExitCode.UNKNOWN
     : ExitCode.HELD;
-}
-
-/** Returns the plan unchanged if real brokers have changes, which include the client's. Throws UsageError. */
-function withClientChanges(plan: CampaignPlan): CampaignPlan {
-  const { header, scenarios, resumed } = plan;
-  const clients = scenarios.find((one) => one.clients?.patch !== undefined)?.clients;
-  if (clients === undefined || (header.patch ?? header.base) !== undefined) return plan;
-  const cold = header.jvmStart === "cold" && { cold: true };
-  const driver = nodeRuntime().driver({ ...clients, ...cold });
-  if (typeof driver === "string") throw new UsageError(driver);
-  const { code: changedCode, start } = driver.java ?? {};
-  if (changedCode === undefined || start === undefined) return plan;
-  if (resumed !== null && header.changedCode?.digest !== changedCode.digest) {
-    throw new UsageError("--resume: the changed classes differ from those that the campaign ran");
-  }
-  return { ...plan, header: { jvmStart: start, ...header, changedCode } };
 }

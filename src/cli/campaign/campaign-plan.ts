@@ -1,9 +1,6 @@
 /** Builds a campaign's plan from the command line, or from the journal of an interrupted campaign. */
 
 import { resolve } from "node:path";
-import { EXTENSIONS } from "../../../entries/extensions.ts";
-import { findScenarios, parseOnce, prepare } from "../../../entries/testing/scenarios.ts";
-import { engineOf } from "../../../extensions/services/databases/index.ts";
 import {
   type JournalHeader,
   readJournalHeader,
@@ -15,7 +12,13 @@ import {
 import { relativePath } from "../../campaign/files/paths.ts";
 import { contentDigest, hasChanged, textDigest } from "../../campaign/files/scenario-digest.ts";
 import type { Store } from "../../campaign/files/store.ts";
-import { parseText, type ScenarioSource, shippedScenarios } from "../../campaign/library.ts";
+import {
+  findScenarios,
+  parseOnce,
+  parseText,
+  type ScenarioSource,
+  shippedScenarios,
+} from "../../campaign/library.ts";
 import { type FailureFilter, knownFailures } from "../../campaign/planning/known-failures.ts";
 import { planReruns, type SkippedFailure } from "../../campaign/planning/plan-reruns.ts";
 import { costOf, inOrderOfWorth, loadWithin } from "../../campaign/planning/quick-campaign.ts";
@@ -28,6 +31,7 @@ import {
 } from "../../campaign/planning/seeds.ts";
 import { formatShard, parseShard, type Shard } from "../../campaign/planning/shard.ts";
 import type { TrialRequest } from "../../campaign/trial-request.ts";
+import { prepare } from "../../campaign/trial-request.ts";
 import { variantDigest } from "../../campaign/variants/variant-files.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { realKafkaOf } from "../../cluster/backend.ts";
@@ -48,9 +52,13 @@ import { untestedConditions } from "../../trial/failure/requirements.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import type { Io } from "../io.ts";
 import { generateSeed, readBudget, readVariant } from "../options.ts";
-import { forScenarios, type RequestOptions, readRequest } from "../request/request-options.ts";
+import {
+  forScenarios,
+  type RequestFlags,
+  type RequestOptions,
+  readRequest,
+} from "../request/request-options.ts";
 import { refuseUnmeasured } from "./ci-output.ts";
-import { forConfirmation } from "../../../extensions/real-kafka/cli/confirm.ts";
 
 /** The grid has its own seeds, and the options for Kafka do not apply to an ensemble. */
 const RUN_BY_NAME = ["overlaps", "zookeeper-search"];
@@ -65,8 +73,8 @@ export interface PlanOptions extends RequestOptions {
   readonly shard?: string;
   /** The journal to resume, or true for the newest unfinished one. */
   readonly resume?: string | true;
-  /** Rerun the model's losses on real Kafka. */
-  readonly confirm?: boolean;
+  /** Redis URL for distributing trials to remote workers. */
+  readonly queue?: string;
   /** Also run each trial without the patch, and find the first difference. */
   readonly firstDifference?: boolean;
   /** If false, the journal is only summarized and no trial runs. */
@@ -81,6 +89,7 @@ export interface LoadedScenario extends CampaignScenario {
   readonly unenforced?: Expected | undefined;
   /** In a tour: the older Kafka that it runs as, whatever `--kafka` says. */
   readonly historical?: string;
+  readonly services?: Scenario["services"];
   /** The engines that run its services on this machine. */
   readonly engines?: readonly ServiceEngine[];
   /** The stored failures that are not rerun. */
@@ -126,18 +135,16 @@ export function planCampaign(
   options: PlanOptions,
   store: Store,
   io: Io,
+  readFlags: FlagReader = readCampaignFlags,
 ): CampaignPlan {
   if (options.resume !== undefined) return resumedPlan(names, options, store, io);
-  const { failOn = [], confirm = false } = options;
+  const { failOn = [] } = options;
   const shard = options.shard === undefined ? null : parseShard(options.shard);
   const sources = findAll(
     names.length === 0 ? shippedScenarios().filter((name) => !RUN_BY_NAME.includes(name)) : names,
-    io.cwd,
+    io,
   );
-  // With `--confirm`, the model runs the trials that real Kafka would.
-  const common = readRequest(confirm ? { ...options, real: true } : options, io, sources);
-  const requested = forScenarios(common, sources, options, io);
-  const flags = confirm ? forConfirmation(requested, sources) : requested;
+  const flags = readFlags(options, sources, io);
   const { overrides: settings, notes, variant } = flags;
   const hasGrid = sources.length === 1 && sources.every((source) => isGrid(parseText(source)));
   const given = hasGrid
@@ -154,18 +161,21 @@ export function planCampaign(
     throw new UsageError(`--seeds ${seeds}: an open range needs --budget`);
   }
   const overrides = options.brief === true ? [loadFor(sources, budgetMs), ...settings] : settings;
-  const code = confirm ? null : flags.kafka;
+  const code = flags.kafka;
   const isTour = names.length === 0 && code === null;
-  const loaded = load(sources, {
-    ...flags,
-    isNew: true,
-    range,
-    overrides,
-    isTour,
-    kafka: code,
-    failOn,
-    cwd: io.cwd,
-  });
+  const loaded = load(
+    sources,
+    {
+      ...flags,
+      isNew: true,
+      range,
+      overrides,
+      isTour,
+      kafka: code,
+      failOn,
+    },
+    io,
+  );
   const warnings = settingWarnings(notes);
   const plan = {
     scenarios: names.length === 0 ? inOrderOfWorth(loaded) : loaded,
@@ -188,6 +198,15 @@ export function planCampaign(
   };
   return { ...plan, resumed: null, header };
 }
+
+export type FlagReader = (
+  options: PlanOptions,
+  sources: readonly ScenarioSource[],
+  io: Io,
+) => RequestFlags;
+
+const readCampaignFlags: FlagReader = (options, sources, io) =>
+  forScenarios(readRequest(options, io, sources), sources, options, io);
 
 /** The default time limit could end a project's campaign before its last step, so it gets a range instead. */
 function defaultSeeds(sources: readonly ScenarioSource[], budgetMs: number | null): string {
@@ -237,10 +256,10 @@ function headerOf(plan: Omit<CampaignPlan, "header" | "resumed">): JournalHeader
 }
 
 /** Removes duplicates, since several arguments may match the same file. */
-function findAll(names: readonly string[], cwd: string): ScenarioSource[] {
+function findAll(names: readonly string[], { cwd, extensions }: Io): ScenarioSource[] {
   const found = new Map<string, ScenarioSource>();
   for (const name of names) {
-    for (const source of findScenarios(name, cwd)) {
+    for (const source of findScenarios(name, cwd, extensions)) {
       if (!found.has(source.file)) found.set(source.file, source);
     }
   }
@@ -256,22 +275,22 @@ function load(
   under: Omit<TrialRequest, "source"> &
     FailureFilter &
     Pick<CampaignPlan, "range" | "variant" | "overrides"> & {
-      readonly cwd: string;
       readonly isTour: boolean;
       /** False for a resumed campaign, whose conditions were accepted when it began. */
       readonly isNew?: boolean;
     },
+  { cwd, extensions }: Io,
 ): LoadedScenario[] {
-  const { range, cwd } = under;
+  const { range } = under;
   const scenarios: LoadedScenario[] = [];
   const samples: Scenario[] = [];
   for (const source of sources) {
-    const file = parseOnce(source);
+    const file = parseOnce(source, extensions);
     const historical = under.isTour ? releaseShownBy(file) : null;
     const overrides = under.overrides.filter(
       ({ key }) => historical === null || (key !== "kafka" && key !== "mode"),
     );
-    const { notes, scenarioFor } = prepare({ ...under, source, overrides }, file);
+    const { notes, scenarioFor } = prepare({ ...under, source, overrides, extensions }, file);
     const { scenario, drawn, expected = {}, unenforced } = scenarioFor(String(range.from));
     const { name, expect, nemesis } = scenario;
     if (scenarios.some((other) => other.name === name)) {
@@ -286,13 +305,13 @@ function load(
       name,
       source,
       cost: costOf(scenario),
-      engines: scenario.services.map(engineOf),
+      services: scenario.services,
       clients: scenario.clients,
       crashes: crashesOf(scenario),
       overrides,
       warnings: [...settingWarnings(notes), ...untested],
       weight: nemesis === undefined ? 1 : NEMESIS_WEIGHT,
-      ...planReruns(knownFailures(cwd, name, { ...under, overrides }), source, cwd, EXTENSIONS),
+      ...planReruns(knownFailures(cwd, name, { ...under, overrides }), source, cwd, extensions),
       expectedOutside: expect.outside,
       expected,
       unenforced,
@@ -313,6 +332,16 @@ function releaseShownBy(file: ScenarioFile): string | null {
 /** Options that a resumed campaign takes from its journal. */
 const FIXED_OPTIONS = ["seeds", "shard", "variant", "set", "config", "brief", "failOn"] as const;
 
+/** Throws UsageError. */
+function rejectFixedOptions(options: PlanOptions): void {
+  for (const name of FIXED_OPTIONS) {
+    const given = options[name];
+    if (given === undefined || (Array.isArray(given) && given.length === 0)) continue;
+    const flag = name === "failOn" ? "fail-on" : name;
+    throw new UsageError(`--${flag}: cannot be changed when resuming a campaign`);
+  }
+}
+
 /** Throws UsageError if the remaining trials would run other code than the finished ones. */
 function resumedVariant(header: JournalHeader): string | null {
   const variant = readVariant(header.variant ?? undefined, ".");
@@ -326,12 +355,7 @@ function resumedPlan(
   store: Store,
   io: Io,
 ): CampaignPlan {
-  for (const name of FIXED_OPTIONS) {
-    const given = options[name];
-    if (given === undefined || (Array.isArray(given) && given.length === 0)) continue;
-    const flag = name === "failOn" ? "fail-on" : name;
-    throw new UsageError(`--${flag}: cannot be changed when resuming a campaign`);
-  }
+  rejectFixedOptions(options);
   const { resume } = options;
   const path =
     typeof resume === "string" ? resolve(io.cwd, resume) : unfinishedJournal(store.journals);
@@ -345,15 +369,18 @@ function resumedPlan(
   const { overrides = [], failOn = [], warnings = [], isTour = false } = header;
   const variant = options.runs === false ? (header.variant ?? null) : resumedVariant(header);
   const loadAll = (all: readonly string[]) =>
-    load(findAll(all, io.cwd), {
-      range,
-      variant,
-      overrides,
-      isTour,
-      kafka: realKafkaOf(header),
-      failOn,
-      cwd: io.cwd,
-    });
+    load(
+      findAll(all, io),
+      {
+        range,
+        variant,
+        overrides,
+        isTour,
+        kafka: realKafkaOf(header),
+        failOn,
+      },
+      io,
+    );
   const loaded =
     options.runs === false
       ? summarized(header, loadAll, io)

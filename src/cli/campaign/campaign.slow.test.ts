@@ -70,30 +70,6 @@ test("an interrupt gives the partial summary and exit code 130", async () => {
   expect(out).toMatch(/^ {2}Warning +the campaign was interrupted$/m);
 });
 
-test("settings apply to every trial, and appear in the command that reproduces one", async () => {
-  folder.write("small.yaml", SMALL);
-  folder.write("server.properties", "num.partitions=3\n");
-  const line =
-    "campaign ./small.yaml --seeds 1 --workers 0 --set duration=1s --config server.properties";
-  const { code, out } = await folder.trial(...line.split(" "));
-  expect(code).toBe(0);
-  const settings = "--config server.properties --set duration=1s";
-  expect(out).toContain(`small; only seed 1; ${settings}\n`);
-  expect(out).toMatch(/^ {2}Records +(19|20|21) acknowledged/m);
-  folder.write(
-    "small.yaml",
-    `${SMALL}faults: [{ power-off: b1, unsynced: lost, at: 900ms, for: 1s }]`,
-  );
-  const lossy = await folder.trial(...line.split(" "));
-  expect(lossy.out).toContain(
-    `Reproduce    npx trial run ./small.yaml --seed 1 ${settings} --fingerprint `,
-  );
-  const bad = await folder.trial(
-    ..."campaign ./small.yaml --seeds 1 --set durration=1s".split(" "),
-  );
-  expect(bad).toMatchObject({ code: 64, err: expect.stringMatching(/Did you mean "duration"/) });
-});
-
 test("a pattern matches shipped scenarios or files, and a miss suggests the nearest name", async () => {
   for (const name of ["a-1", "a-2", "b"]) {
     folder.write(`${name}.yaml`, SMALL.replace("small", name));

@@ -2,18 +2,18 @@
  * `trial odds`: estimates how often a failure occurs, how many passing seeds show that it is fixed,
  * and how likely a campaign is to find something new.
  */
+
 import { availableParallelism } from "node:os";
 import { resolve } from "node:path";
-import { createRunner } from "../../campaign/workers/work.ts";
-import { realRunner } from "../../../extensions/real-kafka/workers.ts";
-import { findScenario } from "../../../entries/testing/scenarios.ts";
 import { Campaign } from "../../campaign/campaign.ts";
 import { readJournalHeader, readJournalTrials } from "../../campaign/files/journal.ts";
+import { findScenario } from "../../campaign/library.ts";
 import { Schedule } from "../../campaign/planning/schedule.ts";
 import { parseSeedRange } from "../../campaign/planning/seeds.ts";
 import { chanceOfNewFailure, quietSeeds, type Rate, rateOf } from "../../campaign/results/odds.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { isFailure, type TrialSummary } from "../../campaign/workers/task.ts";
+import { modelRunner, realRunner } from "../../campaign/workers/work.ts";
 import { type RealKafka, realKafkaOf } from "../../cluster/backend.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import { runCommand } from "../../ui/report/terminal/commands.ts";
@@ -114,7 +114,7 @@ async function measure(
   options: OddsOptions,
   io: Io,
 ): Promise<{ readonly rate: Rate; readonly wallMs: number; readonly reason: string }> {
-  const source = findScenario(argument, io.cwd);
+  const source = findScenario(argument, io.cwd, io.extensions);
   const scenarios = [{ name: argument, source, weight: 1, knownSeeds: [], overrides }];
   const range = parseSeedRange(options.seeds ?? "1..");
   const workers = readWorkers(options.workers) ?? availableParallelism();
@@ -125,7 +125,9 @@ async function measure(
     seeds++;
     if (violations.some((finding) => finding.check === check)) shown++;
   };
-  const runner = await (kafka === null ? createRunner(workers) : realRunner(workers));
+  const runner = await (kafka === null
+    ? modelRunner(workers, io.extensions)
+    : realRunner(workers, io.extensions));
   const schedule = new Schedule(scenarios, range, variant, { real: kafka });
   const { now } = io;
   const campaign = new Campaign({

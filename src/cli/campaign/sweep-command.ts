@@ -2,19 +2,22 @@
  * `trial campaign SCENARIO --with key=value,value`: runs the same seeds under each combination of
  * settings.
  */
+
 import { availableParallelism } from "node:os";
-import { createRunner } from "../../campaign/workers/work.ts";
-import { parseOnce, prepare } from "../../../entries/testing/scenarios.ts";
 import { Campaign } from "../../campaign/campaign.ts";
 import { Store } from "../../campaign/files/store.ts";
+import { parseOnce } from "../../campaign/library.ts";
 import { describeSeeds } from "../../campaign/planning/seeds.ts";
 import { CampaignSummary } from "../../campaign/results/summary.ts";
 import { type Alternative, namedRunner, SweepSchedule, SweepSums } from "../../campaign/sweep.ts";
 import type { TrialRequest } from "../../campaign/trial-request.ts";
+import { prepare } from "../../campaign/trial-request.ts";
 import { TOOL } from "../../campaign/version.ts";
 import type { TrialSummary } from "../../campaign/workers/task.ts";
 import { isFailure } from "../../campaign/workers/task.ts";
+import { modelRunner } from "../../campaign/workers/work.ts";
 import type { Override } from "../../scenario/overrides.ts";
+import type { ResolvedScenario } from "../../scenario/scenario.ts";
 import { ScenarioError } from "../../scenario/scenario-error.ts";
 import { isWarning } from "../../scenario/settings/names/relevance.ts";
 import { formatCoverage } from "../../trial/summary/format-coverage.ts";
@@ -59,7 +62,7 @@ export async function sweepCommandLine(
   const store = new Store(io.cwd);
   const plan = planCampaign(names, isColdUnused ? { ...options, cold: false } : options, store, io);
   const { range, variant, budgetMs } = plan;
-  const alternatives = alternativesOf(plan, combinations);
+  const alternatives = alternativesOf(plan, combinations, io);
   const say = printerOf(io, options.json === true);
   const colors = paint(io.color && options.json !== true);
   const given = [...overrideArguments(plan.overrides), ...values.map((value) => `--with ${value}`)];
@@ -79,7 +82,7 @@ export async function sweepCommandLine(
     requirements.add(trial);
   };
   const schedule = new SweepSchedule(alternatives, range, variant);
-  const runner = namedRunner(await createRunner(workers), alternatives);
+  const runner = namedRunner(await modelRunner(workers, io.extensions), alternatives);
   const campaign = new Campaign({
     scenarios: alternatives,
     schedule,
@@ -94,7 +97,7 @@ export async function sweepCommandLine(
   await conduct(campaign, summary, progress, runner, io);
   warnAboutStore(store, io);
   const tables = sweepTables(alternatives, sums, variant, ({ source, overrides }) =>
-    prepare({ source, overrides, variant }, parseOnce(source)).scenarioFor(String(range.from)),
+    scenarioOfSeed({ source, overrides, variant }, String(range.from), io),
   );
   const failures = requirements.broken();
   const outcome = campaignOutcome(summary);
@@ -134,11 +137,12 @@ export async function sweepCommandLine(
 function alternativesOf(
   { scenarios, range, overrides, variant }: CampaignPlan,
   combinations: readonly (readonly Override[])[],
+  io: Io,
 ) {
   return scenarios.flatMap(({ name: scenario, source, warnings = [] }) => {
     return combinations.map((settings) => {
       const all = [...overrides, ...settings];
-      checkSettings({ source, overrides: all, variant }, String(range.from), settings);
+      checkSettings({ source, overrides: all, variant }, String(range.from), settings, io);
       const words = settings.map(({ key, value }) => `${key}=${value}`).join(" ");
       return {
         name: `${scenario} ${words}`,
@@ -157,9 +161,19 @@ function alternativesOf(
   });
 }
 
-function checkSettings(request: TrialRequest, seed: string, settings: readonly Override[]): void {
+function scenarioOfSeed(request: TrialRequest, seed: string, { extensions }: Io): ResolvedScenario {
+  const file = parseOnce(request.source, extensions);
+  return prepare({ ...request, extensions }, file).scenarioFor(seed);
+}
+
+function checkSettings(
+  request: TrialRequest,
+  seed: string,
+  settings: readonly Override[],
+  io: Io,
+): void {
   try {
-    prepare(request, parseOnce(request.source)).scenarioFor(seed);
+    scenarioOfSeed(request, seed, io);
   } catch (error) {
     if (!(error instanceof ScenarioError)) throw error;
     const words = settings.map(({ key, value }) => `--with ${key}=${value}`).join(" ");

@@ -1,10 +1,10 @@
 /** `trial worker`: runs trials from a campaign's queue until Ctrl-C. */
 import { availableParallelism } from "node:os";
-import { releaseNamed } from "../../cluster/real-releases.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { type FarJob, queueWorker } from "../../campaign/workers/queue.ts";
 import { workerPool } from "../../campaign/workers/runners.ts";
 import { changesOf, type RealKafka, realKafkaOf } from "../../cluster/backend.ts";
+import { releaseNamed } from "../../cluster/real-releases.ts";
 import { formatTool } from "../../ui/report/terminal/setup-lines.ts";
 import { plural } from "../../ui/report/terminal/text.ts";
 import { getOrCreate } from "../../util/maps.ts";

@@ -1,5 +1,4 @@
-/** What `trial COMMAND --help` and the reference say about each command, beyond its one-line summary. */
-import type { Command } from "commander";
+/** What `trial COMMAND --help` and the reference say about each command of the core, beyond its one-line summary. */
 
 export interface CommandDetails {
   /** What the command does, in full sentences. */
@@ -11,20 +10,6 @@ export interface CommandDetails {
 }
 
 export const COMMAND_DETAILS: { readonly [command: string]: CommandDetails } = {
-  audit: {
-    details:
-      "Reads your running cluster or the files that configure it, and the files of your clients. It then runs common incidents against a model of that system. It reports what each incident loses and how long it stops your clients, and recommends one configuration.",
-    takes: [
-      "Settings files, such as server.properties, Compose files, Helm values or a snapshot, or folders to search for them",
-    ],
-    page: "audit.md",
-  },
-  init: {
-    details:
-      "Looks at a Maven, Gradle, npm, Python or Go project, and writes a trial.yaml with its applications, their databases and some faults. It builds and runs nothing.",
-    takes: ["The project's folder. The default is the current one"],
-    page: "your-project.md",
-  },
   run: {
     details:
       "Runs one trial, which is one scenario with one seed, and prints its result. The same scenario, seed and build always give the same result. A failing trial leaves a failure file in the folder store.",
@@ -75,33 +60,6 @@ export const COMMAND_DETAILS: { readonly [command: string]: CommandDetails } = {
       "Removes faults, nodes and records from a failing trial for as long as the same check fails. It explains what is left, and writes a small scenario, and a failure file that you can keep as a regression test.",
     takes: ["A failure file, or a scenario with --seed"],
     page: "campaigns.md",
-  },
-  serve: {
-    details:
-      "Starts a simulated cluster that speaks Kafka's protocol, with one port per broker, so that your own clients can connect to it. Ctrl-C heals the cluster and checks it like any other trial.",
-    takes: [
-      "The name of a shipped scenario, or the path of a scenario file. The default is three healthy brokers",
-    ],
-    page: "your-clients.md",
-  },
-  fault: {
-    details: "Injects one fault into a cluster that trial serve is running.",
-    takes: ["A kind of fault and its target, or a fault in the YAML notation of scenarios"],
-    page: "your-clients.md",
-  },
-  kafka: {
-    details:
-      "Runs one of Kafka's command-line tools, without Java, against any cluster that accepts PLAINTEXT. The tools have the flags, output and exit codes of Kafka 3.9. Run trial kafka --help to list them.",
-    takes: [
-      "A tool's name without its prefix, such as topics, or install to install all tools under their usual names",
-      "The tool's own arguments",
-    ],
-    page: "your-clients.md",
-  },
-  rest: {
-    details:
-      "Serves the v2 and v3 APIs of Confluent's REST Proxy, without schemas, in front of a served or real cluster.",
-    page: "your-clients.md",
   },
   play: {
     details:
@@ -158,12 +116,6 @@ export const COMMAND_DETAILS: { readonly [command: string]: CommandDetails } = {
     ],
     page: "explore.md",
   },
-  compare: {
-    details:
-      "Runs stories on both the model and real Kafka, and shows where their output differs. With --random, it instead sends random requests to Kafka's own classes and to the model.",
-    takes: ["The names of shipped stories, or paths"],
-    page: "../trust.md",
-  },
   check: {
     details:
       "Checks a history, which is a record of what clients sent and received, for anomalies such as lost, duplicated and reordered records. The history can come from any Kafka cluster.",
@@ -172,23 +124,9 @@ export const COMMAND_DETAILS: { readonly [command: string]: CommandDetails } = {
     ],
     page: "your-tests.md",
   },
-  doctor: {
-    details:
-      "Lists which kinds of trial this machine can run, and what you would have to install for the others.",
-    page: "platforms.md",
-  },
   completion: {
     details:
       "Prints a script that makes your shell complete the commands, flags and names of trial.",
     takes: ["The shell: bash, zsh or fish"],
   },
 };
-
-/** Adds a command's details to its help. The list of all commands keeps the one-line summary. */
-export function withDetails(command: Command, summary: string): Command {
-  const { details = summary, takes = [] } = COMMAND_DETAILS[command.name()] ?? {};
-  for (const [i, argument] of command.registeredArguments.entries()) {
-    argument.description = takes[i] ?? "";
-  }
-  return command.summary(summary).description(details);
-}

@@ -1,6 +1,6 @@
 /** Registers the inspection commands: play, view, explain, stories, list and schema. */
 
-import { JSON_HELP, ofScenario, type Registrar } from "../registrar.ts";
+import { JSON_HELP, type Registrar, withSettings } from "../registrar.ts";
 import type { StoriesOptions } from "../validate/stories-command.ts";
 import type { ExplainOptions } from "./explain-command.ts";
 import type { PlayOptions } from "./play-command.ts";
@@ -26,7 +26,7 @@ export function registerLooking({ command, end, io }: Registrar): void {
     "trial view jepsen-2013 --seed 1 --out report.html",
     "trial view jepsen-2013 --seed 1 --compare 2",
   ]).option("--seed <seed>", "the seed, if <trial> is a scenario");
-  ofScenario(view)
+  withSettings(view)
     .option("--out <file>", "the file to write (default: named after the scenario and seed)")
     .option("--compare <other>", "compare with another failure file or seed")
     .option("--perfetto", "write a trace for ui.perfetto.dev instead")
@@ -59,7 +59,7 @@ export function registerLooking({ command, end, io }: Registrar): void {
     .option("--at <time>", "show the cluster at this virtual time, such as 12.3s")
     .option("--group <name>", "show the generations and assignments of this consumer group")
     .option("--seed <seed>", "the seed, if <what> is a scenario");
-  ofScenario(explain)
+  withSettings(explain)
     .option("--json", JSON_HELP)
     .action(async (words: string[], options: ExplainOptions) => {
       const { explainCommandLine } = await import("./explain-command.ts");

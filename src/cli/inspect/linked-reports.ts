@@ -1,11 +1,12 @@
 /** Writes the reports of the trials that a campaign's page links to. */
+
 import { existsSync, mkdirSync } from "node:fs";
 import { dirname, resolve, sep } from "node:path";
-import { prepare } from "../../../entries/testing/scenarios.ts";
 import { joinPath, relativePath } from "../../campaign/files/paths.ts";
 import { folderName } from "../../campaign/files/store.ts";
 import type { CampaignScenario } from "../../campaign/planning/schedule.ts";
 import type { CampaignSummary } from "../../campaign/results/summary.ts";
+import { prepare } from "../../campaign/trial-request.ts";
 import type { RealKafka } from "../../cluster/backend.ts";
 import { ScenarioError } from "../../scenario/scenario-error.ts";
 import { warningNote } from "../../scenario/settings/read-settings.ts";
@@ -41,7 +42,7 @@ export function writeLinkedReports(
   for (const trial of campaign.kafka === null ? notableTrials(campaign) : []) {
     const { file, scenario, seed } = trial;
     if (file === null && (folder === page || !makeFolder(resolve(io.cwd, folder)))) continue;
-    const html = file === null ? seedReport(trial, campaign) : failureReport(file, io);
+    const html = file === null ? seedReport(trial, campaign, io) : failureReport(file, io);
     if (html === null) continue;
     const name = `${encodeURIComponent(scenario)}-${folderName(seed, campaign.variant)}.html`;
     const path = file === null ? joinPath(folder, name) : joinPath(dirname(file), "report.html");
@@ -90,7 +91,11 @@ function notableTrials({ summary, trials }: LinkedCampaign): CampaignTrial[] {
 }
 
 /** Returns null if the seed no longer gives the campaign's trial, as may happen after `--resume`. */
-function seedReport(trial: CampaignTrial, { scenarios, variant }: LinkedCampaign): string | null {
+function seedReport(
+  trial: CampaignTrial,
+  { scenarios, variant }: LinkedCampaign,
+  { extensions }: Io,
+): string | null {
   const { seed, fingerprint } = trial;
   const scenario = scenarios.find(({ name }) => name === trial.scenario);
   // A campaign that is only summarized from its journal has no scenario text.
@@ -102,7 +107,7 @@ function seedReport(trial: CampaignTrial, { scenarios, variant }: LinkedCampaign
     null,
   );
   try {
-    const { trialFor } = prepare({ source, overrides, variant, notes });
+    const { trialFor } = prepare({ source, overrides, variant, notes, extensions });
     const { scenario: resolved, ...others } = trialFor(seed);
     const options = {
       ...others,

@@ -1,11 +1,12 @@
 /** `trial view`: writes a trial's report as a self-contained HTML page. */
 
 import { resolve } from "node:path";
-import { findScenario, prepare, readFailureFile } from "../../../entries/testing/scenarios.ts";
-import { recordedTrial } from "../../../extensions/serve/server/recorded-trial.ts";
 import { readCallFile } from "../../api/fast-check/call-file.ts";
+import { readFailureFile } from "../../campaign/files/read-failure.ts";
+import { recordedTrial } from "../../campaign/files/recorded-trial.ts";
 import { folderName } from "../../campaign/files/store.ts";
-import { shippedScenarios } from "../../campaign/library.ts";
+import { findScenario, shippedScenarios } from "../../campaign/library.ts";
+import { prepare } from "../../campaign/trial-request.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { realKafkaOf } from "../../cluster/backend.ts";
 import type { Override } from "../../scenario/overrides.ts";
@@ -132,7 +133,7 @@ async function find(argument: string, options: ViewOptions, io: Io): Promise<Vie
     const viewed = fromFailure(argument, options, io);
     return { ...viewed, options: await trialOfFile(viewed.file, io) };
   }
-  const source = findScenario(argument, io.cwd);
+  const source = findScenario(argument, io.cwd, io.extensions);
   const flags = readFlags(options, io, source);
   const request = { ...forScenarios(flags, [source], options, io), source };
   if (options.seed === undefined) {
@@ -176,16 +177,20 @@ function fromFailure(path: string, options: ViewOptions, io: Io): Viewed & { fil
       );
     }
   }
-  return viewedFailure(readFailureFile(path, io.cwd, io.err), path);
+  return viewedFailure(readFailureFile(path, io.cwd, io.err, io.extensions), path, io);
 }
 
-export function viewedFailure(file: FailureFile, path: string): Viewed & { file: FailureFile } {
+export function viewedFailure(
+  file: FailureFile,
+  path: string,
+  io: Io,
+): Viewed & { file: FailureFile } {
   const { seed, variant, scenario } = file;
   const overrides = [...file.overrides, ...realOverrides(realKafkaOf(file))];
   const shipped = shippedScenarios().includes(scenario.name);
   const name = { scenario: scenario.name, seed, variant, overrides, fingerprint: file.fingerprint };
   return {
-    options: recordedTrial(file),
+    options: recordedTrial(file, io.extensions),
     overrides: file.overrides,
     file,
     commands: shipped ? trialCommands(name, path) : replayCommands(path),

@@ -3,7 +3,6 @@
 import { resolve } from "node:path";
 import { remediesInJson } from "../../advice/remedies/prevention.ts";
 import { type Explanation, explainHarm, type Question } from "../../advice/why.ts";
-import { Trial } from "../../../entries/trials.ts";
 import { folderName } from "../../campaign/files/store.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { realKafkaOf } from "../../cluster/backend.ts";
@@ -13,6 +12,7 @@ import { type Sought, soughtOf } from "../../trial/failure/sought.ts";
 import { HARM_NAMES } from "../../trial/outcome/harm-names.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import type { TrialOptions } from "../../trial/trial.ts";
+import { Trial } from "../../trial/trial.ts";
 import { disturbancesOf } from "../../trial/twins/disturbances.ts";
 import { writeReport } from "../../ui/report/files/html-report.ts";
 import { whyReport } from "../../ui/report/files/why-report.ts";
@@ -67,7 +67,7 @@ export async function whyCommand(
   const viewed =
     file === null
       ? viewedScenario(await readScenarioArgument(argument, options, "of the run", io))
-      : { ...viewedFailure(file, argument), options: await trialOfFile(file, io) };
+      : { ...viewedFailure(file, argument, io), options: await trialOfFile(file, io) };
   const { say, colors } = outputOf(options, io);
   const { why = true } = options;
   const limits = readTwinLimits(options);

@@ -1,12 +1,12 @@
 /** `trial replay`: repeats the trial in a failure file, and reports whether it still runs the same way. */
 
-import { Trace } from "../../../extensions/real-kafka/first-difference/trace.ts";
 import { readCallFile } from "../../api/fast-check/call-file.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { formatChange } from "../../trial/replay/changed-scenario.ts";
 import { Exposure } from "../../trial/replay/exposure.ts";
 import type { FailureFile } from "../../trial/replay/failure-file.ts";
 import type { TrialResult } from "../../trial/result.ts";
+import type { TrialOptions } from "../../trial/trial.ts";
 import { runJson } from "../../ui/report/files/json.ts";
 import {
   newestCommands,
@@ -23,10 +23,10 @@ import { readLog } from "../options.ts";
 import { type Output, outputOf } from "../output.ts";
 import { trialOfFile } from "../request/named-trial.ts";
 import { execute, printResult } from "../run/execute.ts";
-import { hostChanges } from "../../../extensions/services/cli/host-changes.ts";
 import { NEEDS_REAL_RELEASE, NEEDS_REAL_ZOOKEEPER } from "./other-release.ts";
-import { NEEDS_REAL_KAFKA, showFirstDifference } from "./patched-file.ts";
+import { NEEDS_REAL_KAFKA } from "./patched-file.ts";
 import { replayCallFile } from "./replay-calls.ts";
+import { joinReplay } from "./replay-parts.ts";
 import { type ReplayReport, reportToCi } from "./replay-report.ts";
 import { type ReplayRequest, readReplayRequest } from "./replay-request.ts";
 import {
@@ -38,24 +38,11 @@ import {
 import { judgeReplay, type Replay, type ReplayVerdict } from "./replay-verdict.ts";
 
 export interface ReplayOptions extends VariationOptions, ReplayChanges {
-  readonly confirm?: boolean;
-  readonly attempts?: string;
   readonly junit?: string;
   readonly log?: string | true;
   readonly verbose?: boolean;
   readonly json?: boolean;
 }
-
-const NOT_WITH_CONFIRM = [
-  "patch",
-  "kafka",
-  "zookeeper",
-  "log",
-  "set",
-  "config",
-  "variant",
-  "junit",
-] as const;
 
 export async function replayCommandLine(
   path: string,
@@ -64,14 +51,6 @@ export async function replayCommandLine(
 ): Promise<ExitCode> {
   const output = outputOf(options, io);
   readLog(options.log);
-  if (options.confirm === true) {
-    const flag = NOT_WITH_CONFIRM.find((name) => isGiven(options[name]));
-    if (flag !== undefined) throw new UsageError(`--${flag}: does not apply to --confirm`);
-    if (isGiven(options.failOn)) throw new UsageError("--fail-on: does not apply to --confirm");
-    const { confirmFailure } = await import("../../../extensions/real-kafka/cli/confirm-failure.ts");
-    return confirmFailure(path, options, output);
-  }
-  if (options.attempts !== undefined) throw new UsageError("--attempts: needs --confirm");
   const report = await replayFile(path, options, output);
   reportToCi([report], options, output);
   if (options.json === true) io.out(jsonLine(report.result));
@@ -79,7 +58,7 @@ export async function replayCommandLine(
 }
 
 /** A flag that may be repeated defaults to an empty list. */
-function isGiven(value: unknown): boolean {
+export function isGiven(value: unknown): boolean {
   return [value ?? []].flat().length > 0;
 }
 
@@ -120,10 +99,14 @@ async function replayFailure(
   const notes = [...(recorded.scenario.notes ?? []), ...request.notes];
   const scenario = { ...recorded.scenario, notes };
   const trial = { ...recorded, scenario, allowUnchanged: request.isRepair };
-  const trace = options.patch === undefined ? null : new Trace();
+  const parts = await joinReplay(file, options, output);
   const exposure = new Exposure();
   const watched = request.formerScenario === null ? trial : exposure.watching(trial);
-  const executed = execute(trace?.recording(watched) ?? watched, { log, verify: false }, output);
+  const observed = parts.reduce<TrialOptions>(
+    (before, part) => part.watching?.(before) ?? before,
+    watched,
+  );
+  const executed = execute(observed, { log, verify: false }, output);
   const { result, wallMs } = executed;
   const replay = { ...request, trial, result, exposure };
   const verdict = await judgeReplay(replay, limits, output);
@@ -137,9 +120,8 @@ async function replayFailure(
   ];
   const commands = [...replayCommands(path, options), ...newestCommands(result, path, options)];
   printResult({ ...executed, summary }, trial, commands, output, { failures, below });
-  const comparison = trace && (await showFirstDifference(file, result, trace, output));
-  const changed = hostChanges(file, result);
-  if (changed !== null) output.say([field("Changed", changed)]);
+  const added = {};
+  for (const part of parts) Object.assign(added, await part.report(result));
   output.say(variationLines(variations));
   const { status, headline } = summary;
   const isUnproven = status === "violated" || status === "inconclusive";
@@ -148,7 +130,7 @@ async function replayFailure(
     ...runJson(result, { tool: TOOL, wallMs, file: path }),
     ...(isOverruled && { status, verdict: status === "violated" ? status : "unknown", headline }),
     ...(file.property && { property: file.property }),
-    ...comparison,
+    ...added,
     failures,
     replay: { ...recordingJson(file, result), ...(changes.length > 0 && { changes }) },
     ...(variations && { variations }),

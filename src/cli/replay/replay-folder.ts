@@ -29,7 +29,7 @@ export async function replayFolder(
   options: ReplayOptions,
   io: Io,
 ): Promise<ExitCode> {
-  for (const name of ["confirm", "attempts", "log", "verbose"] as const) {
+  for (const name of ["log", "verbose"] as const) {
     if (options[name] !== undefined)
       throw new UsageError(`--${name}: needs one file, but ${folder} is a folder`);
   }
@@ -37,7 +37,7 @@ export async function replayFolder(
   // A mistake in a flag is reported once, and not for each file.
   readReplayVariant(options.variant, io.cwd);
   readFailOn(options.failOn);
-  readSettingsOptions({ set: options.set ?? [], config: options.config ?? [] }, io.cwd);
+  readSettingsOptions({ set: options.set ?? [], config: options.config ?? [] }, io);
   const files = failureFilesIn(folder, io.cwd);
   const progress = new ProgressLine(io);
   const replays: ReplayReport[] = [];

@@ -1,7 +1,8 @@
 /** Reads a failure file, and applies the flags with which `trial replay` changes its trial. */
+
 import { resolve } from "node:path";
-import { readFailureFile } from "../../../entries/testing/scenarios.ts";
 import { propertyPathOf } from "../../campaign/files/property-file.ts";
+import { readFailureFile } from "../../campaign/files/read-failure.ts";
 import { memoryError } from "../../campaign/memory.ts";
 import type { Conditions } from "../../campaign/twins/twin-job.ts";
 import { variantDigest } from "../../campaign/variants/variant-files.ts";
@@ -49,7 +50,7 @@ export function readReplayRequest(path: string, flags: ReplayChanges, io: Io): R
   const { kafka, zookeeper, patch } = flags;
   const given = readReplayVariant(flags.variant, io.cwd);
   const isReplaced = flags.variant !== undefined;
-  const stored = readFailureFile(path, io.cwd, io.err, isReplaced);
+  const stored = readFailureFile(path, io.cwd, io.err, io.extensions, isReplaced);
   if (given !== null && stored.real !== undefined)
     throw new UsageError(`--variant ${given}: changes the model, but ${path} ran on real Kafka`);
   const variant = isReplaced ? given : stored.variant;
@@ -101,7 +102,7 @@ function withSettings(
   if (set.length + config.length === 0) return { file, changes: [], notes: [] };
   if (config.length > 0 && file.scenario.rollout !== undefined)
     throw new UsageError(`--config: cannot replace the files of the rollout in ${path}. Use --set`);
-  const given = readSettingsOptions({ set, config }, io.cwd, file.real !== undefined);
+  const given = readSettingsOptions({ set, config }, io, file.real !== undefined);
   const source = { file: path, isShipped: file.isShipped };
   const { scenario, changes, notes } = changeScenario(file, given.overrides, source);
   refuseRecordedDefaults(file.scenario, scenario, given.overrides);

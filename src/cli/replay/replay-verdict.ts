@@ -1,6 +1,5 @@
 /** Decides whether a replayed failure remains, is fixed, or was not tested. */
 
-import { runTrial } from "../../../entries/trials.ts";
 import { assertChecksHeld } from "../../api/assert-checks.ts";
 import { assertedChecks, recheckProperty } from "../../campaign/twins/property-recheck.ts";
 import { failureUnder, unmetConditions } from "../../campaign/twins/twin-job.ts";
@@ -19,6 +18,7 @@ import {
 import type { TrialResult } from "../../trial/result.ts";
 import { type Summary, summarize } from "../../trial/summary/summary.ts";
 import type { TrialOptions } from "../../trial/trial.ts";
+import { runTrial } from "../../trial/trial.ts";
 import type { Variant } from "../../trial/variant/variant.ts";
 import { firstLineOf } from "../../util/first-line.ts";
 import { ExitCode } from "../exit-code.ts";

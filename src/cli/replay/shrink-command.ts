@@ -1,7 +1,6 @@
 /** `trial shrink`: minimizes a failing trial, then prints the required faults and a narrative. */
 
 import { dirname, join, resolve } from "node:path";
-import { runTrial, Shrinker } from "../../../entries/trials.ts";
 import { readCallFile } from "../../api/fast-check/call-file.ts";
 import { joinPath, legalName, relativePath } from "../../campaign/files/paths.ts";
 import { propertyPathOf } from "../../campaign/files/property-file.ts";
@@ -16,8 +15,14 @@ import {
   formatFailureFile,
 } from "../../trial/replay/failure-file.ts";
 import { regressionText } from "../../trial/shrink/regression.ts";
-import { NotReproduced, type ShrinkRequest, type ShrinkResult } from "../../trial/shrink/shrink.ts";
+import {
+  NotReproduced,
+  Shrinker,
+  type ShrinkRequest,
+  type ShrinkResult,
+} from "../../trial/shrink/shrink.ts";
 import { findTarget } from "../../trial/shrink/target.ts";
+import { runTrial } from "../../trial/trial.ts";
 import { runCommand } from "../../ui/report/terminal/commands.ts";
 import { field } from "../../ui/report/terminal/fields.ts";
 import { storyLines } from "../../ui/report/terminal/narrative.ts";
@@ -80,12 +85,15 @@ export async function shrinkCommandLine(
   const began = io.now();
   let shrinker: Shrinker;
   try {
-    shrinker = new Shrinker({
-      ...input,
-      target,
-      ...(keepSettings && { keepSettings }),
-      isUnsupported: (error) => error instanceof CannotRunKafka,
-    });
+    shrinker = new Shrinker(
+      {
+        ...input,
+        target,
+        ...(keepSettings && { keepSettings }),
+        isUnsupported: (error) => error instanceof CannotRunKafka,
+      },
+      io.extensions,
+    );
   } catch (error) {
     if (!(error instanceof NotReproduced)) throw error;
     return nothing(`${argument}: ${error.message} any more: nothing to shrink`, options, io);

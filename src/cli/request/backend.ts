@@ -1,9 +1,9 @@
 /** Selects the cluster that a command's trials run on: the model or real Kafka. */
 
-import { EXTENSIONS } from "../../../entries/extensions.ts";
+import { missingExtension } from "../../campaign/extension.ts";
 import type { RealKafka } from "../../cluster/backend.ts";
 import type { Io } from "../io.ts";
-import type { Backend } from "./real-option.ts";
+import type { Backend } from "./extension.ts";
 
 export type { Backend };
 
@@ -13,13 +13,15 @@ export type { Backend };
  */
 export async function backendFor(
   wanted: RealKafka | null,
-  io: Pick<Io, "err" | "terminal">,
+  io: Pick<Io, "err" | "terminal" | "extensions">,
   logs: string | null = null,
 ): Promise<Backend> {
-  if (wanted === null) return { backend: { extensions: EXTENSIONS }, kafka: null };
-  const { realBackend } = await import("../../../extensions/real-kafka/cli/real-setup.ts");
-  const real = await realBackend(wanted, io, logs);
-  return { ...real, backend: { ...real.backend, extensions: EXTENSIONS } };
+  const { extensions } = io;
+  if (wanted === null) return { backend: { extensions }, kafka: null };
+  const installer = extensions.find((extension) => extension.installBackend);
+  const real = await (installer?.installBackend?.(wanted, io, logs) ??
+    missingExtension("real Kafka"));
+  return { ...real, backend: { ...real.backend, extensions } };
 }
 
 /** The default time limit of a command that searches through many trials. */

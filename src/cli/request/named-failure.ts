@@ -1,7 +1,7 @@
 /** Finds the failures of the trial that a command names, so that other trials can be tested for them. */
+
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
-import { runTrial } from "../../../entries/trials.ts";
 import {
   loadProperty,
   type PropertyFile,
@@ -23,6 +23,7 @@ import type { Demands } from "../../trial/failure/requirements.ts";
 import type { FailureFile } from "../../trial/replay/failure-file.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import type { TrialOptions } from "../../trial/trial.ts";
+import { runTrial } from "../../trial/trial.ts";
 import { firstLineOf } from "../../util/first-line.ts";
 import type { Io } from "../io.ts";
 import { runAndWarn } from "./named-trial.ts";

@@ -2,13 +2,13 @@
 
 import { realpathSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { findScenario, prepare, readFailureFile } from "../../../entries/testing/scenarios.ts";
-import { recordedTrial } from "../../../extensions/serve/server/recorded-trial.ts";
-import { runTrial } from "../../../entries/trials.ts";
 import { relativePath } from "../../campaign/files/paths.ts";
+import { readFailureFile } from "../../campaign/files/read-failure.ts";
+import { recordedTrial } from "../../campaign/files/recorded-trial.ts";
 import { Store } from "../../campaign/files/store.ts";
-import { shippedScenarios } from "../../campaign/library.ts";
+import { findScenario, shippedScenarios } from "../../campaign/library.ts";
 import type { SeededTrial, TrialRequest } from "../../campaign/trial-request.ts";
+import { prepare } from "../../campaign/trial-request.ts";
 import { realKafkaOf } from "../../cluster/backend.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import type { ScenarioFile } from "../../scenario/scenario-file.ts";
@@ -17,6 +17,7 @@ import type { FailureFile } from "../../trial/replay/failure-file.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import { scenarioText } from "../../trial/shrink/regression.ts";
 import type { TrialOptions } from "../../trial/trial.ts";
+import { runTrial } from "../../trial/trial.ts";
 import type { TrialName } from "../../ui/report/terminal/commands.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import type { Io } from "../io.ts";
@@ -55,7 +56,7 @@ export function readFailureArgument(
     if ((options[name] ?? []).length === 0) continue;
     throw new UsageError(`--${name}: only applies to a scenario; a failure file cannot be changed`);
   }
-  const file = readFailureFile(argument, io.cwd, io.err);
+  const file = readFailureFile(argument, io.cwd, io.err, io.extensions);
   printWarnings(file.warnings ?? [], io);
   return file;
 }
@@ -66,7 +67,7 @@ export function readFailureArgument(
  */
 export async function trialOfFile(file: FailureFile, io: Io): Promise<TrialOptions> {
   const { backend } = await backendFor(realKafkaOf(file), io);
-  return { ...recordedTrial(file), ...backend };
+  return { ...recordedTrial(file, io.extensions), ...backend };
 }
 
 export interface NamedTrial extends Backend {
@@ -84,7 +85,7 @@ export async function trialOfRequest(
   io: Io,
   logs: string | null = null,
 ): Promise<NamedTrial> {
-  const { file, trialFor } = prepare(request);
+  const { file, trialFor } = prepare({ ...request, extensions: io.extensions });
   const trial = trialFor(seed);
   const { backend, kafka } = await backendFor(request.kafka, io, logs);
   const overrides = [...request.given, ...realOverrides(kafka)];
@@ -107,7 +108,7 @@ export async function readScenarioArgument(
   which: string,
   io: Io,
 ): Promise<NamedTrial> {
-  const source = findScenario(argument, io.cwd);
+  const source = findScenario(argument, io.cwd, io.extensions);
   const flags = readRequest(options, io, [source]);
   const request = { ...forScenarios(flags, [source], options, io), source };
   if (options.seed === undefined) {

@@ -1,7 +1,11 @@
 /** The index of names that `trial list` prints and `trial explain` looks up. */
 
-import { findScenario, parseSource } from "../../../entries/testing/scenarios.ts";
-import { shippedRollouts, shippedScenarios } from "../../campaign/library.ts";
+import {
+  findScenario,
+  parseText,
+  shippedRollouts,
+  shippedScenarios,
+} from "../../campaign/library.ts";
 import { EVIDENCE_DESCRIPTIONS, KNOWN_BUGS } from "../../checks/bugs/catalog.ts";
 import { RETIRED_BUGS } from "../../checks/bugs/retired.ts";
 import { CATALOGUE } from "../../checks/catalogue.ts";
@@ -70,7 +74,7 @@ function topicOf(scenario: ScenarioFile["value"]): string {
 export const LISTED: { readonly [section: string]: Section } = {
   scenarios: (cwd) =>
     [...shippedScenarios(), ...shippedRollouts()].sort().map((name) => {
-      const { value } = parseSource(findScenario(name, cwd));
+      const { value } = parseText(findScenario(name, cwd));
       return {
         name,
         description: String(value["description"] ?? "").trim(),

@@ -1,7 +1,6 @@
 /** Parses `--real`, the options that go with it, and `--kafka`. */
 import { existsSync, readdirSync } from "node:fs";
 import { resolve } from "node:path";
-import { releaseNamed, zooKeeperNamed } from "../../cluster/real-releases.ts";
 import type { ImpliedCluster } from "../../campaign/extension.ts";
 import {
   changesOf,
@@ -10,11 +9,10 @@ import {
   type RealKafka,
 } from "../../cluster/backend.ts";
 import { CannotRunKafka } from "../../cluster/errors.ts";
-import type { ChangedCode } from "../../cluster/real-evidence.ts";
+import { releaseNamed, zooKeeperNamed } from "../../cluster/real-releases.ts";
 import { findRelease, newestWith } from "../../scenario/cluster/kafka-release.ts";
 import type { Override } from "../../scenario/overrides.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
-import type { TrialOptions } from "../../trial/trial.ts";
 import { orElse } from "../../util/or-else.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import type { Io } from "../io.ts";
@@ -37,16 +35,6 @@ export interface RealOptions {
   readonly kafka?: string;
   readonly mode?: string;
   readonly clients?: string;
-}
-
-/** The cluster that a command's trials run on. */
-export interface Backend {
-  /** The trial options that select the cluster. They are empty for the model. */
-  readonly backend: Pick<TrialOptions, "cluster" | "startDate" | "extensions">;
-  /** Null for the model. Its JVMs start cold if they cannot start warm on this machine. */
-  readonly kafka: RealKafka | null;
-  /** Absent without a patch or a base. */
-  readonly changedCode?: ChangedCode | undefined;
 }
 
 /** Returns the requested real Kafka, or null for the model. Throws UsageError. */

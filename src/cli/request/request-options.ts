@@ -13,6 +13,7 @@ import { UsageError } from "../../util/usage-error.ts";
 import { isOlder } from "../../util/versions.ts";
 import type { Io } from "../io.ts";
 import { readVariant } from "../options.ts";
+import type { RolloutRequest } from "./extension.ts";
 import {
   canRunZooKeeper,
   forRealCode,
@@ -20,7 +21,6 @@ import {
   type RealOptions,
   wantedKafka,
 } from "./real-option.ts";
-import type { RolloutRequest } from "../../../extensions/settings-files/cli/rollout-files.ts";
 import { flagOverrides, readSettingsOptions, type SettingsOptions } from "./settings-option.ts";
 
 export interface RequestOptions extends SettingsOptions, RealOptions {
@@ -38,14 +38,14 @@ export interface RequestFlags extends Required<Omit<TrialRequest, "source" | "is
 /** Pass the scenarios, because a rollout reads `--config` in its own way. Throws UsageError or ScenarioError. */
 export function readRequest(
   written: RequestOptions,
-  io: Pick<Io, "cwd">,
+  io: Pick<Io, "cwd" | "extensions">,
   sources: readonly ScenarioSource[] = [],
 ): RequestFlags {
   const options = written.zookeeper === undefined ? written : { mode: "zookeeper", ...written };
   const kafka = wantedKafka(options, io);
   const { config = [] } = options;
   const rollout = config.length === 0 ? null : rolloutRequest(sources, options);
-  const files = readSettingsOptions({ config }, io.cwd, kafka !== null, rollout);
+  const files = readSettingsOptions({ config }, io, kafka !== null, rollout);
   const given = [...files.overrides, ...flagOverrides(options)];
   const variant = readVariant(options.variant, io.cwd);
   if (kafka !== null && variant !== null) {
@@ -76,7 +76,7 @@ export function forScenarios(
   flags: RequestFlags,
   sources: readonly ScenarioSource[],
   options: RequestOptions,
-  io: Pick<Io, "cwd">,
+  io: Pick<Io, "cwd" | "extensions">,
 ): RequestFlags {
   const rollout = sources.find((source) => "rollout" in parseText(source).value);
   if (rollout === undefined) {
@@ -106,7 +106,7 @@ function inNamedMode(
   flags: RequestFlags,
   sources: readonly ScenarioSource[],
   options: RequestOptions,
-  io: Pick<Io, "cwd">,
+  io: Pick<Io, "cwd" | "extensions">,
 ): RequestFlags {
   const { kafka, given, implied } = flags;
   if (kafka === null || implied.mode === undefined || sources.length === 0) return flags;
@@ -125,7 +125,7 @@ function forEnsembles(
   flags: RequestFlags,
   sources: readonly ScenarioSource[],
   options: RequestOptions,
-  io: Pick<Io, "cwd">,
+  io: Pick<Io, "cwd" | "extensions">,
 ): RequestFlags {
   const files = flags.kafka === null ? [] : sources.map((source) => parseText(source).value);
   if (files.length === 0 || !files.every((file) => "zookeeperClients" in file)) return flags;

@@ -1,13 +1,14 @@
 /** Runs a single trial for `run` and `replay`, with its log or progress, and prints its result. */
 
-import { runTrial, verifyTrial } from "../../../entries/trials.ts";
 import { TOOL } from "../../campaign/version.ts";
 import type { NemesisDraw } from "../../faults/nemesis.ts";
 import { checkRepetition } from "../../trial/replay/repetition.ts";
 import type { Difference } from "../../trial/replay/verify.ts";
+import { verifyWith } from "../../trial/replay/verify.ts";
 import type { TrialResult } from "../../trial/result.ts";
 import type { Summary } from "../../trial/summary/summary.ts";
 import type { Trial, TrialOptions } from "../../trial/trial.ts";
+import { runTrial } from "../../trial/trial.ts";
 import { variantName } from "../../trial/variant/names.ts";
 import { attachFullLog } from "../../ui/report/log/full-log.ts";
 import { ShortLog } from "../../ui/report/log/short-log.ts";
@@ -58,7 +59,7 @@ export function execute(
   try {
     const { result, difference } = fixable(() =>
       verify
-        ? verifyTrial({ ...options, onWorld })
+        ? verifyWith(runTrial, { ...options, onWorld })
         : { result: runTrial({ ...options, onWorld }), difference: undefined },
     );
     const wallMs = (io.now() - from) / (verify ? 2 : 1);

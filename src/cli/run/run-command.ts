@@ -1,20 +1,11 @@
 /** `trial run`: runs one scenario with one seed, in three steps: parse, run, print. */
 
 import { resolve } from "node:path";
-import { findScenario } from "../../../entries/testing/scenarios.ts";
-import { ProjectFiles } from "../../../extensions/services/infer/project-files.ts";
-import {
-  PROJECT_SCENARIO,
-  refuseToOverwrite,
-  writeStarter,
-} from "../../../extensions/services/infer/starter.ts";
-import { surveyOf } from "../../../extensions/services/infer/survey.ts";
 import { writeHistoryFile } from "../../campaign/files/history-file.ts";
 import { writeOutput } from "../../campaign/files/output-file.ts";
-import { isFolder, joinPath } from "../../campaign/files/paths.ts";
 import { originOf } from "../../campaign/files/scenario-digest.ts";
 import { Store } from "../../campaign/files/store.ts";
-import { parseText } from "../../campaign/library.ts";
+import { findScenario, type ScenarioSource } from "../../campaign/library.ts";
 import { isSeedRange } from "../../campaign/planning/seeds.ts";
 import { shellWord } from "../../campaign/shell-word.ts";
 import { TOOL } from "../../campaign/version.ts";
@@ -49,6 +40,7 @@ import type { Io } from "../io.ts";
 import { jsonLine } from "../json.ts";
 import { readFingerprint, readLog, readSeed } from "../options.ts";
 import { type Output, outputOf, warnAboutStore } from "../output.ts";
+import type { RequestExtension } from "../request/extension.ts";
 import {
   type NamedTrial,
   type NamingOptions,
@@ -73,8 +65,17 @@ export interface RunOptions extends NamingOptions {
   readonly report?: string | true;
   /** With `--real`, the folder in which to keep the servers' files. */
   readonly logs?: string;
-  /** Save the scenario that is inferred for a project. */
-  readonly write?: boolean;
+}
+
+/** What an extension can add to `trial run`. */
+export interface RunExtension extends RequestExtension {
+  /** Called before the scenario is read. Throws UsageError. */
+  joinRun?(argument: string, options: RunOptions, io: Io): RunPart | null;
+}
+
+export interface RunPart {
+  /** Called once the flags have been accepted, and before the trial is prepared. */
+  accepted(source: ScenarioSource): void;
 }
 
 /** A validated command line. */
@@ -102,8 +103,9 @@ export async function runCommandLine(
 
 /** Throws UsageError or ScenarioError. */
 async function parse(argument: string, options: RunOptions, io: Io): Promise<ParsedRun> {
-  const project = options.write === true ? projectToSave(argument, io.cwd) : null;
-  const source = findScenario(argument, io.cwd);
+  const extensions: readonly RunExtension[] = io.extensions;
+  const parts = extensions.flatMap((extension) => extension.joinRun?.(argument, options, io) ?? []);
+  const source = findScenario(argument, io.cwd, io.extensions);
   const flags = readRequest(options, io, [source]);
   if (flags.kafka === null && options.logs !== undefined) {
     throw new UsageError(`--logs ${options.logs}: needs --real, because the model writes no files`);
@@ -119,11 +121,7 @@ async function parse(argument: string, options: RunOptions, io: Io): Promise<Par
     );
   const failOn = readFailOn(options.failOn);
   const fingerprint = readFingerprint(options.fingerprint);
-  if (project !== null) {
-    writeStarter(surveyOf(new ProjectFiles(project)), parseText(source).value);
-    const saved = joinPath(argument, PROJECT_SCENARIO);
-    io.err(`Saved ${saved}. Edit it, and run: npx trial run ${shellWord(argument)}\n`);
-  }
+  for (const part of parts) part.accepted(source);
   const logs = options.logs === undefined ? null : resolve(io.cwd, options.logs);
   const request = { ...forScenarios(flags, [source], options, io), source };
   const named = await trialOfRequest(request, seed, io, logs);
@@ -136,17 +134,6 @@ export function campaignHint(scenario: string, seeds: string): string {
   const range = isSeedRange(seeds) ? seeds : "1..100";
   const budget = range.endsWith("..") ? " --budget 1m" : "";
   return `To run many seeds, use:\n  npx trial campaign ${shellWord(scenario)} --seeds ${range}${budget}`;
-}
-
-/** Returns the folder for `--write`. Throws UsageError. */
-function projectToSave(folder: string, cwd: string): string {
-  if (!isFolder(resolve(cwd, folder))) {
-    throw new UsageError(
-      `--write: expected a project's folder, such as "trial run . --write", found ${folder}`,
-    );
-  }
-  refuseToOverwrite(resolve(cwd, folder), folder);
-  return resolve(cwd, folder);
 }
 
 async function print(

@@ -5,88 +5,24 @@
 import { resolve } from "node:path";
 import { Option } from "commander";
 import { isFolder } from "../../campaign/files/paths.ts";
-import { FAIL_ON_FORMS } from "../../trial/failure/requirements.ts";
 import { UsageError } from "../../util/usage-error.ts";
-import type { AuditCommandOptions } from "../../../extensions/audit/cli/audit-command.ts";
 import type { BisectOptions } from "../campaign/bisect-command.ts";
 import type { CampaignCommandOptions } from "../campaign/campaign-command.ts";
 import type { MergeOptions } from "../campaign/merge-command.ts";
 import type { OddsOptions } from "../campaign/odds-command.ts";
 import type { WorkerCommandOptions } from "../campaign/worker-command.ts";
 import {
-  CLIENTS_HELP,
-  COLD_HELP,
   CONFIG_HELP,
+  FAIL_ON_HELP,
   JSON_HELP,
-  KAFKA_HELP,
-  MODE_HELP,
-  ofScenario,
-  REAL_HELP,
   type Registrar,
   repeated,
   SET_HELP,
-  withChanges,
   withSettings,
 } from "../registrar.ts";
 import type { ReplayOptions } from "../replay/replay-command.ts";
 import type { ShrinkCommandOptions } from "../replay/shrink-command.ts";
-import { rejectChanges } from "../request/real-option.ts";
 import { campaignHint, type RunOptions, runCommandLine } from "./run-command.ts";
-
-const FAIL_ON_HELP = `also exit with 1 on: ${FAIL_ON_FORMS}`;
-
-export function registerAudit({ command, end, io }: Registrar): void {
-  command("audit [file...]", "run common incidents against a model of your cluster", [
-    "trial audit --bootstrap-server kafka1:9092 producer.properties",
-    "trial audit server.properties producer.properties",
-    "trial audit docker-compose.yml --report",
-    "trial audit deploy --client kafkajs",
-    "trial audit kafka.yaml topics.txt --set brokers=6 --write incidents",
-  ])
-    .option(
-      "--bootstrap-server <host:port>",
-      "read the brokers and topics from a running cluster, which is not changed",
-    )
-    .option(
-      "--command-config <file>",
-      "the properties file with the TLS and SASL settings, as for Kafka's tools",
-    )
-    .option(
-      "--snapshot <file>",
-      "save what the cluster reported, without secrets, for audit or --config to read later",
-    )
-    .option("--kafka <release>", KAFKA_HELP)
-    .option("--mode <mode>", MODE_HELP)
-    .option("--clients <library>", CLIENTS_HELP)
-    .addOption(repeated("--set <key=value>", SET_HELP))
-    .option(
-      "--client <library>",
-      "give the model's clients the defaults of librdkafka, kafkajs, kafka-python-2, aiokafka or sarama",
-    )
-    .option("--seeds <range>", "the seeds to run for each incident", "1..3")
-    .option("--workers <count>", "the number of worker threads (default: one per core)")
-    .option("--write <folder>", "save the scenarios here instead of in the store")
-    .option("--report [file]", "write an HTML report")
-    .addOption(repeated("--fail-on <what>", FAIL_ON_HELP))
-    .option("--strict", "with --fail-on, exit with 2 if an unread resource refers to Kafka")
-    .option("--dry-run", "show the exposed topics and what was read, and run nothing")
-    .option("--verbose", "show every topic, warning, incident and setting, instead of one screen")
-    .option("--json", JSON_HELP)
-    .action(async (files: string[], options: AuditCommandOptions) => {
-      const { auditCommandLine } = await import("../../../extensions/audit/cli/audit-command.ts");
-      end(await auditCommandLine(files, options, io));
-    });
-}
-
-export function registerInit({ command, end, io }: Registrar): void {
-  command("init [folder]", "write a commented trial.yaml for the project in a folder", [
-    "trial init",
-    "trial init services/orders",
-  ]).action(async (folder = ".") => {
-    const { initCommandLine } = await import("../../../extensions/services/cli/init-command.ts");
-    end(initCommandLine(folder, io));
-  });
-}
 
 export function registerRunning({ command, end, io }: Registrar): void {
   const run = command("run <scenario>", "run one scenario with one seed", [
@@ -110,27 +46,23 @@ export function registerRunning({ command, end, io }: Registrar): void {
     .option("--history <file>", "write the client history as NDJSON, or as Jepsen's EDN for *.edn")
     .addOption(repeated("--fail-on <what>", FAIL_ON_HELP))
     .option("--junit <file>", "write the result as JUnit XML")
-    .option("--write", "for a project's folder: save the inferred scenario in it as trial.yaml")
     .option("--watch", "rerun whenever the scenario file changes")
-    .option("--real [folder]", REAL_HELP)
-    .option("--cold", COLD_HELP)
-    .option("--logs <folder>", "with --real: keep the servers' logs and files in this folder");
-  withChanges(run).action(
-    async (
-      scenario: string,
-      options: RunOptions & { readonly watch?: boolean; readonly seeds?: string | true },
-    ) => {
-      if (options.seeds !== undefined)
-        throw new UsageError(
-          `--seeds: run takes one --seed. ${campaignHint(scenario, String(options.seeds))}`,
-        );
-      if (options.watch !== true) end(await runCommandLine(scenario, options, io));
-      else {
-        const { watchRun } = await import("./watch.ts");
-        end(await watchRun(scenario, options, io));
-      }
-    },
-  );
+    .action(
+      async (
+        scenario: string,
+        options: RunOptions & { readonly watch?: boolean; readonly seeds?: string | true },
+      ) => {
+        if (options.seeds !== undefined)
+          throw new UsageError(
+            `--seeds: run takes one --seed. ${campaignHint(scenario, String(options.seeds))}`,
+          );
+        if (options.watch !== true) end(await runCommandLine(scenario, options, io));
+        else {
+          const { watchRun } = await import("./watch.ts");
+          end(await watchRun(scenario, options, io));
+        }
+      },
+    );
 
   const campaign = command("campaign [scenario...]", "run many seeds of one or more scenarios", [
     "trial campaign --budget 60s",
@@ -157,17 +89,6 @@ export function registerRunning({ command, end, io }: Registrar): void {
       "--queue <url>",
       "distribute the trials to workers through this Redis URL (see trial worker)",
     )
-    .option("--real [folder]", REAL_HELP)
-    .option("--cold", COLD_HELP);
-  withChanges(campaign)
-    .option(
-      "--first-difference",
-      "with --patch: group where trials first differ from unpatched ones",
-    )
-    .option(
-      "--confirm",
-      "rerun one trial on real Kafka for each cause of loss and each --fail-on condition that the model met",
-    )
     .option("--bail <count>", "stop after this many failures")
     .option("--verdict-only", "end each trial at its first violation, and write no failure files")
     .option("--resume [journal]", "continue an interrupted campaign (default: the newest)");
@@ -181,9 +102,6 @@ export function registerRunning({ command, end, io }: Registrar): void {
     .addOption(repeated("--fail-on <what>", FAIL_ON_HELP))
     .option("--junit <file>", "write the results as JUnit XML")
     .action(async (scenarios: string[], options: CampaignCommandOptions) => {
-      if (options.firstDifference === true && !(options.real && options.patch)) {
-        throw new UsageError("--first-difference: needs --real and --patch");
-      }
       if ((options.with?.length ?? 0) > 0) {
         if (options.resume !== undefined) {
           throw new UsageError("--resume: a comparison of settings (--with) cannot be resumed");
@@ -193,12 +111,6 @@ export function registerRunning({ command, end, io }: Registrar): void {
             "--verdict-only: a comparison of settings (--with) needs complete trials",
           );
         }
-        if (options.real !== undefined || options.confirm === true) {
-          throw new UsageError(
-            "--with: a comparison of settings runs on the model only, without --real",
-          );
-        }
-        rejectChanges(options, "needs --real, and cannot be combined with --with");
         const { sweepCommandLine } = await import("../campaign/sweep-command.ts");
         end(await sweepCommandLine(scenarios, options, io));
         return;
@@ -229,7 +141,7 @@ export function registerRunning({ command, end, io }: Registrar): void {
       end(await workerCommandLine(options, io));
     });
 
-  ofScenario(
+  withSettings(
     command("odds <what>", "estimate a failure's rate, and the seeds needed to confirm a fix", [
       "trial odds store/latest/failure.json",
       "trial odds swarm --seed 5 --variant no-truncation --budget 30s",
@@ -284,14 +196,9 @@ export function registerRunning({ command, end, io }: Registrar): void {
     .addOption(repeated("--config <file>", CONFIG_HELP))
     .addOption(repeated("--fail-on <what>", FAIL_ON_HELP))
     .option("--variant <name>", "replace the recorded variant with a file, a planted bug or none")
-    .option("--patch <classes>", "replace classes of real Kafka, and show the first difference")
-    .option("--kafka <release>", "run the same faults on another release of real Kafka")
-    .option("--zookeeper <release>", "run the same faults on another release of real ZooKeeper")
     .option("--variations <count>", "other timings to try if the failure seems fixed (default: 20)")
     .option("--budget <duration>", "time limit for a file's variations (default: 10m)")
     .option("--workers <count>", "worker threads for variations (default: one per core)")
-    .option("--confirm", "try to reproduce a failure of the model on real Kafka")
-    .option("--attempts <count>", "with --confirm: the most trials on real Kafka (default: 10)")
     .option("--log [form]", "print each state transition (short) or every observation (full)")
     .option("--verbose", "show every setting, fault, finding and check")
     .option("--json", JSON_HELP)
@@ -305,7 +212,7 @@ export function registerRunning({ command, end, io }: Registrar): void {
       end(await replayCommandLine(file, options, io));
     });
 
-  ofScenario(
+  withSettings(
     command("shrink <file-or-scenario>", "minimize a failing trial", [
       "trial shrink store/latest/failure.json",
       "trial shrink swarm --seed 1 --variant unclean-election-always",

@@ -5,7 +5,7 @@
 
 import { unwatchFile, watchFile } from "node:fs";
 import { resolve } from "node:path";
-import { findScenario } from "../../../entries/testing/scenarios.ts";
+import { findScenario } from "../../campaign/library.ts";
 import { ScenarioError } from "../../scenario/scenario-error.ts";
 import { ESCAPE } from "../../ui/report/terminal/safe-output.ts";
 import { UsageError } from "../../util/usage-error.ts";
@@ -20,7 +20,7 @@ const CLEAR = ["[2J", "[3J", "[H"].map((word) => ESCAPE + word).join("");
 
 /** Keeps the same seed, so that any difference comes from the edit. Throws UsageError. */
 export function watchRun(scenario: string, options: RunOptions, io: Io): Promise<ExitCode> {
-  const source = resolve(io.cwd, findScenario(scenario, io.cwd).file);
+  const source = resolve(io.cwd, findScenario(scenario, io.cwd, io.extensions).file);
   const settings = (options.config ?? []).map((file) => resolve(io.cwd, file.replace(/^\w+=/, "")));
   const { seed } = readSeed(options.seed);
   const run = () => runCommandLine(scenario, { ...options, seed }, io);

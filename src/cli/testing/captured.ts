@@ -1,9 +1,10 @@
-/** Runs the command line in-process in a temporary folder, and captures its output. */
+/** Runs the core's command line in-process in a temporary folder, and captures its output. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { runCli } from "../cli.ts";
-import type { Io } from "../io.ts";
+import type { CliExtension } from "../extension.ts";
+import type { Terminal } from "../terminal.ts";
 
 export interface Captured {
   readonly code: number;
@@ -18,6 +19,7 @@ export class TestFolder {
   said = "";
   /** A new thread spends most of a short search on compiling code that the test's thread has already. */
   searchThreads = 0;
+  extensions: readonly CliExtension[] = [];
 
   write(name: string, text: string): void {
     writeFileSync(join(this.path, name), text);
@@ -47,7 +49,7 @@ export class TestFolder {
   async #run(argv: string[], listens: () => void): Promise<Captured> {
     let out = "";
     let err = "";
-    const io: Io = {
+    const terminal: Terminal = {
       out: (text) => {
         out += text;
       },
@@ -66,7 +68,7 @@ export class TestFolder {
       },
       now: () => performance.now(),
     };
-    const code = await runCli(argv, io);
+    const code = await runCli(argv, terminal, this.extensions);
     return { code, out, err };
   }
 

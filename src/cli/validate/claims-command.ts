@@ -4,7 +4,6 @@
  */
 import { availableParallelism } from "node:os";
 import { basename } from "node:path";
-import { type AllCompared, readCompared } from "../../../extensions/real-kafka/stories/compared.ts";
 import { packageRoot } from "../../campaign/library.ts";
 import type { OutcomeSummary } from "../../campaign/results/outcome-sum.ts";
 import { TOOL } from "../../campaign/version.ts";
@@ -24,6 +23,7 @@ import { nearest } from "../../util/nearest.ts";
 import { UsageError } from "../../util/usage-error.ts";
 import { CLAIMS } from "../../validate/claims/catalogue.ts";
 import type { Claim } from "../../validate/claims/claim.ts";
+import { type AllCompared, readCompared } from "../../validate/claims/compared.ts";
 import { type JudgedClaim, judgeClaims } from "../../validate/claims/judge.ts";
 import { readMeasured, writeMeasured } from "../../validate/claims/measured.ts";
 import { seenOnKafka } from "../../validate/claims/seen.ts";

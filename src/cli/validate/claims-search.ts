@@ -1,6 +1,6 @@
 /** Runs the searches for `trial claims`, with workers, progress output and Ctrl-C handling. */
 
-import { createRunner } from "../../campaign/workers/work.ts";
+import { modelRunner } from "../../campaign/workers/work.ts";
 import { grouped } from "../../ui/report/terminal/text.ts";
 import type { SearchOptions } from "../../validate/claims/search.ts";
 import type { Io } from "../io.ts";
@@ -15,7 +15,7 @@ export async function conducted<Result>(
   io: Io,
   run: (options: Omit<SearchOptions, "seeds">) => Promise<Result>,
 ): Promise<{ readonly value: Result; readonly interrupted: boolean }> {
-  const runner = await createRunner(workers);
+  const runner = await modelRunner(workers, io.extensions);
   let interrupted = false;
   let trials = 0;
   const from = io.now();

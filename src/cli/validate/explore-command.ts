@@ -1,10 +1,8 @@
 /** `trial explore`: searches a partition or a quorum for a user's question, or explores a named protocol. */
 
-import { EXTENSIONS } from "../../../entries/extensions.ts";
-import { findScenario } from "../../../entries/testing/scenarios.ts";
 import { sampleVariant } from "../../api/explore/variant-sample.ts";
 import { Store } from "../../campaign/files/store.ts";
-import { isPath, shippedScenarios } from "../../campaign/library.ts";
+import { findScenario, isPath, shippedScenarios } from "../../campaign/library.ts";
 import { variantPath } from "../../campaign/variants/variant-files.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { catalogueEntry } from "../../checks/catalogue.ts";
@@ -132,7 +130,7 @@ async function search(
   const from = io.now();
   const givenBudgetMs = readBudget(options.budget);
   const faults = readFaults(options.faults);
-  const source = scenario === undefined ? null : findScenario(scenario, io.cwd);
+  const source = scenario === undefined ? null : findScenario(scenario, io.cwd, io.extensions);
   const { variant, property, ...others } = options;
   const fromHere = (name: string | undefined): string | null =>
     isVariantPath(name) ? variantPath(name as string, io.cwd) : (name ?? null);
@@ -160,7 +158,7 @@ async function search(
     property: fromHere(property?.[0]),
     sampler: sampleVariant,
     threads: io.searchThreads,
-    extensions: EXTENSIONS,
+    extensions: io.extensions,
     store,
   });
   const paths = kafka && exploration.realPaths(backend, kafka.real);

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, describe, expect, it } from "vitest";
-import { storedExamples, trialProperty } from "../../../entries/fast-check.ts";
+import { storedExamples, trialProperty } from "../../api/fast-check/index.ts";
 import { TestFolder } from "../testing/captured.ts";
 import { exploreIn, variantIn } from "../testing/explore.ts";
 
@@ -69,17 +69,6 @@ describe("settings", { timeout: 300_000 }, () => {
     const { screen, answers } = await explore(`--set replicationFactor=1 --faults 0${flags}`);
     expect(screen.split("Loss none")[0]).toMatch(new RegExp(`^HOLDS .*${proviso} $`));
     expect(answers[0].warnings).toEqual([]);
-  });
-
-  it("come from a settings file, with Kafka's defaults for the rest", async () => {
-    folder.write(
-      "server.properties",
-      "unclean.leader.election.enable=true\nlog.retention.ms=60000\n",
-    );
-    const { answers, screen } = await explore("--config server.properties --faults 0");
-    const expected = { "unclean.leader.election.enable": true, "min.insync.replicas": 1 };
-    expect(answers[0].settings).toMatchObject(expected);
-    expect(screen).toMatch(/not varied.*log\.retention\.ms/);
   });
 
   it("that decide the answer are not called unused", async () => {

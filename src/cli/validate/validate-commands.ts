@@ -1,7 +1,7 @@
-/** Registers the validation commands: claims, variants, explore, compare and check. */
+/** Registers the validation commands: claims, variants, explore and check. */
+import { Option } from "commander";
 import type { CheckCommandOptions } from "../inspect/check-command.ts";
 import {
-  COLD_HELP,
   CONFIG_HELP,
   JSON_HELP,
   KAFKA_HELP,
@@ -9,15 +9,13 @@ import {
   type Registrar,
   repeated,
   SET_HELP,
-  withChanges,
 } from "../registrar.ts";
 import type { ClaimsCommandOptions } from "./claims-command.ts";
-import type { CompareOptions } from "../../../extensions/real-kafka/cli/compare-command.ts";
-import type { RandomOptions } from "../../../extensions/real-kafka/cli/compare-random.ts";
 import type { ExploreCommandOptions } from "./explore-command.ts";
 import type { VariantsCommandOptions } from "./variants-command.ts";
 
-export function registerJudging({ command, end, io }: Registrar): void {
+export function registerJudging(registrar: Registrar): void {
+  const { command, end, io } = registrar;
   command("claims [claim...]", "test common claims about Kafka (default: all claims)", [
     "trial claims C-1 C-9 --seeds 100",
     "trial claims --matrix",
@@ -72,46 +70,7 @@ export function registerJudging({ command, end, io }: Registrar): void {
       end(await variantsCommandLine(options, io));
     });
 
-  registerExplore({ command, end, io });
-
-  command(
-    "compare [story...]",
-    "run stories on both the model and real Kafka, and show the differences",
-    [
-      "trial compare high-watermark",
-      "trial compare ./my-story.txt --kafka 3.6 --logs logs",
-      "trial compare kip-101-loss --protocol 0.11.0-IV0",
-      "trial compare missed-deposition --kafka 4.4",
-      "trial compare --random controller --steps 1000000",
-      "trial compare --json",
-    ],
-  )
-    .option(
-      "--kafka <version>",
-      "the release of real Kafka: 4.4.0, 3.9.2, 3.6.2 or 2.8.2 (default: 3.9.2; without stories, all of them)",
-    )
-    .option("--mode <mode>", "metadata mode: zookeeper or kraft (default: the story's)")
-    .option("--protocol <version>", "inter-broker protocol version: 2.6 or 0.11.0-IV0")
-    .option("--logs <folder>", "keep the servers' files in this folder")
-    .option("--cold", COLD_HELP)
-    .option("--write", "save the results in claims/compared.json")
-    .option(
-      "--random [part]",
-      "instead of stories, send random requests to Kafka's classes and to the model: controller, groups, log, assignors, partitioner or quorum (default: all)",
-    )
-    .option("--steps <n>", "with --random: requests per part (default: 100000)")
-    .option("--seed <seed>", "with --random: the seed (default: 1)")
-    .option("--variant <name>", "with --random: plant a known bug in the model")
-    .option("--all", "with --random: continue after a difference, and report one of each kind")
-    .option("--json", JSON_HELP)
-    .action(async (stories: string[], options: CompareOptions & RandomOptions) => {
-      if (options.random !== undefined) {
-        const { compareRandomly } = await import("../../../extensions/real-kafka/cli/compare-random.ts");
-        return end(await compareRandomly(options, io));
-      }
-      const { compareCommandLine } = await import("../../../extensions/real-kafka/cli/compare-command.ts");
-      end(await compareCommandLine(stories, options, io));
-    });
+  registerExplore(registrar);
 
   command(
     "check <history...>",
@@ -156,8 +115,8 @@ const EXPLORE_EXAMPLES = [
 const ONLY_HELP =
   "allow only these kinds of fault, such as kill,stop (an unclean and a clean shutdown)";
 
-function registerExplore({ command, end, io }: Registrar): void {
-  const explore = command(
+function registerExplore({ command, flags, end, io }: Registrar): void {
+  command(
     "explore [subject...]",
     "search every order of faults for the shortest counterexample",
     EXPLORE_EXAMPLES,
@@ -197,14 +156,6 @@ function registerExplore({ command, end, io }: Registrar): void {
       "for availability: the most brokers, racks or servers that stay down (default: 1)",
     )
     .option("--verbose", "list every kind of fault, and all that the search leaves out")
-    .option(
-      "--sizes <n,n,n,n>",
-      "for a protocol: the replicas, log size, records and highest leader epoch; KRaft protocols have other sizes (default: 2,2,2,2)",
-    )
-    .option(
-      "--by <source>",
-      "for a protocol: use the decisions of the model or of the TLA+ module (default: model)",
-    )
     .addOption(
       repeated(
         "--property <name>",
@@ -213,13 +164,18 @@ function registerExplore({ command, end, io }: Registrar): void {
     )
     .option("--json", JSON_HELP)
     .option("--junit <file>", "write the answers as JUnit XML")
-    .option(
-      "--real [folder]",
-      "after the search, take its paths on real Kafka, optionally from a folder of jars",
-    )
-    .option("--cold", COLD_HELP);
-  withChanges(explore).action(async (subjects: string[], options: ExploreCommandOptions) => {
-    const { exploreCommandLine } = await import("./explore-command.ts");
-    end(await exploreCommandLine(subjects, options, io));
-  });
+    .action(async (subjects: string[], options: ExploreCommandOptions) => {
+      const { exploreCommandLine } = await import("./explore-command.ts");
+      end(await exploreCommandLine(subjects, options, io));
+    });
+  flags(["explore"], "Abstract protocols:", () => [
+    new Option(
+      "--sizes <n,n,n,n>",
+      "for a protocol: the replicas, log size, records and highest leader epoch; KRaft protocols have other sizes (default: 2,2,2,2)",
+    ),
+    new Option(
+      "--by <source>",
+      "for a protocol: use the decisions of the model or of the TLA+ module (default: model)",
+    ),
+  ]);
 }

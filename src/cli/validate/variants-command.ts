@@ -3,8 +3,9 @@
 import { existsSync, readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { resolve } from "node:path";
-import { findScenario, prepare } from "../../../entries/testing/scenarios.ts";
 import { writeOutput } from "../../campaign/files/output-file.ts";
+import { findScenario } from "../../campaign/library.ts";
+import { prepare } from "../../campaign/trial-request.ts";
 import type { SearchName } from "../../campaign/variants/searches.ts";
 import { TOOL } from "../../campaign/version.ts";
 import { VARIANT_IDS, VARIANTS, type VariantId } from "../../model/variants/registry.ts";
@@ -55,14 +56,19 @@ export async function variantsCommandLine(
   const trials = readCount("--seeds", options.seeds, 1);
   const workers = readWorkers(options.workers) ?? availableParallelism();
   const budgetMs = readBudget(options.budget);
-  const source = findScenario(options.scenario, io.cwd);
+  const source = findScenario(options.scenario, io.cwd, io.extensions);
   // Report an invalid file before anything runs.
-  printWarnings(settingWarnings(prepare({ source }).trialFor("1").scenario.notes ?? []), io);
+  printWarnings(
+    settingWarnings(
+      prepare({ source, extensions: io.extensions }).trialFor("1").scenario.notes ?? [],
+    ),
+    io,
+  );
   const say = printerOf(io, options.json === true);
   say([
     `VARIANTS ${variants.length} of ${VARIANT_IDS.length} on ${source.argument}, ${plural(bases, "hunt")} each   ${formatTool(TOOL)}`,
   ]);
-  const runner = await createHuntRunner(workers);
+  const runner = await createHuntRunner(workers, io.extensions);
   let stopped = false;
   const release = stopOrQuit(io, () => {
     stopped = true;

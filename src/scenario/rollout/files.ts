@@ -8,6 +8,8 @@ import { isAssigned, looksSecret } from "../settings/names/withheld.ts";
 import { readSettings } from "../settings/read-settings.ts";
 import type { RolloutPlan } from "./schema.ts";
 
+export const PROTOCOL_VERSION = "inter.broker.protocol.version";
+
 export type Properties = { readonly [name: string]: string };
 export type ServerRole = "broker" | "controller";
 

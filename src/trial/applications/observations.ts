@@ -61,3 +61,13 @@ export interface ApplicationAllowedUnclean {
   /** The topic that may have an unclean election, or null for all topics. */
   readonly topic: string | null;
 }
+
+/** An external service has handled an application's request. */
+export interface OutsideAsked {
+  readonly kind: "OutsideAsked";
+  readonly client: string;
+  readonly what: string;
+  readonly body: string;
+  /** True if the response is lost. */
+  readonly lost: boolean;
+}

@@ -1,6 +1,7 @@
 /** Lists the exceptions that a story also reproduces on real Kafka, and on which versions. */
-import type { AllCompared } from "../../../extensions/real-kafka/stories/compared.ts";
+
 import { optionsOf, VERSIONS } from "../../stories/versions.ts";
+import type { AllCompared } from "./compared.ts";
 
 /** Maps exhibit files to stories. */
 export const STORIES: { readonly [file: string]: string } = {

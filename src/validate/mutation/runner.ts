@@ -1,7 +1,7 @@
 /** Runs hunts on worker threads or on the current thread. */
 
 import { setImmediate } from "node:timers/promises";
-import { EXTENSIONS } from "../../../entries/extensions.ts";
+import type { Extension } from "../../campaign/extension.ts";
 import { type HuntResult, type HuntTask, hunt } from "../../campaign/variants/hunt.ts";
 import { workerPool } from "../../campaign/workers/runners.ts";
 
@@ -13,14 +13,17 @@ export interface HuntRunner {
 }
 
 /** `workers` threads; 0 runs everything in this thread. Throws UsageError without a built worker. */
-export async function createHuntRunner(workers: number): Promise<HuntRunner> {
+export async function createHuntRunner(
+  workers: number,
+  extensions: readonly Extension[],
+): Promise<HuntRunner> {
   if (workers === 0) {
     return {
       concurrency: 1,
       async run(task) {
         // Yield to the event loop so that signals are handled between hunts.
         await setImmediate();
-        return hunt(task, EXTENSIONS);
+        return hunt(task, extensions);
       },
       close: async () => {},
     };

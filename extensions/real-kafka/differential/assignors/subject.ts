@@ -11,7 +11,10 @@ import {
   AssignmentFailed,
   encodeHeld,
 } from "../../../../src/model/clients/consumer/group/sticky-assignor.ts";
-import { STRATEGIES, type StrategyName } from "../../../../src/model/clients/consumer/group/strategies.ts";
+import {
+  STRATEGIES,
+  type StrategyName,
+} from "../../../../src/model/clients/consumer/group/strategies.ts";
 import type { GroupPartition } from "../../../../src/model/protocol/consumer-protocol.ts";
 import type { RandomStream } from "../../../../src/sim/index.ts";
 import type { Draws, ModelSide, RandomStep, Setup, Subject } from "../subject.ts";

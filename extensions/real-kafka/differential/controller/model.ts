@@ -14,7 +14,11 @@ import {
 import { TopicControl } from "../../../../src/model/kafka/quorum-controller/topic-control.ts";
 import { kafkaDecisions } from "../../../../src/model/kafka/releases.ts";
 import type { ReplacedByVariant } from "../../../../src/model/variants/registry.ts";
-import { PREFERRED_ELECTION, RECOVERING, UNCLEAN_ELECTION } from "../../../../src/protocol/constants.ts";
+import {
+  PREFERRED_ELECTION,
+  RECOVERING,
+  UNCLEAN_ELECTION,
+} from "../../../../src/protocol/constants.ts";
 import { MILLISECOND, RandomStream } from "../../../../src/sim/index.ts";
 import { formatError } from "../errors.ts";
 import { ManualTime } from "../manual-time.ts";

@@ -5,7 +5,10 @@ import { loadLog, nothingCheckpointed } from "../../../../src/model/kafka/log/lo
 import type { Log } from "../../../../src/model/kafka/log/log.ts";
 import { applyRetention } from "../../../../src/model/kafka/log/retention.ts";
 import type { LogSegment } from "../../../../src/model/kafka/log/segment.ts";
-import { firstWithTimestamp, latestTimestamp } from "../../../../src/model/kafka/log/time-search.ts";
+import {
+  firstWithTimestamp,
+  latestTimestamp,
+} from "../../../../src/model/kafka/log/time-search.ts";
 import type { VerificationGuard } from "../../../../src/model/kafka/log/verifications.ts";
 import { kafkaDecisions } from "../../../../src/model/kafka/releases.ts";
 import { markerBatch } from "../../../../src/model/protocol/transaction-marker.ts";

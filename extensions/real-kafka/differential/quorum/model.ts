@@ -4,7 +4,10 @@ import type { Transport } from "../../../../src/model/kafka/quorum/peers.ts";
 import type { QuorumOptions } from "../../../../src/model/kafka/quorum/quorum-state.ts";
 import { RaftNode } from "../../../../src/model/kafka/quorum/raft-node.ts";
 import { kafkaDecisions } from "../../../../src/model/kafka/releases.ts";
-import type { ControllerRequest, QuorumApi } from "../../../../src/model/protocol/controller-service.ts";
+import type {
+  ControllerRequest,
+  QuorumApi,
+} from "../../../../src/model/protocol/controller-service.ts";
 import { endOfBatch } from "../../../../src/model/protocol/metadata-records.ts";
 import type { ReplacedByVariant } from "../../../../src/model/variants/registry.ts";
 import { Disk, MILLISECOND, type RandomStream } from "../../../../src/sim/index.ts";

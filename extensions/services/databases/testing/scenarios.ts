@@ -1,13 +1,13 @@
 /** Runs scenarios whose applications are in this folder. */
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { parseSource } from "../../../../entries/testing/scenarios.ts";
+import { runTrial } from "../../../../entries/trials.ts";
 import type { ServiceKind } from "../../../../src/scenario/applications/services-schema.ts";
 import { resolveScenario } from "../../../../src/scenario/scenario.ts";
 import { ScenarioError } from "../../../../src/scenario/scenario-error.ts";
 import type { TrialResult } from "../../../../src/trial/result.ts";
 import type { Trial } from "../../../../src/trial/trial.ts";
-import { parseSource } from "../../../../entries/testing/scenarios.ts";
-import { runTrial } from "../../../../entries/trials.ts";
 import { engineOf } from "../index.ts";
 
 const FOLDER = fileURLToPath(new URL(".", import.meta.url));

@@ -17,6 +17,7 @@ import {
   parseDuration,
   type SimNode,
 } from "../../../../src/sim/index.ts";
+import type { OutsideAsked } from "../../../../src/trial/applications/observations.ts";
 import type { OutsideCall } from "../../../../src/trial/applications/records.ts";
 import { getOrCreate } from "../../../../src/util/maps.ts";
 import { jsonOf } from "../../../../src/util/or-else.ts";
@@ -29,16 +30,6 @@ import { typeOfBody } from "./http-load.ts";
 import { type HttpHead, HttpReader, HttpSyntaxError } from "./http-reader.ts";
 import { isRejected } from "./rejections.ts";
 import type { RegistryRequest, SchemaRegistry } from "./schema-registry.ts";
-
-/** An external service has handled an application's request. */
-export interface OutsideAsked {
-  readonly kind: "OutsideAsked";
-  readonly client: string;
-  readonly what: string;
-  readonly body: string;
-  /** True if the response is lost. */
-  readonly lost: boolean;
-}
 
 type Answers = NonNullable<Scenario["http"]>["answers"];
 type Answer = Answers[string];

@@ -4,10 +4,10 @@ import type { ApiName, RequestBody, ResponseBody } from "../../../../src/protoco
 import { bytesToText } from "../../../../src/protocol/bytes.ts";
 import type { Step } from "../../../../src/scenario/applications/effects-schema.ts";
 import { MILLISECOND, type Micros, SECOND, type World } from "../../../../src/sim/index.ts";
+import type { OutsideAsked } from "../../../../src/trial/applications/observations.ts";
 import { partitionName } from "../../../../src/workloads/history-recorder.ts";
 import type { Input, InputScript } from "../../../../src/workloads/input-script.ts";
 import { endpointOf } from "../effects/items.ts";
-import type { OutsideAsked } from "../neighbors/http-outside.ts";
 import type { ServiceWritten } from "../neighbors/service-host.ts";
 import { requestName } from "../neighbors/statements.ts";
 

@@ -1,10 +1,10 @@
 /** An outside client that speaks Kafka's protocol to a served cluster in virtual time, without sockets. */
 
+import { Trial } from "../../../../entries/trials.ts";
 import { checkedFault } from "../../../../extensions/serve/server/fault-text.ts";
 import type { Outside, OutsideListener } from "../../../../extensions/serve/server/outside.ts";
 import type { CountingLimits } from "../../../../extensions/serve/server/outside-history.ts";
 import { outsideClients, UNLIMITED } from "../../../../extensions/serve/server/recorded-trial.ts";
-import { Trial } from "../../../../entries/trials.ts";
 import type { RequestOf, ResponseOf } from "../../../../src/protocol/api.ts";
 import { type AnyApi, WIRE_APIS, type WireApiName } from "../../../../src/protocol/apis.ts";
 import { readResponseBody, writeRequest } from "../../../../src/protocol/frame.ts";

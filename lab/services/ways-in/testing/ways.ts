@@ -6,10 +6,9 @@ import {
   SimulatedCluster,
   trialProperty,
 } from "../../../../entries/fast-check.ts";
-import { parseSource } from "../../../../entries/testing/scenarios.ts";
-import { recordedTrial } from "../../../../extensions/serve/server/recorded-trial.ts";
-import { STARTS_IN } from "../../../../extensions/services/node/application.ts";
+import { parseSource, recordedTrial } from "../../../../entries/testing/scenarios.ts";
 import { runTrial } from "../../../../entries/trials.ts";
+import { STARTS_IN } from "../../../../extensions/services/node/application.ts";
 import type { RecordCounts } from "../../../../src/api/fast-check/cluster-records.ts";
 import type { WrittenFault } from "../../../../src/faults/written.ts";
 import { encodeUtf8 } from "../../../../src/model/clients/serializers.ts";

@@ -18,7 +18,8 @@ export interface ReportContent {
   readonly campaign?: object;
   /** A comparison of settings (`--with`). */
   readonly sweep?: object;
-  readonly audit?: object;
+  /** The data for the page of an extension, and the ID of the element that embeds it. */
+  readonly extension?: { readonly slot: string; readonly data: object };
 }
 
 /** The built pages, each with the environment variable that overrides its path in tests. */
@@ -49,7 +50,7 @@ export function reportHtml(content: ReportContent): string {
   put("why", content.why);
   put("campaign", content.campaign);
   put("sweep", content.sweep);
-  put("audit", content.audit);
+  if (content.extension) put(content.extension.slot, content.extension.data);
   return html.replace("<title>kafka-trial</title>", `<title>${escaped(content.title)}</title>`);
 }
 

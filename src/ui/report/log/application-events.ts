@@ -1,8 +1,10 @@
 /** Formats the output and the exits of applications. */
 
-import type { OutsideAsked } from "../../../../extensions/services/host/neighbors/http-outside.ts";
 import type { Observation } from "../../../sim/index.ts";
-import type { ApplicationObservation } from "../../../trial/applications/observations.ts";
+import type {
+  ApplicationObservation,
+  OutsideAsked,
+} from "../../../trial/applications/observations.ts";
 
 const LONGEST = 240;
 // biome-ignore lint/suspicious/noControlCharactersInRegex: color codes begin with ESC

@@ -1,33 +1,47 @@
-/** The page's entry point, which reads the embedded data and renders it. */
-import { render } from "preact";
+/** Reads the embedded data, and renders the page for it. */
+import { type ComponentChild, render } from "preact";
 import { readEmbedded } from "../../shared/embedded.ts";
-import type { AuditReport } from "../../../../extensions/audit/screens/audit-report.ts";
 import type { CampaignReport } from "../files/campaign-report.ts";
 import type { WhyReport } from "../files/why-report.ts";
 import type { Recording } from "../recording/format.ts";
 import type { SweepReport } from "../sweep-table.ts";
 import { App } from "./app.tsx";
-import { AuditPage } from "../../../../extensions/audit/screens/audit-page.tsx";
 import { CampaignPage } from "./campaign-page.tsx";
 import "./style.css";
 import "./explanation.css";
 import { SweepPage } from "./sweep-page.tsx";
 
-async function start(): Promise<void> {
+/** The page of an extension. */
+export interface ExtensionPage {
+  /** The ID of the element that embeds its data. */
+  readonly slot: string;
+  render(data: unknown): ComponentChild;
+}
+
+export function startPage(pages: readonly ExtensionPage[]): Promise<void> {
+  return start(pages).catch((error: unknown) => {
+    const root = document.getElementById("root") as HTMLElement;
+    root.textContent = `The report could not be read: ${String(error)}`;
+    throw error;
+  });
+}
+
+async function start(pages: readonly ExtensionPage[]): Promise<void> {
   const root = document.getElementById("root") as HTMLElement;
   const began = performance.now();
-  const [recording, other, campaign, sweep, audit, why] = await Promise.all([
+  const [recording, other, campaign, sweep, why, ...embedded] = await Promise.all([
     readEmbedded("recording"),
     readEmbedded("recording-other"),
     readEmbedded("campaign"),
     readEmbedded("sweep"),
-    readEmbedded("audit"),
     readEmbedded("why"),
+    ...pages.map(({ slot }) => readEmbedded(slot)),
   ]);
+  const index = embedded.findIndex((data) => data !== null);
   if (campaign !== null) {
     render(<CampaignPage report={JSON.parse(campaign) as CampaignReport} />, root);
-  } else if (audit !== null) {
-    render(<AuditPage report={JSON.parse(audit) as AuditReport} />, root);
+  } else if (index >= 0) {
+    render(pages[index]?.render(JSON.parse(embedded[index] as string)), root);
   } else if (sweep !== null) {
     render(<SweepPage report={JSON.parse(sweep) as SweepReport} />, root);
   } else if (recording !== null) {
@@ -48,9 +62,3 @@ async function start(): Promise<void> {
     document.documentElement.dataset["opened"] = String(Math.round(performance.now() - began));
   });
 }
-
-start().catch((error: unknown) => {
-  const root = document.getElementById("root") as HTMLElement;
-  root.textContent = `The report could not be read: ${String(error)}`;
-  throw error;
-});

@@ -1,10 +1,10 @@
 /** Tests that a recording matches the trial: the same run, every append, and the window's messages. */
 import { describe, expect, it } from "vitest";
-import { findScenario, parseSource } from "../../../../entries/testing/scenarios.ts";
-import { runTrial } from "../../../../entries/trials.ts";
+import { findScenario, parseSource } from "../../../campaign/library.ts";
 import type { LogAppended } from "../../../model/kafka/observations.ts";
 import { resolveScenario } from "../../../scenario/scenario.ts";
 import type { TrialOptions } from "../../../trial/trial.ts";
+import { runTrial } from "../../../trial/trial.ts";
 import { perfettoTrace } from "../files/perfetto.ts";
 import { fromDeltas } from "./columns.ts";
 import { LogChange } from "./format.ts";

@@ -1,8 +1,8 @@
 /** Tests the narrative of a real trial: one partition's events in order, up to the finding. */
 import { describe, expect, test } from "vitest";
-import { runTrial } from "../../../../entries/trials.ts";
 import { resolveScenario } from "../../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../../scenario/scenario-file.ts";
+import { runTrial } from "../../../trial/trial.ts";
 import { storyLines } from "./narrative.ts";
 
 const TEXT = `name: lost

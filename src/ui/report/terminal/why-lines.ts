@@ -1,10 +1,6 @@
 /** The screen of `trial explain --why`. */
 
-import type {
-  LostWork,
-  Objection,
-  Price,
-} from "../../../advice/remedies/comparison.ts";
+import type { LostWork, Objection, Price } from "../../../advice/remedies/comparison.ts";
 import { isHelpful, type Remedy } from "../../../advice/remedies/prevention.ts";
 import type { Explanation } from "../../../advice/why.ts";
 import type { Count } from "../../../campaign/twins/counts.ts";

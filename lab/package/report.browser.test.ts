@@ -1,0 +1,478 @@
+/**
+ * The report in a real browser: it opens from disk without a request to any network, shows the violation,
+ * and everything that can be done with it works.
+ */
+import { readFileSync, statSync } from "node:fs";
+import { join } from "node:path";
+import type { Browser, Page } from "playwright-core";
+import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
+import { TestFolder } from "../../entries/testing/captured.ts";
+import { builtPage } from "../../src/ui/report/files/html-report.ts";
+import { findBrowser, INSTALL, launchBrowser } from "./testing/browser.ts";
+
+const present = findBrowser() !== null;
+if (!present) console.warn(INSTALL);
+
+it.runIf(process.env["CI"])("has a browser", () => {
+  expect(present, INSTALL).toBe(true);
+});
+
+const SMALL = `name: small
+description: A healthy cluster.
+timeouts: fast
+duration: 2s
+cluster: { zookeeper: 1 }
+topics: [{ name: orders }]
+producers: [{ rate: 50 }]
+`;
+
+describe.runIf(present)("the report of a trial", () => {
+  const folder = new TestFolder();
+  /** The command line's result for the trial in outside.html. */
+  let outside: { fingerprint: string; story: { at: number; description: string }[] };
+  let browser: Browser;
+  const problems: string[] = [];
+
+  async function open(name: string, hash = "", width = 1440, height = 900): Promise<Page> {
+    const page = await browser.newPage({ viewport: { width, height } });
+    page.on("console", (message) => {
+      if (message.type() === "error" || message.type() === "warning") problems.push(message.text());
+    });
+    page.on("pageerror", (error) => problems.push(String(error)));
+    page.on("request", (request) => {
+      if (!/^(file|data|blob):/.test(request.url())) problems.push(`request ${request.url()}`);
+    });
+    await page.goto(`file://${join(folder.path, name)}${hash}`);
+    await page.waitForFunction(() => document.documentElement.dataset["opened"] !== undefined);
+    return page;
+  }
+
+  beforeAll(async () => {
+    const write = async (...words: string[]) => {
+      const { code, err } = await folder.trial("view", ...words);
+      expect(code, err).toBe(0);
+    };
+    await write("jepsen-2013", "--seed", "1", "--out", "outside.html");
+    outside = JSON.parse((await folder.trial("run", "jepsen-2013", "--seed", "1", "--json")).out);
+    await write("jepsen-2013", "--seed", "1", "--variant", "no-truncation", "--out", "bad.html");
+    await write("jepsen-2013", "--seed", "1", "--compare", "2", "--out", "both.html");
+    await write("swarm", "--seed", "1", "--out", "swarm.html");
+    folder.write("small.yaml", SMALL);
+    folder.write("none.cjs", 'module.exports = () => { throw new Error("o1 was never sent"); };');
+    folder.write("own.yaml", `${SMALL}checks: [${join(folder.path, "none.cjs")}]\n`);
+    await write(
+      join(folder.path, "own.yaml"),
+      "--seed",
+      "1",
+      "--mode",
+      "kraft",
+      "--out",
+      "own.html",
+    );
+    const sweep =
+      "campaign ./small.yaml --seeds 1 --workers 0 --with acks=1,all --report sweep.html";
+    expect((await folder.trial(...sweep.split(" "))).code).toBe(0);
+    browser = await launchBrowser();
+  }, 300_000);
+
+  afterAll(async () => {
+    await browser?.close();
+    folder.remove();
+  });
+
+  afterEach(() => {
+    // No console error and no request in anything that was done.
+    expect(problems.splice(0)).toEqual([]);
+  });
+
+  const text = (page: Page, selector: string) => page.locator(selector).innerText();
+  const cursor = async (page: Page) => parseFloat(await text(page, ".now .time"));
+
+  /** Moves the cursor of bad.html to the later finding at which the replicas' logs differ. */
+  async function goToDivergence(page: Page): Promise<void> {
+    await page.click(".further summary");
+    await page.locator(".evidence", { hasText: "LogMatching" }).first().locator(".at").click();
+    await page.click("#tab-way");
+    await page.fill("#way-offset", "250");
+    await page.waitForSelector(".cell.differs");
+    await page.click("#tab-messages");
+  }
+
+  it("a comparison of settings has a conclusion, a table and a latency plot for each", async () => {
+    const page = await open("sweep.html");
+    expect(await text(page, "h1")).toMatch(/^PASSED\s+No records were lost with any setting/);
+    expect(await text(page, ".sweep thead")).toMatch(/acks\s+1\s+all/);
+    expect(await page.locator(".latency > svg .line").count()).toBe(2);
+    expect(await text(page, ".latency .legend")).toMatch(/acks=1\s+acks=all/);
+  });
+
+  it("opens at the violation and shows the guarantee, with the commands to paste", async () => {
+    const page = await open("bad.html");
+    expect(await text(page, ".badge")).toBe("VIOLATED");
+    const [, time = ""] =
+      /^FollowerReconcilesFirst failed at (\S+)s/.exec(await text(page, "h1")) ?? [];
+    expect(await text(page, ".claim .summary")).toMatch(
+      /Guarantee\s+\S.*\s+Observed\s+.*divergence/,
+    );
+    const at = parseFloat(time);
+    expect(await cursor(page)).toBeCloseTo(at, 2);
+    expect(await text(page, ".commands")).toContain(
+      "npx trial run jepsen-2013 --seed 1 --variant no-truncation",
+    );
+    await goToDivergence(page);
+    expect(await page.locator(".cell.differs").count()).toBeGreaterThan(3);
+    await page.close();
+  });
+
+  it.each([1440, 390])(
+    "opens on the story at %i pixels, and each line jumps to its time",
+    async (width) => {
+      const { story } = outside;
+      const page = await open("outside.html", "", width);
+      const lines = page.locator("h1 + .story button");
+      expect(story.length).toBeGreaterThan(3);
+      expect(await lines.count()).toBe(story.length);
+      for (const [i, { at, description }] of story.entries()) {
+        expect(await lines.nth(i).textContent()).toContain(description);
+        await lines.nth(i).click();
+        await expect.poll(() => cursor(page), { timeout: 10_000 }).toBe(at / 1e6);
+        const { y, height } = await page.locator("#lanes").boundingBox();
+        expect(y + height).toBeLessThanOrEqual(900);
+      }
+      await page.close();
+    },
+  );
+
+  it("opens the Record tab on a lost record, and shows none of its steps in green", async () => {
+    const page = await open("outside.html");
+    await page.click("#tab-way");
+    expect(await page.inputValue("#way-offset")).toBe("250");
+    const lost = page.locator(".steps tbody", { hasText: "acknowledged, then lost" });
+    expect(await lost.innerText()).toContain("truncates to 250");
+    expect(await lost.locator(".good").count()).toBe(0);
+    await page.close();
+  });
+
+  it("links a campaign's expected loss to its trial, and has a command for the other trials", async () => {
+    const command = "campaign jepsen-2013 --seeds 1..4 --workers 0 --set load=0.5 --report #1.html";
+    await folder.trial(...command.split(" "));
+    const page = await open("%231.html");
+    const row = page.locator(".trials > ul > li:has(code)").first();
+    const rerun = (await row.locator("code").textContent()).split(" ").slice(2);
+    const { outcome } = JSON.parse((await folder.trial(...rerun, "--json")).out);
+    expect(await row.innerText()).toContain(`${outcome.lost} records lost`);
+    const example = page.locator("[data-label=example] a[href]").first();
+    const name = await example.innerText();
+    await example.click();
+    await page.waitForSelector(".story");
+    expect((await text(page, ".top")).replaceAll("\n", " ")).toContain(name);
+    await page.close();
+  });
+
+  it("names the waiver of an expected loss", async () => {
+    const page = await open("outside.html");
+    expect(await text(page, ".badge")).toBe("EXPECTED");
+    expect(await text(page, ".claim .summary")).toMatch(/Lost\s+526 in .*: unclean-election: /);
+    await page.close();
+  });
+
+  it("leads with a custom check's message, and does not blame a Kafka guarantee", async () => {
+    const page = await open("own.html");
+    expect(await text(page, "h1")).toContain("o1 was never sent");
+    expect(await text(page, ".claim .summary")).toContain("Your check");
+    expect(await text(page, ".claim")).not.toMatch(/Guarantee|Lost|were lost/);
+    await page.close();
+  });
+
+  it("has controllers and what they committed in KRaft mode, and nothing of ZooKeeper", async () => {
+    const page = await open("own.html");
+    await page.click("#tab-messages");
+    expect(await text(page, ".nodes")).toContain("controllers");
+    expect(await text(page, ".state")).toMatch(
+      /Metadata[\s\S]*not fenced\s+b1, b2, b3[\s\S]*Controllers/,
+    );
+    expect(await text(page, "main")).not.toContain("znode");
+    await page.close();
+  });
+
+  it("is small, and carries everything", () => {
+    expect(statSync(join(folder.path, "bad.html")).size).toBeLessThan(2_000_000);
+    const html = readFileSync(join(folder.path, "bad.html"), "utf8");
+    expect(html).not.toMatch(/(src|href)="(?!data:)[^"#]/);
+  });
+
+  it("draws, pans and zooms by wheel, drag, keyboard and touch", async () => {
+    const page = await open("bad.html");
+    const span = () => text(page, ".span");
+    const lanes = page.locator("#lanes");
+    const drawn = () =>
+      lanes.evaluate((canvas: HTMLCanvasElement) => {
+        // The browser logs a warning if one canvas is read twice.
+        const copy = new OffscreenCanvas(canvas.width, canvas.height).getContext("2d")!;
+        if (canvas.width * canvas.height === 0) return 0;
+        copy.drawImage(canvas, 0, 0);
+        const { data } = copy.getImageData(0, 0, canvas.width, canvas.height);
+        const colors = new Set<number>();
+        for (let i = 0; i < data.length; i += 4) {
+          colors.add((data[i]! << 16) | (data[i + 1]! << 8) | data[i + 2]!);
+        }
+        return colors.size;
+      });
+    // The canvas is drawn in a later frame.
+    await expect.poll(drawn, { timeout: 30_000 }).toBeGreaterThan(20);
+    const whole = await span();
+    await lanes.hover({ position: { x: 700, y: 200 } });
+    const top = await page.evaluate(() => scrollY);
+    await page.mouse.wheel(0, 200);
+    await page.waitForFunction((before) => scrollY > before + 100, top);
+    expect(await span()).toBe(whole);
+    await page.mouse.wheel(0, -200);
+    await page.waitForFunction((before) => scrollY === before, top);
+    await page.keyboard.down("Control");
+    await page.mouse.wheel(0, -400);
+    await page.keyboard.up("Control");
+    await page.waitForFunction(
+      (before) => document.querySelector(".span")?.textContent !== before,
+      whole,
+    );
+    const closer = await span();
+    await page.mouse.down();
+    await page.mouse.move(500, 400, { steps: 4 });
+    await page.mouse.up();
+    await page.waitForFunction(
+      (before) => document.querySelector(".span")?.textContent !== before,
+      closer,
+    );
+    await lanes.focus();
+    for (const key of ["ArrowLeft", "+", "-", "ArrowRight"]) {
+      const before = await span();
+      await page.keyboard.press(key);
+      await page.waitForFunction(
+        (old) => document.querySelector(".span")?.textContent !== old,
+        before,
+      );
+    }
+    await page.keyboard.press("0");
+    await page.waitForFunction(
+      (old) => document.querySelector(".span")?.textContent === old,
+      whole,
+    );
+    await page.close();
+  });
+
+  it("steps by transition and by event, of one node or of all, and shows the state there", async () => {
+    const page = await open("bad.html");
+    await goToDivergence(page);
+    const start = await cursor(page);
+    await page.click("text=« transition");
+    await page.waitForFunction(
+      (at) => parseFloat(document.querySelector(".now .time")!.textContent!) < at,
+      start,
+    );
+    const before = await cursor(page);
+    await page.click("text=event ›");
+    await page.waitForFunction(
+      (at) => parseFloat(document.querySelector(".now .time")!.textContent!) > at,
+      before,
+    );
+    await page.selectOption('[aria-label="Whose steps"]', { label: "b1" });
+    await page.click("text=« transition");
+    await page.waitForFunction(() => /b1 /.test(document.querySelector(".now")!.textContent!));
+    expect(await page.locator("td.changed").count()).toBeGreaterThan(0);
+    await page.keyboard.press("]");
+    await page.close();
+  });
+
+  it("shows a message with Kafka's field names, filters and folds", async () => {
+    const page = await open("bad.html");
+    await page.click("#tab-messages");
+    await page.selectOption('[aria-label="Type of message"]', "LeaderAndIsr.request");
+    const label = () => page.locator("#messages").getAttribute("aria-label");
+    expect(await label()).toMatch(/Messages between nodes, [1-9]/);
+    await page.click("#tab-search");
+    await page.fill("#search-text", "LeaderAndIsr.request");
+    await page.locator(".steps-list li .link").last().click();
+    await page.click("#tab-messages");
+    expect(await text(page, ".message-card pre")).toContain("controllerEpoch");
+    await page.click(".nodes >> text=ZooKeeper");
+    await page.close();
+  });
+
+  it("shows a record's path, and that two records had the same offset", async () => {
+    const page = await open("bad.html");
+    await goToDivergence(page);
+    await page.click(".offset >> text=250");
+    expect(await text(page, ".way")).toContain("different records were at this offset");
+    expect(await text(page, ".steps")).toContain("acknowledged, offset 250");
+    await page.fill("#way-offset", "3");
+    await page.waitForFunction(() =>
+      /committed/.test(document.querySelector(".steps")!.textContent!),
+    );
+    await page.close();
+  });
+
+  it("lists what led to the violation", async () => {
+    const page = await open("bad.html");
+    await page.click("#tab-cause");
+    expect(await page.locator("#tab-panel canvas").count()).toBe(0);
+    const words = await page.locator(".finding-cause").textContent();
+    for (const cause of ["partition b", "kill b", "leads epoch 1", "FollowerReconcilesFirst"]) {
+      expect(words).toContain(cause);
+    }
+    await page.close();
+  });
+
+  it("searches by text and by what follows what", async () => {
+    const page = await open("outside.html");
+    await page.click("#tab-search");
+    await page.fill("#search-text", "(divergence)");
+    expect(await page.locator(".steps-list li").count()).toBe(1);
+    await page.fill("#search-text", "LeaderAndIsr.request followed by follows within 500ms");
+    expect(await page.locator(".steps-list .then").count()).toBeGreaterThan(0);
+    await page.fill("#search-text", "x not followed by y within soon");
+    expect(await text(page, "[role=status]")).toContain("expected a duration");
+    await page.close();
+  });
+
+  it("runs the trial again in the page, with the command line's fingerprint", async () => {
+    const { fingerprint } = outside;
+    const page = await open("outside.html");
+    await page.click("#tab-run");
+    await page.click("#run-again");
+    await page.waitForSelector("#outcome [data-fingerprint]");
+    const own = await page.locator("#outcome [data-fingerprint]").getAttribute("data-fingerprint");
+    expect(own).toBe(fingerprint);
+    await page.close();
+  });
+
+  it("changes seed, faults and settings; the address is a reproduction", async () => {
+    const settings = ["--seed", "5", "--set", "min.insync.replicas=2"];
+    const { out } = await folder.trial("run", "jepsen-2013", ...settings, "--json");
+    const { fingerprint } = JSON.parse(out) as { fingerprint: string };
+    const hash = "#trial=jepsen-2013&seed=5&faults=anew&set=min.insync.replicas%3D2";
+    const page = await open("outside.html", hash);
+    await page.waitForSelector("#outcome [data-fingerprint]");
+    const own = await page.locator("#outcome [data-fingerprint]").getAttribute("data-fingerprint");
+    expect(own).toBe(fingerprint);
+    await page.click("text=No changes");
+    await page.locator(".fault-list input[type=checkbox]").first().click();
+    expect(await page.evaluate(() => location.hash)).toContain("off=0");
+    await page.click("#run-again");
+    await page.waitForFunction((old) => {
+      const shown = document.querySelector("#outcome [data-fingerprint]");
+      return shown !== null && shown.getAttribute("data-fingerprint") !== old;
+    }, fingerprint);
+    // Never cut off, the leader shrinks no ISR: nothing is lost.
+    expect(await text(page, "#outcome")).toMatch(/none (of .* was )?lost/);
+    await page.fill("#run-set", "min.insync.replica=2");
+    await page.click("#run-set-add");
+    await page.click("#run-again");
+    await page.waitForSelector("[role=alert]");
+    expect(await text(page, "[role=alert]")).toContain("min.insync.replicas");
+    // The earlier result belongs to the previous settings.
+    expect(await page.locator("#outcome").count()).toBe(0);
+    await page.click(".settings .chip");
+    await page.click("#run-again");
+    await page.click("#compare-run");
+    await page.waitForFunction(() => document.activeElement?.id === "side-by-side");
+    expect(await page.locator("#side-by-side").isVisible()).toBe(true);
+    await page.click("#tab-run");
+    await page.click("#run-again");
+    await page.click("#show-run");
+    expect(await text(page, "main")).toContain("This run was made in the page");
+    await page.close();
+  });
+
+  it("generates a new cluster and new faults for another seed, as the command line does", async () => {
+    const { out } = await folder.trial("run", "swarm", "--seed", "3", "--json");
+    const { fingerprint } = JSON.parse(out) as { fingerprint: string };
+    const page = await open("swarm.html");
+    await page.click("#tab-run");
+    await page.fill("#run-seed", "3");
+    await page.click("#run-again");
+    await page.waitForSelector("#outcome [data-fingerprint]");
+    const own = await page.locator("#outcome [data-fingerprint]").getAttribute("data-fingerprint");
+    expect(own).toBe(fingerprint);
+    await page.close();
+  });
+
+  it("holds two runs against each other, with the first difference", async () => {
+    const page = await open("both.html");
+    expect(await page.locator(".verdicts tr.differs").count()).toBeGreaterThan(2);
+    expect(await page.locator("tr.first").count()).toBe(1);
+    await page.click("#first-difference");
+    await page.waitForFunction(() =>
+      /^event \d/.test(document.querySelector("#difference")!.textContent!),
+    );
+    await page.close();
+  });
+
+  it("simulates again for messages that it does not hold", async () => {
+    const page = await open("outside.html");
+    await page.click("#tab-messages");
+    await page.locator("#lanes").focus();
+    await page.keyboard.press("Home");
+    await page.click("#load-window");
+    await page.waitForFunction(() => document.querySelector("#load-window") === null);
+    await page.click("#tab-search");
+    await page.fill("#search-text", "CreateTopics.request");
+    expect(await page.locator(".steps-list li").count()).toBeGreaterThan(0);
+    await page.close();
+  });
+
+  it("shows details beside the lanes on a laptop", async () => {
+    const page = await open("outside.html", "", 1366, 650);
+    await page.click("#tab-messages");
+    await page.locator(".timeline").evaluate((section) => section.scrollIntoView());
+    for (const part of ["#lanes", "#messages"]) {
+      const { y = 0, height = 0 } = (await page.locator(part).boundingBox()) ?? {};
+      expect(y, part).toBeGreaterThanOrEqual(0);
+      expect(y + height, part).toBeLessThanOrEqual(650);
+    }
+    await page.close();
+  });
+
+  it("fits a phone", async () => {
+    const page = await open("bad.html", "", 390, 844);
+    const wide = await page.evaluate(() => document.documentElement.scrollWidth);
+    expect(wide).toBeLessThanOrEqual(390);
+    await page.close();
+  });
+
+  it("names its parts for screen readers", async () => {
+    const page = await open("bad.html");
+    const nameless = await page.evaluate(() =>
+      [...document.querySelectorAll("button, input, select, canvas, svg")]
+        .filter((node) => {
+          const label = (node as HTMLInputElement).labels?.[0]?.textContent;
+          const name = node.getAttribute("aria-label") ?? node.textContent ?? label;
+          return (name || label || "").trim() === "";
+        })
+        .map((node) => node.outerHTML),
+    );
+    expect(nameless).toEqual([]);
+    await page.close();
+  });
+
+  it("shows a campaign", async () => {
+    const words = "--seeds 1..2 --workers 0 --variant no-truncation --set load=0.2".split(" ");
+    const { err } = await folder.trial("campaign", "jepsen-2013", ...words, "--report", "all.html");
+    expect(err).not.toContain("error");
+    const page = await open("all.html");
+    expect(await text(page, "h1")).toContain("2 of 2 trials violated a guarantee");
+    expect(await text(page, ".failures")).toMatch(
+      /FollowerReconcilesFirst in jepsen-2013, 2 trials/,
+    );
+    await page.getByRole("link", { name: "Report of seed 2" }).click();
+    await page.waitForFunction(() => /LogMatching/.test(document.body.textContent ?? ""));
+    expect(await text(page, ".badge")).toBe("VIOLATED");
+    await page.close();
+  });
+
+  it("shows an error on a page that contains no trial", async () => {
+    folder.write("empty.html", builtPage("report"));
+    const page = await open("empty.html");
+    expect(await text(page, "#root")).toContain("contains no trial");
+    await page.close();
+  });
+});
