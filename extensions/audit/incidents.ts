@@ -1,5 +1,6 @@
 /** Aims each of the library's incidents at every kind of target that it can hit. */
 
+import { effectsOfWritten } from "../../src/faults/plan.ts";
 import type { Incident as Definition, Plan, Site } from "../../src/scenario/situations/incident.ts";
 import { SITUATIONS } from "../../src/scenario/situations/index.ts";
 import { PLATFORM_INCIDENTS } from "../../src/scenario/situations/library/incidents.ts";
@@ -159,7 +160,7 @@ function attackOn(
     ...plan,
     target: label + (rejoins ? ", while a member restarts" : ""),
     topics: (target.internal ?? target).kind.topics.map(({ name }) => name),
-    cutsPower: faults.some((fault) => "power-off" in fault),
+    cutsPower: faults.some((fault) => effectsOfWritten(fault).disk?.loses === "unsynced"),
     prediction,
     fields: {
       name: incident.name,

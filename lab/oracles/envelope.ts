@@ -2,6 +2,7 @@
  * Kafka's envelope: with three replicas, `min.insync.replicas=2` and `acks=all`, one fault on one server harms no
  * record. The right answer for each cell is known without any check or waiver.
  */
+import { actsLike } from "../../src/faults/alike.ts";
 import { KINDS } from "../../src/faults/kinds/index.ts";
 import { FAULT_FORMS, type FaultForm, written } from "../../src/faults/single-faults.ts";
 import { TIMEOUT_NAMES, type TimeoutName } from "../../src/scenario/cluster/timeouts.ts";
@@ -136,7 +137,7 @@ function exceptionOf(
   { form, rolls, kafka }: Cell,
   { status, outcome, lostRecords = [] }: TrialResult,
 ): string | null {
-  if (form.kind === "bit-rot" && status === "expected" && outcome.lost === 0)
+  if (actsLike(form.kind, "bit-rot") && status === "expected" && outcome.lost === 0)
     return "a corrupt batch on the leader blocks reads";
   const causes = new Set(lostRecords.map(({ cause }) => cause));
   const [cause = ""] = causes.size === 1 && status === "known-bug" ? causes : [];

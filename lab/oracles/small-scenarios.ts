@@ -1,5 +1,7 @@
 /** Generates what people write first: a few records, up to three faults, and a short load. */
+
 import fc from "fast-check";
+import { actsLike } from "../../src/faults/alike.ts";
 import { GENERAL_FAULT_KINDS } from "../../src/faults/plan.ts";
 import { FAULT_FORMS, written } from "../../src/faults/single-faults.ts";
 import { type Generated, isAccepted } from "../recount/scenarios.ts";
@@ -11,7 +13,7 @@ const tenths = (max: number): fc.Arbitrary<number> =>
 /** `broker-faults.ts` generates the others. */
 const GENERAL = FAULT_FORMS.filter(({ kind }) => GENERAL_FAULT_KINDS.includes(kind));
 const HARSH = FAULT_FORMS.filter(({ kind }) =>
-  ["kill", "power-off", "wipe-disk", "partition"].includes(kind),
+  actsLike(kind, "kill", "power-off", "wipe-disk", "partition"),
 );
 
 const FAULT = fc

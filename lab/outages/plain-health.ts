@@ -2,6 +2,9 @@
  * Runs a trial again, and bounds each figure of its health by what the simulated machines and links show. A
  * figure may not count a time in which nothing was wrong, or leave out one in which no replica could lead.
  */
+
+import { actsLike } from "../../src/faults/alike.ts";
+import type { FaultKind } from "../../src/faults/plan.ts";
 import { MILLISECOND, type Micros, SECOND } from "../../src/sim/index.ts";
 import { healthOf } from "../../src/trial/failure/health.ts";
 import type { TrialResult } from "../../src/trial/result.ts";
@@ -15,7 +18,7 @@ const PERIOD: Micros = 50 * MILLISECOND;
 const SLACK: Micros = SECOND;
 
 /** A voter can keep its role under any other fault, and still be of no use. */
-const VISIBLE_FAULTS: readonly string[] = ["kill", "pause", "partition", "power-off"];
+const VISIBLE_FAULTS: readonly FaultKind[] = ["kill", "pause", "partition", "power-off"];
 
 class Sampler {
   /** By figure or voter, the times of the samples that it may count. */
@@ -47,7 +50,7 @@ class Sampler {
     const voters = world.nodes.filter(({ name }) => /^(zk|ctl)\d/.test(name));
     const isHindered = trial.injector.inForce.some(
       ({ kind, targets }) =>
-        !VISIBLE_FAULTS.includes(kind) && voters.some(({ name }) => targets.includes(name)),
+        !actsLike(kind, ...VISIBLE_FAULTS) && voters.some(({ name }) => targets.includes(name)),
     );
     for (const voter of voters) allow(voter.name, isHindered || !monitor.quorum().includes(voter));
   }

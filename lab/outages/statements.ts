@@ -2,6 +2,9 @@
  * Reads the description of a span as a user would, and tests each of its statements against a running
  * trial.
  */
+
+import { actsLike } from "../../src/faults/alike.ts";
+import type { FaultKind } from "../../src/faults/plan.ts";
 import { MILLISECOND, SECOND } from "../../src/sim/index.ts";
 import type { Partition } from "../recount/metadata.ts";
 import type { Connection, Witness } from "./witness.ts";
@@ -14,7 +17,7 @@ type Rule = readonly [
 /** A series of backoffs includes the quick attempts between them. */
 const ATTEMPT = 100 * MILLISECOND;
 
-const FAULT_OF: { readonly [condition: string]: readonly string[] } = {
+const FAULT_OF: { readonly [condition: string]: readonly FaultKind[] } = {
   "stalled disk": ["disk-stall"],
   "failing disk": ["io-error"],
   "hung disk": ["disk-hang"],
@@ -128,7 +131,8 @@ export class Statements {
     const hasFault = (condition: string, peer: string): boolean =>
       trial.injector.inForce.some(
         ({ kind, targets }) =>
-          FAULT_OF[condition]?.includes(kind) && (targets.includes(node) || targets.includes(peer)),
+          actsLike(kind, ...(FAULT_OF[condition] ?? [])) &&
+          (targets.includes(node) || targets.includes(peer)),
       );
     return [
       [/is down/, () => !running],

@@ -2,7 +2,9 @@
  * Tests the reasons that a result prints against the trace. Each kind of statement has a rule here, and a
  * reason that no rule recognizes is reported too.
  */
+
 import type { Episode } from "../../src/checks/group-accounts.ts";
+import { actsLike } from "../../src/faults/alike.ts";
 import type { TrialResult } from "../../src/trial/result.ts";
 import { type Span, topicOf } from "./facts.ts";
 import type { Leadership, Trace } from "./trace.ts";
@@ -197,7 +199,8 @@ const OF_OUTAGES: readonly Rule<Waiting>[] = [
       trace
         .all("FaultStarted")
         .some(
-          ({ fault, targets, at }) => fault.kind === "slow" && targets.includes(node) && at <= to,
+          ({ fault, targets, at }) =>
+            actsLike(fault.kind, "slow") && targets.includes(node) && at <= to,
         ),
   ],
   [

@@ -1,4 +1,7 @@
 /** The facts of the waivers for controllers, ZooKeeper and the KRaft quorum. Most explain stalls. */
+
+import { actsLike } from "../../src/faults/alike.ts";
+import { effectsOf } from "../../src/faults/plan.ts";
 import { controllerName } from "../../src/observe/state/roles.ts";
 import { failed, hadBadDisk, lostBy } from "./disks.ts";
 import type { Event, Evidence } from "./evidence.ts";
@@ -405,13 +408,13 @@ export const CONTROLLER_FACTS = {
       "QuorumClockSetBack",
       (e, s, t) =>
         e.by === (s.span ?? e.by) &&
-        t.has("FaultStarted", {}, ({ fault, at }) => at <= e.at && fault.kind.startsWith("clock")),
+        t.has("FaultStarted", {}, ({ fault, at }) => at <= e.at && effectsOf(fault).clock),
     ),
   ),
   "new-disk-not-elected": single(
     "broker {broker} got a new disk at {since}, and was unfenced at {at} without being elected for {log}",
     (s, t) =>
-      t.has("FaultStarted", { at: s.since }, ({ fault }) => fault.kind === "wipe-disk") &&
+      t.has("FaultStarted", { at: s.since }, ({ fault }) => actsLike(fault.kind, "wipe-disk")) &&
       t.all("State", { log: s.log }).findLast(({ at }) => at <= (s.at ?? at))?.leader === -1,
   ),
   "voters-forgotten": single(
@@ -425,7 +428,10 @@ export const CONTROLLER_FACTS = {
     "half-open connections left <no ZooKeeper server connected to a majority|a ZooKeeper server unable to find the leader> at {at}",
     saw(
       "FaultStarted",
-      ({ fault }) => fault.kind === "half-open" && /zk\d/.test(`${fault.target} ${fault.peers}`),
+      ({ fault }) =>
+        actsLike(fault.kind, "half-open") &&
+        "peers" in fault &&
+        /zk\d/.test(`${fault.target} ${fault.peers}`),
     ),
   ),
 } satisfies Record<string, WaiverFacts>;

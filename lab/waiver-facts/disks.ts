@@ -1,4 +1,7 @@
 /** The descriptions of disk failures, with which the sentences of many waivers start. */
+
+import { actsLike } from "../../src/faults/alike.ts";
+import type { FaultKind } from "../../src/faults/plan.ts";
 import type { Event, Evidence } from "./evidence.ts";
 import { holds, type Sentences, type Slots, saw, type Test } from "./statement.ts";
 
@@ -9,7 +12,7 @@ function nodeOf({ broker, server, word, name }: Slots): string {
 }
 
 const fault =
-  (kind: string): Test =>
+  (kind: FaultKind): Test =>
   (s, t) =>
     t.hadFault(kind, nodeOf(s), s.since);
 const lostPower: Test = saw("NodePoweredOff", (e, s) => e.machine === nodeOf(s));
@@ -85,5 +88,5 @@ export function lostBy(
 
 /** Requires that some disk ignored fsync, corrupted data or was wiped. */
 export const hadBadDisk: Test = saw("FaultStarted", (e) =>
-  ["lying-fsync", "bit-rot", "wipe-disk"].includes(e.fault.kind),
+  actsLike(e.fault.kind, "lying-fsync", "bit-rot", "wipe-disk"),
 );

@@ -1,4 +1,7 @@
 /** Everything that happened in a trial, in order, with plain queries over it. */
+
+import { actsLike } from "../../src/faults/alike.ts";
+import type { FaultKind } from "../../src/faults/plan.ts";
 import type { Leadership } from "../../src/model/kafka/zookeeper/znodes.ts";
 import { brokerIdOf, eachZnodeWrite } from "../../src/observe/state/znodes.ts";
 import type { Scenario } from "../../src/scenario/scenario.ts";
@@ -153,12 +156,12 @@ export class Evidence {
     return this.all(kind, where).findLast(({ order }) => order < before.order);
   }
 
-  /** True if a fault started on a node, at the given time if there is one. */
-  hadFault(kind: string, node: string, at?: number): boolean {
+  /** True if a fault like `kind` started on a node, at the given time if there is one. */
+  hadFault(kind: FaultKind, node: string, at?: number): boolean {
     return this.has(
       "FaultStarted",
       { at },
-      ({ fault, targets }) => fault.kind === kind && targets.includes(node),
+      ({ fault, targets }) => actsLike(fault.kind, kind) && targets.includes(node),
     );
   }
 

@@ -235,7 +235,8 @@ export const REPLICATION_FACTS = {
     reason: saw(
       "LogLoaded",
       (e, _s, t) =>
-        e.holes?.length && ["lying-fsync", "bit-rot"].some((kind) => t.hadFault(kind, e.machine)),
+        e.holes?.length &&
+        (["lying-fsync", "bit-rot"] as const).some((kind) => t.hadFault(kind, e.machine)),
     ),
     because: {
       ...GAP,

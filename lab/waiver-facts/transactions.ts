@@ -1,4 +1,5 @@
 /** The facts of the waivers for transactions. */
+import { effectsOf } from "../../src/faults/plan.ts";
 import { anywhere, saw, single, type Test, type WaiverFacts } from "./statement.ts";
 
 const skipped = (isLeaderless: boolean): Test =>
@@ -50,7 +51,7 @@ export const TRANSACTION_FACTS = {
     skipped(true),
   ),
   "open-until-time-out": {
-    reason: saw("FaultStarted", (e) => e.fault.kind.startsWith("clock")),
+    reason: saw("FaultStarted", (e) => effectsOf(e.fault).clock),
     because: {
       "the clock of broker {broker} was {count} s ahead when the transaction of {transactionalId} started, so it times out that much later":
         saw(
@@ -58,7 +59,7 @@ export const TRANSACTION_FACTS = {
           (e, s, t) =>
             e.to === "Ongoing" &&
             e.startTimestamp - e.at >= s.count * 1000 &&
-            ["clock-jump", "clock-offset", "clock-drift"].some((kind) =>
+            (["clock-jump", "clock-offset", "clock-drift"] as const).some((kind) =>
               t.hadFault(kind, e.machine),
             ),
         ),

@@ -4,17 +4,17 @@
  * It knows no protocol. Each plan uses only some of the kinds, and makes a few message types slow throughout,
  * which widens the windows between messages. The result is an ordinary plan.
  */
+
 import { MILLISECOND, type Micros, type RandomStream, SECOND } from "../sim/index.ts";
+import { kindsLike } from "./alike.ts";
 import type { Layer } from "./dense-layers.ts";
-import { type Fault, type FaultKind, KINDS } from "./plan.ts";
+import { effectsOf, FAULT_KINDS, type Fault, type FaultKind, KINDS } from "./plan.ts";
 import { FaultSampler } from "./sampler.ts";
 
 /** The kinds that a dense plan uses by default, if it may destroy unsynced data. */
-// biome-ignore format: a table
-export const DENSE_KINDS: readonly FaultKind[] = [
-  "kill", "stop", "power-off", "crash-point", "pause", "partition", "clog", "loss", "reset", "slow-disk",
-  "delay-messages",
-];
+export const DENSE_KINDS: readonly FaultKind[] = FAULT_KINDS.filter(
+  (kind) => KINDS[kind].denseRank !== undefined,
+).sort((a, b) => (KINDS[a].denseRank ?? 0) - (KINDS[b].denseRank ?? 0));
 
 export interface DenseOptions {
   readonly layer: Layer;
@@ -64,9 +64,9 @@ class DensePlan {
   #sometimesAtRemoval(fault: Fault): Fault {
     const random = this.#random;
     const isLong = (fault.duration ?? 0) >= this.#limited(500 * MILLISECOND * this.#options.scale);
-    if (fault.kind !== "crash-point" || !isLong || random.chance(1, 2)) return fault;
-    if (random.chance(1, 2)) return { ...fault, step: "delete" };
-    return { ...fault, step: "truncate", nth: 1 };
+    if (!effectsOf(fault).node?.diesAtDiskStep || !isLong || random.chance(1, 2)) return fault;
+    if (random.chance(1, 2)) return { ...fault, step: "delete" } as Fault;
+    return { ...fault, step: "truncate", nth: 1 } as Fault;
   }
 
   #lastingFaults(): Fault[] {
@@ -80,17 +80,19 @@ class DensePlan {
       duration: this.#limited(end - start),
     };
     const faults: Fault[] = [];
-    if (kinds.includes("loss") && random.chance(1, 2))
+    const [lossy] = kindsLike(["loss"], kinds);
+    if (lossy !== undefined && random.chance(1, 2))
       faults.push({
-        kind: "loss",
+        kind: lossy,
         ...throughout,
         direction: "both",
         perMille: random.pick([10, 30, 100]),
-      });
-    if (!kinds.includes("delay-messages")) return faults;
+      } as Fault);
+    const [kind] = kindsLike(["delay-messages"], kinds);
+    if (kind === undefined) return faults;
     for (const type of random.sample(layer.messageTypes, random.between(0, 4))) {
       const rule = { type, perMille: random.pick([100, 500]), times: null };
-      faults.push({ kind: "delay-messages", ...throughout, ...rule, by: this.#time(20, 2_000) });
+      faults.push({ kind, ...throughout, ...rule, by: this.#time(20, 2_000) } as Fault);
     }
     return faults;
   }
@@ -115,7 +117,7 @@ class DensePlan {
   /** A restart of all members shows what they had only in memory. */
   #lastRestart(): Fault[] {
     const { layer, kinds, end } = this.#options;
-    const kind = (["power-off", "kill"] as const).find((crash) => kinds.includes(crash));
+    const [kind] = kindsLike(["power-off", "kill"], kinds);
     if (kind === undefined || layer.whole === null || this.#random.chance(1, 2)) return [];
     return [
       { ...this.#fault(kind, end), target: layer.whole, duration: this.#limited(10 * MILLISECOND) },
@@ -148,8 +150,8 @@ class DensePlan {
         times: null,
       }),
       ...("nth" in sampled && { nth: random.between(1, 3) }),
-      // The delay of `slow` applies to each event.
-      ...(hasDelay && kind !== "slow" && { by: this.#time(20, 1_500) }),
+      // A delay that applies to each event keeps its own scale.
+      ...(hasDelay && !KINDS[kind].effects.node?.eventCost && { by: this.#time(20, 1_500) }),
     } as Fault;
   }
 

@@ -1,18 +1,19 @@
 import { describe, expect, it } from "vitest";
 import { MILLISECOND, SECOND } from "../sim/index.ts";
-import { FAULT_KINDS, type Fault, type FaultKind } from "./plan.ts";
+import { FAULT_KINDS, type Fault, type FaultKind, KINDS } from "./plan.ts";
 import { readFault } from "./schema.ts";
+import { formsOf, written } from "./single-faults.ts";
 import { type EchoWorld, echoWorld, stateRoles } from "./testing/echo-world.ts";
 
 /** Parses a fault in the notation of scenario files. */
-function fault(written: { [key: string]: unknown }): Fault {
-  const read = readFault(written);
+function fault(fields: { [key: string]: unknown }): Fault {
+  const read = readFault(fields);
   if ("problems" in read) throw new Error(JSON.stringify(read.problems));
   return read.fault;
 }
 
-function plan(...written: { [key: string]: unknown }[]) {
-  return { faults: written.map(fault) };
+function plan(...faults: { [key: string]: unknown }[]) {
+  return { faults: faults.map(fault) };
 }
 
 function ready(seed?: string): EchoWorld {
@@ -66,28 +67,15 @@ describe("overlaps", () => {
 });
 
 describe("healing", () => {
-  const EXTRA: { readonly [K in FaultKind]?: object } = {
-    slow: { by: "5ms" },
-    "slow-disk": { by: "5ms" },
-    latency: { by: "5ms" },
-    loss: { rate: "10%" },
-    bandwidth: { bytesPerSecond: 1000 },
-    capacity: { bytesPerSecond: 1000 },
-    "clock-offset": { by: "5s" },
-    "clock-jump": { by: "5s" },
-    "clock-drift": { ppm: 100 },
-    "drop-messages": { type: "ping.request" },
-    "delay-messages": { type: "ping.request", by: "1s" },
-    "duplicate-messages": { type: "ping.request" },
-    "reorder-messages": { type: "ping.request", by: "1s" },
-    "disk-stall": { for: "10s" },
-    "slow-recovery": { by: "10s" },
+  /** The kind's first form. It lasts until it is healed, unless it needs a duration. */
+  const lasting = (kind: FaultKind, target: string, at: number) => {
+    const { for: length, type, ...fault } = written(formsOf(kind)[0], target, at, 10_000);
+    const isRequired = KINDS[kind].duration.rule === "required";
+    return { ...fault, ...(isRequired && { for: length }), ...(type && { type: "ping.request" }) };
   };
 
-  /** Kinds that expand to several faults of another kind. */
-  const SERIES: readonly FaultKind[] = ["swizzle", "rolling-restart"];
-
-  it.each(FAULT_KINDS.filter((kind) => !SERIES.includes(kind)))("reverts %s", (kind) => {
+  // A series expands to faults of other kinds.
+  it.each(FAULT_KINDS.filter((kind) => !KINDS[kind].expand))("reverts %s", (kind) => {
     const echo = ready();
     const { world, injector } = echo;
     const machine = () =>
@@ -106,8 +94,8 @@ describe("healing", () => {
         return { ...flags, waits, powered, running, paused, turnCost, clocks, paths };
       });
     const healthy = machine();
-    injector.schedule(plan({ [kind]: "b1", at: "1s", ...EXTRA[kind] }), 0);
-    injector.schedule(plan({ [kind]: "b2", at: "9s", ...EXTRA[kind] }), 0);
+    injector.schedule(plan(lasting(kind, "b1", 1_000)), 0);
+    injector.schedule(plan(lasting(kind, "b2", 9_000)), 0);
     world.runUntil(1_010 * MILLISECOND);
     expect(injector.applied).toHaveLength(1);
     injector.healAll();

@@ -19,7 +19,7 @@ import type { Trigger } from "./kinds/kind.ts";
 import { LinkEffects } from "./link-effects.ts";
 import { NodeEffects } from "./node-effects.ts";
 import type { FaultObservation } from "./observations.ts";
-import { type Fault, type FaultKind, type FaultPlan, KINDS } from "./plan.ts";
+import { effectsOf, type Fault, type FaultKind, type FaultPlan, KINDS } from "./plan.ts";
 import { SERVERS } from "./targets.ts";
 import { watchTrigger } from "./triggers/index.ts";
 
@@ -387,7 +387,7 @@ export class FaultInjector {
     nodes: readonly SimNode[],
     targets: readonly string[],
   ): void {
-    const { stalls } = KINDS[fault.kind];
+    const stalls = effectsOf(fault).node?.stalls;
     const fact: FaultObservation = { kind, fault, targets, ...(stalls && { stalls }) };
     this.#world.observe(fact as Observation, (nodes[0] as SimNode).id);
   }

@@ -6,10 +6,13 @@
  * minimum healthy period, so that the cluster makes progress. The part that reacts to triggers is
  * in `reactive.ts`.
  */
+
 import { drawLatency, MILLISECOND, type Micros, type RandomStream, SECOND } from "../sim/index.ts";
 import { suggestion } from "../util/nearest.ts";
+import { actsLike, kindsLike } from "./alike.ts";
 import { generatedInKRaft } from "./kraft-terms.ts";
 import {
+  effectsOf,
   FAULT_KINDS,
   type Fault,
   type FaultKind,
@@ -124,8 +127,11 @@ export function generateNemesis(random: RandomStream, options: NemesisOptions): 
       drawn.push({ kind, enabled: true, description, count: own.faults.length, every });
     }
   }
-  if (eager && possible.includes("latency")) {
-    const slow = sampleSlowLinks(options, context);
+  const [slowing] = kindsLike(["latency"], possible);
+  if (eager && slowing !== undefined) {
+    const slow = sampleSlowLinks(options, context).map(
+      (fault) => ({ ...fault, kind: slowing }) as Fault,
+    );
     faults.push(...slow);
     const description = "some links are slow, in turns (PCT)";
     drawn.push({ kind: "priorities", enabled: true, description, count: slow.length });
@@ -133,7 +139,9 @@ export function generateNemesis(random: RandomStream, options: NemesisOptions): 
   const lasting = eager ? sampleLasting(options, context, enabled) : null;
   if (lasting !== null) {
     // Remove overlapping faults, because liveness is checked only on undisturbed nodes.
-    const during = faults.filter((fault) => fault.kind !== "latency" && overlap(fault, lasting));
+    const during = faults.filter(
+      (fault) => !effectsOf(fault).link?.latency && overlap(fault, lasting),
+    );
     for (const fault of during) faults.splice(faults.indexOf(fault), 1);
     faults.push(lasting);
     const description = `one fault lasts for ${roughDuration(lasting.duration ?? 0)}, and is alone`;
@@ -228,7 +236,7 @@ function sampleLasting(
 ): Fault | null {
   const { random, topology } = context;
   const window = end - start;
-  const kinds = LASTING.filter((kind) => enabled.has(kind));
+  const kinds = kindsLike(LASTING, enabled);
   if (!random.chance(1, 6) || kinds.length === 0 || window <= SECOND) return null;
   const at = start + random.below(Math.floor(window / 2));
   const duration = Math.floor((window * random.between(20, 45)) / 100);
@@ -237,11 +245,11 @@ function sampleLasting(
     topic === undefined ? ["any(brokers)"] : [`leader(${topic}-0)`, `any(followers(${topic}-0))`];
   const target = random.pick(context.clients === "only" ? topology.clients : servers);
   const kind = random.pick(kinds);
-  if (kind !== "partition") {
+  if (!actsLike(kind, "partition")) {
     return { ...sampleFault(kind, at, context, { target }), duration } as Fault;
   }
   // The broker keeps its session, so only its peers notice.
-  return { kind, at, duration, target, peers: "brokers", direction: "both", shape: "cut" };
+  return { kind, at, duration, target, peers: "brokers", direction: "both", shape: "cut" } as Fault;
 }
 
 function overlap(one: Fault, other: Fault): boolean {
@@ -289,7 +297,7 @@ function sampleKind(
 /** One fault, or several for a swizzle. */
 function sampleStrike(kind: FaultKind, at: Micros, end: Micros, context: StrikeContext): Fault[] {
   const { random } = context;
-  if (kind !== "clog" || !random.chance(1, 3)) return [sampleFault(kind, at, context)];
+  if (!actsLike(kind, "clog") || !random.chance(1, 3)) return [sampleFault(kind, at, context)];
   // Swizzle (FoundationDB): half of the machines are clogged one after another, and unclogged in
   // another order.
   const { brokers, zookeeper } = context.topology;
@@ -298,7 +306,7 @@ function sampleStrike(kind: FaultKind, at: Micros, end: Micros, context: StrikeC
   const faults: Fault[] = [];
   for (const target of chosen) {
     const begin = at + random.below(2000) * MILLISECOND;
-    if (begin < end) faults.push(sampleFault("clog", begin, context, { target, span: "short" }));
+    if (begin < end) faults.push(sampleFault(kind, begin, context, { target, span: "short" }));
   }
   return faults;
 }

@@ -1,5 +1,5 @@
 /** The fault injector's observations, which feed logs, reports and the fingerprint. */
-import type { Stall } from "./kinds/kind.ts";
+import type { Stall } from "../observe/declared-effects.ts";
 import type { Fault } from "./plan.ts";
 
 /** Any observation about a fault that was injected. */

@@ -8,6 +8,8 @@
 import type { Fault } from "./kinds/index.ts";
 
 export {
+  effectsOf,
+  effectsOfWritten,
   FAULT_KINDS,
   type Fault,
   type FaultKind,

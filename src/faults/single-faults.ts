@@ -11,54 +11,13 @@ const RECEIVED: { readonly [target: string]: string } = {
   p1: "Produce.response",
 };
 
-/** The forms in which each kind is tried, as the fields of a scenario file. */
-const FORMS: { readonly [Kind in FaultKind]: readonly object[] } = {
-  kill: [{}],
-  stop: [{}],
-  "rolling-restart": [{}],
-  "power-off": [{ unsynced: "lost" }, { torn: "always" }],
-  pause: [{}],
-  slow: [{ by: "20ms" }],
-  "fast-restart": [{}],
-  "crash-point": [{ by: "power-off" }],
-  partition: [{}, { direction: "out" }],
-  clog: [{}],
-  swizzle: [{}],
-  latency: [{ by: "800ms" }],
-  loss: [{ rate: "30%" }],
-  bandwidth: [{ bytesPerSecond: 500 }],
-  reset: [{}],
-  "half-open": [{}],
-  "session-expiry": [{}],
-  "drop-messages": [{}],
-  "delay-messages": [{ by: "4s" }],
-  "duplicate-messages": [{ by: "4s" }],
-  "reorder-messages": [{ by: "4s" }],
-  "clock-offset": [{ by: "+30s" }],
-  "clock-drift": [{ ppm: 100_000 }],
-  "clock-jump": [{ by: "-30s" }],
-  "lying-fsync": [{}],
-  "slow-disk": [{ by: "500ms" }],
-  "disk-stall": [{}],
-  "disk-full": [{}],
-  "io-error": [{}],
-  "bit-rot": [{ entries: 2 }],
-  "wipe-disk": [{}],
-  "thread-stall": [{}],
-  "disk-hang": [{}],
-  "slow-recovery": [{ by: "20s" }, { by: "20s", restartAfter: "3s" }],
-  "new-address": [{}, { old: "reused" }],
-  "reject-requests": [{}],
-  capacity: [{ bytesPerSecond: 2_000 }],
-};
-
 export interface FaultForm {
   readonly kind: FaultKind;
   readonly fields: object;
 }
 
 export function formsOf(kind: FaultKind): FaultForm[] {
-  return FORMS[kind].map((fields) => ({ kind, fields }));
+  return (KINDS[kind].forms ?? [{}]).map((fields) => ({ kind, fields }));
 }
 
 export const FAULT_FORMS: readonly FaultForm[] = MODEL_FAULT_KINDS.flatMap(formsOf);

@@ -2,8 +2,10 @@
  * Chooses which triggers the reactive nemesis uses in a trial, with which faults and how often.
  * `reactive.ts` acts on these choices.
  */
+import { onlyKills } from "../observe/declared-effects.ts";
 import { type Micros, type RandomStream, SECOND } from "../sim/index.ts";
-import type { FaultKind } from "./plan.ts";
+import { kindsLike } from "./alike.ts";
+import { type FaultKind, KINDS } from "./plan.ts";
 import { TRIGGERS } from "./triggers/index.ts";
 import type { Danger, TriggerDefinition } from "./triggers/trigger.ts";
 import { roughDuration } from "./written.ts";
@@ -76,9 +78,9 @@ export function chooseTriggers(
     // Only a kill at one of these moments shows a lost effect, so no seed goes without it.
     const isCertain = checksEffects === true && danger.applications === true;
     const isUsable = (kind: FaultKind): boolean =>
-      enabledKinds.has(kind) || (isCertain && kind === "kill" && possible.includes(kind));
-    const isPossible = needs.every((kind) => possible.includes(kind));
-    const kinds = isPossible ? all.filter(isUsable) : [];
+      enabledKinds.has(kind) || (isCertain && onlyKills(KINDS[kind].effects));
+    const isPossible = needs.every((kind) => kindsLike([kind], possible).length > 0);
+    const kinds = isPossible ? kindsLike(all, possible).filter(isUsable) : [];
     const drawn = random.chance(1, 2) || (isEager && random.chance(1, 2));
     const on = (drawn || isCertain) && kinds.length > 0;
     const perMille = random.pick(rate?.perMille ?? usual);

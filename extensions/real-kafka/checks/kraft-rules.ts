@@ -8,6 +8,7 @@ import {
 import type { Finding } from "../../../src/checks/finding.ts";
 import type { Check } from "../../../src/checks/invariants/invariant.ts";
 import type { KafkaShadow } from "../../../src/checks/invariants/shadow/kafka-shadow.ts";
+import { effectsOf } from "../../../src/faults/plan.ts";
 import type { BrokerConfig } from "../../../src/model/kafka/config.ts";
 import { brokerName } from "../../../src/observe/state/roles.ts";
 import { MILLISECOND, type Micros, type SimNode, type World } from "../../../src/sim/index.ts";
@@ -55,9 +56,9 @@ export class KRaftRules {
     this.#caused = backendCheck(CHANGES_HAVE_CAUSES, report);
     this.#topics = new TopicConfigs(shadow.view.quorum);
     observers.on("NodeStopping", (_, node) => void this.#stopping.add(node));
-    observers.on("FaultStarted", ({ fault: { kind }, targets }) => {
-      if (kind === "slow" || kind.startsWith("clock-"))
-        for (const name of targets) this.#untimely.add(name);
+    observers.on("FaultStarted", ({ fault, targets }) => {
+      const { node, clock } = effectsOf(fault);
+      if (node?.eventCost || clock) for (const name of targets) this.#untimely.add(name);
     });
     shadow.view.quorum.onCommitted(({ baseOffset, records }) => {
       const last = records.findLastIndex(({ type }) => type === "RemoveTopic");
@@ -84,7 +85,7 @@ export class KRaftRules {
     const causes = new PartitionCauses();
     observers.on("LogDirectoryFailed", ({ broker }) => void causes.impaired.add(broker));
     observers.on("FaultStarted", ({ fault, targets }) => {
-      if (fault.kind !== "wipe-disk") return;
+      if (effectsOf(fault).disk?.loses !== "everything") return;
       for (const id of shadow.nodes.keys())
         if (targets.includes(brokerName(id))) causes.impaired.add(id);
     });

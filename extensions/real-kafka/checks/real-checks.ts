@@ -6,6 +6,7 @@
 import { REPLICA_FILES_INTACT } from "../../../src/checks/catalogue.ts";
 import type { Finding } from "../../../src/checks/finding.ts";
 import type { KafkaShadow } from "../../../src/checks/invariants/shadow/kafka-shadow.ts";
+import { effectsOf } from "../../../src/faults/plan.ts";
 import type { BrokerConfig } from "../../../src/model/kafka/config.ts";
 import type { PropertiesRead } from "../../../src/model/kafka/duty-steps.ts";
 import { javaHash, OFFSETS_TOPIC } from "../../../src/model/protocol/internal-topics.ts";
@@ -114,7 +115,7 @@ export class RealChecks {
       for (const [id, { time }] of this.#rules) if (parts.shadow.nodes.get(id) === node) time.end();
     });
     world.observers.on("FaultStarted", ({ fault }) => {
-      if (!fault.kind.startsWith("clock-")) return;
+      if (!effectsOf(fault).clock) return;
       this.#hasClockFault = true;
       for (const { time } of this.#rules.values()) time.end();
     });
@@ -228,7 +229,7 @@ function coordinatorsOf({
 }: Parts): Coordinators & GroupCoordinators {
   let hasClockJumped = false;
   world.observers.on("FaultStarted", ({ fault }) => {
-    if (fault.kind === "clock-jump" || fault.kind === "clock-offset") hasClockJumped = true;
+    if (effectsOf(fault).clock?.shift) hasClockJumped = true;
   });
   const replicaOf = (broker: number, home: number) =>
     shadow.partition(OFFSETS_TOPIC, home).replica(broker);

@@ -1,5 +1,8 @@
 /** Tracks what injected faults have done to the disks of real Kafka, so that Kafka is not blamed for it. */
+
 import { basename, dirname } from "node:path";
+import { effectsOf } from "../../../src/faults/plan.ts";
+import type { DeclaredEffects } from "../../../src/observe/declared-effects.ts";
 import type { SimNode, World } from "../../../src/sim/index.ts";
 
 export class DiskDamage {
@@ -17,7 +20,7 @@ export class DiskDamage {
   constructor(world: World) {
     this.#world = world;
     world.observers.on("FaultStarted", ({ fault, targets }) => {
-      for (const name of targets) this.#faultStarted(fault.kind, name);
+      for (const name of targets) this.#faultStarted(effectsOf(fault), name);
     });
     world.observers.on("NodePoweredOff", ({ losses }, id) => {
       const { name, group } = world.node(id);
@@ -53,11 +56,11 @@ export class DiskDamage {
     this.#hasLostSyncedData = true;
   }
 
-  #faultStarted(kind: string, name: string): void {
-    if (kind === "lying-fsync") this.#lying.add(name);
-    else if (kind === "disk-full" || kind === "io-error") this.#rejecting.add(name);
-    else if (kind === "bit-rot") this.#damage(name);
-    else if (kind === "wipe-disk") {
+  #faultStarted({ disk }: DeclaredEffects, name: string): void {
+    if (disk?.ignoresSyncs) this.#lying.add(name);
+    if (disk?.rejectsWrites) this.#rejecting.add(name);
+    if (disk?.corrupts) this.#damage(name);
+    if (disk?.loses === "everything") {
       this.#damage(name);
       const node = this.#world.nodes.find((one) => one.name === name);
       if (node === undefined || !holdsMetadata(node)) this.#damaged.delete(name);

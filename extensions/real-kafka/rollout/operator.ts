@@ -3,7 +3,7 @@
 import type { Excuse } from "../../../src/checks/excuse.ts";
 import { brokerConfigOf } from "../../../src/cluster/backend.ts";
 import { type Pending, pendingServers } from "../../../src/cluster/liveness.ts";
-import { KINDS } from "../../../src/faults/plan.ts";
+import { effectsOf } from "../../../src/faults/plan.ts";
 import type { RolloutEvent } from "../../../src/observe/rollout.ts";
 import type { ClusterView } from "../../../src/observe/state/cluster-view.ts";
 import { MigrationState } from "../../../src/observe/state/control-planes.ts";
@@ -71,7 +71,7 @@ export class Operator {
       ["FaultEnded", -1],
     ] as const) {
       parts.world.observers.on(kind, ({ fault, targets }) => {
-        if (!KINDS[fault.kind].keepsDown || fault.duration === 0) return;
+        if (!effectsOf(fault).node?.keepsDown || fault.duration === 0) return;
         for (const name of targets)
           this.#outages.set(name, (this.#outages.get(name) ?? 0) + change);
       });

@@ -6,6 +6,7 @@
 import { existsSync } from "node:fs";
 import { basename, join } from "node:path";
 import { haveSameMembers } from "../../../src/checks/invariants/steps/step-rule.ts";
+import { effectsOf } from "../../../src/faults/plan.ts";
 import type { BrokerConfig } from "../../../src/model/kafka/config.ts";
 import type { ProducerIdsReceived } from "../../../src/model/kafka/controller/steps.ts";
 import type { KafkaObservation, LogStartMoved } from "../../../src/model/kafka/observations.ts";
@@ -100,7 +101,7 @@ export class BrokerWatcher {
       for (const replica of replicas?.values() ?? []) replica.poweredOff(losses);
     });
     world.observers.on("FaultStarted", ({ fault, targets }) => {
-      if (fault.kind !== "bit-rot") return;
+      if (!effectsOf(fault).disk?.corrupts) return;
       for (const { replicas } of this.#brokers.filter(({ id }) => targets.includes(brokerName(id))))
         for (const { file } of replicas.values()) file.mayBeCorrupt = true;
     });

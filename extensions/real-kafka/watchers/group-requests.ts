@@ -4,6 +4,7 @@
  * Kafka handles a request at some point between its arrival and its response. The request is reported if the
  * group did not change in that time, or changed once in a way that only this request can have caused.
  */
+import { effectsOf } from "../../../src/faults/plan.ts";
 import { staticMember } from "../../../src/model/kafka/coordinator/consumer/consumer-group.ts";
 import type {
   GroupRequestAnswered,
@@ -120,7 +121,7 @@ export class GroupRequests {
     });
     parts.observers.on("FaultStarted", ({ fault }) => {
       // Sessions do not depend on the wall clock.
-      if (fault.kind === "clock-drift") this.#stable.distrustClocks();
+      if (effectsOf(fault).clock?.driftPpm) this.#stable.distrustClocks();
     });
   }
 

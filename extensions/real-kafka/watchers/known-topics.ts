@@ -1,5 +1,8 @@
 /** Tracks which topics each real group coordinator knows, from the metadata that its broker has applied. */
+
+import { effectsOf } from "../../../src/faults/plan.ts";
 import type { KnownTopics } from "../../../src/model/kafka/coordinator/request-steps.ts";
+import { slowsSyncs } from "../../../src/observe/declared-effects.ts";
 import { type Micros, type Observers, SECOND } from "../../../src/sim/index.ts";
 
 /** Returns the topics that a broker has known from a time until now, or null if they may have changed. */
@@ -37,9 +40,13 @@ export function watchKnownTopics(observers: Observers): TopicsSince {
     if (offset > changedAt && !applied.has(broker)) applied.set(broker, at + lag);
   });
   observers.on("BrokerStarting", ({ broker }) => void applied.delete(broker));
-  observers.on("FaultStarted", ({ fault, stalls }) => {
-    if (fault.kind.includes("disk")) lag = Math.max(lag, SLOW_DISK_LAG);
-    if (stalls === "threads") lag = Math.max(lag, fault.duration ?? Infinity);
+  observers.on("FaultStarted", ({ fault }) => {
+    const effects = effectsOf(fault);
+    const { node, disk } = effects;
+    const isUnusable =
+      disk?.hangs || disk?.rejectsWrites === "full" || disk?.loses === "everything";
+    if (isUnusable || slowsSyncs(effects)) lag = Math.max(lag, SLOW_DISK_LAG);
+    if (node?.stalls === "threads") lag = Math.max(lag, fault.duration ?? Infinity);
   });
   return (broker, since) => ((applied.get(broker) ?? Infinity) < since ? topics : null);
 }

@@ -12,6 +12,7 @@ import { every } from "../../../src/cluster/convergence.ts";
 import { TrialInconclusive } from "../../../src/cluster/errors.ts";
 import { onProcessEnd } from "../../../src/cluster/process-ends.ts";
 import type { FaultInjector } from "../../../src/faults/injector.ts";
+import { effectsOf } from "../../../src/faults/plan.ts";
 import { isInternal } from "../../../src/model/protocol/internal-topics.ts";
 import { nameOfModule } from "../../../src/scenario/applications/apps-schema.ts";
 import { applicationNames } from "../../../src/scenario/facts.ts";
@@ -212,12 +213,11 @@ export class Applications {
       requests: seen.requests.map(withoutCredentials),
       calls: seen.calls.map(withoutCredentials),
     };
+    const own = this.#instances.filter(({ node }) => node.group === "application");
     const hits = injector.applied.filter((fault) =>
-      fault.kind === "reject-requests"
+      effectsOf(fault).node?.rejectsRequests
         ? whyUnfired(fault.origin, injector) === null
-        : this.#instances.some(
-            ({ node, account }) => node.group === "application" && account.wasHitBy(fault),
-          ),
+        : own.some(({ account }) => account.wasHitBy(fault)),
     );
     const followed = { ...this.#followed, faults: hits.length };
     const applications = this.activities.map(({ name }) => workOf(name, this.steps.taken));

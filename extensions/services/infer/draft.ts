@@ -1,6 +1,9 @@
 /** A scenario that is being inferred from a project, on top of what the user has written. */
+
 import { basename } from "node:path";
 import { stringify } from "yaml";
+import { isFaultKind, KINDS } from "../../../src/faults/plan.ts";
+import { onlyKills } from "../../../src/observe/declared-effects.ts";
 import { nameOfModule } from "../../../src/scenario/applications/apps-schema.ts";
 import {
   type EffectRules,
@@ -27,7 +30,8 @@ export function leavesKillsOpen(saved: Json): boolean {
   if ("faults" in saved) return false;
   if (!("nemesis" in saved)) return true;
   const { kinds = ["kill"], clients = false } = objectOf(saved["nemesis"]);
-  return clients !== false && listOf(kinds).includes("kill");
+  const named = listOf(kinds).map(String).filter(isFaultKind);
+  return clients !== false && named.some((kind) => onlyKills(KINDS[kind].effects));
 }
 
 /**

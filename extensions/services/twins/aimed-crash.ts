@@ -5,7 +5,7 @@
  */
 
 import type { FaultInjector } from "../../../src/faults/injector.ts";
-import type { Fault } from "../../../src/faults/plan.ts";
+import { effectsOf, type Fault } from "../../../src/faults/plan.ts";
 import { CRASH, type Crash, crashesOf } from "../../../src/scenario/applications/crashes.ts";
 import { applicationNames } from "../../../src/scenario/facts.ts";
 import { type Micros, SECOND } from "../../../src/sim/index.ts";
@@ -94,7 +94,7 @@ export class AimedCrash {
       return "no input of this seed took the step without faults";
     const miss = whyUnfired(fault, injector);
     if (miss !== null) return `the fault ${miss.outcome}: ${miss.reason}`;
-    if (fault.kind === "reject-requests") return null;
+    if (effectsOf(fault).node?.rejectsRequests) return null;
     const { taken } = applications.steps;
     const begun = (steps: readonly TakenStep[]): number =>
       steps.filter((step) => stepKey(step) === stepKey(target) && step.began < fault.at).length;

@@ -1,4 +1,7 @@
 /** The inputs of a run that has ended, and what became of them. */
+
+import { effectsOf } from "../../../src/faults/plan.ts";
+import { onlyKills, pauses } from "../../../src/observe/declared-effects.ts";
 import type { HttpExchange } from "../../../src/trial/applications/records.ts";
 import type { Input } from "../../../src/workloads/input-script.ts";
 import { inputsIn, SHARED } from "../host/comparison/end-state.ts";
@@ -53,9 +56,9 @@ export function deliveredIn(run: ServiceRun): Input[] {
 /** True if the faults only killed or paused applications, so that no request of theirs was made to fail. */
 export function hadOnlyCrashes({ result, applications }: ServiceRun): boolean {
   return result.plan.faults.every(
-    ({ kind, target }) =>
-      (kind === "kill" || kind === "pause") &&
-      applications.nodes.some(({ name }) => name === target),
+    (fault) =>
+      (onlyKills(effectsOf(fault)) || pauses(effectsOf(fault))) &&
+      applications.nodes.some(({ name }) => name === fault.target),
   );
 }
 

@@ -4,6 +4,8 @@
  */
 
 import type { Finding } from "../../../src/checks/finding.ts";
+import { effectsOf } from "../../../src/faults/plan.ts";
+import { onlyKills } from "../../../src/observe/declared-effects.ts";
 import { distinctBy, groupBy } from "../../../src/util/group-by.ts";
 import { getOrCreate } from "../../../src/util/maps.ts";
 import type { Input } from "../../../src/workloads/input-script.ts";
@@ -403,7 +405,8 @@ class Comparison {
 
   #format(difference: Difference): string {
     const { faults } = this.#trial.result.plan;
-    const cause = faults.length === 1 && faults[0]?.kind === "kill" ? "the crash" : "the faults";
+    const cause =
+      faults.length === 1 && faults.map(effectsOf).every(onlyKills) ? "the crash" : "the faults";
     return formatDifference(difference, cause, (text) => this.#mask(text));
   }
 

@@ -1,5 +1,7 @@
 /** Generates a trial for each kind of fault on each kind of cluster. The seed chooses the rest. */
-import { type FaultKind, MODEL_FAULT_KINDS } from "../../../src/faults/kinds/index.ts";
+import { actsLike } from "../../../src/faults/alike.ts";
+import { type FaultKind, KINDS, MODEL_FAULT_KINDS } from "../../../src/faults/kinds/index.ts";
+import { formsOf } from "../../../src/faults/single-faults.ts";
 import { RandomStream } from "../../../src/sim/index.ts";
 import type { Generated } from "../../recount/scenarios.ts";
 
@@ -42,19 +44,15 @@ const CLUSTERS: { readonly [name: string]: Settings } = {
 const LASTING = { for: "25s" };
 const ON_WRITES = { ...LASTING, type: "Produce.request", times: 3 };
 
-/** The fields of the kinds that need something other than `LASTING`. */
+/** Fields that suit these trials better than those of `usualFields`. */
 const FIELDS: { readonly [Kind in FaultKind]?: object } = {
   "rolling-restart": { for: "3s", by: "4s" },
-  "power-off": { ...LASTING, unsynced: "lost" },
-  slow: { ...LASTING, by: "20ms" },
   "fast-restart": { for: "50ms" },
   "crash-point": { ...LASTING, step: "write", nth: 1 },
   swizzle: { for: "12s", by: "1s" },
   latency: { ...LASTING, by: "700ms" },
   loss: { ...LASTING, rate: "20%" },
   bandwidth: { ...LASTING, bytesPerSecond: 5_000 },
-  reset: {},
-  "half-open": {},
   "session-expiry": {},
   "drop-messages": { ...LASTING, type: "Produce.response", times: 1 },
   "delay-messages": { ...ON_WRITES, by: "12s" },
@@ -64,10 +62,22 @@ const FIELDS: { readonly [Kind in FaultKind]?: object } = {
   "clock-drift": { ...LASTING, ppm: 200 },
   "clock-jump": { by: "-2m" },
   "slow-disk": { ...LASTING, by: "100ms" },
-  "bit-rot": { entries: 2 },
   "slow-recovery": { by: "20s" },
   "new-address": { ...LASTING, down: "3s" },
 };
+
+/** The first form of a kind, for as long as it may last. */
+function usualFields(kind: FaultKind): object {
+  const { duration, fields } = KINDS[kind];
+  const hasType = fields.some(({ name }) => name === "type");
+  const lasts = duration.rule !== "instant" && (hasType ? ON_WRITES : LASTING);
+  return { ...lasts, ...formsOf(kind)[0]?.fields };
+}
+
+function fieldsOf(kind: FaultKind): object {
+  const tuned = Object.entries(FIELDS).find(([example]) => actsLike(kind, example as FaultKind));
+  return tuned?.[1] ?? usualFields(kind);
+}
 
 /** These kinds also strike the controller, each client, and the only coordinator of each kind of group. */
 const ON_ANY_NODE: readonly FaultKind[] = ["kill", "stop", "pause", "partition"];
@@ -112,7 +122,7 @@ function cellOf(
     topics: [{ name: "orders", partitions, ...topic }],
     ...writers,
     consumers: [READERS[reader]],
-    faults: [{ [kind]: target, at: "6s", ...(FIELDS[kind] ?? LASTING) }],
+    faults: [{ [kind]: target, at: "6s", ...fieldsOf(kind) }],
   };
   const load = isTransactional ? "transactions" : "records";
   const choices = `${target}, Kafka ${kafka}, ${load}, partitions: ${partitions}, ${reader}`;
@@ -127,7 +137,7 @@ export function* cellsOf(seed: string): Generator<Cell> {
       const isOnCoordinator = cluster === "single-coordinator" || random.chance(1, 3);
       yield cellOf(kind, cluster, isOnCoordinator ? COORDINATOR : "leader(orders-0)", seed);
     }
-    if (!ON_ANY_NODE.includes(kind)) continue;
+    if (!actsLike(kind, ...ON_ANY_NODE)) continue;
     for (const target of ["controller", "p1", "c1"])
       yield cellOf(kind, random.pick(clusters), target, seed);
     for (const reader of GROUP_READERS)

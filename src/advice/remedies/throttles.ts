@@ -1,4 +1,5 @@
 /** The changes that add a replication throttle, or remove all of them. */
+import { effectsOf } from "../../faults/plan.ts";
 import { isThrottledRate, THROTTLED_RATES, THROTTLED_REPLICAS } from "../../model/kafka/config.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { Config } from "../settings.ts";
@@ -34,7 +35,7 @@ function withThrottle(scenario: Scenario, share: number): ChangedScenario {
       rates.in ?? Infinity,
       rates.out ?? Infinity,
     ]),
-    ...scenario.faults.flatMap((fault) => (fault.kind === "capacity" ? fault.bytesPerSecond : [])),
+    ...scenario.faults.flatMap((fault) => effectsOf(fault).link?.nodeRate?.(fault) ?? []),
   ];
   const rate = Math.ceil(share * Math.min(...capacities));
   if (rate === Infinity) return { scenario, settings: [] };

@@ -1,7 +1,8 @@
 /** The typical values of each fault's fields. They come from its definition in `faults/kinds`. */
 
+import { kindsLike } from "../../faults/alike.ts";
 import type { Field } from "../../faults/kinds/kind.ts";
-import { type FaultKind, isFaultKind, KINDS } from "../../faults/plan.ts";
+import { FAULT_KINDS, type FaultKind, isFaultKind, KINDS } from "../../faults/plan.ts";
 import { FaultSampler } from "../../faults/sampler.ts";
 import { writeNumber } from "../../faults/written.ts";
 import { MILLISECOND, type Micros, parseDuration, RandomStream, SECOND } from "../../sim/index.ts";
@@ -36,7 +37,7 @@ export function valuesOf(kind: FaultKind, field: Field): readonly (string | numb
 function sampleValues(kind: FaultKind, field: Field): (string | number)[] {
   const topics = [{ name: "orders", partitions: 1 }];
   const context = {
-    random: new RandomStream("samples", kind),
+    random: new RandomStream("samples", kindsLike([kind], FAULT_KINDS)[0] ?? kind),
     topology: { brokers: [], zookeeper: [], clients: [], topics },
     sessionTimeout: 2 * SECOND,
     zooKeeper: true,

@@ -1,6 +1,9 @@
 /** Generates the plans of `faultPlans({ mixed: true })` from dense faults, related faults and races. */
+
+import { kindsLike } from "../../faults/alike.ts";
 import { DENSE_KINDS } from "../../faults/dense.ts";
-import { type FaultKind, KINDS } from "../../faults/plan.ts";
+import { effectsOfWritten, type FaultKind, KINDS } from "../../faults/plan.ts";
+import { slowsSyncs } from "../../observe/declared-effects.ts";
 import { SESSION } from "../../scenario/situations/pattern.ts";
 import type { Dice } from "../../scenario/situations/schedule.ts";
 import { formatDuration, MILLISECOND, type Micros, SECOND } from "../../sim/index.ts";
@@ -62,7 +65,7 @@ export class MixedPlans {
     const start = Math.min(scale * START, load / 8);
     if (setup.style === "quorum") return withQuickFlushes(this.#onQuorum(dice, setup, start));
     const canLoseOne = this.#given
-      ? LOSS.some((kind) => this.#allows(kind))
+      ? kindsLike(LOSS, this.#given).length > 0
       : setup.losses.has("eligible");
     if (setup.style === "races" && canLoseOne && dice.pick([true, false]))
       return this.#withOneLoss(dice, start);
@@ -79,10 +82,6 @@ export class MixedPlans {
     return withQuickFlushes(faults);
   }
 
-  #allows(kind: FaultKind): boolean {
-    return (this.#given ?? MIXED_KINDS).includes(kind);
-  }
-
   #onQuorum(dice: Dice, setup: MixedSetup, start: Micros): Plan {
     if (dice.between(1, 3) === 1) return this.#dense(dice, setup, start);
     const clients = setup.brokers.length > 0 ? "brokers" : "clients";
@@ -96,7 +95,7 @@ export class MixedPlans {
       if (this.#given) return faults;
       const canLosePower = setup.losses.has("quorum");
       return faults.flatMap((fault): Plan => {
-        if (kindOf(fault) !== "power-off") return [fault];
+        if (!effectsOfWritten(fault).disk?.loses) return [fault];
         return canLosePower ? [asLoss(fault, "quorum")] : [];
       });
     };
@@ -187,16 +186,14 @@ export class MixedPlans {
   /** Where Kafka does not promise to survive a power loss, the process is killed instead. */
   #survivable(fault: FaultFields, { style, losses }: MixedSetup): FaultFields {
     const kind = kindOf(fault);
-    if (kind !== "power-off" && fault["by"] !== "power-off") return fault;
+    const losesPower = KINDS[kind].effects.disk?.loses !== undefined;
+    if (!losesPower && fault["by"] !== "power-off") return fault;
     const { members = [], whole } = this.#pace.dense?.layer ?? {};
     const isOnQuorum = style === "quorum" && [...members, whole].includes(String(fault[kind]));
     const loss = isOnQuorum ? "quorum" : "flushed";
     if (losses.has(loss)) return asLoss(fault, loss);
-    const { "power-off": target, by: _by, ...rest } = fault;
-    return withOrigin(
-      target === undefined ? rest : { kill: target, ...rest },
-      originOf(fault) as Origin,
-    );
+    const { [kind]: target, by: _by, ...rest } = fault;
+    return withOrigin({ [losesPower ? "kill" : kind]: target, ...rest }, originOf(fault) as Origin);
   }
 
   #place(
@@ -219,5 +216,5 @@ function asLoss(fault: FaultFields, loss: SurvivableLoss): FaultFields {
  */
 function withQuickFlushes(plan: Plan): Plan {
   if (!plan.some((fault) => originOf(fault)?.loss === "flushed")) return plan;
-  return plan.filter((fault) => !["slow-disk", "disk-stall"].includes(kindOf(fault)));
+  return plan.filter((fault) => !slowsSyncs(effectsOfWritten(fault)));
 }

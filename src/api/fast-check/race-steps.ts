@@ -1,11 +1,12 @@
 /** Turns the steps of a race into faults. */
+import { actsLike, kindsLike } from "../../faults/alike.ts";
 import type { FaultKind } from "../../faults/plan.ts";
 import type { Dice } from "../../scenario/situations/schedule.ts";
 import { formatDuration, MILLISECOND, type Micros } from "../../sim/index.ts";
 import { type FaultFields, hasFixedDuration } from "./fault-fields.ts";
 import { withOrigin } from "./origins.ts";
 
-/** One fault of a race. It is left out if the plan allows none of its kinds. */
+/** One fault of a race. It is left out if the plan allows no kind that acts like one of its kinds. */
 export interface RaceStep {
   readonly kinds: readonly FaultKind[];
   readonly target: string;
@@ -38,7 +39,7 @@ export function faultsOfRace(
   const written = (time: Micros, offset = 0): string =>
     formatDuration(Math.max(1, Math.round((offset + time * scale) / TICK)) * TICK);
   return steps.flatMap(({ kinds, target, at, duration, when, after, by, fields }) => {
-    const possible = kinds.filter((kind) => allowed.includes(kind));
+    const possible = kindsLike(kinds, allowed);
     if (possible.length === 0) return [];
     const kind = dice.pick(possible);
     const fault = {
@@ -47,7 +48,7 @@ export function faultsOfRace(
       ...(when && { when }),
       ...(after && { after: written(after) }),
       ...(!hasFixedDuration(kind) && { for: written(duration) }),
-      ...(kind === "power-off" && dice.pick([{ unsynced: "lost" }, { torn: "always" }])),
+      ...(actsLike(kind, "power-off") && dice.pick([{ unsynced: "lost" }, { torn: "always" }])),
       ...fields,
       ...(by && { by: written(by) }),
     };

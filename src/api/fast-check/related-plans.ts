@@ -3,6 +3,7 @@
  * ones. A new kind of fault needs no code here.
  */
 
+import { actsLike, kindsLike } from "../../faults/alike.ts";
 import { DENSE_KINDS } from "../../faults/dense.ts";
 import { type FaultKind, KINDS, MODEL_FAULT_KINDS } from "../../faults/plan.ts";
 import { TRIGGERS } from "../../faults/triggers/index.ts";
@@ -195,17 +196,18 @@ export class RelatedPlans {
     const { kinds, within, maxDuration, pace, given } = this.#limits;
     if (given.targets !== undefined) return [];
     const faults: FaultFields[] = [];
-    const outages = kinds.filter((kind) => QUORUM_OUTAGES.includes(kind));
+    const outages = kinds.filter((kind) => actsLike(kind, ...QUORUM_OUTAGES));
     if (outages.length > 0 && dice.between(1, 3) === 1) {
       const kind = dice.pick(outages);
       const lasting = this.#for(kind, dice.between(0, pace.scale * LONGEST_QUORUM_OUTAGE));
       const target = dice.pick(["zk-leader", "zk-leader", "majority(zookeeper)"]);
       faults.push(this.#fault(kind, target, { ...this.#at(dice.between(0, within)), ...lasting }));
     }
-    if (kinds.includes("loss") && dice.between(1, 3) === 1) {
+    const [lossy] = kindsLike(["loss"], kinds);
+    if (lossy !== undefined && dice.between(1, 3) === 1) {
       const rate = dice.pick(["1%", "3%", "10%"]);
       faults.push(
-        this.#fault("loss", "all", { ...this.#at(0), ...this.#for("loss", maxDuration), rate }),
+        this.#fault(lossy, "all", { ...this.#at(0), ...this.#for(lossy, maxDuration), rate }),
       );
     }
     return faults;
@@ -214,7 +216,7 @@ export class RelatedPlans {
   #pattern(dice: Dice): Step[] {
     const { kinds, pace } = this.#limits;
     const steps = generatePattern(dice);
-    const canDegrade = steps.length > 0 && EFFECTS.degrade.some((kind) => kinds.includes(kind));
+    const canDegrade = steps.length > 0 && kindsLike(EFFECTS.degrade, kinds).length > 0;
     if (canDegrade && dice.pick([true, false])) steps.push(leadUpTo(dice.pick(steps), dice));
     return steps.map((step) => ({
       ...step,
@@ -236,14 +238,17 @@ export class RelatedPlans {
       steps.map(({ target }) => [target, dice.pick(given.targets ?? [target])]),
     );
     return steps.map(({ effect, target, peers, direction, at, duration, when, isArmedLate }) => {
-      const fitting = [EFFECTS[effect], [...DOWN, ...CUT], kinds]
-        .map((wanted) => wanted.filter((kind) => kinds.includes(kind)))
-        .find(({ length }) => length > 0);
+      const fitting = [
+        ...[EFFECTS[effect], [...DOWN, ...CUT]].map((wanted) => [
+          ...new Set(kindsLike(wanted, kinds)),
+        ]),
+        kinds,
+      ].find(({ length }) => length > 0);
       const kind = dice.pick(fitting as FaultKind[]);
       const time = this.#at(start + at * scale);
       const timing = when && triggers.includes(when) ? { ...(isArmedLate && time), when } : time;
       const sides = { peers: peers && isAllowed(peers) ? peers : undefined, direction };
-      const isCut = effect !== "any" && CUT.includes(kind);
+      const isCut = effect !== "any" && actsLike(kind, ...CUT);
       const fields = isCut ? sides : { ...this.#fields(dice, kind), shape: undefined };
       const aimed = isAllowed(target) ? target : (substitutes.get(target) as string);
       return this.#withReceiver(kind, aimed, {

@@ -1,5 +1,6 @@
 /** Finds the settings and variants that a generated trial has no use for. */
 
+import { effectsOfWritten } from "../../faults/plan.ts";
 import { THROTTLED_RATES, THROTTLED_REPLICAS } from "../../model/kafka/config.ts";
 import { concernedBy, controlPlaneOf } from "../../model/variants/registry.ts";
 import { FOLLOWED } from "../../scenario/settings/names/spelling.ts";
@@ -168,7 +169,7 @@ const REQUIREMENTS: readonly Requirement[] = [
       faults === null ||
       "faults" in workload ||
       "nemesis" in workload ||
-      faults.some((fault) => "stop" in fault || "rolling-restart" in fault),
+      faults.some((fault) => effectsOfWritten(fault).node?.shutdown === "graceful"),
   },
 ];
 

@@ -1,5 +1,7 @@
 /** What a cause is made of. This file also exports the vocabulary that most causes need. */
+
 import type { TRANSACTIONS_TOPIC as TransactionsTopic } from "../../model/protocol/internal-topics.ts";
+import type { EffectsOf } from "../../observe/declared-effects.ts";
 import type { Micros, Observers } from "../../sim/index.ts";
 import type { ClusterFacts } from "../invariants/facts.ts";
 import type { KafkaShadow } from "../invariants/shadow/kafka-shadow.ts";
@@ -49,6 +51,7 @@ export interface Context {
   readonly facts: ClusterFacts & ConfiguredLimits;
   readonly shadow: KafkaShadow;
   readonly registry: WaiverRegistry;
+  readonly effectsOf: EffectsOf;
   /** Returns the trial's one instance of a tracker. Call it before subscribing, so that it hears first. */
   use<Tracker>(tracker: new (context: Context) => Tracker): Tracker;
 }

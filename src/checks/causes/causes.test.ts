@@ -1,6 +1,7 @@
 import { readdirSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import { expect, it } from "vitest";
+import { effectsOf } from "../../faults/plan.ts";
 import { Observers } from "../../sim/index.ts";
 import { KafkaShadow } from "../invariants/shadow/kafka-shadow.ts";
 import { bugsOf } from "../waivers/description.ts";
@@ -25,7 +26,7 @@ it("reads nothing at the start that can change during a trial", () => {
   const read = new Set();
   const facts = new Proxy({}, { get: (_, name) => void read.add(name) });
   const observers = new Observers();
-  new Waivers(observers, facts, new KafkaShadow(observers));
+  new Waivers(observers, facts, new KafkaShadow(observers), effectsOf);
   expect([...read].sort()).toEqual([
     "clientLibrary",
     "groupLimit",

@@ -5,6 +5,7 @@
  * `Waivers` decides which findings count.
  */
 
+import type { EffectsOf } from "../../observe/declared-effects.ts";
 import type { Micros, Observers } from "../../sim/index.ts";
 import type { Guarantee } from "../catalogue-entry.ts";
 import type { Finding } from "../finding.ts";
@@ -49,7 +50,7 @@ import { LEADERSHIP } from "./replication/leadership.ts";
 import { LOG_MATCHING } from "./replication/log-matching.ts";
 import { PROGRESS } from "./replication/progress.ts";
 import { TRUNCATIONS } from "./replication/truncations.ts";
-import { KafkaShadow } from "./shadow/kafka-shadow.ts";
+import type { KafkaShadow } from "./shadow/kafka-shadow.ts";
 import { STEP_RULES } from "./steps/index.ts";
 import { HANGING_TRANSACTIONS } from "./transactions/hanging-transactions.ts";
 import { STREAMS } from "./transactions/streamed-once.ts";
@@ -156,7 +157,8 @@ export function attachInvariants(
   observers: Observers,
   facts: ClusterFacts,
   report: (finding: Finding) => void,
-  kafka = new KafkaShadow(observers),
+  kafka: KafkaShadow,
+  effectsOf: EffectsOf,
 ): InvariantSet {
   const checks = new Map<string, Check>();
   const endings: ((at: Micros) => void)[] = [];
@@ -167,6 +169,7 @@ export function attachInvariants(
     facts,
     kafka,
     zooKeeper: kafka.zooKeeper,
+    effectsOf,
     check(name) {
       const known = checks.get(name);
       if (known !== undefined) return known;

@@ -3,6 +3,7 @@
  * counts evaluations and reports findings. Messages are built only on failure.
  */
 
+import type { EffectsOf } from "../../observe/declared-effects.ts";
 import type { Ensemble } from "../../observe/state/ensemble.ts";
 import type { Micros, Observers } from "../../sim/index.ts";
 import type { Guarantee } from "../catalogue-entry.ts";
@@ -94,6 +95,7 @@ export interface CheckContext {
   readonly facts: ClusterFacts;
   readonly kafka: KafkaShadow;
   readonly zooKeeper: Ensemble;
+  readonly effectsOf: EffectsOf;
   check(name: Names["invariant"]): Check;
   /** Called once at the end of the trial. */
   onFinish(finish: (at: Micros) => void): void;

@@ -6,15 +6,17 @@
  * a connection may wait as long again for its next retransmission.
  */
 
+import type { DeclaredEffects, EffectsOf } from "../../observe/declared-effects.ts";
 import { controllerName } from "../../observe/state/roles.ts";
 import {
+  type Hindrance,
   type Micros,
   type NodeObservation,
   type ObservationOf,
-  type Observers,
   SECOND,
 } from "../../sim/index.ts";
 import { getOrCreate } from "../../util/maps.ts";
+import type { CheckContext } from "./invariant.ts";
 import type { KafkaShadow } from "./shadow/kafka-shadow.ts";
 
 /** Repeats the fault injector's type, which the checks' layer may not import. */
@@ -26,19 +28,12 @@ export interface MessagesHeld {
   readonly isHeld: boolean;
 }
 
-const HARMLESS: ReadonlySet<string> = new Set([
-  "clock-offset",
-  "clock-drift",
-  "clock-jump",
-  "lying-fsync",
-]);
-/** These faults affect every node that communicates with the target. */
-const CLUSTER_WIDE: ReadonlySet<string> = new Set([
-  "drop-messages",
-  "delay-messages",
-  "duplicate-messages",
-  "reorder-messages",
-  "half-open",
+/** These hindrances affect every node that communicates with the target. */
+const CLUSTER_WIDE: ReadonlySet<Hindrance | undefined> = new Set([
+  "drop",
+  "delay",
+  "break",
+  "dead-path",
   "reset",
 ]);
 const ALL_NODES = "everybody";
@@ -65,16 +60,18 @@ interface Slowness {
 
 export class ServerHealth {
   readonly #shadow: KafkaShadow;
+  readonly #effectsOf: EffectsOf;
   readonly #healths = new Map<string, NodeHealth>();
+  /** The largest harmless message delay. */
   readonly #tolerable: Micros;
   readonly #slow: Slowness[] = [];
   /** Called before each change, so that checks can evaluate the period that just ended. */
   onChange: (at: Micros) => void = () => {};
 
-  /** `tolerable` is the largest harmless message delay. */
-  constructor(observers: Observers, shadow: KafkaShadow, tolerable: Micros) {
-    this.#shadow = shadow;
-    this.#tolerable = tolerable;
+  constructor({ observers, kafka, facts, effectsOf }: CheckContext) {
+    this.#shadow = kafka;
+    this.#effectsOf = effectsOf;
+    this.#tolerable = facts.patience.delay;
     observers.on("FaultStarted", (o, _node, at) => this.#started(o, at));
     observers.on("FaultEnded", (o, _node, at) => this.#ended(o, at));
     observers.onStep("MessagesHeld", ({ isHeld }, _node, at) => {
@@ -158,42 +155,54 @@ export class ServerHealth {
   }
 
   #disturbed({ fault, targets }: FaultFact): readonly string[] {
-    const { kind } = fault;
-    if (HARMLESS.has(kind)) return [];
-    if (kind === "latency" && fault.by + 5 * fault.jitter <= this.#tolerable) return [];
-    return CLUSTER_WIDE.has(kind) ? [ALL_NODES] : targets;
+    const effects = this.#effectsOf(fault);
+    if (isHarmless(effects) || this.#tolerableDelay(fault) !== null) return [];
+    return CLUSTER_WIDE.has(effects.link?.hindrance) ? [ALL_NODES] : targets;
+  }
+
+  /** The longest delay of a message, or null unless the fault only adds a harmless latency. */
+  #tolerableDelay(fault: FaultFact["fault"]): Micros | null {
+    const { node, link, disk } = this.#effectsOf(fault);
+    if (link?.latency === undefined || node || disk) return null;
+    const { fixed, jitter } = link.latency(fault);
+    const longest = fixed + 5 * jitter;
+    return longest <= this.#tolerable ? longest : null;
   }
 
   #started(fact: FaultFact, at: Micros): void {
     const names = this.#disturbed(fact);
     const { fault } = fact;
-    if (names.length === 0 && fault.kind === "latency") {
-      this.#slow.push({ by: fault.by + 5 * fault.jitter, until: Number.POSITIVE_INFINITY });
-    }
+    const by = this.#tolerableDelay(fault);
+    if (by !== null) this.#slow.push({ by, until: Number.POSITIVE_INFINITY });
     if (names.length === 0) return;
     this.onChange(at);
-    const { kind, duration } = fact.fault;
+    const { link, disk } = this.#effectsOf(fault);
+    const noticedAt = link?.hindrance === "dead-path" ? at + HALF_OPEN : at;
     for (const name of names) {
       const health = this.#health(name);
-      if (kind === "bit-rot") health.damaged = true;
-      else if (duration !== 0) health.faults.push(at);
-      else health.since = Math.max(health.since, kind === "half-open" ? at + HALF_OPEN : at);
+      if (disk?.corrupts) health.damaged = true;
+      else if (fault.duration !== 0) health.faults.push(at);
+      else health.since = Math.max(health.since, noticedAt);
     }
   }
 
   #ended(fact: FaultFact, at: Micros): void {
     const names = this.#disturbed(fact);
-    const { fault } = fact;
-    if (names.length === 0 && fault.kind === "latency") {
-      const slow = this.#slow.find(
-        (one) => one.until > at && one.by === fault.by + 5 * fault.jitter,
-      );
-      if (slow !== undefined) slow.until = at;
-    }
+    const by = this.#tolerableDelay(fact.fault);
+    const slow = this.#slow.find((one) => one.until > at && one.by === by);
+    if (slow !== undefined) slow.until = at;
     if (names.length === 0) return;
     this.onChange(at);
     for (const name of names) endFault(this.#health(name), at);
   }
+}
+
+/** A wrong clock and ignored syncs leave a server working. */
+function isHarmless({ node, link, disk, clock }: DeclaredEffects): boolean {
+  if (node || link) return false;
+  return disk
+    ? Object.keys(disk).every((effect) => effect === "ignoresSyncs")
+    : clock !== undefined;
 }
 
 function endFault(health: NodeHealth, at: Micros): void {

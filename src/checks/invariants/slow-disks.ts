@@ -1,12 +1,14 @@
 /** Tracks the faults that delay a broker's work on its disk, which counts only once it is synced. */
-import type { Micros, Observers } from "../../sim/index.ts";
+
+import type { Micros } from "../../sim/index.ts";
+import type { CheckContext } from "./invariant.ts";
 
 /**
  * Returns a function that gives the last time up to `at` at
  * which a broker's threads and syncs had been prompt for a whole interval.
  */
 export function watchSlowDisks(
-  observers: Observers,
+  { observers, effectsOf }: CheckContext,
   interval: Micros,
 ): (broker: number, at: Micros) => Micros {
   const spans: {
@@ -14,9 +16,10 @@ export function watchSlowDisks(
     readonly from: Micros;
     readonly to: Micros;
   }[] = [];
-  observers.on("FaultStarted", ({ fault, targets, stalls }, _node, from) => {
-    if (fault.kind !== "slow-disk" && stalls === undefined) return;
-    const lastSync = fault.kind === "slow-disk" ? fault.by : 0;
+  observers.on("FaultStarted", ({ fault, targets }, _node, from) => {
+    const { node, disk } = effectsOf(fault);
+    if (!disk?.syncDelay && !node?.stalls) return;
+    const lastSync = disk?.syncDelay?.(fault) ?? 0;
     const to = from + (fault.duration ?? Number.POSITIVE_INFINITY) + lastSync;
     spans.push({ targets, from, to });
   });

@@ -3,6 +3,7 @@
  * and emits ZooKeeper transactions and faults. stream.ts adds brokers and clients.
  */
 
+import { effectsOf } from "../../faults/plan.ts";
 import type { ClientObservation } from "../../model/clients/observations.ts";
 import type { KafkaObservation } from "../../model/kafka/observations.ts";
 import type { ZooKeeperObservation } from "../../model/zookeeper/observations.ts";
@@ -93,8 +94,8 @@ export class ClusterStream {
       this.#clauses.push(this.clauseOf(finding));
     };
     const shadow = new KafkaShadow(this.observers);
-    this.waivers = new Waivers(this.observers, facts, shadow);
-    this.invariants = attachInvariants(this.observers, facts, report, shadow);
+    this.waivers = new Waivers(this.observers, facts, shadow, effectsOf);
+    this.invariants = attachInvariants(this.observers, facts, report, shadow, effectsOf);
   }
 
   /** The sorted, distinct names of the checks that reported findings. */

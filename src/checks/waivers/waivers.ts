@@ -4,6 +4,7 @@
  * An event that breaks a premise of Kafka's guarantees opens a waiver when it happens, covering only what it
  * can affect. Nothing searches backward for an explanation: a new feature must add its causes to the list.
  */
+import type { EffectsOf } from "../../observe/declared-effects.ts";
 import type { Micros, Observers } from "../../sim/index.ts";
 import { getOrCreate } from "../../util/maps.ts";
 import type { CheckName } from "../catalogue.ts";
@@ -30,14 +31,19 @@ export class Waivers {
    * Construct this after `shadow` and before the checks, which ask about findings as soon as they
    * happen.
    */
-  constructor(observers: Observers, facts: Context["facts"], shadow: KafkaShadow) {
+  constructor(
+    observers: Observers,
+    facts: Context["facts"],
+    shadow: KafkaShadow,
+    effectsOf: EffectsOf,
+  ) {
     const registry = new WaiverRegistry(shadow, facts, CAUSES);
     this.#registry = registry;
     this.#meter = new ExposureMeter(observers, shadow, registry);
     const trackers = new Map<unknown, unknown>();
     const use = <Tracker>(tracker: new (context: Context) => Tracker) =>
       getOrCreate(trackers, tracker, () => new tracker(context)) as Tracker;
-    const context: Context = { observers, facts, shadow, registry, use };
+    const context: Context = { observers, facts, shadow, registry, effectsOf, use };
     // A write that brings the replicas in sync must close the old waivers before it opens new ones.
     use(Replicas);
     for (const cause of CAUSES) {

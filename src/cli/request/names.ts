@@ -11,10 +11,11 @@ import { RETIRED_BUGS } from "../../checks/bugs/retired.ts";
 import { CATALOGUE } from "../../checks/catalogue.ts";
 import { GROUP_CAUSES } from "../../checks/group-causes.ts";
 import { WAIVERS } from "../../checks/waivers/table.ts";
-import { FAULT_KINDS, KINDS } from "../../faults/plan.ts";
+import { effectsOfWritten, FAULT_KINDS, KINDS } from "../../faults/plan.ts";
 import { TRIGGERS } from "../../faults/triggers/index.ts";
 import { RULES } from "../../model/rules.ts";
 import { VARIANTS } from "../../model/variants/registry.ts";
+import { slowsSyncs } from "../../observe/declared-effects.ts";
 import { ErrorCode, isRetriable } from "../../protocol/errors.ts";
 import type { ScenarioFile } from "../../scenario/scenario-file.ts";
 import { HARMS } from "../../trial/failure/harms.ts";
@@ -64,9 +65,13 @@ function topicOf(scenario: ScenarioFile["value"]): string {
     return "transactions and streams";
   if (mentions("consumers", /"group"/)) return "consumer groups";
   if (scenario["admin"] !== undefined) return "operator actions";
-  if (mentions("faults", /power-off|disk|fsync|bit-rot|io-error|crash-point/))
+  const effects = [scenario["faults"] ?? []].flat().map((fault) => effectsOfWritten(Object(fault)));
+  if (effects.some((one) => one.disk || one.node?.diesAtDiskStep || slowsSyncs(one)))
     return "disks and power loss";
-  if (mentions("faults", /zk|zookeeper|controller|session-expiry/))
+  if (
+    mentions("faults", /zk|zookeeper|controller/) ||
+    effects.some(({ link }) => link?.blocks === "quorum")
+  )
     return "controllers and ZooKeeper";
   return "brokers and clients";
 }

@@ -24,8 +24,8 @@ export const DISK_HANG = nodeFault({
   duration: UNTIL_HEAL,
   fields: {},
   needsBroker: true,
-  obstacle: { of: "machine", subject: "the disk", state: "hung" },
-  stalls: "threads",
+  obstacle: { of: "machine", subject: "the disk", state: "hung", condition: "has a hung disk" },
+  effects: { node: { stalls: "threads" }, disk: { hangs: true } },
   sample: (sampler) => ({ target: sampleBroker(sampler), duration: sampler.duration() }),
   strike(_, struck) {
     const { disk } = struck.node;
@@ -55,8 +55,8 @@ export const SLOW_RECOVERY = nodeFault({
     ),
   },
   needsBroker: true,
-  stopsAs: ["NodeKilled"],
-  shutdown: "crash",
+  effects: { node: { stopsAs: ["NodeKilled"], shutdown: "crash", slowsRecovery: true } },
+  forms: [{ by: "20s" }, { by: "20s", restartAfter: "3s" }],
   sample(sampler) {
     const target = sampleBroker(sampler);
     const by = Math.ceil(sampler.duration() / SECOND) * SECOND;
@@ -109,8 +109,15 @@ export const NEW_ADDRESS = nodeFault({
   },
   needsBroker: true,
   obstacle: { of: "network", subject: "the address", state: "changed" },
-  stopsAs: ["NodeKilled", "NodeExited"],
-  shutdown: "graceful",
+  effects: {
+    node: {
+      stopsAs: ["NodeKilled", "NodeExited"],
+      shutdown: "graceful",
+      downtime: ({ down }) => down,
+    },
+    link: { hindrance: "old-address" },
+  },
+  forms: [{}, { old: "reused" }],
   sample: (sampler) => ({
     target: sampleBroker(sampler),
     duration: SECOND + sampler.duration(),

@@ -14,6 +14,8 @@ export const CLOCK_OFFSET = nodeFault({
   duration: UNTIL_HEAL,
   fields: { by: SHIFT },
   usual: true,
+  effects: { clock: { shift: ({ by }) => by } },
+  forms: [{ by: "+30s" }],
   sample(sampler) {
     const { sign, ...defect } = sampler.defect();
     return { ...defect, by: sign * sampler.random.between(1, 60_000) * MILLISECOND };
@@ -42,6 +44,8 @@ export const CLOCK_DRIFT = nodeFault({
     ),
   },
   usual: true,
+  effects: { clock: { driftPpm: ({ ppm }) => ppm } },
+  forms: [{ ppm: 100_000 }],
   sample(sampler) {
     const { sign, ...defect } = sampler.defect();
     return { ...defect, ppm: sign * sampler.random.pick([200, 5_000, 50_000]) };
@@ -67,6 +71,8 @@ export const CLOCK_JUMP = nodeFault({
   duration: INSTANT,
   fields: { by: SHIFT },
   usual: true,
+  effects: { clock: { shift: ({ by }) => by, staysOff: true } },
+  forms: [{ by: "-30s" }],
   sample(sampler) {
     const { target, sign } = sampler.defect();
     return { duration: 0, target, by: sign * sampler.random.between(1, 600) * SECOND };

@@ -34,6 +34,7 @@ export const LYING_FSYNC = nodeFault({
   fields: {},
   losesData: true,
   usual: true,
+  effects: { disk: { ignoresSyncs: true } },
   sample: sampleDefect,
   strike(_, struck) {
     const { disk } = struck.node;
@@ -49,7 +50,16 @@ export const SLOW_DISK = nodeFault({
   description: "Each fsync takes longer",
   duration: UNTIL_HEAL,
   fields: { by: duration("Added to each fsync", 1) },
-  obstacle: { of: "machine", subject: "the disk", state: "slow", isMild: true },
+  obstacle: {
+    of: "machine",
+    subject: "the disk",
+    state: "slow",
+    isMild: true,
+    condition: "has a slow disk",
+  },
+  effects: { disk: { syncDelay: ({ by }) => by } },
+  forms: [{ by: "500ms" }],
+  denseRank: 10,
   sample: (sampler) => ({
     ...sampleDefect(sampler),
     by: sampler.random.pick([10, 100, 1000]) * MILLISECOND,
@@ -71,8 +81,14 @@ export const DISK_STALL = nodeFault({
     why: "a stalled fsync needs to know when it will complete",
   },
   fields: {},
-  obstacle: { of: "machine", subject: "the disk", state: "stalled", isMild: true },
-  stalls: "syncs",
+  obstacle: {
+    of: "machine",
+    subject: "the disk",
+    state: "stalled",
+    isMild: true,
+    condition: "has a stalled disk",
+  },
+  effects: { node: { stalls: "syncs" } },
   sample: sampleDefect,
   strike({ duration: lasts }, struck) {
     const { world, stalls } = struck;
@@ -92,9 +108,17 @@ export const DISK_FULL = nodeFault({
   description: "Writes fail because the disk has no space left",
   duration: UNTIL_HEAL,
   fields: {},
-  obstacle: { of: "machine", subject: "the disk", state: "full", isMild: true },
-  stopsAs: ["NodeExited"],
-  shutdown: "crash",
+  obstacle: {
+    of: "machine",
+    subject: "the disk",
+    state: "full",
+    isMild: true,
+    condition: "has a full disk",
+  },
+  effects: {
+    node: { stopsAs: ["NodeExited"], shutdown: "crash" },
+    disk: { rejectsWrites: "full" },
+  },
   sample: sampleDefect,
   strike(_, struck) {
     const { disk } = struck.node;
@@ -116,9 +140,17 @@ export const IO_ERROR = nodeFault({
       "Limits the fault to one directory of log.dirs; by default the whole disk fails. The directory stays offline until its broker restarts, at the latest when the cluster is healed",
     ),
   },
-  obstacle: { of: "machine", subject: "the disk", state: "failing", isMild: true },
-  stopsAs: ["NodeExited"],
-  shutdown: "crash",
+  obstacle: {
+    of: "machine",
+    subject: "the disk",
+    state: "failing",
+    isMild: true,
+    condition: "has a failing disk",
+  },
+  effects: {
+    node: { stopsAs: ["NodeExited"], shutdown: "crash" },
+    disk: { rejectsWrites: "failing" },
+  },
   sample: (sampler) => ({ ...sampleDefect(sampler), directory: null }),
   strike({ directory }, struck) {
     const { disk } = struck.node;
@@ -159,6 +191,8 @@ export const BIT_ROT = nodeFault({
     directory: text("Limits the fault to files whose path starts with this"),
   },
   losesData: true,
+  effects: { disk: { corrupts: true } },
+  forms: [{ entries: 2 }],
   sample(sampler) {
     const target = sampler.machine();
     return { duration: 0, target, entries: sampler.random.between(1, 3), directory: null };

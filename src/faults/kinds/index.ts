@@ -1,4 +1,5 @@
 /** Every kind of fault. Types, schemas, messages and documentation are derived from this list. */
+import type { DeclaredEffects, EffectsOf } from "../../observe/declared-effects.ts";
 import { DISK_HANG, NEW_ADDRESS, SLOW_RECOVERY } from "./brokers.ts";
 import { CLOCK_DRIFT, CLOCK_JUMP, CLOCK_OFFSET } from "./clocks.ts";
 import { BIT_ROT, DISK_FULL, DISK_STALL, IO_ERROR, LYING_FSYNC, SLOW_DISK } from "./disks.ts";
@@ -85,6 +86,15 @@ export const MODEL_FAULT_KINDS: readonly FaultKind[] = GENERATED.filter(
 export const GENERAL_FAULT_KINDS: readonly FaultKind[] = GENERATED.filter(
   (kind) => !KINDS[kind].needsBroker,
 );
+
+/** Returns what a fault does, as its kind declares it. */
+export const effectsOf: EffectsOf = ({ kind }) => KINDS[kind as FaultKind].effects;
+
+/** Returns the effects of a fault in the notation of scenario files. It has none if it names no kind. */
+export function effectsOfWritten(fault: object): DeclaredEffects {
+  const kind = Object.keys(fault).find(isFaultKind);
+  return kind === undefined ? {} : KINDS[kind].effects;
+}
 
 export function isFaultKind(word: string): word is FaultKind {
   return Object.hasOwn(KINDS, word);

@@ -5,6 +5,7 @@
  * A `nodeFault` acts on one node at a time, a `linkFault` on the network between nodes, and a
  * `seriesFault` expands to several faults of other kinds. `index.ts` lists them all.
  */
+import type { DeclaredEffects } from "../../observe/declared-effects.ts";
 import type { Micros, RandomStream, SimNode } from "../../sim/index.ts";
 import type { Effect } from "../effect.ts";
 import type { StruckLinks } from "../link-effects.ts";
@@ -63,12 +64,9 @@ interface Obstacle {
   readonly state: string;
   /** The fault is blamed only for a wait that was observed, because it need not block anything. */
   readonly isMild?: true;
+  /** How a span of an outage describes the machine, such as `has a slow disk`. */
+  readonly condition?: string;
 }
-
-type ProcessStop = "NodeKilled" | "NodePoweredOff" | "NodeExited" | "NodePaused";
-
-/** `syncs` blocks only the work that waits for a sync, and `threads` can block any work. */
-export type Stall = "syncs" | "threads";
 
 interface Common<K extends string, F> {
   readonly kind: K;
@@ -76,16 +74,17 @@ interface Common<K extends string, F> {
   readonly description: string;
   readonly duration: DurationRule;
   readonly fields: F;
+  /** What the fault does. Other code reads this, and never the kind's name. */
+  readonly effects: DeclaredEffects<FaultOf<K, F>>;
+  /**
+   * The fields with which grids and tests try the kind, as a scenario file has them. Each form has
+   * every required field except `type`. By default there is one form, without fields.
+   */
+  readonly forms?: readonly object[];
+  /** If set, dense plans use the kind by default. They choose among the kinds in this order. */
+  readonly denseRank?: number;
   /** The fault can destroy data that was written to disk [MOD-2]. */
   readonly losesData?: true;
-  /** The observations by which the fault can stop or freeze a process. An outage is blamed by them. */
-  readonly stopsAs?: readonly ProcessStop[];
-  /** How the fault ends a process. A graceful shutdown that takes too long still ends in a kill. */
-  readonly shutdown?: "crash" | "graceful";
-  /** The process stays down for as long as the fault lasts. */
-  readonly keepsDown?: true;
-  /** What the fault blocks in a running process for as long as it lasts. */
-  readonly stalls?: Stall;
   /** Only real Kafka can have this fault. */
   readonly needsReal?: true;
   /** Only a broker can have this fault. It does nothing to other nodes. */
@@ -141,12 +140,13 @@ type Any = FaultBase & { readonly kind: string };
 
 /** `T` is the type of this kind's faults in a plan. */
 export interface Kind<T extends Any = Any>
-  extends Omit<Common<string, unknown>, "fields" | "sampler">,
+  extends Omit<Common<string, unknown>, "fields" | "effects" | "sampler">,
     Partial<OnNode<Any>>,
     Partial<OnLinks<Any>>,
     Partial<InSeries<Any>> {
   readonly kind: T["kind"];
   readonly fields: readonly Field[];
+  readonly effects: DeclaredEffects;
   sample(sampler: FaultSampler): Pick<FaultBase, "duration" | "target">;
   /** Carries the type only, and is never set. */
   readonly fault?: T;

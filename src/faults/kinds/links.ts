@@ -14,6 +14,8 @@ export const CLOG = linkFault({
   fields: LINK,
   usual: true,
   obstacle: { of: "network", subject: "messages", state: "held back" },
+  effects: { link: { hindrance: "blocked", blocks: "each-target" } },
+  denseRank: 7,
   sample: (sampler) => sampler.link(),
   between: ({ direction }, links) => links.clog(direction),
 });
@@ -23,6 +25,7 @@ export const SWIZZLE = seriesFault({
   description: "The targets are clogged one after another, and unclogged in another order",
   duration: { rule: "default", duration: 5 * SECOND },
   fields: { by: duration("The time over which the starts and ends are spread", 1, 2 * SECOND) },
+  effects: { link: { hindrance: "blocked", blocks: "each-target" } },
   sample(sampler) {
     const half = sampler.context.zooKeeper ? "half(servers)" : "half(brokers)";
     const by = sampler.random.between(1, 2000) * MILLISECOND;
@@ -49,6 +52,8 @@ export const LATENCY = linkFault({
   },
   usual: true,
   obstacle: { of: "network", subject: "the network", state: "slow", isMild: true },
+  effects: { link: { hindrance: "slow", latency: ({ by, jitter }) => ({ fixed: by, jitter }) } },
+  forms: [{ by: "800ms" }],
   sample(sampler) {
     const by = sampler.random.pick([5, 20, 100, 500, 2000]) * MILLISECOND;
     return { ...sampler.link(), by, jitter: sampler.random.pick([0, by]) };
@@ -72,6 +77,9 @@ export const LOSS = linkFault({
   fields: { ...LINK, perMille: rate(900) },
   usual: true,
   obstacle: { of: "network", subject: "packets", state: "lost", isMild: true },
+  effects: { link: { hindrance: "lost", lostPerMille: ({ perMille }) => perMille } },
+  forms: [{ rate: "30%" }],
+  denseRank: 8,
   sample: (sampler) => ({ ...sampler.link(), perMille: sampler.random.between(10, 500) }),
   /** Loss rates combine as independent probabilities. */
   between: ({ direction, perMille }, links) =>
@@ -89,6 +97,8 @@ export const BANDWIDTH = linkFault({
     bytesPerSecond: integer("The limit for each direction between each pair of nodes", BYTE_RATES),
   },
   obstacle: { of: "network", subject: "bandwidth", state: "limited", isMild: true },
+  effects: { link: { hindrance: "slow", linkRate: ({ bytesPerSecond }) => bytesPerSecond } },
+  forms: [{ bytesPerSecond: 500 }],
   sample(sampler) {
     const bytesPerSecond = sampler.random.pick([10_000, 100_000, 1_000_000]);
     return { ...sampler.link(), bytesPerSecond };
@@ -111,6 +121,8 @@ export const CAPACITY = nodeFault({
   },
   needsNaming: true,
   obstacle: { of: "machine", subject: "the network's capacity", state: "limited", isMild: true },
+  effects: { link: { nodeRate: ({ bytesPerSecond }) => bytesPerSecond } },
+  forms: [{ bytesPerSecond: 2_000 }],
   sample(sampler) {
     const { target, duration: lasts, direction } = sampler.link();
     const bytesPerSecond = sampler.random.pick([10_000, 100_000, 1_000_000]);
@@ -146,6 +158,8 @@ export const RESET = linkFault({
   description: "Open connections are reset",
   duration: INSTANT,
   fields: { peers: PEERS },
+  effects: { link: { hindrance: "reset" } },
+  denseRank: 9,
   sample: (sampler) => ({ duration: 0, ...sampler.sides() }),
   between: (_, links) => links.eachPair((world, one, other) => world.reset(one, other)),
 });
@@ -156,6 +170,7 @@ export const HALF_OPEN = linkFault({
   duration: INSTANT,
   fields: { peers: PEERS },
   obstacle: { of: "network", subject: "connections", state: "half open" },
+  effects: { link: { hindrance: "dead-path" } },
   sample: (sampler) => ({ duration: 0, ...sampler.sides() }),
   between: (_, links) => links.eachPair((world, one, other) => world.halfOpen(one, other)),
 });

@@ -54,6 +54,7 @@ export const DROP_MESSAGES = linkFault({
   duration: UNTIL_HEAL,
   fields: RULE,
   obstacle: { of: "network", subject: "messages", state: "dropped", isMild: true },
+  effects: { link: { hindrance: "drop" } },
   sample: sampleRule,
   between: ({ type, perMille, times }, links) =>
     links.rule({ type, perMille, times, action: { kind: "drop" } }),
@@ -66,6 +67,9 @@ export const DELAY_MESSAGES = linkFault({
   duration: UNTIL_HEAL,
   fields: { ...RULE, by: duration("The delay", 1) },
   obstacle: { of: "network", subject: "messages", state: "delayed", isMild: true },
+  effects: { link: { hindrance: "delay", messageDelay: ({ by }) => by } },
+  forms: [{ by: "4s" }],
+  denseRank: 11,
   sample: sampleShift,
   between: ({ type, perMille, times, by }, links) =>
     links.rule({ type, perMille, times, action: { kind: "delay", by } }),
@@ -81,6 +85,8 @@ export const DUPLICATE_MESSAGES = linkFault({
     by: duration("The delay of the first copy, which arrives over the old connection", 0, 0),
   },
   obstacle: { of: "network", subject: "messages", state: "duplicated", isMild: true },
+  effects: { link: { hindrance: "break" } },
+  forms: [{ by: "4s" }],
   sample: sampleShift,
   between: ({ type, perMille, times, by }, links) =>
     links.rule({ type, perMille, times, action: { kind: "duplicate", after: by } }),
@@ -93,6 +99,8 @@ export const REORDER_MESSAGES = linkFault({
   duration: UNTIL_HEAL,
   fields: { ...RULE, by: duration("The longest delay", 1) },
   obstacle: { of: "network", subject: "messages", state: "reordered", isMild: true },
+  effects: { link: { hindrance: "break" } },
+  forms: [{ by: "4s" }],
   sample: sampleShift,
   between: ({ type, perMille, times, by }, links) =>
     links.rule({ type, perMille, times, action: { kind: "reorder", within: by } }),

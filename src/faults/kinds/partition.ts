@@ -23,6 +23,9 @@ export const PARTITION = linkFault({
   fields: FIELDS,
   usual: true,
   obstacle: { of: "network", subject: "the network", state: "cut" },
+  effects: { link: { hindrance: "blocked", blocks: "sides" } },
+  forms: [{}, { direction: "out" }],
+  denseRank: 6,
   sample(sampler) {
     const duration = sampler.duration();
     if (sampler.target === undefined) return { duration, ...sampleShape(sampler) };

@@ -17,9 +17,12 @@ export const POWER_OFF = nodeFault({
   },
   losesData: true,
   usual: true,
-  stopsAs: ["NodePoweredOff"],
-  shutdown: "crash",
-  keepsDown: true,
+  effects: {
+    node: { stopsAs: ["NodePoweredOff"], shutdown: "crash", keepsDown: true },
+    disk: { loses: "unsynced" },
+  },
+  forms: [{ unsynced: "lost" }, { torn: "always" }],
+  denseRank: 3,
   sample: (sampler) => ({ ...sampler.outage(), torn: "maybe", unsynced: "maybe" }),
   strike: ({ torn, unsynced: outcome }, struck) =>
     struck.down(() => {
@@ -55,8 +58,11 @@ export const CRASH_POINT = nodeFault({
     by: word(["kill", "power-off"], "How it dies; a kill keeps the page cache"),
   },
   losesData: true,
-  stopsAs: ["NodeKilled", "NodePoweredOff"],
-  shutdown: "crash",
+  effects: {
+    node: { stopsAs: ["NodeKilled", "NodePoweredOff"], shutdown: "crash", diesAtDiskStep: true },
+  },
+  forms: [{ by: "power-off" }],
+  denseRank: 4,
   sample(sampler) {
     const target = sampler.machine();
     const step = sampler.random.pick(["write", "sync"] as const);
@@ -99,9 +105,10 @@ export const WIPE_DISK = nodeFault({
   duration: UNTIL_HEAL,
   fields: {},
   losesData: true,
-  stopsAs: ["NodePoweredOff"],
-  shutdown: "crash",
-  keepsDown: true,
+  effects: {
+    node: { stopsAs: ["NodePoweredOff"], shutdown: "crash", keepsDown: true },
+    disk: { loses: "everything" },
+  },
   sample: (sampler) => sampler.outage(),
   strike(_, struck) {
     const wiped = struck.down(() => {

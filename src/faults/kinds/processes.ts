@@ -12,9 +12,8 @@ export const KILL = nodeFault({
   duration: UNTIL_HEAL,
   fields: {},
   usual: true,
-  stopsAs: ["NodeKilled"],
-  shutdown: "crash",
-  keepsDown: true,
+  effects: { node: { stopsAs: ["NodeKilled"], shutdown: "crash", keepsDown: true } },
+  denseRank: 1,
   sample: (sampler) => sampler.outage(),
   strike: (_, struck) => struck.end(() => struck.world.kill(struck.node)),
 });
@@ -26,9 +25,10 @@ export const STOP = nodeFault({
   duration: UNTIL_HEAL,
   fields: {},
   obstacle: { of: "machine", subject: "a shutdown", state: "requested", isMild: true },
-  stopsAs: ["NodeKilled", "NodeExited"],
-  shutdown: "graceful",
-  keepsDown: true,
+  effects: {
+    node: { stopsAs: ["NodeKilled", "NodeExited"], shutdown: "graceful", keepsDown: true },
+  },
+  denseRank: 2,
   sample: (sampler) => sampler.outage(),
   strike: (_, struck) => struck.end(() => struck.stop()),
 });
@@ -41,7 +41,7 @@ export const ROLLING_RESTART = seriesFault({
   fields: {
     by: duration("The time from one node's restart to the next one's shutdown", 0, 5 * SECOND),
   },
-  shutdown: "graceful",
+  effects: { node: { shutdown: "graceful" } },
   sample(sampler) {
     const by = sampler.duration("short");
     return { duration: sampler.duration("short"), target: sampler.target ?? "brokers", by };
@@ -59,9 +59,9 @@ export const FAST_RESTART = nodeFault({
   duration: { rule: "default", duration: 20 * MILLISECOND },
   fields: {},
   usual: true,
-  stopsAs: ["NodeKilled"],
-  shutdown: "crash",
-  keepsDown: true,
+  effects: {
+    node: { stopsAs: ["NodeKilled"], shutdown: "crash", keepsDown: true, restartsQuickly: true },
+  },
   sample: (sampler) => sampler.outage("blink"),
   strike: (_, struck) => struck.end(() => struck.world.kill(struck.node)),
 });
@@ -73,7 +73,8 @@ export const PAUSE = nodeFault({
   duration: UNTIL_HEAL,
   fields: {},
   usual: true,
-  stopsAs: ["NodePaused"],
+  effects: { node: { stopsAs: ["NodePaused"] } },
+  denseRank: 5,
   sample: (sampler) => sampler.outage(),
   strike: (_, struck) => struck.pause(),
 });
@@ -83,7 +84,15 @@ export const SLOW = nodeFault({
   description: "Each event that the process handles takes CPU time",
   duration: UNTIL_HEAL,
   fields: { by: duration("CPU time per event", 1) },
-  obstacle: { of: "machine", subject: "the CPU", state: "slow", isMild: true },
+  obstacle: {
+    of: "machine",
+    subject: "the CPU",
+    state: "slow",
+    isMild: true,
+    condition: "has a slow CPU",
+  },
+  effects: { node: { eventCost: ({ by }) => by } },
+  forms: [{ by: "20ms" }],
   sample(sampler) {
     const { sign: _, ...defect } = sampler.defect();
     return { ...defect, by: sampler.random.pick([1, 5, 50]) * MILLISECOND };
@@ -106,6 +115,7 @@ export const SESSION_EXPIRY = nodeFault({
   usual: true,
   untilExpired: true,
   obstacle: { of: "control-plane", subject: "the link to the quorum", state: "cut" },
+  effects: { link: { hindrance: "blocked", blocks: "quorum" } },
   sample: (sampler) => ({
     target: sampler.target ?? sampleHolder(sampler),
     duration: sampler.random.chance(1, 3) ? sampler.duration("around") : null,

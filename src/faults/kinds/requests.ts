@@ -30,6 +30,7 @@ export const REJECT_REQUESTS = nodeFault({
     } as FieldOf<number | null>,
   },
   needsService: true,
+  effects: { node: { rejectsRequests: true } },
   sample: (sampler) => ({
     target: sampler.target ?? "internet1",
     duration: sampler.duration("short"),

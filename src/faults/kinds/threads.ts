@@ -20,8 +20,14 @@ export const THREAD_STALL = nodeFault({
     perMille: { ...rate(1_000, 300), description: "The chance that the seed picks each thread" },
   },
   needsReal: true,
-  obstacle: { of: "machine", subject: "a thread", state: "stalled", isMild: true },
-  stalls: "threads",
+  obstacle: {
+    of: "machine",
+    subject: "a thread",
+    state: "stalled",
+    isMild: true,
+    condition: "has a stalled thread",
+  },
+  effects: { node: { stalls: "threads" } },
   sample: (sampler) => ({
     target: sampler.target ?? "any(servers)",
     duration: sampler.duration("short"),

@@ -3,6 +3,7 @@
 import { brokerName } from "../../observe/state/roles.ts";
 import type { ObservationOf } from "../../sim/index.ts";
 import { type Observation, SECOND } from "../../sim/index.ts";
+import { effectsOf } from "../plan.ts";
 import { type Following, watchDivergences, watchRefetches } from "./exchanges.ts";
 import { BY_THE_THOUSAND, CRASHES, DOWN, defineTrigger, isOf, ms, ofPartition } from "./trigger.ts";
 
@@ -167,7 +168,7 @@ export const CONSUMER_SERVED = defineTrigger<ObservationOf<"FetchServed">>({
 export const SLOW_FLUSH = defineTrigger<readonly string[]>({
   watch: ({ world }, fire) =>
     world.observers.on("FaultStarted", ({ fault, targets }) => {
-      if (fault.kind === "slow-disk" && targets.length > 0) fire(targets);
+      if (effectsOf(fault).disk?.syncDelay && targets.length > 0) fire(targets);
     }),
   danger: {
     name: "slow-flush",

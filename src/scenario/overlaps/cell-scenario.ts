@@ -1,5 +1,6 @@
 /** Writes one cell as a scenario, with the overlap that its trial has to prove. */
 
+import { KINDS } from "../../faults/plan.ts";
 import { written } from "../../faults/single-faults.ts";
 import type { RandomStream } from "../../sim/index.ts";
 import type { Fields } from "../fields.ts";
@@ -52,9 +53,10 @@ function triggerOf({ kind, fields, node }: Mark, otherwise: string): string {
 }
 
 function faultFields({ fault, timing }: Cell, { crashPoint = {} }: Script): Fields {
-  if (fault === "crash-point") return crashPoint;
+  const { node, disk } = KINDS[fault].effects;
+  if (node?.diesAtDiskStep) return crashPoint;
   // Recovery drops all that follows a torn batch, which would hide what unfinished work left behind.
-  return fault === "power-off"
+  return disk?.loses === "unsynced"
     ? { unsynced: "lost", torn: timing === "after" ? "always" : "never" }
     : {};
 }

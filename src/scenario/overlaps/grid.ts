@@ -1,5 +1,7 @@
 /** The cells of the grid: each operation, under each fault, on each of its roles, at three times. */
-import type { FaultKind } from "../../faults/plan.ts";
+
+import { type FaultKind, KINDS } from "../../faults/plan.ts";
+import { pauses } from "../../observe/declared-effects.ts";
 import { RandomStream } from "../../sim/index.ts";
 import { getOrCreate } from "../../util/maps.ts";
 import { BACKGROUND_WORK } from "./background-work.ts";
@@ -77,21 +79,18 @@ function whyOmitted({ operation, fault, role, timing }: Cell, site: Site): strin
     const reason = need(site);
     if (reason !== null) return reason;
   }
-  if (fault === "thread-stall" && !site.isReal) return "a thread stall needs --real";
-  if (fault === "thread-stall" && role === "client") return "a built-in client has no threads";
+  const { effects, needsReal } = KINDS[fault];
+  const { node, link, disk } = effects;
+  if (needsReal && !site.isReal) return "a thread stall needs --real";
+  if (node?.stalls === "threads" && role === "client") return "a built-in client has no threads";
   const { ends, crashPoint, targets } = operation.script(site);
-  if (fault === "crash-point" && (crashPoint === undefined || timing !== "during"))
+  if (node?.diesAtDiskStep && (crashPoint === undefined || timing !== "during"))
     return "a crash point there is the same as a kill";
   if (timing === "during" && ends === undefined) return "it is a single step";
-  if (role === "client" && (fault === "power-off" || fault === "io-error"))
-    return "a client has no disk";
+  if (role === "client" && disk) return "a client has no disk";
   if (role === "voter" && site.isKRaft && targets?.voter === undefined)
     return "the quorum's leader is the controller";
-  if (
-    operation.isLocal &&
-    (fault === "partition" || fault === "pause") &&
-    timing !== (ends ? "during" : "before")
-  )
+  if (operation.isLocal && (link || pauses(effects)) && timing !== (ends ? "during" : "before"))
     return "one timing is enough for a fault that leaves local work intact";
   return null;
 }

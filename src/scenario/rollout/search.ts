@@ -1,5 +1,6 @@
 /** Expands `rollout.search` into faults, so that a campaign has each general kind of fault during each step. */
-import { type FaultKind, GENERAL_FAULT_KINDS } from "../../faults/plan.ts";
+import { actsLike } from "../../faults/alike.ts";
+import { type FaultKind, GENERAL_FAULT_KINDS, KINDS } from "../../faults/plan.ts";
 import { formsOf, written } from "../../faults/single-faults.ts";
 import { brokerConfig } from "../../model/kafka/config.ts";
 import type { RandomStream, RandomStreams } from "../../sim/index.ts";
@@ -147,8 +148,10 @@ function faultDuring(
     return last === undefined ? group === first : "start" in last;
   });
   const { trigger, singles, groups } = aimAt(steps, index, planes, scenario, random);
-  const isOfBrokers = kind === "session-expiry" || kind.endsWith("-messages");
-  const targets = FOR_GROUPS.includes(kind) ? [...singles, ...groups, ...groups] : singles;
+  const { effects, fields } = KINDS[kind];
+  const isOfBrokers =
+    effects.link?.blocks === "quorum" || fields.some(({ name }) => name === "type");
+  const targets = actsLike(kind, ...FOR_GROUPS) ? [...singles, ...groups, ...groups] : singles;
   const target = isOfBrokers ? "any(brokers)" : random.pick(targets);
   const config = brokerConfig({ ...TIMEOUTS[timeouts].broker, ...cluster.config });
   const session =

@@ -2,6 +2,7 @@
  * A pattern is a situation whose faults name an effect instead of a kind, so that a property can play it with
  * the kinds and targets that its user allows. Its times are in microseconds, and suit `timeouts: fast`.
  */
+import { actsLike } from "../../faults/alike.ts";
 import { type FaultKind, isFaultKind, MODEL_FAULT_KINDS } from "../../faults/plan.ts";
 import { MILLISECOND, type Micros } from "../../sim/index.ts";
 import { TIMEOUTS } from "../cluster/timeouts.ts";
@@ -45,7 +46,7 @@ export const EFFECTS: { readonly [Effect in Step["effect"]]: readonly FaultKind[
   down: DOWN,
   crash: ["kill", "power-off", "fast-restart"],
   cut: CUT,
-  degrade: MODEL_FAULT_KINDS.filter((kind) => !DOWN.includes(kind) && !CUT.includes(kind)),
+  degrade: MODEL_FAULT_KINDS.filter((kind) => !actsLike(kind, ...DOWN, ...CUT)),
   any: MODEL_FAULT_KINDS,
 };
 
@@ -113,7 +114,7 @@ export function stepOf(fault: TimedFault): Step {
   const kind = Object.keys(fault).find(isFaultKind) as FaultKind;
   const sides = { target: String(fault[kind]), peers: fault["peers"] as string | undefined };
   return {
-    effect: DOWN.includes(kind) ? "down" : "cut",
+    effect: actsLike(kind, ...DOWN) ? "down" : "cut",
     ...sides,
     at: fault.at,
     duration: fault.for,

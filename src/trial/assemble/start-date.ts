@@ -4,7 +4,7 @@
  * Kafka treats a negative timestamp as missing, so no clock may be set back before 1970. Within that rule,
  * early dates are better, because V8 stores their timestamps as small integers.
  */
-import { type Fault, isFaultKind, KINDS } from "../../faults/plan.ts";
+import { effectsOf, type Fault, type FaultKind, KINDS } from "../../faults/plan.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { type Micros, REALISTIC_DATE, SECOND } from "../../sim/index.ts";
 import type { OptionsOf } from "../options.ts";
@@ -30,12 +30,12 @@ export function defaultStartDate({
   return setbacks.some((by) => by > 0) || nemesisShiftsClocks(scenario) ? EARLY_DATE : 0;
 }
 
-function shiftsClock(kind: string): boolean {
-  return isFaultKind(kind) && KINDS[kind].fields.some(({ type }) => type === "shift");
+function shiftsClock(kind: FaultKind): boolean {
+  return KINDS[kind].effects.clock?.shift !== undefined;
 }
 
 function setbackOf(fault: Fault): Micros {
-  return shiftsClock(fault.kind) && "by" in fault ? -fault.by : 0;
+  return -(effectsOf(fault).clock?.shift?.(fault) ?? 0);
 }
 
 function nemesisShiftsClocks({ nemesis }: Scenario): boolean {

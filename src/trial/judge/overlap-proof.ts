@@ -1,11 +1,11 @@
 /** Proves that a cell's operation and fault both took effect, and that they overlapped as its name says. */
 import type { FaultInjector } from "../../faults/injector.ts";
-import type { Fault } from "../../faults/plan.ts";
+import { effectsOf, type Fault } from "../../faults/plan.ts";
 import { watchTrigger } from "../../faults/triggers/index.ts";
 import type { Scene } from "../../faults/triggers/trigger.ts";
 import type { Overlap } from "../../scenario/overlaps/cell-scenario.ts";
 import type { Drawn } from "../../scenario/random/draw.ts";
-import type { Micros } from "../../sim/index.ts";
+import type { Micros, ObservationKind } from "../../sim/index.ts";
 import type { OptionsOf } from "../options.ts";
 import { whyUnfired } from "./warnings.ts";
 
@@ -21,15 +21,13 @@ export function whyUnreached(drawn: readonly Drawn[]): string | undefined {
 const EVENTS = ["begins", "ends", "effect", "cue"] as const;
 
 /** The observations that show a fault's effect on its target. A partition has none of its own. */
-const SIGNS = {
-  kill: ["NodeKilled"],
-  "crash-point": ["NodeKilled"],
-  stop: ["NodeStopping"],
-  "power-off": ["NodePoweredOff"],
-  pause: ["NodePaused"],
-  "thread-stall": ["ThreadStalled"],
-  "io-error": ["LogDirectoryFailed", "NodeExited"],
-} as const;
+function signsOf(fault: Fault): readonly ObservationKind[] {
+  const { node, disk } = effectsOf(fault);
+  if (disk?.rejectsWrites) return ["LogDirectoryFailed", "NodeExited"];
+  if (node?.shutdown === "graceful") return ["NodeStopping"];
+  if (node?.stalls === "threads" && !disk) return ["ThreadStalled"];
+  return node?.stopsAs ?? [];
+}
 
 type Parts = Scene & { readonly options: OptionsOf<never>; readonly injector: FaultInjector };
 
@@ -70,7 +68,7 @@ export class OverlapProof {
       target = node;
       this.#events.push("fault");
     });
-    for (const kind of SIGNS[fault.kind as keyof typeof SIGNS] ?? []) {
+    for (const kind of signsOf(fault)) {
       world.observers.on(kind, (_, node) => {
         if (counts() && node === target) this.#events.push("sign");
       });
@@ -85,12 +83,12 @@ export class OverlapProof {
   /** Returns null if the overlap was reached. */
   whyMissed(): string | null {
     const events = this.#events;
-    const { kind } = this.#fault;
     const miss = whyUnfired(this.#fault, this.#injector);
     if (miss !== null) return `the fault ${miss.outcome}: ${miss.reason}`;
-    if (kind in SIGNS && !events.includes("sign")) return "the fault had no effect on its target";
+    if (signsOf(this.#fault).length > 0 && !events.includes("sign"))
+      return "the fault had no effect on its target";
     if (!events.includes("effect")) return "the operation did not take effect";
-    const struck = events.indexOf(kind === "crash-point" ? "sign" : "fault");
+    const struck = events.indexOf(effectsOf(this.#fault).node?.diesAtDiskStep ? "sign" : "fault");
     const last = (event: (typeof EVENTS)[number]): number => events.lastIndexOf(event, struck);
     switch (this.#overlap.timing) {
       case "before":

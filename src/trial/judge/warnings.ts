@@ -1,7 +1,7 @@
 /** Warnings that qualify a result, such as a fault that was planned but never fired. */
 
 import type { FaultInjector } from "../../faults/injector.ts";
-import type { Fault, FaultPlan } from "../../faults/plan.ts";
+import { effectsOf, type Fault, type FaultPlan } from "../../faults/plan.ts";
 import { namesIn, parseTarget } from "../../faults/targets.ts";
 import { formatFault } from "../../faults/written.ts";
 import { PRODUCER_DEFAULTS } from "../../model/clients/config.ts";
@@ -63,7 +63,7 @@ export function expiringTransactions({ streams }: Scenario): string[] {
 function exaggeratedLoss({ scenario, drawn }: ResolvedScenario): string[] {
   const { timeouts, scaleTcp, faults } = scenario;
   if (timeouts === "default" || scaleTcp !== undefined || isGenerated(drawn, "faults")) return [];
-  if (!faults.some(({ kind }) => kind === "loss")) return [];
+  if (!faults.some((fault) => effectsOf(fault).link?.lostPerMille)) return [];
   return [
     `packet loss does more harm than with Kafka's own timeouts, because timeouts: ${timeouts} leaves TCP's timers at full length. Set scaleTcp: true`,
   ];

@@ -1,6 +1,8 @@
 /** Connects what happened to a node with the injected faults. */
+
 import type { AppliedFault } from "../../faults/injector.ts";
-import { KINDS } from "../../faults/plan.ts";
+import { effectsOf, KINDS } from "../../faults/plan.ts";
+import { pauses } from "../../observe/declared-effects.ts";
 import { MILLISECOND, type Micros, SECOND } from "../../sim/index.ts";
 import type { MachineChange } from "./cluster-watch.ts";
 import type { BlamedFault, RootCause } from "./root-causes.ts";
@@ -23,8 +25,9 @@ export function isActive({ at, end }: AppliedFault, from: Micros, to = from): bo
 /** Some faults last longer than the downtime with which they start. */
 function keepsDown(applied: AppliedFault, at: Micros): boolean {
   const { fault } = applied;
-  if (fault.kind === "slow-recovery") return at === applied.at;
-  const isBack = fault.kind === "new-address" && at > applied.at + fault.down && at !== applied.end;
+  const { node } = effectsOf(fault);
+  if (node?.slowsRecovery) return at === applied.at;
+  const isBack = at > applied.at + (node?.downtime?.(fault) ?? Infinity) && at !== applied.end;
   return isActive(applied, at) && !isBack;
 }
 
@@ -37,11 +40,12 @@ export function faultsOfStop(
 ): AppliedFault[] {
   const own = all.filter(({ targets }) => targets.includes(node));
   const first = own.findLast(
-    (one) => KINDS[one.kind].stopsAs?.some((kind) => kind === stop.kind) && keepsDown(one, stop.at),
+    (one) =>
+      effectsOf(one).node?.stopsAs?.some((kind) => kind === stop.kind) && keepsDown(one, stop.at),
   );
   if (first !== undefined && keepsDown(first, at)) return [first];
-  const prolongs = ({ kind }: AppliedFault) =>
-    stop.state === "paused" ? kind === "pause" : KINDS[kind].keepsDown;
+  const prolongs = (one: AppliedFault) =>
+    stop.state === "paused" ? pauses(effectsOf(one)) : effectsOf(one).node?.keepsDown;
   const next = own.find((one) => prolongs(one) && isActive(one, at));
   return [first, next].filter((one) => one !== undefined);
 }
@@ -64,40 +68,32 @@ export function wrongClock(
 
 function clockShift(applied: AppliedFault, at: Micros): Micros {
   const { fault, end } = applied;
-  if (fault.kind === "clock-drift")
-    return (Math.abs(fault.ppm) * (Math.min(at, end ?? at) - applied.at)) / SECOND;
-  const isOff =
-    fault.kind === "clock-jump" || (fault.kind === "clock-offset" && isActive(applied, at));
-  return isOff ? Math.abs(fault.by) : 0;
+  const { clock } = effectsOf(fault);
+  const drift =
+    (Math.abs(clock?.driftPpm?.(fault) ?? 0) * (Math.min(at, end ?? at) - applied.at)) / SECOND;
+  const isOff = clock?.staysOff || isActive(applied, at);
+  return drift + (isOff ? Math.abs(clock?.shift?.(fault) ?? 0) : 0);
 }
 
-/** Estimates how long a fault holds up one request, without queuing. Undefined if its fields do not say. */
+/** Estimates how long a fault holds up one request, without queuing. Undefined if its effects do not say. */
 export function delayOf({ fault, at, end }: AppliedFault): Micros | undefined {
-  const lasted = end === null ? undefined : end - at;
-  switch (fault.kind) {
-    case "latency":
-      return STEPS * (fault.by + fault.jitter);
-    case "slow-disk":
-      return STEPS * fault.by;
-    case "slow":
-      return 10 * STEPS * fault.by;
-    case "bandwidth":
-    case "capacity":
-      return Math.floor((STEPS * BATCH_BYTES * SECOND) / fault.bytesPerSecond);
-    case "loss":
-      // At 1% a request rarely needs more than one retransmission, and at 5% three are no surprise.
-      return (fault.perMille * SLIGHT_DELAY) / 10;
-    case "reset":
-      return 0;
-    case "delay-messages":
-      return fault.by;
-    case "pause":
-    case "clog":
-    case "partition":
-      return lasted;
-    default:
-      return KINDS[fault.kind].stalls === undefined ? undefined : lasted;
-  }
+  const effects = effectsOf(fault);
+  const { node, link, disk } = effects;
+  const isCut = link?.blocks !== undefined && link.blocks !== "quorum";
+  if (isCut || pauses(effects) || node?.stalls) return end === null ? undefined : end - at;
+  const latency = link?.latency?.(fault);
+  const rate = (link?.linkRate ?? link?.nodeRate)?.(fault);
+  const delays = [
+    latency && STEPS * (latency.fixed + latency.jitter),
+    disk?.syncDelay && STEPS * disk.syncDelay(fault),
+    node?.eventCost && 10 * STEPS * node.eventCost(fault),
+    rate && Math.floor((STEPS * BATCH_BYTES * SECOND) / rate),
+    // At 1% a request rarely needs more than one retransmission, and at 5% three are no surprise.
+    link?.lostPerMille && (link.lostPerMille(fault) * SLIGHT_DELAY) / 10,
+    link?.messageDelay?.(fault),
+    link?.hindrance === "reset" ? 0 : undefined,
+  ].filter((delay) => delay !== undefined);
+  return delays.length === 0 ? undefined : delays.reduce((sum, delay) => sum + delay);
 }
 
 /** True if the fault delays a request by far less than an outage, unless the cluster is overloaded. */
@@ -108,7 +104,7 @@ export function isSlight(fault: AppliedFault, mildBelow: Micros = SLIGHT_DELAY):
 
 /** True if the fault can stop a process, or hold up a request for long. */
 export function isSevere(fault: AppliedFault): boolean {
-  const { stopsAs, obstacle } = KINDS[fault.kind];
-  const obstructs = stopsAs !== undefined || obstacle !== undefined;
+  const { effects, obstacle } = KINDS[fault.kind];
+  const obstructs = effects.node?.stopsAs !== undefined || obstacle !== undefined;
   return obstructs && fault.targets.length > 0 && !isSlight(fault);
 }

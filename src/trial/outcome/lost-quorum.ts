@@ -1,4 +1,5 @@
 /** Finds the faults that left ZooKeeper or the KRaft controllers without a quorum. */
+import { effectsOf } from "../../faults/plan.ts";
 import { allRoots, faultsOf, inForce, joinRoots, type RootCause, rankOf } from "./root-causes.ts";
 
 interface Quorum {
@@ -9,7 +10,7 @@ interface Quorum {
 }
 
 function isStalled(root: RootCause | null): boolean {
-  return inForce(root)?.faults?.some(({ kind }) => kind === "disk-stall") === true;
+  return inForce(root)?.faults?.some((fault) => effectsOf(fault).node?.stalls === "syncs") === true;
 }
 
 /** Returns the faults in force that leave no voter connected to a majority, or null if one is. */

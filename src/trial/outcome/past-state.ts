@@ -2,9 +2,10 @@
 
 import type { ClusterFacts } from "../../checks/invariants/index.ts";
 import type { AppliedFault } from "../../faults/injector.ts";
-import { KINDS } from "../../faults/plan.ts";
+import { effectsOf, KINDS } from "../../faults/plan.ts";
 import { NO_LIMIT } from "../../model/kafka/config.ts";
 import { TRANSACTIONS_TOPIC } from "../../model/protocol/internal-topics.ts";
+import { slowsSyncs } from "../../observe/declared-effects.ts";
 import type { Span } from "../../observe/spans.ts";
 import { brokerName } from "../../observe/state/roles.ts";
 import { type Micros, SECOND } from "../../sim/index.ts";
@@ -20,7 +21,7 @@ import {
 } from "./root-causes.ts";
 import { topicOfKey } from "./topic-incarnations.ts";
 import type { ConnectionLog, Holdup } from "./traffic/connection-log.ts";
-import { slowsSyncs, targetsBehind } from "./traffic/fault-effects.ts";
+import { targetsBehind } from "./traffic/fault-effects.ts";
 
 export interface Recorded {
   readonly watch: ClusterWatch;
@@ -126,7 +127,7 @@ export class PastState {
   #isIgnored(fault: AppliedFault): boolean {
     if (this.#hasSevereFault()) return isSlight(fault, this.recorded.leastDelay);
     // Unlike a slow machine or a narrow link, latency builds no queue that could grow into an outage.
-    return fault.kind === "latency" && isSlight(fault);
+    return effectsOf(fault).link?.latency !== undefined && isSlight(fault);
   }
 
   /** Returns the node's last stop up to `time`, with the faults behind it. */
@@ -137,8 +138,8 @@ export class PastState {
       const endedAt = watch.restartAfter(node, stop);
       const behind = faultsOfStop(node, stop, Math.min(this.at, endedAt), faults);
       if (behind.length > 0 && behind.every((one) => this.#isIgnored(one))) continue;
-      const disk = behind.find(({ kind }) => kind === "disk-full" || kind === "io-error");
-      const exitReason = disk && `the disk was ${KINDS[disk.kind].obstacle?.state}`;
+      const disk = behind.find((one) => effectsOf(one).disk?.rejectsWrites);
+      const exitReason = disk && `the disk was ${effectsOf(disk).disk?.rejectsWrites}`;
       const isOver = endedAt <= this.#now;
       return {
         ...stoppedNodes(stop.state === "paused" ? "paused" : "down", [node], isOver, exitReason),
@@ -157,7 +158,9 @@ export class PastState {
     const isOver = last.to <= this.#now;
     const behind = faults.filter(
       (one) =>
-        one.kind === "slow-recovery" && one.targets.includes(node) && isActive(one, last.loadsFrom),
+        effectsOf(one).node?.slowsRecovery &&
+        one.targets.includes(node) &&
+        isActive(one, last.loadsFrom),
     );
     return {
       ...recoveringNodes([node], isOver),
@@ -196,10 +199,9 @@ export class PastState {
   #shutdownForAddress(node: string): RootCause | null {
     const move = this.recorded.faults.findLast(
       ({ fault, targets, at }) =>
-        fault.kind === "new-address" &&
         targets.includes(node) &&
         at <= this.at &&
-        this.at < at + fault.down,
+        this.at < at + (effectsOf(fault).node?.downtime?.(fault) ?? 0),
     );
     return move === undefined ? null : this.#rootOf(move, [node], KINDS.stop.obstacle);
   }
@@ -220,10 +222,8 @@ export class PastState {
           !watch.isRegistered(Number(node.slice(1)), time),
       );
     const setback = faults.findLast(
-      ({ kind, targets, at }) =>
-        (kind === "clock-jump" || kind === "clock-offset") &&
-        targets.includes(node) &&
-        at <= freeze.from,
+      ({ fault, targets, at }) =>
+        effectsOf(fault).clock?.shift && targets.includes(node) && at <= freeze.from,
     );
     const description = `the clock of ${node} was set back, which froze its KRaft timers`;
     return {
@@ -240,7 +240,7 @@ export class PastState {
     for (const applied of this.recorded.faults) {
       const { fault, targets } = applied;
       const own = nodes.filter((node) => targets.includes(node));
-      const isFast = fault.kind === "clock-drift" && fault.ppm >= TWICE_AS_FAST;
+      const isFast = (effectsOf(fault).clock?.driftPpm?.(fault) ?? 0) >= TWICE_AS_FAST;
       if (isFast && own.length > 0 && isActive(applied, this.span.from, this.at))
         return this.#rootOf(applied, [...new Set(own)], FAST_CLOCK);
     }
@@ -252,10 +252,11 @@ export class PastState {
     if (KINDS[kind].needsBroker && note !== null) return false;
     const { watch, facts } = this.recorded;
     // A log directory that has failed stays offline until the broker restarts.
-    const failedAt =
-      kind === "io-error" || kind === "disk-full" ? watch.directoryFailedAt(node, this.at) : null;
+    const failedAt = effectsOf(fault).disk?.rejectsWrites
+      ? watch.directoryFailedAt(node, this.at)
+      : null;
     if (failedAt !== null && isActive(fault, failedAt)) return true;
-    if (!slowsSyncs(fault)) return isActive(fault, this.span.from, this.at);
+    if (!slowsSyncs(effectsOf(fault))) return isActive(fault, this.span.from, this.at);
     if (!watch.traffic.slowSyncsOf(node, this.span).some(({ from }) => isActive(fault, from)))
       return false;
     // A broker's requests wait for an fsync only if it flushes, or when its roles change.
@@ -305,7 +306,7 @@ export class PastState {
       const holdup = longestFirst.find((candidate) => targetsBehind(candidate, fault).length > 0);
       if (holdup === undefined || fault.at > this.at || this.#isIgnored(fault)) return null;
       const root = this.#rootOf(fault, targetsBehind(holdup, fault));
-      if (fault.kind !== "new-address") return root;
+      if (effectsOf(fault).link?.hindrance !== "old-address") return root;
       const { opener, acceptor } = holdup.connection;
       const verb = root.isOver ? "had used" : "still used";
       return { ...root, description: `${opener.name} ${verb} the old address of ${acceptor.name}` };
@@ -323,7 +324,7 @@ export class PastState {
     const lostAt = this.recorded.watch.lostCommits.findLast((at) => since <= at && at <= this.at);
     if (lostAt === undefined) return null;
     const faults = faultsOf(this.voters.map((voter) => this.stopOf(voter, lostAt))).filter(
-      ({ kind }) => kind === "wipe-disk" || kind === "power-off",
+      (fault) => effectsOf(fault).disk?.loses,
     );
     const description = `${this.isKRaft ? "the controllers" : "ZooKeeper"} had lost committed metadata`;
     // The servers work again, so none of them is faulty.

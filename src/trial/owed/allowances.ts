@@ -1,6 +1,6 @@
 /** Derives from a trial's settings and faults when its clients must expect trouble, and for how long. */
 
-import type { FaultKind } from "../../faults/plan.ts";
+import { effectsOf } from "../../faults/plan.ts";
 import {
   CONSUMER_DEFAULTS,
   type ConsumerConfig,
@@ -8,6 +8,7 @@ import {
   type ProducerConfig,
 } from "../../model/clients/config.ts";
 import type { BrokerConfig } from "../../model/kafka/config.ts";
+import type { DeclaredEffects } from "../../observe/declared-effects.ts";
 import type { Span } from "../../observe/spans.ts";
 import { TIMEOUTS } from "../../scenario/cluster/timeouts.ts";
 import { brokerConfigs, producerNames } from "../../scenario/facts.ts";
@@ -39,20 +40,16 @@ export function readersOf({ consumers, timeouts }: Scenario, name: string): Read
     .filter(({ group }, i) => (group ?? `c${i + 1}`) === name);
 }
 
-/** Kafka keeps a failed log directory offline until the restart that healing makes. */
-const UNTIL_RESTART: readonly FaultKind[] = ["io-error", "disk-full"];
-/** Healing neither repairs a batch nor corrects the deadlines that were set by a wrong clock. */
-const PERMANENT: readonly FaultKind[] = ["bit-rot", "clock-jump", "clock-offset"];
-/** After these, every peer learns at once that its connection has ended. */
-const NOTICED: readonly FaultKind[] = ["kill", "stop", "fast-restart", "reset"];
-
 /** The spans in which a fault or an operation was at work, each prolonged by `recovery`. */
 export function disturbances(trial: Evidence, recovery: Micros): Span[] {
   const { faults, operations, phases, scenario, end } = trial;
   const healed = phases.find(({ name }) => name === "heal")?.to ?? end;
-  const ofFaults = faults.map(({ kind, fault, at, end: ended }): Span => {
-    if (PERMANENT.includes(kind)) return { from: at, to: end };
-    const to = UNTIL_RESTART.includes(kind) ? healed : (ended ?? healed);
+  const ofFaults = faults.map(({ fault, at, end: ended }): Span => {
+    const { disk, clock } = effectsOf(fault);
+    // Healing neither repairs a batch nor corrects the deadlines that were set by a wrong clock.
+    if (disk?.corrupts || clock?.shift) return { from: at, to: end };
+    // Kafka keeps a failed log directory offline until the restart that healing makes.
+    const to = disk?.rejectsWrites ? healed : (ended ?? healed);
     return { from: at, to: to + ("by" in fault && typeof fault.by === "number" ? fault.by : 0) };
   });
   const lasting = scenario.admin.flatMap((one): Span[] => {
@@ -80,8 +77,14 @@ function slowest({ scenario }: Evidence, key: keyof BrokerConfig): Micros {
   return Math.max(...brokerConfigs(scenario).map((config) => Number(config[key]))) * MILLISECOND;
 }
 
+/** True if every peer learns at once that its connection has ended. */
+function isNoticed({ node, link }: DeclaredEffects): boolean {
+  if (link !== undefined) return link.hindrance === "reset";
+  return node?.keepsDown === true && !node.stopsAs?.includes("NodePoweredOff");
+}
+
 function hasSilentFault({ faults }: Evidence): boolean {
-  return faults.some(({ kind }) => !NOTICED.includes(kind));
+  return faults.some((fault) => !isNoticed(effectsOf(fault)));
 }
 
 /** The time until a partition has a leader that commits, and a client has found it. */

@@ -1,4 +1,5 @@
 /** A group does not read a record again once it has had the time to commit it undisturbed. */
+import { effectsOf } from "../../faults/plan.ts";
 import { FunctionCode } from "../../observe/history/table.ts";
 import type { Span } from "../../observe/spans.ts";
 import { formatTime, MILLISECOND, type Micros } from "../../sim/index.ts";
@@ -24,7 +25,7 @@ function keepsOffsets(
   const isChanged = scenario.admin.some((one) =>
     [one["reset-offsets"], one["delete-offsets"], one["delete-group"]].includes(group),
   );
-  const mayExpire = faults.some(({ kind }) => kind === "clock-jump" || kind === "clock-offset");
+  const mayExpire = faults.some((fault) => effectsOf(fault).clock?.shift);
   const commits = members.every(({ commit }) => commit !== "never");
   return commits && !isChanged && !mayExpire && waived.length === 0;
 }

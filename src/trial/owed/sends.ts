@@ -1,5 +1,6 @@
 /** A producer that may retry gives up on a record only when one of its timeouts has passed. */
 
+import { effectsOf } from "../../faults/plan.ts";
 import { FunctionCode, Type } from "../../observe/history/table.ts";
 import { formatTime, MILLISECOND, type Micros } from "../../sim/index.ts";
 import { getOrCreate } from "../../util/maps.ts";
@@ -23,7 +24,7 @@ export const earlyFailures: Promised = ({ scenario, ops, clients, faults, end },
     const retriesLast =
       config.retries * config["retry.backoff.ms"] > 2 * config["delivery.timeout.ms"];
     const drifts = faults.some(
-      ({ kind, targets }) => kind === "clock-drift" && targets.includes(name),
+      ({ fault, targets }) => effectsOf(fault).clock?.driftPpm && targets.includes(name),
     );
     if (retriesLast && !drifts) continue;
     producers.delete(name);

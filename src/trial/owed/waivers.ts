@@ -36,9 +36,9 @@ export const unlistedWaivers: Promised = (trial, except) => {
   }
   // Kafka trusts no replica after a crash, even if its disk is intact.
   const crashed = struck(trial, BROKER, (kind, name) =>
-    KINDS[kind].shutdown === "graceful"
+    KINDS[kind].effects.node?.shutdown === "graceful"
       ? trial.killed.includes(name)
-      : KINDS[kind].shutdown === "crash" || losesData(kind),
+      : KINDS[kind].effects.node?.shutdown === "crash" || losesData(kind),
   );
   const allowed =
     crashed < copiesOf(trial) ? listed : [...listed, "last-known-leader" satisfies WaiverId];

@@ -9,7 +9,7 @@
 import * as z from "zod";
 import { isCustomCheck } from "../../checks/catalogue.ts";
 import { type JvmStart, type KafkaChanges, realKafkaOf } from "../../cluster/backend.ts";
-import type { FaultPlan } from "../../faults/plan.ts";
+import { effectsOf, type FaultPlan } from "../../faults/plan.ts";
 import { faultPlanSchema, planToJson } from "../../faults/schema.ts";
 import { VARIANTS } from "../../model/variants/registry.ts";
 import { mapSchemaFiles } from "../../scenario/applications/record-schemas.ts";
@@ -362,7 +362,7 @@ function withRestartsOfRelease(file: FailureFile): FailureFile {
 
 /** In earlier releases, packet loss outlasted its fault. */
 function withLossOfRelease(file: FailureFile): FailureFile {
-  const hasLoss = file.plan.faults.some(({ kind }) => kind === "loss");
+  const hasLoss = file.plan.faults.some((fault) => effectsOf(fault).link?.lostPerMille);
   if (!hasLoss || file.tool.version !== "0.1.0") return file;
   const cluster = { formerPacketLoss: true, ...file.scenario.cluster };
   return { ...file, scenario: { ...file.scenario, cluster } };

@@ -5,6 +5,7 @@ import type { Finding } from "../../checks/finding.ts";
 import { convergence, every, notConverged } from "../../cluster/convergence.ts";
 import type { Pending } from "../../cluster/liveness.ts";
 import { hasFollowerAhead, pendingMetadata, pendingServers } from "../../cluster/liveness.ts";
+import { effectsOf } from "../../faults/plan.ts";
 import type { ClusterSettled } from "../../model/kafka/duty-steps.ts";
 import type { PartitionView } from "../../observe/state/partition-view.ts";
 import { type Micros, parseDuration, SECOND } from "../../sim/index.ts";
@@ -85,7 +86,8 @@ export class Ending {
       world.runUntilCondition(reporter.isStopped, healsAt);
     }
     const { inForce, applied } = this.#parts.injector;
-    const hasFault = inForce.length > 0 || applied.some(({ kind }) => kind === "clock-jump");
+    const hasFault =
+      inForce.length > 0 || applied.some((fault) => effectsOf(fault).clock?.staysOff);
     this.#parts.injector.healAll();
     for (const node of world.nodes) {
       const used = node !== final.reader && node !== admin.node;

@@ -1,5 +1,7 @@
 /** Restarts the brokers that Kafka does not bring back by itself, as an operator would. */
+
 import type { FaultInjector } from "../../faults/injector.ts";
+import { effectsOf } from "../../faults/plan.ts";
 import type { ClusterView } from "../../observe/state/cluster-view.ts";
 import { formatTime, SECOND, type SimNode, type World } from "../../sim/index.ts";
 
@@ -28,8 +30,8 @@ export class NeededRestarts {
     world.observers.on("LogDirectoryFailed", ({ directory }, id) => {
       // A directory that fails on a healthy disk is a bug, which a restart would hide.
       const isInjected = injector.applied.some(
-        ({ kind, targets }) =>
-          (kind === "io-error" || kind === "disk-full") && targets.includes(world.node(id).name),
+        ({ fault, targets }) =>
+          effectsOf(fault).disk?.rejectsWrites && targets.includes(world.node(id).name),
       );
       if (isInjected)
         this.#reasons.set(

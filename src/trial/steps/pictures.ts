@@ -1,5 +1,7 @@
 /** Notes a partition's state after each of a trial's `steps`. */
+
 import { ClusterHistory } from "../../cluster/driver/cluster-history.ts";
+import { effectsOf } from "../../faults/plan.ts";
 import type { ClusterView } from "../../observe/state/cluster-view.ts";
 import { brokersOfSteps, STEP_PRODUCERS } from "../../scenario/steps/steps.ts";
 import type { World } from "../../sim/index.ts";
@@ -72,7 +74,8 @@ export function watchSteps(
   };
   world.observers.onStep("StepTaken", ({ index }) => {
     for (const { fault, targets } of injector.inForce) {
-      if (fault.kind === "wipe-disk") for (const target of targets) wiped.add(target);
+      if (effectsOf(fault).disk?.loses === "everything")
+        for (const target of targets) wiped.add(target);
     }
     const { leader = -1, leaderEpoch = -1, isr = [] } = view.partition(topic, 0).state ?? {};
     const brokers = brokersOfSteps(initial, scenario.steps?.slice(0, index + 1));

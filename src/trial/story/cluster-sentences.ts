@@ -1,6 +1,9 @@
 /** Tells what happened to the nodes, the quorum, the sessions and the controller. */
+
+import { effectsOf } from "../../faults/plan.ts";
 import { brokerPath } from "../../model/kafka/zookeeper/paths.ts";
 import { formatZxid } from "../../model/zookeeper/txn.ts";
+import { stopsGracefully } from "../../observe/declared-effects.ts";
 import { brokerName } from "../../observe/state/roles.ts";
 import { formatTime, MILLISECOND, type Micros, type ObservationOf } from "../../sim/index.ts";
 import { groupBy } from "../../util/group-by.ts";
@@ -125,7 +128,9 @@ class ClusterReader {
     const { node, at } = entry;
     const { faults, world } = this.#sources;
     const last = faults.findLast((fault) => fault.at <= at && fault.targets.includes(node));
-    const isPlanned = last?.kind === "stop" || world.nodeNamed(node)?.group === "client";
+    const isPlanned =
+      (last !== undefined && stopsGracefully(effectsOf(last))) ||
+      world.nodeNamed(node)?.group === "client";
     const priority = isPlanned && entry.event.kind === "NodeExited" ? minor : major;
     if (last?.at !== at) this.#tell(entry, "node", priority, ...wording);
     const { voters, running } = this.#votersAt(at);

@@ -1,7 +1,9 @@
 /** Tells the injected faults, with the roles that their targets had. */
+
 import type { AppliedFault } from "../../faults/injector.ts";
-import { type Fault, KINDS } from "../../faults/plan.ts";
+import { effectsOf, type Fault, KINDS } from "../../faults/plan.ts";
 import { OFFSETS_TOPIC } from "../../model/protocol/internal-topics.ts";
+import { stopsGracefully } from "../../observe/declared-effects.ts";
 import { brokerName } from "../../observe/state/roles.ts";
 import { formatTime, type Micros } from "../../sim/index.ts";
 import { groupBy } from "../../util/group-by.ts";
@@ -87,7 +89,8 @@ function writtenFaults(
 }
 
 function describeStart(fault: Fault, targets: readonly string[], sources: StorySources): string {
-  if (fault.kind === "stop") return `gracefully ${describeFault(fault)}`;
+  const effects = effectsOf(fault);
+  if (stopsGracefully(effects)) return `gracefully ${describeFault(fault)}`;
   if (!("peers" in fault)) return describeFault(fault);
   const { target } = fault;
   const named = fault.peers?.split(/, */);
@@ -95,30 +98,33 @@ function describeStart(fault: Fault, targets: readonly string[], sources: StoryS
   const excluded = targets.length === 1 ? targets : [];
   const others = named?.filter((node) => !excluded.includes(node));
   const peers = others && formatNodes(others, excluded, sources);
-  if (fault.kind !== "partition" && fault.kind !== "loss")
+  const isPartition = effects.link?.blocks === "sides";
+  const lost = effects.link?.lostPerMille?.(fault);
+  if (!isPartition && lost === undefined)
     return describeFault({ ...fault, peers: peers || fault.peers });
   const otherSide = peers ?? "all other nodes";
   const lasts = formatFaultDuration(fault);
+  const direction = "direction" in fault ? fault.direction : "both";
   const links = {
     both: `between ${target} and ${otherSide}`,
     in: `from ${otherSide} to ${target}`,
     out: `from ${target} to ${otherSide}`,
-  }[fault.direction];
-  if (fault.peers === targets.join(", ") && fault.kind === "partition")
+  }[direction];
+  if (fault.peers === targets.join(", ") && isPartition)
     return `partition ${target} from each other${lasts}`;
-  if (fault.kind === "loss") {
-    const where = peers === undefined && fault.direction === "both" ? `on ${target}` : links;
-    return `${fault.perMille / 10}% packet loss ${where}${lasts}`;
+  if (lost !== undefined) {
+    const where = peers === undefined && direction === "both" ? `on ${target}` : links;
+    return `${lost / 10}% packet loss ${where}${lasts}`;
   }
-  if (fault.direction === "both") return `partition ${target} from ${otherSide}${lasts}`;
+  if (direction === "both") return `partition ${target} from ${otherSide}${lasts}`;
   return `one-way partition${lasts}: nothing gets ${links}`;
 }
 
 /** The end of a fault that stops a process needs no sentence, because the process restarts. */
 function endOf(applied: AppliedFault, target: string, { log, faults }: StorySources): Sentence[] {
   const { kind, at, end, targets } = applied;
-  if (end === null || end === at || kind === "stop" || KINDS[kind].obstacle === undefined)
-    return [];
+  const { effects, obstacle } = KINDS[kind];
+  if (end === null || end === at || stopsGracefully(effects) || obstacle === undefined) return [];
   const countAt = (time: Micros): number => log.beforeFaults.get(time)?.retransmissions ?? 0;
   const isAmbiguous = faults.some(
     (other) =>
@@ -128,10 +134,9 @@ function endOf(applied: AppliedFault, target: string, { log, faults }: StorySour
       other.targets.some((node) => targets.includes(node)),
   );
   const which = isAmbiguous ? ` from ${formatTime(at)}` : "";
-  const description =
-    kind === "loss"
-      ? `packet loss${which} ends; meanwhile, TCP resent ${plural(countAt(end) - countAt(at), "message")}`
-      : `the ${kind === "partition" ? "network partition" : `${kind} fault`} on ${target}${which} ends`;
+  const description = effects.link?.lostPerMille
+    ? `packet loss${which} ends; meanwhile, TCP resent ${plural(countAt(end) - countAt(at), "message")}`
+    : `the ${effects.link?.blocks === "sides" ? "network partition" : `${kind} fault`} on ${target}${which} ends`;
   return [{ at: end, kind: "repair", description, priority: PRIORITY.useful }];
 }
 

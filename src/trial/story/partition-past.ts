@@ -1,7 +1,7 @@
 /** Describes one partition's elections, ISR changes and log events, each with the faults behind it. */
 
 import type { AppliedFault } from "../../faults/injector.ts";
-import { KINDS } from "../../faults/plan.ts";
+import { effectsOf, KINDS } from "../../faults/plan.ts";
 import { NO_LIMIT } from "../../model/kafka/config.ts";
 import { brokerName } from "../../observe/state/roles.ts";
 import type { Micros } from "../../sim/index.ts";
@@ -123,13 +123,15 @@ export class PartitionPast {
     const losses = stops
       .flatMap((stop) => faultsOfStop(node, stop, stop.at, faults))
       .filter(({ kind }) => KINDS[kind].losesData);
-    const wipe = losses.findLast(({ kind }) => kind === "wipe-disk");
+    const wipe = losses.findLast((one) => effectsOf(one).disk?.loses === "everything");
     if (wipe !== undefined) return [wipe];
     const topic = facts.topics.find(({ name }) => name === topicOfKey(this.name));
     const wasFlushed = losses.length > 0 && (topic?.flushMessages ?? NO_LIMIT) < NO_LIMIT;
     return [
-      ...own.filter((one) => wasFlushed && one.kind === "lying-fsync" && isActive(one, since, at)),
-      ...own.filter(({ kind }) => isDamaged && kind === "bit-rot"),
+      ...own.filter(
+        (one) => wasFlushed && effectsOf(one).disk?.ignoresSyncs && isActive(one, since, at),
+      ),
+      ...own.filter((one) => isDamaged && effectsOf(one).disk?.corrupts),
       ...losses.slice(-1),
     ];
   }

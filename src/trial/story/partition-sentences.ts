@@ -1,5 +1,6 @@
 /** Tells what happened to the partitions, their replicas and their consumers. */
 
+import { effectsOf } from "../../faults/plan.ts";
 import { coveredShare } from "../../observe/spans.ts";
 import { brokerName } from "../../observe/state/roles.ts";
 import { formatTime, MILLISECOND } from "../../sim/index.ts";
@@ -84,7 +85,8 @@ function saturationBehind(
       (broker) =>
         watch.machineAt(broker, at) === "running" &&
         !active.some(
-          (fault) => fault.kind !== "capacity" && isSevere(fault) && fault.targets.includes(broker),
+          (fault) =>
+            !effectsOf(fault).link?.nodeRate && isSevere(fault) && fault.targets.includes(broker),
         ) &&
         cutsAmong(active, broker, brokerName(leader), watch.traffic).length === 0,
     );

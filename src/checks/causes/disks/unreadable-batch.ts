@@ -24,7 +24,7 @@ export const UNREADABLE_BATCH = defineCause({
     "the partitions that the broker leads, until it has recovered or replaced their logs. A loss is waived only for the offsets that a follower skipped",
   remedies: ["three-replicas"],
   waives: [...STALLED, ...SKIPS, "lost-write", ...MISSED],
-  watch({ observers, shadow, waive }) {
+  watch({ observers, effectsOf, shadow, waive }) {
     const open = new Map<ReplicaShadow, Rot[]>();
     const repaired = (o: OfReplica, at: Micros): void => {
       if (open.size === 0) return;
@@ -61,7 +61,7 @@ export const UNREADABLE_BATCH = defineCause({
       },
     );
     observers.on("FaultStarted", ({ fault, targets }, _node, at) => {
-      if (fault.kind !== "bit-rot") return;
+      if (!effectsOf(fault).disk?.corrupts) return;
       for (const partition of shadow.partitions) {
         for (const replica of partition.replicas) {
           if (replica === undefined || replica.log.end === 0) continue;

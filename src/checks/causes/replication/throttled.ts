@@ -71,8 +71,8 @@ class Budgets {
 
   constructor(context: Context) {
     this.#context = context;
-    context.observers.on("FaultStarted", ({ fault: { kind } }) => {
-      this.#hasClockFault ||= kind === "clock-jump" || kind === "clock-offset";
+    context.observers.on("FaultStarted", ({ fault }) => {
+      this.#hasClockFault ||= context.effectsOf(fault).clock?.shift !== undefined;
     });
   }
 

@@ -24,19 +24,20 @@ export class Disks {
   readonly #directories = new Map<number, readonly string[]>();
   readonly #removed = new Map<number, { readonly at: Micros; readonly names: string }>();
 
-  constructor({ observers }: Context) {
+  constructor({ observers, effectsOf }: Context) {
     observers.on("FaultStarted", ({ fault, targets }, _node, at) => {
+      const { disk } = effectsOf(fault);
       for (const target of targets) {
-        if (fault.kind === "wipe-disk") this.#wipes.set(target, at);
-        if (fault.kind === "bit-rot") this.#rot.set(target, at);
-        if (fault.kind !== "lying-fsync") continue;
+        if (disk?.loses === "everything") this.#wipes.set(target, at);
+        if (disk?.corrupts) this.#rot.set(target, at);
+        if (!disk?.ignoresSyncs) continue;
         const lies = this.#lies.get(target) ?? [];
         lies.push({ from: at, to: Number.POSITIVE_INFINITY });
         this.#lies.set(target, lies);
       }
     });
     observers.on("FaultEnded", ({ fault, targets }, _node, at) => {
-      if (fault.kind !== "lying-fsync") return;
+      if (!effectsOf(fault).disk?.ignoresSyncs) return;
       for (const target of targets) {
         const lie = this.#lies.get(target)?.at(-1);
         if (lie !== undefined) lie.to = at;

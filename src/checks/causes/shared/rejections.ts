@@ -21,7 +21,7 @@ interface Write {
 
 /** Reports the first request on each closed connection that has a batch which no leader has appended. */
 export function onRejection(
-  { observers, shadow }: Context,
+  { observers, effectsOf, shadow }: Context,
   isAppended: (value: string) => boolean,
   listener: (rejection: Rejection) => void,
 ): void {
@@ -32,8 +32,9 @@ export function onRejection(
   }
   // A wrong clock can invalidate timestamps, and a real broker reports a failed disk only later.
   let mayBeInvalid = false;
-  observers.on("FaultStarted", ({ fault: { kind } }) => {
-    mayBeInvalid ||= ["clock-jump", "clock-offset", "disk-full", "io-error"].includes(kind);
+  observers.on("FaultStarted", ({ fault }) => {
+    const { disk, clock } = effectsOf(fault);
+    mayBeInvalid ||= clock?.shift !== undefined || disk?.rejectsWrites !== undefined;
   });
   observers.onStep("ProducerDisconnected", ({ producer, requests }, node, at) => {
     const broker = shadow.view.brokers.findIndex((one) => one?.node === node);

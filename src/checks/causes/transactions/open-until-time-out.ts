@@ -10,12 +10,12 @@ export const OPEN_UNTIL_TIME_OUT = defineCause({
   reach: "its partitions while it is open, because `read_committed` consumers wait for it",
   remedies: ["shorter-transactions"],
   waives: ["unseen", "Convergence"],
-  watch({ observers, facts, shadow, use, waive }) {
+  watch({ observers, facts, shadow, effectsOf, use, waive }) {
     const { reported } = use(Transactions);
     // The timestamp is the coordinator's own word, so a clock must also have been changed.
     let hasClockFault = false;
-    observers.on("FaultStarted", ({ fault: { kind } }) => {
-      hasClockFault ||= ["clock-jump", "clock-offset", "clock-drift"].includes(kind);
+    observers.on("FaultStarted", ({ fault }) => {
+      hasClockFault ||= effectsOf(fault).clock !== undefined;
     });
     onTransactionChanged(observers, (o, at) => {
       if (o.to !== "Ongoing" || !hasClockFault) return;

@@ -24,7 +24,7 @@ export const ELECTION_CONNECTIONS_DEAD = defineCause({
     "whatever needs ZooKeeper, until a restart or a reset replaces the connections, a leader is elected, or TCP gives up; with a leader, only the server that cannot find it",
   remedies: ["more-voters"],
   waives: [...STALLED, "DualWriteKeepsUp", "RolloutCompletes"],
-  watch({ observers, shadow, facts, waive }) {
+  watch({ observers, effectsOf, shadow, facts, waive }) {
     const { planes, ensemble } = shadow.view;
     const servers = (): string[] => facts.zookeeperServers.map((id) => `zk${id}`);
     /** The pairs of servers with a dead connection. */
@@ -46,17 +46,18 @@ export const ELECTION_CONNECTIONS_DEAD = defineCause({
       return lacksLeader || (unheard.length > 0 && 2 * (unheard.length + 1) >= servers().length);
     };
     observers.on("FaultStarted", ({ fault, targets }, _node, at) => {
-      if (fault.kind !== "half-open" && fault.kind !== "reset") return;
-      const peers = fault.peers?.split(", ") ?? servers();
+      const hindrance = effectsOf(fault).link?.hindrance;
+      if (hindrance !== "dead-path" && hindrance !== "reset") return;
+      const peers = ("peers" in fault ? fault.peers : null)?.split(", ") ?? servers();
       const pairs = servers().flatMap((a, i, all) => all.slice(0, i).map((b) => [a, b] as const));
       const joins = (a: string, b: string): boolean => targets.includes(a) && peers.includes(b);
       const hit = pairs.filter(([a, b]) => joins(a, b) || joins(b, a));
       for (const pair of hit) {
-        if (fault.kind === "reset") dead.delete(`${pair}`);
+        if (hindrance === "reset") dead.delete(`${pair}`);
         else dead.set(`${pair}`, pair);
       }
       if (!servers().every(isCutOff)) close(at);
-      else if (fault.kind === "half-open" && hit.length > 0) {
+      else if (hindrance === "dead-path" && hit.length > 0) {
         const because = `half-open connections left no ZooKeeper server connected to a majority at ${time(at)}`;
         const span = { at, because, until: at + NOTICED_WITHIN };
         open.push(
@@ -64,7 +65,7 @@ export const ELECTION_CONNECTIONS_DEAD = defineCause({
           waive({ ...span, checks: STALLED, isReached: needsZooKeeper }),
         );
       }
-      if (fault.kind === "half-open" && hit.length > 0) {
+      if (hindrance === "dead-path" && hit.length > 0) {
         const because = `half-open connections left a ZooKeeper server unable to find the leader at ${time(at)}`;
         waive({
           at,

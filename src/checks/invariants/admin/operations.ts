@@ -86,7 +86,7 @@ function watchOperations(context: CheckContext): void {
 
 /** The client retries a change of voters until it times out, which a healthy quorum must not let happen. */
 function watchVoterTimeouts(
-  { observers, kafka, check }: CheckContext,
+  { observers, effectsOf, kafka, check }: CheckContext,
   ledSince: () => Micros,
 ): void {
   const { quorum } = kafka.view;
@@ -95,7 +95,8 @@ function watchVoterTimeouts(
   // A request can name a disk that is gone, and the quorum's timers go by the wall clock [KRA-8].
   let isExcused = false;
   observers.on("FaultStarted", ({ fault }) => {
-    isExcused ||= fault.kind === "wipe-disk" || fault.kind.startsWith("clock-");
+    const { disk, clock } = effectsOf(fault);
+    isExcused ||= disk?.loses === "everything" || clock !== undefined;
   });
   observers.onStep("OperationAttempted", ({ operation, description, outcome }, _node, at) => {
     if (!operation.kind.endsWith("-voter") || isExcused) return;

@@ -63,6 +63,7 @@ function watchCalm({ observers }: CheckContext): () => boolean {
 /** Returns a test of whether something has happened recently that can cause an error. */
 function watchDisturbances({
   observers,
+  effectsOf,
   kafka,
   facts,
 }: CheckContext): (error: string, at: Micros) => boolean {
@@ -73,7 +74,7 @@ function watchDisturbances({
   let hasDiskFailed = false;
   let changedAt: Micros = 0;
   observers.on("FaultStarted", ({ fault }) => {
-    hasDiskFailed ||= fault.kind === "io-error" || fault.kind === "disk-full";
+    hasDiskFailed ||= effectsOf(fault).disk?.rejectsWrites !== undefined;
   });
   observers.on("LogDirectoryFailed", (_, node) => {
     hasDiskFailed = true;

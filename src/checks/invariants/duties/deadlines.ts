@@ -174,17 +174,19 @@ export class Deadlines<Key> {
     });
   }
 
-  #onFault({ fault, targets, stalls }: FaultFact, change: 1 | -1, at: Micros): void {
-    const isDrift = fault.kind === "clock-drift" && Math.abs(fault.ppm) > HARMLESS_DRIFT_PPM;
-    const isSlow = fault.kind === "slow" || fault.kind === "slow-disk";
+  #onFault({ fault, targets }: FaultFact, change: 1 | -1, at: Micros): void {
+    const { node: { eventCost, stalls } = {}, disk, clock } = this.#context.effectsOf(fault);
+    const isDrift = Math.abs(clock?.driftPpm?.(fault) ?? 0) > HARMLESS_DRIFT_PPM;
+    const isSlow = eventCost !== undefined || disk?.syncDelay !== undefined;
+    const delay = (eventCost?.(fault) ?? 0) + (disk?.syncDelay?.(fault) ?? 0);
     if (!isDrift && !isSlow && stalls === undefined) return;
     // Work that has piled up takes a while, and a sync that has just started is still slow.
-    const backlog = change < 0 && isSlow ? (fault.duration ?? 0) + fault.by : 0;
+    const backlog = change < 0 && isSlow ? (fault.duration ?? 0) + delay : 0;
     // Healing does not release the syncs that a stall already holds.
     const heldUntil = stalls === "syncs" ? fault.at + (fault.duration ?? 0) : 0;
     for (const name of targets) {
       // Clients have no disk.
-      const node = this.#nodeOf(name) ?? (isDrift || fault.kind === "slow" ? ANY_NODE : null);
+      const node = this.#nodeOf(name) ?? (isDrift || eventCost ? ANY_NODE : null);
       if (node !== null) this.#hinder(node, change, at, Math.max(at + backlog, heldUntil));
     }
   }

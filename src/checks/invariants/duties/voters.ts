@@ -27,11 +27,14 @@ export const VOTER_DUTIES = {
 } satisfies Invariants;
 
 /** The quorum's timers go by the wall clock [KRA-8]. */
-function onClockChanged({ observers }: CheckContext, listener: (at: Micros) => void): void {
+function onClockChanged(
+  { observers, effectsOf }: CheckContext,
+  listener: (at: Micros) => void,
+): void {
   observers.on("QuorumClockSetBack", (_, _node, at) => listener(at));
   // A node does not notice a step back that is shorter than its last sleep.
   observers.on("FaultStarted", ({ fault }, _node, at) => {
-    if (fault.kind === "clock-offset" || fault.kind === "clock-jump") listener(at);
+    if (effectsOf(fault).clock?.shift) listener(at);
   });
 }
 

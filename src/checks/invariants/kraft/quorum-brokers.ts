@@ -43,10 +43,11 @@ function watchComingAndGoing(context: CheckContext): void {
   watchApprovals(context);
 }
 
-function watchComing({ observers, kafka, facts, check }: CheckContext): void {
+function watchComing(context: CheckContext): void {
+  const { observers, kafka, facts, check } = context;
   const { quorum } = kafka.view;
   const comeAndGo = check("BrokersComeAndGo");
-  const sound = new ServerHealth(observers, kafka, facts.patience.delay);
+  const sound = new ServerHealth(context);
   const { heartbeat, session, linger } = facts.patience;
   // The response to a heartbeat waits for pending writes, and so does the record that unfences.
   const patience = 3 * heartbeat + Math.max(SECOND, 3 * linger);

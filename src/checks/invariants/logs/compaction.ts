@@ -59,7 +59,7 @@ function watchCompaction(context: CheckContext): void {
   const sequences = context.check("CompactionKeepsSequences");
   const markers = context.check("MarkersOutliveRecords");
   const fallen = watchFalls(observers, kafka);
-  const wasOvertaken = watchOvertaking(observers, kafka);
+  const wasOvertaken = watchOvertaking(context);
 
   observers.on("LogCleaned", (o, _node, at) => {
     const partition = kafka.partition(o.topic, o.partition);
@@ -122,11 +122,9 @@ function watchCompaction(context: CheckContext): void {
  * Kafka looks up the producers' last batches once per group of segments. Truncating the active segment in
  * the meantime changes them but does not stop the cleaner [LOG-54].
  */
-function watchOvertaking(
-  observers: Observers,
-  kafka: KafkaShadow,
-): (cleaned: LogCleaned, at: Micros) => boolean {
-  const lastPrompt = watchSlowDisks(observers, CLEANING);
+function watchOvertaking(context: CheckContext): (cleaned: LogCleaned, at: Micros) => boolean {
+  const { observers, kafka } = context;
+  const lastPrompt = watchSlowDisks(context, CLEANING);
   /** Time of each log's last truncation, if it has not been cleaned since. */
   const cut = new Map<ReplicaShadow, Micros>();
   observers.on("LogTruncated", (o, _node, at) => {

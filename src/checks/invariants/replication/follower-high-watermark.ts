@@ -172,7 +172,7 @@ function watchHighWatermarkCheckpoints(context: CheckContext): void {
   const check = context.check("HighWatermarkRemembered");
   const interval = Math.floor(facts.patience.checkpoint * 1.1) + LATENESS;
   const lastWrites = new LastWrites(observers);
-  const lastPrompt = watchSlowDisks(observers, interval);
+  const lastPrompt = watchSlowDisks(context, interval);
   /** Recent high watermarks of each running replica, going back one checkpoint interval. */
   const marks = new Map<ReplicaShadow, Mark[]>();
   // A failed log directory never gets another checkpoint.

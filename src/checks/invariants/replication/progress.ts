@@ -74,7 +74,7 @@ class Progress {
     const { kafka, observers, facts } = context;
     this.#context = context;
     this.#check = context.check("WritesProceed");
-    this.#sound = new ServerHealth(observers, kafka, facts.patience.delay);
+    this.#sound = new ServerHealth(context);
     this.#controlPlane = new ControlPlane(context, this.#sound);
     this.#sound.onChange = (at) => {
       for (const place of this.#places.values()) this.#evaluate(place, at);

@@ -140,7 +140,7 @@ class Metadata {
   }
 }
 
-function watchDecisions({ observers, kafka, check }: CheckContext): void {
+function watchDecisions({ observers, effectsOf, kafka, check }: CheckContext): void {
   const rule = check("OnlyActiveBrokersChosen");
   const elections = check("FencedLeadersReplaced");
   const metadata = new Metadata();
@@ -150,7 +150,7 @@ function watchDecisions({ observers, kafka, check }: CheckContext): void {
   // Until it has registered again, such a broker assigns its replicas to a directory that the controller
   // takes for offline.
   observers.on("FaultStarted", ({ fault, targets }) => {
-    if (fault.kind !== "wipe-disk") return;
+    if (effectsOf(fault).disk?.loses !== "everything") return;
     for (const id of metadata.brokers.keys()) {
       if (targets.includes(brokerName(id))) metadata.replacedDisks.add(id);
     }

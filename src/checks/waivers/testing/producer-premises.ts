@@ -1,5 +1,6 @@
 /** For each waiver about producers: the same situation with and without its premise. */
 
+import { effectsOf } from "../../../faults/plan.ts";
 import { resolveScenario } from "../../../scenario/scenario.ts";
 import { parseScenarioFile } from "../../../scenario/scenario-file.ts";
 import { runTrial } from "../../../trial/trial.ts";
@@ -77,7 +78,12 @@ export const PRODUCER_PREMISES = {
       const because = "orders has max.message.bytes=200";
       const limit = { topic: "orders", producers: ["p1"], rejects: { largerThan: 200 }, because };
       const facts = { features: {}, producers: [], writeLimits: [limit] } as ClusterFacts;
-      const waivers = new Waivers(stream.observers, facts, new KafkaShadow(stream.observers));
+      const waivers = new Waivers(
+        stream.observers,
+        facts,
+        new KafkaShadow(stream.observers),
+        effectsOf,
+      );
       const value = "x".repeat(premise ? 200 : 20);
       emit(stream, "RecordFailed", { producer: "p1", key: null, value, code: "MESSAGE_TOO_LARGE" });
       const [finding] = waivers.blockedWrites();

@@ -1,21 +1,13 @@
 /** What is wrong with a node or a link at one instant. A condition is a predicate, such as `is down`. */
+
 import type { AppliedFault } from "../../../faults/injector.ts";
-import { type FaultKind, KINDS } from "../../../faults/plan.ts";
+import { effectsOf, KINDS } from "../../../faults/plan.ts";
+import { slowsSyncs } from "../../../observe/declared-effects.ts";
 import type { Hindrance } from "../../../sim/index.ts";
 import { isSlight } from "../blame.ts";
 import { LATE_FROM } from "../traffic/connection-log.ts";
-import { cutsAmong, slowsSyncs, targetsBehind } from "../traffic/fault-effects.ts";
+import { cutsAmong, targetsBehind } from "../traffic/fault-effects.ts";
 import { firstOf, type Instant } from "./instant.ts";
-
-const OF_MACHINE: { readonly [Kind in FaultKind]?: string } = {
-  "disk-hang": "has a hung disk",
-  "disk-stall": "has a stalled disk",
-  "slow-disk": "has a slow disk",
-  "disk-full": "has a full disk",
-  "io-error": "has a failing disk",
-  "thread-stall": "has a stalled thread",
-  slow: "has a slow CPU",
-};
 
 const OF_LINK: { readonly [Kind in Hindrance]: string } = {
   blocked: "is cut off from",
@@ -58,13 +50,13 @@ export function usesZooKeeper({ watch, at }: Instant): boolean {
 export function machineTroubleOf(now: Instant, node: string): string | null {
   const { watch, period } = now;
   const isFelt = (fault: AppliedFault): boolean =>
-    slowsSyncs(fault)
+    slowsSyncs(effectsOf(fault))
       ? watch.traffic.slowSyncsOf(node, period.span).length > 0
       : !KINDS[fault.kind].needsBroker || fault.note === null;
   const own = now.faults.filter(
     (fault) => fault.targets.includes(node) && !isSlight(fault) && isFelt(fault),
   );
-  return firstOf(own, ({ kind }) => OF_MACHINE[kind] ?? null);
+  return firstOf(own, ({ kind }) => KINDS[kind].obstacle?.condition ?? null);
 }
 
 /** For example `b1's outbound network is saturated`. Null unless that holds up the node's messages with a peer. */

@@ -1,4 +1,7 @@
 /** The blocking states of ZooKeeper, the KRaft quorum and the controller. */
+
+import { effectsOf } from "../../../faults/plan.ts";
+import { pauses } from "../../../observe/declared-effects.ts";
 import { ZOOKEEPER } from "../outages.ts";
 import { LATE_FROM } from "../traffic/connection-log.ts";
 import { cutsFromQuorum } from "../traffic/fault-effects.ts";
@@ -26,7 +29,9 @@ function lostQuorum(now: Instant): Obstacle | null {
     return { state: "no-quorum", description: `${name} has no quorum` };
   const voters = now.watch.votersAt(now.at);
   const stalled = voters.filter((voter) =>
-    now.faults.some(({ kind, targets }) => kind === "disk-stall" && targets.includes(voter)),
+    now.faults.some(
+      ({ fault, targets }) => effectsOf(fault).node?.stalls === "syncs" && targets.includes(voter),
+    ),
   );
   const working = voters.filter(
     (voter) => !stalled.includes(voter) && now.watch.machineAt(voter, now.at) === "running",
@@ -92,7 +97,9 @@ function isWaitedOut(now: Instant, failed: readonly string[], peers: readonly st
   )
     return false;
   const behind = failed.flatMap((broker) => [
-    ...now.faults.filter(({ kind, targets }) => kind === "pause" && targets.includes(broker)),
+    ...now.faults.filter(
+      ({ fault, targets }) => pauses(effectsOf(fault)) && targets.includes(broker),
+    ),
     ...peers.flatMap((peer) => cutsBetween(now, broker, peer)),
   ]);
   const from = Math.min(...behind.map(({ at }) => at));

@@ -1,6 +1,8 @@
 /** Connects the hindered messages and the slow syncs with the faults that were injected. */
+
 import type { AppliedFault } from "../../../faults/injector.ts";
-import type { FaultKind } from "../../../faults/plan.ts";
+import { effectsOf } from "../../../faults/plan.ts";
+import { slowsSyncs } from "../../../observe/declared-effects.ts";
 import type { Hindrance, Micros, SimNode } from "../../../sim/index.ts";
 import { blame, isActive } from "../blame.ts";
 import type { BlamedFault } from "../root-causes.ts";
@@ -17,34 +19,18 @@ export interface FaultEffect extends BlamedFault {
   readonly longestDelay: Micros;
 }
 
-const HINDRANCE_OF: { readonly [Kind in FaultKind]?: Hindrance } = {
-  partition: "blocked",
-  clog: "blocked",
-  "session-expiry": "blocked",
-  "half-open": "dead-path",
-  latency: "slow",
-  bandwidth: "slow",
-  loss: "lost",
-  reset: "reset",
-  "drop-messages": "drop",
-  "delay-messages": "delay",
-  "duplicate-messages": "break",
-  "reorder-messages": "break",
-  "new-address": "old-address",
-};
-
-export function isCutting({ kind }: AppliedFault): boolean {
-  return HINDRANCE_OF[kind] === "blocked";
+function hindranceOf(fault: AppliedFault): Hindrance | undefined {
+  return effectsOf(fault).link?.hindrance;
 }
 
-export function slowsSyncs({ kind }: AppliedFault): boolean {
-  return kind === "slow-disk" || kind === "disk-stall";
+export function isCutting(fault: AppliedFault): boolean {
+  return hindranceOf(fault) === "blocked";
 }
 
 /** Returns the fault's targets at which it caused the holdup. The list is empty if it did not. */
 export function targetsBehind(holdup: Holdup, applied: AppliedFault): string[] {
   const { hindrance, connection, isFromOpener, from, lastAt } = holdup;
-  if (HINDRANCE_OF[applied.kind] !== hindrance) return [];
+  if (hindranceOf(applied) !== hindrance) return [];
   // A connection stays half open, and may be used only much later.
   if (!isActive(applied, hindrance === "dead-path" ? connection.from : from, lastAt)) return [];
   const sender = isFromOpener ? connection.opener : connection.acceptor;
@@ -84,7 +70,7 @@ export function cutsFromQuorum(
 
 function targetsBetween(sender: SimNode, receiver: SimNode, applied: AppliedFault): string[] {
   const { fault } = applied;
-  const isInbound = "type" in fault || fault.kind === "new-address";
+  const isInbound = "type" in fault || hindranceOf(applied) === "old-address";
   const direction = "direction" in fault ? fault.direction : isInbound ? "in" : "both";
   return [
     ...(direction !== "in" && separates(applied, sender, receiver) ? [sender.name] : []),
@@ -92,20 +78,17 @@ function targetsBetween(sender: SimNode, receiver: SimNode, applied: AppliedFaul
   ].sort();
 }
 
-function separates(
-  { kind, targets, fault }: AppliedFault,
-  target: SimNode,
-  peer: SimNode,
-): boolean {
+function separates({ targets, fault }: AppliedFault, target: SimNode, peer: SimNode): boolean {
   if (!targets.includes(target.name)) return false;
-  if (kind === "session-expiry")
+  const blocks = effectsOf(fault).link?.blocks;
+  if (blocks === "quorum")
     return [peer.group, peer.also?.group].some(
       (group) => group === "zookeeper" || group === "controller",
     );
   if ("peers" in fault && fault.peers !== null)
     return fault.peers.split(/,\s*/).includes(peer.name);
   // The targets of a partition can still reach each other.
-  return kind !== "partition" || !targets.includes(peer.name);
+  return blocks !== "sides" || !targets.includes(peer.name);
 }
 
 /** Leaves out the faults whose effects are not measured here, such as those that stop a process. */
@@ -113,23 +96,24 @@ export function faultEffectsOf(faults: readonly AppliedFault[], traffic: Traffic
   return faults.flatMap((fault): FaultEffect[] => {
     const delays = delaysOf(fault, traffic);
     if (delays === null) return [];
-    const on = slowsSyncs(fault) ? "syncs" : "messages";
+    const on = slowsSyncs(effectsOf(fault)) ? "syncs" : "messages";
     const longestDelay = delays.reduce((longest, delay) => Math.max(longest, delay), 0);
     return [{ ...blame(fault, faults), on, isIdle: delays.length === 0, longestDelay }];
   });
 }
 
 function delaysOf(fault: AppliedFault, traffic: Traffic): Micros[] | null {
-  const { kind, at, end, targets } = fault;
-  const span = { from: at, to: kind === "half-open" ? Infinity : (end ?? Infinity) };
-  if (slowsSyncs(fault)) {
+  const { at, end, targets } = fault;
+  const hindrance = hindranceOf(fault);
+  const span = { from: at, to: hindrance === "dead-path" ? Infinity : (end ?? Infinity) };
+  if (slowsSyncs(effectsOf(fault))) {
     const syncs = targets.flatMap((node) => traffic.slowSyncsOf(node, span));
     return syncs
       .filter(({ from }) => from >= at)
       .map(({ from, to }) => Math.min(to, traffic.now) - from);
   }
   // A broker restarts to get its new address.
-  if (HINDRANCE_OF[kind] === undefined || kind === "new-address") return null;
+  if (hindrance === undefined || hindrance === "old-address") return null;
   return traffic
     .allHoldups(span)
     .filter((holdup) => targetsBehind(holdup, fault).length > 0)

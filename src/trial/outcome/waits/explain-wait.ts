@@ -1,5 +1,6 @@
 /** Explains what a stalled client was waiting for at one time. */
 
+import { effectsOf } from "../../../faults/plan.ts";
 import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../../../model/protocol/internal-topics.ts";
 import { brokerName } from "../../../observe/state/roles.ts";
 import type { Micros } from "../../../sim/index.ts";
@@ -211,7 +212,7 @@ function* obstaclesOf(
   if (error !== undefined) yield { ...stated(""), error };
   // A slow client may not get to send anything.
   const machine = watch.hasNode(node) ? state.during(at).nodeFault(node) : null;
-  if (machine?.faults?.some(({ kind }) => kind === "slow")) yield rootOnly(machine);
+  if (machine?.faults?.some((fault) => effectsOf(fault).node?.eventCost)) yield rootOnly(machine);
 }
 
 function* obstaclesOfLibrary(

@@ -1,4 +1,5 @@
 /** A decoded recording, indexed by time for display. It is built once per recording. */
+import { effectsOf } from "../../../faults/plan.ts";
 import type { Leadership } from "../../../model/kafka/zookeeper/znodes.ts";
 import { KRaftMetadata } from "../../../observe/state/kraft-metadata.ts";
 import { QuorumView } from "../../../observe/state/quorum-view.ts";
@@ -281,10 +282,11 @@ export class Timeline {
   #walkFaults(): void {
     const byName = new Map(this.nodes.map((node) => [node.name, node]));
     for (const { fault, targets, from, to } of this.recording.faults) {
-      if (fault.kind !== "partition" && fault.kind !== "clog") continue;
+      const blocks = effectsOf(fault).link?.blocks;
+      if (blocks === undefined || blocks === "quorum") continue;
       for (const target of targets) {
         const node = byName.get(target);
-        const label = fault.kind === "clog" ? "clogged" : "partitioned";
+        const label = blocks === "each-target" ? "clogged" : "partitioned";
         node?.cut.push({ from, to: to ?? this.end, tone: "cut", label });
       }
     }
