@@ -1,0 +1,76 @@
+/** Code asks what a fault does, and never which kind it is. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { globSync } from "tinyglobby";
+import { expect, test } from "vitest";
+import { SOURCE_FOLDERS } from "../scripts/subjects.ts";
+import { FAULT_KINDS } from "../src/faults/plan.ts";
+import { nameTestsOf } from "./kind-names.ts";
+
+const ROOT = join(import.meta.dirname, "..");
+
+/** Other things that share a name with a kind of fault, by where they are tested and as what. */
+const NAMESAKES = [
+  // The steps of the exhaustive search are a language of their own.
+  { at: /^src\/(explore|scenario\/steps|trial\/steps)\//, as: /^(?!.*fault)/i },
+  // A row of a report, a harm and an incident of the audit.
+  { at: /./, as: /^(row\??\.kind|sought\.kind|incident)$/ },
+  // How a crash point ends the process, and which step of a race loses data.
+  { at: /mixed-plans\.ts$/, as: /^(fault\["by"\]|step\.kinds)$/ },
+  // The grid looks up how long to write each of its own faults.
+  { at: /overlaps\/cell-scenario\.ts$/, as: /^kind$/ },
+];
+
+test("only a kind's own file tests for its name", () => {
+  const paths = globSync(`{${SOURCE_FOLDERS}}/**/*.{ts,tsx}`, {
+    cwd: ROOT,
+    ignore: ["**/*.test.ts", "**/testing/**", "**/node_modules/**"],
+  });
+  // Parsing takes most of the time.
+  const isRelevant = new RegExp(`\\bfault|Fault|"(${FAULT_KINDS.join("|")})"`);
+  const files = new Map(
+    paths
+      .map((path) => [path, readFileSync(join(ROOT, path), "utf8")])
+      .filter(([, text]) => isRelevant.test(text)),
+  );
+  const wrong = [...nameTestsOf(files)].flatMap(([path, tests]) => {
+    const isOwn = (name) =>
+      path.startsWith("src/faults/kinds/") && files.get(path).includes(`\n  kind: "${name}",`);
+    return tests
+      .filter(({ names }) => !names.every(isOwn))
+      .filter(({ subject }) => !NAMESAKES.some(({ at, as }) => at.test(path) && as.test(subject)))
+      .map(({ line, subject, names }) => `${path}:${line} tests ${subject} for ${names}`);
+  });
+  expect(wrong).toEqual([]);
+});
+
+const testsIn = (code) => {
+  const shared = 'export const DOWN = ["kill", "pause"];';
+  return nameTestsOf(new Map(Object.entries({ "a.ts": code, "b.ts": shared }))).get("a.ts");
+};
+
+test.each([
+  'fault.kind === "pause"',
+  '"slow-disk" !== name',
+  'switch (kind) { case "loss": }',
+  '["kill", "stop"].includes(one.kind)',
+  'const MILD = new Set(["latency"] as const); MILD.has(kind)',
+  "DOWN.includes(kindOf(written))",
+  'kinds.includes("loss")',
+  'const WORDS = { "disk-full": "full", slow: "slow" }; WORDS[fault.kind]',
+  '"stop" in fault',
+  'fault.kind.startsWith("clock")',
+  "/bit-rot|fsync/.test(text)",
+])("finds %s", (code) => {
+  expect(testsIn(code)).toHaveLength(1);
+});
+
+test.each([
+  'stage.fault(0, { "slow-disk": "b1" })',
+  'inject({ kind: "kill", target })',
+  "random.pick(DOWN)",
+  'harm === "loss"',
+  "one.kind === other.kind",
+])("allows %s", (code) => {
+  expect(testsIn(code)).toEqual([]);
+});
