@@ -42,7 +42,7 @@ test.each([
 
 test.each([
   ["a planted bug", "run pay.yaml --seed 1 --set acks=all --variant no-truncation", 1],
-  ["a trial without a write", "run pay.yaml --seed 1 --set message.max.bytes=1", 2],
+  ["a gate without a write", "run pay.yaml --seed 1 --set message.max.bytes=1 --fail-on loss", 2],
   ["a misspelled field", "run pay.yaml --seed 1 --set durration=1s", 64],
 ])("%s gets its exit code", async (_name, line, expectedCode) => {
   expect((await folder.trial(...line.split(" "))).code).toBe(expectedCode);
