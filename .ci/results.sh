@@ -7,16 +7,27 @@ scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 passed=0 failed=0
 # `missing` lists the tools that this machine lacks and that could not be installed.
-touch "$scratch"/{passed,failed,skipped,checks,missing,cpu,background.log}
+touch "$scratch"/{passed,failed,skipped,checks,missing,cpu,steps,background.log}
 # Each test file appends its CPU seconds and its name (src/util/testing/setup.ts).
 export TEST_CPU_LOG="$scratch/cpu"
 
-print_cpu_times() {
-  local scope='with the subprocesses that it waited for'
-  [ "$(uname -s)" = Linux ] || scope='without subprocesses, which are only measured on Linux'
-  echo "CPU seconds of each test file, $scope:"
-  LC_ALL=C sort -rn "$TEST_CPU_LOG" |
-    LC_ALL=C awk '{ printf "%8.2f  %s\n", $1, $2; total += $1 } END { printf "%8.2f  total\n", total }'
+# The subject to which the CPU time of a step counts. A function that runs one subject's steps overrides it.
+owner=shared
+
+# The CPU seconds of the test files that have ended so far.
+seconds_of_files() {
+  LC_ALL=C awk '{ total += $1 } END { printf "%.2f", total }' "$TEST_CPU_LOG"
+}
+
+# log_step NAME: logs the CPU time of this shell's finished subprocesses. If `seconds_before` is set, the step
+# ran Vitest, whose test files have logged their own share.
+log_step() {
+  local LC_ALL=C times="$scratch/times-$BASHPID" files=0
+  [ -z "${seconds_before:-}" ] || files=$(seconds_of_files)
+  times >"$times"
+  LC_ALL=C name="$owner: $1" awk -F '[ms ]+' -v files="$files" -v before="${seconds_before:-0}" \
+    'NR == 2 { printf "%.2f %s\n", 60 * ($1 + $3) + $2 + $4 - files + before, ENVIRON["name"] }' \
+    "$times" >>"$scratch/steps"
 }
 
 finish() {
@@ -25,7 +36,7 @@ finish() {
   cat "$scratch/background.log"
   passed=$((passed + $(grep -c passed "$scratch/checks")))
   failed=$((failed + $(grep -c failed "$scratch/checks")))
-  print_cpu_times
+  node --import tsx .ci/cpu-times.ts "$TEST_CPU_LOG" "$scratch/steps" || failed=$((failed + 1))
   mapfile -t missing <"$scratch/missing"
   # A test that ran with another JDK was not skipped.
   skipped=$(grep -vxFf "$scratch/passed" "$scratch/skipped" | sort -u)
@@ -47,21 +58,29 @@ within() {
   local limit=$1 left=$((DEADLINE - SECONDS)) status
   shift
   if [ "$left" -le 0 ]; then
-    echo "no time is left for: $*"
+    echo "no time is left for: ${step:-$*}"
     return 124
   fi
-  timeout -s INT -k 20 "$((limit < left ? limit : left))" "$@" </dev/null
+  # A subshell has its own account of CPU time, without the steps in the background.
+  (
+    timeout -s INT -k 20 "$((limit < left ? limit : left))" "$@" </dev/null
+    status=$?
+    log_step "${step:-$*}"
+    exit "$status"
+  )
   status=$?
-  case $status in 124 | 137) echo "did not finish in time: $*" ;; esac
+  case $status in 124 | 137) echo "did not finish in time: ${step:-$*}" ;; esac
   return "$status"
 }
 
-# run_tests SECONDS COMMAND...: runs a command that ends in Vitest and adds its counts. A failure outside a
-# test counts as one failure.
+# run_tests NAME SECONDS COMMAND...: runs a command that ends in Vitest and adds its counts. A failure outside
+# a test counts as one failure.
 run_tests() {
-  local report="$scratch/report.json" status ok bad
+  local name=$1 report="$scratch/report.json" status ok bad
+  shift
   rm -f "$report"
-  within "$@" --reporter=default --reporter=json --outputFile.json="$report"
+  step="$name, apart from its test files" seconds_before=$(seconds_of_files) \
+    within "$@" --reporter=default --reporter=json --outputFile.json="$report"
   status=$?
   read -r ok bad < <(node -e '
     const [report, scratch] = [require(process.argv[1]), process.argv[2]];
@@ -76,7 +95,7 @@ run_tests() {
   ' "$report" "$scratch" 2>/dev/null || echo 0 0)
   if [ "$status" -ne 0 ] && [ "$bad" -eq 0 ]; then
     bad=1
-    echo "${*:2}: failed with exit code $status" >>"$scratch/failed"
+    echo "$name: failed with exit code $status" >>"$scratch/failed"
   fi
   passed=$((passed + ok)) failed=$((failed + bad))
 }

@@ -1,33 +1,25 @@
-# Calls .ci/run, and tests the core on Windows and macOS. This workflow passes actionlint, but it has not run on GitHub.
+# Runs the gate's subjects as separate jobs, and tests the core on Windows and macOS. Every night, it runs the soak
+# instead. This workflow passes actionlint, but it has not run on GitHub.
 name: CI
 
 on:
   pull_request:
   push:
     branches: [main]
+  schedule:
+    - cron: 17 2 * * *
   workflow_dispatch:
     inputs:
-      subject:
-        description: The tests to run after the quick ones
-        type: choice
-        options: [all, core, audit, real-kafka, runtime, serve, services]
+      soak:
+        description: Run the soak instead of the gate
+        type: boolean
 
 permissions:
   contents: read
 
 jobs:
-  quick:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 20
-    steps:
-      - uses: actions/checkout@v6.0.2
-      - uses: actions/setup-node@v6.3.0
-        with:
-          node-version: 20.20.2
-          cache: npm
-      - run: .ci/run quick
-
-  core:
+  platforms:
+    if: ${{ !(github.event.schedule || inputs.soak) }}
     strategy:
       fail-fast: false
       matrix:
@@ -45,10 +37,16 @@ jobs:
       - run: npm test
       - run: npm run fingerprints -- core
 
-  full:
-    needs: quick
+  linux:
+    name: ${{ matrix.subject }}
+    strategy:
+      fail-fast: false
+      matrix:
+        subject: >-
+          ${{ fromJSON((github.event.schedule || inputs.soak) && '["soak"]' ||
+          '["core", "audit", "real-kafka", "runtime", "serve", "services", "settings-files", "package"]') }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: ${{ matrix.subject == 'soak' && 300 || 90 }}
     # .ci/run installs Debian's packages as root. The runtimes need to trace processes and to fix their addresses.
     container:
       image: node:20.20.2-bookworm
@@ -71,8 +69,17 @@ jobs:
             ~/.cache/kafka-trial-ci
             ~/.npm
             /root/.m2
-          key: tools-${{ inputs.subject || 'all' }}-${{ hashFiles('.ci/tools.sh', 'package-lock.json') }}
+          key: tools-${{ matrix.subject }}-${{ hashFiles('.ci/tools.sh', 'package-lock.json') }}
           restore-keys: tools-
-      - run: .ci/run "$SUBJECT"
+      - if: matrix.subject != 'soak'
+        run: .ci/run "$SUBJECT"
         env:
-          SUBJECT: ${{ inputs.subject || 'all' }}
+          SUBJECT: ${{ matrix.subject }}
+      - if: matrix.subject == 'soak'
+        run: .ci/soak --budget 4h
+      - if: always() && matrix.subject == 'soak'
+        uses: actions/upload-artifact@v6.0.0
+        with:
+          name: soak
+          path: soak
+          if-no-files-found: ignore
